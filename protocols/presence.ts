@@ -91,6 +91,8 @@ export const PresenceSchema = z.object({
   addresses: z.array(z.string()).optional(),
   /** Peers for which the node has work but which it cannot reach. They are asked to connect to it. */
   seeks: z.array(PeerIdSchema).optional(),
+  /** Digest of the node and the peers to which it sends this itself. Absent: the presence is always forwarded. */
+  reach: z.string().optional(),
 });
 export type Presence = z.infer<typeof PresenceSchema>;
 

@@ -14,8 +14,7 @@ const KEPT = 20;
 
 /**
  * Returns the daemon as released, for `npm start`, tests and benchmarks. It is bundled once per state of the sources,
- * which takes five seconds of processor time. Its path stays the same, so that Node can reuse its compile cache
- * (`NODE_COMPILE_CACHE`). The folder must not be written to.
+ * which takes some seconds. The folder must not be written to.
  */
 export async function releasedDaemon(): Promise<{ readonly command: string; readonly args: readonly string[] }> {
   const inputs = SOURCES.flatMap(filesOf).flatMap((file) => [file, readFileSync(join(ROOT, file), 'utf8')]);

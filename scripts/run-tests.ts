@@ -19,6 +19,8 @@ const SILENCE_MS = Number(process.env.TEST_SILENCE_MS ?? 600_000);
  */
 const CONCURRENCY = availableParallelism() + 1;
 
+const SLOW_S = 10;
+
 process.exitCode = await runTests(process.cwd(), process.argv.slice(2));
 
 async function runTests(root: string, args: readonly string[]): Promise<number> {
@@ -77,6 +79,7 @@ async function runBatches({ entries: [...files], together }: Batches): Promise<O
   const silence = new AbortController();
   const watch = setTimeout(() => silence.abort(), SILENCE_MS);
   const stream = run({ files, concurrency: CONCURRENCY, timeout: TEST_TIMEOUT_MS, signal: silence.signal });
+  tellSlowest(stream);
   const counted = countTests(stream, files, together);
   for (const event of ['test:dequeue', 'test:complete'] as const) stream.on(event, () => watch.refresh());
   stream.compose(new spec()).pipe(process.stdout);
@@ -85,6 +88,16 @@ async function runBatches({ entries: [...files], together }: Batches): Promise<O
   } finally {
     clearTimeout(watch);
   }
+}
+
+/** Names the files to look at first when a run takes too long. */
+function tellSlowest(stream: ReturnType<typeof run>): void {
+  const took: { readonly file: string; readonly seconds: number }[] = [];
+  stream.on('test:summary', ({ file, duration_ms }) => {
+    if (file !== undefined) return void took.push({ file: relative('.', file), seconds: duration_ms / 1_000 });
+    const slowest = took.filter(({ seconds }) => seconds >= SLOW_S).sort((a, b) => b.seconds - a.seconds);
+    for (const { file, seconds } of slowest) process.stderr.write(`run-tests: ${Math.round(seconds)} s ${file}\n`);
+  });
 }
 
 function countTests(

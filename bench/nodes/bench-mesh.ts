@@ -7,7 +7,7 @@ import { ALLOCATOR } from '../../daemon/dev/allocator.ts';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import { type DevNode, filesOf } from '../../daemon/dev/plan.ts';
 import type { StatusView } from '../../protocols/operator.ts';
-import { bundle } from '../../scripts/bundle.ts';
+import { bundle } from '../../scripts/bundle/bundle.ts';
 import { ServerProcess } from '../server-process.ts';
 import { BenchNode } from './bench-node.ts';
 

@@ -2,7 +2,7 @@
 import { VERSION } from '../../daemon/cli/version.ts';
 import { loadConfig } from '../../daemon/config/load.ts';
 import { endOnUncaught } from '../../daemon/node/lifecycle.ts';
-import { composeNode } from '../../daemon/node/node.ts';
+import { composeNode, type Daemon } from '../../daemon/node/node.ts';
 import { appendEvents } from './append.ts';
 import { CommitTrace } from './commit-trace.ts';
 import { Driver } from './driver.ts';
@@ -10,57 +10,57 @@ import { JobTrace } from './job-trace.ts';
 import type { JobName, Jobs } from './messages.ts';
 import { ReachWatch } from './reach-watch.ts';
 
-const [configFile = ''] = process.argv.slice(2);
-const daemon = await composeNode(await loadConfig({ file: configFile, env: process.env, cwd: process.cwd() }), VERSION);
-endOnUncaught(daemon.log);
-const { core } = daemon;
-const trace = new CommitTrace(core.replica);
-const driver = new Driver(core.replica);
-const watch = new ReachWatch(core);
-const jobs = new JobTrace();
-
 type Work = { readonly [N in JobName]: (ask: Jobs[N]['ask']) => Jobs[N]['answer'] | Promise<Jobs[N]['answer']> };
-
-const WORK: Work = {
-  state: () => ({
-    connected: core.mesh.connected().length,
-    ready: core.isReady(),
-    live: core.roster.members().filter((member) => member.live && member.presence.ready).length,
-  }),
-  append: (ask) => appendEvents(ask, core.replica),
-  drive: (ask) => driver.drive(ask),
-  trace: ({ types }) => {
-    trace.begin(types);
-    return {};
-  },
-  traced: () => trace.end(),
-  reach: (ask) => watch.reach(ask),
-  jobsMade: () => jobs.made(),
-  memory: () => {
-    globalThis.gc?.();
-    const { heapUsed: heapBytes, rss: rssBytes } = process.memoryUsage();
-    return { heapBytes, rssBytes };
-  },
-  leave: async () => {
-    await daemon.stop();
-    setTimeout(() => process.exit(), LAST_ANSWER_MS);
-    return {};
-  },
-};
 
 /** Time to deliver the answer to `leave`. */
 const LAST_ANSWER_MS = 50;
 
-process.on('message', (message: { readonly job: JobName }) => {
-  void perform(message.job, message).then((answer) => process.send?.(answer));
-});
-// Leaves no process behind if the benchmark is killed.
-process.on('disconnect', () => process.exit());
+void main(process.argv[2] ?? '');
 
-await daemon.start();
-process.send?.({ ready: true, url: '' });
+async function main(file: string): Promise<void> {
+  const daemon = await composeNode(await loadConfig({ file, env: process.env, cwd: process.cwd() }), VERSION);
+  endOnUncaught(daemon.log);
+  const work = workOf(daemon);
+  process.on('message', async (message: { readonly job: JobName }) => {
+    const perform: (ask: never) => object | Promise<object> = work[message.job];
+    process.send?.(await perform(message as never));
+  });
+  // Leaves no process behind if the benchmark is killed.
+  process.on('disconnect', () => process.exit());
+  await daemon.start();
+  process.send?.({ ready: true, url: '' });
+}
 
-async function perform(job: JobName, ask: unknown): Promise<object> {
-  const work: (ask: never) => object | Promise<object> = WORK[job];
-  return work(ask as never);
+function workOf(daemon: Daemon): Work {
+  const { core } = daemon;
+  const trace = new CommitTrace(core.replica);
+  const driver = new Driver(core.replica);
+  const watch = new ReachWatch(core);
+  const jobs = new JobTrace();
+  return {
+    state: () => ({
+      connected: core.mesh.connected().length,
+      ready: core.isReady(),
+      live: core.roster.members().filter((member) => member.live && member.presence.ready).length,
+    }),
+    append: (ask) => appendEvents(ask, core.replica),
+    drive: (ask) => driver.drive(ask),
+    trace: ({ types }) => {
+      trace.begin(types);
+      return {};
+    },
+    traced: () => trace.end(),
+    reach: (ask) => watch.reach(ask),
+    jobsMade: () => jobs.made(),
+    memory: () => {
+      globalThis.gc?.();
+      const { heapUsed: heapBytes, rss: rssBytes } = process.memoryUsage();
+      return { heapBytes, rssBytes };
+    },
+    leave: async () => {
+      await daemon.stop();
+      setTimeout(() => process.exit(), LAST_ANSWER_MS);
+      return {};
+    },
+  };
 }

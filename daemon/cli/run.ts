@@ -6,7 +6,7 @@ import { VERSION } from './version.ts';
 /** Runs one node in this process until it is stopped. */
 export const run: Verb = async (args, terminal) => {
   const loaded = await configOf(args, terminal);
-  const [{ composeNode }, { endOnUncaught, untilAskedToLeave }] = await Promise.all([
+  const [{ composeNode }, { endOnUncaught, endSoon, untilAskedToLeave }] = await Promise.all([
     import('../node/node.ts'),
     import('../node/lifecycle.ts'),
   ]);
@@ -19,5 +19,6 @@ export const run: Verb = async (args, terminal) => {
   log.info({ why: await leave }, 'stopping: work in progress is finished first');
   await daemon.stop();
   log.info({}, 'stopped');
+  endSoon();
   return EXIT.ok;
 };

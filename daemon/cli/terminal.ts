@@ -32,7 +32,13 @@ export function processTerminal(): Terminal {
   return {
     env: process.env,
     cwd: process.cwd(),
-    stdin: { isTTY: process.stdin.isTTY === true, read: readStdin },
+    stdin: {
+      // Node opens the stream when it is first used.
+      get isTTY() {
+        return process.stdin.isTTY === true;
+      },
+      read: readStdin,
+    },
     stdout: outputOf(process.stdout),
     stderr: outputOf(process.stderr),
     now: () => Date.now(),

@@ -1,4 +1,5 @@
 import { readFile, stat } from 'node:fs/promises';
+import { stampOf } from './file-stamp.ts';
 
 /** The part of the file system that loading needs. */
 export interface Files {
@@ -8,9 +9,12 @@ export interface Files {
   owner(path: string): Promise<{ readonly mode: number; readonly gid: number }>;
   /** Groups of this process; undefined on systems whose files have no groups (Windows). */
   groups(): readonly number[] | undefined;
+  /** See `stampOf`. Default: a file may have changed at any time. */
+  stamp?(path: string): string | undefined;
 }
 
 export const FILES: Files = {
+  stamp: (path) => stampOf([path]),
   read: async (path) => {
     try {
       return await readFile(path);

@@ -2,6 +2,7 @@ import { basename, dirname, join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
 import { HIDDEN, shownName } from '../../protocols/settings/shown-name.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
+import { cachedByStamp } from './file-stamp.ts';
 import type { Files } from './files.ts';
 import { Secret, type SecretRef } from './secret.ts';
 import { readSecretText, type SecretForm } from './secret-text.ts';
@@ -37,7 +38,11 @@ export async function readSecretFile(name: string, file: string, files: Files, f
     await refuseExposed(name, file, files);
     return secretIn(decodeText(bytes), { name, origin: file, form });
   };
-  return new Secret(await read(), file, read);
+  return new Secret(
+    await read(),
+    file,
+    cachedByStamp(() => files.stamp?.(file), read),
+  );
 }
 
 interface Wanted {

@@ -3,6 +3,7 @@ import type { Credential, NodeClaims, RoleOfNode } from '../../protocols/credent
 import type { EnrolmentClaims } from '../../protocols/enrolment.ts';
 import { hasCode, MeshError, messageOf } from '../../protocols/errors.ts';
 import type { Identity, Runtime } from '../../roles/ports/runtime.ts';
+import { cachedByStamp, stampOf } from '../config/file-stamp.ts';
 import { SignedCredentials } from './credentials.ts';
 import { enrol } from './enrol.ts';
 import { isDue } from './issue.ts';
@@ -62,7 +63,7 @@ export interface MembershipFacts {
   readonly issuerEndsAt?: number;
 }
 
-/** How often files are read. A new key or revocation must act within seconds, and this costs a few small reads. */
+/** How often files are checked: a new key or revocation must act within seconds. */
 const LOOK_MS = 2_000;
 /** How often the issuer is asked. */
 const ASK_MS = 20_000;
@@ -133,7 +134,7 @@ export class Membership {
 
   async #look(): Promise<void> {
     await this.#attempt('files', async () => {
-      await this.#read();
+      await this.#readChanged();
       await this.#renewAsIssuer();
     });
     if (!this.#isStopped) this.#cancelLook = this.#parts.runtime.after(LOOK_MS, () => void this.#look());
@@ -162,6 +163,17 @@ export class Membership {
       if (problem === before) return;
       this.#parts.runtime.log.warn({ problem }, 'the credential of this node is not renewed');
     }
+  }
+
+  readonly #readChanged = cachedByStamp(
+    () => this.#stamp(),
+    () => this.#read(),
+  );
+
+  #stamp(): string | undefined {
+    const { dir, issuerFile } = this.#options;
+    const lists = this.#revocations.settledFiles();
+    return lists && stampOf([dir, join(dir, ORG_FILES.credential), dirname(issuerFile), issuerFile, ...lists]);
   }
 
   async #read(): Promise<void> {

@@ -15,9 +15,15 @@ export class RevocationFiles {
   readonly #accepted = new Set<string>();
   /** Tried again each time, because a key may become known, but logged once. */
   readonly #refused = new Set<string>();
+  readonly #files = new Set<string>();
 
   constructor(parts: RevocationFilesParts) {
     this.#parts = parts;
+  }
+
+  /** Returns the files found so far; undefined while a list was refused, which is worth reading again unchanged. */
+  settledFiles(): readonly string[] | undefined {
+    return this.#refused.isSubsetOf(this.#accepted) ? [...this.#files] : undefined;
   }
 
   /** @throws MeshError `file-unusable` */
@@ -26,6 +32,7 @@ export class RevocationFiles {
     const names = await readdir(folder).catch(() => []);
     for (const name of names.filter(isRevocationsFile)) {
       const file = join(folder, name);
+      this.#files.add(file);
       const signed = await readRevocations(file);
       if (signed === undefined || this.#accepted.has(signed.list)) continue;
       const problem = await credentials.learn(signed);

@@ -32,6 +32,8 @@ export interface ListenerPoolParts {
 const LOOPBACK = '127.0.0.1';
 /** How often the threads learn whether ingest is open. Until then they read bodies that are refused later. */
 const LOOK_MS = 250;
+/** The same while ingest is open and no webhook arrives. */
+const IDLE_LOOK_MS = 2_000;
 /** Delay before a dead thread is replaced, so that one that dies at once cannot keep a core busy. */
 const REPLACE_MS = 100;
 const REPLACE_MAX_MS = 5_000;
@@ -49,6 +51,8 @@ export class ListenerPool {
   #closed: string | undefined;
   #replaceMs = REPLACE_MS;
   #stopLooking: () => void = () => {};
+  /** Monotonic milliseconds. */
+  #busyUntil = 0;
   #stopping = false;
 
   constructor(options: ListenerPoolOptions, parts: ListenerPoolParts) {
@@ -140,11 +144,13 @@ export class ListenerPool {
       this.#closed = ingest.closed;
       for (const thread of this.#threads) thread.close(this.#closed);
     }
-    this.#stopLooking = runtime.after(LOOK_MS, () => this.#look());
+    const isIdle = this.#closed === undefined && runtime.monotonic() > this.#busyUntil;
+    this.#stopLooking = runtime.after(isIdle ? IDLE_LOOK_MS : LOOK_MS, () => this.#look());
   }
 
   #measure({ counted, observed }: Extract<FromListener, { type: 'measured' }>): void {
-    const { meter } = this.#parts;
+    const { meter, runtime } = this.#parts;
+    this.#busyUntil = runtime.monotonic() + IDLE_LOOK_MS;
     for (const { name, labels, by } of counted) meter.count(name, labels as never, by);
     for (const { name, labels, values } of observed) {
       for (const value of values) meter.observe(name, value, labels as never);

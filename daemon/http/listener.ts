@@ -10,7 +10,7 @@ import { RemoteIngest } from './remote-ingest.ts';
 import { Tally } from './tally.ts';
 import type { WebhookFront } from './webhook-front.ts';
 
-/** How often counts are sent to the main thread. */
+/** How long counts are gathered before they are sent to the main thread. */
 const TELL_MS = 1_000;
 
 interface ListenerTools {
@@ -29,14 +29,13 @@ export interface ListenerParts {
 /** Listener thread entry point. Handles webhooks and proxies everything else to the routes. */
 export function runListener(settings: ListenerSettings, { port, front: createFront, renew }: ListenerParts): void {
   const send = (message: FromListener) => port.postMessage(message);
-  const tally = new Tally();
+  const tally = new Tally(() => setTimeout(tell, TELL_MS).unref());
   const ingest = new RemoteIngest({ send });
   const front = createFront({ ingest, meter: tally, log: threadLog(send) });
   const tell = () => {
     const measured = tally.take();
     if (measured) send({ type: 'measured', ...measured, bufferedBytes: front.bufferedBytes });
   };
-  setInterval(tell, TELL_MS).unref();
   const forwarder = new Forwarder(settings.behind);
   const limits = { ...HTTP_LIMITS, connections: settings.connections };
   let stopping = false;

@@ -9,8 +9,15 @@ import type { Counted, Observed } from './listener-messages.ts';
 export class Tally implements Meter {
   #counted = new Map<CounterName, Map<object, { name: CounterName; labels: object; by: number }>>();
   #observed = new Map<HistogramName, Map<object, { name: HistogramName; labels: object; values: number[] }>>();
+  readonly #onFirst: () => void;
+
+  /** @param onFirst called when there is something to take again */
+  constructor(onFirst: () => void = () => {}) {
+    this.#onFirst = onFirst;
+  }
 
   count<N extends CounterName>(name: N, labels: LabelsOf<N> | typeof NONE = NONE, by = 1): void {
+    if (this.#isEmpty) this.#onFirst();
     const rows = rowsOf(this.#counted, name);
     const known = rows.get(labels);
     if (known) known.by += by;
@@ -18,6 +25,7 @@ export class Tally implements Meter {
   }
 
   observe<N extends HistogramName>(name: N, value: number, labels: LabelsOf<N> | typeof NONE = NONE): void {
+    if (this.#isEmpty) this.#onFirst();
     const rows = rowsOf(this.#observed, name);
     const known = rows.get(labels);
     if (known) known.values.push(value);
@@ -26,11 +34,15 @@ export class Tally implements Meter {
 
   /** Returns everything since the last call; undefined if there is nothing. */
   take(): { readonly counted: readonly Counted[]; readonly observed: readonly Observed[] } | undefined {
-    if (this.#counted.size + this.#observed.size === 0) return undefined;
+    if (this.#isEmpty) return undefined;
     const taken = { counted: allOf(this.#counted), observed: allOf(this.#observed) };
     this.#counted = new Map();
     this.#observed = new Map();
     return taken;
+  }
+
+  get #isEmpty(): boolean {
+    return this.#counted.size + this.#observed.size === 0;
   }
 }
 

@@ -4,10 +4,11 @@ import type { Stream } from '@libp2p/interface';
 import { messageOf } from '../../protocols/errors.ts';
 import { type PeerId, peerIdOf } from '../../protocols/ids.ts';
 import { LIMITS, TOPICS, type Topic } from '../../protocols/names.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
+import type { NodeCard, Presence } from '../../protocols/presence.ts';
 import { type GossipMessages, judge, type Verdict } from '../../protocols/verdicts.ts';
 import type { Meter, Runtime } from '../../roles/ports/runtime.ts';
 import type { Admission } from './admission.ts';
+import { DirectReach } from './direct-reach.ts';
 import { packGossip, unpackGossip } from './gossip-bytes.ts';
 import { GRAYLIST_SCORE } from './libp2p-settings.ts';
 import type { PeerOrgs } from './peer-orgs.ts';
@@ -33,10 +34,15 @@ export class Gossip {
   readonly #parts: GossipParts;
   readonly #listeners: Listeners = { [TOPICS.heads]: [], [TOPICS.presence]: [] };
   readonly #strangers: Strangers;
+  readonly #reach: DirectReach;
+  readonly #floods: () => boolean;
   readonly #sending = new Set<Promise<void>>();
   #service: GossipSub | undefined;
 
-  constructor(options: { readonly self: PeerId }, parts: GossipParts) {
+  /** @param options.floods whether this node sends its messages to all of its peers */
+  constructor(options: { readonly self: PeerId; readonly floods: () => boolean }, parts: GossipParts) {
+    this.#floods = options.floods;
+    this.#reach = new DirectReach(options.self, () => parts.runtime.monotonic());
     this.#self = options.self;
     this.#parts = parts;
     this.#strangers = new Strangers(parts.runtime);
@@ -86,7 +92,8 @@ export class Gossip {
   /** Drops messages above `LIMITS.gossipBytes` with a warning: they would cost every receiver its gossip stream. */
   publish<T extends Topic>(topic: T, message: GossipMessages[T]): void {
     const { runtime } = this.#parts;
-    const json = Buffer.from(JSON.stringify(message));
+    const reach = topic === TOPICS.presence && this.#floods() ? this.#reach.claim(this.#neighbours()) : undefined;
+    const json = Buffer.from(JSON.stringify({ ...message, reach }));
     if (json.length > LIMITS.gossipBytes) {
       runtime.log.warn({ topic, bytes: json.length, limit: LIMITS.gossipBytes }, 'gossip too large to publish');
       return;
@@ -112,13 +119,25 @@ export class Gossip {
     meter.count('mindmesh_gossip_messages_total', { topic, verdict: verdict.verdict });
     if (verdict.verdict === 'accept') {
       this.#deliver(topic, peerIdOf(author), verdict.message);
-      return TopicValidatorResult.Accept;
+      const isSpread = 'card' in verdict.message && source === author && this.#isSpread(verdict.message);
+      // What is ignored is not forwarded, and costs its sender nothing.
+      return isSpread ? TopicValidatorResult.Ignore : TopicValidatorResult.Accept;
     }
     runtime.log.debug(
       { topic, source, author, reason: verdict.reason, verdict: verdict.verdict },
       'gossip not accepted',
     );
     return verdict.verdict === 'reject' ? TopicValidatorResult.Reject : TopicValidatorResult.Ignore;
+  }
+
+  /** Whether a presence that came from its author has reached every peer of this node in the same way. */
+  #isSpread({ card, reach }: Presence): boolean {
+    this.#reach.heard(card.peer);
+    return reach !== undefined && this.#reach.hasReached(reach, this.#neighbours());
+  }
+
+  #neighbours(): readonly string[] {
+    return this.#service?.getSubscribers(TOPICS.presence).map(String) ?? [];
   }
 
   /**

@@ -107,7 +107,7 @@ const SOCKET = { noDelay: true, keepAlive: true };
 const TOPIC_SCORE = createTopicScoreParams({
   topicWeight: 1,
   invalidMessageDeliveriesWeight: -4,
-  invalidMessageDeliveriesDecay: 0.97,
+  invalidMessageDeliveriesDecay: 0.86,
   // A quiet topic is no offence, and no peer earns credit that would offset invalid messages.
   timeInMeshWeight: 0,
   firstMessageDeliveriesWeight: 0,
@@ -157,6 +157,9 @@ const GOSSIP: NonNullable<Parameters<typeof gossipsub>[0]> = {
   scoreParams: {
     // Off, because with it fifteen nodes behind one address delivered 0 of 140 messages.
     IPColocationFactorWeight: 0,
+    // Default 1 s, which wakes a node at rest. Each decay is for this time.
+    decayInterval: 5_000,
+    behaviourPenaltyDecay: 0.01,
     behaviourPenaltyWeight: -1,
     behaviourPenaltyThreshold: 10,
     topics: { [TOPICS.heads]: TOPIC_SCORE, [TOPICS.presence]: TOPIC_SCORE },

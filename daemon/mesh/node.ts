@@ -21,7 +21,7 @@ import { Gossip } from './gossip.ts';
 import { GossipRepair } from './gossip-repair.ts';
 import { IdlePeers } from './idle.ts';
 import { Keeper } from './keeper.ts';
-import { libp2pSettings, type MeshServices } from './libp2p-settings.ts';
+import { floodsTo, libp2pSettings, type MeshServices } from './libp2p-settings.ts';
 import { Members } from './members.ts';
 import { createNetworks, DEFAULT_NETWORKS } from './networks.ts';
 import { OwnAddresses } from './own-addresses.ts';
@@ -144,6 +144,7 @@ class Libp2pNode implements MeshNode {
   readonly #since = new Map<PeerId, number>();
   #libp2p: Libp2p<MeshServices> | undefined;
   #startedAt: number | undefined;
+  #floods = false;
 
   constructor(options: MeshNodeOptions, parts: MeshNodeParts) {
     const { runtime, meter, discovery, identity } = parts;
@@ -179,7 +180,8 @@ class Libp2pNode implements MeshNode {
     this.#connections = connections;
     const reach = (peer: PeerId) => this.#keeper.reach(peer);
     this.#streams = new Streams({ connections, log: runtime.log, reach });
-    this.#gossip = new Gossip(self, { admission, orgs, runtime, meter });
+    const floods = () => this.#floods;
+    this.#gossip = new Gossip({ ...self, floods }, { admission, orgs, runtime, meter });
     const identify = (connection: Connection) => this.#identify(connection);
     this.#repair = new GossipRepair({ connections, admission, runtime, meter, identify, gossip: this.#gossip });
     const onLoopback = isLoopback(options.listen.host);
@@ -227,6 +229,7 @@ class Libp2pNode implements MeshNode {
 
   async start(): Promise<void> {
     const { identity, runtime } = this.#parts;
+    this.#floods = floodsTo(this.#parts.discovery.peers().length);
     const libp2p = await createLibp2p(this.#settings());
     this.#libp2p = libp2p;
     await this.#streams.start(libp2p);

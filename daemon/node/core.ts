@@ -39,7 +39,6 @@ import { createRuntime } from '../runtime.ts';
 import { Ballast } from '../store/ballast.ts';
 import { openStore, type Store } from '../store/level.ts';
 import { roomOf } from '../store/room.ts';
-import { ownReviewers } from '../templates/generals.ts';
 import { composeGitHub } from './github.ts';
 import { introduction } from './introduction.ts';
 import type { Step } from './lifecycle.ts';
@@ -100,7 +99,7 @@ export async function composeCore(config: Config, version: string): Promise<Core
   const orgPolicy = await FilePolicy.open(policyOptions, { runtime, redact });
   const { identity, privateKey } = await loadIdentity(config.node.keyFile);
   secrets.add(await readFile(config.node.keyFile, 'utf8'));
-  const card = cardOf(config, identity, version);
+  const card = await cardOf(config, identity, version);
   const github = await composeGitHub(config, { log, version });
   const { ballast, dir } = await prepareRoom(config, runtime);
   const opened = await openStore({ dir }, { runtime });
@@ -281,14 +280,14 @@ async function handOn({ logSync, mesh, runtime }: Core): Promise<void> {
   runtime.log.warn({ waitedMs: HAND_ON_MS }, 'stopping with records that no other node has: keep the data directory');
 }
 
-function cardOf(config: Config, { peer }: Identity, version: string): NodeCard {
+async function cardOf(config: Config, { peer }: Identity, version: string): Promise<NodeCard> {
   const { node, generals, ingest, github } = config;
   const offers = node.roles.includes('general') ? generals : [];
   const hooks = node.roles.includes('aggregator') ? ingest.github.sweep.hooks : [];
-  const reviewers = ownReviewers(
-    offers.map(({ name }) => name),
-    { own: node.generalsDir },
-  );
+  const names = offers.map(({ name }) => name);
+  // Only nodes with generals need templates.
+  const templates = names.length > 0 ? await import('../templates/generals.ts') : undefined;
+  const reviewers = templates?.ownReviewers(names, { own: node.generalsDir });
   const writes = node.roles.includes('general') ? writesOf(config) : [];
   return {
     peer,
@@ -302,7 +301,7 @@ function cardOf(config: Config, { peer }: Identity, version: string): NodeCard {
       specialisations: [...specialisations],
       concurrency,
       capacity,
-      ...(reviewers.has(name) && { reviews: true as const }),
+      ...(reviewers?.has(name) && { reviews: true as const }),
     })),
     ...(hooks.length > 0 && { sweeps: hooks.map((hook) => hookMark(hookName(hook))) }),
     ...((github.app ?? github.token) !== undefined && { asksGitHub: true as const }),

@@ -11,8 +11,7 @@ import { codeKeyOf } from './approvers.ts';
 import type { Core } from './core.ts';
 import { type ComposedEffects, composeEffects, composeReviewThreads } from './effects.ts';
 import { composeForge } from './github.ts';
-import { composeModel } from './model.ts';
-import { modelNames } from './model-plan.ts';
+import { configuredProviders, modelNames } from './model-plan.ts';
 import { composeRepositoryAccess } from './repository-access.ts';
 import { composeHomeClusters, composeRunTerms } from './run-terms.ts';
 
@@ -40,7 +39,9 @@ export async function composeGeneral(
 ): Promise<ComposedGeneral> {
   const { card, replica, store, dispatcher, runtime, metrics, late, announcer, pressure, blobs, redact } = core;
   const logs = { journal: replica, tables: store.tables, blobs, runtime };
-  const governed = composeModel(config.model, core, accounts);
+  // Loaded on demand: the client of models is a seventh of a node's code.
+  const hasModel = configuredProviders(config.model).length > 0;
+  const governed = hasModel ? (await import('./model.ts')).composeModel(config.model, core, accounts) : undefined;
   const model = governed && new MaskingModel({ model: governed, redact });
   const { isWanted, isMergeWanted, ...approvers } = approvals;
   const effects = composeEffects(config, core, approvers);

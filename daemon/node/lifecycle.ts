@@ -131,3 +131,8 @@ export function endOnUncaught(log: Logger): void {
   process.on('uncaughtException', end);
   process.on('unhandledRejection', end);
 }
+
+/** Ends the process of a node that has stopped: libp2p leaves timers that would keep it for another second. */
+export function endSoon(): void {
+  setTimeout(() => process.exit()).unref();
+}

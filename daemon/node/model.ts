@@ -11,13 +11,9 @@ import { budgetsOf, type ConfiguredProvider, configuredProviders, planOf } from 
 
 type Configured = Config['model'];
 
-/**
- * Puts all configured models behind one interface; undefined if none has a key or an address, or if models are switched
- * off.
- */
-export function composeModel(config: Configured, core: Core, accounts: Accounts): Model | undefined {
+/** Puts all configured models behind one interface. There must be one. */
+export function composeModel(config: Configured, core: Core, accounts: Accounts): Model {
   const offered = configuredProviders(config);
-  if (offered.length === 0) return undefined;
   const { replica, store, runtime, metrics } = core;
   const parts = {
     journal: replica,

@@ -1,12 +1,14 @@
+import { channel } from 'node:diagnostics_channel';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import { isForPeople } from '../log.ts';
 import { type Core, composeCore, coreSteps, endOnFailedDisk } from './core.ts';
 import { setHeapGrowth } from './heap-growth.ts';
-import { createLifecycle, type Lifecycle } from './lifecycle.ts';
+import { createLifecycle, type Lifecycle, type Step } from './lifecycle.ts';
 import { requiringCredentials } from './org-nodes.ts';
 import { composeRoles } from './roles.ts';
 import { composeServers } from './servers.ts';
+import { STARTED_CHANNEL } from './started.ts';
 import { tellWebhooks } from './told-webhooks.ts';
 import { countTransitions } from './transitions.ts';
 
@@ -21,7 +23,6 @@ export interface Daemon extends Lifecycle {
  * mesh, and last the servers. They stop in reverse, so that nothing new arrives while work under way is finished.
  */
 export async function composeNode(loaded: LoadedConfig, version: string): Promise<Daemon> {
-  setHeapGrowth();
   const { config } = loaded;
   const core = await composeCore(config, version);
   core.runtime.log.info({ version, roles: config.node.roles }, 'starting');
@@ -34,5 +35,14 @@ export async function composeNode(loaded: LoadedConfig, version: string): Promis
   const { below, above } = coreSteps(core);
   const required = requiringCredentials(config, core);
   const log = core.runtime.log;
-  return { log, core, ...createLifecycle([...below, ...above, required, ...roles.steps, surfaces], log) };
+  return { log, core, ...createLifecycle([...below, ...above, required, ...roles.steps, surfaces, STARTED], log) };
 }
+
+const STARTED: Step = {
+  name: 'started',
+  start: () => {
+    channel(STARTED_CHANNEL).publish({});
+    // Last, because V8 refuses code that was compiled with other flags, also that of Node's own modules.
+    setHeapGrowth();
+  },
+};

@@ -10,10 +10,10 @@ export interface SecretWatchParts {
   readonly changed?: () => void;
 }
 
-/** How long a changed secret may stay unnoticed. Each check reads a few small files. */
+/** How long a changed secret may stay unnoticed. A file is read only if it may have changed. */
 const CHECK_MS = 2_000;
 
-/** Reads the files of secrets every two seconds, so that a changed one is used without a restart. */
+/** Checks the files of secrets every two seconds, so that a changed one is used without a restart. */
 export class SecretWatch {
   readonly #secrets: readonly Secret[];
   readonly #parts: SecretWatchParts;

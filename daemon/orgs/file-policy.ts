@@ -6,7 +6,8 @@ import { NO_POLICY, type Policy } from '../../roles/policy/orgs/form.ts';
 import type { Redact } from '../../roles/policy/redact.ts';
 import type { AcceptDecision, KnownOrg, OrgPolicy, OrgQuota, ShareDecision } from '../../roles/ports/org-policy.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { Files } from '../config/files.ts';
+import { cachedByStamp } from '../config/file-stamp.ts';
+import { FILES, type Files } from '../config/files.ts';
 import { type PolicyPlace, parsePolicy, readPolicyFile } from './load-policy.ts';
 
 /**
@@ -20,7 +21,7 @@ interface Parts {
   readonly runtime: Pick<Runtime, 'after' | 'log'>;
   readonly redact: Redact;
   /** Default: the real file system. */
-  readonly files?: Pick<Files, 'read'>;
+  readonly files?: Pick<Files, 'read' | 'stamp'>;
 }
 
 /** The policy in `orgs.yaml`. Follows changes of the file; an invalid one is reported, and the old policy stays. */
@@ -102,9 +103,14 @@ export class FilePolicy implements OrgPolicy {
     this.#listeners.push(listener);
   }
 
+  readonly #read = cachedByStamp(
+    () => (this.#parts.files ?? FILES).stamp?.(this.#place.file),
+    () => readPolicyFile(this.#place.file, this.#parts.files),
+  );
+
   async #look(): Promise<void> {
     try {
-      this.#consider(await readPolicyFile(this.#place.file, this.#parts.files));
+      this.#consider(await this.#read());
     } catch (error) {
       this.#considered = UNREADABLE;
       this.#refuse(error);

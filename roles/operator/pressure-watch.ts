@@ -27,6 +27,9 @@ export interface PressureFacts {
 /** Free space shrinks slowly while there is plenty; when it is short, checks are more frequent. */
 const LOOK_MS = 1_000;
 const CLOSE_LOOK_MS = 200;
+/** With this much room above all limits, the disk is read at every fifth check only: it cannot fill in between. */
+const PLENTY_BYTES = 20 * 1024 ** 3;
+const LOOKS_WITH_PLENTY = 5;
 /** The size of the store is read less often: a large store has thousands of files. */
 const LOOKS_PER_SIZE = 10;
 /** Creating the ballast must not slow down the start. */
@@ -46,6 +49,7 @@ export class PressureWatch {
   /** State before the last check. */
   #before: Pressure = CALM;
   #facts: PressureFacts = { storeBytes: 0, openEvents: 0, ballast: 'none' };
+  #room: { freeBytes: number; totalBytes: number } | undefined;
   #looks = 0;
   #isMaking = false;
   /** There seemed to be room for the ballast, but it could not be written. */
@@ -96,19 +100,34 @@ export class PressureWatch {
 
   async #read(): Promise<void> {
     const openEvents = this.#parts.openEvents();
+    if (this.#hasPlenty && this.#looks % LOOKS_WITH_PLENTY !== 0) {
+      this.#facts = { ...this.#facts, openEvents };
+      this.#now = this.#pressure(this.#room);
+    } else {
+      await this.#readDisk(openEvents);
+    }
+    this.#looks += 1;
+  }
+
+  get #hasPlenty(): boolean {
+    const { freeBytes = 0, reserveBytes = 0, ballast } = this.#facts;
+    return this.#now.stage === 'calm' && ballast !== 'due' && freeBytes > 2 * reserveBytes + PLENTY_BYTES;
+  }
+
+  async #readDisk(openEvents: number): Promise<void> {
     const storeBytes = await this.#storeBytes();
     try {
       const { freeBytes, totalBytes } = await this.#parts.room.read();
       const reserveBytes = reserveOf(this.#marks, totalBytes);
       const ballast = await this.#trim(freeBytes, reserveBytes);
       this.#facts = { freeBytes, reserveBytes, storeBytes, openEvents, ballast };
-      this.#now = this.#pressure({ freeBytes, totalBytes });
+      this.#room = { freeBytes, totalBytes };
+      this.#now = this.#pressure(this.#room);
     } catch (error) {
       this.#lament(messageOf(error));
       this.#facts = { problem: messageOf(error), storeBytes, openEvents, ballast: this.#facts.ballast };
       this.#now = this.#pressure(undefined);
     }
-    this.#looks += 1;
   }
 
   #pressure(room: { freeBytes: number; totalBytes: number } | undefined): Pressure {

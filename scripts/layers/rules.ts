@@ -138,6 +138,6 @@ export const LAYER_RULES: LayerRules = {
     zod: ['protocols/', 'roles/', 'daemon/'],
   },
   // Custom modules of generals, and the bundle.
-  computed: ['daemon/templates/own-module.ts', 'scripts/mindmesh.ts'],
+  computed: ['daemon/templates/own-module.ts', 'scripts/mindmesh.ts', 'scripts/bundle/loader.ts'],
   anyPackage: ['bench/', 'scripts/'],
 };

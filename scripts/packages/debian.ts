@@ -72,6 +72,7 @@ const SCRIPTS = {
   # Secrets beside the configuration are for the daemon alone.
   chown root:mindmesh /etc/mindmesh
   chmod 750 /etc/mindmesh
+  install -d -o mindmesh -g mindmesh -m 700 /var/cache/mindmesh
   if [ -d /run/systemd/system ]; then
     systemctl daemon-reload
     if [ -e /run/mindmesh-was-running ]; then
@@ -93,7 +94,7 @@ elif [ -d /run/systemd/system ] && [ "$1" = remove ]; then
 fi
 `,
   postrm: `if [ "$1" = purge ]; then
-  rm -rf /var/lib/mindmesh
+  rm -rf /var/lib/mindmesh /var/cache/mindmesh
 fi
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload

@@ -1,7 +1,7 @@
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { BILL_OF_MATERIALS } from '../bundle-daemon.ts';
+import { BILL_OF_MATERIALS } from '../bundle/daemon.ts';
 import { sha256Of } from '../hash-file.ts';
 import { releasedDaemon } from '../released-daemon.ts';
 import { withUsage } from '../with-usage.ts';

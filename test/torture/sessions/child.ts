@@ -24,38 +24,42 @@ const card = {
   generals: [{ name: GENERAL, specialisations: [], concurrency: 16, capacity: 64 }],
 };
 
-const runtime = createRuntime(silentLogger);
-const { disk, tables } = await openStore({ dir }, { runtime });
-const identity = fakeIdentity(card.peer);
-const meter = silentMeter;
-const journal = new Replica({ card }, { disk, tables, identity, runtime, projections: PROJECTIONS, meter });
-await journal.start();
-journal.onCommit((entries) => {
-  for (const { decoded } of entries)
-    if (decoded.ok && decoded.record.type === 'done') say({ done: decoded.record.eventId });
-});
-const effects = assembleEffects(
-  { self: card.peer },
-  { adapters: { comment: stageAdapter(url) }, journal, tables, runtime, meter },
-);
-const general = new General(
-  { self: card, generals: card.generals },
-  {
-    ...{ journal, tables, runtime, meter },
-    templates: { render: (name) => name },
-    handler: handlerOf(talk(url, () => effects.service)),
-    dispatcher: { offer: () => Promise.reject(new Error('a general offers nothing')), note: () => undefined },
-  },
-);
-await effects.start();
-await general.start();
-for (const [key] of await tables.range('ended')) say({ done: key.split('\u0000', 1)[0] });
-// The channel to the driver keeps the process alive, because this general has no mesh.
-process.on('message', (message: { offer: number }) => void offer(message.offer));
-process.on('disconnect', () => process.exit());
-say({ up: true });
+void main();
 
-async function offer(number: number): Promise<void> {
+async function main(): Promise<void> {
+  const runtime = createRuntime(silentLogger);
+  const { disk, tables } = await openStore({ dir }, { runtime });
+  const identity = fakeIdentity(card.peer);
+  const meter = silentMeter;
+  const journal = new Replica({ card }, { disk, tables, identity, runtime, projections: PROJECTIONS, meter });
+  await journal.start();
+  journal.onCommit((entries) => {
+    for (const { decoded } of entries)
+      if (decoded.ok && decoded.record.type === 'done') say({ done: decoded.record.eventId });
+  });
+  const effects = assembleEffects(
+    { self: card.peer },
+    { adapters: { comment: stageAdapter(url) }, journal, tables, runtime, meter },
+  );
+  const general = new General(
+    { self: card, generals: card.generals },
+    {
+      ...{ journal, tables, runtime, meter },
+      templates: { render: (name) => name },
+      handler: handlerOf(talk(url, () => effects.service)),
+      dispatcher: { offer: () => Promise.reject(new Error('a general offers nothing')), note: () => undefined },
+    },
+  );
+  await effects.start();
+  await general.start();
+  for (const [key] of await tables.range('ended')) say({ done: key.split('\u0000', 1)[0] });
+  // The channel to the driver keeps the process alive, because this general has no mesh.
+  process.on('message', (message: { offer: number }) => void offer(general, message.offer));
+  process.on('disconnect', () => process.exit());
+  say({ up: true });
+}
+
+async function offer(general: General, number: number): Promise<void> {
   const eventId: EventId = eventIdOf('github', `session-${number}`);
   const subject = `acme/app#${number}`;
   const reply = await general.offer(OWNER, {

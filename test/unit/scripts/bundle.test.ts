@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after, before, test } from 'node:test';
-import { bundle } from '../../../scripts/bundle.ts';
+import { bundle } from '../../../scripts/bundle/bundle.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 const scratch = mkdtempSync(join(tmpdir(), 'mindmesh-bundle-'));
@@ -18,9 +18,9 @@ before(async () => {
   rmSync(join(scratch, 'dist'), { recursive: true });
 });
 
-function start(use: string): unknown {
-  const env = { PATH: process.env.PATH, HOME: scratch };
-  return JSON.parse(execFileSync(join(outdir, 'mindmesh.js'), [use], { cwd: scratch, encoding: 'utf8', env }));
+function start(use: string, { home = scratch, args = [] as string[] } = {}): unknown {
+  const env = { PATH: process.env.PATH, HOME: home };
+  return JSON.parse(execFileSync(join(outdir, 'mindmesh.js'), [use, ...args], { cwd: scratch, encoding: 'utf8', env }));
 }
 
 const cases = [
@@ -79,9 +79,20 @@ test('scripts / bundle / a package that cannot be resolved fails the build', asy
   await assert.rejects(bundle({ root, entry, outdir: join(scratch, 'bad') }), /no-such-package/);
 });
 
-test('scripts / bundle / a CommonJS package loaded by import() fails the build, because its names would be gone', async () => {
-  const entry = join(scratch, 'dynamic.ts');
-  symlinkSync(join(root, 'node_modules'), join(scratch, 'node_modules'));
-  writeFileSync(entry, "await import('level');\n");
-  await assert.rejects(bundle({ root, entry, outdir: join(scratch, 'bad') }), /loads .*level.* by import\(\)/);
+test('scripts / bundle / a start keeps its compiled code, which the next one uses as it is', () => {
+  const home = mkdtempSync(join(scratch, 'home-'));
+  const kept = () => globSync(join(home, '.cache/mindmesh/code/*/*')).map((file) => statSync(file).ino);
+  const first = start('rest', { home });
+  const before = kept();
+  assert.equal(before.length, 1);
+  assert.deepEqual(start('rest', { home }), first);
+  assert.deepEqual(kept(), before);
+});
+
+test('scripts / bundle / a custom module is imported, also by code from the cache', () => {
+  const file = join(scratch, 'general.mjs');
+  writeFileSync(file, 'export const customizePrompt = await Promise.resolve(String);\n');
+  for (const _ of ['compiled', 'cached']) {
+    assert.deepEqual(start('own-module', { args: [file] }), { main: true, came: ['customizePrompt'] });
+  }
 });

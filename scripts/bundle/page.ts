@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { brotliCompressSync } from 'node:zlib';
 import type { InlineConfig, Rollup } from 'vite';
 
-const ROOT = resolve(import.meta.dirname, '..');
+const ROOT = resolve(import.meta.dirname, '../..');
 
 /** How Vite sees the dashboard, whether it builds or serves it. */
 export const PAGE_CONFIG: InlineConfig = {

@@ -1,26 +1,30 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Metafile } from 'esbuild';
-import { PAGE_NAME } from '../daemon/dashboard/folder.ts';
+import type { OutputChunk } from 'rolldown';
+import { PAGE_NAME } from '../../daemon/dashboard/folder.ts';
 import { billOfMaterials } from './bill-of-materials.ts';
 import { bundle, COPIED_PACKAGES } from './bundle.ts';
-import { bundlePage } from './bundle-page.ts';
+import { bundlePage } from './page.ts';
 
-const ROOT = join(import.meta.dirname, '..');
+const ROOT = join(import.meta.dirname, '../..');
 
 /** In the folder of the bundle. */
 export const BILL_OF_MATERIALS = 'mindmesh.cdx.json';
 
 /** Bundles the daemon as released: for `npm run build`, end-to-end tests and benchmarks. */
-export async function bundleDaemon(outdir: string): Promise<Metafile> {
-  const result = await bundle({
+export async function bundleDaemon(outdir: string): Promise<readonly OutputChunk[]> {
+  const chunks = await bundle({
     root: ROOT,
     entry: join(ROOT, 'daemon/main.ts'),
     threads: ['daemon/node/listener-thread.ts'],
     outdir,
   });
   const page = await bundlePage(join(outdir, PAGE_NAME));
-  const files = [...Object.keys(result.inputs), ...COPIED_PACKAGES.map((name) => `node_modules/${name}/`), ...page];
+  const files = [
+    ...chunks.flatMap(({ moduleIds }) => moduleIds),
+    ...COPIED_PACKAGES.map((name) => `node_modules/${name}/`),
+    ...page,
+  ];
   await writeFile(join(outdir, BILL_OF_MATERIALS), billOfMaterials(files));
-  return result;
+  return chunks;
 }

@@ -1,0 +1,91 @@
+import { isBuiltin } from 'node:module';
+import { basename, relative } from 'node:path';
+import type { Plugin } from 'rolldown';
+
+export function threadName(file: string): string {
+  return basename(file, '.ts');
+}
+
+/**
+ * Maps `import.meta` so that bundled files find their neighbours as in the repository: `../templates` of
+ * daemon/templates/templates.ts leads to templates/ in both. Only entry points of threads exist there as JavaScript.
+ */
+export function keepSourcePaths(root: string, entry: string, threads: readonly string[]): Plugin {
+  const handler = (source: string, path: string) => {
+    const file = `require('node:path').join(__dirname, '..', ${JSON.stringify(relative(root, path).replaceAll('\\', '/'))})`;
+    const code = threads
+      .reduce((text, thread) => text.replaceAll(`'./${basename(thread)}'`, `'./${threadName(thread)}.js'`), source)
+      .replaceAll('import.meta.main', String(path === entry))
+      .replaceAll('import.meta.url', `require('node:url').pathToFileURL(${file}).href`)
+      .replaceAll('import.meta.filename', file)
+      .replaceAll('import.meta.dirname', `require('node:path').dirname(${file})`)
+      // Nothing is installed beside the bundle.
+      .replaceAll('import.meta.resolve(', 'String(')
+      // See loader.ts.
+      .replaceAll('await import(pathToFileURL(', 'await __import(pathToFileURL(');
+    return { code };
+  };
+  const filter = { id: { include: /\.ts$/, exclude: /node_modules/ }, code: /import\.meta|pathToFileURL/ };
+  return { name: 'keep-source-paths', transform: { filter, handler } };
+}
+
+/** classic-level expects its addon next to its own sources; the bundle has it in prebuilds/, one level above app/. */
+export const useCopiedAddon: Plugin = {
+  name: 'use-copied-addon',
+  load: {
+    filter: { id: /[\\/]classic-level[\\/]binding\.js$/ },
+    handler: () => "module.exports = require('node-gyp-build')(require('node:path').join(__dirname, '..'));",
+  },
+};
+
+const WHOLE = '?whole';
+
+/**
+ * Loads `string-width`, of which the command line contains three versions, only for texts beyond ASCII. Its segmenter
+ * and its patterns for emoji take 35 ms of each process.
+ */
+export const measurePlainTexts: Plugin = {
+  name: 'measure-plain-texts',
+  resolveId: { filter: { id: /\?whole$/ }, handler: (id) => id },
+  load: {
+    filter: { id: /[\\/]string-width[\\/]index\.js(\?whole)?$/ },
+    handler(id) {
+      if (id.endsWith(WHOLE)) return this.fs.readFile(id.slice(0, -WHOLE.length), { encoding: 'utf8' });
+      return `export default (text, options) =>
+        /^[ -~]*$/.test(text) ? text.length : require(${JSON.stringify(id + WHOLE)}).default(text, options);`;
+    },
+  },
+};
+
+/** The bundler would leave what it cannot find to Node, which finds no packages beside the bundle. */
+export const refuseExternals: Plugin = {
+  name: 'refuse-externals',
+  buildEnd(error) {
+    if (error) return;
+    const external = [...this.getModuleIds()].filter((id) => this.getModuleInfo(id)?.code === null && !isBuiltin(id));
+    if (external.length > 0) this.error(`the bundle would still need ${external.join(', ')}`);
+  },
+};
+
+/**
+ * Code that packages load but never call here, as a pattern of its path → what stands in for it. Every route brings its
+ * own zod compilers, only tests inject requests, and templates need no source maps.
+ */
+const UNUSED: readonly (readonly [RegExp, string])[] = [
+  [
+    /[\\/]@fastify[\\/](ajv|fast-json-stringify)-compiler[\\/]index\.js$/,
+    "module.exports = () => () => { throw new Error('the bundle has no compiler for JSON Schema'); };",
+  ],
+  [/[\\/]light-my-request[\\/]index\.js$/, "throw new Error('the bundle cannot inject requests');"],
+  // Handlebars expects this to fail, and then uses its own.
+  [/[\\/]source-map[\\/]source-map\.js$/, "throw new Error('the bundle writes no source maps');"],
+];
+
+/** Leaves out 0.6 MB that every node would keep in memory. */
+export const leaveOutUnused: Plugin = {
+  name: 'leave-out-unused',
+  load: {
+    filter: { id: UNUSED.map(([pattern]) => pattern) },
+    handler: (id) => UNUSED.find(([pattern]) => pattern.test(id))?.[1],
+  },
+};
