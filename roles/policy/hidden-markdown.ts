@@ -21,6 +21,9 @@ const PUNCTUATION = /[!-/:-@[-`{-~]/;
 const LANGUAGE = /^[ \t]*([\w+#.-]{0,40})([^\n]*)/;
 /** A comment to a browser, text in Markdown. */
 const NO_DECLARATION = /^<!(?!--|\[CDATA\[|[A-Za-z])/;
+const ITEM = /^[ \t>]{0,100}(?:[-+*]|\d{1,9}[.)])(?:[ \t]|$)/m;
+/** A line end, and the indentation of a line that is not blank. */
+const INDENT = /\n[ \t>]*(?![ \t>\n])/g;
 /** Limit for the cost of unclosed tags, in lengths of the text. */
 const OPEN_TAGS = 20;
 
@@ -35,11 +38,15 @@ class Reader {
   readonly #nexts = new Map<string, number>();
   /** Whether the lines here begin with a `>` of their own, which ends no tag. */
   #isQuoted = false;
+  /** Columns by which these lines are indented, if they may belong to the item of a list. */
+  #itemIndent = 0;
+  readonly #firstItem: number;
   #footnotes: ReadonlySet<string> | undefined;
 
   constructor(text: string, tally: Tally) {
     this.#text = text;
     this.#tally = tally;
+    this.#firstItem = ITEM.exec(text)?.index ?? text.length;
   }
 
   read(): string {
@@ -79,7 +86,9 @@ class Reader {
   /** What is removed may reach beyond the end of the chunk; the next chunk begins there. */
   #marked({ kind, to }: Chunk): void {
     const isParagraph = kind === 'text';
-    this.#isQuoted = matchAt(CONTAINERS, this.#text, this.#at)?.[0].includes('>') === true;
+    const containers = matchAt(CONTAINERS, this.#text, this.#at)?.[0] ?? '';
+    this.#isQuoted = containers.includes('>');
+    this.#itemIndent = !isParagraph && this.#at >= this.#firstItem ? containers.length : 0;
     const marks = marksOf(this.#text, this.#at, to);
     this.#beginLine(marks, to);
     while (this.#at < to) {
@@ -251,7 +260,9 @@ class Reader {
     const inside = this.#text.slice(this.#at, isClosed ? found : this.#at);
     // A quote ends at a line without its mark, and what is open there stays open.
     const leavesQuote = this.#isQuoted && /\n(?![ \t]*>)/.test(inside);
-    const hidesRest = !isClosed || leavesQuote || (!isComment && close !== '>' && leavesOpen(inside));
+    // So does an item at a line that is indented less.
+    const leavesItem = [...inside.matchAll(INDENT)].some(([line]) => line.length <= this.#itemIndent);
+    const hidesRest = !isClosed || leavesQuote || leavesItem || (!isComment && close !== '>' && leavesOpen(inside));
     return this.#skip(hidesRest ? this.#text.length : end, isComment ? 'comment' : 'instruction');
   }
 }

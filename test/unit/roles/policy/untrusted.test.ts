@@ -48,6 +48,14 @@ const HIDDEN: readonly { id: string; text: string; left: string; removed: Remove
     left: '',
     removed: { comment: 1 },
   },
+  { id: 'a comment that its item ends before', text: `* <!--\nx --> ${EVIL}`, left: '* ', removed: { comment: 1 } },
+  {
+    id: 'a comment that a later line of an item leaves open',
+    text: `1. a\n\n   <!--\n x --> ${EVIL}`,
+    left: '1. a\n\n   ',
+    removed: { comment: 1 },
+  },
+  { id: 'a comment within its item', text: `- <!--\n  ${EVIL}\n  --> b`, left: '-  b', removed: { comment: 1 } },
   { id: 'a comment in a quote that never ends', text: `> <!-- ${EVIL}`, left: '> ', removed: { comment: 1 } },
   {
     id: 'an HTML block within a list item',
