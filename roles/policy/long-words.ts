@@ -17,7 +17,7 @@ export function replaceLongWords(text: string, rewrite: (word: string, at: numbe
     if (!isInWord(text, at)) continue;
     let from = at;
     while (from > kept && isInWord(text, from - 1)) from -= 1;
-    while (isInWord(text, at)) at += 1;
+    while (at < text.length && isInWord(text, at)) at += 1;
     if (at - from < LEAST_WORD_CHARS) continue;
     rewritten += text.slice(kept, from) + rewrite(text.slice(from, at), from);
     kept = at;
@@ -26,5 +26,7 @@ export function replaceLongWords(text: string, rewrite: (word: string, at: numbe
 }
 
 function isInWord(text: string, at: number): boolean {
-  return IS_IN_WORD[text.charCodeAt(at)] === 1;
+  // One read beyond the text or the table makes V8 compile all of them slowly.
+  const code = text.charCodeAt(at);
+  return code < IS_IN_WORD.length && IS_IN_WORD[code] === 1;
 }

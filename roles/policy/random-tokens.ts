@@ -15,12 +15,15 @@ export const RANDOM = 'a random token';
 const PUBLIC =
   /(?:(?:sha-?\d{0,3}|md5|h1|integrity|digest|checksum|fingerprint|nonce|public[ _-]?key|"(?:x|y|n|kid|x5t(?:#S256)?)")["']?\s?[-=:~]\s?["']?|[%@#])$/i;
 const PUBLIC_CHARS = 24;
+/** No shorter word matches either pattern. */
+const LEAST_CHARS = 33;
 
 /**
  * @param word a long word of token characters
  * @param before the text before it
  */
 export function replaceRandom(word: string, before: string, mask: () => string): string {
+  if (word.length < LEAST_CHARS) return word;
   const replace = (token: string, at: number) => {
     const isPublic = PUBLIC.test(`${before}${word.slice(0, at)}`.slice(-PUBLIC_CHARS));
     return isRandom(token) && !isPublic ? mask() : token;
