@@ -5,12 +5,13 @@
 export const NEEDS_MORE_THAN_PACKAGES = ['test/host/', 'test/cluster/', 'test/tailnet/', 'test/browser/'];
 
 /**
- * Order of the folders. Tests that fail fast come first. Of the cluster tests the longest come first, so that no
+ * Order of the folders. Tests that fail fast come first. Of the cluster and host tests the longest come first, so that no
  * processor is idle at the end. All other folders follow.
  */
 const ORDER = [
   ...['test/unit/', 'test/contract/', 'test/sim/', 'test/mesh/', 'test/e2e/'],
-  ...['test/cluster/failing-runs', 'test/cluster/outages/'],
+  ...['daemons', 'agents', 'failing-runs', 'editor', 'outages/', 'tailnet/'].map((name) => `test/cluster/${name}`),
+  ...['packages', 'readme', 'developer'].map((name) => `test/host/${name}`),
 ];
 
 /**

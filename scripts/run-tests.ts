@@ -1,7 +1,7 @@
 // npm test [-- part-of-a-path ...]: runs test files with node:test, and fails if no test ran.
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
-import { join, relative, resolve } from 'node:path';
+import { basename, join, relative, resolve } from 'node:path';
 import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 import { type Batches, batchTests } from './batch-tests.ts';
@@ -17,7 +17,7 @@ const SILENCE_MS = Number(process.env.TEST_SILENCE_MS ?? 600_000);
  * Files that run at the same time. One more than processors, because one of them usually just waits for a process that
  * it started.
  */
-const CONCURRENCY = availableParallelism() + 1;
+const CONCURRENCY = Number(process.env.TEST_CONCURRENCY ?? availableParallelism() + 1);
 
 const SLOW_S = 10;
 
@@ -94,10 +94,14 @@ async function runBatches({ entries: [...files], together }: Batches): Promise<O
 function tellSlowest(stream: ReturnType<typeof run>): void {
   const took: { readonly file: string; readonly seconds: number }[] = [];
   stream.on('test:summary', ({ file, duration_ms }) => {
-    if (file !== undefined) return void took.push({ file: relative('.', file), seconds: duration_ms / 1_000 });
+    if (file !== undefined) return void took.push({ file: nameOf(file), seconds: duration_ms / 1_000 });
     const slowest = took.filter(({ seconds }) => seconds >= SLOW_S).sort((a, b) => b.seconds - a.seconds);
     for (const { file, seconds } of slowest) process.stderr.write(`run-tests: ${Math.round(seconds)} s ${file}\n`);
   });
+}
+
+function nameOf(file: string): string {
+  return file.endsWith('.test.ts') ? relative('.', file) : `${basename(file, '.mjs')} of the unit tests`;
 }
 
 function countTests(

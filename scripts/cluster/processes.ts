@@ -67,6 +67,9 @@ function kill(pid: number): void {
   }
 }
 
+/** For programs in Go: memory is plenty, and processors are not. */
+export const RARE_COLLECTIONS = { GOGC: '400' } as const;
+
 interface StartOptions {
   /** Additional variables. */
   readonly env?: Readonly<Record<string, string>>;
@@ -89,7 +92,7 @@ export function startProcess(
   const files = seesFilesOf === undefined ? [] : [`--mount=/proc/${seesFilesOf}/ns/mnt`];
   const child = spawn('nsenter', [`--net=${network}`, ...files, '--', ...command], {
     detached: true,
-    env: { ...process.env, ...env },
+    env: { ...RARE_COLLECTIONS, ...process.env, ...env },
     stdio: ['ignore', log, log],
   });
   closeSync(log);

@@ -3,6 +3,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { withLock } from '../with-lock.ts';
 import { withUsage } from '../with-usage.ts';
@@ -25,6 +26,8 @@ With KUBECONFIG the tests run on that cluster. To it CLUSTER_LOAD_IMAGE brings i
 
 /** Images are built and a dozen Pods started before a test begins, on a machine that may be busy. */
 const TIME = { TEST_TIMEOUT_MS: '600000' };
+/** Half of the time, these tests wait for probes and for Pods. */
+const AT_ONCE = { TEST_CONCURRENCY: String(availableParallelism() + 2) };
 
 process.exitCode = await withUsage(USAGE, () => {
   const { values, positionals } = parseArgs({
@@ -65,7 +68,7 @@ async function runOnOwnCluster(runner: readonly string[], keep: boolean): Promis
 
 /** Runs the tests. They receive a ctrl-C directly; this process outlives them. */
 async function run([program = '', ...args]: readonly string[], env: Readonly<Record<string, string>>): Promise<number> {
-  const child = spawn(program, args, { stdio: 'inherit', env: { ...TIME, ...process.env, ...env } });
+  const child = spawn(program, args, { stdio: 'inherit', env: { ...TIME, ...AT_ONCE, ...process.env, ...env } });
   const forward = () => child.kill('SIGTERM');
   process.once('SIGTERM', forward);
   const [code] = await once(child, 'close');

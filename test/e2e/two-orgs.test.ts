@@ -100,7 +100,10 @@ describe('mindmesh dev --orgs 2', () => {
     assert.equal((await explain('globex-orchestrator', id)).title, '');
     const told = mindmesh('audit', '--socket', report.sockets['globex-orchestrator'] ?? '');
     assert.match(told.stdout, /read-partner-text/);
-    const found = spawnSync('grep', ['-rl', mark, join(report.dir, 'globex')], { encoding: 'utf8' });
+    const found = await waitFor('a search during which no file is removed', () => {
+      const searched = spawnSync('grep', ['-rl', mark, join(report.dir, 'globex')], { encoding: 'utf8' });
+      return searched.stderr === '' || searched.stdout !== '' ? searched : undefined;
+    });
     assert.deepEqual([found.stdout, found.status], ['', 1]);
     const atAcme = spawnSync('grep', ['-rl', mark, join(report.dir, 'acme')], { encoding: 'utf8' });
     assert.notEqual(atAcme.stdout, '');

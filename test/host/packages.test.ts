@@ -78,8 +78,8 @@ describe('what people install', () => {
   it('host / packages / the one file, without any Node', async () => {
     const cache = join(dir, 'cache');
     await answersSample(['env', `XDG_CACHE_HOME=${cache}`, named('-linux-')]);
-    const [unpacked = '', ...rest] = readdirSync(join(cache, 'mindmesh'));
-    assert.deepEqual(rest, []);
+    const [unpacked = '', ...rest] = readdirSync(join(cache, 'mindmesh')).sort();
+    assert.deepEqual(rest, ['code']);
     const size = sizeOf(join(cache, 'mindmesh', unpacked));
     assert.ok(size < 160 * MEGABYTE, `${size} bytes with Node`);
   });
@@ -100,6 +100,7 @@ describe('what people install', () => {
     const parts = printed.split(/^== (.*)\n/m);
     const said = (title: string) => parts[parts.indexOf(title) + 1] ?? assert.fail(`${title}: ${printed}`);
     assert.match(said('status'), /is ready: aggregator, orchestrator, general/);
+    assert.match(said('cached'), /^run$/m);
     assert.match(said('user'), /^mindmesh$/m);
     assert.match(said('stopped'), /code=exited, status=0\/SUCCESS/);
     assert.match(said('upgraded'), /^active$/m);
@@ -119,7 +120,7 @@ describe('what people install', () => {
     for (const name of ['node', 'libp2p', 'zod', 'preact', 'classic-level', '@vscode/tree-sitter-wasm']) {
       assert.ok(names.includes(name), name);
     }
-    for (const name of ['esbuild', 'typescript', 'playwright-core']) assert.ok(!names.includes(name), name);
+    for (const name of ['rolldown', 'typescript', 'playwright-core']) assert.ok(!names.includes(name), name);
   });
 });
 
@@ -161,6 +162,7 @@ dpkg --install /root/mindmesh.deb
 systemctl enable --now mindmesh
 for try in $(seq 100); do mindmesh status > status || true; grep -q 'is ready' status && break; done
 echo '== status'; cat status
+echo '== cached'; ls /var/cache/mindmesh/code/*
 echo '== user'; ps -o user:20= -C node-MainThread
 systemctl stop mindmesh
 echo '== stopped'; systemctl status mindmesh --no-pager || true
@@ -173,7 +175,7 @@ for try in $(seq 300); do grep -q 'have answered' dev && break; sleep 0.1; done
 kill -INT $!; wait $! || true
 echo '== dev'; cat dev
 dpkg --purge mindmesh
-echo '== purged'; ls -d /etc/mindmesh /var/lib/mindmesh /usr/lib/mindmesh 2>/dev/null || echo nothing
+echo '== purged'; ls -d /etc/mindmesh /var/lib/mindmesh /var/cache/mindmesh /usr/lib/mindmesh 2>/dev/null || echo nothing
 `;
 
 /** Adds up the files below a folder. */

@@ -3,6 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { setInterval } from 'node:timers/promises';
 import type { Child, Launcher } from '../../daemon/dev/child.ts';
 import type { RoleName } from '../../protocols/names.ts';
 import type { PeerView } from '../../protocols/operator.ts';
@@ -138,7 +139,9 @@ describe('tailnet / discovery', { timeout: 900_000 }, () => {
     await stop('general');
     start('general');
     await waitFor('the general is back', () => haveFound(['aggregator', 'general', 'orchestrator']), 60_000);
-    while (Date.now() < end) {
+    // An event every two seconds: back to back they would take both processors.
+    for await (const _ of setInterval(2_000)) {
+      if (Date.now() > end) break;
       const event = node('aggregator').post();
       await waitFor('the event is done', () => isDone(event), 30_000);
       assert.ok(await haveFound(['aggregator', 'general', 'orchestrator']));
