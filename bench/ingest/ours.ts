@@ -6,6 +6,9 @@ import { DevMesh } from '../../daemon/dev/mesh.ts';
 import { DEV_NODES, filesOf } from '../../daemon/dev/plan.ts';
 import { STORE_FOLDER } from '../../daemon/node/core.ts';
 import { openStore } from '../../daemon/store/level.ts';
+import { PROJECTIONS } from '../../roles/replica/projections.ts';
+import { Projector } from '../../roles/replica/projector.ts';
+import { catchUpProjections } from '../../roles/replica/rebuild.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { buildSlowSync } from '../shim/build-shim.ts';
 import type { Target } from './target.ts';
@@ -94,6 +97,8 @@ async function countMissing(mesh: DevMesh, name: string, acknowledged: readonly 
   const log = { debug() {}, info() {}, warn() {}, error() {}, child: () => log };
   const store = await openStore({ dir: join(filesOf(mesh.node(name).dir).data, STORE_FOLDER) }, { runtime: { log } });
   try {
+    const projector = new Projector({ self: mesh.node(name).peer, projections: PROJECTIONS, onFault: () => {} });
+    await catchUpProjections({ ...store, projector });
     return acknowledged.filter((id) => store.tables.get('ids', `github:${id}`) === undefined).length;
   } finally {
     await store.close();

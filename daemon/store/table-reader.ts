@@ -42,7 +42,9 @@ export class LevelTables implements BulkTables {
     if (this.#absence?.isRangeAbsent(table, prefix)) return [];
     const bounds = {
       ...this.#options,
-      ...(after !== undefined && after >= prefix ? { gt: after } : { gte: prefix }),
+      ...(after !== undefined && Buffer.compare(Buffer.from(after), Buffer.from(prefix)) >= 0
+        ? { gt: after }
+        : { gte: prefix }),
       ...(prefix !== '' && { lt: endOf(prefix) }),
       ...(limit !== undefined && { limit }),
     };

@@ -98,7 +98,8 @@ export class Inbox {
    */
   async accept(task: InboxTask, attempt?: number): Promise<void> {
     const { eventId, slot, general, subject, number, priority, owner, event } = task;
-    const isHere = getRow(this.#parts.tables, 'ids', eventId) !== undefined;
+    const { journal, tables } = this.#parts;
+    const isHere = journal.isArriving?.(eventId) === true || getRow(tables, 'ids', eventId) !== undefined;
     const record: AcceptedRecord = {
       ...this.#head({ eventId, slot }),
       type: 'accepted',
@@ -110,7 +111,7 @@ export class Inbox {
       ...(!isHere && { event }),
       ...(attempt !== undefined && { attempt }),
     };
-    await this.#parts.journal.append(record);
+    await journal.append(record);
   }
 
   /** Returns the executions that have begun, as far as this node knows. */

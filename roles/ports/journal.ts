@@ -1,4 +1,4 @@
-import type { Epoch, Position } from '../../protocols/ids.ts';
+import type { Epoch, EventId, Position } from '../../protocols/ids.ts';
 import type { Decoded, MeshRecord } from '../../protocols/record.ts';
 
 /** A synced record on this disk, own or replicated. */
@@ -28,6 +28,8 @@ export interface Journal {
    * Called after each commit with its records, in commit order. A listener that throws is a bug and ends the process.
    */
   onCommit(listener: (entries: readonly Committed[]) => void): void;
+  /** Whether another node's record of this event will be synced here no later than a record that is appended now. */
+  isArriving?(id: EventId): boolean;
   /** Returns one record, own or replicated; undefined if it is not here. */
   read(position: Position): Promise<Decoded | undefined>;
 }

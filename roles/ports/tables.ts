@@ -1,5 +1,5 @@
 /**
- * Projections: tables that are written in the same batch as the records they come from and can be rebuilt from the logs
+ * Projections: tables that are written with the records they come from, or later, and can be rebuilt from the logs
  * (L9). Keys are text, ordered by their UTF-8 bytes, with parts joined by U+0000. Values are JSON;
  * roles/replica/rows.ts has the schemas of all rows.
  */
@@ -176,6 +176,8 @@ export interface Tables {
    * cached.
    */
   get(table: TableName, key: string): unknown;
+  /** Returns a row if it is still in memory as this process made it, so that it needs no check. It must not be changed. */
+  held?(table: TableName, key: string): unknown;
   /** Returns rows in key order. */
   range(table: TableName, range?: Range): Promise<Rows>;
 }

@@ -5,9 +5,10 @@ import type { Disk } from '../ports/disk.ts';
 import type { Committed } from '../ports/journal.ts';
 import type { Identity, Meter, Runtime } from '../ports/runtime.ts';
 import type { TableOp } from '../ports/tables.ts';
-import type { CachedRows } from './cached-rows.ts';
+import type { BufferedRows } from './buffered-rows.ts';
 import { signHead } from './chain.ts';
 import { Draft } from './draft.ts';
+import type { FlushRule } from './flush-rule.ts';
 import { contentOf, entriesOf, type GroupContent, type Item } from './group.ts';
 import type { OwnLog } from './own-log.ts';
 import type { Projector } from './projector.ts';
@@ -20,7 +21,8 @@ export interface GroupWriterParts {
   readonly runtime: Runtime;
   readonly meter: Meter;
   readonly own: OwnLog;
-  readonly rows: CachedRows;
+  readonly rows: BufferedRows;
+  readonly flushRule: FlushRule;
   readonly projector: Projector;
   readonly writers: Writers;
   /** Whether items wait behind the group that is being written. */
@@ -31,7 +33,7 @@ export interface GroupWriterParts {
 
 type JoinListener = (entries: readonly Committed[]) => readonly MeshRecord[];
 
-/** Writes commit groups: records of any log and the table rows made from them, in one synced batch. */
+/** Writes commit groups: records of any log in one synced batch, now and then with the table rows made so far. */
 export class GroupWriter {
   readonly #parts: GroupWriterParts;
   readonly #joinListeners: JoinListener[] = [];
@@ -46,7 +48,7 @@ export class GroupWriter {
   }
 
   async write(items: readonly Item[]): Promise<void> {
-    const { disk, identity, meter, rows, runtime, writers, written } = this.#parts;
+    const { disk, flushRule, identity, meter, rows, runtime, writers, written } = this.#parts;
     const started = runtime.monotonic();
     const read = (item: Item) => entriesOf(item, writers);
     const entries = items.flatMap(read);
@@ -56,8 +58,11 @@ export class GroupWriter {
     );
     const { batches, floors } = content;
     const ops = this.#opsOf(content);
-    await disk.commit({ batches, floors, ops });
-    rows.written(ops);
+    const isFlush = flushRule.isDue(content, rows.size + ops.length);
+    if (isFlush || batches.length > 0)
+      await disk.commit({ batches, floors, ops: isFlush ? rows.waitingWith(ops) : [] });
+    rows.add(ops);
+    if (isFlush) rows.written();
     measureCommit(meter, content.entries, runtime.monotonic() - started);
     written(content);
   }

@@ -1,6 +1,6 @@
 import { type LogId, logKey, type Position } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/log-chain.ts';
-import type { MeshRecord } from '../../protocols/record.ts';
+import { type Decoded, decodeRecord, type MeshRecord } from '../../protocols/record.ts';
 import type { Batch } from '../ports/disk.ts';
 import type { Committed } from '../ports/journal.ts';
 import type { TableOp } from '../ports/tables.ts';
@@ -25,6 +25,8 @@ export interface ReceivedItem extends GroupItem {
   readonly batch: Batch;
   /** True if only its records are written for now, and its rows later. */
   readonly deferred: boolean;
+  /** Its records, before it is known whether they count. Absent if it is deferred. */
+  readonly decoded?: readonly Decoded[];
 }
 
 /** A deferred batch whose rows are written now. Its records are already on disk. */
@@ -46,7 +48,7 @@ interface FloorItem extends GroupItem {
 /** Computes rows that depend on other rows. */
 export type Change = (rows: RowReader) => readonly TableOp[];
 
-/** Rows that belong to no record. */
+/** Rows that belong to no record. All rows that wait are written with them. */
 interface NoteItem extends GroupItem {
   readonly kind: 'note';
   readonly ops: readonly TableOp[];
@@ -69,6 +71,8 @@ export interface GroupContent {
   readonly projected: readonly SignedHead[];
   readonly entries: readonly Committed[];
   readonly ops: readonly TableOp[];
+  /** True even if they have no rows. */
+  readonly hasNotes: boolean;
   readonly changes: readonly Change[];
 }
 
@@ -92,6 +96,7 @@ export function contentOf(
     projected: [...projected.map(({ head }) => head), ...jumps],
     entries,
     ops: items.flatMap((item) => (item.kind === 'note' ? item.ops : [])),
+    hasNotes: items.some(({ kind }) => kind === 'note'),
     changes: floors.map(({ change }) => change).filter((change) => change !== undefined),
   };
 }
@@ -114,7 +119,7 @@ export function entriesOf(item: Item, writers: Writers): Committed[] {
       return [{ position, decoded: writers.judge(position, { ok: true, record: item.record }), own: true }];
     }
     case 'received':
-      return item.deferred ? [] : entriesOfBatch(item.batch, writers);
+      return item.deferred ? [] : entriesOfBatch(item.batch, writers, item.decoded);
     case 'late':
       return entriesOfBatch(item.batch, writers);
     case 'floor':
@@ -124,9 +129,13 @@ export function entriesOf(item: Item, writers: Writers): Committed[] {
   }
 }
 
-function entriesOfBatch({ head, from, records }: Batch, writers: Writers): Committed[] {
-  return records.map((bytes, i) => {
+function entriesOfBatch(
+  { head, from, records }: Batch,
+  writers: Writers,
+  decoded: readonly Decoded[] = records.map(decodeRecord),
+): Committed[] {
+  return decoded.map((each, i) => {
     const position: Position = { origin: head.origin, epoch: head.epoch, seq: from + i };
-    return { position, decoded: writers.read(position, bytes), own: false };
+    return { position, decoded: writers.judge(position, each), own: false };
   });
 }

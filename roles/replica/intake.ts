@@ -1,6 +1,7 @@
 import { MeshError } from '../../protocols/errors.ts';
 import { logKey, type PeerId } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/log-chain.ts';
+import { decodeRecord } from '../../protocols/record.ts';
 import type { Batch, Disk } from '../ports/disk.ts';
 import type { Identity } from '../ports/runtime.ts';
 import type { Backlog } from './backlog.ts';
@@ -57,6 +58,7 @@ export class Intake {
         kind: 'received',
         batch: fit.batch,
         deferred,
+        ...(!deferred && { decoded: records.map(decodeRecord) }),
         records: deferred ? 0 : records.length,
         bytes: bytesOf(records),
       },

@@ -1,11 +1,4 @@
-import {
-  compareText,
-  EpochSchema,
-  type EventId,
-  PeerIdSchema,
-  type Position,
-  type SlotId,
-} from '../../protocols/ids.ts';
+import { compareText, type EventId, type LogId, type Position, type SlotId } from '../../protocols/ids.ts';
 import type { MeshRecord, RecordType } from '../../protocols/record.ts';
 import type { Tables } from '../ports/tables.ts';
 import { getRow, type Row } from './rows.ts';
@@ -65,7 +58,8 @@ function isWithin(group: Group, { types, slot }: Within): boolean {
   return (types === undefined || types.some((each) => each === type)) && (slot === undefined || slot === ofSlot);
 }
 
-function logOf(group: Group) {
+function logOf(group: Group): LogId {
   const [, , origin, epoch] = group.split(' ');
-  return { origin: PeerIdSchema.parse(origin), epoch: EpochSchema.parse(epoch) };
+  // `withPlace` wrote them from a position.
+  return { origin, epoch } as LogId;
 }

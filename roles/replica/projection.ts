@@ -17,6 +17,12 @@ export interface RowReader {
   get<T extends TableName>(table: T, key: string): Row<T> | undefined;
 }
 
+export interface Project {
+  (entry: Entry, rows: RowReader): readonly TableOp[];
+  /** Types of the records that it needs to see. Default: all, and those that cannot be read. */
+  readonly types?: readonly string[];
+}
+
 /**
  * Tables derived from the logs (L9). Each log arrives in its own order, but logs interleave in any order, and the rows
  * must be the same after every interleaving. So a projection keeps what is lowest, newest or a sum, never what came
@@ -28,7 +34,7 @@ export interface Projection {
   readonly version: number;
   /** Tables that only this projection writes. It reads no others, so that each projection can be rebuilt on its own. */
   readonly tables: readonly TableName[];
-  project(entry: Entry, rows: RowReader): readonly TableOp[];
+  readonly project: Project;
   /** Rows that a rebuild keeps because their records lie below a floor (L5). Default: none. */
   keeps?(table: TableName, key: string, row: unknown, isCut: (position: Position) => boolean): boolean;
 }
@@ -56,8 +62,8 @@ export type Handlers = {
 };
 
 /** Returns a `project` function that calls the handler for the record's type and ignores records without one. */
-export function byType(handlers: Handlers): Projection['project'] {
-  return ({ decoded, position, mine }, rows) => {
+export function byType(handlers: Handlers): Project {
+  const project: Project = ({ decoded, position, mine }, rows) => {
     if (!decoded.ok) return [];
     const { record } = decoded;
     // Key and record have the same type, but TypeScript cannot follow that through the union.
@@ -66,6 +72,7 @@ export function byType(handlers: Handlers): Projection['project'] {
       | undefined;
     return handler?.({ position, record, mine }, rows) ?? [];
   };
+  return Object.assign(project, { types: Object.keys(handlers) });
 }
 
 export function put<T extends TableName>(table: T, key: string, value: Row<T>): TableOp {

@@ -16,6 +16,7 @@ export interface ProjectorOptions {
 /** Applies the projections to records that become part of a draft. */
 export class Projector {
   readonly #options: ProjectorOptions;
+  readonly #byType = new Map<string, readonly Projection[]>();
 
   constructor(options: ProjectorOptions) {
     this.#options = options;
@@ -28,7 +29,7 @@ export class Projector {
   /** @param seen how many records of this log each projection has processed. Absent: none. */
   project(position: Position, decoded: Decoded, draft: Draft, seen?: Row<'positions'>): void {
     const entry = { position, decoded, mine: position.origin === this.#options.self };
-    for (const projection of this.#options.projections) {
+    for (const projection of this.#concerned(decoded.ok ? decoded.record.type : '')) {
       if (seen && (seen[projection.name] ?? 0) > position.seq) continue;
       try {
         draft.apply(projection.project(entry, draft));
@@ -46,5 +47,13 @@ export class Projector {
     const lengths = this.#options.projections.map(({ name }) => [name, Math.max(length, seen[name] ?? 0)]);
     const row = Object.fromEntries(lengths);
     return put('positions', tableKey(log.origin, log.epoch), row);
+  }
+
+  #concerned(type: string): readonly Projection[] {
+    const known = this.#byType.get(type);
+    if (known !== undefined) return known;
+    const concerned = this.#options.projections.filter(({ project }) => project.types?.includes(type) ?? true);
+    this.#byType.set(type, concerned);
+    return concerned;
   }
 }

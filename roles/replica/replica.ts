@@ -9,11 +9,13 @@ import type { Committed, Journal } from '../ports/journal.ts';
 import type { Identity, Meter, Runtime } from '../ports/runtime.ts';
 import { type BulkTables, type TableOp, tableKey } from '../ports/tables.ts';
 import type { WriterCredentials } from '../ports/writer-credentials.ts';
+import { ArrivingEvents } from './arriving-events.ts';
 import { Backlog } from './backlog.ts';
-import { CachedRows } from './cached-rows.ts';
+import { BufferedRows } from './buffered-rows.ts';
 import { bytesOf } from './check-batch.ts';
 import { CommitQueue } from './commit-group.ts';
 import { datedAfter } from './dated-after.ts';
+import { FlushRule } from './flush-rule.ts';
 import type { Change, GroupContent, Item } from './group.ts';
 import { GroupWriter } from './group-writer.ts';
 import { type Digest, Heads, type LogEnd } from './heads.ts';
@@ -38,6 +40,8 @@ export interface ReplicaOptions {
    * for `node.retention`.
    */
   readonly keepMs?: number;
+  /** Most table rows that wait in memory. With 0, every group writes its own. */
+  readonly waitingRows?: number;
 }
 
 export interface ReplicaParts {
@@ -62,6 +66,9 @@ export interface ReplicaParts {
 export type Applied = 'applied' | 'known' | 'gap' | 'quarantined';
 
 const KEEP_MS = 7 * 24 * 60 * 60_000;
+/** Writing them holds up the log for some 10 ms; more would save little. */
+const WAITING_ROWS = 4_096;
+const FLUSH: Item = { kind: 'note', ops: [], records: 0, bytes: 0 };
 const READ = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
 
 /** Holds every log that this node has, including its own, and the tables made from them (L1–L9). */
@@ -70,8 +77,9 @@ export class Replica implements Journal {
   readonly #heads = new Heads();
   readonly #queue: CommitQueue<Item>;
   readonly #own: OwnLog;
-  readonly #rows: CachedRows;
+  readonly #rows: BufferedRows;
   readonly #intake: Intake;
+  readonly #arriving: ArrivingEvents;
   readonly #projector: Projector;
   readonly #writer: GroupWriter;
   readonly #backlog: Backlog;
@@ -88,11 +96,12 @@ export class Replica implements Journal {
   constructor(options: ReplicaOptions, parts: ReplicaParts) {
     const { identity, runtime, disk, projections, epochAfter, redact } = parts;
     this.#parts = parts;
-    this.#rows = new CachedRows(parts.tables);
+    this.#rows = new BufferedRows(parts.tables);
     this.#queue = new CommitQueue({ soon: runtime.soon }, (items) => this.#commit(items));
     const { credentials, tables } = parts;
     const writers = new Writers(credentials);
     this.writers = writers;
+    this.#arriving = new ArrivingEvents(writers);
     this.#own = new OwnLog(options.card, {
       ...{ heads: this.#heads, identity, runtime, epochAfter, redact, credentials, writers },
     });
@@ -103,9 +112,10 @@ export class Replica implements Journal {
       project: (batch) => this.#projectLate(batch),
       onFailure: (error) => this.#fail(error),
     });
-    this.#renounced = new RenouncedLogs({ journal: this, tables, runtime });
+    this.#renounced = new RenouncedLogs({ journal: this, tables: this.#rows, runtime });
     const note = (ops: readonly TableOp[]) => this.note(ops);
-    this.#oldEvents = new OldEvents({ keepMs: options.keepMs ?? KEEP_MS }, { journal: this, tables, runtime, note });
+    const { keepMs = KEEP_MS } = options;
+    this.#oldEvents = new OldEvents({ keepMs }, { journal: this, tables: this.#rows, runtime, note });
     this.#intake = new Intake({ heads: this.#heads, own: this.#own, disk, identity, backlog: this.#backlog });
     this.#projector = new Projector({
       self: identity.peer,
@@ -124,12 +134,13 @@ export class Replica implements Journal {
     this.#writer = new GroupWriter({
       ...{ disk, identity, runtime, writers, meter: parts.meter },
       ...{ own: this.#own, rows: this.#rows, projector: this.#projector },
+      flushRule: new FlushRule(options.waitingRows ?? WAITING_ROWS, runtime, () => void this.#flush()),
       isAnyWaiting: () => this.#queue.isAnyWaiting,
       written: (content) => this.#tell(content),
     });
   }
 
-  /** Tables for readers, with recent rows in memory: most reads are for rows written a moment ago. */
+  /** Tables for readers. Those on disk may lack the newest rows. */
   get tables(): BulkTables {
     return this.#rows;
   }
@@ -160,11 +171,12 @@ export class Replica implements Journal {
     for (const { log, quarantined } of this.#heads.all()) if (quarantined) void this.renounce(log);
   }
 
-  /** Accepts no more records, and resolves once those that were accepted are synced. */
+  /** Accepts no more records, and resolves once those that were accepted are synced, with their rows. */
   async stop(): Promise<void> {
     this.#state = 'stopped';
     this.#backlog.stop();
     await this.#queue.idle();
+    if (this.#rows.size > 0) await this.#flush();
   }
 
   async append(record: MeshRecord, encoded?: Uint8Array): Promise<Position> {
@@ -189,7 +201,7 @@ export class Replica implements Journal {
     const admitted = this.#intake.admit(batch, from);
     switch (admitted.kind) {
       case 'next':
-        await this.#queue.add(admitted.item);
+        await this.#arriving.until(this.#queue.add(admitted.item), admitted.item);
         return 'applied';
       case 'doubt':
         return this.#examine(batch, from);
@@ -278,6 +290,10 @@ export class Replica implements Journal {
     return this.#heads.get(log)?.floor;
   }
 
+  isArriving(id: EventId): boolean {
+    return this.#arriving.has(id);
+  }
+
   beforeCommit(listener: (entries: readonly Committed[]) => readonly MeshRecord[]): void {
     this.#writer.beforeCommit(listener);
   }
@@ -356,12 +372,15 @@ export class Replica implements Journal {
   }
 
   stats(): ReplicaStats {
-    return statsOf({ heads: this.#heads, own: this.#own.log, tables: this.#parts.tables });
+    return statsOf({ heads: this.#heads, own: this.#own.log, tables: this.#rows });
   }
 
   async #commit(items: readonly Item[]): Promise<void> {
     try {
-      if (items[0]?.kind === 'review') return await this.#review.run();
+      if (items[0]?.kind === 'review') {
+        if (this.#rows.size > 0) await this.#writer.write([FLUSH]);
+        return await this.#review.run();
+      }
       await this.#writer.write(items);
       if (this.#review.isDue) this.#review.soon();
       const deferred = items.flatMap((item) => (item.kind === 'received' && item.deferred ? [item.batch] : []));
@@ -370,6 +389,11 @@ export class Replica implements Journal {
       this.#fail(error);
       throw error;
     }
+  }
+
+  /** Never rejects: a failed write ends the process. */
+  #flush(): Promise<void> {
+    return this.#queue.add(FLUSH).catch(() => {});
   }
 
   #tell({ ends, floors, entries }: GroupContent): void {

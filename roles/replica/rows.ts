@@ -266,8 +266,12 @@ export type Row<T extends TableName> = z.infer<(typeof ROWS)[T]>;
 const PARSERS = new Map(Object.entries(ROWS).map(([table, schema]) => [table, compiled<z.ZodType>(schema)]));
 
 /** Returns a typed row; undefined if there is none, or if it has the shape of another build (a rebuild rewrites it). */
-export function getRow<T extends TableName>(tables: Pick<Tables, 'get'>, table: T, key: string): Row<T> | undefined {
-  return decodeRow(table, tables.get(table, key));
+export function getRow<T extends TableName>(
+  tables: Pick<Tables, 'get' | 'held'>,
+  table: T,
+  key: string,
+): Row<T> | undefined {
+  return (tables.held?.(table, key) as Row<T> | undefined) ?? decodeRow(table, tables.get(table, key));
 }
 
 /** Returns rows in key order, without those of another shape. */

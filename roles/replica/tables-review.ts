@@ -2,14 +2,14 @@ import { logKey } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/log-chain.ts';
 import { LIMITS } from '../../protocols/names.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import type { CachedRows } from './cached-rows.ts';
+import type { BufferedRows } from './buffered-rows.ts';
 import { positionKey, put, remove } from './projection.ts';
 import { type RebuildParts, rebuildProjections } from './rebuild.ts';
 import { getRow } from './rows.ts';
 import { JUDGED_BY, type Requirement, type Writers } from './writers.ts';
 
 export interface TablesReviewParts extends RebuildParts {
-  readonly rows: CachedRows;
+  readonly rows: BufferedRows;
   readonly writers: Writers;
   readonly runtime: Pick<Runtime, 'log' | 'after'>;
   /** Whether the tables cover every synced record. */
@@ -62,7 +62,7 @@ export class TablesReview {
     else alone().then(again, () => {});
   }
 
-  /** Nothing else may write meanwhile. Readers see the tables as they were. */
+  /** No row may wait, and nothing else may write meanwhile. Readers see the tables as they were. */
   async run(): Promise<void> {
     const { disk, rows, runtime, writers } = this.#parts;
     const { judgedBy } = writers;

@@ -74,7 +74,7 @@ export async function bootGeneral(options: BootOptions = {}) {
   const runtime = manualRuntime({ seed: ++boots, clock: options.clock ?? new ManualClock() });
   const meter = countingMeter();
   const parts = { disk, tables: disk, identity: fakeIdentity(card.peer), runtime, projections: PROJECTIONS, meter };
-  const replica = new Replica({ card }, parts);
+  const replica = new Replica({ card, waitingRows: 0 }, parts);
   await replica.start();
   const notes: { readonly to: string; readonly note: Note }[] = [];
   const journal = mortal(replica, options.death);

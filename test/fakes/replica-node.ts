@@ -25,6 +25,8 @@ export interface ReplicaNodeOptions {
   readonly runtime?: ManualRuntime;
   readonly projections?: readonly Projection[];
   readonly keepMs?: number | undefined;
+  /** Default 0, so that tests find every row on the disk. */
+  readonly waitingRows?: number;
   readonly credentials?: WriterCredentials | undefined;
 }
 
@@ -36,12 +38,13 @@ export function replicaNode(name: string, options: ReplicaNodeOptions = {}): Rep
     projections = PROJECTIONS,
     keepMs,
     credentials,
+    waitingRows = 0,
   } = options;
   const card = cardOf(name);
   const identity = fakeIdentity(card.peer);
   const meter = countingMeter();
   const replica = new Replica(
-    { card, ...(keepMs !== undefined && { keepMs }) },
+    { card, waitingRows, ...(keepMs !== undefined && { keepMs }) },
     { disk, tables: disk, identity, runtime, projections, meter, ...(credentials && { credentials }) },
   );
   return { peer: card.peer, card, replica, disk, runtime, identity, meter };

@@ -176,7 +176,10 @@ export class SimMesh {
   #build(card: NodeCard, runtime: ManualRuntime, disk: MemoryDisk): Boot {
     const meter = countingMeter();
     const identity = fakeIdentity(card.peer);
-    const replica = new Replica({ card }, { disk, tables: disk, identity, runtime, projections: PROJECTIONS, meter });
+    const replica = new Replica(
+      { card, waitingRows: 0 },
+      { disk, tables: disk, identity, runtime, projections: PROJECTIONS, meter },
+    );
     const mesh = this.#bus.mesh(card.peer);
     const roster = new MeshRoster({ self: card.peer }, { mesh, runtime });
     const dispatcher = this.#dispatcher(card.peer);

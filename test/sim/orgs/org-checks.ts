@@ -16,6 +16,7 @@ export function areConverged(world: OrgWorld): boolean {
 function problemIn(hosts: readonly OrgHost[]): string | undefined {
   for (const { spec, node, disk } of hosts) {
     if (node === undefined) return `${spec.name} does not run`;
+    if (disk.wasAhead || !disk.isProjected) return `the tables of ${spec.name} do not match its logs`;
     const [[open] = []] = disk.rows('open');
     if (open !== undefined) return `${open} is open at ${spec.name}`;
     if (disk.size('inbox') > 0) return `${spec.name} has tasks in its inbox`;

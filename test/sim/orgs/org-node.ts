@@ -162,7 +162,8 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
     const counter = new OfferCounter(within);
     const codes = new LentCodes({ ...within, mayRun: () => true });
     const core = { card, replica, blobs, runtime, dispatcher, announcer, late, roster, metrics: meter };
-    const openFor = (from: string) => disk.rows('open', { prefix: `org-${from}:` }).length;
+    const openFor = (from: string) =>
+      disk.eventIds().filter((id) => id.startsWith(`org-${from}:`) && tables.get('open', id) !== undefined).length;
     const credentials = plantedCredentials(plant, membership.credentials);
     const planted = plantedPolicy(plant, policy, openFor);
     work = composeOrgWork(

@@ -5,7 +5,7 @@ import { asMeshError, hasCode, MeshError } from '../../../protocols/errors.ts';
 import { Approvals } from '../../../roles/operator/approvals.ts';
 import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
 import { dayOf } from '../../../roles/replica/project-usage.ts';
-import type { Row } from '../../../roles/replica/rows.ts';
+import { getRow } from '../../../roles/replica/rows.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 import { MemoryBlobs } from '../../fakes/memory-blobs.ts';
 import { type Chance, chanceOf } from '../whole/chance.ts';
@@ -437,9 +437,12 @@ export class OrgWorld {
 
 function standpointOf(host: OrgHost | undefined): Standpoint | undefined {
   if (host?.node === undefined) return undefined;
+  const { tables } = host.node.replica;
   const broughtBy = (org: string, day: string) =>
-    host.disk.rows('ids', { prefix: `org-${org}:` }).flatMap(([id, value]) => {
-      const { at, origin } = value as Row<'ids'>;
+    host.disk.eventIds().flatMap((id) => {
+      const row = id.startsWith(`org-${org}:`) ? getRow(tables, 'ids', id) : undefined;
+      if (row === undefined) return [];
+      const { at, origin } = row;
       // An event that follows an approval is the same task.
       return dayOf(at) !== day || id.endsWith('.approved') ? [] : [{ id, isOwn: origin === host.identity.peer }];
     });

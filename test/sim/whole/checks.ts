@@ -30,7 +30,7 @@ const SHARED_TABLES = Object.values(PROJECTION_TABLES).filter((table) => !OWN_TA
 /** Whether all nodes are ready and have the same logs, and nothing is open or in progress. */
 export function isConverged({ mode }: Schedule, world: World, observer: Observer): boolean {
   const hosts = [...world.hosts.values()];
-  if (!hosts.every(isReady)) return false;
+  if (!hosts.every((host) => isReady(host) && host.disk.isProjected)) return false;
   if (hosts.some(({ node, disk }) => node === undefined || disk.size('open') > 0 || disk.size('inbox') > 0))
     return false;
   if (world.github.comments.size > observer.done.size) return false;
@@ -79,6 +79,7 @@ export function violationsOf(schedule: Schedule, world: World, observer: Observe
     ...open(world, observer),
     ...undone(observer),
     ...different(schedule, world),
+    ...tablesAstray(world),
     ...world.github.branches.overwrites.map(({ branch, lost, key }) => ({
       count: 'lockViolations' as const,
       what: `${key} pushed to ${branch} over ${lost.sha} of ${lost.key ?? 'a person'}, which it had not seen`,
@@ -200,6 +201,14 @@ function believed({ faults }: Schedule, world: World): Violation[] {
 
 function isReady({ card, node }: Host): boolean {
   return node?.roster.members().some(({ peer, presence }) => peer === card.peer && presence.ready) === true;
+}
+
+/** The tables on a disk may lag behind its logs for a moment, but never lead them (L9). */
+function tablesAstray({ hosts }: World): Violation[] {
+  return [...hosts.values()].flatMap(({ card, disk }) => {
+    const problem = disk.wasAhead ? 'were ahead of' : disk.isProjected ? undefined : 'stay behind';
+    return problem ? [{ count: 'notConverged' as const, what: `the tables of ${card.name} ${problem} its logs` }] : [];
+  });
 }
 
 /** Logs and tables of all nodes must be equal. */

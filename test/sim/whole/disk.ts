@@ -1,7 +1,8 @@
-import { type LogId, logKey } from '../../../protocols/ids.ts';
+import { type EventId, type LogId, logKey } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/log-chain.ts';
+import { decodeRecord } from '../../../protocols/record.ts';
 import type { Batch, CommitGroup, Disk } from '../../../roles/ports/disk.ts';
-import type { Range, TableName, Tables } from '../../../roles/ports/tables.ts';
+import { KEY_SEPARATOR, type Range, type TableName, type Tables, tableKey } from '../../../roles/ports/tables.ts';
 import type { Chance } from './chance.ts';
 import type { SimClock } from './clock.ts';
 import { SortedRows } from './sorted-rows.ts';
@@ -45,6 +46,7 @@ export class SimDisk implements Disk, Tables {
   /** Milliseconds since the start of the world at which the last sync ends; syncs run one at a time. */
   #busyUntil = 0;
   #isAlive = true;
+  #wasAhead = false;
   #ends: (() => void) | undefined;
 
   constructor(options: SimDiskOptions, parts: SimDiskParts) {
@@ -163,6 +165,28 @@ export class SimDisk implements Disk, Tables {
     return this.#tables.get(table)?.size ?? 0;
   }
 
+  /** Whether the tables here cover all records: none of their rows waits in the memory of the node. */
+  get isProjected(): boolean {
+    return [...this.#logs.values()].every(({ heads }) => {
+      const head = heads.at(-1);
+      return head === undefined || this.#projectedOf(tableKey(head.origin, head.epoch)) === head.length;
+    });
+  }
+
+  /** Whether the tables have ever covered records that were not here (L9). */
+  get wasAhead(): boolean {
+    return this.#wasAhead;
+  }
+
+  /** Returns the ids of the events in the logs, which the tables here may lack. */
+  eventIds(): readonly EventId[] {
+    return [...new Set([...this.#logs.values()].flatMap(({ records }) => records.flatMap(eventIdsIn)))];
+  }
+
+  #projectedOf(key: string): number {
+    return Math.max(0, ...Object.values<number>(Object(this.get('positions', key))));
+  }
+
   #next(groups: readonly CommitGroup[]): SimDisk {
     this.#isAlive = false;
     return new SimDisk({ ...this.#options, groups }, this.#parts);
@@ -203,8 +227,22 @@ export class SimDisk implements Disk, Tables {
       this.#tables.set(table, rows);
       if (value === undefined) rows.delete(key);
       else rows.set(key, value);
+      if (table !== 'positions') continue;
+      const length = this.#logs.get(key.replace(KEY_SEPARATOR, '/'))?.records.length ?? 0;
+      this.#wasAhead ||= this.#projectedOf(key) > length;
     }
   }
+}
+
+const EVENT_IDS = new WeakMap<Uint8Array, readonly EventId[]>();
+
+function eventIdsIn(record: Uint8Array): readonly EventId[] {
+  const known = EVENT_IDS.get(record);
+  if (known !== undefined) return known;
+  const decoded = decodeRecord(record);
+  const ids = decoded.ok && decoded.record.type === 'event' ? [decoded.record.event.id] : [];
+  EVENT_IDS.set(record, ids);
+  return ids;
 }
 
 /** What a dead process waits for. */

@@ -1,4 +1,4 @@
-import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
+import type { EventId } from '../../../protocols/ids.ts';
 import type { SimDisk } from './disk.ts';
 import type { Observer } from './observer.ts';
 import type { Fault } from './schedule.ts';
@@ -11,9 +11,9 @@ const DOERS: Doers = {
   kill: (fault, world) => strike(fault, world, 'closed', (host) => host.disk.afterKill()),
   'power cut': (fault, world, observer) =>
     strike(fault, world, 'silent', (host) => {
-      const before = eventsOn(host.disk);
+      const before = host.disk.eventIds();
       const after = host.disk.afterPowerCut();
-      checkSynced(host.card.name, before, eventsOn(after), observer);
+      checkSynced(host.card.name, before, after.eventIds(), observer);
       return after;
     }),
   'disk lost': (fault, world, observer) => {
@@ -82,11 +82,6 @@ function checkSynced(node: string, before: readonly EventId[], after: readonly E
   for (const eventId of before) {
     if (!left.has(eventId) && observer.ackedBy.get(eventId)?.has(node)) observer.unsynced.push({ node, eventId });
   }
-}
-
-function eventsOn(disk: SimDisk): EventId[] {
-  const keys = disk.rows('ids').map(([key]) => key);
-  return keys.filter((key) => !key.startsWith('mac:')).map((key) => EventIdSchema.parse(key));
 }
 
 /** Stops a process in an orderly way and starts it again; kills it if it takes too long. */

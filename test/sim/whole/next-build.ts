@@ -32,6 +32,7 @@ export function nextBuild(journal: Journal, card: NodeCard): Journal {
       return position;
     },
     ...(journal.beforeCommit && { beforeCommit: journal.beforeCommit.bind(journal) }),
+    ...(journal.isArriving && { isArriving: journal.isArriving.bind(journal) }),
     onCommit: (listener) => journal.onCommit(listener),
     read: (position) => journal.read(position),
   };

@@ -8,5 +8,6 @@ export const PLANTS = [
   'flag beside the log',
   'gossip only',
   'no sweeper',
+  'table ahead of its log',
 ] as const;
 export type Plant = (typeof PLANTS)[number];

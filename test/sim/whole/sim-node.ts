@@ -20,6 +20,7 @@ import type { Dispatcher, DispatchHandler } from '../../../roles/ports/dispatche
 import type { EffectAdapters } from '../../../roles/ports/effects.ts';
 import type { Forge } from '../../../roles/ports/forge.ts';
 import type { Identity } from '../../../roles/ports/runtime.ts';
+import type { Tables } from '../../../roles/ports/tables.ts';
 import { LogSync, type LogSyncOptions } from '../../../roles/replica/log-sync.ts';
 import { placesOf } from '../../../roles/replica/places.ts';
 import { PROJECTIONS } from '../../../roles/replica/projections.ts';
@@ -38,6 +39,7 @@ import type { GithubSide } from './github-side.ts';
 import type { SimNetwork } from './network.ts';
 import { NEXT_VERSION, nextBuild } from './next-build.ts';
 import type { Outages } from './outages.ts';
+import { plantedDisk } from './planted-disk.ts';
 import { plantedJournal } from './planted-journal.ts';
 import { plantedLedger } from './planted-ledger.ts';
 import type { Plant } from './plants.ts';
@@ -108,7 +110,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const runtime = simRuntime({ ...parts, isAlive: () => isAlive, log });
   const meter = SILENT_METER;
   const storage = {
-    disk,
+    disk: plantedDisk(plant, disk),
     tables: disk,
     projections: PROJECTIONS,
     ...(plant === 'stored epoch' && { epochAfter: lastEpoch }),
@@ -207,7 +209,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   if (general) {
     late.offer = async (from, offer) => {
       const reply = await general.offer(from, offer);
-      if (isAlive && reply.type === 'accept') probe.promised(card.name, offer, isPromised(disk, offer));
+      if (isAlive && reply.type === 'accept') probe.promised(card.name, offer, isPromised(replica.tables, offer));
       return reply;
     };
     late.load = () => general.load();
@@ -278,8 +280,8 @@ function leftOutBy(plant: Plant | undefined): NonNullable<LogSyncOptions['withou
 }
 
 /** Whether the node's own log says that it accepted, started or ended the task. */
-function isPromised(disk: SimDisk, { eventId, slot }: Offer): boolean {
-  return placesOf(eventId, disk, { types: ['accepted', 'started', 'done', 'superseded'], slot }).length > 0;
+function isPromised(tables: Tables, { eventId, slot }: Offer): boolean {
+  return placesOf(eventId, tables, { types: ['accepted', 'started', 'done', 'superseded'], slot }).length > 0;
 }
 
 function handlerOf(late: Partial<DispatchHandler>): DispatchHandler {

@@ -48,7 +48,7 @@ async function startReplica(dir: string): Promise<{ store: Store; replica: Repli
   const store = await open(dir);
   const { disk, tables } = store;
   const parts = { disk, tables, identity, runtime: manualRuntime(), projections: PROJECTIONS, meter: countingMeter() };
-  const replica = new Replica({ card: cardOf('a') }, parts);
+  const replica = new Replica({ card: cardOf('a'), waitingRows: 0 }, parts);
   await replica.start();
   return { store, replica };
 }
