@@ -5,7 +5,7 @@ import type { Journal } from '../ports/journal.ts';
 import type { Tables } from '../ports/tables.ts';
 import type { Row } from '../replica/rows.ts';
 import { loadFacts } from '../replica/stories.ts';
-import { decidedEventsOf } from '../replica/subject-events.ts';
+import { decidedIdsOf, lineOf } from '../replica/subject-events.ts';
 
 /** An earlier answer of the same general about the same subject. */
 export interface Remembered {
@@ -66,7 +66,10 @@ export async function remember(of: Work, parts: MemoryParts): Promise<readonly R
  */
 export async function* earlierAnswers(of: Work, parts: MemoryParts): AsyncGenerator<EarlierAnswer> {
   const general = generalOfSlot(of.slot);
-  for (const line of await decidedEventsOf(of.subject, parts.tables)) {
+  // Callers stop after a few, so lines are read one by one.
+  for (const id of await decidedIdsOf(of.subject, parts.tables)) {
+    const line = lineOf(id, parts.tables);
+    if (line === undefined) continue;
     // A repository could have a name that makes its subjects look like those of another org.
     const isOfSameOrg = askingOrgOf(line.eventId) === askingOrgOf(of.eventId);
     if (line.eventId === of.eventId || !isOfSameOrg) continue;

@@ -14,9 +14,14 @@ const LOOKED_THROUGH = 500;
 
 /** Returns the events of one subject that have been decided, the latest decision first. */
 export async function decidedEventsOf(subject: string, tables: Tables): Promise<readonly Row<'events'>[]> {
+  return (await decidedIdsOf(subject, tables)).flatMap((id) => lineOf(id, tables) ?? []);
+}
+
+/** Returns their ids, also of events that are not here themselves. */
+export async function decidedIdsOf(subject: string, tables: Tables): Promise<readonly EventId[]> {
   const rows = await tables.range('subject_events', { prefix: tableKey(subject, ''), limit: LOOKED_THROUGH });
-  const ids = new Set(rows.map(([key]) => EventIdSchema.parse(key.split(KEY_SEPARATOR).at(-1))));
-  return [...ids].flatMap((id) => lineOf(id, tables) ?? []);
+  // `subjectEventKey` ends with the id.
+  return [...new Set(rows.map(([key]) => key.slice(key.lastIndexOf(KEY_SEPARATOR) + 1) as EventId))];
 }
 
 /** Returns the newest head of a pull request that an event reported. Comments do not report a head. */

@@ -4,9 +4,10 @@ import type { ReviewThread } from '../../ports/review-threads.ts';
 import { commentableLines } from '../tools/diff-lines.ts';
 import { reading } from './note.ts';
 import type { RemarkAtForge } from './plan.ts';
-import type { Recorded, Written } from './recorded.ts';
+import type { Recorded } from './recorded.ts';
 import type { Remark } from './remarks.ts';
 import { placeAt, type ReadFile } from './repeats.ts';
+import type { Written } from './said-about.ts';
 
 export interface AtForge {
   readonly pull: ForgePullRequest;

@@ -1,27 +1,11 @@
-import type { EffectKey, EffectRef } from '../../../protocols/effects.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { type EventId, slotOf } from '../../../protocols/ids.ts';
-import { tableKey } from '../../ports/tables.ts';
-import { placesOf } from '../../replica/places.ts';
-import { getRow, rangeRows } from '../../replica/rows.ts';
+import type { EventId } from '../../../protocols/ids.ts';
 import { loadStory, type StoryParts } from '../../replica/stories.ts';
 import type { Story } from '../../replica/story.ts';
-import { decidedEventsOf } from '../../replica/subject-events.ts';
+import { decidedIdsOf } from '../../replica/subject-events.ts';
 import { checksBeside } from './checks-beside.ts';
 import type { Review } from './remarks.ts';
-
-/** Slot for what is written at a pull request for all generals, recorded with the event that was reviewed last. */
-export const SUMMARY_SLOT = slotOf('pull-request-summary');
-
-/** A recorded effect at the pull request. */
-export interface Written {
-  readonly kind: string;
-  readonly key: EffectKey;
-  /** Wall-clock milliseconds. */
-  readonly at: number;
-  readonly ref: EffectRef;
-  readonly says: string;
-}
+import { reviewsIn, type Said, saidAbout, type Written, writtenFor } from './said-about.ts';
 
 /** What the records say about a pull request. */
 export interface Recorded {
@@ -40,20 +24,19 @@ export async function recordedOf(subject: string, parts: StoryParts, except?: Ev
   const said: Said[] = [];
   const open: Story[] = [];
   const written: Written[] = [];
-  let event: MeshEvent | undefined;
-  for (const { eventId } of (await decidedEventsOf(subject, parts.tables)).toReversed()) {
+  const reviewed: EventId[] = [];
+  for (const eventId of (await decidedIdsOf(subject, parts.tables)).toReversed()) {
     if (eventId === except) continue;
-    const isSettled = getRow(parts.tables, 'settled', eventId) !== undefined;
-    // Most events of a pull request have no results, so their records need not be read.
-    if (isSettled && placesOf(eventId, parts.tables, { types: ['done'] }).length === 0) continue;
-    const story = await loadStory(eventId, parts);
-    if (story.settled === undefined) open.push(story);
-    const found = reviewsIn(story).filter(({ review }) => (review.note.subject ?? subject) === subject);
+    const about = await saidAbout(eventId, parts);
+    if (about.open !== undefined) open.push(about.open);
+    const found = about.said.filter(({ review }) => (review.note.subject ?? subject) === subject);
     if (found.length === 0) continue;
     said.push(...found);
-    event = story.event ?? event;
-    written.push(...(await writtenFor(eventId, parts)));
+    written.push(...about.written);
+    reviewed.push(eventId);
   }
+  let event: MeshEvent | undefined;
+  for (const eventId of reviewed.toReversed()) event ??= (await loadStory(eventId, parts)).event;
   for (const story of await checksBeside(subject, parts)) {
     if (story.eventId === except) continue;
     said.push(...reviewsIn(story).filter(({ review }) => review.note.subject === subject));
@@ -63,12 +46,6 @@ export async function recordedOf(subject: string, parts: StoryParts, except?: Ev
   const news = withoutPassed(said);
   const at = Math.max(0, ...news.map((each) => each.at));
   return { reviews: news.map(({ review }) => review), ...(event && { event }), at, open, written };
-}
-
-interface Said {
-  readonly review: Review;
-  /** Wall clock. */
-  readonly at: number;
 }
 
 /**
@@ -81,19 +58,4 @@ function withoutPassed(said: readonly Said[]): readonly Said[] {
   const hasFailed = (each: Said | undefined) => each !== undefined && each.review.answer.findings.length > 0;
   const news = checks.filter((each, i) => hasFailed(each) || hasFailed(checks[i - 1]));
   return [...said.filter((each) => !isOfChecks(each)), ...news];
-}
-
-function reviewsIn({ eventId, tasks }: Story): Said[] {
-  return tasks.flatMap(({ slot, done }) => {
-    if (done?.result.review === undefined) return [];
-    const { general, engine, answer, review: note } = done.result;
-    return [{ at: done.at, review: { eventId, slot, general, engine, answer, note } }];
-  });
-}
-
-async function writtenFor(eventId: EventId, { tables }: StoryParts): Promise<Written[]> {
-  const rows = await rangeRows(tables, 'effects', { prefix: tableKey(eventId, SUMMARY_SLOT, '') });
-  return rows.flatMap(([, { kind, key, done }]) =>
-    done === undefined ? [] : [{ kind, key, at: done.at, ref: done.ref, says: done.says ?? '' }],
-  );
 }

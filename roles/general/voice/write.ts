@@ -12,8 +12,9 @@ import { repositorySettings } from '../repository-settings.ts';
 import { encodeRemarks, remarksAtForge, reviewKey } from './at-forge.ts';
 import { threadsOf } from './earlier.ts';
 import { type Plan, planOf, type RemarkAtForge } from './plan.ts';
-import { type Recorded, SUMMARY_SLOT } from './recorded.ts';
+import type { Recorded } from './recorded.ts';
 import { remarksOf } from './remarks.ts';
+import { SUMMARY_SLOT } from './said-about.ts';
 import { headlineOf, lineText, reviewText, type SummaryFacts, summaryOf } from './summary.ts';
 
 export interface WriteOptions {
