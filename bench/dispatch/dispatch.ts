@@ -1,6 +1,7 @@
 import { median } from '../median.ts';
 import { type Percentiles, percentilesOf, round } from '../percentiles.ts';
 import { cpuSeconds } from '../process-cpu.ts';
+import { type ByThread, ThreadCpu } from '../thread-cpu.ts';
 import { startBare } from './bare.ts';
 import { startBullmq } from './bullmq.ts';
 import { startJetstream } from './jetstream.ts';
@@ -27,6 +28,8 @@ interface DispatchSummary extends Percentiles {
 }
 
 interface OurSummary extends DispatchSummary {
+  /** Microseconds per task in the last round, when the code is warm. */
+  readonly threadMicros?: ByThread;
   /** From the synced event record to the synced result, in milliseconds. */
   readonly dispatch: Percentiles;
   /** From the submission to the synced end of the event. */
@@ -56,6 +59,7 @@ export interface DispatchReport {
 const TASK_BYTES = 1_024;
 
 interface Sample extends DispatchSummary {
+  readonly threadMicros: ByThread;
   readonly measured: Measured & Partial<Record<'dispatch' | 'whole', Float64Array>>;
 }
 
@@ -102,7 +106,8 @@ async function runLevel(
 
 async function take(contender: Contender, load: Parameters<Contender['run']>[0]): Promise<Sample> {
   const before = cpuOf(contender);
-  const measured = await contender.run(load);
+  const threads = new ThreadCpu(contender.name === 'ours' ? contender.pids : {});
+  const measured = await threads.during(() => contender.run(load));
   const after = cpuOf(contender);
   const cpuMicros = Object.fromEntries(
     Object.entries(after).map(([name, seconds]) => [
@@ -112,6 +117,7 @@ async function take(contender: Contender, load: Parameters<Contender['run']>[0])
   );
   return {
     measured,
+    threadMicros: threads.microsPer(measured.total),
     perSecond: measured.roundTrip.length / measured.seconds,
     ...percentilesOf(measured.roundTrip),
     rounds: [],
@@ -136,6 +142,7 @@ function levelOf(samples: ReadonlyMap<string, readonly Sample[]>): DispatchLevel
   return {
     ours: {
       ...summarise(ours),
+      threadMicros: ours.at(-1)?.threadMicros ?? {},
       dispatch: percentilesOfAll(ours.map(({ measured }) => measured.dispatch)),
       whole: percentilesOfAll(ours.map(({ measured }) => measured.whole)),
     },

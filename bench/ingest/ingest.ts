@@ -113,7 +113,9 @@ function ratiosOf(ours: readonly Sample[], peer: readonly Sample[]): number[] {
 
 function summarise(samples: readonly Sample[]): Summary {
   const cpu = samples.flatMap(({ cpuMicros }) => cpuMicros ?? []);
+  const { threadMicros } = samples.at(-1) ?? {};
   return {
+    ...(threadMicros && { threadMicros }),
     perSecond: median(samples.map((sample) => sample.perSecond)),
     p50: median(samples.map((sample) => sample.p50)),
     p99: median(samples.map((sample) => sample.p99)),

@@ -1,5 +1,6 @@
 import { cpuSeconds } from '../process-cpu.ts';
 import type { ServerProcess } from '../server-process.ts';
+import { type ByThread, ThreadCpu } from '../thread-cpu.ts';
 import type { Load, Measured } from './generator.ts';
 import { isolate, type Target } from './target.ts';
 
@@ -10,6 +11,8 @@ export interface Sample {
   readonly p99: number;
   /** Microseconds of processor time per request; absent if the system does not provide it. */
   readonly cpuMicros?: number;
+  /** The same by thread, for mindmesh; of several rounds, in the last one. */
+  readonly threadMicros?: ByThread;
   readonly generatorCpuShare: number;
 }
 
@@ -41,7 +44,9 @@ export async function measure(
     warmupSeconds,
     withIds: target.verify !== undefined,
   };
-  const measured = decode(await generator.ask(load));
+  const [pid] = target.name === 'ours' ? target.pids : [];
+  const threads = new ThreadCpu(pid === undefined ? {} : { aggregator: pid });
+  const measured = decode(await threads.during(() => generator.ask(load)));
   const after = cpuSeconds(target.pids);
   failOnRefusals(target, measured);
   ledger.set(target, (ledger.get(target) ?? []).concat(measured.acknowledged));
@@ -49,6 +54,7 @@ export async function measure(
     perSecond: measured.perSecond,
     p50: measured.p50,
     p99: measured.p99,
+    ...(pid !== undefined && { threadMicros: threads.microsPer(measured.total) }),
     generatorCpuShare: measured.cpuShare,
     ...(before !== undefined && after !== undefined && { cpuMicros: ((after - before) * 1e6) / measured.total }),
   };

@@ -5,13 +5,13 @@ import type { LatencyReport } from '../latency/latency.ts';
 import type { Percentiles } from '../percentiles.ts';
 import type { Round } from '../runs/round.ts';
 import type { RunsReport } from '../runs/runs.ts';
-import { number, table } from './markdown.ts';
+import { number, table, threadsLine } from './markdown.ts';
 
 export function dispatchSection({ taskBytes, inFlight }: DispatchReport): string {
   const rows = Object.entries(inFlight).flatMap(([count, level]) => rowsOf(count, level));
-  return `a task of ${number(taskBytes)} bytes is stored, reaches a worker, and its stored result returns. Everyone syncs before acknowledging. \`bare\` makes the same commits over the same kind of connection, and nothing else. Target: 4 × BullMQ with the most in flight, p50 ≤ 1.2 ms with one.
+  return `a task of ${number(taskBytes)} bytes is stored, reaches a worker, and its stored result returns. Everyone syncs before acknowledging. \`bare\` makes the same commits over the same kind of connection, and nothing else. Target: 1.3 × BullMQ with the most in flight, and with one a p50 of at most 1.5 × \`bare\`.
 
-${table(['in flight', 'who', 'tasks/s', 'mindmesh ÷ it', 'p50 / p99 ms'], rows)}`;
+${table(['in flight', 'who', 'tasks/s', 'mindmesh ÷ it', 'p50 / p99 ms'], rows)}${threadsLine('task with the most in flight', Object.values(inFlight).at(-1)?.ours)}`;
 }
 
 function rowsOf(inFlight: string, { ours, peers, ratios }: DispatchLevel): string[][] {

@@ -6,9 +6,9 @@ import type { IngestSummary } from '../ingest/report.ts';
 import type { RetrievalReport } from '../retrieval/retrieval.ts';
 import type { SoakSample } from '../soak/levelled.ts';
 import type { SoakReport } from '../soak/soak.ts';
-import { number, table } from './markdown.ts';
+import { number, table, threadsLine } from './markdown.ts';
 
-export function ingestSection({ variants }: IngestSummary): string {
+export function ingestSection({ variants, ours }: IngestSummary): string {
   const rows = Object.entries(variants).flatMap(([variant, { connections }]) =>
     Object.entries(connections).flatMap(([count, level]) => rowsOf(variant, count, level)),
   );
@@ -17,7 +17,7 @@ export function ingestSection({ variants }: IngestSummary): string {
   const missing = counts.reduce((sum, kept) => sum + (kept.missing ?? 0), 0);
   return `webhooks of 6–24 kB, verified, normalised and synced before the answer. Probot and fastify store nothing. \`queue\` is what people build to keep them: fastify and a BullMQ job, with a Redis that syncs before it answers. \`bare\` only checks the signature, parses and syncs a row; \`least\` does so with its own HTTP and JSON code. Target: 1.3 × Probot, 2 × \`queue\`. After \`kill -9\`, ${missing} of ${number(acknowledged)} acknowledged events were missing.
 
-${table(['connections', 'who', 'webhooks/s', 'mindmesh ÷ it', 'p50 / p99 ms', 'CPU per webhook, µs'], rows)}`;
+${table(['connections', 'who', 'webhooks/s', 'mindmesh ÷ it', 'p50 / p99 ms', 'CPU per webhook, µs'], rows)}${threadsLine('webhook', ours)}`;
 }
 
 function rowsOf(variant: string, connections: string, { ours, peers, ratios }: Level): string[][] {
@@ -45,12 +45,12 @@ ${table(
 )}`;
 }
 
-export function soakSection({ events, seconds, keepSeconds, samples, levelled }: SoakReport): string {
+export function soakSection({ events, seconds, keepSeconds, samples, levelled, ...rest }: SoakReport): string {
   const cells = (sample: SoakSample) =>
     [sample.seconds, sample.events, sample.heapMib, sample.rssMib, sample.diskMib].map(number);
   return `${number(events)} webhooks in ${number(seconds)} s through three nodes that keep settled events for ${keepSeconds} s. Memory and disk ${levelled ? 'level off' : 'do not level off'}; the table shows sums.
 
-${table(['seconds', 'events', 'heap MiB', 'resident MiB', 'disk MiB'], some(samples, 4).map(cells))}`;
+${table(['seconds', 'events', 'heap MiB', 'resident MiB', 'disk MiB'], some(samples, 4).map(cells))}${threadsLine('event', rest)}`;
 }
 
 /** Returns at most `most` values, evenly spaced, including the first and the last. */
@@ -76,7 +76,7 @@ export function footprintSection({ meshReadyMs, rejoinMs, statusMs, restPercent,
   const rows = Object.entries(rssMib).map(([node, mib]) => {
     return [node, number(rejoinMs[node] ?? 0), number(restPercent[node] ?? 0), number(mib)];
   });
-  return `five nodes are connected after ${number(meshReadyMs)} ms, and \`mindmesh status\` takes ${number(statusMs.median)} ms (target: 120). Some 60 MiB of each node's memory is Node's own binary, which the processes of a machine share.
+  return `five nodes are connected after ${number(meshReadyMs)} ms, and \`mindmesh status\` takes ${number(statusMs.median)} ms (target: 120). Some 55 MiB of each node's memory is Node's own binary, which the processes of a machine share.
 
 ${table(HEADS, rows)}`;
 }

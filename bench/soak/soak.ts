@@ -5,6 +5,7 @@ import { BenchMesh } from '../nodes/bench-mesh.ts';
 import { AGGREGATOR, GENERAL, ONE_TASK_EACH, ORCHESTRATOR } from '../nodes/task-mesh.ts';
 import { round } from '../percentiles.ts';
 import { ServerProcess } from '../server-process.ts';
+import { type ByThread, describeThreads, ThreadCpu } from '../thread-cpu.ts';
 import { folderBytes } from './folder-size.ts';
 import { LEVEL_RULE, levelled, type SoakSample, type Verdict } from './levelled.ts';
 
@@ -28,6 +29,8 @@ export interface SoakReport {
   readonly verdict: Verdict;
   readonly rule: string;
   readonly levelled: boolean;
+  /** Microseconds per event, without the time of the samples. */
+  readonly threadMicros?: ByThread;
 }
 
 /**
@@ -74,13 +77,14 @@ export async function runSoak(options: SoakOptions): Promise<SoakReport> {
     const start = performance.now();
     const seconds = () => round((performance.now() - start) / 1_000, 1);
     const share = (events: number) => Math.max(events / wanted, seconds() / (60 * minutes));
+    const cpu = new ThreadCpu(Object.fromEntries(NODES.map(({ name }) => [name, mesh.node(name).pid])));
     let events = 0;
     let looked = 0;
     while (share(events) < 1) {
-      events += await burst(mesh, generator);
-      await openAtMost(mesh, MOST_OPEN);
+      events += await cpu.during(() => burst(mesh, generator));
+      await cpu.during(() => openAtMost(mesh, MOST_OPEN));
       if (share(events) < Math.min(1, looked + 1 / SAMPLES)) continue;
-      await openAtMost(mesh, 0);
+      await cpu.during(() => openAtMost(mesh, 0));
       looked = share(events);
       const sample = { seconds: seconds(), events, ...(await look(mesh)) };
       samples.push(sample);
@@ -89,7 +93,9 @@ export async function runSoak(options: SoakOptions): Promise<SoakReport> {
     const verdict = levelled(samples, keepSeconds);
     const isLevel = Object.values(verdict).every(Boolean);
     tell(`levelled: ${isLevel} (${JSON.stringify(verdict)})`);
-    const facts = { events, wanted, keepSeconds, seconds: seconds() };
+    const threadMicros = cpu.microsPer(events);
+    tell(`processor time per event: ${describeThreads(threadMicros)}`);
+    const facts = { events, wanted, keepSeconds, seconds: seconds(), threadMicros };
     return { case: 'soak', ...facts, samples, verdict, rule: LEVEL_RULE, levelled: isLevel };
   } finally {
     await generator.stop();

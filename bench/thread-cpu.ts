@@ -1,0 +1,54 @@
+import { readdirSync, readFileSync } from 'node:fs';
+
+/** Processor time by process and kind of thread, such as `general main`. Empty on systems other than Linux. */
+export type ByThread = Readonly<Record<string, number>>;
+
+/** Names that Node gives its threads. LevelDB compacts in a thread that inherits the name of libuv's. */
+const KINDS: Readonly<Record<string, string>> = {
+  'node-MainThread': 'main',
+  WorkerThread: 'listener',
+  'node-V8Worker': 'V8',
+  'libuv-worker': 'store',
+};
+
+/** Adds up what the threads of some processes use while a benchmark works. */
+export class ThreadCpu {
+  readonly #pids: Readonly<Record<string, number>>;
+  readonly #nanos = new Map<string, number>();
+
+  /** @param pids by the name of the process */
+  constructor(pids: Readonly<Record<string, number>>) {
+    this.#pids = pids;
+  }
+
+  async during<T>(work: () => Promise<T>): Promise<T> {
+    this.#add(-1);
+    const result = await work();
+    this.#add(1);
+    return result;
+  }
+
+  microsPer(events: number): ByThread {
+    const each = [...this.#nanos].map(([name, nanos]) => [name, Math.round(nanos / 1_000 / events)] as const);
+    return Object.fromEntries(each.filter(([, micros]) => micros > 0));
+  }
+
+  #add(sign: 1 | -1): void {
+    if (process.platform !== 'linux') return;
+    for (const [name, pid] of Object.entries(this.#pids)) {
+      for (const thread of readdirSync(`/proc/${pid}/task`)) {
+        const read = (file: string) => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'utf8');
+        const key = `${name} ${KINDS[read('comm').trim()] ?? 'other'}`;
+        // Its first field is the time on a processor.
+        this.#nanos.set(key, (this.#nanos.get(key) ?? 0) + sign * Number.parseInt(read('schedstat'), 10));
+      }
+    }
+  }
+}
+
+export function describeThreads(micros: ByThread): string {
+  const total = Object.values(micros).reduce((sum, each) => sum + each, 0);
+  return `${total} µs (${Object.entries(micros)
+    .map(([name, each]) => `${name} ${each}`)
+    .join(', ')})`;
+}
