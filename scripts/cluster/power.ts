@@ -23,7 +23,16 @@ export async function cutPower(cluster: Cluster): Promise<void> {
 export async function restorePower(cluster: Cluster, toolbox: Toolbox): Promise<void> {
   startComponent(cluster, toolbox, 'containerd');
   while (!existsSync(cluster.runtime)) await delay(50);
-  startComponent(cluster, toolbox, 'kubelet');
+  startKubelet(cluster, toolbox, KUBELET_TRIES);
+}
+
+const KUBELET_TRIES = 120;
+
+/** kubelet ends while containerd still recovers its containers; on a real node systemd starts it again. */
+function startKubelet(cluster: Cluster, toolbox: Toolbox, tries: number): void {
+  startComponent(cluster, toolbox, 'kubelet').once('exit', (code) => {
+    if (code === 1 && tries > 1) setTimeout(() => startKubelet(cluster, toolbox, tries - 1), 500).unref();
+  });
 }
 
 function pidsOf(cluster: Cluster, programs: readonly string[]): number[] {
