@@ -2,8 +2,9 @@
 // temporary one.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { globSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
+import { globSync, mkdtempSync, rmSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { withLock } from '../with-lock.ts';
 import { withUsage } from '../with-usage.ts';
@@ -68,10 +69,15 @@ async function runOnOwnCluster(runner: readonly string[], keep: boolean): Promis
 
 /** Runs the tests. They receive a ctrl-C directly; this process outlives them. */
 async function run([program = '', ...args]: readonly string[], env: Readonly<Record<string, string>>): Promise<number> {
-  const child = spawn(program, args, { stdio: 'inherit', env: { ...TIME, ...AT_ONCE, ...process.env, ...env } });
+  const marks = { CLUSTER_LOADED_IMAGES: mkdtempSync(join(tmpdir(), 'mindmesh-images-')) };
+  const child = spawn(program, args, {
+    stdio: 'inherit',
+    env: { ...TIME, ...AT_ONCE, ...process.env, ...env, ...marks },
+  });
   const forward = () => child.kill('SIGTERM');
   process.once('SIGTERM', forward);
   const [code] = await once(child, 'close');
   process.removeListener('SIGTERM', forward);
+  rmSync(marks.CLUSTER_LOADED_IMAGES, { recursive: true });
   return code ?? 1;
 }

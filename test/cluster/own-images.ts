@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadImage } from '../../scripts/cluster/load-image.ts';
 import { cachedImage } from '../../scripts/images/cached-image.ts';
@@ -14,7 +15,12 @@ export const BASH_IMAGE = 'mindmesh.test/bash:2';
 export function giveImage(archive: string): void {
   const command = process.env.CLUSTER_LOAD_IMAGE;
   assert.ok(command, 'CLUSTER_LOAD_IMAGE must say how a docker archive gets into this cluster: see docs/testing.md');
+  // Written by the first test file of a run that loads it: a second load would read and hash all of it again.
+  const marks = process.env.CLUSTER_LOADED_IMAGES;
+  const mark = marks && join(marks, hash('sha256', `${command} ${archive}`));
+  if (mark && existsSync(mark)) return;
   loadImage(command, archive);
+  if (mark) writeFileSync(mark, '');
 }
 
 /** Loads an image that is built once per machine; each test file that uses it must call this. */
