@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util';
 import { withUsage } from '../../../scripts/with-usage.ts';
 import { biteOrgs, runOrgSeries, tellOrgs } from '../orgs/org-command.ts';
 import { KnownResults } from './known-results.ts';
-import { PLANTS, type Plant } from './plants.ts';
+import { LIKELY_SEEDS, PLANTS, type Plant } from './plants.ts';
 import { WORKER } from './pool.ts';
 import { run } from './run.ts';
 import { FIRST_SEED_WITH_LIES, scheduleOf } from './schedule.ts';
@@ -108,7 +108,7 @@ async function tellOne(options: {
 }
 
 function biteOne({ events, ...options }: { from: number; seeds: number; events: number }): Promise<Teeth<Plant>> {
-  return bite({ ...options, plants: PLANTS, worker: WORKER, job: { events } }, (plant, seed) =>
+  return bite({ ...options, plants: PLANTS, likely: LIKELY_SEEDS, worker: WORKER, job: { events } }, (plant, seed) =>
     progress(`${plant}: caught by seed ${seed}\n`),
   );
 }

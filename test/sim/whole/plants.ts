@@ -11,3 +11,12 @@ export const PLANTS = [
   'table ahead of its log',
 ] as const;
 export type Plant = (typeof PLANTS)[number];
+
+/** Seeds that are tried first, because those before them rarely meet the fault that shows the bug. */
+export const LIKELY_SEEDS: Partial<Record<Plant, number>> = {
+  'no sync': 5,
+  'stored epoch': 4,
+  'flag beside the log': 4,
+  'gossip only': 16,
+  'no sweeper': 7,
+};

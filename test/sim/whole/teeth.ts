@@ -5,7 +5,7 @@ import { isClean } from './summary.ts';
 export interface Teeth<P extends string> {
   readonly planted: number;
   readonly caught: number;
-  /** The first seed that detected each bug; undetected bugs are missing. */
+  /** The lowest seed that detected each bug; undetected bugs are missing. */
   readonly seeds: Readonly<Partial<Record<P, number>>>;
 }
 
@@ -14,6 +14,8 @@ export interface TeethOptions<P extends string> {
   /** Number of seeds to try for each bug. */
   readonly seeds: number;
   readonly plants: readonly P[];
+  /** The seed to try first for a bug, if it is among those to try. */
+  readonly likely?: Partial<Record<P, number>>;
   /** Runs a job. */
   readonly worker: URL;
   /** Further options of each job. */
@@ -22,11 +24,13 @@ export interface TeethOptions<P extends string> {
 
 /** Builds each bug into the nodes and searches for the first seed that detects it. */
 export async function bite<P extends string>(
-  { from, seeds: tries, plants, worker, job = {} }: TeethOptions<P>,
+  { from, seeds: tries, plants, likely = {}, worker, job = {} }: TeethOptions<P>,
   tell: (plant: P, seed: number) => void,
 ): Promise<Teeth<P>> {
   const seeds = new Map<P, number>();
-  const jobs = jobsOf(plants, from, tries, (plant) => seeds.has(plant));
+  const all = Array.from({ length: tries }, (_, i) => from + i);
+  const seedsOf = (plant: P) => all.toSorted((a, b) => Number(b === likely[plant]) - Number(a === likely[plant]));
+  const jobs = jobsOf(plants, seedsOf, (plant) => seeds.has(plant));
   await runAll(
     () => {
       const next = jobs.next();
@@ -43,8 +47,8 @@ export async function bite<P extends string>(
 }
 
 /** Returns the seeds for one bug after the other, until each is detected. */
-function* jobsOf<P>(plants: readonly P[], from: number, tries: number, isCaught: (plant: P) => boolean) {
+function* jobsOf<P>(plants: readonly P[], seedsOf: (plant: P) => readonly number[], isCaught: (plant: P) => boolean) {
   for (const plant of plants) {
-    for (let seed = from; seed < from + tries && !isCaught(plant); seed++) yield { seed, plant };
+    for (const seed of seedsOf(plant)) if (!isCaught(plant)) yield { seed, plant };
   }
 }
