@@ -20,8 +20,8 @@ export type ReadGauge<N extends GaugeName> = () => number | readonly Sample<N>[]
 
 /** In seconds: a synced write takes 1 ms on a good disk, a model may take a minute. */
 const DURATION_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];
-/** Each sample wakes a node at rest; a scrape every 30 s sees 30 of them. */
-const LAG_RESOLUTION_MS = 1_000;
+/** Each sample wakes a node at rest, but a stall shorter than this may go unseen. */
+const LAG_RESOLUTION_MS = 100;
 
 /** The metrics of this process, as listed in `roles/ports/metrics.ts`. */
 export class Metrics {
