@@ -1,4 +1,4 @@
-import type { BulkTables, Range, Rows, TableName } from '../../roles/ports/tables.ts';
+import { type BulkTables, compareKeys, type Range, type Rows, type TableName } from '../../roles/ports/tables.ts';
 import type { AbsenceFilters } from './absence.ts';
 import { readFailure } from './failures.ts';
 import { endOf, type ReadOptions, type Sublevels } from './tables.ts';
@@ -42,9 +42,7 @@ export class LevelTables implements BulkTables {
     if (this.#absence?.isRangeAbsent(table, prefix)) return [];
     const bounds = {
       ...this.#options,
-      ...(after !== undefined && Buffer.compare(Buffer.from(after), Buffer.from(prefix)) >= 0
-        ? { gt: after }
-        : { gte: prefix }),
+      ...(after !== undefined && compareKeys(after, prefix) >= 0 ? { gt: after } : { gte: prefix }),
       ...(prefix !== '' && { lt: endOf(prefix) }),
       ...(limit !== undefined && { limit }),
     };

@@ -1,3 +1,5 @@
+import { compareText } from '../../protocols/ids.ts';
+
 /**
  * Projections: tables that are written with the records they come from, or later, and can be rebuilt from the logs
  * (L9). Keys are text, ordered by their UTF-8 bytes, with parts joined by U+0000. Values are JSON;
@@ -194,3 +196,12 @@ export interface BulkTables extends Tables {
 }
 
 export type Rows = readonly (readonly [key: string, value: unknown])[];
+
+/** From here on, the order of UTF-16 differs from that of UTF-8. */
+const HIGH = /[\ud800-\uffff]/;
+
+/** Compares by the bytes of UTF-8, as the store does. */
+export function compareKeys(a: string, b: string): number {
+  if (HIGH.test(a) && HIGH.test(b)) return Buffer.compare(Buffer.from(a), Buffer.from(b));
+  return compareText(a, b);
+}

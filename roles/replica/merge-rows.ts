@@ -1,4 +1,4 @@
-import type { Range, Rows } from '../ports/tables.ts';
+import { compareKeys, type Range, type Rows } from '../ports/tables.ts';
 
 /**
  * Returns a range of stored rows with changes applied.
@@ -9,13 +9,4 @@ export function mergeRows(stored: Rows, changed: Rows, { after, limit }: Range):
   const newer = after === undefined ? changed : changed.filter(([key]) => compareKeys(key, after) > 0);
   const rows = [...new Map([...stored, ...newer])].filter(([, value]) => value !== undefined);
   return rows.sort(([a], [b]) => compareKeys(a, b)).slice(0, limit);
-}
-
-/** From here on, the order of UTF-16 differs from that of UTF-8. */
-const HIGH = /[\ud800-\uffff]/;
-
-/** Compares by the bytes of UTF-8, as the store does. */
-function compareKeys(a: string, b: string): number {
-  if (HIGH.test(a) && HIGH.test(b)) return Buffer.compare(Buffer.from(a), Buffer.from(b));
-  return a < b ? -1 : a > b ? 1 : 0;
 }
