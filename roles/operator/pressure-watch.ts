@@ -27,7 +27,7 @@ export interface PressureFacts {
 /** Free space shrinks slowly while there is plenty; when it is short, checks are more frequent. */
 const LOOK_MS = 1_000;
 const CLOSE_LOOK_MS = 200;
-/** With this much room above all limits, the disk is read at every fifth check only: it cannot fill in between. */
+/** With this much room above all limits, the disk is read at every fifth check only. */
 const PLENTY_BYTES = 20 * 1024 ** 3;
 const LOOKS_WITH_PLENTY = 5;
 /** The size of the store is read less often: a large store has thousands of files. */

@@ -6,18 +6,18 @@ import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 const MIB = 2 ** 20;
 const MARKS = { minFreeBytes: 100 * MIB, minFreeShare: 0, maxStoreBytes: 1_000 * MIB, maxOpenEvents: 50 };
 
-/** A disk of 1000 MiB, of which others take what the test says. */
-function setUp({ ballastBytes = 64 * MIB, held = false, writing = Promise.resolve() } = {}) {
+/** A disk, by default of 1000 MiB, of which others take what the test says. */
+function setUp({ ballastBytes = 64 * MIB, held = false, writing = Promise.resolve(), totalBytes = 1_000 * MIB } = {}) {
   const runtime = manualRuntime();
   const disk = { used: 0, broken: false, held, makes: 0, full: false };
-  const freeBytes = () => 1_000 * MIB - disk.used - (disk.held ? ballastBytes : 0);
+  const freeBytes = () => totalBytes - disk.used - (disk.held ? ballastBytes : 0);
   let openEvents = 0;
   const changes: string[] = [];
   const watch = new PressureWatch(MARKS, {
     room: {
       read: async () => {
         if (disk.broken) throw new Error('EIO');
-        return { freeBytes: freeBytes(), totalBytes: 1_000 * MIB };
+        return { freeBytes: freeBytes(), totalBytes };
       },
       storeBytes: async () => {
         if (disk.broken) throw new Error('EIO');
@@ -67,6 +67,20 @@ describe('operator / pressure watch', () => {
     disk.used = 0;
     await runtime.advance(200);
     assert.equal(watch.now.stage, 'calm');
+  });
+
+  test('with plenty of room it reads the disk every five seconds, and counts open events every second', async () => {
+    const totalBytes = 100_000 * MIB;
+    const { runtime, disk, watch, changes, setOpen } = setUp({ ballastBytes: 0, totalBytes });
+    await watch.start();
+    disk.used = totalBytes;
+    setOpen(50);
+    await runtime.advance(1_000);
+    assert.deepEqual(changes, ['calm: too many events are open']);
+    await runtime.advance(3_000);
+    assert.equal(watch.now.stage, 'calm');
+    await runtime.advance(1_000);
+    assert.equal(watch.now.stage, 'closed');
   });
 
   test('too many open events close ingest, until there are fewer', async () => {
