@@ -10,7 +10,7 @@ type Changes = Map<TableName, Map<string, unknown>>;
 
 /**
  * The tables on disk, together with the rows that wait to be written there (L9). A row that changes several times
- * meanwhile is written once, and one that is deleted again never.
+ * meanwhile is written once, and of one that is deleted again only the deletion.
  */
 export class BufferedRows implements BulkTables {
   #tables: BulkTables;

@@ -67,7 +67,7 @@ function removeOlder(build: string): void {
   for (const { path } of newestFirst.slice(KEPT)) fs.rmSync(path, { recursive: true, force: true });
 }
 
-/** Whether a path exists and only this user may write to it. */
+/** Whether a path exists, belongs to this user, and is not writable by everybody. */
 function isOwn(path: string): boolean {
   try {
     const stats = fs.statSync(path, { throwIfNoEntry: false });
