@@ -86,6 +86,10 @@ interface ReadSegment {
   readonly entries: readonly ReadRecord[];
 }
 
+interface ClosedSegment extends ReadSegment {
+  readonly inForce: readonly Held[];
+}
+
 interface ListedLog extends LogId {
   readonly length: number;
   /** Its writer has begun another log, or is gone. */
@@ -226,16 +230,15 @@ export class Retention {
     for (let from = floor; !this.#stopped; ) {
       const batch = await disk.read(log, from, size);
       if (batch === undefined) break;
-      const segment = { head: batch.head, entries: this.#entriesOf(batch) };
-      const inForce = batch.head.length > limit ? undefined : this.#inForce(segment, cutoff, atWork);
-      if (inForce?.length === 0) {
+      const segment = batch.head.length > limit ? undefined : this.#readClosed(batch, cutoff, atWork);
+      if (segment?.inForce.length === 0) {
         chunk = [...chunk, segment];
         from = segment.head.length;
         if (recordsIn(chunk) >= CUT_RECORDS) chunk = await this.#cut(chunk, log);
       } else if (size === MANY_SEGMENTS) {
         size = NEXT_SEGMENT;
       } else {
-        await this.#renew(inForce ?? [], cutoff);
+        await this.#renew(segment?.inForce ?? [], cutoff);
         break;
       }
     }
@@ -243,9 +246,9 @@ export class Retention {
     return (replica.floorOf(log)?.length ?? 0) - floor;
   }
 
-  /** Returns the records of a segment that are still in force, if nothing else in it must stay; otherwise undefined. */
-  #inForce({ entries }: ReadSegment, cutoff: number, atWork: ReadonlySet<string>): Held[] | undefined {
-    const { tables } = this.#parts;
+  /** Decodes a segment. Returns undefined at the first record that must stay for another reason than being in force. */
+  #readClosed({ head, from, records }: Batch, cutoff: number, atWork: ReadonlySet<string>): ClosedSegment | undefined {
+    const { tables, replica } = this.#parts;
     const age = { cutoff, keepMs: this.#options.keepMs };
     const ended = new Map<EventId, boolean>();
     const hasEnded = (id: EventId) => {
@@ -253,13 +256,17 @@ export class Retention {
       ended.set(id, answer);
       return answer;
     };
-    const held: Held[] = [];
-    for (const { position, decoded } of entries) {
+    const entries: ReadRecord[] = [];
+    const inForce: Held[] = [];
+    for (const [i, bytes] of records.entries()) {
+      const position: Position = { origin: head.origin, epoch: head.epoch, seq: from + i };
+      const decoded = replica.writers.read(position, bytes);
+      entries.push({ position, decoded });
       if (decoded.ok && isInForce(decoded.record, position, tables)) {
-        held.push({ position, record: decoded.record });
+        inForce.push({ position, record: decoded.record });
       } else if (!isClosed(decoded, age, hasEnded, this.#parts)) return undefined;
     }
-    return held;
+    return { head, entries, inForce };
   }
 
   /** Writes this node's old records that are still in force again. The next sweep can then drop them here. */
@@ -305,13 +312,6 @@ export class Retention {
     const inForce = row.shown.findLast(({ seq }) => seq <= last.length);
     const floor = inForce === undefined ? last : await disk.headAt(log, inForce.seq);
     return floor && floor.length > (replica.floorOf(log)?.length ?? 0) ? floor : undefined;
-  }
-
-  #entriesOf({ head, from, records }: Batch): readonly ReadRecord[] {
-    return records.map((bytes, i) => {
-      const position: Position = { origin: head.origin, epoch: head.epoch, seq: from + i };
-      return { position, decoded: this.#parts.replica.writers.read(position, bytes) };
-    });
   }
 }
 
