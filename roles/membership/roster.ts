@@ -70,9 +70,11 @@ export class MeshRoster implements Roster {
   members(): readonly Member[] {
     const now = this.#parts.runtime.monotonic();
     const connected = new Set(this.#parts.mesh.connected());
-    return [...this.#heard].map(([peer, { aliveAt, ...heard }]) => ({
+    return [...this.#heard].map(([peer, { presence, heardAt, driftMs, aliveAt }]) => ({
       peer,
-      ...heard,
+      presence,
+      heardAt,
+      driftMs,
       live: this.#isLive(peer, aliveAt, now),
       quiet: this.#isLive(peer, aliveAt, now) && !this.#isLive(peer, aliveAt, now, QUIET_INTERVALS),
       connected: connected.has(peer),

@@ -19,8 +19,9 @@ export function withPlace(row: Row<'facts'>, record: MeshRecord, { origin, epoch
   const known = row[group];
   if (known?.includes(seq)) return row;
   if (known !== undefined) return { ...row, [group]: [...known, seq].sort((a, b) => a - b) };
-  const groups = [...Object.entries(row), [group, [seq]] as const];
-  return Object.fromEntries(groups.sort(([a], [b]) => compareText(a, b)));
+  const sorted: Row<'facts'> = {};
+  for (const each of [...Object.keys(row), group].sort(compareText)) sorted[each] = row[each] ?? [seq];
+  return sorted;
 }
 
 /**
@@ -54,8 +55,9 @@ export function placedRecordsOf(eventId: EventId, tables: Pick<Tables, 'get'>): 
 }
 
 function isWithin(group: Group, { types, slot }: Within): boolean {
-  const [type, ofSlot] = group.split(' ', 2);
-  return (types === undefined || types.some((each) => each === type)) && (slot === undefined || slot === ofSlot);
+  const end = group.indexOf(' ');
+  const isOfType = types?.some((type) => type.length === end && group.startsWith(type)) ?? true;
+  return isOfType && (slot === undefined || group.startsWith(`${slot} `, end + 1));
 }
 
 function logOf(group: Group): LogId {

@@ -44,8 +44,8 @@ export class Projector {
    * same batch as their rows (L9).
    */
   reached(log: LogId, length: number, seen: Row<'positions'> = {}): TableOp {
-    const lengths = this.#options.projections.map(({ name }) => [name, Math.max(length, seen[name] ?? 0)]);
-    const row = Object.fromEntries(lengths);
+    const row: Row<'positions'> = {};
+    for (const { name } of this.#options.projections) row[name] = Math.max(length, seen[name] ?? 0);
     return put('positions', tableKey(log.origin, log.epoch), row);
   }
 
