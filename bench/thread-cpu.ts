@@ -6,7 +6,7 @@ export type ByThread = Readonly<Record<string, number>>;
 /** Names that Node gives its threads. LevelDB compacts in a thread that inherits the name of libuv's. */
 const KINDS: Readonly<Record<string, string>> = {
   'node-MainThread': 'main',
-  WorkerThread: 'listener',
+  WorkerThread: 'reader',
   'node-V8Worker': 'V8',
   'libuv-worker': 'store',
 };

@@ -34,7 +34,7 @@ const BYTES = 1_000;
 const IN_FLIGHT = 512;
 const WRITER = { name: 'writer', role: 'aggregator', generals: [] } as const;
 const READER = { name: 'reader', role: 'aggregator', generals: [] } as const;
-/** Without a secret, no webhooks are served and no listener thread runs. */
+/** Without a secret, no webhooks are served. */
 const OVERRIDES = { ingest: { github: { secrets: [] } } };
 
 export async function runCatchUp(options: CatchUpOptions): Promise<CatchUpReport> {

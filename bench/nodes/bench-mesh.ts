@@ -45,7 +45,7 @@ export class BenchMesh {
     await bundle({
       root: ROOT,
       entry: join(import.meta.dirname, 'node-main.ts'),
-      threads: ['daemon/node/listener-thread.ts'],
+      threads: ['daemon/node/reader-thread.ts'],
       outdir: join(dir, 'dist'),
     });
     const files = await DevMesh.prepare({

@@ -5,7 +5,6 @@ import { userInfo } from 'node:os';
 import type { Secret } from '../config/secret.ts';
 import type { Caller } from './caller.ts';
 import { readCookie } from './cookies.ts';
-import { remoteAddressOf } from './forwarded.ts';
 import { isFromOwnPage } from './own-page.ts';
 import { browserOf } from './sign-ins.ts';
 import type { TokenBook } from './token-book.ts';
@@ -86,7 +85,7 @@ function isLoopbackRead(request: IncomingMessage): boolean {
   const { method, headers } = request;
   if (method !== 'GET' && method !== 'HEAD') return false;
   if (headers.forwarded !== undefined || headers['x-forwarded-for'] !== undefined) return false;
-  return isLoopback(remoteAddressOf(request)) && isLoopbackHost(headers.host ?? '');
+  return isLoopback(request.socket.remoteAddress ?? '') && isLoopbackHost(headers.host ?? '');
 }
 
 function isLoopbackHost(host: string): boolean {

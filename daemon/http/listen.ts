@@ -9,8 +9,6 @@ export interface TcpAddress {
   readonly host: string;
   /** 0: any free port. */
   readonly port: number;
-  /** Several listeners of this process share the port. */
-  readonly shared?: boolean;
 }
 
 /** A unix socket that only this user may open. */
@@ -59,15 +57,11 @@ async function bindPrivately(server: Server, path: string): Promise<void> {
 async function bind(server: Server, address: Address, afterBind = () => {}): Promise<void> {
   const listening = once(server, 'listening');
   try {
-    server.listen('path' in address ? address : listenOptions(address));
+    server.listen(address);
   } finally {
     afterBind();
   }
   await listening;
-}
-
-function listenOptions({ host, port, shared = false }: TcpAddress) {
-  return { host, port, ...(shared && { reusePort: true }) };
 }
 
 function answers(path: string): Promise<boolean> {

@@ -10,6 +10,34 @@ export interface RateLimit {
   limited(source: string): number;
 }
 
+/** Sources counted at the same time. With more, the source whose window began first is forgotten. */
+const MAX_SOURCES = 16_384;
+
+/**
+ * Allows each source `burst` requests in a window that lasts as long as they take at the rate `perSource`.
+ * @param now returns monotonic milliseconds
+ */
+export function rateLimit({ perSource, burst }: RateOptions, now: () => number): RateLimit {
+  const windowMs = Math.ceil((burst / perSource) * 1_000);
+  const windows = new Map<string, { readonly end: number; requests: number }>();
+  const begin = (source: string, time: number) => {
+    const window = { end: time + windowMs, requests: 0 };
+    windows.delete(source);
+    windows.set(source, window);
+    if (windows.size > MAX_SOURCES) windows.delete(windows.keys().next().value ?? source);
+    return window;
+  };
+  return {
+    limited: (source) => {
+      const time = now();
+      const known = windows.get(source);
+      const window = known !== undefined && time < known.end ? known : begin(source, time);
+      window.requests += 1;
+      return window.requests <= burst ? 0 : Math.ceil((window.end - time) / 1_000);
+    },
+  };
+}
+
 /** Returns an IPv4 address, or the /64 of an IPv6 address, because a sender usually has that whole network. */
 export function sourceOf(address: string | undefined): string {
   if (address === undefined) return 'unknown';

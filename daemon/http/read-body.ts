@@ -36,6 +36,7 @@ export interface BodyRules {
 
 /** One of the two is called once, or neither if the sender disconnects. */
 export interface BodyReader {
+  /** The body keeps its share of the budget until the reader gives it back. */
   readonly whole: (body: Buffer) => void;
   /** The caller answers with the fault and closes the connection; the rest of the body is not read. */
   readonly failed: (error: MeshError) => void;
@@ -52,11 +53,14 @@ export function readBody(request: IncomingMessage, rules: BodyRules, reader: Bod
   const settle = () => {
     isOver = true;
     deadlines.met(deadline);
+  };
+  const drop = () => {
+    settle();
     budget.give(bytes);
   };
   const fail = (error: MeshError) => {
     request.pause();
-    settle();
+    drop();
     reader.failed(error);
   };
   request.on('data', (chunk: Buffer) => {
@@ -74,7 +78,7 @@ export function readBody(request: IncomingMessage, rules: BodyRules, reader: Bod
     reader.whole(chunks.length > 1 ? Buffer.concat(chunks, bytes) : first);
   });
   request.on('close', () => {
-    if (!isOver) settle();
+    if (!isOver) drop();
   });
 }
 

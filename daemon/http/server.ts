@@ -4,7 +4,6 @@ import type { Redact } from '../../roles/policy/redact.ts';
 import type { Logger, Meter } from '../../roles/ports/runtime.ts';
 import { type App, createApp, type Routes } from './app.ts';
 import type { Authenticate } from './auth.ts';
-import { takeForwarded } from './forwarded.ts';
 import { type Address, closeServer, listen } from './listen.ts';
 import { createNodeServer, type Front, HTTP_LIMITS, type HttpLimits } from './node-server.ts';
 
@@ -15,8 +14,6 @@ export interface HttpServerOptions {
   /** Of the build. */
   readonly version: string;
   readonly limits?: Partial<HttpLimits>;
-  /** If set, the server answers only the listeners of this node, which have this key. */
-  readonly key?: string;
 }
 
 export interface HttpServerParts {
@@ -54,12 +51,11 @@ export class HttpServer {
 
   /** @throws MeshError `port-in-use`, `address-unusable` or `socket-unusable`. */
   async start(): Promise<void> {
-    const { surface, address, key } = this.#options;
+    const { surface, address } = this.#options;
     const { log } = this.#parts;
     await this.#app.ready();
     this.#url = await listen(this.#app.server, address, surface);
-    if (key === undefined) log.info({ surface, url: this.#url }, 'listening');
-    else log.debug({ surface, url: this.#url }, 'listening behind the listeners');
+    log.info({ surface, url: this.#url }, 'listening');
   }
 
   async stop(): Promise<void> {
@@ -76,20 +72,9 @@ export class HttpServer {
   }
 
   #createServer(handle: (request: IncomingMessage, response: ServerResponse) => void) {
-    const { key } = this.#options;
-    const { front = key === undefined ? undefined : refuseStrangers(key) } = this.#parts;
     return createNodeServer({
-      ...{ limits: this.#limits, front, handle, isStopping: () => this.#stopping },
-      // Listeners forward no other protocol, so whoever asks for one here is a stranger.
-      upgrades: key === undefined ? ['websocket', EDITOR_UPGRADE] : [],
+      ...{ limits: this.#limits, front: this.#parts.front, handle, isStopping: () => this.#stopping },
+      upgrades: ['websocket', EDITOR_UPGRADE],
     });
   }
-}
-
-function refuseStrangers(key: string): Front {
-  return (request) => {
-    if (takeForwarded(request, key)) return false;
-    request.socket.destroy();
-    return true;
-  };
 }

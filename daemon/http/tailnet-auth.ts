@@ -1,7 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { AccessRole } from '../../protocols/access.ts';
 import type { Authenticate } from './auth.ts';
-import { remoteAddressOf } from './forwarded.ts';
 import { isFromOwnPage } from './own-page.ts';
 
 /** Somebody who uses a machine of the tailnet. */
@@ -27,7 +26,7 @@ export function tailnetAuth(people: Readonly<Record<string, AccessRole>>, parts:
   const { byToken, isOnTailnet, whoIs } = parts;
   return async (request) => {
     const known = await byToken(request);
-    const address = remoteAddressOf(request).replace(/^::ffff:/i, '');
+    const address = (request.socket.remoteAddress ?? '').replace(/^::ffff:/i, '');
     if (known !== undefined || isForwarded(request) || !isOnTailnet(address)) return known;
     const person = await whoIs(address);
     if (person === undefined || !isFromOwnPage(request)) return undefined;

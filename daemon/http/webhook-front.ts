@@ -31,7 +31,7 @@ export interface WebhookOptions {
 
 export interface WebhookParts {
   /** Verifies and reads. */
-  readonly read: (request: DeliveryRequest) => Delivery;
+  readonly read: (request: DeliveryRequest) => Promise<Delivery>;
   readonly ingest: Pick<Ingest, 'admit' | 'closed'>;
   /** Absent: senders are not limited. */
   readonly rate?: RateLimit;
@@ -88,7 +88,7 @@ export class WebhookFront {
     }
     if (request.headers.expect !== undefined) response.writeContinue();
     readBody(request, this.#body, {
-      whole: (body) => this.#take(call, body),
+      whole: (body) => void this.#take(call, body),
       failed: (error) => this.#refuse(call, error),
     });
   }
@@ -112,18 +112,23 @@ export class WebhookFront {
     return isLarge ? new MeshError('body-too-large', { limit: maxBytes }) : undefined;
   }
 
-  #take(call: Call, body: Buffer): void {
-    const { read, ingest, runtime } = this.#parts;
-    const { source } = call.endpoint;
+  /** Never rejects. */
+  async #take(call: Call, body: Buffer): Promise<void> {
+    const { length } = body;
     try {
-      const headers = textHeaders(call.request.headers);
-      const delivery = read({ source, headers, body, receivedAt: runtime.wall() });
-      ingest.admit(delivery, source).then(
-        (outcome) => this.#settle(call, outcome, body.length),
-        (error: unknown) => this.#refuse(call, asMeshError(error)),
-      );
+      const outcome = await this.#parts.ingest.admit(await this.#read(call, body), call.endpoint.source);
+      this.#settle(call, outcome, length);
     } catch (error) {
       this.#refuse(call, asMeshError(error));
+    }
+  }
+
+  async #read({ request, endpoint: { source } }: Call, body: Buffer): Promise<Delivery> {
+    const { read, runtime } = this.#parts;
+    try {
+      return await read({ source, headers: textHeaders(request.headers), body, receivedAt: runtime.wall() });
+    } finally {
+      this.#body.budget.give(body.length);
     }
   }
 

@@ -35,7 +35,7 @@ export async function composeNode(loaded: LoadedConfig, version: string): Promis
   const { below, above } = coreSteps(core);
   const required = requiringCredentials(config, core);
   const log = core.runtime.log;
-  return { log, core, ...createLifecycle([...below, ...above, required, ...roles.steps, surfaces, STARTED], log) };
+  return { log, core, ...createLifecycle([...below, ...above, required, ...roles.steps, ...surfaces, STARTED], log) };
 }
 
 const STARTED: Step = {

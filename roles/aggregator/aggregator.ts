@@ -208,7 +208,7 @@ export class Aggregator implements Ingest {
     }
   }
 
-  /** Listener threads have no tables, so they do not know earlier names of a repository. */
+  /** A delivery is read without tables, and so without the earlier names of its repository. */
   #named(delivery: EventDelivery): EventDelivery {
     const key = repositoryKey(delivery.event);
     if (key !== undefined && this.#names.get(key) === delivery.event.repository) return delivery;

@@ -71,7 +71,7 @@ function normalize(request: DeliveryRequest, options: DeliveryOptions, verified:
 /** Keeps the body of an event that was cut, so that the missing parts can be read there. */
 function withWhole(event: MeshEvent, body: Uint8Array): Pick<EventDelivery, 'event' | 'whole'> {
   if (event.data.truncated === undefined) return { event };
-  // Copied into memory of its own, so that it can be transferred to another thread.
+  // Copied into memory of its own, because that of the body may be used again.
   const whole = new Uint8Array(body);
   return { event: { ...event, dataref: blobNameOf(whole) }, whole };
 }

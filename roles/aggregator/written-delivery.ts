@@ -1,9 +1,21 @@
 import { encodeRecord } from '../../protocols/encode-record.ts';
+import { messageOf } from '../../protocols/errors.ts';
 import { LIMITS, WIRE_VERSION } from '../../protocols/names.ts';
 import type { EventRecord } from '../../protocols/record.ts';
-import type { Delivery } from '../ports/ingest.ts';
+import type { Delivery, DeliveryOptions, DeliveryRequest } from '../ports/ingest.ts';
+import { readDelivery } from './delivery.ts';
 
 export type EventDelivery = Extract<Delivery, { status: 'event' }>;
+
+/** Does everything for a request that needs no tables. Never throws. */
+export function prepareDelivery(request: DeliveryRequest, options: DeliveryOptions): Delivery {
+  try {
+    return writeDelivery(readDelivery(request, options), request.receivedAt);
+  } catch (error) {
+    // A bug in the reader of one field fails this request alone.
+    return { status: 'refused', code: 'internal', facts: { problem: messageOf(error) } };
+  }
+}
 
 /** Returns the record of a delivery. @param at wall-clock milliseconds */
 export function eventRecord({ event, mac, act, alerts }: EventDelivery, at: number): EventRecord {

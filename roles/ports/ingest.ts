@@ -6,7 +6,7 @@ import type { AlertsState } from '../../protocols/record.ts';
 
 /**
  * A webhook is processed in two steps: `ReadDelivery` verifies, parses and normalises it (pure, may run in a worker
- * thread), and `Ingest.admit` stores it if it is new. The HTTP listener and the aggregator meet here.
+ * thread), and `Ingest.admit` stores it if it is new. The HTTP server and the aggregator meet here.
  */
 
 /** A request as it arrived. The body is untouched, because the signature covers exactly these bytes. */
@@ -96,7 +96,7 @@ export interface IngestStats {
 
 export interface Ingest {
   /**
-   * Why no events are accepted at the moment; undefined if they are. A listener may answer 503 before it reads a body.
+   * Why no events are accepted at the moment; undefined if they are. The server may answer 503 before it reads a body.
    */
   readonly closed: string | undefined;
   /** Resolves to `accepted` only once the record is synced (I1). Never rejects because of a sender or the store. */

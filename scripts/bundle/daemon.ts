@@ -16,7 +16,7 @@ export async function bundleDaemon(outdir: string): Promise<readonly OutputChunk
   const chunks = await bundle({
     root: ROOT,
     entry: join(ROOT, 'daemon/main.ts'),
-    threads: ['daemon/node/listener-thread.ts'],
+    threads: ['daemon/node/reader-thread.ts'],
     outdir,
   });
   const page = await bundlePage(join(outdir, PAGE_NAME));

@@ -4,8 +4,7 @@ import { connect } from 'node:net';
 import test, { type TestContext } from 'node:test';
 import { socketAuth } from '../../daemon/http/auth.ts';
 import type { HttpLimits } from '../../daemon/http/node-server.ts';
-import type { RateOptions } from '../../daemon/http/rate-limit.ts';
-import { createRateTable, sharedRateLimit } from '../../daemon/http/rate-table.ts';
+import { type RateOptions, rateLimit } from '../../daemon/http/rate-limit.ts';
 import { HttpServer } from '../../daemon/http/server.ts';
 import { WebhookFront, type WebhookOptions } from '../../daemon/http/webhook-front.ts';
 import { Metrics } from '../../daemon/metrics.ts';
@@ -29,10 +28,12 @@ interface ServeOptions extends Partial<WebhookOptions> {
   readonly limits?: Partial<HttpLimits>;
   /** Appends wait for `journal.sync()`. */
   readonly held?: boolean;
+  /** Bodies are read once this resolves. */
+  readonly reading?: Promise<void>;
 }
 
 /** The aggregator behind its real server, its log in memory. */
-async function serve(t: TestContext, { limits = {}, held = false, rate, ...options }: ServeOptions = {}) {
+async function serve(t: TestContext, { limits = {}, held = false, rate, reading, ...options }: ServeOptions = {}) {
   const { runtime, lines } = loggedRuntime();
   const meter = new Metrics();
   const journal = new MemoryJournal({ held });
@@ -44,11 +45,14 @@ async function serve(t: TestContext, { limits = {}, held = false, rate, ...optio
       ...options,
     },
     {
-      read: (request) => readDelivery(request, { secrets: ['old', SECRET], org: 'acme' }),
+      read: async (request) => {
+        await reading;
+        return readDelivery(request, { secrets: ['old', SECRET], org: 'acme' });
+      },
       ingest: aggregator,
       runtime,
       meter,
-      ...(rate && { rate: sharedRateLimit(rate, createRateTable(1), runtime.wall) }),
+      ...(rate && { rate: rateLimit(rate, runtime.monotonic) }),
     },
   );
   const server = new HttpServer(
@@ -424,4 +428,15 @@ test('http / webhook / refusals are told in the log, but not each one of many', 
   const told = lines().filter(({ msg }) => msg === 'webhook refused');
   assert.equal(told.length, 1);
   assert.partialDeepStrictEqual(told[0], { level: 'warn', code: 'signature-wrong', source: '127.0.0.1' });
+});
+
+test('http / webhook / a body that waits to be read keeps its share of the budget', async (t) => {
+  const { promise: reading, resolve } = Promise.withResolvers<void>();
+  const bytes = Buffer.byteLength(BODY);
+  const { url, front } = await serve(t, { reading, budgetBytes: bytes + 100 });
+  const first = post(url);
+  await waitFor('the body', () => front.bufferedBytes === bytes);
+  assert.equal((await post(url)).status, 503);
+  resolve();
+  assert.deepEqual([(await first).status, front.bufferedBytes], [202, 0]);
 });

@@ -48,7 +48,7 @@ test('bench / soak / every event is processed to its end, and the samples are ev
     report.samples.every((sample: { heapMib: number; diskMib: number }) => sample.heapMib > 0 && sample.diskMib > 0),
   );
   assert.deepEqual(Object.keys(report.verdict), ['heap', 'rss', 'disk']);
-  assert.equal(report.threadMicros['aggregator listener'] > 0, process.platform === 'linux');
+  assert.equal(report.threadMicros['aggregator main'] > 0, process.platform === 'linux');
   assert.equal(typeof report.levelled, 'boolean');
 });
 

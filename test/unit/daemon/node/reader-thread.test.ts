@@ -5,10 +5,10 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { packagesOf, TELL_IMPORTS } from '../../../support/tell-imports.ts';
 
-const LISTENER = resolve(import.meta.dirname, '../../../../daemon/node/listener-thread.ts');
+const READER = resolve(import.meta.dirname, '../../../../daemon/node/reader-thread.ts');
 
-test('listener / memory / the thread loads no packages: schemas would cost every aggregator 8 MB', async () => {
-  const { stderr } = await promisify(execFile)(process.execPath, ['--import', TELL_IMPORTS, LISTENER]);
+test('reader thread / loads no packages: schemas would double its memory and its start', async () => {
+  const { stderr } = await promisify(execFile)(process.execPath, ['--import', TELL_IMPORTS, READER]);
   assert.match(stderr, /roles\/aggregator\/normalize-github\.ts/);
   assert.deepEqual([...packagesOf(stderr)], []);
 });
