@@ -7,6 +7,7 @@ import {
   keepSourcePaths,
   leaveOutUnused,
   measurePlainTexts,
+  patchPackages,
   refuseExternals,
   threadName,
   useCopiedAddon,
@@ -50,6 +51,7 @@ export async function bundle({ root, entry, threads = [], outdir }: BundleOption
       useCopiedAddon,
       measurePlainTexts,
       leaveOutUnused,
+      patchPackages,
       refuseExternals,
     ],
     output: { ...OPTIONS.output, dir: join(outdir, 'app'), dynamicImportInCjs: false },
@@ -77,10 +79,10 @@ const OPTIONS = {
     format: 'cjs',
     strict: true,
     // Minified because every process keeps its source in memory, with two bytes per character unless all are ASCII.
-    // Names are kept for stack traces.
+    // Stack traces keep the names of classes and functions, except those of private methods.
     minify: {
       compress: { keepNames: { function: true, class: true } },
-      mangle: false,
+      mangle: { toplevel: true, keepNames: true },
       codegen: { removeWhitespace: true, asciiOnly: true },
     },
     comments: { legal: true, annotation: false, jsdoc: false },

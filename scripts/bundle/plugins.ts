@@ -69,7 +69,7 @@ export const refuseExternals: Plugin = {
 
 /**
  * Code that packages load but never call here, as a pattern of its path → what stands in for it. Every route brings its
- * own zod compilers, only tests inject requests, and templates need no source maps.
+ * own zod compilers, only tests inject requests, templates need no source maps, and metrics are only scraped.
  */
 const UNUSED: readonly (readonly [RegExp, string])[] = [
   [
@@ -79,6 +79,7 @@ const UNUSED: readonly (readonly [RegExp, string])[] = [
   [/[\\/]light-my-request[\\/]index\.js$/, "throw new Error('the bundle cannot inject requests');"],
   // Handlebars expects this to fail, and then uses its own.
   [/[\\/]source-map[\\/]source-map\.js$/, "throw new Error('the bundle writes no source maps');"],
+  [/[\\/]prom-client[\\/]lib[\\/](pushgateway|defaultMetrics|cluster|summary)\.js$/, 'module.exports = undefined;'],
 ];
 
 /** Leaves out 0.6 MB that every node would keep in memory. */
@@ -87,5 +88,47 @@ export const leaveOutUnused: Plugin = {
   load: {
     filter: { id: UNUSED.map(([pattern]) => pattern) },
     handler: (id) => UNUSED.find(([pattern]) => pattern.test(id))?.[1],
+  },
+};
+
+const NOISE = /[\\/]@libp2p[\\/]noise[\\/].*[\\/]crypto[\\/]index\.js$/;
+
+/**
+ * What packages load at every start and need not, as a pattern of a path → a text in that file → what replaces it.
+ * Together they take 6 MB of each node.
+ */
+const PATCHES: readonly (readonly [RegExp, RegExp, string])[] = [
+  // Every server is made by daemon/http/node-server.ts.
+  [/[\\/]fastify[\\/]lib[\\/]server\.js$/, /require\('node:http[s2]'\)/g, 'undefined'],
+  // The locks of the peer store: a node is one process.
+  [
+    /[\\/]mortice[\\/].*[\\/]node\.js$/,
+    /import cluster from 'node:cluster'/g,
+    'const cluster = { isPrimary: true, on() {} }',
+  ],
+  // Any order will do for comparing two lists, and this one needs no collation tables.
+  [
+    /[\\/]@libp2p[\\/]peer-.*[\\/](peer-record[\\/]utils|dedupe-addresses|to-peer-pb)\.js$/,
+    /\b(a[\w.()]*)\.localeCompare\((b[\w.()]*)\);/g,
+    '(($1 > $2) - ($1 < $2));',
+  ],
+  // Noise would compile WebAssembly for small messages, and use node:crypto only for large ones.
+  [NOISE, /^import .*@chainsafe\/as-.*$|^const (ctx|asImpl) = .*$/gm, ''],
+  [NOISE, /\w+\.byteLength < 1200/g, 'false'],
+];
+
+/** Fails if a new version of a package has changed, so that its patch is looked at again. */
+export const patchPackages: Plugin = {
+  name: 'patch-packages',
+  transform: {
+    filter: { id: PATCHES.map(([path]) => path) },
+    handler(code, id) {
+      let patched = code;
+      for (const [, text, replacement] of PATCHES.filter(([path]) => path.test(id))) {
+        if (patched.search(text) === -1) this.error(`${text} is no longer in ${id}`);
+        patched = patched.replaceAll(text, replacement);
+      }
+      return patched;
+    },
   },
 };
