@@ -3,7 +3,7 @@ import type { Logger } from '../../roles/ports/runtime.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import { isForPeople } from '../log.ts';
 import { type Core, composeCore, coreSteps, endOnFailedDisk } from './core.ts';
-import { setHeapGrowth } from './heap-growth.ts';
+import { shedAtRest, tuneHeap } from './heap.ts';
 import { createLifecycle, type Lifecycle, type Step } from './lifecycle.ts';
 import { requiringCredentials } from './org-nodes.ts';
 import { composeRoles } from './roles.ts';
@@ -35,14 +35,19 @@ export async function composeNode(loaded: LoadedConfig, version: string): Promis
   const { below, above } = coreSteps(core);
   const required = requiringCredentials(config, core);
   const log = core.runtime.log;
-  return { log, core, ...createLifecycle([...below, ...above, required, ...roles.steps, ...surfaces, STARTED], log) };
+  return {
+    log,
+    core,
+    ...createLifecycle([...below, ...above, required, ...roles.steps, ...surfaces, started(core)], log),
+  };
 }
 
-const STARTED: Step = {
-  name: 'started',
-  start: () => {
+function started({ runtime }: Core): Step {
+  const start = () => {
     channel(STARTED_CHANNEL).publish({});
     // Last, because V8 refuses code that was compiled with other flags, also that of Node's own modules.
-    setHeapGrowth();
-  },
-};
+    tuneHeap();
+    shedAtRest(runtime);
+  };
+  return { name: 'started', start };
+}
