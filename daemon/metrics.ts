@@ -1,4 +1,3 @@
-import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { Counter, Gauge, Histogram, type OpenMetricsContentType, Registry } from 'prom-client';
 import {
   type CounterName,
@@ -8,6 +7,8 @@ import {
   METRICS,
   type MetricEntry,
 } from '../roles/ports/metrics.ts';
+import { clock } from './clock.ts';
+import { EventLoopLag } from './event-loop-lag.ts';
 
 /** One value of a gauge with labels. */
 interface Sample<N extends GaugeName> {
@@ -20,8 +21,6 @@ export type ReadGauge<N extends GaugeName> = () => number | readonly Sample<N>[]
 
 /** In seconds: a synced write takes 1 ms on a good disk, a model may take a minute. */
 const DURATION_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];
-/** Each sample wakes a node at rest, but a stall shorter than this may go unseen. */
-const LAG_RESOLUTION_MS = 100;
 
 /** The metrics of this process, as listed in `roles/ports/metrics.ts`. */
 export class Metrics {
@@ -85,13 +84,13 @@ export class Metrics {
   }
 
   #readProcess(): void {
-    const lag = monitorEventLoopDelay({ resolution: LAG_RESOLUTION_MS });
-    lag.enable();
-    const seconds = (percentile: number) => Math.max(0, lag.percentile(percentile) / 1e9 - LAG_RESOLUTION_MS / 1e3);
+    const lag = new EventLoopLag(clock);
     this.gauge('nodejs_eventloop_lag_seconds', () => {
-      const samples = [50, 99].map((p) => ({ labels: { quantile: String(p / 100) }, value: seconds(p) }));
-      lag.reset();
-      return samples;
+      const { median, p99 } = lag.take();
+      return [
+        { labels: { quantile: '0.5' }, value: median },
+        { labels: { quantile: '0.99' }, value: p99 },
+      ];
     });
     this.gauge('process_resident_memory_bytes', () => process.memoryUsage.rss());
     this.gauge('process_start_time_seconds', () => Math.round(Date.now() / 1e3 - process.uptime()));

@@ -111,7 +111,10 @@ export const METRICS = {
   process_resident_memory_bytes: gauge('Resident memory.'),
   process_cpu_seconds_total: counter('CPU time used, user and system.'),
   process_start_time_seconds: gauge('Start time of the process, in seconds since 1970.'),
-  nodejs_eventloop_lag_seconds: gauge('Event loop lag since the last reading, by quantile.', 'quantile'),
+  nodejs_eventloop_lag_seconds: gauge(
+    'Event loop lag since the last reading, by quantile. Sampling pauses after 10 minutes without a reading.',
+    'quantile',
+  ),
 } as const satisfies Readonly<Record<string, MetricEntry>>;
 
 type MetricName = keyof typeof METRICS;
