@@ -12,9 +12,9 @@ import { median } from './median.ts';
 import { cpuSeconds } from './process-cpu.ts';
 
 const POLL_MS = 10;
-/** V8 returns memory used during startup with the first collection at rest, which happens within about a minute. */
-const REST_MS = 120_000;
-const WATCHED_MS = 30_000;
+/** Within about a minute a node returns the memory of its start, and stops waiting for a scrape of its metrics. */
+const REST_MS = 90_000;
+const WATCHED_MS = 60_000;
 
 export interface FootprintReport {
   readonly case: 'footprint';

@@ -16,6 +16,7 @@ export const PROTOCOLS = {
   org: '/mindmesh/org/1',
   lent: '/mindmesh/lent/1',
   code: '/mindmesh/code/1',
+  presence: '/mindmesh/presence/1',
 } as const;
 export type ProtocolId = (typeof PROTOCOLS)[keyof typeof PROTOCOLS];
 

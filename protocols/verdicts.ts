@@ -16,11 +16,9 @@ export interface GossipMessages {
   [TOPICS.presence]: Presence;
 }
 
-const parsePresence = compiled(PresenceSchema);
-
 const PARSERS: { readonly [T in Topic]: (json: unknown) => Parsed<GossipMessages[T]> } = {
   [TOPICS.heads]: compiled(HeadsSchema),
-  [TOPICS.presence]: parsePresence,
+  [TOPICS.presence]: compiled(PresenceSchema),
 };
 
 /** @param from author of the message, whose signature gossipsub has checked */
@@ -33,7 +31,7 @@ export function judge<T extends Topic>(topic: T, from: string, bytes: Uint8Array
   if (version > WIRE_VERSION) return { verdict: 'ignore', reason: `it has version ${version}` };
   const parsed = PARSERS[topic](json);
   if (!parsed.success) return { verdict: 'reject', reason: 'it does not fit its schema' };
-  if (topic === TOPICS.presence && authorOf(json) !== from) {
+  if ('card' in parsed.data && parsed.data.card.peer !== from) {
     return { verdict: 'reject', reason: 'it speaks for somebody else' };
   }
   return { verdict: 'accept', message: parsed.data };
@@ -51,9 +49,4 @@ function parse(bytes: Uint8Array): unknown {
 function versionOf(json: unknown): number | undefined {
   if (typeof json !== 'object' || json === null || !('v' in json)) return undefined;
   return typeof json.v === 'number' ? json.v : undefined;
-}
-
-function authorOf(json: unknown): string | undefined {
-  const parsed = parsePresence(json);
-  return parsed.success ? parsed.data.card.peer : undefined;
 }

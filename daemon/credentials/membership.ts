@@ -64,7 +64,7 @@ export interface MembershipFacts {
 }
 
 /** How often files are checked: a new key or revocation must act within seconds. */
-const LOOK_MS = 2_000;
+const LOOK_MS = 5_000;
 /** How often the issuer is asked. */
 const ASK_MS = 20_000;
 /** Pods often start before their issuer. Without a credential, the pause grows from the first to the second of these. */
@@ -137,7 +137,7 @@ export class Membership {
       await this.#readChanged();
       await this.#renewAsIssuer();
     });
-    if (!this.#isStopped) this.#cancelLook = this.#parts.runtime.after(LOOK_MS, () => void this.#look());
+    if (!this.#isStopped) this.#cancelLook = this.#parts.runtime.after(LOOK_MS, () => void this.#look(), 'poll');
   }
 
   async #ask(): Promise<void> {

@@ -14,7 +14,7 @@ export interface HttpLimits {
    * How long a connection waits for its next request. Longer saves handshakes but holds more sockets. Default: 30 s.
    */
   readonly keepAliveMs: number;
-  /** How often the first two deadlines are checked. Default: 1 s. */
+  /** How often the first two deadlines are checked. Default: 5 s. */
   readonly checkMs: number;
   /** Open connections; further ones are closed at once. Default: 1 000. */
   readonly connections: number;
@@ -26,7 +26,7 @@ export const HTTP_LIMITS: HttpLimits = {
   headersMs: 10_000,
   requestMs: 30_000,
   keepAliveMs: 30_000,
-  checkMs: 1_000,
+  checkMs: 5_000,
   connections: 1_000,
   graceMs: 5_000,
 };

@@ -6,7 +6,9 @@ import type { Admission } from './admission.ts';
 import type { Connections } from './connections.ts';
 import type { Gossip } from './gossip.ts';
 
-const INTERVAL_MS = 2_000;
+const INTERVAL_MS = 5_000;
+/** The same while a peer lacks a stream. */
+const BROKEN_MS = 2_000;
 /** Delay of the check after one of several connections to a peer closed, because its gossip streams closed with it. */
 const SOON_MS = 200;
 /** A new connection needs this long to open its gossip streams. */
@@ -26,7 +28,7 @@ export interface GossipRepairParts {
 }
 
 /**
- * Restores gossip between connected peers by checking every peer every 2 s. If a gossip stream dies on a live
+ * Restores gossip between connected peers by checking every peer every few seconds. If a gossip stream dies on a live
  * connection, gossipsub never opens it again, and both sides stay silent. One message over the receiver's limit is
  * enough to cause this.
  */
@@ -47,10 +49,11 @@ export class GossipRepair {
 
   start(): void {
     this.#running = true;
-    this.#cancel = this.#parts.runtime.after(INTERVAL_MS, () => {
+    const checkAll = () => {
       for (const peer of this.#parts.connections.peers()) this.#check(peer);
       if (this.#running) this.start();
-    });
+    };
+    this.#cancel = this.#parts.runtime.after(this.#brokenSince.size > 0 ? BROKEN_MS : INTERVAL_MS, checkAll, 'poll');
   }
 
   stop(): void {

@@ -1,17 +1,20 @@
 import { setImmediate } from 'node:timers/promises';
 import { type GossipSub, type Message, TopicValidatorResult } from '@libp2p/gossipsub';
 import type { Stream } from '@libp2p/interface';
-import { messageOf } from '../../protocols/errors.ts';
+import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { decodeFrame } from '../../protocols/frames.ts';
 import { type PeerId, peerIdOf } from '../../protocols/ids.ts';
-import { LIMITS, TOPICS, type Topic } from '../../protocols/names.ts';
-import type { NodeCard, Presence } from '../../protocols/presence.ts';
+import { LIMITS, PROTOCOLS, TOPICS, type Topic } from '../../protocols/names.ts';
+import type { NodeCard } from '../../protocols/presence.ts';
 import { type GossipMessages, judge, type Verdict } from '../../protocols/verdicts.ts';
+import type { Mesh } from '../../roles/ports/links.ts';
 import type { Meter, Runtime } from '../../roles/ports/runtime.ts';
 import type { Admission } from './admission.ts';
 import { DirectReach } from './direct-reach.ts';
 import { packGossip, unpackGossip } from './gossip-bytes.ts';
-import { GRAYLIST_SCORE } from './libp2p-settings.ts';
+import { GRAYLIST_SCORE, setHeartbeat } from './libp2p-settings.ts';
 import type { PeerOrgs } from './peer-orgs.ts';
+import { PresenceLinks } from './presence-links.ts';
 import { Strangers } from './strangers.ts';
 
 type Listeners = { readonly [T in Topic]: ((from: PeerId, message: GossipMessages[T]) => void)[] };
@@ -21,6 +24,7 @@ const FOREIGN = { verdict: 'ignore', reason: 'the author belongs to another org'
 export interface GossipParts {
   readonly admission: Admission;
   readonly orgs: PeerOrgs;
+  readonly streams: Pick<Mesh, 'open' | 'serve'>;
   readonly runtime: Runtime;
   readonly meter: Meter;
 }
@@ -35,6 +39,7 @@ export class Gossip {
   readonly #listeners: Listeners = { [TOPICS.heads]: [], [TOPICS.presence]: [] };
   readonly #strangers: Strangers;
   readonly #reach: DirectReach;
+  readonly #links: PresenceLinks;
   readonly #floods: () => boolean;
   readonly #sending = new Set<Promise<void>>();
   #service: GossipSub | undefined;
@@ -46,6 +51,11 @@ export class Gossip {
     this.#self = options.self;
     this.#parts = parts;
     this.#strangers = new Strangers(parts.runtime);
+    this.#links = new PresenceLinks(parts);
+    parts.streams.serve(PROTOCOLS.presence, ({ peer }) => ({
+      frame: (bytes) => this.#takeDirect(peer, bytes),
+      closed: () => {},
+    }));
   }
 
   on<T extends Topic>(topic: T, listener: (from: PeerId, message: GossipMessages[T]) => void): void {
@@ -92,13 +102,27 @@ export class Gossip {
   /** Drops messages above `LIMITS.gossipBytes` with a warning: they would cost every receiver its gossip stream. */
   publish<T extends Topic>(topic: T, message: GossipMessages[T]): void {
     const { runtime } = this.#parts;
-    const reach = topic === TOPICS.presence && this.#floods() ? this.#reach.claim(this.#neighbours()) : undefined;
+    const neighbours = this.#neighbours();
+    const reach = topic === TOPICS.presence && this.#floods() ? this.#reach.claim(neighbours) : undefined;
     const json = Buffer.from(JSON.stringify({ ...message, reach }));
     if (json.length > LIMITS.gossipBytes) {
       runtime.log.warn({ topic, bytes: json.length, limit: LIMITS.gossipBytes }, 'gossip too large to publish');
       return;
     }
-    if (this.#service !== undefined) void this.#send(this.#service, topic, json);
+    const service = this.#service;
+    if (service === undefined) return;
+    // A goodbye is gossip, for which `stop` waits.
+    const mayGoDirect = reach !== undefined && 'card' in message && !message.draining;
+    const isDirect = mayGoDirect && this.#reach.isShared(reach, neighbours) && this.#links.send(neighbours, json);
+    if (reach !== undefined) setHeartbeat(service, isDirect && neighbours.length > 0 ? 'slow' : 'normal');
+    if (!isDirect) void this.#send(service, topic, json);
+  }
+
+  /** @throws MeshError `frame-malformed`, `version-unknown`, which close the link. */
+  #takeDirect(peer: PeerId, bytes: Uint8Array): void {
+    const [json = new Uint8Array()] = decodeFrame(bytes, peer).parts;
+    const verdict = this.#take(TOPICS.presence, peer, peer, json);
+    if (verdict.verdict === 'reject') throw new MeshError('frame-malformed', { peer, problem: verdict.reason });
   }
 
   async #send(service: GossipSub, topic: Topic, json: Uint8Array): Promise<void> {
@@ -111,33 +135,38 @@ export class Gossip {
     this.#sending.delete(sent);
   }
 
-  /** Delivers accepted messages itself, so that each is decoded only once. */
   #validate(topic: Topic, source: string, message: Message): TopicValidatorResult {
     const author = message.type === 'signed' ? message.from.toString() : '';
+    const verdict = this.#take(topic, source, author, message.data);
+    if (verdict.verdict === 'reject') return TopicValidatorResult.Reject;
+    const isSpread = verdict.verdict === 'accept' && source === author && this.#isSpread(verdict.message);
+    // What is ignored is not forwarded, and costs its sender nothing.
+    return verdict.verdict === 'ignore' || isSpread ? TopicValidatorResult.Ignore : TopicValidatorResult.Accept;
+  }
+
+  /** Judges a message, and delivers it if it is accepted, so that each is decoded only once. */
+  #take<T extends Topic>(topic: T, source: string, author: string, bytes: Uint8Array): Verdict<GossipMessages[T]> {
     const { runtime, meter } = this.#parts;
-    const verdict = this.#judge(topic, author, message.data);
+    const verdict = this.#judge(topic, author, bytes);
     meter.count('mindmesh_gossip_messages_total', { topic, verdict: verdict.verdict });
     if (verdict.verdict === 'accept') {
+      if ('card' in verdict.message && source === author) this.#reach.heard(author, verdict.message.reach);
       this.#deliver(topic, peerIdOf(author), verdict.message);
-      const isSpread = 'card' in verdict.message && source === author && this.#isSpread(verdict.message);
-      // What is ignored is not forwarded, and costs its sender nothing.
-      return isSpread ? TopicValidatorResult.Ignore : TopicValidatorResult.Accept;
+    } else {
+      const { reason } = verdict;
+      runtime.log.debug({ topic, source, author, reason, verdict: verdict.verdict }, 'gossip not accepted');
     }
-    runtime.log.debug(
-      { topic, source, author, reason: verdict.reason, verdict: verdict.verdict },
-      'gossip not accepted',
-    );
-    return verdict.verdict === 'reject' ? TopicValidatorResult.Reject : TopicValidatorResult.Ignore;
+    return verdict;
   }
 
-  /** Whether a presence that came from its author has reached every peer of this node in the same way. */
-  #isSpread({ card, reach }: Presence): boolean {
-    this.#reach.heard(card.peer);
-    return reach !== undefined && this.#reach.hasReached(reach, this.#neighbours());
+  /** Whether this is a presence that has reached every peer of this node straight from its author. */
+  #isSpread(message: GossipMessages[Topic]): boolean {
+    const claim = 'card' in message ? message.reach : undefined;
+    return claim !== undefined && this.#reach.hasReached(claim, this.#neighbours());
   }
 
-  #neighbours(): readonly string[] {
-    return this.#service?.getSubscribers(TOPICS.presence).map(String) ?? [];
+  #neighbours(): readonly PeerId[] {
+    return this.#service?.getSubscribers(TOPICS.presence).map((peer) => peerIdOf(peer.toString())) ?? [];
   }
 
   /**

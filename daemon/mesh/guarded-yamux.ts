@@ -19,9 +19,9 @@ const MAX_WINDOW_BYTES = 2 * 1024 * 1024;
  */
 export function guardedYamux(
   log: Pick<Logger, 'debug'>,
-  limits: { readonly maxInboundStreams?: number } = {},
+  options: { readonly maxInboundStreams?: number; readonly enableKeepAlive?: boolean } = {},
 ): () => StreamMuxerFactory {
-  const create = yamux({ ...limits, streamOptions: { maxStreamWindowSize: MAX_WINDOW_BYTES } });
+  const create = yamux({ ...options, streamOptions: { maxStreamWindowSize: MAX_WINDOW_BYTES } });
   return () => {
     const factory = create();
     return {

@@ -28,10 +28,11 @@ export class IdlePeers {
   }
 
   start(): void {
-    this.#cancel = this.#parts.runtime.after(CHECK_INTERVAL_MS, () => {
+    const check = () => {
       this.#closeIdle();
       this.start();
-    });
+    };
+    this.#cancel = this.#parts.runtime.after(CHECK_INTERVAL_MS, check, 'poll');
   }
 
   stop(): void {

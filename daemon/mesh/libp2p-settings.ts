@@ -54,7 +54,7 @@ export function libp2pSettings(options: SettingsOptions, parts: SettingsParts): 
     // Nagle's algorithm is off, because it delays small frames and a request is a single frame.
     transports: [tcp({ dialOpts: SOCKET, listenOpts: SOCKET })],
     connectionEncrypters: [gatherWrites(noise({ prologueBytes: prologueOf(options) }))],
-    streamMuxers: [guardedYamux(parts.log)],
+    streamMuxers: [guardedYamux(parts.log, { enableKeepAlive: false })],
     connectionGater: parts.gater,
     connectionManager: {
       // No `allow` list, because it would bypass every limit. The default of 5 per second locks out nodes that share an
@@ -66,15 +66,14 @@ export function libp2pSettings(options: SettingsOptions, parts: SettingsParts): 
       addressDialTimeout: ADDRESS_DEADLINE_MS,
       inboundUpgradeTimeout: 5_000,
     },
-    // A single failed ping closes the connection, so the timeout is generous: otherwise overload would close healthy
-    // ones. Each ping opens a stream: every 10 s, that would be half of what a node at rest does.
-    connectionMonitor: { pingInterval: 30_000, pingTimeout: { minTimeout: 20_000 } },
+    // See keepalive.ts.
+    connectionMonitor: { enabled: false },
     // Kept in memory (the default datastore) and never expired: an expired record hides the disconnect from gossipsub.
     peerStore: { maxAddressAge: Number.POSITIVE_INFINITY, maxPeerAge: Number.POSITIVE_INFINITY },
     services: {
       identify: identify(),
-      // The connection monitor uses the same protocol. With the default limit of one stream, our ping would make its
-      // ping fail and close the connection.
+      // With the default limit of one stream, `mindmesh ping` could make the ping of the keepalive fail, and so close
+      // the connection.
       ping: ping({ maxInboundStreams: 8, maxOutboundStreams: 8 }),
       gossip: gossipsub({
         ...GOSSIP,
@@ -107,7 +106,7 @@ const SOCKET = { noDelay: true, keepAlive: true };
 const TOPIC_SCORE = createTopicScoreParams({
   topicWeight: 1,
   invalidMessageDeliveriesWeight: -4,
-  invalidMessageDeliveriesDecay: 0.86,
+  invalidMessageDeliveriesDecay: 0.64,
   // A quiet topic is no offence, and no peer earns credit that would offset invalid messages.
   timeInMeshWeight: 0,
   firstMessageDeliveriesWeight: 0,
@@ -124,6 +123,16 @@ const MAX_FLOODED = 32;
 
 export function floodsTo(peers: number): boolean {
   return peers <= MAX_FLOODED;
+}
+
+const HEARTBEAT_MS = { normal: 1_000, slow: 5_000 } as const;
+
+/**
+ * The heartbeat of gossipsub maintains the paths on which messages are forwarded, and may be slow while none are. Its
+ * types do not expose the options, which it reads at every beat.
+ */
+export function setHeartbeat(service: GossipSub, pace: keyof typeof HEARTBEAT_MS): void {
+  if ('opts' in service) Object.assign(Object(service.opts), { heartbeatInterval: HEARTBEAT_MS[pace] });
 }
 
 /** How messages are forwarded; test/sim/scale counts what this costs. */
@@ -158,7 +167,7 @@ const GOSSIP: NonNullable<Parameters<typeof gossipsub>[0]> = {
     // Off, because with it fifteen nodes behind one address delivered 0 of 140 messages.
     IPColocationFactorWeight: 0,
     // Default 1 s, which wakes a node at rest. Each decay is for this time.
-    decayInterval: 5_000,
+    decayInterval: 15_000,
     behaviourPenaltyDecay: 0.01,
     behaviourPenaltyWeight: -1,
     behaviourPenaltyThreshold: 10,

@@ -86,7 +86,7 @@ export class Members {
   #reviewAll(): void {
     this.#cancel();
     for (const peer of this.#parts.connections.peers()) this.#review(peer);
-    this.#cancel = this.#parts.runtime.after(CHECK_MS, () => this.#reviewAll());
+    this.#cancel = this.#parts.runtime.after(CHECK_MS, () => this.#reviewAll(), 'poll');
   }
 
   #review(peer: PeerId): void {

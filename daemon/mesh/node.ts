@@ -20,6 +20,7 @@ import { Finder, type JoinProblem } from './finder.ts';
 import { Gossip } from './gossip.ts';
 import { GossipRepair } from './gossip-repair.ts';
 import { IdlePeers } from './idle.ts';
+import { Keepalive, type KeepaliveParts } from './keepalive.ts';
 import { Keeper } from './keeper.ts';
 import { floodsTo, libp2pSettings, type MeshServices } from './libp2p-settings.ts';
 import { Members } from './members.ts';
@@ -81,7 +82,7 @@ interface PeerLink {
   readonly connected: boolean;
   /** Multiaddr of the open connection, if there is one. */
   readonly address?: string;
-  /** Round trip of that connection, measured every 10 s. */
+  /** Round trip of that connection, measured at least every 5 min. */
   readonly rttMs?: number;
   /** Monotonic milliseconds of the last change of `connected`. */
   readonly since: number;
@@ -141,6 +142,7 @@ class Libp2pNode implements MeshNode {
   readonly #finder: Finder;
   readonly #own: OwnAddresses;
   readonly #idle: IdlePeers;
+  readonly #keepalive: Keepalive;
   readonly #since = new Map<PeerId, number>();
   #libp2p: Libp2p<MeshServices> | undefined;
   #startedAt: number | undefined;
@@ -181,7 +183,7 @@ class Libp2pNode implements MeshNode {
     const reach = (peer: PeerId) => this.#keeper.reach(peer);
     this.#streams = new Streams({ connections, log: runtime.log, reach });
     const floods = () => this.#floods;
-    this.#gossip = new Gossip({ ...self, floods }, { admission, orgs, runtime, meter });
+    this.#gossip = new Gossip({ ...self, floods }, { admission, orgs, streams: this.#streams, runtime, meter });
     const identify = (connection: Connection) => this.#identify(connection);
     this.#repair = new GossipRepair({ connections, admission, runtime, meter, identify, gossip: this.#gossip });
     const onLoopback = isLoopback(options.listen.host);
@@ -196,6 +198,9 @@ class Libp2pNode implements MeshNode {
     const idle = new IdlePeers({ connections, contacts, runtime });
     this.onFrame((peer) => idle.used(peer));
     this.#idle = idle;
+    const ping: KeepaliveParts['ping'] = (peer, connection, ms) => pingPeer(peer, connection, runtime, ms);
+    this.#keepalive = new Keepalive({ connections, ping, runtime });
+    this.onFrame((peer) => this.#keepalive.heard(peer));
     this.onGossip(TOPICS.presence, (_from, presence) => {
       if (book.note(presence)) this.#keeper.review();
       if (presence.seeks?.includes(identity.peer)) this.#keeper.answer(presence.card.peer);
@@ -247,6 +252,7 @@ class Libp2pNode implements MeshNode {
     this.#repair.start();
     this.#keeper.start();
     this.#idle.start();
+    this.#keepalive.start();
     this.#finder.start();
     runtime.log.info({ peer: identity.peer, addresses: this.addresses() }, 'mesh is listening');
   }
@@ -254,6 +260,7 @@ class Libp2pNode implements MeshNode {
   async stop(): Promise<void> {
     this.#finder.stop();
     this.#idle.stop();
+    this.#keepalive.stop();
     this.#keeper.stop();
     this.#repair.stop();
     this.#streams.stop();

@@ -52,7 +52,8 @@ export class OwnAddresses {
 
   list(): readonly string[] {
     const { announce, listen } = this.#options;
-    return ownAddresses({ announce, listen: listen(), interfaces: networkInterfaces(), observed: this.#observed });
+    const interfaces = announce.length === 0 && isEverywhere(listen().host) ? networkInterfaces() : {};
+    return ownAddresses({ announce, listen: listen(), interfaces, observed: this.#observed });
   }
 
   /**

@@ -13,9 +13,14 @@ const PING_DEADLINE_MS = 5_000;
  * ping returns whole milliseconds and dials a disconnected peer.
  * @throws MeshError `peer-unreachable`, `request-timeout`.
  */
-export async function pingPeer(peer: PeerId, connection: Connection | undefined, runtime: Runtime): Promise<number> {
+export async function pingPeer(
+  peer: PeerId,
+  connection: Connection | undefined,
+  runtime: Runtime,
+  deadlineMs = PING_DEADLINE_MS,
+): Promise<number> {
   if (connection === undefined) throw new MeshError('peer-unreachable', { peer, problem: 'no connection' });
-  const signal = AbortSignal.timeout(PING_DEADLINE_MS);
+  const signal = AbortSignal.timeout(deadlineMs);
   try {
     const stream = await connection.newStream(PING_PROTOCOL, { signal });
     const bytes = byteStream(stream);
@@ -26,7 +31,7 @@ export async function pingPeer(peer: PeerId, connection: Connection | undefined,
     await stream.close({ signal });
     return rttMs;
   } catch (cause) {
-    if (signal.aborted) throw new MeshError('request-timeout', { peer, ms: PING_DEADLINE_MS }, { cause });
+    if (signal.aborted) throw new MeshError('request-timeout', { peer, ms: deadlineMs }, { cause });
     throw new MeshError('peer-unreachable', { peer, problem: messageOf(cause) }, { cause });
   }
 }

@@ -27,7 +27,7 @@ export function introduction({ replica, card, runtime, identity, membership }: C
     replica.refreshWriters();
     const shown = replica.lacksCredential ? introduce() : Promise.resolve();
     shown.catch((error: unknown) => runtime.log.warn({ problem: messageOf(error) }, 'cannot record the credential'));
-    cancel = runtime.after(CHECK_MS, check);
+    cancel = runtime.after(CHECK_MS, check, 'poll');
   };
   return {
     name: 'card',
@@ -35,7 +35,7 @@ export function introduction({ replica, card, runtime, identity, membership }: C
       await introduce();
       isRunning = true;
       membership.credentials.onChange(check);
-      cancel = runtime.after(CHECK_MS, check);
+      cancel = runtime.after(CHECK_MS, check, 'poll');
     },
     stop: () => {
       isRunning = false;

@@ -78,7 +78,7 @@ export function requiringCredentials({ org }: Config, core: Core): Step {
     check()
       .catch((error: unknown) => runtime.log.warn({ problem: messageOf(error) }, 'credentials cannot be required'))
       .finally(() => {
-        cancel = runtime.after(CHECK_MS, watch);
+        cancel = runtime.after(CHECK_MS, watch, 'poll');
       });
   };
   return { name: 'required credentials', start: watch, stop: () => cancel() };

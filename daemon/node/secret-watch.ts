@@ -11,9 +11,9 @@ export interface SecretWatchParts {
 }
 
 /** How long a changed secret may stay unnoticed. A file is read only if it may have changed. */
-const CHECK_MS = 2_000;
+const CHECK_MS = 5_000;
 
-/** Checks the files of secrets every two seconds, so that a changed one is used without a restart. */
+/** Checks the files of secrets every five seconds, so that a changed one is used without a restart. */
 export class SecretWatch {
   readonly #secrets: readonly Secret[];
   readonly #parts: SecretWatchParts;
@@ -28,7 +28,7 @@ export class SecretWatch {
   }
 
   start(): void {
-    this.#cancel = this.#parts.runtime.after(CHECK_MS, () => void this.#checkAndContinue());
+    this.#cancel = this.#parts.runtime.after(CHECK_MS, () => void this.#checkAndContinue(), 'poll');
   }
 
   stop(): void {

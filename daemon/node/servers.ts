@@ -38,6 +38,8 @@ import { composeWebhooks, webhookPaths } from './webhooks.ts';
 
 /** Hashes of the named tokens, inside the data directory. */
 const TOKENS_FILE = 'tokens.json';
+/** Only the node's own user can connect, so slow clients need not be looked for often. */
+const SOCKET_LIMITS = { checkMs: 30_000 };
 
 /** Builds the HTTP server of each role and the operator's socket. They start last and stop first. */
 export async function composeServers(loaded: LoadedConfig, core: Core, roles: Roles): Promise<readonly Step[]> {
@@ -117,7 +119,7 @@ function withPeople({ http, overlay }: Config, byToken: Authenticate): Authentic
 function operatorServer(config: Config, core: Core, routes: readonly Routes[]): HttpServer {
   const { card, runtime, metrics } = core;
   return new HttpServer(
-    { surface: 'operator socket', address: { path: config.node.socket }, version: card.version },
+    { surface: 'operator socket', address: { path: config.node.socket }, version: card.version, limits: SOCKET_LIMITS },
     {
       routes: [...routes, backupRoutes(composeBackup(config, core))],
       authenticate: socketAuth(),

@@ -58,11 +58,11 @@ export class FilePolicy implements OrgPolicy {
   }
 
   start(): void {
-    this.#stopLooking = this.#parts.runtime.after(LOOK_MS, () => {
-      void this.#look().then(() => {
-        if (this.#stopLooking !== undefined) this.start();
-      });
-    });
+    const look = async () => {
+      await this.#look();
+      if (this.#stopLooking !== undefined) this.start();
+    };
+    this.#stopLooking = this.#parts.runtime.after(LOOK_MS, () => void look(), 'poll');
   }
 
   stop(): void {

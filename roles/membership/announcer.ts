@@ -105,7 +105,7 @@ export class Announcer {
     this.#parts.roster.applyOwn(presence);
     this.#parts.mesh.publish(TOPICS.presence, presence);
     this.#cancelNext?.();
-    this.#cancelNext = this.#parts.runtime.after(this.#intervalMs(), () => this.#pace.request());
+    this.#cancelNext = this.#parts.runtime.after(this.#intervalMs(), () => this.#pace.request(), 'poll');
   }
 
   #next(): Presence {

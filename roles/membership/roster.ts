@@ -30,6 +30,8 @@ const MAX_MEMBERS = 4_096;
 
 interface Heard {
   readonly presence: Presence;
+  /** What it says besides that its node is still there. */
+  readonly news: string;
   /** Monotonic time of that presence. */
   readonly heardAt: number;
   readonly driftMs: number;
@@ -97,9 +99,10 @@ export class MeshRoster implements Roster {
     if (before !== undefined && !isNewer(presence, before.presence)) return;
     const { runtime } = this.#parts;
     const heardAt = runtime.monotonic();
-    this.#heard.set(peer, { presence, heardAt, driftMs: presence.clock - runtime.wall(), aliveAt: heardAt });
+    const news = newsOf(presence);
+    this.#heard.set(peer, { presence, news, heardAt, driftMs: presence.clock - runtime.wall(), aliveAt: heardAt });
     if (this.#heard.size > MAX_MEMBERS) this.#dropSilent();
-    const isNews = before === undefined || !this.#live.has(peer) || hasNews(before.presence, presence);
+    const isNews = before?.news !== news || !this.#live.has(peer);
     this.#noteAlive(peer, heardAt);
     if (isNews) this.#notify();
   }
@@ -179,9 +182,6 @@ export class MeshRoster implements Roster {
   }
 }
 
-/** True if the new presence says more than that its node is still there. */
-function hasNews(before: Presence, after: Presence): boolean {
-  const news = ({ card, epoch, ready, draining, load }: Presence) =>
-    JSON.stringify([card, epoch, ready, draining, load]);
-  return news(before) !== news(after);
+function newsOf({ card, epoch, ready, draining, load }: Presence): string {
+  return JSON.stringify([card, epoch, ready, draining, load]);
 }

@@ -27,9 +27,9 @@ export interface PressureFacts {
 /** Free space shrinks slowly while there is plenty; when it is short, checks are more frequent. */
 const LOOK_MS = 1_000;
 const CLOSE_LOOK_MS = 200;
-/** With this much room above all limits, the disk is read at every fifth check only. */
+/** With this much room above all limits, checks are rare as long as the number of open events stays the same. */
 const PLENTY_BYTES = 20 * 1024 ** 3;
-const LOOKS_WITH_PLENTY = 5;
+const RARE_LOOK_MS = 5_000;
 /** The size of the store is read less often: a large store has thousands of files. */
 const LOOKS_PER_SIZE = 10;
 /** Creating the ballast must not slow down the start. */
@@ -49,7 +49,6 @@ export class PressureWatch {
   /** State before the last check. */
   #before: Pressure = CALM;
   #facts: PressureFacts = { storeBytes: 0, openEvents: 0, ballast: 'none' };
-  #room: { freeBytes: number; totalBytes: number } | undefined;
   #looks = 0;
   #isMaking = false;
   /** There seemed to be room for the ballast, but it could not be written. */
@@ -91,22 +90,15 @@ export class PressureWatch {
   }
 
   async #look(): Promise<void> {
-    await this.#read();
+    const openEvents = this.#parts.openEvents();
+    const isStill = openEvents === this.#facts.openEvents;
+    await this.#read(openEvents);
+    this.#looks += 1;
     this.#follow();
     if (this.#stopped) return;
-    const waitMs = this.#now.stage === 'calm' ? LOOK_MS : CLOSE_LOOK_MS;
-    this.#cancel = this.#parts.runtime.after(waitMs, () => void this.#look());
-  }
-
-  async #read(): Promise<void> {
-    const openEvents = this.#parts.openEvents();
-    if (this.#hasPlenty && this.#looks % LOOKS_WITH_PLENTY !== 0) {
-      this.#facts = { ...this.#facts, openEvents };
-      this.#now = this.#pressure(this.#room);
-    } else {
-      await this.#readDisk(openEvents);
-    }
-    this.#looks += 1;
+    const calmMs = isStill && this.#hasPlenty ? RARE_LOOK_MS : LOOK_MS;
+    const waitMs = this.#now.stage === 'calm' ? calmMs : CLOSE_LOOK_MS;
+    this.#cancel = this.#parts.runtime.after(waitMs, () => void this.#look(), 'poll');
   }
 
   get #hasPlenty(): boolean {
@@ -114,15 +106,14 @@ export class PressureWatch {
     return this.#now.stage === 'calm' && ballast !== 'due' && freeBytes > 2 * reserveBytes + PLENTY_BYTES;
   }
 
-  async #readDisk(openEvents: number): Promise<void> {
+  async #read(openEvents: number): Promise<void> {
     const storeBytes = await this.#storeBytes();
     try {
       const { freeBytes, totalBytes } = await this.#parts.room.read();
       const reserveBytes = reserveOf(this.#marks, totalBytes);
       const ballast = await this.#trim(freeBytes, reserveBytes);
       this.#facts = { freeBytes, reserveBytes, storeBytes, openEvents, ballast };
-      this.#room = { freeBytes, totalBytes };
-      this.#now = this.#pressure(this.#room);
+      this.#now = this.#pressure({ freeBytes, totalBytes });
     } catch (error) {
       this.#lament(messageOf(error));
       this.#facts = { problem: messageOf(error), storeBytes, openEvents, ballast: this.#facts.ballast };

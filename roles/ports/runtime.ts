@@ -11,8 +11,11 @@ export interface Runtime {
   random(): number;
   /** A new ULID. */
   ulid(): Epoch;
-  /** Calls `run` once after `ms`. The returned function cancels this. */
-  after(ms: number, run: () => void): () => void;
+  /**
+   * Calls `run` once after `ms`. The returned function cancels this.
+   * @param kind `poll` repeats a check, and may come earlier: polls run together, so that a node at rest wakes seldom
+   */
+  after(ms: number, run: () => void, kind?: 'poll'): () => void;
   /** Calls `run` once everything that has arrived by now is queued, without a timer. Absent: use a microtask. */
   readonly soon?: (run: () => void) => void;
   readonly log: Logger;

@@ -20,7 +20,7 @@ export class Recurring {
 
   start(): void {
     this.ask();
-    this.#cancel = this.#runtime.after(LOOK_AGAIN_MS, () => this.start());
+    this.#cancel = this.#runtime.after(LOOK_AGAIN_MS, () => this.start(), 'poll');
   }
 
   /** Resolves when the work under way has ended. */

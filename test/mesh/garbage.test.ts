@@ -142,16 +142,20 @@ const SOUND: Readonly<Record<ProtocolId, object>> = {
   [PROTOCOLS.lent]: { from: { org: 'globex', peer: peerNamed('partner') }, offer: lentOffer },
   [PROTOCOLS.code]: { org: 'globex', task: '0'.repeat(32) },
   [PROTOCOLS.org]: { type: 'revoked', signed: { list: 'none' } },
+  [PROTOCOLS.presence]: { type: 'presence' },
 };
 
 /** The sender's other stream, the connection, and a third node all go on. */
 async function assertUndisturbed(protocol: ProtocolId, neighbour: Stream): Promise<void> {
   const [friend, victim] = nodes;
   assert.equal(connection.status, 'open');
+  const presences = () => victim.counts.get('mindmesh_gossip_messages_total') ?? 0;
   const wanted = () => blobsWanted + editorsWanted + codesWanted;
-  const heard = () => logFrames + dispatched.length + wanted() + listsLearnt + offersPassed;
+  const heard = () => logFrames + dispatched.length + wanted() + listsLearnt + offersPassed + presences();
+
   const before = heard();
-  neighbour.send(framed(encodeFrame(SOUND[protocol])));
+  const parts = protocol === PROTOCOLS.presence ? [Buffer.from(JSON.stringify(presenceOf(raw.peer)))] : [];
+  neighbour.send(framed(encodeFrame(SOUND[protocol], parts)));
   await waitFor('the neighbour is heard', () => heard() > before);
   assert.deepEqual(await dispatcher.offer(victim.peer, offerOf(1)), { type: 'accept' });
   assert.ok(friend.mesh.connected().includes(victim.peer));

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { withPrefixes } from '../../daemon/mesh/frame-cutter.ts';
+import { encodeFrame } from '../../protocols/frames.ts';
 import { epochOf } from '../../protocols/ids.ts';
-import { LIMITS, TOPICS } from '../../protocols/names.ts';
+import { LIMITS, PROTOCOLS, TOPICS } from '../../protocols/names.ts';
 import type { Presence } from '../../protocols/presence.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { introduce, join, newKey, newNode, stopAll, stopEverything, type TestNode } from './mesh-of.ts';
@@ -196,4 +198,39 @@ test('mesh / gossip / what a node says right before it stops reaches the others'
   const line = `${leaving.peer} ${goodbye.counter}`;
   await waitFor('all have heard it', () => heard.slice(1).every((lines) => lines.includes(line)));
   await stopAll(others);
+});
+
+/** Publishes until the first node gets a presence of every other one on a stream. Nothing else here uses streams. */
+async function goDirect(nodes: readonly TestNode[]): Promise<void> {
+  const senders = new Set<string>();
+  nodes[0]?.mesh.onFrame?.((peer) => senders.add(peer));
+  await waitFor('presences on streams', () => {
+    for (const { mesh, peer } of nodes) mesh.publish(TOPICS.presence, presenceOf(peer));
+    return senders.size === nodes.length - 1;
+  });
+}
+
+test('mesh / gossip / presences go on streams while all are connected, and as gossip to a node further away', async () => {
+  const [a, b, c, far] = [await newNode(), await newNode(), await newNode(), await newNode()];
+  const heard = listen([a, b, c, far]);
+  await join([a, b, c]);
+  await goDirect([a, b, c]);
+  await far.mesh.start();
+  introduce([a, b, c], [far.peer]);
+  const callers = [a, b].map(({ peer }) => ({ peer, addresses: [] }));
+  far.discovery.replace([...callers, { peer: c.peer, addresses: c.mesh.addresses() }]);
+  await warmUp([a, b, c, far], heard);
+  assert.deepEqual(far.mesh.connected(), [c.peer]);
+  await stopAll([a, b, c, far]);
+});
+
+test('mesh / gossip / on a stream nobody can speak for another node', async () => {
+  const { nodes, heard, raw } = await withRawPeer();
+  const [connection] = raw.libp2p.getConnections();
+  const stream = await (connection ?? assert.fail('not connected')).newStream(PROTOCOLS.presence);
+  const forged = presenceOf(nodes[1].peer);
+  stream.send(withPrefixes([encodeFrame({ type: 'presence' }, [Buffer.from(JSON.stringify(forged))])]));
+  await waitFor('the end of the stream', () => stream.status !== 'open');
+  assert.ok(verdicts(nodes[0]).includes('reject'));
+  assert.ok(!heard[0]?.some((line) => line.endsWith(` ${forged.counter}`)));
 });

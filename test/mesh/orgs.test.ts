@@ -14,7 +14,8 @@ const ALL = Object.values(PROTOCOLS);
 /** Serves every protocol and notes which links carry anything. */
 function serveAll({ mesh }: TestNode): readonly string[] {
   const served: string[] = [];
-  for (const protocol of ALL) {
+  // The mesh serves that one itself.
+  for (const protocol of ALL.filter((each) => each !== PROTOCOLS.presence)) {
     mesh.serve(protocol, ({ peer }) => {
       served.push(`${protocol} ${peer}`);
       return { frame: () => undefined, closed: () => undefined };

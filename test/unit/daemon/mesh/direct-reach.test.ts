@@ -26,3 +26,23 @@ for (const { id, sentTo, heardAgo, neighbours, reached = false } of cases) {
     assert.equal(new DirectReach(b, () => now).hasReached(author.claim(sentTo), neighbours), reached);
   });
 }
+
+const claims = [
+  { id: 'all make the same claim', said: { [b]: 'same', [c]: 'same' }, isShared: true },
+  { id: 'one has another neighbour', said: { [b]: 'same', [c]: 'other' } },
+  { id: 'one runs an older build', said: { [b]: 'same', [c]: undefined } },
+  { id: 'one was never heard', said: { [b]: 'same' } },
+  { id: 'they were heard too long ago', said: { [b]: 'same', [c]: 'same' }, ago: 6_001 },
+];
+
+for (const { id, said, ago = 0, isShared = false } of claims) {
+  test(`mesh / direct reach / ${id}: ${isShared ? 'no gossip' : 'gossip'}`, () => {
+    let now = 0;
+    const same = new DirectReach(a, () => now);
+    for (const peer of [b, c]) same.heard(peer);
+    const author = new DirectReach(a, () => now);
+    for (const [peer, claim] of Object.entries(said)) author.heard(peer, claim === 'same' ? same.claim([b, c]) : claim);
+    now = ago;
+    assert.equal(author.isShared(author.claim([b, c]), [b, c]), isShared);
+  });
+}

@@ -25,12 +25,12 @@ function watched() {
   return { file, secret, runtime, happened, watch, warnings };
 }
 
-test('node / secrets / a changed one is masked, then used, within two seconds', async () => {
+test('node / secrets / a changed one is masked, then used, within five seconds', async () => {
   const { file, runtime, happened, watch } = watched();
   await runtime.advance(10_000);
   assert.deepEqual(happened, []);
   file.text = 'new';
-  await runtime.advance(2_000);
+  await runtime.advance(5_000);
   assert.deepEqual(happened, ['masks new', 'uses new']);
   watch.stop();
   file.text = 'newer';
@@ -41,14 +41,14 @@ test('node / secrets / a changed one is masked, then used, within two seconds', 
 test('node / secrets / an unusable one is reported once, unless it was only being written', async () => {
   const { file, secret, runtime, happened, warnings } = watched();
   file.text = EMPTY;
-  await runtime.advance(2_000);
+  await runtime.advance(5_000);
   file.text = 'new';
-  await runtime.advance(2_000);
+  await runtime.advance(5_000);
   assert.deepEqual([warnings(), secret.reveal()], [0, 'new']);
   file.text = EMPTY;
   await runtime.advance(20_000);
   assert.deepEqual([warnings(), secret.reveal()], [1, 'new']);
   file.text = 'last';
-  await runtime.advance(2_000);
+  await runtime.advance(5_000);
   assert.deepEqual(happened, ['masks new', 'uses new', 'masks last', 'uses last']);
 });

@@ -69,16 +69,16 @@ describe('operator / pressure watch', () => {
     assert.equal(watch.now.stage, 'calm');
   });
 
-  test('with plenty of room it reads the disk every five seconds, and counts open events every second', async () => {
+  test('with plenty of room it looks every five seconds, and every second while open events change', async () => {
     const totalBytes = 100_000 * MIB;
-    const { runtime, disk, watch, changes, setOpen } = setUp({ ballastBytes: 0, totalBytes });
+    const { runtime, disk, watch, setOpen } = setUp({ ballastBytes: 0, totalBytes });
     await watch.start();
-    disk.used = totalBytes;
-    setOpen(50);
+    setOpen(1);
+    await runtime.advance(4_000);
+    assert.equal(watch.facts.openEvents, 0);
     await runtime.advance(1_000);
-    assert.deepEqual(changes, ['calm: too many events are open']);
-    await runtime.advance(3_000);
-    assert.equal(watch.now.stage, 'calm');
+    assert.equal(watch.facts.openEvents, 1);
+    disk.used = totalBytes;
     await runtime.advance(1_000);
     assert.equal(watch.now.stage, 'closed');
   });

@@ -1,0 +1,77 @@
+import type { Connection } from '@libp2p/interface';
+import { messageOf } from '../../protocols/errors.ts';
+import type { PeerId } from '../../protocols/ids.ts';
+import type { Runtime } from '../../roles/ports/runtime.ts';
+import type { Connections } from './connections.ts';
+
+const CHECK_MS = 10_000;
+const SILENT_MS = 20_000;
+/** A peer that is heard anyway is pinged this often, for its round trip time. */
+const MEASURE_MS = 5 * 60_000;
+/** Generous, because one failed ping closes the connection: overload must not close healthy ones. */
+const DEADLINE_MS = 20_000;
+
+export interface KeepaliveParts {
+  readonly connections: Pick<Connections, 'peers' | 'all' | 'ageOf'>;
+  /** Resolves to the round trip time in milliseconds. */
+  readonly ping: (peer: PeerId, connection: Connection, deadlineMs: number) => Promise<number>;
+  readonly runtime: Pick<Runtime, 'after' | 'monotonic'>;
+}
+
+/**
+ * Closes dead connections. Unlike libp2p's own monitor it pings only peers that are silent: each ping opens a stream,
+ * which would be a third of what a node at rest does.
+ */
+export class Keepalive {
+  readonly #parts: KeepaliveParts;
+  /** Monotonic milliseconds. */
+  readonly #heardAt = new Map<PeerId, number>();
+  readonly #pingedAt = new WeakMap<Connection, number>();
+  #cancel: () => void = () => {};
+
+  constructor(parts: KeepaliveParts) {
+    this.#parts = parts;
+  }
+
+  start(): void {
+    const check = () => {
+      this.#checkAll();
+      this.start();
+    };
+    this.#cancel = this.#parts.runtime.after(CHECK_MS, check, 'poll');
+  }
+
+  stop(): void {
+    this.#cancel();
+  }
+
+  heard(peer: PeerId): void {
+    this.#heardAt.set(peer, this.#parts.runtime.monotonic());
+  }
+
+  #checkAll(): void {
+    const { connections, runtime } = this.#parts;
+    const now = runtime.monotonic();
+    for (const [peer, at] of this.#heardAt) if (now - at >= SILENT_MS) this.#heardAt.delete(peer);
+    for (const peer of connections.peers()) {
+      // A new connection may still wait for its admission.
+      if (connections.ageOf(peer) < CHECK_MS) continue;
+      const pauseMs = this.#heardAt.has(peer) ? MEASURE_MS : SILENT_MS;
+      for (const connection of connections.all(peer)) {
+        const at = this.#pingedAt.get(connection);
+        if (at === undefined || now - at >= pauseMs) void this.#ping(peer, connection);
+      }
+    }
+  }
+
+  /** Never rejects. */
+  async #ping(peer: PeerId, connection: Connection): Promise<void> {
+    const { ping, runtime } = this.#parts;
+    this.#pingedAt.set(connection, runtime.monotonic());
+    try {
+      connection.rtt = Math.round(await ping(peer, connection, DEADLINE_MS));
+    } catch (error) {
+      connection.abort(new Error(messageOf(error)));
+    }
+  }
+}
