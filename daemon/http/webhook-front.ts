@@ -13,7 +13,7 @@ import { BodyBudget, type BodyRules, readBody } from './read-body.ts';
 import { RefusalLog } from './refusal-log.ts';
 import { type SenderOf, sendersBehind } from './senders.ts';
 
-export interface BodyLimits {
+interface BodyLimits {
   readonly maxBytes: number;
   /** Milliseconds from the request's head to its last byte. */
   readonly deadlineMs: number;

@@ -84,8 +84,8 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/cli/generals-eval', imports: [...COMMAND, 'daemon/offline/evaluate.ts'], pure: false },
     { path: 'daemon/cli/', imports: COMMAND, pure: false },
     { path: 'daemon/main.ts', imports: COMMAND, pure: false },
-    // The clock is separate for the sake of threads, which need no identifiers or schemas.
     { path: 'daemon/runtime.ts', imports: [...ADAPTER, 'daemon/clock.ts'], pure: false },
+    { path: 'daemon/metrics.ts', imports: [...ADAPTER, 'daemon/clock.ts', 'daemon/event-loop-lag.ts'], pure: false },
     // Both run commands in bubblewrap.
     { path: 'daemon/launcher/', imports: [...ADAPTER, 'daemon/sandbox/'], pure: false },
     { path: 'daemon/workspace/', imports: [...ADAPTER, 'daemon/sandbox/'], pure: false },
