@@ -1,3 +1,6 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { BlobKindSchema, type BlobName, BlobNameSchema, partsOf } from '../../protocols/blob.ts';
 import { blobNameOf } from '../../protocols/blob-name.ts';
@@ -6,6 +9,10 @@ import { EventIdSchema } from '../../protocols/ids.ts';
 import type { BlobNote, BlobStore } from '../../roles/ports/blobs.ts';
 import { readFailure, writeFailure } from './failures.ts';
 import { type Database, endOf, type Sublevels } from './tables.ts';
+
+/** How long `erase` waits for readers of a file. One that takes longer, like a backup, keeps the file a while. */
+const ERASE_TRIES = 25;
+const ERASE_PAUSE_MS = 200;
 
 const NoteSchema = z.object({
   at: z.int(),
@@ -74,21 +81,32 @@ export class LevelBlobs implements BlobStore {
   }
 
   async erase(names: readonly BlobName[]): Promise<void> {
-    const { db, sublevels } = this.#parts;
+    const { db } = this.#parts;
     const keys = (await Promise.all(names.map((name) => this.#partKeys(name)))).flat();
     await this.remove(names);
-    const compact = compactionOf(db);
-    if (compact === undefined) return;
+    if (!hasFiles(db)) return;
     // Deleted rows stay in LevelDB's files until they are merged with a newer file. The first pass writes rows that were
     // still in memory to a file of their own, and the second merges that with new deletions of the same rows.
-    for (const _pass of [1, 2]) {
-      const batch = db.batch();
-      for (const key of keys) batch.del(key, { sublevel: sublevels.blobs });
-      await this.#write(batch);
-      for (const key of keys) {
-        const row = sublevels.blobs.prefixKey(key, 'utf8', false);
-        await compact(row, row);
-      }
+    const before = tableFilesOf(db);
+    await this.#compact(db, keys);
+    const between = tableFilesOf(db);
+    await this.#compact(db, keys);
+    const merged = [...before.union(between).difference(tableFilesOf(db))];
+    // A file that was being read meanwhile is deleted only with the next compaction, which may be days away.
+    for (let tries = 0; tries < ERASE_TRIES && merged.some((file) => existsSync(join(this.#dir, file))); tries++) {
+      await delay(ERASE_PAUSE_MS);
+      await this.#compact(db, keys);
+    }
+  }
+
+  async #compact(db: Database & Files, keys: readonly string[]): Promise<void> {
+    const { blobs } = this.#parts.sublevels;
+    const batch = db.batch();
+    for (const key of keys) batch.del(key, { sublevel: blobs });
+    await this.#write(batch);
+    for (const key of keys) {
+      const row = blobs.prefixKey(key, 'utf8', false);
+      await db.compactRange(row, row);
     }
   }
 
@@ -111,9 +129,20 @@ export class LevelBlobs implements BlobStore {
   }
 }
 
-/** Returns undefined for a database without files. */
-function compactionOf(db: Database): ((from: string, to: string) => Promise<void>) | undefined {
-  return 'compactRange' in db && typeof db.compactRange === 'function' ? db.compactRange.bind(db) : undefined;
+/** What only a database with files has. */
+interface Files {
+  compactRange(from: string, to: string): Promise<void>;
+  getProperty(name: string): string;
+}
+
+function hasFiles(db: Database): db is Database & Files {
+  return 'compactRange' in db;
+}
+
+/** Returns the names of the files that hold the current rows. LevelDB lists each as ` number:bytes[keys]`. */
+function tableFilesOf(db: Files): ReadonlySet<string> {
+  const listed = db.getProperty('leveldb.sstables').matchAll(/^ (\d+):/gm);
+  return new Set(listed.map(([, number = '']) => `${number.padStart(6, '0')}.ldb`));
 }
 
 function partKey(name: BlobName, index: number): string {

@@ -12,7 +12,6 @@ import type { BlobStore } from '../../roles/ports/blobs.ts';
 import { MemoryBlobs } from '../fakes/memory-blobs.ts';
 import { eventId } from '../fakes/records.ts';
 import { silentLogger } from '../fakes/runtime-lite.ts';
-import { waitFor } from '../support/wait-for.ts';
 
 const bodyOf = (bytes: number) => Buffer.from(Array.from({ length: bytes }, (_, i) => (i * 31 + (i >> 8)) % 251));
 const noteOf = (body: Uint8Array) => ({ at: 1_700_000_000_000, bytes: body.length, eventId: eventId(1) });
@@ -71,7 +70,12 @@ blobSuite('level', async () => {
   return { blobs: store.blobs, close };
 });
 
-test('blobs / level / an erased blob is in no file of the store any more', async () => {
+test('blobs / level / an erased blob is in no file of the store any more, also if that was being read', async () => {
+  // A store reads its tables right after it opens, which keeps the old file in one round of ten.
+  for (let round = 0; round < 10; round++) await Promise.all([1, 2, 3, 4].map(eraseInNewStore));
+});
+
+async function eraseInNewStore(): Promise<void> {
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-blobs-'));
   const { blobs, close } = await openStore({ dir }, { runtime: { log: silentLogger } });
   const secret = Buffer.from(randomBytes(24).toString('base64url'));
@@ -79,9 +83,8 @@ test('blobs / level / an erased blob is in no file of the store any more', async
   await blobs.put(blobNameOf(secret), secret, noteOf(secret));
   assert.notDeepEqual(filesWith(), []);
   await blobs.erase([blobNameOf(secret)]);
-  // LevelDB may still be deleting the old file.
-  await waitFor('it is in no file', () => filesWith().length === 0);
+  assert.deepEqual(filesWith(), []);
   assert.equal(await blobs.get(blobNameOf(secret)), undefined);
   await close();
   await rm(dir, { recursive: true });
-});
+}
