@@ -102,7 +102,7 @@ export class Gossip {
   /** Drops messages above `LIMITS.gossipBytes` with a warning: they would cost every receiver its gossip stream. */
   publish<T extends Topic>(topic: T, message: GossipMessages[T]): void {
     const { runtime } = this.#parts;
-    const neighbours = this.#neighbours();
+    const neighbours = topic === TOPICS.presence ? this.#neighbours() : [];
     const reach = topic === TOPICS.presence && this.#floods() ? this.#reach.claim(neighbours) : undefined;
     const json = Buffer.from(JSON.stringify({ ...message, reach }));
     if (json.length > LIMITS.gossipBytes) {
