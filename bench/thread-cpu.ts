@@ -11,13 +11,15 @@ const KINDS: Readonly<Record<string, string>> = {
   'libuv-worker': 'store',
 };
 
+/** By the name of a process, or of several that are added up. */
+type Pids = Readonly<Record<string, number | readonly number[]>>;
+
 /** Adds up what the threads of some processes use while a benchmark works. */
 export class ThreadCpu {
-  readonly #pids: Readonly<Record<string, number>>;
+  readonly #pids: Pids;
   readonly #nanos = new Map<string, number>();
 
-  /** @param pids by the name of the process */
-  constructor(pids: Readonly<Record<string, number>>) {
+  constructor(pids: Pids) {
     this.#pids = pids;
   }
 
@@ -35,7 +37,8 @@ export class ThreadCpu {
 
   #add(sign: 1 | -1): void {
     if (process.platform !== 'linux') return;
-    for (const [name, pid] of Object.entries(this.#pids)) {
+    const all = Object.entries(this.#pids).flatMap(([name, pids]) => [pids].flat().map((pid) => ({ name, pid })));
+    for (const { name, pid } of all) {
       for (const thread of readdirSync(`/proc/${pid}/task`)) {
         const read = (file: string) => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'utf8');
         const key = `${name} ${KINDS[read('comm').trim()] ?? 'other'}`;

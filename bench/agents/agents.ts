@@ -5,6 +5,7 @@ import { BenchMesh } from '../nodes/bench-mesh.ts';
 import { AGGREGATOR, ORCHESTRATOR } from '../nodes/task-mesh.ts';
 import { type Percentiles, percentilesOf } from '../percentiles.ts';
 import { ServerProcess } from '../server-process.ts';
+import type { ByThread } from '../thread-cpu.ts';
 import type { Reviewed, WorldAnswer, WorldAsk } from './messages.ts';
 import { outsideTime } from './outside-time.ts';
 
@@ -25,6 +26,8 @@ export interface AgentsReport {
   readonly whole: Percentiles;
   /** Requests per review. */
   readonly requests: { readonly github: number; readonly model: number };
+  /** Microseconds per review. */
+  readonly threadMicros?: ByThread;
 }
 
 const REVIEWER = { name: 'reviewer', role: 'general', generals: ['code-review'] } as const;
@@ -44,8 +47,11 @@ export async function runAgents({ events, tell }: AgentsOptions): Promise<Agents
       await ask(world, { type: 'hook', url: `${mesh.url(AGGREGATOR.name)}/webhook/github`, secret: mesh.secret });
       for (let made = 0; made < WARMUP_EVENTS; made++) await review(world);
       const reviews: Reviewed[] = [];
-      for (let made = 0; made < events; made++) reviews.push(await review(world));
-      return report(reviews, tell);
+      const threads = mesh.threadCpu();
+      await threads.during(async () => {
+        for (let made = 0; made < events; made++) reviews.push(await review(world));
+      });
+      return { ...report(reviews, tell), threadMicros: threads.microsPer(events) };
     } finally {
       await mesh.stop();
     }

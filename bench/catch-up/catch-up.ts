@@ -1,7 +1,6 @@
 import { BenchMesh } from '../nodes/bench-mesh.ts';
-import type { BenchNode } from '../nodes/bench-node.ts';
 import { round } from '../percentiles.ts';
-import { cpuSeconds } from '../process-cpu.ts';
+import type { ByThread } from '../thread-cpu.ts';
 import { readBare } from './bare.ts';
 
 export interface CatchUpOptions {
@@ -22,11 +21,8 @@ export interface CatchUpReport {
   readonly recordsPerSecond: number;
   /** Seconds for a connection and a store that do nothing else (`bare`): the limit of this machine. */
   readonly bareSeconds: number;
-  /**
-   * Microseconds per record, from the start of the reader until its tables are complete; absent if the system does not
-   * provide it.
-   */
-  readonly cpuMicros?: { readonly writer: number; readonly reader: number };
+  /** Microseconds per record, until the tables are complete. */
+  readonly threadMicros?: ByThread;
 }
 
 const BYTES = 1_000;
@@ -60,23 +56,16 @@ async function runOurs({ records, profileDir, tell }: CatchUpOptions) {
     tell(`writing ${records} records of ${BYTES} bytes`);
     // The reader would need 150 ms to receive the times of all records.
     const { calledAt: _, ...log } = await writer.ask('append', { count: records, inFlight: IN_FLIGHT, bytes: BYTES });
-    const before = cpuSeconds([writer.pid]);
     const reader = await mesh.startNode(READER.name);
-    const { connectedAt, syncedAt, projectedAt } = await reader.ask('reach', log);
+    const threads = mesh.threadCpu();
+    const { connectedAt, syncedAt, projectedAt } = await threads.during(() => reader.ask('reach', log));
     return {
       syncedSeconds: round((syncedAt - connectedAt) / 1_000),
       projectedSeconds: round((projectedAt - connectedAt) / 1_000),
       recordsPerSecond: Math.round((records * 1_000) / (syncedAt - connectedAt)),
-      ...cpuOf({ writer, reader }, before, records),
+      threadMicros: threads.microsPer(records),
     };
   } finally {
     await mesh.stop();
   }
-}
-
-function cpuOf(nodes: { readonly writer: BenchNode; readonly reader: BenchNode }, before = Number.NaN, records = 1) {
-  const [writer, reader] = [cpuSeconds([nodes.writer.pid]), cpuSeconds([nodes.reader.pid])];
-  if (writer === undefined || reader === undefined || Number.isNaN(before)) return {};
-  const each = (seconds: number) => round((seconds * 1e6) / records, 1);
-  return { cpuMicros: { writer: each(writer - before), reader: each(reader) } };
 }

@@ -1,5 +1,6 @@
 import { BenchMesh } from '../nodes/bench-mesh.ts';
 import { type Percentiles, percentilesOf } from '../percentiles.ts';
+import { type ByThread, ThreadCpu } from '../thread-cpu.ts';
 import { type Arrivals, runNatsFanOut } from './nats.ts';
 
 export interface FanOutOptions {
@@ -26,6 +27,8 @@ export interface FanOutReport {
   readonly ours: FanOutTimes;
   /** `core` stores nothing; `jetstream` stores before it delivers, but its receivers store nothing. */
   readonly nats: { readonly core: FanOutTimes; readonly jetstream: FanOutTimes; readonly sync: string };
+  /** Microseconds per event. */
+  readonly threadMicros?: ByThread;
 }
 
 const EVERY_MS = 100;
@@ -38,16 +41,17 @@ const OVERRIDES = { ingest: { github: { secrets: [] } } };
  * many processes.
  */
 export async function runFanOut({ events, nodes, tell }: FanOutOptions): Promise<FanOutReport> {
-  const ours = fanOutTimes(await runOurs(events, nodes), nodes);
+  const { threadMicros, ...arrivals } = await runOurs(events, nodes);
+  const ours = fanOutTimes(arrivals, nodes);
   const { core, jetstream, sync } = await runNatsFanOut({ events, receivers: nodes, everyMs: EVERY_MS, bytes: BYTES });
   const nats = { core: fanOutTimes(core, nodes), jetstream: fanOutTimes(jetstream, nodes), sync };
   for (const [name, { each, last }] of Object.entries({ ours, core: nats.core, jetstream: nats.jetstream })) {
     tell(`${nodes} nodes  ${name.padEnd(9)} each p50 ${each.p50} p99 ${each.p99} ms  last p50 ${last.p50} ms`);
   }
-  return { case: 'fan-out', nodes, events, everyMs: EVERY_MS, bytes: BYTES, ours, nats };
+  return { case: 'fan-out', nodes, events, everyMs: EVERY_MS, bytes: BYTES, ours, nats, threadMicros };
 }
 
-async function runOurs(events: number, receivers: number): Promise<Arrivals> {
+async function runOurs(events: number, receivers: number): Promise<Arrivals & { readonly threadMicros: ByThread }> {
   const names = Array.from({ length: receivers + 1 }, (_, i) => `node-${i}`);
   const nodes = names.map((name) => ({ name, role: 'aggregator', generals: [] }) as const);
   const mesh = await BenchMesh.start({ nodes, overrides: OVERRIDES });
@@ -57,11 +61,12 @@ async function runOurs(events: number, receivers: number): Promise<Arrivals> {
     const job = { inFlight: 1, everyMs: EVERY_MS, bytes: BYTES };
     await sender.ask('append', { ...job, count: WARMUP_EVENTS });
     await Promise.all(others.map((node) => node.ask('trace', { types: ['event'] })));
-    const appended = await sender.ask('append', { ...job, count: events });
-    await Promise.all(others.map((node) => node.ask('reach', appended)));
+    const threads = new ThreadCpu({ sender: sender.pid, receivers: others.map(({ pid }) => pid) });
+    const appended = await threads.during(() => sender.ask('append', { ...job, count: events }));
+    await threads.during(() => Promise.all(others.map((node) => node.ask('reach', appended))));
     const traces = await Promise.all(others.map((node) => node.ask('traced', {})));
     const arrived = traces.map(({ events }) => new Map([...events].map(([id, { event = Number.NaN }]) => [id, event])));
-    return { sentAt: appended.calledAt, arrived };
+    return { sentAt: appended.calledAt, arrived, threadMicros: threads.microsPer(events) };
   } finally {
     await mesh.stop();
   }

@@ -2,6 +2,7 @@ import { BenchMesh } from '../nodes/bench-mesh.ts';
 import type { Traced } from '../nodes/messages.ts';
 import { AGGREGATOR, GENERAL, ONE_TASK_EACH, ORCHESTRATOR } from '../nodes/task-mesh.ts';
 import { type Percentiles, percentilesOf } from '../percentiles.ts';
+import type { ByThread } from '../thread-cpu.ts';
 
 export interface LatencyOptions {
   readonly events: number;
@@ -20,6 +21,8 @@ export interface LatencyReport {
   readonly acknowledgedToOrchestrator: Percentiles;
   /** From the call that appends the record to its sync at the aggregator; ms. */
   readonly appendToAcknowledged: Percentiles;
+  /** Microseconds per event. */
+  readonly threadMicros?: ByThread;
 }
 
 const EVERY_MS = 10;
@@ -35,7 +38,9 @@ export async function runLatency({ events, tell }: LatencyOptions): Promise<Late
     const job = { inFlight: 1, everyMs: EVERY_MS, bytes: BYTES };
     await aggregator.ask('append', { ...job, count: Math.min(events, WARMUP_EVENTS) });
     for (const node of [aggregator, orchestrator]) await node.ask('trace', { types: ['event'] });
-    const { epoch, origin, length, lastEventId, calledAt } = await aggregator.ask('append', { ...job, count: events });
+    const threads = mesh.threadCpu();
+    const appended = await threads.during(() => aggregator.ask('append', { ...job, count: events }));
+    const { epoch, origin, length, lastEventId, calledAt } = appended;
     await orchestrator.ask('reach', { epoch, origin, length, lastEventId });
     const [there, here] = [await aggregator.ask('traced', {}), await orchestrator.ask('traced', {})];
     const report: LatencyReport = {
@@ -45,6 +50,7 @@ export async function runLatency({ events, tell }: LatencyOptions): Promise<Late
       bytes: BYTES,
       acknowledgedToOrchestrator: percentilesOf(differences(timesOf(there), timesOf(here))),
       appendToAcknowledged: percentilesOf(differences(calledAt, timesOf(there))),
+      threadMicros: threads.microsPer(events),
     };
     const { p50, p99 } = report.acknowledgedToOrchestrator;
     tell(`acknowledged → at the orchestrator: p50 ${p50.toFixed(2)} ms  p99 ${p99.toFixed(2)} ms, ${events} events`);

@@ -9,6 +9,7 @@ import { type DevNode, filesOf } from '../../daemon/dev/plan.ts';
 import type { StatusView } from '../../protocols/operator.ts';
 import { bundle } from '../../scripts/bundle/bundle.ts';
 import { ServerProcess } from '../server-process.ts';
+import { ThreadCpu } from '../thread-cpu.ts';
 import { BenchNode } from './bench-node.ts';
 
 export interface BenchMeshOptions {
@@ -95,6 +96,11 @@ export class BenchMesh {
 
   get nodes(): readonly BenchNode[] {
     return [...this.#nodes.values()];
+  }
+
+  /** Returns a meter for the nodes that run now. */
+  threadCpu(): ThreadCpu {
+    return new ThreadCpu(Object.fromEntries(this.nodes.map(({ name, pid }) => [name, pid])));
   }
 
   get secret(): string {

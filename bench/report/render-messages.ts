@@ -31,17 +31,18 @@ export function latencySection({ events, everyMs, acknowledgedToOrchestrator, ..
   ];
   return `${number(events)} events, one every ${everyMs} ms.
 
-${table(['from → to', 'p50 / p99 ms'], rows)}`;
+${table(['from → to', 'p50 / p99 ms'], rows)}${threadsLine('event', rest)}`;
 }
 
-export function agentsSection({ events, acknowledgedToModel, acknowledgedToReview, requests }: AgentsReport): string {
+export function agentsSection({ events, acknowledgedToModel, acknowledgedToReview, ...rest }: AgentsReport): string {
+  const { requests } = rest;
   const rows = [
     ['202 → question at the model (target: 20)', both(acknowledgedToModel)],
     ['202 → review at GitHub (target: 60)', both(acknowledgedToReview)],
   ];
   return `${number(events)} pull requests, one at a time, each with ${number(requests.model)} request to the model and ${number(requests.github)} to GitHub, whose own time is not counted.
 
-${table(['from → to', 'p50 / p99 ms'], rows)}`;
+${table(['from → to', 'p50 / p99 ms'], rows)}${threadsLine('review', rest)}`;
 }
 
 export function runsSection({ runs, acknowledgedToRequest, apiServer, endedToSaved, ...rest }: RunsReport): string {
@@ -54,21 +55,21 @@ export function runsSection({ runs, acknowledgedToRequest, apiServer, endedToSav
   ];
   return `${number(runs)} coding agents at work in Kubernetes Jobs at one time. The work of ${saved} was saved. Connections to the API server: ${connections}. Heap of the orchestrator: ${number(heapMib.before)} MiB before, ${number(heapMib.atWork)} MiB with all at work.
 
-${table(['from → to', 'p50 / p99'], rows)}`;
+${table(['from → to', 'p50 / p99'], rows)}${threadsLine('run', rest)}`;
 }
 
 function burstRow({ runs, acknowledgedToRequest }: Round): string[] {
   return [`acknowledged → request, ${runs} at the same instant`, `${both(acknowledgedToRequest)} ms`];
 }
 
-export function fanOutSection({ nodes, events, everyMs, ours, nats }: FanOutReport): string {
+export function fanOutSection({ nodes, events, everyMs, ours, nats, ...rest }: FanOutReport): string {
   const row = (name: string, { each, last }: FanOutTimes) => [name, both(each), both(last)];
   return `${number(events)} events, one every ${everyMs} ms, from one process to ${nodes} others. mindmesh verifies and syncs each on every node, JetStream stores it once, NATS core not at all.
 
 ${table(
   ['who', 'one has it, p50 / p99 ms', 'all have it, p50 / p99 ms'],
   [row('mindmesh', ours), row('JetStream', nats.jetstream), row('NATS core', nats.core)],
-)}`;
+)}${threadsLine('event', rest)}`;
 }
 
 function both({ p50, p99 }: Percentiles): string {

@@ -42,7 +42,7 @@ ${table(
     ['the tables are complete', number(projectedSeconds)],
     ['`bare` has synced the last byte', number(bareSeconds)],
   ],
-)}`;
+)}${threadsLine('record', report)}`;
 }
 
 export function soakSection({ events, seconds, keepSeconds, samples, levelled, ...rest }: SoakReport): string {

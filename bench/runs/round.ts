@@ -6,6 +6,7 @@ import { monotonicMs } from '../monotonic.ts';
 import type { BenchMesh } from '../nodes/bench-mesh.ts';
 import { ORCHESTRATOR } from '../nodes/task-mesh.ts';
 import { type Percentiles, percentilesOf, round } from '../percentiles.ts';
+import type { ByThread } from '../thread-cpu.ts';
 import type { Gathering } from './gathering.ts';
 
 export interface Round {
@@ -29,6 +30,8 @@ export interface Round {
   readonly requests: number;
   /** Live heap of the orchestrator in MiB. */
   readonly heapMib: { readonly before: number; readonly atWork: number; readonly after: number };
+  /** Microseconds per run, at the nodes. */
+  readonly threadMicros?: ByThread;
 }
 
 export interface RoundOptions {
@@ -51,7 +54,13 @@ const MIB = 2 ** 20;
  * previous one is working, until all of them run at the same time. This way a run does not wait for Pods that start on
  * the same processors; a burst includes that.
  */
-export async function runRound({ runs, isBurst }: RoundOptions, { mesh, gathering }: RoundParts): Promise<Round> {
+export async function runRound(options: RoundOptions, parts: RoundParts): Promise<Round> {
+  const threads = parts.mesh.threadCpu();
+  const measured = await threads.during(() => followRuns(options, parts));
+  return { ...measured, threadMicros: threads.microsPer(options.runs) };
+}
+
+async function followRuns({ runs, isBurst }: RoundOptions, { mesh, gathering }: RoundParts): Promise<Round> {
   const node = mesh.node(ORCHESTRATOR.name);
   const client = mesh.client(ORCHESTRATOR.name);
   const heap = async () => round((await node.ask('memory', {})).heapBytes / MIB, 1);

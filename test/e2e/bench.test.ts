@@ -32,12 +32,14 @@ test('bench / latency / every event is followed from its acknowledgement to the 
   for (const { p50, p99 } of [report.acknowledgedToOrchestrator, report.appendToAcknowledged]) {
     assert.ok(p50 > 0 && p99 >= p50);
   }
+  assert.equal(report.threadMicros['orchestrator main'] > 0, process.platform === 'linux');
 });
 
 test('bench / catch-up / reports when the last record is synced and when the tables are complete', async () => {
   const report = await measure('catch-up', '--records', '300');
   assert.equal(report.records, 300);
   assert.ok(report.syncedSeconds > 0 && report.projectedSeconds >= report.syncedSeconds);
+  assert.equal(report.threadMicros['reader main'] > 0, process.platform === 'linux');
 });
 
 test('bench / soak / every event is processed to its end, and the samples are evaluated', async () => {

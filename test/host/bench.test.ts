@@ -40,4 +40,5 @@ test('bench / fan-out / every event arrives at every node and every subscriber',
   for (const { each, last } of [report.ours, report.nats.core, report.nats.jetstream]) {
     assert.ok(each.p50 > 0 && last.p50 >= each.p50);
   }
+  assert.ok(report.threadMicros['receivers main'] > 0);
 });
