@@ -17,13 +17,17 @@ const KEPT = 20;
  * which takes some seconds. The folder must not be written to.
  */
 export async function releasedDaemon(): Promise<{ readonly command: string; readonly args: readonly string[] }> {
-  const inputs = SOURCES.flatMap(filesOf).flatMap((file) => [file, readFileSync(join(ROOT, file), 'utf8')]);
-  const folder = await cached('daemon', inputs, (part) => {
+  const folder = await cached('daemon', bundleInputs(), (part) => {
     // Apart, because the bundler would keep half a gigabyte beside the mesh that `npm start` runs.
     runProgram(process.execPath, [join(ROOT, 'scripts/build.ts'), part]);
     keepNewest('daemon', KEPT);
   });
   return { command: process.execPath, args: [join(folder, 'mindmesh.js')] };
+}
+
+/** Returns the names and contents of the files that a bundle is made of. @param more further folders */
+export function bundleInputs(...more: readonly string[]): readonly string[] {
+  return [...SOURCES, ...more].flatMap(filesOf).flatMap((file) => [file, readFileSync(join(ROOT, file), 'utf8')]);
 }
 
 function filesOf(path: string): string[] {

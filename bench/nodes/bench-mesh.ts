@@ -7,9 +7,9 @@ import { ALLOCATOR } from '../../daemon/dev/allocator.ts';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import { type DevNode, filesOf } from '../../daemon/dev/plan.ts';
 import type { StatusView } from '../../protocols/operator.ts';
-import { bundle } from '../../scripts/bundle/bundle.ts';
 import { ServerProcess } from '../server-process.ts';
 import { ThreadCpu } from '../thread-cpu.ts';
+import { benchDaemon } from './bench-daemon.ts';
 import { BenchNode } from './bench-node.ts';
 
 export interface BenchMeshOptions {
@@ -25,7 +25,6 @@ export interface BenchMeshOptions {
 /** Enough for many nodes that start at once on a busy machine. */
 const READY_MS = 120_000;
 const POLL_MS = 50;
-const ROOT = join(import.meta.dirname, '../..');
 
 /** Real nodes, bundled like the released daemon. Each runs in its own process and answers messages of the bench. */
 export class BenchMesh {
@@ -40,15 +39,9 @@ export class BenchMesh {
     this.#files = files;
   }
 
-  /** Builds the bundle, and writes keys and configurations; starts nothing. */
+  /** Writes keys and configurations; starts nothing. */
   static async prepare(options: BenchMeshOptions): Promise<BenchMesh> {
     const dir = await mkdtemp(join(tmpdir(), 'mindmesh-bench-'));
-    await bundle({
-      root: ROOT,
-      entry: join(import.meta.dirname, 'node-main.ts'),
-      threads: ['daemon/node/reader-thread.ts'],
-      outdir: join(dir, 'dist'),
-    });
     const files = await DevMesh.prepare({
       dir,
       nodes: options.nodes.map((node) => ({ ...node, cluster: 'bench', region: 'bench', preferredPort: 0 })),
@@ -75,7 +68,7 @@ export class BenchMesh {
 
   async startNode(name: string): Promise<BenchNode> {
     const { profileDir, exposeGc } = this.#options;
-    const process = await ServerProcess.start(join(this.#dir, 'dist', 'mindmesh.js'), {
+    const process = await ServerProcess.start(await benchDaemon(), {
       args: [filesOf(this.#files.node(name).dir).config],
       env: { ...ALLOCATOR, OPENAI_API_KEY: '', OPENAI_BASE_URL: '' },
       execArgv: [
