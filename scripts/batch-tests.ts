@@ -5,8 +5,8 @@ import { pathToFileURL } from 'node:url';
 /** Test files per process. With more, one processor would be idle at the end. */
 const BATCH = 24;
 
-/** A hook outside of all suites applies to every test of its process. */
-const ROOT_HOOK = /^(?:before|after)(?:Each)?\(/m;
+/** A hook outside of all suites applies to every test of its process, and so does what a file warns of. */
+const ALONE = /^(?:(?:before|after)(?:Each)?\(|\/\/ Needs its own process)/m;
 
 export interface Batches {
   /** Files to pass to node:test, each of which gets its own process. */
@@ -16,14 +16,15 @@ export interface Batches {
 }
 
 /**
- * Groups unit tests into shared processes. They are many and small: in a process of its own, each file spent half of
+ * Groups tests into shared processes. They are many and small: in a process of its own, each file spent half of
  * its time on starting it and loading modules that the file before had already loaded.
  * @param files absolute paths in run order
- * @param folder folder of the tests that may share a process
+ * @param folders those of the tests that may share a process
  * @param scratch an empty folder
  */
-export function batchTests(files: readonly string[], folder: string, scratch: string): Batches {
-  const shared = files.filter((file) => file.startsWith(folder) && !ROOT_HOOK.test(readFileSync(file, 'utf8')));
+export function batchTests(files: readonly string[], folders: readonly string[], scratch: string): Batches {
+  const mayShare = (file: string) => folders.some((folder) => file.startsWith(folder));
+  const shared = files.filter((file) => mayShare(file) && !ALONE.test(readFileSync(file, 'utf8')));
   const batches = Array.from({ length: Math.ceil(shared.length / BATCH) }, (_, at) => {
     const batch = join(scratch, `batch-${at + 1}.mjs`);
     const imports = shared.slice(at * BATCH, (at + 1) * BATCH).map((file) => `import '${pathToFileURL(file)}';\n`);

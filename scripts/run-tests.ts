@@ -19,6 +19,9 @@ const SILENCE_MS = Number(process.env.TEST_SILENCE_MS ?? 600_000);
  */
 const CONCURRENCY = Number(process.env.TEST_CONCURRENCY ?? availableParallelism() + 1);
 
+/** Tests that start no daemon and leave nothing behind in their process. */
+const SHARING = ['test/unit/', 'test/contract/', 'test/sim/'];
+
 const SLOW_S = 10;
 
 process.exitCode = await runTests(process.cwd(), process.argv.slice(2));
@@ -64,7 +67,13 @@ async function runFiles(root: string, files: readonly string[]): Promise<Outcome
   const scratch = mkdtempSync(join(tmpdir(), 'mindmesh-tests-'));
   try {
     const paths = files.map((file) => resolve(root, file));
-    return await runBatches(batchTests(paths, join(root, 'test/unit/'), scratch));
+    return await runBatches(
+      batchTests(
+        paths,
+        SHARING.map((folder) => join(root, folder)),
+        scratch,
+      ),
+    );
   } finally {
     rmSync(scratch, { recursive: true });
   }
@@ -101,7 +110,7 @@ function tellSlowest(stream: ReturnType<typeof run>): void {
 }
 
 function nameOf(file: string): string {
-  return file.endsWith('.test.ts') ? relative('.', file) : `${basename(file, '.mjs')} of the unit tests`;
+  return file.endsWith('.test.ts') ? relative('.', file) : basename(file, '.mjs');
 }
 
 function countTests(

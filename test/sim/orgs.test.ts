@@ -1,3 +1,4 @@
+// Needs its own process: this simulator replaces the global Web Crypto.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runOrgs } from './orgs/org-run.ts';
