@@ -22,7 +22,7 @@ export function liveRoutes(api: LiveApi): Routes {
       summary: 'What happens in the mesh, as it happens: server-sent events, or a WebSocket',
       querystring: LiveQuerySchema,
     };
-    app.get(LIVE_PATH, { schema, config: { access: 'viewer' } }, (request, reply) => {
+    app.get(LIVE_PATH, { schema, config: { access: 'viewer' } }, async (request, reply) => {
       const { query } = request;
       const last = request.headers['last-event-id'];
       const after = typeof last === 'string' ? last : query.after;
@@ -32,7 +32,7 @@ export function liveRoutes(api: LiveApi): Routes {
         });
       const upgraded = app.upgrades.take('websocket', request, reply);
       if (upgraded !== undefined) {
-        sockets.open(request.raw, upgraded, follow);
+        await sockets.open(request.raw, upgraded, follow);
       } else {
         reply.hijack();
         streams.open(reply.raw, (send) => follow((message) => send(message.id, message)));

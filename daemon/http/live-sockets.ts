@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { type WebSocket, WebSocketServer } from 'ws';
+import type { WebSocket, WebSocketServer } from 'ws';
 import { maskSecrets, redactTexts } from '../../roles/policy/redact.ts';
 import { BACKLOG_BYTES, TOO_SLOW } from './event-stream.ts';
 import type { Upgraded } from './upgrades.ts';
@@ -16,21 +16,27 @@ const TRY_AGAIN_LATER = 1013;
 
 /** WebSockets that only send. */
 export class LiveSockets {
-  readonly #server = new WebSocketServer({
-    ...{ noServer: true, maxPayload: MAX_RECEIVED_BYTES, perMessageDeflate: false, closeTimeout: FAREWELL_MS },
-  });
+  #server: WebSocketServer | undefined;
+  #hasEnded = false;
 
   /** @param follow subscribes and returns the function that unsubscribes */
-  open(
+  async open(
     request: IncomingMessage,
     { socket, head }: Upgraded,
     follow: (send: (message: object) => void) => () => void,
-  ): void {
-    this.#server.handleUpgrade(request, socket, head, (opened) => serve(opened, follow));
+  ): Promise<void> {
+    // Most nodes never meet a browser, and the package brings TLS with it.
+    const ws = await import('ws');
+    this.#server ??= new ws.WebSocketServer({
+      ...{ noServer: true, maxPayload: MAX_RECEIVED_BYTES, perMessageDeflate: false, closeTimeout: FAREWELL_MS },
+    });
+    if (this.#hasEnded) socket.destroy();
+    else this.#server.handleUpgrade(request, socket, head, (opened) => serve(opened, follow));
   }
 
   end(): void {
-    for (const socket of this.#server.clients) socket.close(GOING_AWAY, 'the node is stopping');
+    this.#hasEnded = true;
+    for (const socket of this.#server?.clients ?? []) socket.close(GOING_AWAY, 'the node is stopping');
   }
 }
 

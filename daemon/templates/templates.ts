@@ -71,8 +71,9 @@ export function loadTemplates({ dir = SHIPPED, own, runs }: TemplateSources = {}
     const text = attempt(source, () => textOf(path));
     texts.set(name, text);
     const make = () => attempt(source, () => compile(handlebars, text, file));
-    if (basename(folder).startsWith('_')) handlebars.registerPartial(name, make());
-    else templates.set(name, path.startsWith(SHIPPED) ? atFirstUse(make) : make());
+    const template = path.startsWith(SHIPPED) ? atFirstUse(make) : make();
+    if (basename(folder).startsWith('_')) handlebars.registerPartial(name, template);
+    else templates.set(name, template);
   }
   return {
     names: [...templates.keys()],
