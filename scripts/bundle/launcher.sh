@@ -11,7 +11,7 @@ done
 home=$(cd "${self%/*}/.." && pwd -P) || exit 1
 
 # By default, glibc keeps a heap for almost every thread, which takes 65 MiB more.
-export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-1}"
 
 # That Node is built for glibc; Alpine Linux, for one, has another C library.
 if [ "$(uname -s)" = Darwin ] || [ -e /lib64/ld-linux-x86-64.so.2 ] || [ -e /lib/ld-linux-aarch64.so.1 ]; then

@@ -100,6 +100,8 @@ const NOISE = /[\\/]@libp2p[\\/]noise[\\/].*[\\/]crypto[\\/]index\.js$/;
 const PATCHES: readonly (readonly [RegExp, RegExp, string])[] = [
   // Every server is made by daemon/http/node-server.ts.
   [/[\\/]fastify[\\/]lib[\\/]server\.js$/, /require\('node:http[s2]'\)/g, 'undefined'],
+  // The versions of its plugins are fixed, and were checked when the tests ran on the sources.
+  [/[\\/]fastify[\\/]lib[\\/]plugin-utils\.js$/, /require\('semver'\)/g, '{ satisfies: () => true }'],
   // The locks of the peer store: a node is one process.
   [
     /[\\/]mortice[\\/].*[\\/]node\.js$/,
