@@ -43,12 +43,14 @@ export async function runFootprint({ runs = 10 } = {}): Promise<FootprintReport>
     const meshReadyMs = Math.round(performance.now() - started);
     const rejoinMs: Record<string, number> = {};
     for (const { name } of mesh.nodes) rejoinMs[name] = await timeRejoin(mesh, name);
-    const statusRuns: number[] = [];
-    for (let i = 0; i < runs; i++) statusRuns.push(await timeStatus(mesh, launcher));
     await delay(REST_MS);
     const restPercent = await useAtRest(mesh);
+    const rssMib = await residentMemory(mesh);
+    // Last, because nodes that have just started keep both processors busy.
+    const statusRuns: number[] = [];
+    for (let i = 0; i < runs; i++) statusRuns.push(await timeStatus(mesh, launcher));
     const statusMs = { median: Math.round(median(statusRuns)), runs: statusRuns.map(Math.round) };
-    return { case: 'footprint', meshReadyMs, rejoinMs, statusMs, restPercent, rssMib: await residentMemory(mesh) };
+    return { case: 'footprint', meshReadyMs, rejoinMs, statusMs, restPercent, rssMib };
   } finally {
     await mesh.stop();
     await rm(dir, { recursive: true, force: true });
