@@ -17,6 +17,10 @@ export class BufferedRows implements BulkTables {
   #waiting: Changes = new Map();
   /** What was written last: rows about an event are soon read again, by its next record and by the roles. */
   #recent: Changes = new Map();
+  /** Tables without a row, which a node at rest would otherwise ask the disk about again and again. */
+  readonly #empty = new Set<TableName>();
+  /** The last read of all rows of a table, unless the table has changed since that began. */
+  readonly #unchanged = new Map<TableName, object>();
   #size = 0;
 
   constructor(tables: BulkTables) {
@@ -47,9 +51,11 @@ export class BufferedRows implements BulkTables {
   }
 
   async range(table: TableName, range: Range = {}): Promise<Rows> {
-    const { prefix = '', limit } = range;
+    if (this.#empty.has(table)) return [];
+    const { prefix = '', after = '', limit } = range;
     // Taken in the same turn as the read of the disk begins, so that both show one moment.
     const changed = this.#waitingIn(table, (key) => key.startsWith(prefix));
+    if (changed.length === 0 && prefix === '' && after === '' && limit === undefined) return this.#all(table);
     if (changed.length === 0) return this.#tables.range(table, range);
     const deleted = changed.filter(([, value]) => value === undefined).length;
     const stored = await this.#tables.range(table, limit === undefined ? range : { ...range, limit: limit + deleted });
@@ -67,6 +73,8 @@ export class BufferedRows implements BulkTables {
   /** Call once the records that cause these changes are synced: no row may be ahead of its log. */
   add(ops: readonly TableOp[]): void {
     for (const { table, key, value } of ops) {
+      this.#empty.delete(table);
+      this.#unchanged.delete(table);
       const rows = rowsOf(this.#waiting, table);
       this.#size -= rows.size;
       this.#size += rows.set(key, value).size;
@@ -98,9 +106,24 @@ export class BufferedRows implements BulkTables {
       await work();
     } finally {
       this.#tables = tables;
-      this.#recent = new Map();
+      this.forget();
       await before?.close();
     }
+  }
+
+  /** Call after something else has written to the tables on disk. */
+  forget(): void {
+    this.#recent = new Map();
+    this.#empty.clear();
+    this.#unchanged.clear();
+  }
+
+  async #all(table: TableName): Promise<Rows> {
+    const read = {};
+    this.#unchanged.set(table, read);
+    const rows = await this.#tables.range(table);
+    if (rows.length === 0 && this.#unchanged.get(table) === read) this.#empty.add(table);
+    return rows;
   }
 
   #waitingIn(table: TableName, isAsked: (key: string) => boolean): Rows {

@@ -156,6 +156,7 @@ export class Replica implements Journal {
     await this.writers.load(tables);
     this.#review.load();
     const rebuilt = await catchUpProjections({ disk, tables, projector: this.#projector, writers: this.writers });
+    this.#rows.forget();
     if (this.#review.isDue) await this.#review.run();
     if (rebuilt.length > 0) runtime.log.info({ projections: rebuilt }, 'projections rebuilt');
     for (const head of await disk.heads()) this.#heads.load(head);

@@ -73,3 +73,26 @@ for (const seed of [1, 2, 3]) {
     }
   });
 }
+
+test('replica / buffered rows / an empty table is read from the disk once, until it gets a row', async (t) => {
+  const disk = new MemoryDisk();
+  const reads = t.mock.method(disk, 'range');
+  const rows = new BufferedRows(disk);
+  assert.deepEqual([await rows.range('open'), await rows.range('open'), reads.mock.callCount()], [[], [], 1]);
+  rows.add([put('a', 1)]);
+  assert.deepEqual(await rows.range('open'), [['a', 1]]);
+});
+
+for (const how of ['added', 'written by a rebuild']) {
+  test(`replica / buffered rows / a row that is ${how} while its empty table is read is found later`, async () => {
+    const disk = new MemoryDisk();
+    const rows = new BufferedRows(disk);
+    const reading = rows.range('open');
+    if (how === 'added') rows.add([put('a', 1)]);
+    else rows.forget();
+    await reading;
+    await disk.commit({ batches: [], ops: [put('a', 1)] });
+    rows.written();
+    assert.deepEqual(await rows.range('open'), [['a', 1]]);
+  });
+}
