@@ -3,6 +3,7 @@ import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { type BuildOptions, build, type OutputChunk } from 'rolldown';
 import { OLDEST_NODE_MAJOR } from '../install-state.js';
+import { lazySchemas } from './lazy-schemas.ts';
 import {
   keepSourcePaths,
   leaveOutUnused,
@@ -48,6 +49,7 @@ export async function bundle({ root, entry, threads = [], outdir }: BundleOption
     input: { main: entry, ...Object.fromEntries(threads.map((file) => [threadName(file), join(root, file)])) },
     plugins: [
       keepSourcePaths(root, entry, threads),
+      lazySchemas,
       useCopiedAddon,
       measurePlainTexts,
       leaveOutUnused,

@@ -46,6 +46,10 @@ const cases = [
     use: 'rest',
     came: { openai: 'function', handlebars: '1', yaml: { a: 1 }, metrics: true },
   },
+  {
+    use: 'schemas',
+    came: { before: [], parsed: { type: 'outer', inner: { a: 'x' }, c: 1 }, isValid: false, built: ['a', 'b'] },
+  },
   { use: 'own-files', came: { name: 'mindmesh', templates: true, self: true, main: false } },
 ];
 
