@@ -99,14 +99,15 @@ export class LevelBlobs implements BlobStore {
     }
   }
 
-  async #compact(db: Database & Files, keys: readonly string[]): Promise<void> {
+  async #compact(files: Files, keys: readonly string[]): Promise<void> {
+    const { db } = this.#parts;
     const { blobs } = this.#parts.sublevels;
     const batch = db.batch();
     for (const key of keys) batch.del(key, { sublevel: blobs });
     await this.#write(batch);
     for (const key of keys) {
       const row = blobs.prefixKey(key, 'utf8', false);
-      await db.compactRange(row, row);
+      await files.compactRange(row, row);
     }
   }
 
