@@ -76,7 +76,7 @@ export function footprintSection({ meshReadyMs, rejoinMs, statusMs, restPercent,
   const rows = Object.entries(rssMib).map(([node, mib]) => {
     return [node, number(rejoinMs[node] ?? 0), number(restPercent[node] ?? 0), number(mib)];
   });
-  return `five nodes are connected after ${number(meshReadyMs)} ms, and \`mindmesh status\` takes ${number(statusMs.median)} ms (target: 120). Some 55 MiB of each node's memory is Node's own binary, which the processes of a machine share.
+  return `five nodes are connected after ${number(meshReadyMs)} ms, and \`mindmesh status\` takes ${number(statusMs.median)} ms (target: 120). Some 52 MiB of each node's memory is Node's own binary, which the processes of a machine share.
 
 ${table(HEADS, rows)}`;
 }
