@@ -50,6 +50,8 @@ export class PressureWatch {
   #before: Pressure = CALM;
   #facts: PressureFacts = { storeBytes: 0, openEvents: 0, ballast: 'none' };
   #looks = 0;
+  /** A rare check counts as many as it replaces. */
+  #looksUntilSize = 0;
   #isMaking = false;
   /** There seemed to be room for the ballast, but it could not be written. */
   #couldNotMake = false;
@@ -97,6 +99,7 @@ export class PressureWatch {
     this.#follow();
     if (this.#stopped) return;
     const calmMs = isStill && this.#hasPlenty ? RARE_LOOK_MS : LOOK_MS;
+    this.#looksUntilSize -= calmMs / LOOK_MS;
     const waitMs = this.#now.stage === 'calm' ? calmMs : CLOSE_LOOK_MS;
     this.#cancel = this.#parts.runtime.after(waitMs, () => void this.#look(), 'poll');
   }
@@ -162,7 +165,8 @@ export class PressureWatch {
   }
 
   async #storeBytes(): Promise<number> {
-    if (this.#looks % LOOKS_PER_SIZE !== 0) return this.#facts.storeBytes;
+    if (this.#looksUntilSize > 0) return this.#facts.storeBytes;
+    this.#looksUntilSize = LOOKS_PER_SIZE;
     return this.#parts.room.storeBytes().catch(() => this.#facts.storeBytes);
   }
 

@@ -83,6 +83,14 @@ describe('operator / pressure watch', () => {
     assert.equal(watch.now.stage, 'closed');
   });
 
+  test('the size of the store is read every ten seconds, also between rare checks', async () => {
+    const { runtime, disk, watch } = setUp({ ballastBytes: 0, totalBytes: 100_000 * MIB });
+    await watch.start();
+    disk.used = 500 * MIB;
+    await runtime.advance(10_000);
+    assert.equal(watch.facts.storeBytes, 500 * MIB);
+  });
+
   test('too many open events close ingest, until there are fewer', async () => {
     const { runtime, watch, changes, setOpen } = setUp({ ballastBytes: 0 });
     await watch.start();
