@@ -19,8 +19,8 @@ export class BufferedRows implements BulkTables {
   #recent: Changes = new Map();
   /** Tables without a row, which a node at rest would otherwise ask the disk about again and again. */
   readonly #empty = new Set<TableName>();
-  /** The last read of all rows of a table, unless the table has changed since that began. */
-  readonly #unchanged = new Map<TableName, object>();
+  /** Grows with every change, so that a read can tell whether it is outdated. */
+  #version = 0;
   #size = 0;
 
   constructor(tables: BulkTables) {
@@ -74,7 +74,7 @@ export class BufferedRows implements BulkTables {
   add(ops: readonly TableOp[]): void {
     for (const { table, key, value } of ops) {
       this.#empty.delete(table);
-      this.#unchanged.delete(table);
+      this.#version += 1;
       const rows = rowsOf(this.#waiting, table);
       this.#size -= rows.size;
       this.#size += rows.set(key, value).size;
@@ -115,14 +115,13 @@ export class BufferedRows implements BulkTables {
   forget(): void {
     this.#recent = new Map();
     this.#empty.clear();
-    this.#unchanged.clear();
+    this.#version += 1;
   }
 
   async #all(table: TableName): Promise<Rows> {
-    const read = {};
-    this.#unchanged.set(table, read);
+    const version = this.#version;
     const rows = await this.#tables.range(table);
-    if (rows.length === 0 && this.#unchanged.get(table) === read) this.#empty.add(table);
+    if (rows.length === 0 && version === this.#version) this.#empty.add(table);
     return rows;
   }
 
