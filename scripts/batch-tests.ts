@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 /** Test files per process. With more, one processor would be idle at the end. */
 const BATCH = 24;
 
-/** A hook outside of all suites applies to every test of its process, and so does what a file warns of. */
+/** A hook outside of all suites applies to every test of its process, and a file may ask for its own with a comment. */
 const ALONE = /^(?:(?:before|after)(?:Each)?\(|\/\/ Needs its own process)/m;
 
 export interface Batches {
@@ -19,7 +19,7 @@ export interface Batches {
  * Groups tests into shared processes. They are many and small: in a process of its own, each file spent half of
  * its time on starting it and loading modules that the file before had already loaded.
  * @param files absolute paths in run order
- * @param folders those of the tests that may share a process
+ * @param folders folders whose tests may share a process
  * @param scratch an empty folder
  */
 export function batchTests(files: readonly string[], folders: readonly string[], scratch: string): Batches {

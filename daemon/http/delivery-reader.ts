@@ -17,7 +17,7 @@ const OWN_BYTES = 512 * 1024;
 const WINDOW_MS = 100;
 /** A request takes as long as this many more bytes. */
 const REQUEST_BYTES = 4 * 1024;
-/** The thread takes 8 MB, and ends once it was not needed for this long. */
+/** The thread takes 8 MB, and ends at the first of these checks that finds it unused since the last one. */
 const IDLE_MS = 60_000;
 
 /**

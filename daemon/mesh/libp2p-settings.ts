@@ -66,7 +66,7 @@ export function libp2pSettings(options: SettingsOptions, parts: SettingsParts): 
       addressDialTimeout: ADDRESS_DEADLINE_MS,
       inboundUpgradeTimeout: 5_000,
     },
-    // See keepalive.ts.
+    // keepalive.ts replaces this monitor, and the pings of yamux.
     connectionMonitor: { enabled: false },
     // Kept in memory (the default datastore) and never expired: an expired record hides the disconnect from gossipsub.
     peerStore: { maxAddressAge: Number.POSITIVE_INFINITY, maxPeerAge: Number.POSITIVE_INFINITY },

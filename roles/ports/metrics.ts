@@ -112,7 +112,7 @@ export const METRICS = {
   process_cpu_seconds_total: counter('CPU time used, user and system.'),
   process_start_time_seconds: gauge('Start time of the process, in seconds since 1970.'),
   nodejs_eventloop_lag_seconds: gauge(
-    'Event loop lag since the last reading, by quantile. Sampling pauses after 10 minutes without a reading.',
+    'Event loop lag since the last reading, by quantile. Sampled for 1 minute after the start, 10 after a reading.',
     'quantile',
   ),
 } as const satisfies Readonly<Record<string, MetricEntry>>;

@@ -91,7 +91,7 @@ test('http / reader / a small request does not overtake a large one', async (t) 
   assert.deepEqual((await Promise.all([large, reader.read(requestOf('b'))])).map(whereOf), ['thread a', 'thread b']);
 });
 
-test('http / reader / the thread ends after a minute without work, and another one starts for more', async (t) => {
+test('http / reader / the thread ends within two minutes of its last request, and another one starts for more', async (t) => {
   const { reader, runtime } = build(t, MORTAL, inMain);
   await reader.read(requestOf(LARGE));
   await runtime.advance(60_000);
