@@ -119,6 +119,14 @@ describe('bad input at the webhook of a running mesh', () => {
     assert.equal(first.status, 202);
   });
 
+  it('e2e / bad input / a body too large for the main thread is verified and processed all the same', async () => {
+    const large = { ...GOOD, payload: { ...(GOOD.payload as object), padding: ' '.repeat(2 * MIB) } };
+    assert.equal((await postWebhook(mesh.url('aggregator'), 'other', large)).status, 403);
+    const answer = await postWebhook(mesh.url('aggregator'), mesh.secret, large);
+    assert.equal(answer.status, 202);
+    assert.equal((await settledStory(mesh, answer.delivery)).settled?.outcome, 'done');
+  });
+
   it('e2e / bad input / garbage at the peer port has no effect', async () => {
     for (const name of ['aggregator', 'orchestrator', 'general']) {
       await rawRequest(mesh.node(name).meshPort, 'GET / HTTP/1.1\r\n\r\n').catch(() => '');
