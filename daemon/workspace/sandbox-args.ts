@@ -31,11 +31,13 @@ export const WORK = '/work';
 export const PACKAGES = '/opt/packages';
 /** Created just before the command starts: newer files are the command's own. */
 const BEGUN = '/tmp/.begun';
+/** Times of files advance in steps of milliseconds, and a report of the same step would not be newer. */
+const NEXT_TICK = `until : > /tmp/.tick && [ -n "$(find /tmp/.tick -newer ${BEGUN})" ]; do :; done`;
 /**
  * Unpacks the files of the repository from a tar archive, because the user inside cannot enter the folders that hold
  * them.
  */
-const UNPACK = `tar -x -f - -C / <&${INPUT_FD} && : > ${BEGUN}`;
+const UNPACK = `tar -x -f - -C / <&${INPUT_FD} && : > ${BEGUN} && ${NEXT_TICK}`;
 export const REPORT_BYTES = 8 * 2 ** 20;
 const REPORTS = `find ${WORK} /tmp -type f -name 'TEST-*.xml' -cnewer ${BEGUN} -exec cat {} + | head -c ${REPORT_BYTES}`;
 const HOME_BYTES = 64 * 2 ** 20;
