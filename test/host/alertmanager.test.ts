@@ -74,7 +74,10 @@ describe('a mesh that two replicas of an Alertmanager send their alerts to', () 
   it('host / alertmanager / a returning alert is a new event, once, even with the same start time', async () => {
     await alert({ annotations: { summary: '5 % of requests fail' } });
     assert.equal(await acceptedOnce({ duplicates: 3 }), 3);
-    const [newest] = await mesh.client('orchestrator').events();
+    const [newest] = await waitFor('the orchestrator to have all three', async () => {
+      const lines = await mesh.client('orchestrator').events();
+      return lines.length === 3 ? lines : undefined;
+    });
     assert.deepEqual([newest?.type, newest?.kind], ['io.prometheus.alertmanager.firing', 'needs_attention']);
   });
 });
