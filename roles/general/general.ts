@@ -1,5 +1,5 @@
 import { MAX_ATTEMPTS, type Offer, type OfferReply, RUNNING_INTERVAL_MS } from '../../protocols/dispatch.ts';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import type { GeneralLoad, NodeCard, OfferedGeneral } from '../../protocols/presence.ts';
@@ -18,6 +18,7 @@ import { OfferIntake, type Reservation } from './offer-intake.ts';
 import { onceReady } from './once-ready.ts';
 import { ParkedTasks } from './parked-tasks.ts';
 import { isAskedElsewhere, isReview, OwnReviews, reviewInstead } from './redundant-review.ts';
+import { ReturningTasks } from './returning-tasks.ts';
 import { Sessions } from './session.ts';
 import { successorOf } from './successor.ts';
 import { TaskQueue } from './task-queue.ts';
@@ -83,6 +84,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   /** Everything in the inbox, by event and slot. */
   readonly #jobs = new Map<string, InboxJob>();
   readonly #parked: ParkedTasks;
+  readonly #returning: ReturningTasks;
   readonly #reviews = new OwnReviews();
   /** Tasks that were handed back while the node leaves. */
   readonly #returned = new Set<string>();
@@ -97,10 +99,12 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     this.#parts = parts;
     this.#inbox = new Inbox({ self: self.peer }, parts);
     this.#sessions = new Sessions({ self: self.peer }, parts);
+    const takeUp = (task: InboxTask) => this.#continue(task);
+    this.#returning = new ReturningTasks(self.peer, { inbox: this.#inbox, log: parts.runtime.log, takeUp });
     this.#intake = new OfferIntake({
       inbox: this.#inbox,
       state: (general) => this.#admissionState(general),
-      takeUp: (task) => this.#continue(task),
+      takeUp,
       reserve: (task) => this.#reserve(task),
       accepted: (task, reserved) => (reserved === undefined ? this.#take(task) : this.#begin(reserved.job)),
     });
@@ -289,49 +293,19 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     return this.#queue.running(general) + this.#queue.queued(general) + this.#intake.accepting(general);
   }
 
-  /**
-   * Also resumes tasks that this node accepted before it lost its disk or was restored: other nodes return those
-   * records while it runs (L1).
-   */
   #onCommit(entries: readonly Committed[]): void {
-    for (const { decoded, own, position } of entries) {
-      if (!decoded.ok) continue;
-      const { record } = decoded;
-      if (record.type === 'done' && own) this.#reviews.add(this.#jobs.get(taskKey(record))?.task, record.result);
+    for (const entry of entries) {
+      if (!entry.decoded.ok) continue;
+      const { record } = entry.decoded;
+      if (record.type === 'done' && entry.own) this.#reviews.add(this.#jobs.get(taskKey(record))?.task, record.result);
       this.#parked.note(record);
-      // Logs arrive in any order: a task may be here before its event.
-      if (record.type === 'event') {
-        for (const task of this.#inbox.takeEventless(record.event.id)) void this.#comeBack(task);
-      }
-      // An event that never arrived has ended: there is nothing left to do for it.
-      if (record.type === 'settled') {
-        for (const task of this.#inbox.takeEventless(record.eventId))
-          void this.#orLater(task, () => this.#inbox.handBack(task));
-      }
-      const isBack = !own && position.origin === this.#options.self.peer;
-      if (isBack && record.type === 'accepted') void this.#comeBack(record);
+      this.#returning.note(entry);
     }
   }
 
   #resume({ task }: InboxJob): void {
     this.#jobs.delete(taskKey(task));
-    if (this.#phase === 'open') void this.#comeBack(task);
-  }
-
-  #comeBack(returned: Pick<InboxTask, 'eventId' | 'slot'>): Promise<void> {
-    return this.#orLater(returned, async () => {
-      const task = await this.#inbox.find(returned);
-      if (task !== undefined) await this.#continue(task);
-    });
-  }
-
-  /** Never rejects: the task then stays in the inbox for the next start. */
-  async #orLater({ eventId, slot }: Pick<InboxTask, 'eventId' | 'slot'>, work: () => Promise<void>): Promise<void> {
-    try {
-      await work();
-    } catch (error) {
-      this.#parts.runtime.log.warn({ eventId, slot, problem: messageOf(error) }, 'cannot resume a returned task');
-    }
+    if (this.#phase === 'open') this.#returning.resume(task);
   }
 
   /** While the node starts, `start` itself resumes everything in the inbox. */

@@ -7,7 +7,7 @@ import type { Decoded, MeshRecord } from '../../protocols/record.ts';
 import type { Batch, Disk } from '../ports/disk.ts';
 import type { Committed, Journal } from '../ports/journal.ts';
 import type { Identity, Meter, Runtime } from '../ports/runtime.ts';
-import { type BulkTables, type TableOp, tableKey } from '../ports/tables.ts';
+import type { BulkTables, TableOp } from '../ports/tables.ts';
 import type { WriterCredentials } from '../ports/writer-credentials.ts';
 import { ArrivingEvents } from './arriving-events.ts';
 import { Backlog } from './backlog.ts';
@@ -24,11 +24,10 @@ import { OldEvents } from './old-events.ts';
 import { OwnLog, type OwnLogParts, positionOf } from './own-log.ts';
 import type { Projection } from './projection.ts';
 import { Projector } from './projector.ts';
-import { quarantineRow } from './quarantine-row.ts';
+import { Quarantine } from './quarantine.ts';
 import { catchUpProjections } from './rebuild.ts';
 import { RenouncedLogs } from './renounced-logs.ts';
 import { type ReplicaStats, statsOf } from './replica-stats.ts';
-import { getRow } from './rows.ts';
 import { TablesReview } from './tables-review.ts';
 import { Writers } from './writers.ts';
 
@@ -87,6 +86,7 @@ export class Replica implements Journal {
   readonly #growthListeners: ((heads: readonly SignedHead[]) => void)[] = [];
   readonly #fatalListeners: ((error: unknown) => void)[] = [];
   readonly #renounced: RenouncedLogs;
+  readonly #quarantine: Quarantine;
   readonly #oldEvents: OldEvents;
   /** Knows what the writers of the logs may do. */
   readonly writers: Writers;
@@ -114,6 +114,8 @@ export class Replica implements Journal {
     });
     this.#renounced = new RenouncedLogs({ journal: this, tables: this.#rows, runtime });
     const note = (ops: readonly TableOp[]) => this.note(ops);
+    const renounce = (log: LogId) => void this.renounce(log);
+    this.#quarantine = new Quarantine({ heads: this.#heads, runtime, meter: parts.meter, note, renounce });
     const { keepMs = KEEP_MS } = options;
     this.#oldEvents = new OldEvents({ keepMs }, { journal: this, tables: this.#rows, runtime, note });
     this.#intake = new Intake({ heads: this.#heads, own: this.#own, disk, identity, backlog: this.#backlog });
@@ -164,12 +166,10 @@ export class Replica implements Journal {
     for (const [origin, epoch, length] of this.#heads.digest().closed) {
       if (this.floorOf({ origin, epoch })?.length === length) this.retire({ origin, epoch });
     }
-    for (const state of this.#heads.all()) {
-      state.quarantined = getRow(tables, 'quarantine', tableKey(state.log.origin, state.log.epoch)) !== undefined;
-    }
+    const quarantined = this.#quarantine.load(tables);
     this.#own.beginAnew();
     this.#state = 'running';
-    for (const { log, quarantined } of this.#heads.all()) if (quarantined) void this.renounce(log);
+    for (const log of quarantined) void this.renounce(log);
   }
 
   /** Accepts no more records, and resolves once those that were accepted are synced, with their rows. */
@@ -421,20 +421,9 @@ export class Replica implements Journal {
     try {
       return await this.#intake.examine(batch, from);
     } catch (error) {
-      if (hasCode(error, 'head-forked')) await this.#quarantine(batch, from);
+      if (hasCode(error, 'head-forked')) await this.#quarantine.add(batch.head, from);
       throw error;
     }
-  }
-
-  async #quarantine({ head }: Batch, from: PeerId): Promise<void> {
-    const state = this.#heads.open(head);
-    if (state.quarantined) return;
-    state.quarantined = true;
-    const { meter, runtime } = this.#parts;
-    meter.count('mindmesh_log_forks_total');
-    runtime.log.error({ log: logKey(head), length: head.length, from }, 'two signed heads of one log disagree');
-    void this.renounce(head);
-    await this.note([quarantineRow(head, state.pending, { at: runtime.wall(), from })]);
   }
 
   /**
