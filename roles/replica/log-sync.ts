@@ -6,6 +6,7 @@ import type { Copies } from '../ports/copies.ts';
 import type { Link, LinkHandler, Mesh } from '../ports/links.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import { CatchUpTurn } from './catch-up-turn.ts';
+import { ExchangeTimer } from './exchange-timer.ts';
 import { FloorWait } from './floor-wait.ts';
 import { partDigests, partOf } from './heads.ts';
 import { HeadsGossip } from './heads-gossip.ts';
@@ -45,10 +46,6 @@ export interface LogSyncStats {
   readonly behind: number;
 }
 
-/** Time between exchanges with a random peer, in case every push and every hint was lost (L6). */
-const EXCHANGE_MIN_MS = 5_000;
-const EXCHANGE_MAX_MS = 15_000;
-
 /** Up to this many open logs are listed. More are compared by digests first. */
 const MAX_LISTED = 64;
 
@@ -69,6 +66,7 @@ export class LogSync {
   readonly #turn: CatchUpTurn<LogReader>;
   readonly #floors: FloorWait;
   readonly #copies: StoredCopies;
+  readonly #exchangeTimer: ExchangeTimer;
   readonly #writers = new Set<LogWriter>();
   /** Readers of peers that are not chosen links. Closed once they have caught up. */
   readonly #exchanges = new Map<PeerId, LogReader>();
@@ -84,7 +82,6 @@ export class LogSync {
    * deliver them.
    */
   readonly #sources = new Map<PeerId, LogReader>();
-  #cancelExchange: () => void = () => {};
   #running = false;
 
   /** Serves the protocol at once, but reads only after `start`. */
@@ -99,6 +96,10 @@ export class LogSync {
     });
     this.#copies = new StoredCopies(self, { replica, runtime, isOfOrg });
     this.#turn = new CatchUpTurn(runtime);
+    this.#exchangeTimer = new ExchangeTimer(runtime, () => {
+      const peer = pick(mesh.connected(), runtime.random());
+      if (peer !== undefined) this.#ask(peer);
+    });
     this.#floors = new FloorWait({
       replica,
       runtime,
@@ -151,12 +152,12 @@ export class LogSync {
   start(): void {
     this.#running = true;
     if (!this.#without.includes('links')) this.#keeper.start();
-    if (!this.#without.includes('exchange')) this.#scheduleExchange();
+    if (!this.#without.includes('exchange')) this.#exchangeTimer.start();
   }
 
   stop(): void {
     this.#running = false;
-    this.#cancelExchange();
+    this.#exchangeTimer.stop();
     this.#turn.stop();
     this.#floors.stop();
     this.#gossip.stop();
@@ -223,6 +224,7 @@ export class LogSync {
     for (const reader of this.#keeper.readers()) reader.committed();
     this.#floors.grown(logs);
     this.#gossip.grown(logs);
+    this.#exchangeTimer.grown();
   }
 
   /**
@@ -330,16 +332,6 @@ export class LogSync {
     const { runtime } = this.#parts;
     const live = this.#keeper.readers().filter(({ isLive }) => isLive);
     pick(live, runtime.random())?.ask();
-  }
-
-  #scheduleExchange(): void {
-    const { runtime, mesh } = this.#parts;
-    const waitMs = EXCHANGE_MIN_MS + runtime.random() * (EXCHANGE_MAX_MS - EXCHANGE_MIN_MS);
-    this.#cancelExchange = runtime.after(waitMs, () => {
-      const peer = pick(mesh.connected(), runtime.random());
-      if (peer !== undefined) this.#ask(peer);
-      this.#scheduleExchange();
-    });
   }
 
   /**

@@ -150,6 +150,17 @@ describe('sim / replication', () => {
     assert.ok(sim.isEqual());
   });
 
+  test('a node at rest finds a record within a minute although push and gossip were lost', async () => {
+    const sim = new SimReplicas({ losesGossip: () => true });
+    await sim.bootAll('a', 'b');
+    await sim.clock.advance(600_000);
+    sim.network.tap = tapBatches(sim.node('b').peer, 1, () => undefined);
+    await sim.append('a', eventRecord(1));
+    assert.equal(sim.isEqual(), false);
+    await sim.clock.advance(60_000);
+    assert.ok(sim.isEqual());
+  });
+
   test('gossip of heads detects a lost push within half a second', async () => {
     const sim = new SimReplicas();
     await sim.bootAll('a', 'b');
