@@ -1,5 +1,3 @@
-import { readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
 import { type LogId, logKey } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/log-chain.ts';
@@ -7,6 +5,7 @@ import type { Batch, CommitGroup, Disk } from '../../roles/ports/disk.ts';
 import type { AbsenceFilters } from './absence.ts';
 import { readFailure, writeFailure } from './failures.ts';
 import { floorValue, readFloor } from './floor-row.ts';
+import { sizeOfFolder } from './folder-size.ts';
 import { lastRows } from './last-rows.ts';
 import { encodeSegment, headOf, readSegment, recordBytes, recordsOf, type Segment } from './segment.ts';
 import { SegmentCache } from './segment-cache.ts';
@@ -153,9 +152,7 @@ export class LevelDisk implements Disk {
   }
 
   async usedBytes(): Promise<number> {
-    const names = await readdir(this.#dir);
-    const sizes = await Promise.all(names.map((name) => sizeOf(join(this.#dir, name))));
-    return sizes.reduce((sum, size) => sum + size, 0);
+    return (await sizeOfFolder(this.#dir)).bytes;
   }
 
   async #write(batch: ReturnType<Database['batch']>): Promise<void> {
@@ -231,14 +228,5 @@ export class LevelDisk implements Disk {
 
   #damaged(problem: string): MeshError {
     return new MeshError('store-damaged', { dir: this.#dir, problem });
-  }
-}
-
-/** Returns 0 for a missing file, because LevelDB deletes files at any time. */
-async function sizeOf(file: string): Promise<number> {
-  try {
-    return (await stat(file)).size;
-  } catch {
-    return 0;
   }
 }

@@ -1,26 +1,24 @@
-import { readdir, stat, statfs } from 'node:fs/promises';
+import { statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DiskRoom } from '../../roles/ports/room.ts';
+import { cachedByStamp, stampOf } from '../config/file-stamp.ts';
+import { sizeOfFolder } from './folder-size.ts';
 
 /** Measures the disk of the store. @param dir directory of the store, which must exist */
 export function roomOf(dir: string): DiskRoom {
+  /** LevelDB appends every write to these. Whatever else it does creates or deletes a file, which changes the folder. */
+  let journals: readonly string[] = [];
+  const measure = async () => {
+    const { bytes, names } = await sizeOfFolder(dir);
+    journals = names.filter((name) => name.endsWith('.log')).map((name) => join(dir, name));
+    return bytes;
+  };
   return {
+    // Synchronous for the same reason as a stamp.
     read: async () => {
-      const { bavail, blocks, bsize } = await statfs(dir);
+      const { bavail, blocks, bsize } = statfsSync(dir);
       return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
     },
-    storeBytes: async () => {
-      const names = await readdir(dir);
-      return (await Promise.all(names.map((name) => sizeOf(join(dir, name))))).reduce((sum, size) => sum + size, 0);
-    },
+    storeBytes: cachedByStamp(() => stampOf([dir, ...journals]), measure),
   };
-}
-
-/** Returns 0 for a missing file, because LevelDB deletes files while they are counted. */
-async function sizeOf(file: string): Promise<number> {
-  try {
-    return (await stat(file)).size;
-  } catch {
-    return 0;
-  }
 }

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, rm, stat, truncate, writeFile } from 'node:fs/promises';
+import { appendFile, mkdtemp, readdir, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { Ballast } from '../../../../daemon/store/ballast.ts';
 import { roomOf } from '../../../../daemon/store/room.ts';
+import { waitFor } from '../../../support/wait-for.ts';
 
+const LATER = Date.now() + 3_600_000;
 const BYTES = 3 * 1024 * 1024 + 17;
 
 async function inFolder(body: (dir: string) => Promise<void>): Promise<void> {
@@ -71,6 +73,23 @@ describe('store / room', () => {
       const { freeBytes, totalBytes } = await room.read();
       assert.ok(freeBytes > 0 && freeBytes <= totalBytes);
       assert.equal(await room.storeBytes(), 1_500);
+    });
+  });
+
+  test('notices a write to the journal of a store that was at rest', async (t) => {
+    await inFolder(async (dir) => {
+      const journal = join(dir, '000003.log');
+      await writeFile(journal, Buffer.alloc(1_000));
+      t.mock.method(Date, 'now', () => LATER);
+      const room = roomOf(dir);
+      assert.deepEqual([await room.storeBytes(), await room.storeBytes()], [1_000, 1_000]);
+      const { ctimeMs } = await stat(journal);
+      const { size } = await waitFor('the clock of files to move on', async () => {
+        await appendFile(journal, 'x');
+        const now = await stat(journal);
+        return now.ctimeMs > ctimeMs ? now : undefined;
+      });
+      assert.equal(await room.storeBytes(), size);
     });
   });
 
