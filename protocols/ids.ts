@@ -7,11 +7,10 @@ import { EVENT_ID } from './event-id.ts';
  * outside must pass the schemas.
  */
 
+const PEER_ID = /^[1-9A-HJ-NP-Za-km-z]{40,64}$/;
+
 /** libp2p peer id in its text form, e.g. `12D3KooW…`. */
-export const PeerIdSchema = z
-  .string()
-  .regex(/^[1-9A-HJ-NP-Za-km-z]{40,64}$/, 'is not a peer id')
-  .brand<'PeerId'>();
+export const PeerIdSchema = z.string().regex(PEER_ID, 'is not a peer id').brand<'PeerId'>();
 export type PeerId = z.infer<typeof PeerIdSchema>;
 
 /** ULID created at the first append after a boot, so that epochs sort by the time of their boot (L1). */
@@ -36,7 +35,8 @@ export const SlotIdSchema = z
 export type SlotId = z.infer<typeof SlotIdSchema>;
 
 export function peerIdOf(text: string): PeerId {
-  return PeerIdSchema.parse(text);
+  // Called for every frame and presence, so the schema only words the error.
+  return PEER_ID.test(text) ? (text as PeerId) : PeerIdSchema.parse(text);
 }
 
 export function epochOf(text: string): Epoch {

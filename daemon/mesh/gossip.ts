@@ -15,9 +15,13 @@ import { packGossip, unpackGossip } from './gossip-bytes.ts';
 import { GRAYLIST_SCORE, setHeartbeat } from './libp2p-settings.ts';
 import type { PeerOrgs } from './peer-orgs.ts';
 import { PresenceLinks } from './presence-links.ts';
+import { presenceReader } from './presence-reader.ts';
 import { Strangers } from './strangers.ts';
 
 type Listeners = { readonly [T in Topic]: ((from: PeerId, message: GossipMessages[T]) => void)[] };
+
+type Judged<T extends Topic> = Verdict<GossipMessages[T]>;
+type Read<T extends Topic> = (json: Uint8Array) => Judged<T>;
 
 const FOREIGN = { verdict: 'ignore', reason: 'the author belongs to another org' } as const;
 
@@ -52,10 +56,10 @@ export class Gossip {
     this.#parts = parts;
     this.#strangers = new Strangers(parts.runtime);
     this.#links = new PresenceLinks(parts);
-    parts.streams.serve(PROTOCOLS.presence, ({ peer }) => ({
-      frame: (bytes) => this.#takeDirect(peer, bytes),
-      closed: () => {},
-    }));
+    parts.streams.serve(PROTOCOLS.presence, ({ peer }) => {
+      const read = presenceReader(peer);
+      return { frame: (bytes) => this.#takeDirect(peer, bytes, read), closed: () => {} };
+    });
   }
 
   on<T extends Topic>(topic: T, listener: (from: PeerId, message: GossipMessages[T]) => void): void {
@@ -119,9 +123,9 @@ export class Gossip {
   }
 
   /** @throws MeshError `frame-malformed`, `version-unknown`, which close the link. */
-  #takeDirect(peer: PeerId, bytes: Uint8Array): void {
+  #takeDirect(peer: PeerId, bytes: Uint8Array, read: Read<typeof TOPICS.presence>): void {
     const [json = new Uint8Array()] = decodeFrame(bytes, peer).parts;
-    const verdict = this.#take(TOPICS.presence, peer, peer, json);
+    const verdict = this.#take(TOPICS.presence, peer, peer, this.#judge(TOPICS.presence, peer, json, read));
     if (verdict.verdict === 'reject') throw new MeshError('frame-malformed', { peer, problem: verdict.reason });
   }
 
@@ -137,17 +141,16 @@ export class Gossip {
 
   #validate(topic: Topic, source: string, message: Message): TopicValidatorResult {
     const author = message.type === 'signed' ? message.from.toString() : '';
-    const verdict = this.#take(topic, source, author, message.data);
+    const verdict = this.#take(topic, source, author, this.#judge(topic, author, message.data));
     if (verdict.verdict === 'reject') return TopicValidatorResult.Reject;
     const isSpread = verdict.verdict === 'accept' && source === author && this.#isSpread(verdict.message);
     // What is ignored is not forwarded, and costs its sender nothing.
     return verdict.verdict === 'ignore' || isSpread ? TopicValidatorResult.Ignore : TopicValidatorResult.Accept;
   }
 
-  /** Judges a message, and delivers it if it is accepted, so that each is decoded only once. */
-  #take<T extends Topic>(topic: T, source: string, author: string, bytes: Uint8Array): Verdict<GossipMessages[T]> {
+  /** Delivers an accepted message as soon as it is judged, so that each is decoded only once. */
+  #take<T extends Topic>(topic: T, source: string, author: string, verdict: Judged<T>): Judged<T> {
     const { runtime, meter } = this.#parts;
-    const verdict = this.#judge(topic, author, bytes);
     meter.count('mindmesh_gossip_messages_total', { topic, verdict: verdict.verdict });
     if (verdict.verdict === 'accept') {
       if ('card' in verdict.message && source === author) this.#reach.heard(author, verdict.message.reach);
@@ -173,7 +176,12 @@ export class Gossip {
    * Ignores unknown authors instead of rejecting them, because rejection penalises the peer that forwarded the message,
    * and the peer lists of two nodes may differ for a while.
    */
-  #judge<T extends Topic>(topic: T, author: string, bytes: Uint8Array): Verdict<GossipMessages[T]> {
+  #judge<T extends Topic>(
+    topic: T,
+    author: string,
+    bytes: Uint8Array,
+    read: Read<T> = (json) => judge(topic, author, json),
+  ): Judged<T> {
     if (author === this.#self) return { verdict: 'ignore', reason: 'own message' };
     const { admission, orgs } = this.#parts;
     if (!admission.mayBelong(author)) {
@@ -184,7 +192,7 @@ export class Gossip {
     if (topic !== TOPICS.presence && !admission.isMember(author)) return FOREIGN;
     const json = unpackGossip(peerIdOf(author), bytes);
     if (json === undefined) return { verdict: 'reject', reason: 'the message cannot be unpacked' };
-    const verdict = judge(topic, author, json);
+    const verdict = read(json);
     if (verdict.verdict !== 'accept' || !('card' in verdict.message)) return verdict;
     const { peer, org } = verdict.message.card;
     orgs.note(peer, org);

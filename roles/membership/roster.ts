@@ -99,7 +99,7 @@ export class MeshRoster implements Roster {
     if (before !== undefined && !isNewer(presence, before.presence)) return;
     const { runtime } = this.#parts;
     const heardAt = runtime.monotonic();
-    const news = newsOf(presence);
+    const news = before !== undefined && isRepeat(presence, before.presence) ? before.news : newsOf(presence);
     this.#heard.set(peer, { presence, news, heardAt, driftMs: presence.clock - runtime.wall(), aliveAt: heardAt });
     if (this.#heard.size > MAX_MEMBERS) this.#dropSilent();
     const isNews = before?.news !== news || !this.#live.has(peer);
@@ -180,6 +180,13 @@ export class MeshRoster implements Roster {
   #notify(): void {
     for (const listener of this.#listeners) listener();
   }
+}
+
+/** A presence that was not decoded again shares its objects with the last one. */
+function isRepeat(a: Presence, b: Presence): boolean {
+  return (
+    a.card === b.card && a.load === b.load && a.epoch === b.epoch && a.ready === b.ready && a.draining === b.draining
+  );
 }
 
 function newsOf({ card, epoch, ready, draining, load }: Presence): string {
