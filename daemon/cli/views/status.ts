@@ -72,7 +72,7 @@ function generals(view: StatusView, display: Display): string {
 
 function concerns(list: readonly Concern[], { paint }: Display): string {
   if (list.length === 0) return `${paint.green('Nothing is wrong.')}\n`;
-  const errorsFirst = [...list].sort((a, b) => a.level.localeCompare(b.level));
+  const errorsFirst = [...list].sort((a, b) => Number(b.level === 'error') - Number(a.level === 'error'));
   const lines = errorsFirst.flatMap(({ level, about, problem, fix }) => {
     const word = level === 'error' ? paint.red('error') : paint.yellow('warning');
     return [`${word} ${clean(about)}: ${clean(problem)}`, `  fix: ${clean(fix)}`];
