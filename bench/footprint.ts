@@ -9,7 +9,7 @@ import { DevMesh } from '../daemon/dev/mesh.ts';
 import { DEV_NODES, filesOf } from '../daemon/dev/plan.ts';
 import { releasedDaemon } from '../scripts/released-daemon.ts';
 import { median } from './median.ts';
-import { cpuSeconds } from './process-cpu.ts';
+import { ThreadCpu } from './thread-cpu.ts';
 
 const POLL_MS = 10;
 /** Within about a minute a node returns the memory of its start, and stops waiting for a scrape of its metrics. */
@@ -82,11 +82,13 @@ async function timeStatus(
 }
 
 async function useAtRest(mesh: DevMesh): Promise<Record<string, number>> {
-  const used = () => Object.entries(mesh.pids).map(([name, pid]) => [name, cpuSeconds([pid]) ?? 0] as const);
-  const before = new Map(used());
-  await delay(WATCHED_MS);
-  const share = (now: number, then = 0) => Math.round(((now - then) / WATCHED_MS) * 1e7) / 100;
-  return Object.fromEntries(used().map(([name, seconds]) => [name, share(seconds, before.get(name))]));
+  const shares = Object.entries(mesh.pids).map(async ([name, pid]) => {
+    const cpu = new ThreadCpu({ [name]: pid });
+    await cpu.during(() => delay(WATCHED_MS));
+    const microsPerSecond = Object.values(cpu.microsPer(WATCHED_MS / 1_000)).reduce((sum, each) => sum + each, 0);
+    return [name, Math.round(microsPerSecond / 100) / 100] as const;
+  });
+  return Object.fromEntries(await Promise.all(shares));
 }
 
 /** Reads `VmRSS` of Linux: resident memory, including the shared pages of Node itself. */
