@@ -69,7 +69,8 @@ export class BenchMesh {
   async startNode(name: string): Promise<BenchNode> {
     const { profileDir, exposeGc } = this.#options;
     const process = await ServerProcess.start(await benchDaemon(), {
-      args: [filesOf(this.#files.node(name).dir).config],
+      // The first argument names the file of compiled code, which all nodes share.
+      args: ['run', filesOf(this.#files.node(name).dir).config],
       env: { ...ALLOCATOR, OPENAI_API_KEY: '', OPENAI_BASE_URL: '' },
       execArgv: [
         ...(profileDir === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profileDir}`]),

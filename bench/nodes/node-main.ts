@@ -1,4 +1,4 @@
-// Runs a real node, composed like `mindmesh run`, that answers messages of the bench: node-main.ts CONFIG
+// Runs a real node, composed like `mindmesh run`, that answers messages of the bench: node-main.ts run CONFIG
 import { VERSION } from '../../daemon/cli/version.ts';
 import { loadConfig } from '../../daemon/config/load.ts';
 import { endOnUncaught } from '../../daemon/node/lifecycle.ts';
@@ -15,7 +15,7 @@ type Work = { readonly [N in JobName]: (ask: Jobs[N]['ask']) => Jobs[N]['answer'
 /** Time to deliver the answer to `leave`. */
 const LAST_ANSWER_MS = 50;
 
-void main(process.argv[2] ?? '');
+void main(process.argv[3] ?? '');
 
 async function main(file: string): Promise<void> {
   const daemon = await composeNode(await loadConfig({ file, env: process.env, cwd: process.cwd() }), VERSION);
