@@ -46,9 +46,8 @@ export async function bite<P extends string>(
   return { planted: plants.length, caught: seeds.size, seeds: Object.fromEntries(seeds) as Teeth<P>['seeds'] };
 }
 
-/** Returns the seeds for one bug after the other, until each is detected. */
+/** Takes the bugs in turn, so that no core tries a second seed for a bug that the first is about to detect. */
 function* jobsOf<P>(plants: readonly P[], seedsOf: (plant: P) => readonly number[], isCaught: (plant: P) => boolean) {
-  for (const plant of plants) {
-    for (const seed of seedsOf(plant)) if (!isCaught(plant)) yield { seed, plant };
-  }
+  const jobs = plants.flatMap((plant) => seedsOf(plant).map((seed, turn) => ({ seed, plant, turn })));
+  for (const { seed, plant } of jobs.sort((a, b) => a.turn - b.turn)) if (!isCaught(plant)) yield { seed, plant };
 }
