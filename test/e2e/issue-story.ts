@@ -155,7 +155,22 @@ export class IssueStory {
 
   /** Resolves when the mesh's reaction is visible. */
   async follows(state: State): Promise<void> {
-    await waitFor(`what follows when it was ${state}`, () => this.#hasFollowed(state), WAIT_MS);
+    try {
+      await waitFor(`what follows when it was ${state}`, () => this.#hasFollowed(state), WAIT_MS);
+    } catch (cause) {
+      throw new Error(`after "${state}" the story stopped at ${await this.#describe()}`, { cause });
+    }
+  }
+
+  /** Returns the pull request, its comments and the stories of the events that have not ended. */
+  async #describe(): Promise<string> {
+    const client = this.#parts.mesh.client('orchestrator');
+    const events = (await client.events({ limit: 1_000 })).filter(({ state }) => state !== 'done');
+    const open = await Promise.all(events.map(({ eventId }) => client.explain(eventId)));
+    if (this.#pull === 0) return JSON.stringify({ open });
+    const { draft, head } = await this.#pullNow();
+    const comments = await this.#comments(this.#pull);
+    return JSON.stringify({ draft, head: Object(head).sha, checked: this.#sha, comments, open });
   }
 
   async #hasFollowed(state: State): Promise<boolean> {
