@@ -23,7 +23,8 @@ export function deploymentRoutes(lab: LabParts): Routes {
       const by = writerOf(ask);
       const of = lab.repository(ask.repository);
       const ref = textOf(ask.body.ref);
-      const sha = await of.commitOf(ref);
+      // A merge shows in its pull request before it has moved the branch.
+      const sha = await of.exclusively(() => of.commitOf(ref));
       if (sha === undefined) throw new LabProblem(422, `No ref found for: ${ref}`);
       const now = new Date().toISOString();
       const id = deployments.length + 1;
