@@ -37,6 +37,11 @@ export async function runSeries<R extends SeedResult>(options: SeriesOptions<R>)
     (result: R) => {
       known.add(result);
       results.push(result);
+      // At once, because a long series is often interrupted.
+      if (!isClean(result)) {
+        progress('');
+        process.stderr.write(`seed ${result.seed} failed\n`);
+      }
       progress(`${results.length}/${wanted.length} seeds, ${results.filter((each) => !isClean(each)).length} failed`);
     },
     worker,
