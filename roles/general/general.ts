@@ -12,7 +12,7 @@ import { Breaker } from './breaker.ts';
 import { DirectJob } from './direct-job.ts';
 import { Executions } from './executions.ts';
 import { agentHandlers } from './handlers.ts';
-import { Inbox, type InboxTask, taskKey } from './inbox.ts';
+import { Inbox, type InboxTask, type TaskId, taskKey } from './inbox.ts';
 import { InboxJob } from './inbox-job.ts';
 import { OfferIntake, type Reservation } from './offer-intake.ts';
 import { onceReady } from './once-ready.ts';
@@ -45,7 +45,7 @@ export interface BorrowedGenerals {
   /** Undefined for a general of this node. */
   handlerOf(general: string): AgentHandler | undefined;
   /** Whether a person of the other org has decided about a task that waits for that. */
-  isDecided(task: Pick<InboxTask, 'eventId' | 'slot'>): boolean;
+  isDecided(task: TaskId): boolean;
 }
 
 export interface GeneralParts extends AgentParts {

@@ -46,7 +46,7 @@ export interface InboxParts {
   readonly runtime: Runtime;
 }
 
-type TaskId = Pick<InboxTask, 'eventId' | 'slot'>;
+export type TaskId = Pick<InboxTask, 'eventId' | 'slot'>;
 
 /** Names a task in memory: one event in one slot. */
 export function taskKey({ eventId, slot }: TaskId): string {

@@ -1,7 +1,7 @@
 import type { MeshRecord } from '../../protocols/record.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
 import { getRow } from '../replica/rows.ts';
-import { type InboxTask, taskKey } from './inbox.ts';
+import { type InboxTask, type TaskId, taskKey } from './inbox.ts';
 import type { InboxJob } from './inbox-job.ts';
 
 export interface ParkedTasksParts {
@@ -53,7 +53,7 @@ export class ParkedTasks {
     if (isOutside && this.#canResume(job)) this.#parts.resume(job);
   }
 
-  #ordered(order: Pick<InboxTask, 'eventId' | 'slot'>): void {
+  #ordered(order: TaskId): void {
     const job = this.#parts.jobs.get(taskKey(order));
     if (job?.parkedFor !== undefined && !isPaused(job)) this.#parts.resume(job);
   }

@@ -2,9 +2,7 @@ import { messageOf } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Committed } from '../ports/journal.ts';
 import type { Logger } from '../ports/runtime.ts';
-import type { Inbox, InboxTask } from './inbox.ts';
-
-type TaskId = Pick<InboxTask, 'eventId' | 'slot'>;
+import type { Inbox, InboxTask, TaskId } from './inbox.ts';
 
 export interface ReturningTasksParts {
   readonly inbox: Inbox;

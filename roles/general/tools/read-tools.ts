@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { compareText } from '../../../protocols/ids.ts';
 import type { Forge, ForgeComment } from '../../ports/forge.ts';
 import { readableIn } from './shown.ts';
 import { numberedThing, type Site } from './site.ts';
@@ -94,7 +95,7 @@ export const READ_COMMENTS = reading(
     if (at === undefined) return NO_NUMBER;
     const below = await forge.comments(at, site.signal);
     const onLines = site.isPullRequest ? await forge.reviewComments(at, site.signal) : { items: [], cut: false };
-    const all = [...below.items, ...onLines.items].sort((a, b) => a.createdAt.localeCompare(b.createdAt));
+    const all = [...below.items, ...onLines.items].sort((a, b) => compareText(a.createdAt, b.createdAt));
     const kept = all.slice(-MOST_COMMENTS);
     const notes = [
       ...(all.length > kept.length ? [`The newest ${kept.length} of ${all.length}.`] : []),
