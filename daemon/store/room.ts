@@ -1,4 +1,4 @@
-import { statfsSync } from 'node:fs';
+import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { DiskRoom } from '../../roles/ports/room.ts';
 import { cachedByStamp, stampOf } from '../config/file-stamp.ts';
@@ -14,9 +14,8 @@ export function roomOf(dir: string): DiskRoom {
     return bytes;
   };
   return {
-    // Synchronous for the same reason as a stamp.
     read: async () => {
-      const { bavail, blocks, bsize } = statfsSync(dir);
+      const { bavail, blocks, bsize } = await statfs(dir);
       return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
     },
     storeBytes: cachedByStamp(() => stampOf([dir, ...journals]), measure),
