@@ -18,7 +18,7 @@ export const OLDEST_INSTALLING_NODE_MAJOR = 20;
 
 /**
  * The parts of package-lock.json and node_modules/.package-lock.json that matter here.
- * Keys of `packages` are paths such as `node_modules/yargs`; the key `''` is the project itself.
+ * Keys of `packages` are paths such as `node_modules/zod`; the key `''` is the project itself.
  * @typedef {{ packages: Record<string, LockEntry> }} Lockfile
  */
 

@@ -1,16 +1,8 @@
 import { nearest } from '../../protocols/settings/nearest.ts';
 import type { Command, Option } from './command.ts';
 
-/** Suggests the most likely command or option for an unknown word. Returns undefined for other problems. */
-export function misspelt(
-  message: string,
-  path: string,
-  commands: readonly Command[],
-  options: readonly Option[],
-): string | undefined {
-  const given = /^Unknown (?:arguments?|commands?): (.+)$/.exec(message)?.[1]?.split(', ');
-  const [word] = given ?? [];
-  if (word === undefined) return undefined;
+/** Describes an unknown word, with the command or option that was most likely meant. */
+export function misspelt(word: string, path: string, commands: readonly Command[], options: readonly Option[]): string {
   const option = nearest(
     word,
     options.map(({ name }) => name),

@@ -7,7 +7,7 @@ import { lazySchemas } from './lazy-schemas.ts';
 import {
   keepSourcePaths,
   leaveOutUnused,
-  measurePlainTexts,
+  loadCryptoLate,
   patchPackages,
   refuseExternals,
   threadName,
@@ -51,7 +51,7 @@ export async function bundle({ root, entry, threads = [], outdir }: BundleOption
       keepSourcePaths(root, entry, threads),
       lazySchemas,
       useCopiedAddon,
-      measurePlainTexts,
+      loadCryptoLate,
       leaveOutUnused,
       patchPackages,
       refuseExternals,

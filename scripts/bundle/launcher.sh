@@ -14,7 +14,7 @@ home=$(cd "${self%/*}/.." && pwd -P) || exit 1
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-1}"
 
 # That Node is built for glibc; Alpine Linux, for one, has another C library.
-if [ "$(uname -s)" = Darwin ] || [ -e /lib64/ld-linux-x86-64.so.2 ] || [ -e /lib/ld-linux-aarch64.so.1 ]; then
+if [ -e /lib64/ld-linux-x86-64.so.2 ] || [ -e /lib/ld-linux-aarch64.so.1 ] || [ "$(uname -s)" = Darwin ]; then
   # Beside the bundle in our own packages; as a package of its own where npm installed it.
   for node in "$home"/bin/node "$home"/../node_modules/node-*/bin/node "$home"/../../node-*/bin/node; do
     [ -x "$node" ] && exec "$node" "$home/mindmesh.js" "$@"

@@ -12,9 +12,10 @@ interface Node {
 
 /** zod reads `shape` when a schema is first used, as it does for the result of `extend`. */
 const HELPER = `
-function lazyObject(make) {
+function lazyObject(rest, make) {
   return new z.ZodObject({
     type: 'object',
+    ...rest,
     get shape() {
       const value = make();
       Object.defineProperty(this, 'shape', { value });
@@ -24,6 +25,9 @@ function lazyObject(make) {
 }
 `;
 
+/** What zod's functions for objects add to the shape. */
+const REST: Readonly<Record<string, string>> = { object: '{}', strictObject: '{ catchall: z.never() }' };
+
 /**
  * Builds the fields of `z.object({ … })` when the schema is first used, not when its module is loaded. There are
  * thousands, and a command needs a few.
@@ -31,11 +35,12 @@ function lazyObject(make) {
 export const lazySchemas: Plugin = {
   name: 'lazy-schemas',
   transform: {
-    filter: { id: { include: /\.ts$/, exclude: /node_modules/ }, code: 'z.object(' },
+    filter: { id: { include: /\.ts$/, exclude: /node_modules/ }, code: /\.(object|strictObject)\(/ },
     handler(source) {
       const calls = objectCallsIn(this.parse(source, { lang: 'ts' }));
-      const edits = calls.flatMap(({ start, end, arguments: [shape] = [] }) => [
-        { from: start, to: shape?.start ?? start, text: 'lazyObject(() => (' },
+      if (calls.length === 0) return null;
+      const edits = calls.flatMap(({ start, end, callee, arguments: [shape] = [] }) => [
+        { from: start, to: shape?.start ?? start, text: `lazyObject(${REST[callee?.property?.name ?? '']}, () => (` },
         { from: shape?.end ?? end, to: end, text: '))' },
       ]);
       let code = source;
@@ -53,7 +58,7 @@ function objectCallsIn(tree: unknown): readonly Node[] {
   const node = tree as Node;
   if (/Function|Class/.test(node.type ?? '')) return [];
   const { object, property } = node.callee ?? {};
-  const isCall = object?.name === 'z' && property?.name === 'object' && node.arguments?.length === 1;
+  const isCall = object?.name === 'z' && Object.hasOwn(REST, property?.name ?? '') && node.arguments?.length === 1;
   const isLiteral = node.arguments?.[0]?.type === 'ObjectExpression';
   return [...(isCall && isLiteral ? [node] : []), ...Object.values(node).flatMap(objectCallsIn)];
 }

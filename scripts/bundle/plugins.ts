@@ -38,22 +38,21 @@ export const useCopiedAddon: Plugin = {
   },
 };
 
-const WHOLE = '?whole';
+const LATE_CRYPTO = '\0late-crypto';
 
-/**
- * Loads `string-width`, of which the command line contains three versions, only for texts beyond ASCII. Its segmenter
- * and its patterns for emoji take 35 ms of each process.
- */
-export const measurePlainTexts: Plugin = {
-  name: 'measure-plain-texts',
-  resolveId: { filter: { id: /\?whole$/ }, handler: (id) => id },
+/** Every command loads `protocols/`, and few hash anything. `node:crypto` takes a tenth of the time of the others. */
+export const loadCryptoLate: Plugin = {
+  name: 'load-crypto-late',
+  resolveId: {
+    filter: { id: /^node:crypto$/ },
+    handler: (_id, importer) => (/[\\/]protocols[\\/][^\\/]+\.ts$/.test(importer ?? '') ? LATE_CRYPTO : null),
+  },
   load: {
-    filter: { id: /[\\/]string-width[\\/]index\.js(\?whole)?$/ },
-    handler(id) {
-      if (id.endsWith(WHOLE)) return this.fs.readFile(id.slice(0, -WHOLE.length), { encoding: 'utf8' });
-      return `export default (text, options) =>
-        /^[ -~]*$/.test(text) ? text.length : require(${JSON.stringify(id + WHOLE)}).default(text, options);`;
-    },
+    filter: { id: /late-crypto$/ },
+    handler: () => `let loaded;
+      const crypto = () => (loaded ??= require('node:crypto'));
+      export const hash = (...args) => crypto().hash(...args);
+      export const createHash = (...args) => crypto().createHash(...args);`,
   },
 };
 

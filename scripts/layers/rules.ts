@@ -134,7 +134,7 @@ export const LAYER_RULES: LayerRules = {
     'web-tree-sitter': ['daemon/retrieval/'],
     ws: ['daemon/http/'],
     yaml: ['protocols/settings/', 'daemon/cli/', 'daemon/orgs/', 'daemon/workspace/'],
-    yargs: ['daemon/cli/'],
+    'yargs-parser': ['daemon/cli/'],
     zod: ['protocols/', 'roles/', 'daemon/'],
   },
   // Custom modules of generals, and the bundle.

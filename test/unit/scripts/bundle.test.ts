@@ -29,26 +29,18 @@ const cases = [
   { use: 'kubernetes', came: 'cluster-unavailable' },
   { use: 'http', came: { status: [200, 400], paths: ['/x'] } },
   {
-    use: 'command-line',
-    came: [
-      'mindmesh [command]',
-      '',
-      'Commands:',
-      '  mindmesh hello  says hello',
-      '',
-      'Options:',
-      '  --help     Show help                                                 [boolean]',
-      '  --version  Show version number                                       [boolean]',
-      '  --number                                                              [number]',
-    ].join('\n'),
-  },
-  {
     use: 'rest',
     came: { openai: 'function', handlebars: '1', yaml: { a: 1 }, metrics: true },
   },
   {
     use: 'schemas',
-    came: { before: [], parsed: { type: 'outer', inner: { a: 'x' }, c: 1 }, isValid: false, built: ['a', 'b'] },
+    came: {
+      before: [],
+      parsed: { type: 'outer', inner: { a: 'x' }, c: 1 },
+      isValid: false,
+      takesUnknown: false,
+      built: ['a', 'b'],
+    },
   },
   { use: 'own-files', came: { name: 'mindmesh', templates: true, self: true, main: false } },
 ];

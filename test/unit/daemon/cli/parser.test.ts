@@ -25,6 +25,10 @@ const TAKEN: readonly {
   { line: 'routes test --label a --label b', command: 'routes test', args: { label: ['a', 'b'] } },
   { line: 'explain github:1', command: 'explain', args: { event: 'github:1' } },
   { line: 'emit - --event push', command: 'emit', args: { payload: '-', event: 'push' } },
+  { line: 'events -n5 -o=json --watch=false', command: 'events', args: { limit: '5', output: 'json', watch: false } },
+  { line: 'explain --event github:1', command: 'explain', args: { event: 'github:1' } },
+  { line: 'generals eval a --which b c', command: 'generals eval', args: { which: ['b', 'a', 'c'] } },
+  { line: 'routes test --label - --label b', command: 'routes test', args: { label: ['-', 'b'] } },
   {
     line: 'run --role general --role aggregator --mesh-port 0',
     command: 'run',
@@ -49,6 +53,7 @@ const REFUSED: readonly (readonly [line: string, problem: RegExp])[] = [
   ['-o json status', /options follow the command/],
   ['stat', /there is no command stat; did you mean status\?/],
   ['eventz', /there is no command eventz; did you mean events\?/],
+  ['stat --node a', /there is no command stat; did you mean status\?/],
   ['frobnicate', /there is no command frobnicate/],
   ['events tial', /there is no command events tial; did you mean events tail\?/],
   ['config', /name one of config view, config validate, config explain, config docs/],

@@ -51,7 +51,7 @@ test('cli / process / status loads neither the mesh, nor the store, nor a web se
   const { code, err } = await ended(mindmesh(t, ['status', '--socket', socket], ['--import', TELL_IMPORTS]));
   assert.equal(code, 0);
   const packages = packagesOf(err);
-  assert.ok(packages.has('yargs') && packages.has('zod'), 'the imports were seen');
+  assert.ok(packages.has('yargs-parser') && packages.has('zod'), 'the imports were seen');
   for (const name of ['libp2p', 'fastify', 'level', 'pino', 'openai', 'handlebars', 'prom-client', 'yaml']) {
     assert.ok(!packages.has(name), name);
   }
