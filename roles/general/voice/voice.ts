@@ -9,8 +9,9 @@ import { placesOf } from '../../replica/places.ts';
 import { lineOf, newestEvents } from '../../replica/subject-events.ts';
 import { awaitedUntil } from './awaited.ts';
 import { pullOfChecks } from './checks-beside.ts';
-import { type Recorded, recordedOf } from './recorded.ts';
-import { summaryKey, type WriteOptions, type WriteParts, writeAt } from './write.ts';
+import { isUpToDate } from './covered.ts';
+import { recordedOf } from './recorded.ts';
+import { type WriteOptions, type WriteParts, writeAt } from './write.ts';
 import { writersOf } from './writers.ts';
 
 export interface VoiceOptions extends WriteOptions {
@@ -182,11 +183,4 @@ function eventsIn(record: MeshRecord): readonly EventId[] {
 
 function isNumbered(subject: string): boolean {
   return /#\d+$/.test(subject);
-}
-
-/** The summary is written last, so it is newer than every review that it covers. */
-function isUpToDate(subject: string, { reviews, written, at }: Recorded): boolean {
-  if (reviews.length === 0) return true;
-  const key = summaryKey(subject);
-  return written.some((each) => each.key === key && each.at >= at);
 }

@@ -10,6 +10,7 @@ import type { ReviewThreads } from '../../ports/review-threads.ts';
 import type { StoryParts } from '../../replica/stories.ts';
 import { repositorySettings } from '../repository-settings.ts';
 import { encodeRemarks, remarksAtForge, reviewKey } from './at-forge.ts';
+import { coveredBy, summaryKey } from './covered.ts';
 import { threadsOf } from './earlier.ts';
 import { type Plan, planOf, type RemarkAtForge } from './plan.ts';
 import type { Recorded } from './recorded.ts';
@@ -31,10 +32,6 @@ export interface WriteParts extends StoryParts {
 
 /** Name of the check that replaces comments and reviews if only checks may be written. */
 const CHECK = 'mindmesh';
-
-export function summaryKey(subject: string) {
-  return sharedKey(subject, 'summary');
-}
 
 /**
  * Updates a pull request from the records: one review of its newest commit with remarks on lines, resolved threads for
@@ -149,7 +146,8 @@ async function writeSummary(writing: Writing): Promise<void> {
   const says = digestOf([text], 12);
   const standing = { name: 'summary', isStanding: true, says };
   if (plan.summary === 'comment') {
-    await perform({ ...standing, kind: 'comment', target: at, body: text, key: summaryKey(subject) });
+    const covering = { key: summaryKey(subject), says: `${says} ${coveredBy(recorded)}` };
+    await perform({ ...standing, ...covering, kind: 'comment', target: at, body: text });
   }
   if (plan.summary === 'review') {
     const isNews = plan.lines.length + plan.grave.length > 0 || plan.open.some(({ posted }) => posted === undefined);

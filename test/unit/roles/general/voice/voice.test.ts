@@ -215,3 +215,32 @@ for (let request = 1; request <= REQUESTS; request++) {
     }
   });
 }
+
+test('voice / killed after a summary that was planned before the last review: the next boot adds that review', async () => {
+  const answer = Promise.withResolvers<void>();
+  const door: Door = { pass: (_what, act) => answer.promise.then(act) };
+  const { clock, world, node } = await begun({ door, kinds: ['comment'] });
+  await says(node, 1, 'security');
+  await clock.advance(1_000_000);
+  await says(node, 1, 'code-review', { findings: [SMALL] }, true);
+  answer.resolve();
+  await clock.advance(1);
+  assert.match(world.texts('comment').join(), /^### 1 serious remark/);
+  await node.voice.stop();
+  const next = await voiceNode('a', { clock, world, kinds: ['comment'], disk: node.disk.crash() });
+  next.voice.start();
+  await clock.advance(GATHERED);
+  assert.match(world.texts('comment').join(), /^### 2 remarks/);
+  assert.equal(world.texts('comment').length, 1);
+});
+
+test('voice / a boot that finds the summary up to date asks GitHub nothing', async () => {
+  const { clock, world, node } = await begun({}, ['security']);
+  await says(node, 1, 'security', {}, true);
+  await clock.advance(GATHERED);
+  const asked = world.forge.asked.length;
+  const next = await voiceNode('a', { clock, world, disk: node.disk.crash() });
+  next.voice.start();
+  await clock.advance(GATHERED);
+  assert.equal(world.forge.asked.length, asked);
+});
