@@ -3,8 +3,9 @@ import { test } from 'node:test';
 import { presenceReader } from '../../../../daemon/mesh/presence-reader.ts';
 import { TOPICS } from '../../../../protocols/names.ts';
 import { judge } from '../../../../protocols/verdicts.ts';
-import { peerNamed } from '../../../fakes/cards.ts';
-import { seeded } from '../../../fakes/manual-runtime.ts';
+import { Announcer } from '../../../../roles/membership/announcer.ts';
+import { cardOf, peerNamed } from '../../../fakes/cards.ts';
+import { ManualClock, manualRuntime, seeded } from '../../../fakes/manual-runtime.ts';
 
 const AUTHOR = peerNamed('a');
 const CARD = { name: 'a', org: 'dev', cluster: 'c', region: 'r', roles: ['general'], generals: [], version: '1' };
@@ -23,6 +24,26 @@ test('mesh / presence reader / a repeat is not decoded again', () => {
   assert.ok(first.verdict === 'accept' && second.verdict === 'accept');
   assert.equal(second.message.card, first.message.card);
   assert.deepEqual([first.message.counter, second.message.counter, second.message.clock], [9, 10, 6_000]);
+});
+
+test('mesh / presence reader / recognises the repeats that an announcer writes', async () => {
+  const clock = new ManualClock();
+  const read = presenceReader(AUTHOR);
+  const heard: ReturnType<typeof read>[] = [];
+  const announcer = new Announcer(
+    { self: cardOf('a') },
+    {
+      mesh: { publish: (_topic, message) => heard.push(read(Buffer.from(JSON.stringify(message)))), onPeer: () => {} },
+      roster: { members: () => [], applyOwn: () => {} },
+      runtime: manualRuntime({ clock }),
+      status: () => ({ ready: true, load: [] }),
+    },
+  );
+  announcer.start();
+  await clock.advance(10_000);
+  const [first, second] = heard;
+  assert.ok(first?.verdict === 'accept' && second?.verdict === 'accept');
+  assert.equal(second.message.card, first.message.card);
 });
 
 test('mesh / presence reader / judges any sequence as if each message were the first', () => {
