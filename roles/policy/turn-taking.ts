@@ -64,6 +64,11 @@ export class TurnTaking {
     this.#runtime = runtime;
   }
 
+  /** Aborted when this node stops. */
+  get signal(): AbortSignal {
+    return this.#stopping.signal;
+  }
+
   get isStopped(): boolean {
     return this.#stopping.signal.aborted;
   }

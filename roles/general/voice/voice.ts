@@ -5,11 +5,10 @@ import { type Turn, TurnTaking } from '../../policy/turn-taking.ts';
 import type { Committed } from '../../ports/journal.ts';
 import type { Roster } from '../../ports/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import { placesOf } from '../../replica/places.ts';
-import { lineOf, newestEvents } from '../../replica/subject-events.ts';
+import { lineOf } from '../../replica/subject-events.ts';
 import { awaitedUntil } from './awaited.ts';
-import { pullOfChecks } from './checks-beside.ts';
 import { isUpToDate } from './covered.ts';
+import { concernedBy, outdatedSubjects } from './outdated.ts';
 import { recordedOf } from './recorded.ts';
 import { type WriteOptions, type WriteParts, writeAt } from './write.ts';
 import { writersOf } from './writers.ts';
@@ -40,15 +39,11 @@ const GATHER_MS = 400;
 const TURN_MS = 45_000;
 /** More nodes need not stand by. */
 const MOST_WRITERS = 3;
-/** People resolved a thread, or opened it again. */
-const THREAD_CHANGED = 'com.github.pull_request_review_thread.';
 /**
  * After a refusal another node may have written. If none has, the next event of the pull request shows the problem
  * again.
  */
 const REFUSED_MS = 3_600_000;
-/** What could not be written for so long waits until somebody pushes again. */
-const NEWS_MS = 86_400_000;
 
 /**
  * Writes at pull requests for all generals. They record what they found; one node turns all of it into what people see
@@ -93,17 +88,7 @@ export class Voice {
   }
 
   async #catchUp(): Promise<void> {
-    const since = this.#parts.runtime.wall() - NEWS_MS;
-    const subjects = new Set<string>();
-    for await (const line of newestEvents(this.#parts.tables)) {
-      if (line.at < since || this.#turns.isStopped) break;
-      const subject = this.#concernedBy(line.eventId) ?? (await pullOfChecks(line, this.#parts));
-      if (subject !== undefined) subjects.add(subject);
-    }
-    for (const subject of subjects) {
-      if (this.#turns.isStopped) return;
-      if (!isUpToDate(subject, await recordedOf(subject, this.#parts))) this.#update(subject);
-    }
+    for await (const subject of outdatedSubjects(this.#parts, this.#turns.signal)) this.#update(subject);
   }
 
   async stop(): Promise<void> {
@@ -120,18 +105,11 @@ export class Voice {
     const named = records.flatMap((record) => (record.type === 'done' ? (record.result.review?.subject ?? []) : []));
     const cancel = this.#parts.runtime.after(GATHER_MS, () => {
       this.#gathering.delete(cancel);
-      const concerned = [...events].flatMap((id) => this.#concernedBy(id) ?? []);
+      const { tables } = this.#parts;
+      const concerned = [...events].flatMap((id) => concernedBy(lineOf(id, tables), tables) ?? []);
       for (const subject of new Set([...concerned, ...named])) this.#update(subject);
     });
     this.#gathering.add(cancel);
-  }
-
-  /** Returns the pull request that an event may have news for. Most events have none: no general worked on them. */
-  #concernedBy(id: EventId): string | undefined {
-    const { tables } = this.#parts;
-    const { subject = '', type = '' } = lineOf(id, tables) ?? {};
-    const isProcessed = placesOf(id, tables, { types: ['done', 'dead'] }).length > 0;
-    return isNumbered(subject) && (isProcessed || type.startsWith(THREAD_CHANGED)) ? subject : undefined;
   }
 
   #update(subject: string): void {
@@ -179,8 +157,4 @@ export class Voice {
 function eventsIn(record: MeshRecord): readonly EventId[] {
   if (record.type === 'done') return record.result.review === undefined ? [] : [record.eventId];
   return record.type === 'settled' || record.type === 'dead' ? [record.eventId] : [];
-}
-
-function isNumbered(subject: string): boolean {
-  return /#\d+$/.test(subject);
 }

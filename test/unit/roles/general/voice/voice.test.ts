@@ -244,3 +244,18 @@ test('voice / a boot that finds the summary up to date asks GitHub nothing', asy
   await clock.advance(GATHERED);
   assert.equal(world.forge.asked.length, asked);
 });
+
+test('voice / a boot pauses while it reads a busy day, and still finds the outdated summary behind it', async () => {
+  const { clock, world, node } = await begun({}, ['security']);
+  await node.voice.stop();
+  await says(node, 1, 'security', {}, true);
+  for (let number = 2; number <= 200; number++)
+    await node.replica.append(eventRecord(number, {}, { subject: 'acme/app' }));
+  await clock.advance(GATHERED);
+  const next = await voiceNode('a', { clock, world, disk: node.disk.crash() });
+  next.voice.start();
+  await clock.advance(1);
+  assert.equal(world.texts('comment').length, 0);
+  await clock.advance(GATHERED);
+  assert.equal(world.texts('comment').length, 1);
+});
