@@ -21,6 +21,8 @@ const INGEST = 'ingest';
 const SENDERS = 8;
 /** Number of events acknowledged before each kill. */
 const LIFE = [5, 80] as const;
+/** Longest wait after a failed post. Faster senders take half the machine from a node that is starting. */
+const RETRY_MS = 400;
 const UP_MS = 120_000;
 const TELL_EVERY = 25;
 
@@ -63,7 +65,8 @@ export async function runIngest({ dir, launcher, seed, kills, tell }: MeshRunOpt
 
 /** Sends one post at a time; failed ones are not repeated. */
 async function send(mesh: DevMesh, chance: Chance, acknowledged: string[], signal: AbortSignal): Promise<void> {
-  const next: () => Webhook = tortureWebhooks(chance.branch(randomUUID()));
+  const own = chance.branch(randomUUID());
+  const next: () => Webhook = tortureWebhooks(own);
   while (!signal.aborted) {
     const delivery = randomUUID();
     const { event, payload } = next();
@@ -72,7 +75,7 @@ async function send(mesh: DevMesh, chance: Chance, acknowledged: string[], signa
       () => undefined,
     );
     if (posted?.status === 202) acknowledged.push(delivery);
-    else await delay(20);
+    else await delay(own.between(0, RETRY_MS));
   }
 }
 
