@@ -46,7 +46,9 @@ const gitUrl = z
 /**
  * Folder below the repository's root, never above it. Kubernetes checks the patterns in this file too. Its regular
  * expressions (RE2) have no lookahead, so a pattern lists the allowed characters, and it requires a maximum length for
- * texts that it compares. These two are functions because their patterns take milliseconds to build.
+ * texts that it compares.
+ *
+ * `folder` and `branch` are functions because their patterns take milliseconds to build.
  */
 const folder = () =>
   z

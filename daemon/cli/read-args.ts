@@ -16,6 +16,7 @@ const DASH = '\u0000-';
 
 /**
  * Sorts the words that follow a command into its options and operands. An operand can also be given like an option.
+ * Words after `--` are ignored.
  * @throws MeshError `usage` for an option without its value
  */
 export function readArgs(

@@ -40,7 +40,10 @@ export const useCopiedAddon: Plugin = {
 
 const LATE_CRYPTO = '\0late-crypto';
 
-/** Every command loads `protocols/`, and few hash anything. `node:crypto` takes a tenth of the time of the others. */
+/**
+ * Loads `node:crypto` for `protocols/` at the first hash: it takes milliseconds, and most commands hash nothing. A file
+ * there that imports another of its functions needs it added here.
+ */
 export const loadCryptoLate: Plugin = {
   name: 'load-crypto-late',
   resolveId: {
