@@ -100,13 +100,14 @@ describe('mindmesh dev --orgs 2', () => {
     assert.equal((await explain('globex-orchestrator', id)).title, '');
     const told = mindmesh('audit', '--socket', report.sockets['globex-orchestrator'] ?? '');
     assert.match(told.stdout, /read-partner-text/);
+    // With `-e`, because the mark may begin with a dash.
+    const search = (org: string) => spawnSync('grep', ['-rl', '-e', mark, join(report.dir, org)], { encoding: 'utf8' });
     const found = await waitFor('a search during which no file is removed', () => {
-      const searched = spawnSync('grep', ['-rl', mark, join(report.dir, 'globex')], { encoding: 'utf8' });
-      return searched.stderr === '' || searched.stdout !== '' ? searched : undefined;
+      const searched = search('globex');
+      return searched.stdout === '' && searched.stderr.includes('No such file') ? undefined : searched;
     });
-    assert.deepEqual([found.stdout, found.status], ['', 1]);
-    const atAcme = spawnSync('grep', ['-rl', mark, join(report.dir, 'acme')], { encoding: 'utf8' });
-    assert.notEqual(atAcme.stdout, '');
+    assert.deepEqual([found.stdout, found.stderr, found.status], ['', '', 1]);
+    assert.notEqual(search('acme').stdout, '');
   });
 
   it('e2e / two orgs / a refused event ends with the reason, and never arrives at the other org', async () => {
