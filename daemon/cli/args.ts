@@ -1,3 +1,5 @@
+import { MeshError } from '../../protocols/errors.ts';
+
 /** Values of the command line, by name of the option or operand. */
 export type Args = Readonly<Record<string, unknown>>;
 
@@ -16,4 +18,8 @@ export function listOf(args: Args, name: string): string[] {
   const value = args[name];
   if (value === undefined) return [];
   return (Array.isArray(value) ? value : [value]).map(String);
+}
+
+export function usageError(problem: string): MeshError {
+  return new MeshError('usage', { problem });
 }

@@ -1,5 +1,4 @@
-import { MeshError } from '../../protocols/errors.ts';
-import type { Args } from './args.ts';
+import { type Args, usageError } from './args.ts';
 import { checkArgs } from './check-args.ts';
 import type { Command } from './command.ts';
 import { asksForHelp, helpOf, leadingWords, optionsOf } from './help-request.ts';
@@ -27,16 +26,16 @@ export async function parse(
   const path = words.join(' ');
   if (asksForHelp(argv)) return { text: await helpOf(path, commands, options.width) };
   if (argv[0] === '--version') return { text: `${options.version}\n` };
-  if (argv[0]?.startsWith('-')) throw usage(OPTIONS_FIRST);
+  if (argv[0]?.startsWith('-')) throw usageError(OPTIONS_FIRST);
   const command = commands.find(({ name }) => name === path);
   const all = command === undefined ? [] : await optionsOf(command);
   const { args, unknown, surplus } = readArgs(argv.slice(words.length), all, command?.operands);
   // `events -n 5 tail`
-  if (leadingWords([...words, ...surplus], commands).length > words.length) throw usage(OPTIONS_FIRST);
+  if (leadingWords([...words, ...surplus], commands).length > words.length) throw usageError(OPTIONS_FIRST);
   // Options mean nothing until the command is known.
   const [wrong] = command === undefined ? surplus : [...unknown, ...surplus];
-  if (wrong !== undefined) throw usage(misspelt(wrong.trim() ? wrong : `"${wrong}"`, path, commands, all));
-  if (command === undefined) throw usage(`name ${choiceBelow(path, commands)}`);
+  if (wrong !== undefined) throw usageError(misspelt(wrong.trim() ? wrong : `"${wrong}"`, path, commands, all));
+  if (command === undefined) throw usageError(`name ${choiceBelow(path, commands)}`);
   checkArgs(command, all, args);
   return { command, args };
 }
@@ -45,8 +44,4 @@ function choiceBelow(path: string, commands: readonly Command[]): string {
   if (path === '') return 'a command: `mindmesh --help` lists them';
   const below = commands.filter(({ name }) => name.startsWith(`${path} `));
   return `one of ${below.map(({ name }) => name).join(', ')}`;
-}
-
-function usage(problem: string): MeshError {
-  return new MeshError('usage', { problem });
 }

@@ -1,6 +1,5 @@
 import yargsParser from 'yargs-parser';
-import { MeshError } from '../../protocols/errors.ts';
-import type { Args } from './args.ts';
+import { type Args, usageError } from './args.ts';
 import type { Operand, Option } from './command.ts';
 
 export interface ReadArgs {
@@ -16,7 +15,7 @@ const DASH = '\u0000-';
 
 /**
  * Sorts the words that follow a command into its options and operands. An operand can also be given like an option.
- * Words after `--` are ignored.
+ * Words after `--` are operands whatever they begin with; for compatibility, those too many are ignored.
  * @throws MeshError `usage` for an option without its value
  */
 export function readArgs(
@@ -26,19 +25,19 @@ export function readArgs(
 ): ReadArgs {
   const masked = words.map((word) => (word === '-' ? DASH : word));
   const { argv, error } = yargsParser.detailed(masked, grammarOf(options));
-  if (error) {
-    const problem = error.message.replace(/^Not enough arguments following: (.+)$/, '--$1 requires a value');
-    throw new MeshError('usage', { problem });
-  }
+  if (error) throw usageError(error.message.replace(/^Not enough arguments following: (.+)$/, '--$1 requires a value'));
   const {
     _: loose,
-    '--': _ignored,
+    '--': literal = [],
     ...args
   } = Object.fromEntries(Object.entries(argv).map(([name, value]) => [name, unmasked(value)]));
   const known = new Set([...options.flatMap(({ name, short }) => [name, short]), ...operands.map(({ name }) => name)]);
   const surplus = [loose].flat().map(String);
+  const afterDashes = [literal].flat().map(String);
   for (const { name, many } of operands) {
     const taken = surplus.splice(0, many ? surplus.length : 1);
+    if (many) taken.push(...afterDashes.splice(0));
+    else if (taken.length === 0 && args[name] === undefined) taken.push(...afterDashes.splice(0, 1));
     if (taken.length > 0) args[name] = many ? [args[name] ?? [], taken].flat() : taken[0];
   }
   return { args, unknown: Object.keys(args).filter((name) => !known.has(name)), surplus };

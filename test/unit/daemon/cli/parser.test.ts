@@ -34,6 +34,13 @@ const TAKEN: readonly {
     command: 'run',
     args: { role: ['general', 'aggregator'], 'mesh-port': '0' },
   },
+  { line: 'explain -- -x', command: 'explain', args: { event: '-x' } },
+  { line: 'emit --event push -- --help', command: 'emit', args: { payload: '--help', event: 'push' } },
+  { line: 'emit --event push -- -', command: 'emit', args: { payload: '-' } },
+  { line: 'generals eval a -- -b 007', command: 'generals eval', args: { which: ['a', '-b', '007'] } },
+  { line: 'explain a -- b', command: 'explain', args: { event: 'a' } },
+  { line: 'explain --event a -- b', command: 'explain', args: { event: 'a' } },
+  { line: 'status -- -o json', command: 'status', args: { output: undefined } },
   { line: 'dev --no-sample --json', command: 'dev', args: { 'no-sample': true, json: true } },
   { line: 'config explain mesh.port', command: 'config explain', args: { key: 'mesh.port' } },
 ];
@@ -66,6 +73,7 @@ const REFUSED: readonly (readonly [line: string, problem: RegExp])[] = [
   ['events --kind pr', /--kind takes review_started, .*; not pr/],
   ['explain', /explain requires EVENT: id of the event/],
   ['explain a b', /explain does not take b/],
+  ['explain a b -- c', /explain does not take b/],
   ['completion tcsh', /SHELL takes bash, zsh, fish; not tcsh/],
   ['run --rolee general', /there is no option --rolee; did you mean --role\?/],
 ];
