@@ -57,7 +57,11 @@ const PROBLEMS: readonly (readonly [RegExp, string])[] = [
   [/DialDenied/, 'not dialled: the address is outside mesh.networks'],
   [/UnexpectedPeer|does not match/, 'another node answers at this address'],
   [/ETIMEDOUT|TimeoutError|AbortError|aborted/, 'no answer: a firewall may block the port'],
-  [/ECONNRESET/, 'the peer closed the connection: its mesh.networks must include the address of this node'],
+  [
+    /ECONNRESET|EPIPE|Unexpected EOF.* 0\//,
+    'the peer closed the connection: unless it was stopping, its mesh.networks must include the address of this node',
+  ],
+  [/Unexpected EOF/, 'the answer is not that of a node, or was cut off: the port must be the mesh.port of the peer'],
   [/EncryptionFailed/, 'the handshake failed: mesh.secret and mesh.network must be the same on both sides'],
 ];
 

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import type { Socket } from 'node:net';
 import { after, test } from 'node:test';
 import type { MeshNodeOptions } from '../../daemon/mesh/node.ts';
+import { brokenServer } from '../support/broken-server.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { newNode, stopAll, stopEverything, type TestNode } from './mesh-of.ts';
 import { assertNothingUncaught } from './process-watch.ts';
@@ -64,5 +66,22 @@ for (const [who, secret] of Object.entries({ 'without the secret': undefined, 'w
     stranger.discovery.replace([{ peer: a.peer, addresses: a.mesh.addresses() }]);
     await waitFor('both fail', () => [a, stranger].every(({ mesh }) => mesh.links()[0]?.problem !== undefined));
     assert.deepEqual([a.mesh.connected(), stranger.mesh.connected()], [[], []]);
+    assert.match(stranger.mesh.links()[0]?.problem ?? '', /mesh\.secret and mesh\.network must be the same/);
+  });
+}
+
+const NO_NODES: readonly (readonly [id: string, misbehave: (socket: Socket) => void, advice: RegExp])[] = [
+  ['closes the connection', (socket) => socket.end(), /closed the connection: .*mesh\.networks/],
+  ['resets it', (socket) => socket.resetAndDestroy(), /closed the connection: .*mesh\.networks/],
+  ['speaks HTTP', (socket) => socket.end('HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n'), /mesh\.port/],
+];
+for (const [id, misbehave, advice] of NO_NODES) {
+  test(`mesh / join / the secret is not blamed for a server that ${id}`, async (t) => {
+    const server = await brokenServer(misbehave);
+    t.after(() => server.close());
+    const { mesh, discovery } = await start({});
+    const addresses = [`/ip4/127.0.0.1/tcp/${new URL(server.url).port}`];
+    discovery.replace([{ peer: (await newNode()).peer, addresses }]);
+    assert.match(await waitFor('the call fails', () => mesh.links()[0]?.problem), advice);
   });
 }
