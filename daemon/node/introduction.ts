@@ -1,8 +1,19 @@
 import { createHash } from 'node:crypto';
 import { messageOf } from '../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
-import type { Core } from './core.ts';
+import type { NodeCard } from '../../protocols/presence.ts';
+import type { Identity, Runtime } from '../../roles/ports/runtime.ts';
+import type { Replica } from '../../roles/replica/replica.ts';
+import type { Membership } from '../credentials/membership.ts';
 import type { Step } from './lifecycle.ts';
+
+interface Parts {
+  readonly replica: Replica;
+  readonly card: NodeCard;
+  readonly runtime: Runtime;
+  readonly identity: Identity;
+  readonly membership: Membership;
+}
 
 const CODE_KEY = Buffer.from('mindmesh/approval-codes/1\n');
 
@@ -14,7 +25,7 @@ const CHECK_MS = 10_000;
  * ones whatever the clock does, and a node that leaves is remembered (W6). Records each new credential too, because what
  * the node writes counts by the last one in its log (T2).
  */
-export function introduction({ replica, card, runtime, identity, membership }: Core): Step {
+export function introduction({ replica, card, runtime, identity, membership }: Parts): Step {
   // No other node can produce this signature, and this one produces the same at each start.
   const codeKey = createHash('sha256').update(identity.sign(CODE_KEY)).digest('hex');
   const introduce = () =>

@@ -2,15 +2,22 @@ import { messageOf } from '../../protocols/errors.ts';
 import { type LogId, logKey, type PeerId } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/log-chain.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import { MAX_LINKS } from './link-keeper.ts';
-import type { LogReader } from './log-reader.ts';
+import { MAX_LINKS } from './choose-links.ts';
 import type { Replica } from './replica.ts';
+
+/** A link on which this node reads. */
+interface AskedLink {
+  readonly peer: PeerId;
+  readonly isLive: boolean;
+  readonly isAsking: boolean;
+  ask(): void;
+}
 
 export interface FloorWaitParts {
   readonly replica: Pick<Replica, 'expectedLengthOf' | 'jump'>;
   readonly runtime: Pick<Runtime, 'after' | 'monotonic' | 'log'>;
   /** Returns the links on which this node reads. */
-  readers(): readonly LogReader[];
+  readers(): readonly AskedLink[];
   /** Returns the other members that this node has heard of. */
   members(): readonly PeerId[];
   /** Returns the other nodes that this one heard of before its start and that may still be alive. */
@@ -27,7 +34,7 @@ interface Gap {
   /** Where the copy of each of these peers begins. */
   readonly floors: Map<PeerId, SignedHead>;
   /** Links that have sent everything that they have, or say where their copy begins. */
-  readonly answered: Set<LogReader>;
+  readonly answered: Set<AskedLink>;
   /** Monotonic milliseconds. */
   readonly since: number;
 }
@@ -99,7 +106,7 @@ export class FloorWait {
   }
 
   /** Records where the copy of a peer begins. The log continues there if no other link has the records. */
-  offered(floor: SignedHead, from: LogReader): void {
+  offered(floor: SignedHead, from: AskedLink): void {
     const gap = this.#gaps.get(logKey(floor)) ?? this.#open(floor, from);
     gap.floors.set(from.peer, floor);
     gap.answered.add(from);
@@ -121,7 +128,7 @@ export class FloorWait {
   }
 
   /** Call when a link has sent everything that it has. */
-  asked(reader: LogReader): void {
+  asked(reader: AskedLink): void {
     for (const { answered } of this.#gaps.values()) answered.add(reader);
     // A peer that is doubted repeats its floors, until others come or are no longer awaited.
     if (this.#doubted.delete(reader.peer) || this.#resumed.has(reader.peer)) return;
@@ -143,10 +150,10 @@ export class FloorWait {
     this.#gaps.clear();
   }
 
-  #open({ origin, epoch }: SignedHead, from: LogReader): Gap {
+  #open({ origin, epoch }: SignedHead, from: AskedLink): Gap {
     const log = { origin, epoch };
     const { replica, runtime } = this.#parts;
-    const found = { floors: new Map(), answered: new Set<LogReader>() };
+    const found = { floors: new Map(), answered: new Set<AskedLink>() };
     const gap: Gap = { log, length: replica.expectedLengthOf(log), ...found, since: runtime.monotonic() };
     this.#gaps.set(logKey(log), gap);
     // Links that have not been asked yet are asked when it is their turn to catch up.

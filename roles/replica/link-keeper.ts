@@ -1,13 +1,11 @@
 import { messageOf } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
-import { rendezvousOrder } from '../policy/rendezvous.ts';
 import type { Mesh } from '../ports/links.ts';
 import type { Runtime } from '../ports/runtime.ts';
+import { chooseLinks, MAX_LINKS } from './choose-links.ts';
 import type { LogReader } from './log-reader.ts';
 
-/** Most links that a node reads on (L6). */
-export const MAX_LINKS = 6;
 /** Wait after the first failure; doubles up to the cap. */
 const RETRY_BASE_MS = 250;
 const RETRY_CAP_MS = 15_000;
@@ -127,14 +125,6 @@ export function openReader(reader: LogReader, mesh: Pick<Mesh, 'open'>, onOpen: 
       if (!reader.isClosed) onOpen();
     })
     .catch((error: unknown) => reader.close(messageOf(error)));
-}
-
-/**
- * Returns all peers if they are few, otherwise those that a hash of both ids ranks first. So each node reads from a
- * different set, and always from the same one.
- */
-export function chooseLinks(self: PeerId, connected: readonly PeerId[], limit: number): readonly PeerId[] {
-  return connected.length <= limit ? connected : rendezvousOrder(self, connected).slice(0, limit);
 }
 
 /** Returns a random wait between half of the doubled base and all of it. */
