@@ -92,8 +92,13 @@ export interface Said extends ReviewFields {
 }
 
 /** Records the `number`-th event of the pull request, assigned to these generals. */
-export async function asks({ replica, peer }: VoiceNode, number: number, generals: readonly string[]): Promise<void> {
-  const event = pullRequestEvent({}, { id: eventId(number), correlationid: eventId(number) });
+export async function asks(
+  { replica, peer }: VoiceNode,
+  number: number,
+  generals: readonly string[],
+  fields: Parameters<typeof pullRequestEvent>[1] = {},
+): Promise<void> {
+  const event = pullRequestEvent({}, { id: eventId(number), correlationid: eventId(number), ...fields });
   await replica.append({ ...eventRecord(number), event });
   const candidates = [peer, peerNamed('other')].map((each: PeerId, rank) => ({
     ...{ peer: each, cluster: 'prod-us', score: 1, rank, reason: 'free' },

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { withPrefixes } from '../../daemon/mesh/frame-cutter.ts';
+import { setHeartbeat } from '../../daemon/mesh/libp2p-settings.ts';
 import { encodeFrame } from '../../protocols/frames.ts';
 import { epochOf } from '../../protocols/ids.ts';
 import { LIMITS, PROTOCOLS, TOPICS } from '../../protocols/names.ts';
@@ -233,4 +234,24 @@ test('mesh / gossip / on a stream nobody can speak for another node', async () =
   await waitFor('the end of the stream', () => stream.status !== 'open');
   assert.ok(verdicts(nodes[0]).includes('reject'));
   assert.ok(!heard[0]?.some((line) => line.endsWith(` ${forged.counter}`)));
+});
+
+test('mesh / gossip / the pace of the heartbeat is an option that gossipsub reads while it runs', async () => {
+  const { gossip } = (await rawPeer(await newKey())).libp2p.services;
+  const { opts } = Object(gossip);
+  const usual = opts.heartbeatInterval;
+  setHeartbeat(gossip, 'slow');
+  assert.ok(opts.heartbeatInterval > usual);
+  setHeartbeat(gossip, 'normal');
+  assert.equal(opts.heartbeatInterval, usual);
+  let reads = 0;
+  const get = () => {
+    reads += 1;
+    return 10;
+  };
+  Object.defineProperty(opts, 'heartbeatInterval', { get });
+  let beats = 0;
+  gossip.addEventListener('gossipsub:heartbeat', () => beats++);
+  await waitFor('some beats', () => beats >= 4);
+  assert.ok(reads >= 3, `read ${reads} times`);
 });
