@@ -93,7 +93,7 @@ export class LogSync {
     this.#parts = parts;
     this.#progress = new PeerProgress({
       monotonic: () => runtime.monotonic(),
-      lengthOf: (log) => replica.lengthOf(log),
+      lengthOf: (log) => (replica.pastLengthOf(log) > 0 ? 0 : replica.lengthOf(log)),
     });
     this.#copies = new StoredCopies(self, { replica, runtime, isOfOrg });
     this.#turn = new CatchUpTurn(runtime);

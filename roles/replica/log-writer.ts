@@ -54,13 +54,14 @@ export class LogWriter implements LinkHandler {
   /** Floors to send to a reader that has to continue after one of them. */
   readonly #floors = new Map<string, SignedHead>();
   #sendsFloors = false;
+  /** How many records of a log the reader had when it was last sent its floor. */
+  readonly #toldAt = new Map<string, number>();
   /** Size of each batch that the reader has not confirmed yet, in the order sent. */
   readonly #inFlight: number[] = [];
   /** Number of batches in flight that the reader accepts while it catches up. */
   #window = BATCHES_IN_FLIGHT;
   readonly #unread = new Unsent(MAX_UNREAD);
   #greeted = false;
-  #hasToldPast = false;
   #answering = false;
   #pumping = false;
   #closed = false;
@@ -182,18 +183,18 @@ export class LogWriter implements LinkHandler {
     this.#window = Math.min(batches, CATCH_UP_WINDOW);
     this.#greeted = true;
     this.#answering = true;
-    if (!this.#hasToldPast) void this.#tellPast(logs);
+    void this.#tellPast(logs);
     this.#pump();
   }
 
   /**
-   * Sends the floors of logs that the reader lists and this node has forgotten, once for each link: open events below
-   * them have ended while the reader was away. Never rejects.
+   * Sends the floors of logs that the reader lists and this node has forgotten: open events below them have ended. Again
+   * if the reader has more of such a log, which it can get from a peer that still holds it. Never rejects.
    */
   async #tellPast(logs: Have['logs']): Promise<void> {
-    this.#hasToldPast = true;
+    const untold = logs.filter(([origin, epoch, length]) => this.#toldAt.get(logKey({ origin, epoch })) !== length);
     try {
-      const floors = await this.#parts.replica.pastFloors?.(logs.map(([origin, epoch]) => ({ origin, epoch })));
+      const floors = await this.#parts.replica.pastFloors?.(untold.map(([origin, epoch]) => ({ origin, epoch })));
       for (const floor of floors ?? []) this.#floors.set(logKey(floor), floor);
       if (this.#floors.size > 0) this.#pump();
     } catch (error) {
@@ -282,7 +283,9 @@ export class LogWriter implements LinkHandler {
   }
 
   async #sendFloor(floor: SignedHead): Promise<void> {
-    this.#floors.delete(logKey(floor));
+    const key = logKey(floor);
+    this.#floors.delete(key);
+    this.#toldAt.set(key, this.#cursors.get(key) ?? 0);
     this.#inFlight.push(0);
     await this.#parts.link.send(encodeFloor(floor));
   }

@@ -9,13 +9,13 @@ import type { Runtime } from '../ports/runtime.ts';
 export const HOLDS_MS = 24 * 60 * 60_000;
 
 export interface PeerProgressParts extends Pick<Runtime, 'monotonic'> {
-  /** Returns how many records of a log this node has. Claims about unknown logs are not kept. */
+  /** Returns the length of a log here; 0 if it is unknown or forgotten. Claims about those are not kept. */
   lengthOf(log: LogId): number;
 }
 
 interface Report {
   at: number;
-  readonly lengths: Map<string, number>;
+  readonly ends: Map<string, { readonly log: LogId; readonly length: number }>;
   /** By log of which the peer lacks records: how many it had when that was first noticed, and when. */
   readonly stuck: Map<string, { readonly length: number; readonly since: number }>;
 }
@@ -31,11 +31,12 @@ export class PeerProgress {
 
   /** @param isAll true if the peer named every log it has */
   said(peer: PeerId, stored: Stored, isAll: boolean): void {
-    const report = this.#reports.get(peer) ?? { at: 0, lengths: new Map<string, number>(), stuck: new Map() };
+    const report: Report = this.#reports.get(peer) ?? { at: 0, ends: new Map(), stuck: new Map() };
     report.at = this.#parts.monotonic();
-    if (isAll) report.lengths.clear();
+    if (isAll) this.#keepWholeLogs(report);
     for (const [origin, epoch, length] of stored) {
-      if (this.#parts.lengthOf({ origin, epoch }) > 0) report.lengths.set(logKey({ origin, epoch }), length);
+      const log = { origin, epoch };
+      if (this.#parts.lengthOf(log) > 0) report.ends.set(logKey(log), { log, length });
     }
     this.#reports.set(peer, report);
   }
@@ -47,15 +48,23 @@ export class PeerProgress {
     let lowest = Number.POSITIVE_INFINITY;
     for (const [peer, report] of this.#reports) {
       if (now - report.at > HOLDS_MS) this.#reports.delete(peer);
-      else if (!this.#isStuck(report, log, now)) lowest = Math.min(lowest, report.lengths.get(key) ?? 0);
+      else if (!this.#isStuck(report, log, now)) lowest = Math.min(lowest, report.ends.get(key)?.length ?? 0);
     }
     return lowest;
   }
 
+  /**
+   * A peer that had all of a log and no longer lists it has forgotten it (L10). If it counted as lacking the log, the
+   * last node to drop it would wait for a moment at which no peer has.
+   */
+  #keepWholeLogs({ ends }: Report): void {
+    for (const [key, { log, length }] of ends) if (length !== this.#parts.lengthOf(log)) ends.delete(key);
+  }
+
   /** True if the peer has lacked records for a day without taking any. It could otherwise fill the disks of all others. */
-  #isStuck({ lengths, stuck }: Report, log: LogId, now: number): boolean {
+  #isStuck({ ends, stuck }: Report, log: LogId, now: number): boolean {
     const key = logKey(log);
-    const length = lengths.get(key) ?? 0;
+    const length = ends.get(key)?.length ?? 0;
     const known = stuck.get(key);
     if (length >= this.#parts.lengthOf(log)) stuck.delete(key);
     else if (known?.length === length) return now - known.since > HOLDS_MS;

@@ -16,6 +16,7 @@ const retentionOf = ({ replica, disk, runtime, meter }: SimReplica, isMember?: (
     },
   );
 const originsAt = ({ replica }: SimReplica) => replica.have().map(([origin]) => origin);
+const openAt = ({ disk }: SimReplica) => disk.rows('open').map(([id]) => id);
 
 /** `a` has had several boots, each with an event that has ended, and all of it is old. */
 async function withOldBoots() {
@@ -30,6 +31,30 @@ async function withOldBoots() {
   }
   await sim.clock.advance(3 * KEEP_MS);
   return sim;
+}
+
+/** `c` left with an open event. `a` and `b` have settled it, and forgotten both logs. */
+async function withOneAway() {
+  const sim = new SimReplicas({ keepMs: KEEP_MS });
+  await sim.bootAll('a', 'b', 'c');
+  await sim.append('a', eventRecord(0));
+  await sim.clock.advance(1_000);
+  const disk = await sim.kill('c');
+  await sim.append('b', settledRecord(0));
+  await sim.clock.advance(1_000);
+  for (const name of ['a', 'b']) await sim.boot(name, await sim.kill(name));
+  sim.connectAll();
+  await sim.clock.advance(3 * KEEP_MS);
+  for (const [i, name] of ['a', 'b'].entries()) {
+    await sim.append(name, eventRecord(i + 1, { at: sim.node(name).runtime.wall() }));
+  }
+  await sim.clock.advance(1_000);
+  for (const node of sim.nodes) {
+    const retention = retentionOf(node);
+    for (let sweeps = 0; sweeps < 4; sweeps++) await retention.sweep();
+    assert.equal(node.replica.have().length, 2);
+  }
+  return { sim, disk };
 }
 
 describe('sim / ended logs', () => {
@@ -59,31 +84,35 @@ describe('sim / ended logs', () => {
   });
 
   test('a node that was away learns from forgotten logs that its open events have ended', async () => {
-    const sim = new SimReplicas({ keepMs: KEEP_MS });
-    await sim.bootAll('a', 'b', 'c');
-    await sim.append('a', eventRecord(0));
-    await sim.clock.advance(1_000);
-    const disk = await sim.kill('c');
-    await sim.append('b', settledRecord(0));
-    await sim.clock.advance(1_000);
-    for (const name of ['a', 'b']) await sim.boot(name, await sim.kill(name));
-    sim.connectAll();
-    await sim.clock.advance(3 * KEEP_MS);
-    for (const [i, name] of ['a', 'b'].entries()) {
-      await sim.append(name, eventRecord(i + 1, { at: sim.node(name).runtime.wall() }));
-    }
-    await sim.clock.advance(1_000);
-    for (const node of sim.nodes) {
-      const retention = retentionOf(node);
-      for (let sweeps = 0; sweeps < 4; sweeps++) await retention.sweep();
-      assert.equal(node.replica.have().length, 2);
-    }
+    const { sim, disk } = await withOneAway();
     const back = await sim.boot('c', disk);
     sim.connectAll();
     await sim.clock.advance(30_000);
-    assert.deepEqual(
-      back.disk.rows('open').map(([id]) => id),
-      [eventId(1), eventId(2)],
-    );
+    assert.deepEqual(openAt(back), [eventId(1), eventId(2)]);
+  });
+
+  test('so does a new node that gets such a log from it, after it has asked the others', async () => {
+    const { sim, disk } = await withOneAway();
+    const fresh = await sim.boot('d');
+    sim.connectAll();
+    await sim.clock.advance(30_000);
+    const back = await sim.boot('c', disk);
+    const [[origin, epoch] = assert.fail('no log')] = back.replica.have();
+    sim.connect('c', 'd');
+    await sim.clock.advance(120_000);
+    assert.equal(fresh.replica.lengthOf({ origin, epoch }), back.replica.lengthOf({ origin, epoch }));
+    assert.deepEqual(openAt(fresh), [eventId(1), eventId(2)]);
+  });
+
+  test('the last node to drop a log does not wait for peers that have forgotten it', async () => {
+    const sim = await withOldBoots();
+    const [a, b] = [sim.node('a'), sim.node('b')];
+    const [[origin, epoch, length] = assert.fail('no log')] = b.replica.have();
+    const retention = retentionOf(a);
+    for (let seconds = 0; seconds < 120; seconds++) {
+      for (let sweeps = 0; sweeps < 3; sweeps++) await retention.sweep();
+      await sim.clock.advance(1_000);
+      assert.equal(b.sync.lowestOf({ origin, epoch }), length);
+    }
   });
 });
