@@ -33,7 +33,7 @@ export class PeerProgress {
   said(peer: PeerId, stored: Stored, isAll: boolean): void {
     const report: Report = this.#reports.get(peer) ?? { at: 0, ends: new Map(), stuck: new Map() };
     report.at = this.#parts.monotonic();
-    if (isAll) this.#keepWholeLogs(report);
+    if (isAll) this.#keepWholeLogs(report, stored);
     for (const [origin, epoch, length] of stored) {
       const log = { origin, epoch };
       if (this.#parts.lengthOf(log) > 0) report.ends.set(logKey(log), { log, length });
@@ -55,9 +55,11 @@ export class PeerProgress {
 
   /**
    * A peer that had all of a log and no longer lists it has forgotten it (L10). If it counted as lacking the log, the
-   * last node to drop it would wait for a moment at which no peer has.
+   * last node to drop it would wait for a moment at which no peer has. A peer that lists none of its earlier logs has lost
+   * its disk.
    */
-  #keepWholeLogs({ ends }: Report): void {
+  #keepWholeLogs({ ends }: Report, listed: Stored): void {
+    if (!listed.some(([origin, epoch]) => ends.has(logKey({ origin, epoch })))) ends.clear();
     for (const [key, { log, length }] of ends) if (length !== this.#parts.lengthOf(log)) ends.delete(key);
   }
 
