@@ -1,5 +1,6 @@
-import { type EventId, logKey } from '../../protocols/ids.ts';
+import { type EventId, logKey, type PeerId } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/log-chain.ts';
+import type { RecordType } from '../../protocols/record.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { BulkTables, TableOp } from '../ports/tables.ts';
@@ -14,16 +15,24 @@ export interface OldEventsParts {
   note(ops: readonly TableOp[]): Promise<void>;
 }
 
+export interface OldEventsOptions {
+  readonly self: PeerId;
+  readonly keepMs: number;
+}
+
+/** These say that their writer holds a task, or no longer does. In the log of another node they would be false. */
+const OF_HOLDER: ReadonlySet<RecordType> = new Set(['accepted', 'started', 'failed', 'handed-back']);
+
 /** Forgets old events that are open here alone, because their ends lie below a floor (L5). Keeps younger ones. */
 export class OldEvents {
-  readonly #keepMs: number;
+  readonly #options: OldEventsOptions;
   readonly #parts: OldEventsParts;
   readonly #listeners: ((events: readonly EventId[]) => void)[] = [];
   /** Events whose rows are being deleted. */
   readonly #forgetting = new Set<EventId>();
 
-  constructor(options: { readonly keepMs: number }, parts: OldEventsParts) {
-    this.#keepMs = options.keepMs;
+  constructor(options: OldEventsOptions, parts: OldEventsParts) {
+    this.#options = options;
     this.#parts = parts;
   }
 
@@ -36,7 +45,8 @@ export class OldEvents {
     const { tables, runtime, journal } = this.#parts;
     const cutoff = this.#cutoff();
     const isYoung = (eventId: EventId) => isYounger(eventId, cutoff, tables);
-    const records = await reissue(floor, { journal, tables, isIncluded: isYoung });
+    const ofOther = floor.origin === this.#options.self ? {} : { leftOut: OF_HOLDER };
+    const records = await reissue(floor, { journal, tables, isIncluded: isYoung, ...ofOther });
     if (records > 0) runtime.log.warn({ log: logKey(floor), records }, 'records of open events kept despite a floor');
   }
 
@@ -54,6 +64,6 @@ export class OldEvents {
 
   /** Events received before this time may be forgotten. */
   #cutoff(): number {
-    return this.#parts.runtime.wall() - this.#keepMs;
+    return this.#parts.runtime.wall() - this.#options.keepMs;
   }
 }

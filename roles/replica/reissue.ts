@@ -1,6 +1,7 @@
 import { encodeRecord } from '../../protocols/encode-record.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { type EventId, EventIdSchema, type LogId, logKey, type Position } from '../../protocols/ids.ts';
+import type { RecordType } from '../../protocols/record.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Tables } from '../ports/tables.ts';
 import { loadFacts } from './stories.ts';
@@ -13,15 +14,17 @@ export interface ReissueParts {
   readonly moved?: (from: Position, to: Position) => void;
   /** Default: all open events. */
   readonly isIncluded?: (eventId: EventId) => boolean;
+  /** Default: none. */
+  readonly leftOut?: ReadonlySet<RecordType>;
 }
 
 /** Events read at a time. */
 const PAGE = 256;
 
 /**
- * Writes the records about open events in one of our own logs again, into the current log. Other nodes may hold another
- * version of the old log and take no more of it (L2), and acknowledged records must not stay on this node alone. The
- * same record twice is one fact, so a repeat is harmless, and records that were already written again are skipped.
+ * Writes the records about open events in a log again, into this node's current log: other nodes take no more of the
+ * old one (L2), or it is about to be cut (L5). The same record twice is one fact, so a repeat is harmless, and records
+ * that were already written again are skipped.
  * @returns the number of records written
  */
 export async function reissue(log: LogId, parts: ReissueParts): Promise<number> {
@@ -36,7 +39,7 @@ export async function reissue(log: LogId, parts: ReissueParts): Promise<number> 
 }
 
 async function reissueEvent(eventId: EventId, log: LogId, parts: ReissueParts): Promise<number> {
-  const { journal, tables, moved, isIncluded } = parts;
+  const { journal, tables, moved, isIncluded, leftOut } = parts;
   if (isIncluded?.(eventId) === false) return 0;
   const facts = await loadFacts(eventId, { journal, tables });
   const isLost = ({ position }: Fact) => logKey(position) === logKey(log);
@@ -44,6 +47,7 @@ async function reissueEvent(eventId: EventId, log: LogId, parts: ReissueParts): 
   let written = 0;
   // In their order, because an end must not come before its beginning.
   for (const fact of facts.filter(isLost).sort((a, b) => a.position.seq - b.position.seq)) {
+    if (leftOut?.has(fact.record.type)) continue;
     const known = kept.get(contentOf(fact));
     const to = known ?? (await writtenAgain(fact, journal));
     if (to === undefined) continue;

@@ -117,7 +117,10 @@ export class Replica implements Journal {
     const renounce = (log: LogId) => void this.renounce(log);
     this.#quarantine = new Quarantine({ heads: this.#heads, runtime, meter: parts.meter, note, renounce });
     const { keepMs = KEEP_MS } = options;
-    this.#oldEvents = new OldEvents({ keepMs }, { journal: this, tables: this.#rows, runtime, note });
+    this.#oldEvents = new OldEvents(
+      { self: identity.peer, keepMs },
+      { journal: this, tables: this.#rows, runtime, note },
+    );
     this.#intake = new Intake({ heads: this.#heads, own: this.#own, disk, identity, backlog: this.#backlog });
     this.#projector = new Projector({
       self: identity.peer,

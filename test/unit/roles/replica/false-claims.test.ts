@@ -1,18 +1,31 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { encodeRecord } from '../../../../protocols/encode-record.ts';
 import type { SignedHead } from '../../../../protocols/log-chain.ts';
 import { TOPICS } from '../../../../protocols/names.ts';
+import { emptyTip, extendTip, signHead } from '../../../../roles/replica/chain.ts';
 import { FloorWait } from '../../../../roles/replica/floor-wait.ts';
 import { HeadsGossip } from '../../../../roles/replica/heads-gossip.ts';
 import { LinkKeeper } from '../../../../roles/replica/link-keeper.ts';
 import { encodeCaughtUp } from '../../../../roles/replica/log-frames.ts';
 import { LogReader } from '../../../../roles/replica/log-reader.ts';
 import { PeerProgress } from '../../../../roles/replica/peer-progress.ts';
+import { placedRecordsOf } from '../../../../roles/replica/places.ts';
 import { batchOf, LOG, ORIGIN } from '../../../fakes/batches.ts';
 import { epochNumber, peerNamed } from '../../../fakes/cards.ts';
 import { FakeNetwork } from '../../../fakes/fake-mesh.ts';
 import { countingMeter, manualRuntime, settled } from '../../../fakes/manual-runtime.ts';
-import { AT, eventId } from '../../../fakes/records.ts';
+import {
+  AT,
+  acceptedRecord,
+  effectRecord,
+  eventId,
+  eventRecord,
+  failedRecord,
+  handedBackRecord,
+  intendedRecord,
+  startedRecord,
+} from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 
 const DAY_MS = 24 * 60 * 60_000;
@@ -43,6 +56,18 @@ describe('replica / false claims / floors', () => {
       kept.map((each) => each?.ok === true && each.record.type === 'event' && each.record.event.id),
       [eventId(0), eventId(1), eventId(2)],
     );
+  });
+
+  test('the tasks that the writer of that log held do not become those of this node', async () => {
+    const { replica, disk } = await startedNode('a');
+    const held = [acceptedRecord(0), startedRecord(0), failedRecord(0), handedBackRecord(0), acceptedRecord(0)];
+    const records = [eventRecord(0), ...held, intendedRecord(0), effectRecord(0)].map(encodeRecord);
+    const headOf = (all: readonly Uint8Array[]) => signHead(ORIGIN, LOG, extendTip(emptyTip(LOG), all));
+    await replica.apply({ from: 0, records, head: headOf(records) }, liar);
+    assert.equal(await replica.jump(headOf([...records, ...records]), liar), 'applied');
+    const kept = placedRecordsOf(eventId(0), replica.tables).filter(({ position }) => position.origin === a);
+    assert.deepEqual(kept.map(({ type }) => type).toSorted(), ['effect', 'event', 'intended']);
+    assert.deepEqual(disk.rows('inbox'), []);
   });
 });
 
