@@ -314,8 +314,12 @@ export class EventFlow {
     this.#identify(event, story.event.subject);
     if (event.owner !== this.#options.self) return this.#release(event);
     if (this.#now() < event.actFrom) return this.#due.set(event.id, event.actFrom);
-    if (await worker.step(event, story)) event.isQueued = true;
-    else this.#rest(event, story);
+    if (await worker.step(event, story, () => this.#mayAct(event))) event.isQueued = true;
+    else if (this.#mayAct(event)) this.#rest(event, story);
+  }
+
+  #mayAct(event: OpenEvent): boolean {
+    return this.#isOpen(event) && event.owner === this.#options.self && this.#now() >= event.actFrom;
   }
 
   /** The event may end, or this node may stop, during a read or write. */

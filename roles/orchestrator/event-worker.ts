@@ -55,21 +55,24 @@ export class EventWorker {
   /**
    * Resolves to true if a record was written, so that the story must be read again. Must not run twice at once for one
    * event.
+   * @param mayAct false once the event has ended or has another owner, which may happen during every read
    */
-  step(event: OpenEvent, story: Story): Promise<boolean> {
+  step(event: OpenEvent, story: Story, mayAct: () => boolean): Promise<boolean> {
     return this.#parts.acts.once(story, async (isDuplicate) => {
       if (isDuplicate && story.event !== undefined)
         return this.#write(this.#parts.planner.sameAct(story.event), event, story);
       if (this.#answerAwaitedUntil(story) !== undefined) return false;
       await this.#obey(story);
-      return this.#continue(event, story);
+      return this.#continue(event, story, mayAct);
     });
   }
 
-  async #continue(event: OpenEvent, before: Story): Promise<boolean> {
+  async #continue(event: OpenEvent, before: Story, mayAct: () => boolean): Promise<boolean> {
     const reviews = before.event && (await this.#parts.reviews?.look(before.event));
     // Records about this event may have arrived while those of other events were read.
     const story = reviews?.asks.length ? await this.#parts.events.storyOf(event) : before;
+    // The scheduler has dropped the tasks of such an event. Given back to it, they would block their subject for ever.
+    if (!mayAct()) return false;
     const record =
       this.#decision(event, story, reviews) ?? this.#ending(event, story, reviews) ?? this.#end(event, story);
     return record !== undefined && this.#write(record, event, story);

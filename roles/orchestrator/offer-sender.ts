@@ -78,7 +78,9 @@ export class OfferSender {
     const { clusterView } = this.#parts;
     const event = await this.#eventFor(peer, task);
     const state = assignedState(peer, task);
-    if (event === undefined || state === undefined) return;
+    if (state === undefined) return;
+    // Without an answer the task would count as offered for ever.
+    if (event === undefined) return task.answered({ type: 'unreachable' });
     const answer = await this.#ask(peer, this.#offerOf(peer, task, state, event));
     // A node that does not answer counts as full until it is heard of again, so that tasks do not try it in vain one by
     // one.

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LEASE_MS, type Offer, type OfferReply } from '../../../../protocols/dispatch.ts';
+import type { MeshEvent } from '../../../../protocols/event.ts';
 import { type EventId, eventIdOf, type PeerId, slotOf } from '../../../../protocols/ids.ts';
 import { ClusterView } from '../../../../roles/orchestrator/cluster-view.ts';
 import { TaskScheduler } from '../../../../roles/orchestrator/task-scheduler.ts';
@@ -20,7 +21,7 @@ const SUBJECT = 'acme/app#1';
 const CAPACITY = 10;
 
 /** A scheduler and two nodes that offer one general. The test answers the offers. */
-async function setUp() {
+async function setUp(eventBy: () => Promise<MeshEvent | undefined> = async () => eventOf()) {
   const runtime = manualRuntime();
   const asked: { to: PeerId; number: number; answer: (reply: OfferReply) => Promise<void> }[] = [];
   const dispatcher = {
@@ -43,7 +44,6 @@ async function setUp() {
   const replanned: EventId[] = [];
   const replan = (id: EventId) => void replanned.push(id);
   const hooks = { replan, bury: none, supersede: none, isTakingOver: (subject: string) => taken.has(subject) };
-  const eventBy = async () => eventOf();
   const scheduler = new TaskScheduler({
     clusterView,
     dispatcher,
@@ -167,4 +167,11 @@ test('orchestrator / task scheduler / a parked task makes room for another one u
   assert.equal(asked.length, CAPACITY + 1, 'one task is parked, and one more was taken');
   await tell(3, true);
   assert.equal(asked.at(-1)?.number, CAPACITY + 2);
+});
+
+test('orchestrator / task scheduler / a task whose event cannot be read does not stay offered', async () => {
+  const bodies = [undefined];
+  const { update, said } = await setUp(async () => (bodies.length > 0 ? bodies.pop() : eventOf()));
+  await update(1, [A, B]);
+  assert.deepEqual(said(), [[1, B]]);
 });
