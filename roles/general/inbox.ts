@@ -208,13 +208,14 @@ export class Inbox {
     const accepted = decoded?.ok && decoded.record.type === 'accepted' ? decoded.record : undefined;
     // The event's own record has it as it was sent, `accepted` has it with secrets masked.
     const event = (await this.#event({ eventId, slot })) ?? accepted?.event;
-    if (event === undefined && getRow(this.#parts.tables, 'settled', eventId) !== undefined) {
-      // After a lost disk, only some records come back: others were old enough to be dropped everywhere.
+    const isOver = event === undefined && getRow(this.#parts.tables, 'settled', eventId) !== undefined;
+    if (isOver || accepted === undefined) {
+      // After a lost disk, only some records come back: others, even the acceptance, lie below a floor (L5).
       this.takeEventless(eventId);
       await this.handBack(row);
       return undefined;
     }
-    if (accepted === undefined || event === undefined) {
+    if (event === undefined) {
       // The event may still arrive. If not, the owner's lease expires, and the task is offered again with its event.
       runtime.log.warn({ eventId, slot }, 'accepted task without its event');
       return undefined;

@@ -1,0 +1,19 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Inbox } from '../../../../roles/general/inbox.ts';
+import { acceptedRecord, eventRecord, settledRecord } from '../../../fakes/records.ts';
+import { startedNode } from '../../../fakes/replica-node.ts';
+
+for (const isSettled of [true, false]) {
+  test(`general / inbox / a task of ${isSettled ? 'a settled' : 'an open'} event is handed back if its acceptance is gone`, async () => {
+    const { replica, disk, peer, runtime } = await startedNode('general');
+    const accepted = await replica.append(acceptedRecord(1));
+    await replica.append(eventRecord(1));
+    if (isSettled) await replica.append(settledRecord(1));
+    const inbox = new Inbox({ self: peer }, { journal: replica, tables: replica.tables, runtime });
+    assert.equal((await inbox.load()).length, 1);
+    await replica.cut((await disk.headAt(accepted, accepted.seq + 1)) ?? assert.fail('no head'), () => []);
+    assert.deepEqual(await inbox.load(), []);
+    assert.deepEqual(await replica.tables.range('inbox'), []);
+  });
+}
