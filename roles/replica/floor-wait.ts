@@ -14,7 +14,7 @@ interface AskedLink {
 }
 
 export interface FloorWaitParts {
-  readonly replica: Pick<Replica, 'expectedLengthOf' | 'jump'>;
+  readonly replica: Pick<Replica, 'expectedLengthOf' | 'jump' | 'keptForMs'>;
   readonly runtime: Pick<Runtime, 'after' | 'monotonic' | 'log'>;
   /** Returns the links on which this node reads. */
   readers(): readonly AskedLink[];
@@ -37,6 +37,8 @@ interface Gap {
   readonly answered: Set<AskedLink>;
   /** Monotonic milliseconds. */
   readonly since: number;
+  /** Until then the missing records are too young to be dropped by a peer with the retention of this node. */
+  youngUntil: number;
 }
 
 /** A log that this node continued after a floor. */
@@ -54,7 +56,7 @@ interface Skip {
 const CONNECTED_WITHIN_MS = 3_000;
 /** Links that have not answered by then are not waited for. Broken connections are closed after 30 s at most. */
 const ANSWERED_WITHIN_MS = 45_000;
-/** How long this node waits for a member that may have the records and cannot be asked. */
+/** How long this node waits for a member that may have old records and cannot be asked. */
 const REACHED_WITHIN_MS = 5 * 60_000;
 const CHECK_MS = 1_000;
 /** Many logs continue at about the same time, and one request covers them all. */
@@ -82,8 +84,10 @@ export class FloorWait {
     this.#startedAt = parts.runtime.monotonic();
   }
 
-  get isEmpty(): boolean {
-    return this.#gaps.size === 0;
+  /** True while missing records may still come soon. A longer wait must not keep the node from becoming ready. */
+  get isWaiting(): boolean {
+    const since = this.#parts.runtime.monotonic() - REACHED_WITHIN_MS - CHECK_MS;
+    return this.#gaps.values().some((gap) => gap.since >= since);
   }
 
   /** True while the records of a log are requested from other peers. */
@@ -137,7 +141,7 @@ export class FloorWait {
 
   /** Call when these logs have grown. */
   grown(logs: readonly LogId[]): void {
-    if (this.isEmpty) return;
+    if (this.#gaps.size === 0) return;
     for (const log of logs) {
       const gap = this.#gaps.get(logKey(log));
       if (gap !== undefined && this.#isFilled(gap)) this.#close(gap);
@@ -154,8 +158,13 @@ export class FloorWait {
     const log = { origin, epoch };
     const { replica, runtime } = this.#parts;
     const found = { floors: new Map(), answered: new Set<AskedLink>() };
-    const gap: Gap = { log, length: replica.expectedLengthOf(log), ...found, since: runtime.monotonic() };
+    const since = runtime.monotonic();
+    const gap: Gap = { log, length: replica.expectedLengthOf(log), ...found, since, youngUntil: since };
     this.#gaps.set(logKey(log), gap);
+    replica.keptForMs(log).then(
+      (ms) => Object.assign(gap, { youngUntil: since + ms }),
+      (error) => runtime.log.warn({ log: logKey(log), problem: messageOf(error) }, 'cannot continue a log'),
+    );
     // Links that have not been asked yet are asked when it is their turn to catch up.
     const others = this.#parts.readers().filter((reader) => reader !== from);
     for (const reader of others) if (reader.isLive || reader.isAsking) reader.ask();
@@ -164,7 +173,7 @@ export class FloorWait {
   }
 
   #watch(): void {
-    if (this.isEmpty) return;
+    if (this.#gaps.size === 0) return;
     this.#cancelCheck ??= this.#parts.runtime.after(CHECK_MS, () => {
       this.#cancelCheck = undefined;
       for (const gap of [...this.#gaps.values()]) if (this.#isNowhere(gap)) void this.#skip(gap);
@@ -174,9 +183,15 @@ export class FloorWait {
 
   /** True if no peer has the records, as far as this node can find out. */
   #isNowhere(gap: Gap): boolean {
-    const waitedMs = this.#parts.runtime.monotonic() - gap.since;
+    const now = this.#parts.runtime.monotonic();
+    const waitedMs = now - gap.since;
     if (waitedMs < CONNECTED_WITHIN_MS) return false;
-    if (this.#isDoubtful(gap)) return waitedMs >= REACHED_WITHIN_MS;
+    if (gap.floors.size === 1) {
+      // A writer may keep its own log for a shorter time, and its new records must not wait.
+      const isTooEarly = now < gap.youngUntil && !gap.floors.has(gap.log.origin);
+      if (this.#isAnyoneUnasked(gap)) return waitedMs >= REACHED_WITHIN_MS && !isTooEarly;
+      if (this.#isContradicted(gap)) return waitedMs >= REACHED_WITHIN_MS;
+    }
     if (waitedMs >= ANSWERED_WITHIN_MS) return true;
     // The writer may only be slow to connect: a starting node without records cannot tell.
     const isConfirmed = gap.floors.size > 1 || gap.answered.values().some(({ peer }) => peer === gap.log.origin);
@@ -184,18 +199,23 @@ export class FloorWait {
   }
 
   /**
-   * One peer alone is not believed while the log's writer or anyone else who may have the records is only out of reach,
-   * nor against others if this node would drop records: a lost disk may have left only a head behind, and others still
-   * need what is before it. As many peers as a node has links are enough, because each of them has all logs.
+   * True if the log's writer or anyone else who may have the records is only out of reach. As many peers as a node has
+   * links are enough, because each of them has all logs.
    */
-  #isDoubtful({ log, floors, answered }: Gap): boolean {
-    if (floors.size > 1) return false;
-    const { members, remembered, replica } = this.#parts;
-    const asked = new Set([...answered].map(({ peer }) => peer));
-    const others = [...members(), ...remembered()];
-    const isWriterAway = others.includes(log.origin) && !asked.has(log.origin);
-    const isMissing = asked.size < MAX_LINKS && members().some((peer) => !asked.has(peer));
-    return isWriterAway || isMissing || (replica.expectedLengthOf(log) > 0 && asked.size > 1);
+  #isAnyoneUnasked(gap: Gap): boolean {
+    const { members, remembered } = this.#parts;
+    const { origin } = gap.log;
+    const asked = askedPeers(gap);
+    const isWriterAway = [...members(), ...remembered()].includes(origin) && !asked.has(origin);
+    return isWriterAway || (asked.size < MAX_LINKS && members().some((peer) => !asked.has(peer)));
+  }
+
+  /**
+   * True if this node would drop records although other peers name no floor: a lost disk may have left only a head
+   * behind, and they still need what is before it.
+   */
+  #isContradicted(gap: Gap): boolean {
+    return this.#parts.replica.expectedLengthOf(gap.log) > 0 && askedPeers(gap).size > 1;
   }
 
   /** By the end of that time each peer is believed or not. */
@@ -224,7 +244,12 @@ export class FloorWait {
       if (peer !== undefined && floor !== undefined && !this.#isFilled(gap)) {
         await this.#parts.replica.jump(floor, peer);
         const { log, length } = gap;
-        const skip = { log, length, asked: peersWithoutFloor(gap), at: this.#parts.runtime.monotonic() };
+        const skip = {
+          log,
+          length,
+          asked: askedPeers(gap).difference(gap.floors),
+          at: this.#parts.runtime.monotonic(),
+        };
         this.#skips = [...this.#recentSkips(), skip];
         this.#parts.runtime.log.warn(
           { peer, log: logKey(log), floor: floor.length },
@@ -249,8 +274,8 @@ export class FloorWait {
   }
 }
 
-function peersWithoutFloor({ answered, floors }: Gap): Set<PeerId> {
-  return new Set([...answered].map(({ peer }) => peer)).difference(floors);
+function askedPeers({ answered }: Gap): Set<PeerId> {
+  return new Set([...answered].map(({ peer }) => peer));
 }
 
 function lowestFirst({ floors }: Pick<Gap, 'floors'>): readonly (readonly [PeerId, SignedHead])[] {

@@ -173,7 +173,7 @@ export class LogSync {
    * Also true without peers.
    */
   isCaughtUp(): boolean {
-    const isWaiting = this.#gossip.behind() > 0 || !this.#floors.isEmpty;
+    const isWaiting = this.#gossip.behind() > 0 || this.#floors.isWaiting;
     return this.#keeper.areAllAsked() && !isWaiting && this.#parts.replica.isProjected;
   }
 

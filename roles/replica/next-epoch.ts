@@ -12,10 +12,11 @@ const TIME_DIGITS = 10;
 export function nextEpoch(fresh: Epoch, earlier: readonly Epoch[]): Epoch {
   const last = [...earlier].sort(compareText).at(-1);
   if (last === undefined || compareText(fresh, last) > 0) return fresh;
-  return epochOf(encodeTime(decodeTime(last) + 1) + fresh.slice(TIME_DIGITS));
+  return epochOf(encodeTime(startOf(last) + 1) + fresh.slice(TIME_DIGITS));
 }
 
-function decodeTime(epoch: Epoch): number {
+/** Returns the wall-clock time at which a log began. */
+export function startOf(epoch: Epoch): number {
   return [...epoch.slice(0, TIME_DIGITS)].reduce((time, digit) => time * DIGITS.length + DIGITS.indexOf(digit), 0);
 }
 

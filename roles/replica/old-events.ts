@@ -1,10 +1,11 @@
-import { type EventId, logKey, type PeerId } from '../../protocols/ids.ts';
+import { type EventId, type LogId, logKey, type PeerId } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/log-chain.ts';
 import type { RecordType } from '../../protocols/record.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { BulkTables, TableOp } from '../ports/tables.ts';
 import { isYounger, openBelow, rowsOfEvents } from './expire.ts';
+import { startOf } from './next-epoch.ts';
 import { reissue } from './reissue.ts';
 
 export interface OldEventsParts {
@@ -60,6 +61,12 @@ export class OldEvents {
     await note(await rowsOfEvents(forgotten, tables));
     for (const eventId of forgotten) this.#forgetting.delete(eventId);
     for (const listener of this.#listeners) listener(forgotten);
+  }
+
+  /** Returns for how many more milliseconds the records that follow the first `length` of a log are kept at least. */
+  async keptForMs(log: LogId, length: number): Promise<number> {
+    const last = length === 0 ? undefined : await this.#parts.journal.read({ ...log, seq: length - 1 });
+    return (last?.ok ? last.record.at : startOf(log.epoch)) - this.#cutoff();
   }
 
   /** Events received before this time may be forgotten. */

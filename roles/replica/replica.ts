@@ -225,6 +225,11 @@ export class Replica implements Journal {
     return this.expectedLengthOf(floor) < floor.length;
   }
 
+  /** Returns for how many more milliseconds a peer with the same retention keeps what this node lacks of a log. */
+  keptForMs(log: LogId): Promise<number> {
+    return this.#oldEvents.keptForMs(log, this.lengthOf(log));
+  }
+
   /**
    * Continues a log after the records that a peer no longer has: those are settled and old (L10). If this node already
    * has the log up to there, only the old events below that are still open here are forgotten: they ended in a log that

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { eventRecord } from '../fakes/records.ts';
+import { cardRecord, eventRecord } from '../fakes/records.ts';
 import { SimReplicas } from '../fakes/sim-replicas.ts';
 
 const EVENTS = 12;
@@ -69,6 +69,37 @@ describe('sim / false floors', () => {
     await sim.clock.advance(2 * 60_000);
     assert.equal(late.replica.floorOf(log)?.length, 3);
   });
+
+  for (const { keepMs, floor, id } of [
+    {
+      keepMs: 3_600_000,
+      floor: undefined,
+      id: 'young records are awaited for as long as their writer is out of reach',
+    },
+    { keepMs: 60_000, floor: 2, id: 'old records are awaited for five minutes' },
+  ]) {
+    test(`${id}, and the node is ready`, async () => {
+      const sim = new SimReplicas({ keepMs });
+      const [a, liar, late] = await sim.bootAll('a', 'liar', 'late');
+      assert.ok(a && liar && late);
+      const log = { origin: a.peer, epoch: a.replica.epoch };
+      const at = a.runtime.wall();
+      await sim.append('a', cardRecord('a', { at }));
+      await sim.clock.advance(1_000);
+      for (const name of ['a', 'liar']) sim.cut(name, 'late');
+      await sim.append('a', eventRecord(1, { at }));
+      await sim.clock.advance(1_000);
+      await liar.replica.cut((await liar.disk.headAt(log, 2)) ?? assert.fail('no head'), () => []);
+      sim.connect('liar', 'late');
+      await sim.clock.advance(4 * 60_000);
+      assert.deepEqual([late.replica.floorOf(log), late.sync.isCaughtUp()], [undefined, false]);
+      await sim.clock.advance(10 * 60_000);
+      assert.deepEqual([late.replica.floorOf(log)?.length, late.sync.isCaughtUp()], [floor, true]);
+      sim.connectAll();
+      await sim.clock.advance(60_000);
+      assert.deepEqual([late.replica.lengthOf(log), late.disk.rows('open').length], [2, floor === undefined ? 1 : 0]);
+    });
+  }
 
   test('a link that never answers delays that by 45 s', async () => {
     const { sim, log } = await withLiar();

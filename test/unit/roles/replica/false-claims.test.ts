@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
+import { describe, mock, test } from 'node:test';
 import { encodeRecord } from '../../../../protocols/encode-record.ts';
 import type { SignedHead } from '../../../../protocols/log-chain.ts';
 import { TOPICS } from '../../../../protocols/names.ts';
@@ -81,7 +81,7 @@ describe('replica / false claims / that events have ended', () => {
   const remembered: (typeof a)[] = [];
   const waitWith = (...members: readonly (typeof a)[]) =>
     new FloorWait({
-      ...{ replica: { expectedLengthOf: () => 2, jump }, runtime },
+      ...{ replica: { expectedLengthOf: () => 2, jump, keptForMs: async () => 0 }, runtime },
       ...{ readers: () => [], members: () => members, remembered: () => remembered, resume: () => {} },
     });
   const [low, high] = [batchOf(0, 4).head, batchOf(0, 7).head];
@@ -115,6 +115,23 @@ describe('replica / false claims / that events have ended', () => {
     assert.equal(wait.agreed(high, liar), undefined);
   });
 });
+
+for (const { id, peer, skips } of [
+  { id: 'its writer is believed after five minutes', peer: LOG.origin, skips: 1 },
+  { id: 'another peer is not believed', peer: liar, skips: 0 },
+]) {
+  test(`replica / false claims / that young records of a log are gone, while a member is away: ${id}`, async () => {
+    const runtime = manualRuntime();
+    const jump = mock.fn(async () => 'applied' as const);
+    const wait = new FloorWait({
+      ...{ replica: { expectedLengthOf: () => 2, jump, keptForMs: async () => DAY_MS }, runtime },
+      ...{ readers: () => [], members: () => [b, peer], remembered: () => [], resume: () => {} },
+    });
+    wait.offered(batchOf(0, 4).head, { peer } as LogReader);
+    await runtime.advance(6 * 60_000);
+    assert.deepEqual([jump.mock.callCount(), wait.isWaiting], [skips, false]);
+  });
+}
 
 describe('replica / false claims / lengths', () => {
   function listening() {
