@@ -84,7 +84,9 @@ export function violationsOf(schedule: Schedule, world: World, observer: Observe
       count: 'lockViolations' as const,
       what: `${key} pushed to ${branch} over ${lost.sha} of ${lost.key ?? 'a person'}, which it had not seen`,
     })),
-    ...reviewViolations(schedule, observer),
+    ...reviewViolations(schedule, observer, (position) =>
+      world.running().some(({ replica }) => position.seq < replica.lengthOf(position)),
+    ),
     ...believed(schedule, world),
     ...orderViolations(observer).map((each) => ({ count: 'orderViolations' as const, ...each })),
   ];

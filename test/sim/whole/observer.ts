@@ -57,6 +57,13 @@ export interface Promised {
 /** Warnings caused by the simulated faults themselves. */
 const EXPECTED = new Set(['execution failed', 'the log cannot be written any more']);
 
+interface Reviewed {
+  readonly eventId: EventId;
+  readonly slot: SlotId;
+  readonly head: string;
+  readonly position: Position;
+}
+
 /** Records everything that the checks need, and writes the trace. */
 export class Observer implements Probe {
   /** Events answered with 2xx, with the time of the first such answer. */
@@ -91,8 +98,8 @@ export class Observer implements Probe {
   readonly parkedAt = new Map<string, number>();
   /** Successful tasks, by the key of their effect. */
   readonly done = new Map<string, Ended>();
-  /** Reviewed heads, by event and slot. */
-  readonly reviewed = new Map<string, { readonly eventId: EventId; readonly slot: SlotId; readonly head: string }>();
+  /** Reviewed heads, by the position of their record. */
+  readonly reviewed = new Map<string, Reviewed>();
   readonly troubles: string[] = [];
   /** Called for nodes whose processes ended by themselves, to start them again. */
   onEnded: (node: string) => void = () => {};
@@ -144,7 +151,7 @@ export class Observer implements Probe {
       const isToldOf = this.done.get(key)?.isToldOf === true || speaks(record.result);
       this.done.set(key, { eventId, slot: record.slot, isToldOf });
       const head = record.result.review?.head;
-      if (head !== undefined) this.reviewed.set(taskKey(eventId, record.slot), { eventId, slot: record.slot, head });
+      if (head !== undefined) this.reviewed.set(positionKey(position), { eventId, slot: record.slot, head, position });
     }
     if (!own) return;
     if (record.type === 'accepted') this.#acceptedAs.set(`${node} ${taskKey(eventId, record.slot)}`, record.number);

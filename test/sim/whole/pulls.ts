@@ -1,4 +1,4 @@
-import { eventIdOf } from '../../../protocols/ids.ts';
+import { eventIdOf, type Position } from '../../../protocols/ids.ts';
 import type { Chance } from './chance.ts';
 import type { Violation } from './checks.ts';
 import type { Observer } from './observer.ts';
@@ -46,14 +46,23 @@ const OPENED = { kind: 'pr_created', action: 'opened' } as const;
 const PUSHED = { kind: 'pr_updated', action: 'synchronize' } as const;
 const REQUESTED = { kind: 'review_started', action: 'review_requested' } as const;
 
-/** Each cluster must review the last head once, and none twice. */
-export function reviewViolations({ deliveries }: Schedule, observer: Observer): Violation[] {
+/**
+ * Each cluster must review the last head once, and none twice.
+ * @param isKept false for a record that was lost with a disk: nobody has seen that review, so it must be repeated
+ */
+export function reviewViolations(
+  { deliveries }: Schedule,
+  observer: Observer,
+  isKept: (position: Position) => boolean,
+): Violation[] {
   const known = deliveries.flatMap(({ id, subject, pull }) => {
     const eventId = eventIdOf('github', `event-${id}`);
     return pull !== undefined && observer.outcomes.has(eventId) ? [{ eventId, subject, head: pull.head }] : [];
   });
   const subjectOf = new Map(known.map(({ eventId, subject }) => [eventId, subject]));
-  const reviews = [...observer.reviewed.values()].flatMap(({ eventId, slot, head }) => {
+  const kept = [...observer.reviewed.values()].filter(({ position }) => isKept(position));
+  const byTask = new Map(kept.map((each) => [`${each.eventId} ${each.slot}`, each]));
+  const reviews = [...byTask.values()].flatMap(({ eventId, slot, head }) => {
     const subject = subjectOf.get(eventId);
     return subject === undefined ? [] : [{ eventId, what: `${slot} of ${head} of ${subject}` }];
   });
