@@ -279,7 +279,8 @@ describe('the dashboard', () => {
     const child = story.mesh.child('orchestrator');
     child?.signal('SIGTERM');
     await child?.exited;
-    await Promise.all(tabs.map((tab) => tab.getByText('The node does not answer').waitFor()));
+    // A view that was loading at that moment says the same.
+    await Promise.all(tabs.map((tab) => tab.getByRole('status').getByText('The node does not answer').waitFor()));
     story.mesh.start('orchestrator');
     await story.mesh.ready();
     const issue = await story.lab.as('alice').openIssue({ title: 'After the restart' });
