@@ -66,21 +66,25 @@ describe('tailnet / discovery', { timeout: 900_000 }, () => {
     return names.every((name, i) => found[i]?.join() === names.filter((other) => other !== name).join());
   }
 
-  before(async () => {
-    dir = await mkdtemp(join(tmpdir(), 'mindmesh-tailnet-'));
-    launcher = await releasedDaemon();
-    tailnet = await Tailnet.open('-discovery');
-    await tailnet.start();
-    acme = await testOrg('acme', join(dir, 'acme'));
-    globex = await testOrg('globex', join(dir, 'globex'));
-    await writeFile(acme.policyFile, JSON.stringify({ orgs: { globex: { keys: [globex.key] } } }));
-    await writeFile(globex.policyFile, JSON.stringify({ orgs: { acme: { keys: [acme.key] } } }));
-    await prepare('aggregator', 'aggregator', acme);
-    await prepare('general', 'general', acme);
-    await prepare('orchestrator', 'orchestrator', acme);
-    await prepare('globex-general', 'general', globex);
-    await prepare('globex-orchestrator', 'orchestrator', globex);
-  });
+  // The first run on a machine builds Headscale and Tailscale.
+  before(
+    async () => {
+      dir = await mkdtemp(join(tmpdir(), 'mindmesh-tailnet-'));
+      launcher = await releasedDaemon();
+      tailnet = await Tailnet.open('-discovery');
+      await tailnet.start();
+      acme = await testOrg('acme', join(dir, 'acme'));
+      globex = await testOrg('globex', join(dir, 'globex'));
+      await writeFile(acme.policyFile, JSON.stringify({ orgs: { globex: { keys: [globex.key] } } }));
+      await writeFile(globex.policyFile, JSON.stringify({ orgs: { acme: { keys: [acme.key] } } }));
+      await prepare('aggregator', 'aggregator', acme);
+      await prepare('general', 'general', acme);
+      await prepare('orchestrator', 'orchestrator', acme);
+      await prepare('globex-general', 'general', globex);
+      await prepare('globex-orchestrator', 'orchestrator', globex);
+    },
+    { timeout: 780_000 },
+  );
 
   after(async () => {
     for (const child of children.values()) child.signal('SIGTERM');
