@@ -166,7 +166,7 @@ export class Inbox {
     await this.#parts.journal.append({ ...this.#head(task), type: 'superseded', by });
   }
 
-  /** Hands a task back because this node leaves (W8). It has not begun, even if `accept` recorded a start. */
+  /** Hands a task back, for instance when this node leaves (W8). It has not begun, even if `accept` recorded a start. */
   async handBack(task: TaskId): Promise<void> {
     await this.#parts.journal.append({ ...this.#head(task), type: 'handed-back' });
   }
@@ -211,7 +211,8 @@ export class Inbox {
     const isOver = event === undefined && getRow(this.#parts.tables, 'settled', eventId) !== undefined;
     if (isOver || accepted === undefined) {
       // After a lost disk, only some records come back: others, even the acceptance, lie below a floor (L5).
-      this.takeEventless(eventId);
+      this.#eventless.get(eventId)?.delete(slot);
+      if (isOver || this.#eventless.get(eventId)?.size === 0) this.#eventless.delete(eventId);
       await this.handBack(row);
       return undefined;
     }

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { slotOf } from '../../../../protocols/ids.ts';
 import { Inbox } from '../../../../roles/general/inbox.ts';
-import { acceptedRecord, eventRecord, settledRecord } from '../../../fakes/records.ts';
+import { acceptedRecord, eventId, eventRecord, SLOT, settledRecord } from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 
 for (const isSettled of [true, false]) {
@@ -17,3 +18,15 @@ for (const isSettled of [true, false]) {
     assert.deepEqual(await replica.tables.range('inbox'), []);
   });
 }
+
+test('general / inbox / another task of that event still waits for the event', async () => {
+  const { replica, disk, peer, runtime } = await startedNode('general');
+  const gone = await replica.append(acceptedRecord(1));
+  const other = { eventId: eventId(1), slot: slotOf('other-general') };
+  await replica.append(acceptedRecord(1, { slot: other.slot, event: undefined }));
+  await replica.cut((await disk.headAt(gone, gone.seq + 1)) ?? assert.fail('no head'), () => []);
+  const inbox = new Inbox({ self: peer }, { journal: replica, tables: replica.tables, runtime });
+  assert.equal(await inbox.find(other), undefined);
+  assert.equal(await inbox.find({ ...other, slot: SLOT }), undefined);
+  assert.deepEqual(inbox.takeEventless(other.eventId), [other]);
+});
