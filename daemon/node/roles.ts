@@ -182,6 +182,6 @@ function composeOrchestrator(
     },
   );
   late.note = (from, note) => orchestrator.note(from, note);
-  replica.onForgotten((events) => orchestrator.forget(events));
+  replica.floors.onForgotten((events) => orchestrator.forget(events));
   return orchestrator;
 }

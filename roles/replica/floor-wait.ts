@@ -3,6 +3,7 @@ import { type LogId, logKey, type PeerId } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/log-chain.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { MAX_LINKS } from './choose-links.ts';
+import type { Floors } from './floors.ts';
 import type { Replica } from './replica.ts';
 
 /** A link on which this node reads. */
@@ -14,7 +15,7 @@ interface AskedLink {
 }
 
 export interface FloorWaitParts {
-  readonly replica: Pick<Replica, 'expectedLengthOf' | 'jump' | 'keptForMs'>;
+  readonly replica: Pick<Replica, 'expectedLengthOf'> & { readonly floors: Pick<Floors, 'jump' | 'keptForMs'> };
   readonly runtime: Pick<Runtime, 'after' | 'monotonic' | 'log'>;
   /** Returns the links on which this node reads. */
   readers(): readonly AskedLink[];
@@ -161,7 +162,7 @@ export class FloorWait {
     const since = runtime.monotonic();
     const gap: Gap = { log, length: replica.expectedLengthOf(log), ...found, since, youngUntil: since };
     this.#gaps.set(logKey(log), gap);
-    replica.keptForMs(log).then(
+    replica.floors.keptForMs(log).then(
       (ms) => Object.assign(gap, { youngUntil: since + ms }),
       (error) => runtime.log.warn({ log: logKey(log), problem: messageOf(error) }, 'cannot continue a log'),
     );
@@ -242,7 +243,7 @@ export class FloorWait {
     const [peer, floor] = lowest ?? [];
     try {
       if (peer !== undefined && floor !== undefined && !this.#isFilled(gap)) {
-        await this.#parts.replica.jump(floor, peer);
+        await this.#parts.replica.floors.jump(floor, peer);
         const { log, length } = gap;
         const skip = {
           log,

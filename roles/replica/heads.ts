@@ -73,6 +73,16 @@ export class Heads {
     return this.#past.size === 0 ? 0 : (this.#past.get(logKey(log)) ?? 0);
   }
 
+  /** Number of records of a log that are synced. */
+  lengthOf(log: LogId): number {
+    return this.get(log)?.committed.length ?? this.pastLengthOf(log);
+  }
+
+  /** Number of records of a log once everything that was checked is synced. */
+  expectedLengthOf(log: LogId): number {
+    return this.get(log)?.pending.length ?? this.pastLengthOf(log);
+  }
+
   commit(head: SignedHead): void {
     const state = this.open(head);
     if (head.length > state.committed.length) state.committed = { length: head.length, hash: head.hash };

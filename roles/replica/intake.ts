@@ -12,6 +12,12 @@ import type { ReceivedItem } from './group.ts';
 import type { Heads } from './heads.ts';
 import type { OwnLog } from './own-log.ts';
 
+/**
+ * Result of a batch. applied: written and synced · known: it brought nothing new · gap: records before it are missing ·
+ * quarantined: dropped, because its log is quarantined.
+ */
+export type Applied = 'applied' | 'known' | 'gap' | 'quarantined';
+
 /** `doubt`: the batch does not continue our log. Whether it is old, forged or a fork must be looked up. */
 export type Admitted =
   | { readonly kind: 'next'; readonly item: ReceivedItem }

@@ -7,6 +7,7 @@ import type { Link, LinkHandler } from '../ports/links.ts';
 import type { Logger, Meter } from '../ports/runtime.ts';
 import { Unsent } from '../ports/unsent.ts';
 import type { FloorWait } from './floor-wait.ts';
+import type { Floors } from './floors.ts';
 import { decodeLogFrame, encodeHave, encodeMore, type LogMessage } from './log-frames.ts';
 import type { Replica } from './replica.ts';
 
@@ -22,7 +23,7 @@ interface Confirmation {
 }
 
 export interface LogReaderParts {
-  readonly replica: Pick<Replica, 'apply' | 'jump' | 'lengthOf' | 'lacks'>;
+  readonly replica: Pick<Replica, 'apply' | 'lengthOf'> & { readonly floors: Pick<Floors, 'jump' | 'lacks'> };
   readonly log: Logger;
   readonly meter: Meter;
   /** Returns what this node has: in the short form, in full, or only the open logs of some parts. */
@@ -225,13 +226,13 @@ export class LogReader implements LinkHandler {
   async #jump(floor: SignedHead): Promise<Confirmation> {
     const { replica, floors } = this.#parts;
     try {
-      if (floors !== undefined && replica.lacks(floor, this.peer)) {
+      if (floors !== undefined && replica.floors.lacks(floor, this.peer)) {
         floors.offered(floor, this);
         return {};
       }
       const agreed = floors === undefined ? floor : floors.agreed(floor, this.peer);
       if (agreed === undefined) return {};
-      const jumped = await replica.jump(agreed, this.peer);
+      const jumped = await replica.floors.jump(agreed, this.peer);
       if (jumped === 'applied') {
         const { origin, epoch, length } = floor;
         this.#parts.log.warn(

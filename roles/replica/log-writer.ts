@@ -12,6 +12,7 @@ import {
 import type { Link, LinkHandler } from '../ports/links.ts';
 import type { Meter } from '../ports/runtime.ts';
 import { Unsent } from '../ports/unsent.ts';
+import type { Floors } from './floors.ts';
 import { type Digest, type LogEnd, partDigests, partOf } from './heads.ts';
 import { decodeLogFrame, encodeBatch, encodeCaughtUp, encodeFloor, encodeList } from './log-frames.ts';
 import type { Replica } from './replica.ts';
@@ -23,8 +24,9 @@ const MAX_EXCEPTED = 4_096;
 
 export interface LogWriterParts {
   readonly link: Link;
-  readonly replica: Pick<Replica, 'have' | 'digest' | 'lengthOf' | 'readBatch' | 'floorOf'> &
-    Partial<Pick<Replica, 'pastFloors'>>;
+  readonly replica: Pick<Replica, 'have' | 'digest' | 'lengthOf' | 'readBatch' | 'floorOf'> & {
+    readonly floors: Pick<Floors, 'ofPast'>;
+  };
   readonly meter: Meter;
   /**
    * Called when the reader reports how much it has synced: of all logs if it said what it has (`isAll`), otherwise of
@@ -194,8 +196,8 @@ export class LogWriter implements LinkHandler {
   async #tellPast(logs: Have['logs']): Promise<void> {
     const untold = logs.filter(([origin, epoch, length]) => this.#toldAt.get(logKey({ origin, epoch })) !== length);
     try {
-      const floors = await this.#parts.replica.pastFloors?.(untold.map(([origin, epoch]) => ({ origin, epoch })));
-      for (const floor of floors ?? []) this.#floors.set(logKey(floor), floor);
+      const floors = await this.#parts.replica.floors.ofPast(untold.map(([origin, epoch]) => ({ origin, epoch })));
+      for (const floor of floors) this.#floors.set(logKey(floor), floor);
       if (this.#floors.size > 0) this.#pump();
     } catch (error) {
       this.close(messageOf(error));

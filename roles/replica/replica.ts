@@ -1,5 +1,5 @@
 import { hasCode, MeshError } from '../../protocols/errors.ts';
-import { type Epoch, type EventId, type LogId, logKey, type PeerId, type Position } from '../../protocols/ids.ts';
+import type { Epoch, EventId, LogId, PeerId, Position } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/log-chain.ts';
 import { LIMITS } from '../../protocols/names.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
@@ -15,11 +15,12 @@ import { BufferedRows } from './buffered-rows.ts';
 import { bytesOf } from './check-batch.ts';
 import { CommitQueue } from './commit-group.ts';
 import { datedAfter } from './dated-after.ts';
+import { Floors } from './floors.ts';
 import { FlushRule } from './flush-rule.ts';
-import type { Change, GroupContent, Item } from './group.ts';
+import type { GroupContent, Item } from './group.ts';
 import { GroupWriter } from './group-writer.ts';
 import { type Digest, Heads, type LogEnd } from './heads.ts';
-import { Intake } from './intake.ts';
+import { type Applied, Intake } from './intake.ts';
 import { OldEvents } from './old-events.ts';
 import { OwnLog, type OwnLogParts, positionOf } from './own-log.ts';
 import type { Projection } from './projection.ts';
@@ -58,12 +59,6 @@ export interface ReplicaParts {
   readonly epochAfter?: OwnLogParts['epochAfter'];
 }
 
-/**
- * Result of a batch. applied: written and synced · known: it brought nothing new · gap: records before it are missing ·
- * quarantined: dropped, because its log is quarantined.
- */
-export type Applied = 'applied' | 'known' | 'gap' | 'quarantined';
-
 const KEEP_MS = 7 * 24 * 60 * 60_000;
 /** Writing them holds up the log for some 10 ms; more would save little. */
 const WAITING_ROWS = 4_096;
@@ -87,7 +82,7 @@ export class Replica implements Journal {
   readonly #fatalListeners: ((error: unknown) => void)[] = [];
   readonly #renounced: RenouncedLogs;
   readonly #quarantine: Quarantine;
-  readonly #oldEvents: OldEvents;
+  readonly floors: Floors;
   /** Knows what the writers of the logs may do. */
   readonly writers: Writers;
   readonly #review: TablesReview;
@@ -116,12 +111,14 @@ export class Replica implements Journal {
     const note = (ops: readonly TableOp[]) => this.note(ops);
     const renounce = (log: LogId) => void this.renounce(log);
     this.#quarantine = new Quarantine({ heads: this.#heads, runtime, meter: parts.meter, note, renounce });
-    const { keepMs = KEEP_MS } = options;
-    this.#oldEvents = new OldEvents(
-      { self: identity.peer, keepMs },
-      { journal: this, tables: this.#rows, runtime, note },
-    );
     this.#intake = new Intake({ heads: this.#heads, own: this.#own, disk, identity, backlog: this.#backlog });
+    const { keepMs = KEEP_MS } = options;
+    this.floors = new Floors({
+      ...{ disk, writers, heads: this.#heads, own: this.#own, intake: this.#intake },
+      ...{ backlog: this.#backlog, queue: this.#queue },
+      oldEvents: new OldEvents({ self: identity.peer, keepMs }, { journal: this, tables: this.#rows, runtime, note }),
+      assertRunning: () => this.#assertRunning(),
+    });
     this.#projector = new Projector({
       self: identity.peer,
       projections,
@@ -165,10 +162,7 @@ export class Replica implements Journal {
     if (this.#review.isDue) await this.#review.run();
     if (rebuilt.length > 0) runtime.log.info({ projections: rebuilt }, 'projections rebuilt');
     for (const head of await disk.heads()) this.#heads.load(head);
-    for (const floor of await disk.floors()) this.#heads.open(floor).floor = floor;
-    for (const [origin, epoch, length] of this.#heads.digest().closed) {
-      if (this.floorOf({ origin, epoch })?.length === length) this.retire({ origin, epoch });
-    }
+    await this.floors.load();
     const quarantined = this.#quarantine.load(tables);
     this.#own.beginAnew();
     this.#state = 'running';
@@ -201,7 +195,7 @@ export class Replica implements Journal {
    */
   async apply(batch: Batch, from: PeerId): Promise<Applied> {
     this.#assertRunning();
-    if (this.pastLengthOf(batch.head) > 0) await this.#recall(batch.head);
+    if (this.pastLengthOf(batch.head) > 0) await this.floors.recall(batch.head);
     const admitted = this.#intake.admit(batch, from);
     switch (admitted.kind) {
       case 'next':
@@ -215,83 +209,15 @@ export class Replica implements Journal {
     }
   }
 
-  /**
-   * Returns whether this node lacks records before a floor that a peer announces.
-   * @throws MeshError `head-forged`.
-   */
-  lacks(floor: SignedHead, from: PeerId): boolean {
-    if (this.isQuarantined(floor)) return false;
-    this.#intake.verify(floor, from);
-    return this.expectedLengthOf(floor) < floor.length;
-  }
-
-  /** Returns for how many more milliseconds a peer with the same retention keeps what this node lacks of a log. */
-  keptForMs(log: LogId): Promise<number> {
-    return this.#oldEvents.keptForMs(log, this.lengthOf(log));
-  }
-
-  /**
-   * Continues a log after the records that a peer no longer has: those are settled and old (L10). If this node already
-   * has the log up to there, only the old events below that are still open here are forgotten: they ended in a log that
-   * this node jumped over. Younger ones stay open, because no honest floor passes them.
-   * @throws MeshError `head-forged`.
-   */
-  async jump(floor: SignedHead, from: PeerId): Promise<Applied> {
-    this.#assertRunning();
-    if (this.isQuarantined(floor)) return 'quarantined';
-    this.#intake.verify(floor, from);
-    if (this.#own.holds(floor) || this.expectedLengthOf(floor) >= floor.length) {
-      await this.#oldEvents.forgetBelow(floor);
-      return 'known';
-    }
-    if (this.expectedLengthOf(floor) > 0) await this.#oldEvents.rescue(floor);
-    this.#heads.open(floor).pending = { length: floor.length, hash: floor.hash };
-    this.#own.returned(floor);
-    this.#backlog.skip(floor, floor.length);
-    await this.#queue.add({ kind: 'floor', head: floor, isJump: true, records: 0, bytes: 0 });
-    await this.#oldEvents.forgetBelow(floor);
-    return 'applied';
-  }
-
-  /**
-   * Reports events that this node considered open although every other node has settled them: there is nothing left to
-   * do.
-   */
-  onForgotten(listener: (events: readonly EventId[]) => void): void {
-    this.#oldEvents.onForgotten(listener);
-  }
-
-  /** Drops the records before a head of a log, and writes the table rows that follow from that. */
-  async cut(floor: SignedHead, change: Change): Promise<void> {
-    this.#assertRunning();
-    await this.#queue.add({ kind: 'floor', head: floor, isJump: false, change, records: 0, bytes: 0 });
-  }
-
   /** Writes table rows that no record causes. */
   async note(ops: readonly TableOp[]): Promise<void> {
     this.#assertRunning();
     await this.#queue.add({ kind: 'note', ops, records: 0, bytes: 0 });
   }
 
-  /**
-   * Forgets a log that has ended and of which nothing is left here. It is not listed any more, and peers that still have
-   * records of it bring it back.
-   */
-  retire(log: LogId): void {
-    this.#heads.retire(log);
-    this.writers.forget(log);
-  }
-
   /** Returns the length of a retired log, otherwise 0. */
   pastLengthOf(log: LogId): number {
     return this.#heads.pastLengthOf(log);
-  }
-
-  /** Returns the heads at which those of these logs ended of which nothing is left, retired or not. */
-  async pastFloors(logs: readonly LogId[]): Promise<readonly SignedHead[]> {
-    const isPast = (log: LogId) => this.pastLengthOf(log) > 0 || this.floorOf(log)?.length === this.lengthOf(log);
-    const past = new Set(logs.filter(isPast).map(logKey));
-    return past.size === 0 ? [] : (await this.#parts.disk.floors()).filter((floor) => past.has(logKey(floor)));
   }
 
   /** Head after which this node's copy of a log begins. */
@@ -353,12 +279,12 @@ export class Replica implements Journal {
 
   /** Number of records of a log that are synced here. */
   lengthOf(log: LogId): number {
-    return this.#heads.get(log)?.committed.length ?? this.pastLengthOf(log);
+    return this.#heads.lengthOf(log);
   }
 
   /** Number of records of a log once everything that was checked is synced. */
   expectedLengthOf(log: LogId): number {
-    return this.#heads.get(log)?.pending.length ?? this.pastLengthOf(log);
+    return this.#heads.expectedLengthOf(log);
   }
 
   isQuarantined(log: LogId): boolean {
@@ -410,14 +336,6 @@ export class Replica implements Journal {
     for (const floor of floors) this.#heads.open(floor).floor = floor;
     if (ends.length > 0) for (const listener of this.#growthListeners) listener(ends);
     if (entries.length > 0) for (const listener of this.#commitListeners) listener(entries);
-  }
-
-  async #recall(log: LogId): Promise<void> {
-    const head = await this.#parts.disk.headAt(log, this.pastLengthOf(log));
-    // Another batch of the log may have done the same meanwhile.
-    if (head === undefined || this.pastLengthOf(log) === 0) return;
-    this.#heads.load(head);
-    this.#heads.open(head).floor = head;
   }
 
   #projectLate(batch: Batch): Promise<void> {

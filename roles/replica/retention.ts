@@ -36,14 +36,13 @@ export interface RetentionParts {
   readonly replica: Pick<
     Replica,
     | 'have'
-    | 'cut'
     | 'note'
     | 'floorOf'
     | 'isLogProjected'
     | 'isQuarantined'
     | 'append'
     | 'epoch'
-    | 'retire'
+    | 'floors'
     | 'pastLengthOf'
     | 'writers'
   >;
@@ -176,7 +175,7 @@ export class Retention {
     const { replica } = this.#parts;
     const empty = this.#logs().filter((log) => log.hasEnded && replica.floorOf(log)?.length === log.length);
     const gone = empty.filter((log) => this.#empty.has(logKey(log)));
-    for (const log of gone) replica.retire(log);
+    for (const log of gone) replica.floors.retire(log);
     this.#empty = new Set(empty.map(logKey));
     const keys = gone.map(({ origin, epoch }) => tableKey(origin, epoch));
     const ops = keys.flatMap((key) =>
@@ -292,7 +291,7 @@ export class Retention {
     if (last === undefined || floor === undefined) return chunk;
     const entries = chunk.flatMap((segment) => segment.entries);
     const isCut = ({ position }: ReadRecord) => position.seq < floor.length;
-    await this.#parts.replica.cut(floor, (rows) => {
+    await this.#parts.replica.floors.cut(floor, (rows) => {
       const cut = new CutRows();
       for (const { position, decoded } of entries.filter(isCut)) cut.add(position, decoded, rows);
       return [...cut.ops(rows), ...cutCredentials(log, floor.length, rows)];

@@ -15,7 +15,7 @@ async function withLiar(...others: readonly string[]) {
   const log = { origin: a.peer, epoch: a.replica.epoch };
   const head = await liar.disk.headAt(log, EVENTS + 1);
   assert.ok(head);
-  await liar.replica.cut(head, () => []);
+  await liar.replica.floors.cut(head, () => []);
   return { sim, log };
 }
 
@@ -59,7 +59,7 @@ describe('sim / false floors', () => {
     await sim.clock.advance(1_000);
     const head = await liar.disk.headAt(log, 3);
     assert.ok(head);
-    await liar.replica.cut(head, () => []);
+    await liar.replica.floors.cut(head, () => []);
     // Its disk is lost, and with it the last record.
     await sim.kill('a');
     await sim.boot('a');
@@ -89,7 +89,7 @@ describe('sim / false floors', () => {
       for (const name of ['a', 'liar']) sim.cut(name, 'late');
       await sim.append('a', eventRecord(1, { at }));
       await sim.clock.advance(1_000);
-      await liar.replica.cut((await liar.disk.headAt(log, 2)) ?? assert.fail('no head'), () => []);
+      await liar.replica.floors.cut((await liar.disk.headAt(log, 2)) ?? assert.fail('no head'), () => []);
       sim.connect('liar', 'late');
       await sim.clock.advance(4 * 60_000);
       assert.deepEqual([late.replica.floorOf(log), late.sync.isCaughtUp()], [undefined, false]);

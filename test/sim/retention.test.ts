@@ -177,7 +177,7 @@ describe('sim / retention', () => {
     assert.ok(floor > c.replica.lengthOf(logOf(a)));
     const back = await sim.boot('c', away);
     const forgotten: string[] = [];
-    back.replica.onForgotten((events) => forgotten.push(...events));
+    back.replica.floors.onForgotten((events) => forgotten.push(...events));
     const fresh = await sim.boot('d');
     sim.connectAll();
     await sim.clock.advance(30_000);

@@ -205,7 +205,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const leadership = new RosterLeadership({ self: card }, { roster });
   const runLeadership = new RunLeadership({ self: card }, { ...common, leadership, roster, isReady });
   const controller = orchestrator && new RunController({ self: card }, { ...common, leadership: runLeadership });
-  if (orchestrator) replica.onForgotten((events) => orchestrator.forget(events));
+  if (orchestrator) replica.floors.onForgotten((events) => orchestrator.forget(events));
   if (general) {
     late.offer = async (from, offer) => {
       const reply = await general.offer(from, offer);

@@ -13,7 +13,7 @@ for (const isSettled of [true, false]) {
     if (isSettled) await replica.append(settledRecord(1));
     const inbox = new Inbox({ self: peer }, { journal: replica, tables: replica.tables, runtime });
     assert.equal((await inbox.load()).length, 1);
-    await replica.cut((await disk.headAt(accepted, accepted.seq + 1)) ?? assert.fail('no head'), () => []);
+    await replica.floors.cut((await disk.headAt(accepted, accepted.seq + 1)) ?? assert.fail('no head'), () => []);
     assert.deepEqual(await inbox.load(), []);
     assert.deepEqual(await replica.tables.range('inbox'), []);
   });
@@ -24,7 +24,7 @@ test('general / inbox / another task of that event still waits for the event', a
   const gone = await replica.append(acceptedRecord(1));
   const other = { eventId: eventId(1), slot: slotOf('other-general') };
   await replica.append(acceptedRecord(1, { slot: other.slot, event: undefined }));
-  await replica.cut((await disk.headAt(gone, gone.seq + 1)) ?? assert.fail('no head'), () => []);
+  await replica.floors.cut((await disk.headAt(gone, gone.seq + 1)) ?? assert.fail('no head'), () => []);
   const inbox = new Inbox({ self: peer }, { journal: replica, tables: replica.tables, runtime });
   assert.equal(await inbox.find(other), undefined);
   assert.equal(await inbox.find({ ...other, slot: SLOT }), undefined);

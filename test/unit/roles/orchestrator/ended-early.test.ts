@@ -69,7 +69,7 @@ async function cutOff({ isDone, isDropped }: { readonly isDone: boolean; readonl
   const head = signHead(fakeIdentity(WORKER), log, extendTip(emptyTip(log), records));
   await replica.apply({ from: 0, records, head }, WORKER);
   await settled();
-  if (isDropped) await replica.cut(head, () => []);
+  if (isDropped) await replica.floors.cut(head, () => []);
   const early = new EndedEarly({ graceMs: 10 }, { journal: replica, tables: disk, runtime, isOwner: () => true });
   early.start();
   early.suspect(eventId(1));

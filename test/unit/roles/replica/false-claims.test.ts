@@ -41,14 +41,14 @@ describe('replica / false claims / floors', () => {
     await replica.apply(batchOf(0, 4), liar);
     await runtime.advance(DAY_MS);
     // The events were received one millisecond after another, and the first two are a day old now.
-    assert.equal(await replica.jump(batchOf(0, 4).head, liar), 'known');
+    assert.equal(await replica.floors.jump(batchOf(0, 4).head, liar), 'known');
     assert.deepEqual(openAt(disk), [eventId(2), eventId(3)]);
   });
 
   test('young events below a floor that this node jumps to are kept with their records', async () => {
     const { replica, disk } = await startedNode('a');
     await replica.apply(batchOf(0, 3), liar);
-    assert.equal(await replica.jump(batchOf(0, 9).head, liar), 'applied');
+    assert.equal(await replica.floors.jump(batchOf(0, 9).head, liar), 'applied');
     assert.deepEqual(openAt(disk), [eventId(0), eventId(1), eventId(2)]);
     const own = { origin: a, epoch: replica.epoch };
     const kept = await Promise.all([1, 2, 3].map((seq) => replica.read({ ...own, seq })));
@@ -64,7 +64,7 @@ describe('replica / false claims / floors', () => {
     const records = [eventRecord(0), ...held, intendedRecord(0), effectRecord(0)].map(encodeRecord);
     const headOf = (all: readonly Uint8Array[]) => signHead(ORIGIN, LOG, extendTip(emptyTip(LOG), all));
     await replica.apply({ from: 0, records, head: headOf(records) }, liar);
-    assert.equal(await replica.jump(headOf([...records, ...records]), liar), 'applied');
+    assert.equal(await replica.floors.jump(headOf([...records, ...records]), liar), 'applied');
     const kept = placedRecordsOf(eventId(0), replica.tables).filter(({ position }) => position.origin === a);
     assert.deepEqual(kept.map(({ type }) => type).toSorted(), ['effect', 'event', 'intended']);
     assert.deepEqual(disk.rows('inbox'), []);
@@ -81,7 +81,7 @@ describe('replica / false claims / that events have ended', () => {
   const remembered: (typeof a)[] = [];
   const waitWith = (...members: readonly (typeof a)[]) =>
     new FloorWait({
-      ...{ replica: { expectedLengthOf: () => 2, jump, keptForMs: async () => 0 }, runtime },
+      ...{ replica: { expectedLengthOf: () => 2, floors: { jump, keptForMs: async () => 0 } }, runtime },
       ...{ readers: () => [], members: () => members, remembered: () => remembered, resume: () => {} },
     });
   const [low, high] = [batchOf(0, 4).head, batchOf(0, 7).head];
@@ -124,7 +124,7 @@ for (const { id, peer, skips } of [
     const runtime = manualRuntime();
     const jump = mock.fn(async () => 'applied' as const);
     const wait = new FloorWait({
-      ...{ replica: { expectedLengthOf: () => 2, jump, keptForMs: async () => DAY_MS }, runtime },
+      ...{ replica: { expectedLengthOf: () => 2, floors: { jump, keptForMs: async () => DAY_MS } }, runtime },
       ...{ readers: () => [], members: () => [b, peer], remembered: () => [], resume: () => {} },
     });
     wait.offered(batchOf(0, 4).head, { peer } as LogReader);

@@ -5,6 +5,7 @@ import { encodeFrame } from '../../../../protocols/frames.ts';
 import { CATCH_UP_WINDOW, type Have } from '../../../../protocols/log-sync.ts';
 import type { Batch } from '../../../../roles/ports/disk.ts';
 import type { Link } from '../../../../roles/ports/links.ts';
+import type { Applied } from '../../../../roles/replica/intake.ts';
 import {
   decodeLogFrame,
   encodeBatch,
@@ -13,7 +14,6 @@ import {
   encodeMore,
 } from '../../../../roles/replica/log-frames.ts';
 import { LogReader } from '../../../../roles/replica/log-reader.ts';
-import type { Applied } from '../../../../roles/replica/replica.ts';
 import { epochNumber, peerNamed } from '../../../fakes/cards.ts';
 import { countingMeter, manualRuntime, settled } from '../../../fakes/manual-runtime.ts';
 
@@ -40,8 +40,7 @@ function setUp() {
   const reader = new LogReader(PEER, {
     replica: {
       apply: (_batch: Batch) => new Promise<Applied>((resolve, reject) => writing.push({ resolve, reject })),
-      lacks: () => false,
-      jump: async () => 'known' as const,
+      floors: { lacks: () => false, jump: async () => 'known' as const },
       lengthOf: () => synced,
     },
     log: manualRuntime().log,

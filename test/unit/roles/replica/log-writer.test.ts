@@ -5,8 +5,7 @@ import type { SignedHead } from '../../../../protocols/log-chain.ts';
 import { CATCH_UP_BYTES, CATCH_UP_WINDOW, NOTHING_WANTED, type Stored } from '../../../../protocols/log-sync.ts';
 import type { Link } from '../../../../roles/ports/links.ts';
 import { decodeLogFrame, encodeCaughtUp, encodeHave, encodeMore } from '../../../../roles/replica/log-frames.ts';
-import { LogWriter } from '../../../../roles/replica/log-writer.ts';
-import type { Replica } from '../../../../roles/replica/replica.ts';
+import { LogWriter, type LogWriterParts } from '../../../../roles/replica/log-writer.ts';
 import { epochNumber, peerNamed } from '../../../fakes/cards.ts';
 import { countingMeter, settled } from '../../../fakes/manual-runtime.ts';
 
@@ -44,7 +43,8 @@ function setUp(lengths: Map<LogId, number>, options: SetUp = { answers: true }) 
   };
   const find = (log: LogId) => [...lengths.keys()].find(({ origin }) => origin === log.origin) ?? log;
   const lengthOf = (log: LogId) => lengths.get(find(log)) ?? 0;
-  const replica: Pick<Replica, 'have' | 'digest' | 'lengthOf' | 'readBatch' | 'floorOf'> = {
+  const replica: LogWriterParts['replica'] = {
+    floors: { ofPast: async () => [] },
     have: () => [...lengths].map(([{ origin, epoch }, length]) => [origin, epoch, length, `hash ${length}`] as const),
     digest: () => ({
       open: [],

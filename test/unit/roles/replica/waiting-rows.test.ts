@@ -37,7 +37,7 @@ describe('replica / waiting rows', () => {
     'with a row that no record causes': ({ replica }) => replica.note([put('counters', 'x', 1)]),
     'with a card': ({ replica, card }) => replica.append({ v: 1, type: 'card', at: 1, card }),
     'with a floor': async ({ replica, disk, peer }) =>
-      replica.cut((await disk.headAt({ origin: peer, epoch: replica.epoch }, 2)) ?? assert.fail(), () => []),
+      replica.floors.cut((await disk.headAt({ origin: peer, epoch: replica.epoch }, 2)) ?? assert.fail(), () => []),
     'once a start would have thousands of records to project': ({ replica }) =>
       Promise.all(Array.from({ length: 4_096 }, () => replica.append(eventRecord(1)))),
   };
