@@ -59,10 +59,11 @@ export class EventWorker {
    */
   step(event: OpenEvent, story: Story, mayAct: () => boolean): Promise<boolean> {
     return this.#parts.acts.once(story, async (isDuplicate) => {
+      if (!mayAct()) return false;
       if (isDuplicate && story.event !== undefined)
         return this.#write(this.#parts.planner.sameAct(story.event), event, story);
       if (this.#answerAwaitedUntil(story) !== undefined) return false;
-      await this.#obey(story);
+      await this.#obey(story, mayAct);
       return this.#continue(event, story, mayAct);
     });
   }
@@ -134,11 +135,12 @@ export class EventWorker {
   }
 
   /** Executes commands before the first decision. Repeating this after a crash writes the same records. */
-  async #obey({ event, distribution, receivedAt }: Story): Promise<void> {
+  async #obey({ event, distribution, receivedAt }: Story, mayAct: () => boolean): Promise<void> {
     const { people, journal, runtime } = this.#parts;
     if (people === undefined || event === undefined || distribution !== undefined) return;
     if (!people.needsRecords(event)) return;
     const records = await people.recordsFor(event, receivedAt ?? this.#wall());
+    if (!mayAct()) return;
     await Promise.all(records.map((record) => journal.append(record)));
     runtime.log.info({ eventId: event.id, by: event.actor, records: records.length }, 'commands executed');
   }
