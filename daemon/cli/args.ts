@@ -20,6 +20,6 @@ export function listOf(args: Args, name: string): string[] {
   return (Array.isArray(value) ? value : [value]).map(String);
 }
 
-export function usageError(problem: string): MeshError {
-  return new MeshError('usage', { problem });
+export function usageError(problem: string, options?: ErrorOptions): MeshError {
+  return new MeshError('usage', { problem }, options);
 }

@@ -1,6 +1,5 @@
 import type { VerifyQuery, VerifyView } from '../../protocols/audit-view.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import { type Args, textOf } from './args.ts';
+import { type Args, textOf, usageError } from './args.ts';
 import type { Verb } from './command.ts';
 import { settingsOf } from './config-flags.ts';
 import { dataPlaceOf } from './data-dir.ts';
@@ -24,7 +23,7 @@ async function verified(query: VerifyQuery, args: Args, terminal: Terminal): Pro
   const backup = textOf(args, 'backup');
   if (dataDir === undefined && backup === undefined) return (await clientOf(args, terminal)).auditVerify(query);
   if (dataDir !== undefined && backup !== undefined) {
-    throw new MeshError('usage', { problem: 'give --data-dir or --backup, not both' });
+    throw usageError('give --data-dir or --backup, not both');
   }
   const { settings } = await settingsOf({ config: args.config }, terminal);
   const policy = { file: settings.org.policyFile, self: settings.node.org };

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { type BackupHeader, BackupHeaderSchema, readBackup } from '../../protocols/backup.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { assertNew, sendBackup, type Written, writeBackup } from '../backup/backup-file.ts';
-import { isOn, textOf } from './args.ts';
+import { isOn, textOf, usageError } from './args.ts';
 import type { Verb } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { print } from './format.ts';
@@ -37,7 +37,7 @@ export const run: Verb = async (args, terminal) => {
 async function assertWritable(file: string, force: boolean, { stdout }: Terminal): Promise<void> {
   if (file !== STDOUT && !force) await assertNew(file);
   if (file === STDOUT && stdout.isTTY)
-    throw new MeshError('usage', { problem: 'a backup is binary data: name a file, or redirect standard output' });
+    throw usageError('a backup is binary data: name a file, or redirect standard output');
 }
 
 /** Passes the bytes on and checks them: a truncated or altered backup never gets the name of the file. */

@@ -1,6 +1,5 @@
 import { ACCESS_ROLES } from '../../protocols/access.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import { type Args, textOf } from './args.ts';
+import { type Args, textOf, usageError } from './args.ts';
 import type { Command } from './command.ts';
 import { ASKS_DAEMON } from './options.ts';
 import { view } from './view-command.ts';
@@ -59,5 +58,5 @@ async function expiryOf(args: Args): Promise<{ readonly expiresIn?: number }> {
   const { parseDuration } = await import('../config/units.ts');
   const expiresIn = parseDuration(text);
   if (expiresIn) return { expiresIn };
-  throw new MeshError('usage', { problem: `--expires takes a time like 12h or 90d, not ${text}` });
+  throw usageError(`--expires takes a time like 12h or 90d, not ${text}`);
 }

@@ -1,5 +1,4 @@
-import { MeshError } from '../../protocols/errors.ts';
-import { textOf } from './args.ts';
+import { textOf, usageError } from './args.ts';
 import type { Command, Verb } from './command.ts';
 import type { Completed } from './completed.ts';
 import { bashScript } from './completion-bash.ts';
@@ -14,7 +13,7 @@ export const SHELLS = { bash: bashScript, zsh: zshScript, fish: fishScript } as 
 export const run: Verb = async (args, terminal, commands) => {
   const shell = textOf(args, 'shell') ?? '';
   const script = Object.entries(SHELLS).find(([name]) => name === shell)?.[1];
-  if (script === undefined) throw new MeshError('usage', { problem: `there is no completion for ${shell}` });
+  if (script === undefined) throw usageError(`there is no completion for ${shell}`);
   terminal.stdout.write(script(completedCommands(commands)));
   return EXIT.ok;
 };

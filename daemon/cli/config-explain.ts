@@ -1,8 +1,8 @@
-import { MeshError } from '../../protocols/errors.ts';
+import type { MeshError } from '../../protocols/errors.ts';
 import { nearest } from '../../protocols/settings/nearest.ts';
 import { allKeys, settableKeys } from '../config/keys.ts';
 import { configRows } from '../config/view.ts';
-import { textOf } from './args.ts';
+import { textOf, usageError } from './args.ts';
 import type { Verb } from './command.ts';
 import { settingsOf } from './config-flags.ts';
 import { EXIT } from './exit-codes.ts';
@@ -26,5 +26,5 @@ function unknownKey(key: string): MeshError {
   const guess = nearest(key, known) ?? known.find((each) => each.endsWith(`.${key}`));
   const hint =
     below.length > 0 ? `; below it are ${below.join(', ')}` : guess === undefined ? '' : `; did you mean ${guess}?`;
-  return new MeshError('usage', { problem: `${key} is not a key of the configuration${hint}` });
+  return usageError(`${key} is not a key of the configuration${hint}`);
 }

@@ -1,6 +1,5 @@
-import { MeshError } from '../../protocols/errors.ts';
 import type { DevOptions } from '../dev/dev.ts';
-import { type Args, isOn, textOf } from './args.ts';
+import { type Args, isOn, textOf, usageError } from './args.ts';
 import type { Verb } from './command.ts';
 
 /** Runs a small mesh on loopback, one process for each node, until it is stopped. */
@@ -13,11 +12,11 @@ export const run: Verb = async (args) => {
 export function devOptionsOf(args: Args): DevOptions {
   const ports = textOf(args, 'ports') ?? 'default';
   if (ports !== 'auto' && ports !== 'default') {
-    throw new MeshError('usage', { problem: `--ports takes auto or default, not ${ports}` });
+    throw usageError(`--ports takes auto or default, not ${ports}`);
   }
   const dataDir = textOf(args, 'data-dir');
   const orgs = textOf(args, 'orgs') ?? '1';
-  if (orgs !== '1' && orgs !== '2') throw new MeshError('usage', { problem: `--orgs takes 1 or 2, not ${orgs}` });
+  if (orgs !== '1' && orgs !== '2') throw usageError(`--orgs takes 1 or 2, not ${orgs}`);
   return {
     headless: isOn(args, 'headless'),
     sample: !isOn(args, 'no-sample'),

@@ -1,10 +1,9 @@
-import { MeshError } from '../../protocols/errors.ts';
 import type { Config } from '../config/config.ts';
 import { FILES } from '../config/files.ts';
 import { givenPath } from '../config/paths.ts';
 import { readSecret, readSecretFile } from '../config/read-secret.ts';
 import type { Secret } from '../config/secret.ts';
-import { type Args, textOf } from './args.ts';
+import { type Args, textOf, usageError } from './args.ts';
 import { configOf } from './config-flags.ts';
 import { readDevPointer } from './dev-pointer.ts';
 import { hasConfiguration, serviceConfig } from './socket.ts';
@@ -33,12 +32,12 @@ export async function webhookOf(args: Args, terminal: Place): Promise<Webhook> {
   if (dev !== undefined) {
     return { url: url ?? dev.url, secret: secret ?? (await readSecretFile('webhook secret', dev.secretFile, FILES)) };
   }
-  if (wantsDev) throw new MeshError('usage', { problem: '--node names a node of `mindmesh dev`, and none runs here' });
+  if (wantsDev) throw usageError('--node names a node of `mindmesh dev`, and none runs here');
   const service = await serviceConfig(args, terminal);
   const { config } = await configOf({ ...args, ...(service !== undefined && { config: service }) }, terminal);
   const configured = secret ?? config.ingest.github.secrets[0];
   if (configured === undefined) {
-    throw new MeshError('usage', { problem: 'no secret to sign with: give --secret-file FILE or --secret-env NAME' });
+    throw usageError('no secret to sign with: give --secret-file FILE or --secret-env NAME');
   }
   return { url: url ?? `${await aggregatorOf(config)}${config.ingest.github.path}`, secret: configured };
 }
@@ -49,15 +48,13 @@ async function aggregatorOf({ http, node }: Config): Promise<string> {
   const { OperatorClient } = await import('./client.ts');
   const url = (await new OperatorClient(node.socket).status()).http.aggregator;
   if (url !== undefined && URL.canParse(url)) return url.replace(/\/$/, '');
-  throw new MeshError('usage', {
-    problem: `the node at ${node.socket} takes no webhooks: name one that does with --url`,
-  });
+  throw usageError(`the node at ${node.socket} takes no webhooks: name one that does with --url`);
 }
 
 async function givenSecret(args: Args, { env, cwd }: Place): Promise<Secret | undefined> {
   const [file, variable] = [textOf(args, 'secret-file'), textOf(args, 'secret-env')];
   if (file !== undefined && variable !== undefined) {
-    throw new MeshError('usage', { problem: 'give --secret-file or --secret-env, not both' });
+    throw usageError('give --secret-file or --secret-env, not both');
   }
   if (file !== undefined) return readSecretFile('webhook secret', givenPath(file, { cwd, env }), FILES);
   if (variable === undefined) return undefined;

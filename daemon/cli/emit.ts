@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import * as z from 'zod';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
-import { textOf } from './args.ts';
+import { textOf, usageError } from './args.ts';
 import type { Verb } from './command.ts';
 import { webhookOf } from './emit-target.ts';
 import { EXIT } from './exit-codes.ts';
@@ -19,8 +19,7 @@ const ANSWER_MS = 10_000;
 export const run: Verb = async (args, terminal) => {
   const given = parseGiven(await readPayload(textOf(args, 'payload'), terminal));
   const event = textOf(args, 'event') ?? given.event;
-  if (event === undefined)
-    throw new MeshError('usage', { problem: 'name the GitHub event with --event, like --event pull_request' });
+  if (event === undefined) throw usageError('name the GitHub event with --event, like --event pull_request');
   const delivery = textOf(args, 'delivery') ?? given.delivery ?? randomUUID();
   const { url, secret } = await webhookOf(args, terminal);
   const signature = createHmac('sha256', secret.reveal()).update(given.body).digest('hex');
@@ -43,11 +42,11 @@ export const run: Verb = async (args, terminal) => {
 async function readPayload(file: string | undefined, { stdin, cwd }: Terminal): Promise<Buffer> {
   if (file !== undefined && file !== '-') {
     return readFile(resolve(cwd, file)).catch((error: unknown) => {
-      throw new MeshError('usage', { problem: `the payload cannot be read: ${messageOf(error)}` }, { cause: error });
+      throw usageError(`the payload cannot be read: ${messageOf(error)}`, { cause: error });
     });
   }
   if (file === undefined && stdin.isTTY) {
-    throw new MeshError('usage', { problem: 'name the file of the payload, or - to read it from standard input' });
+    throw usageError('name the file of the payload, or - to read it from standard input');
   }
   return stdin.read();
 }

@@ -1,5 +1,4 @@
-import { MeshError } from '../../protocols/errors.ts';
-import { type Args, textOf } from './args.ts';
+import { type Args, textOf, usageError } from './args.ts';
 import { paintFor } from './output/paint.ts';
 import { render } from './output/render.ts';
 import { type Display, FORMATS, type Format, type Rendering } from './output/rendering.ts';
@@ -8,7 +7,7 @@ import type { Terminal } from './terminal.ts';
 export function formatOf(args: Args): Format {
   const text = textOf(args, 'output') ?? 'table';
   const format = FORMATS.find((each) => each === text);
-  if (format === undefined) throw new MeshError('usage', { problem: `-o takes ${FORMATS.join(', ')}, not ${text}` });
+  if (format === undefined) throw usageError(`-o takes ${FORMATS.join(', ')}, not ${text}`);
   return format;
 }
 

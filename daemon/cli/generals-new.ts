@@ -4,7 +4,7 @@ import { MeshError, messageOf } from '../../protocols/errors.ts';
 import { generalKind } from '../../protocols/generals.ts';
 import { GENERAL_NAME } from '../../protocols/manifest.ts';
 import { givenPath } from '../config/paths.ts';
-import { textOf } from './args.ts';
+import { textOf, usageError } from './args.ts';
 import type { Verb } from './command.ts';
 import { settingsOf } from './config-flags.ts';
 import { EXIT } from './exit-codes.ts';
@@ -16,9 +16,7 @@ import { newGeneralRendering } from './views/new-general.ts';
 export const run: Verb = async (args, terminal) => {
   const name = textOf(args, 'called') ?? '';
   if (!GENERAL_NAME.test(name)) {
-    throw new MeshError('usage', {
-      problem: `${name} is no valid name for a general: use small letters, digits and -`,
-    });
+    throw usageError(`${name} is no valid name for a general: use small letters, digits and -`);
   }
   const dir = await dirOf(textOf(args, 'dir'), args, terminal);
   const folder = join(dir, name);
@@ -42,7 +40,7 @@ async function dirOf(given: string | undefined, ...[args, terminal]: [Parameters
   const { settings } = await settingsOf(args, terminal);
   const dir = settings.node.generalsDir;
   if (dir !== undefined) return dir;
-  throw new MeshError('usage', { problem: 'no folder is given: use --dir, or set node.generalsDir' });
+  throw usageError('no folder is given: use --dir, or set node.generalsDir');
 }
 
 async function write(folder: string, files: Readonly<Record<string, string>>): Promise<void> {

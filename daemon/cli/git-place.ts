@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { MeshError } from '../../protocols/errors.ts';
+import { usageError } from './args.ts';
 
 /** The git checkout that a command was called in. */
 export interface GitPlace {
@@ -36,11 +36,9 @@ async function git(cwd: string, ...args: string[]): Promise<string | undefined> 
     return (await promisify(execFile)('git', args, { cwd })).stdout.trim();
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') {
-      throw new MeshError(
-        'usage',
-        { problem: 'git is not installed: give --repository-url, --source-branch and --github-user' },
-        { cause: error },
-      );
+      throw usageError('git is not installed: give --repository-url, --source-branch and --github-user', {
+        cause: error,
+      });
     }
     return undefined;
   }

@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
 import type * as z from 'zod';
-import { MeshError } from '../../protocols/errors.ts';
 import {
   type Association,
   type EventData,
@@ -12,7 +11,7 @@ import {
   TrustSchema,
 } from '../../protocols/event.ts';
 import { eventIdOf } from '../../protocols/ids.ts';
-import { type Args, listOf, textOf } from './args.ts';
+import { type Args, listOf, textOf, usageError } from './args.ts';
 
 /** The association that gives an actor this trust level (T6). */
 const ASSOCIATION: Readonly<Record<Trust, Association>> = {
@@ -90,5 +89,5 @@ function choice<T extends string>(
 ): T {
   const parsed = schema.safeParse(text);
   if (parsed.success) return parsed.data;
-  throw new MeshError('usage', { problem: `--${name} takes ${schema.options.join(', ')}, not ${text}` });
+  throw usageError(`--${name} takes ${schema.options.join(', ')}, not ${text}`);
 }

@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 import type { NodeClaims } from '../../protocols/credential.ts';
 import type { Welcome } from '../../protocols/enrolment.ts';
-import { MeshError } from '../../protocols/errors.ts';
 import { ROLES } from '../../protocols/names.ts';
 import { JOINED_FILE } from '../config/joined.ts';
 import { writeWhole } from '../config/write-file.ts';
@@ -10,7 +9,7 @@ import { parseInvite } from '../credentials/invites.ts';
 import { joinOrg } from '../credentials/join.ts';
 import { ORG_FILES, writeOrgFile } from '../credentials/org-files.ts';
 import { loadIdentity } from '../mesh/identity.ts';
-import { textOf } from './args.ts';
+import { textOf, usageError } from './args.ts';
 import type { Verb } from './command.ts';
 import { settingsOf } from './config-flags.ts';
 import { EXIT } from './exit-codes.ts';
@@ -24,7 +23,7 @@ export const run: Verb = async (args, terminal) => {
   const invite = parseInvite(textOf(args, 'invite') ?? '');
   if (invite === undefined) {
     const problem = 'this is no invite: copy the whole line that `mindmesh org invite` printed';
-    throw new MeshError('usage', { problem });
+    throw usageError(problem);
   }
   const { settings } = await settingsOf(args, terminal);
   const { identity } = await loadIdentity(settings.node.keyFile);

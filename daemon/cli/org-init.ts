@@ -1,9 +1,8 @@
 import { join } from 'node:path';
 import { OrgNameSchema } from '../../protocols/credential.ts';
-import { MeshError } from '../../protocols/errors.ts';
 import { givenPath } from '../config/paths.ts';
 import { createOrg, openOrg } from '../credentials/org-folder.ts';
-import { textOf } from './args.ts';
+import { textOf, usageError } from './args.ts';
 import type { Verb } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { print } from './format.ts';
@@ -15,7 +14,7 @@ import { orgKeysRendering } from './views/org.ts';
 export const run: Verb = async (args, terminal) => {
   const org = textOf(args, 'org') ?? '';
   if (!OrgNameSchema.safeParse(org).success) {
-    throw new MeshError('usage', { problem: `${org} is no valid name for an org: use small letters, digits and -` });
+    throw usageError(`${org} is no valid name for an org: use small letters, digits and -`);
   }
   const { dir, settings, now } = await orgPlaceOf(args, terminal);
   const network = textOf(args, 'network') ?? settings.mesh.network;

@@ -1,12 +1,11 @@
 import { networkInterfaces } from 'node:os';
 import { keyIdOf } from '../../protocols/credential.ts';
 import { ENROLMENT_PATH } from '../../protocols/enrolment.ts';
-import { MeshError } from '../../protocols/errors.ts';
 import type { Settings } from '../config/config.ts';
 import { parseDuration } from '../config/units.ts';
 import { createInvite, formatInvite } from '../credentials/invites.ts';
 import { usableIssuer } from '../credentials/org-folder.ts';
-import { textOf } from './args.ts';
+import { textOf, usageError } from './args.ts';
 import type { Verb } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { print } from './format.ts';
@@ -18,11 +17,11 @@ export const run: Verb = async (args, terminal) => {
   const rights = rightsOf(args);
   const ttl = textOf(args, 'ttl') ?? '1h';
   const ms = parseDuration(ttl);
-  if (ms === undefined) throw new MeshError('usage', { problem: `--ttl takes a time like 30m or 1h, not ${ttl}` });
+  if (ms === undefined) throw usageError(`--ttl takes a time like 30m or 1h, not ${ttl}`);
   const { dir, issuerFile, settings, now } = await orgPlaceOf(args, terminal);
   const url = textOf(args, 'url') ?? urlOf(settings);
   if (!/^https?:\/\/[^#]+$/.test(url) || !URL.canParse(url)) {
-    throw new MeshError('usage', { problem: `${url} is not an address like http://10.0.0.5:8090${ENROLMENT_PATH}` });
+    throw usageError(`${url} is not an address like http://10.0.0.5:8090${ENROLMENT_PATH}`);
   }
   const { org, keys } = await usableIssuer(dir, issuerFile, now);
   const token = await createInvite(dir, rights, now + ms / 1_000);
@@ -35,7 +34,7 @@ export const run: Verb = async (args, terminal) => {
 function urlOf({ node, http }: Settings): string {
   const { port } = http.orchestrator;
   if (port === 0 || !node.roles.includes('orchestrator')) {
-    throw new MeshError('usage', { problem: 'name the address of the issuer with --url: this node has no fixed one' });
+    throw usageError('name the address of the issuer with --url: this node has no fixed one');
   }
   const isEverywhere = http.host === '0.0.0.0' || http.host === '::';
   const host = isEverywhere ? (outerAddress() ?? '127.0.0.1') : http.host;

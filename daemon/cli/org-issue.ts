@@ -1,10 +1,9 @@
 import { join } from 'node:path';
-import { MeshError } from '../../protocols/errors.ts';
 import { PeerIdSchema } from '../../protocols/ids.ts';
 import { givenPath } from '../config/paths.ts';
 import { writeOrgFile } from '../credentials/org-files.ts';
 import { memberOf, usableIssuer } from '../credentials/org-folder.ts';
-import { textOf } from './args.ts';
+import { textOf, usageError } from './args.ts';
 import type { Verb } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { print } from './format.ts';
@@ -13,10 +12,10 @@ import { issuedRendering } from './views/org.ts';
 
 export const run: Verb = async (args, terminal) => {
   const peer = PeerIdSchema.safeParse(textOf(args, 'peer'));
-  if (!peer.success) throw new MeshError('usage', { problem: `${textOf(args, 'peer')} is not a peer id` });
+  if (!peer.success) throw usageError(`${textOf(args, 'peer')} is not a peer id`);
   const rights = rightsOf(args);
   const url = textOf(args, 'url');
-  if (url !== undefined && !URL.canParse(url)) throw new MeshError('usage', { problem: `${url} is not an address` });
+  if (url !== undefined && !URL.canParse(url)) throw usageError(`${url} is not an address`);
   const { dir, issuerFile, now } = await orgPlaceOf(args, terminal);
   const issuer = await usableIssuer(dir, issuerFile, now);
   const given = textOf(args, 'file');

@@ -1,10 +1,9 @@
 import { join } from 'node:path';
 import { ROLES_OF_NODES, type RoleOfNode } from '../../protocols/credential.ts';
-import { MeshError } from '../../protocols/errors.ts';
 import type { Settings } from '../config/config.ts';
 import { givenPath } from '../config/paths.ts';
 import { ORG_FILES } from '../credentials/org-files.ts';
-import { type Args, listOf, textOf } from './args.ts';
+import { type Args, listOf, textOf, usageError } from './args.ts';
 import { settingsOf } from './config-flags.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -37,9 +36,9 @@ export function rightsOf(args: Args): GrantedRights {
   const roles = wordsOf(args, 'roles').map((word) => {
     const role = ROLES_OF_NODES.find((each) => each === word);
     if (role !== undefined) return role;
-    throw new MeshError('usage', { problem: `--roles takes ${ROLES_OF_NODES.join(', ')}, not ${word}` });
+    throw usageError(`--roles takes ${ROLES_OF_NODES.join(', ')}, not ${word}`);
   });
-  if (roles.length === 0) throw new MeshError('usage', { problem: 'say what the node may do with --roles' });
+  if (roles.length === 0) throw usageError('say what the node may do with --roles');
   const generals = wordsOf(args, 'generals');
   return { roles, cluster: textOf(args, 'cluster') ?? 'local', generals: generals.length === 0 ? ['*'] : generals };
 }

@@ -1,8 +1,7 @@
-import { MeshError } from '../../protocols/errors.ts';
 import { KindSchema, SeveritySchema } from '../../protocols/event.ts';
 import { explainPolicy } from '../orgs/explain-policy.ts';
 import { loadPolicy } from '../orgs/load-policy.ts';
-import { type Args, isOn, listOf, textOf } from './args.ts';
+import { type Args, isOn, listOf, textOf, usageError } from './args.ts';
 import type { Verb } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { print } from './format.ts';
@@ -31,6 +30,6 @@ export const run: Verb = async (args, terminal) => {
 
 function required(args: Args, name: string): string {
   const text = textOf(args, name);
-  if (text === undefined) throw new MeshError('usage', { problem: `policy explain requires --${name}` });
+  if (text === undefined) throw usageError(`policy explain requires --${name}`);
   return text;
 }

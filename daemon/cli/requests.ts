@@ -1,8 +1,7 @@
-import { MeshError } from '../../protocols/errors.ts';
 import { KINDS } from '../../protocols/event-words.ts';
 import { generalName } from '../../protocols/generals.ts';
 import type { EventsQuery } from '../../protocols/operator.ts';
-import { type Args, textOf } from './args.ts';
+import { type Args, textOf, usageError } from './args.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Requests to the operator API, made of what stands on the command line. */
@@ -45,6 +44,6 @@ export async function sinceOf(args: Args): Promise<{ readonly since?: number }> 
   // Loaded only here, because few commands need it.
   const { parseDuration } = await import('../config/units.ts');
   const ms = parseDuration(text);
-  if (ms === undefined) throw new MeshError('usage', { problem: `--since takes a time like 2h or 7d, not ${text}` });
+  if (ms === undefined) throw usageError(`--since takes a time like 2h or 7d, not ${text}`);
   return { since: Math.max(0, Date.now() - ms) };
 }

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import * as z from 'zod';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { type MeshError, messageOf } from '../../protocols/errors.ts';
 import type { RouteTestRequest } from '../../protocols/operator.ts';
-import { type Args, textOf } from './args.ts';
+import { type Args, textOf, usageError } from './args.ts';
 import type { Verb } from './command.ts';
 import { imaginedEvent } from './imagined-event.ts';
 import type { Terminal } from './terminal.ts';
@@ -46,5 +46,5 @@ async function readObject(file: string): Promise<Record<string, unknown>> {
 }
 
 function usage(problem: string): MeshError {
-  return new MeshError('usage', { problem });
+  return usageError(problem);
 }

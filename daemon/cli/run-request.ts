@@ -1,8 +1,7 @@
 import { posix } from 'node:path';
 import * as z from 'zod';
-import { MeshError } from '../../protocols/errors.ts';
 import { type RunTask, RunTaskSchema } from '../../protocols/run.ts';
-import { type Args, isOn, listOf, textOf } from './args.ts';
+import { type Args, isOn, listOf, textOf, usageError } from './args.ts';
 import type { GitPlace } from './git-place.ts';
 
 /** Builds the request of `task docs`: options that are not given are taken from the checkout. */
@@ -65,7 +64,7 @@ function decoded(kind: RunTask['kind'], spec: Readonly<Record<string, unknown>>)
     const isMissing = path.length === 2 && spec[String(path[1])] === undefined;
     return `${flagOf(path.at(1))} ${isMissing ? 'is required' : message}`;
   });
-  throw new MeshError('usage', { problem: problems.join('; ') }, { cause: new z.ZodError(parsed.error.issues) });
+  throw usageError(problems.join('; '), { cause: new z.ZodError(parsed.error.issues) });
 }
 
 /** Flags whose names differ from the fields they set. */
@@ -87,7 +86,7 @@ function folderIn(path: string): string {
 }
 
 function required(value: string | undefined, flag: string, why: string): string {
-  if (value === undefined) throw new MeshError('usage', { problem: `${flag} is required: ${why}` });
+  if (value === undefined) throw usageError(`${flag} is required: ${why}`);
   return value;
 }
 
@@ -110,14 +109,14 @@ function split(list: string): string[] {
 
 function variableOf(text: string): [string, string] {
   const [name = '', ...value] = text.split('=');
-  if (value.length === 0) throw new MeshError('usage', { problem: `--env takes NAME=VALUE, not ${text}` });
+  if (value.length === 0) throw usageError(`--env takes NAME=VALUE, not ${text}`);
   return [name, value.join('=')];
 }
 
 function secretOf(text: string) {
   const [name, secretName, secretKey, ...more] = text.split(':');
   if (secretKey === undefined || more.length > 0) {
-    throw new MeshError('usage', { problem: `--env-from-secrets takes NAME:SECRET:KEY, not ${text}` });
+    throw usageError(`--env-from-secrets takes NAME:SECRET:KEY, not ${text}`);
   }
   return { name, secretName, secretKey };
 }

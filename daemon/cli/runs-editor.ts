@@ -1,5 +1,5 @@
 import { MeshError } from '../../protocols/errors.ts';
-import { textOf } from './args.ts';
+import { textOf, usageError } from './args.ts';
 import type { Verb } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { print } from './format.ts';
@@ -36,5 +36,5 @@ function isMissing(error: unknown): boolean {
 function portOf(text = '0'): number {
   const port = Number(text);
   if (Number.isInteger(port) && port >= 0 && port < 65_536) return port;
-  throw new MeshError('usage', { problem: `--port takes a number up to 65535, not ${text}` });
+  throw usageError(`--port takes a number up to 65535, not ${text}`);
 }

@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
 import { givenPath } from '../config/paths.ts';
-import { type Args, textOf } from './args.ts';
+import { type Args, textOf, usageError } from './args.ts';
 import { OperatorClient } from './client.ts';
 import { type DevPointer, readDevPointer } from './dev-pointer.ts';
 import type { Terminal } from './terminal.ts';
@@ -35,7 +35,7 @@ export function apiUrlOf(args: Args, env: Place['env']): URL | undefined {
   const url = URL.parse(text);
   if (url !== null && /^https?:$/.test(url.protocol)) return url;
   const problem = `--api-url and ORCHESTRATOR_API_URL take an address like http://localhost:8090, not ${text}`;
-  throw new MeshError('usage', { problem });
+  throw usageError(problem);
 }
 
 /**
@@ -79,7 +79,7 @@ export async function hasConfiguration(args: Args, { env, cwd }: Place): Promise
 
 function devSocket(node: string, pointer: DevPointer | undefined): string {
   if (pointer === undefined) {
-    throw new MeshError('usage', { problem: '--node names a node of `mindmesh dev`, and none runs here' });
+    throw usageError('--node names a node of `mindmesh dev`, and none runs here');
   }
   const socket = pointer.sockets[node];
   if (socket !== undefined) return socket;

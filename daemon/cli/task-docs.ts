@@ -1,7 +1,6 @@
 import { access } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { MeshError } from '../../protocols/errors.ts';
-import { textOf } from './args.ts';
+import { textOf, usageError } from './args.ts';
 import type { Verb } from './command.ts';
 import { gitPlace } from './git-place.ts';
 import { docsTask } from './run-request.ts';
@@ -16,7 +15,7 @@ export const run: Verb = async (args, terminal, commands) => {
     const folder = resolve(terminal.cwd, textOf(args, 'working-directory') ?? '.');
     await access(join(folder, TASKS)).catch((error: unknown) => {
       const problem = `there is no ${TASKS} in ${folder}: --working-directory names the folder that has it`;
-      throw new MeshError('usage', { problem }, { cause: error });
+      throw usageError(problem, { cause: error });
     });
   }
   return wantRun(docsTask(args, place))(args, terminal, commands);

@@ -1,6 +1,5 @@
-import { MeshError } from '../../protocols/errors.ts';
 import { USAGE_GROUPS } from '../../protocols/usage-view.ts';
-import { type Args, textOf } from './args.ts';
+import { type Args, textOf, usageError } from './args.ts';
 import { viewVerb } from './view-verb.ts';
 import { usageRendering } from './views/usage.ts';
 
@@ -18,7 +17,7 @@ async function dayOf(text: string): Promise<string> {
   const { parseDuration } = await import('../config/units.ts');
   const ms = parseDuration(text);
   if (ms === undefined) {
-    throw new MeshError('usage', { problem: `--since takes a day like 2026-11-01 or a time like 7d, not ${text}` });
+    throw usageError(`--since takes a day like 2026-11-01 or a time like 7d, not ${text}`);
   }
   const at = Date.now() - Math.max(0, ms - DAY_MS);
   return new Date(Math.max(0, at)).toISOString().slice(0, 10);

@@ -1,5 +1,4 @@
-import { MeshError } from '../../protocols/errors.ts';
-import { type Args, isOn, textOf } from './args.ts';
+import { type Args, isOn, textOf, usageError } from './args.ts';
 import type { OperatorClient } from './client.ts';
 import type { Verb } from './command.ts';
 import { EXIT } from './exit-codes.ts';
@@ -74,7 +73,7 @@ async function intervalOf(args: Args): Promise<number> {
   const text = textOf(args, 'interval') ?? '2s';
   const ms = parseDuration(text);
   if (ms === undefined || ms < 100) {
-    throw new MeshError('usage', { problem: `--interval takes a time of at least 100ms, like 2s, not ${text}` });
+    throw usageError(`--interval takes a time of at least 100ms, like 2s, not ${text}`);
   }
   return ms;
 }
