@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { median } from './median.ts';
 
 /** Processor time by process and kind of thread, such as `general main`. Empty on systems other than Linux. */
 export type ByThread = Readonly<Record<string, number>>;
@@ -49,9 +50,18 @@ export class ThreadCpu {
   }
 }
 
+/** Returns the round with the median total, which is the total that the tables show. */
+export function medianRound(rounds: readonly ByThread[]): ByThread {
+  const middle = median(rounds.map(totalOf));
+  return rounds.find((round) => totalOf(round) === middle) ?? {};
+}
+
+function totalOf(micros: ByThread): number {
+  return Object.values(micros).reduce((sum, each) => sum + each, 0);
+}
+
 export function describeThreads(micros: ByThread): string {
-  const total = Object.values(micros).reduce((sum, each) => sum + each, 0);
-  return `${total} µs (${Object.entries(micros)
+  return `${totalOf(micros)} µs (${Object.entries(micros)
     .map(([name, each]) => `${name} ${each}`)
     .join(', ')})`;
 }

@@ -1,7 +1,7 @@
 import { median } from '../median.ts';
 import { type Percentiles, percentilesOf, round } from '../percentiles.ts';
 import { cpuSeconds } from '../process-cpu.ts';
-import { type ByThread, ThreadCpu } from '../thread-cpu.ts';
+import { type ByThread, medianRound, ThreadCpu } from '../thread-cpu.ts';
 import { startBare } from './bare.ts';
 import { startBullmq } from './bullmq.ts';
 import { startJetstream } from './jetstream.ts';
@@ -142,7 +142,7 @@ function levelOf(samples: ReadonlyMap<string, readonly Sample[]>): DispatchLevel
   return {
     ours: {
       ...summarise(ours),
-      threadMicros: ours.at(-1)?.threadMicros ?? {},
+      threadMicros: medianRound(ours.map(({ threadMicros }) => threadMicros)),
       dispatch: percentilesOfAll(ours.map(({ measured }) => measured.dispatch)),
       whole: percentilesOfAll(ours.map(({ measured }) => measured.whole)),
     },

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { median } from '../median.ts';
 import { ServerProcess } from '../server-process.ts';
+import { medianRound } from '../thread-cpu.ts';
 import { type Ledger, measure, type Sample } from './measure.ts';
 import { startOurs, type Variant } from './ours.ts';
 import { PEERS, startPeer } from './peers.ts';
@@ -113,9 +114,9 @@ function ratiosOf(ours: readonly Sample[], peer: readonly Sample[]): number[] {
 
 function summarise(samples: readonly Sample[]): Summary {
   const cpu = samples.flatMap(({ cpuMicros }) => cpuMicros ?? []);
-  const { threadMicros } = samples.at(-1) ?? {};
+  const byThread = samples.map(({ threadMicros }) => threadMicros).filter((each) => each !== undefined);
   return {
-    ...(threadMicros && { threadMicros }),
+    ...(byThread.length > 0 && { threadMicros: medianRound(byThread) }),
     perSecond: median(samples.map((sample) => sample.perSecond)),
     p50: median(samples.map((sample) => sample.p50)),
     p99: median(samples.map((sample) => sample.p99)),
