@@ -113,6 +113,20 @@ function oneActDecidedTwice(): Schedule {
   };
 }
 
+/**
+ * Returns a schedule in which both sides of a partition work on one act, and GitHub limits one of them just after it has
+ * stored its comment.
+ */
+function oneActStoppedAfterItsComment(): Schedule {
+  return {
+    ...{ ...oneActDecidedTwice(), seed: 1 },
+    faults: [
+      { type: 'partition', at: 10_000, ms: 90_000, nodes: ['agg-us', 'orc-us', 'gen-us'], way: 'both' },
+      { type: 'away', at: 23_006, ms: 150_000, service: 'github', cluster: 'eu', isLimit: true },
+    ],
+  };
+}
+
 /** Returns a schedule in which an event stays open for longer than the retention, and a member lies about floors. */
 function openBelowFalseFloors(): Schedule {
   return {
@@ -171,6 +185,10 @@ const STORIES: readonly { readonly id: string; readonly schedule: Schedule }[] =
   {
     id: 'two owners that each leave an act to the other end neither event before the work is done',
     schedule: oneActDecidedTwice(),
+  },
+  {
+    id: 'of two events that a partition made of one act, one may end between a comment and its record',
+    schedule: oneActStoppedAfterItsComment(),
   },
   {
     id: 'an event that stays open for longer than the retention is kept although a member says that it has ended',

@@ -1,4 +1,4 @@
-import { type EventId, eventIdOf, type SlotId } from '../../../protocols/ids.ts';
+import { type EventId, eventIdOf } from '../../../protocols/ids.ts';
 import { isDue, missing } from '../../../roles/aggregator/sweep.ts';
 import { PROJECTION_TABLES, type TableName } from '../../../roles/ports/tables.ts';
 import type { Replica } from '../../../roles/replica/replica.ts';
@@ -146,7 +146,12 @@ function outside(world: World, observer: Observer): Violation[] {
     const count = found > 1 ? ('duplicatedEffects' as const) : ('notConverged' as const);
     return [{ count, what: `${found} comments for ${slot}`, eventId }];
   });
-  const strange = [...byKey.keys()].filter((key) => !observer.done.has(key));
+  // A partition may make two events of one body, each with its comment. When it heals, one may end before its task does.
+  const isOfStoppedTwin = (key: string) => {
+    const task = observer.intended.get(key);
+    return task !== undefined && byKey.get(key)?.length === 1 && observer.isDoneForTwin(task.eventId, task.slot);
+  };
+  const strange = [...byKey.keys()].filter((key) => !observer.done.has(key) && !isOfStoppedTwin(key));
   return [
     ...doubled,
     ...strange.map((key) => ({ count: 'duplicatedEffects' as const, what: `a comment ${key} of no task` })),
@@ -174,12 +179,10 @@ function open(world: World, observer: Observer): Violation[] {
 
 /** An event may only end once every task of it has, or the same task of another event about the same act. */
 function undone(observer: Observer): Violation[] {
-  const isDone = (eventId: EventId, slot: SlotId) =>
-    observer.storyOf(eventId).tasks.some((task) => task.slot === slot && task.state === 'done');
   const ended = [...observer.outcomes.keys()].filter((eventId) => !observer.complete.has(eventId));
   return ended.flatMap((eventId) =>
     observer.storyOf(eventId).tasks.flatMap((task) => {
-      if (isEnded(task) || observer.twinsOf(eventId).some((twin) => isDone(twin, task.slot))) return [];
+      if (isEnded(task) || observer.isDoneForTwin(eventId, task.slot)) return [];
       return [{ count: 'ackedLost' as const, what: `settled, and nobody did ${task.slot}`, eventId }];
     }),
   );

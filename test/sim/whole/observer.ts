@@ -98,6 +98,8 @@ export class Observer implements Probe {
   readonly parkedAt = new Map<string, number>();
   /** Successful tasks, by the key of their effect. */
   readonly done = new Map<string, Ended>();
+  /** Tasks that began to write their result, by the key of that effect. */
+  readonly intended = new Map<string, { readonly eventId: EventId; readonly slot: SlotId }>();
   /** Reviewed heads, by the position of their record. */
   readonly reviewed = new Map<string, Reviewed>();
   readonly troubles: string[] = [];
@@ -145,6 +147,7 @@ export class Observer implements Probe {
       this.settledAt.set(eventId, at);
       this.outcomes.set(eventId, record.outcome);
     }
+    if (record.type === 'intended') this.intended.set(record.key, { eventId, slot: record.slot });
     // If a node was killed just after writing this record, only the other nodes report it.
     if (record.type === 'done') {
       const key = effectKey(eventId, record.slot, 'result');
@@ -174,6 +177,12 @@ export class Observer implements Probe {
   twinsOf(eventId: EventId): EventId[] {
     const act = this.#acts.get(eventId);
     return [...this.#acts.keys()].filter((each) => each !== eventId && this.#acts.get(each) === act);
+  }
+
+  /** Whether a task was done for another event about the same act, so that this event may end without it. */
+  isDoneForTwin(eventId: EventId, slot: SlotId): boolean {
+    const tasks = this.twinsOf(eventId).flatMap((twin) => this.storyOf(twin).tasks);
+    return tasks.some((task) => task.slot === slot && task.state === 'done');
   }
 
   lostDisk(node: string): void {
