@@ -187,11 +187,10 @@ export class FloorWait {
     const now = this.#parts.runtime.monotonic();
     const waitedMs = now - gap.since;
     if (waitedMs < CONNECTED_WITHIN_MS) return false;
-    if (gap.floors.size === 1) {
+    if (gap.floors.size === 1 && (this.#isAnyoneUnasked(gap) || this.#isContradicted(gap))) {
       // A writer may keep its own log for a shorter time, and its new records must not wait.
       const isTooEarly = now < gap.youngUntil && !gap.floors.has(gap.log.origin);
-      if (this.#isAnyoneUnasked(gap)) return waitedMs >= REACHED_WITHIN_MS && !isTooEarly;
-      if (this.#isContradicted(gap)) return waitedMs >= REACHED_WITHIN_MS;
+      return waitedMs >= REACHED_WITHIN_MS && !isTooEarly;
     }
     if (waitedMs >= ANSWERED_WITHIN_MS) return true;
     // The writer may only be slow to connect: a starting node without records cannot tell.

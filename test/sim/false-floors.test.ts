@@ -47,28 +47,34 @@ describe('sim / false floors', () => {
     assert.deepEqual([fresh.replica.floorOf(log)?.length, fresh.sync.isCaughtUp()], [EVENTS + 1, true]);
   });
 
-  test('a node drops its records on the word of one peer only if no other says anything else for five minutes', async () => {
-    const sim = new SimReplicas();
-    const [a, liar, late] = await sim.bootAll('a', 'liar', 'late');
-    assert.ok(a && liar && late);
-    const log = { origin: a.peer, epoch: a.replica.epoch };
-    await sim.append('a', eventRecord(0));
-    await sim.clock.advance(1_000);
-    for (const name of ['a', 'liar']) sim.cut(name, 'late');
-    await sim.append('a', eventRecord(1));
-    await sim.clock.advance(1_000);
-    const head = await liar.disk.headAt(log, 3);
-    assert.ok(head);
-    await liar.replica.floors.cut(head, () => []);
-    // Its disk is lost, and with it the last record.
-    await sim.kill('a');
-    await sim.boot('a');
-    sim.connectAll();
-    await sim.clock.advance(4 * 60_000);
-    assert.deepEqual([late.replica.floorOf(log), late.replica.lengthOf(log)], [undefined, 2]);
-    await sim.clock.advance(2 * 60_000);
-    assert.equal(late.replica.floorOf(log)?.length, 3);
-  });
+  for (const { keepMs, floor, id } of [
+    { keepMs: 3_600_000, floor: undefined, id: 'young ones are kept' },
+    { keepMs: 60_000, floor: 3, id: 'old ones are dropped after five minutes' },
+  ]) {
+    test(`one peer alone says that records are gone, and others name no floor: ${id}`, async () => {
+      const sim = new SimReplicas({ keepMs });
+      const [a, liar, late] = await sim.bootAll('a', 'liar', 'late');
+      assert.ok(a && liar && late);
+      const log = { origin: a.peer, epoch: a.replica.epoch };
+      const at = a.runtime.wall();
+      await sim.append('a', eventRecord(0, { at }));
+      await sim.clock.advance(1_000);
+      for (const name of ['a', 'liar']) sim.cut(name, 'late');
+      await sim.append('a', eventRecord(1, { at }));
+      await sim.clock.advance(1_000);
+      const head = await liar.disk.headAt(log, 3);
+      assert.ok(head);
+      await liar.replica.floors.cut(head, () => []);
+      // Its disk is lost, and with it the last record.
+      await sim.kill('a');
+      await sim.boot('a');
+      sim.connectAll();
+      await sim.clock.advance(4 * 60_000);
+      assert.deepEqual([late.replica.floorOf(log), late.replica.lengthOf(log)], [undefined, 2]);
+      await sim.clock.advance(2 * 60_000);
+      assert.deepEqual([late.replica.floorOf(log)?.length, late.sync.isCaughtUp()], [floor, true]);
+    });
+  }
 
   for (const { keepMs, floor, id } of [
     {
