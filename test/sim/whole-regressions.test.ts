@@ -191,6 +191,17 @@ const STORIES: readonly { readonly id: string; readonly schedule: Schedule }[] =
     schedule: oneActStoppedAfterItsComment(),
   },
   {
+    id: 'nodes have the same records although only some of them believe in a log that a liar alone has',
+    schedule: oneEvent(
+      20_000,
+      { type: 'partition', at: 10_000, ms: 60_000, nodes: ['gen-us'], way: 'both' },
+      { type: 'kill', at: 30_000, node: 'gen-us', downMs: 2_000 },
+      { type: 'lie', at: 35_000, about: 'floors' },
+      { type: 'lie', at: 42_000, about: 'silence' },
+      { type: 'disk lost', at: 50_000, node: 'gen-us', downMs: 30_000 },
+    ),
+  },
+  {
     id: 'an event that stays open for longer than the retention is kept although a member says that it has ended',
     schedule: openBelowFalseFloors(),
   },

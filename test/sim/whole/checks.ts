@@ -28,7 +28,8 @@ const OF_VERSIONS: readonly TableName[] = ['counters', 'unreadable'];
 const SHARED_TABLES = Object.values(PROJECTION_TABLES).filter((table) => !OWN_TABLES.includes(table));
 
 /** Whether all nodes are ready and have the same logs, and nothing is open or in progress. */
-export function isConverged({ mode }: Schedule, world: World, observer: Observer): boolean {
+export function isConverged(schedule: Schedule, world: World, observer: Observer): boolean {
+  const { mode } = schedule;
   const hosts = [...world.hosts.values()];
   if (!hosts.every((host) => isReady(host) && host.disk.isProjected)) return false;
   if (hosts.some(({ node, disk }) => node === undefined || disk.size('open') > 0 || disk.size('inbox') > 0))
@@ -36,25 +37,34 @@ export function isConverged({ mode }: Schedule, world: World, observer: Observer
   if (world.github.comments.size > observer.done.size) return false;
   if (mode === 'swept' && [...observer.sent, ...observer.acked.keys()].some((id) => !isKnownAt(hosts[0], id, observer)))
     return false;
-  return hosts.every((host) => hasSameLogs(host, hosts[0]));
+  return hosts.every((host) => hasSameLogs(host, hosts[0], hasFalseFloors(schedule)));
 }
 
 interface Running {
   readonly node: { readonly replica: Replica } | undefined;
 }
 
-/** Nodes forget ended logs at different times; what they know of those is their length (L5). */
-export function hasSameLogs(a: Running, b: Running | undefined): boolean {
-  const [ours, theirs] = [a.node?.replica, b?.node?.replica];
-  if (ours === undefined || theirs === undefined) return ours === theirs;
-  return hasLogsOf(ours, theirs) && hasLogsOf(theirs, ours);
+function hasFalseFloors({ faults }: Schedule): boolean {
+  return faults.some((fault) => fault.type === 'lie' && fault.about === 'floors');
 }
 
-function hasLogsOf(one: Replica, other: Replica): boolean {
+/**
+ * Nodes forget ended logs at different times; what they know of those is their length (L5).
+ * @param areFloorsFalse a liar may name a log that only it has records of. Not every node gets to believe that
+ */
+export function hasSameLogs(a: Running, b: Running | undefined, areFloorsFalse = false): boolean {
+  const [ours, theirs] = [a.node?.replica, b?.node?.replica];
+  if (ours === undefined || theirs === undefined) return ours === theirs;
+  return hasLogsOf(ours, theirs, areFloorsFalse) && hasLogsOf(theirs, ours, areFloorsFalse);
+}
+
+function hasLogsOf(one: Replica, other: Replica, areFloorsFalse: boolean): boolean {
   const ends = new Map(one.have().map(([origin, epoch, length, hash]) => [`${origin} ${epoch}`, `${length} ${hash}`]));
   return other.have().every(([origin, epoch, length, hash]) => {
     const end = ends.get(`${origin} ${epoch}`);
-    return end === undefined ? one.pastLengthOf({ origin, epoch }) === length : end === `${length} ${hash}`;
+    if (end !== undefined) return end === `${length} ${hash}`;
+    const known = one.pastLengthOf({ origin, epoch });
+    return known === length || (areFloorsFalse && known === 0 && other.floorOf({ origin, epoch })?.length === length);
   });
 }
 
@@ -217,7 +227,8 @@ function tablesAstray({ hosts }: World): Violation[] {
 }
 
 /** Logs and tables of all nodes must be equal. */
-function different({ keepMs, nodes }: Schedule, world: World): Violation[] {
+function different(schedule: Schedule, world: World): Violation[] {
+  const { keepMs, nodes } = schedule;
   const [first, ...rest] = world.hosts.values();
   if (first === undefined) return [];
   // Nodes drop old events at different times.
@@ -226,7 +237,7 @@ function different({ keepMs, nodes }: Schedule, world: World): Violation[] {
   const firsts = new Map(tables.map((table) => [table, JSON.stringify(first.disk.rows(table))]));
   return rest.flatMap((other) => {
     const names = tables.filter((table) => firsts.get(table) !== JSON.stringify(other.disk.rows(table)));
-    const what = [...(hasSameLogs(first, other) ? [] : ['logs']), ...names].join(', ');
+    const what = [...(hasSameLogs(first, other, hasFalseFloors(schedule)) ? [] : ['logs']), ...names].join(', ');
     const where = `${other.card.name} and ${first.card.name}`;
     return what === '' ? [] : [{ count: 'notConverged' as const, what: `${where} differ in ${what}` }];
   });
