@@ -24,10 +24,10 @@ export class Discord {
   readonly #rest: REST;
   readonly #token: Secret;
   /**
-   * Wall-clock time when the rate limit ends. Requests before that would extend the limit, and the package would set a
+   * Monotonic time when the rate limit ends. Requests before that would extend the limit, and the package would set a
    * timer for each.
    */
-  #retryAt = 0;
+  #limitEndsAt = 0;
 
   constructor({ baseUrl, token }: DiscordOptions) {
     const options = {
@@ -47,7 +47,8 @@ export class Discord {
   async ask<T>(method: Method, path: `/${string}`, schema: z.ZodType<T>, call: DiscordCall): Promise<T> {
     const request = `${method.toUpperCase()} ${path}`;
     const { query, body } = call;
-    if (Date.now() < this.#retryAt) throw limited(request, this.#retryAt);
+    const leftMs = this.#limitEndsAt - performance.now();
+    if (leftMs > 0) throw limited(request, leftMs);
     // Set for every request: after a response 401 the package drops the token and sends nothing more.
     this.#rest.setToken(this.#token.reveal());
     // A new signal for every request, because the package never removes its listeners.
@@ -57,8 +58,8 @@ export class Discord {
       ...(query && { query: new URLSearchParams(query) }),
     }).catch((error: unknown) => {
       if (error instanceof RateLimitError) {
-        this.#retryAt = Date.now() + error.retryAfter;
-        throw limited(request, this.#retryAt, error);
+        this.#limitEndsAt = performance.now() + error.retryAfter;
+        throw limited(request, error.retryAfter, error);
       }
       throw problemOf(error, request);
     });
@@ -68,7 +69,8 @@ export class Discord {
   }
 }
 
-function limited(request: string, retryAt: number, cause?: unknown): MeshError {
+function limited(request: string, leftMs: number, cause?: unknown): MeshError {
+  const retryAt = Math.ceil(Date.now() + leftMs);
   const problem = `its rate limit ends at ${new Date(retryAt).toISOString()}`;
   return new MeshError('discord-unavailable', { request, problem }, { retryAt, cause });
 }

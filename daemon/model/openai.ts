@@ -19,7 +19,7 @@ export interface ProviderOptions extends ClientOptions {
 }
 
 export interface ProviderParts {
-  readonly runtime: Pick<Runtime, 'log' | 'wall'>;
+  readonly runtime: Pick<Runtime, 'log' | 'wall' | 'monotonic'>;
 }
 
 const OPEN_AFTER_FAILURES = 5;
@@ -35,7 +35,7 @@ export class OpenAiProvider implements ModelProvider {
   readonly #runtime: ProviderParts['runtime'];
   readonly #client: ModelClient;
   readonly #breaker: CircuitBreakerPolicy;
-  /** The time until which the provider asked for no requests, by model, because each model has its own limits. */
+  /** Monotonic time until which the provider asked for no requests, by model: each has its own limits. */
   readonly #unavailableUntil = new Map<string, number>();
 
   constructor(options: ProviderOptions, { runtime }: ProviderParts) {
@@ -57,9 +57,11 @@ export class OpenAiProvider implements ModelProvider {
 
   async complete<T>(call: ModelCall<T>): Promise<Completion<T>> {
     const { model } = call;
-    const until = this.#unavailableUntil.get(model);
+    const { wall, monotonic } = this.#runtime;
+    const leftMs = (this.#unavailableUntil.get(model) ?? 0) - monotonic();
     // Providers lower the limits of clients that do not wait.
-    if (until !== undefined && until > this.#runtime.wall()) {
+    if (leftMs > 0) {
+      const until = Math.ceil(wall() + leftMs);
       throw unavailable(model, `it asked for no request until ${new Date(until).toISOString()}`, until);
     }
     try {
@@ -67,7 +69,7 @@ export class OpenAiProvider implements ModelProvider {
     } catch (error) {
       if (error instanceof BrokenCircuitError) throw unavailable(model, PAUSED, this.#halfOpenAt(), error);
       if (hasCode(error, 'model-unavailable') && error.retryAt !== undefined)
-        this.#unavailableUntil.set(model, error.retryAt);
+        this.#unavailableUntil.set(model, monotonic() + error.retryAt - wall());
       throw error;
     }
   }

@@ -66,6 +66,13 @@ describe('effects / at Discord', () => {
         return retryAt >= began + 65_000 && retryAt < Date.now() + 66_000;
       });
     }
+    const { now } = Date;
+    t.mock.method(Date, 'now', () => now() - 3_600_000);
+    await assert.rejects(
+      own.write({ channel: '11' }, marker(5), NOTICE, SIGNAL),
+      ({ retryAt }) => retryAt < Date.now() + 66_000,
+      'a clock that is set back does not extend the limit',
+    );
     assert.equal(asked.length, 1);
   });
 

@@ -304,6 +304,21 @@ describe('model / openai / a server that answers', () => {
     });
   }
 
+  it('model / openai / waits as long as a rate limit says, also if the clock is set back', async (t) => {
+    server.on({ userMessage: /./ }, { content: GOOD });
+    server.setChaos({ rateLimitRate: 1 });
+    const model = modelAt(url());
+    await failureOf(model);
+    server.clearChaos();
+    const { wall } = runtime;
+    t.mock.method(runtime, 'wall', () => wall() - 3_600_000);
+    const error = await failureOf(model);
+    assert.match(error.message, /asked for no request/);
+    assert.equal(error.retryAt, runtime.wall() + 1_000);
+    await runtime.advance(1_000);
+    assert.deepEqual((await ask(model)).value, ANSWER);
+  });
+
   it('model / openai / retries after a single failure', async () => {
     server.on({ userMessage: /./ }, { content: GOOD });
     server.nextRequestError(503);
