@@ -104,8 +104,8 @@ export class GithubSide {
     const { promise, resolve } = Promise.withResolvers<void>();
     clock.after(chance.whole(from, to), resolve);
     await promise;
-    const away = asker && outages.errorFor('github', asker);
-    if (away !== undefined) throw away;
+    const away = asker && outages.refusalOf('github', asker);
+    if (away !== undefined) throw away();
     if (chance.percent(2)) throw new MeshError('github-unavailable', { request: 'simulated', problem: 'bad gateway' });
   }
 }

@@ -34,8 +34,11 @@ export class Outages {
     this.#outages.push(outage);
   }
 
-  /** Returns the error for a request now, or undefined for a normal answer. Only a rate limit says when it ends. */
-  errorFor(service: OutsideService, { cluster, aheadMs }: Asker): MeshError | undefined {
+  /**
+   * Returns undefined if a request gets a normal answer now. Otherwise, call the result when the refusal arrives: adapters
+   * turn a `retry-after` into a time with the clock of that moment.
+   */
+  refusalOf(service: OutsideService, { cluster, aheadMs }: Asker): (() => MeshError) | undefined {
     const outage = this.#outages.find(
       (each) =>
         each.service === service &&
@@ -44,8 +47,13 @@ export class Outages {
     );
     if (outage === undefined) return undefined;
     this.#trace.add(this.#clock.now, 'world', `${service} refuses a request from ${cluster}`);
-    const { isLimit } = outage;
-    const retryAt = isLimit ? Math.ceil(wallAt(outage.until) + aheadMs()) : undefined;
+    return () => this.#errorOf(outage, aheadMs());
+  }
+
+  /** Only a rate limit says when it ends. */
+  #errorOf(outage: Outage, aheadMs: number): MeshError {
+    const { service, isLimit } = outage;
+    const retryAt = isLimit ? Math.ceil(wallAt(outage.until) + aheadMs) : undefined;
     if (service === 'model') {
       return new MeshError('model-unavailable', { model: 'simulated', problem: 'an outage' }, { retryAt });
     }

@@ -27,9 +27,9 @@ export function simModel({ clock, chance, outages, asker }: ModelParts): Model {
   return {
     turn: (request) =>
       new Promise((resolve, reject) => {
-        const away = outages.errorFor('model', asker);
+        const away = outages.refusalOf('model', asker);
         const down = () =>
-          reject(away ?? new MeshError('model-unavailable', { model: 'simulated', problem: 'it is down' }));
+          reject(away?.() ?? new MeshError('model-unavailable', { model: 'simulated', problem: 'it is down' }));
         const isDown = chance.percent(DOWN) || away !== undefined;
         clock.after(chance.whole(THINKS_MS.from, THINKS_MS.to), () =>
           isDown ? down() : resolve(replyWith(request, answerAt(clock.now), 'simulated')),
