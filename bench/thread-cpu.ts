@@ -50,7 +50,7 @@ export class ThreadCpu {
   }
 }
 
-/** Returns the round with the median total, which is the total that the tables show. */
+/** Returns the round with the median total: medians of single threads would not add up. */
 export function medianRound(rounds: readonly ByThread[]): ByThread {
   const middle = median(rounds.map(totalOf));
   return rounds.find((round) => totalOf(round) === middle) ?? {};

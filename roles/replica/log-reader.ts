@@ -39,7 +39,7 @@ export interface LogReaderParts {
   /** Called after each written batch. */
   onProgress(): void;
   /** Decides whether a log may continue after a floor. Default: at once. */
-  readonly floors?: Pick<FloorWait, 'offered' | 'agreed' | 'holds'>;
+  readonly floorWait?: Pick<FloorWait, 'offered' | 'agreed' | 'holds'>;
   /** Called when a signed head and the records before it do not fit our copy of the log. */
   onSuspect(log: LogId): void;
   onClosed(): void;
@@ -224,13 +224,13 @@ export class LogReader implements LinkHandler {
 
   /** Never rejects: an error ends the link. */
   async #jump(floor: SignedHead): Promise<Confirmation> {
-    const { replica, floors } = this.#parts;
+    const { replica, floorWait } = this.#parts;
     try {
-      if (floors !== undefined && replica.floors.lacks(floor, this.peer)) {
-        floors.offered(floor, this);
+      if (floorWait !== undefined && replica.floors.lacks(floor, this.peer)) {
+        floorWait.offered(floor, this);
         return {};
       }
-      const agreed = floors === undefined ? floor : floors.agreed(floor, this.peer);
+      const agreed = floorWait === undefined ? floor : floorWait.agreed(floor, this.peer);
       if (agreed === undefined) return {};
       const jumped = await replica.floors.jump(agreed, this.peer);
       if (jumped === 'applied') {
@@ -260,7 +260,7 @@ export class LogReader implements LinkHandler {
 
   /** Records between our end and the batch are missing. A new `have` moves the writer's cursor back. */
   #askForGap(log: LogId): void {
-    if (this.#parts.floors?.holds(log)) {
+    if (this.#parts.floorWait?.holds(log)) {
       if (!this.#isHolding) this.#sendHave('all');
       this.#isHolding = true;
       return;

@@ -65,7 +65,7 @@ export class LogSync {
   readonly #gossip: HeadsGossip;
   readonly #progress: PeerProgress;
   readonly #turn: CatchUpTurn<LogReader>;
-  readonly #floors: FloorWait;
+  readonly #floorWait: FloorWait;
   readonly #copies: StoredCopies;
   readonly #exchangeTimer: ExchangeTimer;
   readonly #writers = new Set<LogWriter>();
@@ -101,7 +101,7 @@ export class LogSync {
       const peer = pick(mesh.connected(), runtime.random());
       if (peer !== undefined) this.#ask(peer);
     });
-    this.#floors = new FloorWait({
+    this.#floorWait = new FloorWait({
       replica,
       runtime,
       readers: () => this.#keeper.readers(),
@@ -160,7 +160,7 @@ export class LogSync {
     this.#running = false;
     this.#exchangeTimer.stop();
     this.#turn.stop();
-    this.#floors.stop();
+    this.#floorWait.stop();
     this.#gossip.stop();
     this.#copies.stop();
     this.#keeper.stop();
@@ -173,7 +173,7 @@ export class LogSync {
    * Also true without peers.
    */
   isCaughtUp(): boolean {
-    const isWaiting = this.#gossip.behind() > 0 || this.#floors.isWaiting;
+    const isWaiting = this.#gossip.behind() > 0 || this.#floorWait.isWaiting;
     return this.#keeper.areAllAsked() && !isWaiting && this.#parts.replica.isProjected;
   }
 
@@ -223,7 +223,7 @@ export class LogSync {
     const logs = heads.map(({ origin, epoch }) => ({ origin, epoch }));
     for (const writer of this.#writers) writer.committed(logs);
     for (const reader of this.#keeper.readers()) reader.committed();
-    this.#floors.grown(logs);
+    this.#floorWait.grown(logs);
     this.#gossip.grown(logs);
     this.#exchangeTimer.grown();
   }
@@ -263,7 +263,7 @@ export class LogSync {
       },
       onCaughtUp: () => this.#caughtUp(reader),
       onProgress: () => this.#turn.progress(reader),
-      floors: this.#floors,
+      floorWait: this.#floorWait,
       onSuspect: (log) => this.#suspects.set(peer, new Set(this.#suspects.get(peer)).add(logKey(log))),
       onClosed: () => {
         this.#turn.release(reader);
@@ -279,8 +279,8 @@ export class LogSync {
     const { replica } = this.#parts;
     const except = [...this.#sourcesBeside(reader)];
     const suspects = this.#suspects.get(reader.peer);
-    const floors = this.#floors.heldFrom(reader.peer).map((log) => ({ log, length: NOT_NOW }));
-    const others = [...floors, ...this.#floors.skippedFor(reader.peer)];
+    const floors = this.#floorWait.heldFrom(reader.peer).map((log) => ({ log, length: NOT_NOW }));
+    const others = [...floors, ...this.#floorWait.skippedFor(reader.peer)];
     if (wanted !== 'all' && suspects === undefined && others.length === 0) {
       const { open, hash } = replica.digest();
       if (wanted === 'short' && open.length > MAX_LISTED) {
@@ -300,7 +300,7 @@ export class LogSync {
   #caughtUp(reader: LogReader): void {
     this.#turn.release(reader);
     this.#suspects.delete(reader.peer);
-    this.#floors.asked(reader);
+    this.#floorWait.asked(reader);
     if (this.#exchanges.get(reader.peer) === reader) reader.close('the exchange is done');
     else this.#announceSources();
   }

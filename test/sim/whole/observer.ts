@@ -98,7 +98,7 @@ export class Observer implements Probe {
   readonly parkedAt = new Map<string, number>();
   /** Successful tasks, by the key of their effect. */
   readonly done = new Map<string, Ended>();
-  /** Tasks that began to write their result, by the key of that effect. */
+  /** Tasks that began to write an effect, by its key. */
   readonly intended = new Map<string, { readonly eventId: EventId; readonly slot: SlotId }>();
   /** Reviewed heads, by the position of their record. */
   readonly reviewed = new Map<string, Reviewed>();
