@@ -1,4 +1,4 @@
-import { type EventId, eventIdOf } from '../../../protocols/ids.ts';
+import { type EventId, eventIdOf, type LogId } from '../../../protocols/ids.ts';
 import { isDue, missing } from '../../../roles/aggregator/sweep.ts';
 import { PROJECTION_TABLES, type TableName } from '../../../roles/ports/tables.ts';
 import type { Replica } from '../../../roles/replica/replica.ts';
@@ -37,34 +37,39 @@ export function isConverged(schedule: Schedule, world: World, observer: Observer
   if (world.github.comments.size > observer.done.size) return false;
   if (mode === 'swept' && [...observer.sent, ...observer.acked.keys()].some((id) => !isKnownAt(hosts[0], id, observer)))
     return false;
-  return hosts.every((host) => hasSameLogs(host, hosts[0], hasFalseFloors(schedule)));
+  return hosts.every((host) => hasSameLogs(host, hosts[0], onlyAtLiar(schedule, observer)));
 }
 
 interface Running {
   readonly node: { readonly replica: Replica } | undefined;
 }
 
-function hasFalseFloors({ faults }: Schedule): boolean {
-  return faults.some((fault) => fault.type === 'lie' && fault.about === 'floors');
+type LogTest = (log: LogId) => boolean;
+
+/** A liar may name the floor of a log that nobody else has any more. Not every node gets to believe that. */
+function onlyAtLiar({ faults }: Schedule, observer: Observer): LogTest {
+  const areFloorsFalse = faults.some((fault) => fault.type === 'lie' && fault.about === 'floors');
+  return (log) => areFloorsFalse && observer.isLost(log);
 }
 
 /**
  * Nodes forget ended logs at different times; what they know of those is their length (L5).
- * @param areFloorsFalse a liar may name a log that only it has records of. Not every node gets to believe that
+ * @param isHearsay such a log may be empty on one node and unknown to the other
  */
-export function hasSameLogs(a: Running, b: Running | undefined, areFloorsFalse = false): boolean {
+export function hasSameLogs(a: Running, b: Running | undefined, isHearsay: LogTest = () => false): boolean {
   const [ours, theirs] = [a.node?.replica, b?.node?.replica];
   if (ours === undefined || theirs === undefined) return ours === theirs;
-  return hasLogsOf(ours, theirs, areFloorsFalse) && hasLogsOf(theirs, ours, areFloorsFalse);
+  return hasLogsOf(ours, theirs, isHearsay) && hasLogsOf(theirs, ours, isHearsay);
 }
 
-function hasLogsOf(one: Replica, other: Replica, areFloorsFalse: boolean): boolean {
+function hasLogsOf(one: Replica, other: Replica, isHearsay: LogTest): boolean {
   const ends = new Map(one.have().map(([origin, epoch, length, hash]) => [`${origin} ${epoch}`, `${length} ${hash}`]));
   return other.have().every(([origin, epoch, length, hash]) => {
     const end = ends.get(`${origin} ${epoch}`);
     if (end !== undefined) return end === `${length} ${hash}`;
-    const known = one.pastLengthOf({ origin, epoch });
-    return known === length || (areFloorsFalse && known === 0 && other.floorOf({ origin, epoch })?.length === length);
+    const log = { origin, epoch };
+    const known = one.pastLengthOf(log);
+    return known === length || (known === 0 && other.floorOf(log)?.length === length && isHearsay(log));
   });
 }
 
@@ -88,7 +93,7 @@ export function violationsOf(schedule: Schedule, world: World, observer: Observe
     ...outside(world, observer),
     ...open(world, observer),
     ...undone(observer),
-    ...different(schedule, world),
+    ...different(schedule, world, observer),
     ...tablesAstray(world),
     ...world.github.branches.overwrites.map(({ branch, lost, key }) => ({
       count: 'lockViolations' as const,
@@ -159,7 +164,8 @@ function outside(world: World, observer: Observer): Violation[] {
   // A partition may make two events of one body, each with its comment. When it heals, one may end before its task does.
   const isOfStoppedTwin = (key: string) => {
     const task = observer.intended.get(key);
-    return task !== undefined && byKey.get(key)?.length === 1 && observer.isDoneForTwin(task.eventId, task.slot);
+    if (task === undefined || byKey.get(key)?.length !== 1) return false;
+    return observer.isDecidedApart(task.eventId) && observer.isDoneForTwin(task.eventId, task.slot);
   };
   const strange = [...byKey.keys()].filter((key) => !observer.done.has(key) && !isOfStoppedTwin(key));
   return [
@@ -227,7 +233,7 @@ function tablesAstray({ hosts }: World): Violation[] {
 }
 
 /** Logs and tables of all nodes must be equal. */
-function different(schedule: Schedule, world: World): Violation[] {
+function different(schedule: Schedule, world: World, observer: Observer): Violation[] {
   const { keepMs, nodes } = schedule;
   const [first, ...rest] = world.hosts.values();
   if (first === undefined) return [];
@@ -237,7 +243,7 @@ function different(schedule: Schedule, world: World): Violation[] {
   const firsts = new Map(tables.map((table) => [table, JSON.stringify(first.disk.rows(table))]));
   return rest.flatMap((other) => {
     const names = tables.filter((table) => firsts.get(table) !== JSON.stringify(other.disk.rows(table)));
-    const what = [...(hasSameLogs(first, other, hasFalseFloors(schedule)) ? [] : ['logs']), ...names].join(', ');
+    const what = [...(hasSameLogs(first, other, onlyAtLiar(schedule, observer)) ? [] : ['logs']), ...names].join(', ');
     const where = `${other.card.name} and ${first.card.name}`;
     return what === '' ? [] : [{ count: 'notConverged' as const, what: `${where} differ in ${what}` }];
   });

@@ -1,6 +1,6 @@
 import type { Offer, OfferReply } from '../../../protocols/dispatch.ts';
 import { effectKey } from '../../../protocols/effects.ts';
-import type { EventId, PeerId, Position, SlotId } from '../../../protocols/ids.ts';
+import { type EventId, type LogId, logKey, type PeerId, type Position, type SlotId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/record.ts';
 import { foldStory } from '../../../roles/replica/fold-story.ts';
 import { positionKey } from '../../../roles/replica/projection.ts';
@@ -112,6 +112,8 @@ export class Observer implements Probe {
   readonly complete = new Set<EventId>();
   /** Every record about an event that any node ever had, by position. */
   readonly #facts = new Map<EventId, Map<string, Fact>>();
+  /** Nodes that have stored records of a log and have not lost a disk since, by log. */
+  readonly #holders = new Map<string, Set<string>>();
   readonly #clock: SimClock;
   readonly #trace: Trace;
   readonly #names: ReadonlyMap<PeerId, string>;
@@ -132,6 +134,7 @@ export class Observer implements Probe {
   }
 
   committed(node: string, record: MeshRecord, position: Position, own: boolean): void {
+    this.#holders.getOrInsertComputed(logKey(position), () => new Set()).add(node);
     const eventId = eventIdOfRecord(record);
     if (eventId === undefined) return;
     const { seq } = position;
@@ -185,8 +188,26 @@ export class Observer implements Probe {
     return tasks.some((task) => task.slot === slot && task.state === 'done');
   }
 
+  /** Whether another owner, or another boot of it, decided about an event with the same body. */
+  isDecidedApart(eventId: EventId): boolean {
+    const owners = [eventId, ...this.twinsOf(eventId)].flatMap((id) =>
+      [...(this.#facts.get(id)?.values() ?? [])]
+        .filter(({ record }) => record.type === 'distribution')
+        .map(({ position }) => ({ id, log: logKey(position) })),
+    );
+    return owners.some(
+      (ours) => ours.id === eventId && owners.some(({ id, log }) => id !== eventId && log !== ours.log),
+    );
+  }
+
   lostDisk(node: string): void {
     this.disksLost.push({ node, at: this.#clock.now });
+    for (const holders of this.#holders.values()) holders.delete(node);
+  }
+
+  /** Whether every honest node that stored records of the log has lost its disk since. */
+  isLost(log: LogId): boolean {
+    return (this.#holders.get(logKey(log))?.size ?? 0) === 0;
   }
 
   answered(node: string, eventId: EventId): void {
