@@ -9,7 +9,7 @@ const NOTICE_DAYS = 60;
 
 export interface RetirementsParts {
   readonly providers: ReadonlyMap<string, { readonly provider: ModelProvider }>;
-  readonly runtime: Pick<Runtime, 'wall' | 'log'>;
+  readonly runtime: Pick<Runtime, 'wall' | 'monotonic' | 'log'>;
 }
 
 /** Finds configured models that will shut down. Providers are asked once a day; the table of models covers the rest. */
@@ -18,7 +18,8 @@ export class Retirements {
   readonly #parts: RetirementsParts;
   /** `PROVIDER/MODEL` → shutdown day. */
   readonly #published = new Map<string, string>();
-  #askedAt = 0;
+  /** Monotonic milliseconds. */
+  #askedAt = Number.NEGATIVE_INFINITY;
 
   constructor(models: readonly ModelChoice[], parts: RetirementsParts) {
     this.#models = models;
@@ -40,8 +41,8 @@ export class Retirements {
   /** Asks each provider that publishes shutdown days, at most once a day. */
   async refresh(): Promise<void> {
     const { providers, runtime } = this.#parts;
-    if (runtime.wall() - this.#askedAt < DAY_MS) return;
-    this.#askedAt = runtime.wall();
+    if (runtime.monotonic() - this.#askedAt < DAY_MS) return;
+    this.#askedAt = runtime.monotonic();
     for (const [name, { provider }] of providers) {
       const days = await provider.shutdownDates?.();
       for (const [model, day] of days ?? []) this.#published.set(`${name}/${model}`, day);

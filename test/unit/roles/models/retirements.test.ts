@@ -37,3 +37,20 @@ test('models / retirements / the provider’s dates take precedence, and it is a
   await retirements.refresh();
   assert.equal(asked, 2);
 });
+
+test('models / retirements / a clock that is set back does not delay the next question', async () => {
+  const manual = manualRuntime({ wall: TODAY });
+  let [asked, wrongByMs] = [0, 365 * DAY_MS];
+  const runtime = { ...manual, wall: () => manual.wall() + wrongByMs };
+  const shutdownDates = async () => {
+    asked += 1;
+    return new Map();
+  };
+  const provider = Object.assign(new FakeProvider(() => saying('')), { shutdownDates });
+  const retirements = new Retirements([OLD], { providers: new Map([['openai', { provider }]]), runtime });
+  await retirements.refresh();
+  wrongByMs = 0;
+  await manual.advance(DAY_MS);
+  await retirements.refresh();
+  assert.equal(asked, 2);
+});
