@@ -92,13 +92,13 @@ export class DevMesh {
    * such nodes.
    */
   async ready(onProgress: (count: number) => void = () => undefined): Promise<void> {
-    const deadline = Date.now() + READY_MS;
+    const deadline = performance.now() + READY_MS;
     for (;;) {
       const joined = (await Promise.all(this.nodes.map((node) => this.#isJoined(node)))).filter(Boolean).length;
       onProgress(joined);
       if (joined === this.nodes.length) return;
       await this.#failIfGone();
-      if (Date.now() > deadline)
+      if (performance.now() > deadline)
         throw new Error(`only ${joined} of ${this.nodes.length} nodes joined in ${READY_MS} ms`);
       await delay(POLL_MS);
     }

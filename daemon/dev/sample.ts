@@ -40,14 +40,18 @@ export async function sendSample(
 }
 
 /** Returns the event's story once every general has answered, or as far as it is known at the time limit. */
-export async function followSample(mesh: DevMesh, eventId: EventId): Promise<ExplainView | undefined> {
-  const deadline = Date.now() + ANSWER_MS;
+export async function followSample(
+  mesh: DevMesh,
+  eventId: EventId,
+  withinMs = ANSWER_MS,
+): Promise<ExplainView | undefined> {
+  const deadline = performance.now() + withinMs;
   for (;;) {
     const story = await mesh
       .client('orchestrator')
       .explain(eventId)
       .catch(() => undefined);
-    if (story?.settled !== undefined || Date.now() > deadline) return story;
+    if (story?.settled !== undefined || performance.now() > deadline) return story;
     await delay(POLL_MS);
   }
 }

@@ -1,6 +1,5 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { hasCode } from '../../protocols/errors.ts';
 import { type EventId, eventIdOf } from '../../protocols/ids.ts';
 import { lentEventId } from '../../protocols/lent-work.ts';
@@ -10,7 +9,7 @@ import { createOrg, memberOf, replaceIssuer, usableIssuer } from '../credentials
 import { DevMesh, type DevMeshOptions } from './mesh.ts';
 import { filesOf, ORGS } from './plan.ts';
 import { pickPort } from './ports.ts';
-import { sendSample } from './sample.ts';
+import { followSample, sendSample } from './sample.ts';
 
 /** `acme` has no security general, and `globex` lends it one. */
 export interface TwoOrgs {
@@ -136,17 +135,9 @@ export async function showTwoOrgs({ acme }: TwoOrgs): Promise<OrgsShown> {
 
 /** The first answer needs the connection between the orgs, and perhaps a model. */
 const ANSWER_MS = 60_000;
-const POLL_MS = 100;
 
 async function settled(mesh: DevMesh, eventId: EventId): Promise<ExplainView> {
-  const deadline = Date.now() + ANSWER_MS;
-  for (;;) {
-    const story = await mesh
-      .client('orchestrator')
-      .explain(eventId)
-      .catch(() => undefined);
-    if (story?.settled !== undefined) return story;
-    if (Date.now() > deadline) throw new Error(`the event ${eventId} was not finished within ${ANSWER_MS} ms`);
-    await delay(POLL_MS);
-  }
+  const story = await followSample(mesh, eventId, ANSWER_MS);
+  if (story?.settled === undefined) throw new Error(`the event ${eventId} was not finished within ${ANSWER_MS} ms`);
+  return story;
 }
