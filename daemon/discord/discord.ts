@@ -1,12 +1,15 @@
 import { DiscordAPIError, RateLimitError, REST } from '@discordjs/rest';
 import type * as z from 'zod';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
+import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Secret } from '../config/secret.ts';
 
 export interface DiscordOptions {
   readonly baseUrl: string;
   readonly token: Secret;
 }
+
+export type Clock = Pick<Runtime, 'monotonic' | 'wall'>;
 
 /** Names of the methods of `REST`. */
 type Method = 'get' | 'post' | 'delete';
@@ -23,13 +26,14 @@ const TIMEOUT_MS = 15_000;
 export class Discord {
   readonly #rest: REST;
   readonly #token: Secret;
+  readonly #clock: Clock;
   /**
    * Monotonic time when the rate limit ends. Requests before that would extend the limit, and the package would set a
    * timer for each.
    */
   #limitEndsAt = 0;
 
-  constructor({ baseUrl, token }: DiscordOptions) {
+  constructor({ baseUrl, token }: DiscordOptions, clock: Clock) {
     const options = {
       ...{ api: baseUrl, version: '10', timeout: TIMEOUT_MS },
       // Callers retry effects themselves, also after a rate limit: a wait inside the package could not be cancelled.
@@ -39,6 +43,7 @@ export class Discord {
     };
     this.#rest = new REST(options);
     this.#token = token;
+    this.#clock = clock;
   }
 
   /**
@@ -47,8 +52,8 @@ export class Discord {
   async ask<T>(method: Method, path: `/${string}`, schema: z.ZodType<T>, call: DiscordCall): Promise<T> {
     const request = `${method.toUpperCase()} ${path}`;
     const { query, body } = call;
-    const leftMs = this.#limitEndsAt - performance.now();
-    if (leftMs > 0) throw limited(request, leftMs);
+    const leftMs = this.#limitEndsAt - this.#clock.monotonic();
+    if (leftMs > 0) throw this.#limited(request, leftMs);
     // Set for every request: after a response 401 the package drops the token and sends nothing more.
     this.#rest.setToken(this.#token.reveal());
     // A new signal for every request, because the package never removes its listeners.
@@ -58,8 +63,8 @@ export class Discord {
       ...(query && { query: new URLSearchParams(query) }),
     }).catch((error: unknown) => {
       if (error instanceof RateLimitError) {
-        this.#limitEndsAt = performance.now() + error.retryAfter;
-        throw limited(request, error.retryAfter, error);
+        this.#limitEndsAt = this.#clock.monotonic() + error.retryAfter;
+        throw this.#limited(request, error.retryAfter, error);
       }
       throw problemOf(error, request);
     });
@@ -67,12 +72,12 @@ export class Discord {
     if (parsed.success) return parsed.data;
     throw new MeshError('discord-unavailable', { request, problem: 'its response does not have the documented form' });
   }
-}
 
-function limited(request: string, leftMs: number, cause?: unknown): MeshError {
-  const retryAt = Math.ceil(Date.now() + leftMs);
-  const problem = `its rate limit ends at ${new Date(retryAt).toISOString()}`;
-  return new MeshError('discord-unavailable', { request, problem }, { retryAt, cause });
+  #limited(request: string, leftMs: number, cause?: unknown): MeshError {
+    const retryAt = Math.ceil(this.#clock.wall() + leftMs);
+    const problem = `its rate limit ends at ${new Date(retryAt).toISOString()}`;
+    return new MeshError('discord-unavailable', { request, problem }, { retryAt, cause });
+  }
 }
 
 function problemOf(error: unknown, request: string): MeshError {

@@ -5,11 +5,11 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { Marker } from '../../protocols/marker.ts';
 import { type Notice, NoticeSchema } from '../../protocols/notice.ts';
 import type { ConvergingAdapter } from '../../roles/ports/effects.ts';
-import { Discord, type DiscordOptions } from './discord.ts';
+import { type Clock, Discord, type DiscordOptions } from './discord.ts';
 
 /** Creates the adapter that posts notices as a bot. */
-export function discordNotices(options: DiscordOptions): ConvergingAdapter {
-  return new NoticeEffect(new Discord(options));
+export function discordNotices(options: DiscordOptions, clock: Clock): ConvergingAdapter {
+  return new NoticeEffect(new Discord(options, clock));
 }
 
 const IdSchema = z.string().regex(/^\d+$/);

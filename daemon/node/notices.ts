@@ -24,7 +24,7 @@ export async function composeNotices({ discord, git }: Config, core: Core): Prom
   const { discordNotices } = await import('../discord/notice-effect.ts');
   const { card, replica, store, runtime, metrics, redact } = core;
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };
-  const adapters = maskingAdapters({ notice: discordNotices({ baseUrl, token }) }, redact);
+  const adapters = maskingAdapters({ notice: discordNotices({ baseUrl, token }, runtime) }, redact);
   const effects = assembleEffects({ self: card.peer }, { adapters, ...parts });
   const target = { channel: channelId ?? channel };
   const notices = new Notices({ self: card.peer, kinds: events, target }, { ...parts, service: effects.service });
