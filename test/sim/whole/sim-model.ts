@@ -8,6 +8,8 @@ import type { SimClock } from './clock.ts';
 import type { Asker, Outages } from './outages.ts';
 
 interface ModelParts {
+  /** Name of the node that asks. */
+  readonly node: string;
   readonly clock: SimClock;
   readonly chance: Chance;
   readonly outages: Outages;
@@ -23,7 +25,10 @@ const FAILS = 3;
  * Returns a slow model that is sometimes unavailable. It never repeats itself: repetitions would be left out, but here
  * each task must have its comment.
  */
-export function simModel({ clock, chance, outages, asker }: ModelParts): Model {
+export function simModel({ node, clock, chance, outages, asker }: ModelParts): Model {
+  let answers = 0;
+  // Several answers may fall into one millisecond, and each boot counts from the start.
+  const next = () => answerWith(`Answer ${++answers} for ${node}, at ${clock.now} ms.`);
   return {
     turn: (request) =>
       new Promise((resolve, reject) => {
@@ -32,15 +37,15 @@ export function simModel({ clock, chance, outages, asker }: ModelParts): Model {
           reject(away?.() ?? new MeshError('model-unavailable', { model: 'simulated', problem: 'it is down' }));
         const isDown = chance.percent(DOWN) || away !== undefined;
         clock.after(chance.whole(THINKS_MS.from, THINKS_MS.to), () =>
-          isDown ? down() : resolve(replyWith(request, answerAt(clock.now), 'simulated')),
+          isDown ? down() : resolve(replyWith(request, next(), 'simulated')),
         );
         request.signal.addEventListener('abort', down, { once: true });
       }),
   };
 }
 
-function answerAt(now: number): Answer {
-  const findings = ANSWER.findings.map((finding) => ({ ...finding, detail: `Here, at ${now} ms.` }));
+function answerWith(detail: string): Answer {
+  const findings = ANSWER.findings.map((finding) => ({ ...finding, detail }));
   return { ...ANSWER, findings, settled: [] };
 }
 

@@ -169,7 +169,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const asker = { cluster: card.cluster, aheadMs: parts.aheadMs };
   const engine = office
     ? { ...office.generals, forge: office.forge }
-    : { model: simModel({ ...parts, asker }), templates: simTemplates(parts) };
+    : { model: simModel({ ...parts, node: card.name, asker }), templates: simTemplates(parts) };
   const simulated = {
     comment: github.commentsBy(card.peer, asker),
     branch: github.pushes(plant !== 'no fence', asker),
