@@ -9,7 +9,7 @@ import { orgsReportOf, renderOrgs } from './orgs-report.ts';
 import { DEV_NODES } from './plan.ts';
 import { forgetDev, rememberDev } from './pointer.ts';
 import { renderReport, reportOf } from './report.ts';
-import { followSample, sendSample } from './sample.ts';
+import { followEvent, sendSample } from './sample.ts';
 import { prepareTwoOrgs, showTwoOrgs, type TwoOrgs } from './two-orgs.ts';
 
 export interface DevOptions {
@@ -76,7 +76,7 @@ async function runOrgs(orgs: TwoOrgs, dir: string, options: DevOptions, print: (
 async function run(mesh: DevMesh, dir: string, options: DevOptions, print: (text: string) => void): Promise<void> {
   await startAll(mesh, dir, print);
   const eventId = options.sample ? await sendSample(mesh) : undefined;
-  const story = eventId === undefined ? undefined : await followSample(mesh, eventId);
+  const story = eventId === undefined ? undefined : await followEvent(mesh, eventId);
   const report = await reportOf(mesh, dir, eventId);
   const webhook = { url: `${report.aggregator.url}/webhook/github`, secretFile: join(dir, 'webhook-secret') };
   await rememberDev({ sockets: { ...report.sockets }, webhook });

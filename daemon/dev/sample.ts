@@ -40,7 +40,7 @@ export async function sendSample(
 }
 
 /** Returns the event's story once every general has answered, or as far as it is known at the time limit. */
-export async function followSample(
+export async function followEvent(
   mesh: DevMesh,
   eventId: EventId,
   withinMs = ANSWER_MS,

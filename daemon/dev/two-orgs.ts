@@ -9,7 +9,7 @@ import { createOrg, memberOf, replaceIssuer, usableIssuer } from '../credentials
 import { DevMesh, type DevMeshOptions } from './mesh.ts';
 import { filesOf, ORGS } from './plan.ts';
 import { pickPort } from './ports.ts';
-import { followSample, sendSample } from './sample.ts';
+import { followEvent, sendSample } from './sample.ts';
 
 /** `acme` has no security general, and `globex` lends it one. */
 export interface TwoOrgs {
@@ -137,7 +137,7 @@ export async function showTwoOrgs({ acme }: TwoOrgs): Promise<OrgsShown> {
 const ANSWER_MS = 60_000;
 
 async function settled(mesh: DevMesh, eventId: EventId): Promise<ExplainView> {
-  const story = await followSample(mesh, eventId, ANSWER_MS);
+  const story = await followEvent(mesh, eventId, ANSWER_MS);
   if (story?.settled === undefined) throw new Error(`the event ${eventId} was not finished within ${ANSWER_MS} ms`);
   return story;
 }

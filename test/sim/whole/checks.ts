@@ -54,22 +54,22 @@ function onlyAtLiar({ faults }: Schedule, observer: Observer): LogTest {
 
 /**
  * Nodes forget ended logs at different times; what they know of those is their length (L5).
- * @param isHearsay such a log may be empty on one node and unknown to the other
+ * @param isOnlyAtLiar such a log may be empty on one node and unknown to the other
  */
-export function hasSameLogs(a: Running, b: Running | undefined, isHearsay: LogTest = () => false): boolean {
+export function hasSameLogs(a: Running, b: Running | undefined, isOnlyAtLiar: LogTest = () => false): boolean {
   const [ours, theirs] = [a.node?.replica, b?.node?.replica];
   if (ours === undefined || theirs === undefined) return ours === theirs;
-  return hasLogsOf(ours, theirs, isHearsay) && hasLogsOf(theirs, ours, isHearsay);
+  return hasLogsOf(ours, theirs, isOnlyAtLiar) && hasLogsOf(theirs, ours, isOnlyAtLiar);
 }
 
-function hasLogsOf(one: Replica, other: Replica, isHearsay: LogTest): boolean {
+function hasLogsOf(one: Replica, other: Replica, isOnlyAtLiar: LogTest): boolean {
   const ends = new Map(one.have().map(([origin, epoch, length, hash]) => [`${origin} ${epoch}`, `${length} ${hash}`]));
   return other.have().every(([origin, epoch, length, hash]) => {
     const end = ends.get(`${origin} ${epoch}`);
     if (end !== undefined) return end === `${length} ${hash}`;
     const log = { origin, epoch };
     const known = one.pastLengthOf(log);
-    return known === length || (known === 0 && other.floorOf(log)?.length === length && isHearsay(log));
+    return known === length || (known === 0 && other.floorOf(log)?.length === length && isOnlyAtLiar(log));
   });
 }
 
