@@ -16,13 +16,23 @@ export function browserOf(token: string): string | undefined {
 
 type Rights = Pick<Caller, 'name' | 'role'>;
 
+interface Invited extends Rights {
+  /** Wall clock. */
+  readonly expiresAt: number;
+  /** The same moment on the monotonic clock. */
+  readonly until: number;
+}
+
 /** Links that sign a browser in. Each gives the browser a token of its own, which admins can see and revoke. */
 export class SignIns {
   readonly #tokens: Pick<TokenBook, 'create' | 'find' | 'list' | 'revoke'>;
-  readonly #runtime: Pick<Runtime, 'wall'>;
-  readonly #open = new Map<string, Rights & { readonly expiresAt: number }>();
+  readonly #runtime: Pick<Runtime, 'wall' | 'monotonic'>;
+  readonly #open = new Map<string, Invited>();
 
-  constructor(tokens: Pick<TokenBook, 'create' | 'find' | 'list' | 'revoke'>, runtime: Pick<Runtime, 'wall'>) {
+  constructor(
+    tokens: Pick<TokenBook, 'create' | 'find' | 'list' | 'revoke'>,
+    runtime: Pick<Runtime, 'wall' | 'monotonic'>,
+  ) {
     this.#tokens = tokens;
     this.#runtime = runtime;
   }
@@ -30,10 +40,10 @@ export class SignIns {
   /** Returns a code that works once. */
   invite({ name, role }: Rights): { readonly code: string; readonly expiresAt: number } {
     const now = this.#runtime.wall();
-    for (const [code, { expiresAt }] of this.#open) if (expiresAt <= now) this.#open.delete(code);
+    for (const [code, invited] of this.#open) if (this.#isOver(invited)) this.#open.delete(code);
     const code = randomBytes(32).toString('base64url');
     const expiresAt = Math.round(now + LINK_MS);
-    this.#open.set(code, { name, role, expiresAt });
+    this.#open.set(code, { name, role, expiresAt, until: this.#runtime.monotonic() + LINK_MS });
     return { code, expiresAt };
   }
 
@@ -48,12 +58,17 @@ export class SignIns {
     const invited = this.#open.get(code);
     this.#open.delete(code);
     const now = this.#runtime.wall();
-    if (invited === undefined || invited.expiresAt <= now) return undefined;
+    if (invited === undefined || this.#isOver(invited)) return undefined;
     for (const { name, expiresAt = Number.POSITIVE_INFINITY } of this.#tokens.list()) {
       if (name.startsWith(PREFIX) && expiresAt <= now) await this.#tokens.revoke(name);
     }
     const name = `${PREFIX}${invited.name.replaceAll(/[^\w.@-]/g, '-').slice(0, 40)}-${randomBytes(3).toString('hex')}`;
     const { token } = await this.#tokens.create({ name, role: invited.role, expiresIn: BROWSER_DAYS * DAY_MS });
     return token;
+  }
+
+  /** The wall clock may be set back, and the monotonic one stands still while a machine is suspended. */
+  #isOver({ expiresAt, until }: Invited): boolean {
+    return expiresAt <= this.#runtime.wall() || until <= this.#runtime.monotonic();
   }
 }

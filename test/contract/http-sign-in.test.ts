@@ -163,3 +163,19 @@ test('http / dashboard port / it speaks HTTPS, with a certificate that it keeps 
   await runtime.advance(60_000);
   await waitFor('the new certificate', async () => (await shownAt(port.url)).cert !== before.cert);
 });
+
+for (const [what, passedMs, wallByMs] of [
+  ['the clock is set back', 300_000, -3_600_000],
+  ['the machine was suspended', 0, 300_000],
+] as const) {
+  test(`http / sign-in / a link ends after five minutes, also if ${what}`, async (t) => {
+    const runtime = manualRuntime();
+    const tokens = await TokenBook.open(join(await folder(t), 'tokens.json'), { runtime, learn: () => undefined });
+    const signIns = new SignIns(tokens, runtime);
+    const { code } = signIns.invite({ name: 'ops', role: 'admin' });
+    await runtime.advance(passedMs);
+    const { wall } = runtime;
+    t.mock.method(runtime, 'wall', () => wall() + wallByMs);
+    assert.equal(await signIns.enter(code), undefined);
+  });
+}
