@@ -84,6 +84,11 @@ export const CheckBodySchema = z.object({
   /** Markdown. */
   summary: z.string(),
   url: z.url().optional(),
+  /**
+   * The work behind the check is still owed (in progress; as a status `pending`) or was given up (as a status `error`).
+   * `conclusion` is then `neutral`.
+   */
+  unfinished: z.enum(['pending', 'given-up']).optional(),
 });
 export type CheckBody = z.input<typeof CheckBodySchema>;
 

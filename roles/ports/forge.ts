@@ -6,8 +6,14 @@ import type { Permission } from '../../protocols/permission.ts';
  */
 export interface Forge {
   pullRequest(at: NumberedThing, signal: AbortSignal): Promise<ForgePullRequest>;
-  /** `patch` is absent if the forge omits it (binary or too large). */
-  changedFiles(at: NumberedThing, signal: AbortSignal): Promise<Listed<ChangedFile>>;
+  /**
+   * Returns the files that a pull request changes. With `commits` that is the diff `base...head` of exactly those shas,
+   * whatever the pull request shows by now; it throws rather than return another.
+   */
+  changedFiles(
+    at: NumberedThing & { readonly commits?: CommitRange },
+    signal: AbortSignal,
+  ): Promise<Listed<ChangedFile>>;
   /** Commits of a pull request, oldest first. */
   commits(at: NumberedThing, signal: AbortSignal): Promise<Listed<ForgeCommit>>;
   /** Returns what `head` has and `base` lacks: commits, oldest first, and changed files. */
@@ -45,6 +51,12 @@ export interface Forge {
 export interface Listed<T> {
   readonly items: readonly T[];
   readonly cut: boolean;
+}
+
+/** Two shas, compared from their merge base. */
+export interface CommitRange {
+  readonly base: string;
+  readonly head: string;
 }
 
 export interface Comparison {
@@ -93,6 +105,7 @@ export interface ForgeFile {
   readonly cut: boolean;
 }
 
+/** A file without `patch`, `isBinary` and `isOmitted` has no changed line: it is empty, renamed, or has a new mode. */
 export interface ChangedFile {
   readonly path: string;
   readonly status: 'added' | 'removed' | 'modified' | 'renamed' | 'other';
@@ -101,6 +114,11 @@ export interface ChangedFile {
   /** Unified diff without file headers. */
   readonly patch?: string;
   readonly previousPath?: string;
+  readonly isBinary?: true;
+  /** It has or may have changed lines, and no whole patch could be had. `patch` is absent. */
+  readonly isOmitted?: true;
+  /** The forge did not show this patch, so it may refuse a comment on one of its lines. */
+  readonly isFromGit?: true;
 }
 
 export interface ForgeIssue extends NumberedThing {
