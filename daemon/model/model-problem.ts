@@ -1,5 +1,7 @@
 import { APIConnectionError, APIConnectionTimeoutError, APIError } from 'openai';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { contextOverflowError } from '../../roles/ports/model-provider.ts';
+import { overflowIn } from './context-overflow.ts';
 import { retryAtOf } from './retry-at.ts';
 
 export interface FailedCall {
@@ -16,6 +18,8 @@ export interface FailedCall {
  */
 export function modelFailure(error: unknown, { model, key, now }: FailedCall): MeshError {
   const problem = modelProblem(error, key);
+  const overflow = error instanceof APIError ? overflowIn(JSON.stringify(error.error ?? error.message)) : undefined;
+  if (overflow !== undefined) return contextOverflowError({ model, problem, ...overflow }, error);
   if (isRefusal(error)) return new MeshError('model-refused', { model, problem }, { cause: error });
   const retryAt = error instanceof APIError ? retryAtOf(error.headers, now) : undefined;
   return new MeshError('model-unavailable', { model, problem }, { cause: error, retryAt });

@@ -6,8 +6,9 @@ import {
   handleWhen,
 } from 'cockatiel';
 import { hasCode, MeshError, messageOf } from '../../protocols/errors.ts';
-import type { Completion, ModelCall, ModelProvider } from '../../roles/ports/model-provider.ts';
+import { type Completion, type ModelCall, type ModelProvider, silenceError } from '../../roles/ports/model-provider.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
+import { estimateTokens } from './estimate-tokens.ts';
 import { type ClientOptions, ModelClient } from './model-client.ts';
 import { modelFailure } from './model-problem.ts';
 
@@ -102,7 +103,7 @@ export class OpenAiProvider implements ModelProvider {
       // The complete body is not JSON: the server answered, but not with a completion.
       if (error instanceof SyntaxError) return { reading: { ok: false, problem: 'the response is not JSON' } };
       if (call.signal.aborted) throw unavailable(model, 'the call was ended', undefined, error);
-      if (deadline.aborted) throw unavailable(model, `no answer within ${timeout} ms`, undefined, error);
+      if (deadline.aborted) throw silenceError({ model, tokens: estimateTokens(call, 0) }, timeout);
       throw modelFailure(error, { model, key: apiKey?.reveal(), now: this.#runtime.wall() });
     }
   }

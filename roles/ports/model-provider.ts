@@ -1,3 +1,4 @@
+import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { ToolCall, TurnRequest } from './model.ts';
 
 const EFFORTS = ['low', 'medium', 'high'] as const;
@@ -12,7 +13,7 @@ export interface ModelCall<T = unknown>
   readonly temperature?: number;
   /** How much the model reasons. Default: the provider's. */
   readonly effort?: Effort;
-  /** Longest wait for the answer. Default: the provider's. */
+  /** Longest silence of the server. Only `signal` limits how long the answer takes. Default: the provider's. */
   readonly timeoutMs?: number;
 }
 
@@ -59,8 +60,9 @@ export interface Completion<T> {
 /** A server with models. Keeps no conversation, tracks no cost and does not retry. */
 export interface ModelProvider {
   /**
-   * @throws MeshError `model-unavailable` if no answer came because of the server, the network, a timeout or the
-   * signal; `model-refused` if none will come until somebody changes the key, the account or the request
+   * @throws MeshError `model-unavailable` if no answer came because of the server, the network, silence
+   * (`isSilence`) or the signal; `model-refused` if none will come until somebody changes the key, the account or the
+   * request (`contextOverflowOf`). Either may have cost tokens (`spentTokensOf`).
    */
   complete<T>(call: ModelCall<T>): Promise<Completion<T>>;
   /**
@@ -68,4 +70,56 @@ export interface ModelProvider {
    * asked.
    */
   shutdownDates?(): Promise<ReadonlyMap<string, string>>;
+}
+
+/** A call that failed. */
+export interface CallFailure {
+  readonly model: string;
+  readonly problem: string;
+  /** Reported or estimated usage, if the server had begun to work. */
+  readonly tokens?: TokenCounts | undefined;
+}
+
+export interface ContextOverflow {
+  /** Size of the context, for prompt and answer together; absent if the server does not name it. */
+  readonly contextTokens?: number | undefined;
+}
+
+/** The prompt does not fit the model's context: the server refused it, or dropped a part of it. */
+export function contextOverflowError(failure: CallFailure & ContextOverflow, cause?: unknown): MeshError {
+  const { model, problem, tokens, contextTokens } = failure;
+  const facts = { model, problem, reason: 'context', ...tokens, ...(contextTokens && { contextTokens }) };
+  const fix =
+    'Set the context of the model in model.catalog, give the server a larger one (Ollama: OLLAMA_CONTEXT_LENGTH), or use a larger model.';
+  return new MeshError('model-refused', facts, { cause, fix });
+}
+
+export function contextOverflowOf(error: unknown): ContextOverflow | undefined {
+  if (!hasCode(error, 'model-refused') || error.facts.reason !== 'context') return undefined;
+  const { contextTokens } = error.facts;
+  return typeof contextTokens === 'number' ? { contextTokens } : {};
+}
+
+/** The server took the request and then sent nothing for `timeoutMs`. It may well answer other requests. */
+export function silenceError({ model, tokens }: Omit<CallFailure, 'problem'>, timeoutMs: number): MeshError {
+  const facts = { model, problem: `it sent nothing for ${timeoutMs} ms`, reason: 'silence', ...tokens };
+  const fix =
+    'If the model needs longer, raise model.timeout (for a further provider, its timeout in model.providers). Otherwise check the server.';
+  return new MeshError('model-unavailable', facts, { fix });
+}
+
+export function isSilence(error: unknown): boolean {
+  return hasCode(error, 'model-unavailable') && error.facts.reason === 'silence';
+}
+
+/** Returns what a failed call has used: one that fell silent, broke off, was ended, or lost a part of its prompt. */
+export function spentTokensOf(error: unknown): TokenCounts | undefined {
+  if (!(error instanceof MeshError) || error.facts.promptTokens === undefined) return undefined;
+  const { promptTokens, completionTokens = 0, cachedTokens = 0, cacheWriteTokens } = error.facts;
+  return {
+    promptTokens: Number(promptTokens),
+    completionTokens: Number(completionTokens),
+    cachedTokens: Number(cachedTokens),
+    ...(cacheWriteTokens !== undefined && { cacheWriteTokens: Number(cacheWriteTokens) }),
+  };
 }

@@ -380,7 +380,7 @@ describe('model / openai / a server that misbehaves', () => {
       const server = await start((socket) => void socket.write(sent));
       const error = await failureOf(modelAt(server.url, { timeout: 200 }));
       assert.equal(error.code, 'model-unavailable');
-      assert.match(error.message, /within 200 ms|in time/);
+      assert.match(error.message, /(within|for) 200 ms|in time/);
     });
     it(`model / openai / a call to a server that hangs ${where} ends with its signal`, async () => {
       const server = await start((socket) => void socket.write(sent));
