@@ -25,10 +25,11 @@ export function choiceOf(
 ): ModelChoice {
   const { name, temperature, effort } = model;
   const known = knownModel(name, catalog, CATALOG);
-  const { shutdownDate, successor } = known;
+  const { context, shutdownDate, successor } = known;
   const accepts = (feature: ModelFeature) => known.accepts?.includes(feature) !== false;
   return {
     ...{ provider, model: name, prices: pricesOf(model.prices, known.prices), timeoutMs: timeout },
+    ...(context !== undefined && { context }),
     ...limitsOf(ANSWER_TOKENS, model, known),
     ...(accepts('temperature') && { temperature }),
     ...(effort && accepts('effort') && { effort }),

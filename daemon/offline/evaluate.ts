@@ -39,8 +39,6 @@ const PEER = peerIdOf('12D3KooWEvaLuationEvaLuationEvaLuationEvaLuationEva');
 /** Nothing is stored, so no costs add up and no budget applies. */
 const TABLES = { get: () => undefined, range: async () => [] };
 const METER = { count: () => undefined, observe: () => undefined };
-/** Time limit for one answer. The model's own limit is shorter. */
-const DEADLINE_MS = 300_000;
 
 /** @throws MeshError `general-invalid`, `not-found` for a name without cases */
 export async function evaluateGenerals(options: EvaluationOptions): Promise<readonly EvalView[]> {
@@ -66,7 +64,7 @@ function answering({ name, specialisations }: Manifest, parts: AnswerParts, { no
   const { org, cluster, region } = node;
   const self = { peer: PEER, name: 'evaluation', org, cluster, region, roles: [], generals: [], version: '' };
   const own = { ...parts, journal: journalOf(parts.runtime), tables: TABLES, meter: METER };
-  const handlerOf = agentHandlers({ self, deadlineMs: DEADLINE_MS }, own);
+  const handlerOf = agentHandlers({ self }, own);
   const general = { name, specialisations, concurrency: 1, capacity: 1 };
   const runner = new WorkflowRunner(parts);
   return (event: Parameters<Parameters<typeof evaluate>[1]['answer']>[0]) => {

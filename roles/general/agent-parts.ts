@@ -26,8 +26,6 @@ export type OfflineMode = 'off' | 'findings' | 'all';
 
 export interface AgentOptions {
   readonly self: NodeCard;
-  /** Longest wait for an answer of the model, milliseconds. */
-  readonly deadlineMs: number;
 }
 
 /** Parts that workflows are built from. Each uses what it needs, and works without what is absent. */

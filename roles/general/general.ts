@@ -30,10 +30,6 @@ export interface GeneralOptions {
   /** Generals that this node offers. The list may change: call `offersChanged` then. */
   readonly generals: readonly OfferedGeneral[];
   /**
-   * Longest wait for the model in one execution, milliseconds. Default 120 000. Should exceed the model's own deadline.
-   */
-  readonly modelDeadlineMs?: number;
-  /**
    * How long `stop` waits for running executions, milliseconds. Default 12 000. Of the 25 s for the whole node (W8)
    * servers take 5, executions that are given up 2, and handing on records 4.
    */
@@ -59,7 +55,6 @@ export interface GeneralParts extends AgentParts {
   readonly dispatcher: Dispatcher;
 }
 
-const MODEL_DEADLINE_MS = 120_000;
 const DRAIN_MS = 12_000;
 /** A node that restarted reports its inbox to the owners as soon as connections are up. */
 const FIRST_BEAT_MS = 5_000;
@@ -94,7 +89,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   #cancelOpening: (() => void) | undefined;
 
   constructor(options: GeneralOptions, parts: GeneralParts) {
-    const { self, generals, modelDeadlineMs: deadlineMs = MODEL_DEADLINE_MS } = options;
+    const { self, generals } = options;
     this.#options = options;
     this.#parts = parts;
     this.#inbox = new Inbox({ self: self.peer }, parts);
@@ -114,7 +109,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     this.#breaker = new Breaker(parts.runtime);
     const concurrencyOf = (general: string) => generals.find(({ name }) => name === general)?.concurrency;
     this.#queue = new TaskQueue({ get: concurrencyOf }, () => parts.runtime.monotonic());
-    const handlerOf = agentHandlers({ self, deadlineMs }, parts);
+    const handlerOf = agentHandlers({ self }, parts);
     const runner = new WorkflowRunner(parts);
     this.#executions = new Executions(options, {
       ...parts,

@@ -1,6 +1,14 @@
+import type { ModelClass } from '../../protocols/agent-records.ts';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { Journal } from '../ports/journal.ts';
-import { isOfModel, type Model, type RetiringModel, type TurnReply, type TurnRequest } from '../ports/model.ts';
+import {
+  isContextOverflow,
+  isOfModel,
+  type Model,
+  type RetiringModel,
+  type TurnReply,
+  type TurnRequest,
+} from '../ports/model.ts';
 import type { ModelCache } from '../ports/model-cache.ts';
 import type { ModelProvider } from '../ports/model-provider.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
@@ -8,6 +16,7 @@ import type { Tables } from '../ports/tables.ts';
 import { type Accounts, openAccounts } from './accounts.ts';
 import { AnswerCache } from './answer-cache.ts';
 import type { Budgets } from './budget.ts';
+import { ContextWindows } from './context-windows.ts';
 import { Doubts } from './doubts.ts';
 import { chainAbove, type ModelChoice, type ModelPlan, nameOf } from './model-plan.ts';
 import { askModel, type OneModelParts } from './one-model.ts';
@@ -46,6 +55,7 @@ export class GovernedModel implements Model {
   readonly #parts: OneModelParts & Pick<GovernedModelParts, 'runtime'>;
   readonly #usage: UsageBook;
   readonly #retirements: Retirements;
+  readonly #windows: ContextWindows;
   #problem: string | undefined;
 
   constructor({ plan, budgets }: GovernedModelOptions, parts: GovernedModelParts) {
@@ -55,7 +65,8 @@ export class GovernedModel implements Model {
     this.#usage = usage;
     this.#retirements = new Retirements([...plan.classes.small, ...plan.classes.large], parts);
     void this.#retirements.refresh();
-    const calls = new PaidCalls({ providers: opened(parts, rates), spending, usage, meter });
+    this.#windows = new ContextWindows(runtime);
+    const calls = new PaidCalls({ providers: opened(parts, rates), windows: this.#windows, spending, usage, meter });
     this.#parts = { calls, doubts: new Doubts(runtime), cache: new AnswerCache({ cache, meter }), runtime, meter };
   }
 
@@ -65,6 +76,11 @@ export class GovernedModel implements Model {
 
   get retiring(): readonly RetiringModel[] {
     return this.#retirements.soon;
+  }
+
+  promptTokens(modelClass: ModelClass): number {
+    const choices = [...this.#plan.classes[modelClass], ...chainAbove(modelClass, this.#plan)];
+    return Math.min(...choices.map((choice) => this.#windows.promptTokens(choice)));
   }
 
   /**
@@ -79,8 +95,9 @@ export class GovernedModel implements Model {
       return asked;
     }
     const error = endOf(asked.errors);
-    // A caller that aborts knows why, and a session over its budget does not affect others.
-    if (!request.signal.aborted && !hasCode(error, 'session-over-budget')) this.#problem = error.message;
+    // A caller that aborts knows why, and neither a session over its budget nor a long prompt affects others.
+    const isOwn = request.signal.aborted || hasCode(error, 'session-over-budget') || isContextOverflow(error);
+    if (!isOwn) this.#problem = error.message;
     throw error;
   }
 
@@ -155,9 +172,8 @@ function endOf(errors: readonly MeshError[]): MeshError {
   const away = errors.filter((error) => hasCode(error, 'model-unavailable'));
   const [only] = errors;
   if (away.length === 0 && only !== undefined) {
-    return (
-      FIRST.map((code) => errors.find((error) => hasCode(error, code))).find((error) => error !== undefined) ?? only
-    );
+    const ranked = FIRST.flatMap((code) => errors.filter((error) => hasCode(error, code)));
+    return errors.find(isContextOverflow) ?? ranked[0] ?? only;
   }
   if (errors.length === 1 && only !== undefined) return only;
   const problem = errors.map(({ message }) => message).join('; ') || 'none is configured for this class';

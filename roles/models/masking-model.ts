@@ -1,3 +1,4 @@
+import type { ModelClass } from '../../protocols/agent-records.ts';
 import { type Redact, redactJsonText } from '../policy/redact.ts';
 import type { Message, Model, TurnReply, TurnRequest } from '../ports/model.ts';
 
@@ -13,6 +14,10 @@ export class MaskingModel implements Model {
 
   get problem(): string | undefined {
     return this.#model.problem;
+  }
+
+  promptTokens(modelClass: ModelClass): number {
+    return this.#model.promptTokens?.(modelClass) ?? Number.POSITIVE_INFINITY;
   }
 
   turn<T>(request: TurnRequest<T>): Promise<TurnReply<T>> {

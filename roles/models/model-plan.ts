@@ -8,6 +8,8 @@ export interface ModelChoice {
   readonly provider: string;
   readonly model: string;
   readonly prices: Prices;
+  /** Most tokens of prompt and answer together. Absent: unknown. */
+  readonly context?: number;
   /** Most tokens of one answer, including reasoning. */
   readonly maxTokens: number;
   /** Limit for a second try if an answer did not fit into `maxTokens`. Default: there is no second try. */

@@ -1,8 +1,9 @@
 import type { ModelClass } from '../../protocols/agent-records.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import type { Message, TurnRequest } from '../ports/model.ts';
+import { isContextOverflow, type Message, type TurnRequest } from '../ports/model.ts';
 import type { Completion, ModelProvider, TokenCounts } from '../ports/model-provider.ts';
 import type { Meter } from '../ports/runtime.ts';
+import type { ContextWindows } from './context-windows.ts';
 import { type Asked, costAtMost, costOf, tokensOf } from './cost.ts';
 import { schemaOf } from './form-schema.ts';
 import { type ModelChoice, nameOf } from './model-plan.ts';
@@ -20,6 +21,7 @@ interface OpenProvider {
 export interface PaidCallsParts {
   /** By name. */
   readonly providers: ReadonlyMap<string, OpenProvider>;
+  readonly windows: ContextWindows;
   readonly spending: Spending;
   readonly usage: UsageBook;
   readonly meter: Meter;
@@ -54,7 +56,21 @@ export class PaidCalls {
    * of the signal
    */
   async call<T>(asked: Paid<T>): Promise<Completion<T>> {
-    const paid = { ...asked, choice: fitSession(asked) };
+    const { windows } = this.#parts;
+    const { promptTokens } = tokensOf(askedOf(asked.request), '');
+    const fitting = { ...asked.choice, maxTokens: windows.answerTokens(asked.choice, promptTokens) };
+    const choice = fitSession({ ...asked, choice: fitting }, promptTokens);
+    try {
+      return await this.#pay({ ...asked, choice });
+    } catch (error) {
+      if (!isContextOverflow(error)) throw error;
+      const contextTokens = Number(error.facts.contextTokens) || undefined;
+      if (!windows.refused(asked.choice, { promptTokens, maxTokens: choice.maxTokens, contextTokens })) throw error;
+      return this.call(asked);
+    }
+  }
+
+  async #pay<T>(paid: Paid<T>): Promise<Completion<T>> {
     const { choice, request } = paid;
     const most = costAtMost(askedOf(request), choice);
     const reservation = await this.#parts.spending.reserve(request.spender, most, request.signal);
@@ -121,13 +137,12 @@ const LEAST_ANSWER = 2_048;
  * Limits an answer to what is left of the session. Repairs, second opinions and fallbacks count like other calls. The
  * prompt is estimated, because its upper bound is several times too high and would end most work halfway.
  */
-function fitSession<T>({ choice, request, tally }: Paid<T>): ModelChoice {
+function fitSession<T>({ choice, request, tally }: Paid<T>, prompt: number): ModelChoice {
   const { session, spender } = request;
   if (session === undefined) return choice;
   const { limit } = session;
   const { promptTokens, completionTokens } = tally.usage;
   const used = session.used + promptTokens + completionTokens;
-  const prompt = tokensOf(askedOf(request), '').promptTokens;
   const maxTokens = Math.min(choice.maxTokens, Math.max(LEAST_ANSWER, limit - used - prompt));
   const wanted = prompt + maxTokens;
   if (used + wanted <= limit) return { ...choice, maxTokens };

@@ -116,6 +116,11 @@ export interface Model {
    * `session-over-budget` before a call that would exceed a limit
    */
   turn<T>(request: TurnRequest<T>): Promise<TurnReply<T>>;
+  /**
+   * Returns the most tokens that a prompt of the class may have, tools and form included, at three bytes a token. Holds
+   * for every model that may answer it, and shrinks after `isContextOverflow`. Absent or infinite: no known limit.
+   */
+  promptTokens?(modelClass: ModelClass): number;
   /** Why the last turn failed, for people; absent while the model works. */
   readonly problem?: string | undefined;
   /** Configured models that have shut down or will do so soon. */
@@ -136,6 +141,11 @@ export interface RetiringModel {
  */
 export function isOfModel(error: unknown): error is MeshError {
   return MODEL_FAILURES.some((code) => hasCode(error, code));
+}
+
+/** True if a server refused the prompt as too long. `promptTokens` has shrunk, and a shorter prompt may succeed. */
+export function isContextOverflow(error: unknown): error is MeshError<'model-refused'> {
+  return hasCode(error, 'model-refused') && error.facts.reason === 'context';
 }
 
 const MODEL_FAILURES = [

@@ -12,9 +12,9 @@ type Parts = Pick<AgentParts, 'model' | 'templates' | 'runtime'> & Partial<Agent
 /**
  * Returns a general's answer to an event that a caller on a connection waits for: without records and without effects.
  */
-export function oneAnswer(context: TaskContext, parts: Parts, deadlineMs = 60_000): Promise<Analysis> {
+export function oneAnswer(context: TaskContext, parts: Parts): Promise<Analysis> {
   const journal = new MemoryJournal();
   const whole = { journal, tables: journal.tables, meter: countingMeter(), ...parts };
-  const handler = agentHandlers({ self: cardOf('node'), deadlineMs }, whole)(context.general.name);
+  const handler = agentHandlers({ self: cardOf('node') }, whole)(context.general.name);
   return handler(new WorkflowRunner(parts), context);
 }

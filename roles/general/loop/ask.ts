@@ -26,7 +26,7 @@ export interface Turn {
  * @throws MeshError `model-unavailable`, `model-refused`, `model-nonsense`, `budget-exceeded`, `session-over-budget`
  */
 export async function ask(transcript: Transcript, step: StepContext, model: Model): Promise<Turn> {
-  const { task, manifest, options, parts } = step;
+  const { task, manifest, parts } = step;
   const { runtime } = parts;
   const messages = [...(await promptsOf(transcript, step)), ...transcript.messages];
   const verdict = verdictOn(transcript, messages, manifest.budget, runtime.wall());
@@ -43,7 +43,7 @@ export async function ask(transcript: Transcript, step: StepContext, model: Mode
     spender: spenderOf(task),
     session: sessionTokens(manifest.budget, transcript.usage),
   };
-  const limits = { ms: Math.max(1, Math.min(options.deadlineMs, left)), signal: task.signal, late: unavailable };
+  const limits = { ms: Math.max(1, left), signal: task.signal, late: unavailable };
   let reply: TurnReply<Answer>;
   try {
     reply = await endedBy((signal) => model.turn({ ...question, signal }), limits, runtime);

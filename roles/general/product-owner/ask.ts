@@ -49,7 +49,7 @@ export async function analyse(question: Question, options: AgentOptions, parts: 
 
 async function askModel(
   question: Question,
-  { self, deadlineMs }: AgentOptions,
+  { self }: AgentOptions,
   parts: AgentParts & { readonly model: Model },
 ): Promise<Asked> {
   const { context } = question;
@@ -76,7 +76,7 @@ async function askModel(
         session: sessionTokens(manifest.budget, NO_USAGE),
         signal: ended,
       }),
-    { ms: Math.min(deadlineMs, seconds * 1_000), signal, late },
+    { ms: seconds * 1_000, signal, late },
     parts.runtime,
   );
   if (reply.value === undefined) {

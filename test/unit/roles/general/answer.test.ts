@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
+import { manifestOf } from '../../../../roles/general/manifests.ts';
 import { fitAnswer } from '../../../../roles/policy/fit-answer.ts';
 import type { Model } from '../../../../roles/ports/model.ts';
 import type { Templates } from '../../../../roles/ports/templates.ts';
@@ -11,13 +12,14 @@ import { ANSWER, ScriptedModel, type Turn } from '../../../fakes/scripted-model.
 
 const templates: Templates = { render: (name) => `rendered ${name}` };
 const general = { name: 'security-general', specialisations: ['security'], concurrency: 1, capacity: 1 };
+const budgetMs = manifestOf(general, undefined).budget.seconds * 1_000;
 const event = pullRequestEvent();
 
 function engineWith(model: Model | undefined, over: { templates?: Templates } = {}) {
   const runtime = manualRuntime();
   const leaving = new AbortController();
   const context = { general, event, signal: leaving.signal };
-  return { runtime, leaving, analyse: () => oneAnswer(context, { model, templates, runtime, ...over }, 1_000) };
+  return { runtime, leaving, analyse: () => oneAnswer(context, { model, templates, runtime, ...over }) };
 }
 
 test('general / answer / without a model, rules answer and say so', async () => {
@@ -70,12 +72,12 @@ for (const failure of FAILURES) {
 }
 
 for (const turn of ['hang', 'hang deaf'] satisfies Turn[]) {
-  test(`general / answer / a model that does ${turn} is given up after the deadline`, async () => {
+  test(`general / answer / a model that does ${turn} is given up when the time of its general is over`, async () => {
     const { analyse, runtime } = engineWith(new ScriptedModel(turn));
     const analysis = analyse();
-    await runtime.advance(1_000);
+    await runtime.advance(budgetMs);
     assert.equal((await analysis).engine, 'offline-rules');
-    assert.match((await analysis).degraded ?? '', /no answer within 1000 ms/);
+    assert.match((await analysis).degraded ?? '', new RegExp(`no answer within ${budgetMs} ms`));
   });
 
   test(`general / answer / a model that does ${turn} does not delay a node that leaves`, async () => {

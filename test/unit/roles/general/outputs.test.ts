@@ -81,7 +81,7 @@ async function shown({
   const usage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
   const analysis: Analysis = { answer: { ...ANSWER, ...answer }, engine, usage };
   const reviewing = isReview(event) ? { head: 'b'.repeat(40), earlier: [...earlier], news: '' } : undefined;
-  return planOf(analysis, stepContext(context, { self: cardOf('node'), deadlineMs: 1 }, parts), reviewing);
+  return planOf(analysis, stepContext(context, { self: cardOf('node') }, parts), reviewing);
 }
 
 const HIGH = { severity: 'high', title: 'A hole', detail: 'Here.', where: 'src/page.ts' } as const;

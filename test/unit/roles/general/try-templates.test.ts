@@ -48,7 +48,7 @@ test('generals / trial / templates of the developer are tried with their real va
     },
     state: begun({ number: 7, title: 'Count', body: '', textHash: 'a' }, 'main'),
   };
-  await askModel(question, context, { self, deadlineMs: 1_000 }, parts);
+  await askModel(question, context, { self }, parts);
   assert.deepEqual(own(), [...(OWN_NAMES['developer-general'] ?? [])].sort());
 });
 
@@ -56,6 +56,6 @@ test('generals / trial / templates of the product owner are tried with their rea
   const { parts, own } = listening();
   const { self, context } = sceneOf('product-owner-general');
   const reading = (await readIssue(context, undefined)) ?? assert.fail('the event is about no issue');
-  await analyse({ context, reading, known: undefined }, { self, deadlineMs: 1_000 }, parts).catch(() => undefined);
+  await analyse({ context, reading, known: undefined }, { self }, parts).catch(() => undefined);
   assert.deepEqual(own(), [...(OWN_NAMES['product-owner-general'] ?? [])].sort());
 });

@@ -60,7 +60,7 @@ async function asked(spent: number, { own = {} as Customisation, templates = loa
     manifests: new Map([[NAME, manifest]]),
   };
   const work = { general, event: issueEvent(), signal: new AbortController().signal };
-  const asking = askModel(question, work, { self, deadlineMs: 1_000 }, parts);
+  const asking = askModel(question, work, { self }, parts);
   return { asking, requests: model.requests };
 }
 

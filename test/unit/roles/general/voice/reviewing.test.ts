@@ -62,7 +62,7 @@ async function begin({
   const general = { name: 'security-general', specialisations: [], concurrency: 1, capacity: 1 };
   const assignment = { eventId: event.id, slot: reviewOf('security', []).slot, attempt: 1, isRepeat: false };
   const context = { general, event, assignment, signal: new AbortController().signal };
-  const step = stepContext(context, { self: node.card, deadlineMs: 1 }, parts);
+  const step = stepContext(context, { self: node.card }, parts);
   return { step, ...(await beginReviewing(step)) };
 }
 

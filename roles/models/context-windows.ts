@@ -1,0 +1,89 @@
+import type { Runtime } from '../ports/runtime.ts';
+import { type ModelChoice, nameOf } from './model-plan.ts';
+
+/** Assumed for a model that no catalog knows. Few hosted models have less, and a refusal corrects it. */
+export const DEFAULT_CONTEXT_TOKENS = 32_768;
+/** Share of a context that is reserved for the answer at most. */
+const ANSWER_SHARE = 0.25;
+/** Prompts are only estimated, and servers add a template. */
+const ESTIMATE_MARGIN = 1.1;
+/** After a refusal, prompts are at most this share of the refused one. */
+const SHRINK_TO = 0.7;
+/** A server may be restarted with a larger context. */
+const REMEMBER_MS = 3_600_000;
+
+/** A request that a server refused as too long. */
+export interface RefusedRequest {
+  /** Estimated. */
+  readonly promptTokens: number;
+  readonly maxTokens: number;
+  /** The limit that the server named, if it did. */
+  readonly contextTokens: number | undefined;
+}
+
+interface LearnedLimit {
+  readonly context: number;
+  readonly prompt: number;
+  /** Monotonic milliseconds. */
+  readonly until: number;
+}
+
+/** Divides each model's context between prompt and answer, and learns from refusals that it is smaller. */
+export class ContextWindows {
+  readonly #runtime: Pick<Runtime, 'monotonic'>;
+  readonly #learned = new Map<string, LearnedLimit>();
+
+  constructor(runtime: Pick<Runtime, 'monotonic'>) {
+    this.#runtime = runtime;
+  }
+
+  /** Returns the most tokens of a prompt. */
+  promptTokens(choice: ModelChoice): number {
+    const context = this.#contextOf(choice) ?? DEFAULT_CONTEXT_TOKENS;
+    const fitting = Math.floor((context - answerRoom(choice, context)) / ESTIMATE_MARGIN);
+    return Math.max(1, Math.min(fitting, this.#learnedOf(choice)?.prompt ?? fitting));
+  }
+
+  /** Returns the answer limit that fits beside a prompt: many servers refuse a request whose limit does not. */
+  answerTokens(choice: ModelChoice, promptTokens: number): number {
+    const context = this.#contextOf(choice);
+    if (context === undefined) return choice.maxTokens;
+    const free = context - Math.ceil(promptTokens * ESTIMATE_MARGIN);
+    return Math.min(choice.maxTokens, Math.max(free, answerRoom(choice, context)));
+  }
+
+  /** Learns from a refusal. Returns true if the same prompt may fit with a lower answer limit. */
+  refused(choice: ModelChoice, { promptTokens, maxTokens, contextTokens }: RefusedRequest): boolean {
+    const guess = Math.floor((promptTokens + maxTokens) * SHRINK_TO);
+    this.#learn(choice, { context: contextTokens ?? guess });
+    if (promptTokens <= this.promptTokens(choice) && this.answerTokens(choice, promptTokens) < maxTokens) return true;
+    // The prompt has more tokens than estimated if the named limit does not explain the refusal.
+    const isExplained = contextTokens !== undefined && promptTokens * SHRINK_TO >= this.promptTokens(choice);
+    if (!isExplained) this.#learn(choice, { prompt: Math.floor(promptTokens * SHRINK_TO) });
+    return false;
+  }
+
+  #learn(choice: ModelChoice, limits: { readonly context?: number; readonly prompt?: number }): void {
+    const { context = Number.POSITIVE_INFINITY, prompt = Number.POSITIVE_INFINITY } = limits;
+    const before = this.#learnedOf(choice);
+    this.#learned.set(nameOf(choice), {
+      context: Math.min(context, before?.context ?? context),
+      prompt: Math.min(prompt, before?.prompt ?? prompt),
+      until: this.#runtime.monotonic() + REMEMBER_MS,
+    });
+  }
+
+  #contextOf(choice: ModelChoice): number | undefined {
+    const learned = this.#learnedOf(choice)?.context;
+    return learned === undefined ? choice.context : Math.min(learned, choice.context ?? learned);
+  }
+
+  #learnedOf(choice: ModelChoice): LearnedLimit | undefined {
+    const learned = this.#learned.get(nameOf(choice));
+    return learned !== undefined && this.#runtime.monotonic() < learned.until ? learned : undefined;
+  }
+}
+
+function answerRoom({ maxTokens, mostTokens = maxTokens }: ModelChoice, context: number): number {
+  return Math.max(1, Math.min(mostTokens, Math.floor(context * ANSWER_SHARE)));
+}
