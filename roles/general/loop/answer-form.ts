@@ -4,7 +4,7 @@ import type { Manifest } from '../../../protocols/manifest.ts';
 import { type Answer, AnswerSchema } from '../../../protocols/result.ts';
 import type { Form } from '../../ports/model.ts';
 
-const PLAIN = AnswerSchema.omit({ labels: true, data: true, settled: true });
+const PLAIN = AnswerSchema.omit({ labels: true, data: true, settled: true, omitted: true });
 /** Servers that do not enforce the schema let the model omit an empty list. */
 const Settled = z.preprocess((ids) => ids ?? [], z.array(z.string()));
 /**
