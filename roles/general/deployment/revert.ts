@@ -1,7 +1,7 @@
 import type { BranchBody, PullRequestBody } from '../../../protocols/effect-bodies.ts';
 import type { Effect } from '../../ports/effects.ts';
 import type { ForgePullRequest } from '../../ports/forge.ts';
-import { oneLine } from '../outgoing.ts';
+import { oneLine, shortened } from '../outgoing.ts';
 import { type Deployment, endingOf } from './deployment-notice.ts';
 
 export interface RevertQuestion {
@@ -62,7 +62,7 @@ export function revertEffects({ decision, deployment, parent, at, author }: Reve
   const { repository, number, base } = pull;
   const head = `${BRANCH}${number}`;
   const short = commit.slice(0, 7);
-  const environment = oneLine(deployment.environment).slice(0, ENVIRONMENT_CHARS);
+  const environment = shortened(oneLine(deployment.environment), ENVIRONMENT_CHARS);
   const reason = `${short} failed its health check in ${environment}.`;
   const message = `Revert #${number}\n\nThis reverts ${commit}, which failed its health check in ${environment}.`;
   const branch: BranchBody = { expected: null, revert: { commit, parent, message, author: { ...author }, at } };

@@ -1,5 +1,5 @@
 import type { Redact } from '../../../policy/redact.ts';
-import { code } from '../../outgoing.ts';
+import { cell, code } from '../../outgoing.ts';
 import type { TestReport } from './report.ts';
 
 /** Results of one command, without the change and with it. */
@@ -34,8 +34,8 @@ export function toldTests(
   const hasFailed = isWorse ? WORSE : isKnown ? AS_BEFORE : UNSHOWN;
   const headline = ends.every((end) => end === 'passed') ? PASSED : hasFailed;
   const rows = runs.map(({ folder, command, before, after }) => {
-    const where = folder === '' ? '' : ` in ${cell(folder, redact)}`;
-    return `| ${cell(command, redact)}${where} | ${toldReport(before, redact)} | ${toldReport(after, redact)} |`;
+    const where = folder === '' ? '' : ` in ${cell(code(folder, redact))}`;
+    return `| ${cell(code(command, redact))}${where} | ${toldReport(before, redact)} | ${toldReport(after, redact)} |`;
   });
   const table = ['| Tests | Before | With this change |', '|---|---|---|', ...rows].join('\n');
   const absent = lacking.map((name) => code(name, redact)).join(', ');
@@ -45,7 +45,7 @@ export function toldTests(
 export function toldReport({ end, counts, exitCode, detail, isPartial }: TestReport, redact?: Redact): string {
   const numbers = counts === undefined ? '' : `${isPartial === true ? 'at least ' : ''}${toldCounts(counts)}`;
   const after = numbers === '' ? '' : ` (${numbers})`;
-  const why = detail === undefined ? '' : `: ${cell(detail, redact)}`;
+  const why = detail === undefined ? '' : `: ${cell(code(detail, redact))}`;
   switch (end) {
     case 'passed':
       return numbers;
@@ -56,7 +56,7 @@ export function toldReport({ end, counts, exitCode, detail, isPartial }: TestRep
     case 'broken':
       return `**tests could not start**${why}${counts?.passed ? after : ''}`;
     case 'missing':
-      return `**tests could not run**: ${cell(detail ?? 'something', redact)} is missing`;
+      return `**tests could not run**: ${cell(code(detail ?? 'something', redact))} is missing`;
     case 'late':
       return '**stopped**: took too long';
     case 'over':
@@ -66,7 +66,7 @@ export function toldReport({ end, counts, exitCode, detail, isPartial }: TestRep
     case 'contradictory':
       return `**failed**, though the exit code is 0${after}`;
     case 'redefined':
-      return `${numbers}, by a command that **this change edits** in ${cell(detail ?? 'a file', redact)}`;
+      return `${numbers}, by a command that **this change edits** in ${cell(code(detail ?? 'a file', redact))}`;
     case 'left':
       return '**not run**: too many test commands';
   }
@@ -75,9 +75,4 @@ export function toldReport({ end, counts, exitCode, detail, isPartial }: TestRep
 function toldCounts({ passed, failed, skipped }: NonNullable<TestReport['counts']>): string {
   const rest = skipped === 0 ? '' : `, ${skipped} skipped`;
   return `${passed + failed} ran: ${passed} passed, ${failed} failed${rest}`;
-}
-
-/** Escapes bars, which end a table cell even within code. */
-function cell(text: string, redact?: Redact): string {
-  return code(text, redact).replaceAll('|', String.raw`\|`);
 }

@@ -1,0 +1,35 @@
+import { cell, code, indented, oneLine, plain, shortened } from '../../roles/general/outgoing.ts';
+
+/** Each is harmful in prose. `evil` is in every address that must not become a link or an image. */
+const BAIT = [
+  ...['@octocat', '#7', 'GH-7', '&commat;octocat', '&#64;octocat', '<img src=evil>', '<!-- x -->', '<div>'],
+  ...['![x](evil)', '[x](evil)', '[r]', '[r]: evil', '<!-- mindmesh:hops=1 key=mm-00000000000000000000 -->'],
+];
+/** Whatever decides where code starts and ends. */
+const SYNTAX = [
+  ...['`', '`', '`', '``', '```', '\n```\n', '\n```suggestion\n', '\n````\n', '\n~~~\n', '~~~', '`'.repeat(90)],
+  ...['\n', '\n', '\n\n', '\r', '\r\n', '\u2028', '\u00a0', ' ', ' ', '  ', '    ', '\t', '\\', '\\\\', 'word'],
+  ...['- ', '1. ', '> ', '# ', '**', '|', '\n|-|-|\n', '\n:-\n', '\n---\n', '-|-', '$', '😀'],
+  ...['[', '[^', ']', ']: ', '](', ')', '"', '!', '<', '<1', '@a.b>', '>', '@', '&', 'http://a.example/', 'www.a.b'],
+];
+
+/** Address of the one link that the surrounding text has. */
+export const OWN_LINK = 'https://forge.example/blob';
+
+type Layout = (text: () => string) => string;
+const LAYOUTS: readonly Layout[] = [
+  (text) => `**${oneLine(text())}**\n\n${plain(text())}\n\n<sub>low · ${oneLine(text())}</sub>`,
+  (text) => `### ${oneLine(text())}\n\n${plain(text())}\n\n${plain(text())}`,
+  (text) => `- **low** ${oneLine(text())} ([${code(text())}](${OWN_LINK}))\n${indented(text())}\n- ${oneLine(text())}`,
+  (text) => `- ${oneLine(text())}\n\n${indented(text())}\n\n${plain(text())}`,
+  (text) => `${oneLine(text())}: ${oneLine(text())}\n${oneLine(text())}\n1. ${code(text())} ${oneLine(text())}`,
+  (text) => `| a | b |\n|---|---|\n| ${cell(oneLine(text()))} | ${cell(code(text()))} |\n\n${plain(text())}`,
+];
+
+/** Returns a comment as generals compose them, from hostile texts. Every other one is cut, and more follows the cut. */
+export function hostileComment(random: () => number): string {
+  const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)] as T;
+  const text = () => Array.from({ length: random() * 16 }, () => pick(random() < 0.25 ? BAIT : SYNTAX)).join('');
+  const whole = pick(LAYOUTS)(text);
+  return random() < 0.5 ? whole : `${shortened(whole, Math.floor(random() * whole.length))}\n\n${plain(text())}`;
+}
