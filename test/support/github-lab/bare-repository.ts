@@ -57,6 +57,9 @@ export class BareRepository {
   async create(files: Files, person: Person): Promise<void> {
     await git(this.dir, ['init', '--quiet', '--bare', `--initial-branch=${DEFAULT_BRANCH}`, this.dir]);
     await this.git(['config', 'http.receivepack', 'true']);
+    // GitHub serves partial clones, and any commit by its sha, also one that no branch has any more.
+    await this.git(['config', 'uploadpack.allowFilter', 'true']);
+    await this.git(['config', 'uploadpack.allowAnySHA1InWant', 'true']);
     await this.commit({ branch: DEFAULT_BRANCH, files, message: 'Initial commit', person });
   }
 
@@ -162,17 +165,19 @@ export class BareRepository {
     message: string;
     person: Person;
     from?: string;
+    /** The parent in place of the branch's tip, as for a forced push. */
+    onto?: string;
     at?: number;
   }): Promise<string> {
     const { branch, files, message, person, from = DEFAULT_BRANCH, at = Date.now() } = of;
-    const parent = (await this.tip(branch)) ?? (await this.commitOf(from));
+    const parent = of.onto ?? (await this.tip(branch)) ?? (await this.commitOf(from));
     const who = `${person.name} <${person.email}> ${Math.floor(at / 1000)} +0000`;
     const parts = [`commit refs/heads/${branch}\n`, `author ${who}\ncommitter ${who}\n`, data(message)];
     if (parent !== undefined) parts.push(`from ${parent}\n`);
     for (const [path, text] of Object.entries(files)) {
       parts.push(text === null ? `D ${path}\n` : `M 100644 inline ${path}\n${data(text)}`);
     }
-    await this.git(['fast-import', '--quiet', '--date-format=raw'], { input: parts.join('') });
+    await this.git(['fast-import', '--quiet', '--force', '--date-format=raw'], { input: parts.join('') });
     return this.text(['rev-parse', `refs/heads/${branch}`]);
   }
 }

@@ -50,7 +50,10 @@ export class CheckRuns {
       'POST /repos/{owner}/{repo}/check-runs': (ask) => this.#create(ask),
       [`PATCH ${one}`]: async (ask) => {
         const by = appAccountOf(ask);
-        const answer = this.#shown(await ask.pass());
+        // GitHub accepts the request, but a completed run stays completed.
+        const { json: old } = await this.#lab.emulate(by, 'GET', ask.url.pathname);
+        const isCompleted = isJson(old) && old.status === 'completed';
+        const answer = this.#shown(await ask.pass(isCompleted ? { ...ask.body, status: 'completed' } : ask.body));
         if (isJson(answer.json) && answer.json.status === 'completed')
           this.#tellSuite(ask.repository, textOf(answer.json.head_sha), by);
         return answer;

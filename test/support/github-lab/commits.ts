@@ -1,15 +1,15 @@
 import type { BareRepository } from './bare-repository.ts';
-import { changedFiles } from './diffs.ts';
+import { changedFiles, type DiffFaults, MAX_COMPARED_FILES } from './diffs.ts';
 import { readCommit } from './git-objects.ts';
 import type { LabParts } from './proxy.ts';
-import { LabProblem, ok, paged, type Routes } from './router.ts';
+import { type Answer, type Ask, LabProblem, ok, paged, type Routes } from './router.ts';
 import type { CompareShape } from './shapes.ts';
 
 /**
  * Gap: commits, comparisons and files come from the bare repository.
  * https://docs.github.com/rest/commits/commits · https://docs.github.com/rest/repos/contents
  */
-export function commitRoutes({ url, repository }: LabParts): Routes {
+export function commitRoutes({ url, repository, diffs }: LabParts): Routes {
   return {
     'GET /repos/{owner}/{repo}/commits': async (ask) => {
       const of = repository(ask.repository);
@@ -23,7 +23,9 @@ export function commitRoutes({ url, repository }: LabParts): Routes {
     'GET /repos/{owner}/{repo}/compare/{basehead}': async (ask) => {
       const of = repository(ask.repository);
       const [base = '', head = ''] = (ask.params.basehead ?? '').split('...');
-      return ok(await compare(of, url, await known(of, base), await known(of, head)));
+      if (diffs.isComparisonMissing) throw new LabProblem(404, 'Not Found');
+      diffs.refuseIfSlow('Comparison');
+      return compare(ask, { of, url, diffs }, await known(of, base), await known(of, head));
     },
     'GET /repos/{owner}/{repo}/commits/{ref}': async (ask) => {
       const of = repository(ask.repository);
@@ -62,16 +64,26 @@ export async function listedCommit(of: BareRepository, url: string, sha: string)
   };
 }
 
-async function compare(of: BareRepository, url: string, base: string, head: string): Promise<CompareShape> {
+/** Commits come page by page, or the last 250 at once; only the first page has files. */
+async function compare(
+  { url: { searchParams: query } }: Ask,
+  { of, url, diffs }: { of: BareRepository; url: string; diffs: DiffFaults },
+  base: string,
+  head: string,
+): Promise<Answer> {
   const merge = await of.mergeBase(base, head);
   if (merge === undefined) throw new LabProblem(404, 'No common ancestor between them.');
   const ahead = await of.commitsBetween(base, head);
   const behind = (await of.commitsBetween(head, base)).length;
   const status = ahead.length === 0 ? (behind === 0 ? 'identical' : 'behind') : behind === 0 ? 'ahead' : 'diverged';
-  const commits = await Promise.all(ahead.map((sha) => listedCommit(of, url, sha)));
+  const [size, page] = [Math.min(100, Number(query.get('per_page') ?? 100)), Number(query.get('page') ?? 1)];
+  const isPaged = query.has('per_page') || query.has('page');
+  const shown = isPaged ? ahead.slice((page - 1) * size, page * size) : ahead.slice(-250);
+  const commits = await Promise.all(shown.map((sha) => listedCommit(of, url, sha)));
   const more = { merge_base_commit: await listedCommit(of, url, merge), commits };
   const counts = { status, ahead_by: ahead.length, behind_by: behind, total_commits: ahead.length } as const;
-  return { ...more, ...counts, files: await changedFiles(of, url, merge, head) };
+  const files = diffs.apply((await changedFiles(of, url, merge, head)).slice(0, MAX_COMPARED_FILES));
+  return ok({ ...more, ...counts, ...(page === 1 && { files }) } satisfies CompareShape);
 }
 
 async function contents(of: BareRepository, url: string, commit: string, path: string) {

@@ -1,4 +1,5 @@
 import type { BareRepository } from './bare-repository.ts';
+import { LabProblem } from './router.ts';
 import type { DiffEntry } from './shapes.ts';
 
 const STATUS: Readonly<Record<string, DiffEntry['status']>> = {
@@ -13,36 +14,79 @@ const STATUS: Readonly<Record<string, DiffEntry['status']>> = {
  * Larger diffs of a single file are not shown:
  * https://docs.github.com/repositories/creating-and-managing-repositories/repository-limits
  */
-const PATCH_BYTES = 1_000_000;
+const PATCH_BYTES = 500_000;
 const PATCH_LINES = 20_000;
+/** Observed at GitHub: the lines of a still larger diff are not even counted. */
+const COUNTED_BYTES = 1_000_000;
 /** https://docs.github.com/rest/pulls/pulls#list-pull-requests-files */
-const MOST_FILES = 3_000;
+export const MAX_PULL_FILES = 3_000;
+/** https://docs.github.com/rest/commits/commits#compare-two-commits */
+export const MAX_COMPARED_FILES = 300;
+
+/** What GitHub does to diffs only now and then; a test switches it on. */
+export class DiffFaults {
+  /** Path → what becomes of its patch. `uncounted`: omitted, with 0 additions and 0 deletions, like a binary. */
+  readonly patches = new Map<string, 'omitted' | 'uncounted' | 'cut'>();
+  /** Comparisons and the files of pull requests answer 422. */
+  isTooSlow = false;
+  /** Comparisons answer 404, as for a commit that the API does not know yet. */
+  isComparisonMissing = false;
+
+  reset(): void {
+    this.patches.clear();
+    this.isTooSlow = false;
+    this.isComparisonMissing = false;
+  }
+
+  /** @throws LabProblem 422 */
+  refuseIfSlow(resource: 'PullRequest' | 'Comparison'): void {
+    if (!this.isTooSlow) return;
+    const errors = [{ resource, field: 'diff', code: 'not_available' }];
+    throw new LabProblem(422, 'Server Error: Sorry, this diff is taking too long to generate.', errors);
+  }
+
+  apply(files: readonly DiffEntry[]): DiffEntry[] {
+    return files.map((file) => {
+      const { patch = '', ...without } = file;
+      const fault = this.patches.get(file.filename);
+      if (fault === 'cut') return { ...without, patch: patch.slice(0, patch.length / 2) };
+      if (fault === 'uncounted') return { ...without, additions: 0, deletions: 0, changes: 0 };
+      return fault === 'omitted' ? without : file;
+    });
+  }
+}
 
 /** Returns the changes between two commits as GitHub lists them: without patches for binary and very large files. */
 export async function changedFiles(of: BareRepository, url: string, base: string, head: string): Promise<DiffEntry[]> {
   const options = ['--find-renames', '--no-color', '--no-ext-diff', base, head];
   const raw = (await of.git(['diff', '--raw', '--no-abbrev', '-z', ...options])).toString().split('\0');
   const counts = countsOf((await of.git(['diff', '--numstat', '-z', ...options])).toString().split('\0'));
-  const patches = (await of.git(['diff', ...options])).toString().split(/^(?=diff --git )/m);
+  const patches = (await of.git(['diff', ...options])).toString().split(/(?<=\n)(?=diff --git )/);
   const files: DiffEntry[] = [];
-  for (let i = 0; i + 1 < raw.length && files.length < MOST_FILES; ) {
-    const [, , , sha = '', letter = ''] = (raw[i++] ?? '').split(' ');
+  for (let i = 0, part = 0; i + 1 < raw.length; ) {
+    const [, , oldSha = '', sha = '', letter = ''] = (raw[i++] ?? '').split(' ');
     const status = STATUS[letter[0] ?? ''] ?? 'changed';
     const isMoved = status === 'renamed' || status === 'copied';
     const previous = isMoved ? raw[i++] : undefined;
     const filename = raw[i++] ?? '';
-    const [additions = 0, deletions = 0] = counts.get(filename) ?? [];
-    const patch = patchOf(patches[files.length] ?? '');
+    // Git shows a file that became a link as a deletion and an addition.
+    const texts = patches.slice(part, part + (letter === 'T' ? 2 : 1));
+    part += texts.length;
+    const whole = texts.flatMap((text) => hunksOf(text) ?? []).join('\n');
+    const isShown = whole !== '' && whole.length <= PATCH_BYTES && whole.split('\n').length <= PATCH_LINES;
+    const patch = isShown ? whole : undefined;
+    const [additions = 0, deletions = 0] = (whole.length <= COUNTED_BYTES && counts.get(filename)) || [];
+    const commit = status === 'removed' ? base : head;
     files.push({
-      sha: status === 'removed' ? null : sha,
+      sha: status === 'removed' ? oldSha : sha,
       filename,
       status,
       additions,
       deletions,
       changes: additions + deletions,
-      blob_url: `${url}/${of.name}/blob/${head}/${filename}`,
-      raw_url: `${url}/${of.name}/raw/${head}/${filename}`,
-      contents_url: `${url}/repos/${of.name}/contents/${encodeURIComponent(filename)}?ref=${head}`,
+      blob_url: `${url}/${of.name}/blob/${commit}/${filename}`,
+      raw_url: `${url}/${of.name}/raw/${commit}/${filename}`,
+      contents_url: `${url}/repos/${of.name}/contents/${encodeURIComponent(filename)}?ref=${commit}`,
       ...(patch !== undefined && { patch }),
       ...(previous !== undefined && { previous_filename: previous }),
     });
@@ -65,11 +109,9 @@ function countsOf(parts: readonly string[]): Map<string, readonly [number, numbe
   return counts;
 }
 
-function patchOf(text: string): string | undefined {
+function hunksOf(text: string): string | undefined {
   const start = text.search(/^@@ /m);
-  if (start === -1) return undefined;
-  const patch = text.slice(start).replace(/\n$/, '');
-  return patch.length > PATCH_BYTES || patch.split('\n').length > PATCH_LINES ? undefined : patch;
+  return start === -1 ? undefined : text.slice(start).replace(/\n$/, '');
 }
 
 /** Returns the lines of a patch that accept comments: new ones (`RIGHT`) and old ones (`LEFT`). */

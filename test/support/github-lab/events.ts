@@ -46,9 +46,10 @@ async function pushed(
   const base = before === NO_SHA ? await of.tip(of.defaultBranch) : before;
   const shas = after === NO_SHA ? [] : await of.commitsBetween(base ?? after, after);
   const commits = await Promise.all(shas.slice(-20).map((sha) => pushedCommit(of, url, sha, by)));
+  const forced = before !== NO_SHA && after !== NO_SHA && !(await of.isAncestor(before, after));
   return {
     ...{ ref, before, after, commits, head_commit: commits.at(-1) ?? null, base_ref: null },
-    ...{ created: before === NO_SHA, deleted: after === NO_SHA, forced: false },
+    ...{ created: before === NO_SHA, deleted: after === NO_SHA, forced },
     compare: `${url}/${of.name}/compare/${before.slice(0, 12)}...${after.slice(0, 12)}`,
     pusher: { name: by.login, email: null },
   };

@@ -12,6 +12,7 @@ import { CheckRuns } from './check-runs.ts';
 import { commitRoutes } from './commits.ts';
 import { Deliveries, type LabHook } from './deliveries.ts';
 import { deploymentRoutes } from './deployments.ts';
+import { DiffFaults } from './diffs.ts';
 import { startEmulated } from './emulated.ts';
 import { corrected, sendMoved } from './events.ts';
 import { gitPathOf, serveGit } from './git-http.ts';
@@ -22,11 +23,13 @@ import { LabPermissions } from './permissions.ts';
 import { Person } from './person.ts';
 import { Emulated, type LabParts } from './proxy.ts';
 import { Pulls } from './pulls.ts';
+import { Quota } from './quota.ts';
 import { LabReactions } from './reactions.ts';
 import { refRoutes } from './refs.ts';
 import { Reviews } from './reviews.ts';
 import { type Answer, findRoute, isJson, type Json, LabProblem, readRoutes } from './router.ts';
 import { statusRoutes } from './statuses.ts';
+import { refuseLongTexts } from './text-limits.ts';
 
 export interface GitHubLabOptions {
   /**
@@ -62,6 +65,12 @@ export interface GitHubLabOptions {
  */
 export type GitHubLab = Awaited<ReturnType<typeof startGitHubLab>>;
 
+interface GitServer {
+  /** If set, the answer to every request of git, e.g. 403 or 503. */
+  status: number | undefined;
+  requests: number;
+}
+
 /** Secret with which `emulate` signs its webhooks for the lab, which forwards them. */
 const INNER_SECRET = 'between emulate and the lab';
 const INNER_PATH = '/_lab/hook';
@@ -86,10 +95,14 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
 
   const accounts = new Accounts();
   const deliveries = new Deliveries();
+  const diffs = new DiffFaults();
+  const quota = new Quota();
+  const gitServer: GitServer = { status: undefined, requests: 0 };
   const inner = new Emulated(emulated.url, () => url);
   const lab: LabParts = {
     url,
     deliveries,
+    diffs,
     repository: (name) => {
       const found = bare.get(name.toLowerCase());
       if (found === undefined) throw new LabProblem(404, 'Not Found');
@@ -149,6 +162,8 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
     const account = accounts.of(request.headers);
     const git = gitPathOf(at.pathname);
     if (git !== undefined) {
+      gitServer.requests++;
+      if (gitServer.status !== undefined) return void response.writeHead(gitServer.status).end();
       const repository = lab.repository(git.repository);
       const moved = await serveGit({ request, response, raw }, { repository, rest: git.rest, account });
       if (account !== undefined) await lab.moved(repository, account, moved);
@@ -160,7 +175,8 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
     if (account === undefined && request.headers.authorization !== undefined && !isOfApp)
       throw new LabProblem(401, 'Bad credentials');
     observe?.({ login: account?.login ?? '', method: request.method ?? '', path: at.pathname });
-    send(response, await rest(request, at, raw));
+    const metered = { login: account?.login ?? '', path: at.pathname, request };
+    send(response, await quota.serve(metered, () => rest(request, at, raw)));
   }
 
   async function rest(request: IncomingMessage, at: URL, raw: Buffer): Promise<Answer> {
@@ -168,6 +184,8 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
     const authorization = headers.authorization === undefined ? {} : { authorization: headers.authorization };
     const pass = (body?: Json) =>
       inner.ask(method, `${at.pathname}${at.search}`, authorization, body === undefined ? raw : JSON.stringify(body));
+    const body: unknown = raw.length === 0 ? {} : JSON.parse(raw.toString());
+    if (isJson(body)) refuseLongTexts(at.pathname, body);
     const found = findRoute(routes, method, at.pathname);
     if (found === undefined) {
       if (OTHER_GIT.test(at.pathname)) throw new LabProblem(501, `The lab does not answer ${method} ${at.pathname}`);
@@ -177,7 +195,6 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
       return passed;
     }
     const { params } = found;
-    const body: unknown = raw.length === 0 ? {} : JSON.parse(raw.toString());
     const repository = params.repo === undefined ? '' : lab.repository(`${params.owner}/${params.repo}`).name;
     const ask = {
       method,
@@ -238,6 +255,14 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
     hook: (hook: LabHook) => deliveries.hook(hook),
     /** Everything sent to the webhooks, with their answers. */
     deliveries,
+    /** Switches for patches that are omitted or cut, and diffs that fail. */
+    diffs,
+    /** Counts requests, and has the switches for rate limits. */
+    quota,
+    gitServer,
+    /** `const release = await lab.lag(7)`: until then, the API shows that pull request as it is now. */
+    lag: (number: number, { only, repository = names[0] ?? '' }: { only?: 'files'; repository?: string } = {}) =>
+      pulls.lag(repository, number, only),
     /** Permissions of people in the repositories. */
     permissions,
     reactions,

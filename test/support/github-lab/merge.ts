@@ -20,6 +20,8 @@ export function mergeRoutes(lab: LabParts, pulls: Pulls): Routes {
       lab.deliveries.hold(merging);
       return merging;
     },
+    'PUT /repos/{owner}/{repo}/pulls/{pull_number}/update-branch': (ask) =>
+      lab.repository(ask.repository).exclusively(() => updateBranch(lab, pulls, ask)),
   };
 }
 
@@ -56,6 +58,19 @@ async function merge(lab: LabParts, pulls: Pulls, ask: Ask): Promise<Answer> {
     });
   }
   return ok({ sha, merged: true, message: 'Pull Request successfully merged' });
+}
+
+/** https://docs.github.com/rest/pulls/pulls#update-a-pull-request-branch */
+async function updateBranch(lab: LabParts, pulls: Pulls, ask: Ask): Promise<Answer> {
+  const of = lab.repository(ask.repository);
+  const { headRef, baseRef } = pulls.of(of.name, numberOf(ask));
+  const { head, base } = await pulls.shas(of.name, numberOf(ask));
+  if (await of.isAncestor(base, head)) throw new LabProblem(422, 'There are no new commits on the base branch.');
+  const after = await commitOf(lab, ask, { head: base, base: head }, `Merge branch '${baseRef}' into ${headRef}`);
+  const ref = `refs/heads/${headRef}`;
+  await of.moveRef(ref, after, head);
+  await lab.moved(of, writerOf(ask), [{ ref, before: head, after }]);
+  return ok({ message: 'Updating pull request branch.' }, 202);
 }
 
 async function commitOf(lab: LabParts, ask: Ask, { head, base }: Shas, subject: string): Promise<string> {

@@ -62,6 +62,36 @@ export class Person {
     });
   }
 
+  /** @returns the sha */
+  emptyCommit(branch: string): Promise<string> {
+    return this.push({ branch, files: {}, message: 'Run the checks again' });
+  }
+
+  /** Moves a file of a branch, with a new text if one is given. @returns the sha */
+  async rename({ branch, from, to, text }: { branch: string; from: string; to: string; text?: string }) {
+    const old = await this.#lab.repository(this.#repository).textOf(branch, from);
+    if (old === undefined) throw new Error(`${branch} has no file ${from}`);
+    return this.push({ branch, files: { [from]: null, [to]: text ?? old }, message: `Move ${from}` });
+  }
+
+  /**
+   * Resets a branch to `to` (a sha, a branch, or `topic~1`), adds one commit if there are `files`, and pushes by force.
+   * @returns the sha
+   */
+  forcePush({ branch, to, files }: { branch: string; to: string; files?: Files }): Promise<string> {
+    const of = this.#lab.repository(this.#repository);
+    const ref = `refs/heads/${branch}`;
+    return of.exclusively(async () => {
+      const [before, onto] = [await of.tip(branch), await of.commitOf(to)];
+      if (before === undefined || onto === undefined) throw new Error(`there is no ${branch}, or no ${to}`);
+      const person = personOf(this.#account);
+      if (files === undefined) await of.moveRef(ref, onto, before);
+      const after = files === undefined ? onto : await of.commit({ branch, files, onto, person, message: 'Anew' });
+      await this.#lab.moved(of, this.#account, [{ ref, before, after }]);
+      return after;
+    });
+  }
+
   /** @returns its number */
   async openPull(pull: {
     head: string;
@@ -76,6 +106,15 @@ export class Person {
 
   async editPull(number: number, change: { title?: string; body?: string; state?: 'open' | 'closed' }): Promise<void> {
     await this.request('PATCH /repos/{owner}/{repo}/pulls/{pull_number}', { pull_number: number, ...change });
+  }
+
+  async changeBase(number: number, base: string): Promise<void> {
+    await this.request('PATCH /repos/{owner}/{repo}/pulls/{pull_number}', { pull_number: number, base });
+  }
+
+  /** Presses "Update branch", which merges the base into the head. */
+  async updateBranch(number: number): Promise<void> {
+    await this.request('PUT /repos/{owner}/{repo}/pulls/{pull_number}/update-branch', { pull_number: number });
   }
 
   /** @returns its id */

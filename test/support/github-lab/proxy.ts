@@ -1,6 +1,7 @@
 import type { Account } from './accounts.ts';
 import type { BareRepository, Moved } from './bare-repository.ts';
 import type { Deliveries } from './deliveries.ts';
+import type { DiffFaults } from './diffs.ts';
 import type { Answer, Json } from './router.ts';
 
 /** Parts that the files for the gaps share. */
@@ -8,6 +9,7 @@ export interface LabParts {
   /** Public base URL of the lab, which starts every URL in an answer. */
   readonly url: string;
   readonly deliveries: Deliveries;
+  readonly diffs: DiffFaults;
   /** @throws LabProblem 404 */
   repository(name: string): BareRepository;
   /** Sends a request to `emulate` as the given account. */

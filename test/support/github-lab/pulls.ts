@@ -1,16 +1,29 @@
 import { ACCOUNTS, type Account } from './accounts.ts';
 import { type BareRepository, type Moved, NO_SHA } from './bare-repository.ts';
 import { listedCommit } from './commits.ts';
-import { changedFiles } from './diffs.ts';
+import { changedFiles, MAX_PULL_FILES } from './diffs.ts';
 import { frameOf } from './events.ts';
 import type { LabParts } from './proxy.ts';
-import { type Answer, type Ask, isJson, type Json, LabProblem, ok, paged, type Routes, textOf } from './router.ts';
+import {
+  type Answer,
+  type Ask,
+  accountOf,
+  isJson,
+  type Json,
+  LabProblem,
+  ok,
+  paged,
+  type Routes,
+  textOf,
+} from './router.ts';
 
 interface Pull {
   readonly number: number;
   readonly nodeId: string;
   readonly headRef: string;
-  readonly baseRef: string;
+  baseRef: string;
+  /** What the API shows while it lags behind the webhooks. */
+  stale?: { readonly shas: Shas; readonly baseRef: string; readonly only: 'files' | undefined };
   /** Shas at the time of closing; they no longer change. */
   closedAt?: Shas;
   mergeCommit?: string;
@@ -38,13 +51,16 @@ export class Pulls {
     return {
       'GET /repos/{owner}/{repo}/pulls': async (ask) => this.#each(ask, await ask.pass()),
       'POST /repos/{owner}/{repo}/pulls': (ask) => this.#open(ask),
-      'GET /repos/{owner}/{repo}/pulls/{pull_number}': async (ask) => this.#one(ask, await ask.pass()),
+      'GET /repos/{owner}/{repo}/pulls/{pull_number}': (ask) => this.#get(ask),
       'PATCH /repos/{owner}/{repo}/pulls/{pull_number}': (ask) => this.#change(ask),
-      'GET /repos/{owner}/{repo}/pulls/{pull_number}/files': async (ask) =>
-        paged(ask, await this.files(ask.repository, numberOf(ask))),
+      'GET /repos/{owner}/{repo}/pulls/{pull_number}/files': async (ask) => {
+        const { stale } = this.of(ask.repository, numberOf(ask));
+        this.#lab.diffs.refuseIfSlow('PullRequest');
+        return paged(ask, await this.files(ask.repository, numberOf(ask), stale?.shas));
+      },
       'GET /repos/{owner}/{repo}/pulls/{pull_number}/commits': async (ask) => {
         const of = this.#lab.repository(ask.repository);
-        const { head, base } = await this.shas(of.name, numberOf(ask));
+        const { head, base } = this.of(of.name, numberOf(ask)).stale?.shas ?? (await this.shas(of.name, numberOf(ask)));
         const shas = await of.commitsBetween(base, head);
         return paged(ask, await Promise.all(shas.slice(0, 250).map((sha) => listedCommit(of, this.#lab.url, sha))));
       },
@@ -82,10 +98,20 @@ export class Pulls {
     return { head: tip(pull.headRef), base: tip(pull.baseRef) };
   }
 
-  async files(repository: string, number: number) {
-    const of = this.#lab.repository(repository);
-    const { head, base } = await this.shas(repository, number);
-    return changedFiles(of, this.#lab.url, (await of.mergeBase(base, head)) ?? base, head);
+  /** Returns the files as the API lists them. */
+  async files(repository: string, number: number, shas?: Shas) {
+    const all = await this.#changes(repository, shas ?? (await this.shas(repository, number)));
+    return this.#lab.diffs.apply(all.slice(0, MAX_PULL_FILES));
+  }
+
+  /**
+   * Lets the API show the pull request as it is now, while webhooks and git go on. @param only `files`: only its lists
+   * of files and commits lag @returns the function that lets the API catch up
+   */
+  async lag(repository: string, number: number, only?: 'files'): Promise<() => void> {
+    const pull = this.of(repository, number);
+    pull.stale = { shas: await this.shas(repository, number), baseRef: pull.baseRef, only };
+    return () => void delete pull.stale;
   }
 
   /** Freezes the shas of the pull request. */
@@ -103,11 +129,11 @@ export class Pulls {
   }
 
   /** Combines what `emulate` knows about a pull request with the git data. */
-  async full(repository: string, json: Json): Promise<Json> {
-    const short = await this.#short(repository, json);
-    const files = await this.files(repository, Number(json.number));
+  async full(repository: string, json: Json, shas?: Shas): Promise<Json> {
+    const { head, base } = shas ?? (await this.shas(repository, Number(json.number)));
+    const short = await this.#short(repository, json, { head, base });
+    const files = await this.#changes(repository, { head, base });
     const of = this.#lab.repository(repository);
-    const { head, base } = await this.shas(repository, Number(json.number));
     return {
       ...short,
       commits: (await of.commitsBetween(base, head)).length,
@@ -180,6 +206,20 @@ export class Pulls {
     return found;
   }
 
+  async #changes(repository: string, { head, base }: Shas) {
+    const of = this.#lab.repository(repository);
+    return changedFiles(of, this.#lab.url, (await of.mergeBase(base, head)) ?? base, head);
+  }
+
+  async #get(ask: Ask): Promise<Answer> {
+    const answer = await ask.pass();
+    const { json } = answer;
+    const stale = this.#pulls.get(`${ask.repository}#${numberOf(ask)}`)?.stale;
+    if (stale === undefined || stale.only !== undefined || !isJson(json)) return this.#one(ask, answer);
+    const base = { ...(isJson(json.base) && json.base), ref: stale.baseRef };
+    return { ...answer, json: await this.full(ask.repository, { ...json, base }, stale.shas) };
+  }
+
   async #read(repository: string, number: number): Promise<Json> {
     const { json } = await this.#lab.emulate(ACCOUNTS.alice, 'GET', `/repos/${repository}/pulls/${number}`);
     return this.#short(repository, isJson(json) ? json : {});
@@ -216,9 +256,19 @@ export class Pulls {
     // https://docs.github.com/graphql/reference/mutations#markpullrequestreadyforreview
     const { draft: _draft, ...body } = ask.body;
     const number = numberOf(ask);
-    const { closedAt } = this.of(ask.repository, number);
+    const pull = this.of(ask.repository, number);
+    const { closedAt, baseRef } = pull;
+    const newBase = textOf(body.base) || baseRef;
+    const isMissing = newBase !== baseRef && (await this.#lab.repository(ask.repository).tip(newBase)) === undefined;
+    if (isMissing) throw invalid({ field: 'base', code: 'invalid' });
     const changing = ask.pass(body);
     const known = changing.then(async ({ status }) => {
+      if (status === 200 && newBase !== baseRef) {
+        const { base } = await this.shas(ask.repository, number);
+        pull.baseRef = newBase;
+        const changes = { base: { ref: { from: baseRef }, sha: { from: base } } };
+        this.tell(ask.repository, number, accountOf(ask), { action: 'edited', changes });
+      }
       if (status === 200 && body.state === 'closed' && closedAt === undefined) await this.close(ask.repository, number);
       if (status === 200 && body.state === 'open' && closedAt !== undefined) this.reopen(ask.repository, number);
     });
@@ -237,9 +287,9 @@ export class Pulls {
     return { ...answer, json: await Promise.all(answer.json.map((each) => this.#short(ask.repository, each))) };
   }
 
-  async #short(repository: string, json: Json): Promise<Json> {
+  async #short(repository: string, json: Json, shas?: Shas): Promise<Json> {
     const number = Number(json.number);
-    const { head, base } = await this.shas(repository, number);
+    const { head, base } = shas ?? (await this.shas(repository, number));
     const { mergeCommit = null } = this.of(repository, number);
     return {
       ...json,
