@@ -4,19 +4,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cached } from '../cached.ts';
 import { checkOut } from './checkout.ts';
+import type { Release } from './releases.ts';
 
-/**
- * Later builds must remain compatible with the nodes and data directories of this release, and with everything in
- * test/golden/surface/.
- */
-export const RELEASE = '1b75ea3';
-
-/** Returns the daemon of that release, built once per machine. */
-export async function daemonOfRelease(): Promise<{ readonly command: string; readonly args: readonly string[] }> {
-  const folder = await cached('release', [RELEASE], async (part) => {
+/** Returns the daemon of a release, built once per machine. */
+export async function daemonOfRelease(
+  release: Release,
+): Promise<{ readonly command: string; readonly args: readonly string[] }> {
+  const folder = await cached('release', [release], async (part) => {
     const checkout = mkdtempSync(join(tmpdir(), 'mindmesh-release-'));
     try {
-      await checkOut(RELEASE, checkout);
+      await checkOut(release, checkout);
       execFileSync(process.execPath, ['scripts/build.ts'], { cwd: checkout, stdio: ['ignore', 'ignore', 'inherit'] });
       cpSync(join(checkout, 'dist'), part, { recursive: true });
     } finally {

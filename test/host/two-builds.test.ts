@@ -10,6 +10,7 @@ import { eventIdOf } from '../../protocols/ids.ts';
 import type { ExplainView } from '../../protocols/operator.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
+import { RELEASES } from '../../scripts/surface/releases.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
 
@@ -38,11 +39,13 @@ function node(name: string, role: DevNode['role'], cluster: string, generals: re
   return { name, role, cluster, region: 'test', generals, preferredPort: 0 };
 }
 
-for (const [aggregator, orchestrator] of [
-  ['old', 'new'],
-  ['new', 'old'],
-] as const) {
-  describe(`a mesh with an aggregator of the ${aggregator} build, an orchestrator of the ${orchestrator} one, and a general of each`, () => {
+const MESHES = RELEASES.flatMap((release) => [
+  { release, aggregator: 'old', orchestrator: 'new' } as const,
+  { release, aggregator: 'new', orchestrator: 'old' } as const,
+]);
+
+for (const { release, aggregator, orchestrator } of MESHES) {
+  describe(`${release} and this build: a mesh with an aggregator of the ${aggregator} build, an orchestrator of the ${orchestrator} one, and a general of each`, () => {
     const builds = new Map<string, Build>([
       ['aggregator', aggregator],
       ['orchestrator', orchestrator],
@@ -56,7 +59,7 @@ for (const [aggregator, orchestrator] of [
 
     before(
       async () => {
-        const [old, now] = [await daemonOfRelease(), await releasedDaemon()];
+        const [old, now] = [await daemonOfRelease(release), await releasedDaemon()];
         files = { old: old.args[0] ?? '', new: now.args[0] ?? '' };
         dir = await mkdtemp(join(tmpdir(), 'mindmesh-two-builds-'));
         mesh = await DevMesh.prepare({
@@ -70,7 +73,7 @@ for (const [aggregator, orchestrator] of [
           overrides: {
             routing: { defaults: false },
             routes: [{ name: 'all', generals: [GENERAL], strategy: 'broadcast' }],
-            // The old build does not have this setting.
+            // The first release does not have this setting.
             effects: { offline: undefined },
           },
         });
@@ -158,7 +161,7 @@ for (const [aggregator, orchestrator] of [
   });
 }
 
-/** Removes what only the queried node knows, and what the old build does not read. */
+/** Removes what only the queried node knows, and what a release does not read. */
 function factsOf({ owner: _, reviewedFor: _new, settled, tasks, ...story }: ExplainView): object {
   return {
     ...story,

@@ -12,6 +12,7 @@ import { DevMesh } from '../../daemon/dev/mesh.ts';
 import { filesOf, type PlannedNode } from '../../daemon/dev/plan.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
+import { RELEASES, type Release } from '../../scripts/surface/releases.ts';
 import { ONE_OF_EACH, settledStory } from '../e2e/mesh.ts';
 import type { Webhook } from '../support/github.ts';
 import { type Sender, startSender } from '../support/sender.ts';
@@ -56,7 +57,13 @@ const CASES: readonly {
 const FINDING = { severity: 'high', title: 'Orders fail', detail: 'The last release changed them.' };
 const ANSWER = { summary: 'Orders fail.', findings: [FINDING], recommendations: [], confidence: 0.9 };
 
-describe('an upgrade of each node of the release while events flow', { concurrency: true }, () => {
+for (const release of RELEASES) {
+  describe(`an upgrade of each node of ${release} while events flow`, { concurrency: true }, () =>
+    upgradeFrom(release),
+  );
+}
+
+function upgradeFrom(release: Release): void {
   const model = new LLMock({ port: 0 });
   const outside = new Outside(chanceOf(1));
   let dir: string;
@@ -65,7 +72,7 @@ describe('an upgrade of each node of the release while events flow', { concurren
 
   before(
     async () => {
-      [old = '', now = ''] = [...(await daemonOfRelease()).args, ...(await releasedDaemon()).args];
+      [old = '', now = ''] = [...(await daemonOfRelease(release)).args, ...(await releasedDaemon()).args];
       dir = await mkdtemp(join(tmpdir(), 'mindmesh-upgrade-'));
       model.on({ userMessage: /./ }, { content: JSON.stringify(ANSWER) });
       await Promise.all([model.start(), outside.listen()]);
@@ -128,7 +135,7 @@ describe('an upgrade of each node of the release while events flow', { concurren
       overrides: {
         routing: { defaults: false },
         routes: [{ name: 'all', generals: [GENERAL] }],
-        // The release does not have `offline`.
+        // The first release does not have `offline`.
         effects: { comments: 'on', offline: undefined },
         github: { baseUrl: outside.urlFor('general'), token: { env: 'OUTSIDE_TOKEN' }, throttle: false },
       },
@@ -174,7 +181,7 @@ describe('an upgrade of each node of the release while events flow', { concurren
   async function assertUndamaged({ dir: home }: PlannedNode): Promise<void> {
     await promisify(execFile)(process.execPath, [now, 'check', '--data-dir', filesOf(home).data]);
   }
-});
+}
 
 /** Returns more webhooks than are sent. Each is about another issue, because a general does not repeat itself. */
 function issuesOf(repository: string): Webhook[] {

@@ -3,44 +3,46 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { goldenOf, RELEASES } from '../../scripts/surface/releases.ts';
 import { startTelling } from './old-node.ts';
 import { askAll, type Told } from './told.ts';
 
-const GOLDEN = resolve(import.meta.dirname, '../golden/surface');
 /** The daemon may have to be built first, on a busy machine. */
 const BUILD_MS = 300_000;
-const read = (name: string) => gunzipSync(readFileSync(join(GOLDEN, name)));
 
-test('surface / data directory / this build opens that of the release and reports everything that the release reported', {
-  timeout: BUILD_MS,
-}, async (t) => {
-  const { since, told } = JSON.parse(read('data-dir.json.gz').toString()) as { since: string; told: Told };
-  const dir = await mkdtemp(join(tmpdir(), 'mindmesh-old-data-'));
-  let stop = async () => {};
-  t.after(async () => {
-    await stop();
-    await rm(dir, { recursive: true, force: true });
+for (const release of RELEASES) {
+  test(`surface / data directory / this build opens that of ${release} and reports everything that it reported`, {
+    timeout: BUILD_MS,
+  }, async (t) => {
+    const read = (name: string) => gunzipSync(readFileSync(join(goldenOf(release), name)));
+    const { since, told } = JSON.parse(read('data-dir.json.gz').toString()) as { since: string; told: Told };
+    const dir = await mkdtemp(join(tmpdir(), 'mindmesh-old-data-'));
+    let stop = async () => {};
+    t.after(async () => {
+      await stop();
+      await rm(dir, { recursive: true, force: true });
+    });
+    execFileSync('tar', ['x', '-C', dir], { input: read('data-dir.tar.gz') });
+    const launcher = await releasedDaemon();
+    const checked = execFileSync(
+      launcher.command,
+      [...launcher.args, 'check', '--data-dir', join(dir, 'data'), '-o', 'json'],
+      { cwd: dir, encoding: 'utf8' },
+    );
+    assert.deepEqual(JSON.parse(checked).problems, []);
+    const { child, socket } = await startTelling(dir, launcher);
+    stop = async () => {
+      child.signal('SIGTERM');
+      await child.exited;
+    };
+    const now = await askAll(socket, since);
+    assert.deepEqual(Object.keys(now).sort(), Object.keys(told).sort());
+    for (const [path, answer] of Object.entries(told)) {
+      assert.partialDeepStrictEqual(now[path], answer, path);
+    }
   });
-  execFileSync('tar', ['x', '-C', dir], { input: read('data-dir.tar.gz') });
-  const launcher = await releasedDaemon();
-  const checked = execFileSync(
-    launcher.command,
-    [...launcher.args, 'check', '--data-dir', join(dir, 'data'), '-o', 'json'],
-    { cwd: dir, encoding: 'utf8' },
-  );
-  assert.deepEqual(JSON.parse(checked).problems, []);
-  const { child, socket } = await startTelling(dir, launcher);
-  stop = async () => {
-    child.signal('SIGTERM');
-    await child.exited;
-  };
-  const now = await askAll(socket, since);
-  assert.deepEqual(Object.keys(now).sort(), Object.keys(told).sort());
-  for (const [path, answer] of Object.entries(told)) {
-    assert.partialDeepStrictEqual(now[path], answer, path);
-  }
-});
+}

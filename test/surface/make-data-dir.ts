@@ -1,13 +1,14 @@
-// node test/surface/make-data-dir.ts: creates the data directory of a node of the release with examples of everything,
-// and stores what the node reports about it.
+// node test/surface/make-data-dir.ts: creates the data directory of a node of the newest release with examples of
+// everything, and stores what the node reports about it.
 import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
+import { goldenOf, NEWEST_RELEASE } from '../../scripts/surface/releases.ts';
 import { FILES, IssueStory, STATES } from '../e2e/issue-story.ts';
 import { scriptedGenerals } from '../e2e/scripted-generals.ts';
 import { postWebhook } from '../support/github.ts';
@@ -19,9 +20,9 @@ import { askAll } from './told.ts';
 const NODE = 'orchestrator';
 const WAIT_MS = 120_000;
 const ISSUE = { number: 40, title: 'A long one', body: 'Short.', user: { login: 'ann' } };
-const GOLDEN = resolve(import.meta.dirname, '../golden/surface');
+const GOLDEN = goldenOf(NEWEST_RELEASE);
 
-const launcher = await daemonOfRelease();
+const launcher = await daemonOfRelease(NEWEST_RELEASE);
 const dir = await mkdtemp(join(tmpdir(), 'mindmesh-old-data-'));
 try {
   const since = new Date().toISOString().slice(0, 10);
@@ -46,7 +47,9 @@ async function live(): Promise<string> {
   const model = await scriptedGenerals([name]);
   const lab = await startGitHubLab({ repositories: [{ name: 'acme/shop', files: FILES }] });
   const mesh = await DevMesh.prepare({
-    ...{ dir, preferPorts: false, launcher },
+    dir,
+    preferPorts: false,
+    launcher,
     nodes: [{ name: NODE, role: 'aggregator', cluster: 'test', region: 'test', generals: [], preferredPort: 0 }],
     env: { OWN: lab.privateKey, OPENAI_BASE_URL: `${model.url}/v1`, OPENAI_API_KEY: 'test' },
     overrides: {
@@ -86,7 +89,7 @@ async function live(): Promise<string> {
     const letters = await waitFor(
       'two dead letters',
       async () => {
-        const found = await client.deadLetters();
+        const found = (await client.deadLetters()).filter(({ general }) => general === 'nobody-general');
         return found.length === 2 ? found : undefined;
       },
       WAIT_MS,

@@ -1,18 +1,28 @@
-// node test/surface/release.ts: rewrites test/golden/surface/ with the surface of the released commit.
+// node test/surface/release.ts: records the surface of the newest release in test/golden/surface/<release>/.
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { checkOut } from '../../scripts/surface/checkout.ts';
-import { RELEASE } from '../../scripts/surface/daemon-of-release.ts';
+import { goldenOf, NEWEST_RELEASE } from '../../scripts/surface/releases.ts';
+import { AREA_NAMES, releasedAreas } from './surface.ts';
 
+const golden = goldenOf(NEWEST_RELEASE);
 const checkout = mkdtempSync(join(tmpdir(), 'mindmesh-surface-'));
 try {
-  await checkOut(RELEASE, checkout);
+  await checkOut(NEWEST_RELEASE, checkout);
   // Reads the release in the same way as the test reads this checkout.
-  cpSync(import.meta.dirname, join(checkout, 'test/surface'), { recursive: true });
-  const golden = resolve(import.meta.dirname, '../golden/surface');
+  for (const folder of ['test/surface', 'scripts/surface']) {
+    cpSync(resolve(import.meta.dirname, '../..', folder), join(checkout, folder), { recursive: true });
+  }
+  mkdirSync(golden, { recursive: true });
   execFileSync(process.execPath, ['test/surface/write.ts', golden], { cwd: checkout, stdio: 'inherit' });
 } finally {
   rmSync(checkout, { recursive: true });
+}
+
+for (const name of AREA_NAMES) {
+  const [newest, previous] = releasedAreas(name).reverse();
+  if (isDeepStrictEqual(newest, previous)) rmSync(join(golden, `${name}.json`));
 }

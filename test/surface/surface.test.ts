@@ -2,12 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { areaBreaks } from './area.ts';
 import { CORRECTIONS } from './corrections.ts';
-import { AREA_NAMES, type AreaName, currentArea, releasedArea } from './surface.ts';
+import { AREA_NAMES, type AreaName, currentArea, releasedAreas } from './surface.ts';
 
 const current = new Map(await Promise.all(AREA_NAMES.map(async (name) => [name, await currentArea(name)] as const)));
 
 function breaksIn(name: AreaName): string[] {
-  return areaBreaks(name, releasedArea(name), current.get(name) ?? assert.fail(name));
+  const released = releasedAreas(name);
+  assert.ok(released.length > 0, `no release has recorded ${name}`);
+  return [...new Set(released.flatMap((area) => areaBreaks(name, area, current.get(name) ?? assert.fail(name))))];
 }
 
 const corrected = new Set(CORRECTIONS.map(({ change }) => change));

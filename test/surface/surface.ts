@@ -1,5 +1,6 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { goldenOf, RELEASES } from '../../scripts/surface/releases.ts';
 import type { Area } from './area.ts';
 import { commandsArea } from './derive/commands.ts';
 import { configurationArea } from './derive/configuration.ts';
@@ -19,7 +20,7 @@ import { packArea, partsArea } from './parts.ts';
 
 /**
  * Everything that people, programs and older nodes rely on, and how it is derived from the source. One file each in
- * test/golden/surface/.
+ * test/golden/surface/<release>/.
  */
 export const AREAS = {
   commands: commandsArea,
@@ -42,20 +43,19 @@ export const AREAS = {
 export type AreaName = keyof typeof AREAS;
 export const AREA_NAMES = Object.keys(AREAS) as AreaName[];
 
-const RELEASED = resolve(import.meta.dirname, '../golden/surface');
-
 /** Returns the surface of this checkout. */
 export async function currentArea(name: AreaName): Promise<Area> {
   const parts = partsArea();
   return packArea(name === 'parts' ? parts : await AREAS[name](), parts);
 }
 
-/** Returns the promises of the last release. */
-export function releasedArea(name: AreaName): Area {
-  return JSON.parse(readFileSync(join(RELEASED, `${name}.json`), 'utf8')) as Area;
+/** Returns the promises of each release that changed the area; the others have no file for it. */
+export function releasedAreas(name: AreaName): Area[] {
+  const files = RELEASES.map((release) => join(goldenOf(release), `${name}.json`));
+  return files.filter(existsSync).map((file) => JSON.parse(readFileSync(file, 'utf8')) as Area);
 }
 
-export async function writeSurface(dir = RELEASED): Promise<void> {
+export async function writeSurface(dir: string): Promise<void> {
   for (const name of AREA_NAMES) writeFileSync(join(dir, `${name}.json`), `${formatted(await currentArea(name))}\n`);
 }
 

@@ -1,0 +1,13 @@
+import { resolve } from 'node:path';
+
+export const NEWEST_RELEASE = 'b05bbc6';
+
+/** Oldest first. Later builds must remain compatible with the nodes, data directories and surface of each. */
+export const RELEASES = ['1b75ea3', NEWEST_RELEASE] as const;
+
+export type Release = (typeof RELEASES)[number];
+
+/** Returns the folder with the recorded surface and data directory of a release. */
+export function goldenOf(release: Release): string {
+  return resolve(import.meta.dirname, '../../test/golden/surface', release);
+}
