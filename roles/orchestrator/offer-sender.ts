@@ -7,7 +7,7 @@ import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { type OfferNote, OffersLog } from './offers-log.ts';
 import { PriorityLimiter } from './priority-limiter.ts';
-import { type Answer, assigneeOf, attemptsFor, type TaskState } from './task/state.ts';
+import { type Answer, assigneeOf, attemptsFor, hasFailed, type TaskState } from './task/state.ts';
 
 /** What all tasks of one event share. */
 export interface Assignment {
@@ -85,7 +85,9 @@ export class OfferSender {
     // A node that does not answer counts as full until it is heard of again, so that tasks do not try it in vain one by
     // one.
     if (answer.type === 'busy' || answer.type === 'unreachable') clusterView.countFull(peer, state.general);
-    if (task.state() !== undefined) task.answered(answer);
+    const now = task.state();
+    // An acceptance that arrives after the record of its failure is out of date.
+    if (now !== undefined && !(answer.type === 'accept' && hasFailed(state, now, peer))) task.answered(answer);
   }
 
   async #eventFor(peer: PeerId, task: OfferedTask): Promise<MeshEvent | undefined> {

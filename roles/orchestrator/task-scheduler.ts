@@ -5,7 +5,7 @@ import { type Assignment, OfferSender, type OfferSenderParts } from './offer-sen
 import { hasRoom, isSurelyFull, type Offering } from './offering.ts';
 import type { OfferNote } from './offers-log.ts';
 import type { Gate } from './subject-lines.ts';
-import type { Answer, Phase, TaskEffect, TaskFact, View } from './task/state.ts';
+import type { Answer, Phase, TaskEffect, TaskFact, TaskState, View } from './task/state.ts';
 import { transition } from './task/transition.ts';
 import { type TaskEntry, type TaskTerms, taskKey } from './task-entry.ts';
 import { TaskStore } from './task-store.ts';
@@ -81,7 +81,7 @@ export class TaskScheduler {
    */
   note(from: PeerId, note: Note): void {
     const entry = this.#store.get(taskKey(note.eventId, note.slot));
-    if (entry !== undefined) {
+    if (entry !== undefined && !isOfFailedExecution(note, from, entry.state)) {
       this.#apply(entry, { type: 'running', peer: from });
       if (note.type === 'running') this.#store.park(entry, from, note.isParked === true);
     }
@@ -261,6 +261,15 @@ export class TaskScheduler {
     };
     this.#sender.send(peer, task);
   }
+}
+
+/**
+ * A note may arrive after the record of the failure, above all on a node with both roles. Taken as a sign of life, it
+ * would keep the task from its next attempt for a whole lease.
+ */
+function isOfFailedExecution(note: Note, from: PeerId, { failures, running, attempts }: TaskState): boolean {
+  if (note.type === 'result') return !note.ok;
+  return failures.has(from) && !running.has(from) && note.attempt <= attempts;
 }
 
 function onlyOf(gate: Gate): PeerId | undefined {

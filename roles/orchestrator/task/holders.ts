@@ -4,7 +4,19 @@ import { BACKOFF_CAP_MS, backoffMs } from '../../policy/backoff.ts';
 import { grantLease } from '../../policy/lease.ts';
 import { isEnded, lastFailureOf, type Task } from '../../replica/story.ts';
 import { isRanked } from '../distribution.ts';
-import { bury, decided, held, type Moment, ready, type Step, spentOf, stay, type TaskState, without } from './state.ts';
+import {
+  bury,
+  decided,
+  hasFailed,
+  held,
+  type Moment,
+  ready,
+  type Step,
+  spentOf,
+  stay,
+  type TaskState,
+  without,
+} from './state.ts';
 
 export function recorded(before: TaskState, task: Task, moment: Moment): Step {
   if (isEnded(task)) return stay({ ...before, phase: 'ended' });
@@ -19,8 +31,7 @@ export function recorded(before: TaskState, task: Task, moment: Moment): Step {
     case 'held': {
       if (lease === undefined) return stay(state);
       if (gaveBack(before, state, lease.holder)) return stay(declinedBy(lease.holder, state));
-      const hasFailed = (failures.get(lease.holder) ?? 0) > (before.failures.get(lease.holder) ?? 0);
-      if (hasFailed) return afterFailure(state, task, moment);
+      if (hasFailed(before, state, lease.holder)) return afterFailure(state, task, moment);
       const hasStarted = state.attempts > before.attempts && task.attempts.at(-1)?.by === lease.holder;
       return stay(hasStarted ? { ...state, lease: grantLease(lease.holder, moment.now) } : state);
     }
@@ -28,14 +39,14 @@ export function recorded(before: TaskState, task: Task, moment: Moment): Step {
     case 'waiting':
     case 'put-off':
       return takenUp(before, state, task, moment);
-    case 'offering':
-      if (before.offeredTo && gaveBack(before, state, before.offeredTo)) {
-        return stay(declinedBy(before.offeredTo, state));
-      }
-      // The record may arrive before the answer to the offer, and that answer may be lost.
-      return stay(
-        before.offeredTo && holderOf(task) === before.offeredTo ? held(state, before.offeredTo, moment) : state,
-      );
+    case 'offering': {
+      const { offeredTo } = before;
+      if (offeredTo === undefined) return stay(state);
+      if (gaveBack(before, state, offeredTo)) return stay(declinedBy(offeredTo, state));
+      // Records may arrive before the answer to the offer, and that answer may be lost.
+      if (holderOf(task) === offeredTo) return stay(held(state, offeredTo, moment));
+      return hasFailed(before, state, offeredTo) ? afterFailure(state, task, moment) : stay(state);
+    }
     case 'dying':
     case 'ended':
       return stay(state);

@@ -165,6 +165,11 @@ export function attemptsFor(state: TaskState, peer: PeerId): number {
   return running === undefined ? state.attempts : running - 1;
 }
 
+/** Whether a failure of `peer` was recorded between two states. */
+export function hasFailed(before: TaskState, after: TaskState, peer: PeerId): boolean {
+  return (after.failures.get(peer) ?? 0) > (before.failures.get(peer) ?? 0);
+}
+
 export function held(state: TaskState, peer: PeerId, { now }: Moment): TaskState {
   const lapsed = state.lapsed.filter((each) => each !== peer);
   return { ...without(state), phase: 'held', lease: grantLease(peer, now), declined: [], lapsed, tries: 0 };

@@ -175,3 +175,26 @@ test('orchestrator / task scheduler / a task whose event cannot be read does not
   await update(1, [A, B]);
   assert.deepEqual(said(), [[1, B]]);
 });
+
+const FAILED: Partial<Task> = {
+  state: 'failed',
+  accepted: { by: A, at: 1 },
+  attempts: [
+    { number: 1, by: A, startedAt: 1, failed: { at: 2, code: 'model-unavailable', message: '503', away: 'model' } },
+  ],
+};
+
+for (const late of ['acceptance', 'heartbeat', 'result'] as const) {
+  test(`orchestrator / task scheduler / a late ${late} of a failed execution does not delay the next`, async () => {
+    const { asked, update, scheduler, runtime } = await setUp();
+    const work = { eventId: idOf(1), slot: SLOT };
+    await update(1, [A]);
+    if (late !== 'acceptance') await asked[0]?.answer({ type: 'accept' });
+    await update(1, [A], FAILED);
+    if (late === 'acceptance') await asked[0]?.answer({ type: 'accept' });
+    if (late === 'heartbeat') scheduler.note(A, { type: 'running', ...work, attempt: 1 });
+    if (late === 'result') scheduler.note(A, { type: 'result', ...work, ok: false });
+    await runtime.advance(1_000);
+    assert.equal(asked.length, 2);
+  });
+}
