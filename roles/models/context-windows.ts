@@ -7,7 +7,7 @@ export const DEFAULT_CONTEXT_TOKENS = 32_768;
 const ANSWER_SHARE = 0.25;
 /** Prompts are only estimated, and servers add a template. */
 const ESTIMATE_MARGIN = 1.1;
-/** After a refusal, prompts are at most this share of the refused one. */
+/** After a refusal that names no useful limit, requests are at most this share of the refused one. */
 const SHRINK_TO = 0.7;
 /** A server may be restarted with a larger context. */
 const REMEMBER_MS = 3_600_000;
@@ -48,18 +48,18 @@ export class ContextWindows {
   answerTokens(choice: ModelChoice, promptTokens: number): number {
     const context = this.#contextOf(choice);
     if (context === undefined) return choice.maxTokens;
-    const free = context - Math.ceil(promptTokens * ESTIMATE_MARGIN);
+    const free = context - withMargin(promptTokens);
     return Math.min(choice.maxTokens, Math.max(free, answerRoom(choice, context)));
   }
 
   /** Learns from a refusal. Returns true if the same prompt may fit with a lower answer limit. */
   refused(choice: ModelChoice, { promptTokens, maxTokens, contextTokens }: RefusedRequest): boolean {
-    const guess = Math.floor((promptTokens + maxTokens) * SHRINK_TO);
-    this.#learn(choice, { context: contextTokens ?? guess });
+    // If the request should have fitted the named limit, its text has more tokens than estimated.
+    const isExplained = contextTokens !== undefined && contextTokens < withMargin(promptTokens) + maxTokens;
+    this.#learn(choice, { context: isExplained ? contextTokens : Math.floor((promptTokens + maxTokens) * SHRINK_TO) });
     if (promptTokens <= this.promptTokens(choice) && this.answerTokens(choice, promptTokens) < maxTokens) return true;
-    // The prompt has more tokens than estimated if the named limit does not explain the refusal.
-    const isExplained = contextTokens !== undefined && promptTokens * SHRINK_TO >= this.promptTokens(choice);
-    if (!isExplained) this.#learn(choice, { prompt: Math.floor(promptTokens * SHRINK_TO) });
+    const isTooLong = isExplained && promptTokens > this.promptTokens(choice);
+    if (!isTooLong) this.#learn(choice, { prompt: Math.floor(promptTokens * SHRINK_TO) });
     return false;
   }
 
@@ -82,6 +82,10 @@ export class ContextWindows {
     const learned = this.#learned.get(nameOf(choice));
     return learned !== undefined && this.#runtime.monotonic() < learned.until ? learned : undefined;
   }
+}
+
+function withMargin(promptTokens: number): number {
+  return Math.ceil(promptTokens * ESTIMATE_MARGIN);
 }
 
 function answerRoom({ maxTokens, mostTokens = maxTokens }: ModelChoice, context: number): number {

@@ -4,6 +4,7 @@ import type { Journal } from '../ports/journal.ts';
 import {
   isContextOverflow,
   isOfModel,
+  isTooSlow,
   type Model,
   type RetiringModel,
   type TurnReply,
@@ -24,6 +25,7 @@ import { PaidCalls } from './paid-calls.ts';
 import { Retirements } from './retirements.ts';
 import type { SpendingParts } from './spending.ts';
 import { Tally } from './tally.ts';
+import { Timeouts } from './timeouts.ts';
 import type { UsageBook } from './usage-book.ts';
 
 export interface GovernedModelOptions {
@@ -56,6 +58,7 @@ export class GovernedModel implements Model {
   readonly #usage: UsageBook;
   readonly #retirements: Retirements;
   readonly #windows: ContextWindows;
+  readonly #timeouts: Timeouts;
   #problem: string | undefined;
 
   constructor({ plan, budgets }: GovernedModelOptions, parts: GovernedModelParts) {
@@ -65,8 +68,12 @@ export class GovernedModel implements Model {
     this.#usage = usage;
     this.#retirements = new Retirements([...plan.classes.small, ...plan.classes.large], parts);
     void this.#retirements.refresh();
-    this.#windows = new ContextWindows(runtime);
-    const calls = new PaidCalls({ providers: opened(parts, rates), windows: this.#windows, spending, usage, meter });
+    const windows = new ContextWindows(runtime);
+    const calls = new Timeouts(
+      new PaidCalls({ providers: opened(parts, rates), windows, spending, usage, runtime, meter }),
+    );
+    this.#windows = windows;
+    this.#timeouts = calls;
     this.#parts = { calls, doubts: new Doubts(runtime), cache: new AnswerCache({ cache, meter }), runtime, meter };
   }
 
@@ -94,10 +101,9 @@ export class GovernedModel implements Model {
       this.#problem = undefined;
       return asked;
     }
-    const error = endOf(asked.errors);
-    // A caller that aborts knows why, and neither a session over its budget nor a long prompt affects others.
-    const isOwn = request.signal.aborted || hasCode(error, 'session-over-budget') || isContextOverflow(error);
-    if (!isOwn) this.#problem = error.message;
+    const error = endOf(await Promise.all(asked.errors.map((each) => this.#timeouts.classify(each, request.signal))));
+    // A caller that aborts knows why.
+    if (!request.signal.aborted && !isOfOneTask(error)) this.#problem = error.message;
     throw error;
   }
 
@@ -165,8 +171,13 @@ interface Failed {
  */
 const FIRST = ['budget-exceeded', 'model-nonsense', 'model-cut', 'model-refused'] as const;
 
+function isOfOneTask(error: MeshError): boolean {
+  return hasCode(error, 'session-over-budget') || isContextOverflow(error) || isTooSlow(error);
+}
+
 /**
- * Combines the errors of a chain into one. If a model is only unavailable, waiting helps until the first one is back.
+ * Combines the errors of a chain into one. If a model is only unavailable, waiting helps until the first one is back,
+ * unless a model before it was too slow: that one would be paid again and again.
  */
 function endOf(errors: readonly MeshError[]): MeshError {
   const away = errors.filter((error) => hasCode(error, 'model-unavailable'));
@@ -175,6 +186,7 @@ function endOf(errors: readonly MeshError[]): MeshError {
     const ranked = FIRST.flatMap((code) => errors.filter((error) => hasCode(error, code)));
     return errors.find(isContextOverflow) ?? ranked[0] ?? only;
   }
+  if (away[0] !== undefined && isTooSlow(away[0])) return away[0];
   if (errors.length === 1 && only !== undefined) return only;
   const problem = errors.map(({ message }) => message).join('; ') || 'none is configured for this class';
   const times = away.flatMap(({ retryAt }) => retryAt ?? []);

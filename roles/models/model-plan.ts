@@ -19,7 +19,7 @@ export interface ModelChoice {
   /** From the table of models: first day without the model, and its replacement. */
   readonly shutdownDate?: string;
   readonly successor?: string;
-  /** Longest wait for one answer, including its repair, milliseconds. */
+  /** Longest silence of the server, milliseconds. */
   readonly timeoutMs: number;
   /** Limits for answers that may be long. Default: the same. */
   readonly long?: Pick<ModelChoice, 'maxTokens' | 'mostTokens' | 'timeoutMs'>;

@@ -6,19 +6,18 @@ import type { AnswerCache, Kept } from './answer-cache.ts';
 import type { Doubts } from './doubts.ts';
 import { type ModelChoice, nameOf } from './model-plan.ts';
 import type { Paid, PaidCalls } from './paid-calls.ts';
-import { within } from './within.ts';
+import { untilAborted } from './until-aborted.ts';
 
 export interface OneModelParts {
-  readonly calls: PaidCalls;
+  readonly calls: Pick<PaidCalls, 'call'>;
   readonly doubts: Doubts;
   readonly cache: AnswerCache;
-  readonly runtime: Pick<Runtime, 'monotonic' | 'after'>;
+  readonly runtime: Pick<Runtime, 'monotonic'>;
   readonly meter: Meter;
 }
 
 /**
- * Performs one turn with one model: returns a cached answer, or a new one after at most two tries. Takes at most
- * `timeoutMs` of the model.
+ * Performs one turn with one model: returns a cached answer, or a new one after at most two tries.
  * @throws MeshError `model-unavailable`, `model-refused`, `model-nonsense`, `model-cut`, `budget-exceeded`,
  * `session-over-budget`
  */
@@ -29,10 +28,9 @@ export async function askModel<T>(asked: Paid<T>, parts: OneModelParts): Promise
   const kept = await parts.cache.find(choice, request);
   if (kept !== undefined) return replyOf(paid, kept, true);
   const started = parts.runtime.monotonic();
-  const limits = { ms: choice.timeoutMs, signal: request.signal, model: choice.model };
   try {
     const work = (signal: AbortSignal) => askTwice({ ...paid, request: { ...request, signal } }, parts);
-    const said = await within(work, limits, parts.runtime);
+    const said = await untilAborted(work, { signal: request.signal, model: choice.model });
     await parts.cache.keep(choice, request, said);
     measure(choice, 'answered', started, parts);
     return replyOf(paid, said, false);

@@ -1,8 +1,16 @@
 import type { ModelClass } from '../../protocols/agent-records.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import { isContextOverflow, type Message, type TurnRequest } from '../ports/model.ts';
-import type { Completion, ModelProvider, TokenCounts } from '../ports/model-provider.ts';
-import type { Meter } from '../ports/runtime.ts';
+import { hasCode, MeshError } from '../../protocols/errors.ts';
+import type { Message, TurnRequest } from '../ports/model.ts';
+import {
+  type Completion,
+  contextOverflowOf,
+  isSilence,
+  type ModelCall,
+  type ModelProvider,
+  spentTokensOf,
+  type TokenCounts,
+} from '../ports/model-provider.ts';
+import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { ContextWindows } from './context-windows.ts';
 import { type Asked, costAtMost, costOf, tokensOf } from './cost.ts';
 import { schemaOf } from './form-schema.ts';
@@ -24,6 +32,7 @@ export interface PaidCallsParts {
   readonly windows: ContextWindows;
   readonly spending: Spending;
   readonly usage: UsageBook;
+  readonly runtime: Pick<Runtime, 'monotonic'>;
   readonly meter: Meter;
 }
 
@@ -35,8 +44,10 @@ export interface Paid<T> {
   readonly tally: Tally;
 }
 
-/** Share of a request's time that may be spent waiting, so that enough is left for the answer. */
+/** Share of the timeout that a request may wait for the rate limit. After that, the next model is the faster way. */
 const WAITING_SHARE = 0.5;
+/** Proxies end a slow request with 504 or a closed connection, the strictest after 29 s. */
+const MIN_PROXY_TIMEOUT_MS = 25_000;
 
 const NO_TOKENS: TokenCounts = { promptTokens: 0, completionTokens: 0, cachedTokens: 0 };
 
@@ -63,8 +74,9 @@ export class PaidCalls {
     try {
       return await this.#pay({ ...asked, choice });
     } catch (error) {
-      if (!isContextOverflow(error)) throw error;
-      const contextTokens = Number(error.facts.contextTokens) || undefined;
+      const overflow = contextOverflowOf(error);
+      if (overflow === undefined) throw error;
+      const { contextTokens } = overflow;
       if (!windows.refused(asked.choice, { promptTokens, maxTokens: choice.maxTokens, contextTokens })) throw error;
       return this.call(asked);
     }
@@ -78,11 +90,12 @@ export class PaidCalls {
     try {
       completion = await this.#ask(paid);
     } catch (error) {
-      // It is unknown whether the provider charges for an aborted request (see docs/models.md).
-      reservation.end();
+      const spent = spentTokensOf(error);
+      if (spent === undefined) reservation.end();
+      else this.#account(paid, spent, reservation);
       throw error;
     }
-    this.#account(paid, completion, reservation);
+    this.#account(paid, completion.tokens ?? guessed(request, completion), reservation);
     return completion;
   }
 
@@ -93,7 +106,7 @@ export class PaidCalls {
     if (waitedMs > 0) this.#parts.meter.observe('mindmesh_model_wait_seconds', waitedMs / 1_000, { for: 'rate' });
     const { tools, toolChoice, form, signal } = request;
     const { model, maxTokens, timeoutMs, temperature, effort } = choice;
-    return provider.complete({
+    return this.#complete(provider, {
       messages: request.messages.map((message) => withoutOthers(message, nameOf(choice))),
       ...(tools && { tools }),
       ...(toolChoice && { toolChoice }),
@@ -107,10 +120,24 @@ export class PaidCalls {
     });
   }
 
-  /** Tokens are charged whether or not the answer is usable. */
-  #account<T>(paid: Paid<T>, completion: Completion<T>, reservation: Reservation): void {
+  /** Marks a failure that came late and names no time to come back as a timeout. */
+  async #complete<T>(provider: ModelProvider, call: ModelCall<T>): Promise<Completion<T>> {
+    const { runtime } = this.#parts;
+    const began = runtime.monotonic();
+    try {
+      return await provider.complete(call);
+    } catch (error) {
+      const isLate = runtime.monotonic() - began >= MIN_PROXY_TIMEOUT_MS && !call.signal.aborted;
+      if (!isLate || !hasCode(error, 'model-unavailable') || isSilence(error) || error.retryAt !== undefined)
+        throw error;
+      const facts = { ...error.facts, model: call.model, problem: String(error.facts.problem), reason: 'late' };
+      throw new MeshError('model-unavailable', facts, { cause: error });
+    }
+  }
+
+  /** Tokens are charged whether or not an answer came and is usable. */
+  #account<T>(paid: Paid<T>, tokens: TokenCounts, reservation: Reservation): void {
     const { choice, request, modelClass, tally } = paid;
-    const tokens = completion.tokens ?? guessed(request, completion);
     const amount = costOf(tokens, choice.prices);
     tally.add(tokens, amount);
     this.#measure(choice, tokens, amount.nanoUsd);
@@ -128,6 +155,11 @@ export class PaidCalls {
     meter.count('mindmesh_model_tokens_total', { provider, kind: 'completion' }, tokens.completionTokens);
     meter.count('mindmesh_model_cost_usd_total', { provider }, nanoUsd / 1e9);
   }
+}
+
+/** True if the server fell silent, or something in between gave up waiting for it. */
+export function isTimeout(error: unknown): error is MeshError {
+  return isSilence(error) || (hasCode(error, 'model-unavailable') && error.facts.reason === 'late');
 }
 
 /** An answer gets the rest of the session's tokens, but at least enough for a short one. */

@@ -1,5 +1,6 @@
 import { type ErrorCode, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { Failure } from '../../protocols/record.ts';
+import { isTooSlow } from '../ports/model.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -46,7 +47,7 @@ const GIT_UNREACHED =
 
 /** Returns the service that must come back first; undefined for any other failure. */
 export function awayOf(error: unknown): Away | undefined {
-  if (!(error instanceof MeshError)) return undefined;
+  if (!(error instanceof MeshError) || isTooSlow(error)) return undefined;
   const { code, retryAt, facts }: MeshError = error;
   const isGit = code === 'git-failed' && (retryAt !== undefined || GIT_UNREACHED.test(String(facts.problem)));
   const service = isGit ? 'git' : AWAY[code];
@@ -54,16 +55,16 @@ export function awayOf(error: unknown): Away | undefined {
 }
 
 /**
- * Whether a service is unavailable for now. Rethrow such an error instead of working around it: the task continues once
- * the service is back.
+ * Whether a service is unavailable for now, or was too slow this time. Rethrow such an error instead of working around
+ * it: the task continues once the service is back, or with its next attempt.
  */
 export function isAway(error: unknown): boolean {
-  return awayOf(error) !== undefined;
+  return awayOf(error) !== undefined || isTooSlow(error);
 }
 
 /** Whether a failure counts against the general. A person's decision and a fault of one task alone do not. */
 export function countsAgainstGeneral(error: MeshError): boolean {
-  return !hasCode(error, 'session-cancelled') && !FINAL.some((code) => hasCode(error, code));
+  return !hasCode(error, 'session-cancelled') && !isTooSlow(error) && !FINAL.some((code) => hasCode(error, code));
 }
 
 /**

@@ -1,6 +1,6 @@
 import type * as z from 'zod';
 import type { ModelClass } from '../../protocols/agent-records.ts';
-import { hasCode, type MeshError } from '../../protocols/errors.ts';
+import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { EventId, SlotId } from '../../protocols/ids.ts';
 import type { Usage } from '../../protocols/result.ts';
 
@@ -79,7 +79,7 @@ export interface TurnRequest<T = unknown> {
   /** Absent: the answer is plain text. */
   readonly form?: Form<T>;
   readonly modelClass: ModelClass;
-  /** True if the answer may be long, such as code: it gets more tokens and more time. */
+  /** True if the answer may be long, such as code: it gets more tokens, and the server may be silent for longer. */
   readonly isLong?: boolean;
   /** Absent: the cost is measured, but neither recorded nor limited by a budget. */
   readonly spender?: Spender;
@@ -111,9 +111,9 @@ export interface TurnReply<T = unknown> {
 export interface Model {
   /**
    * Returns one answer, or the tool calls that the model requests.
-   * @throws MeshError `model-unavailable` if waiting may help (`retryAt`), `model-refused` if it does not,
-   * `model-nonsense` or `model-cut` after a second try, or `budget-exceeded`, `budget-too-small` and
-   * `session-over-budget` before a call that would exceed a limit
+   * @throws MeshError `model-unavailable` if waiting (`retryAt`) or another attempt (`isTooSlow`) may help,
+   * `model-refused` if neither does, `model-nonsense` or `model-cut` after a second try, or `budget-exceeded`,
+   * `budget-too-small` and `session-over-budget` before a call that would exceed a limit
    */
   turn<T>(request: TurnRequest<T>): Promise<TurnReply<T>>;
   /**
@@ -146,6 +146,16 @@ export function isOfModel(error: unknown): error is MeshError {
 /** True if a server refused the prompt as too long. `promptTokens` has shrunk, and a shorter prompt may succeed. */
 export function isContextOverflow(error: unknown): error is MeshError<'model-refused'> {
   return hasCode(error, 'model-refused') && error.facts.reason === 'context';
+}
+
+/** The model works, but did not finish this request in time. It counts as an attempt, and pauses no other task. */
+export function tooSlowError(model: string, problem: string, fix: string): MeshError {
+  const facts = { model, problem, reason: 'slow' };
+  return new MeshError('model-unavailable', facts, { fix });
+}
+
+export function isTooSlow(error: unknown): boolean {
+  return hasCode(error, 'model-unavailable') && error.facts.reason === 'slow';
 }
 
 const MODEL_FAILURES = [

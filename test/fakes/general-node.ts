@@ -58,6 +58,8 @@ export interface BootOptions {
   readonly card?: NodeCard;
   readonly clock?: ManualClock;
   readonly drainMs?: number;
+  /** Gets the notes at once, like an owner in the same process. */
+  readonly onNote?: (note: Note) => void;
   readonly isReady?: () => boolean;
   /** Replaces the handlers of the generals. */
   readonly handler?: AgentHandler;
@@ -102,7 +104,11 @@ export async function bootGeneral(options: BootOptions = {}) {
       templates: options.templates ?? { render: (name) => name },
       dispatcher: {
         offer: () => Promise.reject(new Error('a general offers nothing')),
-        note: (to, note) => void (journal.isAlive() && notes.push({ to, note })),
+        note: (to, note) => {
+          if (!journal.isAlive()) return;
+          notes.push({ to, note });
+          options.onNote?.(note);
+        },
       },
       runtime,
       meter,

@@ -1,7 +1,7 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import { maskSecrets, redactJson } from '../../policy/redact.ts';
 import { cleanJson } from '../../policy/untrusted.ts';
-import type { Message, Model } from '../../ports/model.ts';
+import { type Message, type Model, tooSlowError } from '../../ports/model.ts';
 import type { AgentOptions, AgentParts } from '../agent-parts.ts';
 import { customised, promptFacts } from '../customised.ts';
 import { type Analysis, endedBy, NO_USAGE } from '../engine.ts';
@@ -30,6 +30,7 @@ export interface Question {
 const FOLDER = 'generals/product-owner-general';
 /** About 12 000 tokens for the comments of an issue. The newest are kept. */
 const COMMENTS_CHARS = 40_000;
+const MORE_TIME = 'Raise budget.seconds in the manifest of the general, then run `mindmesh dlq retry EVENT`.';
 
 /** Finds what the issue leaves open, with the model or else with rules, which say that they are rules (W9). */
 export async function analyse(question: Question, options: AgentOptions, parts: AgentParts): Promise<Asked> {
@@ -55,7 +56,7 @@ async function askModel(
   const { context } = question;
   const { general, event, assignment, signal } = context;
   const manifest = manifestOf(general, parts.manifests);
-  const late = (problem: string) => new MeshError('model-unavailable', { model: 'behind this general', problem });
+  const late = (problem: string) => tooSlowError('behind this general', problem, MORE_TIME);
   const messages = await messagesOf(question, self, parts);
   const { tokens: limit, seconds } = manifest.budget;
   const wanted = tokensFor(messages);

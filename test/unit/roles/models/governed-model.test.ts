@@ -8,6 +8,7 @@ import type { Form, TurnRequest } from '../../../../roles/ports/model.ts';
 import type { ModelCall } from '../../../../roles/ports/model-provider.ts';
 import { choiceOf, FakeProvider, governed, saying, spenderOf } from '../../../fakes/governed.ts';
 import { manualRuntime, settled } from '../../../fakes/manual-runtime.ts';
+import { timedProvider } from '../../../fakes/timed-provider.ts';
 
 const form: Form<{ verdict: string; confidence: number }> = {
   name: 'verdict',
@@ -72,8 +73,9 @@ describe('models / chain', () => {
   });
 
   test('models / chain / a model that hangs is skipped after its time', async () => {
-    const hanging = new FakeProvider(() => new Promise(() => {}));
-    const { model, runtime } = governed({ small: [a, b], providers: { a: hanging, b: says(sure) } });
+    const runtime = manualRuntime();
+    const providers = { a: timedProvider(() => 'silent', runtime), b: says(sure) };
+    const { model } = governed({ small: [a, b], providers, runtime });
     const reply = model.turn(asked);
     await runtime.advance(30_000);
     assert.equal((await reply).provider, 'b');

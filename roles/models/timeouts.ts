@@ -1,0 +1,85 @@
+import { hasCode, type MeshError } from '../../protocols/errors.ts';
+import { isOfModel, tooSlowError } from '../ports/model.ts';
+import type { Completion } from '../ports/model-provider.ts';
+import { nameOf } from './model-plan.ts';
+import { isTimeout, type Paid, type PaidCalls } from './paid-calls.ts';
+import { untilAborted } from './until-aborted.ts';
+
+/** The lowest limit that every protocol accepts. An answer that is cut off is a sign of life too. */
+const PROBE_TOKENS = 16;
+
+/** A model that has not answered since a timeout. */
+interface Suspect {
+  /** Why the last probe failed; absent before the first. */
+  failure?: MeshError;
+  /** Probes in flight. */
+  probes: number;
+}
+
+/**
+ * Tells a request that is too slow from a model that is down: after a timeout, a tiny request shows whether the model
+ * answers others. Until it does, it gets no real prompts, because each may be charged without an answer.
+ */
+export class Timeouts {
+  readonly #calls: PaidCalls;
+  readonly #suspects = new Map<string, Suspect>();
+  /** The request behind each timeout. */
+  readonly #requests = new WeakMap<MeshError, Paid<unknown>>();
+
+  constructor(calls: PaidCalls) {
+    this.#calls = calls;
+  }
+
+  /** @throws MeshError as `PaidCalls.call` */
+  async call<T>(paid: Paid<T>): Promise<Completion<T>> {
+    const name = nameOf(paid.choice);
+    const suspect = this.#suspects.get(name);
+    // One task waits for a model that is down; the others go on to the next model.
+    if (suspect?.failure !== undefined && suspect.probes > 0) throw suspect.failure;
+    if (suspect !== undefined) await this.#probe(paid);
+    try {
+      return await this.#calls.call(paid);
+    } catch (error) {
+      if (isTimeout(error)) {
+        if (!this.#suspects.has(name)) this.#suspects.set(name, { probes: 0 });
+        this.#requests.set(error, paid);
+      }
+      throw error;
+    }
+  }
+
+  /** Returns `tooSlowError` for a timeout of a model that answers others, and any other error as it is. */
+  async classify(error: MeshError, signal: AbortSignal): Promise<MeshError> {
+    const paid = this.#requests.get(error);
+    if (paid === undefined || signal.aborted) return error;
+    const probe = (ended: AbortSignal) => this.#probe({ ...paid, request: { ...paid.request, signal: ended } });
+    try {
+      await untilAborted(probe, { signal, model: paid.choice.model });
+    } catch (failure) {
+      if (!isOfModel(failure)) throw failure;
+      return hasCode(failure, 'model-unavailable') ? error : failure;
+    }
+    return tooSlowError(paid.choice.model, `${error.facts.problem}, although it answers other requests`, FIX);
+  }
+
+  /** @throws MeshError as `PaidCalls.call`, but a refusal counts as an answer */
+  async #probe({ choice, request: { modelClass, spender, signal }, tally }: Paid<unknown>): Promise<void> {
+    const name = nameOf(choice);
+    const suspect = this.#suspects.get(name) ?? { probes: 0 };
+    const messages = [{ role: 'user', text: 'Answer with one word: ok' }] as const;
+    const request = { messages, modelClass, signal, ...(spender && { spender }) };
+    suspect.probes += 1;
+    try {
+      await this.#calls.call({ choice: { ...choice, maxTokens: PROBE_TOKENS }, modelClass, request, tally });
+    } catch (error) {
+      if (hasCode(error, 'model-unavailable') && !signal.aborted) suspect.failure = error;
+      if (!hasCode(error, 'model-refused')) throw error;
+    } finally {
+      suspect.probes -= 1;
+    }
+    this.#suspects.delete(name);
+  }
+}
+
+const FIX =
+  'Raise model.timeout (for a further provider, its timeout in model.providers) and the timeouts of proxies in between, or lower effort. Then run `mindmesh dlq retry EVENT`.';
