@@ -1,6 +1,5 @@
 import * as z from 'zod';
 import type {
-  ChangedFile,
   ForgeCheck,
   ForgeComment,
   ForgeCommit,
@@ -77,23 +76,11 @@ function threadOf(repository: string, thread: z.infer<z.ZodObject<typeof Thread>
   };
 }
 
-/** https://docs.github.com/rest/pulls/pulls#list-pull-requests-files */
-export const FileSchema = z
-  .object({
-    filename: z.string(),
-    status: z.string(),
-    additions: z.int(),
-    deletions: z.int(),
-    patch: z.string().optional(),
-    previous_filename: z.string().optional(),
-  })
-  .transform(
-    ({ filename: path, status, additions, deletions, patch, previous_filename }): ChangedFile => ({
-      ...{ path, status: statusOf(status), additions, deletions },
-      ...(patch !== undefined && { patch }),
-      ...(previous_filename !== undefined && { previousPath: previous_filename }),
-    }),
-  );
+/** https://docs.github.com/rest/git/trees */
+export const TreeSchema = z.object({
+  tree: z.array(z.object({ path: z.string(), type: z.string(), sha: z.string().optional() })),
+  truncated: z.boolean(),
+});
 
 /**
  * https://docs.github.com/rest/commits/commits; the author is the account if there is one, otherwise the name in the
@@ -206,11 +193,6 @@ export const StatusSchema = z
       ...(target_url && { url: target_url }),
     };
   });
-
-function statusOf(status: string): ChangedFile['status'] {
-  const isKnown = status === 'added' || status === 'removed' || status === 'modified' || status === 'renamed';
-  return isKnown ? status : 'other';
-}
 
 function loginOf(user: z.infer<typeof User>): string {
   return user?.login ?? 'ghost';

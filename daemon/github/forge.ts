@@ -2,6 +2,8 @@ import * as z from 'zod';
 import { PERMISSIONS } from '../../protocols/permission.ts';
 import type {
   ChangedFile,
+  CommitRange,
+  Comparison,
   Forge,
   ForgeCheck,
   ForgeComment,
@@ -14,25 +16,23 @@ import type {
   NumberedThing,
 } from '../../roles/ports/forge.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
+import { GitHubDiffs, type GitHubDiffsParts } from './diffs/github-diffs.ts';
 import {
   CheckRunSchema,
   CommentSchema,
   CommitSchema,
-  FileSchema,
   IssueSchema,
   PullRequestSchema,
   ReviewSchema,
   StatusSchema,
+  TreeSchema,
   toIssue,
   toPullRequest,
   toReview,
 } from './forge-shapes.ts';
-import { allPages, PER_PAGE } from './pages.ts';
+import { allPages } from './pages.ts';
 import { decodeReply, ifFound, issueAt, placeOf, pullAt } from './reply.ts';
 
-/** GitHub lists at most this many files of a pull request, and 300 of a comparison. */
-const MAX_FILES = 3_000;
-const MAX_COMPARED_FILES = 300;
 /**
  * GitHub lists at most this many commits of a pull request.
  * https://docs.github.com/rest/pulls/pulls#list-commits-on-a-pull-request
@@ -42,30 +42,21 @@ const MAX_PULL_COMMITS = 250;
 const MAX_ITEMS = 1_000;
 
 const ContentSchema = z.object({ type: z.string(), encoding: z.string().optional(), content: z.string().optional() });
-const TreeSchema = z.object({
-  tree: z.array(z.object({ path: z.string(), type: z.string() })),
-  truncated: z.boolean(),
-});
 /**
  * This older field reports `maintain` as `write` and `triage` as `read`.
  * https://docs.github.com/rest/collaborators/collaborators
  */
 const PermissionSchema = z.object({ permission: z.enum(PERMISSIONS) });
 const RefSchema = z.object({ object: z.object({ sha: z.string() }) });
-/** https://docs.github.com/rest/commits/commits#compare-two-commits */
-const ComparedSchema = z.object({
-  status: z.string().optional(),
-  total_commits: z.int(),
-  commits: z.array(CommitSchema),
-  files: z.array(FileSchema).default([]),
-});
 
 /** Reads from GitHub. Lists are fetched page by page up to a limit and say whether they were cut. */
 export class GitHubForge implements Forge {
   readonly #github: GitHub;
+  readonly #diffs: GitHubDiffs;
 
-  constructor({ github }: { readonly github: GitHub }) {
-    this.#github = github;
+  constructor(parts: GitHubDiffsParts) {
+    this.#github = parts.github;
+    this.#diffs = new GitHubDiffs(parts);
   }
 
   async pullRequest(at: NumberedThing, signal: AbortSignal): Promise<ForgePullRequest> {
@@ -74,10 +65,8 @@ export class GitHubForge implements Forge {
     );
   }
 
-  changedFiles(at: NumberedThing, signal: AbortSignal): Promise<Listed<ChangedFile>> {
-    return this.#all('GET /repos/{owner}/{repo}/pulls/{pull_number}/files', pullAt(at), FileSchema, signal, {
-      limit: MAX_FILES,
-    });
+  changedFiles(at: NumberedThing & { readonly commits?: CommitRange }, signal: AbortSignal): Promise<Listed<ChangedFile>> {
+    return this.#diffs.changedFiles(at, signal);
   }
 
   async commits(at: NumberedThing, signal: AbortSignal): Promise<Listed<ForgeCommit>> {
@@ -86,24 +75,8 @@ export class GitHubForge implements Forge {
     return { items, cut: cut || items.length >= MAX_PULL_COMMITS };
   }
 
-  async compare(at: { repository: string; base: string; head: string }, signal: AbortSignal) {
-    const route = 'GET /repos/{owner}/{repo}/compare/{basehead}';
-    const commits: ForgeCommit[] = [];
-    let files: readonly ChangedFile[] = [];
-    for (let page = 1; ; page++) {
-      const query = { ...placeOf(at.repository), basehead: `${at.base}...${at.head}`, per_page: PER_PAGE, page };
-      const found = await this.#one(route, query, ComparedSchema, signal);
-      commits.push(...found.commits);
-      // Only the first page lists the files.
-      if (page === 1) files = found.files;
-      const isAll = commits.length >= found.total_commits || found.commits.length === 0;
-      if (!isAll && commits.length < MAX_ITEMS) continue;
-      return {
-        commits: { items: commits, cut: !isAll },
-        files: { items: files, cut: files.length >= MAX_COMPARED_FILES },
-        ...(found.status === 'diverged' && { isParted: true }),
-      };
-    }
+  compare(at: { repository: string; base: string; head: string }, signal: AbortSignal): Promise<Comparison> {
+    return this.#diffs.compare(at, signal);
   }
 
   async pullRequestsOf(
@@ -201,8 +174,8 @@ export class GitHubForge implements Forge {
     parameters: GitHubParameters,
     schema: z.ZodType<T>,
     signal: AbortSignal,
-    { limit = MAX_ITEMS, at }: { readonly limit?: number; readonly at?: string } = {},
+    { at }: { readonly at?: string } = {},
   ): Promise<Listed<T>> {
-    return allPages(this.#github, { route, parameters, schema, limit, ...(at !== undefined && { at }) }, signal);
+    return allPages(this.#github, { route, parameters, schema, limit: MAX_ITEMS, ...(at !== undefined && { at }) }, signal);
   }
 }

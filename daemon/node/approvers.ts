@@ -6,7 +6,6 @@ import { matchesGlob } from '../../roles/policy/glob.ts';
 import { codeKeyIn } from '../../roles/replica/code-key.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from './core.ts';
-import { composeForge } from './github.ts';
 import type { Step } from './lifecycle.ts';
 
 /** Reads from the configuration who may approve in comments, and where an approval is required. */
@@ -40,8 +39,7 @@ export function codeKeyOf({ card, roster, store }: Core): () => Promise<string |
 
 /** Asks GitHub who may approve; undefined if this node has no access to GitHub. */
 export function composePermissions(approvers: ApproverOptions, core: Core): Step | undefined {
-  const { card, replica: journal, store, roster, runtime } = core;
-  const forge = composeForge(core.github);
+  const { card, replica: journal, store, roster, runtime, forge } = core;
   if (forge === undefined) return undefined;
   const permissions = new Permissions(
     { self: card.peer, org: card.org, approvers },

@@ -11,6 +11,7 @@ import { OwnSecrets } from '../../roles/policy/own-secrets.ts';
 import { type Redact, redacting } from '../../roles/policy/redact.ts';
 import type { Blobs } from '../../roles/ports/blobs.ts';
 import type { DispatchHandler } from '../../roles/ports/dispatcher.ts';
+import type { Forge } from '../../roles/ports/forge.ts';
 import type { Identity, Runtime } from '../../roles/ports/runtime.ts';
 import { BlobSync } from '../../roles/replica/blob-sync.ts';
 import { copyKeys } from '../../roles/replica/lent-texts.ts';
@@ -39,7 +40,7 @@ import { createRuntime } from '../runtime.ts';
 import { Ballast } from '../store/ballast.ts';
 import { openStore, type Store } from '../store/level.ts';
 import { roomOf } from '../store/room.ts';
-import { composeGitHub } from './github.ts';
+import { composeForge, composeGitHub } from './github.ts';
 import { introduction } from './introduction.ts';
 import type { Step } from './lifecycle.ts';
 import { composeMembership, loggedCredentials, type OrgMembership } from './membership.ts';
@@ -70,6 +71,8 @@ export interface Core extends OrgMembership {
   readonly blobs: Blobs;
   /** Absent without a token or an App for GitHub's API. */
   readonly github?: GitHub & GitTokens;
+  /** Present with `github`. */
+  readonly forge?: Forge;
   /** What other orgs get, and what they may ask for. */
   readonly orgPolicy: FilePolicy;
   readonly overlay: Overlay;
@@ -100,7 +103,8 @@ export async function composeCore(config: Config, version: string): Promise<Core
   const { identity, privateKey } = await loadIdentity(config.node.keyFile);
   secrets.add(await readFile(config.node.keyFile, 'utf8'));
   const card = await cardOf(config, identity, version);
-  const github = await composeGitHub(config, { log, version });
+  const client = await composeGitHub(config, { log, version });
+  const github = client && registeringTokens(client, secrets.learn);
   const { ballast, dir } = await prepareRoom(config, runtime);
   const opened = await openStore({ dir }, { runtime });
   const { disk } = opened;
@@ -199,7 +203,7 @@ export async function composeCore(config: Config, version: string): Promise<Core
     logSync,
     retention,
     blobs,
-    ...(github && { github: registeringTokens(github, secrets.learn) }),
+    ...(github && { github, forge: composeForge(config, github, runtime) }),
     orgPolicy,
     overlay,
     secrets,

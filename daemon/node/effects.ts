@@ -13,7 +13,6 @@ import { CheckRunEffect } from '../github/check-run-effect.ts';
 import { CheckStatusEffect } from '../github/check-status-effect.ts';
 import type { GitHub } from '../github/client.ts';
 import { CommentEffect } from '../github/comment-effect.ts';
-import { GitHubForge } from '../github/forge.ts';
 import { gitUrlOf } from '../github/git-url.ts';
 import { LabelEffect } from '../github/label-effect.ts';
 import { MergeEffect } from '../github/merge-effect.ts';
@@ -40,8 +39,8 @@ export function composeReviewThreads({ github: { app } }: Pick<Config, 'github'>
 
 /** Builds what this node writes outside the mesh; undefined if the configuration allows nothing. */
 export function composeEffects(config: Config, core: Core, approvers: ApproverOptions): ComposedEffects | undefined {
-  const { card, replica, store, runtime, metrics, github, roster, redact } = core;
-  if (github === undefined) return undefined;
+  const { card, replica, store, runtime, metrics, github, forge, roster, redact } = core;
+  if (github === undefined || forge === undefined) return undefined;
   const adapters = githubEffects(config, github);
   if (Object.keys(adapters).length === 0) return undefined;
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };
@@ -49,7 +48,6 @@ export function composeEffects(config: Config, core: Core, approvers: ApproverOp
   const { service, start, stop } = assembleEffects({ self: card.peer }, { adapters: masked, ...parts });
   const unbuilt = new UnbuiltNotices({ self: card.peer, cluster: card.cluster }, { ...parts, roster, service, redact });
   const replies = new CommandReplies({ self: card.peer, approvers }, { ...parts, roster, service });
-  const forge = new GitHubForge({ github });
   const settings = new SettingsChecks({ self: card.peer }, { ...parts, roster, service, forge });
   const voice = new Voice(
     { self: card.peer, verdicts: config.effects.reviews === 'verdicts' },

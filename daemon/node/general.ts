@@ -10,7 +10,6 @@ import { loadGenerals } from '../templates/generals.ts';
 import { codeKeyOf } from './approvers.ts';
 import type { Core } from './core.ts';
 import { type ComposedEffects, composeEffects, composeReviewThreads } from './effects.ts';
-import { composeForge } from './github.ts';
 import { configuredProviders, modelNames } from './model-plan.ts';
 import { composeRepositoryAccess } from './repository-access.ts';
 import { composeHomeClusters, composeRunTerms } from './run-terms.ts';
@@ -59,7 +58,7 @@ export async function composeGeneral(
       model,
       offline: config.effects.offline,
       effects: effects?.service,
-      forge: composeForge(core.github),
+      forge: core.forge,
       threads: core.github && composeReviewThreads(config, core.github),
       ...(await composeRepositoryAccess(config, { github: core.github, runtime, redact })),
       redact,

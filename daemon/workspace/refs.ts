@@ -23,9 +23,9 @@ export function branchRef(branch: string): string {
 }
 
 /** @throws MeshError `git-failed` */
-export function checkedSha(sha: string): string {
+export function checkedSha(sha: string, what = 'push'): string {
   if (SHA.test(sha)) return sha;
-  throw new MeshError('git-failed', { what: 'push', problem: `${quoted(sha)} is not a commit` });
+  throw new MeshError('git-failed', { what, problem: `${quoted(sha)} is not a commit` });
 }
 
 function quoted(text: string): string {

@@ -26,6 +26,8 @@ export const OWN = '.';
 const RULES_AND_PORTS = ['protocols/', 'roles/ports/', 'roles/policy/'];
 const ADAPTER = [OWN, 'protocols/', 'roles/ports/', 'daemon/config/', 'package.json'];
 const FILTER = 'roles/policy/redact.ts';
+/** Which files of a diff matter most, and which need no reading. */
+const RANK = 'roles/policy/diff-rank.ts';
 const COMPOSITION = {
   imports: ['protocols/', 'roles/', 'daemon/'],
   except: ['daemon/cli/', 'daemon/dev/', 'daemon/main.ts'],
@@ -88,7 +90,8 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/metrics.ts', imports: [...ADAPTER, 'daemon/clock.ts', 'daemon/event-loop-lag.ts'], pure: false },
     // Both run commands in bubblewrap.
     { path: 'daemon/launcher/', imports: [...ADAPTER, 'daemon/sandbox/'], pure: false },
-    { path: 'daemon/workspace/', imports: [...ADAPTER, 'daemon/sandbox/'], pure: false },
+    { path: 'daemon/workspace/', imports: [...ADAPTER, 'daemon/sandbox/', RANK], pure: false },
+    { path: 'daemon/github/', imports: [...ADAPTER, RANK, 'roles/policy/failure.ts'], pure: false },
     // These send texts out of the node that no role sees, so they share the roles' filter for secrets.
     {
       path: 'daemon/log.ts',

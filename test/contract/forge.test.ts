@@ -37,7 +37,7 @@ describe('forge / github', () => {
     assert.deepEqual(pull.head, { ref: 'feature/a', sha, repository });
     const { items, cut } = await forge.changedFiles(at, SIGNAL);
     assert.deepEqual(items, [
-      { path: 'blob.bin', status: 'modified', additions: 0, deletions: 0 },
+      { path: 'blob.bin', status: 'modified', additions: 0, deletions: 0, isBinary: true },
       { path: 'n.txt', status: 'added', additions: 1, deletions: 0, patch: '@@ -0,0 +1 @@\n+n' },
       {
         path: 'src/a.ts',

@@ -1,0 +1,50 @@
+import * as z from 'zod';
+import type { ChangedFile } from '../../../roles/ports/forge.ts';
+
+/** Git's id of the empty file. */
+const EMPTY_BLOB = 'e69de29bb2d1d6434b8b29ae775ad8c2e48c5391';
+
+const BINARY_NAME =
+  /\.(a?png|jpe?g|gif|webp|avif|heic|bmp|tiff?|ico|icns|psd|pdf|docx?|xlsx?|pptx?|od[pst]|woff2?|[ot]tf|eot|mp[34]|m4[av]|wav|ogg|flac|mov|avi|webm|mkv|zip|t?gz|bz2|xz|zst|7z|rar|tar|[jw]ar|whl|apk|class|pyc|wasm|exe|dll|so|dylib|bin|lockb|sqlite3?|parquet|onnx|gguf|safetensors)$/i;
+
+/** https://docs.github.com/rest/pulls/pulls#list-pull-requests-files */
+export const FileSchema = z.object({
+  filename: z.string(),
+  status: z.string(),
+  sha: z.string().nullish(),
+  additions: z.int(),
+  deletions: z.int(),
+  patch: z.string().optional(),
+  previous_filename: z.string().optional(),
+  contents_url: z.string().nullish(),
+});
+export type FileEntry = z.infer<typeof FileSchema>;
+
+/**
+ * GitHub shows no patch and counts no lines for a binary, for a very large text and for a file that only moved. Unless
+ * its name or id tells which it is, such a file counts as omitted.
+ */
+export function toChangedFile(entry: FileEntry): ChangedFile {
+  const { filename: path, additions, deletions, patch, previous_filename: previousPath } = entry;
+  const status = statusOf(entry.status);
+  const file = { path, status, additions, deletions, ...(previousPath !== undefined && { previousPath }) };
+  if (patch) return isWhole(patch, entry) ? { ...file, patch } : { ...file, isOmitted: true };
+  if (additions + deletions > 0) return { ...file, isOmitted: true };
+  if (entry.sha === EMPTY_BLOB && (status === 'added' || status === 'removed')) return file;
+  return hasBinaryName(file) ? { ...file, isBinary: true } : { ...file, isOmitted: true };
+}
+
+export function hasBinaryName({ path }: Pick<ChangedFile, 'path'>): boolean {
+  return BINARY_NAME.test(path);
+}
+
+function isWhole(patch: string, { additions, deletions }: FileEntry): boolean {
+  const lines = patch.split('\n');
+  const count = (sign: string) => lines.filter((line) => line.startsWith(sign)).length;
+  return count('+') >= additions && count('-') >= deletions;
+}
+
+function statusOf(status: string): ChangedFile['status'] {
+  const isKnown = status === 'added' || status === 'removed' || status === 'modified' || status === 'renamed';
+  return isKnown ? status : 'other';
+}

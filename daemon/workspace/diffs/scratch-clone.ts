@@ -1,0 +1,85 @@
+import { mkdir, readdir, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { MeshError } from '../../../protocols/errors.ts';
+import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { Git, type GitCredential } from '../git.ts';
+
+export interface ScratchOptions {
+  /** Folder of the clone; what is there is deleted. */
+  readonly dir: string;
+  readonly repository: string;
+  readonly url: string;
+  readonly credential: GitCredential | undefined;
+  readonly diskBytes: number;
+  readonly timeMs: number;
+}
+
+/** A partial clone without files and index, so that no `.gitattributes` of the repository is ever in effect. */
+export interface ScratchClone {
+  run(args: readonly [string, ...string[]], input?: string): Promise<string>;
+  /** Fetches objects by their ids, from the server and with the options given. */
+  fetch(ids: readonly string[], ...options: readonly string[]): Promise<void>;
+}
+
+const DISK_POLL_MS = 500;
+/** A small pack can hold a huge file; git ends rather than unpack it. */
+const ENV = { GIT_ALLOC_LIMIT: '256m' };
+
+/**
+ * Runs work in a clone of its own, and deletes that afterwards.
+ * @throws MeshError `git-failed`, `workspace-full`
+ */
+export async function inScratchClone<T>(
+  options: ScratchOptions,
+  clock: Pick<Runtime, 'after'>,
+  given: AbortSignal,
+  work: (clone: ScratchClone) => Promise<T>,
+): Promise<T> {
+  const { dir, repository, url, credential, diskBytes, timeMs } = options;
+  const clear = () => rm(dir, { recursive: true, force: true, maxRetries: 3 });
+  const [home, workTree, gitDir] = [join(dir, 'home'), join(dir, 'tree'), join(dir, 'git')];
+  const git = new Git({ home, gitDir, workTree, protocol: url.startsWith('http://') ? 'http' : 'https' });
+  const ending = new AbortController();
+  const signal = AbortSignal.any([given, ending.signal]);
+  const exceed = (problem: string) => ending.abort(new MeshError('workspace-full', { repository, problem }));
+  const checkDisk = async () => {
+    if ((await bytesIn(join(gitDir, 'objects'))) > diskBytes) exceed(`its diff needs more than ${diskBytes} bytes`);
+  };
+  const poll = async () => {
+    await checkDisk();
+    if (!signal.aborted) cancelPoll = clock.after(DISK_POLL_MS, () => void poll());
+  };
+  let cancelPoll = clock.after(DISK_POLL_MS, () => void poll());
+  const cancelDeadline = clock.after(timeMs, () => exceed(`its diff takes more than ${timeMs / 1_000} s`));
+  // Any command may fetch objects that it lacks, so each gets the credential.
+  const run: ScratchClone['run'] = (args, input = '') => git.run(args, { credential, signal, input, env: ENV });
+  const fetch: ScratchClone['fetch'] = async (ids, ...more) => {
+    const quietly = ['--quiet', '--no-tags', '--no-write-fetch-head', '--no-recurse-submodules'];
+    await run(['fetch', ...quietly, ...more, '--stdin', 'origin'], ids.map((id) => `${id}\n`).join(''));
+    await checkDisk();
+    signal.throwIfAborted();
+  };
+  try {
+    await clear();
+    for (const each of [home, workTree]) await mkdir(each, { recursive: true, mode: 0o700 });
+    await run(['init', '--quiet', '--template=']);
+    await run(['config', 'remote.origin.url', url]);
+    // Otherwise the server leaves out the files of commits that we have, though we have them without their files.
+    await run(['config', 'fetch.negotiationAlgorithm', 'noop']);
+    return await work({ run, fetch });
+  } catch (error) {
+    throw ending.signal.aborted ? ending.signal.reason : error;
+  } finally {
+    ending.abort();
+    cancelPoll();
+    cancelDeadline();
+    await clear();
+  }
+}
+
+/** Git renames and deletes files meanwhile; those count as empty. */
+async function bytesIn(dir: string): Promise<number> {
+  const names = await readdir(dir, { recursive: true }).catch(() => []);
+  const stats = await Promise.all(names.map((name) => stat(join(dir, name)).catch(() => undefined)));
+  return stats.reduce((sum, each) => sum + (each?.isFile() ? each.size : 0), 0);
+}
