@@ -57,7 +57,6 @@ model:
   # A model of OpenAI. Without a key or an address, generals work by rules and say so.
   apiKey: { env: OPENAI_API_KEY }
   name: gpt-6-luna
-  timeout: 60s
   # Another server with the chat completions API:
   # baseUrl: http://llama.internal:8080/v1
   # More providers, and which model gets which task: docs/models.md. Known models have built-in prices.

@@ -18,10 +18,12 @@ export const PROVIDER_KEYS = {
     .enum(['responses', 'chat', 'messages'])
     .exactOptional()
     .describe(
-      'API to use: responses, chat completions or messages. Default: responses at the address of OpenAI, messages at that of Anthropic, chat at any other baseUrl.',
+      'API to use: responses, chat completions or messages. Default: responses at the address of OpenAI, messages at that of Anthropic and below /anthropic/v1, chat at any other baseUrl.',
     ),
   apiKey: SecretRefSchema.exactOptional().describe('API key. A local server may not need one.'),
-  timeout: duration('60s').describe('Longest wait for one answer; ten times as long for code.'),
+  timeout: duration('15m').describe(
+    'Longest silence of the server within an answer; ten times as long for code. Some send nothing while the model reasons.',
+  ),
   requestsPerMinute: z
     .int()
     .positive()

@@ -36,6 +36,8 @@ const BODY_BYTES = 32 * 2 ** 20;
  * One of the longest requests and many usual ones. Each takes three to four times its size while it is read and sent.
  */
 const BODIES: BodyRoomOptions = { bytes: 48 * 2 ** 20, waitMs: 5_000 };
+/** Agents give up on a stream that is silent for 300 s, and proxies after 60 s, while a model may reason for longer. */
+const KEEP_ALIVE_MS = 30_000;
 /** Request headers that belong to the protocol: https://code.claude.com/docs/en/llm-gateway-protocol */
 const PASSED_ON = /^(accept|openai-beta|anthropic-.*)$/;
 
@@ -167,9 +169,19 @@ async function readJson(request: IncomingMessage): Promise<Pick<WireRequest, 'bo
 async function passBack({ status, headers, body }: WireReply, response: ServerResponse): Promise<void> {
   response.writeHead(status, headers);
   response.flushHeaders();
-  for await (const chunk of body) {
-    if (response.destroyed) return;
-    if (!response.write(chunk)) await Promise.race([once(response, 'drain'), once(response, 'close')]);
+  const isStream = headers['content-type']?.includes('event-stream') === true;
+  /** The last bytes sent; a comment may follow only a whole event. */
+  let tail = '\n\n';
+  const keepAlive = () => /\n\r?\n$/.test(tail) && response.write(': keep-alive\n\n');
+  const timer = isStream ? setInterval(keepAlive, KEEP_ALIVE_MS) : undefined;
+  try {
+    for await (const chunk of body) {
+      if (response.destroyed) return;
+      tail = (tail + String.fromCharCode(...chunk.subarray(-3))).slice(-3);
+      if (!response.write(chunk)) await Promise.race([once(response, 'drain'), once(response, 'close')]);
+    }
+  } finally {
+    clearInterval(timer);
   }
   response.end();
 }

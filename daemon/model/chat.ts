@@ -1,11 +1,9 @@
-import type {
-  ChatCompletionCreateParamsNonStreaming,
-  ChatCompletionFunctionTool,
-  ChatCompletionMessageParam,
-} from 'openai/resources/chat/completions';
+import type { ChatCompletionCreateParamsBase, ChatCompletionFunctionTool } from 'openai/resources/chat/completions';
 import * as z from 'zod';
-import type { Form, Message, ToolSpec } from '../../roles/ports/model.ts';
+import type { Form, ToolSpec } from '../../roles/ports/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/model-provider.ts';
+import { messageParameter, readChatMessage } from './chat-message.ts';
+import { ChatAssembler } from './chat-stream.ts';
 import { withFormInWords } from './form-in-words.ts';
 import { readOutput, wholeTokens } from './model-output.ts';
 import type { Protocol, Terms } from './protocol.ts';
@@ -17,82 +15,64 @@ import { strictSchemaOf } from './strict-schema.ts';
  */
 export const CHAT: Protocol = {
   path: '/chat/completions',
-  optionalParts: [
-    ['temperature', /\btemperature\b/],
-    ['form', /\bresponse_format\b/],
-    ['limit', /\bmax_(completion_)?tokens\b/],
-    ['effort', /\breasoning_effort\b/],
-    ['no effort', /\breasoning_effort\b/],
-    ['choice', /\btool_choice\b/],
-  ],
   body,
+  assembler: () => new ChatAssembler(),
   read,
 };
 
 function body(given: ModelCall, terms: Terms): Record<string, unknown> {
   const { without } = terms;
-  const call = without.has('form') ? withFormInWords(given) : given;
+  // The description stays when the form is added later, so that the cached beginning of the prompt stays too.
+  const isBesideTools = !terms.isOwnServer && (given.tools ?? []).length > 0;
+  const call = without.has('form') || isBesideTools ? withFormInWords(given) : given;
+  const hasForm = !without.has('form') && !(isBesideTools && mayCallTools(given));
   const { model, maxTokens, temperature, messages, tools = [], toolChoice, form } = call;
   const effort = without.has('effort') ? (without.has('no effort') ? undefined : 'none') : call.effort;
   return {
     model,
-    messages: messages.map(messageParameter),
+    messages: messages.map((message) => messageParameter(message, without.has('reasoning'))),
     ...(tools.length > 0 && {
       tools: tools.map(toolParameter),
       ...(toolChoice && !without.has('choice') && { tool_choice: toolChoice }),
     }),
-    ...(form && !without.has('form') && { response_format: formatOf(form) }),
+    ...(form && hasForm && { response_format: formatOf(form) }),
     // Ollama knows only the older name and silently ignores the newer one: https://github.com/ollama/ollama/issues/7125
     [terms.isOwnServer === without.has('limit') ? 'max_tokens' : 'max_completion_tokens']: maxTokens,
     ...(temperature !== undefined && !without.has('temperature') && { temperature }),
     ...(effort !== undefined && { reasoning_effort: effort }),
-  } satisfies ChatCompletionCreateParamsNonStreaming;
+    ...(!without.has('stream') && {
+      stream: true,
+      ...(!without.has('usage') && { stream_options: { include_usage: true } }),
+    }),
+  } satisfies ChatCompletionCreateParamsBase;
 }
 
-function messageParameter(message: Message): ChatCompletionMessageParam {
-  if (message.role === 'tool') return { role: 'tool', tool_call_id: message.callId, content: message.text };
-  if (message.role !== 'assistant') return { role: message.role, content: message.text };
-  const calls = message.calls ?? [];
-  if (calls.length === 0) return { role: 'assistant', content: message.text };
-  return {
-    role: 'assistant',
-    content: message.text === '' ? null : message.text,
-    tool_calls: calls.map(({ id, name, arguments: text }) => ({
-      id,
-      type: 'function',
-      function: { name, arguments: text },
-    })),
-  };
+/**
+ * vLLM and Ollama enforce a form from the first token, so that no tool can be called beside it:
+ * https://github.com/vllm-project/vllm/issues/39929. It is enforced once the model must answer, or has tried to.
+ */
+function mayCallTools({ toolChoice, messages }: ModelCall): boolean {
+  const previous = messages.at(-2);
+  const hasTried = previous?.role === 'assistant' && (previous.calls ?? []).length === 0;
+  return toolChoice === 'required' || (toolChoice !== 'none' && !hasTried);
 }
 
 function toolParameter({ name, description, parameters }: ToolSpec): ChatCompletionFunctionTool {
   return { type: 'function', function: { name, description, parameters: { ...parameters } } };
 }
 
-function formatOf({
-  name,
-  schema,
-}: Form<unknown>): NonNullable<ChatCompletionCreateParamsNonStreaming['response_format']> {
+function formatOf({ name, schema }: Form<unknown>): NonNullable<ChatCompletionCreateParamsBase['response_format']> {
   return { type: 'json_schema', json_schema: { name, strict: true, schema: strictSchemaOf(schema) } };
 }
 
-const ToolCallSchema = z.object({
-  id: z.string().min(1),
-  function: z.object({ name: z.string().min(1), arguments: z.string() }),
-});
-
 /** The fields of a chat completion that are needed; servers differ in the rest. */
 const CompletionSchema = z.object({
-  model: z.string().optional(),
+  model: z.string().optional().catch(undefined),
   choices: z
     .array(
       z.object({
         finish_reason: z.string().nullish(),
-        message: z.object({
-          content: z.string().nullish(),
-          refusal: z.string().nullish(),
-          tool_calls: z.array(ToolCallSchema).nullish(),
-        }),
+        message: z.looseObject({ refusal: z.string().nullish() }),
       }),
     )
     .min(1),
@@ -118,12 +98,9 @@ function read<T>(response: unknown, form?: Form<T>): Completion<T> {
   const { usage, model } = parsed.data;
   const { finish_reason: reason, message } = choice;
   const said = {
-    text: message.content ?? '',
-    calls: (message.tool_calls ?? []).map(({ id, function: { name, arguments: given } }) => {
-      return { id, name, arguments: given };
-    }),
+    ...readChatMessage(message),
     refusal: message.refusal,
-    isCut: reason === 'length',
+    isCut: reason === 'length' || reason === 'model_length',
     isFiltered: reason === 'content_filter',
   };
   return {

@@ -1,24 +1,19 @@
 import * as z from 'zod';
-import type { Form, Message, ToolCall, ToolSpec } from '../../roles/ports/model.ts';
+import type { Form, Message, ToolSpec } from '../../roles/ports/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/model-provider.ts';
+import { isOfChat } from './chat-message.ts';
 import { withFormInWords } from './form-in-words.ts';
-import { readOutput, wholeTokens } from './model-output.ts';
+import { asObject, parseJson } from './json.ts';
+import { MessagesAssembler } from './messages-stream.ts';
+import { readOutput, toolCallsOf, wholeTokens } from './model-output.ts';
 import type { Protocol, Terms } from './protocol.ts';
 import { plainSchemaOf } from './strict-schema.ts';
 
 /** Anthropic's Messages protocol. https://platform.claude.com/docs/en/api/messages */
 export const MESSAGES: Protocol = {
   path: '/messages',
-  optionalParts: [
-    ['temperature', /\btemperature\b/],
-    ['form', /\boutput_config\.format\b|\boutput_format\b|\bschema\b/],
-    ['effort', /\beffort\b/],
-    ['choice', /\btool_choice\b/],
-    ['cache', /\bcache_control\b/],
-    // A shortened transcript no longer matches its thinking blocks: platform.claude.com, preserved thinking.
-    ['reasoning', /\bthinking\b|\bsignature\b/],
-  ],
   body,
+  assembler: () => new MessagesAssembler(),
   read,
 };
 
@@ -60,6 +55,7 @@ function body(given: ModelCall, { without }: Terms): Record<string, unknown> {
     }),
     ...(Object.keys(output).length > 0 && { output_config: output }),
     ...(temperature !== undefined && !without.has('temperature') && { temperature: Math.min(1, temperature) }),
+    ...(!without.has('stream') && { stream: true }),
   };
 }
 
@@ -74,8 +70,12 @@ function toTurn(message: Message, isForgetful: boolean): Turn {
   }
   if (message.role !== 'assistant') return { role: 'user', content: [{ type: 'text', text: message.text }] };
   const { text, calls = [], reasoning } = message;
-  if (reasoning !== undefined && !isForgetful) return { role: 'assistant', content: reasoning.items as Block[] };
-  const used = calls.map(({ id, name, arguments: asked }) => ({ type: 'tool_use', id, name, input: objectIn(asked) }));
+  if (reasoning !== undefined && !isForgetful && !isOfChat(reasoning.items)) {
+    return { role: 'assistant', content: reasoning.items.map(asObject).map(withObjectInput) };
+  }
+  const used = calls.map(({ id, name, arguments: given }) => {
+    return withObjectInput({ type: 'tool_use', id, name, input: parseJson(given) });
+  });
   return { role: 'assistant', content: [...(text.trim() === '' ? [] : [{ type: 'text', text }]), ...used] };
 }
 
@@ -93,14 +93,9 @@ function mergeTurns(turns: readonly Turn[]): Turn[] {
   return all;
 }
 
-function objectIn(text: string): unknown {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === 'object' && value !== null && !Array.isArray(value) ? value : {};
-  } catch {
-    // Invalid arguments of another model were refused at the time, and the result of the call says so.
-    return {};
-  }
+/** Invalid arguments were refused at the time, and the result of the call says so. */
+function withObjectInput(block: Block): Block {
+  return block.type === 'tool_use' ? { ...block, input: asObject(block.input) } : block;
 }
 
 function toolParameter({ name, description, parameters }: ToolSpec): Block {
@@ -109,7 +104,12 @@ function toolParameter({ name, description, parameters }: ToolSpec): Block {
 
 const BlockSchema = z.union([
   z.object({ type: z.literal('text'), text: z.string() }),
-  z.object({ type: z.literal('tool_use'), id: z.string().min(1), name: z.string().min(1), input: z.unknown() }),
+  z.object({
+    type: z.literal('tool_use'),
+    id: z.unknown().optional(),
+    name: z.string(),
+    input: z.unknown().optional(),
+  }),
   // Thinking, and types that may be added later.
   z.object({ type: z.string() }),
 ]);
@@ -131,6 +131,8 @@ const ResponseSchema = z.object({
 });
 
 const CUT_REASONS: ReadonlySet<string> = new Set(['max_tokens', 'model_context_window_exceeded']);
+/** Anthropic asks to discard such a response, and not to run its calls. */
+const DISCARDED = { ok: false, problem: 'the server could not keep the answer in its form' } as const;
 
 function read<T>(response: unknown, form?: Form<T>): Completion<T> {
   const parsed = ResponseSchema.safeParse(response);
@@ -138,18 +140,21 @@ function read<T>(response: unknown, form?: Form<T>): Completion<T> {
   if (!parsed.success || !blocks.success)
     return { reading: { ok: false, problem: 'the response is not a message of a model' } };
   const { content, usage, model, stop_reason: reason } = parsed.data;
+  const given = blocks.data.flatMap((block) =>
+    'name' in block ? [{ id: block.id, name: block.name, arguments: block.input }] : [],
+  );
+  const calls = toolCallsOf(given);
+  const isReplayable = calls.every(({ id }, at) => id === given[at]?.id);
   const said = {
     text: blocks.data.map((block) => ('text' in block ? block.text : '')).join(''),
-    calls: blocks.data.flatMap((block): ToolCall[] => {
-      return 'id' in block ? [{ id: block.id, name: block.name, arguments: JSON.stringify(block.input ?? {}) }] : [];
-    }),
-    ...(blocks.data.some(({ type }) => type.includes('thinking')) && { reasoning: content }),
+    calls,
+    ...(isReplayable && blocks.data.some(({ type }) => type.includes('thinking')) && { reasoning: content }),
     refusal: reason === 'refusal' ? 'it does not answer that' : undefined,
     isCut: CUT_REASONS.has(reason ?? ''),
     isFiltered: false,
   };
   return {
-    reading: readOutput(said, form),
+    reading: reason === 'schema_enforcement_failed' ? DISCARDED : readOutput(said, form),
     ...(model !== undefined && { model }),
     ...(usage && { tokens: countsOf(usage) }),
   };

@@ -1,12 +1,26 @@
 import { APIError, OpenAI } from 'openai';
-import type { Completion, ModelCall } from '../../roles/ports/model-provider.ts';
-import type { Logger } from '../../roles/ports/runtime.ts';
+import { MeshError } from '../../protocols/errors.ts';
+import {
+  type Completion,
+  contextOverflowError,
+  type ModelCall,
+  silenceError,
+} from '../../roles/ports/model-provider.ts';
+import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
 import { isOwnServer } from '../config/model-defaults.ts';
-import { ADDRESSES } from './addresses.ts';
-import { fetchPlainly } from './fetch-plainly.ts';
-import type { OptionalPart, Protocol } from './protocol.ts';
-import { PROTOCOLS, type ProtocolName, protocolOf } from './protocols.ts';
+import { urlOf } from './addresses.ts';
+import { isPromptDropped } from './dropped-prompt.ts';
+import { MAX_LISTED_MODELS, ModelListSchema } from './model-list.ts';
+import { modelFailure } from './model-problem.ts';
+import { withPlainError } from './plain-error.ts';
+import type { ProtocolName } from './protocol.ts';
+import { PROTOCOLS, protocolOf } from './protocols.ts';
+import { ANTHROPIC_VERSION } from './provider-wire.ts';
+import { type RequestPlan, RequestPlans } from './request-plans.ts';
+import { ResponseReader } from './response-reader.ts';
+import { isBrokenCall } from './server-habits.ts';
+import { AnswerTooLarge, MAX_TIMER_MS, WatchedRequest } from './watched-request.ts';
 
 export interface ClientOptions extends Pick<Config['model'], 'provider' | 'timeout' | 'protocol'> {
   /** Name of the provider, for messages. */
@@ -14,145 +28,104 @@ export interface ClientOptions extends Pick<Config['model'], 'provider' | 'timeo
   readonly baseUrl?: string;
   readonly apiKey?: Config['model']['apiKey'];
   /**
-   * Retries of a request after 408, 409, 429, 5xx and broken connections. Default 1, because generals can wait or fall
-   * back on rules.
+   * Retries of a request after 408, 409, 429, 5xx and broken connections, but never once its answer has begun. Default
+   * 1, because generals can wait or fall back on rules.
    */
   readonly maxRetries?: number;
 }
 
-/** https://platform.claude.com/docs/en/api/versioning */
-const ANTHROPIC_VERSION = '2023-06-01';
+const LIST_TIMEOUT_MS = 60_000;
 
 /** Calls models in the protocol of their provider, leaving out what a server does not support. */
 export class ModelClient {
   readonly #options: ClientOptions;
-  readonly #log: Logger;
-  readonly #client: OpenAI;
-  readonly #protocol: ProtocolName;
-  readonly #isOwnServer: boolean;
-  /** Parts that a model has refused; later requests leave them out. */
-  readonly #refused = new Set<string>();
+  readonly #runtime: Pick<Runtime, 'log' | 'wall'>;
+  readonly #plans: RequestPlans;
+  /** Longest answer of each model, if the provider publishes it. */
+  #maxTokens: ReadonlyMap<string, number | undefined> = new Map();
 
-  constructor(options: ClientOptions, parts: { readonly log: Logger }) {
-    const { provider, baseUrl = ADDRESSES[provider], apiKey, maxRetries = 1, timeout } = options;
+  constructor(options: ClientOptions, { runtime }: { readonly runtime: Pick<Runtime, 'log' | 'wall'> }) {
     this.#options = options;
-    this.#log = parts.log;
-    this.#protocol = protocolOf(options);
-    this.#isOwnServer = isOwnServer(options);
-    this.#client = new OpenAI({
+    this.#runtime = runtime;
+    this.#plans = new RequestPlans(options);
+  }
+
+  /** @throws MeshError as `ModelProvider.complete` */
+  async complete<T>(given: ModelCall<T>): Promise<Completion<T>> {
+    const { model, messages, maxTokens } = given;
+    const call = { ...given, maxTokens: Math.min(maxTokens, this.#maxTokens.get(model) ?? maxTokens) };
+    const completion = await this.#send(call, this.#plans.first(call));
+    const { tokens } = completion;
+    if (tokens === undefined || isOwnServer(this.#options) || !isPromptDropped(messages, tokens)) return completion;
+    const problem = `the server dropped a part of the prompt and read only ${tokens.promptTokens} tokens`;
+    throw contextOverflowError({ model, problem, tokens });
+  }
+
+  /** Returns the shutdown dates of models, which OpenAI and Anthropic publish. @throws if the list cannot be read */
+  async shutdownDates(): Promise<ReadonlyMap<string, string>> {
+    const protocol = protocolOf(this.#options);
+    if (protocol === 'chat') return new Map();
+    const request = new WatchedRequest({ timeoutMs: LIST_TIMEOUT_MS, signal: AbortSignal.timeout(LIST_TIMEOUT_MS) });
+    const query = protocol === 'messages' ? { limit: MAX_LISTED_MODELS } : {};
+    const options = { query, headers: this.#headersOf(protocol), signal: request.signal };
+    const { data } = ModelListSchema.parse(await this.#clientFor(request).get('/models', options));
+    this.#maxTokens = new Map(data.map(({ id, max_tokens: limit }) => [id, limit]));
+    return new Map(data.flatMap(({ id, retires_at, shutdown_date: day = retires_at }) => (day ? [[id, day]] : [])));
+  }
+
+  async #send<T>(call: ModelCall<T>, plan: RequestPlan): Promise<Completion<T>> {
+    const { model, signal, timeoutMs = this.#options.timeout } = call;
+    const protocol = PROTOCOLS[plan.protocol];
+    const request = new WatchedRequest({ timeoutMs, signal });
+    const reader = new ResponseReader(protocol, call);
+    try {
+      const options = { body: plan.body, headers: this.#headersOf(plan.protocol), signal: request.signal };
+      const completion = await reader.read(await this.#clientFor(request).post(protocol.path, options).asResponse());
+      this.#plans.remember(plan);
+      return completion;
+    } catch (error) {
+      const isServerError = error instanceof APIError && error.status !== undefined;
+      const tokens = (isServerError ? reader.hasOutput : request.isAccepted) ? reader.spent : undefined;
+      if (signal.aborted) {
+        throw new MeshError('model-unavailable', { model, problem: 'the call was ended', ...tokens }, { cause: error });
+      }
+      if (request.isSilent) throw silenceError({ model, tokens }, timeoutMs);
+      if (error instanceof AnswerTooLarge)
+        return { reading: { ok: false, problem: error.message }, tokens: reader.spent };
+      if (isServerError && isBrokenCall(error)) return { reading: BROKEN_CALL, tokens: reader.spent };
+      const next = isServerError && !reader.hasOutput ? this.#plans.next(call, plan, error) : undefined;
+      const { name: provider, apiKey } = this.#options;
+      if (next === undefined)
+        throw modelFailure(error, { model, key: apiKey?.reveal(), now: this.#runtime.wall(), tokens });
+      const learnt = next.refused[plan.refused.length];
+      if (learnt) this.#runtime.log.warn({ provider, model, parameter: learnt.part }, 'model refused a parameter');
+      return this.#send(call, next);
+    }
+  }
+
+  /** The package takes its `fetch` only from the constructor. */
+  #clientFor(request: WatchedRequest): OpenAI {
+    const { apiKey, maxRetries = 1 } = this.#options;
+    return new OpenAI({
       // A local server needs no key, but the package requires one.
-      apiKey: async () => apiKey?.reveal() ?? 'none',
-      baseURL: baseUrl,
+      apiKey: apiKey?.reveal() ?? 'none',
+      baseURL: urlOf(this.#options, '').href,
       organization: null,
       project: null,
       maxRetries,
-      timeout,
-      fetch: fetchPlainly,
+      // After its own timeout the package would send the request again.
+      timeout: MAX_TIMER_MS,
+      fetch: async (url, init) => withPlainError(await request.fetch(url, init)),
       // Otherwise the package writes to the console instead of our log.
       logLevel: 'off',
     });
   }
 
-  /** @throws any error of the package: `APIError`, `SyntaxError` for a body that is not JSON, errors of fetch. */
-  complete<T>(call: ModelCall<T>, signal: AbortSignal): Promise<Completion<T>> {
-    return this.#complete(call, signal, new Set());
-  }
-
-  /**
-   * Returns the shutdown dates of models, which only OpenAI publishes; otherwise an empty map. @throws as `complete`
-   */
-  async shutdownDates(): Promise<ReadonlyMap<string, string>> {
-    if (this.#protocol !== 'responses') return new Map();
-    const { data } = await this.#client.models.list();
-    return new Map(data.flatMap(({ id, shutdown_date: day }) => (day ? [[id, day]] : [])));
-  }
-
-  /** @param omitted parts that are left out of this call only */
-  async #complete<T>(
-    call: ModelCall<T>,
-    signal: AbortSignal,
-    omitted: ReadonlySet<OptionalPart>,
-  ): Promise<Completion<T>> {
-    const name = this.#protocolFor(call);
-    const protocol = PROTOCOLS[name];
-    const without = new Set([...omitted, ...this.#refusedBy(call, protocol)]);
-    const body = protocol.body(call, { without, isOwnServer: this.#isOwnServer });
-    try {
-      return protocol.read(await this.#post(name, body, call, signal), call.form);
-    } catch (error) {
-      const optionalPart = refusedPart(error, protocol, without);
-      // The error message itself points to the other protocol.
-      const isMoved =
-        optionalPart === undefined && name === 'chat' && isBadRequest(error) && /\/v1\/responses\b/.test(error.message);
-      if (optionalPart === undefined && !isMoved) throw error;
-      const part = optionalPart ?? 'chat completions';
-      // Earlier reasoning belongs to one transcript, so its refusal does not apply to the next one.
-      const isOfTranscript = optionalPart === 'reasoning';
-      if (!isOfTranscript) this.#refused.add(refusalKey(part, call));
-      this.#log.warn({ provider: this.#options.name, model: call.model, parameter: part }, 'model refused a parameter');
-      return this.#complete(call, signal, isOfTranscript ? new Set([...omitted, optionalPart]) : omitted);
-    }
-  }
-
-  #post(name: ProtocolName, body: Record<string, unknown>, { timeoutMs }: ModelCall, signal: AbortSignal) {
-    const { timeout, apiKey } = this.#options;
-    const headers =
-      name === 'messages'
-        ? { authorization: null, 'x-api-key': apiKey?.reveal() ?? null, 'anthropic-version': ANTHROPIC_VERSION }
-        : {};
-    return this.#client.post<unknown>(PROTOCOLS[name].path, { body, headers, signal, timeout: timeoutMs ?? timeout });
-  }
-
-  #protocolFor(call: ModelCall): ProtocolName {
-    return this.#refused.has(refusalKey('chat completions', call)) ? 'responses' : this.#protocol;
-  }
-
-  #refusedBy(call: ModelCall, { optionalParts }: Protocol): OptionalPart[] {
-    const refused = optionalParts
-      .map(([optionalPart]) => optionalPart)
-      .filter((optionalPart) => this.#refused.has(refusalKey(optionalPart, call)));
-    // Anthropic's endpoint for chat completions accepts a form but ignores it: docs.anthropic.com, OpenAI SDK
-    // compatibility.
-    const ignoresForm = this.#options.provider === 'anthropic' && this.#protocolFor(call) === 'chat';
-    return ignoresForm ? [...refused, 'form'] : refused;
+  #headersOf(protocol: ProtocolName): Record<string, string | null> {
+    if (protocol !== 'messages') return {};
+    const key = this.#options.apiKey?.reveal() ?? null;
+    return { authorization: null, 'x-api-key': key, 'anthropic-version': ANTHROPIC_VERSION };
   }
 }
 
-const BESIDE_TOOLS: readonly (OptionalPart | 'chat completions')[] = [
-  'form',
-  'effort',
-  'no effort',
-  'chat completions',
-];
-
-/**
- * Refusals are remembered per model. Some models accept a form or reasoning, and accept tools, but refuse both
- * together.
- */
-function refusalKey(part: OptionalPart | 'chat completions', { model, tools = [] }: ModelCall): string {
-  return `${model} ${part}${BESIDE_TOOLS.includes(part) && tools.length > 0 ? ' beside tools' : ''}`;
-}
-
-/** Servers built on FastAPI, such as Mistral's, answer 422 instead of 400. */
-function isBadRequest(error: unknown): error is InstanceType<typeof APIError> {
-  return error instanceof APIError && (error.status === 400 || error.status === 422);
-}
-
-/** Distinguishes a limit that is too high from an unknown parameter. */
-const TOO_MUCH = /too large|too high|too many|at most|maximum|exceed|less than|greater than/i;
-
-/** Returns the part of the request that an error complains about, if it can be left out and has not been yet. */
-function refusedPart(
-  error: unknown,
-  { optionalParts }: Protocol,
-  without: ReadonlySet<OptionalPart>,
-): OptionalPart | undefined {
-  if (!isBadRequest(error)) return undefined;
-  const { param, message } = error;
-  const fitting = optionalParts.filter(
-    ([optionalPart, name]) => !without.has(optionalPart) && name.test(param || message),
-  );
-  return fitting
-    .map(([optionalPart]) => optionalPart)
-    .find((optionalPart) => optionalPart !== 'limit' || !TOO_MUCH.test(message));
-}
+const BROKEN_CALL = { ok: false, problem: 'the server could not parse a tool call of the model' } as const;

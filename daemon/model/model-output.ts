@@ -1,5 +1,7 @@
+import { randomBytes } from 'node:crypto';
 import type { Form, ToolCall } from '../../roles/ports/model.ts';
 import type { Reading } from '../../roles/ports/model-provider.ts';
+import { isObject, parseJson } from './json.ts';
 import { readForm } from './read-form.ts';
 
 /** The output of a model, independent of the protocol. */
@@ -33,6 +35,25 @@ function readText<T>(text: string, form: Form<T> | undefined): Reading<T> {
   }
   const { value, problem } = readForm(text, form.schema);
   return problem === undefined ? { ok: true, text, calls: [], value } : { ok: false, text, problem: clip(problem) };
+}
+
+/** Returns usable calls from whatever a server sent. One without a name is refused later, like any unknown tool. */
+export function toolCallsOf(given: readonly Readonly<Record<keyof ToolCall, unknown>>[]): ToolCall[] {
+  return given.map(({ id, name, arguments: input }, at) => {
+    const isOwnId = typeof id === 'string' && id !== '' && given.findIndex((each) => each.id === id) === at;
+    const text = typeof input === 'string' ? input : JSON.stringify(input ?? {});
+    return {
+      // Mistral accepts only nine letters or digits.
+      id: isOwnId ? id : randomBytes(5).toString('hex').slice(1),
+      name: typeof name === 'string' && name !== '' ? name : 'unnamed',
+      arguments: text.trim() === '' || text === 'null' ? '{}' : text,
+    };
+  });
+}
+
+/** Servers parse the arguments of earlier calls and fail on broken ones. The result of the call says what was wrong. */
+export function argumentsAsObject(text: string): string {
+  return isObject(parseJson(text)) ? text : '{}';
 }
 
 /** Returns a whole number of tokens from a provider's figure, which may be anything. */

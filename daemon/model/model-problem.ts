@@ -1,8 +1,9 @@
 import { APIConnectionError, APIConnectionTimeoutError, APIError } from 'openai';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
-import { contextOverflowError } from '../../roles/ports/model-provider.ts';
-import { overflowIn } from './context-overflow.ts';
+import { contextOverflowError, type TokenCounts } from '../../roles/ports/model-provider.ts';
 import { retryAtOf } from './retry-at.ts';
+import { isPaymentRequired } from './server-errors.ts';
+import { overflowIn } from './server-habits.ts';
 
 export interface FailedCall {
   readonly model: string;
@@ -10,29 +11,28 @@ export interface FailedCall {
   readonly key: string | undefined;
   /** Wall time, milliseconds. */
   readonly now: number;
+  readonly tokens?: TokenCounts | undefined;
 }
 
 /**
  * Converts the error of a failed call: `model-unavailable`, with the time that the provider named, if waiting may help;
  * otherwise `model-refused`.
  */
-export function modelFailure(error: unknown, { model, key, now }: FailedCall): MeshError {
+export function modelFailure(error: unknown, { model, key, now, tokens }: FailedCall): MeshError {
   const problem = modelProblem(error, key);
-  const overflow = error instanceof APIError ? overflowIn(JSON.stringify(error.error ?? error.message)) : undefined;
+  const overflow = error instanceof APIError ? overflowIn(error) : undefined;
   if (overflow !== undefined) return contextOverflowError({ model, problem, ...overflow }, error);
-  if (isRefusal(error)) return new MeshError('model-refused', { model, problem }, { cause: error });
+  if (isRefusal(error)) return new MeshError('model-refused', { model, problem, ...tokens }, { cause: error });
   const retryAt = error instanceof APIError ? retryAtOf(error.headers, now) : undefined;
-  return new MeshError('model-unavailable', { model, problem }, { cause: error, retryAt });
+  return new MeshError('model-unavailable', { model, problem, ...tokens }, { cause: error, retryAt });
 }
 
 /** 4xx statuses that are transient. */
 const TRANSIENT: ReadonlySet<number> = new Set([408, 409, 425, 429]);
-/** Errors with status 429 that only a payment resolves: https://developers.openai.com/api/docs/guides/error-codes */
-const PAYMENT_REQUIRED = /insufficient_quota|credit_balance|billing|spend_limit/;
 
 function isRefusal(error: unknown): boolean {
   if (!(error instanceof APIError) || error.status === undefined) return false;
-  if (PAYMENT_REQUIRED.test(`${error.code} ${error.type}`)) return true;
+  if (isPaymentRequired(error.error)) return true;
   return error.status >= 400 && error.status < 500 && !TRANSIENT.has(error.status);
 }
 
@@ -45,7 +45,7 @@ function modelProblem(error: unknown, key: string | undefined): string {
 }
 
 function sentenceOf(error: unknown): string {
-  if (error instanceof APIConnectionTimeoutError) return 'it did not answer in time';
+  if (error instanceof APIConnectionTimeoutError) return 'no connection in time';
   if (error instanceof APIConnectionError) return `no connection: ${rootOf(error)}`;
   if (error instanceof APIError && error.status !== undefined) return `it answered ${error.message}`;
   return `the answer broke off: ${rootOf(error)}`;

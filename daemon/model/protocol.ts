@@ -1,8 +1,20 @@
 import type { Form } from '../../roles/ports/model.ts';
 import type { Completion, ModelCall } from '../../roles/ports/model-provider.ts';
+import type { Config } from '../config/config.ts';
+import type { JsonObject } from './json.ts';
 
-/** Parts of a request that some servers or models refuse. Each protocol can omit them or express them differently. */
+export type ProtocolName = NonNullable<Config['model']['protocol']>;
+
+/** Parts of a request that some servers or models refuse. Each can be omitted or expressed differently. */
 export type OptionalPart =
+  /** Chat completions; the model is then asked by responses. */
+  | 'chat'
+  /** A protocol that was guessed, not configured; the model is then asked by chat completions. */
+  | 'protocol'
+  | 'stream'
+  /** The request to report the usage at the end of a stream. */
+  | 'usage'
+  | 'tools'
   | 'temperature'
   /** The form of the answer, which is then described in the prompt. */
   | 'form'
@@ -16,20 +28,27 @@ export type OptionalPart =
   /** The request to return the reasoning in encrypted form, so that it can be sent back. */
   | 'encrypted'
   /** Earlier reasoning, which is valid only in the transcript in which it was created. */
-  | 'reasoning';
+  | 'reasoning'
+  /** Earlier calls and their results, which are then quoted in the prompt. */
+  | 'calls';
 
 /** A protocol for calling models: builds the requests and reads the responses. */
 export interface Protocol {
   /** Path below the provider's address. */
   readonly path: string;
-  /**
-   * The parts that can be left out, in the order in which they are dropped, with the pattern that recognises them in
-   * errors.
-   */
-  readonly optionalParts: readonly (readonly [OptionalPart, RegExp])[];
-  body(call: ModelCall, terms: Terms): Record<string, unknown>;
+  body(call: ModelCall, terms: Terms): JsonObject;
+  assembler(): Assembler;
   /** Reads the complete response of a server, whatever it contains. */
   read<T>(response: unknown, form?: Form<T>): Completion<T>;
+}
+
+/** Puts the events of one stream together. */
+export interface Assembler {
+  add(event: JsonObject): void;
+  /** What has arrived so far, as the server would have sent it without streaming. */
+  readonly response: unknown;
+  /** `answered`: the answer is whole, but its usage may follow. `ended`: nothing follows. */
+  readonly state: 'open' | 'answered' | 'ended';
 }
 
 export interface Terms {

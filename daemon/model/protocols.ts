@@ -1,11 +1,10 @@
 import type { Config } from '../config/config.ts';
 import { isOwnServer } from '../config/model-defaults.ts';
+import { urlOf } from './addresses.ts';
 import { CHAT } from './chat.ts';
 import { MESSAGES } from './messages.ts';
-import type { Protocol } from './protocol.ts';
+import type { Protocol, ProtocolName } from './protocol.ts';
 import { RESPONSES } from './responses.ts';
-
-export type ProtocolName = NonNullable<Config['model']['protocol']>;
 
 export const PROTOCOLS: Readonly<Record<ProtocolName, Protocol>> = {
   chat: CHAT,
@@ -15,12 +14,15 @@ export const PROTOCOLS: Readonly<Record<ProtocolName, Protocol>> = {
 
 type Provider = Pick<Config['model'], 'provider' | 'baseUrl' | 'protocol'>;
 
-/**
- * The preferred protocol at each provider's own address. Other servers support chat completions, whichever models they
- * serve.
- */
+/** The preferred protocol at each provider's own address. */
 const PREFERRED: Readonly<Record<Provider['provider'], ProtocolName>> = { openai: 'responses', anthropic: 'messages' };
 
-export function protocolOf({ provider, baseUrl, protocol }: Provider): ProtocolName {
-  return protocol ?? (isOwnServer({ provider, baseUrl }) ? PREFERRED[provider] : 'chat');
+/** Returns the protocol that the configuration names or implies; undefined for another's server. */
+export function statedProtocolOf(provider: Provider): ProtocolName | undefined {
+  return provider.protocol ?? (isOwnServer(provider) ? PREFERRED[provider.provider] : undefined);
+}
+
+/** Bedrock and Azure serve Anthropic's protocol below a path of its own. Other servers support chat completions. */
+export function protocolOf(provider: Provider): ProtocolName {
+  return statedProtocolOf(provider) ?? (urlOf(provider, '').pathname.endsWith('/anthropic/v1') ? 'messages' : 'chat');
 }

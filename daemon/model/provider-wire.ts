@@ -1,17 +1,20 @@
 import { Readable } from 'node:stream';
 import type { ReadableStream } from 'node:stream/web';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { silenceError } from '../../roles/ports/model-provider.ts';
 import {
   type ModelWire,
+  type ProviderRequest,
   WIRE_PATHS,
   type WirePath,
   type WireReply,
-  type WireRequest,
 } from '../../roles/ports/run-models.ts';
 import type { Config } from '../config/config.ts';
 import { isOwnServer } from '../config/model-defaults.ts';
-import { ADDRESSES } from './addresses.ts';
+import { urlOf } from './addresses.ts';
 import { capAnswer } from './answer-cap.ts';
+import type { JsonObject } from './json.ts';
+import { WatchedRequest } from './watched-request.ts';
 
 export interface WireProvider extends Pick<Config['model'], 'provider'> {
   readonly name: string;
@@ -46,32 +49,14 @@ export class ProviderWire implements ModelWire {
     return provider !== undefined && (!isOwnServer(provider) || SUPPORTED[provider.provider].includes(protocol));
   }
 
-  async send(name: string, { protocol, answerTokens, headers, signal, ...request }: WireRequest): Promise<WireReply> {
+  async send(name: string, request: ProviderRequest): Promise<WireReply> {
+    const { protocol, answerTokens } = request;
     const provider = this.#providers.get(name);
     if (provider === undefined) throw new TypeError(`there is no provider ${name}`);
     const isOpenAi = provider.provider === 'openai' && isOwnServer(provider);
     const body = answerTokens === undefined ? request.body : capAnswer(protocol, request.body, answerTokens, isOpenAi);
     const model = String(body.model);
-    const url = `${(provider.baseUrl ?? ADDRESSES[provider.provider]).replace(/\/+$/, '')}${WIRE_PATHS[protocol]}`;
-    const version = isAnthropic(protocol) ? { 'anthropic-version': ANTHROPIC_VERSION } : {};
-    const allHeaders = { ...version, ...headers, ...keyOf(provider, protocol), 'content-type': 'application/json' };
-    // Redirects are refused, so that a key is sent only to the address that it belongs to.
-    const init = {
-      method: 'POST',
-      headers: allHeaders,
-      body: JSON.stringify(body),
-      signal,
-      redirect: 'error',
-    } as const;
-    const response = await fetch(url, init).catch((error: unknown) => {
-      // fetch names the actual reason only in the cause.
-      const reason = error instanceof Error && error.cause !== undefined ? error.cause : error;
-      throw new MeshError(
-        'model-unavailable',
-        { model, problem: `no connection: ${messageOf(reason)}` },
-        { cause: error },
-      );
-    });
+    const response = await post(provider, request, body);
     if (response.status === 404 || response.status === 405) {
       const said = (await response.text()).replaceAll(/\s+/g, ' ').slice(0, PROBLEM_CHARS);
       const problem = `its provider ${name} answers ${response.status}: ${said}`;
@@ -83,6 +68,35 @@ export class ProviderWire implements ModelWire {
       body: response.body === null ? Readable.from([]) : Readable.fromWeb(response.body as ReadableStream<Uint8Array>),
     };
   }
+}
+
+/** @throws MeshError `model-unavailable` */
+async function post(provider: WireProvider, request: ProviderRequest, body: JsonObject): Promise<Response> {
+  const { protocol, timeoutMs } = request;
+  const model = String(body.model);
+  const version = isAnthropic(protocol) ? { 'anthropic-version': ANTHROPIC_VERSION } : {};
+  const headers = { ...version, ...request.headers, ...keyOf(provider, protocol), 'content-type': 'application/json' };
+  // Redirects are refused, so that a key is sent only to the address that it belongs to.
+  const init = { method: 'POST', headers, body: JSON.stringify(body), redirect: 'error' } as const;
+  const watched = new WatchedRequest(request);
+  const { stream_options: streamOptions, ...plain } = body;
+  try {
+    const response = await watched.fetch(urlOf(provider, WIRE_PATHS[protocol]), init);
+    if (streamOptions === undefined || (response.status !== 400 && response.status !== 422)) return response;
+    // The gateway asks for the usage, which not every server allows.
+    const error = await response.text();
+    if (!error.includes('stream_options')) return new Response(error, response);
+  } catch (error) {
+    if (watched.isSilent) throw silenceError({ model }, timeoutMs);
+    // fetch names the actual reason only in the cause.
+    const reason = error instanceof Error && error.cause !== undefined ? error.cause : error;
+    throw new MeshError(
+      'model-unavailable',
+      { model, problem: `no connection: ${messageOf(reason)}` },
+      { cause: error },
+    );
+  }
+  return post(provider, request, plain);
 }
 
 function keyOf({ apiKey }: WireProvider, protocol: WirePath): Record<string, string> {

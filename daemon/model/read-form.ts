@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { asObject, parseJson } from './json.ts';
 
 export type FormReading<T> =
   | { readonly value: T; readonly problem?: undefined }
@@ -6,20 +7,36 @@ export type FormReading<T> =
 
 /** Reads the JSON in an answer, even if the model put it into a code fence or wrote text before it. */
 export function readForm<T>(text: string, schema: z.ZodType<T>): FormReading<T> {
-  const json = parseJson(text) ?? parseJson(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1));
+  const json =
+    parseJson(text) ?? parseJson(objectIn(text)) ?? parseJson(objectIn(text.slice(text.lastIndexOf('```json\n'))));
   if (json === undefined) return { problem: 'the answer is not JSON' };
   const asIs = schema.safeParse(json);
-  const parsed = asIs.success ? asIs : schema.safeParse(withoutNulls(json));
-  return parsed.success ? { value: parsed.data } : { problem: z.prettifyError(parsed.error) };
+  if (asIs.success) return { value: asIs.data };
+  const present = withoutNulls(json);
+  const parsed = schema.safeParse(present);
+  if (parsed.success) return { value: parsed.data };
+  for (const issue of parsed.error.issues) correctSlip(present, issue);
+  const corrected = schema.safeParse(present);
+  return corrected.success ? { value: corrected.data } : { problem: z.prettifyError(parsed.error) };
 }
 
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    // The caller treats undefined as "not JSON".
-    return undefined;
-  }
+function objectIn(text: string): string {
+  return text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1);
+}
+
+/** What models write for "none". */
+const PLACEHOLDERS: ReadonlySet<unknown> = new Set([0, -1, '', '0']);
+
+/** Corrects a refused property whose meaning is beyond doubt, such as `line: 0`, `line: "12"` or `severity: "High"`. */
+function correctSlip(root: unknown, issue: z.core.$ZodIssue): void {
+  const name = issue.path.at(-1);
+  if (typeof name !== 'string') return;
+  const owner = asObject(issue.path.slice(0, -1).reduce((at, key) => Object(at)[key], root));
+  const value = owner[name];
+  if (PLACEHOLDERS.has(value)) Reflect.deleteProperty(owner, name);
+  else if (typeof value !== 'string') return;
+  else if (issue.code === 'invalid_value') Reflect.set(owner, name, value.toLowerCase());
+  else if (issue.code === 'invalid_type' && /^\d+(\.\d+)?$/.test(value)) Reflect.set(owner, name, Number(value));
 }
 
 /** In strict schemas, an absent optional property is null. */

@@ -1,14 +1,12 @@
-import type {
-  FunctionTool,
-  ResponseCreateParamsNonStreaming,
-  ResponseInputItem,
-} from 'openai/resources/responses/responses';
+import type { FunctionTool, ResponseCreateParamsBase, ResponseInputItem } from 'openai/resources/responses/responses';
 import * as z from 'zod';
-import type { Form, Message, ToolCall, ToolSpec } from '../../roles/ports/model.ts';
+import type { Form, Message, ToolSpec } from '../../roles/ports/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/model-provider.ts';
+import { isOfChat } from './chat-message.ts';
 import { withFormInWords } from './form-in-words.ts';
-import { readOutput, wholeTokens } from './model-output.ts';
+import { argumentsAsObject, readOutput, toolCallsOf, wholeTokens } from './model-output.ts';
 import type { Protocol, Terms } from './protocol.ts';
+import { ResponsesAssembler } from './responses-stream.ts';
 import { strictSchemaOf } from './strict-schema.ts';
 
 /**
@@ -17,15 +15,8 @@ import { strictSchemaOf } from './strict-schema.ts';
  */
 export const RESPONSES: Protocol = {
   path: '/responses',
-  optionalParts: [
-    ['temperature', /\btemperature\b/],
-    ['form', /\btext\.format\b/],
-    ['effort', /\breasoning\.effort\b/],
-    ['encrypted', /\binclude\b|encrypted content is not supported/i],
-    ['choice', /\btool_choice\b/],
-    ['reasoning', /\bencrypted[_ ]content\b|\breasoning\b.*\bitem\b|\bitem\b.*\breasoning\b/i],
-  ],
   body,
+  assembler: () => new ResponsesAssembler(),
   read,
 };
 
@@ -47,7 +38,8 @@ function body(given: ModelCall, { without }: Terms): Record<string, unknown> {
     ...(form && !without.has('form') && { text: { format: formatOf(form) } }),
     ...(temperature !== undefined && !without.has('temperature') && { temperature }),
     ...(effort !== undefined && !without.has('effort') && { reasoning: { effort } }),
-  } satisfies ResponseCreateParamsNonStreaming;
+    ...(!without.has('stream') && { stream: true }),
+  } satisfies ResponseCreateParamsBase;
 }
 
 function toItems(message: Message, isForgetful: boolean): ResponseInputItem[] {
@@ -57,9 +49,10 @@ function toItems(message: Message, isForgetful: boolean): ResponseInputItem[] {
   if (message.role !== 'assistant') return [{ role: message.role, content: message.text }];
   const { text, calls = [], reasoning } = message;
   // All output items are sent back in their original order.
-  if (reasoning !== undefined && !isForgetful) return reasoning.items as ResponseInputItem[];
+  if (reasoning !== undefined && !isForgetful && !isOfChat(reasoning.items))
+    return reasoning.items as ResponseInputItem[];
   const called = calls.map(({ id, name, arguments: asked }): ResponseInputItem => {
-    return { type: 'function_call', call_id: id, name, arguments: asked };
+    return { type: 'function_call', call_id: id, name, arguments: argumentsAsObject(asked) };
   });
   return [...(text === '' ? [] : [{ role: 'assistant', content: text } as const]), ...called];
 }
@@ -75,14 +68,14 @@ function formatOf({ name, schema }: Form<unknown>) {
 
 const CallSchema = z.object({
   type: z.literal('function_call'),
-  call_id: z.string().min(1),
-  name: z.string().min(1),
-  arguments: z.string(),
+  call_id: z.unknown().optional(),
+  name: z.string(),
+  arguments: z.unknown().optional(),
 });
 const PartSchema = z.object({ text: z.string().optional(), refusal: z.string().optional() });
 const ItemSchema = z.union([
   CallSchema,
-  z.object({ type: z.literal('message'), content: z.array(PartSchema) }),
+  z.object({ type: z.literal('message'), phase: z.string().nullish(), content: z.array(PartSchema) }),
   // Reasoning, and types that may be added later.
   z.object({ type: z.string() }),
 ]);
@@ -91,7 +84,6 @@ const ItemSchema = z.union([
 const ResponseSchema = z.object({
   model: z.string().optional(),
   status: z.string().nullish(),
-  error: z.object({ message: z.string() }).nullish().catch(undefined),
   incomplete_details: z.object({ reason: z.string().nullish() }).nullish(),
   output: z.array(z.unknown()),
   usage: z
@@ -111,18 +103,28 @@ function read<T>(response: unknown, form?: Form<T>): Completion<T> {
   const items = z.array(ItemSchema).safeParse(parsed.data?.output);
   if (!parsed.success || !items.success)
     return { reading: { ok: false, problem: 'the response is not a response of a model' } };
-  const { output, usage, model, error, incomplete_details: cut } = parsed.data;
-  const parts = items.data.flatMap((item) => ('content' in item ? item.content : []));
-  const calls = items.data.flatMap((item): ToolCall[] => {
-    return 'call_id' in item ? [{ id: item.call_id, name: item.name, arguments: item.arguments }] : [];
-  });
+  const { output, usage, model, status, incomplete_details: incomplete } = parsed.data;
+  const messages = items.data.filter((item) => 'content' in item);
+  const given = items.data.flatMap((item) =>
+    'name' in item ? [{ id: item.call_id, name: item.name, arguments: item.arguments }] : [],
+  );
+  const calls = toolCallsOf(given);
+  // Commentary may have the form of an answer, but only announces what the model is about to do.
+  const answers = messages.filter(({ phase }) => phase !== 'commentary');
+  const shown = calls.length > 0 ? messages : answers.slice(form === undefined ? 0 : -1);
+  const isReplayable = calls.every(
+    ({ id, arguments: text }, at) => id === given[at]?.id && argumentsAsObject(text) === given[at]?.arguments,
+  );
+  const hasState = items.data.some(({ type }) => type === 'reasoning') || messages.some(({ phase }) => phase);
+  const isFiltered = incomplete?.reason === 'content_filter';
   const said = {
-    text: parts.map(({ text = '' }) => text).join(''),
+    text: shown.flatMap(({ content }) => content.map(({ text = '' }) => text)).join(''),
     calls,
-    ...(items.data.some(({ type }) => type === 'reasoning') && { reasoning: output }),
-    refusal: parts.find(({ refusal }) => refusal)?.refusal ?? error?.message,
-    isCut: cut?.reason === 'max_output_tokens',
-    isFiltered: cut?.reason === 'content_filter',
+    ...(isReplayable && hasState && { reasoning: output }),
+    refusal: messages.flatMap(({ content }) => content).find(({ refusal }) => refusal)?.refusal,
+    // Besides tokens, the time for reasoning and the number of messages have limits.
+    isCut: !isFiltered && (status === 'incomplete' || Boolean(incomplete?.reason)),
+    isFiltered,
   };
   return {
     reading: readOutput(said, form),

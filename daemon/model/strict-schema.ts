@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-/** Keywords that servers refuse in strict schemas. zod checks them when the answer is read. */
+/** Keywords that servers refuse in strict schemas. Bounds go into the description, and zod checks them later. */
 const REFUSED_KEYWORDS = ['$schema', 'minLength', 'maxLength', 'default'] as const;
 /** https://platform.claude.com/docs/en/build-with-claude/structured-outputs/schema-rules */
 const REFUSED_BY_ANTHROPIC = [
@@ -39,6 +39,13 @@ function convertSchema(schema: unknown, dialect: Dialect): Record<string, unknow
   const { oneOf, ...rest } = Object.fromEntries(entriesOf(schema).filter(([keyword]) => !dialect.refused.has(keyword)));
   // Neither provider supports `oneOf`; for a discriminated union `anyOf` means the same.
   const copy: Record<string, unknown> = oneOf === undefined ? rest : { ...rest, anyOf: oneOf };
+  const bounds = entriesOf(schema).filter(
+    ([keyword, value]) => dialect.refused.has(keyword) && isBound(keyword, value),
+  );
+  if (bounds.length > 0) {
+    const words = bounds.map(([keyword, value]) => `${keyword}: ${value}`).join(', ');
+    copy.description = copy.description === undefined ? words : `${copy.description} (${words})`;
+  }
   if (copy.items !== undefined) copy.items = convertSchema(copy.items, dialect);
   for (const keyword of ['anyOf', 'allOf'] as const) {
     const branches = copy[keyword];
@@ -53,6 +60,11 @@ function convertSchema(schema: unknown, dialect: Dialect): Record<string, unknow
   });
   const names = dialect.isEachRequired ? properties.map(([name]) => name) : required;
   return { ...copy, properties: Object.fromEntries(properties), required: names };
+}
+
+/** zod gives every integer the bounds of a safe one, which tell a model nothing. */
+function isBound(keyword: string, value: unknown): boolean {
+  return keyword !== 'default' && typeof value === 'number' && Math.abs(value) < Number.MAX_SAFE_INTEGER;
 }
 
 function entriesOf(value: unknown): [string, unknown][] {

@@ -1,10 +1,7 @@
-import * as z from 'zod';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
-import { ADDRESSES } from './addresses.ts';
+import { urlOf } from './addresses.ts';
+import { MAX_LISTED_MODELS, ModelListSchema } from './model-list.ts';
 import { ANTHROPIC_VERSION, keyHeader, type WireProvider } from './provider-wire.ts';
-
-/** https://platform.openai.com/docs/api-reference/models/list, and the same at https://docs.anthropic.com/en/api/models-list */
-const ModelsSchema = z.object({ data: z.array(z.object({ id: z.string() })) });
 
 const ANSWER_MS = 15_000;
 
@@ -14,8 +11,9 @@ const ANSWER_MS = 15_000;
  * @throws MeshError `model-unavailable`
  */
 export async function modelsOf(provider: WireProvider, model: string): Promise<readonly string[] | undefined> {
-  const url = `${(provider.baseUrl ?? ADDRESSES[provider.provider]).replace(/\/+$/, '')}/models`;
+  const url = urlOf(provider, '/models');
   const isOfAnthropic = provider.provider === 'anthropic';
+  if (isOfAnthropic) url.searchParams.set('limit', String(MAX_LISTED_MODELS));
   const headers = {
     ...(isOfAnthropic && { 'anthropic-version': ANTHROPIC_VERSION }),
     ...(provider.apiKey && keyHeader(provider.apiKey.reveal(), isOfAnthropic)),
@@ -30,6 +28,6 @@ export async function modelsOf(provider: WireProvider, model: string): Promise<r
     const problem = `${provider.name} refuses the API key (${answer.status})`;
     throw new MeshError('model-unavailable', { model, problem }, { fix: 'Set a valid key in model.apiKey.' });
   }
-  const { data } = ModelsSchema.safeParse(answer.ok ? await answer.json().catch(() => undefined) : undefined);
+  const { data } = ModelListSchema.safeParse(answer.ok ? await answer.json().catch(() => undefined) : undefined);
   return data?.data.map(({ id }) => id);
 }

@@ -2,7 +2,14 @@ import { hasCode, MeshError } from '../../protocols/errors.ts';
 import { generalOfSlot } from '../../protocols/ids.ts';
 import type { Spender } from '../ports/model.ts';
 import type { TokenCounts } from '../ports/model-provider.ts';
-import { type ModelWire, type RunModels, WIRE_PATHS, type WireReply, type WireRequest } from '../ports/run-models.ts';
+import {
+  type ModelWire,
+  type ProviderRequest,
+  type RunModels,
+  WIRE_PATHS,
+  type WireReply,
+  type WireRequest,
+} from '../ports/run-models.ts';
 import type { Meter } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
 import { openRowOf } from '../replica/open-runs.ts';
@@ -196,11 +203,16 @@ function answerOf({ max_tokens, max_completion_tokens, max_output_tokens, n }: W
   return { answerTokens: limit ?? ANSWER_TOKENS, answers: typeof n === 'number' ? n : 1 };
 }
 
-/** Streams of chat completions report their usage only on request. */
-function asked(request: WireRequest, { model }: ModelChoice): WireRequest {
+/** Streams of chat completions report their usage only on request. Agents write code, which gets more time. */
+function asked(request: WireRequest, choice: ModelChoice): ProviderRequest {
+  const { model, timeoutMs } = { ...choice, ...choice.long };
   const { protocol, body } = request;
   const isSilent = protocol === 'chat' && body.stream === true;
-  return { ...request, body: { ...body, model, ...(isSilent && { stream_options: { include_usage: true } }) } };
+  return {
+    ...request,
+    timeoutMs,
+    body: { ...body, model, ...(isSilent && { stream_options: { include_usage: true } }) },
+  };
 }
 
 async function* whole(text: string): AsyncGenerator<Uint8Array> {

@@ -2,17 +2,18 @@ import * as z from 'zod';
 import type { TokenCounts } from '../ports/model-provider.ts';
 
 const count = z.number().int().nonnegative().catch(0);
+const DetailsSchema = z.object({ cached_tokens: count, cache_write_tokens: count }).nullish().catch(undefined);
 const UsageSchema = z.object({
   // Chat completions.
   prompt_tokens: count.optional(),
   completion_tokens: count.optional(),
-  prompt_tokens_details: z.object({ cached_tokens: count }).nullish().catch(undefined),
+  prompt_tokens_details: DetailsSchema,
   // Messages and responses. Anthropic's `input_tokens` excludes tokens read from or written to the cache.
   input_tokens: count.optional(),
   output_tokens: count.optional(),
   cache_read_input_tokens: count.nullish(),
   cache_creation_input_tokens: count.nullish(),
-  input_tokens_details: z.object({ cached_tokens: count }).nullish().catch(undefined),
+  input_tokens_details: DetailsSchema,
 });
 type Usage = z.infer<typeof UsageSchema>;
 
@@ -78,16 +79,14 @@ export class WireUsage {
 
 function countsOf(usage: Usage): TokenCounts {
   const { prompt_tokens, completion_tokens, input_tokens = 0, output_tokens = 0 } = usage;
-  if (prompt_tokens !== undefined) {
-    const cachedTokens = usage.prompt_tokens_details?.cached_tokens ?? 0;
-    return { promptTokens: prompt_tokens, completionTokens: completion_tokens ?? 0, cachedTokens };
-  }
+  const details = usage.prompt_tokens_details ?? usage.input_tokens_details;
   const read = usage.cache_read_input_tokens ?? 0;
-  const cacheWriteTokens = usage.cache_creation_input_tokens ?? 0;
-  const cachedTokens = usage.input_tokens_details?.cached_tokens ?? read;
+  const written = usage.cache_creation_input_tokens ?? 0;
+  const cacheWriteTokens = details?.cache_write_tokens || written;
   return {
-    promptTokens: input_tokens + read + cacheWriteTokens,
-    completionTokens: output_tokens,
-    ...{ cachedTokens, cacheWriteTokens },
+    promptTokens: prompt_tokens ?? input_tokens + read + written,
+    completionTokens: completion_tokens ?? output_tokens,
+    cachedTokens: details?.cached_tokens ?? read,
+    ...(cacheWriteTokens > 0 && { cacheWriteTokens }),
   };
 }

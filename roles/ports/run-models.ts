@@ -24,11 +24,17 @@ export interface WireRequest {
   readonly signal: AbortSignal;
 }
 
+/** A request on its way to a provider. */
+export interface ProviderRequest extends WireRequest {
+  /** Longest silence of the provider. */
+  readonly timeoutMs: number;
+}
+
 /** A provider's answer as it arrives. */
 export interface WireReply {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
-  /** Throws if the connection breaks. */
+  /** Throws if the connection breaks, the provider falls silent or the answer exceeds the byte limit. */
   readonly body: AsyncIterable<Uint8Array>;
 }
 
@@ -37,7 +43,7 @@ export interface ModelWire {
   /** True if the provider is expected to speak the protocol. Custom servers may speak any. */
   speaks(provider: string, protocol: WirePath): boolean;
   /** @throws MeshError `model-unavailable` if no answer begins, `model-unknown` if the provider has no such path */
-  send(provider: string, request: WireRequest): Promise<WireReply>;
+  send(provider: string, request: ProviderRequest): Promise<WireReply>;
 }
 
 /** Access to models for the agent of a run, with the run's token and within the budgets (T7). */

@@ -117,7 +117,7 @@ export const LAYER_RULES: LayerRules = {
     '@multiformats/*': ['daemon/mesh/'],
     '@octokit/*': ['daemon/github/'],
     '@vscode/tree-sitter-wasm': ['daemon/retrieval/'],
-    cockatiel: ['daemon/github/', 'daemon/model/'],
+    cockatiel: ['daemon/github/'],
     fastify: ['daemon/http/'],
     'fastify-type-provider-zod': ['daemon/http/'],
     handlebars: ['daemon/templates/'],

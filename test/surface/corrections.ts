@@ -17,7 +17,12 @@ const ALL_PACKAGES =
 const RUN_NAMES =
   'Folders and branches that git allows were refused. An older node cannot read a run with such a name; it does once it is upgraded.';
 
+const REASONING = 'A model that reasoned for more than a minute never answered.';
+
 export const CORRECTIONS: readonly Correction[] = [
+  { change: 'configuration: model.timeout: default "60s" is now "15m"', because: REASONING },
+  { change: 'configuration: model.providers[].timeout: default "60s" is now "15m"', because: REASONING },
+  { change: 'configuration: defaults.model.timeout: "1m" is now "15m"', because: REASONING },
   { change: 'configuration: model.name: default "gpt-4o-mini" is now none', because: SHUT_DOWN },
   { change: 'configuration: defaults.model.name: "gpt-4o-mini" is now "gpt-6-luna"', because: SHUT_DOWN },
   { change: 'configuration: model.prices.input: default 0 is now none', because: PRICED },

@@ -259,8 +259,8 @@ describe('model / openai / a server that answers', () => {
     );
     server.on({ userMessage: /./ }, { content: GOOD });
     const model = modelAt(url());
-    await model.turn({ messages, form, tools: [TOOL], ...asker });
-    await model.turn({ messages, form, tools: [TOOL], ...asker });
+    await model.turn({ messages, form, tools: [TOOL], toolChoice: 'none', ...asker });
+    await model.turn({ messages, form, tools: [TOOL], toolChoice: 'none', ...asker });
     await ask(model);
     const shown = bodies().map((body) => ['tools' in body, 'response_format' in body]);
     assert.deepEqual(shown, [
@@ -340,8 +340,8 @@ describe('model / openai / a server that answers', () => {
     assert.match((await failureOf(model)).message, /paused/);
     assert.equal(server.getRequests().length, asked, 'no request was sent');
     server.clearChaos();
-    const reply = await waitFor('the model to be tried again', () => ask(model));
-    assert.deepEqual(reply.value, ANSWER);
+    await runtime.advance(300);
+    assert.deepEqual((await ask(model)).value, ANSWER);
     const phrases = runtime.lines.map(({ phrase }) => phrase);
     assert.deepEqual(phrases, ['model provider paused after repeated failures', 'model provider is back']);
   });
@@ -380,7 +380,7 @@ describe('model / openai / a server that misbehaves', () => {
       const server = await start((socket) => void socket.write(sent));
       const error = await failureOf(modelAt(server.url, { timeout: 200 }));
       assert.equal(error.code, 'model-unavailable');
-      assert.match(error.message, /(within|for) 200 ms|in time/);
+      assert.match(error.message, /sent nothing for 200 ms/);
     });
     it(`model / openai / a call to a server that hangs ${where} ends with its signal`, async () => {
       const server = await start((socket) => void socket.write(sent));

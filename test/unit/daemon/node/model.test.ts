@@ -51,8 +51,8 @@ test('node / model / the single model of a plain configuration is called as conf
 test('node / model / code may be longer than other answers, unless a length is configured', () => {
   const [offered] = configuredProviders(configured({ name: 'm' }, KEY));
   const [{ maxTokens, timeoutMs, long } = {}] = offered?.models ?? [];
-  assert.deepEqual([maxTokens, timeoutMs], [2_048, 60_000]);
-  assert.deepEqual(long, { maxTokens: 16_384, mostTokens: 65_536, timeoutMs: 600_000 });
+  assert.deepEqual([maxTokens, timeoutMs], [2_048, 900_000]);
+  assert.deepEqual(long, { maxTokens: 16_384, mostTokens: 65_536, timeoutMs: 9_000_000 });
 });
 
 const LOCAL = { name: 'local', baseUrl: 'http://127.0.0.1:1/v1', models: [{ name: 'llama' }, { name: 'a/b' }] };

@@ -1,0 +1,82 @@
+import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/model-provider.ts';
+import { asList, asObject, isObject, parseJson } from './json.ts';
+import type { Assembler, Protocol } from './protocol.ts';
+import { errorIn } from './server-errors.ts';
+import { eventsOrBody } from './server-events.ts';
+
+/** As in most text and code. */
+const BYTES_PER_TOKEN = 3;
+
+/** Reads one response, streamed or not, and knows what it has cost if it does not end well. */
+export class ResponseReader<T> {
+  readonly #protocol: Protocol;
+  readonly #call: ModelCall<T>;
+  readonly #assembler: Assembler;
+  #outputBytes = 0;
+
+  constructor(protocol: Protocol, call: ModelCall<T>) {
+    this.#protocol = protocol;
+    this.#call = call;
+    this.#assembler = protocol.assembler();
+  }
+
+  /** @throws APIError for an error in the body; any other error if the answer broke off */
+  async read({ body, headers }: Response): Promise<Completion<T>> {
+    const assembler = this.#assembler;
+    for await (const part of eventsOrBody(body ?? ReadableStream.from([]))) {
+      if ('body' in part) return this.#readWhole(parseJson(part.body), headers);
+      if (part.event.trim() === '[DONE]') break;
+      this.#add(part.event, headers);
+      if (assembler.state === 'ended') break;
+    }
+    if (assembler.state === 'open') throw new Error('the stream ended before its final event');
+    return this.#protocol.read(assembler.response, this.#call.form);
+  }
+
+  get hasOutput(): boolean {
+    return this.#outputBytes > 0;
+  }
+
+  /** The usage so far: as reported, and estimated where the server had not reported it yet. */
+  get spent(): TokenCounts {
+    const { messages, tools = [], maxTokens } = this.#call;
+    const { tokens } = this.#protocol.read(this.#assembler.response);
+    const prompt = Math.ceil(Buffer.byteLength(JSON.stringify([messages, tools])) / BYTES_PER_TOKEN);
+    const output = Math.min(maxTokens, Math.ceil(this.#outputBytes / BYTES_PER_TOKEN));
+    return {
+      cachedTokens: 0,
+      ...tokens,
+      promptTokens: tokens?.promptTokens || prompt,
+      completionTokens: Math.max(tokens?.completionTokens ?? 0, output),
+    };
+  }
+
+  #readWhole(json: unknown, headers: Headers): Completion<T> {
+    if (json === undefined) return { reading: { ok: false, problem: 'the response is not JSON' } };
+    const error = errorIn(json, headers);
+    if (error !== undefined) throw error;
+    const { choices } = asObject(json);
+    // Routers answer so while no provider behind them does.
+    if (choices === null || (Array.isArray(choices) && choices.length === 0)) throw new Error('it has no choices');
+    return this.#protocol.read(json, this.#call.form);
+  }
+
+  #add(data: string, headers: Headers): void {
+    // Anything else only keeps the connection alive.
+    if (!/^\s*[{[]/.test(data)) return;
+    const json = parseJson(data);
+    if (json === undefined) throw new Error('an event of the stream is not JSON');
+    const event = asObject(json);
+    this.#assembler.add(event);
+    this.#outputBytes += bytesIn(event.delta ?? asObject(asList(event.choices)[0]).delta);
+    const error = errorIn(json, headers);
+    if (error !== undefined) throw error;
+  }
+}
+
+/** Counts the text in a delta of any protocol. */
+function bytesIn(delta: unknown): number {
+  if (typeof delta === 'string') return Buffer.byteLength(delta);
+  const { type: _, role: __, ...texts } = asObject(delta);
+  return (isObject(delta) ? Object.values(texts) : asList(delta)).reduce<number>((sum, each) => sum + bytesIn(each), 0);
+}

@@ -1,0 +1,59 @@
+import { APIError } from 'openai';
+import { asList, asObject, isObject, type JsonObject } from './json.ts';
+
+export type ServerError = InstanceType<typeof APIError>;
+
+/** Statuses of errors that come in the body of a 200, by their code or type. Any other is a fault of the server. */
+const STATUSES: readonly (readonly [RegExp, number])[] = [
+  [/rate_limit|insufficient_quota/, 429],
+  [/overloaded/, 529],
+  [/authentication/, 401],
+  [/permission|policy|residency|content_filter/, 403],
+  [/invalid|unsupported|context_length|context_size/, 400],
+];
+
+/** Finish reasons by which OpenRouter and DeepSeek report that they gave up. */
+const FAILED: ReadonlySet<unknown> = new Set(['error', 'insufficient_system_resource']);
+
+/** Returns the error in a response with status 200, or in an event of its stream. */
+export function errorIn(json: unknown, headers: Headers): ServerError | undefined {
+  const found = findError(asObject(asList(json)[0] ?? json));
+  if (!found) return undefined;
+  const error = isObject(found) ? found : { message: String(found) };
+  return new APIError(statusOf(error), error, undefined, headers);
+}
+
+function findError(body: JsonObject): unknown {
+  const response = isObject(body.response) ? body.response : body;
+  if (response.error) return response.error;
+  if (body.type === 'error' || body.object === 'error') return body;
+  if (response.status === 'failed' || response.status === 'cancelled') return `the response has ${response.status}`;
+  const { error, finish_reason: reason } = asObject(asList(body.choices)[0]);
+  return error || (FAILED.has(reason) && `the answer ended with ${reason}`);
+}
+
+function statusOf({ code, type }: JsonObject): number {
+  const status = Number(code);
+  if (status >= 400 && status < 600) return status;
+  return STATUSES.find(([pattern]) => pattern.test(`${code} ${type}`))?.[1] ?? 500;
+}
+
+/**
+ * Errors with status 429 that only a payment resolves: https://developers.openai.com/api/docs/guides/error-codes,
+ * https://platform.claude.com/docs/en/api/errors
+ */
+export function isPaymentRequired(error: unknown): boolean {
+  const { code, type, details } = asObject(error);
+  return /insufficient_quota|credit_balance|billing|spend_limit/.test(
+    `${code} ${type} ${asObject(details).error_code}`,
+  );
+}
+
+/** Enough for any explanation. Some servers append the whole request. */
+const MAX_ERROR_CHARS = 4_096;
+
+/** Returns what the server says, including the words of the provider behind OpenRouter. */
+export function wordsOf({ message, error }: ServerError): string {
+  const { raw = '' } = asObject(asObject(error).metadata);
+  return `${message} ${typeof raw === 'string' ? raw : JSON.stringify(raw)}`.slice(0, MAX_ERROR_CHARS);
+}
