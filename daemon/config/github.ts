@@ -28,7 +28,7 @@ const schema = z
       .boolean()
       .default(true)
       .describe(
-        'Keep to the pace that github.com asks for: one write a second, a few hundred reads a minute. A GitHub Enterprise Server has no such limits unless its owner set some. Rate limits that GitHub reports are always respected.',
+        'Keep to the pace that github.com asks for: one write a second, 500 new comments an hour, a few hundred reads a minute. A GitHub Enterprise Server has no such limits unless its owner set some. Rate limits that GitHub reports are always respected.',
       ),
   })
   .prefault({});

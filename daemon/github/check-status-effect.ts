@@ -30,20 +30,19 @@ export class CheckStatusEffect implements ConvergingAdapter {
 
   /** Returns at most one status, the one with the lowest id. */
   async list(target: EffectTarget, key: EffectKey, signal: AbortSignal): Promise<readonly EffectRef[]> {
-    const own = await this.#own(target, key, signal);
+    const login = await this.#parts.self();
+    const own = (await this.#statuses(target, signal)).filter(
+      (each) => each.target_url?.endsWith(`#${key}`) && isSameLogin(each.creator?.login, login),
+    );
     return own.slice(0, 1).map(({ id }) => ({ id: String(id) }));
   }
 
   /** Sorted by id, lowest first. */
-  async #own(target: EffectTarget, key: EffectKey, signal: AbortSignal) {
+  async #statuses(target: EffectTarget, signal: AbortSignal) {
     const { repository, sha } = commitOf(target);
     const parameters = { ...placeOf(repository), ref: sha };
     const pages = { route: LIST_STATUSES, parameters, schema: StatusSchema };
-    const login = await this.#parts.self();
-    const { items } = await allPages(this.#parts.github, pages, signal);
-    return items
-      .filter((each) => each.target_url?.endsWith(`#${key}`) && isSameLogin(each.creator?.login, login))
-      .sort(byId);
+    return (await allPages(this.#parts.github, pages, signal)).items.toSorted(byId);
   }
 
   async write(target: EffectTarget, { key }: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef> {
@@ -56,9 +55,10 @@ export class CheckStatusEffect implements ConvergingAdapter {
     return { id: String(decodeReply(StatusSchema, made, CREATE_STATUS).id) };
   }
 
-  /** Creates another status, which replaces the previous one of the context. */
+  /** Creates another status, unless the latest of the context, whoever wrote it, says the same. */
   async rewrite(target: EffectTarget, _id: string, marker: Marker, body: unknown, signal: AbortSignal): Promise<void> {
-    const last = (await this.#own(target, marker.key, signal)).at(-1);
+    const { name } = decodeInput('check-run', CheckBodySchema, body);
+    const last = (await this.#statuses(target, signal)).findLast(({ context }) => context === name);
     const { state, description } = statusFields(body);
     if (last?.state !== state || last.description !== description) await this.write(target, marker, body, signal);
   }
@@ -66,10 +66,16 @@ export class CheckStatusEffect implements ConvergingAdapter {
   async remove(): Promise<void> {}
 }
 
+const UNFINISHED_STATES = { pending: 'pending', 'given-up': 'error' } as const;
+
 function statusFields(body: unknown) {
-  const { conclusion, title } = decodeInput('check-run', CheckBodySchema, body);
+  const { conclusion, title, unfinished } = decodeInput('check-run', CheckBodySchema, body);
   // A status cannot be neutral.
-  return { state: conclusion === 'failure' ? 'failure' : 'success', description: cutDescription(title) };
+  const finished = conclusion === 'failure' ? 'failure' : 'success';
+  return {
+    state: unfinished === undefined ? finished : UNFINISHED_STATES[unfinished],
+    description: cutDescription(title),
+  };
 }
 
 function commitOf(target: EffectTarget) {

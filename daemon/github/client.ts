@@ -2,13 +2,14 @@ import { createPrivateKey } from 'node:crypto';
 import type { Octokit } from '@octokit/core';
 import * as z from 'zod';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
+import { ConditionalFetch } from './conditional-fetch.ts';
 import type { GitHubOptions } from './github-options.ts';
 import { githubProblem } from './github-problem.ts';
 import { createOctokit, type OctokitParts } from './octokit.ts';
 import { placeOf } from './reply.ts';
 import { workflowsMissing } from './workflows.ts';
 
-export interface GitHubParts extends Omit<OctokitParts, 'clock'> {
+export interface GitHubParts extends Omit<OctokitParts, 'clock' | 'etags'> {
   /** Default: the system clock. */
   readonly clock?: OctokitParts['clock'];
 }
@@ -100,7 +101,7 @@ export class GitHubClient implements GitHub, GitTokens {
 
   constructor(options: GitHubOptions, parts: GitHubParts) {
     this.#options = options;
-    this.#parts = { clock: CLOCK, ...parts };
+    this.#parts = { clock: CLOCK, etags: new ConditionalFetch(), ...parts };
   }
 
   async request(route: string, parameters: GitHubParameters = {}, signal?: AbortSignal): Promise<GitHubReply> {

@@ -3,6 +3,7 @@ import { ThreadTargetSchema } from '../../protocols/effect-bodies.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects.ts';
 import { keyIn, type Marker, withMarker } from '../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../roles/ports/effects.ts';
+import { cutText } from './cut-text.ts';
 import { isSameLogin, type OwnParts } from './own-login.ts';
 import { allPages } from './pages.ts';
 import { byId, decodeInput, decodeReply, IdSchema, ifFound, issueAt, refOf } from './reply.ts';
@@ -13,9 +14,6 @@ const CommentSchema = z.object({
   body: z.string().nullish(),
   user: z.object({ login: z.string() }).nullish(),
 });
-
-/** GitHub accepts 65 536 characters; the marker and the note about a cut need some of them. */
-const BODY_CHARS = 60_000;
 
 const LIST = 'GET /repos/{owner}/{repo}/issues/{issue_number}/comments';
 const CREATE = 'POST /repos/{owner}/{repo}/issues/{issue_number}/comments';
@@ -73,9 +71,4 @@ export class CommentEffect implements ConvergingAdapter {
 function threadOf(target: EffectTarget) {
   const { since, ...thread } = decodeInput('comment', ThreadTargetSchema, target);
   return { ...issueAt(thread), since };
-}
-
-/** Cuts a text to what GitHub accepts together with a marker, and notes the cut. */
-export function cutText(text: string): string {
-  return text.length <= BODY_CHARS ? text : `${text.slice(0, BODY_CHARS)}\n\n… (cut)`;
 }

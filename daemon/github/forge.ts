@@ -65,7 +65,10 @@ export class GitHubForge implements Forge {
     );
   }
 
-  changedFiles(at: NumberedThing & { readonly commits?: CommitRange }, signal: AbortSignal): Promise<Listed<ChangedFile>> {
+  changedFiles(
+    at: NumberedThing & { readonly commits?: CommitRange },
+    signal: AbortSignal,
+  ): Promise<Listed<ChangedFile>> {
     return this.#diffs.changedFiles(at, signal);
   }
 
@@ -176,6 +179,10 @@ export class GitHubForge implements Forge {
     signal: AbortSignal,
     { at }: { readonly at?: string } = {},
   ): Promise<Listed<T>> {
-    return allPages(this.#github, { route, parameters, schema, limit: MAX_ITEMS, ...(at !== undefined && { at }) }, signal);
+    return allPages(
+      this.#github,
+      { route, parameters, schema, limit: MAX_ITEMS, ...(at !== undefined && { at }) },
+      signal,
+    );
   }
 }

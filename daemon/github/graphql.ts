@@ -10,6 +10,9 @@ const INPUTS = {
   resolveReviewThread: 'ResolveReviewThreadInput',
 } as const;
 
+/** A timeout comes as 502, or as 200 with this error. Errors in the query itself have no type either. */
+const TIMEOUT = /something went wrong while executing|respond to your request in time/i;
+
 const ErrorsSchema = z.object({
   errors: z.array(z.object({ type: z.string().optional(), message: z.string() })).default([]),
 });
@@ -17,8 +20,8 @@ const ErrorsSchema = z.object({
 /**
  * Runs a GraphQL mutation. https://docs.github.com/graphql/reference/mutations
  * @param place the repository, which selects the App's installation
- * @throws MeshError `github-not-found`, `github-forbidden` or `github-refused` for errors, which GraphQL returns with
- * status 200
+ * @throws MeshError `github-not-found`, `github-forbidden`, `github-unavailable` or `github-refused` for errors, which
+ * GraphQL returns with status 200
  */
 export async function mutate(
   github: GitHub,
@@ -52,5 +55,6 @@ export async function requestGraphql(
   const { type, message: problem } = error;
   if (type === 'NOT_FOUND') throw new MeshError('github-not-found', { request, problem });
   if (type === 'FORBIDDEN') throw new MeshError('github-forbidden', { request, problem });
+  if (type === undefined && TIMEOUT.test(problem)) throw new MeshError('github-unavailable', { request, problem });
   throw new MeshError('github-refused', { request, status: 200, problem });
 }

@@ -3,6 +3,7 @@ import { Octokit } from '@octokit/core';
 import { handleWhen, IterableBackoff, retry } from 'cockatiel';
 import * as z from 'zod';
 import type { Logger, Runtime } from '../../roles/ports/runtime.ts';
+import type { ConditionalFetch } from './conditional-fetch.ts';
 import type { GitHubOptions } from './github-options.ts';
 import { Lane } from './lane.ts';
 import { RateLimit } from './rate-limit.ts';
@@ -17,8 +18,14 @@ export interface OctokitParts {
   /** Version of this build, for the user agent that GitHub requires. */
   readonly version: string;
   readonly clock: Pick<Runtime, 'after' | 'monotonic' | 'wall'>;
+  readonly etags: ConditionalFetch;
 }
 
+/**
+ * Later versions lack fields that are read here, such as `merge_commit_sha`. Every Enterprise Server with versions (3.9
+ * and later) has this one, and older ones ignore the header. https://docs.github.com/rest/about-the-rest-api/api-versions
+ */
+const API_VERSION = '2022-11-28';
 /** GitHub gives up on a request after 10 s; a slow connection needs some more. */
 const TIMEOUT_MS = 30_000;
 /** Pauses before the retries of a failed read, in multiples of `retryBaseMs`. */
@@ -46,7 +53,7 @@ export function createOctokit(credential: Credential, options: GitHubOptions, pa
     userAgent: `mindmesh/${parts.version}`,
     log: loggerOf(parts.log),
     ...('token' in credential ? { auth: credential.token } : { authStrategy: createAppAuth, auth: credential }),
-    request: { fetch: fetchWithin(timeoutMs) },
+    request: { fetch: parts.etags.wrap(fetchWithin(timeoutMs)) },
   });
   limitRate(octokit, throttle, parts);
   retryReads(octokit, retryBaseMs);
@@ -61,9 +68,10 @@ function limitRate(octokit: Octokit, isPaced: boolean, { clock }: OctokitParts):
   octokit.hook.wrap('request', async (send, options) => {
     const request = `${options.method} ${options.url}`;
     limit.check(request);
-    const { reached } = limit;
+    const reached = limit.reached(request);
     const given = options.request?.signal;
     const attempt = async () => {
+      if (isPaced) limit.book(request);
       const reply = await send(options);
       limit.update(reply, request);
       return reply;
@@ -99,12 +107,14 @@ function retryReads(octokit: Octokit, baseMs: number): void {
   });
 }
 
-/** Limits the time of one attempt, without the time it waited to be sent. */
+/** Names the API's version, and limits the time of one attempt, without the time it waited to be sent. */
 function fetchWithin(timeoutMs: number): typeof fetch {
   return (input, init) => {
     const deadline = AbortSignal.timeout(timeoutMs);
     const signal = init?.signal ? AbortSignal.any([init.signal, deadline]) : deadline;
-    return fetch(input, { ...init, signal });
+    const headers = new Headers(init?.headers);
+    headers.set('x-github-api-version', API_VERSION);
+    return fetch(input, { ...init, headers, signal });
   };
 }
 

@@ -4,7 +4,7 @@ import type { EffectTarget } from '../../protocols/effects.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { keyIn, type Marker, withMarker } from '../../protocols/marker.ts';
 import type { Creation, ExactAdapter } from '../../roles/ports/effects.ts';
-import { cutText } from './comment-effect.ts';
+import { cutText } from './cut-text.ts';
 import { isSameLogin, type OwnParts } from './own-login.ts';
 import { allPages } from './pages.ts';
 import { decodeInput, decodeReply, placeOf, refOf } from './reply.ts';

@@ -19,6 +19,21 @@ const DEFAULT_WAIT_S = 60;
 /** All limits of GitHub are counted per hour. */
 const MAX_WAIT_S = 3_600;
 const LIMITED = /\brate limit\b/i;
+const TOO_QUICK = /was submitted too quickly/i;
+const MAX_CREATIONS_PER_HOUR = 500;
+const HOUR_MS = 3_600_000;
+/** Requests that create content for people to read. */
+const CREATION = /^POST .*\/(comments|replies|reviews|issues|pulls)$/;
+
+/** What a limit closes. REST and GraphQL have an hourly limit each; a secondary limit is for all requests. */
+type Scope = 'all' | 'rest' | 'graphql' | 'creations';
+
+interface Gate {
+  endsAt: number;
+  /** Number of consecutive limits without a stated duration. */
+  unspecified: number;
+  reached: AbortController;
+}
 
 /**
  * Tracks the rate limits of one credential. While one lasts nothing is sent, because GitHub may ban clients that
@@ -28,26 +43,31 @@ const LIMITED = /\brate limit\b/i;
  */
 export class RateLimit {
   readonly #clock: Pick<Runtime, 'monotonic' | 'wall'>;
-  #endsAt = 0;
-  /** Number of consecutive limits without a stated duration. */
-  #unspecified = 0;
-  #reached = new AbortController();
+  readonly #gates: Readonly<Record<Scope, Gate>> = { all: gate(), rest: gate(), graphql: gate(), creations: gate() };
+  /** When the latest creations were sent, oldest first. */
+  #creations: readonly number[] = [];
 
   constructor(clock: Pick<Runtime, 'monotonic' | 'wall'>) {
     this.#clock = clock;
   }
 
-  /** Aborted when the next limit is reached. */
-  get reached(): AbortSignal {
-    return this.#reached.signal;
+  /** Returns a signal that is aborted when the next limit for this request is reached. */
+  reached(request: string): AbortSignal {
+    return AbortSignal.any(this.#gatesOf(request).map(({ reached }) => reached.signal));
   }
 
-  /** @throws MeshError `github-rate-limited` while a limit lasts */
+  /** @param request e.g. `GET /user` @throws MeshError `github-rate-limited` while a limit lasts */
   check(request: string): void {
-    const ms = this.#endsAt - this.#clock.monotonic();
-    if (ms <= 0) return;
-    const retryAt = Math.ceil(this.#clock.wall() + ms);
-    throw new MeshError('github-rate-limited', { request, seconds: Math.ceil(ms / 1_000) }, { retryAt });
+    this.#refuseUntil(Math.max(...this.#gatesOf(request).map(({ endsAt }) => endsAt)), request);
+  }
+
+  /** Counts a request that is sent now against the limit on creations, which no header reports. */
+  book(request: string): void {
+    if (!CREATION.test(request)) return;
+    this.#creations = [...this.#creations, this.#clock.monotonic()].slice(-MAX_CREATIONS_PER_HOUR);
+    const oldest = this.#creations.at(-MAX_CREATIONS_PER_HOUR);
+    const ms = oldest === undefined ? 0 : oldest + HOUR_MS - this.#clock.monotonic();
+    if (ms > 0) this.#close(this.#gates.creations, ms / 1_000);
   }
 
   /**
@@ -58,27 +78,55 @@ export class RateLimit {
     const parsed = AnswerSchema.safeParse(answer);
     if (!parsed.success) return;
     const headers = parsed.data.response?.headers ?? parsed.data.headers ?? {};
-    const isLimited = isRefusedFor(parsed.data, headers);
     const seconds = secondsLeft(headers, this.#clock.wall());
-    if (isLimited) {
-      this.#close(seconds ?? Math.min(MAX_WAIT_S, DEFAULT_WAIT_S * 2 ** this.#unspecified));
-      this.#unspecified = seconds === undefined ? this.#unspecified + 1 : 0;
-      this.check(request);
+    const scope = refusedScope(parsed.data, headers, request);
+    if (scope !== undefined) {
+      const closed = this.#gates[scope];
+      this.#close(closed, seconds ?? Math.min(MAX_WAIT_S, DEFAULT_WAIT_S * 2 ** closed.unspecified));
+      closed.unspecified = seconds === undefined ? closed.unspecified + 1 : 0;
+      this.#refuseUntil(closed.endsAt, request);
     } else if (parsed.data.status < 400) {
-      this.#unspecified = 0;
+      for (const each of this.#gatesOf(request)) each.unspecified = 0;
       // This request was the last one allowed.
-      if (isUsedUp(headers) && seconds !== undefined) this.#close(seconds);
+      if (isUsedUp(headers) && seconds !== undefined) this.#close(this.#gates[apiOf(request)], seconds);
     }
   }
 
-  #close(seconds: number): void {
-    this.#endsAt = Math.max(this.#endsAt, this.#clock.monotonic() + seconds * 1_000);
-    this.#reached.abort();
-    this.#reached = new AbortController();
+  #gatesOf(request: string): Gate[] {
+    const { all, creations, [apiOf(request)]: api } = this.#gates;
+    return CREATION.test(request) ? [all, api, creations] : [all, api];
+  }
+
+  #refuseUntil(endsAt: number, request: string): void {
+    const ms = endsAt - this.#clock.monotonic();
+    if (ms <= 0) return;
+    const retryAt = Math.ceil(this.#clock.wall() + ms);
+    throw new MeshError('github-rate-limited', { request, seconds: Math.ceil(ms / 1_000) }, { retryAt });
+  }
+
+  #close(closed: Gate, seconds: number): void {
+    closed.endsAt = Math.max(closed.endsAt, this.#clock.monotonic() + seconds * 1_000);
+    closed.reached.abort();
+    closed.reached = new AbortController();
   }
 }
 
+function gate(): Gate {
+  return { endsAt: 0, unspecified: 0, reached: new AbortController() };
+}
+
+function apiOf(request: string): 'rest' | 'graphql' {
+  return request.endsWith(' /graphql') ? 'graphql' : 'rest';
+}
+
 type Headers = z.infer<typeof HeadersSchema>;
+
+/** Returns the limit because of which a request was refused, if any. */
+function refusedScope(answer: Answer, headers: Headers, request: string): Scope | undefined {
+  if (answer.status === 422 && TOO_QUICK.test(answer.message)) return 'creations';
+  if (!isRefusedFor(answer, headers)) return undefined;
+  return isUsedUp(headers) && headers['retry-after'] === undefined ? apiOf(request) : 'all';
+}
 
 function isRefusedFor({ status, message, data }: Answer, headers: Headers): boolean {
   if (status === 429) return true;

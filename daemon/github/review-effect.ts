@@ -5,7 +5,7 @@ import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import { type Marker, withMarker, withRemark } from '../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../roles/ports/effects.ts';
-import { cutText } from './comment-effect.ts';
+import { cutText } from './cut-text.ts';
 import type { OwnParts } from './own-login.ts';
 import { isPending, keyOf, ownReviews, type Review, ReviewSchema } from './own-reviews.ts';
 import { decodeInput, decodeReply, ifFound, pullAt, refOf } from './reply.ts';
@@ -125,7 +125,7 @@ export class ReviewEffect implements ConvergingAdapter {
   async #createPending(place: Place, marker: Marker, body: Body, signal: AbortSignal): Promise<undefined> {
     const comments = body.comments.map(({ text, remark, ...at }) => ({
       ...at,
-      body: remark === undefined ? text : withRemark(text, marker, remark),
+      body: remark === undefined ? cutText(text) : withRemark(cutText(text), marker, remark),
     }));
     try {
       await this.#create(place, { text: body.text, sha: body.sha, comments }, marker, signal);

@@ -197,21 +197,6 @@ describe('effects / at GitHub', () => {
     assert.deepEqual(await idsOf(reviewer('mesh-bot'), { repository, number }, keyNumber(1)), []);
   });
 
-  test('check runs / one too many says what the lowest says, so that the newest shown is right', async () => {
-    const { sha } = await opened();
-    const adapter = new CheckRunEffect({ github: lab.client('app') });
-    const target = { repository, sha };
-    await adapter.write(target, marker(1), CHECK, SIGNAL);
-    const surplus = await adapter.write(target, marker(1), { ...CHECK, conclusion: 'success', title: 'Fine' }, SIGNAL);
-    await adapter.remove(target, surplus.id, SIGNAL);
-    const shown = await lab.as('bob').request('GET /repos/{owner}/{repo}/commits/{ref}/check-runs', { ref: sha });
-    const [latest] = shown.check_runs as { id: number; conclusion: string; output: { title: string } }[];
-    assert.deepEqual(
-      [String(latest?.id), latest?.conclusion, latest?.output.title],
-      [surplus.id, 'failure', CHECK.title],
-    );
-  });
-
   test('check runs / with a token they are statuses, whose address leads to the commit', async () => {
     const { sha } = await opened();
     const github = lab.client('mesh-bot');

@@ -244,6 +244,15 @@ describe('forge / diffs', () => {
     assert.equal(existsSync(clone), false);
   });
 
+  test('forge / diffs / works with a server that has no partial clones', async (t) => {
+    const allowFilter = (value: string) => lab.bare().git(['config', 'uploadpack.allowFilter', value]);
+    await allowFilter('false');
+    t.after(() => allowFilter('true'));
+    const at = await opened({ 'plain.ts': '1\n' });
+    lab.diffs.isTooSlow = true;
+    assert.deepEqual(sourcesOf((await forgeWith().forge.changedFiles(at, SIGNAL)).items), { 'plain.ts': 'git' });
+  });
+
   test('forge / diffs / beyond the bounds of files and bytes, source comes before prose and the rest is flagged', async () => {
     const at = await opened({ 'a.md': lines(30), 'b.json': lines(30), 'c.ts': lines(30), 'd.ts': lines(300) });
     lab.diffs.isTooSlow = true;

@@ -191,6 +191,47 @@ describe('github-lab', () => {
     await until('pull_request.ready_for_review');
   });
 
+  test('contract / github-lab / a new base, "Update branch" and a forced push are told; the API may lag', async () => {
+    const alice = lab.as('alice');
+    await alice.push({ branch: 'below', files: { 'below.txt': 'b\n' } });
+    const first = await alice.push({ branch: 'above', from: 'below', files: { 'above.txt': 'a\n' } });
+    const at = { pull_number: await alice.openPull({ head: 'above', base: 'below' }) };
+    const shown = async () => {
+      const { base } = await alice.request('GET /repos/{owner}/{repo}/pulls/{pull_number}', at);
+      const files = await alice.all('GET /repos/{owner}/{repo}/pulls/{pull_number}/files', at);
+      return [Object(base).ref, ...files.map(({ filename }) => filename)];
+    };
+    const last = async (event: string) => {
+      await lab.deliveries.idle();
+      return Object(told.findLast((each) => each.event === event)?.payload);
+    };
+    const release = await lab.lag(at.pull_number);
+    await alice.changeBase(at.pull_number, 'main');
+    const { action, changes, pull_request: pull } = await last('pull_request');
+    assert.deepEqual(
+      [action, changes.base.ref.from, pull.base.ref, pull.changed_files],
+      ['edited', 'below', 'main', 2],
+    );
+    assert.deepEqual(await shown(), ['below', 'above.txt']);
+    release();
+    await alice.push({ branch: 'main', files: { 'news.txt': 'n\n' } });
+    await alice.updateBranch(at.pull_number);
+    assert.equal(await lab.bare().textOf((await last('pull_request')).after, 'news.txt'), 'n\n');
+    await alice.rename({ branch: 'above', from: 'above.txt', to: 'top.txt' });
+    assert.deepEqual(await shown(), ['main', 'below.txt', 'top.txt']);
+    await alice.forcePush({ branch: 'above', to: first });
+    assert.deepEqual([(await last('push')).forced, (await last('pull_request')).after], [true, first]);
+  });
+
+  test('contract / github-lab / texts beyond GitHub’s limits are refused', async () => {
+    const sha = (await lab.bare().tip('main')) ?? '';
+    const number = await lab.as('alice').openIssue({ title: 'Long' });
+    await lab.as('alice').comment(number, '価'.repeat(65_536));
+    await assert.rejects(lab.as('alice').comment(number, 'a'.repeat(65_537)), /65536 characters/);
+    await assert.rejects(lab.as('ci').check(sha, { name: 'long', summary: '価'.repeat(21_846) }), /bytesize/);
+    await assert.rejects(lab.as('alice').status(sha, { state: 'success', description: 'a'.repeat(141) }), /140/);
+  });
+
   test('contract / github-lab / what was not delivered is listed and made again with its id', async (t) => {
     const failing = createServer((_, response) => response.writeHead(failing.listening && isUp ? 202 : 503).end());
     let isUp = false;

@@ -61,7 +61,8 @@ export interface GitHubLabOptions {
  * A mesh gets `github: {baseUrl: lab.url, token: {env: …}}` with `ACCOUNTS['mesh-bot'].token` in that variable, or
  * `app: {id: lab.app.id, privateKey: {env: …}}` with `lab.privateKey`; only an App may write check runs.
  * `lab.deliveries.again()` redelivers what a stopped mesh missed. There are no forks: a stranger's `push` goes to the
- * repository itself. Requests that would write git objects elsewhere return 501.
+ * repository itself. GitHub's limits on diffs and texts always apply; `lab.diffs`, `lab.quota`, `lab.gitServer` and
+ * `lab.lag()` switch on what it does only now and then. Requests that would write git objects elsewhere return 501.
  */
 export type GitHubLab = Awaited<ReturnType<typeof startGitHubLab>>;
 

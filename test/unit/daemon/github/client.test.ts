@@ -343,3 +343,48 @@ test('github / client / requests the permission for workflows when a push needs 
 test('github / client / is undefined without a token and an App', () => {
   assert.equal(createGitHub({ baseUrl: 'http://127.0.0.1:9' }, { log, version: '1' }), undefined);
 });
+
+test('github / client / names the version of the API', async (t) => {
+  const { github, asked } = await clientTo(t, () => ({}));
+  await github.request('GET /user');
+  assert.equal(asked[0]?.headers['x-github-api-version'], '2022-11-28');
+});
+
+test('github / client / repeats a read with its ETag, but not under another credential', async (t) => {
+  let token = TOKEN;
+  const secret = Object.assign(new Secret(TOKEN, 'test'), { reveal: () => token });
+  const page = { json: '[1]', headers: { etag: '"one"', link: '<x>; rel="next"' } };
+  const answer = ({ headers }: Asked) => (headers['if-none-match'] === '"one"' ? { status: 304 } : page);
+  const { github, asked } = await clientTo(t, answer, { token: secret });
+  await github.request('GET /user/repos');
+  const { status, data, headers } = await github.request('GET /user/repos');
+  assert.deepEqual([status, data, headers.link], [200, [1], page.headers.link]);
+  token = 'another';
+  await github.request('GET /user/repos');
+  assert.deepEqual(
+    asked.map((each) => each.headers['if-none-match']),
+    [undefined, '"one"', undefined],
+  );
+});
+
+test('github / client / creates at most 500 comments in any hour, and goes on with other requests', async (t) => {
+  const clock = manualRuntime();
+  const server = await scriptedHttp(t, () => ({}));
+  const github = new GitHubClient(
+    { baseUrl: server.url, token: new Secret(TOKEN, 'test') },
+    { log, version: '1', clock },
+  );
+  const route = 'POST /repos/{owner}/{repo}/issues/1/comments';
+  const comment = () => github.request(route, { owner: 'o', repo: 'r' });
+  const began = clock.wall();
+  for (let i = 0; i < 500; i++) {
+    await comment();
+    await clock.advance(2_000);
+  }
+  const { code, retryAt } = await failureOf(github, route);
+  assert.deepEqual([code, retryAt, server.asked.length], ['github-rate-limited', began + 3_600_000, 500]);
+  await github.request('PATCH /repos/o/r/issues/comments/1');
+  await clock.advance(began + 3_600_000 - clock.wall());
+  await comment();
+  assert.equal((await failureOf(github, route)).retryAt, began + 3_602_000);
+});

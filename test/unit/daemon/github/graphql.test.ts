@@ -51,3 +51,14 @@ test('github / graphql / errors with status 200 become the errors of the REST AP
     );
   }
 });
+
+for (const status of [200, 502]) {
+  test(`github / graphql / a timeout with status ${status} is an outage`, async (t) => {
+    const message = 'Something went wrong while executing your query. This may be the result of a timeout.';
+    const { url } = await scriptedHttp(t, () => ({
+      status,
+      json: JSON.stringify({ data: null, errors: [{ message }] }),
+    }));
+    await assert.rejects(mutate(clientAt(url), PLACE, 'minimizeComment', {}, SIGNAL), { code: 'github-unavailable' });
+  });
+}

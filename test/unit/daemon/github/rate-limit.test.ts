@@ -81,3 +81,34 @@ test('github / rate limit / waits longer each time for a limit without a duratio
   limit.update({ status: 200, headers: {} }, 'GET /x');
   assert.equal(await again(), 60);
 });
+
+const REQUESTS = [
+  'GET /user',
+  'POST /graphql',
+  'POST /repos/{owner}/{repo}/issues',
+  'POST /repos/{owner}/{repo}/check-runs',
+] as const;
+const [READ, GRAPHQL, CREATION, CHECK] = REQUESTS;
+for (const { id, request, answer, closed } of [
+  { id: 'the hourly limit of REST', request: READ, answer: errorWith(403, SPENT), closed: [READ, CREATION, CHECK] },
+  {
+    id: 'the hourly limit of GraphQL',
+    request: GRAPHQL,
+    answer: graphql({ message: 'rate limit' }, SPENT),
+    closed: [GRAPHQL],
+  },
+  { id: 'a secondary limit', request: GRAPHQL, answer: errorWith(403, { 'retry-after': '9' }), closed: REQUESTS },
+  { id: 'too quickly', request: CREATION, answer: errorWith(422, {}, 'was submitted too quickly'), closed: [CREATION] },
+]) {
+  test(`github / rate limit / ${id} stops only the requests that it is for`, () => {
+    const limit = new RateLimit(manualRuntime({ wall: WALL }));
+    const waiting = new Map(REQUESTS.map((each) => [each, limit.reached(each)]));
+    assert.throws(() => limit.update(answer, request), { code: 'github-rate-limited' });
+    for (const [each, reached] of waiting) {
+      const isClosed = closed.some((other) => other === each);
+      assert.equal(reached.aborted, isClosed, each);
+      if (isClosed) assert.throws(() => limit.check(each), { code: 'github-rate-limited' });
+      else assert.doesNotThrow(() => limit.check(each));
+    }
+  });
+}

@@ -1,0 +1,166 @@
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import * as z from 'zod';
+import { CheckRunEffect } from '../../daemon/github/check-run-effect.ts';
+import { CheckStatusEffect } from '../../daemon/github/check-status-effect.ts';
+import { GitHubForge } from '../../daemon/github/forge.ts';
+import { ownLogin } from '../../daemon/github/own-login.ts';
+import type { CheckBody } from '../../protocols/effect-bodies.ts';
+import { eventIdOf, slotOf } from '../../protocols/ids.ts';
+import { keyIn } from '../../protocols/marker.ts';
+import { keepLowest } from '../../roles/effects/keep-lowest.ts';
+import type { ConvergingAdapter } from '../../roles/ports/effects.ts';
+import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
+import { keyNumber } from './converging.suite.ts';
+
+const SIGNAL = new AbortController().signal;
+const repository = 'acme/app';
+/** What is written, and how it shows as a check run and as a status. */
+const STATES = {
+  pending: { body: { conclusion: 'neutral', unfinished: 'pending' }, run: 'in_progress', status: 'pending' },
+  'given-up': { body: { conclusion: 'neutral', unfinished: 'given-up' }, run: 'neutral', status: 'error' },
+  remarks: { body: { conclusion: 'neutral' }, run: 'neutral', status: 'success' },
+  success: { body: { conclusion: 'success' }, run: 'success', status: 'success' },
+  failure: { body: { conclusion: 'failure' }, run: 'failure', status: 'failure' },
+} as const;
+type State = keyof typeof STATES;
+const HISTORY: readonly State[] = [
+  'pending',
+  'failure',
+  'pending',
+  'pending',
+  'given-up',
+  'success',
+  'failure',
+  'pending',
+  'remarks',
+  'success',
+];
+const RunsSchema = z.object({
+  check_runs: z.array(
+    z.object({ status: z.string(), conclusion: z.string().nullable(), output: z.object({ title: z.string() }) }),
+  ),
+});
+
+const bodyOf = (state: State): CheckBody => ({ name: 'review', title: state, summary: '', ...STATES[state].body });
+const markerOf = (key: number) => ({ hops: 1, key: keyNumber(key) });
+
+describe('effects / checks at GitHub', () => {
+  let lab: GitHubLab;
+  let count = 0;
+  before(async () => {
+    lab = await startGitHubLab({ repositories: [{ name: repository, files: { 'a.txt': 'a\n' } }] });
+  });
+  after(() => lab.stop());
+
+  const commit = async () => ({ repository, sha: await lab.as('alice').emptyCommit(`topic-${++count}`) });
+  type Target = Awaited<ReturnType<typeof commit>>;
+  const runsOf = async ({ sha }: Target) => {
+    const route = 'GET /repos/{owner}/{repo}/commits/{ref}/check-runs';
+    return RunsSchema.parse(await lab.as('bob').request(route, { ref: sha, filter: 'all' })).check_runs;
+  };
+  /** Each lists what was written, newest first, as `[state, title]`. */
+  const KINDS = {
+    run: {
+      adapter: (): ConvergingAdapter => new CheckRunEffect({ github: lab.client('app') }),
+      shown: async (at: Target) => (await runsOf(at)).map((run) => [run.conclusion ?? run.status, run.output.title]),
+    },
+    status: {
+      adapter: (): ConvergingAdapter => {
+        const github = lab.client('mesh-bot');
+        return new CheckStatusEffect({ site: lab.url }, { github, self: ownLogin({ as: 'token' }, { github }) });
+      },
+      shown: async ({ sha }: Target) => {
+        const all = await lab.as('bob').all('GET /repos/{owner}/{repo}/commits/{ref}/statuses', { ref: sha });
+        return all.map(({ state, description }) => [state, description]);
+      },
+    },
+  };
+  /** Takes the steps of a standing effect. */
+  const stand = async (adapter: ConvergingAdapter, target: Target, key: number, state: State) => {
+    const act = {
+      eventId: eventIdOf('github', 'e'),
+      slot: slotOf('g'),
+      key: keyNumber(key),
+      kind: 'check-run',
+      target,
+    };
+    const { ref } = await keepLowest(adapter, act, SIGNAL);
+    if (ref === undefined) await adapter.write(target, markerOf(key), bodyOf(state), SIGNAL);
+    else await adapter.rewrite?.(target, ref.id, markerOf(key), bodyOf(state), SIGNAL);
+  };
+
+  for (const kind of ['run', 'status'] as const) {
+    const { shown } = KINDS[kind];
+    const assertShows = async (target: Target, state: State) => {
+      const all = await shown(target);
+      assert.deepEqual(all[0], [STATES[state][kind], state]);
+      if (state !== 'pending') assert.ok(!all.some(([each]) => each === 'in_progress'), `left in progress: ${all}`);
+    };
+
+    for (const [id, keys] of [
+      ['one key', [1, 1, 1, 1, 1, 1, 1, 1, 1, 1]],
+      ['a key for each write', [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]],
+      ['keys that take turns', [1, 2, 1, 2, 3, 1, 2, 3, 1, 2]],
+    ] as const) {
+      test(`checks / as a ${kind}, with ${id}: the newest write is shown, and nothing stays in progress`, async () => {
+        const [adapter, target] = [KINDS[kind].adapter(), await commit()];
+        for (const [i, state] of HISTORY.entries()) {
+          await stand(adapter, target, keys[i] ?? 0, state);
+          await assertShows(target, state);
+        }
+      });
+    }
+
+    test(`checks / as a ${kind}: after two nodes wrote one key at once, later writes are still shown`, async () => {
+      const adapter = KINDS[kind].adapter();
+      for (const twins of [
+        ['pending', 'pending'],
+        ['failure', 'pending'],
+        ['pending', 'failure'],
+      ] as const) {
+        const target = await commit();
+        for (const state of twins) await adapter.write(target, markerOf(1), bodyOf(state), SIGNAL);
+        for (const state of [twins[1], 'failure', 'success'] as const) {
+          await stand(adapter, target, 1, state);
+          await assertShows(target, state);
+        }
+      }
+    });
+
+    test(`checks / as a ${kind}: what is shown already is not written again`, async () => {
+      const [adapter, target] = [KINDS[kind].adapter(), await commit()];
+      for (const state of ['pending', 'pending', 'success', 'success'] as const) await stand(adapter, target, 1, state);
+      assert.equal((await shown(target)).length, kind === 'run' ? 1 : 2);
+    });
+  }
+
+  test('checks / a run of the same name by another App is left in progress', async () => {
+    const target = await commit();
+    await lab.as('ci').check(target.sha, { name: 'review' });
+    await stand(KINDS.run.adapter(), target, 1, 'success');
+    assert.deepEqual(
+      (await runsOf(target)).map(({ status }) => status),
+      ['completed', 'in_progress'],
+    );
+  });
+
+  test('checks / a summary beyond 65 535 bytes is cut between characters, with a note and its marker', async () => {
+    const target = await commit();
+    await KINDS.run
+      .adapter()
+      .write(target, markerOf(1), { ...bodyOf('failure'), summary: 'x価格🙂'.repeat(8_000) }, SIGNAL);
+    const { items } = await new GitHubForge({ github: lab.client('bob') }).checks(target, SIGNAL);
+    const summary = items[0]?.summary ?? '';
+    assert.match(summary, /^(x価格🙂){5000,}x?価?格?\n\n… \(cut\)\n/u);
+    assert.equal(keyIn(summary), keyNumber(1));
+  });
+
+  test('checks / a title that a status cannot hold is shortened', async () => {
+    const target = await commit();
+    await KINDS.status
+      .adapter()
+      .write(target, markerOf(1), { ...bodyOf('failure'), title: `🙂 ${'a'.repeat(200)}` }, SIGNAL);
+    assert.deepEqual(await KINDS.status.shown(target), [['failure', `${'a'.repeat(139)}…`]]);
+  });
+});

@@ -1,0 +1,17 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { cutSummary, cutText } from '../../../../daemon/github/cut-text.ts';
+
+const LONG = 'code\n'.repeat(20_000);
+
+for (const cut of [cutText, cutSummary]) {
+  test(`github / ${cut.name} / leaves a text that fits, and never splits a character`, () => {
+    assert.equal(cut('```\n価格🙂'), '```\n価格🙂');
+    for (const lead of ['', 'a', 'ab', 'abc']) assert.match(cut(lead + '🙂'.repeat(40_000)), /^\w*🙂+\n\n… \(cut\)$/u);
+  });
+
+  test(`github / ${cut.name} / closes only a code block that the cut leaves open`, () => {
+    assert.match(cut(`\`\`\`\`md\n\`\`\`\n${LONG}`), /\n````\n\n… \(cut\)$/);
+    assert.doesNotMatch(cut(`~~~\n~~~\n\`\`\`a\`\`\`\n${LONG}`).slice(-20), /[`~]/);
+  });
+}
