@@ -5,12 +5,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { GitHubForge } from '../../daemon/github/forge.ts';
+import { composeForge } from '../../daemon/node/github.ts';
 import { GitDiffs, type GitDiffsOptions } from '../../daemon/workspace/diffs/git-diffs.ts';
 import { isAway } from '../../roles/policy/failure.ts';
 import type { ChangedFile } from '../../roles/ports/forge.ts';
 import { liteRuntime } from '../fakes/runtime-lite.ts';
 import type { Files } from '../support/github-lab/bare-repository.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
+import { configOf } from '../unit/daemon/config/loading.ts';
 
 const SIGNAL = new AbortController().signal;
 const repository = 'acme/app';
@@ -242,6 +244,14 @@ describe('forge / diffs', () => {
     const large = await opened({ 'noise.txt': noise() });
     assert.deepEqual(sourcesOf((await forge.changedFiles(large, SIGNAL)).items), { 'noise.txt': 'omitted' });
     assert.equal(existsSync(clone), false);
+  });
+
+  test('forge / diffs / a node finds git beside the configured API', async () => {
+    const at = await opened({ 'wired.ts': '1\n' });
+    lab.diffs.patches.set('wired.ts', 'omitted');
+    const { config } = await configOf({ yaml: `node: {dataDir: ${dir}}\ngithub: {baseUrl: "${lab.url}"}\n` });
+    const forge = composeForge(config, lab.client('mesh-bot'), liteRuntime());
+    assert.deepEqual(sourcesOf((await forge.changedFiles(at, SIGNAL)).items), { 'wired.ts': 'git' });
   });
 
   test('forge / diffs / works with a server that has no partial clones', async (t) => {
