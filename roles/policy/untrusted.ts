@@ -20,11 +20,19 @@ export function cleanMarkdown(text: string): Cleaned {
 
 /**
  * Cleans a text that is shown unchanged: a title, the name of a branch, code, a patch. Only invisible characters are
- * removed.
+ * removed, and each line stays one line.
  */
 export function cleanPlain(text: string): Cleaned {
   const tally = new Tally();
-  return { value: withoutInvisible(text, tally), removed: tally.removed };
+  const lines = text.replace(/\r$/, '').replaceAll(OTHER_BREAK, spelled);
+  return { value: withoutInvisible(lines, tally), removed: tally.removed };
+}
+
+/** Git ends no line at these, but some compilers do: without one, the code after it would seem part of a comment. */
+const OTHER_BREAK = /\r(?!\n)|[\u0085\u2028\u2029]/g;
+
+function spelled(character: string): string {
+  return `<U+${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}>`;
 }
 
 /** Fields that GitHub shows as Markdown. */

@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { compareText } from '../../../protocols/ids.ts';
-import type { Forge, ForgeComment } from '../../ports/forge.ts';
+import type { Forge, ForgeCheck } from '../../ports/forge.ts';
 import { readableIn } from './shown.ts';
 import { numberedThing, type Site } from './site.ts';
-import { MOST_TOLD, type Refusal, toldJson, toldText } from './told.ts';
+import { countFitting, type Refusal, toldJson, toldLines, toldList, toldText } from './told.ts';
 import { type Told, type Tool, toolOf } from './tool.ts';
 
 const NOTHING = z.strictObject({});
@@ -17,9 +17,10 @@ export const PathSchema = z
   });
 
 /** Comments returned by one call; the newest matter most. */
-const MOST_COMMENTS = 50;
-const MOST_PATHS = 400;
-const MOST_LINES = 600;
+const MAX_COMMENTS = 50;
+const MAX_PATHS = 400;
+const MAX_LINES = 600;
+const NOT_ALL = 'The forge did not list all of them.';
 const LEFT_OUT = 'is excluded by the settings of the repository';
 
 export const NO_NUMBER: Refusal = { refusal: 'This event is not about an issue or pull request.' };
@@ -51,12 +52,7 @@ export const READ_FILE = reading(
     const file = await forge.file({ repository, path, ref }, signal);
     if (file === undefined) return { refusal: `There is no file ${path}.` };
     if (file.cut) return { refusal: `${path} is not a text file, or is larger than a megabyte.` };
-    const lines = file.text.split('\n');
-    const part = lines.slice(fromLine - 1, fromLine - 1 + MOST_LINES);
-    const last = fromLine - 1 + part.length;
-    const numberedLines = part.map((line, index) => `${fromLine + index}: ${line}`).join('\n');
-    const notes = last < lines.length || fromLine > 1 ? [`Lines ${fromLine} to ${last} of ${lines.length}.`] : [];
-    return toldText('FILE', numberedLines, redact, notes);
+    return toldLines(file.text, { from: fromLine, maxLines: MAX_LINES }, redact);
   },
 );
 
@@ -68,11 +64,14 @@ export const LIST_PATHS = reading(
     const { items: all, cut } = await forge.paths({ repository, ref }, signal);
     const items = all.filter(await readableIn(site));
     const paths = below === undefined ? items : items.filter((path) => path.startsWith(`${below.replace(/\/$/, '')}/`));
+    const shown = paths.slice(0, countFitting(paths.slice(0, MAX_PATHS).map(redact)));
     const notes = [
-      ...(paths.length > MOST_PATHS ? [`The first ${MOST_PATHS} of ${paths.length}: name a folder to see more.`] : []),
-      ...(cut ? ['The forge did not list all of them.'] : []),
+      ...(shown.length < paths.length
+        ? [`The first ${shown.length} of ${paths.length}: name a folder to see more.`]
+        : []),
+      ...(cut ? [NOT_ALL] : []),
     ];
-    return toldText('PATHS', paths.slice(0, MOST_PATHS).join('\n'), redact, notes);
+    return toldText('PATHS', shown.join('\n'), redact, notes);
   },
 );
 
@@ -96,36 +95,31 @@ export const READ_COMMENTS = reading(
     const below = await forge.comments(at, site.signal);
     const onLines = site.isPullRequest ? await forge.reviewComments(at, site.signal) : { items: [], cut: false };
     const all = [...below.items, ...onLines.items].sort((a, b) => compareText(a.createdAt, b.createdAt));
-    const kept = all.slice(-MOST_COMMENTS);
-    const notes = [
-      ...(all.length > kept.length ? [`The newest ${kept.length} of ${all.length}.`] : []),
-      ...(below.cut || onLines.cut ? ['The forge did not list all of them.'] : []),
-    ];
-    return toldJson('COMMENTS', newestFitting(kept), site.redact, notes);
+    return toldList('COMMENTS', all.toReversed(), site.redact, {
+      maxItems: MAX_COMMENTS,
+      kept: 'newest',
+      isReversed: true,
+      notes: below.cut || onLines.cut ? [NOT_ALL] : [],
+    });
   },
 );
 
-/** Keeps the newest comments of a long discussion. */
-function newestFitting(comments: readonly ForgeComment[]): readonly ForgeComment[] {
-  let room = MOST_TOLD;
-  const kept: ForgeComment[] = [];
-  for (const comment of comments.toReversed()) {
-    room -= comment.body.length + 300;
-    if (room < 0 && kept.length > 0) break;
-    kept.unshift(comment);
-  }
-  return kept;
-}
-
 export const READ_CHECKS = reading(
-  'Reads the checks and commit statuses of the commit that the event is about, only the latest of each name.',
+  'Reads the checks and commit statuses of the commit that the event is about, only the latest of each name, failed ones first.',
   NOTHING,
   async (_given, { repository, sha, redact, signal }, forge) => {
     if (sha === undefined) return { refusal: 'This event names no commit.' };
     const { items, cut } = await forge.checks({ repository, sha }, signal);
-    return toldJson('CHECKS', items, redact, cut ? ['The forge did not list all of them.'] : []);
+    const ranked = items.toSorted((a, b) => rankOf(a) - rankOf(b));
+    return toldList('CHECKS', ranked, redact, { kept: 'first', notes: cut ? [NOT_ALL] : [] });
   },
 );
+
+/** Failed checks come first, then those that still run. */
+function rankOf({ conclusion }: ForgeCheck): number {
+  if (conclusion === undefined) return 1;
+  return ['success', 'neutral', 'skipped'].includes(conclusion) ? 2 : 0;
+}
 
 export const SEARCH_CODE = toolOf({
   access: 'read',
@@ -139,6 +133,6 @@ export const SEARCH_CODE = toolOf({
     if ('refusal' in found) return found;
     const isReadable = await readableIn(site);
     const shown = found.filter(({ path }) => isReadable(path));
-    return { text: toldJson('PLACES', shown, redact) };
+    return { text: toldList('PLACES', shown, redact, { kept: 'best' }) };
   },
 });

@@ -8,6 +8,7 @@ import { maskSecrets } from '../../../../roles/policy/redact.ts';
 import type { ChangedFile, ForgeComment } from '../../../../roles/ports/forge.ts';
 import { pushEvent } from '../../../fakes/events.ts';
 import { type ForgeContent, MemoryForge } from '../../../fakes/memory-forge.ts';
+import { MADE_UP_SECRETS } from '../../../support/made-up-secrets.ts';
 
 const SITE: Omit<Site, 'forge'> = {
   ...{ repository: 'acme/app', number: 7, isPullRequest: true, ref: 'b'.repeat(40), sha: 'b'.repeat(40) },
@@ -38,15 +39,104 @@ test('general / read tools / a long file comes in parts that name their lines', 
   const text = Array.from({ length: 1_500 }, (_, index) => `line ${index + 1}`).join('\n');
   const files = { 'a.ts': text };
   const first = await said('read_file', { path: 'a.ts' }, { files });
-  assert.match(first, /^Lines 1 to 600 of 1500\.\n/);
+  assert.match(first, /^Lines 1 to 600 of 1500\.\nGo on with fromLine 601\.\n/);
   assert.match(first, /\n600: line 600\nFILE/);
   assert.match(await said('read_file', { path: 'a.ts', fromLine: 1_401 }, { files }), /^Lines 1401 to 1500 of 1500\./);
 });
 
-test('general / read tools / very long lines are cut, with a note', async () => {
-  const read = await said('read_file', { path: 'a.txt' }, { files: { 'a.txt': 'x'.repeat(100_000) } });
-  assert.match(read, /^Only the first 24000 of 100003 characters are shown\./);
-  assert.ok(read.length < 25_000);
+/** Returns what lies between the markers. */
+function dataOf(result: string): string {
+  return /^<<<.*\n([\s\S]*)\n.*>>>$/m.exec(result)?.[1] ?? '';
+}
+
+test('general / read tools / whoever follows the notes gets every line of a file once, and whole', async () => {
+  const lines = Array.from({ length: 900 }, (_, index) => `row(${index + 1});`.padEnd(index % 170, ' .'));
+  const files = { 'a.ts': `${lines.join('\r\n')}\r\n` };
+  const got: string[] = [];
+  for (let fromLine = 1; fromLine > 0; ) {
+    const read = await said('read_file', { path: 'a.ts', fromLine }, { files });
+    got.push(...dataOf(read).split('\n'));
+    assert.ok(read.startsWith(`Lines ${fromLine} to ${got.length} of 900.\n`) && dataOf(read).length <= 24_000);
+    fromLine = Number(/^Go on with fromLine (\d+)\.$/m.exec(read)?.[1]);
+  }
+  assert.deepEqual(
+    got,
+    lines.map((line, index) => `${index + 1}: ${line}`),
+  );
+});
+
+const LONG = `a\n${'x'.repeat(100_000)}\nb\n`;
+const KEY = MADE_UP_SECRETS.get('SSH key')?.text ?? '';
+const FILES: readonly { id: string; text: string; fromLine?: number; says: RegExp }[] = [
+  { id: 'a last line break starts no line', text: 'a\n\nb\n', says: /^<<<FILE \w+\n1: a\n2: \n3: b\nFILE/ },
+  { id: 'an empty file', text: '', says: /^The file is empty\.$/ },
+  { id: 'a start beyond the end', text: 'a\nb\n', fromLine: 3, says: /^The file ends with line 2\.$/ },
+  { id: 'a part ends before an overlong line', text: LONG, says: /^Lines 1 to 1 of 3\.\nGo on with fromLine 2\./ },
+  {
+    id: 'an overlong line',
+    text: LONG,
+    fromLine: 2,
+    says: /^Lines 2 to 2 of 3\.\nLine 2 is cut: its last 76003 characters are missing\.\nGo on with fromLine 3\.\n.*\n2: x{23997}\n/,
+  },
+  {
+    id: 'a start within a private key',
+    text: `${KEY}\ncode();`,
+    fromLine: 3,
+    says: /\n3: \[a private key\]\n4: \[a private key\]\n5: code\(\);\n/,
+  },
+  {
+    id: 'line breaks that git does not count',
+    text: '// a\rb();\n// c\u2028d();\n',
+    says: /\n1: \/\/ a<U\+000D>b\(\);\n2: \/\/ c<U\+2028>d\(\);\nFILE/,
+  },
+];
+for (const { id, text, fromLine, says } of FILES) {
+  test(`general / read tools / a file is read truly: ${id}`, async () => {
+    assert.match(await said('read_file', { path: 'a', fromLine }, { files: { a: text } }), says);
+  });
+}
+
+test('general / read tools / a list of long paths counts those that it shows', async () => {
+  const paths = Array.from({ length: 300 }, (_, index) => `${'folder/'.repeat(20)}${1_000 + index}.ts`);
+  const read = await said('list_paths', {}, { files: Object.fromEntries(paths.map((path) => [path, ''])) });
+  const shown = dataOf(read).split('\n');
+  assert.deepEqual(shown, paths.slice(0, shown.length));
+  assert.match(read, new RegExp(`^The first ${shown.length} of 300: .*\n<<<`));
+});
+
+test('general / read tools / long comments stay JSON, and those that are shown are counted', async () => {
+  const comments = Array.from({ length: 10 }, (_, index) => comment(index, '"a"\n'.repeat(index === 9 ? 15_000 : 800)));
+  const read = await said('read_comments', {}, { comments });
+  const shown: ForgeComment[] = JSON.parse(dataOf(read));
+  assert.ok(shown.length > 1 && dataOf(read).length <= 24_000);
+  assert.deepEqual(shown.slice(0, -1), comments.slice(-shown.length, -1));
+  assert.match(shown.at(-1)?.body ?? '', /… \[\d+ more characters\]$/);
+  assert.match(read, new RegExp(`^The newest ${shown.length} of 10\\.\nLong texts are cut`));
+});
+
+test('general / read tools / a long description is cut within its field, and the others stay', async () => {
+  const read = await said('read_issue', {}, { pullRequest: { title: 'Now', body: 'word '.repeat(13_000) } });
+  const { title, body } = JSON.parse(dataOf(read));
+  const [, start = '', missing] = /^(.*)… \[(\d+) more characters\]$/.exec(body) ?? [];
+  assert.deepEqual([title, start.length + Number(missing)], ['Now', 65_000]);
+  assert.ok(dataOf(read).length <= 24_000);
+});
+
+test('general / read tools / of too many checks, those that passed are left out', async () => {
+  const check = (name: string, conclusion: string) => ({ name, status: 'completed', conclusion }) as const;
+  const checks = [...Array.from({ length: 500 }, (_, i) => check(`test ${i}`, 'success')), check('lint', 'failure')];
+  const read = await said('read_checks', {}, { checks });
+  const shown: unknown[] = JSON.parse(dataOf(read));
+  assert.deepEqual(shown[0], checks.at(-1));
+  assert.ok(read.startsWith(`The first ${shown.length} of 501.\n`) && dataOf(read).length <= 24_000);
+});
+
+test('general / read tools / a search with long results keeps the best ones whole', async () => {
+  const snippets = [{ from: 1, to: 500, text: 'step();\n'.repeat(500) }];
+  const hits = Array.from({ length: 8 }, (_, i) => ({ path: `src/${i}.ts`, score: 8 - i, snippets }));
+  const read = await said('search_code', { query: 'step' }, {}, { search: { search: async () => hits } });
+  assert.deepEqual(JSON.parse(dataOf(read)), hits.slice(0, 5));
+  assert.match(read, /^The best 5 of 8\.\n<<</);
 });
 
 test('general / read tools / lists the paths below a folder, not those of a folder with the same prefix', async () => {

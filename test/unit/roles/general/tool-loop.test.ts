@@ -83,7 +83,7 @@ test('general / tool loop / the next question contains the result of a tool, fen
     'the tools that the manifest names and the node supports',
   );
   const [told] = toolMessages(model.requests[1]?.messages);
-  assert.match(told?.text ?? '', /^<<<FILE [0-9a-f]{16}\n1: const a = 1;\n2: \nFILE [0-9a-f]{16}>>>$/);
+  assert.match(told?.text ?? '', /^<<<FILE [0-9a-f]{16}\n1: const a = 1;\nFILE [0-9a-f]{16}>>>$/);
   assert.equal(await storyOn(disk), 'accepted1 session1 action session1 session1 intended effect done1 session1');
   const [action] = await actionsOn(disk);
   assert.deepEqual(action?.payload, {
