@@ -1,4 +1,4 @@
-import { type Redact, redactJson } from '../policy/redact.ts';
+import { masksIn, type Redact, redactJson } from '../policy/redact.ts';
 import type { ConvergingAdapter, EffectAdapter, EffectAdapters, ExactAdapter } from '../ports/effects.ts';
 
 /**
@@ -20,8 +20,23 @@ const KEPT: ReadonlySet<string> = new Set([
 
 /** Returns adapters that receive only texts without secrets. */
 export function maskingAdapters(adapters: EffectAdapters, redact: Redact): EffectAdapters {
-  const masked = Object.entries(adapters).map(([kind, adapter]) => [kind, maskingAdapter(adapter, redact)]);
+  const masked = Object.entries(adapters).map(([kind, adapter]) => [
+    kind,
+    maskingAdapter(adapter, withoutLinks(redact)),
+  ]);
   return Object.fromEntries(masked) as EffectAdapters;
+}
+
+/** The texts are Markdown that is defused already, in which a new mask and what follows it could form a link. */
+function withoutLinks(redact: Redact): Redact {
+  return (text) => {
+    const masked = redact(text);
+    if (masked === text) return text;
+    return masksIn(masked).reduce(
+      (left, mask) => left.replaceAll(`${mask}(`, `${mask} (`).replaceAll(`${mask}:`, `${mask} :`),
+      masked,
+    );
+  };
 }
 
 function maskingAdapter(adapter: EffectAdapter, redact: Redact): EffectAdapter {

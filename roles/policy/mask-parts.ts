@@ -1,7 +1,6 @@
+import { MAX_KEY_CHARS } from './private-keys.ts';
 import type { Redact } from './redact.ts';
 
-/** Size of a private key of 16 384 bits as text. */
-const KEY_CHARS = 13_000;
 /** About ten milliseconds of work. */
 const PART_CHARS = 2 ** 17;
 
@@ -22,7 +21,7 @@ export function maskableOf(text: string): number {
  */
 function beforeOpen(text: string, lines: number, begin: string, end: string): number {
   const begun = text.lastIndexOf(begin, lines);
-  if (begun < 0 || lines - begun > KEY_CHARS) return lines;
+  if (begun < 0 || lines - begun > MAX_KEY_CHARS) return lines;
   const ended = text.indexOf(end, begun);
   const isWhole = ended >= 0 && ended < lines;
   return isWhole ? lines : text.lastIndexOf('\n', begun) + 1;

@@ -9,7 +9,7 @@ const NAMED: Readonly<Record<string, readonly string[]>> = {
   'an AWS access key': ['(?:AKIA|ASIA|ABIA|ACCA)[0-9A-Z]{16}(?!\\w)', 'ABSK[A-Za-z0-9+/]{100,300}={0,2}'],
   'a Google API key': ['AIza[\\w-]{35}'],
   'a Google token': ['GOCSPX-[\\w-]{20,40}', 'ya29\\.[\\w-]{20,2000}', '1//0[\\w-]{40,300}'],
-  'an Azure storage key': ['AccountKey=[A-Za-z0-9+/]{40,100}={0,2}'],
+  'an Azure storage key': ['(?<=AccountKey=)[A-Za-z0-9+/]{40,100}={0,2}'],
   'an Azure secret': ['[\\w.~]{3}\\dQ~[\\w.~-]{31,34}', '[A-Za-z0-9]{50,60}JQQJ99[A-Za-z0-9]{18,30}'],
   // Must contain a long word with a digit: `pk_user_organisation_memberships` is the primary key of a table.
   'an API key': [

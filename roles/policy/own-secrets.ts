@@ -34,8 +34,12 @@ export class OwnSecrets {
   };
 
   readonly hide = (text: string): string => {
-    return this.#spellings === undefined ? text : text.replace(this.#spellings, HIDDEN);
+    return this.#spellings === undefined ? text : text.replace(this.#spellings, hideLines);
   };
+}
+
+function hideLines(secret: string): string {
+  return secret.replaceAll(/[^\r\n]+/g, HIDDEN);
 }
 
 /** Longest first, so that nothing remains of a secret that contains another. */
@@ -52,7 +56,10 @@ function spellingsOf(value: string): string[] {
   const whole = value.trim();
   if (whole.length < LEAST_CHARS) return [];
   const lines = whole.split(/\s*\n\s*/).flatMap((line) => [line, valueIn(line)]);
-  const parts = lines.filter((line) => line.length >= LEAST_LINE_CHARS && line !== whole);
+  // All keys have the same first and last line, by which those of others are recognised.
+  const parts = lines.filter(
+    (line) => line.length >= LEAST_LINE_CHARS && line !== whole && !/^-----(?:BEGIN|END) [A-Z0-9 ]+-----$/.test(line),
+  );
   return [
     value,
     whole,

@@ -1,12 +1,13 @@
 import { replaceLongWords } from './long-words.ts';
 import { NAMED_KINDS, replaceNamed } from './named-tokens.ts';
 import { HIDDEN, OwnSecrets } from './own-secrets.ts';
+import { PRIVATE_KEY, replacePrivateKeys } from './private-keys.ts';
 import { RANDOM, replaceRandom } from './random-tokens.ts';
-import { BLOCKS, EXAMPLES, PHRASES, type SecretForm } from './secret-forms.ts';
+import { EXAMPLES, PHRASES, type SecretForm } from './secret-forms.ts';
 
 /**
- * Removes secrets from a text. Never throws. Must run before any other change of the text: half a secret is no longer
- * recognised.
+ * Removes secrets from a text, and keeps their names and all line ends. Never throws. Must run before any other change
+ * of the text: half a secret is no longer recognised.
  */
 export type Redact = (text: string) => string;
 
@@ -30,7 +31,7 @@ export function plainSecrets(text: string, redact: Redact): string[] {
   return [...own, ...secretKinds(text).filter((kind) => !EXAMPLES.has(kind))];
 }
 
-const KINDS = [...BLOCKS, ...PHRASES].map(({ kind }) => kind);
+const KINDS = PHRASES.map(({ kind }) => kind);
 const MASKS = [HIDDEN, ...new Set([...KINDS, ...NAMED_KINDS, RANDOM].map(maskOf))];
 
 /** Returns the placeholders for secrets that a masked text contains. */
@@ -49,26 +50,46 @@ function maskOf(kind: string): string {
 
 /** Length of the shortest secret. */
 const LEAST_CHARS = 8;
-/** Each match of a block or a phrase contains one of these. Most texts of records are short and have none. */
+/** Each private key and each match of a phrase contains one of these. Most texts of records are short and have none. */
 const HINT = /[:=]|--|-u |bearer|basic|password/i;
 
-/** Blocks come first, because other forms would match a part of them; standalone tokens come last. */
+/** Private keys come first, because other forms would match a part of them; standalone tokens come last. */
 function replaceSecrets(text: string, mask: (kind: string) => string): string {
   if (text.length < LEAST_CHARS) return text;
   const isHinted = HINT.test(text);
-  const withoutBlocks = isHinted ? replaceForms(text, BLOCKS, mask) : text;
-  const withoutNamed = replaceLongWords(withoutBlocks, (word) => replaceNamed(word, mask));
-  const withoutPhrases = isHinted ? replaceForms(withoutNamed, PHRASES, mask) : withoutNamed;
+  const withoutKeys = isHinted ? replacePrivateKeys(text, () => mask(PRIVATE_KEY)) : text;
+  const withoutNamed = replaceLongWords(withoutKeys, (word) => replaceNamed(word, mask));
+  const withoutPhrases = isHinted
+    ? PHRASES.reduce((left, form) => replaceForm(left, form, mask), withoutNamed)
+    : withoutNamed;
   return replaceLongWords(withoutPhrases, (word, at) =>
     replaceRandom(word, withoutPhrases.slice(Math.max(0, at - 30), at), () => mask(RANDOM)),
   );
 }
 
-function replaceForms(text: string, forms: readonly SecretForm[], mask: (kind: string) => string): string {
-  return forms.reduce((left, { kind, hint = '', form, holds }) => {
-    if (!left.includes(hint)) return left;
-    return left.replace(form, (match) => (holds?.(match) === false ? match : mask(kind)));
-  }, text);
+/** How far a form may look beyond its match. */
+const CONTEXT_CHARS = 120;
+
+function replaceForm(
+  text: string,
+  { kind, hint = '', form, holds }: SecretForm,
+  mask: (kind: string) => string,
+): string {
+  if (!text.includes(hint)) return text;
+  return text.replace(form, (match, name: string, at: number) => {
+    const value = match.slice(name.length);
+    const end = at + match.length;
+    const before =
+      text
+        .slice(Math.max(0, at - CONTEXT_CHARS), at)
+        .split('\n')
+        .at(-1) ?? '';
+    const after = text.slice(end, end + CONTEXT_CHARS).split(/[\r\n]/)[0] ?? '';
+    const isMasked = MASKS.some((known) => value.length <= known.length && (value + after).startsWith(known));
+    if (isMasked || holds?.({ name, value, before, after }) === false) return match;
+    // Backticks stay, or the code of a comment that is masked on its way out would become prose.
+    return name + value.replace(/([^`]{1,4000}?)([,;\\]?(?:`|$))/g, (_, _secret, sign: string) => mask(kind) + sign);
+  });
 }
 
 /**

@@ -1,3 +1,5 @@
+import { isCode } from './assigned-code.ts';
+import { PRIVATE_KEY } from './private-keys.ts';
 import { holdsSession, isBasicCredentials } from './secret-shapes.ts';
 
 /**
@@ -6,36 +8,21 @@ import { holdsSession, isBasicCredentials } from './secret-shapes.ts';
  */
 export interface SecretForm {
   readonly kind: string;
+  /** Its only group is the start of the match that stays: the name of the secret. */
   readonly form: RegExp;
   /** Part of every match; searching for it is cheaper. */
   readonly hint?: string;
   /** Checks what a pattern cannot. */
-  readonly holds?: (match: string) => boolean;
+  readonly holds?: (match: SecretMatch) => boolean;
 }
 
-const KEY_NAME = '[A-Z0-9 ]{0,30}PRIVATE KEY(?: BLOCK)?-----';
-/** The line ends may be escaped, as in JSON. */
-const KEY_LINES = String.raw`(?:(?:\s|\\[nr]){1,8}[A-Za-z0-9+/=]{16,200}){0,200}`;
-
-/** Secrets that span lines. They come first, so that no other form matches a part of them. */
-export const BLOCKS: readonly SecretForm[] = [
-  // The whole block if its end is there, otherwise the lines that look like its content.
-  {
-    kind: 'a private key',
-    form: new RegExp(
-      `-----BEGIN ${KEY_NAME}(?:(?:(?!-----BEGIN )[\\s\\S]){0,12000}?-----END ${KEY_NAME}|${KEY_LINES})`,
-      'g',
-    ),
-  },
-  // https://the.earth.li/~sgtatham/putty/0.83/htmldoc/AppendixC.html
-  {
-    kind: 'a private key',
-    hint: 'Private-Lines',
-    form: /Private-Lines: \d{1,4}(?:(?:\r?\n|\\r\\n|\\n)[A-Za-z0-9+/]{2,64}={0,2}(?![\w:-])){0,200}/g,
-  },
-  // https://www.rfc-editor.org/rfc/rfc7518#section-6.2.2
-  { kind: 'a private key', hint: '"d', form: /\\?"d\\?"\s{0,3}:\s{0,3}\\?"(?=\D{0,200}\d)[\w-]{40,1000}/g },
-];
+export interface SecretMatch {
+  readonly name: string;
+  readonly value: string;
+  /** The rest of the line before the name and after the value, as far as it is near. */
+  readonly before: string;
+  readonly after: string;
+}
 
 /** What code assigns: the result of a call, a field, or a variable named after its content. None contains a digit. */
 const EXPRESSION = [
@@ -52,66 +39,97 @@ const PASSWORD_NAMES =
   'password|passwd|passphrase|pwd|secret|client[_-]?secret|secret[_-]?(?:access[_-]?)?key|api[_-]?key|private[_-]?key|access[_-]?token|auth[_-]?token';
 /** Neither a variable nor a placeholder nor a call. */
 const VALUE = '[^\\s"\'<>{}$()]';
+const QUOTE = '\\\\?["\']|`{1,3}';
 /** For names that say too little: the value has a digit, and is neither a list element nor a field. */
 const CLEAR_VALUE = `(?=${VALUE}{0,200}\\d)(?![\\w.]{1,100}[[(])${VALUE}{8,200}`;
+
+/** A string's content, after its opening quote. */
+const quoted = (quote: string) => `(?<=${quote})[^${quote}\\n\${}<>]{8,200}(?=${quote})`;
 
 const ASSIGNED = 'an assigned password or token';
 const IN_ADDRESS = 'credentials in an address';
 
+/** An address whose password is a variable: `${password}`, `$PASSWORD`, `#{password}`, `%(password)s`. */
+const FILLED_IN =
+  /^(?:[\w.-]{0,20}|\W{1,2}[\w.]{1,80}\W?s?):(?:[$#]?\{{1,2}[\w.()]{1,80}\}{1,2}|\$[A-Z_]{1,80}|%\(\w{1,80}\)s)$/;
+
+function isLiteral({ before, name, value, after }: SecretMatch): boolean {
+  // The quote ends a string, and code follows: `"password=" + password + "&"`.
+  if (/["'`]$/.test(name)) return !/^ ?[+.,] [\w$@.()[\]]{1,100}(?: [+.]|,) ?$/.test(value);
+  // The next line of a diff, after a name without a value.
+  const right = /\n[+-]$/.test(name + value.slice(0, 1)) ? value.slice(1) : value;
+  return !isCode({ left: before + name, right: right + after });
+}
+
 /** Secrets recognised by the text around them. An example in code, such as a password for a test, has the same form. */
 export const PHRASES: readonly SecretForm[] = [
+  // https://www.rfc-editor.org/rfc/rfc7518#section-6.2.2
+  { kind: PRIVATE_KEY, hint: '"d', form: /(\\?"d\\?"\s{0,3}:\s{0,3}\\?")(?=\D{0,200}\d)[\w-]{40,1000}/g },
   // https://learn.microsoft.com/en-us/rest/api/storageservices/create-service-sas, and signed addresses of others.
   {
     kind: IN_ADDRESS,
-    form: /[?&](?:sig|signature|x-amz-(?:signature|credential|security-token)|x-goog-signature)=[\w%+/.~-]{16,2000}={0,2}/gi,
+    form: /([?&](?:sig|signature|x-amz-(?:signature|credential|security-token)|x-goog-signature)=)[\w%+/.~-]{16,2000}={0,2}/gi,
   },
-  { kind: 'a bearer token', form: /\bBearer\s{1,3}(?=[\w.~+/-]{0,300}\d)[\w.~+/-]{20,2000}={0,2}/gi },
+  { kind: 'a bearer token', form: /\b(Bearer\s{1,3})(?=[\w.~+/-]{0,300}\d)[\w.~+/-]{20,2000}={0,2}/gi },
   {
     kind: 'a name and password',
-    form: /\b(?:Basic\s{1,3}|_?auth\\?["']?\s{0,2}[:=]\s{0,2}\\?["']?)[A-Za-z0-9+/]{8,1000}={0,2}/gi,
-    holds: isBasicCredentials,
+    form: /\b(Basic\s{1,3}|_?auth\\?["']?\s{0,2}[:=]\s{0,2}\\?["']?)[A-Za-z0-9+/]{8,1000}={0,2}/gi,
+    holds: ({ value }) => isBasicCredentials(value),
   },
-  { kind: 'a cookie', form: /\b(?:set-)?cookie\\?["']?:\s{0,3}\\?["']?[^\r\n"'\\]{16,4000}/gi, holds: holdsSession },
+  {
+    kind: 'a cookie',
+    form: /\b((?:set-)?cookie\\?["']?:\s{0,3}\\?["']?)[^\r\n"'\\]{16,4000}/gi,
+    holds: ({ value }) => holdsSession(value),
+  },
   {
     kind: 'a Slack webhook',
     hint: 'https://',
-    form: /\bhttps:\/\/hooks\.slack\.com\/(?:services|workflows|triggers)\/[\w/]{20,100}/g,
+    form: /\b(https:\/\/hooks\.slack\.com\/(?:services|workflows|triggers)\/)[\w/]{20,100}/g,
   },
   {
     kind: 'a Discord webhook',
     hint: 'https://',
-    form: /\bhttps:\/\/(?:\w{1,20}\.)?discord(?:app)?\.com\/api\/(?:v\d{1,2}\/)?webhooks\/\d{5,25}\/[\w-]{30,100}/g,
+    form: /\b(https:\/\/(?:\w{1,20}\.)?discord(?:app)?\.com\/api\/(?:v\d{1,2}\/)?webhooks\/)\d{5,25}\/[\w-]{30,100}/g,
   },
   {
     kind: 'a Teams webhook',
     hint: 'https://',
-    form: /\bhttps:\/\/[\w-]{1,60}\.webhook\.office\.com\/webhookb2\/[\w@/-]{60,300}/g,
+    form: /\b(https:\/\/[\w-]{1,60}\.webhook\.office\.com\/webhookb2\/)[\w@/-]{60,300}/g,
   },
-  { kind: IN_ADDRESS, hint: '://', form: /\b[a-z][a-z0-9+.-]{1,20}:\/\/[^\s/:@"'<>]{0,100}:[^\s/@"'<>]{3,100}@/gi },
+  {
+    kind: IN_ADDRESS,
+    hint: '://',
+    form: /\b([a-z][a-z0-9+.-]{1,20}:\/\/)[^\s/:@"'<>]{0,100}:[^\s/@"'<>]{3,100}(?=@)/gi,
+    holds: ({ value }) => !FILLED_IN.test(value),
+  },
   // https://www.gnu.org/software/inetutils/manual/html_node/The-_002enetrc-file.html
   {
     kind: ASSIGNED,
-    form: /\b(?:machine\s{1,5}\S{1,200}|default)(?:\s{1,5}(?:login|account)\s{1,5}\S{1,200}){0,2}\s{1,5}password\s{1,5}\S{1,200}/gi,
+    form: /\b((?:machine\s{1,5}\S{1,200}|default)(?:\s{1,5}(?:login|account)\s{1,5}\S{1,200}){0,2}\s{1,5}password\s{1,5})\S{1,200}/gi,
+    // Not the default password encoder.
+    holds: ({ name, value }) => !/^default\s{1,5}password/i.test(name) || !/^[a-z]{1,20}\W{0,3}$/i.test(value),
   },
   {
     kind: ASSIGNED,
     form: new RegExp(
-      `(?<![A-Za-z])(?:${PASSWORD_NAMES})\\\\?["']?\\s{0,3}[:=]\\s{0,3}(?:"[^"\\n\${}<>]{8,200}"|'[^'\\n\${}<>]{8,200}'|\\\\?["']?(?!${EXPRESSION})${VALUE}{8,200})`,
+      `(?<![A-Za-z])((?:${PASSWORD_NAMES})\\\\?["']?\\s{0,3}[:=]\\s{0,3}(?:${QUOTE})?)(?:${quoted('"')}|${quoted("'")}|(?!${QUOTE}|${EXPRESSION})${VALUE}{8,200})`,
       'gi',
     ),
+    holds: isLiteral,
   },
   {
     kind: ASSIGNED,
     form: new RegExp(
-      `(?:(?<![A-Za-z])token|[_-]pass)\\\\?["']?(?:[:=]|\\s?[:=]\\s?(?=\\\\?["']))\\\\?["']?${CLEAR_VALUE}`,
+      `((?:(?<![A-Za-z])token|[_-]pass)\\\\?["']?(?:[:=]|\\s?[:=]\\s?(?=\\\\?["']))(?:${QUOTE})?)${CLEAR_VALUE}`,
       'gi',
     ),
+    holds: isLiteral,
   },
   // Options of a command: `--token VALUE`, `-u NAME:PASSWORD`.
   {
     kind: ASSIGNED,
     form: new RegExp(
-      `(?<=\\s)(?:--(?:[a-z]{1,20}-){0,3}(?:password|passwd|pass|token|secret|key)[ =]["']?|(?:-u|--user)[ =]["']?[\\w.@-]{1,100}:(?=${VALUE}{0,200}[A-Za-z]))${CLEAR_VALUE}`,
+      `(?<=\\s)(--(?:[a-z]{1,20}-){0,3}(?:password|passwd|pass|token|secret|key)[ =]["']?|(?:-u|--user)[ =]["']?[\\w.@-]{1,100}:(?=${VALUE}{0,200}[A-Za-z]))${CLEAR_VALUE}`,
       'g',
     ),
   },

@@ -28,7 +28,17 @@ function makeupOf(word: string): Makeup {
 export function isRandom(word: string): boolean {
   const { lower, upper, digits, distinct } = makeupOf(word);
   const isMixed = lower >= 2 && upper >= 2 && digits >= 1 && distinct >= Math.min(24, word.length * 0.6);
-  return isMixed && word.replaceAll(/[A-Z][a-z]{2,30}/g, '').length > word.length * 0.3;
+  return isMixed && word.replaceAll(/[A-Z][a-z]{2,30}/g, '').length > word.length * 0.3 && !isWords(word);
+}
+
+const WORD = /(?:[A-Z][a-z]{2,15}|(?<![a-z])[a-z]{3,16})(?![a-z])/g;
+
+/** Whether a name or a path consists mostly of words. Few stretches of a random text look like one. */
+export function isWords(text: string, minShare = 0.75): boolean {
+  const letters = (part: string) => part.replaceAll(/[^A-Za-z0-9]/g, '').length;
+  return (
+    letters(text.replaceAll(WORD, (word) => (/[aeiouy]/i.test(word) ? '' : word))) <= letters(text) * (1 - minShare)
+  );
 }
 
 /** Whether a word is the base64 of `name:password`, as in HTTP basic authentication. */

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import MarkdownIt from 'markdown-it';
 import { effectKey } from '../../../../protocols/effects.ts';
 import { maskingAdapters } from '../../../../roles/effects/masking-adapters.ts';
+import { oneLine } from '../../../../roles/general/outgoing.ts';
 import { redacting } from '../../../../roles/policy/redact.ts';
 import type { EffectAdapters } from '../../../../roles/ports/effects.ts';
 import { eventId, SLOT } from '../../../fakes/records.ts';
@@ -42,4 +44,23 @@ test('effects / masking adapters / texts are masked, but names and the code of a
     { title: hidden, colour: 7 },
     { expected: SHA, commit: { parent: SHA, message: hidden, files } },
   ]);
+});
+
+test('effects / masking adapters / a secret that only the composed text shows makes no link and unpairs no backticks', async () => {
+  let written = '';
+  const write = async (_target: unknown, _marker: unknown, body: unknown) => {
+    written = String(body);
+    return { id: '1' };
+  };
+  const comment = { class: 'converging', list: async () => [], remove: async () => {}, write } as const;
+  const marker = { hops: 1, key: effectKey(eventId(1), SLOT) };
+  const adapters = maskingAdapters({ comment }, redacting([]));
+  for (const text of [
+    '`password: "`\nand more" `<img src=x>`',
+    `Bearer\n\n\n\n${'a1'.repeat(12)}(https://x.example)`,
+  ]) {
+    await adapters.comment?.write({}, marker, oneLine(text), new AbortController().signal);
+    assert.notEqual(written, oneLine(text));
+    assert.doesNotMatch(new MarkdownIt({ html: true }).render(written), /<img|<a /);
+  }
 });

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
 import { OwnSecrets } from '../../../../roles/policy/own-secrets.ts';
 import { maskSecrets, redacting, redactJson, secretKinds } from '../../../../roles/policy/redact.ts';
@@ -122,6 +123,30 @@ const HARMLESS = [
   'apiKey: OPENAI_API_KEY,',
   'token: tokens[0].text,',
   'const token = lexer.next2();',
+  '        client_secret: client_secret,',
+  '+        client_secret: consumer_secret,',
+  '    return dict(client_id=client_id, client_secret=client_id)',
+  '    12 +      password=username,',
+  "password = request.form['password']",
+  'user.password = params[:password]',
+  'self.api_key = stored',
+  'this.accessToken = access_token;',
+  'client_secret = fallback_secret',
+  'const password = passwordRef.current.value;',
+  'client_secret: process.env.BASECAMP3_CLIENT_SECRET,',
+  'accessToken = TestOAuth2AccessTokens.scopes("read");',
+  'admin.password = SecureRandom.uuid',
+  'PrivateKey:  &brokenKey,',
+  'password: Optional[str] = None,',
+  'password: password || user.username',
+  'if (password===confirmation) {',
+  'body("access_token=" + TEST_TOKEN + "&scope=all");',
+  '+ADMIN_PASSWORD=\n+OIDC_CLIENT_ID=',
+  'password:\n  required: true',
+  'the default password encoder',
+  'postgres://${user}:${password}@db/app',
+  'pem.replace("-----BEGIN PRIVATE KEY-----", "")\n  .replaceAll(System.lineSeparator(), "")\n  .replace("-----END PRIVATE KEY-----", "");',
+  '=== protocol/oidc/grants/OAuth2GrantTypeJwks.java',
   'docker run -u 1000:1000 app',
   'Cookie: theme=dark',
   'Basic authentication wants a name and a password',
@@ -137,6 +162,72 @@ for (const text of HARMLESS) {
     assert.equal(maskSecrets(text), text);
   });
 }
+
+const ASSIGNED = '[an assigned password or token]';
+const NAMES_STAY: readonly (readonly [text: string, masked: string])[] = [
+  ['  client_secret: "hunter2 hunter2",', `  client_secret: "${ASSIGNED}",`],
+  ['  password: hunter2hunter2,', `  password: ${ASSIGNED},`],
+  ['  password: supersecret,', `  password: ${ASSIGNED},`],
+  ['password:\n  hunter2hunter2\nuser: ada', `password:\n  ${ASSIGNED}\nuser: ada`],
+  ['SECRET_KEY=super_secret_key', `SECRET_KEY=${ASSIGNED}`],
+  ['POSTGRES_PASSWORD: correct_horse', `POSTGRES_PASSWORD: ${ASSIGNED}`],
+  ['password = my_own_password', `password = ${ASSIGNED}`],
+  ['Server=db;Password=correct_horse;', `Server=db;Password=${ASSIGNED};`],
+  ['my password: correct_horse, as always', `my password: ${ASSIGNED}, as always`],
+  ['log_in(user, password=xQzTkLwPvBnR)', `log_in(user, password=${ASSIGNED})`],
+  ['password=horse[k9#Lp2x', `password=${ASSIGNED}`],
+  ['run `login --token abcdef123456` now', `run \`login --token ${ASSIGNED}\` now`],
+  ['Authorization: Bearer 0123456789abcdefghij0123', 'Authorization: Bearer [a bearer token]'],
+  ['postgres://app:s3cr3t@db/app', 'postgres://[credentials in an address]@db/app'],
+  ['machine a.example\nlogin ada\npassword horse', `machine a.example\nlogin ada\npassword ${ASSIGNED}`],
+  ['api_key: "ghp_0123456789abcdefghijABCDEFGHIJ012345"', 'api_key: "[a GitHub token]"'],
+];
+
+for (const [text, masked] of NAMES_STAY) {
+  test(`policy / redact / only the value is masked: ${JSON.stringify(text)}`, () => {
+    assert.equal(maskSecrets(text), masked);
+    assert.equal(maskSecrets(masked), masked);
+  });
+}
+
+function newKey(): string {
+  return generateKeyPairSync('ec', { namedCurve: 'P-384' })
+    .privateKey.export({ type: 'pkcs8', format: 'pem' })
+    .toString();
+}
+
+const KEY_LINES = newKey().trim().split('\n');
+const LAYOUTS: Readonly<Record<string, (line: string, index: number) => string>> = {
+  'a file': (line) => line,
+  'a file with CRLF': (line) => `${line}\r`,
+  'a listing': (line, index) => `${98 + index}: ${line}`,
+  'a patch': (line) => `-${line}`,
+  'a numbered diff': (line, index) => `${String(98 + index).padStart(6)} +    ${line}`,
+  'strings of code': (line) => `    pem.append("${line}\\n");`,
+  'a log': (line) => `2026-01-01T10:00:00Z out ${line}`,
+};
+
+for (const [id, layout] of Object.entries(LAYOUTS)) {
+  test(`policy / redact / a private key keeps its lines and what is around them: ${id}`, () => {
+    const masked = KEY_LINES.map((_, index) => layout('[a private key]', index));
+    // A plus at the start of a line may be the sign of a diff.
+    const lines = KEY_LINES.map((line, index) => layout(line.replace(/^\+/, 'A'), index));
+    assert.equal(maskSecrets(lines.join('\n')), masked.join('\n'));
+  });
+}
+
+test('policy / redact / a private key without an end leaves the code after it', () => {
+  const after = `\nend\nAbstractAuthenticationProcessingFilter\nrun();\n${'step();\n'.repeat(5)}`;
+  const masked = maskSecrets(`${KEY_LINES.slice(0, 3).join('\n').replaceAll('\n+', '\nA')}${after}`);
+  assert.equal(masked, `[a private key]\n[a private key]\n[a private key]${after}`);
+});
+
+test('policy / redact / a key of the node keeps its lines, and does not hide the header of another key', () => {
+  const own = newKey();
+  const redact = redacting([own]);
+  assert.equal(redact(`${own}next`), `${own.replaceAll(/.+/g, '[a secret of this node]')}next`);
+  assert.doesNotMatch(redact(KEY_LINES.join('\n')), /\w{12}/);
+});
 
 const OWN = 'p@ss/word "of" this-node';
 const SPELLINGS: Readonly<Record<string, string>> = {

@@ -1,0 +1,69 @@
+/**
+ * Tells code from a password where a name such as `password` is given a value without quotes: `password = form.value`
+ * is code, `password = hunter2` is a line of an INI file. In doubt it is a password.
+ */
+import { isWords } from './secret-shapes.ts';
+
+export interface Assignment {
+  /** The line up to the value, with the name and its `=` or `:`. */
+  readonly left: string;
+  /** The line from the value on. */
+  readonly right: string;
+}
+
+/** The whole name, and what assigns to it. */
+const TARGET = /(\w{1,80})\\?["']?(\s{0,3}[:=]\s{0,3})$/;
+const DECLARATION = /(?:\b(?:const|let|var|val|final) [\w <>]{1,80}|\b(?:this|self|cls)\.#?\w{1,80}|@\w{1,80}) = $/;
+/** The name is in a call, or starts an indented line. */
+const IN_ARGUMENTS = /\w\(|, |^\W{0,200}\d{0,7}\W{2}/;
+const COMPARISON = /^==?[A-Za-z_.]{1,80}(?:$|[\s);])/;
+
+/** A variable, field or function with its sigils: `@secret`, `req.body?.key`, `Config::KEY`. */
+const REFERENCE = /^([@*&!:#]{0,2}[A-Za-z_]\w{0,80}(?:(?:[?!&]?\.#?|::|->)[A-Za-z_]\w{0,80}){0,8})[!?]?/;
+const COMPOUND = /[A-Za-z0-9][_.:-]|[a-z][A-Z]/;
+const WELL_KNOWN_OBJECT =
+  /^(?:this|self|cls|process|os|req|request|params|args|opts|options|config|settings|props|ctx)\??\./;
+/** Last words of variables that hold or lead to a secret. */
+const CONTENT =
+  /(?:^|[_.:>@]|(?=[A-Z]))(?:[Pp]ass(?:word|wd|phrase)?|[Pp]wd|[Ss]ecret|[Kk]ey|[Tt]oken|[Ii]d|[Hh]ash|[Vv]alue|[Cc]redential)s?$|^(?:username|plaintext|(?:en|de)crypted)$/;
+/** First words of passwords that people make up from such words. */
+const MADE_UP = /^(?:my|our|your|super|very|top|some|change|not|this_is)[_.]/i;
+/** Names have short words too: `db_pw`. */
+const MIN_WORD_SHARE = 0.6;
+
+/** What follows a reference. */
+const CALL = /^(?:[({]|\[(?:["':@]|[\w.]{1,80}(?:\](?![A-Za-z0-9])|[, ]{1,2}\W)))/;
+const BOUNDARY = /^(?:$|[\s)\]}<`"'\\]|[,;.](?:\s|$)|,\w{1,80}[=:])/;
+const OPERATOR = /^(?: (?:\|\||&&|\?\??|[=!]==?|\+|as [A-Za-z]{1,40}[,;)]|\{)| ?\})/;
+const END_OF_STATEMENT = /^; {0,3}(?:$|\/\/)/;
+const NEXT_ARGUMENT = /^, {0,3}(?:$|\/\/|#|\.\.\.|\*|\w{1,80}(?:[,:=)]| [=}]))/;
+const OWN_VALUE = /^(?::(?:\s|$)|=$)/;
+
+export function isCode({ left, right }: Assignment): boolean {
+  if (left.endsWith('=') && COMPARISON.test(right)) return true;
+  const [whole, reference] = REFERENCE.exec(right) ?? [];
+  if (whole === undefined || reference === undefined) return false;
+  const [, name = '', operator = ''] = TARGET.exec(left) ?? [];
+  const after = right.slice(whole.length);
+  // The name has no value, and the next line has another name.
+  if (operator.includes('\n') && OWN_VALUE.test(after)) return true;
+  const isCalled = CALL.test(after);
+  if (!isCalled && !BOUNDARY.test(after)) return false;
+  if (squeezed(reference) === squeezed(name) || WELL_KNOWN_OBJECT.test(reference)) return true;
+
+  const isCompound = COMPOUND.test(reference);
+  const namesContent = CONTENT.test(reference) && !MADE_UP.test(reference);
+  if (!isWords(reference, MIN_WORD_SHARE)) return false;
+  if (/\d/.test(reference) && !(isCompound && (isCalled || namesContent))) return false;
+  if (isCalled || OPERATOR.test(after) || DECLARATION.test(left)) return true;
+
+  const isArgument = NEXT_ARGUMENT.test(after) || (after.startsWith(')') && IN_ARGUMENTS.test(left));
+  const isStatement = operator.endsWith(' ') && END_OF_STATEMENT.test(after);
+  if (isArgument || isStatement) return isCompound || namesContent;
+  const isMember = /[.@]|::/.test(reference);
+  return isMember ? namesContent || /[a-z][A-Z_]/.test(reference) : namesContent && operator === ' = ';
+}
+
+function squeezed(name: string): string {
+  return name.replaceAll(/[\W_]/g, '').toLowerCase();
+}
