@@ -15,3 +15,8 @@ for (const cut of [cutText, cutSummary]) {
     assert.doesNotMatch(cut(`~~~\n~~~\n\`\`\`a\`\`\`\n${LONG}`).slice(-20), /[`~]/);
   });
 }
+
+test('github / cutText / never makes prose of a code span, whose mentions are not defused', () => {
+  const start = 'word '.repeat(11_990);
+  assert.equal(cutText(`${start}\`@octocat ${'and more '.repeat(20)}\``), `${start.trimEnd()}\n\n… (cut)`);
+});
