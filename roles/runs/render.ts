@@ -40,6 +40,7 @@ export function renderRun(task: RunTask, settings: RunSettings, parts: { readonl
   const common = {
     ...{ model, allow: tools.allow, deny: tools.deny, openai_url: addresses.OPENAI_BASE_URL },
     pi_api: settings.protocol === 'responses' ? 'openai-responses' : 'openai-completions',
+    opencode_npm: settings.protocol === 'responses' ? '@ai-sdk/openai' : '@ai-sdk/openai-compatible',
   };
   const context = { ...common, ...(kind === 'code' ? codeContext(spec, tools) : docsContext(spec)) };
   const env = {
@@ -47,6 +48,7 @@ export function renderRun(task: RunTask, settings: RunSettings, parts: { readonl
     ...JOB_PLACES,
     ...addresses,
     ...{ AGENT: settings.agent, MODEL: model, SESSION_ID: agentSessionOf(settings.run), BRANCH: settings.branch },
+    ...(settings.protocol !== undefined && { MODEL_PROTOCOL: settings.protocol }),
     ...(settings.answerTokens !== undefined && { ANSWER_TOKENS: String(settings.answerTokens) }),
     ...{ REPO_URL: spec.repositoryUrl, GITHUB_USER: spec.githubUser.toLowerCase(), WORK_DIR: spec.workingDirectory },
     ...(kind === 'code' ? codeVariables(spec) : docsVariables(spec)),

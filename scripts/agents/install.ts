@@ -19,7 +19,7 @@ const AGENTS: AgentSet = {
   kind: 'agents',
   packages: {
     '@anthropic-ai/claude-code': '2.1.329',
-    '@mariozechner/pi-coding-agent': '0.73.1',
+    '@earendil-works/pi-coding-agent': '1.10.0',
     // Started by the tool set `advanced`.
     '@modelcontextprotocol/server-filesystem': '2026.8.31',
   },
@@ -28,9 +28,12 @@ const AGENTS: AgentSet = {
 /** Agents that people put into custom images. */
 const OTHER_AGENTS: AgentSet = {
   kind: 'other-agents',
-  packages: { '@openai/codex': '0.177.3', 'opencode-ai': '1.19.5' },
+  packages: { '@openai/codex': '0.177.3', 'opencode-ai': '1.19.5', '@qwen-code/qwen-code': '0.24.4' },
   setups: ['opencode-ai/postinstall.mjs'],
 };
+
+/** pi under its former name, as in images of earlier releases. */
+const FORMER_PI: AgentSet = { kind: 'former-pi', packages: { '@mariozechner/pi-coding-agent': '0.73.1' }, setups: [] };
 
 /** Time limit for a registry that does not answer. */
 const LONGEST_MS = 1_800_000;
@@ -43,9 +46,14 @@ export function installAgents(): Promise<string> {
   return install(AGENTS);
 }
 
-/** Does the same for codex and opencode. */
+/** Does the same for codex, opencode and qwen. */
 export function installOtherAgents(): Promise<string> {
   return install(OTHER_AGENTS);
+}
+
+/** Does the same for the former pi, whose program has the name of today's. */
+export function installFormerPi(): Promise<string> {
+  return install(FORMER_PI);
 }
 
 function install({ kind, packages, setups }: AgentSet): Promise<string> {

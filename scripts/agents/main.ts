@@ -1,4 +1,6 @@
 // Installs the coding agents for the tests below test/host and test/cluster, unless they are already here.
-import { installAgents, installOtherAgents } from './install.ts';
+import { installAgents, installFormerPi, installOtherAgents } from './install.ts';
 
-console.log(`coding agents are in ${await installAgents()} and ${await installOtherAgents()}`);
+console.log(
+  `coding agents are in ${await installAgents()}, ${await installFormerPi()} and ${await installOtherAgents()}`,
+);
