@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { test } from 'node:test';
+import { LLMock } from '@copilotkit/aimock';
+import { DevMesh } from '../../daemon/dev/mesh.ts';
+import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
+import { RELEASES } from '../../scripts/surface/releases.ts';
+import { ACCOUNTS } from '../support/github-lab/accounts.ts';
+import { startGitHubLab } from '../support/github-lab/lab.ts';
+import { waitFor } from '../support/wait-for.ts';
+
+const LAUNCHER = { command: process.execPath, args: [resolve(import.meta.dirname, '../surface/either-build.js')] };
+const NODE = 'node';
+/** Both daemons may have to be built first. */
+const TEST_MS = 500_000;
+const WAIT_MS = 90_000;
+const CODE = 'export function login(a: string, b: string) {\n  return a == b;\n}\n';
+const FINDING = { severity: 'high', title: 'Timing leak', detail: 'Use timingSafeEqual.', where: 'login.ts', line: 2 };
+const ANSWER = { summary: 'A login.', findings: [FINDING], recommendations: [], confidence: 0.9 };
+
+for (const release of RELEASES) {
+  test(`host / upgrade / a review that ${release} began is finished by this build, and published once`, {
+    timeout: TEST_MS,
+  }, async (t) => {
+    const [old = '', current = ''] = [...(await daemonOfRelease(release)).args, ...(await releasedDaemon()).args];
+    const dir = await mkdtemp(join(tmpdir(), 'mindmesh-upgrade-review-'));
+    const lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'README.md': '# App\n' } }] });
+    const model = new LLMock({ port: 0 });
+    const upgraded = Promise.withResolvers<void>();
+    let isUpgraded = false;
+    let isInSecondTurn = false;
+    model.on({ predicate: () => isUpgraded }, { content: JSON.stringify(ANSWER) });
+    model.on({ hasToolResult: false }, { toolCalls: [{ name: 'read_diff', arguments: '{}' }] });
+    model.on({ hasToolResult: true }, async () => {
+      isInSecondTurn = true;
+      await upgraded.promise;
+      return { content: JSON.stringify(ANSWER) };
+    });
+    await model.start();
+    const mesh = await DevMesh.prepare({
+      dir,
+      preferPorts: false,
+      launcher: LAUNCHER,
+      nodes: [{ name: NODE, role: 'aggregator', cluster: 'test', region: 'test', generals: [], preferredPort: 0 }],
+      env: { GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` },
+      overrides: {
+        node: { roles: ['aggregator', 'orchestrator', 'general'] },
+        http: { orchestrator: { port: 0 }, general: { port: 0 } },
+        generals: ['code-review-general'],
+        routing: { defaults: false },
+        routes: [{ match: { kind: ['pr_created'] }, generals: ['code-review'] }],
+        effects: { comments: 'on', reviews: 'on' },
+        github: { baseUrl: lab.url, token: { env: 'GITHUB_TOKEN' }, throttle: false },
+      },
+    });
+    t.after(async () => {
+      upgraded.resolve();
+      await mesh.stop();
+      await Promise.all([lab.stop(), model.stop(), rm(dir, { recursive: true, force: true })]);
+    });
+    const child = mesh.start(NODE, { MINDMESH_BUILD: old, MINDMESH_DASHBOARD_LISTEN_PORT: '0' });
+    await mesh.ready();
+    lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
+    const alice = lab.as('alice');
+    await alice.push({ branch: 'login', files: { 'login.ts': CODE } });
+    const number = await alice.openPull({ head: 'login' });
+    await waitFor('the second turn', () => isInSecondTurn, WAIT_MS);
+
+    child.signal('SIGKILL');
+    await child.exited;
+    isUpgraded = true;
+    upgraded.resolve();
+    mesh.start(NODE, { MINDMESH_BUILD: current, MINDMESH_DASHBOARD_LISTEN_PORT: '0' });
+    await mesh.ready();
+    const client = mesh.client(NODE);
+    const events = await client.events({ limit: 50 });
+    const { eventId } = events.find(({ kind }) => kind === 'pr_created') ?? assert.fail('the event is lost');
+    const { outcome } = await waitFor(
+      'the review to end',
+      async () => (await client.explain(eventId)).settled,
+      WAIT_MS,
+    );
+
+    assert.equal(outcome, 'done');
+    assert.match(JSON.stringify(model.getRequests().at(-1)?.body), /return a == b;/);
+    const remarks = await alice.all('GET /repos/{owner}/{repo}/pulls/{pull_number}/comments', { pull_number: number });
+    const comments = await alice.all('GET /repos/{owner}/{repo}/issues/{issue_number}/comments', {
+      issue_number: number,
+    });
+    const bodies = [...remarks, ...comments].map(({ body }) => String(body));
+    assert.equal(bodies.filter((body) => body.includes(FINDING.detail)).length, 1, bodies.join('\n\n'));
+  });
+}
