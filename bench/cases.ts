@@ -9,6 +9,7 @@ import { reportOf } from './ingest/report.ts';
 import { runLatency } from './latency/latency.ts';
 import type { BenchOptions } from './options.ts';
 import { runRetrieval } from './retrieval/retrieval.ts';
+import { runReviews } from './reviews/reviews.ts';
 import { runRuns } from './runs/runs.ts';
 import { runSoak } from './soak/soak.ts';
 
@@ -37,6 +38,11 @@ export const CASES = {
     about: 'from a webhook acknowledged to the question at the model, and to the review at GitHub',
     run: ({ events, tell }) => runAgents({ events: events || 100, tell }),
   },
+  reviews: {
+    about:
+      'real pull requests through a node: calls, tokens, cost, and whether the code reviewer gets every changed line',
+    run: (options) => runReviews(options),
+  },
   runs: {
     about: 'coding agents in Jobs of a cluster, all at one time: from the event to the Job, and to what is kept of it',
     run: ({ events, ...options }) => runRuns({ ...options, runs: events || 200 }),
@@ -55,7 +61,7 @@ export const CASES = {
   },
   retrieval: {
     about: 'how well the subject of a commit finds the files it changed, in a repository of any kind',
-    run: ({ repo, at, commits, tell }) => runRetrieval({ repo, at, commits, tell }),
+    run: ({ repos: [repo = '.'], at, commits, tell }) => runRetrieval({ repo, at, commits, tell }),
   },
   dashboard: {
     about: 'the web page before a node with many events: its first view, its longest frame, the memory of the node',

@@ -18,9 +18,17 @@ export interface BenchOptions {
   readonly keepSeconds: number;
   readonly minutes: number;
   readonly profileDir?: string;
-  readonly repo: string;
+  /** At least one. */
+  readonly repos: readonly string[];
   readonly at: string;
   readonly commits: number;
+  readonly reviews: {
+    readonly pullsFile: string | undefined;
+    readonly contextTokens: number | undefined;
+    readonly generals: readonly string[] | undefined;
+    readonly modelUrl: string | undefined;
+    readonly modelName: string | undefined;
+  };
   /** Called with each line of progress. */
   readonly tell: (line: string) => void;
 }
@@ -35,7 +43,13 @@ export const OPTIONS_HELP = `  --json                      the report as one lin
   --nodes N                   fan-out, default 30
   --events N                  latency (default 1000), runs (default 200), fan-out (default 100), soak (default 20000; 1000000 at full size), dashboard (default 10000)
   --repo PATH --at COMMIT --commits N     retrieval: a repository (default: this one), so many commits back (default 400) from one (default HEAD)
-  --keep-seconds S --minutes M     soak: how long settled events are kept, default 60; when it ends, however far it came`;
+  --keep-seconds S --minutes M     soak: how long settled events are kept, default 60; when it ends, however far it came
+  --pulls FILE --repo PATH    reviews: lines of [NAME [ORIGIN]] BASE HEAD, at most 200, and the repositories that have
+                              these commits (--repo may be repeated). Exits with 1 if a changed line reaches no model
+  --context TOKENS            reviews: the context of the model, default 128000
+  --generals code-review,security --minutes M     reviews: default those of the default routes; 15 for each pull request
+  --model-url URL --model NAME     reviews: asks a local server with chat completions, and prints its answers and what
+                              the pull request shows`;
 
 /** @throws TypeError for an unknown option */
 export function parseOptions(args: readonly string[]): { readonly names: readonly string[]; options: BenchOptions } {
@@ -57,9 +71,14 @@ export function parseOptions(args: readonly string[]): { readonly names: readonl
       'keep-seconds': { type: 'string', default: '60' },
       minutes: { type: 'string', default: 'Infinity' },
       profile: { type: 'string' },
-      repo: { type: 'string', default: '.' },
+      repo: { type: 'string', multiple: true, default: ['.'] },
       at: { type: 'string', default: 'HEAD' },
       commits: { type: 'string', default: '400' },
+      pulls: { type: 'string' },
+      context: { type: 'string' },
+      generals: { type: 'string' },
+      'model-url': { type: 'string' },
+      model: { type: 'string' },
     },
   });
   const wanted = values.variants.split(',');
@@ -77,9 +96,16 @@ export function parseOptions(args: readonly string[]): { readonly names: readonl
     events: Number(values.events),
     keepSeconds: Number(values['keep-seconds']),
     minutes: Number(values.minutes),
-    repo: values.repo,
+    repos: values.repo,
     at: values.at,
     commits: Number(values.commits),
+    reviews: {
+      pullsFile: values.pulls,
+      contextTokens: values.context === undefined ? undefined : Number(values.context),
+      generals: values.generals?.split(','),
+      modelUrl: values['model-url']?.replace(/\/$/, ''),
+      modelName: values.model,
+    },
     ...(values.profile !== undefined && { profileDir: values.profile }),
     tell: (line: string) => console.error(line),
   };

@@ -9,6 +9,7 @@ import {
   retrievalSection,
   soakSection,
 } from './render-nodes.ts';
+import { reviewsSection } from './render-reviews.ts';
 
 /** The latest stored report of each case, with the machine that it was measured on. */
 export type Kept = { readonly [N in keyof Reports]?: Reports[N] & { readonly machine: Machine } };
@@ -31,6 +32,7 @@ export function renderResults(kept: Kept): string {
     section('dispatch', 'Task round trip', kept.dispatch, dispatchSection),
     section('latency', 'Latency to the orchestrator', kept.latency, latencySection),
     section('agents', 'Reviews', kept.agents, agentsSection),
+    section('reviews', 'Real pull requests', kept.reviews, reviewsSection),
     section('runs', 'Runs of coding agents', kept.runs, runsSection),
     section('catch-up', 'Catch-up', kept['catch-up'], catchUpSection),
     section('fan-out', 'Fan-out', kept['fan-out'], fanOutSection),

@@ -1,0 +1,66 @@
+// Shares no code with the reviewers, so that their mistakes show.
+import type { BareRepository } from '../../test/support/github-lab/bare-repository.ts';
+
+export interface ChangedLine {
+  readonly sign: '+' | '-';
+  /** In the new version if the line was added, else in the old one. */
+  readonly number: number;
+  readonly text: string;
+}
+
+export interface FileChange {
+  readonly path: string;
+  readonly lines: readonly ChangedLine[];
+  /** Why the file is not source. */
+  readonly exclusion?: string;
+}
+
+/** Everything else counts as source: also tests, documents, translations and deleted files. */
+const NOT_SOURCE: Readonly<Record<string, RegExp>> = {
+  'lock file': /(\.lockb?|[-.]lock\.(json|yaml)|(^|\/)go\.sum)$/,
+  'minified or source map': /\.(min\.(js|css)|map)$/,
+  'test snapshot': /\.snap$/,
+  vendored: /^(vendor|third_party)\/|(^|\/)node_modules\//,
+};
+
+/** Returns the added and removed lines of each file, as `git diff` has them. */
+export async function changedLines(bare: BareRepository, base: string, head: string): Promise<FileChange[]> {
+  const diff = await bare.git(['-c', 'core.quotePath=false', 'diff', '--find-renames', base, head]);
+  return parseDiff(diff.toString());
+}
+
+export function parseDiff(diff: string): FileChange[] {
+  return diff
+    .split(/(?<=^|\n)diff --git /)
+    .slice(1)
+    .flatMap((section): FileChange[] => {
+      const [header = '', ...hunks] = section.split('\n@@ ');
+      const binary = /^Binary files (.+) and (.+) differ$/m.exec(header);
+      if (binary !== null) return [{ path: pathOf(binary), lines: [], exclusion: 'binary' }];
+      const names = /^--- (.+?)\t?\n\+\+\+ (.+?)\t?$/m.exec(header);
+      // Only the name or the mode has changed.
+      if (names === null) return [];
+      const path = pathOf(names);
+      const exclusion = Object.keys(NOT_SOURCE).find((reason) => NOT_SOURCE[reason]?.test(path));
+      return [{ path, lines: hunks.flatMap(linesOf), ...(exclusion !== undefined && { exclusion }) }];
+    });
+}
+
+function pathOf([, before = '', after = '']: RegExpExecArray): string {
+  const name = after === '/dev/null' ? before : after;
+  return (name.startsWith('"') ? name.slice(1, -1).replaceAll(/\\(["\\])/g, '$1') : name).slice('a/'.length);
+}
+
+function linesOf(hunk: string): ChangedLine[] {
+  const [range = '', ...rows] = hunk.split('\n');
+  const [, before, after] = /^-(\d+)\S* \+(\d+)/.exec(range) ?? [];
+  const next = { '-': Number(before), '+': Number(after) };
+  const lines: ChangedLine[] = [];
+  for (const row of rows) {
+    const sign = row[0];
+    if (sign === '+' || sign === '-') lines.push({ sign, number: next[sign], text: row.slice(1) });
+    if (sign === '+' || sign === ' ') next['+']++;
+    if (sign === '-' || sign === ' ') next['-']++;
+  }
+  return lines;
+}
