@@ -2,6 +2,7 @@ import type { Verb } from './command.ts';
 import { configOf } from './config-flags.ts';
 import { EXIT } from './exit-codes.ts';
 import { print } from './format.ts';
+import { warnOfNetwork } from './network.ts';
 import { checkedRendering } from './views/checked.ts';
 
 /** Reads everything a daemon would read, including secrets, custom generals and the policy for other orgs, and starts nothing. */
@@ -14,6 +15,7 @@ export const run: Verb = async (args, terminal) => {
   }
   const { loadPolicy } = await import('../orgs/load-policy.ts');
   await loadPolicy({ file: config.org.policyFile, self: org });
+  warnOfNetwork(terminal);
   await print({ valid: true, ...(file && { file }), name, org, cluster, roles }, checkedRendering, args, terminal);
   return EXIT.ok;
 };

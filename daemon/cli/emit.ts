@@ -8,6 +8,7 @@ import type { Verb } from './command.ts';
 import { webhookOf } from './emit-target.ts';
 import { EXIT } from './exit-codes.ts';
 import { print } from './format.ts';
+import { useNetwork } from './network.ts';
 import { refusalOf } from './refusal.ts';
 import type { Terminal } from './terminal.ts';
 import { type EmittedView, emittedRendering } from './views/emitted.ts';
@@ -17,6 +18,7 @@ const ANSWER_MS = 10_000;
 
 /** Signs a payload and sends it as GitHub would. Ends with 0 if it was accepted, also as a duplicate. */
 export const run: Verb = async (args, terminal) => {
+  useNetwork(terminal);
   const given = parseGiven(await readPayload(textOf(args, 'payload'), terminal));
   const event = textOf(args, 'event') ?? given.event;
   if (event === undefined) throw usageError('name the GitHub event with --event, like --event pull_request');

@@ -3,11 +3,13 @@ import type { Verb } from './command.ts';
 import { configOf } from './config-flags.ts';
 import { EXIT } from './exit-codes.ts';
 import { print } from './format.ts';
+import { useNetwork } from './network.ts';
 import { progressOn } from './progress.ts';
 import { evaluationRendering } from './views/evaluation.ts';
 
 /** Evaluates generals on the cases in their folders. Ends with 1 if one misses its pass mark. */
 export const run: Verb = async (args, terminal) => {
+  useNetwork(terminal);
   const { config } = await configOf(args, terminal);
   const { evaluateGenerals } = await import('../offline/evaluate.ts');
   const progress = progressOn(terminal, 'eval', 'generals');

@@ -14,12 +14,14 @@ import type { Verb } from './command.ts';
 import { settingsOf } from './config-flags.ts';
 import { EXIT } from './exit-codes.ts';
 import { print } from './format.ts';
+import { useNetwork } from './network.ts';
 import { joinedRendering } from './views/org.ts';
 
 const SECRET_FILE = 'mesh-secret';
 
 /** Makes this node a member of an org: afterwards `mindmesh run` needs no configuration. */
 export const run: Verb = async (args, terminal) => {
+  useNetwork(terminal);
   const invite = parseInvite(textOf(args, 'invite') ?? '');
   if (invite === undefined) {
     const problem = 'this is no invite: copy the whole line that `mindmesh org invite` printed';

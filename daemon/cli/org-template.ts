@@ -7,7 +7,7 @@ import { filesOfNewGeneral } from './new-general.ts';
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
 /** Folders of deploy/ that refer to one another. */
-const MANIFESTS = ['talos', 'orgs', 'tailnet', 'gateway', 'staging', 'production'];
+const MANIFESTS = ['talos', 'orgs', 'tailnet', 'gateway', 'proxy', 'staging', 'production'];
 
 /** Shipped folder → place in the folder of an organisation. */
 const PARTS: Readonly<Record<string, string>> = {

@@ -17,7 +17,10 @@ const SERVICE_CONFIG = '/etc/mindmesh/mindmesh.yaml';
 
 export async function clientOf(args: Args, terminal: Place): Promise<OperatorClient> {
   const url = apiUrlOf(args, terminal.env);
-  if (url !== undefined) return new OperatorClient(httpTransport(url, terminal.env.MINDMESH_TOKEN));
+  if (url !== undefined) {
+    const { connectionTo } = await import('../network/process-wide.ts');
+    return new OperatorClient(httpTransport(url, terminal.env.MINDMESH_TOKEN, await connectionTo(url)));
+  }
   const socket = await findSocket(args, terminal);
   const dev = Object.values((await readDevPointer(terminal.env))?.sockets ?? {});
   return new OperatorClient(socketTransport(socket, { isDevElsewhere: dev.length > 0 && !dev.includes(socket) }));

@@ -1,5 +1,6 @@
 import { type ClientRequest, type RequestOptions, request } from 'node:http';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
+import type { Connection } from '../network/process-wide.ts';
 import { isProblem, refusalOf, unreadable } from './refusal.ts';
 
 /** How a command reaches a daemon, and how failures on the way are reported. */
@@ -44,7 +45,7 @@ export function socketTransport(socket: string, { isDevElsewhere = false }: Sock
 }
 
 /** @param base may have a path, for a daemon behind a proxy @param token of the daemon; empty counts as not set */
-export function httpTransport(base: URL, token = ''): Transport {
+export function httpTransport(base: URL, token = '', connection?: Connection): Transport {
   // Without credentials that the address may contain.
   const url = `${base.origin}${base.pathname.replace(/\/$/, '')}`;
   // Loaded only for https: TLS takes 25 ms, which every command would pay.
@@ -54,9 +55,10 @@ export function httpTransport(base: URL, token = ''): Transport {
     name: url,
     request: (path, options) => {
       const headers = { ...options.headers, ...(token !== '' && { authorization: `Bearer ${token}` }) };
-      return send(`${url}${path}`, { ...options, headers });
+      return send(`${url}${path}`, { ...options, headers, agent: connection?.agent });
     },
     faultOf: (error) => {
+      connection?.explain(error);
       const problem = error === undefined ? 'it ended the connection' : messageOf(error);
       return new MeshError('api-unreachable', { url, problem }, { cause: error });
     },

@@ -9,6 +9,7 @@ import {
   type WireRequest,
 } from '../../roles/ports/run-models.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
+import type { ProxyRelay } from '../network/relay.ts';
 import { BodyRoom, type BodyRoomOptions } from './body-room.ts';
 import { closeServer, listen, type TcpAddress } from './listen.ts';
 import { createNodeServer, HTTP_LIMITS } from './node-server.ts';
@@ -23,6 +24,8 @@ export interface ModelGatewayParts {
   /** @param hasWorkflows the push changes workflow files, for which GitHub requires a separate permission */
   gitToken(runToken: string, url: string, hasWorkflows: boolean): Promise<string | undefined>;
   readonly log: Logger;
+  /** Answers CONNECT. Default: such connections are closed. */
+  readonly relay?: ProxyRelay | undefined;
 }
 
 export interface ModelGatewayOptions extends TcpAddress {
@@ -69,6 +72,7 @@ export class ModelGateway {
       handle: (request, response) => void this.#answer(request, response),
       isStopping: () => this.#isStopping,
     });
+    if (parts.relay) this.#server.on('connect', parts.relay.connect);
   }
 
   /** URL without `/v1`; undefined before the start. */
@@ -84,6 +88,7 @@ export class ModelGateway {
 
   async stop(): Promise<void> {
     this.#isStopping = true;
+    this.#parts.relay?.stop();
     await closeServer(this.#server, HTTP_LIMITS.graceMs);
   }
 

@@ -1,5 +1,6 @@
 import { RunIdSchema } from '../../protocols/run.ts';
 import { JOB_PLACES, type JobOrder, type SeenJob } from '../../roles/ports/jobs.ts';
+import { CA_BUNDLE_FILE, caVariables } from '../network/child-variables.ts';
 import { EDITOR_FOLDERS, type EditorSettings, editorContainer } from './editor-manifest.ts';
 
 /** The settings from which the objects of a job are built. */
@@ -127,7 +128,11 @@ export function priorityOf({ trust }: Pick<JobOrder, 'trust'>, { priorityClass }
 }
 
 function agentContainer(order: JobOrder, settings: JobSettings, volumes: readonly Mounted[]) {
-  const env = Object.entries({ ...JOB_PLACES, ...order.env, HOME }).map(([name, value]) => ({ name, value }));
+  const authorities = order.authorities && caVariables(`${JOB_PLACES.CONFIG_DIR}/${CA_BUNDLE_FILE}`);
+  const env = Object.entries({ ...JOB_PLACES, ...authorities, ...order.env, HOME }).map(([name, value]) => ({
+    name,
+    value,
+  }));
   const fromSecrets = order.envFromSecrets.map(({ name, secretName, secretKey }) => ({
     name,
     valueFrom: { secretKeyRef: { name: secretName, key: secretKey } },
@@ -196,10 +201,11 @@ export function ownedMetadata(order: JobOrder, uid: string) {
 
 /** Returns the ConfigMap and the Secret that the Pod of a job reads. */
 export function contentManifests(order: JobOrder, uid: string) {
-  const { files, secrets } = order;
+  const { files, authorities, secrets } = order;
+  const data = { ...files, ...(authorities && { [CA_BUNDLE_FILE]: authorities }) };
   const common = { apiVersion: 'v1', metadata: ownedMetadata(order, uid) };
   return {
-    configMap: { ...common, kind: 'ConfigMap', immutable: true, data: files },
+    configMap: { ...common, kind: 'ConfigMap', immutable: true, data },
     secret: { ...common, kind: 'Secret', immutable: true, stringData: secrets },
   };
 }

@@ -1,4 +1,5 @@
 import { hasCode, MeshError, messageOf } from '../../protocols/errors.ts';
+import { CERTIFICATE_FIX } from '../network/connection-fix.ts';
 
 /**
  * Maps messages of Kubernetes to what the reader can do. The same messages come in responses of the API server and in
@@ -42,7 +43,9 @@ export function refused(request: string, status: number, body: string): MeshErro
 export function unavailable(request: string, cause: unknown): MeshError {
   // The error of fetch only says that it failed; its cause has the reason.
   const reason = cause instanceof Error && cause.cause !== undefined ? cause.cause : cause;
-  return new MeshError('cluster-unavailable', { request, problem: messageOf(reason) }, { cause });
+  // The API server is trusted by the cluster's own authority alone.
+  const problem = messageOf(reason).replace(CERTIFICATE_FIX, 'check certificate-authority in the kubeconfig');
+  return new MeshError('cluster-unavailable', { request, problem }, { cause });
 }
 
 /**

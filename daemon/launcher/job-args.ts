@@ -1,5 +1,6 @@
 import { basename, delimiter, dirname, join } from 'node:path';
 import { JOB_PLACES, type JobOrder } from '../../roles/ports/jobs.ts';
+import { CA_BUNDLE_FILE, caVariables } from '../network/child-variables.ts';
 import {
   type BubblewrapLimits,
   bubblewrapArgs,
@@ -16,7 +17,7 @@ const PROGRAMS = '/opt/agent';
 const LEFT_FILE = `${JOB_PLACES.STATE_DIR}/left`;
 
 export interface JobInput {
-  readonly order: Pick<JobOrder, 'env' | 'secrets'>;
+  readonly order: Pick<JobOrder, 'env' | 'secrets' | 'authorities'>;
   /** Values of `envFromSecrets`. */
   readonly fromSecrets: Readonly<Record<string, string>>;
   readonly folders: JobFolders;
@@ -42,7 +43,14 @@ export function jobArgs({ order, fromSecrets, folders, places, programs }: JobAr
       ...['--symlink', program, `${PROGRAMS}/${name}`],
     ]),
   ];
-  const env = { ...order.env, ...fromSecrets, ...order.secrets, LEFT_FILE, PATH: PROGRAMS };
+  const env = {
+    ...authoritiesOf(order, CONFIG_DIR),
+    ...order.env,
+    ...fromSecrets,
+    ...order.secrets,
+    LEFT_FILE,
+    PATH: PROGRAMS,
+  };
   return bubblewrapArgs({ places, hostname: 'run', network: 'machine', mounts, workDir: WORKSPACE_DIR, env });
 }
 
@@ -58,9 +66,14 @@ export function jobCommand(limits: BubblewrapLimits, user: number | undefined): 
 export function bareEnv({ order, fromSecrets, folders }: JobInput): Record<string, string> {
   const { config, workspace, state, gitSecrets, home, tmp } = folders;
   return {
+    ...authoritiesOf(order, config),
     ...{ LANG: 'C.UTF-8', CI: 'true', ...order.env, ...fromSecrets, ...order.secrets },
     ...{ CONFIG_DIR: config, WORKSPACE_DIR: workspace, STATE_DIR: state, GIT_SECRETS_DIR: gitSecrets },
     ...{ LEFT_FILE: join(state, basename(LEFT_FILE)), HOME: home, TMPDIR: tmp },
     PATH: [dirname(process.execPath), process.env.PATH].join(delimiter),
   };
+}
+
+function authoritiesOf({ authorities }: JobInput['order'], configDir: string): Record<string, string> {
+  return authorities === undefined ? {} : caVariables(join(configDir, CA_BUNDLE_FILE));
 }

@@ -3,6 +3,7 @@ import { chown, lstat, mkdir, open, readdir, rm, rmdir, writeFile } from 'node:f
 import { join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
 import type { JobName, JobOrder } from '../../roles/ports/jobs.ts';
+import { CA_BUNDLE_FILE } from '../network/child-variables.ts';
 
 /** Folders of one job on this machine. */
 export interface JobFolders {
@@ -65,7 +66,7 @@ export class JobRoot {
 
   /** @param secrets by Secret name, then by key */
   async make(
-    { name, files, workspace }: Pick<JobOrder, 'name' | 'files' | 'workspace'>,
+    { name, files, authorities, workspace }: Pick<JobOrder, 'name' | 'files' | 'authorities' | 'workspace'>,
     secrets: Readonly<Record<string, Readonly<Record<string, string>>>>,
   ): Promise<JobFolders> {
     const dir = join(this.#dir, name);
@@ -82,6 +83,7 @@ export class JobRoot {
     await mkdir(dir, { recursive: true, mode: 0o711 });
     for (const folder of Object.values(folders)) await this.#own(folder);
     for (const [file, text] of Object.entries(files)) await this.#write(join(folders.config, nameOfFolder(file)), text);
+    if (authorities !== undefined) await this.#write(join(folders.config, CA_BUNDLE_FILE), authorities);
     for (const [secret, keys] of Object.entries(secrets)) {
       const folder = join(folders.gitSecrets, nameOfFolder(secret));
       await this.#own(folder);

@@ -2,6 +2,7 @@ import { channel } from 'node:diagnostics_channel';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import { isForPeople } from '../log.ts';
+import { applyNetwork } from '../network/process-wide.ts';
 import { type Core, composeCore, coreSteps, endOnFailedDisk } from './core.ts';
 import { shedAtRest, tuneHeap } from './heap.ts';
 import { createLifecycle, type Lifecycle, type Step } from './lifecycle.ts';
@@ -24,8 +25,10 @@ export interface Daemon extends Lifecycle {
  */
 export async function composeNode(loaded: LoadedConfig, version: string): Promise<Daemon> {
   const { config } = loaded;
+  const { problems } = applyNetwork();
   const core = await composeCore(config, version);
   core.runtime.log.info({ version, roles: config.node.roles }, 'starting');
+  for (const { problem, fix } of problems) core.runtime.log.warn({ problem, fix }, 'a network setting is unusable');
   endOnFailedDisk(core);
   const { metrics: meter, runtime, replica: journal, store } = core;
   if (isForPeople(config.log.format)) tellWebhooks(core);

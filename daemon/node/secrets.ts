@@ -2,11 +2,13 @@ import { SOURCES } from '../../protocols/names.ts';
 import type { Config } from '../config/config.ts';
 import type { Secret } from '../config/secret.ts';
 import type { GitHub, GitTokens } from '../github/client.ts';
+import { processNetwork, proxySecrets } from '../network/settings.ts';
 
-/** Returns every secret of the configuration: none may appear in what agents read or write. */
+/** Returns every secret of the configuration and the environment: none may appear in what agents read or write. */
 export function secretsOf(config: Config): readonly string[] {
   const { secret } = config.mesh;
-  return [...(secret ? [secret] : []), ...changingSecrets(config)].map((each) => each.reveal());
+  const configured = [...(secret ? [secret] : []), ...changingSecrets(config)].map((each) => each.reveal());
+  return [...configured, ...proxySecrets(processNetwork())];
 }
 
 /** Returns the secrets that may change while the node runs. That of the mesh may not: its links depend on it. */

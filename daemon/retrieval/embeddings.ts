@@ -53,7 +53,9 @@ export class OpenAiEmbedder implements Embedder {
       return vectorsOf(await answer.json(), input.length, model);
     } catch (error) {
       if (error instanceof MeshError) throw error;
-      throw new MeshError('embeddings-unavailable', { model, problem: messageOf(error) }, { cause: error });
+      // `fetch failed` says nothing; its cause does.
+      const reason = error instanceof Error ? (error.cause ?? error) : error;
+      throw new MeshError('embeddings-unavailable', { model, problem: messageOf(reason) }, { cause: error });
     }
   }
 }

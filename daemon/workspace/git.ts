@@ -1,8 +1,12 @@
 import { spawn } from 'node:child_process';
 import { MeshError } from '../../protocols/errors.ts';
+import { caVariablesIn, proxyVariables } from '../network/child-variables.ts';
+import { CERTIFICATE_FIX, DIRECT_FIX, proxyFix } from '../network/connection-fix.ts';
+import { proxyFor } from '../network/process-wide.ts';
+import { hideProxySecrets, processNetwork } from '../network/settings.ts';
 
 export interface GitOptions {
-  /** An empty folder, so that no user's settings apply. */
+  /** A folder without settings, so that no user's apply. */
   readonly home: string;
   /** The repository's git directory; its files are in `workTree`. */
   readonly gitDir: string;
@@ -50,7 +54,12 @@ const SETTINGS = [
 const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
 const PROBLEM_CHARS = 300;
 
-/** Runs the git program, without a shell. */
+const REMOTE_COMMANDS = ['fetch', 'push', 'ls-remote', 'clone'];
+/** Messages of git, in the locale C, about a server that it did not reach. */
+const NOT_REACHED = /unable to access '[^']*': (?!The requested URL returned error: (?!407))/;
+const UNKNOWN_AUTHORITY = /certificate verif|certificate problem|certificate signer not trusted|issuer certificate/i;
+
+/** Runs the git program, without a shell. It reaches servers as this process does: by its proxy, with its authorities. */
 export class Git {
   readonly #options: GitOptions;
 
@@ -60,9 +69,9 @@ export class Git {
 
   /** @throws MeshError `git-failed` */
   async run(args: readonly [what: string, ...string[]], call: GitCall = {}): Promise<string> {
-    const { code, stdout, stderr } = await this.#spawn(args, call);
+    const { code, stdout, problem } = await this.attempt(args, call);
     if (code === 0) return stdout;
-    throw new MeshError('git-failed', { what: args[0], problem: problemOf(stderr, code, call) });
+    throw new MeshError('git-failed', { what: args[0], problem });
   }
 
   /**
@@ -70,8 +79,16 @@ export class Git {
    * @throws MeshError `git-failed` if git cannot be started or is interrupted
    */
   async attempt(args: readonly [what: string, ...string[]], call: GitCall = {}) {
-    const { code, stdout, stderr } = await this.#spawn(args, call);
-    return { code, stdout, problem: problemOf(stderr, code, call) };
+    const server = serverOf(args, call);
+    const proxy = server && (await proxyFor(server));
+    const network = server && {
+      ...proxyVariables({ 'http:': proxy, 'https:': proxy }, []),
+      ...(await caVariablesIn(this.#options.home)),
+    };
+    const { code, stdout, stderr } = await this.#spawn(args, { ...call, env: { ...network, ...call.env } });
+    const isUnreached = server !== undefined && NOT_REACHED.test(stderr);
+    const problem = `${problemOf(stderr, code, call)}${isUnreached ? `; ${fixOf(stderr, server, proxy)}` : ''}`;
+    return { code, stdout, problem, isUnreached };
   }
 
   #spawn([what, ...rest]: readonly [string, ...string[]], call: GitCall): Promise<GitEnd> {
@@ -142,9 +159,22 @@ function headerOf({ url, username, password }: GitCredential): Record<string, st
   };
 }
 
+/** Undefined for a command that stays on this machine. */
+function serverOf([what, ...rest]: readonly string[], { credential }: GitCall): URL | undefined {
+  const named = REMOTE_COMMANDS.includes(what ?? '') ? rest.find((each) => /^https?:\/\//.test(each)) : undefined;
+  return URL.parse(named ?? credential?.url ?? '') ?? undefined;
+}
+
+function fixOf(stderr: string, server: URL, proxy: URL | undefined): string {
+  if (UNKNOWN_AUTHORITY.test(stderr)) return CERTIFICATE_FIX;
+  return proxy === undefined ? DIRECT_FIX : proxyFix(stderr, server, proxy);
+}
+
 function problemOf(stderr: string, code: number, { credential }: GitCall): string {
   const said = credential === undefined ? stderr : stderr.replaceAll(credential.password, '…');
-  const lines = said.split('\n').filter((line) => line.trim() !== '' && !line.startsWith('hint:'));
+  const lines = hideProxySecrets(said, processNetwork())
+    .split('\n')
+    .filter((line) => line.trim() !== '' && !line.startsWith('hint:'));
   return lines.slice(-3).join(' ').slice(0, PROBLEM_CHARS) || `exit code ${code}`;
 }
 

@@ -3,9 +3,13 @@ import { access, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import type { BaseFile } from '../../roles/ports/workspace.ts';
+import { caVariablesIn, proxyVariables } from '../network/child-variables.ts';
+import { LOOPBACK } from '../network/route.ts';
+import { hideProxySecrets, processNetwork } from '../network/settings.ts';
 
 /**
  * Variables that say how an organisation reaches its registries. Installers get nothing else of the node's environment.
+ * Values that the node cannot use, such as a SOCKS proxy, are passed as they are: an installer may know them.
  */
 const PASSED = ['HTTP_PROXY', 'HTTPS_PROXY', 'NO_PROXY', 'NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE', 'SSL_CERT_DIR'];
 const INSTALL_MS = 5 * 60_000;
@@ -34,19 +38,25 @@ export interface InstallEnd {
   readonly output: string;
 }
 
-/** Runs a package manager in a minimal environment. */
-export function runInstaller(program: string, args: readonly string[], call: InstallCall): Promise<InstallEnd> {
+/** Runs a package manager in a minimal environment. It must run no code of a package: it has the proxy's password. */
+export async function runInstaller(program: string, args: readonly string[], call: InstallCall): Promise<InstallEnd> {
   const { cwd, home, path, signal } = call;
   const own = [...PASSED, ...call.passed].flatMap((name) => {
     const value = process.env[name] ?? process.env[name.toLowerCase()];
     return value === undefined ? [] : [[name, value]];
   });
-  const env = { ...Object.fromEntries(own), HOME: home, PATH: path, LANG: 'C.UTF-8', ...call.env };
+  const settings = processNetwork();
+  const network = {
+    ...proxyVariables(settings.proxies, [...settings.noProxy, ...LOOPBACK]),
+    ...(await caVariablesIn(home)),
+    NODE_USE_SYSTEM_CA: '1',
+  };
+  const env = { ...Object.fromEntries(own), ...network, HOME: home, PATH: path, LANG: 'C.UTF-8', ...call.env };
   return new Promise((done) => {
     execFile(program, args, { cwd, env, signal, timeout: INSTALL_MS, maxBuffer: 2 ** 24 }, (error, stdout, stderr) => {
       const output =
         (error === null ? [stdout, stderr] : [stderr, stdout]).map((text) => text.trim()).find(Boolean) ?? '';
-      done(error === null ? { ok: true, output } : { ok: false, output: output || error.message });
+      done({ ok: error === null, output: hideProxySecrets(output || (error?.message ?? ''), settings) });
     });
   });
 }

@@ -88,6 +88,8 @@ export interface JobOrder {
    * hour.
    */
   readonly secrets: Readonly<Record<string, string>>;
+  /** A PEM file with all certificate authorities that the job trusts. Absent: those of its system. */
+  readonly authorities?: string;
   /** Secrets of the host that are mounted for git, such as `github-ssh-<user>`. */
   readonly gitSecrets: readonly string[];
   readonly envFromSecrets: readonly {

@@ -24,7 +24,7 @@ export interface LayerRules {
 export const OWN = '.';
 
 const RULES_AND_PORTS = ['protocols/', 'roles/ports/', 'roles/policy/'];
-const ADAPTER = [OWN, 'protocols/', 'roles/ports/', 'daemon/config/', 'package.json'];
+const ADAPTER = [OWN, 'protocols/', 'roles/ports/', 'daemon/config/', 'daemon/network/', 'package.json'];
 const FILTER = 'roles/policy/redact.ts';
 /** Which files of a diff matter most, and which need no reading. */
 const RANK = 'roles/policy/diff-rank.ts';
@@ -33,7 +33,7 @@ const COMPOSITION = {
   except: ['daemon/cli/', 'daemon/dev/', 'daemon/main.ts'],
   pure: false,
 };
-const COMMAND = ['daemon/cli/', 'protocols/', 'daemon/config/', 'package.json'];
+const COMMAND = ['daemon/cli/', 'protocols/', 'daemon/config/', 'daemon/network/', 'package.json'];
 /** Commands that start nodes: one in this process (`run`), or several in processes of their own (`dev`). */
 const STARTER = [...COMMAND, 'daemon/node/node.ts', 'daemon/node/lifecycle.ts', 'daemon/dev/'];
 /** Composes processes, not parts: starts nodes and talks to them like the command line does. */

@@ -11,6 +11,7 @@ import type { Core } from '../core.ts';
 import { ownCredentialGap } from '../org-nodes.ts';
 import type { Roles } from '../roles.ts';
 import { usesKubernetes } from '../runs/kube.ts';
+import { authorities, git, proxy } from './doctor-network.ts';
 
 export function composeDoctor(config: Config, core: Core, roles: Roles): Handlers<typeof DOCTOR_ENDPOINTS> {
   const checks = [
@@ -21,9 +22,12 @@ export function composeDoctor(config: Config, core: Core, roles: Roles): Handler
     { name: 'policy', look: async () => policy(core) },
     { name: 'store', look: () => store(config) },
     { name: 'encryption', look: () => encryption(config) },
+    { name: 'proxy', look: () => proxy(config) },
+    { name: 'authorities', look: async () => authorities() },
     ...(roles.runs && usesKubernetes(config.jobs) ? [{ name: 'Kubernetes', look: () => kubernetes(config) }] : []),
     ...(roles.model === undefined ? [] : modelChecks(config)),
     ...(core.github === undefined ? [] : [{ name: 'GitHub', look: () => github(config, core) }]),
+    ...(core.github && config.node.roles.includes('general') ? [{ name: 'git', look: () => git(config) }] : []),
   ];
   return { doctor: () => examine(checks, core.runtime) };
 }

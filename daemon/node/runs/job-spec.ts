@@ -13,9 +13,12 @@ import type { RunSettings } from '../../../roles/runs/render.ts';
 import type { ToolSettings } from '../../../roles/runs/tools.ts';
 import type { Config } from '../../config/config.ts';
 import type { GitTokens } from '../../github/client.ts';
+import { proxyFor } from '../../network/process-wide.ts';
+import { processNetwork } from '../../network/settings.ts';
 import type { CurrentTemplates } from '../../templates/runs.ts';
 import { budgetsOf, configuredProviders } from '../model-plan.ts';
 import { firstGitToken } from './git-tokens.ts';
+import { usesKubernetes } from './kube.ts';
 import type { LentRuns } from './lent-runs.ts';
 
 interface JobSpecParts {
@@ -29,14 +32,16 @@ export function composeJobSpecs(config: Config, { github, gatewayUrl, lent }: Jo
   const render = composeRunRenderer(config, { gatewayUrl });
   return async (requested: RunRequestedRecord, token: string): Promise<PreparedJob> => {
     const { modelSecrets } = await import('../../../roles/runs/model-access.ts');
+    const signedIn = (job: PreparedJob, git: string | undefined) => ({
+      ...job,
+      secrets: { ...job.secrets, ...modelSecrets(token), ...(git !== undefined && { GIT_TOKEN: git }) },
+    });
     if (askingOrgOf(requested.eventId) !== undefined) {
       const { task, token: git } = await lent.taskOf(requested.eventId);
-      const secrets = { ...modelSecrets(token), ...(git !== undefined && { GIT_TOKEN: git }) };
-      return { ...withoutOwnAccess(await render({ ...requested, task })), secrets };
+      return signedIn(withoutOwnAccess(await render({ ...requested, task }, token)), git);
     }
-    const rendered = await render(requested);
-    const git = requested.task && (await firstGitToken(requested.task, config, github));
-    return { ...rendered, secrets: { ...modelSecrets(token), ...(git !== undefined && { GIT_TOKEN: git }) } };
+    const rendered = await render(requested, token);
+    return signedIn(rendered, requested.task && (await firstGitToken(requested.task, config, github)));
   };
 }
 
@@ -48,7 +53,7 @@ function withoutOwnAccess({ workspace: _workspace, ...job }: PreparedJob): Prepa
 type RunRequest = Pick<RunRequestedRecord, 'task' | 'branches' | 'eventId' | 'slot' | 'trust'>;
 
 /**
- * Renders the files and variables of a run's job, without tokens and without a request to any server. The first call
+ * Renders the files and variables of a run's job, without a request to any server. The first call
  * loads the templates.
  */
 export function composeRunRenderer(config: Config, { gatewayUrl }: Pick<JobSpecParts, 'gatewayUrl'>) {
@@ -57,7 +62,10 @@ export function composeRunRenderer(config: Config, { gatewayUrl }: Pick<JobSpecP
     configuredProviders(config.model),
   );
   let current: CurrentTemplates | undefined;
-  return async ({ task, branches, eventId, slot, trust = 'stranger' }: RunRequest): Promise<PreparedJob> => {
+  return async (
+    { task, branches, eventId, slot, trust = 'stranger' }: RunRequest,
+    token = '',
+  ): Promise<PreparedJob> => {
     const [branch] = branches;
     if (task === undefined || branch === undefined) {
       throw new MeshError('record-invalid', { type: 'run-requested', problem: 'it names no task or no branch' });
@@ -75,7 +83,19 @@ export function composeRunRenderer(config: Config, { gatewayUrl }: Pick<JobSpecP
     };
     current ??= runTemplates();
     const rendered = renderRun(task, settings, { templates: current(templatesOf(config)) });
-    return { ...rendered, secrets: {}, deadlineMs: config.jobs.deadline, trust };
+    const { withNetwork } = await import('./job-network.ts');
+    const isRemote = usesKubernetes(config.jobs);
+    return withNetwork(
+      { ...rendered, secrets: {}, deadlineMs: config.jobs.deadline, trust },
+      {
+        settings: processNetwork(),
+        gatewayUrl: gatewayUrl(),
+        toolsUrl: config.jobs.tools.url,
+        token,
+        isRemote,
+        proxyFor,
+      },
+    );
   };
 }
 

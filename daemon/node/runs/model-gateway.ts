@@ -1,6 +1,10 @@
 import { networkInterfaces } from 'node:os';
 import type { Accounts } from '../../../roles/models/accounts.ts';
+import { openRowOf } from '../../../roles/replica/open-runs.ts';
 import type { Config } from '../../config/config.ts';
+import { proxyFor } from '../../network/process-wide.ts';
+import type { ProxyRelay } from '../../network/relay.ts';
+import { processNetwork } from '../../network/settings.ts';
 import type { Core } from '../core.ts';
 import { configuredProviders } from '../model-plan.ts';
 import { composeGitTokens } from './git-tokens.ts';
@@ -33,9 +37,10 @@ export async function composeModelGateway(
   const isRemote = usesKubernetes(config.jobs);
   const { port, url } = config.jobs.gateway;
   const gitToken = composeGitTokens(config, core, lent);
+  const relay = await composeRelay(isRemote, core);
   const server = new ModelGateway(
     { host: isRemote ? '0.0.0.0' : '127.0.0.1', port },
-    { models, gitToken, log: runtime.log },
+    { models, gitToken, log: runtime.log, relay },
   );
   return {
     get url() {
@@ -44,6 +49,14 @@ export async function composeModelGateway(
     start: () => server.start(),
     stop: () => server.stop(),
   };
+}
+
+/** Undefined if agents can use the node's proxy themselves, or there is none. */
+async function composeRelay(isRemote: boolean, { store, runtime }: Core): Promise<ProxyRelay | undefined> {
+  const { needsRelay } = await import('./job-network.ts');
+  if (!needsRelay(processNetwork().proxies['https:'], isRemote)) return undefined;
+  const { ProxyRelay } = await import('../../network/relay.ts');
+  return new ProxyRelay({ admit: (token) => openRowOf(token, store.tables), proxyFor, log: runtime.log });
 }
 
 /** This Pod's or machine's address on its network. */

@@ -1,0 +1,148 @@
+import { readFileSync, statSync } from 'node:fs';
+import http from 'node:http';
+import { resolve } from 'node:path';
+import { messageOf } from '../../protocols/errors.ts';
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+/** How a process reaches other machines. */
+export interface NetworkSettings {
+  /** By the protocol of the destination. The URLs may contain credentials: show only their `origin`. */
+  readonly proxies: { readonly 'http:'?: URL; readonly 'https:'?: URL };
+  /** Entries of `NO_PROXY`, in lower case. */
+  readonly noProxy: readonly string[];
+  /** Whether the local network is reached without a proxy, even if `NO_PROXY` does not name it. */
+  readonly isLocalDirect: boolean;
+  readonly caFiles: readonly CaFile[];
+  /** Variables that are ignored, because their value is unusable. */
+  readonly problems: readonly NetworkProblem[];
+}
+
+export interface CaFile {
+  readonly variable: string;
+  readonly path: string;
+  /** In PEM. */
+  readonly certificates: readonly string[];
+}
+
+export interface NetworkProblem {
+  readonly topic: 'proxy' | 'authorities';
+  readonly problem: string;
+  readonly fix: string;
+}
+
+export const PROXY_VARIABLES = { 'https:': 'HTTPS_PROXY', 'http:': 'HTTP_PROXY' } as const;
+const CA_VARIABLES = ['NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE'];
+/** The store of a whole system takes a quarter of this. */
+const MAX_CA_FILE_BYTES = 2 ** 20;
+const CERTIFICATE = /-----BEGIN CERTIFICATE-----[\w\s+/=]+-----END CERTIFICATE-----/g;
+
+let ofProcess: NetworkSettings | undefined;
+
+/** Returns the settings of this process, which are read once. */
+export function processNetwork(): NetworkSettings {
+  ofProcess ??= readNetwork(process.env);
+  return ofProcess;
+}
+
+/** Never throws: these variables are often set for a whole machine, and a node that does not need them must start. */
+export function readNetwork(env: Environment): NetworkSettings {
+  const problems: NetworkProblem[] = [];
+  const proxies: { 'http:'?: URL; 'https:'?: URL } = {};
+  for (const protocol of ['https:', 'http:'] as const) {
+    const { name, value } = variableOf(PROXY_VARIABLES[protocol], env);
+    const proxy = value === '' ? undefined : parseProxy(value);
+    if (proxy === undefined && value !== '') problems.push(badProxy(name));
+    else if (proxy !== undefined && !('setGlobalProxyFromEnv' in http)) problems.push(oldNode(name));
+    else if (proxy !== undefined) proxies[protocol] = proxy;
+  }
+  const caFiles: CaFile[] = [];
+  for (const variable of CA_VARIABLES) {
+    const path = env[variable];
+    try {
+      if (path) caFiles.push({ variable, path: resolve(path), certificates: readCertificates(path) });
+    } catch (error) {
+      problems.push({
+        topic: 'authorities',
+        problem: `${variable} is ignored: ${path} cannot be used (${messageOf(error)})`,
+        fix: `Set ${variable} to a file that this user may read, with certificates in PEM.`,
+      });
+    }
+  }
+  const noProxy =
+    variableOf('NO_PROXY', env)
+      .value.toLowerCase()
+      .match(/[^\s,]+/g) ?? [];
+  // With its own switch, Node sends everything to the proxy that NO_PROXY does not name.
+  const isLocalDirect = env.NODE_USE_ENV_PROXY !== '1' && !env.NODE_OPTIONS?.includes('--use-env-proxy');
+  return { proxies, noProxy, isLocalDirect, caFiles, problems };
+}
+
+/** Lower case takes precedence, as in curl, git and Node. */
+function variableOf(upper: string, env: Environment): { readonly name: string; readonly value: string } {
+  const name = env[upper.toLowerCase()] ? upper.toLowerCase() : upper;
+  return { name, value: env[name]?.trim() ?? '' };
+}
+
+function parseProxy(value: string): URL | undefined {
+  const url = URL.parse(value.includes('://') ? value : `http://${value}`);
+  if (url === null || !/^https?:$/.test(url.protocol)) return undefined;
+  // An unencoded `/`, `?` or `#` in a password turns the user name into the host.
+  if (`${url.pathname}${url.search}${url.hash}` !== '/') return undefined;
+  try {
+    credentialsOf(url);
+    return url;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Does not repeat the value, in which a password cannot be told from the rest. */
+function badProxy(variable: string): NetworkProblem {
+  return {
+    topic: 'proxy',
+    problem: `${variable} is ignored: it is not the address of an HTTP proxy`,
+    fix: `Set ${variable} to an address like http://proxy.example.com:3128. In USER:PASSWORD@ before the host, write special characters as %2F, %23 and so on.`,
+  };
+}
+
+/** Where the Node of the package does not run, mindmesh starts on that of the system. */
+function oldNode(variable: string): NetworkProblem {
+  const problem = `${variable} is ignored: Node ${process.versions.node} cannot use a proxy`;
+  return { topic: 'proxy', problem, fix: 'Install Node 26.' };
+}
+
+/** Returns `user:password`, decoded; undefined if the proxy has neither. */
+export function credentialsOf({ username, password }: URL): string | undefined {
+  return username === '' && password === '' ? undefined : decodeURIComponent(`${username}:${password}`);
+}
+
+/** Returns the passwords of the proxies in each spelling. A user name without a password is a token. */
+export function proxySecrets({ proxies }: NetworkSettings): readonly string[] {
+  const secrets = Object.values(proxies).map(({ username, password }) => password || username);
+  return secrets.filter(Boolean).flatMap((secret) => [secret, decodeURIComponent(secret)]);
+}
+
+/** For the output of a program that was given the proxies. */
+export function hideProxySecrets(text: string, settings: NetworkSettings): string {
+  return proxySecrets(settings).reduce((rest, secret) => rest.replaceAll(`${secret}@`, '…@'), text);
+}
+
+function readCertificates(path: string): readonly string[] {
+  const stats = statSync(path);
+  if (!stats.isFile()) throw new Error('it is not a file');
+  if (stats.size > MAX_CA_FILE_BYTES) throw new Error(`it has more than ${MAX_CA_FILE_BYTES} bytes`);
+  const certificates = readFileSync(path, 'latin1').match(CERTIFICATE) ?? [];
+  if (certificates.length === 0) throw new Error('it has no line BEGIN CERTIFICATE');
+  const damaged = certificates.findIndex((pem) => !hasOwnLength(pem));
+  if (damaged !== -1) throw new Error(`its certificate ${damaged + 1} is damaged`);
+  return certificates;
+}
+
+/** Finds lost lines by the length that DER starts with. Parsing the store of a system would delay the start by 30 ms. */
+function hasOwnLength(pem: string): boolean {
+  const der = Buffer.from(pem.replaceAll(/-----[A-Z ]+-----/g, ''), 'base64');
+  const lengthBytes = (der[1] ?? 0) - 0x80;
+  if (lengthBytes < 1 || lengthBytes > 3 || der.length < 2 + lengthBytes) return false;
+  return der.length >= 2 + lengthBytes + der.readUIntBE(2, lengthBytes);
+}
