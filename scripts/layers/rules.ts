@@ -28,6 +28,8 @@ const ADAPTER = [OWN, 'protocols/', 'roles/ports/', 'daemon/config/', 'daemon/ne
 const FILTER = 'roles/policy/redact.ts';
 /** Which files of a diff matter most, and which need no reading. */
 const RANK = 'roles/policy/diff-rank.ts';
+/** Where Markdown may be cut so that its code stays code. */
+const CUT = 'roles/policy/cut-text.ts';
 const COMPOSITION = {
   imports: ['protocols/', 'roles/', 'daemon/'],
   except: ['daemon/cli/', 'daemon/dev/', 'daemon/main.ts'],
@@ -91,7 +93,7 @@ export const LAYER_RULES: LayerRules = {
     // Both run commands in bubblewrap.
     { path: 'daemon/launcher/', imports: [...ADAPTER, 'daemon/sandbox/'], pure: false },
     { path: 'daemon/workspace/', imports: [...ADAPTER, 'daemon/sandbox/', RANK], pure: false },
-    { path: 'daemon/github/', imports: [...ADAPTER, RANK, 'roles/policy/failure.ts'], pure: false },
+    { path: 'daemon/github/', imports: [...ADAPTER, RANK, CUT, 'roles/policy/failure.ts'], pure: false },
     // These send texts out of the node that no role sees, so they share the roles' filter for secrets.
     {
       path: 'daemon/log.ts',
