@@ -16,7 +16,7 @@ export interface SecretForm {
   readonly holds?: (match: SecretMatch) => boolean;
 }
 
-export interface SecretMatch {
+interface SecretMatch {
   readonly name: string;
   readonly value: string;
   /** The rest of the line before the name and after the value, as far as it is near. */

@@ -11,10 +11,10 @@ export interface Refusal {
 }
 
 /** Maximum characters that one call returns: about 6 000 tokens. */
-export const MOST_TOLD = 24_000;
+const MAX_RESULT_CHARS = 24_000;
 
 /** One item of a list that does not fit leaves room for others. */
-const MAX_ITEM_CHARS = MOST_TOLD / 3;
+const MAX_ITEM_CHARS = MAX_RESULT_CHARS / 3;
 /** Texts within JSON are never cut shorter: they are names and addresses. */
 const MIN_TEXT_CHARS = 200;
 
@@ -27,7 +27,7 @@ export function toldText(
   text: string,
   redact: Redact,
   notes: readonly string[] = [],
-  most: number = MOST_TOLD,
+  most: number = MAX_RESULT_CHARS,
 ): string {
   const { value, removed } = cleanPlain(text);
   const masked = redact(value);
@@ -57,7 +57,7 @@ export function toldLines(text: string, { from, maxLines }: LineRange, redact: R
   const count = Math.max(1, countFitting(numbered));
   const last = from + count - 1;
   const whole = numbered.slice(0, count).join('\n');
-  const shown = wholeCharacters(whole, MOST_TOLD);
+  const shown = wholeCharacters(whole, MAX_RESULT_CHARS);
   const notes = [
     ...(count < total ? [`Lines ${from} to ${last} of ${total}.`] : []),
     ...(shown === whole
@@ -70,7 +70,7 @@ export function toldLines(text: string, { from, maxLines }: LineRange, redact: R
 
 /** Returns how many of the first lines fit into one result. */
 export function countFitting(lines: readonly string[]): number {
-  let room = MOST_TOLD + 1;
+  let room = MAX_RESULT_CHARS + 1;
   const over = lines.findIndex((line) => {
     room -= line.length + 1;
     return room < 0;
@@ -85,7 +85,7 @@ export function countFitting(lines: readonly string[]): number {
 export function toldJson(what: string, facts: unknown, redact: Redact): string {
   const { value, removed } = cleanJson(facts);
   const masked = redactJson(value, redact);
-  const shown = withCutTexts(masked, MOST_TOLD);
+  const shown = withCutTexts(masked, MAX_RESULT_CHARS);
   return told(what, toJson(shown), shown === masked ? [] : [TEXTS_CUT], removed);
 }
 
@@ -103,7 +103,8 @@ export interface ListOptions {
 export function toldList(what: string, items: readonly unknown[], redact: Redact, options: ListOptions): string {
   const { maxItems, kept, isReversed = false, notes = [] } = options;
   const masked = items.slice(0, maxItems).map((item) => redactJson(cleanJson(item).value, redact));
-  const cut = toJson(masked).length <= MOST_TOLD ? masked : masked.map((item) => withCutTexts(item, MAX_ITEM_CHARS));
+  const cut =
+    toJson(masked).length <= MAX_RESULT_CHARS ? masked : masked.map((item) => withCutTexts(item, MAX_ITEM_CHARS));
   // Each item is measured as it is indented within the list, without the line of one bracket.
   const shown = cut.slice(0, countFitting(cut.map((item, at) => toJson([item]).slice(at === 0 ? 0 : 3))));
   const all = [

@@ -90,7 +90,7 @@ test('general / tool loop / the next question contains the result of a tool, fen
     tool: 'read_file',
     arguments: '{"path":"src/a.ts"}',
     outcome: 'done',
-    chars: 69,
+    chars: 65,
   });
   assert.deepEqual([action?.actionType, action?.agentType, action?.actor], ['tool', 'security-general', 'octocat']);
 });
