@@ -11,6 +11,9 @@ import { budgetsOf, type ConfiguredProvider, configuredProviders, planOf } from 
 
 type Configured = Config['model'];
 
+/** Five generals that meet one second of outage pause a provider. The pauses of the generals grow if it lasts. */
+const PROVIDER_PAUSE_MS = 5_000;
+
 /** Puts all configured models behind one interface. There must be one. */
 export function composeModel(config: Configured, core: Core, accounts: Accounts): Model {
   const offered = configuredProviders(config);
@@ -48,7 +51,10 @@ export function openProviders(
   return new Map(
     offered.map(({ requestsPerMinute, models: _, ...options }) => {
       const rate = requestsPerMinute === undefined ? {} : { requestsPerMinute };
-      return [options.name, { provider: new OpenAiProvider(options, parts), ...rate }];
+      return [
+        options.name,
+        { provider: new OpenAiProvider({ halfOpenAfterMs: PROVIDER_PAUSE_MS, ...options }, parts), ...rate },
+      ];
     }),
   );
 }

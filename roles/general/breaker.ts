@@ -10,6 +10,8 @@ const FAILURES_IN_A_ROW = 3;
 const TRIAL_EVERY_MS = 60_000;
 /** Least pause, also if a service names a time that has passed. */
 const LEAST_PAUSE_MS = 1_000;
+/** A model that is down fails a task within this time. One that works may need an hour, which others must not wait. */
+export const MODEL_TRIAL_MS = 10_000;
 
 interface Open extends GeneralRest {
   /** Monotonic milliseconds. */
@@ -20,7 +22,8 @@ interface Open extends GeneralRest {
 
 /**
  * Circuit breaker for each general. Opens while a service that the general needs is unavailable, and after several
- * tasks failed in a row. No work is accepted until the pause has passed, then one task at a time until one succeeds.
+ * tasks failed in a row. No work is accepted until the pause has passed, then one task at a time until one succeeds
+ * or, after an outage of the model, until `MODEL_TRIAL_MS` have passed without a failure.
  */
 export class Breaker {
   readonly #runtime: Pick<Runtime, 'monotonic' | 'wall' | 'random'>;
@@ -53,13 +56,16 @@ export class Breaker {
   /** Milliseconds until the next trial: 0 when it is due, undefined while the breaker is closed. */
   restMs(general: string): number | undefined {
     const open = this.#open.get(general);
-    return open && Math.max(0, open.until - this.#runtime.monotonic());
+    if (open === undefined) return undefined;
+    const leftMs = open.until - this.#runtime.monotonic();
+    // The entry stays, so that the pauses keep growing if the model fails again.
+    return open.service === 'model' && leftMs <= -MODEL_TRIAL_MS ? undefined : Math.max(0, leftMs);
   }
 
   /** What other nodes see of it. */
   restOf(general: string): GeneralRest | undefined {
     const open = this.#open.get(general);
-    if (open === undefined) return undefined;
+    if (open === undefined || this.restMs(general) === undefined) return undefined;
     const { since, retryAt, service } = open;
     const isDue = this.restMs(general) === 0;
     return { since, retryAt, ...(service !== undefined && { service }), ...(isDue && { trial: true }) };

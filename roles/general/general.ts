@@ -8,7 +8,7 @@ import type { Dispatcher, DispatchHandler } from '../ports/dispatcher.ts';
 import type { Committed } from '../ports/journal.ts';
 import { type AdmissionState, DRAINING_RETRY_MS } from './admission.ts';
 import type { AgentParts } from './agent-parts.ts';
-import { Breaker } from './breaker.ts';
+import { Breaker, MODEL_TRIAL_MS } from './breaker.ts';
 import { DirectJob } from './direct-job.ts';
 import { Executions } from './executions.ts';
 import { agentHandlers } from './handlers.ts';
@@ -177,8 +177,11 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     const waiting = this.#queue.clear((job) => job instanceof InboxJob && job.general === general);
     for (const job of waiting) void this.#return(job);
     this.#trials.get(general)?.();
-    const cancel = this.#parts.runtime.after(this.#breaker.restMs(general) ?? 0, () => this.#onChange());
-    this.#trials.set(general, cancel);
+    const restMs = this.#breaker.restMs(general) ?? 0;
+    const timers = [restMs, restMs + MODEL_TRIAL_MS].map((ms) => this.#parts.runtime.after(ms, () => this.#onChange()));
+    this.#trials.set(general, () => {
+      for (const cancel of timers) cancel();
+    });
   }
 
   /** Begins the tasks of generals that this node offers from now on, and hands back those that it no longer offers. */

@@ -91,6 +91,26 @@ test('slow models / one node / after a second of outage the task is done within 
   );
 });
 
+test('slow models / after a second of outage no task waits for one that reasons', async () => {
+  const { open, clock, taskOf } = await oneNode((call, now) => {
+    if (now < 4 * SECOND) return BUSY;
+    return answers(isAbout(call, 'Hard') ? 10 * MINUTE : SECOND);
+  });
+  const hard = await open('Hard one');
+  await clock.advance(8 * SECOND);
+  assert.equal((await taskOf(hard))?.attempts.length, 2);
+  const easy = await open('Easy');
+  await clock.advance(15 * SECOND);
+  assert.equal((await taskOf(easy))?.done?.result.engine, 'model');
+});
+
+test('slow models / an outage of an hour costs few requests, however many tasks wait', async () => {
+  const { open, clock, provider } = await oneNode(() => BUSY);
+  for (let task = 0; task < 8; task++) await open('Any');
+  await clock.advance(HOUR);
+  assert.ok(provider.calls.length < 60, `${provider.calls.length} requests`);
+});
+
 const CLEAR = { needs_clarification: false, questions: [], refined_description: 'As an editor I see all pages.' };
 for (const [general, value] of [
   [TRIAGE, ANSWER],
@@ -140,10 +160,13 @@ test('slow models / an easy task is done at once while a hard one keeps timing o
 });
 
 test('slow models / a model that is silent to all costs no attempt, and gets the prompt only once it is back', async () => {
-  const { open, clock, taskOf, provider, rest } = await oneNode((_, now) => (now < 2 * HOUR ? 'silent' : answers()));
+  const { open, clock, taskOf, provider } = await oneNode((_, now) => (now < 2 * HOUR ? 'silent' : answers()));
   const id = await open('Patient');
   await clock.advance(HOUR);
-  assert.equal(rest()?.service, 'model');
+  assert.deepEqual(
+    new Set((await taskOf(id))?.attempts.flatMap(({ failed }) => (failed ? [failed.away] : []))),
+    new Set(['model']),
+  );
   await clock.advance(HOUR + 7 * MINUTE);
   assert.equal((await taskOf(id))?.done?.result.engine, 'model');
   assert.equal(provider.calls.filter((call) => isAbout(call, 'Patient')).length, 2);
