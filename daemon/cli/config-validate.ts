@@ -16,6 +16,9 @@ export const run: Verb = async (args, terminal) => {
   const { loadPolicy } = await import('../orgs/load-policy.ts');
   await loadPolicy({ file: config.org.policyFile, self: org });
   warnOfNetwork(terminal);
-  await print({ valid: true, ...(file && { file }), name, org, cluster, roles }, checkedRendering, args, terminal);
+  const { priceConcerns } = await import('../node/model-concerns.ts');
+  const concerns = priceConcerns(config);
+  const view = { valid: true, ...(file && { file }), name, org, cluster, roles };
+  await print({ ...view, ...(concerns.length > 0 && { concerns }) }, checkedRendering, args, terminal);
   return EXIT.ok;
 };

@@ -43,7 +43,7 @@ export const MODEL_KEYS = {
     .positive()
     .exactOptional()
     .describe(
-      'Most tokens in one answer, reasoning included. Default: 2048, or 16384 for code; more for models that reason, and more again after an answer was cut off.',
+      'Most tokens in one answer, reasoning included. Default: 2048, or 16384 for code, plus up to 30720 for models that may reason; more after an answer was cut off.',
     ),
   effort: z
     .enum(['low', 'medium', 'high'])

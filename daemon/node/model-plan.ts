@@ -1,7 +1,7 @@
 import { generalName } from '../../protocols/generals.ts';
 import type { Presence } from '../../protocols/presence.ts';
 import { type Accounts, openAccounts } from '../../roles/models/accounts.ts';
-import type { Budgets, Purse } from '../../roles/models/budget.ts';
+import { type Budgets, limitsOf, type Purse } from '../../roles/models/budget.ts';
 import { type ModelChoice, type ModelPlan, nameOf } from '../../roles/models/model-plan.ts';
 import type { Member } from '../../roles/ports/roster.ts';
 import type { Config } from '../config/config.ts';
@@ -62,14 +62,20 @@ export function configuredProviders(config: Configured): readonly ConfiguredProv
     ...(protocol && { protocol }),
   };
   const rate = requestsPerMinute === undefined ? {} : { requestsPerMinute };
+  const limits = limitsOf(config.budgets);
   const models = namesOfOwn(config).map((each) => {
     // Prices belong to the model that they are configured beside.
     const { prices, ...rest } = config;
-    return choiceOf({ name: provider, timeout }, { ...rest, name: each, prices: each === name ? prices : {} }, catalog);
+    return choiceOf(
+      { name: provider, timeout },
+      { ...rest, name: each, prices: each === name ? prices : {} },
+      catalog,
+      limits,
+    );
   });
   const own: ConfiguredProvider = { name: provider, provider, timeout, ...address, ...rate, models };
   const others = providers.map(({ models: listed, ...each }) => {
-    return { ...each, models: listed.map((model) => choiceOf(each, model, catalog)) };
+    return { ...each, models: listed.map((model) => choiceOf(each, model, catalog, limits)) };
   });
   return [...(isConfigured ? [own] : []), ...others];
 }

@@ -30,7 +30,7 @@ export function answerThatFits(request: AnswerRequest, left: Amount, prices: Pri
 }
 
 /** Longest answer of the largest models. Agents request no more on their own. */
-const LONGEST_ANSWER_TOKENS = 128_000;
+export const LONGEST_ANSWER_TOKENS = 128_000;
 
 /**
  * Returns the answer limit for an agent, given the daily budgets: a tenth of the smallest one, because the limit is

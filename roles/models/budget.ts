@@ -21,6 +21,12 @@ export interface Budgets {
   readonly quotaOf?: (org: string) => Limit | undefined;
 }
 
+/** Returns all configured limits, whoever they apply to. */
+export function limitsOf({ day, perGeneral, generals, perRepository, repositories }: Budgets): readonly Limit[] {
+  const limits = [day, perGeneral, perRepository, ...Object.values(generals), ...Object.values(repositories)];
+  return limits.filter((limit) => limit !== undefined);
+}
+
 /** Whoever makes a model call. */
 export type Payer = Pick<Spender, 'general' | 'repository'> & Partial<Pick<Spender, 'eventId'>>;
 

@@ -3,6 +3,8 @@ import { type ModelChoice, nameOf } from './model-plan.ts';
 
 /** Assumed for a model that no catalog knows. Few hosted models have less, and a refusal corrects it. */
 export const DEFAULT_CONTEXT_TOKENS = 32_768;
+/** Enough for a short answer. */
+export const MIN_ANSWER_TOKENS = 2_048;
 /** Share of a context that is reserved for the answer at most. */
 const ANSWER_SHARE = 0.25;
 /** Prompts are only estimated, and servers add a template. */
@@ -21,14 +23,16 @@ export interface RefusedRequest {
   readonly contextTokens: number | undefined;
 }
 
+/** Infinite where nothing was learned. */
 interface LearnedLimit {
   readonly context: number;
   readonly prompt: number;
+  readonly answer: number;
   /** Monotonic milliseconds. */
   readonly until: number;
 }
 
-/** Divides each model's context between prompt and answer, and learns from refusals that it is smaller. */
+/** Divides each model's context between prompt and answer, and learns lower limits from refusals. */
 export class ContextWindows {
   readonly #runtime: Pick<Runtime, 'monotonic'>;
   readonly #learned = new Map<string, LearnedLimit>();
@@ -47,9 +51,10 @@ export class ContextWindows {
   /** Returns the answer limit that fits beside a prompt: many servers refuse a request whose limit does not. */
   answerTokens(choice: ModelChoice, promptTokens: number): number {
     const context = this.#contextOf(choice);
-    if (context === undefined) return choice.maxTokens;
+    const maxTokens = Math.min(choice.maxTokens, this.#learnedOf(choice)?.answer ?? choice.maxTokens);
+    if (context === undefined) return maxTokens;
     const free = context - withMargin(promptTokens);
-    return Math.min(choice.maxTokens, Math.max(free, answerRoom(choice, context)));
+    return Math.min(maxTokens, Math.max(free, answerRoom(choice, context)));
   }
 
   /** Learns from a refusal. Returns true if the same prompt may fit with a lower answer limit. */
@@ -63,19 +68,31 @@ export class ContextWindows {
     return false;
   }
 
-  #learn(choice: ModelChoice, limits: { readonly context?: number; readonly prompt?: number }): void {
-    const { context = Number.POSITIVE_INFINITY, prompt = Number.POSITIVE_INFINITY } = limits;
+  /** Learns that the server refuses an answer limit. Returns true if a lower one is worth a try. */
+  answerRefused(choice: ModelChoice, maxTokens: number): boolean {
+    // Servers' limits are mostly powers of two.
+    const answer = 2 ** Math.floor(Math.log2(maxTokens - 1));
+    if (answer < MIN_ANSWER_TOKENS) return false;
+    this.#learn(choice, { answer });
+    return true;
+  }
+
+  #learn(choice: ModelChoice, limits: Partial<Omit<LearnedLimit, 'until'>>): void {
     const before = this.#learnedOf(choice);
+    const lowest = (key: keyof typeof limits) =>
+      Math.min(limits[key] ?? Number.POSITIVE_INFINITY, before?.[key] ?? Number.POSITIVE_INFINITY);
     this.#learned.set(nameOf(choice), {
-      context: Math.min(context, before?.context ?? context),
-      prompt: Math.min(prompt, before?.prompt ?? prompt),
+      context: lowest('context'),
+      prompt: lowest('prompt'),
+      answer: lowest('answer'),
       until: this.#runtime.monotonic() + REMEMBER_MS,
     });
   }
 
   #contextOf(choice: ModelChoice): number | undefined {
-    const learned = this.#learnedOf(choice)?.context;
-    return learned === undefined ? choice.context : Math.min(learned, choice.context ?? learned);
+    const limits = [choice.context, this.#learnedOf(choice)?.context];
+    const context = Math.min(...limits.map((limit) => limit ?? Number.POSITIVE_INFINITY));
+    return Number.isFinite(context) ? context : undefined;
   }
 
   #learnedOf(choice: ModelChoice): LearnedLimit | undefined {

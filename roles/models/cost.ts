@@ -42,6 +42,16 @@ function ratesFor(promptTokens: number, { longPrompt, ...prices }: Prices): Rate
   return longPrompt !== undefined && promptTokens > longPrompt.above ? longPrompt : prices;
 }
 
+export function scalePrices({ longPrompt, ...rates }: Prices, factor: number): Prices {
+  const scale = ({ input, output, cachedInput = input, cacheWrite = input }: Rates): Rates => ({
+    input: input * factor,
+    output: output * factor,
+    cachedInput: cachedInput * factor,
+    cacheWrite: cacheWrite * factor,
+  });
+  return { ...scale(rates), ...(longPrompt && { longPrompt: { above: longPrompt.above, ...scale(longPrompt) } }) };
+}
+
 /** Returns the most that a call can cost, however it ends. */
 export function costAtMost(request: Asked, choice: { prices: Prices; maxTokens: number }): Amount {
   return mostOf(promptTokensAtMost(request), choice);

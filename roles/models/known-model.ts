@@ -1,5 +1,5 @@
 import { matchesGlob } from '../policy/glob.ts';
-import type { Prices } from './cost.ts';
+import { type Prices, scalePrices } from './cost.ts';
 
 /** Parts of a request that not every model accepts. */
 const MODEL_FEATURES = ['tools', 'temperature', 'effort', 'pictures', 'structured'] as const;
@@ -16,7 +16,7 @@ export interface KnownModel {
   readonly prices?: Prices;
   /** Absent: unknown, so everything is tried. */
   readonly accepts?: readonly ModelFeature[];
-  /** True if the model reasons before it answers. Reasoning counts as part of the answer. */
+  /** True if the model reasons before it answers. Reasoning counts as part of the answer. Absent: it may. */
   readonly reasons?: boolean;
   /** Day on which this matched the provider's pages, `YYYY-MM-DD`. */
   readonly checked?: string;
@@ -26,12 +26,16 @@ export interface KnownModel {
   readonly successor?: string;
 }
 
-/** `-2026-07-09`, `-20251001`: dates that providers append to snapshots. */
-const SNAPSHOT = /-(\d{4}-\d{2}-\d{2}|\d{8})$/;
+/** `-2026-07-09`, `-20251001`, and Vertex's `@20251001`: what providers append to snapshots. */
+const SNAPSHOT = /(-\d{4}-\d{2}-\d{2}|-\d{8}|@\w+)$/;
+/** `eu.anthropic.claude-haiku-4-5-20251001-v1:0`: Bedrock's region, vendor and version around the vendor's name. */
+const BEDROCK = /^(?:(?<region>[a-z-]+)\.)?(?:anthropic|openai)\.(?<name>.+?)(?:-v\d+(?::\d+)?)?$/;
+/** Bedrock charges a tenth more than the vendor, except through its global endpoint. */
+const REGIONAL_FACTOR = 1.1;
 
 /**
- * Returns the entry of a model: by its own name, by its name without a date, or by the longest matching pattern. If
- * several lists have an entry, earlier lists take precedence, key by key.
+ * Returns the entry of a model: by its own name, by its vendor's name for it, each also without a date, or by the
+ * longest matching pattern. If several lists have an entry, earlier lists take precedence, key by key.
  */
 export function knownModel(name: string, ...lists: readonly (readonly KnownModel[])[]): KnownModel {
   const found = lists.map((list) => entryOf(name, list)).filter((entry) => entry !== undefined);
@@ -39,9 +43,22 @@ export function knownModel(name: string, ...lists: readonly (readonly KnownModel
 }
 
 function entryOf(name: string, list: readonly KnownModel[]): KnownModel | undefined {
+  const own = exactIn(list, name) ?? patternIn(list, name);
+  // Gateways write `vendor/model`, and Bedrock's ARNs end in a name too.
+  const last = name.slice(name.lastIndexOf('/') + 1);
+  const bedrock = BEDROCK.exec(last)?.groups;
+  const bare = (bedrock?.name ?? last).replace(/^(claude-.*\d)\.(\d)/, '$1-$2');
+  const entry = own ?? exactIn(list, bare) ?? patternIn(list, bare);
+  const isRegional = own === undefined && bedrock !== undefined && bedrock.region !== 'global';
+  return isRegional && entry?.prices ? { ...entry, prices: scalePrices(entry.prices, REGIONAL_FACTOR) } : entry;
+}
+
+function exactIn(list: readonly KnownModel[], name: string): KnownModel | undefined {
   const undated = name.replace(SNAPSHOT, '');
-  const exact = list.find((model) => model.name === name) ?? list.find((model) => model.name === undated);
-  if (exact !== undefined) return exact;
+  return list.find((model) => model.name === name) ?? list.find((model) => model.name === undated);
+}
+
+function patternIn(list: readonly KnownModel[], name: string): KnownModel | undefined {
   const fitting = list.filter((model) => model.name.includes('*') && matchesGlob(model.name, name));
   return fitting.toSorted((a, b) => b.name.length - a.name.length)[0];
 }

@@ -8,6 +8,8 @@ export interface ModelChoice {
   readonly provider: string;
   readonly model: string;
   readonly prices: Prices;
+  /** Neither the configuration nor the catalog has a price, so it counts as 0. */
+  readonly isUnpriced?: true;
   /** Most tokens of prompt and answer together. Absent: unknown. */
   readonly context?: number;
   /** Most tokens of one answer, including reasoning. */

@@ -1,11 +1,11 @@
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { Message, TurnReply } from '../ports/model.ts';
-import type { Completion, Unusable, Usable } from '../ports/model-provider.ts';
+import type { Unusable, Usable } from '../ports/model-provider.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { AnswerCache, Kept } from './answer-cache.ts';
 import type { Doubts } from './doubts.ts';
 import { type ModelChoice, nameOf } from './model-plan.ts';
-import type { Paid, PaidCalls } from './paid-calls.ts';
+import type { Paid, PaidCalls, PaidCompletion } from './paid-calls.ts';
 import { untilAborted } from './until-aborted.ts';
 
 export interface OneModelParts {
@@ -48,35 +48,35 @@ async function askTwice<T>(paid: Paid<T>, parts: OneModelParts): Promise<Kept<T>
   const { choice, request } = paid;
   const first = await ask(paid, parts);
   if (first.reading.ok) return keptOf(first.reading, first.model ?? choice.model);
-  if (first.reading.isCut) return askForMore(paid, parts);
+  if (first.reading.isCut) return askForMore(paid, first.maxTokens, parts);
   const messages = [...request.messages, ...repair(first.reading)];
   return usable(await ask({ ...paid, request: { ...request, messages } }, parts), choice);
 }
 
 /** Repeating the request with the same limit would end the same way and cost the same. */
-async function askForMore<T>(paid: Paid<T>, parts: OneModelParts): Promise<Kept<T>> {
+async function askForMore<T>(paid: Paid<T>, cutAt: number, parts: OneModelParts): Promise<Kept<T>> {
   const { maxTokens, mostTokens = maxTokens } = paid.choice;
-  const cut = new MeshError('model-cut', { model: paid.choice.model, limit: maxTokens });
+  const cut = new MeshError('model-cut', { model: paid.choice.model, limit: cutAt });
   if (mostTokens <= maxTokens) throw cut;
   const choice = { ...paid.choice, maxTokens: mostTokens };
   try {
-    return usable(await ask({ ...paid, choice }, parts), choice);
+    return usable(await ask({ ...paid, choice, cutAt }, parts), choice);
   } catch (error) {
     // The model answered a moment ago, so it refuses the higher limit.
     throw hasCode(error, 'model-refused') ? cut : error;
   }
 }
 
-async function ask<T>(paid: Paid<T>, { calls, doubts }: OneModelParts): Promise<Completion<T>> {
+async function ask<T>(paid: Paid<T>, { calls, doubts }: OneModelParts): Promise<PaidCompletion<T>> {
   doubts.check(paid.choice);
   const completion = await calls.call(paid);
   doubts.note(paid.choice, completion.reading);
   return completion;
 }
 
-function usable<T>({ reading, model }: Completion<T>, choice: ModelChoice): Kept<T> {
+function usable<T>({ reading, model, maxTokens }: PaidCompletion<T>, choice: ModelChoice): Kept<T> {
   if (reading.ok) return keptOf(reading, model ?? choice.model);
-  if (reading.isCut) throw new MeshError('model-cut', { model: choice.model, limit: choice.maxTokens });
+  if (reading.isCut) throw new MeshError('model-cut', { model: choice.model, limit: maxTokens });
   throw new MeshError('model-nonsense', { model: choice.model, problem: reading.problem });
 }
 

@@ -11,7 +11,7 @@ import {
   type TokenCounts,
 } from '../ports/model-provider.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
-import type { ContextWindows } from './context-windows.ts';
+import { type ContextWindows, MIN_ANSWER_TOKENS, type RefusedRequest } from './context-windows.ts';
 import { type Asked, costAtMost, costOf, tokensOf } from './cost.ts';
 import { schemaOf } from './form-schema.ts';
 import { type ModelChoice, nameOf } from './model-plan.ts';
@@ -42,12 +42,22 @@ export interface Paid<T> {
   readonly modelClass: ModelClass;
   readonly request: TurnRequest<T>;
   readonly tally: Tally;
+  /** The limit at which an earlier answer was cut off. Without a higher one the request is not made. */
+  readonly cutAt?: number;
 }
 
-/** Share of the timeout that a request may wait for the rate limit. After that, the next model is the faster way. */
-const WAITING_SHARE = 0.5;
+export interface PaidCompletion<T> extends Completion<T> {
+  /** The answer limit that was sent. */
+  readonly maxTokens: number;
+}
+
+/** Longest wait for the rate limit. After that, the next model is the faster way. */
+const MAX_RATE_WAIT_MS = 30_000;
 /** Proxies end a slow request with 504 or a closed connection, the strictest after 29 s. */
 const MIN_PROXY_TIMEOUT_MS = 25_000;
+
+/** How refusals name the answer limit: `max_tokens`, `maxOutputTokens`, "the maximum tokens". */
+const ANSWER_LIMIT = /max(imum)?[ _]?(output|completion|new)?[ _]?tokens/i;
 
 const NO_TOKENS: TokenCounts = { promptTokens: 0, completionTokens: 0, cachedTokens: 0 };
 
@@ -63,23 +73,32 @@ export class PaidCalls {
   }
 
   /**
-   * @throws MeshError `session-over-budget`, `budget-exceeded`, `budget-too-small`, `model-unavailable`, or the reason
-   * of the signal
+   * @throws MeshError `session-over-budget`, `budget-exceeded`, `budget-too-small`, `model-unavailable`,
+   * `model-refused`, `model-cut`, or the reason of the signal
    */
-  async call<T>(asked: Paid<T>): Promise<Completion<T>> {
-    const { windows } = this.#parts;
+  async call<T>(asked: Paid<T>): Promise<PaidCompletion<T>> {
     const { promptTokens } = tokensOf(askedOf(asked.request), '');
-    const fitting = { ...asked.choice, maxTokens: windows.answerTokens(asked.choice, promptTokens) };
+    const fitting = { ...asked.choice, maxTokens: this.#parts.windows.answerTokens(asked.choice, promptTokens) };
+    const { cutAt: limit = 0 } = asked;
+    if (fitting.maxTokens <= limit) throw new MeshError('model-cut', { model: fitting.model, limit });
     const choice = fitSession({ ...asked, choice: fitting }, promptTokens);
+    const { maxTokens } = choice;
     try {
-      return await this.#pay({ ...asked, choice });
+      return { ...(await this.#pay({ ...asked, choice })), maxTokens };
     } catch (error) {
-      const overflow = contextOverflowOf(error);
-      if (overflow === undefined) throw error;
-      const { contextTokens } = overflow;
-      if (!windows.refused(asked.choice, { promptTokens, maxTokens: choice.maxTokens, contextTokens })) throw error;
+      if (!this.#learnFrom(error, asked.choice, { promptTokens, maxTokens })) throw error;
       return this.call(asked);
     }
+  }
+
+  /** Returns true if the same prompt is worth another try with a lower answer limit. */
+  #learnFrom(error: unknown, choice: ModelChoice, sent: Omit<RefusedRequest, 'contextTokens'>): boolean {
+    const { windows } = this.#parts;
+    const overflow = contextOverflowOf(error);
+    if (overflow !== undefined) return windows.refused(choice, { ...sent, contextTokens: overflow.contextTokens });
+    // A configured limit has no `mostTokens`: whoever set it must learn that it is refused.
+    const isOfLimit = hasCode(error, 'model-refused') && ANSWER_LIMIT.test(String(error.facts.problem));
+    return isOfLimit && choice.mostTokens !== undefined && windows.answerRefused(choice, sent.maxTokens);
   }
 
   async #pay<T>(paid: Paid<T>): Promise<Completion<T>> {
@@ -102,7 +121,7 @@ export class PaidCalls {
   async #ask<T>({ choice, request }: Paid<T>): Promise<Completion<T>> {
     const { provider, rate } = this.#parts.providers.get(choice.provider) ?? {};
     if (provider === undefined) throw new TypeError(`there is no provider ${choice.provider}`);
-    const waitedMs = (await rate?.take(choice.timeoutMs * WAITING_SHARE, request.signal)) ?? 0;
+    const waitedMs = (await rate?.take(Math.min(choice.timeoutMs / 2, MAX_RATE_WAIT_MS), request.signal)) ?? 0;
     if (waitedMs > 0) this.#parts.meter.observe('mindmesh_model_wait_seconds', waitedMs / 1_000, { for: 'rate' });
     const { tools, toolChoice, form, signal } = request;
     const { model, maxTokens, timeoutMs, temperature, effort } = choice;
@@ -162,9 +181,6 @@ export function isTimeout(error: unknown): error is MeshError {
   return isSilence(error) || (hasCode(error, 'model-unavailable') && error.facts.reason === 'late');
 }
 
-/** An answer gets the rest of the session's tokens, but at least enough for a short one. */
-const LEAST_ANSWER = 2_048;
-
 /**
  * Limits an answer to what is left of the session. Repairs, second opinions and fallbacks count like other calls. The
  * prompt is estimated, because its upper bound is several times too high and would end most work halfway.
@@ -175,7 +191,7 @@ function fitSession<T>({ choice, request, tally }: Paid<T>, prompt: number): Mod
   const { limit } = session;
   const { promptTokens, completionTokens } = tally.usage;
   const used = session.used + promptTokens + completionTokens;
-  const maxTokens = Math.min(choice.maxTokens, Math.max(LEAST_ANSWER, limit - used - prompt));
+  const maxTokens = Math.min(choice.maxTokens, Math.max(MIN_ANSWER_TOKENS, limit - used - prompt));
   const wanted = prompt + maxTokens;
   if (used + wanted <= limit) return { ...choice, maxTokens };
   throw new MeshError('session-over-budget', { general: spender?.general ?? 'a general', limit, used, wanted });

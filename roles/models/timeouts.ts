@@ -1,17 +1,22 @@
 import { hasCode, type MeshError } from '../../protocols/errors.ts';
 import { isOfModel, tooSlowError } from '../ports/model.ts';
-import type { Completion } from '../ports/model-provider.ts';
 import { nameOf } from './model-plan.ts';
-import { isTimeout, type Paid, type PaidCalls } from './paid-calls.ts';
+import { isTimeout, type Paid, type PaidCalls, type PaidCompletion } from './paid-calls.ts';
 import { untilAborted } from './until-aborted.ts';
 
 /** The lowest limit that every protocol accepts. An answer that is cut off is a sign of life too. */
 const PROBE_TOKENS = 16;
+/** Doubled after each failure, up to the model's timeout: a local server may need minutes to load its model. */
+const FIRST_PROBE_MS = 60_000;
+const FIX =
+  'Raise model.timeout (for a further provider, its timeout in model.providers) and the timeouts of proxies in between, or lower effort. Then run `mindmesh dlq retry EVENT`.';
 
 /** A model that has not answered since a timeout. */
 interface Suspect {
   /** Why the last probe failed; absent before the first. */
   failure?: MeshError;
+  /** Timeout of the next probe. */
+  probeMs: number;
   /** Probes in flight. */
   probes: number;
 }
@@ -31,7 +36,7 @@ export class Timeouts {
   }
 
   /** @throws MeshError as `PaidCalls.call` */
-  async call<T>(paid: Paid<T>): Promise<Completion<T>> {
+  async call<T>(paid: Paid<T>): Promise<PaidCompletion<T>> {
     const name = nameOf(paid.choice);
     const suspect = this.#suspects.get(name);
     // One task waits for a model that is down; the others go on to the next model.
@@ -41,7 +46,7 @@ export class Timeouts {
       return await this.#calls.call(paid);
     } catch (error) {
       if (isTimeout(error)) {
-        if (!this.#suspects.has(name)) this.#suspects.set(name, { probes: 0 });
+        if (!this.#suspects.has(name)) this.#suspects.set(name, newSuspect());
         this.#requests.set(error, paid);
       }
       throw error;
@@ -65,14 +70,18 @@ export class Timeouts {
   /** @throws MeshError as `PaidCalls.call`, but a refusal counts as an answer */
   async #probe({ choice, request: { modelClass, spender, signal }, tally }: Paid<unknown>): Promise<void> {
     const name = nameOf(choice);
-    const suspect = this.#suspects.get(name) ?? { probes: 0 };
+    const suspect = this.#suspects.get(name) ?? newSuspect();
     const messages = [{ role: 'user', text: 'Answer with one word: ok' }] as const;
     const request = { messages, modelClass, signal, ...(spender && { spender }) };
+    const timeoutMs = Math.min(suspect.probeMs, choice.timeoutMs);
     suspect.probes += 1;
     try {
-      await this.#calls.call({ choice: { ...choice, maxTokens: PROBE_TOKENS }, modelClass, request, tally });
+      await this.#calls.call({ choice: { ...choice, maxTokens: PROBE_TOKENS, timeoutMs }, modelClass, request, tally });
     } catch (error) {
-      if (hasCode(error, 'model-unavailable') && !signal.aborted) suspect.failure = error;
+      if (hasCode(error, 'model-unavailable') && !signal.aborted) {
+        suspect.failure = error;
+        suspect.probeMs = 2 * timeoutMs;
+      }
       if (!hasCode(error, 'model-refused')) throw error;
     } finally {
       suspect.probes -= 1;
@@ -81,5 +90,6 @@ export class Timeouts {
   }
 }
 
-const FIX =
-  'Raise model.timeout (for a further provider, its timeout in model.providers) and the timeouts of proxies in between, or lower effort. Then run `mindmesh dlq retry EVENT`.';
+function newSuspect(): Suspect {
+  return { probeMs: FIRST_PROBE_MS, probes: 0 };
+}

@@ -80,7 +80,12 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/cli/generals-new', imports: [...COMMAND, 'daemon/templates/generals.ts'], pure: false },
     {
       path: 'daemon/cli/config-validate',
-      imports: [...COMMAND, 'daemon/templates/generals.ts', 'daemon/orgs/load-policy.ts'],
+      imports: [
+        ...COMMAND,
+        'daemon/templates/generals.ts',
+        'daemon/orgs/load-policy.ts',
+        'daemon/node/model-concerns.ts',
+      ],
       pure: false,
     },
     { path: 'daemon/cli/mcp', imports: [...COMMAND, 'daemon/mcp/'], pure: false },

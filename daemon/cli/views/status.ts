@@ -10,7 +10,7 @@ import { plural, shortDuration, took } from '../output/words.ts';
 export const statusRendering: Rendering<StatusView> = {
   names: ({ name }) => [name],
   table: (view, look) =>
-    [headline(view, look), about(view, look), generals(view, look), concerns(view.concerns, look)]
+    [headline(view, look), about(view, look), generals(view, look), concernList(view.concerns, look)]
       .filter((part) => part !== '')
       .join('\n'),
 };
@@ -70,7 +70,7 @@ function generals(view: StatusView, display: Display): string {
   return view.generals.length === 0 ? '' : table(view.generals, GENERALS, display);
 }
 
-function concerns(list: readonly Concern[], { paint }: Display): string {
+export function concernList(list: readonly Concern[], { paint }: Display): string {
   if (list.length === 0) return `${paint.green('Nothing is wrong.')}\n`;
   const errorsFirst = [...list].sort((a, b) => Number(b.level === 'error') - Number(a.level === 'error'));
   const lines = errorsFirst.flatMap(({ level, about, problem, fix }) => {

@@ -34,6 +34,7 @@ import type { OperatorApi } from '../../http/operator-api.ts';
 import type { TokenBook } from '../../http/token-book.ts';
 import { approvalWanted } from '../approvers.ts';
 import type { Core } from '../core.ts';
+import { priceConcerns } from '../model-concerns.ts';
 import { ownCredentialGap } from '../org-nodes.ts';
 import type { Roles } from '../roles.ts';
 import { composeDoctor } from './doctor.ts';
@@ -161,7 +162,12 @@ async function concernFacts({ loaded, core, roles, queries }: OperatorParts, fac
       .flatMap(({ peer, unreachedSince: since, problem = '' }) => (since ? [{ peer, since, problem }] : [])),
     unlisted: mesh.strangers(),
     routed: roles.orchestrator ? [...routedHere(roles.routes, roster.members()), config.routing.unrouted] : [],
-    model: { configured: roles.model !== undefined, problem: roles.model?.problem, retiring: roles.model?.retiring },
+    model: {
+      configured: roles.model !== undefined,
+      problem: roles.model?.problem,
+      retiring: roles.model?.retiring,
+      unpriced: priceConcerns(config),
+    },
     effects: core.github && writesOf(config.effects),
     forwards: config.ingest.forwardTo !== undefined,
     webhookSecrets: SOURCES.flatMap((source) => config.ingest[source].secrets).length,

@@ -34,6 +34,8 @@ export interface ConcernFacts {
     readonly problem?: string | undefined;
     /** Models in use that their provider has shut down or soon will. */
     readonly retiring?: readonly RetiringModel[] | undefined;
+    /** Models that escape the budgets in dollars. */
+    readonly unpriced?: readonly Concern[];
   };
   /** Effects that generals may write at GitHub; absent without a token and an App. */
   readonly effects?: readonly string[] | undefined;

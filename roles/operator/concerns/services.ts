@@ -3,7 +3,8 @@ import type { RetiringModel } from '../../ports/model.ts';
 import { type ConcernFacts, warning } from './concern.ts';
 
 export function modelTrouble({ self, model }: ConcernFacts): Concern[] {
-  if (!self.roles.includes('general')) return [];
+  const { unpriced = [] } = model;
+  if (!self.roles.includes('general')) return [...unpriced];
   if (!model.configured) {
     return [
       warning(
@@ -13,11 +14,11 @@ export function modelTrouble({ self, model }: ConcernFacts): Concern[] {
       ),
     ];
   }
-  const retiring = (model.retiring ?? []).map(retirement);
-  if (model.problem === undefined) return retiring;
+  const lasting = [...unpriced, ...(model.retiring ?? []).map(retirement)];
+  if (model.problem === undefined) return lasting;
   const problem = `the last model call failed: ${model.problem}`;
   const fix = 'Check the address, the key and the provider. Work that waits for a model resumes automatically.';
-  return [warning('model', problem, fix), ...retiring];
+  return [warning('model', problem, fix), ...lasting];
 }
 
 function retirement({ name, date, successor }: RetiringModel): Concern {

@@ -49,7 +49,7 @@ test('node / model / the single model of a plain configuration is called as conf
 });
 
 test('node / model / code may be longer than other answers, unless a length is configured', () => {
-  const [offered] = configuredProviders(configured({ name: 'm' }, KEY));
+  const [offered] = configuredProviders(configured({ name: 'm', catalog: [{ name: 'm', reasons: false }] }, KEY));
   const [{ maxTokens, timeoutMs, long } = {}] = offered?.models ?? [];
   assert.deepEqual([maxTokens, timeoutMs], [2_048, 900_000]);
   assert.deepEqual(long, { maxTokens: 16_384, mostTokens: 65_536, timeoutMs: 9_000_000 });
@@ -101,12 +101,23 @@ const chosen = (settings: object) => configuredProviders(configured(settings, KE
 test('node / model / the catalog fills in what the configuration leaves out', () => {
   const { prices, temperature, maxTokens, mostTokens } = chosen({ name: 'gpt-6-luna', temperature: 0.2 }) ?? {};
   assert.deepEqual([prices?.input, prices?.output, temperature], [0.1, 0.5, undefined], 'it refuses a temperature');
-  assert.deepEqual([maxTokens, mostTokens], [10_240, 40_960], 'reasoning has its room');
+  assert.deepEqual([maxTokens, mostTokens], [32_768, 128_000], 'reasoning has its room');
   const own = chosen({ name: 'gpt-6-luna', maxTokens: 500, prices: { input: 0, output: 0 } });
   assert.deepEqual([own?.prices, own?.maxTokens, own?.mostTokens], [{ input: 0, output: 0 }, 500, undefined]);
   const catalog = [{ name: 'llama-*', maxOutput: 1_000, accepts: ['temperature'], prices: { input: 1, output: 2 } }];
   const llama = chosen({ name: 'llama-4', catalog });
   assert.deepEqual([llama?.prices, llama?.maxTokens, llama?.temperature], [{ input: 1, output: 2 }, 1_000, 0.7]);
+});
+
+test('node / model / an unknown model gets room to reason, but less of it under a small budget', () => {
+  assert.equal(chosen({ name: 'brand-new' })?.maxTokens, 32_768);
+  assert.equal(chosen({ name: 'gpt-6.2-sol', budgets: { perGeneral: { usd: 1 } } })?.maxTokens, 12_048);
+  assert.equal(chosen({ name: 'brand-new', budgets: { day: { tokens: 20_000 } } })?.maxTokens, 10_240);
+});
+
+test('node / model / the configured context replaces that of the catalog', () => {
+  assert.equal(chosen({ name: 'gpt-6-luna' })?.context, 1_050_000);
+  assert.equal(chosen({ name: 'gpt-6-luna', catalog: [{ name: 'gpt-*', context: 8_192 }] })?.context, 8_192);
 });
 
 test('node / model / budgets may name generals by their short names', () => {

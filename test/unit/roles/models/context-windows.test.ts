@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { DEFAULT_CONTEXT_TOKENS } from '../../../../roles/models/context-windows.ts';
 import { MaskingModel } from '../../../../roles/models/masking-model.ts';
 import type { ModelChoice } from '../../../../roles/models/model-plan.ts';
@@ -89,4 +90,36 @@ test('models / context / the smallest model that may answer decides, also behind
   assert.deepEqual(isNarrow([wide], [wide]), [false, false]);
   assert.deepEqual(isNarrow([wide, narrow], [wide]), [true, false]);
   assert.deepEqual(isNarrow([wide], [narrow]), [true, true]);
+});
+
+function withOutputLimit(fields: Partial<ModelChoice>) {
+  const provider = new FakeProvider(({ model, maxTokens }) => {
+    if (maxTokens <= 4_096) return saying('ok');
+    throw new MeshError('model-refused', { model, problem: 'it answered 400 max_tokens is too large' });
+  });
+  const limits = () => provider.calls.map(({ maxTokens }) => maxTokens);
+  return { limits, ...governed({ small: [choiceOf('a', fields)], providers: { a: provider } }) };
+}
+
+test('models / context / a default answer limit that the server refuses is lowered, once for all tasks', async () => {
+  const { model, limits } = withOutputLimit(REASONING);
+  await ask(model, 10);
+  await ask(model, 10);
+  assert.deepEqual(limits(), [10_240, 8_192, 4_096, 4_096]);
+});
+
+test('models / context / a configured answer limit that the server refuses is reported', async () => {
+  const { model, limits } = withOutputLimit({ maxTokens: 10_000 });
+  await assert.rejects(ask(model, 10), /max_tokens is too large/);
+  assert.deepEqual(limits(), [10_000]);
+});
+
+test('models / context / an answer that filled the context is not requested again', async () => {
+  const provider = new FakeProvider(() => ({ reading: { ok: false, problem: 'it was cut off', isCut: true } }));
+  const { model } = governed({ small: [choiceOf('a', { ...REASONING, context: 4_096 })], providers: { a: provider } });
+  await assert.rejects(
+    ask(model, 2_000),
+    (error) => hasCode(error, 'model-cut') && error.facts.limit === provider.calls[0]?.maxTokens,
+  );
+  assert.equal(provider.calls.length, 1);
 });

@@ -17,6 +17,8 @@ const NAMES = [
   { id: 'a snapshot’s own entry', name: 'acme-large-2026-01-01', context: 2 },
   { id: 'a pattern', name: 'acme-small', context: 3 },
   { id: 'the longer of two patterns', name: 'acme-mini-2', context: 4 },
+  { id: 'a gateway’s name', name: 'acme/acme-large', context: 1 },
+  { id: 'a pattern behind a gateway', name: 'router/acme/acme-small', context: 3 },
   { id: 'no entry', name: 'other', context: undefined },
 ];
 for (const { id, name, context } of NAMES) {
@@ -26,6 +28,31 @@ for (const { id, name, context } of NAMES) {
 test('models / known / earlier lists take precedence, key by key', () => {
   const own = [{ name: 'acme-large', maxOutput: 9 }];
   assert.deepEqual(knownModel('acme-large', own, LIST), { name: 'acme-large', context: 1, maxOutput: 9 });
+});
+
+const HOSTED = {
+  'anthropic/claude-opus-5.6': 4,
+  'openai/gpt-6.3-astra': 8,
+  'claude-haiku-4-5@20251001': 1,
+  'global.anthropic.claude-opus-4-6-v1': 5,
+  'anthropic.claude-opus-5-5': 4.4,
+  'eu.anthropic.claude-haiku-4-5-20251001-v1:0': 1.1,
+  'arn:aws:bedrock:us-east-1:111122223333:inference-profile/us.openai.gpt-6.2-sol': 2.2,
+  'anthropic/claude-opus-5.5:batch': undefined,
+  'claude-opus-9': undefined,
+  'gpt-5.4-pro': undefined,
+};
+for (const [name, input] of Object.entries(HOSTED)) {
+  test(`models / catalog / ${name} has a context, and ${input === undefined ? 'no' : 'its host’s'} price`, () => {
+    const { context = 0, prices } = knownModel(name, CATALOG);
+    assert.ok(context >= 200_000);
+    assert.equal(prices?.input, input);
+  });
+}
+
+test('models / known / a price that is stated for a name of Bedrock holds as it is', () => {
+  const own = [{ name: 'eu.anthropic.*', prices: { input: 7, output: 9 } }];
+  assert.deepEqual(knownModel('eu.anthropic.claude-opus-5-5', own, CATALOG).prices, { input: 7, output: 9 });
 });
 
 test('models / catalog / every name is unique, and each successor is listed and not retired', () => {

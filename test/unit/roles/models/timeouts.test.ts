@@ -71,3 +71,15 @@ test('models / timeouts / only one task waits for a model that is down, and the 
   assert.deepEqual(answered, ['second', 'third']);
   assert.equal(providers[0]?.calls.length, 3);
 });
+
+test('models / timeouts / probes begin short and grow, so that a server that loads its model comes back', async () => {
+  const runtime = manualRuntime();
+  const provider = timedProvider(() => 'silent', runtime);
+  const { model } = governed({ small: [choiceOf('a', { timeoutMs: 200_000 })], providers: { a: provider }, runtime });
+  for (let turn = 0; turn < 3; turn++)
+    await Promise.all([assert.rejects(model.turn(request)), runtime.advance(300_000)]);
+  assert.deepEqual(
+    provider.calls.map(({ timeoutMs }) => timeoutMs),
+    [200_000, 60_000, 120_000, 200_000],
+  );
+});

@@ -91,6 +91,16 @@ const cases: readonly Case[] = [
     },
     expected: [['warning', 'model', /openai\/gpt-4o-mini shuts down on 2027-01-14/]],
   },
+  {
+    id: 'a model escapes the budgets',
+    facts: {
+      model: {
+        configured: false,
+        unpriced: [{ level: 'warning', about: 'model', problem: 'no price', fix: 'Add its price to model.catalog.' }],
+      },
+    },
+    expected: [['warning', 'model', /no price/]],
+  },
   { id: 'it leaves', facts: { draining: true, closed: 'leaving' }, expected: [['warning', 'node', /shutting down/]] },
   {
     id: 'no peers are listed',
