@@ -1,10 +1,10 @@
 import type { ModelClass } from '../../protocols/agent-records.ts';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
+import { isTooSlow } from '../policy/failure.ts';
 import type { Journal } from '../ports/journal.ts';
 import {
   isContextOverflow,
   isOfModel,
-  isTooSlow,
   type Model,
   type RetiringModel,
   type TurnReply,

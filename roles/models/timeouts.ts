@@ -1,5 +1,6 @@
 import { hasCode, type MeshError } from '../../protocols/errors.ts';
-import { isOfModel, tooSlowError } from '../ports/model.ts';
+import { tooSlowError } from '../policy/failure.ts';
+import { isOfModel } from '../ports/model.ts';
 import { nameOf } from './model-plan.ts';
 import { isTimeout, type Paid, type PaidCalls, type PaidCompletion } from './paid-calls.ts';
 import { untilAborted } from './until-aborted.ts';

@@ -1,6 +1,5 @@
 import { type ErrorCode, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { Failure } from '../../protocols/record.ts';
-import { isTooSlow } from '../ports/model.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -44,6 +43,16 @@ const AWAY: Partial<Record<ErrorCode, Service>> = {
 /** Messages of git and ssh for a server that was unreachable or overloaded. */
 const GIT_UNREACHED =
   /could not resolve host|failed to connect|couldn't connect|connection (refused|reset|timed out|closed)|network is unreachable|no route to host|operation timed out|early eof|the remote end hung up|returned error: (429|5\d\d)/i;
+
+/** The model works, but did not finish this request in time. It counts as an attempt, and pauses no other task. */
+export function tooSlowError(model: string, problem: string, fix: string): MeshError {
+  const facts = { model, problem, reason: 'slow' };
+  return new MeshError('model-unavailable', facts, { fix });
+}
+
+export function isTooSlow(error: unknown): boolean {
+  return hasCode(error, 'model-unavailable') && error.facts.reason === 'slow';
+}
 
 /** Returns the service that must come back first; undefined for any other failure. */
 export function awayOf(error: unknown): Away | undefined {

@@ -1,6 +1,6 @@
 import type * as z from 'zod';
 import type { ModelClass } from '../../protocols/agent-records.ts';
-import { hasCode, MeshError } from '../../protocols/errors.ts';
+import { hasCode, type MeshError } from '../../protocols/errors.ts';
 import type { EventId, SlotId } from '../../protocols/ids.ts';
 import type { Usage } from '../../protocols/result.ts';
 
@@ -146,16 +146,6 @@ export function isOfModel(error: unknown): error is MeshError {
 /** True if a server refused the prompt as too long. `promptTokens` has shrunk, and a shorter prompt may succeed. */
 export function isContextOverflow(error: unknown): error is MeshError<'model-refused'> {
   return hasCode(error, 'model-refused') && error.facts.reason === 'context';
-}
-
-/** The model works, but did not finish this request in time. It counts as an attempt, and pauses no other task. */
-export function tooSlowError(model: string, problem: string, fix: string): MeshError {
-  const facts = { model, problem, reason: 'slow' };
-  return new MeshError('model-unavailable', facts, { fix });
-}
-
-export function isTooSlow(error: unknown): boolean {
-  return hasCode(error, 'model-unavailable') && error.facts.reason === 'slow';
 }
 
 const MODEL_FAILURES = [

@@ -1,7 +1,8 @@
 import { MeshError } from '../../../protocols/errors.ts';
+import { tooSlowError } from '../../policy/failure.ts';
 import { maskSecrets, redactJson } from '../../policy/redact.ts';
 import { cleanJson } from '../../policy/untrusted.ts';
-import { type Message, type Model, tooSlowError } from '../../ports/model.ts';
+import type { Message, Model } from '../../ports/model.ts';
 import type { AgentOptions, AgentParts } from '../agent-parts.ts';
 import { customised, promptFacts } from '../customised.ts';
 import { type Analysis, endedBy, NO_USAGE } from '../engine.ts';
