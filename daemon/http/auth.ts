@@ -59,11 +59,12 @@ export function tokenOwners({ token: first, tokens }: TokenOptions): (token: str
 
 export function bearerAuth({ cookie, openLoopbackReads, ...options }: BearerOptions): Authenticate {
   const ownerOf = tokenOwners(options);
+  const ownerOfAny = (token: string | undefined) => (token === undefined ? undefined : ownerOf(token));
   const cookieOf = (request: IncomingMessage) =>
     cookie !== undefined && isFromOwnPage(request) ? readCookie(request, cookie) : undefined;
   return (request) => {
-    const token = bearerOf(request.headers.authorization) ?? cookieOf(request);
-    const caller = token === undefined ? undefined : ownerOf(token);
+    // A sign-in proxy adds a bearer token of its own to what the browser sends.
+    const caller = ownerOfAny(bearerOf(request.headers.authorization)) ?? ownerOfAny(cookieOf(request));
     return caller ?? (openLoopbackReads && isLoopbackRead(request) ? LOOPBACK : undefined);
   };
 }

@@ -50,6 +50,18 @@ test('mcp / http / an agent with a token uses the tools', async (t) => {
   await assert.rejects(refused.connect(new StreamableHTTPClientTransport(new URL(`${url}/mcp`))), /401|nauthorized/);
 });
 
+test('mcp / http / there is no stream and no session, and pages of other sites are refused', async (t) => {
+  const { url } = await serveRoutes(t, { routes: [mcpRoutes(composeMcp(operatorApi(), '1.2.3'))] });
+  for (const method of ['GET', 'DELETE']) {
+    const answer = await fetch(`${url}/mcp`, { method, headers: { ...BEARER, accept: 'text/event-stream' } });
+    assert.deepEqual([answer.status, answer.headers.get('allow')], [405, 'POST']);
+  }
+  const from = (origin: string) =>
+    new StreamableHTTPClientTransport(new URL(`${url}/mcp`), { requestInit: { headers: { ...BEARER, origin } } });
+  await assert.rejects(connected(t, from('https://other.example')), /a page of another site/);
+  await useTools(await connected(t, from('vscode-file://vscode-app')));
+});
+
 test('mcp / http / a viewer asks, and schedules nothing', async (t) => {
   const tokens = { find: () => ({ name: 'pm', role: 'viewer' as const }) };
   const { url } = await serveRoutes(t, { tokens, routes: [mcpRoutes(composeMcp(operatorApi(), '1.2.3'))] });

@@ -24,22 +24,39 @@ export function connect(): void {
     last = message.id || last;
     for (const listener of listeners) listener(message);
   };
-  const open = () => {
-    const url = new URL(`/v1/live${last === undefined ? '' : `?after=${last}`}`, location.href);
+  let hasSocketOpened = false;
+  const urlOf = () => new URL(`/v1/live${last === undefined ? '' : `?after=${last}`}`, location.href);
+  const onOpen = () => {
+    pause = FIRST_PAUSE_MS;
+    isConnected.value = true;
+    // What came between the first questions and now is not told.
+    if (last === undefined) tell({ id: '', type: 'gap' });
+  };
+  const retry = () => {
+    isConnected.value = false;
+    setTimeout(openSocket, pause);
+    pause = Math.min(2 * pause, LONGEST_PAUSE_MS);
+  };
+  // For reverse proxies that pass on no WebSockets. It takes one of the six connections that a browser allows.
+  const openStream = () => {
+    const stream = new EventSource(urlOf());
+    stream.onopen = onOpen;
+    stream.onmessage = ({ data }) => tell(JSON.parse(data));
+    stream.onerror = () => {
+      stream.close();
+      retry();
+    };
+  };
+  const openSocket = () => {
+    const url = urlOf();
     url.protocol = url.protocol.replace('http', 'ws');
     const socket = new WebSocket(url);
     socket.onopen = () => {
-      pause = FIRST_PAUSE_MS;
-      isConnected.value = true;
-      // What came between the first questions and now is not told.
-      if (last === undefined) tell({ id: '', type: 'gap' });
+      hasSocketOpened = true;
+      onOpen();
     };
     socket.onmessage = ({ data }) => tell(JSON.parse(data));
-    socket.onclose = () => {
-      isConnected.value = false;
-      setTimeout(open, pause);
-      pause = Math.min(2 * pause, LONGEST_PAUSE_MS);
-    };
+    socket.onclose = () => (hasSocketOpened ? retry() : openStream());
   };
-  open();
+  openSocket();
 }
