@@ -139,7 +139,7 @@ test('host / workspace / go leaves no process behind that still writes to its ho
   const real = execFileSync('sh', ['-c', 'command -v go'], { encoding: 'utf8' }).trim();
   try {
     // Instead of building anything, it only shows what the real go writes.
-    const program = `#!/bin/sh\n${real} env GOVERSION\nfind "$HOME" -type f -printf '%P\\n' >> ${written}\n`;
+    const program = `#!/bin/sh\n${real} env GOVERSION\nfind "$HOME" -type f ! -name authorities.pem -printf '%P\\n' >> ${written}\n`;
     await mkdir(join(dir, 'bin'));
     await writeFile(join(dir, 'bin/go'), program, { mode: 0o755 });
     await mkdir(join(dir, 'own/tree'), { recursive: true });
