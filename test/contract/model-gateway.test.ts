@@ -6,6 +6,7 @@ import type { Budgets } from '../../roles/models/budget.ts';
 import { choiceOf } from '../fakes/governed.ts';
 import { runEndedRecord, runRequestedRecord } from '../fakes/records.ts';
 import { type BrokenServer, brokenServer } from '../support/broken-server.ts';
+import { beginStream, eventsOf, sendJson, startServer } from '../support/provider-rig.ts';
 import { apiKeyOf, PROVIDER_KEY, runTokenOf, startRunGateway } from '../support/run-gateway.ts';
 import { waitFor } from '../support/wait-for.ts';
 
@@ -180,6 +181,18 @@ describe('the model gateway', () => {
       cut.url,
     );
     await cut.close();
+  });
+
+  it('gateway / chat / a server that refuses to be asked for its usage is asked without, at its own address', async (t) => {
+    const stream = eventsOf('chat').join('');
+    const { url, requests } = await startServer(t, (response, { body }) => {
+      if (body.stream_options) sendJson(response, { message: { detail: [{ loc: ['body', 'stream_options'] }] } }, 422);
+      else beginStream(response).end(stream);
+    });
+    const ask = async () =>
+      assert.equal(await (await open.ask('/chat/completions', { messages, stream: true })).text(), stream);
+    await withGateway(ask, {}, `${url}?api-version=1`);
+    assert.equal(requests.at(-1)?.path, '/v1/chat/completions?api-version=1');
   });
 
   it('gateway / model / a short name is that of the configured model that has it in its own', async () => {

@@ -61,24 +61,30 @@ for (const { id, dialect, settings } of SERVERS) {
   });
 }
 
-const REASONING = { responses: /"encrypted_content":"sealed for/, messages: /"type":"thinking"/ };
+/** What each server expects back, by the beginning of its id. */
+const REASONING = {
+  'OpenAI,': /"encrypted_content":"sealed for/,
+  Anthropic: /"type":"thinking","thinking":"What does it need\?"/,
+  'Gemini 3': /"thought_signature"/,
+  DeepSeek: /"reasoning_content":"First I need/,
+  OpenRouter: /"text":"Let me read the files first."/,
+  Magistral: /"thinking":\[\{"type":"text","text":"Let me see \{ what \} is there."\}\]/,
+};
 for (const { id, dialect, settings } of SERVERS) {
-  const protocol = 'protocol' in settings ? (settings.protocol as keyof typeof REASONING) : undefined;
-  if (protocol === undefined) continue;
+  const [, reasoning] = Object.entries(REASONING).find(([name]) => id.startsWith(name)) ?? [];
+  if (reasoning === undefined) continue;
   test(`model servers / ${id} / what it reasoned is given back, also by another process after a crash`, async () => {
     const server = await startModelServer(dialect, reviewer);
     try {
       const death = { record: 3, when: 'after' } as const;
       const first = await reviewing(modelAt(server, settings, manualRuntime()), { death });
       await waitFor('it to die', () => !first.isAlive());
-      const asked = server.requests.length;
+      const answered = () => server.requests.filter(({ status }) => status === 200);
+      const asked = answered().length;
       const { disk } = await reviewing(modelAt(server, settings, manualRuntime()), { disk: first.kill() });
       assert.equal((await resultIn(disk)).answer.summary, 'Both were read.');
-      assert.deepEqual([asked, server.requests.length], [1, 3], 'no turn was asked again');
-      for (const { body, status } of server.requests.slice(1)) {
-        assert.equal(status, 200);
-        assert.match(JSON.stringify(body), REASONING[protocol]);
-      }
+      assert.deepEqual([asked, answered().length], [1, 3], 'no turn was asked again');
+      for (const { body } of answered().slice(1)) assert.match(JSON.stringify(body), reasoning);
     } finally {
       await server.close();
     }

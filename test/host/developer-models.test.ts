@@ -25,10 +25,8 @@ function behind(model: Model): Mind {
   };
 }
 
-/**
- * OpenAI's chat completions differ from those of Mistral and Ollama only in tool calls, which a developer does not use.
- */
-const BUILDERS = SERVERS.filter(({ id }) => !id.includes('by chat completions'));
+/** The other servers differ from these mostly in tool calls, which a developer does not use. */
+const BUILDERS = SERVERS.filter(({ id }) => /^(OpenAI,|Mistral|Ollama|Anthropic)/.test(id));
 
 // Most of the time is spent on the repository's tests, each in a sandbox. More at a time would only make each one late.
 describe('a developer with each model server', { concurrency: 2 }, () => {

@@ -6,9 +6,11 @@ import { hasCode } from '../../protocols/errors.ts';
 import { AnswerSchema } from '../../protocols/result.ts';
 import { promptTokensAtMost } from '../../roles/models/cost.ts';
 import type { Form, Message } from '../../roles/ports/model.ts';
+import { contextOverflowOf } from '../../roles/ports/model-provider.ts';
 import { choiceOf, governed, spenderOf } from '../fakes/governed.ts';
 import { manualRuntime, settled } from '../fakes/manual-runtime.ts';
 import { type LlamaServer, startLlamaServer } from '../support/llama-server.ts';
+import { failureOf, providerAt } from '../support/provider-rig.ts';
 
 const VERDICT = z.object({
   verdict: z.enum(['approve', 'reject']),
@@ -102,6 +104,21 @@ describe('a model server that decodes for real', () => {
       assert.ok(counted > Buffer.byteLength(text) * 0.9, `${counted} tokens for ${Buffer.byteLength(text)} bytes`);
       assert.ok(counted <= most, `${counted} of ${most}`);
     }
+  });
+
+  it('host / llama-server / the answer is streamed with its usage, and nothing of the request is refused', async (t) => {
+    const fetched = t.mock.method(globalThis, 'fetch');
+    const call = { model: 'tiny', messages: messages('Now.'), form, maxTokens: 2_000, signal: never };
+    const { reading, tokens } = await providerAt(server.url).complete(call);
+    assert.ok(reading.ok && (tokens?.completionTokens ?? 0) > 0);
+    const types = fetched.mock.calls.map(async ({ result }) => (await result)?.headers.get('content-type'));
+    assert.deepEqual(await Promise.all(types), ['text/event-stream']);
+  });
+
+  it('host / llama-server / a prompt that exceeds the context is recognised, with the size of the context', async () => {
+    const call = { model: 'tiny', messages: messages('x '.repeat(10_000)), maxTokens: 100, signal: never };
+    const error = await failureOf(providerAt(server.url).complete(call));
+    assert.deepEqual(contextOverflowOf(error), { contextTokens: 8_192 }, error.message);
   });
 
   it('host / llama-server / an aborted call frees the server for the next one', async () => {

@@ -32,7 +32,7 @@ export const anthropic: Dialect = async ({ path, headers, body }, mind) => {
   const text = 'value' in said ? JSON.stringify(said.value) : '';
   const isCut = THINKING + text.length / 3 > Number(body.max_tokens);
   const calls = 'calls' in said ? said.calls : [];
-  const thinking = { type: 'thinking', thinking: '', signature: signatureOf(body, turns.length) };
+  const thinking = { type: 'thinking', thinking: 'What does it need?', signature: signatureOf(body, turns.length) };
   const used = calls.map(({ name, arguments: given }, at) => {
     return { type: 'tool_use', id: `toolu_${turns.length}_${at}`, name, input: JSON.parse(given) };
   });
@@ -46,6 +46,12 @@ export const anthropic: Dialect = async ({ path, headers, body }, mind) => {
       ...{ cache_creation_input_tokens: 10, output_tokens: THINKING + 10 },
     },
   };
+};
+
+/** https://docs.aws.amazon.com/bedrock/latest/userguide/inference-messages-api.html */
+export const bedrock: Dialect = async (request, mind) => {
+  if (!request.path.startsWith('/anthropic/')) throw refusal(404, 'not_found_error', `No such path: ${request.path}`);
+  return anthropic({ ...request, path: request.path.slice('/anthropic'.length) }, mind);
 };
 
 const BAD = 'invalid_request_error';

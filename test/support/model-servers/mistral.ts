@@ -1,5 +1,6 @@
-import { completeChat } from './chat.ts';
+import { completeChat, withMessage } from './chat.ts';
 import { type Dialect, type Json, listOf, Refusal } from './model-server.ts';
+import { chatDeltas, chatStream, piecesOf } from './streams.ts';
 
 /**
  * https://docs.rs/crate/mistral-rouille/latest/source/docs/ChatCompletionRequest.md, generated from Mistral's own
@@ -13,7 +14,7 @@ const CALL_ID = /^[a-zA-Z0-9]{9}$/;
 
 /**
  * Mistral rejects unknown fields with 422. The error names a location instead of a field, and is not wrapped in
- * `error`.
+ * `error`. Magistral answers with a list of parts; in a stream, only its thinking comes so.
  */
 export const mistral: Dialect = async ({ path, body }, mind) => {
   if (path !== '/v1/chat/completions') throw new Refusal(404, { message: 'no Route matched with those values' });
@@ -22,9 +23,21 @@ export const mistral: Dialect = async ({ path, body }, mind) => {
   const answered = listOf(body.messages).flatMap(({ tool_call_id: id }) => (typeof id === 'string' ? [id] : []));
   if (!answered.every((id) => CALL_ID.test(id)))
     throw refusal('value_error', 'messages', 'Tool call id must have 9 characters');
-  const limit = typeof body.max_tokens === 'number' ? body.max_tokens : undefined;
-  return completeChat({ body, mind, limit, reasoning: 0, idOf: (_, at) => `callNo${String(at).padStart(3, '0')}` });
+  const answer = await completeChat({ body, mind, idOf: (_, at) => `callNo${String(at).padStart(3, '0')}` });
+  const thought = String(body.model).startsWith('magistral') ? 'Let me see { what } is there.' : '';
+  // The usage comes unasked.
+  const withUsage = { stream_options: { include_usage: true } };
+  const thinking = piecesOf(thought).map((text) => ({ content: [thinkingOf(text)] }));
+  if (body.stream === true) return chatStream(answer, withUsage, (message) => [...thinking, ...chatDeltas(message)]);
+  if (thought === '') return answer;
+  return withMessage(answer, (message) => {
+    return { ...message, content: [thinkingOf(thought), { type: 'text', text: message.content }] };
+  });
 };
+
+function thinkingOf(text: string): Json {
+  return { type: 'thinking', thinking: [{ type: 'text', text }] };
+}
 
 function refusal(type: string, name: string, msg: string): Refusal {
   const detail: Json = { type, loc: ['body', name], msg };

@@ -1,4 +1,5 @@
 import { createServer, type IncomingHttpHeaders } from 'node:http';
+import { EventStream, streamOf } from './streams.ts';
 
 /** A request to a model, independent of the protocol. */
 export interface Asked {
@@ -29,14 +30,14 @@ export interface ModelRequest {
   readonly body: Json;
 }
 
-/** Answers like one provider. @throws Refusal */
-export type Dialect = (request: ModelRequest, mind: Mind) => Promise<Json>;
+/** Answers like one provider. A whole answer is streamed in the usual way if the request asks for that. @throws Refusal */
+export type Dialect = (request: ModelRequest, mind: Mind) => Promise<Json | EventStream>;
 
 export class Refusal extends Error {
   readonly status: number;
-  readonly body: Json;
+  readonly body: unknown;
 
-  constructor(status: number, body: Json) {
+  constructor(status: number, body: unknown) {
     super(JSON.stringify(body));
     this.status = status;
     this.body = body;
@@ -57,11 +58,21 @@ const MODELS = {
   data: [{ id: 'gpt-5.6-luna', object: 'model', created: 0, owned_by: 'system', shutdown_date: '2023-12-01' }],
 };
 
+/** https://platform.claude.com/docs/en/api/models/list */
+const ANTHROPIC_MODELS = {
+  data: [
+    { id: 'claude-opus-5-5', type: 'model', lifecycle: 'active', retires_at: null, max_tokens: 128_000 },
+    { id: 'claude-old', type: 'model', lifecycle: 'deprecated', retires_at: '2023-12-02T00:00:00Z', max_tokens: 4_096 },
+  ],
+  has_more: false,
+};
+
 export async function startModelServer(dialect: Dialect, mind: Mind): Promise<ModelServer> {
   const requests: (ModelRequest & { status: number })[] = [];
   const server = createServer(async (request, response) => {
     if (request.method === 'GET') {
-      response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(MODELS));
+      const list = 'anthropic-version' in request.headers ? ANTHROPIC_MODELS : MODELS;
+      response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(list));
       return;
     }
     const chunks: Buffer[] = [];
@@ -69,12 +80,19 @@ export async function startModelServer(dialect: Dialect, mind: Mind): Promise<Mo
     const text = Buffer.concat(chunks).toString();
     const asked = { path: request.url ?? '', headers: request.headers, body: text === '' ? {} : JSON.parse(text) };
     const { status, body } = await dialect(asked, mind).then(
-      (answer) => ({ status: 200, body: answer }),
+      (answer) => {
+        const isWhole = answer instanceof EventStream || asked.body.stream !== true;
+        return { status: 200, body: isWhole ? answer : streamOf(answer, asked.body) };
+      },
       (error: unknown) =>
         error instanceof Refusal ? error : { status: 500, body: { error: { message: String(error) } } },
     );
     requests.push({ ...asked, status });
-    response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+    if (body instanceof EventStream) {
+      response.writeHead(status, { 'content-type': 'text/event-stream' });
+      for (const event of body.events) response.write(event);
+      response.end();
+    } else response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const address = server.address();

@@ -18,6 +18,12 @@ export const openAi: Dialect = async ({ path, headers, body }, mind) => {
   throw refusal(404, null, `Invalid URL (POST ${path})`);
 };
 
+/** A gateway before OpenAI that serves only chat completions. */
+export const chatGateway: Dialect = async (request, mind) => {
+  if (request.path !== '/v1/chat/completions') throw new Refusal(404, { detail: 'Not Found' });
+  return openAi(request, mind);
+};
+
 function refusal(status: number, param: string | null, message: string): Refusal {
   return new Refusal(status, { error: { message, type: 'invalid_request_error', param, code: null } });
 }
@@ -43,8 +49,7 @@ async function chat(body: Json, mind: Mind): Promise<Json> {
   }
   if (effort !== 'none') refuseTemperature(body);
   const reasoning = effort === 'none' ? 0 : REASONING;
-  const idOf = (_: unknown, at: number) => `call_${at}`;
-  return completeChat({ body, mind, limit: Number(limit ?? 128_000), reasoning, idOf });
+  return completeChat({ body, mind, limit: Number(limit ?? 128_000), reasoning });
 }
 
 function refuseTemperature({ temperature }: Json): void {
@@ -78,21 +83,23 @@ async function respond(body: Json, mind: Mind): Promise<Json> {
   }));
   const thought = { type: 'reasoning', id: `rs_${items.length}`, summary: [] };
   const sealed = { ...thought, ...(isSecret && { encrypted_content: sealOf(called[0]?.call_id) }) };
-  const answer = {
-    type: 'message',
-    id: 'msg_1',
-    role: 'assistant',
-    content: [{ type: 'output_text', text, annotations: [] }],
-  };
+  // With a form, the model's remarks on the way have that form too: https://github.com/openai/openai-node/issues/2893
+  const remark = messageOf('commentary', format ? JSON.stringify({ summary: 'I will look first.' }) : 'I will look.');
+  const answer = [remark, messageOf('final_answer', text)];
   return {
     ...{ id: 'resp_1', object: 'response', model: body.model, status: isCut ? 'incomplete' : 'completed' },
     incomplete_details: isCut ? { reason: 'max_output_tokens' } : null,
-    output: isCut ? [sealed] : [sealed, ...(called.length > 0 ? called : [answer])],
+    output: isCut ? [sealed] : [sealed, ...(called.length > 0 ? called : answer)],
     usage: {
       ...{ input_tokens: 100, input_tokens_details: { cached_tokens: 40, cache_write_tokens: 20 } },
       ...{ output_tokens: REASONING + 10, output_tokens_details: { reasoning_tokens: REASONING } },
     },
   };
+}
+
+function messageOf(phase: string, text: string): Json {
+  const content = [{ type: 'output_text', text, annotations: [] }];
+  return { type: 'message', id: `msg_${phase}`, role: 'assistant', phase, content };
 }
 
 const sealOf = (callId: unknown) => `sealed for ${callId}`;

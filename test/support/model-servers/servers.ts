@@ -8,13 +8,17 @@ import { GovernedModel } from '../../../roles/models/governed-model.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { NO_BUDGETS, UsageLog } from '../../fakes/governed.ts';
 import { countingMeter } from '../../fakes/manual-runtime.ts';
-import { anthropic } from './anthropic.ts';
+import { anthropic, bedrock } from './anthropic.ts';
+import { deepSeek } from './deepseek.ts';
+import { gemini } from './gemini.ts';
 import { mistral } from './mistral.ts';
 import type { Dialect, ModelServer } from './model-server.ts';
 import { ollama } from './ollama.ts';
-import { openAi } from './openai.ts';
+import { chatGateway, openAi } from './openai.ts';
+import { openRouter } from './openrouter.ts';
+import { vllm } from './vllm.ts';
 
-/** Each server, with its settings besides the URL. */
+/** Each server, with its settings. A `baseUrl` among them is a path on the server. */
 export const SERVERS: readonly { readonly id: string; readonly dialect: Dialect; readonly settings: object }[] = [
   // At OpenAI's own URL, the protocol follows from the provider.
   { id: 'OpenAI, gpt-6-luna', dialect: openAi, settings: { protocol: 'responses' } },
@@ -28,12 +32,25 @@ export const SERVERS: readonly { readonly id: string; readonly dialect: Dialect;
     dialect: anthropic,
     settings: { provider: 'anthropic', protocol: 'messages', name: 'claude-opus-5-5' },
   },
+  {
+    id: 'Bedrock',
+    dialect: bedrock,
+    settings: { baseUrl: '/anthropic/v1', name: 'anthropic.claude-opus-5-5', maxTokens: 10_000 },
+  },
+  { id: 'a gateway without responses, gpt-5.6-luna', dialect: chatGateway, settings: { name: 'gpt-5.6-luna' } },
+  { id: 'Magistral', dialect: mistral, settings: { name: 'magistral-medium-latest' } },
+  { id: 'vLLM', dialect: vllm, settings: { name: 'Qwen/Qwen3-32B' } },
+  { id: 'Gemini 3', dialect: gemini, settings: { name: 'gemini-3-pro-preview' } },
+  { id: 'Gemini 2.5', dialect: gemini, settings: { name: 'gemini-2.5-pro' } },
+  { id: 'DeepSeek', dialect: deepSeek, settings: { name: 'deepseek-reasoner' } },
+  { id: 'OpenRouter', dialect: openRouter, settings: { name: 'anthropic/claude-opus-5.5' } },
 ];
 
 /** Returns the configured models as a daemon would, with a key. */
 export function modelAt({ url }: ModelServer, settings: object, runtime: Runtime): GovernedModel {
   const apiKey = new Secret('key', 'test');
-  const checked = modelSection.schema.parse({ baseUrl: url, ...settings });
+  const baseUrl = new URL('baseUrl' in settings ? String(settings.baseUrl) : url, url).href;
+  const checked = modelSection.schema.parse({ ...settings, baseUrl });
   const config: Config['model'] = { ...withDefaultModels(checked), providers: [], apiKey };
   const offered = configuredProviders(config);
   const log = new UsageLog();
