@@ -18,7 +18,7 @@ export interface NetworkSettings {
   readonly problems: readonly NetworkProblem[];
 }
 
-export interface CaFile {
+interface CaFile {
   readonly variable: string;
   readonly path: string;
   /** In PEM. */
