@@ -40,6 +40,8 @@ const BudgetSchema = z.strictObject({
   tokens: z.int().min(1_000).max(5_000_000).default(150_000),
   /** Working time. Waits for people, or for the node to restart, do not count. */
   seconds: z.int().min(5).max(3_600).default(300),
+  /** Whether each batch of a large diff has these limits to itself. */
+  perBatch: z.boolean().default(false),
 });
 export type Budget = z.infer<typeof BudgetSchema>;
 

@@ -6,7 +6,7 @@ import { EventIdSchema, PeerIdSchema, SlotIdSchema } from './ids.ts';
 import { ROLES } from './names.ts';
 import { GeneralLoadSchema } from './presence.ts';
 import { CandidateSchema } from './record.ts';
-import { ResultSchema } from './result.ts';
+import { IncompleteSchema, ResultSchema } from './result.ts';
 import { RunLineSchema } from './run-view.ts';
 
 /**
@@ -206,6 +206,8 @@ export const EventLineSchema = z.object({
   /** Absent for texts of other orgs. */
   title: z.string().optional(),
   state: z.string(),
+  /** Set if results are not whole: `not-done` if none of the work was done. */
+  incomplete: IncompleteSchema.shape.state.optional(),
 });
 export type EventLine = z.infer<typeof EventLineSchema>;
 

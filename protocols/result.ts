@@ -43,19 +43,38 @@ export const UsageSchema = z.object({
 });
 export type Usage = z.infer<typeof UsageSchema>;
 
+/** What a result lacks, and why. */
+export const IncompleteSchema = z.object({
+  /** partial: a model read a part of the change · not-done: rules answered in its place, or it saw no line. */
+  state: z.enum(['partial', 'not-done']),
+  /** A key of the table in `incomplete.ts`. */
+  cause: z.string(),
+  /** The error behind it. For operators of the mesh, not for the public. */
+  problem: z.string().optional(),
+  /** Number of files that were not read whole, of how many, and the most relevant of them. */
+  unread: z.object({ files: z.int().nonnegative(), of: z.int().nonnegative(), paths: z.array(z.string()) }).optional(),
+  /** Wall-clock milliseconds by which the review is tried again (W10). Absent: it is given up. */
+  retryAt: z.int().nonnegative().optional(),
+});
+export type Incomplete = z.infer<typeof IncompleteSchema>;
+
 /** What the node that writes on a pull request for all generals must know about a review, besides its answer. */
 const ReviewNoteSchema = z.object({
   /** Name of the general, for people. */
   title: z.string(),
   /** Sha of the reviewed commit. */
   head: z.string(),
+  /** The branch that it was compared with, and the commit of that branch. */
+  base: z.object({ ref: z.string(), sha: z.string() }).optional(),
+  /** Digest of `reviews.paths`, if the repository sets it. */
+  paths: z.string().optional(),
   /** Minimum severity of the findings that are published. */
   least: z.enum(SEVERITIES),
   /** Whether findings may be attached to lines. They may not if a stranger wrote what was read. */
   onLines: z.boolean(),
-  /** Findings that repeat an earlier remark: index in the answer → id of the remark. */
+  /** Index in the answer → id of the finding's remark, earlier or new. Without one, the id follows from its place. */
   repeats: z.record(z.string(), z.string()).optional(),
-  /** Tells people what was not read, in one sentence. */
+  /** Tells people what was not read, in one sentence: all that older nodes know of `incomplete`. */
   unread: z.string().optional(),
   /** The review is about the results of other checks on that commit. Checks that it no longer names have passed. */
   ofChecks: z.literal(true).optional(),
@@ -96,6 +115,10 @@ export const ResultSchema = z.object({
   agent: z.string().optional(),
   /** Why the rules answered instead of a model. */
   degraded: z.string().optional(),
+  /** Absent: the result is complete. */
+  incomplete: IncompleteSchema.optional(),
+  /** Changed files that a review left out as generated, vendored or binary. */
+  skipped: z.array(z.string()).optional(),
   /**
    * Setting of the repository that excludes the change, such as `reviews.drafts`, or `closed` if the pull request was
    * closed. Nothing was reviewed, so a new request is processed again.

@@ -3,6 +3,7 @@ import { ThreadTargetSchema } from '../../protocols/effect-bodies.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects.ts';
 import { keyIn, type Marker, withMarker } from '../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../roles/ports/effects.ts';
+import type { GitHubParameters } from './client.ts';
 import { cutText } from './cut-text.ts';
 import { isSameLogin, type OwnParts } from './own-login.ts';
 import { allPages } from './pages.ts';
@@ -36,12 +37,8 @@ export class CommentEffect implements ConvergingAdapter {
 
   async list(target: EffectTarget, key: EffectKey, signal: AbortSignal): Promise<readonly EffectRef[]> {
     const { since, ...place } = threadOf(target);
-    const login = await this.#parts.self();
     const parameters = { ...place, ...(since !== undefined && { since }) };
-    const pages = { route: LIST, parameters, schema: CommentSchema };
-    const { items } = await allPages(this.#parts.github, pages, signal);
-    const own = items.filter(({ body, user }) => keyIn(body ?? '') === key && isSameLogin(user?.login, login));
-    return own.sort(byId).map(refOf);
+    return (await ownComments(this.#parts, parameters, key, signal)).map(refOf);
   }
 
   async write(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef> {
@@ -66,6 +63,18 @@ export class CommentEffect implements ConvergingAdapter {
     if (now === undefined || decodeReply(CommentSchema, now, GET).body === text) return;
     await github.request(UPDATE, { ...at, body: text }, signal);
   }
+}
+
+/** Returns our own comments with a key, lowest id first. */
+export async function ownComments(
+  { github, self }: OwnParts,
+  parameters: GitHubParameters,
+  key: EffectKey,
+  signal: AbortSignal,
+): Promise<readonly z.infer<typeof CommentSchema>[]> {
+  const login = await self();
+  const { items } = await allPages(github, { route: LIST, parameters, schema: CommentSchema }, signal);
+  return items.filter(({ body, user }) => keyIn(body ?? '') === key && isSameLogin(user?.login, login)).sort(byId);
 }
 
 function threadOf(target: EffectTarget) {

@@ -1,10 +1,13 @@
 import * as z from 'zod';
+import type { EffectKey } from '../../protocols/effects.ts';
 import { remarkIn } from '../../protocols/marker.ts';
 import type { NumberedThing } from '../../roles/ports/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../roles/ports/review-threads.ts';
+import { ownComments } from './comment-effect.ts';
 import { requestGraphql } from './graphql.ts';
 import type { OwnParts } from './own-login.ts';
-import { decodeReply, placeOf } from './reply.ts';
+import { keyOf, ownReviews } from './own-reviews.ts';
+import { decodeReply, issueAt, placeOf, pullAt } from './reply.ts';
 
 const CommentSchema = z.object({
   body: z.string(),
@@ -73,6 +76,18 @@ export class GitHubReviewThreads implements ReviewThreads {
       after = pageInfo.hasNextPage ? (pageInfo.endCursor ?? undefined) : undefined;
     }
     return found.flatMap((thread) => toThread(thread, login));
+  }
+
+  async summary(at: NumberedThing, key: EffectKey, signal: AbortSignal): Promise<string | undefined> {
+    const [comment] = await ownComments(this.#parts, issueAt(at), key, signal);
+    if (comment !== undefined) return comment.body ?? undefined;
+    const reviews = await ownReviews(this.#parts, pullAt(at), signal);
+    return reviews.findLast((each) => keyOf(each) && each.body?.startsWith('### '))?.body ?? undefined;
+  }
+
+  async requestsForChanges(at: NumberedThing, signal: AbortSignal): Promise<readonly string[]> {
+    const reviews = await ownReviews(this.#parts, pullAt(at), signal);
+    return reviews.filter((each) => each.state === 'CHANGES_REQUESTED' && keyOf(each)).map(({ id }) => String(id));
   }
 }
 

@@ -9,6 +9,8 @@ export type Analysis = Pick<
   | 'model'
   | 'agent'
   | 'degraded'
+  | 'incomplete'
+  | 'skipped'
   | 'leftOut'
   | 'notes'
   | 'usage'

@@ -1,12 +1,13 @@
-import { isAway } from '../policy/failure.ts';
+import type { IncompleteCause } from '../../protocols/incomplete.ts';
 import { maskSecrets } from '../policy/redact.ts';
 import type { Listed } from '../ports/forge.ts';
+import { changedFilesOf } from './diff/changed-files.ts';
 import { type Analysis, NO_USAGE } from './engine.ts';
 import type { StepContext } from './loop/step-context.ts';
-import { offlineRules, type RulesReason } from './offline-rules.ts';
+import { NO_MODEL, offlineRules, type RulesReason } from './offline-rules.ts';
 import type { Change, Fact } from './rules/facts/change.ts';
 import { type About, EVERYTHING, factsOf, textsWanted } from './rules/facts/facts.ts';
-import { changedFilesOf } from './tools/read-diff.ts';
+import { unlessRefused } from './unless-refused.ts';
 
 /** Facts that concern each general. An org's own generals look for all of them. */
 const MATTERS: Readonly<Record<string, readonly About[]>> = {
@@ -21,25 +22,33 @@ const MATTERS: Readonly<Record<string, readonly About[]>> = {
 /**
  * Answers by rules instead of a model. People should find it just as useful, so it reports only what is certain, on its
  * line, or nothing.
+ * @param failure absent: no model is configured
  */
-export async function offlineAnswer(
-  step: StepContext,
-  reason: string,
-  how: Partial<Pick<RulesReason, 'isAnswered'>> = {},
-): Promise<Analysis> {
+export async function offlineAnswer(step: StepContext, failure?: RulesReason): Promise<Analysis> {
   const { task, parts } = step;
   const { offline = 'all' } = parts;
+  const { reason = NO_MODEL, cause } = failure ?? {};
+  const isAnswered = cause === 'answer';
   // An answer that people do not see at a pull request disturbs nobody, and a client that waits on a connection has
   // asked for it.
   const isSeen = task.assignment !== undefined && task.event.repository !== '';
-  if (offline === 'all' || !isSeen) return offlineRules(task, reason, how);
-  const findings = offline === 'off' ? [] : (await factsAt(step)).map(masked);
-  const why = how.isAnswered === true ? 'The model’s answer could not be used' : 'No model was used';
-  const what = offline === 'off' ? 'fixed rules are switched off here (effects.offline)' : toldOf(findings);
+  if (offline === 'all' || !isSeen) return { ...offlineRules(task, reason, { isAnswered }), ...notDone(cause) };
+  const facts = offline === 'off' ? [] : await factsAt(step);
+  const findings = facts?.map(masked) ?? [];
+  const why = isAnswered ? 'The model’s answer could not be used' : 'No model was used';
+  const told = facts === undefined ? 'fixed rules could not read the diff' : toldOf(findings);
+  const what = offline === 'off' ? 'fixed rules are switched off here (effects.offline)' : told;
   return {
     answer: { summary: `${why}: ${what}.`, findings, recommendations: [], confidence: 0.5 },
-    ...{ engine: 'offline-rules', degraded: reason, usage: NO_USAGE },
+    engine: 'offline-rules',
+    degraded: reason,
+    usage: NO_USAGE,
+    ...notDone(cause ?? (offline === 'off' ? 'no-model' : facts === undefined ? 'diff' : undefined)),
   };
+}
+
+function notDone(cause: IncompleteCause | undefined): Pick<Analysis, 'incomplete'> {
+  return cause === undefined ? {} : { incomplete: { state: 'not-done', cause } };
 }
 
 function toldOf({ length }: readonly Fact[]): string {
@@ -51,18 +60,15 @@ function masked({ title, detail, ...rest }: Fact): Fact {
   return { ...rest, title: maskSecrets(title), detail: maskSecrets(detail) };
 }
 
-async function factsAt(step: StepContext): Promise<readonly Fact[]> {
+/** Undefined if the forge refuses. */
+async function factsAt(step: StepContext): Promise<readonly Fact[] | undefined> {
   const { task, site } = step;
   const { pullRequest, push } = task.event.data;
   const about = MATTERS[task.general.name] ?? EVERYTHING;
   const isOpen = push !== undefined || (site.isPullRequest && pullRequest?.state !== 'closed');
   if (site.forge === undefined || about.length === 0 || !isOpen) return [];
-  try {
-    return factsOf(await changeAt(step, site.forge), about);
-  } catch (error) {
-    if (site.signal.aborted || isAway(error)) throw error;
-    return [];
-  }
+  const change = await unlessRefused(changeAt(step, site.forge), site.signal);
+  return change && factsOf(change, about);
 }
 
 async function changeAt(

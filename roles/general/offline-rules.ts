@@ -1,6 +1,7 @@
 import { hasCode, MeshError } from '../../protocols/errors.ts';
+import type { IncompleteCause } from '../../protocols/incomplete.ts';
 import { isAway } from '../policy/failure.ts';
-import { isOfModel } from '../ports/model.ts';
+import { isContextOverflow, isOfModel } from '../ports/model.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Analysis, NO_USAGE } from './engine.ts';
 import { profileOf } from './profiles/profiles.ts';
@@ -27,11 +28,11 @@ export function offlineRules(
   };
 }
 
-/** Why rules answer instead of the model. */
+/** Why rules answer in place of a configured model. */
 export interface RulesReason {
+  /** For operators. */
   readonly reason: string;
-  /** The model answered, but in a form that could not be used. */
-  readonly isAnswered: boolean;
+  readonly cause: IncompleteCause;
 }
 
 /**
@@ -45,5 +46,12 @@ export function reasonForRules(error: unknown, context: TaskContext, { log }: Pi
   if (!isOfModel(error) || (assignment !== undefined && isAway(error))) throw error;
   const { code, message } = error;
   log.warn({ general: general.name, eventId: event.id, code, problem: message }, 'model failed');
-  return { reason: message, isAnswered: hasCode(error, 'model-nonsense') || hasCode(error, 'model-cut') };
+  return { reason: message, cause: causeOf(error) };
+}
+
+function causeOf(error: MeshError): IncompleteCause {
+  if (hasCode(error, 'model-nonsense') || hasCode(error, 'model-cut')) return 'answer';
+  if (hasCode(error, 'budget-exceeded')) return 'budget';
+  const isTooLarge = hasCode(error, 'session-over-budget') || hasCode(error, 'budget-too-small');
+  return isTooLarge || isContextOverflow(error) ? 'size' : 'model';
 }

@@ -22,6 +22,10 @@ export interface PromptOptions {
   readonly manifest?: Manifest | undefined;
   /** Tools that the general may call. */
   readonly tools?: readonly ToolName[];
+  /** Whether the diff follows the user prompt. */
+  readonly hasDiff?: boolean;
+  /** Most characters of the event, for a model with a small context. */
+  readonly eventChars?: number;
   /** Default: masks what looks like a secret. Models are outside the mesh too. */
   readonly redact?: Redact | undefined;
 }
@@ -65,12 +69,9 @@ function templateOf(general: string, part: string, templates: Templates): string
 }
 
 /** Returns the variables of a general's templates. */
-export function promptContext(
-  general: OfferedGeneral,
-  event: MeshEvent,
-  { self, manifest, tools = [], redact = maskSecrets }: Omit<PromptOptions, 'templates'>,
-) {
-  const { payload, cut, hidden } = payloadOf(event, redact);
+export function promptContext(general: OfferedGeneral, event: MeshEvent, options: Omit<PromptOptions, 'templates'>) {
+  const { self, manifest, tools = [], redact = maskSecrets, hasDiff = false, eventChars = PAYLOAD_CHARS } = options;
+  const { payload, cut, hidden } = payloadOf(event, redact, Math.min(eventChars, PAYLOAD_CHARS));
   return {
     general: {
       name: general.name,
@@ -89,6 +90,7 @@ export function promptContext(
     },
     about: aboutsOf(event),
     tools: tools.join(', '),
+    diff: hasDiff,
     labels: manifest?.output === 'label' ? manifest.labels.join(', ') : '',
     lines: manifest !== undefined && showsLines(manifest, event),
     data: manifest?.data === undefined ? '' : JSON.stringify(manifest.data),
@@ -118,7 +120,11 @@ const FITS = [
 ] as const;
 
 /** Removes invisible text before anything is cut. `hidden` counts how much that was. */
-function payloadOf(event: MeshEvent, redact: Redact): { payload: string; cut: boolean; hidden: string } {
+function payloadOf(
+  event: MeshEvent,
+  redact: Redact,
+  maxChars: number,
+): { payload: string; cut: boolean; hidden: string } {
   const { type, subject, repository, actor, time, source, data } = event;
   const { value, removed } = cleanJson({ type, subject, repository, actor, time, source, data });
   const facts = redactJson(value, redact) as object;
@@ -126,7 +132,7 @@ function payloadOf(event: MeshEvent, redact: Redact): { payload: string; cut: bo
   for (const [index, limits] of FITS.entries()) {
     const shown = index === 0 ? facts : { ...facts, shortened: limits };
     const payload = JSON.stringify(shown, (_key, value: unknown) => shorten(value, limits), 1);
-    if (payload.length <= PAYLOAD_CHARS || index === FITS.length - 1) return { payload, cut: index > 0, hidden };
+    if (payload.length <= maxChars || index === FITS.length - 1) return { payload, cut: index > 0, hidden };
   }
   return { payload: '{}', cut: true, hidden };
 }

@@ -1,10 +1,10 @@
-import { MeshError } from '../../protocols/errors.ts';
+import { MeshError, messageOf } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import { MAX_HOPS } from '../../protocols/marker.ts';
 import { allowedOutput } from '../policy/allowed-tools.ts';
 import { isOwnWork } from '../replica/developed.ts';
-import type { Analysis } from './engine.ts';
-import { approvedOf } from './loop/person.ts';
+import { type Analysis, noted } from './engine.ts';
+import { approvedOf, isAsked } from './loop/person.ts';
 import type { StepContext } from './loop/step-context.ts';
 import { isWorthSaying, type Output, type Planned, signatureOf } from './outputs/output.ts';
 import { OUTPUTS, OWN_AT_PULLS } from './outputs/outputs.ts';
@@ -37,13 +37,25 @@ export async function planOf(
   return servedOf(await OUTPUTS[output](await newIn(analysis, step), step, analysis), step);
 }
 
+/** Sets the general's check in progress while its review waits for the model. The task itself fails for the model. */
+export async function announceOwed(reviewing: Reviewing | undefined, step: StepContext): Promise<void> {
+  if (reviewing === undefined || step.manifest.output !== 'check-run') return;
+  const { runtime } = step.parts;
+  const incomplete = { state: 'not-done', cause: 'model', retryAt: Math.round(runtime.wall()) } as const;
+  const plan = await planOf({ ...noted('The review waits for the model.'), incomplete }, step, reviewing);
+  const checks = plan.filter((each) => !isAsked(each, step)).map((each) => ({ ...each, name: 'owed' }));
+  await perform(checks, step).catch((error: unknown) => {
+    runtime.log.warn({ eventId: step.task.event.id, problem: messageOf(error) }, 'cannot set a check in progress');
+  });
+}
+
 /** Plans the approval that the manifest requires for an answer which another node writes. */
 export function toldPlan(analysis: Analysis, step: StepContext, reviewing?: object): readonly Planned[] {
   const { task, manifest, site } = step;
   const { approval, output } = manifest;
   const kind = output === 'review' && approval.includes('review') ? 'review' : 'comment';
-  const isAsked = approval.includes(kind) && isWorthSaying(analysis, leastOf(step));
-  if (reviewing === undefined || !isAsked || site.number === undefined) return [];
+  const needsApproval = approval.includes(kind) && isWorthSaying(analysis, leastOf(step));
+  if (reviewing === undefined || !needsApproval || site.number === undefined) return [];
   const target = { repository: site.repository, number: site.number };
   const body = commentOf(analysis, signatureOf(step));
   return [{ name: TOLD, kind, target, body, hops: task.event.hops + 1, isTold: true }];

@@ -1,9 +1,9 @@
 import type { Answer, Finding } from '../../protocols/result.ts';
-import type { Redact } from '../policy/redact.ts';
+import { maskSecrets, type Redact } from '../policy/redact.ts';
 import type { Analysis } from './engine.ts';
-import { code, oneLine, plain } from './outgoing.ts';
+import { code, indented, oneLine, plain } from './outgoing.ts';
 import { titleOf } from './prompt.ts';
-import { type DiffRead, unreadNote } from './tools/diff-read.ts';
+import { lackText } from './voice/gaps.ts';
 
 export interface Signature {
   readonly general: string;
@@ -12,8 +12,6 @@ export interface Signature {
   readonly title?: string | undefined;
   /** Default: masks what looks like a secret. */
   readonly redact?: Redact | undefined;
-  /** How much of the change the model read. */
-  readonly diffRead?: DiffRead | undefined;
 }
 
 /** Writes an answer as Markdown. A model's text is data (T7). */
@@ -25,23 +23,28 @@ export function headOf({ general, title = titleOf(general), redact }: Signature)
   return `### ${oneLine(title, redact)}`;
 }
 
-export function bodyOf({ summary, findings, recommendations }: Omit<Answer, 'confidence'>, redact?: Redact): string {
+export function bodyOf(answer: Omit<Answer, 'confidence'>, redact?: Redact): string {
+  const { summary, findings, recommendations, omitted } = answer;
   return joined([
     plain(summary, redact),
     findings.map((finding) => findingLine(finding, redact)).join('\n'),
+    omitted === undefined ? '' : `Less severe findings that were left out: ${omitted}.`,
     recommendations.map((text) => `- [ ] ${oneLine(text, redact)}`).join('\n'),
   ]);
 }
 
-const BY_RULES = '<sub>By fixed rules, without a model.</sub>';
+export const BY_RULES = '<sub>By fixed rules, without a model.</sub>';
 
 /**
  * Says if rules answered instead of a model, and if only a part of the change was read. `mindmesh explain` shows which
  * model answered, on which node and at what cost.
  */
-export function footerOf({ engine }: Pick<Analysis, 'engine'>, { diffRead }: Pick<Signature, 'diffRead'>): string {
+export function footerOf(
+  { engine, incomplete }: Pick<Analysis, 'engine' | 'incomplete'>,
+  { redact = maskSecrets }: Pick<Signature, 'redact'>,
+): string {
   if (engine !== 'model') return BY_RULES;
-  return (diffRead && unreadNote(diffRead)) ?? '';
+  return incomplete === undefined ? '' : lackText(incomplete, redact);
 }
 
 export function joined(parts: readonly string[]): string {
@@ -51,5 +54,11 @@ export function joined(parts: readonly string[]): string {
 function findingLine({ severity, title, detail, where, line }: Finding, redact?: Redact): string {
   const place = where === undefined || where === '' ? '' : line === undefined ? where : `${where}:${line}`;
   const told = place === '' ? '' : ` (${code(place, redact)})`;
-  return `- **${severity}** ${oneLine(title, redact)}${told}: ${oneLine(detail, redact)}`;
+  const head = `- **${severity}** ${oneLine(title, redact)}${told}`;
+  return hasCodeBlock(detail) ? `${head}\n${indented(detail, redact)}` : `${head}: ${oneLine(detail, redact)}`;
+}
+
+/** A detail with a code block keeps its lines, below its item. */
+export function hasCodeBlock(detail: string): boolean {
+  return /^\s*(```|~~~)/m.test(detail);
 }

@@ -1,6 +1,7 @@
 import { generalKind } from '../../protocols/generals.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { REPOSITORY_SETTINGS_FILE } from '../../protocols/repository-settings.ts';
+import type { Redact } from '../policy/redact.ts';
 import { mayAskReview, reviewCommandIn, reviewIn } from '../policy/review.ts';
 import { permissionAnswer } from '../replica/permissions.ts';
 import { newestHead } from '../replica/project-reviews.ts';
@@ -15,6 +16,10 @@ import { type StepContext, stepContext } from './loop/step-context.ts';
 import { code, oneLine } from './outgoing.ts';
 import { perform, servedOf } from './publish.ts';
 import { numberedThing } from './tools/site.ts';
+import { incompleteText, reviewsAt } from './voice/gaps.ts';
+import { recordedOf } from './voice/recorded.ts';
+import type { Review } from './voice/remarks.ts';
+import { reviewTasksOf } from './voice/said-about.ts';
 import type { Next, TaskContext, Workflow } from './workflow.ts';
 import { type AgentHandler, handlerOf } from './workflow-runner.ts';
 
@@ -48,6 +53,7 @@ async function tell(step: StepContext): Promise<Next<null>> {
 /** What one general did about a head, or what the review waits for. */
 interface ReviewState {
   readonly general: string;
+  /** Markdown. */
   readonly says: string;
 }
 
@@ -60,12 +66,10 @@ interface ReviewStates {
   readonly states: readonly ReviewState[];
 }
 
-function whyText({ head, isClosed, isAsked, states }: ReviewStates, redact?: StepContext['site']['redact']): string {
+function whyText({ head, isClosed, isAsked, states }: ReviewStates, redact?: Redact): string {
   const commit = head === undefined ? 'this pull request' : code(head.slice(0, 7), redact);
   if (states.length > 0) {
-    const lines = states.map(
-      ({ general, says }) => `- ${generalKind(general)?.title ?? general}: ${oneLine(says, redact)}`,
-    );
+    const lines = states.map(({ general, says }) => `- ${generalKind(general)?.title ?? general}: ${says}`);
     return [`**Reviews of ${commit}**`, lines.join('\n')].join('\n\n');
   }
   if (isClosed) return `No general reviews ${commit}: the pull request is closed.`;
@@ -82,7 +86,19 @@ async function reviewsOf(step: StepContext): Promise<ReviewStates> {
   const asks = Object.entries(getRow(parts.tables, 'reviews', subject) ?? {}).sort((a, b) => b[1].number - a[1].number);
   const stories = await Promise.all(asks.map(([id]) => loadStory(id as EventId, parts)));
   const generals = [...new Set(asks.flatMap(([, ask]) => ask.generals))].sort();
-  const states = generals.map((general) => ({ general, says: saysOf(general, head, stories, step) }));
+  const recorded = await recordedOf(subject, parts);
+  const reviews = head === undefined ? [] : reviewsAt(head, recorded.reviews);
+  const states = generals.map((general) => {
+    const review = reviews.find((each) => each.general === general);
+    const isWorking = recorded.open.flatMap(reviewTasksOf).some((task) => task.general === general && !isEnded(task));
+    // A review that is under way says more than the one that it follows.
+    const isCurrent = review !== undefined && (review.incomplete === undefined || !isWorking);
+    const all = [...recorded.open, ...stories];
+    return {
+      general,
+      says: isCurrent ? reviewSays(review, site.redact) : oneLine(saysOf(general, head, all, step), site.redact),
+    };
+  });
   const isAsked = asks.length > 0 || (await hasAsked(step));
   return { head, isClosed: pull?.state === 'closed', isAsked, states };
 }
@@ -93,6 +109,13 @@ async function hasAsked({ task, parts }: StepContext): Promise<boolean> {
     if (event !== undefined && reviewIn(event) !== undefined) return true;
   }
   return false;
+}
+
+function reviewSays({ incomplete, degraded }: Review, redact: Redact): string {
+  if (incomplete !== undefined) return incompleteText(incomplete, redact).replace(/^./, (first) => first.toLowerCase());
+  return degraded === undefined
+    ? 'it has reviewed this commit.'
+    : 'fixed rules have checked this commit, without a model.';
 }
 
 /** @param stories events that asked for a review, newest first */
@@ -119,7 +142,7 @@ function saysOf(general: string, head: string | undefined, stories: readonly Sto
 
 /** Older nodes do not record the head that they reviewed: it was the event's. */
 function isDoneFor(head: string | undefined, { done }: Task, { event, distribution }: Story): boolean {
-  if (done === undefined || done.result.leftOut !== undefined) return false;
+  if (done === undefined || done.result.leftOut !== undefined || done.result.incomplete !== undefined) return false;
   const asked = event?.data.pullRequest?.head.sha ?? distribution?.review?.head;
   return head === undefined || (done.result.review?.head ?? asked) === head;
 }

@@ -1,3 +1,4 @@
+import { incompleteStateOf } from '../../protocols/incomplete.ts';
 import type { EventLine } from '../../protocols/operator.ts';
 import { titleOf } from '../policy/title-of.ts';
 import type { Row } from '../replica/rows.ts';
@@ -35,7 +36,7 @@ function stateOfEvent({ settled, distribution, tasks }: Story): EventState {
 /** Returns one line of the list of events. */
 export function eventLine(row: Row<'events'>, story: Story): EventLine {
   const { eventId, at, kind, type, subject, repository, actor } = row;
-  return { eventId, at, kind, type, subject, repository, actor, ...titleIn(story), state: stateOfEvent(story) };
+  return { eventId, at, kind, type, subject, repository, actor, ...titleIn(story), ...progressOf(story) };
 }
 
 /** Returns the same from a story alone; undefined until the event itself arrives. */
@@ -44,7 +45,12 @@ export function eventLineOfStory(story: Story): EventLine | undefined {
   if (event === undefined) return undefined;
   const { kind, type, subject, repository, actor } = event;
   const about = { eventId, at: receivedAt ?? 0, kind, type, subject, repository, actor };
-  return { ...about, ...titleIn(story), state: stateOfEvent(story) };
+  return { ...about, ...titleIn(story), ...progressOf(story) };
+}
+
+function progressOf(story: Story): Pick<EventLine, 'state' | 'incomplete'> {
+  const incomplete = incompleteStateOf(story.tasks.flatMap(({ done }) => done?.result ?? []));
+  return { state: stateOfEvent(story), ...(incomplete && { incomplete }) };
 }
 
 function titleIn({ event }: Story): Pick<EventLine, 'title'> {

@@ -24,6 +24,7 @@ import { EventFlow } from './event-flow.ts';
 import { EventWorker } from './event-worker.ts';
 import type { OfferNote } from './offers-log.ts';
 import { OpenEvents } from './open-events.ts';
+import { OwedReviews } from './owed-reviews.ts';
 import { ownerOf } from './ownership.ts';
 import { People, type PeopleOptions } from './people.ts';
 import { type IsShared, Planner } from './planner.ts';
@@ -96,6 +97,7 @@ export class Orchestrator {
   readonly #flow: EventFlow;
   readonly #waits: DecisionWaits;
   readonly #endedEarly: EndedEarly;
+  readonly #owedReviews: OwedReviews;
 
   /** Subscribes to journal and roster at once, but acts only after `start`. */
   constructor(options: OrchestratorOptions, parts: OrchestratorParts) {
@@ -153,6 +155,7 @@ export class Orchestrator {
     this.#waits = new DecisionWaits(runtime);
     const isOwner = (subject: string) => this.ownerOf(subject) === self.peer;
     this.#endedEarly = new EndedEarly({ graceMs }, { journal, tables, runtime, isOwner });
+    this.#owedReviews = new OwedReviews({ journal, tables, runtime, isOwner });
     journal.beforeCommit?.((entries) => this.#flow.ahead(entries));
     journal.onCommit((entries) => this.#onCommit(entries));
     roster.onChange(() => this.#refresh());
@@ -163,13 +166,14 @@ export class Orchestrator {
     await this.#clusterView.start();
     this.#flow.start();
     this.#endedEarly.start();
+    await this.#owedReviews.start();
   }
 
   /** Resolves once all writes have finished. Open events stay open; their next owner resumes them. */
   async stop(): Promise<void> {
     this.#scheduler.stop();
     this.#endedEarly.stop();
-    await this.#flow.stop();
+    await Promise.all([this.#flow.stop(), this.#owedReviews.stop()]);
   }
 
   /** Handles a note that an executor sent on the dispatch stream. */
@@ -260,6 +264,7 @@ export class Orchestrator {
     let isStatusNew = false;
     this.#suspect(entries);
     const ended = this.#flow.takeEnds(settledBy(entries));
+    for (const entry of entries) this.#owedReviews.note(entry);
     for (const { position, decoded } of entries) {
       if (!decoded.ok) continue;
       const { record } = decoded;

@@ -15,10 +15,15 @@ const MADE: readonly (readonly [MadeBy, RegExp])[] = [
     'lock file',
     /(^|\/)(package-lock\.json|npm-shrinkwrap\.json|(yarn|poetry|uv|Cargo|Gemfile|composer|flake)\.lock|pnpm-lock\.yaml|bun\.lockb?|go\.sum|gradle\.lockfile)$/,
   ],
-  ['vendored', /(^|\/)(vendor|node_modules|third_party)\//],
+  // Below a folder of sources, `vendor` and `dist` are names like any other.
+  [
+    'vendored',
+    /(^|\/)node_modules\/|^(?!(.*\/)?(src|app|lib|internal|pkg)\/(.*\/)?vendor\/)(.*\/)?(vendor|third_party)\//,
+  ],
+  ['generated', /^(?!(.*\/)?(src|app|lib)\/(.*\/)?dist\/)(.*\/)?dist\/.*\.([cm]?js|css|html|d\.[cm]?ts)$/],
   [
     'generated',
-    /(^|\/)(dist|generated|__generated__|__snapshots__)\/|\.(min\.(js|css)|map|snap|pb\.go)$|_pb2?\.(js|ts|py)$/,
+    /(^|\/)(generated|__generated__|__snapshots__)\/|\.(min\.(js|css)|map|snap|pb\.go)$|_pb2?\.(js|ts|py)$/,
   ],
 ];
 

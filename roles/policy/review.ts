@@ -88,3 +88,19 @@ export function mayAskReview(event: MeshEvent, options: ApproverOptions = {}, pe
   const isAuthor = (pullRequest?.author ?? issue?.author) === event.actor;
   return isAuthor && mayApprove(event, comment, { ...options, by: ['owner', 'member', 'collaborator'] }, permission);
 }
+
+/** The mesh's own request for a review that is still owed (W10). */
+export interface ReviewRetry {
+  readonly head: string;
+  /** From 1. */
+  readonly number: number;
+}
+
+export function retryIn({
+  causationid,
+  data: { facts },
+}: Pick<MeshEvent, 'causationid' | 'data'>): ReviewRetry | undefined {
+  const { retryOfHead: head, retry: number } = facts ?? {};
+  const isRetry = causationid !== undefined && typeof head === 'string' && typeof number === 'number';
+  return isRetry ? { head, number } : undefined;
+}

@@ -84,6 +84,7 @@ export const METRICS = {
   mindmesh_session_transitions_total: counter('Sessions that entered a state, as recorded by this node.', 'state'),
   mindmesh_run_transitions_total: counter('Runs that entered a phase, as recorded by this node.', 'phase'),
   mindmesh_executions_total: counter('Executions of generals on this node, by outcome.', 'general', 'outcome'),
+  mindmesh_incomplete_results_total: counter('Results on this node that are partial or not done.', 'general', 'state'),
   mindmesh_execution_duration_seconds: histogram(
     'Duration of one execution of a general on this node.',
     undefined,

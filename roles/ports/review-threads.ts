@@ -1,3 +1,4 @@
+import type { EffectKey } from '../../protocols/effects.ts';
 import type { NumberedThing } from './forge.ts';
 
 /** A thread on lines of a pull request that began with a remark of the mesh. */
@@ -16,8 +17,15 @@ export interface ReviewThread {
   readonly text: string;
 }
 
-/** Access to the threads that follow remarks on lines. Resolving one is an effect. */
+/** Reads back what our own account wrote at a pull request. Resolving a thread is an effect. */
 export interface ReviewThreads {
   /** Returns the threads that our own account started, oldest first. @throws MeshError `github-*` */
   ours(at: NumberedThing, signal: AbortSignal): Promise<readonly ReviewThread[]>;
+  /**
+   * Returns the text of our comment with this key; without one, that of our last review that is a summary.
+   * @throws MeshError `github-*`
+   */
+  summary(at: NumberedThing, key: EffectKey, signal: AbortSignal): Promise<string | undefined>;
+  /** Returns the ids of our reviews that request changes. @throws MeshError `github-*` */
+  requestsForChanges(at: NumberedThing, signal: AbortSignal): Promise<readonly string[]>;
 }

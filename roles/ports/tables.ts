@@ -94,6 +94,8 @@ export const PROJECTION_TABLES = {
   reviews: 'reviews',
   /** Subject of a pull request → its head according to the newest events. */
   pullHeads: 'pull_heads',
+  /** (event id, slot) → its review, if that was not whole and is to be tried again (W10). */
+  owedReviews: 'owed_reviews',
   /** (event id, slot) → what people told the session. */
   sessionOrders: 'session_orders',
   /**
@@ -139,6 +141,7 @@ export const TASK_TABLES: readonly TableName[] = [
   'sessionEnds',
   'approvals_asked',
   'session_orders',
+  'owed_reviews',
 ];
 
 export const KEY_SEPARATOR = '\u0000';

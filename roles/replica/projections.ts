@@ -4,6 +4,7 @@ import { EFFECTS } from './project-effects.ts';
 import { DEAD_LETTERS, PROGRESS } from './project-ends.ts';
 import { EVENTS, UNREADABLE } from './project-events.ts';
 import { CARDS, GENERALS } from './project-nodes.ts';
+import { OWED_REVIEWS } from './project-owed-reviews.ts';
 import { APPROVALS, SESSION_ORDERS } from './project-people.ts';
 import { REPOSITORIES } from './project-repositories.ts';
 import { REVIEWS } from './project-reviews.ts';
@@ -30,6 +31,7 @@ export const PROJECTIONS: readonly Projection[] = [
   APPROVALS,
   DEVELOPMENTS,
   REVIEWS,
+  OWED_REVIEWS,
   SESSION_ORDERS,
   USAGE,
   GENERALS,

@@ -217,6 +217,17 @@ export const ROWS = {
       z.object({ base: z.string(), head: z.string(), before: z.string().optional(), eventId: EventIdSchema }),
     ),
   }),
+  owed_reviews: z.object({
+    ...position,
+    at,
+    eventId: EventIdSchema,
+    slot: SlotIdSchema,
+    general: z.string(),
+    cluster: z.string(),
+    head: z.string(),
+    cause: z.string(),
+    retryAt: at,
+  }),
   session_orders: z.object({
     /** The latest order other than `steer`. */
     newest: z.object({ ...position, at, order: z.enum(SESSION_ORDERS), by: z.string() }).optional(),

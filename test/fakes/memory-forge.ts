@@ -71,7 +71,7 @@ export class MemoryForge implements Forge {
     };
   }
 
-  async changedFiles(): Promise<Listed<ChangedFile>> {
+  async changedFiles(_at?: object): Promise<Listed<ChangedFile>> {
     this.asked.push('changedFiles');
     return all(this.#content.changed ?? []);
   }

@@ -12,7 +12,9 @@ export const FAULT: Finding = {
   ...{ where: 'src/login.ts', line: 2 },
 };
 
-export interface ReviewFields extends Partial<Pick<Answer, 'settled' | 'confidence'>> {
+export interface ReviewFields
+  extends Partial<Pick<Answer, 'settled' | 'confidence'>>,
+    Pick<Result, 'incomplete' | 'degraded'> {
   readonly head?: string;
   readonly note?: Partial<ReviewNote>;
   readonly engine?: Result['engine'];
@@ -20,7 +22,7 @@ export interface ReviewFields extends Partial<Pick<Answer, 'settled' | 'confiden
 
 /** Returns a general's review of a commit; `code-review` stands for `code-review-general`. */
 export function reviewOf(name: string, findings: readonly Finding[], fields: ReviewFields = {}): Review {
-  const { head = HEADS[0], note, engine = 'model', settled, confidence = 0.9 } = fields;
+  const { head = HEADS[0], note, engine = 'model', settled, confidence = 0.9, incomplete, degraded } = fields;
   const general = `${name}-general`;
   return {
     ...{ eventId: eventId(HEADS.indexOf(head) + 1), slot: slotOf(general), general, engine },
@@ -28,6 +30,8 @@ export function reviewOf(name: string, findings: readonly Finding[], fields: Rev
       ...{ summary: 'It was read.', findings: [...findings], recommendations: [], confidence },
       ...(settled && { settled }),
     },
+    ...(incomplete && { incomplete }),
+    ...(degraded !== undefined && { degraded }),
     note: { title: name, head, least: 'low', onLines: true, ...note },
   };
 }

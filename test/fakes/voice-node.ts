@@ -5,7 +5,7 @@ import { Voice } from '../../roles/general/voice/voice.ts';
 import { maskSecrets } from '../../roles/policy/redact.ts';
 import type { EffectAdapters, EffectKind } from '../../roles/ports/effects.ts';
 import type { ForgePullRequest } from '../../roles/ports/forge.ts';
-import type { ReviewThread } from '../../roles/ports/review-threads.ts';
+import type { ReviewThread, ReviewThreads } from '../../roles/ports/review-threads.ts';
 import { peerNamed } from './cards.ts';
 import { type Door, OutsideWorld } from './effect-world.ts';
 import { pullRequestEvent } from './events.ts';
@@ -26,6 +26,14 @@ export class PullWorld {
     head: { ref: 'work', sha: HEADS[0], repository: 'acme/app' },
   };
   readonly threads: ReviewThread[] = [];
+  readonly published: ReviewThreads = {
+    ours: async () => this.threads,
+    summary: async () => this.texts('comment')[0],
+    requestsForChanges: async () =>
+      this.written.review.items
+        .filter(({ body }) => Object(body).verdict === 'request-changes')
+        .map(({ id }) => `${id}`),
+  };
   readonly forge = new MemoryForge({
     pullRequest: this.pull,
     changed: [
@@ -79,7 +87,7 @@ export async function voiceNode(name: string, options: VoiceNodeOptions) {
     { self: node.peer, verdicts: kinds.includes('dismissal') },
     {
       ...{ ...parts, service, forge: world.forge, redact: maskSecrets, roster: { members } },
-      threads: { ours: async () => world.threads },
+      threads: world.published,
     },
   );
   return { ...node, runtime, voice, live };
@@ -115,10 +123,10 @@ export async function says(
   { findings = [FAULT], ...fields }: Said = {},
   isLast = false,
 ): Promise<void> {
-  const { general, slot, engine, answer, note: review } = reviewOf(name, findings, fields);
+  const { general, slot, engine, answer, note: review, incomplete, degraded } = reviewOf(name, findings, fields);
   const { result, ...done } = doneRecord(number, { slot });
   const usage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
-  const said = { ...result, general, engine, answer, usage, review };
+  const said = { ...result, general, engine, answer, usage, review, incomplete, degraded };
   await replica.append({ ...done, result: said });
   if (isLast) await replica.append(settledRecord(number));
 }

@@ -1,3 +1,4 @@
+import { shownState } from '../../../protocols/incomplete.ts';
 import type { EventLine } from '../../../protocols/operator.ts';
 import { clean } from '../output/clean.ts';
 import type { Paint } from '../output/paint.ts';
@@ -12,7 +13,7 @@ const COLUMNS: readonly Column<EventLine>[] = [
   { head: 'TYPE', wide: true, cell: ({ type }) => type },
   { head: 'SUBJECT', flexible: true, cell: ({ subject }) => subject },
   { head: 'ACTOR', flexible: true, cell: ({ actor }) => actor },
-  { head: 'STATE', cell: ({ state }) => state, paint: ({ state }, paint) => paintState(state, paint) },
+  { head: 'STATE', cell: stateOf, paint: (line, paint) => paintState(stateOf(line), paint) },
   { head: 'EVENT', id: true, cell: ({ eventId }) => eventId },
 ];
 
@@ -22,7 +23,9 @@ export const eventsRendering: Rendering<readonly EventLine[]> = {
 };
 
 /** Renders a new or changed event, with a time instead of an age because the line stays on the screen. */
-export function tailLine({ at, kind, state, subject, actor, eventId }: EventLine, { paint, wide }: Display): string {
+export function tailLine(line: EventLine, { paint, wide }: Display): string {
+  const { at, kind, subject, actor, eventId } = line;
+  const state = stateOf(line);
   const time = new Date(at).toISOString();
   const parts = [
     paint.dim(wide ? time : time.slice(11, 19)),
@@ -35,7 +38,11 @@ export function tailLine({ at, kind, state, subject, actor, eventId }: EventLine
   return `${parts.join('  ')}\n`;
 }
 
+function stateOf({ state, incomplete }: EventLine): string {
+  return shownState(state, incomplete);
+}
+
 function paintState(state: string, paint: Paint): (text: string) => string {
   if (state === 'done') return paint.green;
-  return state === 'dead' || state === 'partly' ? paint.red : paint.yellow;
+  return state === 'dead' || state === 'partly' || state === 'not done' ? paint.red : paint.yellow;
 }

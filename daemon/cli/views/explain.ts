@@ -1,3 +1,4 @@
+import { incompleteStateOf, shownState } from '../../../protocols/incomplete.ts';
 import type { ExplainView, TaskView } from '../../../protocols/operator.ts';
 import type { ExplainedView } from '../explain-text.ts';
 import { clean } from '../output/clean.ts';
@@ -102,14 +103,15 @@ function optional(label: string, value: string | undefined): [string, string][] 
 }
 
 function outcomePart({ settled, tasks, waiting, receivedAt, names = {} }: ExplainView, { paint }: Display): string {
-  const done = tasks.filter(({ state }) => state === 'done').length;
+  const done = tasks.filter(({ state, result }) => state === 'done' && result?.incomplete === undefined).length;
   const count = `${done} of ${plural(tasks.length, 'task')} done`;
   if (settled === undefined) {
     const rest = waiting.length === 0 ? '' : `, waiting for ${plural(waiting.length, 'general')}`;
     return `${paint.yellow('open')}: ${count}${rest}${underWay(tasks)}.\n`;
   }
   const what = tasks.length === 0 ? 'nothing to do' : count;
-  const word = settled.outcome === 'done' ? paint.green(settled.outcome) : paint.red(clean(settled.outcome));
+  const state = shownState(settled.outcome, incompleteStateOf(tasks.flatMap(({ result }) => result ?? [])));
+  const word = state === 'done' ? paint.green(state) : paint.red(clean(state));
   const by = settled.by === undefined ? '' : ` by ${nodeName(settled.by, names)}`;
   return `${word}: ${what}, settled ${took(Math.max(0, settled.at - receivedAt))} after arrival${by}.\n`;
 }

@@ -1,3 +1,4 @@
+import { causeText, shownState, unreadText } from '../../../protocols/incomplete.ts';
 import type { EffectView, TaskView } from '../../../protocols/operator.ts';
 import type { Finding, LentBy, Result } from '../../../protocols/result.ts';
 import type { RunLine } from '../../../protocols/run-view.ts';
@@ -17,7 +18,8 @@ type Names = Readonly<Record<string, string>>;
 /** Renders one slot of an event: the candidates, the attempts and the result. */
 export function taskPart(task: TaskView, names: Names, display: Display): string {
   const why = [task.rule && `rule ${task.rule}`, task.strategy, task.priority].filter(Boolean).join(', ');
-  const head = `${display.paint.bold(clean(task.slot))} ${paintState(task.state, display.paint)(clean(task.state))}`;
+  const state = shownState(task.state, task.result?.incomplete?.state);
+  const head = `${display.paint.bold(clean(task.slot))} ${paintState(state, display.paint)(clean(state))}`;
   const lines = [
     ...workLines(task, names, display.paint),
     ...offerLines(task, names, display),
@@ -119,14 +121,31 @@ function resultLines(result: Result, display: Display): string[] {
   return [
     `answered by ${clean(lentBy === undefined ? engine : `${engine} at ${lentBy.org}`)} ${cost}${result.degraded === undefined ? '' : ` (${clean(result.degraded)})`}`,
     ...(lentBy === undefined ? [] : lentLines(lentBy, width)),
+    ...incompleteLines(result, width),
     ...(result.notes ?? []).flatMap((note) => hanging(`${display.paint.yellow('note')} `, 5, clean(note), width)),
     ...wrap(clean(answer.summary), width),
     ...answer.findings.flatMap((finding) => findingLines(finding, display.paint, width)),
+    ...(answer.omitted === undefined ? [] : [`${plural(answer.omitted, 'less severe finding')} left out`]),
     ...answer.recommendations.flatMap((text) => hanging('→ ', 2, clean(text), width)),
     ...(display.wide
       ? [`confidence ${Math.round(answer.confidence * 100)}%, ${plural(answer.findings.length, 'finding')}`]
       : []),
   ];
+}
+
+/** What a result lacks and why, and which files needed no reading. */
+function incompleteLines({ incomplete, skipped, review }: Result, width: number): string[] {
+  const left = skipped === undefined ? [] : [`left out as generated, vendored or binary: ${skipped.join(', ')}`];
+  if (incomplete === undefined) return left.flatMap((line) => hanging('', 2, clean(line), width));
+  const { state, problem, retryAt } = incomplete;
+  const unread = unreadText(incomplete);
+  const givenUp = review === undefined ? [] : ['given up: `/mindmesh review` at the pull request asks again'];
+  return [
+    `${shownState('done', state)}, because ${causeText(incomplete)}${problem === undefined ? '' : ` (${problem})`}`,
+    ...(unread === '' ? [] : [`not read whole: ${unread}`]),
+    ...(retryAt === undefined ? givenUp : [`retry by ${clock(retryAt)}, unless a newer commit replaces it`]),
+    ...left,
+  ].flatMap((line) => hanging('', 2, clean(line), width));
 }
 
 /** Says how the event got to another org, and how its operators find it. The cost in the line above is theirs. */
@@ -147,5 +166,5 @@ function findingLines({ severity, title, detail, where }: Finding, paint: Paint,
 
 function paintState(state: string, paint: Paint): (text: string) => string {
   if (state === 'done' || state === 'superseded') return paint.green;
-  return state === 'dead' || state === 'failed' ? paint.red : paint.yellow;
+  return state === 'dead' || state === 'failed' || state === 'not done' ? paint.red : paint.yellow;
 }

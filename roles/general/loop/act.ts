@@ -3,7 +3,6 @@ import { TOOL_NAMES, type ToolName } from '../../../protocols/manifest.ts';
 import { MAX_HOPS } from '../../../protocols/marker.ts';
 import type { EffectService } from '../../ports/effects.ts';
 import type { Message, ToolCall } from '../../ports/model.ts';
-import { type DiffRead, readTogether } from '../tools/diff-read.ts';
 import type { Site } from '../tools/site.ts';
 import type { Intent } from '../tools/tool.ts';
 import { TOOLS } from '../tools/tools.ts';
@@ -11,7 +10,7 @@ import type { AuditedAction, TaskContext } from '../workflow.ts';
 
 /** Further calls in the same turn are refused. */
 const MOST_CALLS = 10;
-/** Limits what one turn can read, so that results need not be dropped before the model has seen them. */
+/** Limits what one turn can read. */
 const MOST_CHARS = 60_000;
 /** Writes per task, besides the answer: an agent should not be chatty. */
 const MOST_WRITES = 5;
@@ -33,7 +32,12 @@ export interface Acted {
   readonly messages: readonly Message[];
   readonly actions: readonly AuditedAction[];
   readonly writes: number;
-  readonly diffRead?: DiffRead | undefined;
+}
+
+interface Position extends Pick<Acted, 'writes'> {
+  readonly turn: number;
+  /** Bytes that the model's context has left for results. */
+  readonly room?: number | undefined;
 }
 
 /** Result of one call, for the model and the audit. */
@@ -41,7 +45,6 @@ interface Report {
   readonly text: string;
   readonly outcome: 'done' | 'refused' | 'failed';
   readonly wrote?: boolean;
-  readonly diffRead?: DiffRead;
 }
 
 /**
@@ -50,28 +53,31 @@ interface Report {
  */
 export async function act(
   calls: readonly ToolCall[],
-  { turn, writes, diffRead }: Pick<Acted, 'writes' | 'diffRead'> & { readonly turn: number },
+  { turn, writes, room = Number.POSITIVE_INFINITY }: Position,
   parts: ActParts,
 ): Promise<Acted> {
   const messages: Message[] = [];
   const actions: AuditedAction[] = [];
   let written = writes;
-  let read = diffRead;
+  let left = room;
   let readChars = 0;
   for (const [index, call] of calls.entries()) {
     const name = `tool-${turn}-${index}`;
     const isTooMuch = index >= MOST_CALLS || readChars > MOST_CHARS;
-    const report = isTooMuch ? TOO_MUCH : await perform(call, { name, written }, parts);
+    const done = isTooMuch ? TOO_MUCH : await perform(call, { name, written }, parts);
+    const report =
+      done.outcome === 'done' && done.wrote !== true && Buffer.byteLength(done.text) > left ? NO_ROOM : done;
+    left -= Buffer.byteLength(report.text);
     if (report.wrote === true) written += 1;
-    if (report.diffRead !== undefined) read = readTogether(read, report.diffRead);
     readChars += report.text.length;
     messages.push({ role: 'tool', callId: call.id, text: report.text });
     actions.push(actionOf(call, name, report));
   }
-  return { messages, actions, writes: written, diffRead: read };
+  return { messages, actions, writes: written };
 }
 
 const TOO_MUCH: Report = { outcome: 'refused', text: 'Refused: too much for one turn. Call it again in the next.' };
+const NO_ROOM: Report = { outcome: 'refused', text: 'Refused: your context has no room for this result.' };
 
 async function perform(
   call: ToolCall,

@@ -1,64 +1,85 @@
 import { hasCode, MeshError } from '../../../protocols/errors.ts';
 import { slotOf } from '../../../protocols/ids.ts';
+import type { IncompleteCause } from '../../../protocols/incomplete.ts';
 import { accountOf } from '../../../protocols/lent-work.ts';
 import type { Answer } from '../../../protocols/result.ts';
-import type { Message, Model, Spender, TurnReply } from '../../ports/model.ts';
+import { isContextOverflow, type Message, type Model, type Spender, type TurnReply } from '../../ports/model.ts';
 import { endedBy } from '../engine.ts';
-import { specsOf } from '../tools/tools.ts';
 import { hasOpenRemarks } from '../voice/reviewing.ts';
 import type { TaskContext } from '../workflow.ts';
 import { answerForm } from './answer-form.ts';
-import { sessionTokens, verdictOn } from './budget.ts';
+import { BYTES_PER_TOKEN, bytesOf, spentOf, verdictOn } from './budget.ts';
 import { modelClassOf } from './model-class.ts';
-import { promptsOf } from './opening.ts';
-import { callable, type StepContext } from './step-context.ts';
-import { addUsage, type Transcript } from './transcript.ts';
+import type { Question } from './question.ts';
+import type { StepContext } from './step-context.ts';
+import { addUsage, restarted, type Transcript } from './transcript.ts';
 
-/** Result of one model turn: an answer, or tool calls, which are then part of the transcript. */
-export interface Turn {
-  readonly transcript: Transcript;
-  /** Why no further turn is possible. */
-  readonly end?: string;
-  readonly answer?: { readonly value: Answer; readonly model: string };
+/** Why no further turn is possible. */
+export interface Stop {
+  /** For operators. */
+  readonly reason: string;
+  readonly cause: IncompleteCause;
 }
+
+/**
+ * Result of one model turn. calls: they are the last message of the transcript · again: the prompt was too long, and a
+ * new conversation has a shorter one.
+ */
+export type Turn =
+  | { readonly next: 'calls' | 'again'; readonly transcript: Transcript }
+  | { readonly next: 'answer'; readonly transcript: Transcript; readonly answer: Answer; readonly model: string }
+  | ({ readonly next: 'stop' } & Stop);
+
+/** Tools are not called unless the context has room for a result of this size. */
+const MIN_RESULT_TOKENS = 1_000;
+/** After a prompt that was too long, the next has at most this share of its size. */
+const SHRINK = 0.75;
 
 /**
  * @throws MeshError `model-unavailable`, `model-refused`, `model-nonsense`, `budget-exceeded`, `session-over-budget`
  */
-export async function ask(transcript: Transcript, step: StepContext, model: Model): Promise<Turn> {
+export async function ask(transcript: Transcript, question: Question, step: StepContext, model: Model): Promise<Turn> {
   const { task, manifest, parts } = step;
   const { runtime } = parts;
-  const messages = [...(await promptsOf(transcript, step)), ...transcript.messages];
-  const verdict = verdictOn(transcript, messages, manifest.budget, runtime.wall());
-  if (verdict.may === 'stop') return { transcript, end: verdict.reason };
-  const tools = specsOf(callable(step, transcript));
-  const isFree = verdict.may === 'go on' && tools.length > 0;
-  const left = transcript.began + manifest.budget.seconds * 1_000 - runtime.wall();
-  const question = {
+  const { budget } = manifest;
+  const { messages, tools, tokens, maxTokens } = question;
+  const verdict = verdictOn(transcript, messages, budget, runtime.wall());
+  if (verdict.may === 'stop')
+    return { next: 'stop', reason: verdict.reason, cause: verdict.isLate ? 'answer' : 'size' };
+  const isFree = verdict.may === 'go on' && tools.length > 0 && tokens + MIN_RESULT_TOKENS <= maxTokens;
+  const left = transcript.began + budget.seconds * 1_000 - runtime.wall();
+  const request = {
     messages,
     // Also sent when the model must answer: servers require the tools that the transcript has called.
     ...(tools.length > 0 && { tools, ...(!isFree && { toolChoice: 'none' as const }) }),
     form: answerForm(manifest, { settles: hasOpenRemarks(transcript) }),
     modelClass: modelClassOf(manifest, task.event),
     spender: spenderOf(task),
-    session: sessionTokens(manifest.budget, transcript.usage),
+    session: { limit: budget.tokens, used: spentOf(transcript, budget).tokens },
   };
   const limits = { ms: Math.max(1, left), signal: task.signal, late: unavailable };
   let reply: TurnReply<Answer>;
   try {
-    reply = await endedBy((signal) => model.turn({ ...question, signal }), limits, runtime);
+    reply = await endedBy((signal) => model.turn({ ...request, signal }), limits, runtime);
   } catch (error) {
+    // A prompt above the limit could not be made any shorter.
+    if (isContextOverflow(error) && tokens <= (transcript.promptLimit ?? tokens)) {
+      const promptLimit = Math.floor(tokens * SHRINK);
+      return { next: 'again', transcript: { ...restarted(transcript, runtime.wall()), promptLimit } };
+    }
     // Expired time does not come back, whatever used it up.
-    const isOver = runtime.wall() - transcript.began >= manifest.budget.seconds * 1_000;
+    const isOver = runtime.wall() - transcript.began >= budget.seconds * 1_000;
     if (!isOver || task.signal.aborted || !hasCode(error, 'model-unavailable')) throw error;
-    return { transcript, end: error.message };
+    return { next: 'stop', reason: error.message, cause: 'answer' };
   }
   const next = { ...transcript, turns: transcript.turns + 1, usage: addUsage(transcript.usage, reply.usage) };
-  if (reply.value !== undefined) return { transcript: next, answer: { value: reply.value, model: reply.model } };
+  if (reply.value !== undefined) return { next: 'answer', transcript: next, answer: reply.value, model: reply.model };
   if (!isFree) throw nonsense(reply.model);
   const { text, calls, reasoning } = reply;
   const said: Message = { role: 'assistant', text, calls, ...(reasoning && { reasoning }) };
-  return { transcript: { ...next, messages: [...transcript.messages, said] } };
+  const room = Math.max(0, Math.floor((maxTokens - tokens) * BYTES_PER_TOKEN) - bytesOf([said]));
+  const called = { ...next, messages: [...transcript.messages, said], leftAt: runtime.wall() };
+  return { next: 'calls', transcript: { ...called, ...(Number.isFinite(room) && { room }) } };
 }
 
 function unavailable(problem: string): MeshError {

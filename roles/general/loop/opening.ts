@@ -1,10 +1,8 @@
 import { cleanJson } from '../../policy/untrusted.ts';
 import type { Message } from '../../ports/model.ts';
-import { fenced } from '../fence.ts';
 import { remember } from '../memory.ts';
-import { customPrompts } from '../prompt.ts';
 import type { TaskContext } from '../workflow.ts';
-import { callable, isByStranger, type StepContext } from './step-context.ts';
+import { isByStranger, type StepContext } from './step-context.ts';
 import type { Transcript } from './transcript.ts';
 
 /** Sets the start time, restricts tools if a stranger wrote the subject, and loads earlier answers about it. */
@@ -32,26 +30,4 @@ export function steeringOf(transcript: Transcript, { orders }: TaskContext): Tra
   if (words.length === 0) return transcript;
   const messages: Message[] = [...transcript.messages, { role: 'user', text: words.join('\n\n') }];
   return { ...transcript, messages, said: said.length };
-}
-
-export async function promptsOf(transcript: Transcript, step: StepContext): Promise<readonly Message[]> {
-  const { task, manifest, options, parts } = step;
-  const { general, event } = task;
-  const { templates, customisations, redact } = parts;
-  const { self } = options;
-  const own = { self, templates, customisations, manifest, tools: callable(step, transcript), redact };
-  const prompts = await customPrompts(general, event, own);
-  const { news = '' } = transcript.reviewing ?? {};
-  const memory =
-    transcript.memory === ''
-      ? news === ''
-        ? []
-        : [news]
-      : [
-          `What you said before about the same subject. Do not repeat it; say only what is new:\n${fenced('MEMORY', transcript.memory)}`,
-        ];
-  return [
-    { role: 'system', text: prompts.system },
-    { role: 'user', text: [prompts.user, ...memory].join('\n\n') },
-  ];
 }

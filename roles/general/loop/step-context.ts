@@ -1,11 +1,11 @@
 import type { Trust } from '../../../protocols/event.ts';
 import type { Manifest, ToolName } from '../../../protocols/manifest.ts';
+import type { ReviewNote } from '../../../protocols/result.ts';
 import { allowedTools, TOOL_ACCESS } from '../../policy/allowed-tools.ts';
 import { maskSecrets } from '../../policy/redact.ts';
 import { isApprovedWork, trustIn } from '../../replica/developed.ts';
 import type { AgentOptions, AgentParts } from '../agent-parts.ts';
 import { manifestOf } from '../manifests.ts';
-import type { DiffRead } from '../tools/diff-read.ts';
 import { numberedThing, placeOf, type Site } from '../tools/site.ts';
 import type { TaskContext } from '../workflow.ts';
 
@@ -18,8 +18,6 @@ export interface StepContext {
   readonly site: Site;
   /** Tools that the event's trust level, the manifest and the node allow. */
   readonly allowed: readonly ToolName[];
-  /** How much of the change was read before answering; known when the answer is published. */
-  readonly diffRead?: DiffRead | undefined;
   readonly options: AgentOptions;
   readonly parts: AgentParts;
 }
@@ -48,10 +46,21 @@ export function stepContext(context: TaskContext, options: AgentOptions, parts: 
 }
 
 /** Reads at the current head, because someone may have pushed since the event. */
-export function atHead(step: StepContext, reviewing: { readonly head: string } | undefined): StepContext {
+export function atHead(step: StepContext, reviewing: Pick<ReviewNote, 'head' | 'base'> | undefined): StepContext {
   if (reviewing === undefined) return step;
-  const { head } = reviewing;
-  return { ...step, site: { ...step.site, sha: head, ref: head } };
+  const { head, base } = reviewing;
+  const commits = base && base.sha !== '' && { base: base.sha, head };
+  return { ...step, site: { ...step.site, sha: head, ref: head, ...(commits && { commits }) } };
+}
+
+/** Whether the task is to read a whole diff: of an open pull request, or of a push that it reviews. */
+export function readsDiff(
+  { task, manifest, site }: StepContext,
+  { reviewing }: { readonly reviewing?: object },
+): boolean {
+  if (!manifest.tools.includes('read_diff') || task.assignment === undefined) return false;
+  const isReviewer = manifest.output === 'review' || manifest.output === 'check-run';
+  return reviewing !== undefined || (isReviewer && task.event.data.push !== undefined && site.sha !== undefined);
 }
 
 /** Returns the tools that may be called now: only reading ones if a stranger wrote what the agent reads. */

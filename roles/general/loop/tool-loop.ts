@@ -1,20 +1,19 @@
-import type { Answer } from '../../../protocols/result.ts';
-import { fitAnswer } from '../../policy/fit-answer.ts';
-import { redactJson } from '../../policy/redact.ts';
+import { CheckBodySchema } from '../../../protocols/effect-bodies.ts';
 import type { AgentOptions, AgentParts } from '../agent-parts.ts';
 import { type Analysis, noted } from '../engine.ts';
 import { offlineAnswer } from '../offline-answer.ts';
-import { NO_MODEL, reasonForRules } from '../offline-rules.ts';
 import { isToBeKept, perform, planOf, TOLD, toldPlan } from '../publish.ts';
+import type { Intent } from '../tools/tool.ts';
 import { reviewed } from '../voice/note.ts';
+import { withRetry } from '../voice/retry.ts';
 import { beginReviewing, isStillThere } from '../voice/reviewing.ts';
-import type { AuditedAction, Next, TaskContext, Workflow } from '../workflow.ts';
-import { act } from './act.ts';
-import { ask } from './ask.ts';
+import type { Next, TaskContext, Workflow } from '../workflow.ts';
+import { type ActParts, act } from './act.ts';
 import { openingOf, steeringOf } from './opening.ts';
 import { isAsked, refusalOf } from './person.ts';
 import { atHead, callable, type StepContext, stepContext } from './step-context.ts';
-import { decodeTranscript, EMPTY_TRANSCRIPT, resumed, shortened, type Transcript } from './transcript.ts';
+import { think } from './think.ts';
+import { decodeTranscript, EMPTY_TRANSCRIPT, resumed, type Transcript } from './transcript.ts';
 
 /**
  * Default workflow of a general: think, call tools, think again, answer, publish the answer. Each model turn is
@@ -26,14 +25,14 @@ export function toolLoop(options: AgentOptions, parts: AgentParts): Workflow<Tra
     begin: () => ({ step: 'think', state: EMPTY_TRANSCRIPT }),
     decode: decodeTranscript,
     steps: {
-      think: (transcript, context) => think(transcript, on(context)),
+      think: (transcript, context) => askModel(transcript, on(context)),
       act: (transcript, context) => callTools(transcript, on(context)),
       publish: (transcript, context) => publish(transcript, on(context)),
     },
   };
 }
 
-async function think(before: Transcript, initial: StepContext): Promise<Next<Transcript>> {
+async function askModel(before: Transcript, initial: StepContext): Promise<Next<Transcript>> {
   const { manifest, trust } = initial;
   if (!manifest.trust.includes(trust)) return answered(before, notFor(trust), initial);
   const begun = before.turns === 0 && before.reviewing === undefined ? await beginReviewing(initial) : undefined;
@@ -45,21 +44,11 @@ async function think(before: Transcript, initial: StepContext): Promise<Next<Tra
   const step = atHead(initial, transcript.reviewing);
   const { task, parts } = step;
   if (begun?.skip !== undefined) return answered(transcript, noted(begun.skip), step);
-  if (parts.model === undefined) return answered(transcript, await offlineAnswer(step, NO_MODEL), step);
+  if (parts.model === undefined) return answered(transcript, await offlineAnswer(step), step);
   const opened = transcript.turns === 0 ? await openingOf(transcript, step) : resumed(transcript, parts.runtime.wall());
-  const steered = steeringOf(opened, task);
-  try {
-    const { transcript: next, answer, end } = await ask(steered, step, parts.model);
-    if (end !== undefined) return answered(steered, await offlineAnswer(step, end), step);
-    if (answer === undefined) return { to: 'act', state: { ...next, leftAt: parts.runtime.wall() } };
-    const { value, model } = answer;
-    // Redact before the answer is shortened: half a secret is not recognised.
-    const masked = redactJson(value, step.site.redact) as Answer;
-    return answered(next, { answer: fitAnswer(masked), engine: 'model', model, usage: next.usage }, step);
-  } catch (error) {
-    const { reason, ...how } = reasonForRules(error, task, parts.runtime);
-    return answered(steered, await offlineAnswer(step, reason, how), step);
-  }
+  const thought = await think(steeringOf(opened, task), step, parts.model);
+  if ('analysis' in thought) return answered(thought.transcript, thought.analysis, step);
+  return { to: thought.to, state: thought.transcript };
 }
 
 async function callTools(transcript: Transcript, initial: StepContext): Promise<Next<Transcript>> {
@@ -69,31 +58,25 @@ async function callTools(transcript: Transcript, initial: StepContext): Promise<
   const { task, site, parts } = step;
   const from = parts.runtime.wall();
   const allowed = callable(step, transcript);
-  const { turns, writes: before } = transcript;
-  const { messages, actions, writes, diffRead } = await act(
-    calls,
-    { turn: turns, writes: before, diffRead: transcript.diffRead },
-    { task, site, allowed, effects: parts.effects, refusal: (intent, of) => refusalOf(intent, of, step) },
-  );
-  const worked = { ...resumed(transcript, from), leftAt: parts.runtime.wall() };
-  const whole = { ...worked, messages: [...transcript.messages, ...messages], writes, ...(diffRead && { diffRead }) };
-  const state = shortened(whole);
-  return {
-    to: 'think',
-    state,
-    actions: state.dropped === transcript.dropped ? actions : [...actions, shortening(state, transcript)],
-  };
+  const { turns: turn, writes: before, room, hasUnread } = transcript;
+  const refusal: ActParts['refusal'] = async (intent, of) =>
+    hasUnread && isPassingCheck(intent) ? 'You have not seen the whole change.' : refusalOf(intent, of, step);
+  const { effects } = parts;
+  const acted = await act(calls, { turn, writes: before, room }, { task, site, allowed, effects, refusal });
+  const messages = [...transcript.messages, ...acted.messages];
+  const state = { ...resumed(transcript, from), leftAt: parts.runtime.wall(), messages, writes: acted.writes };
+  return { to: 'think', state, actions: acted.actions };
 }
 
-/** Records that results were left out. The model finds a note in their place. */
-function shortening({ dropped, turns }: Transcript, before: Transcript): AuditedAction {
-  return { type: 'shortened', name: `shortened-${turns}`, payload: { resultsLeftOut: dropped - before.dropped } };
+/** A neutral check satisfies a required one, too. */
+function isPassingCheck({ kind, body }: Intent): boolean {
+  return kind === 'check-run' && CheckBodySchema.safeParse(body).data?.conclusion !== 'failure';
 }
 
 async function publish(transcript: Transcript, step: StepContext): Promise<Next<Transcript>> {
   const { analysis, planned, reviewing } = transcript;
   if (analysis === undefined) return { to: 'think', state: EMPTY_TRANSCRIPT, isCheap: true };
-  const current = { ...atHead(step, reviewing), diffRead: transcript.diffRead };
+  const current = atHead(step, reviewing);
   const plan = planned ?? [...(await planOf(analysis, current, reviewing)), ...toldPlan(analysis, current, reviewing)];
   const isKept = isToBeKept(plan) || plan.some((each) => isAsked(each, current));
   if (planned === undefined && isKept) return { to: 'publish', state: { ...transcript, planned: plan } };
@@ -105,12 +88,14 @@ async function publish(transcript: Transcript, step: StepContext): Promise<Next<
 }
 
 /** Drops the messages once there is an answer, and keeps the usage. */
-function answered(transcript: Transcript, analysis: Analysis, { task, parts }: StepContext): Next<Transcript> {
-  const whole = { ...analysis, usage: transcript.turns === 0 ? analysis.usage : transcript.usage };
+function answered(transcript: Transcript, analysis: Analysis, step: StepContext): Next<Transcript> {
+  const { task, parts } = step;
+  const { turns, usage, began, reviewing } = transcript;
+  const spent = { ...analysis, usage: turns === 0 ? analysis.usage : usage };
+  const whole = reviewing === undefined ? spent : withRetry(spent, reviewing, step);
   // With nothing to publish, the `done` record is the only checkpoint needed.
-  const { turns, usage, began, diffRead, reviewing } = transcript;
   if (task.assignment === undefined || (parts.effects === undefined && reviewing === undefined)) return { end: whole };
-  const kept = { ...(diffRead && { diffRead }), ...(reviewing && { reviewing: { ...reviewing, news: '' } }) };
+  const kept = reviewing && { reviewing: { ...reviewing, news: '' } };
   const state = { ...EMPTY_TRANSCRIPT, began, turns, usage, ...kept, analysis: whole };
   return { to: 'publish', state, isCheap: analysis.engine !== 'model' && turns === 0 };
 }

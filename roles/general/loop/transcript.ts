@@ -5,11 +5,12 @@ import { EFFECT_CLASSES, type EffectKind } from '../../ports/effects.ts';
 import type { Message } from '../../ports/model.ts';
 import { type Analysis, NO_USAGE } from '../engine.ts';
 import type { Planned } from '../outputs/output.ts';
-import { DiffReadSchema } from '../tools/diff-read.ts';
 import { ReviewingSchema } from '../voice/reviewing.ts';
+import { BatchesSchema } from './batches.ts';
 
 const EFFECT_KINDS = Object.keys(EFFECT_CLASSES) as EffectKind[];
 
+const count = z.int().nonnegative();
 const CallSchema = z.object({ id: z.string(), name: z.string(), arguments: z.string() });
 const MessageSchema = z.discriminatedUnion('role', [
   z.object({ role: z.literal('system'), text: z.string() }),
@@ -24,40 +25,59 @@ const MessageSchema = z.discriminatedUnion('role', [
 ]);
 
 const TranscriptSchema = z.object({
-  /** Wall-clock time of the first question, in milliseconds. */
+  /** Wall-clock time from which the budget counts, in milliseconds. */
   began: z.number(),
   /** Wall-clock time when the last step ended, in milliseconds. */
   leftAt: z.number().optional(),
-  /** Messages after the prompts, which are rebuilt from the event. */
+  /** Messages after the prompts, which are rebuilt from the event and the diff. They are never changed. */
   messages: z.array(MessageSchema),
   /** Number of answered questions. */
-  turns: z.int().nonnegative(),
+  turns: count,
   usage: UsageSchema,
+  /** Turns and tokens that were used before this conversation began. Absent for the first one. */
+  before: z.object({ turns: count, tokens: count }).exactOptional(),
+  /** Most tokens of a prompt, once a server has refused a longer one. */
+  promptLimit: count.exactOptional(),
+  /** Bytes that the model's context has left for the results of the last calls. */
+  room: count.exactOptional(),
+  /** The last prompt and those before it do not hold the whole diff. */
+  hasUnread: z.boolean().exactOptional(),
+  batches: BatchesSchema.exactOptional(),
   /** Earlier answers about the same subject, as known at the start. */
   memory: z.string(),
   /** A stranger wrote what the event is about, whoever caused the event: tools may only read. */
   readsOnly: z.boolean(),
   /** Number of operator messages passed on. */
-  said: z.int().nonnegative(),
+  said: count,
   /** Number of effects requested by tools. */
-  writes: z.int().nonnegative(),
-  /** Number of tool results left out to make room. */
-  dropped: z.int().nonnegative(),
-  /** Parts of the change that were read, if any. */
-  diffRead: DiffReadSchema.exactOptional(),
+  writes: count,
+  /** Unused. Released builds cannot continue a checkpoint without it. */
+  dropped: count,
   /** For a pull request: what is reviewed, and what was said before. */
   reviewing: ReviewingSchema.exactOptional(),
   /** Effects that must be identical when a step is repeated. */
   planned: z
     .array(
       z.object({
-        ...{ name: z.string(), kind: z.enum(EFFECT_KINDS), hops: z.int().nonnegative() },
-        ...{ target: EffectTargetSchema, body: z.unknown() },
-        ...{ isStanding: z.boolean().exactOptional(), isTold: z.literal(true).exactOptional() },
+        name: z.string(),
+        kind: z.enum(EFFECT_KINDS),
+        hops: count,
+        target: EffectTargetSchema,
+        body: z.unknown(),
+        isStanding: z.boolean().exactOptional(),
+        isTold: z.literal(true).exactOptional(),
       }),
     )
     .exactOptional(),
-  analysis: ResultSchema.pick({ answer: true, engine: true, model: true, degraded: true, usage: true }).exactOptional(),
+  analysis: ResultSchema.pick({
+    answer: true,
+    engine: true,
+    model: true,
+    degraded: true,
+    incomplete: true,
+    skipped: true,
+    usage: true,
+  }).exactOptional(),
 });
 
 /** State of a tool loop as JSON: everything that its next step may know. */
@@ -88,51 +108,17 @@ export function resumed(transcript: Transcript, now: number): Transcript {
   return { ...transcript, began: transcript.began + Math.max(0, now - (transcript.leftAt ?? now)) };
 }
 
+/** Begins a new conversation, which hears the operator's messages again. */
+export function restarted(transcript: Transcript, now: number): Transcript {
+  const { turns, usage } = transcript;
+  const before = { turns, tokens: usage.promptTokens + usage.completionTokens };
+  return { ...transcript, messages: [], said: 0, before, leftAt: now };
+}
+
 export function addUsage(a: Usage, b: Usage): Usage {
   return {
     promptTokens: a.promptTokens + b.promptTokens,
     completionTokens: a.completionTokens + b.completionTokens,
     costUsd: a.costUsd + b.costUsd,
   };
-}
-
-/** Bytes of all messages as JSON: fits into a checkpoint, and is about 50 000 tokens. */
-const MOST_BYTES = 170_000;
-const LEFT_OUT = 'This result was left out to make room. Call the tool again if you still need it.';
-
-/**
- * Makes room in a long transcript. Removes all reasoning first, because it is only valid with the complete transcript;
- * then replaces the oldest tool results with a note. Everything else remains unchanged.
- */
-export function shortened(transcript: Transcript, most = MOST_BYTES): Transcript {
-  if (bytesOf(transcript.messages) <= most) return transcript;
-  const said = transcript.messages.map(withoutReasoning);
-  let over = bytesOf(said) - most;
-  let dropped = 0;
-  const messages = said.map((message): Message => {
-    if (over <= 0 || message.role !== 'tool' || message.text.length <= LEFT_OUT.length) return message;
-    over -= Buffer.byteLength(JSON.stringify(message.text)) - LEFT_OUT.length;
-    dropped += 1;
-    return { ...message, text: LEFT_OUT };
-  });
-  return { ...transcript, messages, dropped: transcript.dropped + dropped };
-}
-
-function bytesOf(messages: readonly Message[]): number {
-  return Buffer.byteLength(JSON.stringify(messages));
-}
-
-function withoutReasoning(message: Message): Message {
-  if (message.role !== 'assistant') return message;
-  const { reasoning: _, ...said } = message;
-  return said;
-}
-
-export function charsOf(messages: readonly Message[]): number {
-  return messages.reduce((sum, message) => {
-    if (message.role !== 'assistant') return sum + message.text.length;
-    const { text, calls = [], reasoning } = message;
-    const thought = reasoning === undefined ? 0 : JSON.stringify(reasoning.items).length;
-    return sum + text.length + thought + calls.reduce((chars, call) => chars + call.arguments.length, 0);
-  }, 0);
 }

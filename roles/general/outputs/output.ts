@@ -31,6 +31,6 @@ export function isGrave(analysis: Analysis): boolean {
   return analysis.engine === 'model' && analysis.answer.confidence >= 0.5 && isWorthSaying(analysis, 'high');
 }
 
-export function signatureOf({ manifest, site, diffRead }: StepContext): Signature {
-  return { ...site.by, title: manifest.title, redact: site.redact, diffRead };
+export function signatureOf({ manifest, site }: StepContext): Signature {
+  return { ...site.by, title: manifest.title, redact: site.redact };
 }

@@ -1,12 +1,12 @@
-import type { CheckBody, LabelBody } from '../../../protocols/effect-bodies.ts';
+import type { LabelBody } from '../../../protocols/effect-bodies.ts';
 import type { OutputKind } from '../../../protocols/manifest.ts';
 import type { Analysis } from '../engine.ts';
 import type { StepContext } from '../loop/step-context.ts';
-import { oneLine } from '../outgoing.ts';
-import { bodyOf, commentOf, footerOf, joined } from '../result-comment.ts';
+import { commentOf } from '../result-comment.ts';
 import { RESULT } from '../said-before.ts';
 import type { Intent } from '../tools/tool.ts';
-import { isGrave, isWorthSaying, type Output, signatureOf } from './output.ts';
+import { checkIntent, type Whole } from './check.ts';
+import { isWorthSaying, type Output, signatureOf } from './output.ts';
 import { releaseNoteOutputs } from './release-note.ts';
 
 /**
@@ -31,13 +31,13 @@ export const OUTPUTS: Readonly<Record<OutputKind, Show>> = {
 };
 
 /** What each general writes to an open pull request itself; one node writes the rest for all of them. */
-export const OWN_AT_PULLS: Readonly<Record<OutputKind, (whole: Analysis, step: StepContext) => readonly Output[]>> = {
+export const OWN_AT_PULLS: Readonly<Record<OutputKind, (whole: Whole, step: StepContext) => readonly Output[]>> = {
   comment: () => [],
   report: () => [],
   'release-note': () => [],
   review: () => [],
   'check-run': (whole, step) => {
-    const intent = checkIntent(whole, step, conclusionOf(whole));
+    const intent = checkIntent(whole, step);
     return intent === undefined ? [] : [{ name: RESULT, intent }];
   },
   label: labelOutputs,
@@ -56,39 +56,14 @@ function commentIntent(analysis: Analysis, step: StepContext): Intent | undefine
 /** Nobody reads comments on a push, so figures go beside its commit instead. */
 function reportOutputs(analysis: Analysis, step: StepContext, whole: Analysis): Output[] {
   if (step.site.number !== undefined) return isWorthSaying(analysis, 'info') ? commentOutputs(analysis, step) : [];
-  const intent = isWorthSaying(whole, 'info') ? checkIntent(whole, step, 'neutral') : undefined;
+  const intent = isWorthSaying(whole, 'info') ? checkIntent(whole, step, { isReport: true }) : undefined;
   return intent === undefined ? [] : [{ name: RESULT, intent }];
 }
 
 function checkRunOutputs(analysis: Analysis, step: StepContext, whole: Analysis): Output[] {
   const instead = isWorthSaying(analysis, 'low') ? commentIntent(analysis, step) : undefined;
-  const intent = checkIntent(whole, step, conclusionOf(whole)) ?? instead;
+  const intent = checkIntent(whole, step) ?? instead;
   return intent === undefined ? [] : [{ name: RESULT, intent, instead }];
-}
-
-function checkIntent(analysis: Analysis, step: StepContext, conclusion: CheckBody['conclusion']): Intent | undefined {
-  const { repository, sha, redact } = step.site;
-  if (sha === undefined || repository === '') return undefined;
-  const by = signatureOf(step);
-  const isSilent = analysis.answer.findings.length === 0;
-  const body: CheckBody = {
-    name: by.general,
-    conclusion,
-    title: oneLine(titleOf(analysis), redact),
-    summary: isSilent ? '' : joined([bodyOf(analysis.answer, redact), footerOf(analysis, by)]),
-  };
-  return { kind: 'check-run', target: { repository, sha }, body };
-}
-
-function conclusionOf(analysis: Analysis): CheckBody['conclusion'] {
-  if (!isWorthSaying(analysis, 'medium')) return 'success';
-  return isGrave(analysis) ? 'failure' : 'neutral';
-}
-
-function titleOf({ answer }: Analysis): string {
-  const worst = answer.findings[0];
-  if (worst === undefined) return 'Nothing found';
-  return worst.severity === 'info' ? 'For information' : `${worst.severity}: ${worst.title}`.slice(0, 200);
 }
 
 /** Keeps a label of the manifest that somebody has already set. */

@@ -1,4 +1,5 @@
 import { MeshError } from '../../../protocols/errors.ts';
+import type { IncompleteCause } from '../../../protocols/incomplete.ts';
 import { tooSlowError } from '../../policy/failure.ts';
 import { maskSecrets, redactJson } from '../../policy/redact.ts';
 import { cleanJson } from '../../policy/untrusted.ts';
@@ -36,16 +37,17 @@ const MORE_TIME = 'Raise budget.seconds in the manifest of the general, then run
 /** Finds what the issue leaves open, with the model or else with rules, which say that they are rules (W9). */
 export async function analyse(question: Question, options: AgentOptions, parts: AgentParts): Promise<Asked> {
   const { model, runtime } = parts;
-  const byRules = (degraded: string): Asked => ({
+  const byRules = (degraded: string, cause?: IncompleteCause): Asked => ({
     analysis: analysisByRules(question.reading),
-    by: { engine: 'offline-rules', degraded },
+    by: { engine: 'offline-rules', degraded, ...(cause && { incomplete: { state: 'not-done', cause } }) },
     usage: NO_USAGE,
   });
   if (model === undefined) return byRules(NO_MODEL);
   try {
     return await askModel(question, options, { ...parts, model });
   } catch (error) {
-    return byRules(reasonForRules(error, question.context, runtime).reason);
+    const { reason, cause } = reasonForRules(error, question.context, runtime);
+    return byRules(reason, cause);
   }
 }
 

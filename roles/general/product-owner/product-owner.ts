@@ -44,7 +44,7 @@ const StateSchema = z.object({
   asked: z
     .object({
       analysis: IssueAnalysisSchema,
-      by: ResultSchema.pick({ engine: true, model: true, degraded: true }),
+      by: ResultSchema.pick({ engine: true, model: true, degraded: true, incomplete: true }),
       usage: ResultSchema.shape.usage,
     })
     .optional(),

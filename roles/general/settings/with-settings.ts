@@ -1,10 +1,11 @@
 import { REPOSITORY_SETTINGS_FILE } from '../../../protocols/repository-settings.ts';
 import { reviewCommandIn } from '../../policy/review.ts';
 import type { AgentOptions, AgentParts } from '../agent-parts.ts';
+import { changedFilesOf } from '../diff/changed-files.ts';
 import { type Analysis, noted } from '../engine.ts';
-import { type StepContext, stepContext } from '../loop/step-context.ts';
-import { changedFilesOf } from '../tools/read-diff.ts';
+import { atHead, type StepContext, stepContext } from '../loop/step-context.ts';
 import { numberedThing } from '../tools/site.ts';
+import { unlessRefused } from '../unless-refused.ts';
 import type { TaskContext } from '../workflow.ts';
 import type { AgentHandler } from '../workflow-runner.ts';
 import { type LeftOut, leftOutBy, type ReviewedPull } from './review-scope.ts';
@@ -37,8 +38,12 @@ function isReview({ task, site, parts }: StepContext): boolean {
 async function leftOutOf(reviews: Parameters<typeof leftOutBy>[0], step: StepContext): Promise<LeftOut | undefined> {
   const left = isAskedFor(step.task) ? undefined : leftOutBy(reviews, await pullOf(step));
   if (left !== undefined || reviews.paths.length === 0 || step.site.forge === undefined) return left;
-  const { items, cut } = await changedFilesOf(step.site, step.site.forge);
-  if (items.length > 0 || cut) return undefined;
+  const { forge, signal } = step.site;
+  const { base, head } = step.task.event.data.pullRequest ?? {};
+  // The event's own commits, because the pull request may not show them yet.
+  const { site } = atHead(step, head && { head: head.sha, base });
+  const changed = await unlessRefused(changedFilesOf(site, forge), signal);
+  if (changed === undefined || changed.items.length > 0 || changed.cut) return undefined;
   return { setting: 'reviews.paths', because: 'it excludes every changed file' };
 }
 

@@ -1,6 +1,6 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { Redact } from '../../policy/redact.ts';
-import type { Forge, NumberedThing } from '../../ports/forge.ts';
+import type { CommitRange, Forge, NumberedThing } from '../../ports/forge.ts';
 import type { CodeSearch } from './code-search.ts';
 
 /** What the tools of one task may read and write: the subject of the event and nothing else. */
@@ -17,6 +17,8 @@ export interface Site {
   readonly sha?: string;
   /** Commit or branch to compare `sha` with, if a push brought several commits. */
   readonly base?: string;
+  /** The commits of a pull request that are reviewed. Absent: its diff is read as it is at the moment. */
+  readonly commits?: CommitRange;
   /** RFC 3339. Nothing that this task writes is older. */
   readonly since: string;
   /** The only labels that may be set. */

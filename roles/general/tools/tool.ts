@@ -1,7 +1,6 @@
 import * as z from 'zod';
 import type { Effect } from '../../ports/effects.ts';
 import type { ToolSpec } from '../../ports/model.ts';
-import type { DiffRead } from './diff-read.ts';
 import type { Site } from './site.ts';
 
 /** A visible effect; the code that performs it adds its name. */
@@ -12,8 +11,6 @@ type Outcome = Told | { readonly intent: Intent } | { readonly refusal: string }
 
 export interface Told {
   readonly text: string;
-  /** Which part of the change the text contains, if any. */
-  readonly diffRead?: DiffRead;
 }
 
 /** A tool that an agent may call. */

@@ -1,11 +1,14 @@
 import { sharedKey } from '../../../protocols/effects.ts';
+import type { MeshEvent } from '../../../protocols/event.ts';
+import { retryIn } from '../../policy/review.ts';
 import type { ChangedFile, Forge, ForgePullRequest } from '../../ports/forge.ts';
 import type { ReviewThread } from '../../ports/review-threads.ts';
 import { commentableLines } from '../tools/diff-lines.ts';
+import { unlessRefused } from '../unless-refused.ts';
 import { reading } from './note.ts';
 import type { RemarkAtForge } from './plan.ts';
 import type { Recorded } from './recorded.ts';
-import type { Remark } from './remarks.ts';
+import { hasId, type Remark } from './remarks.ts';
 import { placeAt, type ReadFile } from './repeats.ts';
 import type { Written } from './said-about.ts';
 
@@ -16,9 +19,13 @@ export interface AtForge {
   readonly signal: AbortSignal;
 }
 
-/** Returns the key of the review of one head, the same for every node and event. */
-export function reviewKey(subject: string, head: string) {
-  return sharedKey(subject, `review ${head}`);
+/**
+ * Returns the key of the review of one head, the same for every node. A retry and a changed base read lines for the
+ * first time, so they get a review of their own.
+ */
+export function reviewKey(subject: string, head: string, event: MeshEvent) {
+  const isFurther = retryIn(event) !== undefined || event.data.facts?.oldBase !== undefined;
+  return sharedKey(subject, isFurther ? `review ${head} ${event.id}` : `review ${head}`);
 }
 
 /**
@@ -31,14 +38,17 @@ export async function remarksAtForge(
   { pull, threads, forge, signal }: AtForge,
 ): Promise<readonly RemarkAtForge[]> {
   if (remarks.length === 0) return [];
-  const files = new Map((await forge.changedFiles(pull, signal)).items.map((file) => [file.path, file]));
+  const commits = { base: pull.base.sha, head: pull.head.sha };
+  // Without the diff, remarks appear in the summary alone.
+  const changed = await unlessRefused(forge.changedFiles({ ...pull, commits }, signal), signal);
+  const files = new Map(changed?.items.map((file) => [file.path, file]));
   const read = reading({ forge, repository: pull.repository, signal });
   const known: RemarkAtForge[] = [];
   for (const remark of remarks) {
-    const thread = threads.find((each) => each.remark === remark.id);
+    const thread = threads.find((each) => hasId(remark, each.remark));
     known.push({
       ...remark,
-      posted: postedIn(written, remark.id) ?? (thread && 'on its line'),
+      posted: postedIn(written, remark) ?? (thread && 'on its line') ?? (remark.isRestored ? 'in its text' : undefined),
       isInChange: remark.path !== undefined && files.has(remark.path),
       isClosed: !remark.isSettled && thread?.isResolved === true,
       thread: thread?.isResolved === false ? thread.id : undefined,
@@ -72,8 +82,8 @@ export function encodeRemarks({
   return [...lines.map(({ id }) => id), ...grave.map(({ id }) => `+${id}`)].join(' ');
 }
 
-function postedIn(written: readonly Written[], id: string): RemarkAtForge['posted'] {
+function postedIn(written: readonly Written[], remark: Remark): RemarkAtForge['posted'] {
   const words = written.flatMap(({ kind, says }) => (kind === 'review' ? says.split(' ') : []));
-  if (words.includes(id)) return 'on its line';
-  return words.includes(`+${id}`) ? 'in its text' : undefined;
+  if (words.some((word) => hasId(remark, word))) return 'on its line';
+  return words.some((word) => word.startsWith('+') && hasId(remark, word.slice(1))) ? 'in its text' : undefined;
 }

@@ -7,11 +7,14 @@ import { allowedOutput } from '../../policy/allowed-tools.ts';
 import { isOwnWork } from '../../replica/developed.ts';
 import type { Analysis } from '../engine.ts';
 import type { StepContext } from '../loop/step-context.ts';
-import { unreadNote } from '../tools/diff-read.ts';
-import { asFinding, type Earlier, earlierOf, unlessRefused } from './earlier.ts';
+import type { Whole } from '../outputs/check.ts';
+import { isGrave } from '../outputs/output.ts';
+import { unlessRefused } from '../unless-refused.ts';
+import { asFinding, type Earlier, earlierOf, isOwnOpen } from './earlier.ts';
+import { lackText } from './gaps.ts';
 import { recordedOf } from './recorded.ts';
 import { remarksOf } from './remarks.ts';
-import { type ReadFile, repeatsOf } from './repeats.ts';
+import { newIdsOf, type ReadFile, repeatsOf } from './repeats.ts';
 import type { Reviewing } from './reviewing.ts';
 
 /**
@@ -34,16 +37,21 @@ export function leastOf({ manifest }: Pick<StepContext, 'manifest'>): Severity {
 /** Makes the recorded note of a review, from which the node that writes at the pull request makes what people see. */
 export async function reviewed(
   analysis: Analysis,
-  { head, earlier }: Reviewing,
+  { head, base, paths, earlier }: Reviewing,
   step: StepContext,
 ): Promise<Pick<Analysis, 'answer' | 'review'>> {
-  const { task, manifest, trust, site, parts, diffRead } = step;
+  const { task, manifest, trust, site, parts } = step;
   const answer = withSettled(analysis, earlier);
   if (task.event.hops + 1 > MAX_HOPS) return { answer };
-  const repeats = await repeatsOf(answer, { head, earlier }, reading(site));
-  const unread = analysis.engine === 'model' && diffRead !== undefined ? unreadNote(diffRead) : undefined;
+  const place = { head, earlier };
+  const repeats = { ...newIdsOf(answer, place), ...(await repeatsOf(answer, place, reading(site))) };
+  const unread = analysis.incomplete && lackText(analysis.incomplete, site.redact);
   const review: ReviewNote = {
-    ...{ title: manifest.title, head, least: leastOf(step) },
+    title: manifest.title,
+    head,
+    ...(base && { base }),
+    ...(paths !== undefined && { paths }),
+    least: leastOf(step),
     onLines: allowedOutput(trust, 'review') === 'review' || isOwnWork(task.event, parts.tables),
     ...(Object.keys(repeats).length > 0 && { repeats }),
     ...(unread !== undefined && { unread }),
@@ -52,28 +60,29 @@ export async function reviewed(
 }
 
 /**
- * Adds settled remarks. A model can settle only those that it was shown. Rules check everything each time, so what they
- * no longer find is settled.
+ * Adds settled remarks: those about files that were reverted, and of the others what the engine can judge. A model can
+ * settle only remarks that it was shown. Rules that ran check everything, so what they no longer find is settled.
  */
-function withSettled({ answer, engine }: Pick<Analysis, 'answer' | 'engine'>, earlier: readonly Earlier[]): Answer {
+function withSettled({ answer, engine, degraded, incomplete }: Analysis, earlier: readonly Earlier[]): Answer {
   const { settled: said = [], ...rest } = answer;
-  const own = earlier.filter(({ isOwn, state }) => isOwn && state === 'open');
-  const isFound = ({ title, path = '' }: Earlier) =>
-    answer.findings.some((finding) => finding.title === title && (finding.where ?? '') === path);
-  const settled = own.filter((each) =>
-    engine === 'model' ? said.includes(each.id) : each.isByRules && !isFound(each),
-  );
+  const hasRulesRun = degraded !== undefined && incomplete === undefined;
+  const isFound = ({ title, path = '', pathNow = path }: Earlier) =>
+    answer.findings.some((finding) => finding.title === title && (finding.where ?? '') === pathNow);
+  const isJudged = (each: Earlier) =>
+    engine === 'model' ? said.includes(each.id) : hasRulesRun && each.isByRules && !isFound(each);
+  const settled = earlier.filter((each) => isOwnOpen(each) && (each.isReverted || isJudged(each)));
   return settled.length === 0 ? rest : { ...rest, settled: settled.map(({ id }) => id) };
 }
 
 /** Adds earlier findings that are still open, for a check, which covers the whole commit. */
-export function wholeOf(analysis: Analysis, { earlier }: Reviewing): Analysis {
+export function wholeOf(analysis: Analysis, { earlier }: Reviewing): Whole {
   const { answer } = analysis;
   const { settled = [] } = withSettled(analysis, earlier);
-  const still = earlier.filter(({ id, isOwn, state }) => isOwn && state === 'open' && !settled.includes(id));
+  const still = earlier.filter((each) => isOwnOpen(each) && !settled.includes(each.id));
   const isNew = ({ title }: Earlier) => !answer.findings.some((finding) => finding.title === title);
   const findings = [...answer.findings, ...still.filter(isNew).map(asFinding)];
-  return { ...analysis, answer: { ...answer, findings: findings.sort(gravestFirst) } };
+  const isBlocked = isGrave(analysis) || still.some((each) => each.isGrave);
+  return { ...analysis, answer: { ...answer, findings: findings.sort(gravestFirst) }, isBlocked };
 }
 
 /** Removes findings that were remarked while the pull request was open, for an answer after its end. */

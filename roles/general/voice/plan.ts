@@ -29,6 +29,8 @@ export interface PlanFacts {
   readonly isReviewed: boolean;
   /** Whether anything was written at this pull request before. */
   readonly isBegun: boolean;
+  /** Whether people must be told that a review is not whole, or were told so and must learn that it is by now. */
+  readonly hasNotice?: boolean;
 }
 
 export interface Plan {
@@ -50,7 +52,7 @@ const MOST_LINES = 20;
 /**
  * Plans what to write at a pull request, from the remarks, the repository's settings and what is written there already.
  */
-export function planOf({ remarks, wish, may, isReviewed, isBegun }: PlanFacts): Plan {
+export function planOf({ remarks, wish, may, isReviewed, isBegun, hasNotice = false }: PlanFacts): Plan {
   const shown = remarks.filter(({ severity }) => wish.severity === 'low' || isAtLeast(severity, wish.severity));
   const settled = shown.filter(({ isSettled }) => isSettled);
   const open = shown.filter((each) => !each.isSettled && !each.isClosed).sort(gravestFirst);
@@ -62,14 +64,15 @@ export function planOf({ remarks, wish, may, isReviewed, isBegun }: PlanFacts): 
     lines: lines.slice(0, MOST_LINES),
     ...{ grave, open, settled },
     resolved: settled.filter(({ thread }) => thread !== undefined),
-    summary: summaryPlace({ wish, may, hasNews }),
+    summary: summaryPlace({ wish, may, hasNews, hasNotice }),
   };
 }
 
 /** A check is also written if nothing was found. */
-function summaryPlace({ wish, may, hasNews }: Pick<PlanFacts, 'wish' | 'may'> & { readonly hasNews: boolean }) {
+function summaryPlace(facts: Pick<PlanFacts, 'wish' | 'may' | 'hasNotice'> & { readonly hasNews: boolean }) {
+  const { wish, may, hasNews, hasNotice } = facts;
   if (may.comment || may.review) {
-    if (!hasNews || (wish.show === 'lines' && may.review)) return undefined;
+    if (!hasNotice && (!hasNews || (wish.show === 'lines' && may.review))) return undefined;
     return may.comment ? 'comment' : 'review';
   }
   return may.check ? 'check' : undefined;

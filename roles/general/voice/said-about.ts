@@ -1,11 +1,14 @@
 import type { EffectKey, EffectRef } from '../../../protocols/effects.ts';
 import { type EventId, slotOf } from '../../../protocols/ids.ts';
+import type { Incomplete } from '../../../protocols/result.ts';
+import { retryIn } from '../../policy/review.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
 import { countPlaces, placesOf } from '../../replica/places.ts';
 import { getRow, rangeRows } from '../../replica/rows.ts';
 import { loadStory, type StoryParts } from '../../replica/stories.ts';
-import type { Story } from '../../replica/story.ts';
+import { lastFailureOf, type Story, type Task } from '../../replica/story.ts';
 import { lineOf } from '../../replica/subject-events.ts';
+import { titleOf } from '../prompt.ts';
 import type { Review } from './remarks.ts';
 
 /** Slot for what is written at a pull request for all generals, recorded with the event that was reviewed last. */
@@ -63,7 +66,7 @@ export async function saidAbout(eventId: EventId, parts: StoryParts): Promise<Sa
 async function read(eventId: EventId, parts: StoryParts): Promise<SaidAbout> {
   const isSettled = getRow(parts.tables, 'settled', eventId) !== undefined;
   // Most events of a pull request have no results, so their records need not be read.
-  if (isSettled && placesOf(eventId, parts.tables, { types: ['done'] }).length === 0) return NOTHING;
+  if (isSettled && placesOf(eventId, parts.tables, { types: ['done', 'dead'] }).length === 0) return NOTHING;
   const story = await loadStory(eventId, parts);
   const said = reviewsIn(story);
   const written = said.length === 0 ? [] : await writtenFor(eventId, parts);
@@ -82,12 +85,43 @@ function weightOf(about: SaidAbout | undefined): number {
   return about === undefined ? 0 : 1 + WEIGHTS.review * about.said.length + (about.open ? WEIGHTS.story : 0);
 }
 
-export function reviewsIn({ eventId, tasks }: Story): Said[] {
-  return tasks.flatMap(({ slot, done }) => {
+export function reviewsIn(story: Story): Said[] {
+  const { eventId, tasks } = story;
+  const done = tasks.flatMap(({ slot, done }): Said[] => {
     if (done?.result.review === undefined) return [];
-    const { general, engine, answer, review: note } = done.result;
-    return [{ at: done.at, review: { eventId, slot, general, engine, answer, note } }];
+    const { general, engine, answer, review: note, degraded } = done.result;
+    const incomplete = done.result.incomplete ?? (note.unread === undefined ? undefined : PARTLY_READ);
+    return [{ at: done.at, review: { eventId, slot, general, engine, answer, note, incomplete, degraded } }];
   });
+  return [...done, ...reviewTasksOf(story).flatMap((task) => deadReview(task, story))];
+}
+
+/** All that an older node says of a review that is not whole. */
+const PARTLY_READ: Incomplete = { state: 'partial', cause: 'size' };
+
+/** Returns the tasks of an event that owe a review of a pull request. */
+export function reviewTasksOf({ event, distribution, tasks }: Story): readonly Task[] {
+  const isRetry = event !== undefined && retryIn(event) !== undefined;
+  return tasks.filter(({ general }) => isRetry || distribution?.review?.generals.includes(general));
+}
+
+/** A general that no node offers is not missed at a pull request: many meshes run only some reviewers. */
+function deadReview(task: Task, { eventId, event, distribution }: Story): Said[] {
+  const { slot, general, state, dead, effects, plan } = task;
+  const head = (event && retryIn(event)?.head) ?? distribution?.review?.head;
+  if (state !== 'dead' || dead === undefined || head === undefined || plan.candidates.length === 0) return [];
+  const review: Review = {
+    eventId,
+    slot,
+    general,
+    engine: 'offline-rules',
+    answer: { summary: dead.reason, findings: [], recommendations: [], confidence: 0 },
+    note: { title: titleOf(general), head, least: 'low', onLines: false },
+    incomplete: { state: 'not-done', cause: lastFailureOf(task)?.away === 'model' ? 'model' : 'failures' },
+    isDead: true,
+    hasCheck: effects.some(({ kind }) => kind === 'check-run'),
+  };
+  return [{ at: dead.at, review }];
 }
 
 export async function writtenFor(eventId: EventId, { tables }: StoryParts): Promise<Written[]> {

@@ -1,6 +1,7 @@
 import type { Redact } from '../../policy/redact.ts';
-import { code, oneLine, plain } from '../outgoing.ts';
-import { joined } from '../result-comment.ts';
+import { code, indented, oneLine, plain, shortened } from '../outgoing.ts';
+import { hasCodeBlock, joined } from '../result-comment.ts';
+import type { Gap } from './gaps.ts';
 import type { Plan, RemarkAtForge } from './plan.ts';
 import { isAtLeast } from './remarks.ts';
 
@@ -9,60 +10,106 @@ export interface SummaryFacts extends Pick<Plan, 'open' | 'settled'> {
   readonly head: string;
   /** General → title. */
   readonly titles: ReadonlyMap<string, string>;
-  /** Title → part of the change that was not read. */
-  readonly unread: ReadonlyMap<string, string>;
+  readonly gaps: readonly Gap[];
+  /** Whether some general has reviewed the commit whole. */
+  readonly hasComplete: boolean;
+  /** Number of findings that their records had no room for. */
+  readonly omitted: number;
   /** Address of the repository's page, without a trailing slash. */
   readonly site: string;
   readonly redact: Redact;
 }
 
 /** Marks answers by rules, which must not pass for a model's. */
-const BY_RULES = ' (fixed rules, without a model)';
-/** Most remarks of one general in the summary. */
-const MOST = 10;
+export const BY_RULES = ' (fixed rules, without a model)';
+/** Remarks of one general that are shown at once. Further ones are folded. */
+const MAX_UNFOLDED = 10;
+/** GitHub takes 65 535 bytes in a check, and the marker needs some. */
+const MAX_BYTES = 58_000;
 
-/** Returns a headline with the number of remarks. */
-export function headlineOf({ open, settled }: Pick<SummaryFacts, 'open' | 'settled'>): string {
-  const serious = open.filter(({ severity }) => isAtLeast(severity, 'high')).length;
-  if (open.length === 0) return settled.length === 0 ? 'Nothing is open' : 'All remarks are settled';
-  if (serious === 0) return count(open.length, 'remark');
-  return open.length === serious
-    ? count(serious, 'serious remark')
-    : `${count(open.length, 'remark')}, ${serious} serious`;
+interface Fit {
+  readonly detailChars: number;
+  /** Remarks of one general. */
+  readonly remarks: number;
 }
 
-/** Writes the mesh's single comment at a pull request. Remarks on lines are only listed. */
+/** Tried in this order until the summary fits: details go before remarks do. */
+const FITS: readonly Fit[] = [
+  { detailChars: Number.POSITIVE_INFINITY, remarks: 100 },
+  { detailChars: 1_000, remarks: 100 },
+  { detailChars: 250, remarks: 100 },
+  { detailChars: 0, remarks: 100 },
+  { detailChars: 0, remarks: 30 },
+  { detailChars: 0, remarks: MAX_UNFOLDED },
+];
+
+/** Returns a headline with the number of remarks, and whether the commit was reviewed whole. */
+export function headlineOf(facts: Pick<SummaryFacts, 'open' | 'settled' | 'gaps' | 'hasComplete'>): string {
+  const { open, settled, gaps, hasComplete } = facts;
+  const isPartial = hasComplete || gaps.some((gap) => gap.isPartial);
+  const lack = gaps.length === 0 ? undefined : isPartial ? 'Partly reviewed' : 'Not reviewed';
+  if (open.length === 0) return lack ?? (settled.length === 0 ? 'Nothing is open' : 'All remarks are settled');
+  const serious = open.filter(({ severity }) => isAtLeast(severity, 'high')).length;
+  const all = count(open.length, open.length === serious ? 'serious remark' : 'remark');
+  const remarks = serious === 0 || open.length === serious ? all : `${all}, ${serious} serious`;
+  return lack === undefined ? remarks : `${remarks} · ${lack.toLowerCase()}`;
+}
+
+/** Writes the mesh's single comment at a pull request. Remarks on lines are only listed. `restored.ts` reads it back. */
 export function summaryOf(facts: SummaryFacts): string {
-  const { open, settled, head, unread, redact } = facts;
+  let text = '';
+  for (const fit of FITS) {
+    text = fitted(facts, fit);
+    if (Buffer.byteLength(text) <= MAX_BYTES) break;
+  }
+  return text;
+}
+
+function fitted(facts: SummaryFacts, fit: Fit): string {
+  const { open, settled, head, gaps, omitted, redact } = facts;
   const groups = Map.groupBy(open, ({ by }) => by[0] ?? '');
-  const isAllSaid = open.length === 0 || settled.length === 0;
+  const isAllSaid = (open.length === 0 && gaps.length === 0) || settled.length === 0;
+  const lacks = [...Map.groupBy(gaps, ({ text }) => text)].map(
+    ([text, same]) => `> ${same.map(({ title }) => oneLine(title, redact)).join(', ')}: ${text}`,
+  );
   return joined([
     `### ${headlineOf(facts)}`,
-    ...[...groups].map(([general, remarks]) => sectionOf(general, remarks, facts)),
+    ...lacks,
+    ...[...groups].map(([general, remarks]) => sectionOf(general, remarks, facts, fit)),
+    omitted === 0 ? '' : `Less severe findings that were left out: ${omitted}.`,
     isAllSaid ? '' : `${count(settled.length, 'earlier remark')} ${settled.length === 1 ? 'is' : 'are'} settled.`,
-    [...unread].map(([title, note]) => `${oneLine(title, redact)}: ${oneLine(note, redact)}`).join('\n'),
     `<sub>Commit ${code(head.slice(0, 7))}. Comment \`/mindmesh review\` for another review.</sub>`,
   ]);
 }
 
-function sectionOf(general: string, remarks: readonly RemarkAtForge[], facts: SummaryFacts): string {
+function sectionOf(general: string, remarks: readonly RemarkAtForge[], facts: SummaryFacts, fit: Fit): string {
   const { titles, redact } = facts;
   const judged = remarks.filter(({ isOfChecks }) => isOfChecks !== true);
   const how = judged.length > 0 && judged.every(({ isByRules }) => isByRules) ? BY_RULES : '';
-  const more = remarks.length - MOST;
-  const lines = remarks.slice(0, MOST).map((remark) => lineOf(remark, facts));
-  const rest = more > 0 ? [`- and ${more} less serious`] : [];
-  return [`**${oneLine(titles.get(general) ?? general, redact)}**${how}`, ...lines, ...rest].join('\n');
+  const lines = remarks.slice(0, fit.remarks).map((remark) => lineOf(remark, facts, fit));
+  const folded = lines.splice(MAX_UNFOLDED);
+  const cut = remarks.length - fit.remarks;
+  return joined([
+    [`**${oneLine(titles.get(general) ?? (general || 'Earlier'), redact)}**${how}`, ...lines].join('\n'),
+    ...(folded.length === 0
+      ? []
+      : [`<details><summary>${folded.length} less serious</summary>`, folded.join('\n'), '</details>']),
+    cut > 0 ? `And ${cut} less serious, for which there is no room.` : '',
+  ]);
 }
 
-function lineOf(remark: RemarkAtForge, { titles, redact, site }: SummaryFacts): string {
-  const { severity, title, detail, by, posted } = remark;
+function lineOf(remark: RemarkAtForge, { titles, redact, site }: SummaryFacts, { detailChars }: Fit): string {
+  const { id, severity, title, by, posted, isGrave, isOfChecks } = remark;
   const place = placeOf(remark, site, redact);
   const others = by.slice(1).map((general) => oneLine(titles.get(general) ?? general, redact));
   const also = others.length === 0 ? '' : ` · also ${others.join(', ')}`;
+  const mark = isOfChecks === true ? '' : ` <!-- remark=${id}${isGrave ? ' blocking' : ''} -->`;
   // The details are on the line.
-  const said = posted === 'on its line' || detail === '' ? '' : `: ${oneLine(detail, redact)}`;
-  return `- **${severity}** ${oneLine(title, redact)}${said}${place}${also}`;
+  const detail = posted === 'on its line' || detailChars === 0 ? '' : remark.detail;
+  const isBlock = hasCodeBlock(detail) && detail.length <= detailChars;
+  const said = detail === '' || isBlock ? '' : `: ${shortened(oneLine(detail, redact), detailChars)}`;
+  const below = isBlock ? `\n${indented(detail, redact)}` : '';
+  return `- **${severity}** ${oneLine(title, redact)}${said}${place}${also}${mark}${below}`;
 }
 
 function placeOf({ path, line, head, isInChange, isOfChecks }: RemarkAtForge, site: string, redact: Redact): string {

@@ -44,6 +44,9 @@ const MOST_WRITERS = 3;
  * again.
  */
 const REFUSED_MS = 3_600_000;
+/** A forge that lags behind its webhook is asked again with doubling pauses. After ten minutes it is taken to be right. */
+const LAG_PAUSE_MS = 1_000;
+const MAX_LAG_MS = 600_000;
 
 /**
  * Writes at pull requests for all generals. They record what they found; one node turns all of it into what people see
@@ -132,9 +135,11 @@ export class Voice {
         isOffered: (general) => this.#isOffered(general),
       });
       if (until > 0) return until - runtime.wall();
-      await writeAt(subject, { ...recorded, event }, this.#options, this.#parts, signal);
+      const age = runtime.wall() - recorded.at;
+      const options = { ...this.#options, isPatient: age < MAX_LAG_MS };
+      const outcome = await writeAt(subject, { ...recorded, event }, options, this.#parts, signal);
       this.#problems.delete(subject);
-      return undefined;
+      return outcome === 'lagging' ? Math.max(LAG_PAUSE_MS, age) : undefined;
     } catch (error) {
       if (!signal.aborted) this.#problems.set(subject, this.#problemOf(error));
       throw error;

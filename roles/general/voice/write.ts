@@ -1,26 +1,34 @@
 import type { CheckBody, ReviewBody } from '../../../protocols/effect-bodies.ts';
-import { sharedKey } from '../../../protocols/effects.ts';
+import { type EffectKey, sharedKey } from '../../../protocols/effects.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
+import { GENERALS } from '../../../protocols/generals.ts';
 import { digestOf } from '../../../protocols/ids.ts';
+import { causeText } from '../../../protocols/incomplete.ts';
 import type { Redact } from '../../policy/redact.ts';
 import type { Effect, EffectService, Performed } from '../../ports/effects.ts';
 import type { Forge } from '../../ports/forge.ts';
 import type { ReviewThreads } from '../../ports/review-threads.ts';
 import type { StoryParts } from '../../replica/stories.ts';
 import { repositorySettings } from '../repository-settings.ts';
+import { unlessRefused } from '../unless-refused.ts';
 import { encodeRemarks, remarksAtForge, reviewKey } from './at-forge.ts';
 import { coveredBy, summaryKey } from './covered.ts';
-import { threadsOf } from './earlier.ts';
+import { gapsAt, incompleteText, incompleteTitle, reviewsAt } from './gaps.ts';
+import { isLagging } from './lag.ts';
 import { type Plan, planOf, type RemarkAtForge } from './plan.ts';
+import { isOpening, readPublished } from './published.ts';
 import type { Recorded } from './recorded.ts';
 import { remarksOf } from './remarks.ts';
+import { allRemarks } from './restored.ts';
 import { SUMMARY_SLOT } from './said-about.ts';
 import { headlineOf, lineText, reviewText, type SummaryFacts, summaryOf } from './summary.ts';
 
 export interface WriteOptions {
   /** Reviews may ask for changes (`effects.reviews: verdicts`). */
   readonly verdicts: boolean;
+  /** Whether to wait for a forge that seems to lag. */
+  readonly isPatient?: boolean;
 }
 
 export interface WriteParts extends StoryParts {
@@ -33,10 +41,13 @@ export interface WriteParts extends StoryParts {
 /** Name of the check that replaces comments and reviews if only checks may be written. */
 const CHECK = 'mindmesh';
 
+const SHIPPED_TITLES = GENERALS.map(({ name, title }) => [name, title] as const);
+
 /**
  * Updates a pull request from the records: one review of its newest commit with remarks on lines, resolved threads for
  * settled remarks, and the summary last. Each is an effect, so a node that is interrupted can start again without
  * duplicates. A closed or locked pull request gets nothing, and neither does one whose newest commit has no review yet.
+ * @returns `lagging` if the forge does not show the reviewed commit yet
  */
 export async function writeAt(
   subject: string,
@@ -44,59 +55,76 @@ export async function writeAt(
   options: WriteOptions,
   parts: WriteParts,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<'lagging' | undefined> {
   const { forge, service, redact } = parts;
   const { event, reviews, written } = recorded;
-  const found = remarksOf(reviews);
   const may = {
     comment: service.serves('comment'),
     review: service.serves('review'),
     check: service.serves('check-run'),
   };
   // Only a check says that nothing was found.
-  if (found.length === 0 && written.length === 0 && (may.comment || may.review)) return;
+  const isClean = remarksOf(reviews).length === 0 && reviews.every(({ incomplete }) => incomplete === undefined);
+  if (isClean && written.length === 0 && (may.comment || may.review) && isOpening(event)) return undefined;
   const at = { repository: event.repository, number: Number(subject.slice(subject.lastIndexOf('#') + 1)) };
   const pull = await forge.pullRequest(at, signal);
+  if (options.isPatient && isLagging(pull, event, parts.tables)) return 'lagging';
   const head = pull.head.sha;
   // Not every forge reports the current state; the event has the earlier one.
   const isLocked = pull.locked ?? event.data.readers === 'nobody';
-  if (pull.state !== 'open' || isLocked || !reviews.some(({ note }) => note.head === head)) return;
+  if (pull.state !== 'open' || isLocked || !reviews.some(({ note }) => note.head === head)) return undefined;
   const branch = event.data.defaultBranch;
   const site = { repository: at.repository, ...(branch !== undefined && { branch }), forge, signal };
   const { reviews: wish } = await repositorySettings(site);
-  const threads = await threadsOf(at, parts.threads, signal);
+  const published = await readPublished(at, event, parts.threads, signal);
+  const { threads } = published;
+  const found = allRemarks(reviews, published, { head, redact });
   const remarks = await remarksAtForge(found, recorded, { pull, threads, forge, signal });
-  const key = reviewKey(subject, head);
+  const key = reviewKey(subject, head, event);
+  const gaps = gapsAt(head, recorded, redact);
+  const hasSummary = published.summary !== undefined || written.some((each) => each.key === summaryKey(subject));
   const plan = planOf({
     remarks,
     wish,
     may: { ...may, verdicts: options.verdicts },
     isReviewed: written.some((each) => each.key === key),
-    isBegun: written.length > 0,
+    isBegun: written.length > 0 || hasSummary,
+    hasNotice: gaps.some(({ isNews }) => isNews) || hasSummary,
   });
-  const newest = reviews.filter(({ note }) => note.head === head);
+  const newest = reviewsAt(head, reviews);
   const facts: SummaryFacts = {
-    ...{ open: plan.open, settled: plan.settled, head, redact, site: pull.url.replace(/\/pull\/\d+$/, '') },
-    titles: new Map(reviews.map(({ general, note }) => [general, note.title])),
-    unread: new Map(newest.flatMap(({ note }) => (note.unread === undefined ? [] : [[note.title, note.unread]]))),
+    open: plan.open,
+    settled: plan.settled,
+    head,
+    gaps,
+    hasComplete: newest.some(({ incomplete }) => incomplete === undefined),
+    omitted: newest.reduce((sum, { answer }) => sum + (answer.omitted ?? 0), 0),
+    titles: new Map([...SHIPPED_TITLES, ...reviews.map(({ general, note }) => [general, note.title] as const)]),
+    site: pull.url.replace(/\/pull\/\d+$/, ''),
+    redact,
   };
   const perform = (effect: Pick<Effect, 'name' | 'kind' | 'target' | 'body' | 'key' | 'isStanding' | 'says'>) => {
     const work = { eventId: event.id, slot: SUMMARY_SLOT, hops: event.hops + 1, isRepeat: false };
     return service.perform({ ...work, ...effect }, signal);
   };
-  const writing: Writing = { subject, at, head, facts, plan, recorded, perform };
+  const writing: Writing = { subject, at, head, key, facts, plan, recorded, perform };
   const isPosted = plan.summary === 'review' || (await writeReview(writing));
-  await settle(writing, options);
+  await resolveThreads(writing);
+  if (options.verdicts) await dismissReviews(writing, parts, signal);
+  if (may.check) await endChecks(writing);
   // The summary only lists remarks that are on lines by now.
   const lines = new Set(isPosted ? plan.lines : []);
   const open = plan.open.map((each): RemarkAtForge => (lines.has(each) ? { ...each, posted: 'on its line' } : each));
   await writeSummary({ ...writing, facts: { ...facts, open } });
+  return undefined;
 }
 
 interface Writing {
   readonly subject: string;
   readonly at: { readonly repository: string; readonly number: number };
   readonly head: string;
+  /** Key of the review. */
+  readonly key: EffectKey;
   readonly facts: SummaryFacts;
   readonly plan: Plan;
   readonly recorded: Recorded;
@@ -106,9 +134,8 @@ interface Writing {
 }
 
 /** @returns whether the remarks on lines are written */
-async function writeReview({ subject, at, head, facts, plan, perform }: Writing): Promise<boolean> {
+async function writeReview({ key, at, head, facts, plan, perform }: Writing): Promise<boolean> {
   if (plan.lines.length + plan.grave.length === 0) return false;
-  const key = reviewKey(subject, head);
   const body = reviewBodyOf(reviewText(plan, facts.redact), head, plan, facts);
   return unlessReplaced(perform({ name: 'review', kind: 'review', target: at, body, key, says: encodeRemarks(plan) }));
 }
@@ -124,19 +151,47 @@ function reviewBodyOf(text: string, sha: string, { lines, grave }: Plan, facts: 
   return { sha, verdict: isGrave ? 'request-changes' : 'comment', text, comments };
 }
 
-/** Resolves the threads of settled remarks, and dismisses a review that requested changes once they are made. */
-async function settle({ subject, at, plan, recorded, perform }: Writing, { verdicts }: WriteOptions): Promise<void> {
+/** Resolves the threads of settled remarks. */
+async function resolveThreads({ subject, at, plan, perform }: Writing): Promise<void> {
   for (const { id, thread = '' } of plan.resolved) {
     const key = sharedKey(subject, `resolved ${id}`);
     const resolving = perform({ name: `resolved-${id}`, kind: 'resolved-thread', target: at, body: { thread }, key });
     await unlessForbidden(resolving);
   }
-  if (!verdicts || plan.open.some(({ isGrave }) => isGrave) || !plan.settled.some(({ isGrave }) => isGrave)) return;
+}
+
+/** Dismisses the reviews that requested changes, once those are made. */
+async function dismissReviews(writing: Writing, { threads }: WriteParts, signal: AbortSignal): Promise<void> {
+  const { subject, at, plan, recorded, perform } = writing;
+  if (plan.open.some(({ isGrave }) => isGrave) || !plan.settled.some(({ isGrave }) => isGrave)) return;
+  const ids = recorded.written.filter(({ kind }) => kind === 'review').map(({ ref }) => ref.id);
+  // The records of the reviews with those remarks have expired.
+  if (plan.settled.some(({ isRestored }) => isRestored)) {
+    ids.push(...((await unlessRefused(threads?.requestsForChanges(at, signal), signal)) ?? []));
+  }
   const message = 'The changes that this review requested are done.';
-  for (const { ref } of recorded.written.filter(({ kind }) => kind === 'review')) {
-    const key = sharedKey(subject, `dismissed ${ref.id}`);
-    const body = { review: ref.id, message };
-    await unlessForbidden(perform({ name: `dismissed-${ref.id}`, kind: 'dismissal', target: at, body, key }));
+  for (const id of new Set(ids)) {
+    const key = sharedKey(subject, `dismissed ${id}`);
+    const body = { review: id, message };
+    await unlessForbidden(perform({ name: `dismissed-${id}`, kind: 'dismissal', target: at, body, key }));
+  }
+}
+
+/** Ends the checks that tasks left in progress before they were given up. A failed check stays failed. */
+async function endChecks({ subject, at, head, facts, recorded, perform }: Writing): Promise<void> {
+  for (const { eventId, general, hasCheck, incomplete } of reviewsAt(head, recorded.reviews)) {
+    const isBlocked = facts.open.some(({ by, isGrave }) => isGrave && by.includes(general));
+    if (hasCheck !== true || incomplete === undefined || isBlocked) continue;
+    const body: CheckBody = {
+      name: general,
+      conclusion: 'neutral',
+      unfinished: 'given-up',
+      title: `${incompleteTitle(incomplete)}: ${causeText(incomplete)}`,
+      summary: incompleteText(incomplete, facts.redact),
+    };
+    const key = sharedKey(subject, `given up ${general} ${eventId}`);
+    const target = { repository: at.repository, sha: head };
+    await perform({ name: `given-up-${general}`, kind: 'check-run', target, body, key });
   }
 }
 
@@ -153,14 +208,15 @@ async function writeSummary(writing: Writing): Promise<void> {
     const isNews = plan.lines.length + plan.grave.length > 0 || plan.open.some(({ posted }) => posted === undefined);
     // Without new remarks, updates the last review.
     const last = recorded.written.findLast(({ kind }) => kind === 'review');
-    const key = isNews || last === undefined ? reviewKey(subject, head) : last.key;
+    const key = isNews || last === undefined ? writing.key : last.key;
     const body = reviewBodyOf(text, head, plan, facts);
     const all = [...facts.open, ...facts.settled];
     const isOnLine = ({ posted }: RemarkAtForge) => posted === 'on its line';
     const ids = encodeRemarks({ lines: all.filter(isOnLine), grave: all.filter((each) => !isOnLine(each)) });
     await unlessReplaced(perform({ ...standing, kind: 'review', target: at, body, key, says: `${ids} =${says}` }));
   }
-  if (plan.summary === 'check') {
+  // Results of other checks alone are no review.
+  if (plan.summary === 'check' && (facts.hasComplete || facts.gaps.length + facts.open.length > 0)) {
     const target = { repository: at.repository, sha: head };
     const key = sharedKey(subject, `check ${head}`);
     await perform({ ...standing, kind: 'check-run', target, body: checkOf(facts, text), key });
@@ -168,15 +224,13 @@ async function writeSummary(writing: Writing): Promise<void> {
 }
 
 function checkOf(facts: SummaryFacts, text: string): CheckBody {
-  const { open } = facts;
-  const isSilent = open.length === 0;
-  const conclusion = open.some(({ isGrave }) => isGrave) ? 'failure' : isSilent ? 'success' : 'neutral';
-  return {
-    name: CHECK,
-    conclusion,
-    title: isSilent ? 'Nothing found' : headlineOf(facts),
-    summary: isSilent ? '' : text,
-  };
+  const { open, gaps } = facts;
+  if (open.length + gaps.length === 0)
+    return { name: CHECK, conclusion: 'success', title: 'Nothing found', summary: '' };
+  const check = { name: CHECK, title: headlineOf(facts), summary: text };
+  if (open.some(({ isGrave }) => isGrave)) return { ...check, conclusion: 'failure' };
+  const unfinished = gaps.some(({ isOwed }) => isOwed) ? 'pending' : 'given-up';
+  return { ...check, conclusion: 'neutral', ...(gaps.length > 0 && { unfinished }) };
 }
 
 /** Ignores a replaced head: the new one has its own event and its own review. */

@@ -131,7 +131,8 @@ export class TeamGitHub {
     const after = (sha: string) => this.#commits.get(sha) ?? MAIN;
     return {
       pullRequest: async ({ number }) => this.#pull(number),
-      changedFiles: async ({ number }) => all(changesBetween(MAIN, after(this.#thing(number).heads.at(-1) ?? BASE))),
+      changedFiles: async ({ number, commits }) =>
+        all(changesBetween(MAIN, after(commits?.head ?? this.#thing(number).heads.at(-1) ?? BASE))),
       commits: async ({ number }) =>
         all(this.#thing(number).heads.map((sha) => ({ sha, message: 'A change', author: this.#thing(number).author }))),
       compare: async ({ base, head }) => ({ commits: all([]), files: all(changesBetween(after(base), after(head))) }),
@@ -164,6 +165,9 @@ export class TeamGitHub {
             isResolved: this.resolved.has(`${review.id}/${remark}`),
           }));
         }),
+      summary: async ({ number }) =>
+        this.comments.find((each) => each.number === number && each.by === BOT && each.body.startsWith('### '))?.body,
+      requestsForChanges: async () => [],
     };
   }
 

@@ -4,6 +4,7 @@ const TONES: Readonly<Record<string, string>> = {
   ...toneOf(
     'warn',
     'partly',
+    'partial',
     'waiting',
     'paused',
     'suspect',
@@ -13,7 +14,7 @@ const TONES: Readonly<Record<string, string>> = {
     'open',
     'needs_clarification',
   ),
-  ...toneOf('bad', 'dead', 'failed', 'offline', 'banned', 'error', 'Failed', 'denied'),
+  ...toneOf('bad', 'dead', 'not done', 'failed', 'offline', 'banned', 'error', 'Failed', 'denied'),
 };
 
 function toneOf(tone: string, ...words: readonly string[]): Readonly<Record<string, string>> {

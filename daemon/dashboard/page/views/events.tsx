@@ -1,5 +1,6 @@
 import { useMemo } from 'preact/hooks';
 import { KINDS } from '../../../../protocols/event-words.ts';
+import { shownState } from '../../../../protocols/incomplete.ts';
 import type { EventLine } from '../../../../protocols/operator.ts';
 import { Answered, Empty } from '../parts/answered.tsx';
 import { Choice, Search } from '../parts/filters.tsx';
@@ -49,13 +50,13 @@ function fits({ title = '', subject, actor, eventId }: EventLine, words: string)
   return words === '' || `${title} ${subject} ${actor} ${eventId}`.toLowerCase().includes(words);
 }
 
-function eventRow({ eventId, title = '', subject, kind, actor, state, at }: EventLine) {
+function eventRow({ eventId, title = '', subject, kind, actor, state, incomplete, at }: EventLine) {
   return (
     <a class="row" href={hrefOf('events', eventId)}>
       <span class="title">
         <Text>{title || subject}</Text>
       </span>
-      <State is={state} />
+      <State is={shownState(state, incomplete)} />
       <span class="about">
         {kindWords(kind)} · <Text>{subject}</Text>
         {actor && (

@@ -1,3 +1,4 @@
+import { causeText, shownState, unreadText } from '../../../../protocols/incomplete.ts';
 import type { TaskView } from '../../../../protocols/operator.ts';
 import type { Finding, Result } from '../../../../protocols/result.ts';
 import { act } from '../acts.ts';
@@ -23,7 +24,7 @@ export function StoryTask({ eventId, task, names }: StoryTaskProps) {
   return (
     <section class="card">
       <h3>
-        {slot} <State is={state} />
+        {slot} <State is={shownState(state, task.result?.incomplete?.state)} />
       </h3>
       {rule && (
         <p class="quiet">
@@ -96,10 +97,16 @@ export function StoryTask({ eventId, task, names }: StoryTaskProps) {
 }
 
 function Answer({ result }: { readonly result: Result }) {
-  const { answer, engine, model, agent, durationMs, degraded, lentBy } = result;
+  const { answer, engine, model, agent, durationMs, degraded, lentBy, incomplete } = result;
   const who = agent ?? model ?? (engine === 'model' ? 'a model' : 'rules, without a model');
   return (
     <div class="answer">
+      {incomplete && (
+        <p>
+          <strong>Incomplete</strong>, because {causeText(incomplete)}.{' '}
+          {unreadText(incomplete) !== '' && <Text>{`Not read whole: ${unreadText(incomplete)}.`}</Text>}
+        </p>
+      )}
       <Prose>{answer.summary}</Prose>
       {answer.findings.length > 0 && (
         <ul class="findings">

@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact';
+import { incompleteStateOf, shownState } from '../../../../protocols/incomplete.ts';
 import type { ExplainView } from '../../../../protocols/operator.ts';
 import { act } from '../acts.ts';
 import { ActButton } from '../parts/act-button.tsx';
@@ -33,7 +34,8 @@ const CHANGING: ReadonlySet<string> = new Set(['tasks', 'runs', 'effects']);
 
 function Told({ story }: { readonly story: ExplainView }) {
   const { eventId, title, subject, repository, receivedAt, receivedBy, names = {} } = story;
-  const state = story.settled?.outcome ?? 'open';
+  const results = story.tasks.flatMap(({ result }) => result ?? []);
+  const state = shownState(story.settled?.outcome ?? 'open', incompleteStateOf(results));
   return (
     <article>
       <p class="quiet">

@@ -200,7 +200,7 @@ test('general / outputs / a pull request that the mesh opened is checked, though
 
 const EARLIER: Earlier = {
   ...{ id: 'aaaaaa', head: 'a'.repeat(40), severity: 'high', title: 'A hole', detail: 'Here.' },
-  ...{ state: 'open', isOwn: true, isByRules: false },
+  ...{ state: 'open', isOwn: true, isByRules: false, isGrave: true },
 };
 
 test('general / outputs / a check speaks for all that is open, also what was found before', async () => {
@@ -214,6 +214,7 @@ test('general / outputs / a check speaks for all that is open, also what was fou
     return (effect?.body as { conclusion: string } | undefined)?.conclusion;
   };
   assert.equal(await conclusion(EARLIER), 'failure');
+  assert.equal(await conclusion(EARLIER, { confidence: 0.1 }), 'failure', 'whatever the newest answer is like');
   assert.equal(await conclusion(EARLIER, { settled: ['aaaaaa'] }), 'success');
   assert.equal(await conclusion({ ...EARLIER, state: 'closed' }), 'success');
   assert.equal(await conclusion({ ...EARLIER, isOwn: false }), 'success');

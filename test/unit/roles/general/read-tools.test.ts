@@ -151,14 +151,14 @@ test('general / read tools / a diff shows new line numbers, puts relevant files 
     {
       changed: [
         changed('package-lock.json', '@@ -1 +1 @@\n-a\n+b'),
-        changed('logo.png'),
+        { ...changed('logo.png'), isBinary: true },
         changed('src/a.ts', '@@ -4,2 +4,3 @@\n a\n+b\n c'),
       ],
     },
   );
   assert.match(read, /^Part 1 of 1; 3 files\.\n<<<DIFF/);
   assert.match(read, /=== src\/a\.ts\n {7}@@ -4,2 \+4,3 @@\n {5}4 {2}a\n {5}5 \+b\n {5}6 {2}c/);
-  assert.match(read, /Not read: .*package-lock\.json.*logo\.png|Not read: .*logo\.png.*package-lock\.json/s);
+  assert.match(read, /Not shown: logo\.png \(binary\), package-lock\.json \(lock file\)/);
 });
 
 const ZEROS = '0'.repeat(40);

@@ -26,22 +26,17 @@ test('general / comment / answers by rules are marked as such', () => {
   assert.doesNotMatch(text, /budget|prod-us/);
 });
 
-const READ = [
-  { id: 'all', diffRead: { parts: [2, 1], of: 2, isCut: false }, says: undefined },
-  { id: 'one of many', diffRead: { parts: [1], of: 40, isCut: false }, says: 'Read: 1 of 40 parts of the change.' },
-  {
-    id: 'what there are parts of',
-    diffRead: { parts: [1, 2], of: 2, isCut: true },
-    says: 'Read: 2 of more than 2 parts of the change.',
-  },
-];
-for (const { id, diffRead, says } of READ) {
-  test(`general / comment / shows how much of a change was read: ${id}`, () => {
-    const unread = /^Read: .*$/m;
-    assert.equal(unread.exec(commentOf(ANALYSIS, { ...BY, diffRead }))?.[0], says);
-    assert.doesNotMatch(commentOf({ ...ANALYSIS, engine: 'offline-rules' }, { ...BY, diffRead }), unread);
-  });
-}
+test('general / comment / says which files a model did not read, and why', () => {
+  const unread = { files: 3, of: 12, paths: ['src/a.ts', 'src/b.ts'] };
+  const incomplete = { state: 'partial', cause: 'size', problem: 'max_tokens of m', unread } as const;
+  const text = commentOf({ ...ANALYSIS, incomplete }, BY);
+  assert.match(
+    text,
+    /^Partly reviewed, because .* too large .* 3 of 12 files: `src\/a.ts`, `src\/b.ts`, and 1 more\.$/m,
+  );
+  assert.doesNotMatch(text, /max_tokens/);
+  assert.doesNotMatch(commentOf(ANALYSIS, BY), /reviewed/);
+});
 
 const HOSTILE: { id: string; summary: string; never: RegExp }[] = [
   { id: 'a mention', summary: 'ask @octocat', never: /@octocat/ },

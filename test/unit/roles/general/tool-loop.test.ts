@@ -251,41 +251,21 @@ for (const [code, { error, says }] of Object.entries(USELESS)) {
   });
 }
 
-test('general / tool loop / notes replace the oldest tool results of a long transcript, and the audit records it', async () => {
+test('general / tool loop / a transcript only grows: what does not fit the context is refused, and then the model answers', async () => {
   const big = () => calls(call('read_file', { path: 'big.txt' }), call('read_file', { path: 'big.txt' }, 'again'));
-  const turns = [big(), big(), big(), big(), ANSWER];
-  const budget = { turns: 9, tokens: 4_000_000, seconds: 60 };
-  const { model, disk, runtime } = await worked({ turns, manifest: { budget } });
-  const last = toolMessages(model.requests.at(-1)?.messages);
-  const left = last.map(({ text }) => text.startsWith('This result was left out'));
-  assert.equal(left.length, 8);
-  assert.ok(left[0] && !left.at(-1), left.join());
-  const shortenings = (await actionsOn(disk)).filter(({ actionType }) => actionType === 'shortened');
-  assert.ok(shortenings.length > 0);
-  assert.deepEqual(runtime.lines, [], 'every checkpoint fits');
+  const model = Object.assign(new ScriptedModel(big(), big(), ANSWER), { promptTokens: () => 26_000 });
+  const { disk } = await worked({ model, manifest: { budget: { turns: 9, tokens: 4_000_000, seconds: 60 } } });
+  const [, second = [], third = []] = model.requests.map(({ messages }) => messages);
+  assert.deepEqual(third.slice(0, second.length), second);
+  const refused = toolMessages(third).map(({ text }) => /^Refused: your context has no room/.test(text));
+  assert.deepEqual(refused, [false, false, false, true]);
+  assert.ok(third.reduce((bytes, { text }) => bytes + text.length, 0) < 26_000 * 3);
+  assert.equal((await recordsOn(disk)).find((record) => record.type === 'done')?.result.engine, 'model');
 });
 
-/** Three parts, one file each. */
-const LARGE_CHANGE = ['a', 'b', 'c'].map((name) => ({
-  ...({ path: `src/${name}.ts`, status: 'modified', additions: 900, deletions: 0 } as const),
-  patch: `@@ -0,0 +1,900 @@\n${Array.from({ length: 900 }, (_, line) => `+${name} ${line}`).join('\n')}`,
-}));
-
-test('general / tool loop / an answer says if only some parts of a change were read, and counts each part once', async () => {
-  const part = (number: number) => calls(call('read_diff', { part: number }));
-  const forge = new MemoryForge({ changed: LARGE_CHANGE });
-  const unread = async (...turns: Turn[]) => {
-    const { disk } = await worked({ forge, event: pullRequestEvent(), turns });
-    const done = (await recordsOn(disk)).find((record) => record.type === 'done');
-    return done?.result.review?.unread;
-  };
-  assert.equal(await unread(part(1), part(2), part(1), ANSWER), 'Read: 2 of 3 parts of the change.');
-  assert.equal(await unread(part(1), part(2), part(3), ANSWER), undefined);
-});
-
-test('general / tool loop / a transcript without `diffRead`, from an earlier version, can be continued', () => {
+test('general / tool loop / a transcript of an earlier version can be continued', () => {
   const before = { ...EMPTY_TRANSCRIPT, turns: 2 };
-  assert.deepEqual(decodeTranscript(before), before);
+  assert.deepEqual(decodeTranscript({ ...before, diffRead: { parts: [1], of: 2, isCut: false } }), before);
 });
 
 test('general / tool loop / the prompt contains what the same general said before about the subject', async () => {

@@ -17,7 +17,19 @@ const EARLIER: Earlier = {
 const { path: _path, line: _line, ...WHOLE } = { ...EARLIER, isOwn: true };
 
 const CASES: readonly { id: string; now: Partial<Finding>; earlier?: Earlier; settled?: string[]; is: boolean }[] = [
-  { id: 'its line, which has moved, in other words', now: { line: 3, title: 'Timing' }, is: true },
+  {
+    id: 'its line, which has moved, in other words',
+    now: { line: 3, title: 'Comparing the token leaks time' },
+    earlier: { ...EARLIER, title: 'The token is compared with ==' },
+    is: true,
+  },
+  { id: 'its line, with another problem', now: { line: 3, title: 'The caller is not authorised' }, is: false },
+  {
+    id: 'its line in a file that was renamed',
+    now: { line: 3, where: 'src/sign-in.ts' },
+    earlier: { ...EARLIER, pathNow: 'src/sign-in.ts' },
+    is: true,
+  },
   { id: 'the line that is where it was', now: { line: 2 }, is: false },
   { id: 'another file', now: { line: 3, where: 'src/other.ts' }, is: false },
   {

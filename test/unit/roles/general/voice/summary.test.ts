@@ -10,7 +10,9 @@ const FACTS: SummaryFacts = {
     ['security-general', 'Security'],
     ['code-review-general', 'Code review'],
   ]),
-  unread: new Map(),
+  gaps: [],
+  hasComplete: true,
+  omitted: 0,
 };
 
 test('voice / summary / starts with the number of remarks, then lists them by general', () => {
@@ -25,16 +27,16 @@ test('voice / summary / starts with the number of remarks, then lists them by ge
     ...FACTS,
     open: [knownRemark({ posted: 'on its line', by: ['security-general', 'code-review-general'] }), about],
     settled: [knownRemark({ isSettled: true })],
-    unread: new Map([['Code review', 'Read: 1 of 3 parts of the change.']]),
+    gaps: [{ title: 'Code review', text: 'Not reviewed yet.', isPartial: false, isOwed: true, isNews: false }],
   });
   assert.equal(
     text,
     [
-      '### 2 remarks, 1 serious',
-      `**Security**\n- **high** Compares with == ([\`src/login.ts:2\`](https://github.com/acme/app/blob/${HEADS[0]}/src/login.ts#L2)) · also Code review`,
-      '**Code review**\n- **medium** Two changes in one: Split it.',
+      '### 2 remarks, 1 serious · partly reviewed',
+      '> Code review: Not reviewed yet.',
+      `**Security**\n- **high** Compares with == ([\`src/login.ts:2\`](https://github.com/acme/app/blob/${HEADS[0]}/src/login.ts#L2)) · also Code review <!-- remark=aaaaaa -->`,
+      '**Code review**\n- **medium** Two changes in one: Split it. <!-- remark=aaaaaa -->',
       '1 earlier remark is settled.',
-      'Code review: Read: 1 of 3 parts of the change.',
       '<sub>Commit `2222222`. Comment `/mindmesh review` for another review.</sub>',
     ].join('\n\n'),
   );
@@ -56,11 +58,22 @@ test('voice / summary / a failed check has no line in the change', () => {
   assert.match(summaryOf({ ...FACTS, open }), /^\*\*Security\*\*\n- \*\*medium\*\* `unit` failed: 2 of 9 tests$/m);
 });
 
-test('voice / summary / of many remarks the most serious are listed', () => {
+test('voice / summary / of many remarks the less serious are folded', () => {
   const open = Array.from({ length: 14 }, (_, i) => knownRemark({ id: `0000${10 + i}`, title: `Number ${i}` }));
   const text = summaryOf({ ...FACTS, open });
-  assert.match(text, /Number 9.*\n- and 4 less serious/);
-  assert.doesNotMatch(text, /Number 10/);
+  assert.match(text, /Number 9.*\n\n<details><summary>4 less serious<\/summary>\n\n.*Number 10/);
+});
+
+test('voice / summary / one that is too long loses details before remarks, and says how many remarks it lost', () => {
+  const remarks = (length: number) =>
+    Array.from({ length }, (_, i) =>
+      knownRemark({ title: `Number ${i}`, detail: '価格が違います。'.repeat(480), by: [`general-${i % 5}`] }),
+    );
+  const wordy = summaryOf({ ...FACTS, open: remarks(50) });
+  assert.equal(wordy.match(/Number \d+: 価格/g)?.length, 50);
+  const many = summaryOf({ ...FACTS, open: remarks(600) });
+  assert.equal(many.match(/^And 90 less serious/gm)?.length, 5);
+  for (const text of [wordy, many]) assert.ok(Buffer.byteLength(text) < 60_000);
 });
 
 test('voice / summary / a link leads to the line, whatever its file is called', () => {
@@ -72,7 +85,7 @@ const HOSTILE = [
   { id: 'a mention', text: '@octocat', never: /@octocat/ },
   { id: 'HTML', text: '<img src=x>', never: /<img/ },
   { id: 'a link', text: '[click](https://evil.example)', never: /\]\(https:\/\/evil/ },
-  { id: 'a marker', text: '<!-- mindmesh:hops=0 key=mm-00000000000000000000 -->', never: /<!--/ },
+  { id: 'a marker', text: '<!-- mindmesh:hops=0 key=mm-00000000000000000000 -->', never: /<!-- mindmesh/ },
   { id: 'a secret', text: `ghp_${'a'.repeat(36)}`, never: /ghp_/ },
 ];
 for (const { id, text, never } of HOSTILE) {

@@ -1,0 +1,41 @@
+import type { Incomplete, Result } from './result.ts';
+
+/** A review that is not whole is tried again this often (W10). */
+export const MAX_REVIEW_RETRIES = 3;
+
+/** Why work is not whole, in words for the public: without costs or the messages of services. */
+const CAUSES = {
+  model: 'the model was not available',
+  answer: 'the model gave no usable answer',
+  budget: 'the budget of the day is used up',
+  size: 'the change is too large for the model or for the limits of this general',
+  diff: 'the diff could not be read',
+  'no-model': 'no model is configured',
+  failures: 'it failed too often',
+} as const;
+export type IncompleteCause = keyof typeof CAUSES;
+
+/** Continues a sentence after "because". A later build may know more causes. */
+export function causeText({ cause }: Pick<Incomplete, 'cause'>): string {
+  return Object.hasOwn(CAUSES, cause) ? CAUSES[cause as IncompleteCause] : 'of an error';
+}
+
+/** Returns what the results of an event amount to; undefined if all are complete. */
+export function incompleteStateOf(results: readonly Pick<Result, 'incomplete'>[]): Incomplete['state'] | undefined {
+  if (results.every(({ incomplete }) => incomplete === undefined)) return undefined;
+  return results.every(({ incomplete }) => incomplete?.state === 'not-done') ? 'not-done' : 'partial';
+}
+
+/** Returns the state of a task or an event for people: `done` only if its results are complete. */
+export function shownState(state: string, incomplete: Incomplete['state'] | undefined): string {
+  if (state !== 'done' || incomplete === undefined) return state;
+  return incomplete === 'partial' ? 'partial' : 'not done';
+}
+
+/** Returns `3 of 12 files: a, b, and 1 more`; empty if no file is known to be unread. */
+export function unreadText({ unread }: Pick<Incomplete, 'unread'>, quote: (path: string) => string = String): string {
+  if (unread === undefined || unread.files === 0) return '';
+  const { files, of, paths } = unread;
+  const more = files > paths.length ? [`and ${files - paths.length} more`] : [];
+  return `${files} of ${of} ${of === 1 ? 'file' : 'files'}: ${[...paths.map((path) => quote(path)), ...more].join(', ')}`;
+}

@@ -1,0 +1,110 @@
+import * as z from 'zod';
+import { digestOf } from '../../../protocols/ids.ts';
+import { rankFiles } from '../../policy/diff-rank.ts';
+import type { Redact } from '../../policy/redact.ts';
+import { tellRemoved } from '../../policy/removed.ts';
+import { cleanPlain } from '../../policy/untrusted.ts';
+import type { ChangedFile } from '../../ports/forge.ts';
+import { diffLines } from '../tools/diff-lines.ts';
+import { lacksPatch, skipReasonOf } from './changed-files.ts';
+
+/** `isReverted`: an earlier commit of the pull request changed the file, and the newest does not. */
+export type PagedFile = ChangedFile & { readonly isReverted?: true };
+
+/**
+ * How much of each file was shown: a number of characters, or `true` for all. Keys are digests of path and patch, so a
+ * file counts as unread again if the forge returns another patch for it.
+ */
+export const CursorSchema = z.record(z.string(), z.union([z.int().positive(), z.literal(true)]));
+export type Cursor = Readonly<z.infer<typeof CursorSchema>>;
+
+export interface DiffPage {
+  /** Foreign text: cleaned and masked, but not fenced. */
+  readonly text: string;
+  /** Files that the page shows, whole or in part. */
+  readonly paths: readonly string[];
+  /** What was removed because people do not see it; one entry for each file that had any. */
+  readonly hidden: readonly string[];
+  /** The position after this page. */
+  readonly cursor: Cursor;
+  readonly isLast: boolean;
+}
+
+export interface PageOptions {
+  readonly bytes: number;
+  readonly redact: Redact;
+}
+
+/** Returns the next page of a diff, the most relevant files first. A file is split only if it would leave a page half empty. */
+export function nextPage(files: readonly PagedFile[], from: Cursor, { bytes, redact }: PageOptions): DiffPage {
+  const cursor = { ...from };
+  const sections: string[] = [];
+  const paths: string[] = [];
+  const hidden: string[] = [];
+  const page = (isLast: boolean) => ({ text: sections.join('\n\n'), paths, hidden, cursor, isLast });
+  let room = bytes;
+  for (const file of rankFiles(files.filter(isReadable))) {
+    const key = keyOf(file);
+    const offset = cursor[key] ?? 0;
+    if (offset === true) continue;
+    const { value, removed } = cleanPlain(numbered(file));
+    // Masked before it is split: half a secret is not recognised.
+    const rest = redact(value).slice(offset);
+    const header = redact(cleanPlain(headerOf(file, offset > 0)).value);
+    room -= Buffer.byteLength(header) + SEPARATOR_BYTES;
+    const isWhole = Buffer.byteLength(rest) <= room;
+    if (!isWhole && sections.length > 0 && room < bytes / 2) return page(false);
+    const shown = isWhole ? rest : leadingLines(rest, room);
+    sections.push(`${header}\n${shown}`.replace(/\n$/, ''));
+    paths.push(file.path);
+    hidden.push(...[tellRemoved(removed)].filter((text) => text !== ''));
+    cursor[key] = shown.length === rest.length || offset + shown.length;
+    if (cursor[key] !== true) return page(false);
+    room -= Buffer.byteLength(shown);
+  }
+  return page(true);
+}
+
+/** Returns the files that need reading and were not shown whole, the most relevant first. */
+export function unreadFiles(files: readonly PagedFile[], cursor: Cursor): readonly PagedFile[] {
+  return rankFiles(files.filter((file) => skipReasonOf(file) === undefined && cursor[keyOf(file)] !== true));
+}
+
+/** Names the files that no page shows, with the reason. */
+export function hiddenFiles(files: readonly PagedFile[]): readonly string[] {
+  return rankFiles(files.filter((file) => !isReadable(file))).map(
+    (file) => `${file.path} (${skipReasonOf(file) ?? 'its diff is not available'})`,
+  );
+}
+
+const SEPARATOR_BYTES = 3;
+
+function isReadable(file: PagedFile): boolean {
+  return skipReasonOf(file) === undefined && !lacksPatch(file);
+}
+
+function keyOf({ path, patch = '' }: PagedFile): string {
+  return digestOf([path, patch], 12);
+}
+
+function headerOf({ path, previousPath, status, patch, isReverted }: PagedFile, isContinued: boolean): string {
+  const remarks = [
+    isContinued && 'continued',
+    previousPath !== undefined && `${status === 'renamed' ? 'renamed' : 'copied'} from ${previousPath}`,
+    status === 'removed' && 'deleted',
+    isReverted && 'the pull request no longer changes this file',
+    patch === undefined && !isReverted && 'no line has changed',
+  ].filter(Boolean);
+  return remarks.length === 0 ? `=== ${path}` : `=== ${path}\n(${remarks.join('; ')})`;
+}
+
+function numbered({ patch }: PagedFile): string {
+  const lines = patch === undefined ? [] : diffLines(patch);
+  return lines.map(({ text, line }) => `${String(line ?? '').padStart(6)} ${text}`).join('\n');
+}
+
+/** Returns the whole lines that fit, or the beginning of a line that alone does not. Never nothing. */
+function leadingLines(text: string, bytes: number): string {
+  const { read } = new TextEncoder().encodeInto(text, new Uint8Array(Math.max(4, Math.floor(bytes))));
+  return text.slice(0, text.lastIndexOf('\n', read - 1) + 1 || read);
+}

@@ -1,0 +1,105 @@
+import * as z from 'zod';
+import { SEVERITIES } from '../../../protocols/event-words.ts';
+import type { IncompleteCause } from '../../../protocols/incomplete.ts';
+import { type Answer, AnswerSchema, type Incomplete } from '../../../protocols/result.ts';
+import { fitAnswer } from '../../policy/fit-answer.ts';
+import { lacksPatch, skipReasonOf } from '../diff/changed-files.ts';
+import { located } from '../diff/locate.ts';
+import { CursorSchema, type DiffPage, unreadFiles } from '../diff/pages.ts';
+import type { Scope } from '../diff/scope.ts';
+import type { Earlier } from '../voice/earlier.ts';
+
+/** Limits of one review: about 40 000 changed lines, and enough batches for a model with a small context. */
+export const MAX_REVIEW_BYTES = 2_000_000;
+export const MAX_BATCHES = 200;
+/** A result names this many of the unread files. */
+const MAX_UNREAD_PATHS = 10;
+
+/** The answered batches of a diff. Each batch is one conversation, with its page of the diff in the first prompt. */
+export const BatchesSchema = z.object({
+  count: z.int().positive(),
+  bytes: z.int().nonnegative(),
+  cursor: CursorSchema,
+  /** All their answers as one. */
+  answer: AnswerSchema,
+  model: z.string(),
+  /** Earlier remarks that a batch with their file did not settle. */
+  leftOpen: z.array(z.string()),
+});
+export type Batches = z.infer<typeof BatchesSchema>;
+
+export interface AnsweredBatch {
+  readonly scope: Scope;
+  /** The page in the prompt that was answered. */
+  readonly page: DiffPage;
+  readonly answer: Answer;
+  readonly model: string;
+}
+
+export function withBatch(before: Batches | undefined, batch: AnsweredBatch, earlier: readonly Earlier[]): Batches {
+  const { scope, page, model } = batch;
+  const answer = { ...batch.answer, findings: batch.answer.findings.map((each) => located(each, scope.change)) };
+  const leftOpen = earlier.filter((each) => page.paths.includes(pathOf(each)) && !answer.settled?.includes(each.id));
+  return {
+    count: (before?.count ?? 0) + 1,
+    bytes: (before?.bytes ?? 0) + Buffer.byteLength(page.text),
+    cursor: page.cursor,
+    answer: fitAnswer(before === undefined ? answer : merged(before.answer, answer)),
+    model,
+    leftOpen: [...new Set([...(before?.leftOpen ?? []), ...leftOpen.map(({ id }) => id)])],
+  };
+}
+
+/** Returns the answer of all batches. One that has not seen a remark's file cannot overrule those that have. */
+export function answerOf({ answer, leftOpen, cursor }: Batches, scope: Scope | undefined, earlier: readonly Earlier[]) {
+  const unread = new Set(unreadFiles(scope?.files ?? [], cursor).map(({ path }) => path));
+  const isJudged = (each: Earlier) => scope !== undefined && !leftOpen.includes(each.id) && !unread.has(pathOf(each));
+  const settled = answer.settled?.filter((id) => earlier.some((each) => each.id === id && isJudged(each)));
+  return { ...answer, ...(settled && { settled }) };
+}
+
+/**
+ * Returns what a review lacks; undefined if every line that needs reading was in an answered prompt.
+ * @param scope undefined if the forge refused the diff
+ * @param cause why the model was not asked further, if it was not the end of the diff
+ */
+export function incompleteOf(scope: Scope | undefined, { cursor }: Batches, cause?: IncompleteCause) {
+  if (scope === undefined) return { state: 'partial', cause: cause ?? 'diff' } satisfies Incomplete;
+  const unread = unreadFiles(scope.files, cursor);
+  if (unread.length === 0 && !scope.isCut) return undefined;
+  const of = scope.files.filter((file) => skipReasonOf(file) === undefined).length;
+  const paths = unread.slice(0, MAX_UNREAD_PATHS).map(({ path }) => path.slice(0, 300));
+  return {
+    state: of > 0 && Object.keys(cursor).length === 0 ? 'not-done' : 'partial',
+    cause: cause ?? (unread.every(lacksPatch) ? 'diff' : 'size'),
+    unread: { files: unread.length, of, paths },
+  } satisfies Incomplete;
+}
+
+function pathOf({ path = '', pathNow = path }: Earlier): string {
+  return pathNow;
+}
+
+/** Summary, confidence and data are those of the batch with the most severe finding, which decides about a check. */
+function merged(a: Answer, b: Answer): Answer {
+  const union = (lists: readonly (readonly string[] | undefined)[]) => [
+    ...new Set(lists.flatMap((list) => list ?? [])),
+  ];
+  const [first, second] = weightOf(b) > weightOf(a) ? [b, a] : [a, b];
+  const omitted = (a.omitted ?? 0) + (b.omitted ?? 0);
+  return {
+    ...first,
+    findings: [...a.findings, ...b.findings],
+    recommendations: union([first.recommendations, second.recommendations]),
+    ...((a.labels ?? b.labels) && { labels: union([first.labels, second.labels]) }),
+    ...((a.settled ?? b.settled) && { settled: union([a.settled, b.settled]) }),
+    ...(omitted > 0 && { omitted }),
+  };
+}
+
+/** Of two answers with serious findings the surer one leads, so that doubt in one batch does not lift a block. */
+function weightOf({ findings, confidence }: Answer): number {
+  const worst = Math.max(-1, ...findings.map(({ severity }) => SEVERITIES.indexOf(severity)));
+  const high = SEVERITIES.indexOf('high');
+  return worst >= high ? high + confidence : worst;
+}
