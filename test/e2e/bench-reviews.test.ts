@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { LLMock } from '@copilotkit/aimock';
+import type { ReviewsReport } from '../../bench/reviews/reviews.ts';
 
 const BENCH = join(import.meta.dirname, '../../bench/main.ts');
 const LARGE_LINES = 2_000;
@@ -40,6 +41,17 @@ describe('the bench of reviews, with a small repository', { timeout: 400_000 }, 
     await rm(join(dir, '.git/objects', film.slice(0, 2), film.slice(2)));
   });
   after(() => rm(dir, { recursive: true, force: true }));
+
+  it('bench / reviews / every changed line reaches the code reviewer, also of a change larger than the context', async () => {
+    const list = 'HEAD~2 HEAD~1\nlarge acme/app HEAD~1 HEAD\n';
+    const { stdout } = await bench(list, '--context', '24000', '--generals', 'code-review');
+    const [small, large] = (JSON.parse(stdout) as ReviewsReport).pulls;
+    const excluded = ['yarn.lock (lock file)', 'film.mp4 (not in the clone)'];
+    assert.partialDeepStrictEqual(small, { name: 'line-1', lines: 2, calls: 1, repeatedShare: 0, excluded });
+    assert.equal(large?.lines, LARGE_LINES);
+    assert.deepEqual([small?.missing, large.missing], [[], []]);
+    assert.ok(large.calls > 1 && large.inputTokens > 24_000 && large.repeatedShare > 0 && large.costUsd > 0);
+  });
 
   it('bench / reviews / lines of a prompt that a model server refused are missing, and the run fails', async (t) => {
     const model = new LLMock({ port: 0 });
