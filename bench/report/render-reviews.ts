@@ -29,7 +29,7 @@ export function reviewsSection({ origins, contextTokens = 0, pulls }: ReviewsRep
     ...COLUMNS.map(({ value }) => number(pick(pulls.map(value)))),
   ];
   const from = origins.length === 0 ? '' : ` of ${origins.map((origin) => `\`${origin}\``).join(' and ')}`;
-  return `${pulls.length} pull requests${from} go through one node with the default generals and models ([method](testing.md#reviews-of-real-pull-requests)). The model has a context of ${number(contextTokens)} tokens of ${BYTES_PER_TOKEN} bytes, caches nothing, calls no tool and finds nothing, so calls and costs are lower bounds. Of ${sum(({ lines }) => lines)} changed lines of source, ${sum(({ missing }) => missing.length)} were in no answered prompt of the code reviewer, and ${sum(({ masked }) => masked.length)} arrived masked. Files that are not source: ${sum(({ excluded }) => excluded.length)}.
+  return `${pulls.length} pull requests${from} go through one node with the default generals and models ([method](testing.md#reviews-of-real-pull-requests)). The model has a context of ${number(contextTokens)} tokens of ${BYTES_PER_TOKEN} bytes, calls no tool and finds nothing, and no input is priced as cached. Of ${sum(({ lines }) => lines)} changed lines of source, ${sum(({ missing }) => missing.length)} were in no answered prompt of the code reviewer, and ${sum(({ masked }) => masked.length)} arrived masked. Files that are not source: ${sum(({ excluded }) => excluded.length)}.
 
 ${table(['per pull request', ...TITLES], [row('median', median), row('maximum', (values) => Math.max(...values))])}`;
 }
