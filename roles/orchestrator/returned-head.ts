@@ -3,6 +3,7 @@ import { newestHead } from '../replica/project-reviews.ts';
 import { getRow } from '../replica/rows.ts';
 import { loadStory, type StoryParts } from '../replica/stories.ts';
 import type { Story, Task } from '../replica/story.ts';
+import { decidedEventsOf } from '../replica/subject-events.ts';
 
 export interface ReturnedHead {
   /** The push that brought the head back. */
@@ -17,10 +18,11 @@ export interface ReturnedHead {
  * commit. That head gets no second review by itself (W10), and its first knows nothing of the remarks since.
  */
 export async function returnedHeadOf(subject: string, parts: StoryParts): Promise<ReturnedHead | undefined> {
-  const newest = newestHead(getRow(parts.tables, 'pull_heads', subject));
   const asks = Object.entries(getRow(parts.tables, 'reviews', subject) ?? {}).sort(
     ([, a], [, b]) => a.number - b.number,
   );
+  if (asks.length < 2) return undefined;
+  const newest = newestHead(getRow(parts.tables, 'pull_heads', subject)) ?? (await lastPushOf(subject, parts));
   const first = asks.findIndex(([, { head }]) => head === newest?.head);
   const later = asks.slice(first + 1).filter(([, { head }]) => head !== newest?.head);
   if (newest === undefined || first < 0 || later.length === 0) return undefined;
@@ -30,6 +32,14 @@ export async function returnedHeadOf(subject: string, parts: StoryParts): Promis
   const dropped = (await Promise.all(later.map(([id]) => load(id)))).filter((story) => timeOf(story) >= reviewedAt);
   const outdated = dropped.flatMap(({ tasks }) => tasks).filter((task) => hasRemarked(task, newest.head));
   return { eventId: newest.eventId, head: newest.head, outdated };
+}
+
+/** Pushes there and back within one second do not tell their order, so that of their arrival counts. */
+async function lastPushOf(subject: string, parts: StoryParts) {
+  const lines = await decidedEventsOf(subject, parts.tables);
+  const last = lines.find(({ type }) => type === 'com.github.pull_request.synchronize');
+  const head = last && (await loadStory(last.eventId, parts)).event?.data.pullRequest?.head.sha;
+  return last && head !== undefined ? { eventId: last.eventId, head } : undefined;
 }
 
 function timeOf({ event }: Story): number {

@@ -35,7 +35,8 @@ export function checkIntent(whole: Whole, step: StepContext, { isReport = false 
 
 function titleOf({ answer, incomplete, degraded }: Analysis, isFailed: boolean): string {
   if (incomplete !== undefined && !isFailed) {
-    return `${incompleteTitle(incomplete)}${incomplete.retryAt === undefined ? '' : ' yet'}: ${causeText(incomplete)}`;
+    const owed = incomplete.state === 'partial' ? ' so far' : ' yet';
+    return `${incompleteTitle(incomplete)}${incomplete.retryAt === undefined ? '' : owed}: ${causeText(incomplete)}`;
   }
   const worst = answer.findings[0];
   if (worst === undefined) return degraded === undefined ? 'Nothing found' : 'Nothing found by fixed rules';

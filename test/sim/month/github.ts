@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import {
+  type CheckBody,
   CheckBodySchema,
   LabelBodySchema,
   type ReviewBody,
@@ -38,6 +39,8 @@ interface Review extends Written {
   readonly said: ReviewBody;
 }
 
+type Check = CheckBody & { readonly sha: string };
+
 const MAIN: Snapshot = { 'README.md': '# Shop\n' };
 const BASE = shaOf(MAIN, 'main');
 
@@ -48,7 +51,8 @@ const BASE = shaOf(MAIN, 'main');
 export class TeamGitHub {
   readonly comments: Written[] = [];
   readonly reviews: Review[] = [];
-  readonly checks: { readonly name: string; readonly sha: string; readonly conclusion: string }[] = [];
+  readonly checks: Check[] = [];
+  onCheck: (check: Check) => void = () => {};
   readonly resolved = new Set<string>();
   /** Number of edited comments. */
   edits = 0;
@@ -254,8 +258,9 @@ export class TeamGitHub {
   }
 
   #check(sha: string, body: unknown): Written {
-    const { name, conclusion } = CheckBodySchema.parse(body);
-    this.checks.push({ name, sha, conclusion });
+    const check = { ...CheckBodySchema.parse(body), sha };
+    this.checks.push(check);
+    this.onCheck(check);
     return { id: String(++this.#ids), number: 0, by: BOT, body: '' };
   }
 

@@ -3,6 +3,9 @@ import { GENERALS } from '../../../protocols/generals.ts';
 import type { MeshRecord } from '../../../protocols/record.ts';
 import { readDelivery } from '../../../roles/aggregator/delivery.ts';
 import { mergeRoutes } from '../../../roles/orchestrator/routes.ts';
+import type { EffectKind } from '../../../roles/ports/effects.ts';
+import type { Forge } from '../../../roles/ports/forge.ts';
+import type { Model } from '../../../roles/ports/model.ts';
 import type { Delivery } from '../../../roles/ports/ingest.ts';
 import { rangeRows } from '../../../roles/replica/rows.ts';
 import { signatureOf } from '../../support/github.ts';
@@ -28,6 +31,15 @@ const ANSWER_MS = 10_000;
 const DOWN_MS = 3_000;
 const LONGEST_MS = 3_600_000;
 
+export interface OfficeOptions {
+  /** Answers in place of `model`. */
+  readonly model?: Model;
+  /** Changes what the mesh reads from GitHub. */
+  readonly forge?: (forge: Forge) => Forge;
+  /** Effects that the mesh may have. Default: all. */
+  readonly kinds?: readonly EffectKind[];
+}
+
 /**
  * The mesh of one organisation with one node per role, on a simulated clock, connected to an in-memory GitHub. Uses the
  * built-in generals and prompts.
@@ -42,12 +54,16 @@ export class OfficeMesh {
   /** Number of unanswered webhooks. */
   #pending = 0;
 
-  static async open(): Promise<OfficeMesh> {
+  static async open(options: OfficeOptions = {}): Promise<OfficeMesh> {
     const { templates, manifests } = await loadGenerals();
-    return new OfficeMesh({ templates, manifests });
+    return new OfficeMesh({ templates, manifests }, options);
   }
 
-  private constructor(generals: Pick<Awaited<ReturnType<typeof loadGenerals>>, 'templates' | 'manifests'>) {
+  private constructor(
+    generals: Pick<Awaited<ReturnType<typeof loadGenerals>>, 'templates' | 'manifests'>,
+    options: OfficeOptions,
+  ) {
+    const { model, kinds, forge = (same) => same } = options;
     const clock = new SimClock();
     const records: MeshRecord[] = [];
     const troubles: string[] = [];
@@ -67,9 +83,16 @@ export class OfficeMesh {
     );
     const office = {
       routes: mergeRoutes([]),
-      adapters: this.github.adapters(),
-      forge: this.github.forge(),
-      generals: { ...generals, model: this.model, threads: this.github.threads() },
+      adapters: Object.fromEntries(
+        Object.entries(this.github.adapters()).filter(([kind]) => kinds?.some((each) => each === kind) ?? true),
+      ),
+      forge: forge(this.github.forge()),
+      generals: {
+        ...generals,
+        model: model ?? this.model,
+        offline: 'findings' as const,
+        threads: this.github.threads(),
+      },
     };
     this.#world = new World(NODES, { seed: 1, mode: 'copied', office }, { clock, probe, trace: new Trace() });
     this.#world.mend();
@@ -115,6 +138,16 @@ export class OfficeMesh {
       host.disk = host.disk.afterKill();
       clock.after(DOWN_MS, () => this.#world.boot(host));
     });
+  }
+
+  /** Lets simulated time pass. */
+  async pass(ms: number): Promise<void> {
+    await this.#world.clock.runUntil(this.#world.clock.now + ms);
+  }
+
+  /** Resolves when that much simulated time has passed. */
+  pause(ms: number): Promise<void> {
+    return new Promise((resolve) => this.#world.clock.after(ms, resolve));
   }
 
   /** Waits until every event has settled and nothing more is written. */

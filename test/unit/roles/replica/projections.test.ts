@@ -380,6 +380,11 @@ describe('replica / projections / order', () => {
   });
 });
 
+function owedRecord(done: ReturnType<typeof doneRecord>): typeof done {
+  const review = { title: 'Security', head: 'a', least: 'low', onLines: true } as const;
+  return { ...done, result: { ...done.result, review, incomplete: { state: 'not-done', cause: 'model', retryAt: 9 } } };
+}
+
 function isRow(table: TableName, value: unknown): boolean {
   return ROWS[table].safeParse(value).success;
 }
@@ -443,6 +448,7 @@ function randomRecord(random: () => number): MeshRecord {
     },
     () => acceptedRecord(number, fields),
     () => doneRecord(number, fields),
+    () => owedRecord(doneRecord(number, fields)),
     () => failedRecord(number, fields),
     () => intendedRecord(number, { ...fields, ...since() }),
     () => sessionRecord(number, { ...fields, attempt: 1 + below(2), turn: below(3), resumed: below(2) }),

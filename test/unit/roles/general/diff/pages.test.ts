@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type DiffPage, nextPage, type PagedFile, unreadFiles } from '../../../../../roles/general/diff/pages.ts';
+import { maskSecrets } from '../../../../../roles/policy/redact.ts';
+import { chanceOf } from '../../../../sim/whole/chance.ts';
+
+function added(path: string, lines: readonly string[]): PagedFile {
+  const patch = [`@@ -0,0 +1,${lines.length} @@`, ...lines.map((line) => `+${line}`)].join('\n');
+  return { path, status: 'added', additions: lines.length, deletions: 0, patch };
+}
+
+function pagesOf(files: readonly PagedFile[], bytes: number): DiffPage[] {
+  const pages: DiffPage[] = [];
+  while (!pages.at(-1)?.isLast) pages.push(nextPage(files, pages.at(-1)?.cursor ?? {}, { bytes, redact: maskSecrets }));
+  return pages;
+}
+
+test('diff / pages / each line is on one page with its number, and a file is unread until its last', () => {
+  for (let seed = 1; seed <= 50; seed++) {
+    const chance = chanceOf(seed);
+    const texts = Array.from({ length: chance.whole(1, 8) }, (_, file) =>
+      Array.from(
+        { length: chance.whole(1, 120) },
+        (_, line) => `f${file} l${line} ${'価'.repeat(chance.whole(0, 40))}.`,
+      ),
+    );
+    const files = texts.map((lines, file) => added(`src/f${file}.ts`, lines));
+    const bytes = chance.whole(400, 6_000);
+    const pages = pagesOf(files, bytes);
+    const shown = pages.flatMap(({ text }) => text.split('\n')).filter((row) => /^ *\d+ \+/.test(row));
+    const wanted = texts.flatMap((lines) => lines.map((line, i) => `${i + 1} +${line}`));
+    assert.deepEqual(shown.map((row) => row.trim()).sort(), wanted.sort(), `seed ${seed}`);
+    for (const { text, cursor, isLast } of pages) {
+      assert.ok(Buffer.byteLength(text) <= bytes);
+      assert.equal(unreadFiles(files, cursor).length === 0, isLast);
+    }
+  }
+});
+
+test('diff / pages / a line that is longer than a page is continued, not left out', () => {
+  const pages = pagesOf([added('data.json', ['𝄞'.repeat(1_000)])], 500);
+  assert.ok(pages.every(({ text }) => text.isWellFormed()));
+  assert.equal(pages.flatMap(({ text }) => text.match(/𝄞/gu) ?? []).length, 1_000);
+});
+
+test('diff / pages / a secret is masked although a page ends within it', () => {
+  const pages = pagesOf([added('a.ts', [`${'x '.repeat(235)}ghp_${'a1B2'.repeat(9)}`])], 500);
+  assert.doesNotMatch(pages.map(({ text }) => text).join(), /a1B2/);
+});
+
+test('diff / pages / a file without its patch, or with another one, is unread; generated and binary ones are not', () => {
+  const file = added('a.ts', ['a']);
+  const [{ cursor } = assert.fail()] = pagesOf([file], 500);
+  const bare = { status: 'modified', additions: 0, deletions: 0 } as const;
+  const files: PagedFile[] = [
+    added('a.ts', ['b']),
+    { ...bare, path: 'big.ts', isOmitted: true },
+    { ...bare, path: 'yarn.lock', isOmitted: true },
+    { ...bare, path: 'logo.png', isBinary: true },
+  ];
+  assert.deepEqual(
+    unreadFiles(files, cursor).map(({ path }) => path),
+    ['a.ts', 'big.ts'],
+  );
+});
