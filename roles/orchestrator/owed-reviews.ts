@@ -2,6 +2,7 @@ import { messageOf } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import { digestOf, type EventId, eventIdOf } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
+import { commandsIn } from '../policy/commands.ts';
 import { retryIn } from '../policy/review.ts';
 import type { Committed, Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
@@ -151,5 +152,9 @@ function retryIdOf({ eventId, slot }: Owed): EventId {
 function retryOf(event: MeshEvent, owed: Owed): MeshEvent {
   const asked = { generals: [owed.general], clusters: [owed.cluster] };
   const facts = { ...event.data.facts, retryOfHead: owed.head, retry: (retryIn(event)?.number ?? 0) + 1 };
-  return { ...event, id: retryIdOf(owed), causationid: event.id, data: { ...event.data, asked, facts } };
+  // A person's commands were executed when they were given.
+  const { comment, review, ...withoutWords } = event.data;
+  const hasCommands = [comment, review].some((each) => commandsIn(each?.body ?? '').length > 0);
+  const data = hasCommands ? withoutWords : event.data;
+  return { ...event, id: retryIdOf(owed), causationid: event.id, data: { ...data, asked, facts } };
 }

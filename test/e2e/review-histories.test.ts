@@ -68,7 +68,7 @@ describe('histories of a pull request', () => {
         await alice().request(route, { ref: await lab.bare().tip(branch), filter: 'all' }),
       ).check_runs;
       const run = runs.toSorted((a: { id: number }, b: { id: number }) => a.id - b.id).at(-1);
-      return (run?.conclusion ?? run?.status) === state && String(run.output.title);
+      return (run?.conclusion ?? run?.status) === state ? String(run.output.title) : undefined;
     };
     return waitFor(`the check of ${branch} to be ${state}`, newest, WAIT_MS);
   }
@@ -77,7 +77,7 @@ describe('histories of a pull request', () => {
     const route = 'GET /repos/{owner}/{repo}/issues/{issue_number}/comments';
     const summary = async () => {
       const [comment] = await alice().all(route, { issue_number: number });
-      return wanted.test(String(comment?.body)) && String(comment?.body);
+      return wanted.test(String(comment?.body)) ? String(comment?.body) : undefined;
     };
     return waitFor(`the summary to match ${wanted}`, summary, WAIT_MS);
   }

@@ -106,6 +106,25 @@ test('incomplete reviews / after three retries it is given up, and a comment ask
   assert.match(summary(number), /^### Nothing is open/);
 });
 
+test('incomplete reviews / a retry repeats the review that a comment asked for, and none of its commands', async () => {
+  const { mesh, github, state, open, check } = await office(() => undefined);
+  const number = await open({ 'src/cart.ts': filler('cart', 2) });
+  state.habit = () => REFUSED;
+  github.comment(number, 'ada', '/mindmesh review\n/mindmesh resume');
+  await mesh.pass(10_000);
+  state.habit = () => undefined;
+  await mesh.pass(2 * MINUTE);
+  assert.equal(check(number), 'success: Nothing found');
+  const retries = mesh.records.flatMap((each) => (each.type === 'event' && each.event.causationid ? [each.event] : []));
+  assert.deepEqual(new Set(retries.map(({ data }) => data.comment)), new Set([undefined]));
+});
+
+test('incomplete reviews / a general that no comment can ask again holds up nothing once it is given up', async () => {
+  const habit: Habit = ({ general }) => (general === 'deployment-general' ? contextOverflowError(about) : undefined);
+  const { open, check } = await office(habit, { kinds: ['check-run'] });
+  assert.equal(check(await open({ 'src/cart.ts': filler('cart', 2) }), 'mindmesh'), 'success: Nothing found');
+});
+
 for (const sign of ['another review succeeds', 'its node starts again'] as const) {
   test(`incomplete reviews / a retry does not wait for its time if ${sign}, and outlives its owner's process`, async () => {
     const { mesh, state, open, check } = await office(() => REFUSED);
@@ -213,7 +232,7 @@ function flaky(forge: Forge, fails: () => boolean, chance: ReturnType<typeof cha
   const failing =
     <A extends unknown[], R>(read: (...given: A) => Promise<R>) =>
     (...given: A) =>
-      fails() ? Promise.reject(chance.pick(FORGE_ERRORS)) : read(...given);
+      fails() ? Promise.reject(chance.pick<Error>(FORGE_ERRORS)) : read(...given);
   return {
     ...forge,
     pullRequest: failing(forge.pullRequest),

@@ -1,3 +1,4 @@
+import { generalKind, isShippedReviewer } from '../../../protocols/generals.ts';
 import { causeText, unreadText } from '../../../protocols/incomplete.ts';
 import type { Incomplete } from '../../../protocols/result.ts';
 import { serviceName } from '../../policy/failure.ts';
@@ -32,9 +33,13 @@ export function reviewsAt(head: string, reviews: readonly Review[]): readonly Re
 
 export function gapsAt(head: string, { reviews, open }: Pick<Recorded, 'reviews' | 'open'>, redact: Redact): Gap[] {
   const counted = reviewsAt(head, reviews);
-  const ended = counted.flatMap(({ note, incomplete }): Gap[] => {
+  const hasComplete = counted.some(({ incomplete }) => incomplete === undefined);
+  const ended = counted.flatMap(({ general, note, incomplete }): Gap[] => {
     if (incomplete === undefined) return [];
     const { state, cause, retryAt } = incomplete;
+    // `/mindmesh review` asks only reviewers, so nobody could close the gap of another general.
+    const isBystander = generalKind(general) !== undefined && !isShippedReviewer(general);
+    if (isBystander && retryAt === undefined && hasComplete) return [];
     const facts = { isPartial: state === 'partial', isOwed: retryAt !== undefined, isNews: cause !== 'no-model' };
     return [{ title: note.title, text: incompleteText(incomplete, redact), ...facts }];
   });

@@ -33,5 +33,5 @@ test('config / example / mindmesh.example.yaml is valid', async () => {
   assert.equal(settings.node.org, 'acme');
   const rows = configRows(settings, sources);
   assert.ok(rows.some(({ key, source }) => key === 'node.org' && /^mindmesh\.example\.yaml:\d+$/.test(source)));
-  assert.deepEqual(rows.find(({ key }) => key === 'model.timeout')?.value, '1m');
+  assert.deepEqual(rows.find(({ key }) => key === 'model.timeout')?.value, '15m');
 });
