@@ -78,6 +78,8 @@ test('mesh / members / where credentials are required, only valid ones get in, a
   const reported = without.lines.find(({ phrase }) => phrase === 'this node is refused')?.facts;
   assert.match(JSON.stringify(reported), /it shows none.*mindmesh join/);
   assert.match(a.mesh.links().find(({ peer }) => peer === without.peer)?.problem ?? '', /credential is refused/);
+  // The other side may finish its check of the credential later.
+  await waitFor('the member is served', () => served.length > 0);
   assert.deepEqual([a.mesh.connected(), [...new Set(served)]], [[b.peer], [b.peer]]);
 
   valid.delete('b');
