@@ -34,7 +34,7 @@ export async function prepareReviewNode(options: ReviewNodeOptions, lab: GitHubL
     overrides: {
       node: { roles: ['aggregator', 'orchestrator', 'general'] },
       http: { orchestrator: { port: 0 }, general: { port: 0 } },
-      generals: GENERALS.map(({ name }) => name),
+      generals: generals?.map((name) => name.replace(/(-general)?$/, '-general')) ?? GENERALS.map(({ name }) => name),
       ...(generals && { routing: { defaults: false }, routes: [{ match: { kind: ['pr_created'] }, generals }] }),
       effects: { comments: 'on', reviews: 'on', checks: 'on' },
       github: { baseUrl: lab.url, throttle: false, app: { id: lab.app.id, privateKey: { env: 'APP_KEY' } } },

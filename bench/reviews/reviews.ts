@@ -47,11 +47,15 @@ interface Parts {
   readonly lab: GitHubLab;
   readonly client: OperatorClient;
   readonly recorder: Recorder;
+  /** When the stand-in got its last request. */
+  readonly requestedAt: () => number;
 }
 
 /** The smallest context that is common among hosted models. */
 const SCRIPTED_CONTEXT_TOKENS = 128_000;
 const DEFAULT_MINUTES = 15;
+/** A summary is written shortly after its event has settled, and nothing tells whether one is due. */
+const QUIET_MS = 3_000;
 const CODE_REVIEWER = 'You are code-review-general';
 
 /** Sends pull requests through a node, one at a time, and records what its model is asked. @throws InputError */
@@ -66,7 +70,13 @@ export async function runReviews(options: Options): Promise<ReviewsReport> {
   await using stack = new AsyncDisposableStack();
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-reviews-'));
   stack.defer(() => rm(dir, { recursive: true, force: true }));
-  const lab = await startGitHubLab({ repositories: pulls.map((_, i) => ({ name: repositoryOf(i), files: {} })) });
+  let requestedAt = 0;
+  const lab = await startGitHubLab({
+    repositories: pulls.map((_, i) => ({ name: repositoryOf(i), files: {} })),
+    observe: () => {
+      requestedAt = performance.now();
+    },
+  });
   stack.defer(() => lab.stop());
   const startModel = async () => {
     const model = await startScriptedModel(contextTokens ?? SCRIPTED_CONTEXT_TOKENS);
@@ -82,10 +92,11 @@ export async function runReviews(options: Options): Promise<ReviewsReport> {
   await mesh.ready();
   lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
 
+  const parts = { lab, client: mesh.client(NODE), recorder, requestedAt: () => requestedAt };
   const reports: PullReport[] = [];
   for (const [i, pull] of pulls.entries()) {
     options.tell(`${i + 1} of ${pulls.length}: ${pull.name}`);
-    reports.push(await review(pull, repositoryOf(i), options, { lab, client: mesh.client(NODE), recorder }));
+    reports.push(await review(pull, repositoryOf(i), options, parts));
   }
   options.tell(`\n${pullsTable(reports)}\n`);
   const origins = [...new Set(pulls.flatMap(({ origin }) => origin ?? []))];
@@ -126,6 +137,9 @@ async function review(pull: LocatedPull, repository: string, options: Options, p
   const author = lab.as('alice', repository);
   const number = await author.openPull({ head: HEAD_BRANCH, title: pull.title });
   const outcome = await outcomeOf(repository, options, parts);
+  const settledAt = performance.now();
+  const isQuiet = () => performance.now() - Math.max(settledAt, parts.requestedAt()) > QUIET_MS;
+  await waitFor('the node to end its writing', isQuiet, 120_000);
   const page = await readPullPage(author, number, head);
   const calls = recorder.take();
   const usage = (await client.usage({ by: 'repository' })).lines.find(({ name }) => name === repository);
@@ -151,7 +165,7 @@ async function review(pull: LocatedPull, repository: string, options: Options, p
   return report;
 }
 
-/** Waits until the review is published. */
+/** Waits until the generals have answered. */
 async function outcomeOf(repository: string, { minutes }: Options, { client }: Parts): Promise<string> {
   const deadline = performance.now() + (Number.isFinite(minutes) ? minutes : DEFAULT_MINUTES) * 60_000;
   const { eventId } = await waitFor(

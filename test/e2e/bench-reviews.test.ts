@@ -64,6 +64,17 @@ describe('the bench of reviews, with a small repository', { timeout: 400_000 }, 
     await assert.rejects(bench('HEAD~2 HEAD~1', ...args), { code: 1, stderr });
   });
 
+  it('bench / reviews / with a model server, the summary of the pull request is printed', async (t) => {
+    const model = new LLMock({ port: 0 });
+    const findings = [{ severity: 'high', title: 'It subtracts', detail: 'A sum adds.' }];
+    const content = JSON.stringify({ summary: 'Wrong.', findings, recommendations: [], confidence: 0.9 });
+    model.on({ predicate: () => true }, { content });
+    await model.start();
+    t.after(() => model.stop());
+    const { stderr } = await bench('HEAD~2 HEAD~1', '--model-url', `${model.url}/v1`, '--generals', 'code-review');
+    assert.match(stderr, /--- comment\n[\s\S]*It subtracts: A sum adds\./);
+  });
+
   it('bench / reviews / commits that no repository has are an error with the fix', async () => {
     const stderr = /^one: HEAD and nowhere are not both in .*add --repo with a clone of acme\/app\n$/;
     await assert.rejects(bench('one acme/app HEAD nowhere'), { code: 2, stderr });
