@@ -64,7 +64,8 @@ export class OwedReviews {
     const { record } = decoded;
     // A node that has started again may have a new key.
     if (record.type === 'card') this.#hasten(({ origin, at }) => origin === position.origin && at < record.at);
-    if (record.type === 'distribution' && record.reviewedFor !== undefined) this.#noteReturn(record.subject);
+    const isKnownHead = record.type === 'distribution' && record.reviewedFor !== undefined;
+    if (isKnownHead && record.kind === 'pr_updated') this.#noteReturn(record.subject);
     if (record.type !== 'done') return;
     if (record.result.review !== undefined) this.#noteReturn(lineOf(record.eventId, this.#parts.tables)?.subject);
     const owed = owedIn({ position, record });

@@ -21,7 +21,7 @@ export async function returnedHeadOf(subject: string, parts: StoryParts): Promis
   const asks = Object.entries(getRow(parts.tables, 'reviews', subject) ?? {}).sort(
     ([, a], [, b]) => a.number - b.number,
   );
-  if (asks.length < 2) return undefined;
+  if (new Set(asks.map(([, { head }]) => head)).size < 2) return undefined;
   const newest = newestHead(getRow(parts.tables, 'pull_heads', subject)) ?? (await lastPushOf(subject, parts));
   const first = asks.findIndex(([, { head }]) => head === newest?.head);
   const later = asks.slice(first + 1).filter(([, { head }]) => head !== newest?.head);
