@@ -27,8 +27,8 @@ With KUBECONFIG the tests run on that cluster. To it CLUSTER_LOAD_IMAGE brings i
 
 /** Images are built and a dozen Pods started before a test begins, on a machine that may be busy. */
 const TIME = { TEST_TIMEOUT_MS: '600000' };
-/** Half of the time, these tests wait for probes and for Pods. */
-const AT_ONCE = { TEST_CONCURRENCY: String(availableParallelism() + 2) };
+/** These tests often wait for Pods. With more of them at once, Pods starve and fail their liveness probes. */
+const AT_ONCE = { TEST_CONCURRENCY: String(availableParallelism() + 1) };
 
 process.exitCode = await withUsage(USAGE, () => {
   const { values, positionals } = parseArgs({
