@@ -4,7 +4,6 @@ import type { Endpoints } from './endpoint.ts';
 import { KindSchema, MeshEventSchema } from './event.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from './ids.ts';
 import { ROLES } from './names.ts';
-import { pageFields } from './page.ts';
 import { GeneralLoadSchema } from './presence.ts';
 import { CandidateSchema } from './record.ts';
 import { IncompleteSchema, ResultSchema } from './result.ts';
@@ -20,7 +19,7 @@ const PingQuerySchema = z.object({ peer: z.string() });
 /** An event id, or a beginning or end that only one event has. */
 export const ExplainQuerySchema = z.object({ id: z.string() });
 export const EventsQuerySchema = z.object({
-  ...pageFields(50),
+  limit: z.coerce.number().int().min(1).max(1_000).default(50),
   kind: KindSchema.optional(),
   repository: z.string().optional(),
   state: z.string().optional(),
@@ -381,7 +380,6 @@ export const NODE_ENDPOINTS = {
     access: 'viewer',
     request: EventsQuerySchema,
     response: z.array(EventLineSchema),
-    paged: true,
   },
   /** @throws MeshError `not-found` */
   explain: {

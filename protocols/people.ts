@@ -3,7 +3,6 @@ import { ConversationStateSchema, SESSION_ORDERS } from './agent-records.ts';
 import type { Endpoints } from './endpoint.ts';
 import { KindSchema } from './event.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from './ids.ts';
-import { pageFields } from './page.ts';
 
 /**
  * How people watch agents, answer them and stop them: sessions, approvals and conversations. Any node of the org
@@ -11,7 +10,7 @@ import { pageFields } from './page.ts';
  */
 
 const SessionsQuerySchema = z.object({
-  ...pageFields(),
+  limit: z.coerce.number().int().min(1).max(1_000).default(100),
   general: z.string().optional(),
 });
 export type SessionsQuery = z.input<typeof SessionsQuerySchema>;
@@ -79,7 +78,7 @@ export type SessionOrdered = z.infer<typeof SessionOrderedSchema>;
 
 /** Without `all`: only open approvals. */
 const ApprovalsQuerySchema = z.object({
-  ...pageFields(),
+  limit: z.coerce.number().int().min(1).max(1_000).default(100),
   all: z.stringbool().optional(),
 });
 
@@ -117,7 +116,7 @@ const ApprovalRequestSchema = z.strictObject({
 export type ApprovalRequest = z.infer<typeof ApprovalRequestSchema>;
 
 export const ConversationsQuerySchema = z.object({
-  ...pageFields(),
+  limit: z.coerce.number().int().min(1).max(1_000).default(100),
   status: ConversationStateSchema.optional(),
   repository: z.string().optional(),
 });
@@ -149,7 +148,6 @@ export const PEOPLE_ENDPOINTS = {
     access: 'viewer',
     request: SessionsQuerySchema,
     response: z.array(SessionLineSchema),
-    paged: true,
   },
   /** @throws MeshError `not-found`, `usage` if several sessions match */
   session: {
@@ -178,7 +176,6 @@ export const PEOPLE_ENDPOINTS = {
     access: 'viewer',
     request: ApprovalsQuerySchema,
     response: z.array(ApprovalLineSchema),
-    paged: true,
   },
   /** Resolves once the answer is recorded. @throws MeshError `not-found`, `usage` if several texts match */
   approve: {
@@ -198,6 +195,5 @@ export const PEOPLE_ENDPOINTS = {
     access: 'viewer',
     request: ConversationsQuerySchema,
     response: z.array(ConversationLineSchema),
-    paged: true,
   },
 } as const satisfies Endpoints;

@@ -1,7 +1,6 @@
 import * as z from 'zod';
 import type { Endpoints } from './endpoint.ts';
 import { EventIdSchema, SlotIdSchema } from './ids.ts';
-import { pageFields } from './page.ts';
 import { RUN_KINDS, RUN_PHASES, RunIdSchema, RunTaskSchema } from './run.ts';
 import { UsageFiguresSchema } from './usage-view.ts';
 
@@ -36,10 +35,8 @@ export type RunRendered = z.infer<typeof RunRenderedSchema>;
 
 /** Without `all`: only active runs. */
 const RunsQuerySchema = z.object({
-  ...pageFields(),
+  limit: z.coerce.number().int().min(1).max(1_000).default(100),
   all: z.stringbool().optional(),
-  /** Only runs whose name is, begins or ends with this. */
-  run: z.string().optional(),
 });
 export type RunsQuery = z.output<typeof RunsQuerySchema>;
 
@@ -123,6 +120,5 @@ export const RUN_ENDPOINTS = {
     access: 'viewer',
     request: RunsQuerySchema,
     response: z.array(RunLineSchema),
-    paged: true,
   },
 } as const satisfies Endpoints;

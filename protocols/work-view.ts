@@ -3,7 +3,6 @@ import type { Endpoints } from './endpoint.ts';
 import { KindSchema } from './event.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from './ids.ts';
 import { RouteTestViewSchema } from './operator.ts';
-import { pageFields } from './page.ts';
 import { RUN_KINDS, RunIdSchema } from './run.ts';
 
 /**
@@ -12,7 +11,7 @@ import { RUN_KINDS, RunIdSchema } from './run.ts';
 
 /** Without a state: only tasks that have not ended. */
 const TasksQuerySchema = z.object({
-  ...pageFields(),
+  limit: z.coerce.number().int().min(1).max(1_000).default(100),
   state: z.string().optional(),
   general: z.string().optional(),
 });
@@ -123,7 +122,6 @@ export const WORK_ENDPOINTS = {
     access: 'viewer',
     request: TasksQuerySchema,
     response: z.array(TaskLineSchema),
-    paged: true,
   },
   /** Newest first. */
   deadLetters: {
@@ -133,7 +131,6 @@ export const WORK_ENDPOINTS = {
     access: 'viewer',
     request: DeadLettersQuerySchema,
     response: z.array(DeadLetterSchema),
-    paged: true,
   },
   /** By repository and branch; the holder of a branch first, then the line behind it. */
   locks: {

@@ -130,16 +130,14 @@ function operatorServer(config: Config, core: Core, routes: readonly Routes[]): 
   );
 }
 
-function opsOf({ card, runtime, metrics, logSync, isReady, store: { damage } }: Core): Ops {
+function opsOf({ card, runtime, metrics, logSync, isReady }: Core): Ops {
   const startedAt = runtime.monotonic();
   return {
     version: card.version,
     uptimeMs: () => runtime.monotonic() - startedAt,
-    checks: () => {
-      const detail =
-        damage.problem === undefined ? `${logSync.stats().behind} logs are behind` : 'the store is damaged';
-      return [{ name: 'log', ok: isReady(), ...(!isReady() && { detail }) }];
-    },
+    checks: () => [
+      { name: 'log', ok: isReady(), ...(!isReady() && { detail: `${logSync.stats().behind} logs are behind` }) },
+    ],
     metrics,
   };
 }

@@ -13,10 +13,9 @@ export interface CheckOptions {
 }
 
 interface CheckProblem {
-  /** A log as `origin/epoch`, or the name of a table or a file. */
+  /** A log as `origin/epoch`, or the name of a table. */
   readonly log: string;
   readonly problem: string;
-  readonly isFile?: boolean;
 }
 
 export interface CheckReport {

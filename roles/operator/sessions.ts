@@ -1,6 +1,5 @@
 import { MeshError } from '../../protocols/errors.ts';
 import { type EventId, EventIdSchema } from '../../protocols/ids.ts';
-import type { Page, PageQuery } from '../../protocols/page.ts';
 import type {
   SessionLine,
   SessionOrdered,
@@ -18,9 +17,8 @@ import { getRow, rangeRows } from '../replica/rows.ts';
 import { ordersFor } from '../replica/session-orders.ts';
 import { loadStory } from '../replica/stories.ts';
 import { isEnded, type Story, type Task } from '../replica/story.ts';
-import { pageOf } from './paging.ts';
 import { taskLines } from './task-lines.ts';
-import { linesOfOpenEvents } from './task-list.ts';
+import { openEvents } from './task-list.ts';
 
 export interface SessionsParts {
   readonly journal: Journal;
@@ -45,10 +43,14 @@ export class SessionService {
   }
 
   /** Returns sessions of the oldest event first. */
-  list({ general, ...query }: SessionsQuery & PageQuery): Promise<Page<SessionLine>> {
-    const linesOf = (story: Story) =>
-      this.#linesOf(story).filter((line) => general === undefined || line.general === general);
-    return pageOf('sessions', query, (after) => linesOfOpenEvents(linesOf, after, this.#parts));
+  async list({ limit, general }: SessionsQuery & { readonly limit: number }): Promise<SessionLine[]> {
+    const lines: SessionLine[] = [];
+    for (const eventId of await openEvents(this.#parts.tables)) {
+      if (lines.length >= limit) break;
+      const all = this.#linesOf(await loadStory(eventId, this.#parts));
+      lines.push(...all.filter((line) => general === undefined || line.general === general));
+    }
+    return lines.slice(0, limit);
   }
 
   /** @throws MeshError `not-found`, `usage` if several sessions match */

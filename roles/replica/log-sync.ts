@@ -156,20 +156,15 @@ export class LogSync {
     if (!this.#without.includes('exchange')) this.#exchangeTimer.start();
   }
 
-  /** Stores and confirms no more records of others. They can still read from this node. */
-  stopReading(): void {
+  stop(): void {
     this.#running = false;
     this.#exchangeTimer.stop();
     this.#turn.stop();
     this.#floorWait.stop();
-    this.#keeper.stop();
-    for (const reader of [...this.#exchanges.values()]) reader.close('this node is stopping');
-  }
-
-  stop(): void {
     this.#gossip.stop();
     this.#copies.stop();
-    this.stopReading();
+    this.#keeper.stop();
+    for (const reader of [...this.#exchanges.values()]) reader.close('this node is stopping');
     for (const writer of [...this.#writers]) writer.close('this node is stopping');
   }
 

@@ -19,10 +19,7 @@ function operatorOn(mesh: SimMesh, name: string) {
   const logs = { journal: boot.replica, tables: disk };
   const findEvent = async (id: string) => EventIdSchema.parse(id);
   const letters = new DeadLetters({ ...logs, runtime, findEvent });
-  return {
-    letters,
-    tasks: async (state?: string) => (await listTasks({ limit: 100, ...(state && { state }) }, logs)).items,
-  };
+  return { letters, tasks: (state?: string) => listTasks({ limit: 100, ...(state && { state }) }, logs) };
 }
 
 /** Stops a node: it announces that, and hands back accepted tasks that it has not started (W8). */
@@ -206,7 +203,7 @@ test('tasks / dead letters / a task that no retry can fix becomes one after a si
   assert.equal((await mesh.settle(id)).settled?.outcome, 'dead');
   assert.equal(mesh.executions(id).length, 1);
   await mesh.advance(1_000);
-  const [letter] = (await operatorOn(mesh, 'agg').letters.list({ limit: 10 })).items;
+  const [letter] = await operatorOn(mesh, 'agg').letters.list({ limit: 10 });
   assert.deepEqual(
     [letter?.reason, letter?.fix],
     ['no repeat can mend it: budget-exceeded: all is spent', 'Raise model.budgets.day.'],
@@ -221,7 +218,7 @@ test('tasks / dead letters / one can be retried from any node, and is then settl
   assert.equal((await mesh.settle(id)).settled?.outcome, 'dead');
   await mesh.advance(1_000);
   const { letters } = operatorOn(mesh, 'gen1');
-  const [letter] = (await letters.list({ limit: 10 })).items;
+  const [letter] = await letters.list({ limit: 10 });
   assert.match(letter?.reason ?? '', /refused: not my kind of work/);
   assert.deepEqual([letter?.eventId, letter?.slot, letter?.round], [id, TRIAGE, 0]);
   for (const name of ['gen1', 'gen2']) mesh.general(name).behaviour.answer = undefined;
@@ -231,7 +228,7 @@ test('tasks / dead letters / one can be retried from any node, and is then settl
   assert.equal(mesh.executions(id).length, 1);
   for (const name of ['gen2', 'orc', 'agg']) {
     await mesh.advance(1_000);
-    assert.deepEqual((await operatorOn(mesh, name).letters.list({ limit: 10 })).items, [], name);
+    assert.deepEqual(await operatorOn(mesh, name).letters.list({ limit: 10 }), [], name);
   }
   await assert.rejects(letters.retry(id), { code: 'not-found' });
   await mesh.crash('orc');
@@ -271,7 +268,7 @@ test('tasks / dead letters / a retry allows eight more executions, with continuo
     numbers,
     Array.from({ length: 2 * MAX_ATTEMPTS }, (_, i) => i + 1),
   );
-  assert.equal((await operatorOn(mesh, 'agg').letters.list({ limit: 10 })).items[0]?.round, 1);
+  assert.equal((await operatorOn(mesh, 'agg').letters.list({ limit: 10 }))[0]?.round, 1);
   for (const name of ['gen1', 'gen2']) mesh.general(name).behaviour.failures = 0;
   await operatorOn(mesh, 'orc').letters.retry(id);
   assert.equal((await mesh.settle(id)).settled?.outcome, 'done');
@@ -312,7 +309,7 @@ test('tasks / dead letters / a dropped one is no longer listed, and the outcome 
   await operatorOn(mesh, 'orc').letters.drop(id, TRIAGE);
   await mesh.advance(1_000);
   for (const name of ['agg', 'orc', 'gen1'])
-    assert.deepEqual((await operatorOn(mesh, name).letters.list({ limit: 9 })).items, []);
+    assert.deepEqual(await operatorOn(mesh, name).letters.list({ limit: 9 }), []);
   const story = await mesh.story(id);
   assert.deepEqual(
     [story.settled?.outcome, story.tasks[0]?.state, story.tasks[0]?.dead?.dropped],

@@ -1,6 +1,6 @@
-import { useCallback, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
 import type { EventLine } from '../../../protocols/operator.ts';
-import { read } from './api.ts';
+import { call } from './api.ts';
 import { follow } from './live.ts';
 
 export interface EventFilter {
@@ -13,26 +13,25 @@ interface Loaded {
   /** Newest first. Undefined until the first answer. */
   readonly lines?: readonly EventLine[];
   readonly problem?: Error;
-  /** The cursor of older events, if there are any. */
-  readonly next?: string;
 }
 
 const PAGE = 200;
 
 /** Events as they come, with older ones on demand. */
-export function useEvents({ kind, repository, state }: EventFilter): Loaded & { readonly more?: () => void } {
+export function useEvents({ kind, repository, state }: EventFilter): Loaded & { readonly more: () => void } {
   const [loaded, setLoaded] = useState<Loaded>({});
-  const isAsking = useRef(false);
+  const oldest = useRef<EventLine | 'none' | 'asked'>('asked');
   const load = useCallback(
-    async (cursor?: string) => {
-      isAsking.current = true;
-      const asked = { kind, repository, state, limit: PAGE, cursor };
+    async (before?: EventLine) => {
+      oldest.current = 'asked';
+      const asked = { kind, repository, state, limit: PAGE, ...(before && { before: before.eventId }) };
       const query = Object.fromEntries(Object.entries(asked).filter(([, value]) => value !== ''));
       try {
-        const { answer: page, ...rest } = await read('events', query);
-        setLoaded(({ lines = [] }) => ({ lines: cursor === undefined ? page : [...lines, ...page], ...rest }));
+        const page = await call('events', query);
+        oldest.current = page.length < PAGE ? 'none' : (page.at(-1) ?? 'none');
+        setLoaded(({ lines = [] }) => ({ lines: before === undefined ? page : [...lines, ...page] }));
       } catch (problem) {
-        setLoaded((before) => ({ ...before, problem: problem as Error }));
+        setLoaded(({ lines }) => ({ ...(lines && { lines }), problem: problem as Error }));
       }
     },
     [kind, repository, state],
@@ -63,15 +62,11 @@ export function useEvents({ kind, repository, state }: EventFilter): Loaded & { 
       cancelAnimationFrame(frame);
     };
   }, [load]);
-  const { next, problem } = loaded;
-  // Only once the answer is drawn: until then `more` still has the cursor that was just used.
-  useLayoutEffect(() => {
-    isAsking.current = false;
-  }, [next, problem, loaded.lines?.at(-1)]);
   const more = useCallback(() => {
-    if (!isAsking.current) void load(next);
-  }, [load, next]);
-  return { ...loaded, ...(next !== undefined && { more }) };
+    const { current } = oldest;
+    if (typeof current === 'object') void load(current);
+  }, [load]);
+  return { ...loaded, more };
 }
 
 function merged(
