@@ -86,10 +86,18 @@ for (const release of RELEASES) {
 
     assert.equal(outcome, 'done');
     assert.match(JSON.stringify(model.getRequests().at(-1)?.body), /return a == b;/);
+    // The review is published after its event has ended: first the remarks, then the summary.
+    const comments = await waitFor(
+      'the summary',
+      async () => {
+        const all = await alice.all('GET /repos/{owner}/{repo}/issues/{issue_number}/comments', {
+          issue_number: number,
+        });
+        return all.length > 0 ? all : undefined;
+      },
+      WAIT_MS,
+    );
     const remarks = await alice.all('GET /repos/{owner}/{repo}/pulls/{pull_number}/comments', { pull_number: number });
-    const comments = await alice.all('GET /repos/{owner}/{repo}/issues/{issue_number}/comments', {
-      issue_number: number,
-    });
     const bodies = [...remarks, ...comments].map(({ body }) => String(body));
     assert.equal(bodies.filter((body) => body.includes(FINDING.detail)).length, 1, bodies.join('\n\n'));
   });
