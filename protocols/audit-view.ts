@@ -1,9 +1,10 @@
 import * as z from 'zod';
 import type { Endpoints } from './endpoint.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from './ids.ts';
+import { pageFields } from './page.ts';
 
 const AuditQuerySchema = z.object({
-  limit: z.coerce.number().int().min(1).max(1_000).default(100),
+  ...pageFields(),
   /** Wall-clock milliseconds. Default: 24 hours ago. */
   since: z.coerce.number().int().nonnegative().optional(),
   /** Issue or pull request, e.g. `acme/api#7`. */
@@ -30,7 +31,7 @@ const AuditLineSchema = z.object({
 export type AuditLine = z.infer<typeof AuditLineSchema>;
 
 export const EffectsQuerySchema = z.object({
-  limit: z.coerce.number().int().min(1).max(1_000).default(100),
+  ...pageFields(),
   /** Wall-clock milliseconds. Default: everything that is still known. */
   since: z.coerce.number().int().nonnegative().optional(),
   repository: z.string().optional(),
@@ -103,6 +104,7 @@ export const AUDIT_ENDPOINTS = {
     access: 'viewer',
     request: AuditQuerySchema,
     response: z.array(AuditLineSchema),
+    paged: true,
   },
   /** @throws MeshError `not-found` */
   auditVerify: {
@@ -122,5 +124,6 @@ export const AUDIT_ENDPOINTS = {
     access: 'viewer',
     request: EffectsQuerySchema,
     response: z.array(EffectLineSchema),
+    paged: true,
   },
 } as const satisfies Endpoints;

@@ -1,5 +1,6 @@
 import type * as z from 'zod';
 import type { AccessRole } from './access.ts';
+import type { Page } from './page.ts';
 
 /**
  * One endpoint of the operator API, defined once. `daemon/http/endpoints.ts` makes its route,
@@ -15,6 +16,8 @@ export interface Endpoint {
   /** Schema of the query for a GET, of the body for a POST. */
   readonly request?: z.ZodType;
   readonly response: z.ZodType;
+  /** The response is one page of a list, and the request has `pageFields`. */
+  readonly paged?: true;
   /** Name of the only field of the request: client method and handler take its value instead of an object. */
   readonly argument?: string;
   /** Field of the request in which callers name themselves. The server completes it by what it can prove. */
@@ -30,12 +33,21 @@ export interface Endpoint {
 export type Endpoints = Readonly<Record<string, Endpoint>>;
 
 /** Answers an endpoint. The request has been checked, and has its defaults. */
-type Handler<E extends Endpoint> = (...request: HandlerArguments<E>) => Promise<Answer<z.output<E['response']>>>;
+type Handler<E extends Endpoint> = (
+  ...request: HandlerArguments<E>
+) => Promise<E extends Paged ? PageOf<E> : Answer<z.output<E['response']>>>;
 export type Handlers<All extends Endpoints> = { readonly [Name in keyof All]: Handler<All[Name]> };
 
 /** Asks an endpoint. */
 type Call<E extends Endpoint> = (...request: CallArguments<E>) => Promise<z.output<E['response']>>;
 export type Calls<All extends Endpoints> = { readonly [Name in keyof All]: Call<All[Name]> };
+
+type Paged = { readonly paged: true };
+/** Names of the endpoints that answer in pages. */
+export type PagedName<All extends Endpoints> = {
+  [Name in keyof All]: All[Name] extends Paged ? Name : never;
+}[keyof All];
+export type PageOf<E extends Endpoint> = z.output<E['response']> extends readonly (infer Item)[] ? Page<Item> : never;
 
 type HandlerArguments<E> = E extends { readonly request: infer Schema extends z.ZodType }
   ? [request: ArgumentOf<E, z.output<Schema>>]

@@ -48,6 +48,6 @@ export const LiveQuerySchema = z.object({
     .pipe(z.array(z.enum(LIVE_TYPES)))
     .optional(),
   /** These apply to events. */
-  ...EventsQuerySchema.omit({ limit: true, before: true }).shape,
+  ...EventsQuerySchema.omit({ limit: true, cursor: true, before: true }).shape,
 });
 export type LiveQuery = z.output<typeof LiveQuerySchema>;

@@ -1,6 +1,6 @@
 import { AUDIT_ENDPOINTS } from './audit-view.ts';
 import { DOCTOR_ENDPOINTS } from './doctor-view.ts';
-import type { Endpoints } from './endpoint.ts';
+import type { Calls, Endpoints, PagedName, PageOf } from './endpoint.ts';
 import { LENT_ENDPOINTS } from './lent-view.ts';
 import { NODE_ENDPOINTS } from './operator.ts';
 import { PEOPLE_ENDPOINTS } from './people.ts';
@@ -23,6 +23,11 @@ export const OPERATOR_API = {
   ...LENT_ENDPOINTS,
   ...SCHEDULE_ENDPOINTS,
 } as const satisfies Endpoints;
+
+/** The lists that are read in pages. */
+export type ListName = PagedName<typeof OPERATOR_API>;
+export type ListQuery<Name extends ListName> = Parameters<Calls<typeof OPERATOR_API>[Name]>[0];
+export type ListPage<Name extends ListName> = PageOf<(typeof OPERATOR_API)[Name]>;
 
 /** Endpoints that answer with streams or bytes: their routes and client methods are written out. */
 export const STREAM_PATHS = {

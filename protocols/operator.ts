@@ -4,6 +4,7 @@ import type { Endpoints } from './endpoint.ts';
 import { KindSchema, MeshEventSchema } from './event.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from './ids.ts';
 import { ROLES } from './names.ts';
+import { pageFields } from './page.ts';
 import { GeneralLoadSchema } from './presence.ts';
 import { CandidateSchema } from './record.ts';
 import { IncompleteSchema, ResultSchema } from './result.ts';
@@ -19,7 +20,7 @@ const PingQuerySchema = z.object({ peer: z.string() });
 /** An event id, or a beginning or end that only one event has. */
 export const ExplainQuerySchema = z.object({ id: z.string() });
 export const EventsQuerySchema = z.object({
-  limit: z.coerce.number().int().min(1).max(1_000).default(50),
+  ...pageFields(50),
   kind: KindSchema.optional(),
   repository: z.string().optional(),
   state: z.string().optional(),
@@ -380,6 +381,7 @@ export const NODE_ENDPOINTS = {
     access: 'viewer',
     request: EventsQuerySchema,
     response: z.array(EventLineSchema),
+    paged: true,
   },
   /** @throws MeshError `not-found` */
   explain: {

@@ -3,6 +3,7 @@ import { ConversationStateSchema, SESSION_ORDERS } from './agent-records.ts';
 import type { Endpoints } from './endpoint.ts';
 import { KindSchema } from './event.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from './ids.ts';
+import { pageFields } from './page.ts';
 
 /**
  * How people watch agents, answer them and stop them: sessions, approvals and conversations. Any node of the org
@@ -10,7 +11,7 @@ import { EventIdSchema, PeerIdSchema, SlotIdSchema } from './ids.ts';
  */
 
 const SessionsQuerySchema = z.object({
-  limit: z.coerce.number().int().min(1).max(1_000).default(100),
+  ...pageFields(),
   general: z.string().optional(),
 });
 export type SessionsQuery = z.input<typeof SessionsQuerySchema>;
@@ -78,7 +79,7 @@ export type SessionOrdered = z.infer<typeof SessionOrderedSchema>;
 
 /** Without `all`: only open approvals. */
 const ApprovalsQuerySchema = z.object({
-  limit: z.coerce.number().int().min(1).max(1_000).default(100),
+  ...pageFields(),
   all: z.stringbool().optional(),
 });
 
@@ -116,7 +117,7 @@ const ApprovalRequestSchema = z.strictObject({
 export type ApprovalRequest = z.infer<typeof ApprovalRequestSchema>;
 
 export const ConversationsQuerySchema = z.object({
-  limit: z.coerce.number().int().min(1).max(1_000).default(100),
+  ...pageFields(),
   status: ConversationStateSchema.optional(),
   repository: z.string().optional(),
 });
@@ -148,6 +149,7 @@ export const PEOPLE_ENDPOINTS = {
     access: 'viewer',
     request: SessionsQuerySchema,
     response: z.array(SessionLineSchema),
+    paged: true,
   },
   /** @throws MeshError `not-found`, `usage` if several sessions match */
   session: {
@@ -176,6 +178,7 @@ export const PEOPLE_ENDPOINTS = {
     access: 'viewer',
     request: ApprovalsQuerySchema,
     response: z.array(ApprovalLineSchema),
+    paged: true,
   },
   /** Resolves once the answer is recorded. @throws MeshError `not-found`, `usage` if several texts match */
   approve: {
@@ -195,5 +198,6 @@ export const PEOPLE_ENDPOINTS = {
     access: 'viewer',
     request: ConversationsQuerySchema,
     response: z.array(ConversationLineSchema),
+    paged: true,
   },
 } as const satisfies Endpoints;

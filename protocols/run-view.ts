@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { Endpoints } from './endpoint.ts';
 import { EventIdSchema, SlotIdSchema } from './ids.ts';
+import { pageFields } from './page.ts';
 import { RUN_KINDS, RUN_PHASES, RunIdSchema, RunTaskSchema } from './run.ts';
 import { UsageFiguresSchema } from './usage-view.ts';
 
@@ -35,8 +36,10 @@ export type RunRendered = z.infer<typeof RunRenderedSchema>;
 
 /** Without `all`: only active runs. */
 const RunsQuerySchema = z.object({
-  limit: z.coerce.number().int().min(1).max(1_000).default(100),
+  ...pageFields(),
   all: z.stringbool().optional(),
+  /** Only runs whose name is, begins or ends with this. */
+  run: z.string().optional(),
 });
 export type RunsQuery = z.output<typeof RunsQuerySchema>;
 
@@ -120,5 +123,6 @@ export const RUN_ENDPOINTS = {
     access: 'viewer',
     request: RunsQuerySchema,
     response: z.array(RunLineSchema),
+    paged: true,
   },
 } as const satisfies Endpoints;

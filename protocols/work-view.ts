@@ -3,6 +3,7 @@ import type { Endpoints } from './endpoint.ts';
 import { KindSchema } from './event.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from './ids.ts';
 import { RouteTestViewSchema } from './operator.ts';
+import { pageFields } from './page.ts';
 import { RUN_KINDS, RunIdSchema } from './run.ts';
 
 /**
@@ -11,7 +12,7 @@ import { RUN_KINDS, RunIdSchema } from './run.ts';
 
 /** Without a state: only tasks that have not ended. */
 const TasksQuerySchema = z.object({
-  limit: z.coerce.number().int().min(1).max(1_000).default(100),
+  ...pageFields(),
   state: z.string().optional(),
   general: z.string().optional(),
 });
@@ -122,6 +123,7 @@ export const WORK_ENDPOINTS = {
     access: 'viewer',
     request: TasksQuerySchema,
     response: z.array(TaskLineSchema),
+    paged: true,
   },
   /** Newest first. */
   deadLetters: {
@@ -131,6 +133,7 @@ export const WORK_ENDPOINTS = {
     access: 'viewer',
     request: DeadLettersQuerySchema,
     response: z.array(DeadLetterSchema),
+    paged: true,
   },
   /** By repository and branch; the holder of a branch first, then the line behind it. */
   locks: {

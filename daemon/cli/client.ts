@@ -5,7 +5,13 @@ import type { AccessRole } from '../../protocols/access.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { LIVE_PATH, type LiveMessage, LiveMessageSchema, type LiveQuerySchema } from '../../protocols/live.ts';
 import type { EventLine, EventsQuery } from '../../protocols/operator.ts';
-import { OPERATOR_API, STREAM_PATHS } from '../../protocols/operator-api.ts';
+import {
+  type ListName,
+  type ListPage,
+  type ListQuery,
+  OPERATOR_API,
+  STREAM_PATHS,
+} from '../../protocols/operator-api.ts';
 import { EDITOR_UPGRADE, type RunEditor, RunEditorSchema, type RunOutputQuery } from '../../protocols/run-view.ts';
 import { type Link, LinkSchema, SIGN_IN_PATHS } from '../../protocols/sign-in.ts';
 import { ANSWER_MS, Connection } from './connection.ts';
@@ -31,6 +37,11 @@ export class OperatorClient extends endpointClient(OPERATOR_API) {
     const connection = new Connection(typeof way === 'string' ? socketTransport(way) : way);
     super(connection);
     this.#connection = connection;
+  }
+
+  /** Returns one page of a list with the cursor of the next. The method of the same name returns only its items. */
+  page<Name extends ListName>(name: Name, query: ListQuery<Name>): Promise<ListPage<Name>> {
+    return this.#connection.page(OPERATOR_API[name], query) as Promise<ListPage<Name>>;
   }
 
   /**

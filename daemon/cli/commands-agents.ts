@@ -1,8 +1,8 @@
 import { USAGE_GROUPS } from '../../protocols/usage-view.ts';
 import type { Command } from './command.ts';
-import { ASKS_DAEMON, CONFIG_FILE, GENERAL, LIMIT, OUTPUT, REPOSITORY, WATCHES_DAEMON } from './options.ts';
+import { ASKS_DAEMON, CONFIG_FILE, CURSOR, GENERAL, LIMIT, OUTPUT, REPOSITORY, WATCHES_DAEMON } from './options.ts';
 import { generalOf, given, sinceOf } from './requests.ts';
-import { view } from './view-command.ts';
+import { list, view } from './view-command.ts';
 
 /** What agents did and cost, and the generals themselves. */
 export const AGENTS_COMMANDS: readonly Command[] = [
@@ -32,12 +32,13 @@ export const AGENTS_COMMANDS: readonly Command[] = [
       GENERAL,
       { name: 'since', type: 'text', value: 'TIME', help: 'how far back to look', fallback: '24h' },
       LIMIT,
+      CURSOR,
       ...WATCHES_DAEMON,
     ],
     examples: [['mindmesh audit acme/api#7', 'what agents did about the pull request since yesterday']],
-    load: view(
-      async (client, args) =>
-        client.audit({ ...given(args, 'subject', 'limit'), ...generalOf(args), ...(await sinceOf(args)) }),
+    load: list(
+      'audit',
+      async (args) => ({ ...given(args, 'subject'), ...generalOf(args), ...(await sinceOf(args)) }),
       async () => (await import('./views/audit.ts')).auditRendering,
     ),
   },
@@ -71,17 +72,16 @@ export const AGENTS_COMMANDS: readonly Command[] = [
       GENERAL,
       { name: 'since', type: 'text', value: 'TIME', help: 'how far back to look', fallback: 'as far as is known' },
       LIMIT,
+      CURSOR,
       ...WATCHES_DAEMON,
     ],
     examples: [
       ['mindmesh effects --repository acme/api --since 1d', 'what one repository got since yesterday'],
       ['mindmesh effects --event 72d3162e -o name', 'links to what came of one event'],
     ],
-    load: view(
-      async (client, args) => {
-        const filters = given(args, 'limit', 'repository', 'event');
-        return client.effects({ ...filters, ...generalOf(args), ...(await sinceOf(args)) });
-      },
+    load: list(
+      'effects',
+      async (args) => ({ ...given(args, 'repository', 'event'), ...generalOf(args), ...(await sinceOf(args)) }),
       async () => (await import('./views/effects.ts')).effectsRendering,
     ),
   },

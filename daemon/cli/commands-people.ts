@@ -1,8 +1,8 @@
 import { textOf } from './args.ts';
 import type { Command } from './command.ts';
-import { ASKS_DAEMON, BY, GENERAL, LIMIT, WATCHES_DAEMON } from './options.ts';
+import { ASKS_DAEMON, BY, CURSOR, GENERAL, LIMIT, WATCHES_DAEMON } from './options.ts';
 import { generalOf, given, slotOf, speakerOf } from './requests.ts';
-import { view } from './view-command.ts';
+import { list, view } from './view-command.ts';
 
 const SESSION = {
   name: 'event',
@@ -24,11 +24,8 @@ export const PEOPLE_COMMANDS: readonly Command[] = [
   {
     name: 'sessions ls',
     summary: 'list the work that generals have in progress',
-    options: [LIMIT, GENERAL, ...WATCHES_DAEMON],
-    load: view(
-      (client, args) => client.sessions({ ...given(args, 'limit'), ...generalOf(args) }),
-      async () => (await import('./views/sessions.ts')).sessionsRendering,
-    ),
+    options: [LIMIT, CURSOR, GENERAL, ...WATCHES_DAEMON],
+    load: list('sessions', generalOf, async () => (await import('./views/sessions.ts')).sessionsRendering),
   },
   {
     name: 'sessions show',
@@ -82,9 +79,10 @@ export const PEOPLE_COMMANDS: readonly Command[] = [
   {
     name: 'approvals ls',
     summary: 'list what waits for approval',
-    options: [{ name: 'all', type: 'switch', help: 'include answered requests' }, LIMIT, ...WATCHES_DAEMON],
-    load: view(
-      (client, args) => client.approvals(given(args, 'limit', 'all')),
+    options: [{ name: 'all', type: 'switch', help: 'include answered requests' }, LIMIT, CURSOR, ...WATCHES_DAEMON],
+    load: list(
+      'approvals',
+      (args) => given(args, 'all'),
       async () => (await import('./views/approvals.ts')).approvalsRendering,
     ),
   },

@@ -1,7 +1,7 @@
 import type { Command } from './command.ts';
-import { ASKS_DAEMON, BY, DAEMON, LIMIT, WATCHES_DAEMON } from './options.ts';
+import { ASKS_DAEMON, BY, CURSOR, DAEMON, LIMIT, WATCHES_DAEMON } from './options.ts';
 import { given } from './requests.ts';
-import { view } from './view-command.ts';
+import { list, view } from './view-command.ts';
 
 const RUN_USER = {
   name: 'github-user',
@@ -127,9 +127,10 @@ export const RUNS_COMMANDS: readonly Command[] = [
   {
     name: 'runs',
     summary: 'list coding agents at work, and their progress',
-    options: [{ name: 'all', type: 'switch', help: 'include runs that have ended' }, LIMIT, ...WATCHES_DAEMON],
-    load: view(
-      (client, args) => client.runs(given(args, 'limit', 'all')),
+    options: [{ name: 'all', type: 'switch', help: 'include runs that have ended' }, LIMIT, CURSOR, ...WATCHES_DAEMON],
+    load: list(
+      'runs',
+      (args) => given(args, 'all'),
       async () => (await import('./views/runs.ts')).runsRendering,
     ),
   },

@@ -1,9 +1,9 @@
 import { KINDS } from '../../protocols/event-words.ts';
 import { isOn, textOf } from './args.ts';
 import type { Command } from './command.ts';
-import { ASKS_DAEMON, GENERAL, LIMIT, REPOSITORY, WATCHES_DAEMON } from './options.ts';
+import { ASKS_DAEMON, CURSOR, GENERAL, LIMIT, REPOSITORY, WATCHES_DAEMON } from './options.ts';
 import { eventsQuery, generalOf, given, slotOf } from './requests.ts';
-import { view } from './view-command.ts';
+import { list, view } from './view-command.ts';
 
 const KIND = { name: 'kind', type: 'text', choices: KINDS, value: 'KIND', help: 'only events of this kind' } as const;
 
@@ -55,11 +55,8 @@ export const WORK_COMMANDS: readonly Command[] = [
   {
     name: 'events',
     summary: 'list the newest events',
-    options: [{ ...LIMIT, fallback: '50' }, KIND, REPOSITORY, STATE, ...WATCHES_DAEMON],
-    load: view(
-      (client, args) => client.events(eventsQuery(args)),
-      async () => (await import('./views/events.ts')).eventsRendering,
-    ),
+    options: [{ ...LIMIT, fallback: '50' }, CURSOR, KIND, REPOSITORY, STATE, ...WATCHES_DAEMON],
+    load: list('events', eventsQuery, async () => (await import('./views/events.ts')).eventsRendering),
   },
   {
     name: 'events tail',
@@ -84,24 +81,23 @@ export const WORK_COMMANDS: readonly Command[] = [
     about: 'Lists the tasks of every unsettled event of the org; without --state only those that have not ended.',
     options: [
       LIMIT,
+      CURSOR,
       { name: 'state', type: 'text', choices: TASK_STATES, value: 'STATE', help: 'only tasks in this state' },
       GENERAL,
       ...WATCHES_DAEMON,
     ],
     examples: [['mindmesh tasks --state waiting', 'work that no node offers to do']],
-    load: view(
-      (client, args) => client.tasks({ ...given(args, 'limit', 'state'), ...generalOf(args) }),
+    load: list(
+      'tasks',
+      (args) => ({ ...given(args, 'state'), ...generalOf(args) }),
       async () => (await import('./views/tasks.ts')).tasksRendering,
     ),
   },
   {
     name: 'dlq ls',
     summary: 'list the work that was given up',
-    options: [LIMIT, GENERAL, ...WATCHES_DAEMON],
-    load: view(
-      (client, args) => client.deadLetters({ ...given(args, 'limit'), ...generalOf(args) }),
-      async () => (await import('./views/dead-letters.ts')).deadLettersRendering,
-    ),
+    options: [LIMIT, CURSOR, GENERAL, ...WATCHES_DAEMON],
+    load: list('deadLetters', generalOf, async () => (await import('./views/dead-letters.ts')).deadLettersRendering),
   },
   {
     name: 'dlq show',

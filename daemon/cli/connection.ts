@@ -4,6 +4,7 @@ import * as z from 'zod';
 import { ONCE } from '../../protocols/compiled.ts';
 import type { Endpoint } from '../../protocols/endpoint.ts';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { NEXT_CURSOR, type Page } from '../../protocols/page.ts';
 import { unreadable } from './refusal.ts';
 import type { Transport } from './transport.ts';
 
@@ -50,8 +51,19 @@ export class Connection {
     return this.decode(response, answer);
   }
 
+  /** Asks for one page of a list. */
+  async page({ path, response: schema, answerMs = ANSWER_MS }: Endpoint, query: unknown): Promise<Page<unknown>> {
+    const response = await this.open(path, { query: Object(query), signal: AbortSignal.timeout(answerMs) });
+    const items = this.decode(schema, await this.#textOf(response)) as readonly unknown[];
+    const next = response.headers[NEXT_CURSOR];
+    return { items, ...(typeof next === 'string' && { next }) };
+  }
+
   async text(path: string, request: Request): Promise<string> {
-    const response = await this.open(path, request);
+    return this.#textOf(await this.open(path, request));
+  }
+
+  #textOf(response: IncomingMessage): Promise<string> {
     return text(response).catch((error: unknown) => {
       throw this.faultOf(error);
     });
@@ -74,10 +86,7 @@ export class Connection {
     const response = await this.#send(path, request);
     const status = response.statusCode ?? 0;
     if (status >= 200 && status <= 299) return response;
-    const problem = await text(response).catch((error: unknown) => {
-      throw this.faultOf(error);
-    });
-    throw this.#way.refusalOf(status, problem);
+    throw this.#way.refusalOf(status, await this.#textOf(response));
   }
 
   #send(path: string, { method = 'GET', query = {}, body, signal }: Request): Promise<IncomingMessage> {

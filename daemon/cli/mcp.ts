@@ -1,4 +1,6 @@
 import packageJson from '../../package.json' with { type: 'json' };
+import type { Asked } from '../mcp/tools.ts';
+import type { OperatorClient } from './client.ts';
 import type { Verb } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { clientOf } from './socket.ts';
@@ -8,7 +10,7 @@ export const run: Verb = async (args, terminal) => {
   const client = await clientOf(args, terminal);
   // Loaded on demand: no other command needs it.
   const { serveParent } = await import('../mcp/stdio.ts');
-  const server = serveParent(client, packageJson.version);
+  const server = serveParent(askedOf(client), packageJson.version);
   const signal = terminal.interrupted();
   await new Promise<void>((resolve) => {
     process.stdin.once('end', resolve);
@@ -17,3 +19,13 @@ export const run: Verb = async (args, terminal) => {
   await server.close();
   return EXIT.ok;
 };
+
+function askedOf(client: OperatorClient): Asked {
+  const { peers, routes, explain, schedule } = client;
+  return {
+    ...{ peers, routes, explain, schedule },
+    events: (query) => client.page('events', query),
+    runs: (query) => client.page('runs', query),
+    approvals: (query) => client.page('approvals', query),
+  };
+}

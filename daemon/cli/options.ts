@@ -45,6 +45,13 @@ export const LIMIT = {
   fallback: '100',
 } as const;
 
+export const CURSOR: Option = {
+  name: 'cursor',
+  type: 'text',
+  value: 'CURSOR',
+  help: 'continue a list that was cut, with the cursor that it printed',
+};
+
 export const GENERAL: Option = {
   name: 'general',
   type: 'text',

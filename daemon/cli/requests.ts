@@ -28,7 +28,7 @@ export function slotOf(args: Args): { readonly id: string; readonly slot?: strin
 
 export function eventsQuery(args: Args): EventsQuery {
   const kind = KINDS.find((each) => each === textOf(args, 'kind'));
-  return { ...given(args, 'limit'), ...(kind && { kind }), ...given(args, 'repository', 'state') };
+  return { ...(kind && { kind }), ...given(args, 'repository', 'state') };
 }
 
 /** Who gives an order: `--by`, else the user who calls the command. */

@@ -14,7 +14,9 @@ export async function orderRun(
   terminal: Terminal,
 ): Promise<SessionOrdered> {
   const name = textOf(args, 'run') ?? '';
-  const [run, ...others] = (await client.runs({ limit: 1_000 })).filter((each) => isShortFor(each.run, name));
+  const [run, ...others] = (await client.runs({ limit: 1_000, run: name })).filter((each) =>
+    isShortFor(each.run, name),
+  );
   if (run === undefined || others.length > 0) throw new MeshError('not-found', { what: 'active run', id: name });
   return client.orderSession({ id: run.eventId, slot: run.slot, order, ...speakerOf(args, terminal) });
 }

@@ -1,6 +1,8 @@
 import type { Endpoint, Endpoints, Handlers } from '../../protocols/endpoint.ts';
+import type { Page } from '../../protocols/page.ts';
 import type { App } from './app.ts';
 import { callerOf, recordedName } from './caller.ts';
+import { announceNext } from './next-page.ts';
 
 /** A request that changed something, with the one who sent it. */
 interface ActedUpon {
@@ -42,12 +44,16 @@ function serve(app: App, endpoint: Endpoint, handle: (request: unknown, by: stri
     url,
     schema: { summary, ...takes, response: { [status]: response } },
     config: { access, reveals },
-    handler: (sent, reply) => {
+    handler: async (sent, reply) => {
       const given = method === 'GET' ? sent.query : sent.body;
       const claimed: unknown = speaker && Object(given)[speaker];
       const by = recordedName(callerOf(sent), typeof claimed === 'string' ? claimed : undefined);
       reply.code(status);
-      return handle(speaker === undefined ? given : { ...Object(given), [speaker]: by }, by);
+      const answer = await handle(speaker === undefined ? given : { ...Object(given), [speaker]: by }, by);
+      if (endpoint.paged !== true) return answer;
+      const { items, next } = answer as Page<unknown>;
+      announceNext(reply, next);
+      return items;
     },
   });
 }

@@ -16,9 +16,11 @@ import {
 } from '../../protocols/mindos.ts';
 import { type GeneralView, GeneralViewSchema } from '../../protocols/operator.ts';
 import { OPERATOR_API } from '../../protocols/operator-api.ts';
+import { type PageQuery, pageFields } from '../../protocols/page.ts';
 import type { App, Routes } from './app.ts';
 import { assertRole, callerOf, recordedName } from './caller.ts';
 import { type EndpointOptions, serveEndpoints } from './endpoints.ts';
+import { announceNext } from './next-page.ts';
 
 /** Endpoints of the operator API that the source documents name without `/v1`. */
 const NAMED = {
@@ -41,7 +43,7 @@ export interface OrchestratorApi extends Handlers<typeof NAMED>, EndpointOptions
   /** Resolves once the status is recorded. */
   setGeneralStatus(cluster: string, name: string, status: GeneralStatus): Promise<void>;
   /** Returns the newest distributions and their total number. */
-  distributions(limit: number): Promise<Distributions>;
+  distributions(query: PageQuery): Promise<Distributions & { readonly next?: string }>;
 }
 
 const RECENT = 10;
@@ -71,12 +73,14 @@ function distributionRoutes(app: App, api: OrchestratorApi): void {
   app.get('/status', { schema: status, config: { access: 'viewer' } }, () => api.status());
   const history = {
     summary: 'The newest distributions',
-    querystring: z.object({ limit: z.coerce.number().int().min(1).max(1_000).default(RECENT) }),
+    querystring: z.object(pageFields(RECENT)),
     response: { 200: DistributionsSchema },
   };
-  app.get('/distributions', { schema: history, config: { access: 'viewer' } }, (request) =>
-    api.distributions(request.query.limit),
-  );
+  app.get('/distributions', { schema: history, config: { access: 'viewer' } }, async (request, reply) => {
+    const { next, ...distributions } = await api.distributions(request.query);
+    announceNext(reply, next);
+    return distributions;
+  });
 }
 
 function generalRoutes(app: App, api: OrchestratorApi): void {

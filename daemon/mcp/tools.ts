@@ -2,19 +2,16 @@ import { McpServer } from '@modelcontextprotocol/server';
 import * as z from 'zod';
 import { asMeshError } from '../../protocols/errors.ts';
 import { KindSchema } from '../../protocols/event.ts';
-
-interface Limited {
-  readonly limit: number;
-}
+import { type Page, type PageQuery, pageFields } from '../../protocols/page.ts';
 
 /** What the tools ask, of this node or of a daemon elsewhere. */
 export interface Asked {
   peers(): Promise<unknown>;
   routes(): Promise<unknown>;
-  events(query: Limited & z.output<typeof EventsShape>): Promise<unknown>;
+  events(query: PageQuery & z.output<typeof EventsShape>): Promise<Page<unknown>>;
   explain(id: string): Promise<unknown>;
-  runs(query: Limited & { readonly all: boolean }): Promise<unknown>;
-  approvals(query: Limited): Promise<unknown>;
+  runs(query: PageQuery & { readonly all: boolean }): Promise<Page<unknown>>;
+  approvals(query: PageQuery): Promise<Page<unknown>>;
   schedule(task: z.output<typeof TaskShape>): Promise<unknown>;
 }
 
@@ -31,7 +28,10 @@ const TaskShape = z.object({
   labels: z.array(z.string()).optional(),
 });
 
-const limit = z.int().min(1).max(1_000).default(50).describe('Most results.');
+const paged = {
+  limit: z.int().min(1).max(1_000).default(50).describe('Most results.'),
+  cursor: pageFields().cursor.describe('Continues a list that said that there is more.'),
+};
 
 /** A server for one connection, with the questions that a project manager's agent asks. */
 export function meshServer(asked: Asked, version: string): McpServer {
@@ -51,10 +51,10 @@ export function meshServer(asked: Asked, version: string): McpServer {
     'events',
     {
       description: 'What came in, newest first, with its state.',
-      inputSchema: EventsShape.extend({ limit }),
+      inputSchema: EventsShape.extend(paged),
       annotations: reads,
     },
-    (query) => told(asked.events(query)),
+    (query) => told(asked.events(query), pageTexts),
   );
   server.registerTool(
     'explain',
@@ -69,19 +69,19 @@ export function meshServer(asked: Asked, version: string): McpServer {
     'runs',
     {
       description: 'Coding agents and their progress.',
-      inputSchema: z.object({ limit, all: z.boolean().default(false).describe('Also those that have ended.') }),
+      inputSchema: z.object({ ...paged, all: z.boolean().default(false).describe('Also those that have ended.') }),
       annotations: reads,
     },
-    (query) => told(asked.runs(query)),
+    (query) => told(asked.runs(query), pageTexts),
   );
   server.registerTool(
     'approvals',
     {
       description: 'Texts that wait for a person. Only people approve them.',
-      inputSchema: z.object({ limit }),
+      inputSchema: z.object(paged),
       annotations: reads,
     },
-    (query) => told(asked.approvals(query)),
+    (query) => told(asked.approvals(query), pageTexts),
   );
   server.registerTool(
     'schedule',
@@ -96,11 +96,17 @@ export function meshServer(asked: Asked, version: string): McpServer {
 }
 
 /** A refusal is an answer too: the model reads it, with what to do. */
-async function told(answer: Promise<unknown>) {
+async function told<T>(answer: Promise<T>, textsOf = (value: T) => [JSON.stringify(value)]) {
   try {
-    return { content: [{ type: 'text' as const, text: JSON.stringify(await answer) }] };
+    return { content: textsOf(await answer).map((text) => ({ type: 'text' as const, text })) };
   } catch (error) {
     const { message, fix } = asMeshError(error);
     return { content: [{ type: 'text' as const, text: `${message}. ${fix}` }], isError: true };
   }
+}
+
+/** The first text is the list alone, whether it was cut or not. */
+function pageTexts({ items, next }: Page<unknown>): string[] {
+  const more = `There are more. For the next page, call again with the same arguments and this cursor: ${next}`;
+  return [JSON.stringify(items), ...(next === undefined ? [] : [more])];
 }

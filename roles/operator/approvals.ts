@@ -1,16 +1,18 @@
 import { MeshError } from '../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
+import type { Page, PageQuery } from '../../protocols/page.ts';
 import type { ApprovalLine, ApprovalRequest } from '../../protocols/people.ts';
 import { CODE_DIGITS } from '../policy/approval-code.ts';
 import { isHashPrefix, issueTextHash, SHORT_HASH } from '../policy/text-hash.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import { KEY_SEPARATOR, type Tables, tableKey } from '../ports/tables.ts';
+import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../ports/tables.ts';
 import { conversationOf, type TalkedAbout } from '../replica/conversation-of.ts';
 import { knownSubject } from '../replica/repository-names.ts';
 import { getRow, type Row, rangeRows } from '../replica/rows.ts';
 import { loadStory } from '../replica/stories.ts';
 import { approvalEvent } from './approval-event.ts';
+import { pageOf, sortedAfter } from './paging.ts';
 
 export interface ApprovalsParts {
   readonly journal: Journal;
@@ -32,13 +34,13 @@ export class Approvals {
   }
 
   /** Returns the oldest first. */
-  async list({ limit, all }: { readonly limit: number; readonly all?: boolean | undefined }): Promise<ApprovalLine[]> {
+  async list({ all, ...query }: PageQuery & { readonly all?: boolean | undefined }): Promise<Page<ApprovalLine>> {
     const lines = [...(await this.#asked()), ...(all === true ? await this.#unasked() : [])];
-    const chosen = lines
+    const keyed = lines
       .filter(({ state }) => all === true || state === 'open')
-      .sort((a, b) => a.at - b.at)
-      .slice(0, limit);
-    return Promise.all(chosen.map((line) => this.#withText(line)));
+      .map((line) => [tableKey(sortable(line.at), line.subject, line.textHash), line] as const);
+    const page = await pageOf('approvals', query, async (after) => sortedAfter(keyed, after));
+    return { ...page, items: await Promise.all(page.items.map((line) => this.#withText(line))) };
   }
 
   /** Resolves once the answer is on disk. @throws MeshError `not-found`, `usage` if several texts match */

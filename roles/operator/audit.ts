@@ -8,10 +8,12 @@ import type {
 } from '../../protocols/audit-view.ts';
 import type { Handlers } from '../../protocols/endpoint.ts';
 import { generalOfSlot, isShortFor } from '../../protocols/ids.ts';
+import type { Page } from '../../protocols/page.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import { KEY_SEPARATOR, sortable, type Tables } from '../ports/tables.ts';
+import { compareKeys, KEY_SEPARATOR, newestFirst, sortable, type Tables, tableKey } from '../ports/tables.ts';
 import { isOfRepository, knownSubject } from '../replica/repository-names.ts';
-import { decodeRow, getRow, type Row, rangeRows } from '../replica/rows.ts';
+import { eachRow, getRow, type Row, rangeRows } from '../replica/rows.ts';
+import { type Keyed, pageOf, sortedAfter } from './paging.ts';
 import { type VerifyParts, verifyStored } from './verify/verify.ts';
 
 const DAY_MS = 86_400_000;
@@ -36,23 +38,28 @@ export function auditApi({ runtime, ...parts }: AuditParts): Handlers<typeof AUD
   };
 }
 
-/** Returns the newest matching actions of agents of the whole org, as far as this node knows, oldest first. */
-export async function auditLines(
-  { limit, since, subject: named, general, now }: AuditQuestion,
+/**
+ * Returns the newest matching actions of agents of the whole org, as far as this node knows, oldest first. The next
+ * page has older ones.
+ */
+export async function auditLines(question: AuditQuestion, tables: Tables): Promise<Page<AuditLine>> {
+  const page = await pageOf('actions', question, (before) => newestActions(question, before, tables));
+  return { ...page, items: page.items.toReversed() };
+}
+
+async function* newestActions(
+  { since, subject: named, general, now }: AuditQuestion,
+  before: string,
   tables: Tables,
-): Promise<AuditLine[]> {
+): AsyncGenerator<Keyed<AuditLine>> {
   const subject = named === undefined ? undefined : knownSubject(named, tables);
   const after = sortable(Math.max(0, since ?? now - DAY_MS));
-  const rows = await rangeRows(tables, 'agent_actions_created_at', { after });
-  const lines: AuditLine[] = [];
-  for (const [key, by] of rows.toReversed()) {
+  for (const [key, by] of (await rangeRows(tables, 'agent_actions_created_at', { after })).toReversed()) {
+    if (before !== '' && compareKeys(key, before) >= 0) continue;
     const line = lineOf(key.slice(key.indexOf(KEY_SEPARATOR) + 1), by, tables);
     if (line === undefined || (subject !== undefined && line.subject !== subject)) continue;
-    if (general !== undefined && line.general !== general) continue;
-    lines.push(line);
-    if (lines.length >= limit) break;
+    if (general === undefined || line.general === general) yield [key, line];
   }
-  return lines.reverse();
 }
 
 function lineOf(id: string, by: Row<'agent_actions_created_at'>, tables: Tables): AuditLine | undefined {
@@ -65,21 +72,18 @@ function lineOf(id: string, by: Row<'agent_actions_created_at'>, tables: Tables)
 
 type EffectsFilter = z.output<typeof EffectsQuerySchema>;
 
-/** Rows read at once: the table is ordered by event, so all of it is read to find the newest effects. */
-const PAGE = 1_000;
-
 /** Returns what the whole org wrote outside the mesh, as far as this node knows, newest first. */
-export async function effectLines(filter: EffectsFilter, tables: Tables): Promise<EffectLine[]> {
-  let newest: EffectLine[] = [];
-  let page = await tables.range('effects', { limit: PAGE });
-  while (page.length > 0) {
-    const rows = page.flatMap(([, value]) => decodeRow('effects', value) ?? []);
-    const lines = rows.flatMap(effectLineOf).filter((line) => isWanted(line, filter, tables));
-    newest = [...newest, ...lines].sort((a, b) => b.at - a.at).slice(0, filter.limit);
-    const after = page.at(-1)?.[0] ?? '';
-    page = await tables.range('effects', { limit: PAGE, after });
-  }
-  return newest;
+export function effectLines(filter: EffectsFilter, tables: Tables): Promise<Page<EffectLine>> {
+  // The table is ordered by event, so all of it is read. Only what can still be on the page stays in memory.
+  return pageOf('effects', filter, async (after) => {
+    let newest: Keyed<EffectLine>[] = [];
+    for await (const [key, row] of eachRow(tables, 'effects')) {
+      const wanted = effectLineOf(row).filter((line) => isWanted(line, filter, tables));
+      newest.push(...wanted.map((line) => [tableKey(newestFirst(line.at), key), line] as const));
+      if (newest.length > 2 * filter.limit) newest = sortedAfter(newest, after).slice(0, filter.limit + 1);
+    }
+    return sortedAfter(newest, after);
+  });
 }
 
 /** Nothing for an effect that is planned but not confirmed. */

@@ -1,9 +1,11 @@
+import type { Page } from '../../protocols/page.ts';
 import type { ConversationLine, ConversationsQuery } from '../../protocols/people.ts';
 import type { Committed, Journal } from '../ports/journal.ts';
 import { KEY_SEPARATOR, type Tables, tableKey } from '../ports/tables.ts';
 import { conversationOf } from '../replica/conversation-of.ts';
 import { isOfRepository } from '../replica/repository-names.ts';
 import { rangeRows } from '../replica/rows.ts';
+import { pageOf, sortedAfter } from './paging.ts';
 
 export interface ConversationsParts {
   readonly journal: Pick<Journal, 'onCommit'>;
@@ -24,11 +26,12 @@ export class Conversations {
   }
 
   /** Returns conversations by issue, optionally of one state or repository. */
-  async list({ limit, status, repository }: ConversationsFilter): Promise<ConversationLine[]> {
+  async list({ status, repository, ...query }: ConversationsFilter): Promise<Page<ConversationLine>> {
     const lines = (await this.#ids(status)).flatMap((id) => this.#lineOf(id) ?? []);
     const isWanted = ({ id: subject, ...line }: ConversationLine) =>
       repository === undefined || isOfRepository({ ...line, subject }, repository, this.#parts.tables);
-    return lines.filter(isWanted).slice(0, limit);
+    const keyed = lines.filter(isWanted).map((line) => [line.id, line] as const);
+    return pageOf('conversations', query, async (after) => sortedAfter(keyed, after));
   }
 
   /** Calls back with each conversation that begins or changes its state; the returned function unsubscribes. */

@@ -1,15 +1,17 @@
 import { MeshError } from '../../protocols/errors.ts';
 import { type EventId, EventIdSchema, isShortFor } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
+import type { Page } from '../../protocols/page.ts';
 import type { MeshRecord } from '../../protocols/record.ts';
 import type { DeadLetter, DeadLetterChange, DeadLettersQuery } from '../../protocols/work-view.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import { KEY_SEPARATOR, type Tables } from '../ports/tables.ts';
+import { KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '../ports/tables.ts';
 import { isListed } from '../replica/project-ends.ts';
 import { rangeRows } from '../replica/rows.ts';
 import { loadStory } from '../replica/stories.ts';
 import { putOffUntil, type Story, type Task } from '../replica/story.ts';
+import { type Keyed, pageOf, sortedAfter } from './paging.ts';
 import { deadLetterOf, deadTasks } from './task-lines.ts';
 
 export interface DeadLettersParts {
@@ -39,19 +41,20 @@ export class DeadLetters {
   }
 
   /** Returns the newest first. */
-  async list({ limit, general }: DeadLettersFilter): Promise<DeadLetter[]> {
-    const rows = (await rangeRows(this.#parts.tables, 'dead'))
+  list(filter: DeadLettersFilter): Promise<Page<DeadLetter>> {
+    return pageOf('dead letters', filter, (after) => this.#matching(filter, after));
+  }
+
+  async *#matching({ general }: DeadLettersQuery, after = ''): AsyncGenerator<Keyed<DeadLetter>> {
+    const listed = (await rangeRows(this.#parts.tables, 'dead'))
       .filter(([, row]) => isListed(row))
-      .sort(([, a], [, b]) => (b.letter?.at ?? 0) - (a.letter?.at ?? 0));
-    const letters: DeadLetter[] = [];
-    for (const [key] of rows) {
-      if (letters.length >= limit) break;
-      const [eventId, slot] = key.split(KEY_SEPARATOR);
+      .map(([task, row]) => [tableKey(newestFirst(row.letter?.at ?? 0), task), task] as const);
+    for (const [key, task] of sortedAfter(listed, after)) {
+      const [eventId, slot] = task.split(KEY_SEPARATOR);
       const story = await loadStory(EventIdSchema.parse(eventId), this.#parts);
-      const [letter] = deadTasks(story, slot).flatMap((task) => deadLetterOf(story, task) ?? []);
-      if (letter !== undefined && (general === undefined || letter.general === general)) letters.push(letter);
+      const [letter] = deadTasks(story, slot).flatMap((dead) => deadLetterOf(story, dead) ?? []);
+      if (letter !== undefined && (general === undefined || letter.general === general)) yield [key, letter];
     }
-    return letters;
   }
 
   /**

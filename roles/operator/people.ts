@@ -5,6 +5,7 @@ import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
 import { Approvals, type ApprovalsParts } from './approvals.ts';
 import { Conversations } from './conversations.ts';
+import { mapPage } from './paging.ts';
 import type { Queries } from './queries.ts';
 import { SessionService } from './sessions.ts';
 
@@ -26,7 +27,7 @@ export function peopleApi({ queries, org, isWanted, ...logs }: PeopleParts): Peo
   const approvals = new Approvals({ ...logs, org, isWanted });
   const conversations = new Conversations(logs);
   return {
-    sessions: async (filter) => (await sessions.list(filter)).map(queries.withNodeName),
+    sessions: async (filter) => mapPage(await sessions.list(filter), queries.withNodeName),
     session: async (query) => queries.withNodeName(await sessions.show(query)),
     orderSession: (request) => sessions.order(request),
     approvals: (filter) => approvals.list(filter),

@@ -2,24 +2,24 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { EventId, PeerId, SlotId } from '../../protocols/ids.ts';
 import { EventIdSchema, isShortFor } from '../../protocols/ids.ts';
 import type { Distributions, MindosStatus } from '../../protocols/mindos.ts';
-import type { EventLine, EventsQuery, ExplainView, GeneralView, PeerView, TaskView } from '../../protocols/operator.ts';
+import type { EventLine, ExplainView, GeneralView, PeerView, TaskView } from '../../protocols/operator.ts';
+import type { Page, PageQuery } from '../../protocols/page.ts';
 import type { GeneralRest } from '../../protocols/presence.ts';
 import type { RunLine } from '../../protocols/run-view.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import { newestFirst, type Tables, tableKey } from '../ports/tables.ts';
-import { foldStory } from '../replica/fold-story.ts';
+import { type Tables, tableKey } from '../ports/tables.ts';
 import { COUNTERS, readCount } from '../replica/project-events.ts';
-import { isOfRepository } from '../replica/repository-names.ts';
-import { getRow, rangeRows } from '../replica/rows.ts';
-import { loadFacts, loadStory } from '../replica/stories.ts';
+import { eachRow, getRow, rangeRows } from '../replica/rows.ts';
+import { loadStory } from '../replica/stories.ts';
 import { isEnded, type Story } from '../replica/story.ts';
-import { type EventState, eventLine } from './event-line.ts';
+import { type EventsFilter, listEvents } from './event-list.ts';
 import { EventWatch } from './event-watch.ts';
 import { type ExplainFacts, explainView, type OfferNote } from './explain-view.ts';
 import { generalViews } from './general-views.ts';
 import { distributionLine, mindosStatus } from './mindos-view.ts';
+import { pageOf } from './paging.ts';
 import { peerViews } from './peer-views.ts';
 import { type LookAtRuns, toldRuns } from './run-lines.ts';
 
@@ -45,15 +45,11 @@ export interface QueriesParts {
   readonly undecidedAt?: (task: { readonly eventId: EventId; readonly slot: SlotId }) => string | undefined;
 }
 
-type EventsFilter = Required<Pick<EventsQuery, 'limit'>> & EventsQuery;
-
 /** Up to this number, open events are counted exactly, which takes a few milliseconds. */
 const COUNTED = 1_000;
-/** Rows read at once while a filter looks for matches. */
+/** Events that are looked through for a short id, or for the oldest open one. */
 const PAGE = 200;
 const RECENT_DISTRIBUTIONS = 10;
-/** Records that say how an event ended. */
-const END = ['event', 'settled', 'retried'] as const;
 
 /** Answers questions of people on any node of the org, from its own copy of the logs and its view of the mesh. */
 export class Queries {
@@ -84,32 +80,8 @@ export class Queries {
   }
 
   /** Returns the newest first. */
-  async events({ limit, kind, repository, state, before }: EventsFilter): Promise<EventLine[]> {
-    const lines: EventLine[] = [];
-    const last = before === undefined ? undefined : getRow(this.#parts.tables, 'ids', before);
-    let after = last && before && tableKey(newestFirst(last.at), before);
-    while (lines.length < Number(limit)) {
-      const page = await rangeRows(this.#parts.tables, 'events', {
-        limit: PAGE,
-        ...(after !== undefined && { after }),
-      });
-      for (const [key, row] of page) {
-        after = key;
-        if (kind !== undefined && row.kind !== kind) continue;
-        if (repository !== undefined && !isOfRepository(row, repository, this.#parts.tables)) continue;
-        const line = eventLine(row, await this.#stateOf(row.eventId));
-        if (state === undefined || line.state === (state as EventState)) lines.push(line);
-        if (lines.length === Number(limit)) break;
-      }
-      if (page.length < PAGE) break;
-    }
-    return lines;
-  }
-
-  /** Of a settled event only its end matters. Everything else, like the answers of generals, would be read in vain. */
-  async #stateOf(eventId: EventId): Promise<Story> {
-    const isSettled = getRow(this.#parts.tables, 'settled', eventId) !== undefined;
-    return foldStory(eventId, await loadFacts(eventId, this.#parts, isSettled ? { types: END } : {}));
+  events(filter: EventsFilter): Promise<Page<EventLine>> {
+    return listEvents(filter, this.#parts);
   }
 
   /** Calls back with each new event and each changed state; the returned function unsubscribes. */
@@ -170,17 +142,17 @@ export class Queries {
   }
 
   /** Returns the newest first, and the total number. */
-  async distributions(limit: number): Promise<Distributions> {
+  async distributions(query: PageQuery): Promise<Distributions & { readonly next?: string }> {
     const { tables } = this.#parts;
-    const rows = await rangeRows(tables, 'distributions', { limit });
-    return {
-      total: readCount(tables, COUNTERS.records('distribution')),
-      recent: rows.map(([, row]) => distributionLine(row, this.nameOf)),
-    };
+    const { items, ...more } = await pageOf('distributions', query, (after) =>
+      eachRow(tables, 'distributions', { after }),
+    );
+    const recent = items.map((row) => distributionLine(row, this.nameOf));
+    return { total: readCount(tables, COUNTERS.records('distribution')), recent, ...more };
   }
 
   async mindosStatus(): Promise<MindosStatus> {
-    return mindosStatus(this.generals(), await this.distributions(RECENT_DISTRIBUTIONS));
+    return mindosStatus(this.generals(), await this.distributions({ limit: RECENT_DISTRIBUTIONS }));
   }
 
   /**

@@ -1,14 +1,16 @@
 import { MeshError } from '../../protocols/errors.ts';
 import { isShortFor } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
+import type { Page } from '../../protocols/page.ts';
 import { type RunPhase, type RunTask, runIdOf } from '../../protocols/run.ts';
 import type { RunLine, RunOutputQuery, RunsQuery, RunWanted } from '../../protocols/run-view.ts';
 import { branchOfRun } from '../policy/run-branch.ts';
 import type { Blobs } from '../ports/blobs.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import type { Tables } from '../ports/tables.ts';
+import { newestFirst, type Tables, tableKey } from '../ports/tables.ts';
 import { type Row, rangeRows } from '../replica/rows.ts';
+import { pageOf, sortedAfter } from './paging.ts';
 import { runEvent } from './run-event.ts';
 import { type LookAtRuns, runEndOf, runLineOf, toldRuns } from './run-lines.ts';
 
@@ -42,16 +44,17 @@ export class RunService {
     return { eventId: event.id, branch: branchOfRun(task, event.time) };
   }
 
-  async list({ all = false, limit }: RunsQuery): Promise<readonly RunLine[]> {
-    const known = (await this.#rows()).flatMap((row) => {
+  /** Returns the newest first. */
+  async list({ all = false, run, ...query }: RunsQuery): Promise<Page<RunLine>> {
+    const keyed = (await this.#rows()).flatMap((row) => {
       const line = runLineOf(row, this.#parts.tables);
-      return line === undefined || (!all && ENDED.includes(line.phase)) ? [] : [{ row, since: line.since }];
+      if (line === undefined || (!all && ENDED.includes(line.phase))) return [];
+      if (run !== undefined && !isShortFor(line.run, run)) return [];
+      // Not by the time of its phase, which would move a run between pages while they are read.
+      return [[tableKey(newestFirst(row.requested?.at ?? 0), line.run), row] as const];
     });
-    const newest = known.sort((a, b) => b.since - a.since).slice(0, limit);
-    return toldRuns(
-      newest.map(({ row }) => row),
-      this.#parts,
-    );
+    const page = await pageOf('runs', query, async (after) => sortedAfter(keyed, after));
+    return { ...page, items: await toldRuns(page.items, this.#parts) };
   }
 
   /** Finds a run by its name, or by a beginning or end that only one run has. @throws MeshError `not-found` */

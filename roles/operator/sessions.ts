@@ -1,5 +1,6 @@
 import { MeshError } from '../../protocols/errors.ts';
 import { type EventId, EventIdSchema } from '../../protocols/ids.ts';
+import type { Page, PageQuery } from '../../protocols/page.ts';
 import type {
   SessionLine,
   SessionOrdered,
@@ -17,8 +18,9 @@ import { getRow, rangeRows } from '../replica/rows.ts';
 import { ordersFor } from '../replica/session-orders.ts';
 import { loadStory } from '../replica/stories.ts';
 import { isEnded, type Story, type Task } from '../replica/story.ts';
+import { pageOf } from './paging.ts';
 import { taskLines } from './task-lines.ts';
-import { openEvents } from './task-list.ts';
+import { linesOfOpenEvents } from './task-list.ts';
 
 export interface SessionsParts {
   readonly journal: Journal;
@@ -43,14 +45,10 @@ export class SessionService {
   }
 
   /** Returns sessions of the oldest event first. */
-  async list({ limit, general }: SessionsQuery & { readonly limit: number }): Promise<SessionLine[]> {
-    const lines: SessionLine[] = [];
-    for (const eventId of await openEvents(this.#parts.tables)) {
-      if (lines.length >= limit) break;
-      const all = this.#linesOf(await loadStory(eventId, this.#parts));
-      lines.push(...all.filter((line) => general === undefined || line.general === general));
-    }
-    return lines.slice(0, limit);
+  list({ general, ...query }: SessionsQuery & PageQuery): Promise<Page<SessionLine>> {
+    const linesOf = (story: Story) =>
+      this.#linesOf(story).filter((line) => general === undefined || line.general === general);
+    return pageOf('sessions', query, (after) => linesOfOpenEvents(linesOf, after, this.#parts));
   }
 
   /** @throws MeshError `not-found`, `usage` if several sessions match */

@@ -1,9 +1,12 @@
 import { type EventId, EventIdSchema } from '../../protocols/ids.ts';
+import type { Page } from '../../protocols/page.ts';
 import type { TaskLine, TasksQuery } from '../../protocols/work-view.ts';
 import type { Journal } from '../ports/journal.ts';
-import type { Tables } from '../ports/tables.ts';
-import { getRow } from '../replica/rows.ts';
+import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../ports/tables.ts';
+import { eachRow, getRow } from '../replica/rows.ts';
 import { loadStory } from '../replica/stories.ts';
+import type { Story } from '../replica/story.ts';
+import { type Keyed, pageOf, sortedAfter } from './paging.ts';
 import { isOpenLine, taskLines } from './task-lines.ts';
 
 export interface TaskListParts {
@@ -13,27 +16,39 @@ export interface TaskListParts {
 
 export type TasksFilter = TasksQuery & { readonly limit: number };
 
-/** Number of open events that are read. */
-const LOOKED_AT = 10_000;
-
 /**
  * Returns the tasks of every unsettled event of the org, those of the oldest event first. Without a state, only tasks
  * that have not ended.
+ * @param most open events that are read. Default: all
  */
-export async function listTasks({ limit, state, general }: TasksFilter, parts: TaskListParts): Promise<TaskLine[]> {
-  const lines: TaskLine[] = [];
-  for (const eventId of await openEvents(parts.tables)) {
-    if (lines.length >= limit) break;
-    const all = taskLines(await loadStory(eventId, parts));
-    const wanted = all.filter((line) => (state === undefined ? isOpenLine(line) : line.state === state));
-    lines.push(...wanted.filter((line) => general === undefined || line.general === general));
-  }
-  return lines.slice(0, limit);
+export function listTasks(filter: TasksFilter, parts: TaskListParts, most?: number): Promise<Page<TaskLine>> {
+  const { state, general } = filter;
+  const isWanted = (line: TaskLine) =>
+    (state === undefined ? isOpenLine(line) : line.state === state) &&
+    (general === undefined || line.general === general);
+  const linesOf = (story: Story) => taskLines(story).filter(isWanted);
+  return pageOf('tasks', filter, (after) => linesOfOpenEvents(linesOf, after, parts, most));
 }
 
-/** Returns open events, oldest first. */
-export async function openEvents(tables: Tables): Promise<EventId[]> {
-  const rows = await tables.range('open', { limit: LOOKED_AT });
-  const events = rows.map(([key]) => ({ id: EventIdSchema.parse(key), at: getRow(tables, 'ids', key)?.at ?? 0 }));
-  return events.sort((a, b) => a.at - b.at).map(({ id }) => id);
+/** Yields the lines of open events that follow a key: those of the oldest event first, then in the order of its routes. */
+export async function* linesOfOpenEvents<Line extends { readonly slot: string }>(
+  linesOf: (story: Story) => readonly Line[],
+  after: string,
+  parts: TaskListParts,
+  most = Number.POSITIVE_INFINITY,
+): AsyncGenerator<Keyed<Line>> {
+  const events: Keyed<EventId>[] = [];
+  for await (const [id] of eachRow(parts.tables, 'open')) {
+    events.push([tableKey(sortable(getRow(parts.tables, 'ids', id)?.at ?? 0), id, ''), EventIdSchema.parse(id)]);
+    if (events.length >= most) break;
+  }
+  // The event at which a page ended may have more lines.
+  const beforeEvent = after.slice(0, after.lastIndexOf(KEY_SEPARATOR));
+  for (const [key, eventId] of sortedAfter(events, beforeEvent)) {
+    const story = await loadStory(eventId, parts);
+    // Ended tasks count too, so that a place stays the same when another task ends.
+    const slots = taskLines(story).map(({ slot }) => slot);
+    const lines = linesOf(story).map((line) => [key + sortable(slots.indexOf(line.slot)), line] as const);
+    yield* sortedAfter(lines, after);
+  }
 }

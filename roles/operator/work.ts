@@ -5,6 +5,7 @@ import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { loadLocks } from './lock-lines.ts';
+import { mapPage } from './paging.ts';
 import type { Queries } from './queries.ts';
 import type { Routing } from './routing.ts';
 import { listTasks } from './task-list.ts';
@@ -21,7 +22,7 @@ export interface WorkParts {
 export function workApi({ queries, routing, ...logs }: WorkParts): Handlers<typeof WORK_ENDPOINTS> {
   const letters = new DeadLetters({ ...logs, findEvent: (id) => queries.findEvent(id) });
   return {
-    tasks: async (filter) => (await listTasks(filter, logs)).map(queries.withNodeName),
+    tasks: async (filter) => mapPage(await listTasks(filter, logs), queries.withNodeName),
     deadLetters: (filter) => letters.list(filter),
     locks: ({ repository }) => loadLocks(repository, logs.tables),
     retry: ({ id, slot }) => letters.retry(id, slot),

@@ -299,6 +299,26 @@ export async function rangeRows<T extends TableName>(
   return rows;
 }
 
+/** Rows read at a time by `eachRow`. */
+const CHUNK = 200;
+
+/** Yields rows in key order, without those of another shape. Reads only as far as the caller goes. */
+export async function* eachRow<T extends TableName>(
+  tables: Tables,
+  table: T,
+  { prefix = '', after = '' }: Omit<Range, 'limit'> = {},
+): AsyncGenerator<readonly [key: string, row: Row<T>]> {
+  for (let last = after, isMore = true; isMore; ) {
+    const rows = await tables.range(table, { prefix, after: last, limit: CHUNK });
+    for (const [key, value] of rows) {
+      last = key;
+      const row = decodeRow(table, value);
+      if (row !== undefined) yield [key, row];
+    }
+    isMore = rows.length === CHUNK;
+  }
+}
+
 /** Returns the row if it has the shape of this build, otherwise undefined. */
 export function decodeRow<T extends TableName>(table: T, value: unknown): Row<T> | undefined {
   if (value === undefined) return undefined;

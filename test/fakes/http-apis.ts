@@ -5,6 +5,7 @@ import type { Handlers } from '../../protocols/endpoint.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { eventIdOf } from '../../protocols/ids.ts';
 import type { EventLine, GeneralView } from '../../protocols/operator.ts';
+import type { Page, PageQuery } from '../../protocols/page.ts';
 import type { ConversationLine, PEOPLE_ENDPOINTS, SessionLine } from '../../protocols/people.ts';
 import { runIdOf } from '../../protocols/run.ts';
 import type { RUN_ENDPOINTS, RunLine } from '../../protocols/run-view.ts';
@@ -16,6 +17,7 @@ import { generalViews } from '../../roles/operator/general-views.ts';
 import { eventOfDistribute } from '../../roles/operator/given-event.ts';
 import { lockLines } from '../../roles/operator/lock-lines.ts';
 import { distributeResult, distributionLine, mindosStatus } from '../../roles/operator/mindos-view.ts';
+import { pageOf, sortedAfter } from '../../roles/operator/paging.ts';
 import { peerViews } from '../../roles/operator/peer-views.ts';
 import { processReply } from '../../roles/operator/process.ts';
 import { taskLines } from '../../roles/operator/task-lines.ts';
@@ -49,6 +51,11 @@ const row = {
   by: peerNamed('boss'),
 };
 
+function paged<T>(list: string, query: PageQuery, items: readonly T[]): Promise<Page<T>> {
+  const keyed = items.map((item, i) => [String(i), item] as const);
+  return pageOf(list, query, async (after) => sortedAfter(keyed, after));
+}
+
 const schedule: OrchestratorApi['schedule'] = async ({ org, repository = 'acme/app' }) => ({
   ...{ eventId: EVENT_ID, status: 'scheduled', org, repository, agent: 'developer-general', cluster: 'prod-us' },
 });
@@ -68,8 +75,13 @@ export function orchestratorApi(): OrchestratorApi {
       status = said;
     },
     schedule,
-    distributions: async (limit) => ({ total: 1, recent: distributions.recent.slice(0, limit) }),
-    events: async ({ kind }) => lines.filter((each) => kind === undefined || each.kind === kind),
+    distributions: async ({ limit }) => ({ total: 1, recent: distributions.recent.slice(0, limit) }),
+    events: ({ kind, ...query }) =>
+      paged(
+        'events',
+        query,
+        lines.filter((each) => kind === undefined || each.kind === kind),
+      ),
     ...workApi(),
     ...peopleApi(),
     ...runsApi(),
@@ -84,10 +96,18 @@ function workApi(): Handlers<typeof WORK_ENDPOINTS> {
     return { eventId: EVENT_ID, slots: [plan.slot] };
   };
   return {
-    tasks: async ({ state, limit }) =>
-      tasks.filter((task) => state === undefined || task.state === state).slice(0, limit),
-    deadLetters: async ({ general, limit }) =>
-      letters.filter((each) => general === undefined || each.general === general).slice(0, limit),
+    tasks: ({ state, ...query }) =>
+      paged(
+        'tasks',
+        query,
+        tasks.filter((task) => state === undefined || task.state === state),
+      ),
+    deadLetters: ({ general, ...query }) =>
+      paged(
+        'dead letters',
+        query,
+        letters.filter((each) => general === undefined || each.general === general),
+      ),
     locks: async ({ repository }) => lockLines(OPEN_RUNS, repository === undefined ? {} : { repository }),
     retry: async ({ id }) => change(id),
     drop: async ({ id }) => change(id),
@@ -112,7 +132,8 @@ function runsApi(): Handlers<typeof RUN_ENDPOINTS> & Pick<OperatorApi, 'runLogs'
       ...{ branch: 'feature/task-1-implementation', host: 'node', files: { 'prompt.md': task.kind } },
       ...{ env: {}, gitSecrets: [], manifests: [] },
     }),
-    runs: async ({ all }) => [run, ...(all === true ? [{ ...run, phase: 'Failed' as const }] : [])],
+    runs: ({ all, ...query }) =>
+      paged('runs', query, [run, ...(all === true ? [{ ...run, phase: 'Failed' as const }] : [])]),
     runLogs: async ({ run, raw }) => {
       if (!RUN.endsWith(run)) throw new MeshError('not-found', { what: 'run', id: run });
       return (async function* () {
@@ -142,7 +163,7 @@ function peopleApi(): Handlers<typeof PEOPLE_ENDPOINTS> & Pick<OperatorApi, 'onC
     if (!EVENT_ID.endsWith(id)) throw new MeshError('not-found', { what: 'session of', id });
   };
   return {
-    sessions: async ({ general }) => (general === undefined || general === session.general ? [session] : []),
+    sessions: async ({ general }) => ({ items: general === undefined || general === session.general ? [session] : [] }),
     session: async ({ id }) => {
       known(id);
       return { ...session, words: [{ at: AT, by: 'ada', text: 'mind the cache' }] };
@@ -151,8 +172,9 @@ function peopleApi(): Handlers<typeof PEOPLE_ENDPOINTS> & Pick<OperatorApi, 'onC
       known(id);
       return { order, eventId: EVENT_ID, slots: [plan.slot] };
     },
-    approvals: async ({ all }) => [approval, ...(all === true ? [{ ...approval, state: 'denied' as const }] : [])],
-    conversations: async ({ status }) => (status === undefined || status === TALK.status ? [TALK] : []),
+    approvals: ({ all, ...query }) =>
+      paged('approvals', query, [approval, ...(all === true ? [{ ...approval, state: 'denied' as const }] : [])]),
+    conversations: async ({ status }) => ({ items: status === undefined || status === TALK.status ? [TALK] : [] }),
     onConversation: (listener) => {
       listener(TALK);
       return () => undefined;
@@ -247,7 +269,7 @@ export function operatorApi(): FakeOperator {
       slots: [{ slot: plan.slot, candidates: plan.candidates }],
       waiting: [],
     }),
-    events: async ({ limit }) => lines.slice(0, limit),
+    events: (query) => paged('events', query, lines),
     onEvent: (listener) => {
       listeners.add(listener);
       return () => listeners.delete(listener);
@@ -275,21 +297,25 @@ export function operatorApi(): FakeOperator {
       const figures = { calls: 2, promptTokens: 2_000, completionTokens: 200, costNanoUsd: 420_000 };
       return { by, since, lines: [{ name: 'security-general', ...figures }], total: figures };
     },
-    audit: async ({ subject = 'acme/app#7' }) => [
-      { id: 'act-1', at: 1, general: 'security-general', action: 'tool', subject, payload: { tool: 'read_file' } },
-    ],
+    audit: async ({ subject = 'acme/app#7' }) => ({
+      items: [
+        { id: 'act-1', at: 1, general: 'security-general', action: 'tool', subject, payload: { tool: 'read_file' } },
+      ],
+    }),
     readPartnerText: async () => ({ eventId: EVENT_ID, org: 'globex', title: 'Faster parser', data: {}, answers: [] }),
     auditVerify: async ({ event }) => ({
       holds: true,
       events: event === undefined ? 2 : 1,
       parts: [{ what: 'event', state: 'verified', signer: { org: 'acme', peer: peerNamed('me') } }],
     }),
-    effects: async ({ repository = 'acme/app' }) => [
-      {
-        ...{ at: AT, kind: 'comment', repository, number: 7, general: 'security-general', eventId: EVENT_ID },
-        ...{ slot: plan.slot, id: '17', url: 'https://github.com/acme/app/pull/7#issuecomment-17' },
-      },
-    ],
+    effects: async ({ repository = 'acme/app' }) => ({
+      items: [
+        {
+          ...{ at: AT, kind: 'comment', repository, number: 7, general: 'security-general', eventId: EVENT_ID },
+          ...{ slot: plan.slot, id: '17', url: 'https://github.com/acme/app/pull/7#issuecomment-17' },
+        },
+      ],
+    }),
     schedule,
     tokens: async () => [{ name: 'ci', role: 'operator', createdAt: AT }],
     createToken: async ({ name, role }) => ({ name, role, createdAt: AT, token: 'a-new-token' }),

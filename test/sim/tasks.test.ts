@@ -19,7 +19,10 @@ function operatorOn(mesh: SimMesh, name: string) {
   const logs = { journal: boot.replica, tables: disk };
   const findEvent = async (id: string) => EventIdSchema.parse(id);
   const letters = new DeadLetters({ ...logs, runtime, findEvent });
-  return { letters, tasks: (state?: string) => listTasks({ limit: 100, ...(state && { state }) }, logs) };
+  return {
+    letters,
+    tasks: async (state?: string) => (await listTasks({ limit: 100, ...(state && { state }) }, logs)).items,
+  };
 }
 
 /** Stops a node: it announces that, and hands back accepted tasks that it has not started (W8). */
@@ -203,7 +206,7 @@ test('tasks / dead letters / a task that no retry can fix becomes one after a si
   assert.equal((await mesh.settle(id)).settled?.outcome, 'dead');
   assert.equal(mesh.executions(id).length, 1);
   await mesh.advance(1_000);
-  const [letter] = await operatorOn(mesh, 'agg').letters.list({ limit: 10 });
+  const [letter] = (await operatorOn(mesh, 'agg').letters.list({ limit: 10 })).items;
   assert.deepEqual(
     [letter?.reason, letter?.fix],
     ['no repeat can mend it: budget-exceeded: all is spent', 'Raise model.budgets.day.'],
@@ -218,7 +221,7 @@ test('tasks / dead letters / one can be retried from any node, and is then settl
   assert.equal((await mesh.settle(id)).settled?.outcome, 'dead');
   await mesh.advance(1_000);
   const { letters } = operatorOn(mesh, 'gen1');
-  const [letter] = await letters.list({ limit: 10 });
+  const [letter] = (await letters.list({ limit: 10 })).items;
   assert.match(letter?.reason ?? '', /refused: not my kind of work/);
   assert.deepEqual([letter?.eventId, letter?.slot, letter?.round], [id, TRIAGE, 0]);
   for (const name of ['gen1', 'gen2']) mesh.general(name).behaviour.answer = undefined;
@@ -228,7 +231,7 @@ test('tasks / dead letters / one can be retried from any node, and is then settl
   assert.equal(mesh.executions(id).length, 1);
   for (const name of ['gen2', 'orc', 'agg']) {
     await mesh.advance(1_000);
-    assert.deepEqual(await operatorOn(mesh, name).letters.list({ limit: 10 }), [], name);
+    assert.deepEqual((await operatorOn(mesh, name).letters.list({ limit: 10 })).items, [], name);
   }
   await assert.rejects(letters.retry(id), { code: 'not-found' });
   await mesh.crash('orc');
@@ -268,7 +271,7 @@ test('tasks / dead letters / a retry allows eight more executions, with continuo
     numbers,
     Array.from({ length: 2 * MAX_ATTEMPTS }, (_, i) => i + 1),
   );
-  assert.equal((await operatorOn(mesh, 'agg').letters.list({ limit: 10 }))[0]?.round, 1);
+  assert.equal((await operatorOn(mesh, 'agg').letters.list({ limit: 10 })).items[0]?.round, 1);
   for (const name of ['gen1', 'gen2']) mesh.general(name).behaviour.failures = 0;
   await operatorOn(mesh, 'orc').letters.retry(id);
   assert.equal((await mesh.settle(id)).settled?.outcome, 'done');
@@ -309,7 +312,7 @@ test('tasks / dead letters / a dropped one is no longer listed, and the outcome 
   await operatorOn(mesh, 'orc').letters.drop(id, TRIAGE);
   await mesh.advance(1_000);
   for (const name of ['agg', 'orc', 'gen1'])
-    assert.deepEqual(await operatorOn(mesh, name).letters.list({ limit: 9 }), []);
+    assert.deepEqual((await operatorOn(mesh, name).letters.list({ limit: 9 })).items, []);
   const story = await mesh.story(id);
   assert.deepEqual(
     [story.settled?.outcome, story.tasks[0]?.state, story.tasks[0]?.dead?.dropped],

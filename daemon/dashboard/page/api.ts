@@ -1,5 +1,6 @@
 import type * as z from 'zod';
 import type { OPERATOR_API } from '../../../protocols/operator-api.ts';
+import type { NEXT_CURSOR } from '../../../protocols/page.ts';
 
 type Api = typeof OPERATOR_API;
 
@@ -48,11 +49,40 @@ export class Refusal extends Error {
   }
 }
 
-export function call<N extends EndpointName>(name: N, request?: Request<N>, signal?: AbortSignal): Promise<Answer<N>> {
+/** Sends an order. @throws Refusal */
+export function call<N extends EndpointName>(name: N, request: Request<N>): Promise<Answer<N>> {
   const [method, path] = ENDPOINTS[name];
-  return method === 'GET'
-    ? send(method, `${path}${searchOf(request ?? {})}`, undefined, signal)
-    : send(method, path, request ?? {}, signal);
+  return send(method, path, request);
+}
+
+/** The page does without the schemas that `protocols/page.ts` would bring. */
+const NEXT: typeof NEXT_CURSOR = 'x-mindmesh-next-cursor';
+
+export interface Read<T> {
+  readonly answer: T;
+  /** The cursor of what follows, if the answer is a list that was cut. */
+  readonly next?: string;
+}
+
+/** Asks an endpoint that answers a GET. Of a list it joins up to `pages` pages. @throws Refusal */
+export async function read<N extends EndpointName>(
+  name: N,
+  request?: Request<N>,
+  { pages = 1, signal }: { readonly pages?: number; readonly signal?: AbortSignal } = {},
+): Promise<Read<Answer<N>>> {
+  const response = await open(`${ENDPOINTS[name][1]}${searchOf(request ?? {})}`, { ...(signal && { signal }) });
+  const [answer, next] = [await response.json(), response.headers.get(NEXT)];
+  if (next === null) return { answer };
+  if (pages <= 1) return { answer, next };
+  const rest = await read(
+    name,
+    { ...Object(request), cursor: next },
+    {
+      pages: pages - 1,
+      ...(signal && { signal }),
+    },
+  );
+  return { ...rest, answer: answer.concat(rest.answer) };
 }
 
 function searchOf(request: object): string {
@@ -61,10 +91,9 @@ function searchOf(request: object): string {
 }
 
 /** @throws Refusal */
-export async function send<T>(method: string, path: string, body?: unknown, signal?: AbortSignal): Promise<T> {
+export async function send<T>(method: string, path: string, body?: unknown): Promise<T> {
   const response = await open(path, {
     method,
-    ...(signal && { signal }),
     ...(body !== undefined && { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }),
   });
   return response.status === 204 ? (undefined as T) : response.json();

@@ -72,11 +72,19 @@ export function Shell({ children }: { readonly children: ComponentChildren }) {
   );
 }
 
-function useCounts(concerns: number): Readonly<Record<string, number>> {
-  const { answer: approvals = [] } = useAnswer('approvals', { limit: 200 });
-  const { answer: letters = [] } = useAnswer('deadLetters', { limit: 200 });
-  const { answer: questions = [] } = useAnswer('conversations', { limit: 200, status: 'needs_clarification' });
-  return { waiting: approvals.length + letters.length + questions.length, health: concerns };
+/** Returns the badges of the navigation. `200+`: a list was cut. */
+function useCounts(concerns: number): Readonly<Record<string, string>> {
+  const lists = [
+    useAnswer('approvals', { limit: 200 }),
+    useAnswer('deadLetters', { limit: 200 }),
+    useAnswer('conversations', { limit: 200, status: 'needs_clarification' }),
+  ];
+  const waiting = lists.reduce((sum, { answer = [] }) => sum + answer.length, 0);
+  const isCut = lists.some(({ more }) => more !== undefined);
+  return {
+    ...(waiting > 0 && { waiting: `${waiting}${isCut ? '+' : ''}` }),
+    ...(concerns > 0 && { health: String(concerns) }),
+  };
 }
 
 function Who() {

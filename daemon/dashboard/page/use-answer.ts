@@ -1,12 +1,14 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { LiveMessage } from '../../../protocols/live.ts';
-import { type Answer, call, type EndpointName, type Request } from './api.ts';
+import { type Answer, type EndpointName, type Request, read } from './api.ts';
 import { follow } from './live.ts';
 
 export interface Asked<T> {
   /** The latest answer. It stays while a new one is on its way, and if that fails. */
   readonly answer?: T;
   readonly problem?: Error;
+  /** Adds the next page to the answer; absent unless that is a list that was cut. */
+  readonly more?: () => void;
 }
 
 export interface AskOptions {
@@ -28,6 +30,7 @@ export function useAnswer<N extends EndpointName>(
   { changes, everyMs, when = true }: AskOptions = {},
 ): Asked<Answer<N>> {
   const [asked, setAsked] = useState<Asked<Answer<N>>>({});
+  const [pages, setPages] = useState(1);
   useEffect(() => {
     if (!when) return undefined;
     const end = new AbortController();
@@ -39,8 +42,8 @@ export function useAnswer<N extends EndpointName>(
       }
       state = 'busy';
       try {
-        const answer = await call(name, request, end.signal);
-        if (!end.signal.aborted) setAsked({ answer });
+        const { answer, next } = await read(name, request, { pages, signal: end.signal });
+        if (!end.signal.aborted) setAsked({ answer, ...(next !== undefined && { more: () => setPages(pages + 1) }) });
       } catch (error) {
         if (!end.signal.aborted) setAsked((before) => ({ ...before, problem: error as Error }));
       }
@@ -62,6 +65,6 @@ export function useAnswer<N extends EndpointName>(
       clearInterval(timer);
     };
     // A request is a new object each time, but its text is not.
-  }, [name, JSON.stringify(request), when]);
+  }, [name, JSON.stringify(request), when, pages]);
   return asked;
 }

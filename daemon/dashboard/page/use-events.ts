@@ -1,6 +1,6 @@
-import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
+import { useCallback, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { EventLine } from '../../../protocols/operator.ts';
-import { call } from './api.ts';
+import { read } from './api.ts';
 import { follow } from './live.ts';
 
 export interface EventFilter {
@@ -13,25 +13,26 @@ interface Loaded {
   /** Newest first. Undefined until the first answer. */
   readonly lines?: readonly EventLine[];
   readonly problem?: Error;
+  /** The cursor of older events, if there are any. */
+  readonly next?: string;
 }
 
 const PAGE = 200;
 
 /** Events as they come, with older ones on demand. */
-export function useEvents({ kind, repository, state }: EventFilter): Loaded & { readonly more: () => void } {
+export function useEvents({ kind, repository, state }: EventFilter): Loaded & { readonly more?: () => void } {
   const [loaded, setLoaded] = useState<Loaded>({});
-  const oldest = useRef<EventLine | 'none' | 'asked'>('asked');
+  const isAsking = useRef(false);
   const load = useCallback(
-    async (before?: EventLine) => {
-      oldest.current = 'asked';
-      const asked = { kind, repository, state, limit: PAGE, ...(before && { before: before.eventId }) };
+    async (cursor?: string) => {
+      isAsking.current = true;
+      const asked = { kind, repository, state, limit: PAGE, cursor };
       const query = Object.fromEntries(Object.entries(asked).filter(([, value]) => value !== ''));
       try {
-        const page = await call('events', query);
-        oldest.current = page.length < PAGE ? 'none' : (page.at(-1) ?? 'none');
-        setLoaded(({ lines = [] }) => ({ lines: before === undefined ? page : [...lines, ...page] }));
+        const { answer: page, ...rest } = await read('events', query);
+        setLoaded(({ lines = [] }) => ({ lines: cursor === undefined ? page : [...lines, ...page], ...rest }));
       } catch (problem) {
-        setLoaded(({ lines }) => ({ ...(lines && { lines }), problem: problem as Error }));
+        setLoaded((before) => ({ ...before, problem: problem as Error }));
       }
     },
     [kind, repository, state],
@@ -62,11 +63,15 @@ export function useEvents({ kind, repository, state }: EventFilter): Loaded & { 
       cancelAnimationFrame(frame);
     };
   }, [load]);
+  const { next, problem } = loaded;
+  // Only once the answer is drawn: until then `more` still has the cursor that was just used.
+  useLayoutEffect(() => {
+    isAsking.current = false;
+  }, [next, problem, loaded.lines?.at(-1)]);
   const more = useCallback(() => {
-    const { current } = oldest;
-    if (typeof current === 'object') void load(current);
-  }, [load]);
-  return { ...loaded, more };
+    if (!isAsking.current) void load(next);
+  }, [load, next]);
+  return { ...loaded, ...(next !== undefined && { more }) };
 }
 
 function merged(

@@ -54,7 +54,7 @@ export function composeOrchestratorApi(
     status: () => queries.mindosStatus(),
     general: async (cluster, name) => queries.general(cluster, name),
     setGeneralStatus: (cluster, name, status) => orchestrator.setGeneralStatus(cluster, name, status),
-    distributions: (limit) => queries.distributions(limit),
+    distributions: (query) => queries.distributions(query),
   };
 }
 

@@ -409,7 +409,7 @@ export class OrgWorld {
     const { replica, runtime } = node;
     const parts = { journal: replica, tables: replica.tables, runtime, org, isWanted: () => true };
     const approvals = new Approvals(parts);
-    for (const { subject, textHash } of await approvals.list({ limit: 20 })) {
+    for (const { subject, textHash } of (await approvals.list({ limit: 20 })).items) {
       const verdict = this.#chance.percent(80) ? 'approved' : 'denied';
       await approvals.say({ subject, hash: textHash, verdict, by: 'a person' });
     }

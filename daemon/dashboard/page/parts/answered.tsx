@@ -7,8 +7,14 @@ interface AnsweredProps<T> {
 }
 
 /** Shows an answer once it is there. An older one stays while the node is away. */
-export function Answered<T>({ asked: { answer, problem }, children }: AnsweredProps<T>) {
-  if (answer !== undefined) return <>{children(answer)}</>;
+export function Answered<T>({ asked: { answer, problem, more }, children }: AnsweredProps<T>) {
+  if (answer !== undefined)
+    return (
+      <>
+        {children(answer)}
+        <More load={more} />
+      </>
+    );
   if (problem === undefined) return <p class="quiet">Loading …</p>;
   const { message, fix } = problem as Error & { readonly fix?: string };
   return (
@@ -16,6 +22,19 @@ export function Answered<T>({ asked: { answer, problem }, children }: AnsweredPr
       <p>{message}</p>
       {fix && <p class="quiet">{fix}</p>}
     </div>
+  );
+}
+
+/** Says that a list was cut, and continues it. */
+export function More({ load }: { readonly load: (() => void) | undefined }) {
+  if (load === undefined) return null;
+  return (
+    <p class="quiet">
+      There are more.{' '}
+      <button type="button" onClick={load}>
+        Show more
+      </button>
+    </p>
   );
 }
 

@@ -11,7 +11,7 @@ interface LongListProps<T> {
   readonly keyOf: (item: T) => string;
   readonly row: (item: T) => ComponentChildren;
   /** Called when the end comes into view. */
-  readonly more?: () => void;
+  readonly more?: (() => void) | undefined;
 }
 
 /** Draws only the rows that are in the window, so that ten thousand cost no more than ten. */

@@ -28,10 +28,10 @@ export function Events() {
         <Choice label="Any state" name="state" choices={STATES} />
         <Search label="Repository" name="repository" />
       </div>
-      <Answered asked={{ ...(found && { answer: found }), ...(problem && { problem }) }}>
+      <Answered asked={{ ...(found && { answer: found }), ...(problem && { problem }), ...(more && { more }) }}>
         {(events) =>
           events.length === 0 ? (
-            <NoEvents isFiltered={q + kind + repository + state !== ''} />
+            <NoEvents isFiltered={q + kind + repository + state !== ''} among={more && lines?.length} />
           ) : (
             <>
               <p class="quiet" role="status">
@@ -71,7 +71,9 @@ function eventRow({ eventId, title = '', subject, kind, actor, state, incomplete
   );
 }
 
-function NoEvents({ isFiltered }: { readonly isFiltered: boolean }) {
+/** @param among how many events were searched, if there are older ones */
+function NoEvents({ isFiltered, among }: { readonly isFiltered: boolean; readonly among: number | undefined }) {
+  if (among !== undefined) return <Empty title={`None of the newest ${count(among, 'event')} fits.`} />;
   if (isFiltered) return <Empty title="No event fits.">Change or clear the filters above.</Empty>;
   return (
     <Empty title="Nothing has come in yet.">

@@ -20,7 +20,7 @@ const REFRESH_MS = 3_000;
 /** A coding agent: its progress, what it says, and what it changed. */
 export function Run({ id }: { readonly id: string }) {
   return (
-    <Answered asked={useAnswer('runs', { limit: 1_000, all: 'true' }, { everyMs: REFRESH_MS })}>
+    <Answered asked={useAnswer('runs', { run: id, all: 'true' }, { everyMs: REFRESH_MS })}>
       {(runs) => {
         const run = runs.find((each) => each.run === id);
         if (run === undefined)

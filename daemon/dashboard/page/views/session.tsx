@@ -1,7 +1,7 @@
 import type { AuditLine } from '../../../../protocols/audit-view.ts';
 import { act } from '../acts.ts';
 import { ActButton } from '../parts/act-button.tsx';
-import { Answered } from '../parts/answered.tsx';
+import { Answered, More } from '../parts/answered.tsx';
 import { State } from '../parts/state.tsx';
 import { Prose, Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
@@ -60,7 +60,7 @@ const DAY_MS = 86_400_000;
 
 /** The agent's steps and people's messages, in the order of time. */
 function Conversation({ subject, general, words }: ConversationProps) {
-  const { answer = [] } = useAnswer('audit', {
+  const { answer = [], more } = useAnswer('audit', {
     subject,
     general,
     limit: 200,
@@ -72,16 +72,19 @@ function Conversation({ subject, general, words }: ConversationProps) {
   ].sort((a, b) => a.at - b.at);
   if (lines.length === 0) return <p class="quiet">Nothing was said or done yet.</p>;
   return (
-    <ol class="talk">
-      {lines.map(({ id, at, who, text }) => (
-        <li key={id}>
-          <span class="quiet">
-            <Text>{who}</Text> <Ago at={at} />
-          </span>
-          <Prose>{text}</Prose>
-        </li>
-      ))}
-    </ol>
+    <>
+      <More load={more} />
+      <ol class="talk">
+        {lines.map(({ id, at, who, text }) => (
+          <li key={id}>
+            <span class="quiet">
+              <Text>{who}</Text> <Ago at={at} />
+            </span>
+            <Prose>{text}</Prose>
+          </li>
+        ))}
+      </ol>
+    </>
   );
 }
 

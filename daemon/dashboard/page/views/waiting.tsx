@@ -49,7 +49,7 @@ export function Waiting() {
 }
 
 function Approval({ line }: { readonly line: ApprovalLine }) {
-  const { subject, textHash: hash, what, text, general, at, eventId } = line;
+  const { subject, textHash: hash, code = hash, what, text, general, at, eventId } = line;
   const shown = text === undefined ? undefined : <Prose>{text}</Prose>;
   return (
     <section class="card">
@@ -68,7 +68,7 @@ function Approval({ line }: { readonly line: ApprovalLine }) {
       </p>
       {shown}
       <p class="quiet">
-        The approval holds for exactly this text: <code>{hash.slice(0, 12)}</code>
+        The approval holds for exactly this text: <code>{code.slice(0, 12)}</code>
       </p>
       <div class="acts">
         <ActButton isMain run={() => act('approve', { subject, hash, verdict: 'approved' }, `Approved: ${what}.`)}>

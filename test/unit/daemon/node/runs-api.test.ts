@@ -45,7 +45,7 @@ test('node / runs API / a run without a job shows what the log says', async () =
   const { core, host, replica, runtime, stop } = await setting();
   await replica.append(runRequestedRecord(1));
   await runtime.advance(10);
-  const [line] = await composeRunsApi(core, host).runs({ limit: 10 });
+  const [line] = (await composeRunsApi(core, host).runs({ limit: 10 })).items;
   assert.deepEqual([line?.phase, line?.message], ['Pending', undefined]);
   await stop();
 });
@@ -60,7 +60,7 @@ for (const { id, job, here } of CASES) {
     if (job === 'unknown') jobs.isKnown = false;
     else jobs.become(`${run}-1`, job);
     const told = async (desk: ReturnType<typeof composeRunsApi>) =>
-      (await desk.runs({ limit: 10 })).map(({ phase, message = '' }) => [phase, message]);
+      (await desk.runs({ limit: 10 })).items.map(({ phase, message = '' }) => [phase, message]);
     const behind = job === 'unknown' ? '' : `The run waits for a branch, behind ${run}.`;
     assert.deepEqual(await told(composeRunsApi(core, host)), [['Locked', behind], here]);
     assert.deepEqual(await told(composeRunsApi(core)), [

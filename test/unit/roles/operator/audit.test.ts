@@ -29,7 +29,7 @@ for (const { id, ask, are } of QUESTIONS) {
       actionRecord(4, { at: AT + 2 * DAY + 2, slot: OTHER, agentType: 'security-general' }),
     ];
     for (const record of records) await node.replica.append(record);
-    const lines = await auditLines({ limit: 10, now: AT + 2 * DAY + 5, ...ask }, node.disk);
+    const lines = (await auditLines({ limit: 10, now: AT + 2 * DAY + 5, ...ask }, node.disk)).items;
     assert.deepEqual(
       lines.map((line) => line.id),
       are,
@@ -40,7 +40,7 @@ for (const { id, ask, are } of QUESTIONS) {
 test('operator / audit / a line says who did what, for whom, and whose act led there', async () => {
   const node = await startedNode('a');
   await node.replica.append(actionRecord(1, { slot: PO }));
-  const [line] = await auditLines({ limit: 1, now: AT }, node.disk);
+  const [line] = (await auditLines({ limit: 1, now: AT }, node.disk)).items;
   assert.deepEqual(line, {
     ...{ id: 'act-1', at: AT + 1, general: 'product-owner-general', action: 'analysed', subject: 'acme/app#7' },
     ...{ actor: 'ada', eventId: eventId(1), slot: PO, payload: { questions: 2 } },
@@ -54,7 +54,7 @@ test('operator / audit / what a person did to an event stands beside the actions
   await recordAct({ ...act, answer: { eventId: eventId(1), slots: [] } }, parts);
   // These are about no event: the log of the node has them.
   await recordAct({ ...act, name: 'createToken', answer: { name: 'ci' } }, parts);
-  const lines = await auditLines({ limit: 10, now: runtime.wall() + 1, since: 0 }, tables);
+  const lines = (await auditLines({ limit: 10, now: runtime.wall() + 1, since: 0 }, tables)).items;
   assert.equal(lines.length, 1);
   assert.partialDeepStrictEqual(lines[0], {
     ...{ general: 'people', action: 'order-session', subject: 'acme/app#7', actor: 'ada, by token ci' },
@@ -69,7 +69,7 @@ test('operator / audit / neither the task of a run nor a request that is too lon
   for (const request of requests) {
     await recordAct({ name: 'wantRun', by: 'ada', request, answer: { eventId: eventId(1) } }, parts);
   }
-  const lines = await auditLines({ limit: 2, now: runtime.wall() + 1, since: 0 }, tables);
+  const lines = (await auditLines({ limit: 2, now: runtime.wall() + 1, since: 0 }, tables)).items;
   assert.deepEqual(new Set(lines.map(({ payload }) => JSON.stringify(payload))), new Set(['{}', '{"cut":true}']));
 });
 

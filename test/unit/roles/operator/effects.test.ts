@@ -28,7 +28,7 @@ for (const { id, ask, are } of QUESTIONS) {
   test(`operator / effects / ${id}`, async () => {
     const node = await startedNode('a');
     for (const record of RECORDS) await node.replica.append(record);
-    const lines = await effectLines({ limit: 10, ...ask }, node.disk);
+    const lines = (await effectLines({ limit: 10, ...ask }, node.disk)).items;
     assert.deepEqual(
       lines.map((line) => line.eventId),
       are.map(eventId),
@@ -39,7 +39,7 @@ for (const { id, ask, are } of QUESTIONS) {
 test('operator / effects / a line says what was written where, for which event, and links to it', async () => {
   const node = await startedNode('a');
   for (const record of RECORDS) await node.replica.append(record);
-  const [line] = await effectLines({ limit: 1, event: 'event-1' }, node.disk);
+  const [line] = (await effectLines({ limit: 1, event: 'event-1' }, node.disk)).items;
   assert.deepEqual(line, {
     ...{ at: AT + 10, kind: 'comment', repository: 'acme/app', number: 7, general: 'security-general' },
     ...{ eventId: eventId(1), slot: SLOT, id: '17', url: 'https://github.com/acme/app/pull/7#issuecomment-17' },

@@ -48,10 +48,10 @@ async function desk(...records: readonly MeshRecord[]) {
 
 test('operator / sessions / what a general has in hand is listed with its checkpoint', async () => {
   const { node, sessions } = await desk(sessionRecord(1, { step: 'act', turn: 3 }));
-  const [line, ...more] = await sessions.list({ limit: 10 });
+  const [line, ...more] = (await sessions.list({ limit: 10 })).items;
   assert.deepEqual(more, []);
   assert.deepEqual([line?.state, line?.step, line?.turn, line?.node, line?.said], ['running', 'act', 3, node.peer, 0]);
-  assert.deepEqual(await sessions.list({ limit: 10, general: 'other-general' }), []);
+  assert.deepEqual((await sessions.list({ limit: 10, general: 'other-general' })).items, []);
 });
 
 test('operator / sessions / a pause and a word to the agent are seen, and found by the id of the session', async () => {
@@ -72,7 +72,7 @@ test('operator / sessions / what is cancelled is given up at once and listed now
   await sessions.order({ id: 'event-1', slot: SLOT, order: 'cancel', by: 'ada' });
   const [letter] = node.disk.rows('dead').map(([, row]) => Object(row));
   assert.deepEqual([letter.letter.reason, letter.dropped], ['cancelled by ada', 0]);
-  assert.deepEqual(await sessions.list({ limit: 10 }), []);
+  assert.deepEqual((await sessions.list({ limit: 10 })).items, []);
   const again = sessions.order({ id: 'event-1', order: 'resume' });
   await assert.rejects(again, (error) => hasCode(error, 'not-found'), 'it has ended');
 });
@@ -97,14 +97,14 @@ test('operator / approvals / an issue that is ready waits, and what an agent ask
     eventRecord(2),
     approvalAskedRecord(1, { textHash: B, what: 'merge it' }),
     approvalAskedRecord(2, { textHash: 'c'.repeat(64) }),
-    conversationRecord(1, { status: 'ready_for_dev', textHash: A }),
+    conversationRecord(2, { status: 'ready_for_dev', textHash: A }),
     conversationRecord(1, { conversationId: 'acme/other#1', repoFullName: 'acme/other', status: 'ready_for_dev' }),
     conversationRecord(1, { conversationId: 'acme/app#8', status: 'needs_clarification' }),
     settledRecord(2),
   ];
   const { desk: open } = await approvals(...records);
   assert.deepEqual(
-    (await open.list({ limit: 10 })).map(({ subject, textHash, what }) => [subject, textHash[0], what]),
+    (await open.list({ limit: 10 })).items.map(({ subject, textHash, what }) => [subject, textHash[0], what]),
     [
       [ISSUE, 'b', 'merge it'],
       [ISSUE, 'a', 'development of issue #7'],
@@ -125,7 +125,7 @@ test('operator / approvals / a text that is analysed from this moment on is not 
     },
   };
   const desk = new Approvals({ journal, tables, runtime, isWanted: () => true, org: 'acme' });
-  assert.deepEqual(await desk.list({ limit: 10 }), []);
+  assert.deepEqual((await desk.list({ limit: 10 })).items, []);
 });
 
 test('operator / approvals / an approval begins the development also where a comment comes in the same moment', async () => {
@@ -153,10 +153,10 @@ test('operator / approvals / an answer holds for one text, and may be taken back
   const asked = [eventRecord(1), approvalAskedRecord(1, { textHash: A })];
   const { node, desk: open } = await approvals(...asked);
   assert.equal((await open.say({ subject: 'ACME/app#7', verdict: 'approved', by: 'ada' })).state, 'approved');
-  assert.deepEqual(await open.list({ limit: 10 }), []);
+  assert.deepEqual((await open.list({ limit: 10 })).items, []);
   await node.runtime.advance(1);
   await open.say({ subject: ISSUE, hash: A.slice(0, 7), verdict: 'denied', reason: 'not now' });
-  const [line] = await open.list({ limit: 10, all: true });
+  const [line] = (await open.list({ limit: 10, all: true })).items;
   assert.deepEqual([line?.state, line?.reason, line?.by], ['denied', 'not now', 'operator']);
 });
 
@@ -178,8 +178,8 @@ for (const { id, request, code } of UNCLEAR) {
 
 test('operator / approvals / a word that nobody asked for is listed with all', async () => {
   const { desk: open } = await approvals(approvalRecord(1));
-  assert.deepEqual(await open.list({ limit: 10 }), []);
-  const [line] = await open.list({ limit: 10, all: true });
+  assert.deepEqual((await open.list({ limit: 10 })).items, []);
+  const [line] = (await open.list({ limit: 10, all: true })).items;
   assert.deepEqual([line?.subject, line?.state], [ISSUE, 'approved']);
 });
 
@@ -196,11 +196,11 @@ test('operator / conversations / are listed by state and repository, and each ch
   end();
   await node.replica.append(conversationRecord(4, { at: AT + 11, status: 'completed' }));
   assert.deepEqual(told, [`${ISSUE} ready_for_dev`]);
-  const ids = async (query: object) => (await talks.list({ limit: 10, ...query })).map(({ id }) => id);
+  const ids = async (query: object) => (await talks.list({ limit: 10, ...query })).items.map(({ id }) => id);
   assert.deepEqual(await ids({}), [ISSUE, 'acme/web#1']);
   assert.deepEqual(await ids({ status: 'completed' }), [ISSUE]);
   assert.deepEqual(await ids({ repository: 'acme/web' }), ['acme/web#1']);
   assert.deepEqual(await ids({ status: 'ready_for_dev' }), []);
-  const [line] = await talks.list({ limit: 1 });
+  const [line] = (await talks.list({ limit: 1 })).items;
   assert.deepEqual([line?.updatedAt, line?.textHash, line?.issueNumber], [AT + 11, A, 7]);
 });

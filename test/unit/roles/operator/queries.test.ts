@@ -3,8 +3,9 @@ import { test } from 'node:test';
 import { effectKey } from '../../../../protocols/effects.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import type { PeerId } from '../../../../protocols/ids.ts';
-import type { EventLine, EventsQuery } from '../../../../protocols/operator.ts';
+import type { EventLine } from '../../../../protocols/operator.ts';
 import type { MeshRecord } from '../../../../protocols/record.ts';
+import type { EventsFilter } from '../../../../roles/operator/event-list.ts';
 import type { OfferNote } from '../../../../roles/operator/explain-view.ts';
 import { Queries, type QueriesParts } from '../../../../roles/operator/queries.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
@@ -68,7 +69,7 @@ const FIVE: readonly MeshRecord[] = [
   eventRecord(5, {}, { kind: 'issue_opened' }),
 ];
 
-const filters: readonly { readonly id: string; readonly filter: Partial<EventsQuery>; readonly gives: number[] }[] = [
+const filters: readonly { readonly id: string; readonly filter: Partial<EventsFilter>; readonly gives: number[] }[] = [
   { id: 'nothing', filter: {}, gives: [5, 4, 3, 2, 1] },
   { id: 'a limit', filter: { limit: 2 }, gives: [5, 4] },
   { id: 'a kind', filter: { kind: 'issue_opened' }, gives: [5] },
@@ -82,7 +83,7 @@ const filters: readonly { readonly id: string; readonly filter: Partial<EventsQu
 for (const { id, filter, gives } of filters) {
   test(`operator / events / asked for ${id}, the newest that fit come first`, async () => {
     const { queries } = await asked(FIVE);
-    assert.deepEqual(numbers(await queries.events({ limit: 50, ...filter })), gives);
+    assert.deepEqual(numbers((await queries.events({ limit: 50, ...filter })).items), gives);
   });
 }
 
@@ -90,10 +91,10 @@ test('operator / events / what fits is found behind pages of what does not, and 
   // More than two pages of 200 rows; the three that fit are the oldest.
   const records = upTo(450).map((number) => eventRecord(number, {}, number < 3 ? { repository: 'acme/web' } : {}));
   const { queries } = await asked(records);
-  assert.deepEqual(numbers(await queries.events({ limit: 50, repository: 'acme/web' })), [2, 1, 0]);
-  assert.deepEqual(numbers(await queries.events({ limit: 2, repository: 'acme/web' })), [2, 1]);
-  assert.deepEqual(numbers(await queries.events({ limit: 1_000 })), upTo(450).reverse());
-  assert.deepEqual(numbers(await queries.events({ limit: 200 })), upTo(450).reverse().slice(0, 200));
+  assert.deepEqual(numbers((await queries.events({ limit: 50, repository: 'acme/web' })).items), [2, 1, 0]);
+  assert.deepEqual(numbers((await queries.events({ limit: 2, repository: 'acme/web' })).items), [2, 1]);
+  assert.deepEqual(numbers((await queries.events({ limit: 1_000 })).items), upTo(450).reverse());
+  assert.deepEqual(numbers((await queries.events({ limit: 200 })).items), upTo(450).reverse().slice(0, 200));
 });
 
 test('operator / explain / the whole id will do, and the end of one that only one event has', async () => {
@@ -165,7 +166,7 @@ test('operator / tail / an event is told when it comes and when its state change
 
 test('operator / distributions / newest first, with how many there are', async () => {
   const { queries } = await asked(FIVE);
-  const { total, recent } = await queries.distributions(2);
+  const { total, recent } = await queries.distributions({ limit: 2 });
   assert.equal(total, 3);
   assert.deepEqual(
     recent.map(({ event_id }) => event_id),

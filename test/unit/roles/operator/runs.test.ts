@@ -44,7 +44,7 @@ suite('operator / runs', () => {
     const end = runEndedRecord(4, { outcome: 'failed', message });
     await journal.append(end);
     const phases = async (all: boolean) =>
-      (await runs.list({ all, limit: 10 })).map((line) => [line.phase, line.message]).sort();
+      (await runs.list({ all, limit: 10 })).items.map((line) => [line.phase, line.message]).sort();
     const open = [
       ['Locked', undefined],
       ['Pending', undefined],
@@ -59,7 +59,7 @@ suite('operator / runs', () => {
     for (const n of [1, 2]) await journal.append(runRequestedRecord(n));
     const { eventId, slot } = runRequestedRecord(1);
     for (const n of [1, 2]) await journal.append(usageRecord(n, { eventId, slot }));
-    const [second, first] = await runs.list({ limit: 10 });
+    const [second, first] = (await runs.list({ limit: 10 })).items;
     assert.deepEqual(first?.usage, { calls: 2, promptTokens: 2_000, completionTokens: 200, costNanoUsd: 420_000 });
     assert.equal(second?.usage, undefined);
   });

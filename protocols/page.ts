@@ -1,0 +1,26 @@
+import * as z from 'zod';
+
+/**
+ * Every list that can be cut is read in pages. The body of an answer is the list itself. If there is more, the header
+ * `NEXT_CURSOR` has the cursor of the next page, and `Link` (RFC 8288) its address.
+ */
+export const NEXT_CURSOR = 'x-mindmesh-next-cursor';
+
+export interface Page<T> {
+  readonly items: readonly T[];
+  /** The cursor of the next page; absent on the last one. */
+  readonly next?: string;
+}
+
+export interface PageQuery {
+  readonly limit: number;
+  readonly cursor?: string | undefined;
+}
+
+/** Returns the fields of a query that select a page. @param limit the default */
+export function pageFields(limit = 100) {
+  return {
+    limit: z.coerce.number().int().min(1).max(1_000).default(limit),
+    cursor: z.string().max(4_096).optional().describe(`From the header ${NEXT_CURSOR} of the previous page.`),
+  };
+}

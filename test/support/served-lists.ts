@@ -1,0 +1,53 @@
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { runCli } from '../../daemon/cli/cli.ts';
+import { mcpRoutes } from '../../daemon/http/mcp-api.ts';
+import { type OperatorApi, operatorRoutes } from '../../daemon/http/operator-api.ts';
+import { composeMcp } from '../../daemon/node/api/mcp.ts';
+import { NORMALIZERS } from '../../roles/aggregator/normalize.ts';
+import { recordAct } from '../../roles/operator/acts.ts';
+import { auditLines, effectLines } from '../../roles/operator/audit.ts';
+import { peopleApi } from '../../roles/operator/people.ts';
+import { Queries } from '../../roles/operator/queries.ts';
+import { Routing } from '../../roles/operator/routing.ts';
+import { RunService } from '../../roles/operator/runs.ts';
+import { workApi } from '../../roles/operator/work.ts';
+import { operatorApi } from '../fakes/http-apis.ts';
+import { AT } from '../fakes/records.ts';
+import type { ReplicaNode } from '../fakes/replica-node.ts';
+import { fakeTerminal } from '../unit/daemon/cli/fake-terminal.ts';
+import { temporaryFolder } from '../unit/daemon/cli/operator-server.ts';
+import { serveRoutes } from './http-servers.ts';
+
+/** Returns an operator API whose lists are the real ones of a replica. */
+export function listsOf({ replica: journal, disk: tables, runtime, peer, card }: ReplicaNode): OperatorApi {
+  const logs = { journal, tables, runtime };
+  const roster = { members: () => [], onChange: () => {} };
+  const queries = new Queries({ self: peer }, { ...logs, roster, openEvents: () => 0 });
+  const routing = new Routing(card, { ...logs, queries, orchestrator: undefined, normalize: NORMALIZERS.github });
+  const runs = new RunService({ ...logs, blobs: { get: async () => new Uint8Array() }, org: 'acme' });
+  return {
+    ...operatorApi(),
+    ...workApi({ ...logs, queries, routing }),
+    ...peopleApi({ ...logs, queries, org: 'acme', isWanted: () => true }),
+    events: (filter) => queries.events(filter),
+    runs: (filter) => runs.list(filter),
+    audit: (query) => auditLines({ ...query, now: AT }, tables),
+    effects: (query) => effectLines(query, tables),
+    acted: (act) => recordAct(act, logs),
+  };
+}
+
+/** Serves those lists on a port and on a socket, which `cli` asks. */
+export async function serveLists(t: TestContext, node: ReplicaNode) {
+  const api = listsOf(node);
+  const socket = join(await temporaryFolder(t), 's');
+  await serveRoutes(t, { address: { path: socket }, routes: [operatorRoutes(api)] });
+  const { url } = await serveRoutes(t, { routes: [operatorRoutes(api), mcpRoutes(composeMcp(api, '1.2.3'))] });
+  const cli = async (...argv: readonly string[]) => {
+    const terminal = fakeTerminal();
+    const code = await runCli([...argv, '--socket', socket], terminal);
+    return { code, out: terminal.out(), err: terminal.err() };
+  };
+  return { url, socket, cli };
+}
