@@ -46,6 +46,7 @@ export const UPKEEP_COMMANDS: readonly Command[] = [
     summary: 'check the whole store of a stopped node',
     options: [
       { name: 'rebuild', type: 'switch', help: 'rebuild every table from the logs, if the logs are sound' },
+      { name: 'repair', type: 'switch', help: 'replace a damaged store by what is sound in it; the old one is kept' },
       DATA_DIR,
       ...OUTPUT,
       CONFIG_FILE,

@@ -79,7 +79,7 @@ export interface Core extends OrgMembership {
   readonly secrets: OwnSecrets;
   /** Masks secrets in everything that this node writes or sends. Runs before any other change of a text. */
   readonly redact: Redact;
-  /** Whether this node has every record it has heard of, apart from those under way. */
+  /** Whether this node has every record it has heard of, apart from those under way, in a sound store. */
   isReady(): boolean;
   /** Set by the roles once they are built: the mesh calls them, and they need the mesh. */
   readonly late: Late;
@@ -176,10 +176,11 @@ export async function composeCore(config: Config, version: string): Promise<Core
     },
   );
   const isAlone = peers.length + mesh.sources().length === 0;
-  const { isReady } = new Readiness(isAlone ? { aloneMs: 0 } : {}, {
+  const readiness = new Readiness(isAlone ? { aloneMs: 0 } : {}, {
     sync: logSync,
     runtime,
   });
+  const isReady = () => store.damage.problem === undefined && readiness.isReady();
   const status = () => ({ ready: isReady(), load: late.load?.() ?? [] });
   const epoch = () => replica.epoch;
   const whereabouts = () => mesh.whereabouts();

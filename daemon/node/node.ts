@@ -4,6 +4,7 @@ import type { LoadedConfig } from '../config/load.ts';
 import { isForPeople } from '../log.ts';
 import { applyNetwork } from '../network/process-wide.ts';
 import { type Core, composeCore, coreSteps, endOnFailedDisk } from './core.ts';
+import { watchingDamage } from './damage.ts';
 import { shedAtRest, tuneHeap } from './heap.ts';
 import { createLifecycle, type Lifecycle, type Step } from './lifecycle.ts';
 import { requiringCredentials } from './org-nodes.ts';
@@ -41,7 +42,10 @@ export async function composeNode(loaded: LoadedConfig, version: string): Promis
   return {
     log,
     core,
-    ...createLifecycle([...below, ...above, required, ...roles.steps, ...surfaces, started(core)], log),
+    ...createLifecycle(
+      [...below, ...above, required, ...roles.steps, watchingDamage(core, roles), ...surfaces, started(core)],
+      log,
+    ),
   };
 }
 

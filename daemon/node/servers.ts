@@ -130,14 +130,16 @@ function operatorServer(config: Config, core: Core, routes: readonly Routes[]): 
   );
 }
 
-function opsOf({ card, runtime, metrics, logSync, isReady }: Core): Ops {
+function opsOf({ card, runtime, metrics, logSync, isReady, store: { damage } }: Core): Ops {
   const startedAt = runtime.monotonic();
   return {
     version: card.version,
     uptimeMs: () => runtime.monotonic() - startedAt,
-    checks: () => [
-      { name: 'log', ok: isReady(), ...(!isReady() && { detail: `${logSync.stats().behind} logs are behind` }) },
-    ],
+    checks: () => {
+      const detail =
+        damage.problem === undefined ? `${logSync.stats().behind} logs are behind` : 'the store is damaged';
+      return [{ name: 'log', ok: isReady(), ...(!isReady() && { detail }) }];
+    },
     metrics,
   };
 }

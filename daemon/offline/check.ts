@@ -36,7 +36,7 @@ export interface RebuildOptions {
 
 export interface RebuildReport extends CheckReport {
   /**
-   * Number of records from which the tables were rebuilt. Absent if a log is damaged: the tables are then unchanged.
+   * Number of records from which the tables were rebuilt. Absent if a log or a file is damaged: the tables are then unchanged.
    */
   readonly rebuilt?: number;
 }
@@ -80,9 +80,14 @@ async function assertExists(path: string, what: string): Promise<void> {
   });
 }
 
-function check(store: Store): Promise<CheckReport> {
+/** Returns a function that tells whether a head is signed by its origin. */
+export function headVerifier(): (head: SignedHead) => boolean {
   const verify = createVerifier();
-  return store.check((head: SignedHead) => verify(head.origin, headBytes(head), head.signature));
+  return (head) => verify(head.origin, headBytes(head), head.signature);
+}
+
+function check(store: Store): Promise<CheckReport> {
+  return store.check(headVerifier());
 }
 
 function isTable(name: string): boolean {

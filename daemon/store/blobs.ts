@@ -8,6 +8,7 @@ import type { MeshError } from '../../protocols/errors.ts';
 import { EventIdSchema } from '../../protocols/ids.ts';
 import type { BlobNote, BlobStore } from '../../roles/ports/blobs.ts';
 import { readFailure, writeFailure } from './failures.ts';
+import { type Files, hasFiles, tableFilesOf } from './files/live-files.ts';
 import { type Database, endOf, type Sublevels } from './tables.ts';
 
 /** How long `erase` waits for readers of a file. One that takes longer, like a backup, keeps the file a while. */
@@ -128,22 +129,6 @@ export class LevelBlobs implements BlobStore {
       throw failure;
     }
   }
-}
-
-/** What only a database with files has. */
-interface Files {
-  compactRange(from: string, to: string): Promise<void>;
-  getProperty(name: string): string;
-}
-
-function hasFiles(db: Database): db is Database & Files {
-  return 'compactRange' in db;
-}
-
-/** Returns the names of the files that hold the current rows. LevelDB lists each as ` number:bytes[keys]`. */
-function tableFilesOf(db: Files): ReadonlySet<string> {
-  const listed = db.getProperty('leveldb.sstables').matchAll(/^ (\d+):/gm);
-  return new Set(listed.map(([, number = '']) => `${number.padStart(6, '0')}.ldb`));
 }
 
 function partKey(name: BlobName, index: number): string {

@@ -13,9 +13,10 @@ export interface CheckOptions {
 }
 
 interface CheckProblem {
-  /** A log as `origin/epoch`, or the name of a table. */
+  /** A log as `origin/epoch`, or the name of a table or a file. */
   readonly log: string;
   readonly problem: string;
+  readonly isFile?: boolean;
 }
 
 export interface CheckReport {

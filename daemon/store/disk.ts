@@ -15,6 +15,7 @@ export interface LevelDiskParts {
   readonly db: Database;
   readonly sublevels: Sublevels;
   readonly absence?: AbsenceFilters;
+  readonly onDamage?: (problem: string) => void;
 }
 
 /** Enough for the segments of several seconds at full load. */
@@ -222,7 +223,7 @@ export class LevelDisk implements Disk {
     try {
       return await read();
     } catch (error) {
-      throw readFailure(error, this.#dir);
+      throw readFailure(error, this.#dir, this.#parts.onDamage);
     }
   }
 

@@ -22,9 +22,15 @@ export function writeFailure(error: unknown, dir: string): MeshError {
   return new MeshError('store-write-failed', { dir, problem }, { cause: error });
 }
 
-export function readFailure(error: unknown, dir: string): MeshError {
+/** Errors that prove damage, unlike those of a database that is closing or of too many open files. */
+const CORRUPT = ['LEVEL_CORRUPTION', 'LEVEL_DECODE_ERROR'];
+
+export function readFailure(error: unknown, dir: string, onDamage?: (problem: string) => void): MeshError {
   if (error instanceof MeshError) return error;
-  return new MeshError('store-damaged', { dir, problem: describeCauses(error).problem }, { cause: error });
+  const { codes, problem } = describeCauses(error);
+  // The message of a parser would repeat a part of the row.
+  if (codes.some((code) => CORRUPT.includes(code))) onDamage?.('a row cannot be read');
+  return new MeshError('store-damaged', { dir, problem }, { cause: error });
 }
 
 /** Follows the causes, because abstract-level wraps the error whose message names the reason. */

@@ -10,8 +10,12 @@ import type { BulkTables } from '../../roles/ports/tables.ts';
 import { AbsenceFilters } from './absence.ts';
 import { LevelBlobs } from './blobs.ts';
 import { type CheckReport, checkStore } from './check.ts';
+import { examineClosed } from './damage/before-open.ts';
+import { Scrubber } from './damage/scrubber.ts';
+import { DamageWatch } from './damage/watch.ts';
 import { LevelDisk } from './disk.ts';
 import { openFailure } from './failures.ts';
+import type { Files } from './files/live-files.ts';
 import { migrate } from './migrations.ts';
 import { LevelModelCache, type ModelCacheOptions } from './model-cache.ts';
 import { LevelTables } from './table-reader.ts';
@@ -30,6 +34,7 @@ export interface Store {
   readonly disk: Disk;
   readonly tables: BulkTables;
   readonly blobs: BlobStore;
+  readonly damage: DamageWatch;
   /** Must be opened only once. @param now wall-clock milliseconds */
   modelCache(options: ModelCacheOptions, now: () => number): ModelCache;
   /** Checks the whole store. @param verify whether a head is signed by its origin */
@@ -50,7 +55,8 @@ const WRITE_BUFFER_BYTES = 16 * 1024 * 1024;
  * @throws MeshError `store-locked`, `store-damaged`, `store-newer`, `data-dir-unusable`, `disk-full`.
  */
 export async function openStore({ dir }: StoreOptions, { runtime }: StoreParts): Promise<Store> {
-  const { db, sublevels } = await openDatabase(dir);
+  const scrubber = new Scrubber(dir);
+  const { db, sublevels, problem } = await openDatabase(dir, scrubber);
   try {
     const steps = await migrate(dir, { db, sublevels });
     for (const { from, to } of steps) runtime.log.info({ from, to }, 'store migrated');
@@ -62,35 +68,53 @@ export async function openStore({ dir }: StoreOptions, { runtime }: StoreParts):
   const loading = absence
     .load(sublevels)
     .catch((error: unknown) => runtime.log.warn({ error }, 'absence filters not loaded'));
-  const disk = new LevelDisk(dir, { db, sublevels, absence });
+  const damage = new DamageWatch({ dir, problem }, { db, scrubber, log: runtime.log });
+  const disk = new LevelDisk(dir, { db, sublevels, absence, onDamage: damage.report });
   const failed = (failure: MeshError) => disk.fail(failure);
   return {
     disk,
-    tables: new LevelTables(dir, sublevels, absence),
+    tables: new LevelTables(dir, { sublevels, absence, onDamage: damage.report }),
+    damage,
     blobs: new LevelBlobs(dir, { db, sublevels, failed }),
     modelCache: (options, now) => new LevelModelCache(dir, options, { db, sublevels, now, failed }),
-    check: (verify) => checkStore({ verify }, { db, sublevels }),
+    check: async (verify) => {
+      const files = await damage.verifyAll();
+      const report = await checkStore({ verify }, { db, sublevels });
+      return {
+        ...report,
+        problems: [...report.problems, ...files.map(({ file, problem }) => ({ log: file, problem, isFile: true }))],
+      };
+    },
     freeBytes: async () => {
       const { bavail, bsize } = await statfs(dir);
       return bavail * bsize;
     },
     close: async () => {
       await loading;
+      await damage.stop();
       await db.close();
     },
   };
 }
 
+interface Opened {
+  readonly db: Database & Files;
+  readonly sublevels: Sublevels;
+  /** Damage that does not keep the store from opening. */
+  readonly problem: string | undefined;
+}
+
 /** Creates the directory first, because LevelDB would make it readable by everybody. */
-async function openDatabase(dir: string): Promise<{ readonly db: Database; readonly sublevels: Sublevels }> {
+async function openDatabase(dir: string, scrubber: Scrubber): Promise<Opened> {
   try {
     await mkdir(dir, { recursive: true, mode: 0o700 });
-    const db: Database = new Level<string, Buffer>(dir, {
+    const problem = await examineClosed(dir, scrubber);
+    const db = new Level<string, Buffer>(dir, {
       valueEncoding: 'buffer',
       writeBufferSize: WRITE_BUFFER_BYTES,
-    });
+    }) as Database & Files;
     await db.open();
-    return { db, sublevels: await openSublevels(db) };
+    return { db, sublevels: await openSublevels(db), problem };
   } catch (error) {
     throw openFailure(error, dir);
   }

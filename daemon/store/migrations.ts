@@ -7,7 +7,7 @@ import type { Database, Sublevels } from './tables.ts';
 export const MIGRATIONS: readonly Migration[] = [SEGMENTS_OF_RECORDS];
 export const SCHEMA = 2;
 
-const SCHEMA_KEY = 'schema';
+export const SCHEMA_KEY = 'schema';
 
 export interface MigrateParts {
   readonly db: Database;

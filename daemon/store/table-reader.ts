@@ -10,6 +10,12 @@ const ITERATORS = 4;
 /** In most tables an event has one or two rows. */
 const ROWS_AT_ONCE = 4;
 
+export interface LevelTablesParts {
+  readonly sublevels: Sublevels;
+  readonly absence?: AbsenceFilters;
+  readonly onDamage?: ((problem: string) => void) | undefined;
+}
+
 /**
  * Reads the projections in LevelDB. Only the disk writes them, together with the records from which they are derived.
  */
@@ -19,8 +25,10 @@ export class LevelTables implements BulkTables {
   readonly #absence: AbsenceFilters | undefined;
   /** Undefined for the present, which LevelDB reads faster. */
   readonly #options: ReadOptions | undefined;
+  readonly #onDamage: LevelTablesParts['onDamage'];
 
-  constructor(dir: string, sublevels: Sublevels, absence?: AbsenceFilters, options?: ReadOptions) {
+  constructor(dir: string, { sublevels, absence, onDamage }: LevelTablesParts, options?: ReadOptions) {
+    this.#onDamage = onDamage;
     this.#absence = absence;
     this.#options = options;
     this.#dir = dir;
@@ -33,7 +41,7 @@ export class LevelTables implements BulkTables {
       const rows = this.#sublevels.table(table);
       return this.#options === undefined ? rows.getSync(key) : rows.getSync(key, this.#options);
     } catch (error) {
-      throw readFailure(error, this.#dir);
+      throw readFailure(error, this.#dir, this.#onDamage);
     }
   }
 
@@ -49,7 +57,7 @@ export class LevelTables implements BulkTables {
     try {
       return await this.#sublevels.table(table).iterator(bounds).all();
     } catch (error) {
-      throw readFailure(error, this.#dir);
+      throw readFailure(error, this.#dir, this.#onDamage);
     }
   }
 
@@ -63,14 +71,14 @@ export class LevelTables implements BulkTables {
     try {
       return (await Promise.all([...shares.values()].map((share) => this.#readAll(share, table)))).flat();
     } catch (error) {
-      throw readFailure(error, this.#dir);
+      throw readFailure(error, this.#dir, this.#onDamage);
     }
   }
 
   /** Reads without the filters: they forget rows that are deleted later. */
   snapshot(): BulkTables & { close(): Promise<void> } {
     const snapshot = this.#sublevels.snapshot();
-    const tables = new LevelTables(this.#dir, this.#sublevels, undefined, { snapshot });
+    const tables = new LevelTables(this.#dir, { sublevels: this.#sublevels, onDamage: this.#onDamage }, { snapshot });
     return Object.assign(tables, { close: () => snapshot.close() });
   }
 

@@ -11,7 +11,7 @@ export const STORE_ERRORS = {
     retryable: false,
     http: 503,
     text: 'the store in {dir} is damaged: {problem}',
-    fix: 'Run `mindmesh check`. If it cannot repair the store, move the directory away: the node fetches its org’s logs from its peers.',
+    fix: 'Stop the node and run `mindmesh check --repair`. If it cannot repair the store, move the directory away: the node fetches its org’s logs from its peers.',
   },
   'store-newer': {
     retryable: false,

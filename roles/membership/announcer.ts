@@ -49,6 +49,7 @@ export class Announcer {
   #running = false;
   #wasReady = false;
   #draining = false;
+  #isWithdrawn = false;
   #cancelNext: (() => void) | undefined;
 
   constructor(options: AnnouncerOptions, parts: AnnouncerParts) {
@@ -78,6 +79,12 @@ export class Announcer {
   leave(): void {
     this.#draining = true;
     if (this.#running) this.#publish();
+  }
+
+  /** Announces that this node stays, but is unfit for work until its next start. */
+  withdraw(): void {
+    this.#isWithdrawn = true;
+    this.leave();
   }
 
   stop(): void {
@@ -120,7 +127,7 @@ export class Announcer {
       epoch: this.#epoch,
       counter: this.#counter++,
       clock: Math.max(0, Math.round(this.#parts.runtime.wall())),
-      ready: this.#wasReady,
+      ready: this.#wasReady && !this.#isWithdrawn,
       draining: this.#draining,
       load: [...load],
       ...this.#parts.whereabouts?.(),

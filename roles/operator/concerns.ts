@@ -4,7 +4,7 @@ import { credentialTrouble } from './concerns/credential.ts';
 import { ingestTrouble, missingCopies, sweepTrouble, uselessForward } from './concerns/ingest.ts';
 import { absentPeers, driftingClocks, lonelyNode, undeliveredWork, unlistedNodes } from './concerns/mesh.ts';
 import { modelTrouble, noticeTrouble, policyTrouble, silentGenerals, untoldTrouble } from './concerns/services.ts';
-import { ballastTrouble, diskTrouble, logTrouble, notReady } from './concerns/store.ts';
+import { ballastTrouble, damagedStore, diskTrouble, logTrouble, notReady } from './concerns/store.ts';
 import {
   awayServices,
   bareAgents,
@@ -23,8 +23,9 @@ export function findConcerns(facts: ConcernFacts): Concern[] {
 }
 
 const CHECKS: readonly CheckConcerns[] = [
-  ({ draining }) =>
-    draining
+  damagedStore,
+  ({ draining, damage }) =>
+    draining && damage === undefined
       ? [
           warning(
             'node',

@@ -156,15 +156,20 @@ export class LogSync {
     if (!this.#without.includes('exchange')) this.#exchangeTimer.start();
   }
 
-  stop(): void {
+  /** Stores and confirms no more records of others. They can still read from this node. */
+  stopReading(): void {
     this.#running = false;
     this.#exchangeTimer.stop();
     this.#turn.stop();
     this.#floorWait.stop();
-    this.#gossip.stop();
-    this.#copies.stop();
     this.#keeper.stop();
     for (const reader of [...this.#exchanges.values()]) reader.close('this node is stopping');
+  }
+
+  stop(): void {
+    this.#gossip.stop();
+    this.#copies.stop();
+    this.stopReading();
     for (const writer of [...this.#writers]) writer.close('this node is stopping');
   }
 

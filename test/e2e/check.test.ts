@@ -142,7 +142,7 @@ describe('mindmesh check, on the store of a daemon that ran', () => {
 /** Whether or not the store can still be opened, the exit code is 1 and the message names the fix. */
 function assertDamaged({ status, stdout, stderr }: Ended): void {
   assert.equal(status, 1, stdout + stderr);
-  assert.match(stdout + stderr, /^(\S+: .*: \d+ damaged logs?\nerror |error: the store in \S+ is damaged)/);
+  assert.match(stdout + stderr, /^(\S+: .*: \d+ damaged (log|file)s?.*\nerror |error: the store in \S+ is damaged)/);
   assert.match(stdout + stderr, /fix: .*move the (store|directory) away/);
 }
 

@@ -87,7 +87,7 @@ describe('a flipped bit in the store of the aggregator', () => {
     }
   });
 
-  it('e2e / damaged store / if the node is started anyway, no acknowledged event is lost from the mesh, and a repeat makes no second event', {
+  it('e2e / damaged store / a node that is started anyway takes no events; after a repair no acknowledged event is lost from the mesh, and a repeat makes no second event', {
     timeout: 180_000,
   }, async () => {
     for (let i = 0; i < EVENTS; i++) {
@@ -98,19 +98,25 @@ describe('a flipped bit in the store of the aggregator', () => {
     await kill();
     flipBit(join(filesOf(mesh.node('aggregator').dir).data, STORE_FOLDER), '.log');
     const child = mesh.start('aggregator');
-    // The node either continues without the unreadable part, or exits with the fix.
+    // The node either runs and says what is wrong, or exits with the fix.
     const outcome = await Promise.race([
       child.exited,
-      mesh.ready().then(
-        () => 'ready',
-        () => 'ended',
-      ),
+      waitFor('its status', () => mesh.status('aggregator'), 60_000).catch(() => undefined),
     ]);
-    if (outcome !== 'ready') {
-      await rm(join(filesOf(mesh.node('aggregator').dir).data, STORE_FOLDER), { recursive: true });
-      mesh.start('aggregator');
-      await mesh.ready();
+    if (typeof outcome === 'object' && outcome !== null && 'concerns' in outcome) {
+      assert.equal(outcome.ready, false);
+      assert.match(outcome.concerns.find(({ about }) => about === 'store')?.problem ?? '', /damaged.*\.log/);
+      assert.equal((await post(randomUUID())).status, 503);
+      await kill();
     }
+    const { data } = filesOf(mesh.node('aggregator').dir);
+    const repair = spawnSync(launcher.command, [...launcher.args, 'check', '--repair', '--data-dir', data], {
+      encoding: 'utf8',
+      cwd: dir,
+    });
+    assert.equal(repair.status, 0, repair.stdout + repair.stderr);
+    mesh.start('aggregator');
+    await mesh.ready();
     for (const delivery of acknowledged) {
       assert.ok(await knows('orchestrator', delivery), delivery);
       const { status } = await post(delivery);

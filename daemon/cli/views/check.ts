@@ -8,17 +8,19 @@ export interface CheckView {
   readonly logs: number;
   readonly records: number;
   readonly heads: number;
-  readonly problems: readonly { readonly log: string; readonly problem: string }[];
+  readonly problems: readonly { readonly log: string; readonly problem: string; readonly isFile?: boolean }[];
   /** Logs with records that the tables do not cover yet. */
   readonly behind: readonly string[];
   /** Number of records that the tables were rebuilt from. */
   readonly rebuilt?: number;
+  /** False if there was nothing to repair. */
+  readonly repaired?: false | { readonly movedTo: string; readonly leftOut: number };
 }
 
 export const checkRendering: Rendering<CheckView> = {
   names: ({ problems }) => problems.map(({ log }) => log),
-  table: ({ dataDir, logs, records, heads, problems, behind, rebuilt }, { paint }) => {
-    const verdict = problems.length === 0 ? paint.green('sound') : paint.red(plural(problems.length, 'damaged log'));
+  table: ({ dataDir, logs, records, heads, problems, behind, rebuilt, repaired }, { paint }) => {
+    const verdict = problems.length === 0 ? paint.green('sound') : paint.red(countOf(problems));
     const lines = [
       ...(rebuilt === undefined ? [] : [`every table rebuilt from ${plural(rebuilt, 'record')}`]),
       `${clean(dataDir)}: ${plural(logs, 'log')}, ${plural(records, 'record')}, ${plural(heads, 'signed head')}: ${verdict}`,
@@ -26,12 +28,31 @@ export const checkRendering: Rendering<CheckView> = {
       ...(problems.length === 0
         ? []
         : [
-            '  fix: move the store away and start the node, which fetches the logs of its org from its peers. Records that only this node had stay in the moved store.',
+            '  fix: run `mindmesh check --repair`, which keeps what is sound. Or move the store away and start the node, which fetches the logs of its org from its peers.',
           ]),
       ...(behind.length === 0
         ? []
         : [`The tables do not cover ${plural(behind.length, 'log')} to the end yet: the next start catches up.`]),
+      ...(repaired === undefined ? [] : repairLines(repaired)),
     ];
     return lines.map((line) => `${line}\n`).join('');
   },
 };
+
+function countOf(problems: CheckView['problems']): string {
+  const files = problems.filter(({ isFile }) => isFile).length;
+  const logs = problems.length - files;
+  return [logs > 0 && plural(logs, 'damaged log'), files > 0 && plural(files, 'damaged file')]
+    .filter(Boolean)
+    .join(', ');
+}
+
+function repairLines(repaired: NonNullable<CheckView['repaired']>): readonly string[] {
+  if (repaired === false) return ['Nothing to repair: the store is unchanged.'];
+  const after = repaired.leftOut === 0 ? '' : `, and ${plural(repaired.leftOut, 'record')} after them in their logs`;
+  return [
+    `Repaired. Left out: records that were in damaged or missing files, if any${after}.`,
+    'Start the node: it fetches them from its peers. What no peer has is in a backup, or lost.',
+    `The damaged store is in ${clean(repaired.movedTo)}: delete it once the node works.`,
+  ];
+}

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { DOCTOR_ENDPOINTS } from '../../../protocols/doctor-view.ts';
 import type { Handlers } from '../../../protocols/endpoint.ts';
 import { messageOf } from '../../../protocols/errors.ts';
+import { DAMAGE_FIX } from '../../../roles/operator/concerns/store.ts';
 import { Ailment, type Check, examine } from '../../../roles/operator/doctor.ts';
 import type { Config } from '../../config/config.ts';
 import { modelsOf } from '../../model/try-provider.ts';
@@ -20,7 +21,7 @@ export function composeDoctor(config: Config, core: Core, roles: Roles): Handler
     { name: 'clock', look: async () => clock(core) },
     { name: 'credential', look: async () => credential(core) },
     { name: 'policy', look: async () => policy(core) },
-    { name: 'store', look: () => store(config) },
+    { name: 'store', look: () => store(config, core) },
     { name: 'encryption', look: () => encryption(config) },
     { name: 'proxy', look: () => proxy(config) },
     { name: 'authorities', look: async () => authorities() },
@@ -92,7 +93,9 @@ function policy({ orgPolicy }: Core): string {
 /** A disk that needs longer for each write slows down every acknowledgement. */
 const SLOW_SYNC_MS = 100;
 
-async function store({ node }: Config): Promise<string> {
+async function store({ node }: Config, { store: { damage } }: Core): Promise<string> {
+  await damage.look();
+  if (damage.problem !== undefined) throw new Ailment(`it is damaged: ${damage.problem}`, DAMAGE_FIX);
   const file = join(node.dataDir, `doctor-${process.pid}`);
   const startedAt = performance.now();
   try {

@@ -78,7 +78,10 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     routeTest: (request) => routing.test(request),
     events: (filter) => queries.events(filter),
     onEvent,
-    schedule: (request) => schedule(request, scheduleContext(config, core), { ...logs, onEvent }),
+    schedule: async (request) => {
+      core.store.damage.assertNone();
+      return schedule(request, scheduleContext(config, core), { ...logs, onEvent });
+    },
     follow: (after, listener) => live.follow(after, listener),
     explain: (id) => queries.explain(id),
     eventBody: (id) => eventBody(id, { journal, tables, blobs, findEvent }),
@@ -171,6 +174,7 @@ async function concernFacts({ loaded, core, roles, queries }: OperatorParts, fac
     effects: core.github && writesOf(config.effects),
     forwards: config.ingest.forwardTo !== undefined,
     webhookSecrets: SOURCES.flatMap((source) => config.ingest[source].secrets).length,
+    damage: core.store.damage.problem,
     unreadable: facts.log.unreadable,
     refused: replica.stats().refused,
     quarantined: replica.stats().quarantined,

@@ -43,6 +43,8 @@ export interface ConcernFacts {
   readonly forwards?: boolean;
   /** Number of webhook secrets of an aggregator. */
   readonly webhookSecrets: number;
+  /** The first damage that was found in the store (L11). Such a node is also `draining`. */
+  readonly damage?: string | undefined;
   readonly unreadable: number;
   /** Records that do not count, because no credential allowed them. */
   readonly refused?: number;

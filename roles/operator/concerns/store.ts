@@ -3,6 +3,14 @@ import { type ConcernFacts, error, SETTLING_MS, warning } from './concern.ts';
 
 const MAKE_ROOM = 'Free space or enlarge the volume; the node then resumes automatically.';
 
+export const DAMAGE_FIX =
+  'Stop the node, run `mindmesh check --repair` there, and start it: it fetches what is missing from its peers. Delete a Pod instead. Have the disk tested.';
+
+export function damagedStore({ damage }: ConcernFacts): Concern[] {
+  if (damage === undefined) return [];
+  return [error('store', `the store is damaged, so this node takes no events and no work: ${damage}`, DAMAGE_FIX)];
+}
+
 export function diskTrouble({ room }: ConcernFacts): Concern[] {
   const { stage, problem, freeBytes = 0, reserveBytes = 0 } = room;
   if (problem !== undefined) {

@@ -1,0 +1,67 @@
+import { chown, readdir, rename, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { hasCode, MeshError, messageOf } from '../../protocols/errors.ts';
+import { syncFolder } from '../backup/sync-folder.ts';
+import { STORE_FOLDER } from '../node/core.ts';
+import type { CheckReport } from '../store/check.ts';
+import { assertClosed } from '../store/damage/before-open.ts';
+import { salvageStore } from '../store/damage/salvage.ts';
+import { writeFailure } from '../store/failures.ts';
+import { checkDataDir, headVerifier } from './check.ts';
+
+export interface RepairReport extends CheckReport {
+  /** Absent if the store was sound, and is unchanged. */
+  readonly repaired?: {
+    /** Where the damaged store is now. */
+    readonly movedTo: string;
+    /** Readable records that the new store lacks, because they follow a gap in their log. */
+    readonly leftOut: number;
+  };
+}
+
+/**
+ * Replaces a damaged store by a new one with what is sound in it. The old one is kept beside it.
+ * @throws MeshError `not-found`, `store-locked`, `store-newer`, `disk-full`, `interrupted`
+ */
+export async function repairDataDir(dataDir: string, signal: AbortSignal): Promise<RepairReport> {
+  const before = await checkDataDir(dataDir).catch((error: unknown) => {
+    if (!hasCode(error, 'store-damaged')) throw error;
+  });
+  if (before?.problems.length === 0) return before;
+  const from = join(dataDir, STORE_FOLDER);
+  const [scratch, to] = [`${from}.scratch`, `${from}.part`];
+  const movedTo = `${from}.damaged-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}`;
+  const clear = () => Promise.all([scratch, to].map((dir) => rm(dir, { recursive: true, force: true })));
+  let leftOut: number;
+  try {
+    // A killed repair may have left them.
+    await clear();
+    leftOut = await salvageStore({ from, scratch, to, verify: headVerifier(), signal });
+    await assertClosed(from);
+    await rename(from, movedTo);
+    await rename(to, from);
+    await syncFolder(dataDir);
+  } catch (error) {
+    if (signal.aborted) throw new MeshError('interrupted', { what: 'the repair' }, { cause: error });
+    throw repairFailure(error, from);
+  } finally {
+    await clear();
+  }
+  const after = await checkDataDir(dataDir);
+  await keepOwner(from, movedTo);
+  return { ...after, repaired: { movedTo, leftOut } };
+}
+
+function repairFailure(error: unknown, dir: string): MeshError {
+  const failure = writeFailure(error, dir);
+  if (failure.code !== 'store-write-failed') return failure;
+  const fix = 'It cannot be repaired. Move it away: the node fetches the logs from its peers. Or restore a backup.';
+  return new MeshError('store-damaged', { dir, problem: messageOf(error) }, { cause: error, fix });
+}
+
+/** A store that root has repaired must still belong to the user of the service. */
+async function keepOwner(dir: string, old: string): Promise<void> {
+  if (process.getuid?.() !== 0) return;
+  const { uid, gid } = await stat(old);
+  for (const name of ['.', ...(await readdir(dir))]) await chown(join(dir, name), uid, gid);
+}

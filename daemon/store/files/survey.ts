@@ -1,0 +1,36 @@
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { readCurrent, readManifest } from './manifest.ts';
+import { CURRENT, fileName, isJournal, isTableFile } from './names.ts';
+import { asDamage, type FileDamage } from './verify.ts';
+
+/** What LevelDB would find in a closed store. */
+export interface Survey {
+  /** The journals that it would replay, also one that is missing. */
+  readonly journals: readonly string[];
+  readonly tables: readonly string[];
+  /** Why it must not open the store: it would not know which table files to keep. */
+  readonly lost?: FileDamage;
+}
+
+/** Reads CURRENT and the MANIFEST, and changes nothing. */
+export async function surveyStore(dir: string): Promise<Survey> {
+  const names = await readdir(dir);
+  // Until these exist, a first start that was killed has left nothing to lose.
+  if (!names.some((name) => name === CURRENT || isJournal(name) || isTableFile(name))) return NOTHING;
+  let file = CURRENT;
+  try {
+    file = await readCurrent(join(dir, CURRENT));
+    const { journal, tables } = await readManifest(join(dir, file));
+    const oldest = fileName(journal, 'log');
+    // A table file that the MANIFEST does not list is left over from a crash only if the journal is still there.
+    const unlisted = names.includes(oldest) ? undefined : names.find((name) => isTableFile(name) && !tables.has(name));
+    if (unlisted) return { ...NOTHING, lost: { file, problem: `it is cut or outdated: it does not list ${unlisted}` } };
+    const later = names.filter((name) => isJournal(name) && Number.parseInt(name, 10) > journal);
+    return { journals: journal === 0 ? later : [oldest, ...later], tables: [...tables] };
+  } catch (error) {
+    return { ...NOTHING, lost: asDamage(file, error) };
+  }
+}
+
+const NOTHING: Survey = { journals: [], tables: [] };
