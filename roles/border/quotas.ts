@@ -22,15 +22,18 @@ export interface QuotasParts {
 const RESERVED = 0.05;
 /** By then a task may have ended, and what it cost is known. */
 const SOON_MS = 30_000;
+const DAY_MS = 86_400_000;
 
 /** Counts what other orgs use, from the records of all nodes. So any node can go on when another one counted before. */
 export class Quotas {
   readonly #parts: QuotasParts;
-  /** Org → size of each event that it brought today, by event id. */
-  readonly #brought = new Map<string, Map<string, number>>();
+  /**
+   * Day → org → size of each event that it brought, by event id. It has yesterday and tomorrow too: clocks differ, and
+   * one that is corrected may cross midnight backwards.
+   */
+  readonly #brought = new Map<string, Map<string, Map<string, number>>>();
   /** Org → events that generals work on, or soon will. */
   readonly #working = new Map<string, Set<EventId>>();
-  #day = '';
 
   constructor(parts: QuotasParts) {
     this.#parts = parts;
@@ -41,11 +44,11 @@ export class Quotas {
     });
   }
 
-  /** Counts what came today before this start, and what is still open. */
+  /** Counts what came before this start, and what is still open. */
   async start(): Promise<void> {
     const { journal, tables } = this.#parts;
     for (const [id, row] of await rangeRows(tables, 'ids', { prefix: 'org-' })) {
-      const isCounted = dayOf(row.at) === this.#today() || getRow(tables, 'open', id) !== undefined;
+      const isCounted = this.#isRecent(dayOf(row.at)) || getRow(tables, 'open', id) !== undefined;
       const decoded = isCounted ? await journal.read(row) : undefined;
       if (decoded?.ok && decoded.record.type === 'event') this.count(decoded.record.event, row.at);
     }
@@ -59,17 +62,18 @@ export class Quotas {
       this.#working.set(org, (this.#working.get(org) ?? new Set()).add(event.id));
     }
     // An event that follows an approval is the same task, and was counted with its first event.
-    if (event.causationid !== undefined || dayOf(at) !== this.#today()) return;
-    this.#turnDay();
-    const brought = this.#brought.get(org) ?? new Map<string, number>();
-    this.#brought.set(org, brought.set(event.id, sizeOf(event)));
+    const day = dayOf(at);
+    if (event.causationid !== undefined || !this.#isRecent(day)) return;
+    for (const past of this.#brought.keys()) if (!this.#isRecent(past)) this.#brought.delete(past);
+    const orgs = this.#brought.getOrInsertComputed(day, () => new Map());
+    orgs.getOrInsertComputed(org, () => new Map()).set(event.id, sizeOf(event));
   }
 
   /** Takes back what `count` did for an event that could not be stored. */
   forget({ id }: Pick<MeshEvent, 'id'>): void {
     const org = askingOrgOf(id) ?? '';
     this.#working.get(org)?.delete(id);
-    this.#brought.get(org)?.delete(id);
+    for (const orgs of this.#brought.values()) orgs.get(org)?.delete(id);
   }
 
   /** Returns how many tasks of the org generals work on, or soon will. */
@@ -101,17 +105,14 @@ export class Quotas {
 
   #usedBy(org: string) {
     const { tables } = this.#parts;
-    this.#turnDay();
-    const brought = this.#brought.get(org) ?? new Map<string, number>();
+    const brought = this.#brought.get(this.#today())?.get(org) ?? new Map<string, number>();
     const { tokens, nanoUsd } = spentOn(tables, () => this.#today())({ scope: 'repository', name: accountOf(org) });
     const bytes = [...brought.values()].reduce((sum, each) => sum + each, 0);
     return { offers: brought.size, bytes, tokens, usd: nanoUsd / 1e9 };
   }
 
-  #turnDay(): void {
-    const today = this.#today();
-    if (today !== this.#day) this.#brought.clear();
-    this.#day = today;
+  #isRecent(day: string): boolean {
+    return day >= dayOf(this.#parts.runtime.wall() - DAY_MS);
   }
 
   #today(): string {
