@@ -12,8 +12,9 @@ const DAY_MS = 86_400_000;
 async function counting(quota: OrgQuota) {
   const node = await startedNode('counts');
   const { replica: journal, disk: tables, runtime } = node;
-  const open = () => new Quotas({ policy: { quotaOf: () => quota }, journal, tables, runtime });
-  const at = () => Math.round(runtime.wall());
+  const clock = { aheadMs: 0, wall: () => runtime.wall() + clock.aheadMs };
+  const open = () => new Quotas({ policy: { quotaOf: () => quota }, journal, tables, runtime: clock });
+  const at = () => Math.round(clock.wall());
   let number = 0;
   const bring = async (org: string) => {
     const event = meshEvent({ id: lentEventId(org, `${++number}`), repository: '' });
@@ -29,7 +30,7 @@ async function counting(quota: OrgQuota) {
   };
   const quotas = open();
   await quotas.start();
-  return { quotas, open, bring, spend, runtime };
+  return { quotas, open, bring, spend, runtime, clock };
 }
 
 test('border / quotas / one org at its limit leaves the others alone, and a new day begins at zero', async () => {
@@ -41,6 +42,18 @@ test('border / quotas / one org at its limit leaves the others alone, and a new 
   assert.equal(quotas.problemOf('initech', 10), undefined);
   await runtime.advance(DAY_MS);
   assert.equal(quotas.problemOf('acme', 10), undefined);
+});
+
+test('border / quotas / a clock that crosses midnight and is set back forgets neither day', async () => {
+  const { quotas, bring, clock } = await counting({ offers: 1 });
+  await bring('acme');
+  clock.aheadMs = DAY_MS;
+  assert.equal(quotas.problemOf('acme', 10), undefined);
+  await bring('acme');
+  for (const aheadMs of [0, DAY_MS]) {
+    clock.aheadMs = aheadMs;
+    assert.match(quotas.problemOf('acme', 10)?.reason ?? '', /used up/);
+  }
 });
 
 test('border / quotas / a restart forgets nothing of the day', async () => {
