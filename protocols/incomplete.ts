@@ -7,7 +7,7 @@ export const MAX_REVIEW_RETRIES = 3;
 const CAUSES = {
   model: 'the model was not available',
   answer: 'the model gave no usable answer',
-  budget: 'the budget of the day is used up',
+  budget: 'the budget of the day or the month is used up',
   size: 'the change is too large for the model or for the limits of this general',
   diff: 'the diff could not be read',
   'no-model': 'no model is configured',

@@ -110,6 +110,9 @@ const limits = z
 export const budgetsSchema = z
   .strictObject({
     day: LimitSchema.exactOptional().describe('Limit for the whole organisation per UTC day. Default: none.'),
+    month: LimitSchema.exactOptional().describe(
+      'Limit for the whole organisation per calendar month in UTC. Default: none.',
+    ),
     perGeneral: LimitSchema.exactOptional().describe('Limit for each general per day.'),
     generals: limits.describe('Limits for particular generals per day, instead of perGeneral.'),
     perRepository: LimitSchema.exactOptional().describe('Limit for the events of each repository per day.'),

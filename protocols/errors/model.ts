@@ -46,8 +46,8 @@ export const MODEL_ERRORS = {
   'budget-exceeded': {
     retryable: false,
     http: 429,
-    text: 'the budget of {whose} does not allow this model call: {left} of {limit} are left today, and the call may take {wanted}',
-    fix: 'Work continues with offline-rules, or after midnight UTC. To continue sooner, raise {key} on the nodes that offer the general; `mindmesh usage` shows what was spent.',
+    text: 'the budget of {whose} does not allow this model call: {left} of {limit} are left for the {period}, and the call may take {wanted}',
+    fix: 'Work continues with offline-rules, or in the next {period} (UTC). To continue sooner, raise {key} on the nodes that offer the general; `mindmesh usage` shows what was spent.',
   },
   'session-over-budget': {
     retryable: false,
@@ -58,7 +58,7 @@ export const MODEL_ERRORS = {
   'budget-too-small': {
     retryable: false,
     http: 429,
-    text: 'the budget of {whose} can never allow this model call: it may take {wanted}, and the limit is {limit} a day',
+    text: 'the budget of {whose} can never allow this model call: it may take {wanted}, and the limit is {limit} a {period}',
     fix: 'Work continues with offline-rules, or ends. Raise {key} on the nodes that offer the general, or use a model that costs less or answers shorter (maxTokens).',
   },
 } as const satisfies Record<string, ErrorEntry>;

@@ -2,7 +2,8 @@ import type { Journal } from '../ports/journal.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
 import { dayOf, spentOn } from '../replica/project-usage.ts';
-import type { Budgets } from './budget.ts';
+import { add, type Budgets, type Purse } from './budget.ts';
+import { type Amount, NOTHING } from './cost.ts';
 import { RateLimit } from './rate-limit.ts';
 import { Spending, type SpendingParts } from './spending.ts';
 import { UsageBook } from './usage-book.ts';
@@ -33,10 +34,17 @@ export interface AccountsParts {
 
 export function openAccounts({ budgets, perMinute }: AccountsOptions, parts: AccountsParts): Accounts {
   const { tables, runtime, meter, sharersOf } = parts;
-  const spentOf = spentOn(tables, () => dayOf(runtime.wall()));
+  const spentOf: SpendingParts['spentOf'] = (purse) => spentFrom(purse, dayOf(runtime.wall()), tables);
   return {
     spending: new Spending(budgets, { spentOf, sharersOf, runtime, meter }),
     usage: new UsageBook(parts),
     rates: new Map([...perMinute].map(([name, limit]) => [name, new RateLimit({ name, perMinute: limit }, runtime)])),
   };
+}
+
+/** A month is the sum of all its days, also of later ones: the clock of another node may be ahead. */
+function spentFrom(purse: Pick<Purse, 'scope' | 'name'>, today: string, tables: AccountsParts['tables']): Amount {
+  if (purse.scope !== 'month') return spentOn(tables, () => today)(purse);
+  const days = Array.from({ length: 31 }, (_, i) => `${today.slice(0, 8)}${String(i + 1).padStart(2, '0')}`);
+  return days.reduce((sum, day) => add(sum, spentFrom({ scope: 'day', name: '' }, day, tables)), NOTHING);
 }

@@ -2,7 +2,7 @@ import { accountOf, askingOrgOf } from '../../protocols/lent-work.ts';
 import type { Spender } from '../ports/model.ts';
 import { type Amount, NOTHING } from './cost.ts';
 
-/** Spending limit for one day in UTC. A missing value means no limit. */
+/** Spending limit for one day in UTC, or one month. A missing value means no limit. */
 export interface Limit {
   readonly usd?: number;
   readonly tokens?: number;
@@ -11,6 +11,8 @@ export interface Limit {
 export interface Budgets {
   /** For the whole organisation. */
   readonly day?: Limit;
+  /** For the whole organisation, in a calendar month. */
+  readonly month?: Limit;
   /** For each general not in `generals`. */
   readonly perGeneral?: Limit;
   readonly generals: Readonly<Record<string, Limit>>;
@@ -22,21 +24,21 @@ export interface Budgets {
 }
 
 /** Returns all configured limits, whoever they apply to. */
-export function limitsOf({ day, perGeneral, generals, perRepository, repositories }: Budgets): readonly Limit[] {
-  const limits = [day, perGeneral, perRepository, ...Object.values(generals), ...Object.values(repositories)];
+export function limitsOf({ day, month, perGeneral, generals, perRepository, repositories }: Budgets): readonly Limit[] {
+  const limits = [day, month, perGeneral, perRepository, ...Object.values(generals), ...Object.values(repositories)];
   return limits.filter((limit) => limit !== undefined);
 }
 
 /** Whoever makes a model call. */
 export type Payer = Pick<Spender, 'general' | 'repository'> & Partial<Pick<Spender, 'eventId'>>;
 
-const SCOPES = ['day', 'general', 'repository'] as const;
+const SCOPES = ['month', 'day', 'general', 'repository'] as const;
 type Scope = (typeof SCOPES)[number];
 
 /** A budget that a call is charged to. */
 export interface Purse {
   readonly scope: Scope;
-  /** Name of the general or the repository; empty for the day. */
+  /** Name of the general or the repository; empty for the day and the month. */
   readonly name: string;
   readonly limit: Limit;
   /** Its key in the configuration. */
@@ -53,6 +55,8 @@ export function pursesOf(spender: Payer, budgets: Budgets): readonly Purse[] {
   const { generals, perGeneral, repositories } = budgets;
   const perRepository = repository === '' ? undefined : budgets.perRepository;
   const purses: readonly (Omit<Purse, 'limit'> & { readonly limit: Limit | undefined })[] = [
+    // First, because the next day does not help if both are spent.
+    { scope: 'month', name: '', limit: budgets.month, key: 'month' },
     { scope: 'day', name: '', limit: budgets.day, key: 'day' },
     generals[general] === undefined
       ? { scope: 'general', name: general, limit: perGeneral, key: 'perGeneral' }

@@ -5,7 +5,7 @@ import { add, type Budgets, findShortage, leftOf, type Purse, pursesOf, type Sho
 import { type Amount, NOTHING } from './cost.ts';
 
 export interface SpendingParts {
-  /** Returns what was charged to a budget today, according to the organisation's records. */
+  /** Returns what was charged to a budget in its day or month, according to the organisation's records. */
   readonly spentOf: (purse: Pick<Purse, 'scope' | 'name'>) => Amount;
   /** Returns how many nodes, including this one, may make calls that are charged to the budget. Default: one. */
   readonly sharersOf?: ((purse: Pick<Purse, 'scope' | 'name'>) => number) | undefined;
@@ -120,14 +120,15 @@ export class Spending {
     const { scope, key } = purse;
     this.#parts.meter.count('mindmesh_model_refused_total', { scope });
     const format = (amount: number) => (what === 'usd' ? `$${amount.toFixed(6)}` : `${amount} tokens`);
-    const facts = { whose: whoseOf(purse), key, limit: format(limit), wanted: format(wanted) };
+    const period = scope === 'month' ? 'month' : 'day';
+    const facts = { whose: whoseOf(purse), key, period, limit: format(limit), wanted: format(wanted) };
     if (wanted > limit) return new MeshError('budget-too-small', facts);
     return new MeshError('budget-exceeded', { ...facts, left: format(left) });
   }
 }
 
 function whoseOf({ scope, name, key }: Purse): string {
-  if (scope === 'day') return 'the organisation';
+  if (scope === 'day' || scope === 'month') return 'the organisation';
   if (scope === 'general') return name;
   return key.startsWith('orgs.') ? `the other organisation ${name.replace('org/', '')}` : `the repository ${name}`;
 }

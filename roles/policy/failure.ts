@@ -98,8 +98,12 @@ export function failureOf(error: MeshError, wall: number, retryAt?: number): Fai
 
 function outlookOf(error: MeshError, wall: number): Pick<Failure, 'final' | 'notBefore'> {
   // Only a limit that depends on the day may name a time, because the clocks of nodes differ. Budgets are for one day
-  // of UTC.
-  if (hasCode(error, 'budget-exceeded')) return { notBefore: (Math.floor(wall / DAY_MS) + 1) * DAY_MS };
+  // or month of UTC.
+  if (hasCode(error, 'budget-exceeded')) {
+    const now = new Date(wall);
+    const nextMonth = Date.UTC(now.getUTCFullYear(), now.getUTCMonth() + 1);
+    return { notBefore: error.facts.period === 'month' ? nextMonth : (Math.floor(wall / DAY_MS) + 1) * DAY_MS };
+  }
   return FINAL.some((code) => hasCode(error, code)) ? { final: true } : {};
 }
 

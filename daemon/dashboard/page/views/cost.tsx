@@ -1,5 +1,6 @@
 import type { UsageGroup, UsageLine, UsageView } from '../../../../protocols/usage-view.ts';
 import { Answered, Empty } from '../parts/answered.tsx';
+import { budgetLines } from '../parts/budget-lines.ts';
 import { count, dollars } from '../parts/words.ts';
 import { hrefOf, place } from '../place.ts';
 import { useAnswer } from '../use-answer.ts';
@@ -115,34 +116,39 @@ function Usage({ by, usage: { since, lines, total } }: UsageProps) {
   );
 }
 
-const BUDGETS = 'model.budgets.';
-
-/** What may be spent in a day. The node enforces it. */
+/** What may be spent, by the settings of this node. */
 function Budgets() {
-  const { answer: settings = [] } = useAnswer('config');
-  const { answer: days } = useAnswer('usage', { by: 'day' });
+  const asked = useAnswer('config');
   const today = new Date().toISOString().slice(0, 10);
-  const spent = days?.lines.find(({ name }) => name === today)?.costNanoUsd ?? 0;
-  const budgets = settings.filter(({ key, value }) => key.startsWith(BUDGETS) && typeof value === 'number');
+  const { answer: month } = useAnswer('usage', { by: 'day', since: `${today.slice(0, 8)}01` });
   return (
     <>
-      <h2>Budgets of a day</h2>
-      <p>
-        Today: <strong>{dollars(spent)}</strong>
-      </p>
-      {budgets.length === 0 ? (
-        <Empty title="There is no budget.">
-          Set <code>model.budgets.day.usd</code>, so that no mistake can cost more.
-        </Empty>
-      ) : (
-        <ul class="plain">
-          {budgets.map(({ key, value }) => (
-            <li key={key}>
-              {key.slice(BUDGETS.length).replaceAll('.', ' ')}: {String(value)}
-            </li>
-          ))}
-        </ul>
+      <h2>Budgets</h2>
+      {month && (
+        <p>
+          Today: <strong>{dollars(month.lines.find(({ name }) => name === today)?.costNanoUsd ?? 0)}</strong> · this
+          month: <strong>{dollars(month.total.costNanoUsd)}</strong>
+        </p>
       )}
+      <Answered asked={asked}>{(settings) => <BudgetList lines={budgetLines(settings)} />}</Answered>
     </>
+  );
+}
+
+function BudgetList({ lines }: { readonly lines: readonly string[] }) {
+  if (lines.length === 0) {
+    return (
+      <Empty title="This node has no budget.">
+        Set <code>model.budgets.day.usd</code> or <code>model.budgets.month.usd</code> on every node, so that no mistake
+        can cost more.
+      </Empty>
+    );
+  }
+  return (
+    <ul class="plain">
+      {lines.map((line) => (
+        <li key={line}>{line}</li>
+      ))}
+    </ul>
   );
 }

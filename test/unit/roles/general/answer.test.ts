@@ -53,6 +53,7 @@ const FAILURES = [
   new MeshError('budget-exceeded', {
     whose: 'security-general',
     key: 'model.budgets.perGeneral',
+    period: 'day',
     limit: '$1',
     left: '$0.1',
     wanted: '$0.2',

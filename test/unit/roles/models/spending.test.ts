@@ -24,7 +24,9 @@ function purse(limit: number, spent = 0) {
 test('models / spending / a call that cannot fit is refused at once, with what is left', async () => {
   const { reserve, meter } = purse(100, 70);
   await assert.rejects(reserve(31), (error) => {
-    return hasCode(error, 'budget-exceeded') && /30 tokens of 100 tokens are left today.*31 tokens/.test(error.message);
+    return (
+      hasCode(error, 'budget-exceeded') && /30 tokens of 100 tokens are left for the day.*31 tokens/.test(error.message)
+    );
   });
   assert.equal(meter.total('mindmesh_model_refused_total', { scope: 'day' }), 1);
 });

@@ -8,13 +8,18 @@ import { failedRecord } from '../../../fakes/records.ts';
 
 const NOW = Date.UTC(2026, 10, 21, 17, 30);
 const MIDNIGHT = Date.UTC(2026, 10, 22);
-const MONEY = { whose: 'the organisation', key: 'model.budgets.day', limit: '$5', wanted: '$1' };
+const MONEY = { whose: 'the organisation', key: 'model.budgets.day', period: 'day', limit: '$5', wanted: '$1' };
 
 const CASES: readonly { readonly id: string; readonly error: MeshError; readonly next: Partial<Failure> }[] = [
   {
     id: 'a budget that is spent is free again at midnight UTC',
     error: new MeshError('budget-exceeded', { ...MONEY, left: '$0' }),
     next: { notBefore: MIDNIGHT },
+  },
+  {
+    id: 'that of a month on the first of the next',
+    error: new MeshError('budget-exceeded', { ...MONEY, period: 'month', left: '$0' }),
+    next: { notBefore: Date.UTC(2026, 11, 1) },
   },
   {
     id: 'one that is too small for the call is so tomorrow',

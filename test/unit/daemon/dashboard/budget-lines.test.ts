@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { configRows } from '../../../../daemon/config/view.ts';
+import { budgetLines } from '../../../../daemon/dashboard/page/parts/budget-lines.ts';
+import { configOf } from '../config/loading.ts';
+
+async function linesOf(yaml: string) {
+  const { settings, sources } = await configOf({ yaml });
+  return budgetLines(configRows(settings, sources));
+}
+
+test('dashboard / budgets / every budget of the configuration is shown, as the API sends it', async () => {
+  const yaml = `model:
+  budgets:
+    month: { usd: 1200 }
+    day: { usd: 5, tokens: 2000000 }
+    perGeneral: { usd: 0.25 }
+    generals: { developer: { usd: 3 } }
+    perRepository: { tokens: 1000 }
+    repositories: { acme/shop.js: { usd: 2 } }`;
+  assert.deepEqual(await linesOf(yaml), [
+    'The organisation: $1,200 a month',
+    'The organisation: $5 and 2,000,000 tokens a day',
+    'Each general: $0.25 a day',
+    'developer: $3 a day',
+    'Each repository: 1,000 tokens a day',
+    'acme/shop.js: $2 a day',
+  ]);
+  assert.deepEqual(await linesOf('node: { name: box }'), []);
+});
