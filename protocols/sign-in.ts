@@ -24,6 +24,15 @@ export const SignInRequestSchema = z.union([
   z.strictObject({ code: z.string().min(1).max(100) }),
 ]);
 
+export const SessionQuerySchema = z.object({
+  /** Path below which a reverse proxy serves the node. The cookie is limited to it. */
+  prefix: z
+    .string()
+    .max(200)
+    .regex(/^(\/[\w.~%@:+,=-]+)+$/, 'is not a path like /mesh')
+    .optional(),
+});
+
 export const LinkRequestSchema = z.strictObject({
   /** Rights of the browser. Default: those of the caller. */
   role: AccessRoleSchema.optional(),

@@ -6,6 +6,7 @@ import type { Secret } from '../config/secret.ts';
 import type { Caller } from './caller.ts';
 import { readCookie } from './cookies.ts';
 import { isFromOwnPage } from './own-page.ts';
+import { isProxied } from './proxied.ts';
 import { browserOf } from './sign-ins.ts';
 import type { TokenBook } from './token-book.ts';
 
@@ -85,7 +86,7 @@ function digest(text: string): Buffer {
 function isLoopbackRead(request: IncomingMessage): boolean {
   const { method, headers } = request;
   if (method !== 'GET' && method !== 'HEAD') return false;
-  if (headers.forwarded !== undefined || headers['x-forwarded-for'] !== undefined) return false;
+  if (isProxied(request)) return false;
   return isLoopback(request.socket.remoteAddress ?? '') && isLoopbackHost(headers.host ?? '');
 }
 

@@ -15,9 +15,11 @@ export interface CookieOptions {
   readonly seconds: number;
   /** For pages that came over TLS. */
   readonly secure: boolean;
+  /** Default: `/`. */
+  readonly path?: string | undefined;
 }
 
-export function cookieLine(name: string, value: string, { seconds, secure }: CookieOptions): string {
-  const flags = ['Path=/', 'HttpOnly', 'SameSite=Strict', `Max-Age=${seconds}`, ...(secure ? ['Secure'] : [])];
+export function cookieLine(name: string, value: string, { seconds, secure, path = '/' }: CookieOptions): string {
+  const flags = [`Path=${path}`, 'HttpOnly', 'SameSite=Strict', `Max-Age=${seconds}`, ...(secure ? ['Secure'] : [])];
   return [`${name}=${value}`, ...flags].join('; ');
 }

@@ -6,8 +6,8 @@ interface Described {
   readonly paths?: Readonly<Record<string, object | undefined>>;
 }
 
-/** Renders the routes as one page without scripts or external resources. */
-export function renderDocs({ info, paths = {} }: Described): string {
+/** Renders the routes as one page without scripts or external resources. @param root relative URL of `/` */
+export function renderDocs({ info, paths = {} }: Described, root: string): string {
   const title = escapeHtml(`${info?.title ?? 'mindmesh'} ${info?.version ?? ''}`);
   const rows = Object.entries(paths).flatMap(([path, item]) =>
     Object.entries(item ?? {}).map(([method, operation]) => rowOf(method, path, operation)),
@@ -22,7 +22,7 @@ export function renderDocs({ info, paths = {} }: Described): string {
   @media (prefers-color-scheme: dark) { body { color: #eee; background: #161616 } td, th { border-color: #444 } a { color: #8ab4f8 } }
 </style></head><body>
 <h1>${title}</h1>
-<p>Machine-readable: <a href="/docs/openapi.json">OpenAPI 3.1</a>. Errors are problems (RFC 9457) with a <code>code</code> and a <code>fix</code>.</p>
+<p>Machine-readable: <a href="${root}docs/openapi.json">OpenAPI 3.1</a>. Errors are problems (RFC 9457) with a <code>code</code> and a <code>fix</code>.</p>
 <table><thead><tr><th>Route</th><th>What it does</th><th>Role</th></tr></thead><tbody>
 ${rows.join('\n')}
 </tbody></table></body></html>

@@ -9,11 +9,13 @@ export const TOO_SLOW = 'too slow: more than 1 MiB was waiting';
 /** How long a reader that was too slow may take to read why. */
 const FAREWELL_MS = 10_000;
 
+/** Tells nginx to pass a stream on as it comes. */
+export const UNBUFFERED = { 'x-accel-buffering': 'no' };
+
 const HEADERS = {
   'content-type': 'text/event-stream; charset=utf-8',
   'cache-control': 'no-store',
-  // Tells nginx not to buffer.
-  'x-accel-buffering': 'no',
+  ...UNBUFFERED,
 };
 
 /** Sends one message to a reader. */

@@ -12,7 +12,7 @@ import {
 import { isNamed } from '../../protocols/subject-name.ts';
 import type { Redact } from '../../roles/policy/redact.ts';
 import type { App } from './app.ts';
-import { EventStreams } from './event-stream.ts';
+import { EventStreams, UNBUFFERED } from './event-stream.ts';
 import { MASKED_HEADER, maskedBody } from './masked-body.ts';
 
 /** Answers of the operator API that are no JSON document. */
@@ -121,6 +121,7 @@ function runLogsRoute(app: App, api: OperatorStreams): void {
       reader.abort();
     });
     const lines = withLineFeeds(await api.runLogs(query, reader.signal));
+    reply.headers(UNBUFFERED);
     return reply.type('text/plain; charset=utf-8').send(Readable.from(lines, { objectMode: false }));
   });
 }

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { App, Routes } from './app.ts';
 import { renderDocs } from './docs-page.ts';
+import { relativeRoot } from './relative-root.ts';
 
 /** One condition for readiness. */
 export interface Check {
@@ -104,7 +105,7 @@ function docsRoutes(app: App): void {
     const wantsPage = request.headers.accept?.includes('text/html') === true;
     reply.type(wantsPage ? 'text/html; charset=utf-8' : 'application/json');
     reply.header('content-security-policy', "default-src 'none'; style-src 'unsafe-inline'");
-    return wantsPage ? renderDocs(app.swagger()) : JSON.stringify(app.swagger());
+    return wantsPage ? renderDocs(app.swagger(), relativeRoot(request.url)) : JSON.stringify(app.swagger());
   });
 }
 

@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import { PAGE_HEADER } from '../../protocols/page-header.ts';
 
 /**
  * False for requests that a browser sends on behalf of another site. Browsers add a person's cookies, and call from her
@@ -6,7 +7,8 @@ import type { IncomingMessage } from 'node:http';
  * they name the page. SameSite does not suffice, because it ignores ports.
  */
 export function isFromOwnPage({ headers }: IncomingMessage): boolean {
-  const { origin, host } = headers;
-  // A proxy may have changed the host, but not what the browser itself says.
-  return origin === undefined || headers['sec-fetch-site'] === 'same-origin' || URL.parse(origin)?.host === host;
+  const { origin, host, 'sec-fetch-site': site } = headers;
+  if (origin === undefined || URL.parse(origin)?.host === host) return true;
+  // A proxy may have rewritten Host. Browsers send Sec-Fetch-Site only over HTTPS and to localhost.
+  return site === undefined ? headers[PAGE_HEADER] !== undefined : site === 'same-origin';
 }

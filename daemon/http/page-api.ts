@@ -3,6 +3,7 @@ import { extname, join } from 'node:path';
 import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Routes } from './app.ts';
+import { relativeRoot } from './relative-root.ts';
 
 /** Below this path, every address shows the page: it reads the rest itself. */
 export const PAGE_PATH = '/ui';
@@ -37,7 +38,7 @@ const YEAR_SECONDS = 31_536_000;
 export function pageRoutes(folder: string): Routes {
   return (app) => {
     const config = { open: true };
-    app.get('/', { config, schema: { hide: true } }, async (_, reply) => reply.redirect(`${PAGE_PATH}/`));
+    app.get('/', { config, schema: { hide: true } }, async (_, reply) => reply.redirect(`.${PAGE_PATH}/`));
     const asset = { hide: true, params: z.object({ name: z.string().regex(/^[\w-]+\.(js|css|svg)$/) }) };
     app.get(`${PAGE_PATH}/assets/:name`, { config, schema: asset }, async ({ params: { name }, headers }, reply) => {
       // Their names contain a hash of their content.
@@ -52,9 +53,10 @@ export function pageRoutes(folder: string): Routes {
       return read(folder, join('assets', isPacked ? `${name}.br` : name));
     });
     for (const url of [PAGE_PATH, `${PAGE_PATH}/*`]) {
-      app.get(url, { config, schema: { hide: true } }, async (_, reply) => {
+      app.get(url, { config, schema: { hide: true } }, async (request, reply) => {
         reply.headers({ ...SAFE_HEADERS, 'cache-control': 'no-cache' }).type('text/html; charset=utf-8');
-        return read(folder, 'index.html');
+        const page = String(await read(folder, 'index.html'));
+        return page.replaceAll('"./assets/', `"${relativeRoot(request.url)}${PAGE_PATH.slice(1)}/assets/`);
       });
     }
   };

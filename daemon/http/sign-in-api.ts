@@ -3,6 +3,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import {
   LinkRequestSchema,
   LinkSchema,
+  SessionQuerySchema,
   SessionSchema,
   SIGN_IN_PATHS,
   SignInRequestSchema,
@@ -39,25 +40,25 @@ export function signInRoutes({ cookie, signIns, whoHas, page }: SignInApi): Rout
     const signIn = { summary: 'Sign a browser in, by a token or the code of a link', body: SignInRequestSchema };
     app.post(
       SIGN_IN_PATHS.session,
-      { schema: { ...signIn, ...session }, config: { open: true } },
-      async ({ body, raw }, reply) => {
+      { schema: { ...signIn, ...session, querystring: SessionQuerySchema }, config: { open: true } },
+      async ({ body, query, raw }, reply) => {
         const token = 'token' in body ? body.token : await signIns.enter(body.code);
         const caller = token === undefined ? undefined : whoHas(token);
         if (token === undefined || caller === undefined || !isFromOwnPage(raw)) {
           throw new MeshError('sign-in-refused', { what: 'token' in body ? 'token' : 'link' });
         }
         const seconds = BROWSER_DAYS * 86_400;
-        reply.header('set-cookie', cookieLine(cookie, token, { seconds, secure: isSecure(raw) }));
+        reply.header('set-cookie', cookieLine(cookie, token, { seconds, secure: isSecure(raw), path: query.prefix }));
         return { name: caller.name, role: caller.role, isSignedIn: true };
       },
     );
     app.delete(
       SIGN_IN_PATHS.session,
-      { schema: { summary: 'Sign a browser out' }, config: { open: true } },
-      async ({ raw }, reply) => {
+      { schema: { summary: 'Sign a browser out', querystring: SessionQuerySchema }, config: { open: true } },
+      async ({ query, raw }, reply) => {
         if (isFromOwnPage(raw)) {
           await signIns.leave(readCookie(raw, cookie) ?? '');
-          reply.header('set-cookie', cookieLine(cookie, '', { seconds: 0, secure: isSecure(raw) }));
+          reply.header('set-cookie', cookieLine(cookie, '', { seconds: 0, secure: isSecure(raw), path: query.prefix }));
         }
         return reply.code(204).send();
       },
@@ -76,7 +77,7 @@ export function signInRoutes({ cookie, signIns, whoHas, page }: SignInApi): Rout
   };
 }
 
-/** Also behind a proxy that ends TLS. */
+/** Also behind a proxy that ends TLS, whether it says so or not. */
 function isSecure({ socket, headers }: IncomingMessage): boolean {
-  return 'encrypted' in socket || headers['x-forwarded-proto'] === 'https';
+  return 'encrypted' in socket || headers['x-forwarded-proto'] === 'https' || /^https:/.test(headers.origin ?? '');
 }

@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { AccessRole } from '../../protocols/access.ts';
 import type { Authenticate } from './auth.ts';
 import { isFromOwnPage } from './own-page.ts';
+import { isProxied } from './proxied.ts';
 
 /** Somebody who uses a machine of the tailnet. */
 interface Person {
@@ -27,7 +28,7 @@ export function tailnetAuth(people: Readonly<Record<string, AccessRole>>, parts:
   return async (request) => {
     const known = await byToken(request);
     const address = (request.socket.remoteAddress ?? '').replace(/^::ffff:/i, '');
-    if (known !== undefined || isForwarded(request) || !isOnTailnet(address)) return known;
+    if (known !== undefined || isProxied(request) || !isOnTailnet(address)) return known;
     const person = await whoIs(address);
     if (person === undefined || !isFromOwnPage(request)) return undefined;
     const { login, calls } = person;
@@ -37,11 +38,6 @@ export function tailnetAuth(people: Readonly<Record<string, AccessRole>>, parts:
     const role = Object.hasOwn(people, login) ? people[login] : undefined;
     return role && { role, name: login, proof: `the tailnet login ${login}` };
   };
-}
-
-/** Its sender is not the machine that it comes from. */
-function isForwarded({ headers }: IncomingMessage): boolean {
-  return headers.forwarded !== undefined || headers['x-forwarded-for'] !== undefined;
 }
 
 function hostOf({ headers }: IncomingMessage): string {

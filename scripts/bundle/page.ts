@@ -23,6 +23,8 @@ export async function bundlePage(outDir: string): Promise<readonly string[]> {
   const { build } = await import('vite');
   const built = await build({
     ...PAGE_CONFIG,
+    // A reverse proxy may serve the page below a path.
+    base: './',
     build: { outDir, emptyOutDir: true, target: 'baseline-widely-available' },
   });
   const assets = join(outDir, 'assets');

@@ -86,6 +86,12 @@ test('http / sign in / a page of another site acts in nobody’s name', async (t
   assert.equal((await replay({ origin: 'http://evil.example' })).status, 401);
   assert.equal((await replay({ origin: url.replace(/\d+$/, '1') })).status, 401, 'another port of this machine');
   assert.equal((await replay({ origin: 'null' })).status, 401);
+  const marked = { origin: 'http://mesh.example', 'x-mindmesh-page': '1' };
+  assert.equal((await replay(marked)).status, 200, 'its own page, behind a proxy that rewrites Host');
+  assert.equal((await replay({ ...marked, 'sec-fetch-site': 'same-site' })).status, 401);
+  assert.equal((await replay({ origin: 'http://evil.example', 'x-forwarded-host': 'evil.example' })).status, 401);
+  const scoped = await call('POST', '/v1/session?prefix=/a;Domain=example', { body: { token: TOKEN } });
+  assert.deepEqual([scoped.status, scoped.cookie], [400, '']);
   const strange = await call('POST', '/v1/session', {
     headers: { origin: 'http://evil.example' },
     body: { token: TOKEN },

@@ -1,6 +1,8 @@
 import type * as z from 'zod';
 import type { OPERATOR_API } from '../../../protocols/operator-api.ts';
 import type { NEXT_CURSOR } from '../../../protocols/page.ts';
+import { PAGE_HEADER } from '../../../protocols/page-header.ts';
+import { ROOT } from './root.ts';
 
 type Api = typeof OPERATOR_API;
 
@@ -101,7 +103,9 @@ export async function send<T>(method: string, path: string, body?: unknown): Pro
 
 /** @throws Refusal */
 export async function open(path: string, init: RequestInit): Promise<Response> {
-  const response = await fetch(path, init).catch((error: unknown) => {
+  const headers = new Headers(init.headers);
+  headers.set(PAGE_HEADER, '1');
+  const response = await fetch(`${ROOT}${path}`, { ...init, headers }).catch((error: unknown) => {
     if (init.signal?.aborted) throw error;
     throw new Refusal(0, { detail: 'the node does not answer', fix: 'The page tries again on its own.' });
   });

@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals';
 import type { LiveMessage } from '../../../protocols/live.ts';
+import { ROOT } from './root.ts';
 
 const FIRST_PAUSE_MS = 500;
 const LONGEST_PAUSE_MS = 4_000;
@@ -25,7 +26,7 @@ export function connect(): void {
     for (const listener of listeners) listener(message);
   };
   let hasSocketOpened = false;
-  const urlOf = () => new URL(`/v1/live${last === undefined ? '' : `?after=${last}`}`, location.href);
+  const urlOf = () => new URL(`${ROOT}/v1/live${last === undefined ? '' : `?after=${last}`}`, location.href);
   const onOpen = () => {
     pause = FIRST_PAUSE_MS;
     isConnected.value = true;

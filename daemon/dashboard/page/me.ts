@@ -2,8 +2,11 @@ import { signal } from '@preact/signals';
 import type { AccessRole } from '../../../protocols/access.ts';
 import type { Session } from '../../../protocols/sign-in.ts';
 import { Refusal, send } from './api.ts';
+import { ROOT } from './root.ts';
 
 const PATH = '/v1/session';
+/** Keeps the cookie from other applications behind the same proxy. */
+const SCOPED_PATH = ROOT === '' ? PATH : `${PATH}?${new URLSearchParams({ prefix: ROOT })}`;
 const ROLES: readonly AccessRole[] = ['viewer', 'operator', 'admin'];
 
 /** Who looks at the page. Undefined until it is known, null for strangers. */
@@ -33,7 +36,7 @@ async function lookUp(): Promise<undefined> {
 /** Returns the problem, if there is one. */
 export async function signIn(by: { readonly token: string } | { readonly code: string }): Promise<string | undefined> {
   try {
-    me.value = await send<Session>('POST', PATH, by);
+    me.value = await send<Session>('POST', SCOPED_PATH, by);
     return undefined;
   } catch (error) {
     await lookUp();
@@ -42,6 +45,6 @@ export async function signIn(by: { readonly token: string } | { readonly code: s
 }
 
 export async function signOut(): Promise<void> {
-  await send('DELETE', PATH);
+  await send('DELETE', SCOPED_PATH);
   await lookUp();
 }

@@ -1,4 +1,5 @@
 import { computed, signal } from '@preact/signals';
+import { ROOT } from './root.ts';
 
 /** Where the page is: everything that somebody may want to send to a colleague is in the address. */
 export interface Place {
@@ -8,7 +9,7 @@ export interface Place {
   readonly query: Readonly<Record<string, string>>;
 }
 
-const BASE = '/ui/';
+const BASE = `${ROOT}/ui/`;
 const HOME = 'events';
 
 const address = signal(location.href);

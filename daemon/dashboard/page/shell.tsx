@@ -5,6 +5,7 @@ import { isHelpOpen } from './keys.ts';
 import { isConnected } from './live.ts';
 import { me, signOut } from './me.ts';
 import { hrefOf, place } from './place.ts';
+import { ROOT } from './root.ts';
 import { useAnswer } from './use-answer.ts';
 
 const VIEWS = {
@@ -55,7 +56,7 @@ export function Shell({ children }: { readonly children: ComponentChildren }) {
           >
             Keys
           </button>
-          <a href="/docs">API</a>
+          <a href={`${ROOT}/docs`}>API</a>
         </div>
       </header>
       <main id="content" tabIndex={-1}>
