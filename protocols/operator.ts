@@ -60,6 +60,8 @@ export const ConcernSchema = z.object({
   about: z.string(),
   problem: z.string(),
   fix: z.string(),
+  /** Names of the nodes that report it, of which its texts say "this node". Absent: only the node that was asked. */
+  nodes: z.array(z.string()).optional(),
 });
 export type Concern = z.infer<typeof ConcernSchema>;
 
@@ -88,7 +90,10 @@ export const StatusViewSchema = z.object({
   model: z.string(),
   /** Other orgs that the policy of this node names. Absent if there are none. */
   orgs: z.array(z.object({ name: z.string(), connected: z.boolean() })).optional(),
+  /** Those of all live nodes of the org. */
   concerns: z.array(ConcernSchema),
+  /** Names of live nodes that do not report their concerns. Absent if there are none. */
+  unreported: z.array(z.string()).optional(),
 });
 export type StatusView = z.infer<typeof StatusViewSchema>;
 

@@ -72,6 +72,17 @@ export const GeneralLoadSchema = z.object({
 });
 export type GeneralLoad = z.infer<typeof GeneralLoadSchema>;
 
+/** What a node tells the others of its own problems (W1). */
+const HealthSchema = z.object({
+  /** The gravest first. `level` is any text, so that a later build may add one. */
+  concerns: z.array(z.object({ level: z.string(), about: z.string(), problem: z.string(), fix: z.string() })),
+  /** Number of concerns that did not fit. */
+  omitted: z.int().positive().optional(),
+  /** Digests of the settings that all orchestrators must share, by name. */
+  settings: z.record(z.string(), z.string()).optional(),
+});
+export type Health = z.infer<typeof HealthSchema>;
+
 /**
  * Gossiped at every presence interval and when something changes (W1). Ordered by (epoch, counter): older messages are
  * ignored, so that a replayed one keeps no node alive.
@@ -93,6 +104,8 @@ export const PresenceSchema = z.object({
   seeks: z.array(PeerIdSchema).optional(),
   /** Digest of the node and the peers to which it sends this itself. Absent: the presence is always forwarded. */
   reach: z.string().optional(),
+  /** Absent: the node is starting, or runs an older build. */
+  health: HealthSchema.optional(),
 });
 export type Presence = z.infer<typeof PresenceSchema>;
 

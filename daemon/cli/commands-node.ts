@@ -47,12 +47,9 @@ export const NODE_COMMANDS: readonly Command[] = [
   },
   {
     name: 'status',
-    summary: 'show the state of the node, its problems and their fixes',
-    options: WATCHES_DAEMON,
-    load: view(
-      (client) => client.status(),
-      async () => (await import('./views/status.ts')).statusRendering,
-    ),
+    summary: 'show the state of the node, and the problems of the whole organisation with their fixes',
+    options: [{ name: 'check', type: 'switch', help: 'exit with 1 if any node has a problem' }, ...WATCHES_DAEMON],
+    load: () => import('./status.ts'),
   },
   {
     name: 'ui',

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOf } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
-import type { GeneralLoad, NodeCard } from '../../protocols/presence.ts';
+import type { GeneralLoad, Health, NodeCard } from '../../protocols/presence.ts';
 import { hookMark } from '../../roles/aggregator/sweeper.ts';
 import { Announcer } from '../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../roles/membership/roster.ts';
@@ -89,6 +89,7 @@ interface Late {
   offer?: DispatchHandler['offer'];
   note?: DispatchHandler['note'];
   load?: () => readonly GeneralLoad[];
+  health?: () => Health | undefined;
 }
 
 /** Opens the identity and the store, and builds everything that depends on them. Nothing listens yet. */
@@ -184,7 +185,8 @@ export async function composeCore(config: Config, version: string): Promise<Core
   const status = () => ({ ready: isReady(), load: late.load?.() ?? [] });
   const epoch = () => replica.epoch;
   const whereabouts = () => mesh.whereabouts();
-  const announcer = new Announcer({ self: card }, { mesh, roster, runtime, epoch, status, whereabouts });
+  const health = () => late.health?.();
+  const announcer = new Announcer({ self: card }, { mesh, roster, runtime, epoch, status, whereabouts, health });
   return {
     card,
     runtime,

@@ -29,6 +29,7 @@ import type { Core } from './core.ts';
 import { Dashboard } from './dashboard.ts';
 import { composeEnrolment } from './enrolment.ts';
 import { readGauges } from './gauges.ts';
+import { composeHealth } from './health/health.ts';
 import { type Step, together } from './lifecycle.ts';
 import type { Roles } from './roles.ts';
 import { composeEditors } from './runs/editors.ts';
@@ -102,7 +103,7 @@ export async function composeServers(loaded: LoadedConfig, core: Core, roles: Ro
     { start: () => secrets.start(), stop: () => secrets.stop() },
   ]);
   // Requests that are running still need the reader.
-  return webhooks ? [webhooks.reader, http] : [http];
+  return [composeHealth({ loaded, core, roles, queries }), ...(webhooks ? [webhooks.reader] : []), http];
 }
 
 /** Adds the people of the tailnet who need no token. */

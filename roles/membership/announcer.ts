@@ -1,5 +1,11 @@
 import { TOPICS, WIRE_VERSION } from '../../protocols/names.ts';
-import { type GeneralLoad, type NodeCard, type Presence, presenceIntervalMs } from '../../protocols/presence.ts';
+import {
+  type GeneralLoad,
+  type Health,
+  type NodeCard,
+  type Presence,
+  presenceIntervalMs,
+} from '../../protocols/presence.ts';
 import { type Pace, pace } from '../policy/pace.ts';
 import type { Mesh } from '../ports/links.ts';
 import type { Roster } from '../ports/roster.ts';
@@ -21,6 +27,7 @@ export interface AnnouncerParts {
   readonly epoch?: () => Presence['epoch'];
   /** Addresses at which this node can be reached. Default: none are announced. */
   readonly whereabouts?: () => Pick<Presence, 'addresses' | 'seeks'>;
+  readonly health?: () => Health | undefined;
   /** Called for each presence. Once `ready` was true, it stays announced until the node leaves. */
   readonly status: () => { readonly ready: boolean; readonly load: readonly GeneralLoad[] };
 }
@@ -120,6 +127,7 @@ export class Announcer {
     // Ready means "has caught up since its start". Otherwise every record written elsewhere would briefly make the node
     // unready, and subjects would change owners.
     this.#wasReady ||= ready;
+    const health = this.#parts.health?.();
     this.#epoch = this.#parts.epoch?.() ?? this.#epoch ?? this.#parts.runtime.ulid();
     return {
       v: WIRE_VERSION,
@@ -131,6 +139,7 @@ export class Announcer {
       draining: this.#draining,
       load: [...load],
       ...this.#parts.whereabouts?.(),
+      ...(health && { health }),
     };
   }
 

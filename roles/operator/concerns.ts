@@ -1,8 +1,15 @@
 import type { Concern } from '../../protocols/operator.ts';
-import { type CheckConcerns, type ConcernFacts, warning } from './concerns/concern.ts';
+import { type CheckConcerns, type ConcernFacts, errorsFirst } from './concerns/concern.ts';
 import { credentialTrouble } from './concerns/credential.ts';
 import { ingestTrouble, missingCopies, sweepTrouble, uselessForward } from './concerns/ingest.ts';
-import { absentPeers, driftingClocks, lonelyNode, undeliveredWork, unlistedNodes } from './concerns/mesh.ts';
+import {
+  absentPeers,
+  driftingClocks,
+  lonelyNode,
+  shuttingDown,
+  undeliveredWork,
+  unlistedNodes,
+} from './concerns/mesh.ts';
 import { modelTrouble, noticeTrouble, policyTrouble, silentGenerals, untoldTrouble } from './concerns/services.ts';
 import { ballastTrouble, damagedStore, diskTrouble, logTrouble, notReady } from './concerns/store.ts';
 import {
@@ -16,30 +23,25 @@ import {
   unofferedGenerals,
 } from './concerns/work.ts';
 
-/** Returns what is wrong, errors first, each with its fix. A healthy node has no concerns. */
+/** Returns what this node finds wrong, errors first, each with its fix. A healthy node has no concerns. */
 export function findConcerns(facts: ConcernFacts): Concern[] {
-  const found = CHECKS.flatMap((check) => check(facts));
-  return [...found.filter(({ level }) => level === 'error'), ...found.filter(({ level }) => level === 'warning')];
+  return runChecks([...NODE_CHECKS, ...ORG_CHECKS], facts);
 }
 
-const CHECKS: readonly CheckConcerns[] = [
+/** Returns the concerns that only this node can know of. They travel with its presence. */
+export function findNodeConcerns(facts: ConcernFacts): Concern[] {
+  return runChecks(NODE_CHECKS, facts);
+}
+
+function runChecks(checks: readonly CheckConcerns[], facts: ConcernFacts): Concern[] {
+  return errorsFirst(checks.flatMap((check) => check(facts)));
+}
+
+const NODE_CHECKS: readonly CheckConcerns[] = [
   damagedStore,
-  ({ draining, damage }) =>
-    draining && damage === undefined
-      ? [
-          warning(
-            'node',
-            'this node is shutting down: it accepts no new work',
-            'Wait, or start it again once it has stopped.',
-          ),
-        ]
-      : [],
   lonelyNode,
   undeliveredWork,
   unlistedNodes,
-  absentPeers,
-  driftingClocks,
-  missingOrchestrator,
   uselessForward,
   unofferedGenerals,
   modelTrouble,
@@ -55,8 +57,16 @@ const CHECKS: readonly CheckConcerns[] = [
   ballastTrouble,
   logTrouble,
   notReady,
-  contestedBranches,
   bareAgents,
+];
+
+/** Each node finds these itself, in its roster and its tables. */
+const ORG_CHECKS: readonly CheckConcerns[] = [
+  shuttingDown,
+  absentPeers,
+  driftingClocks,
+  missingOrchestrator,
+  contestedBranches,
   awayServices,
   failingGenerals,
   deadLetters,

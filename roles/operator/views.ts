@@ -1,6 +1,7 @@
-import type { Concern, RouteView, StatusView } from '../../protocols/operator.ts';
+import type { RouteView, StatusView } from '../../protocols/operator.ts';
 import type { GeneralLoad, NodeCard } from '../../protocols/presence.ts';
 import type { Member } from '../ports/roster.ts';
+import type { OrgHealth } from './health/org-health.ts';
 
 /** What a node knows about itself: everything that `status` shows and the roster does not have. */
 export interface SelfFacts extends Pick<StatusView, 'pid' | 'uptimeMs' | 'ready' | 'dataDir' | 'addresses' | 'http'> {
@@ -16,7 +17,7 @@ export interface SelfFacts extends Pick<StatusView, 'pid' | 'uptimeMs' | 'ready'
 
 const BYTES_IN_MB = 1_000_000;
 
-export function statusView(facts: SelfFacts, members: readonly Member[], concerns: readonly Concern[]): StatusView {
+export function statusView(facts: SelfFacts, members: readonly Member[], health: OrgHealth): StatusView {
   const { card, rssBytes, generals, ...rest } = facts;
   const { generals: _, opensTexts: _opensTexts, ...node } = card;
   const others = members.filter(({ peer }) => peer !== card.peer);
@@ -32,7 +33,7 @@ export function statusView(facts: SelfFacts, members: readonly Member[], concern
       ready: others.filter(({ live, presence }) => live && presence.ready).length,
     },
     rssMb: Math.round(rssBytes / BYTES_IN_MB),
-    concerns: [...concerns],
+    ...health,
   };
 }
 

@@ -251,7 +251,7 @@ export function operatorApi(): FakeOperator {
           model: 'offline-rules',
         },
         members,
-        [],
+        { concerns: [] },
       ),
     peers: async () => peerViews(members, card.peer, 0),
     doctor: async () => [{ name: 'clock', state: 'ok', about: 'agrees with the other nodes' }],

@@ -10,7 +10,7 @@ import { plural, shortDuration, took } from '../output/words.ts';
 export const statusRendering: Rendering<StatusView> = {
   names: ({ name }) => [name],
   table: (view, look) =>
-    [headline(view, look), about(view, look), generals(view, look), concernList(view.concerns, look)]
+    [headline(view, look), about(view, look), generals(view, look), health(view, look)]
       .filter((part) => part !== '')
       .join('\n'),
 };
@@ -70,12 +70,27 @@ function generals(view: StatusView, display: Display): string {
   return view.generals.length === 0 ? '' : table(view.generals, GENERALS, display);
 }
 
-export function concernList(list: readonly Concern[], { paint }: Display): string {
+function health({ concerns, unreported }: StatusView, display: Display): string {
+  if (unreported === undefined) return concernList(concerns, display);
+  const unknown = `Not known: the health of ${clean(namesOf(unreported, display))}. Older builds report it only in their own \`mindmesh status\`.\n`;
+  return `${concerns.length === 0 ? 'No problem is reported.\n' : concernList(concerns, display)}${unknown}`;
+}
+
+const NAMED_NODES = 5;
+
+function namesOf(nodes: readonly string[], { wide }: Display): string {
+  if (wide || nodes.length <= NAMED_NODES) return nodes.join(', ');
+  return `${nodes.slice(0, NAMED_NODES).join(', ')} and ${nodes.length - NAMED_NODES} more (-o wide)`;
+}
+
+export function concernList(list: readonly Concern[], display: Display): string {
+  const { paint } = display;
   if (list.length === 0) return `${paint.green('Nothing is wrong.')}\n`;
   const errorsFirst = [...list].sort((a, b) => Number(b.level === 'error') - Number(a.level === 'error'));
-  const lines = errorsFirst.flatMap(({ level, about, problem, fix }) => {
+  const lines = errorsFirst.flatMap(({ level, about, problem, fix, nodes }) => {
     const word = level === 'error' ? paint.red('error') : paint.yellow('warning');
-    return [`${word} ${clean(about)}: ${clean(problem)}`, `  fix: ${clean(fix)}`];
+    const where = nodes === undefined ? '' : ` on ${namesOf(nodes, display)}`;
+    return [`${word} ${clean(about + where)}: ${clean(problem)}`, `  fix: ${clean(fix)}`];
   });
   return `${[`${plural(list.length, 'thing needs', 'things need')} attention:`, ...lines].join('\n')}\n`;
 }

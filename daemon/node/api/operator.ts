@@ -1,32 +1,22 @@
 import { readFile } from 'node:fs/promises';
-import { type RoleName, SOURCES } from '../../../protocols/names.ts';
+import type { RoleName } from '../../../protocols/names.ts';
 import type { EventLine, StatusView } from '../../../protocols/operator.ts';
 import { NORMALIZERS } from '../../../roles/aggregator/normalize.ts';
 import { recordAct } from '../../../roles/operator/acts.ts';
 import { auditApi } from '../../../roles/operator/audit.ts';
-import type { ConcernFacts } from '../../../roles/operator/concerns/concern.ts';
-import { routedHere } from '../../../roles/operator/concerns/work.ts';
-import { findConcerns } from '../../../roles/operator/concerns.ts';
-import { deadLetterCount } from '../../../roles/operator/dead-letters.ts';
 import { eventBody } from '../../../roles/operator/event-body.ts';
 import { readPartnerTextApi } from '../../../roles/operator/lent-text.ts';
 import { LiveFeed } from '../../../roles/operator/live-feed.ts';
-import { contestedBranches, lockLines } from '../../../roles/operator/lock-lines.ts';
 import { peopleApi } from '../../../roles/operator/people.ts';
-import type { Queries } from '../../../roles/operator/queries.ts';
 import { Routing } from '../../../roles/operator/routing.ts';
 import { schedule } from '../../../roles/operator/schedule.ts';
 import { usageView } from '../../../roles/operator/usage-view.ts';
 import { type RouteFacts, routeViews, type SelfFacts, statusView } from '../../../roles/operator/views.ts';
-import { waitingWork } from '../../../roles/operator/waiting-work.ts';
 import { workApi } from '../../../roles/operator/work.ts';
 import type { Route } from '../../../roles/orchestrator/routes.ts';
 import { backupOf } from '../../../roles/replica/backup.ts';
 import { LentTexts } from '../../../roles/replica/lent-texts.ts';
-import { loadOpenRuns } from '../../../roles/replica/open-runs.ts';
 import type { Config } from '../../config/config.ts';
-import { writesOf } from '../../config/effects.ts';
-import type { LoadedConfig } from '../../config/load.ts';
 import { configRows } from '../../config/view.ts';
 import { gitUrlOf } from '../../github/git-url.ts';
 import type { BackupApi } from '../../http/backup-api.ts';
@@ -34,19 +24,14 @@ import type { OperatorApi } from '../../http/operator-api.ts';
 import type { TokenBook } from '../../http/token-book.ts';
 import { approvalWanted } from '../approvers.ts';
 import type { Core } from '../core.ts';
-import { priceConcerns } from '../model-concerns.ts';
-import { ownCredentialGap } from '../org-nodes.ts';
-import type { Roles } from '../roles.ts';
+import type { HealthParts } from '../health/facts.ts';
+import { healthOfOrg } from '../health/health.ts';
 import { composeDoctor } from './doctor.ts';
 import { composePeers } from './peers.ts';
 import { composeRunsApi } from './runs.ts';
 import { verifyingParts } from './verifying.ts';
 
-export interface OperatorParts {
-  readonly loaded: LoadedConfig;
-  readonly core: Core;
-  readonly roles: Roles;
-  readonly queries: Queries;
+export interface OperatorParts extends HealthParts {
   readonly servers: ReadonlyMap<RoleName, { readonly url: string | undefined }>;
   readonly tokens: TokenBook;
 }
@@ -115,9 +100,7 @@ export function composeBackup({ node }: Config, { card, runtime, store }: Core):
 }
 
 async function status(parts: OperatorParts): Promise<StatusView> {
-  const facts = await selfFacts(parts);
-  const members = parts.core.roster.members();
-  return statusView(facts, members, findConcerns(await concernFacts(parts, facts)));
+  return statusView(await selfFacts(parts), parts.core.roster.members(), await healthOfOrg(parts));
 }
 
 async function selfFacts({ loaded, core, roles, queries, servers }: OperatorParts): Promise<SelfFacts> {
@@ -141,76 +124,6 @@ async function selfFacts({ loaded, core, roles, queries, servers }: OperatorPart
     rssBytes: process.memoryUsage.rss(),
     model: roles.models ?? 'offline-rules',
     ...(orgs.length > 0 && { orgs }),
-  };
-}
-
-async function concernFacts({ loaded, core, roles, queries }: OperatorParts, facts: SelfFacts): Promise<ConcernFacts> {
-  const { config } = loaded;
-  const { card, runtime, roster, replica, logSync, pressure, mesh } = core;
-  const closed = roles.aggregator?.closed;
-  const oldest = await queries.oldestOpen();
-  const contested = contestedBranches(lockLines(await loadOpenRuns(core.store.tables)));
-  return {
-    self: card,
-    now: runtime.monotonic(),
-    // A busy machine may need long to start the process, and until then the node cannot hear of others.
-    uptimeMs: mesh.listensFor(),
-    members: roster.members(),
-    // A peer of another org is refused, which is no failure.
-    listed: config.mesh.peers.filter(({ peer }) => mesh.foreign().every((foreign) => foreign.peer !== peer)),
-    joined: mesh.sources(),
-    joinProblems: mesh.joinProblems(),
-    unreached: mesh
-      .links()
-      .flatMap(({ peer, unreachedSince: since, problem = '' }) => (since ? [{ peer, since, problem }] : [])),
-    unlisted: mesh.strangers(),
-    routed: roles.orchestrator ? [...routedHere(roles.routes, roster.members()), config.routing.unrouted] : [],
-    model: {
-      configured: roles.model !== undefined,
-      problem: roles.model?.problem,
-      retiring: roles.model?.retiring,
-      unpriced: priceConcerns(config),
-    },
-    effects: core.github && writesOf(config.effects),
-    forwards: config.ingest.forwardTo !== undefined,
-    webhookSecrets: SOURCES.flatMap((source) => config.ingest[source].secrets).length,
-    damage: core.store.damage.problem,
-    unreadable: facts.log.unreadable,
-    refused: replica.stats().refused,
-    quarantined: replica.stats().quarantined,
-    ...(!facts.ready && { awaited: { logs: logSync.stats().behind, links: logSync.stats().links } }),
-    room: { ...pressure.facts, stage: pressure.now.stage },
-    copiesWanted: roles.aggregator !== undefined && config.ingest.ack === 'peer',
-    draining: roster.members().some(({ peer, presence }) => peer === card.peer && presence.draining),
-    sweeps: (roles.sweeper?.report() ?? []).flatMap(({ hook, problem, fix }) =>
-      problem === undefined || fix === undefined ? [] : [{ hook, problem, fix }],
-    ),
-    notices: roles.notices?.problem(),
-    untold: roles.untold?.(),
-    refusedPolicy: core.orgPolicy.problem,
-    contested,
-    waiting: await waitingWork(roster.members(), { journal: replica, tables: core.store.tables }),
-    ...credentialFacts(core),
-    refusal: mesh.refusal() ?? ownCredentialGap(core),
-    deadLetters: await deadLetterCount(core.store.tables),
-    bareAgents: roles.runs?.isBare === true,
-    ...(closed !== undefined && { closed }),
-    ...(oldest && { oldestOpen: { eventId: oldest.eventId, ageMs: runtime.wall() - oldest.at } }),
-  };
-}
-
-function credentialFacts({ membership, runtime }: Core): Pick<ConcernFacts, 'credential'> {
-  const facts = membership.facts();
-  if (facts === undefined) return {};
-  const { org, problem, endsAt, issuerEndsAt } = facts;
-  const now = runtime.wall();
-  return {
-    credential: {
-      org,
-      ...(endsAt !== undefined && { leftMs: endsAt - now }),
-      ...(problem !== undefined && { problem }),
-      ...(issuerEndsAt !== undefined && { issuerLeftMs: issuerEndsAt - now }),
-    },
   };
 }
 

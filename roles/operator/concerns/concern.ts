@@ -103,3 +103,7 @@ export function error(about: string, problem: string, fix: string): Concern {
 export function warning(about: string, problem: string, fix: string): Concern {
   return { level: 'warning', about, problem, fix };
 }
+
+export function errorsFirst(concerns: readonly Concern[]): Concern[] {
+  return concerns.toSorted((a, b) => Number(b.level === 'error') - Number(a.level === 'error'));
+}

@@ -10,6 +10,12 @@ import { type ConcernFacts, error, SETTLING_MS, warning } from './concern.ts';
 const DRIFT_WARNING_MS = 30_000;
 const DRIFT_ERROR_MS = 5 * 60_000;
 
+export function shuttingDown({ draining, damage }: ConcernFacts): Concern[] {
+  if (!draining || damage !== undefined) return [];
+  const problem = 'this node is shutting down: it accepts no new work';
+  return [warning('node', problem, 'Wait, or start it again once it has stopped.')];
+}
+
 export function lonelyNode({ self, listed, joined, joinProblems = [], members, uptimeMs }: ConcernFacts): Concern[] {
   if (joined.length > 0) {
     if (uptimeMs < SETTLING_MS || members.some(({ peer, live }) => live && peer !== self.peer)) return [];

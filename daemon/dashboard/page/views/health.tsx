@@ -12,7 +12,7 @@ import { useAnswer } from '../use-answer.ts';
 
 const REFRESH_MS = 10_000;
 
-/** What is wrong, each with its remedy. */
+/** What is wrong on any node of the organisation, each with its remedy. */
 export function Health() {
   return (
     <>
@@ -21,12 +21,12 @@ export function Health() {
         {(status) => (
           <>
             {status.concerns.length === 0 ? (
-              <Empty title="Nothing is wrong." />
+              <Empty title={status.unreported ? 'No problem is reported.' : 'Nothing is wrong.'} />
             ) : (
-              status.concerns.map(({ level, about, problem, fix }) => (
-                <section class="card" key={about + problem}>
+              status.concerns.map(({ level, about, problem, fix, nodes }) => (
+                <section class="card" key={level + about + problem}>
                   <h2>
-                    <State is={level} /> <Text>{about}</Text>
+                    <State is={level} /> <Text>{nodes ? `${about} on ${nodes.join(', ')}` : about}</Text>
                   </h2>
                   <p>
                     <Text>{problem}</Text>
@@ -36,6 +36,12 @@ export function Health() {
                   </p>
                 </section>
               ))
+            )}
+            {status.unreported && (
+              <p>
+                Not known: the health of <Text>{status.unreported.join(', ')}</Text>. Older builds report it only in
+                their own status.
+              </p>
             )}
             <Doctor />
             <h2>This node</h2>

@@ -27,7 +27,7 @@ test('operator / status view / counts the other nodes, and fits its schema', () 
     memberOf('b', {}, { connected: false }),
     memberOf('c', {}, { live: false, connected: false }),
   ];
-  const view = statusView(SELF, members, []);
+  const view = statusView(SELF, members, { concerns: [] });
   assert.deepEqual(view.peers, { known: 3, live: 2, connected: 1, ready: 2 });
   assert.equal(view.rssMb, 105);
   assert.equal(view.name, 'me');

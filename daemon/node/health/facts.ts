@@ -1,0 +1,100 @@
+import { SOURCES } from '../../../protocols/names.ts';
+import type { ConcernFacts } from '../../../roles/operator/concerns/concern.ts';
+import { routedHere } from '../../../roles/operator/concerns/work.ts';
+import { deadLetterCount } from '../../../roles/operator/dead-letters.ts';
+import { contestedBranches, lockLines } from '../../../roles/operator/lock-lines.ts';
+import type { Queries } from '../../../roles/operator/queries.ts';
+import { waitingWork } from '../../../roles/operator/waiting-work.ts';
+import { loadOpenRuns } from '../../../roles/replica/open-runs.ts';
+import { writesOf } from '../../config/effects.ts';
+import type { LoadedConfig } from '../../config/load.ts';
+import type { Core } from '../core.ts';
+import { priceConcerns } from '../model-concerns.ts';
+import { ownCredentialGap } from '../org-nodes.ts';
+import type { Roles } from '../roles.ts';
+
+export interface HealthParts {
+  readonly loaded: LoadedConfig;
+  readonly core: Core;
+  readonly roles: Roles;
+  readonly queries: Queries;
+}
+
+/** Returns the facts of this node. They are read every few seconds, so none may scan a table. */
+export async function nodeFacts({ loaded, core, roles }: HealthParts): Promise<ConcernFacts> {
+  const { config } = loaded;
+  const { card, runtime, roster, replica, logSync, pressure, mesh } = core;
+  const closed = roles.aggregator?.closed;
+  const log = replica.stats();
+  return {
+    self: card,
+    now: runtime.monotonic(),
+    // A busy machine may need long to start the process, and until then the node cannot hear of others.
+    uptimeMs: mesh.listensFor(),
+    members: roster.members(),
+    // A peer of another org is refused, which is no failure.
+    listed: config.mesh.peers.filter(({ peer }) => mesh.foreign().every((foreign) => foreign.peer !== peer)),
+    joined: mesh.sources(),
+    joinProblems: mesh.joinProblems(),
+    unreached: mesh
+      .links()
+      .flatMap(({ peer, unreachedSince: since, problem = '' }) => (since ? [{ peer, since, problem }] : [])),
+    unlisted: mesh.strangers(),
+    routed: roles.orchestrator ? [...routedHere(roles.routes, roster.members()), config.routing.unrouted] : [],
+    model: {
+      configured: roles.model !== undefined,
+      problem: roles.model?.problem,
+      retiring: roles.model?.retiring,
+      unpriced: priceConcerns(config),
+    },
+    effects: core.github && writesOf(config.effects),
+    forwards: config.ingest.forwardTo !== undefined,
+    webhookSecrets: SOURCES.flatMap((source) => config.ingest[source].secrets).length,
+    damage: core.store.damage.problem,
+    unreadable: log.unreadable,
+    refused: log.refused,
+    quarantined: log.quarantined,
+    ...(!core.isReady() && { awaited: { logs: logSync.stats().behind, links: logSync.stats().links } }),
+    room: { ...pressure.facts, stage: pressure.now.stage },
+    copiesWanted: roles.aggregator !== undefined && config.ingest.ack === 'peer',
+    draining: roster.members().some(({ peer, presence }) => peer === card.peer && presence.draining),
+    sweeps: (roles.sweeper?.report() ?? []).flatMap(({ hook, problem, fix }) =>
+      problem === undefined || fix === undefined ? [] : [{ hook, problem, fix }],
+    ),
+    notices: roles.notices?.problem(),
+    untold: roles.untold?.(),
+    refusedPolicy: core.orgPolicy.problem,
+    ...credentialFacts(core),
+    refusal: mesh.refusal() ?? ownCredentialGap(core),
+    bareAgents: roles.runs?.isBare === true,
+    ...(closed !== undefined && { closed }),
+  };
+}
+
+/** Returns the facts of the org's work, which are read only when somebody asks. */
+export async function workFacts({ core, queries }: HealthParts): Promise<Partial<ConcernFacts>> {
+  const { runtime, roster, replica: journal } = core;
+  const { tables } = core.store;
+  const oldest = await queries.oldestOpen();
+  return {
+    contested: contestedBranches(lockLines(await loadOpenRuns(tables))),
+    waiting: await waitingWork(roster.members(), { journal, tables }),
+    deadLetters: await deadLetterCount(tables),
+    ...(oldest && { oldestOpen: { eventId: oldest.eventId, ageMs: runtime.wall() - oldest.at } }),
+  };
+}
+
+function credentialFacts({ membership, runtime }: Core): Pick<ConcernFacts, 'credential'> {
+  const facts = membership.facts();
+  if (facts === undefined) return {};
+  const { org, problem, endsAt, issuerEndsAt } = facts;
+  const now = runtime.wall();
+  return {
+    credential: {
+      org,
+      ...(endsAt !== undefined && { leftMs: endsAt - now }),
+      ...(problem !== undefined && { problem }),
+      ...(issuerEndsAt !== undefined && { issuerLeftMs: issuerEndsAt - now }),
+    },
+  };
+}

@@ -1,0 +1,78 @@
+import { messageOf } from '../../../protocols/errors.ts';
+import type { Concern } from '../../../protocols/operator.ts';
+import type { Health } from '../../../protocols/presence.ts';
+import type { Redact } from '../../policy/redact.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import { error } from '../concerns/concern.ts';
+
+export interface HealthReportParts {
+  /** Returns the concerns of this node, the gravest first. */
+  readonly concerns: () => Promise<readonly Concern[]>;
+  readonly settings: () => Health['settings'];
+  /** Called when a concern has come or gone, or a setting has changed. */
+  readonly changed: () => void;
+  readonly redact: Redact;
+  readonly runtime: Pick<Runtime, 'after'>;
+}
+
+const CHECK_MS = 5_000;
+/** A presence above the size limit of gossip is not sent, and its node would look dead. */
+const MAX_BYTES = 8 * 1024;
+const MAX_CHARS = 600;
+
+/** Keeps the health that this node announces with its presence (W1). */
+export class HealthReport {
+  readonly #parts: HealthReportParts;
+  #health: Health | undefined;
+  #cancel = (): void => {};
+  #isStopped = false;
+
+  constructor(parts: HealthReportParts) {
+    this.#parts = parts;
+  }
+
+  get health(): Health | undefined {
+    return this.#health;
+  }
+
+  async start(): Promise<void> {
+    const { settings, changed, redact, runtime } = this.#parts;
+    const concerns = await this.#parts.concerns().catch((cause: unknown) => [unchecked(cause)]);
+    if (this.#isStopped) return;
+    const before = this.#health;
+    const digests = settings();
+    this.#health = { ...bounded(concerns, redact), ...(digests && { settings: digests }) };
+    if (before === undefined || outlineOf(before) !== outlineOf(this.#health)) changed();
+    this.#cancel = runtime.after(CHECK_MS, () => void this.start(), 'poll');
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancel();
+  }
+}
+
+function unchecked(cause: unknown): Concern {
+  return error('node', `this node cannot check its health: ${messageOf(cause)}`, 'Run `mindmesh doctor` on it.');
+}
+
+function bounded(all: readonly Concern[], redact: Redact): Health {
+  const concerns: Concern[] = [];
+  let bytes = 0;
+  for (const { level, about, problem, fix } of all) {
+    const concern = { level, about, problem: clip(redact(problem)), fix: clip(redact(fix)) };
+    bytes += Buffer.byteLength(JSON.stringify(concern));
+    if (bytes > MAX_BYTES) return { concerns, omitted: all.length - concerns.length };
+    concerns.push(concern);
+  }
+  return { concerns };
+}
+
+function clip(text: string): string {
+  return text.length <= MAX_CHARS ? text : `${text.slice(0, MAX_CHARS - 1).toWellFormed()}…`;
+}
+
+/** Leaves out the texts: their counts and times change all the time, and can wait for the next regular presence. */
+function outlineOf({ concerns, omitted, settings }: Health): string {
+  return JSON.stringify([concerns.map(({ level, about }) => [level, about]), omitted, settings]);
+}

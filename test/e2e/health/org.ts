@@ -1,0 +1,77 @@
+import { execFile } from 'node:child_process';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { LLMock } from '@copilotkit/aimock';
+import { filesOf } from '../../../daemon/dev/plan.ts';
+import { startGitHubLab } from '../../support/github-lab/lab.ts';
+import { type TestMeshOptions, testMesh } from '../mesh.ts';
+
+export type OrgOptions = TestMeshOptions;
+export type Org = Awaited<ReturnType<typeof startOrg>>;
+
+export const MODEL_KEY = 'the-key-of-the-model';
+const ANSWER = { summary: 'Read.', findings: [], recommendations: [], confidence: 1 };
+
+/** Starts a mesh in which nothing is wrong: it has a model that checks its key, and is an App at GitHub. */
+export async function startOrg(options: OrgOptions) {
+  const lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'README.md': '# App\n' } }] });
+  const model = new LLMock({ port: 0, auth: { apiKeys: [MODEL_KEY] } });
+  model.on({ userMessage: /./ }, { content: JSON.stringify(ANSWER) });
+  await model.start();
+  const secrets = await mkdtemp(join(tmpdir(), 'mindmesh-keys-'));
+  const keys = { model: join(secrets, 'model'), app: join(secrets, 'app.pem') };
+  await writeFile(keys.model, MODEL_KEY, { mode: 0o600 });
+  await writeFile(keys.app, lab.privateKey, { mode: 0o600 });
+  const { mesh, dir, launcher, end } = await testMesh({
+    ...options,
+    overrides: {
+      model: { baseUrl: `${model.url}/v1`, apiKey: { file: keys.model } },
+      github: { baseUrl: lab.url, app: { id: lab.app.id, privateKey: { file: keys.app } }, throttle: false },
+      effects: { comments: 'on' },
+      ...options.overrides,
+    },
+  });
+  mesh.startAll();
+  await mesh.ready();
+
+  async function stop(name: string): Promise<void> {
+    const child = mesh.child(name);
+    child?.signal('SIGTERM');
+    await child?.exited;
+  }
+
+  return {
+    mesh,
+    dir,
+    launcher,
+    lab,
+    /** Files of the secrets that all nodes use. */
+    keys,
+    stop,
+    /** Restarts a node with a changed configuration. */
+    // biome-ignore lint/suspicious/noExplicitAny: any key of the file
+    async reconfigure(name: string, change: (config: any) => unknown): Promise<void> {
+      const file = filesOf(mesh.node(name).dir).config;
+      const config: unknown = JSON.parse(await readFile(file, 'utf8'));
+      change(config);
+      await stop(name);
+      await writeFile(file, JSON.stringify(config));
+      mesh.start(name);
+      await mesh.ready();
+    },
+    /** Runs a command as the operator of a node. */
+    mindmesh(name: string, ...args: string[]): Promise<{ code: unknown; stdout: string; stderr: string }> {
+      const env = { ...process.env, MINDMESH_CONFIG: filesOf(mesh.node(name).dir).config };
+      return new Promise((resolve) => {
+        execFile(launcher.command, [...launcher.args, ...args], { env }, (error, stdout, stderr) =>
+          resolve({ code: error?.code ?? 0, stdout, stderr }),
+        );
+      });
+    },
+    async end(): Promise<void> {
+      await end();
+      await Promise.all([lab.stop(), model.stop(), rm(secrets, { recursive: true })]);
+    },
+  };
+}
