@@ -10,6 +10,7 @@ const CAUSES = {
   budget: 'the budget of the day or the month is used up',
   size: 'the change is too large for the model or for the limits of this general',
   diff: 'the diff could not be read',
+  settings: '.mindmesh.yaml on the default branch could not be read, and it may exclude files',
   'no-model': 'no model is configured',
   failures: 'it failed too often',
 } as const;

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { SEVERITIES } from './event-words.ts';
 import { nearest } from './settings/nearest.ts';
+import { hidesExclusion, mapPattern, tidyPattern } from './settings/pattern.ts';
 import { listOf } from './settings/takes.ts';
 import { isRecord } from './settings/tree.ts';
 
@@ -12,13 +13,25 @@ export const REPOSITORY_SETTINGS_FILES: readonly string[] = [REPOSITORY_SETTINGS
 /** Limits the paths that one pattern with braces can expand to, so that no file can overload the mesh. */
 const MOST_ALTERNATIVES = 50;
 
+const SEVERAL = 'has several patterns: write each on its own line, after a dash';
+
 /** Patterns of names. One that begins with `!` excludes what it matches; an empty list includes everything. */
-function patternsOf(form: RegExp, problem: string, tidy: (text: string) => string = (text) => text) {
+function patternsOf(
+  form: RegExp,
+  problem: string,
+  tidy: (text: string) => string = (text) => text,
+  faultOf: (text: string) => string | undefined = () => undefined,
+) {
   const pattern = z
     .string()
-    .max(200, 'is longer than 200 characters')
-    .regex(form, problem)
-    .transform((text) => text.trim().replace(/^(!?)\s*(.*)$/, (_, not: string, rest: string) => `${not}${tidy(rest)}`));
+    .max(200, { error: 'is longer than 200 characters', abort: true })
+    .transform((text, ctx) => {
+      const read = tidyPattern(text);
+      const isValid = read !== '!' && form.test(read);
+      const message = isValid ? (hidesExclusion(read) ? SEVERAL : faultOf(read)) : problem;
+      if (message !== undefined) ctx.addIssue({ code: 'custom', message });
+      return mapPattern(read, tidy);
+    });
   return listOf(pattern).prefault([]);
 }
 
@@ -29,7 +42,12 @@ const branches = patternsOf(/^!?\s*[^\s,!~^:\\]+$/, 'is not a branch like main, 
     .replace(/^\*$/, '**')
     .replaceAll(/(^|\/)\.\*/g, '$1**'),
 );
-const paths = patternsOf(/^!?(?:[^,{}]|\{[^{}]*\})+$/, 'is not a path like src/** or *.md; write each on its own line');
+const paths = patternsOf(
+  /^!?(?:[^,{}]|\{[^{}]*\})+$/,
+  'is not a path like src/** or *.md; write each on its own line',
+  withSlashes,
+  faultOfPath,
+);
 const labels = patternsOf(/^!?\s*[^,\s][^,]*$/, 'is not a label; write each on its own line');
 const authors = patternsOf(/^!?\s*@?[\w*-]+(?:\[bot\])?$/, 'is not a GitHub login', (text) => text.replace(/^@/, ''));
 
@@ -57,9 +75,15 @@ const ReviewsSchema = z.strictObject({
 
 const FOLDER = 'is not a folder of the repository, like web or services/api';
 
+const SWITCH = /^(?:on|off|yes|no|none|never|auto)$/i;
+const NO_SWITCH = 'is not a command: tests cannot be switched on or off; without this key they are detected';
+
 /** A command without a folder is for the whole repository. */
 const TestSchema = z.preprocess(
-  (value) => (typeof value === 'string' ? { command: value } : value),
+  (value) => {
+    if (typeof value === 'boolean') return { command: value ? 'on' : 'off' };
+    return typeof value === 'string' ? { command: value } : value;
+  },
   z.strictObject({
     /** Relative to the root of the repository, which is `.`. */
     folder: z
@@ -74,7 +98,12 @@ const TestSchema = z.preprocess(
             .join('/') || '.',
       )
       .default('.'),
-    command: z.string().trim().min(1, 'must not be empty').max(2_000, 'is longer than 2000 characters'),
+    command: z
+      .string()
+      .trim()
+      .min(1, 'must not be empty')
+      .max(2_000, 'is longer than 2000 characters')
+      .refine((text) => !SWITCH.test(text), NO_SWITCH),
   }),
 );
 
@@ -96,6 +125,23 @@ export const RepositorySettingsSchema = z.strictObject({
 export type RepositorySettings = z.infer<typeof RepositorySettingsSchema>;
 
 export const DEFAULT_REPOSITORY_SETTINGS: RepositorySettings = RepositorySettingsSchema.parse({});
+
+/** Windows separates folders with a backslash. In `.gitignore` it escapes, as in `\#1`, `a\ b` and `app/\[id\]`. */
+function withSlashes(pattern: string): string {
+  const hasEscapes = /\/|\\[\])]/.test(pattern);
+  return pattern.replaceAll(hasEscapes ? /\\+(?![\\[\]()!#? ])/g : /\\+(?![\\!#? ])/g, '/');
+}
+
+/** Finds what is valid as a pattern, but would match no file that its author had in mind. */
+function faultOfPath(pattern: string): string | undefined {
+  if (/\p{Cc}/u.test(pattern)) return 'has a line break, or a \\ in double quotes: separate folders with /';
+  // Names may have spaces, but not behind what ends a pattern.
+  if (/(?:\/|\*\*|\*\.\w+)[\s;|]/.test(pattern.replaceAll(/\{[^{}]*\}/g, 'x'))) return SEVERAL;
+  if (/^!?\^|\w\$$|(?:\.\+|(?<!\*)\*)\\\./.test(pattern))
+    return 'is a regular expression: write a pattern like src/**/*.ts';
+  if (/^!?[A-Za-z]:[\\/]/.test(pattern)) return 'begins with a drive: write the path from the root of the repository';
+  return /(?<!\\)\[[^\]]*$/.test(pattern) ? 'has a [ without its ]: close it, or write \\[' : undefined;
+}
 
 function alternativesIn(pattern: string): number {
   const groups = pattern.match(/\{[^{}]*\}/g) ?? [];

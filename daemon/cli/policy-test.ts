@@ -14,7 +14,14 @@ export const run: Verb = async (args, terminal) => {
   if (loaded === undefined) {
     throw new MeshError('policy-invalid', { file: place.file, problem: 'there is no such file' });
   }
-  const view = { valid: true, file: place.file, orgs: [...loaded.policy.keys()], tests: loaded.tests };
+  const { policy, tests, concerns } = loaded;
+  const view = {
+    valid: true,
+    file: place.file,
+    orgs: [...policy.keys()],
+    tests,
+    ...(concerns.length > 0 && { concerns }),
+  };
   await print(view, testedPolicyRendering, args, terminal);
   return EXIT.ok;
 };

@@ -3,6 +3,7 @@ import { DevelopmentStepSchema, PrioritySchema, ReviewStepSchema, StrategySchema
 import { KindSchema, SeveritySchema, TrustSchema } from '../../protocols/event.ts';
 import { READERS } from '../../protocols/event-words.ts';
 import { generalName, UNROUTED_GENERAL } from '../../protocols/generals.ts';
+import { tidyPattern } from '../../protocols/settings/pattern.ts';
 import { listOf } from '../../protocols/settings/takes.ts';
 import type { Section } from './section.ts';
 import { asText, duration, eventRepositoryPattern } from './values.ts';
@@ -12,7 +13,7 @@ const generalNameSchema = z
   .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not a valid name of a general: use lowercase letters, digits and -')
   .transform(generalName);
 
-const glob = z.string().min(1);
+const glob = z.string().min(1).transform(tidyPattern);
 
 const MatchSchema = z
   .strictObject({

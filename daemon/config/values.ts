@@ -1,5 +1,11 @@
 import { isIP } from 'node:net';
 import * as z from 'zod';
+import {
+  isEventRepository,
+  isOwnerAndName,
+  NO_REPOSITORY,
+  readRepositoryPattern,
+} from '../../protocols/repository-pattern.ts';
 import { sizeInBytes } from '../../protocols/settings/size.ts';
 import { TAKES } from '../../protocols/settings/takes.ts';
 import { givenPath } from './paths.ts';
@@ -41,30 +47,17 @@ export function slug(what: string) {
     );
 }
 
-/** The only characters that GitHub allows in the names of owners and repositories. */
-const REPOSITORY = /^[\w.*?-]+\/[\w.*?-]+$/;
-const ANY_DEPTH = /^(?!\/)[\w.*?-]*\*\*[\w.*?-]*\/?[\w.*?-]*(?<!\/)$/;
-
-/** Every repository: `*` alone matches one part of a name, which no repository is. */
-const everything = (pattern: string) => (pattern === '*' ? '**' : pattern);
+/** Keeps the spelling, which people look for in `config view` and `routes`: `matchesRepository` reads it. */
+function repositoryAs(isValid: (pattern: string) => boolean) {
+  return z
+    .string()
+    .refine((text) => isValid(text) || isValid(readRepositoryPattern(text)), NO_REPOSITORY)
+    .transform((text) => (text === '*' ? '**' : text));
+}
 
 /** `owner/name` with `*` and `**`; refuses names that no repository can have. */
-export const repositoryPattern = z
-  .string()
-  .refine(
-    (text) => text === '*' || REPOSITORY.test(text) || ANY_DEPTH.test(text),
-    'is not a repository like owner/name, owner/* for all of an owner, or * for all',
-  )
-  .transform(everything);
-
-/** The same for events: scripts may name repositories that are not on GitHub. */
-export const eventRepositoryPattern = z
-  .string()
-  .regex(
-    /^(?![/!])[^\s,:{}[\]]+(?<!\/)$/,
-    'is not a repository like owner/name, owner/* for all of an owner, or * for all',
-  )
-  .transform(everything);
+export const repositoryPattern = repositoryAs(isOwnerAndName);
+export const eventRepositoryPattern = repositoryAs(isEventRepository);
 
 /** A GitHub login; people may write it with an @. */
 export const login = z

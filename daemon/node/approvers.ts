@@ -2,7 +2,7 @@ import { messageOf } from '../../protocols/errors.ts';
 import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
 import { Permissions } from '../../roles/people/permissions.ts';
 import type { ApproverOptions } from '../../roles/policy/approvers.ts';
-import { matchesGlob } from '../../roles/policy/glob.ts';
+import { matchesRepository } from '../../roles/policy/glob.ts';
 import { codeKeyIn } from '../../roles/replica/code-key.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from './core.ts';
@@ -53,9 +53,8 @@ export function approvalWanted({ approvals }: Pick<Config, 'approvals'>): (repos
   return isNamedBy(approvals.wanted);
 }
 
-function isNamedBy(names: readonly string[]): (repository: string) => boolean {
-  const patterns = names.map((pattern) => pattern.toLowerCase());
-  return (repository) => patterns.some((pattern) => matchesGlob(pattern, repository.toLowerCase()));
+function isNamedBy(patterns: readonly string[]): (repository: string) => boolean {
+  return (repository) => patterns.some((pattern) => matchesRepository(pattern, repository));
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { BorderOffer } from '../../protocols/border.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
+import type { Concern } from '../../protocols/operator.ts';
 import { acceptOffer, isAcceptedFrom, isSharedWith, shareEvent } from '../../roles/policy/orgs/decide.ts';
 import { NO_POLICY, type Policy } from '../../roles/policy/orgs/form.ts';
 import type { Redact } from '../../roles/policy/redact.ts';
@@ -35,6 +36,7 @@ export class FilePolicy implements OrgPolicy {
   /** Text that was last parsed, valid or not. */
   #considered: string | undefined | typeof UNREADABLE;
   #problem: string | undefined;
+  #concerns: readonly Concern[] = [];
   #stopLooking: (() => void) | undefined;
 
   private constructor(place: PolicyPlace, parts: Parts) {
@@ -55,6 +57,11 @@ export class FilePolicy implements OrgPolicy {
   /** Why the file as it is now is not used; undefined if it is. */
   get problem(): string | undefined {
     return this.#problem;
+  }
+
+  /** Warnings about the policy in use. */
+  get concerns(): readonly Concern[] {
+    return this.#concerns;
   }
 
   start(): void {
@@ -139,7 +146,9 @@ export class FilePolicy implements OrgPolicy {
 
   /** @throws MeshError `policy-invalid` */
   #use(text: string | undefined): void {
-    this.#policy = text === undefined ? NO_POLICY : parsePolicy(text, this.#place).policy;
+    const loaded = text === undefined ? undefined : parsePolicy(text, this.#place);
+    this.#policy = loaded?.policy ?? NO_POLICY;
+    this.#concerns = loaded?.concerns ?? [];
     this.#problem = undefined;
   }
 

@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
-import { formatProblem } from '../../protocols/settings/problem.ts';
+import type { Concern } from '../../protocols/operator.ts';
+import { formatProblem, type Problem } from '../../protocols/settings/problem.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
 import type { Policy } from '../../roles/policy/orgs/form.ts';
 import { readPolicy } from '../../roles/policy/orgs/read-policy.ts';
@@ -15,8 +16,10 @@ export interface PolicyPlace {
 
 export interface LoadedPolicy {
   readonly policy: Policy;
-  /** Number of its tests, which all pass. */
+  /** Number of its tests that pass. */
   readonly tests: number;
+  /** What does not work as its author meant it, although the file is used. */
+  readonly concerns: readonly Concern[];
 }
 
 /**
@@ -45,8 +48,13 @@ export async function readPolicyFile(file: string, files: Pick<Files, 'read'> = 
 /** @throws MeshError `policy-invalid` */
 export function parsePolicy(text: string, { file, self }: PolicyPlace): LoadedPolicy {
   const read = readPolicy(text, { file: basename(file), self });
-  if (read.ok) return read;
+  if (read.ok) return { policy: read.policy, tests: read.tests, concerns: read.warnings.map(concernOf) };
   const lines = read.problems.map(formatProblem);
   const problem = lines.length === 1 ? lines.join('') : lines.map((line) => `\n  ${line}`).join('');
   throw new MeshError('policy-invalid', { file, problem });
+}
+
+function concernOf(warning: Problem): Concern {
+  const fix = 'Correct the file: `mindmesh policy test` checks it. No restart is needed.';
+  return { level: 'warning', about: 'policy', problem: formatProblem(warning), fix };
 }

@@ -13,6 +13,12 @@ export const CONFIGURATION_ERRORS = {
     text: 'the configuration {file} cannot be read: {problem}',
     fix: 'Check that the file exists and is readable by this user, or name another with --config.',
   },
+  'exclusions-unknown': {
+    retryable: false,
+    http: 422,
+    text: 'no file of {repository} is read, because its settings may exclude some: {problem}',
+    fix: 'Correct .mindmesh.yaml on the default branch, or let this node read the contents of the repository.',
+  },
   'policy-invalid': {
     retryable: false,
     http: 400,

@@ -1,12 +1,13 @@
-import { isMap, isNode, isPair, isScalar, LineCounter, type Node, parseDocument } from 'yaml';
+import { type Document, isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
 import type * as z from 'zod';
 import { ONCE } from '../compiled.ts';
 import { messageOf } from '../errors.ts';
 import { describeIssue, formatPath, isSecretAt } from './issues.ts';
 import type { Problem, Source } from './problem.ts';
-import { takeOutSlips } from './slips.ts';
+import { isMergeKey, takeOutSlips } from './slips.ts';
 import { respell } from './spelling.ts';
 import { NO_SECRET } from './takes.ts';
+import { withLineFeeds } from './text.ts';
 import { blanksIn, isRecord, valueAt } from './tree.ts';
 import { describeYamlError, noSpaceAfter } from './yaml-errors.ts';
 
@@ -25,10 +26,9 @@ export interface SettingsDocument {
 
 /** @param file its name in problems */
 export function parseSettings(content: string, file: string, schema: z.ZodType): SettingsDocument {
-  // Old Macs end lines with \r alone; YAML would read the whole file as one comment.
-  const text = content.replaceAll(/\r\n?/g, '\n');
+  const text = withoutClosingDashes(withLineFeeds(content));
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, logLevel: 'error' });
+  const document = parseDocument(text, { lineCounter: lines, logLevel: 'error', merge: true });
   const lineAt = (offset: number) => lines.linePos(offset).line;
   const problem = (line: number, text: string, key?: string): Problem => ({
     source: { from: 'file', file, line },
@@ -52,15 +52,22 @@ export function parseSettings(content: string, file: string, schema: z.ZodType):
   }
   const refuse = (text: string) => problems.push(problem(1, text));
   const value = document.errors.length === 0 && isMap(root) ? toValue(() => document.toJS(), refuse) : {};
-  const spelled = respell(schema, value, (path) => deepest(root, path).written);
+  const spelled = respell(schema, value, (path) => deepest(document, path).written);
   return {
     file,
     value: isRecord(spelled) ? spelled : {},
     blanks: blanksIn(value),
     problems,
-    lineOf: (path) => lineAt(deepest(root, path).offset),
+    lineOf: (path) => lineAt(deepest(document, path).offset),
     has: (path) => valueAt(spelled, path) !== undefined,
   };
+}
+
+/** People close a file with `---`, as they would front matter. To YAML that begins a second, empty document. */
+function withoutClosingDashes(text: string): string {
+  const lines = text.split('\n');
+  const last = lines.findLastIndex((line) => !/^\s*(?:#.*)?$/.test(line));
+  return /^---\s*(?:\s#.*)?$/.test(lines[last] ?? '') ? lines.with(last, '').join('\n') : text;
 }
 
 function describeRoot(text: string): string {
@@ -95,26 +102,33 @@ function toValue(convert: () => unknown, refuse: (text: string) => void): unknow
 }
 
 /** @returns `written`: the text of the value, if the whole path exists */
-function deepest(root: Node | null, path: readonly PropertyKey[]): { offset: number; written?: string | undefined } {
-  let offset = root?.range?.[0] ?? 0;
-  let node: unknown = root;
+function deepest(document: Document, path: readonly PropertyKey[]): { offset: number; written?: string | undefined } {
+  let node: unknown = document.contents;
+  let offset = document.contents?.range?.[0] ?? 0;
   for (const part of path) {
-    const next = stepInto(node, part);
+    const next = stepInto(node, part, document);
     if (next === undefined) return { offset };
     offset = next.offset;
-    node = next.node;
+    node = resolved(next.node, document);
   }
   return { offset, written: isScalar(node) ? node.source : undefined };
 }
 
-function stepInto(node: unknown, part: PropertyKey): { node: unknown; offset: number } | undefined {
+function resolved(node: unknown, document: Document): unknown {
+  return isAlias(node) ? node.resolve(document) : node;
+}
+
+function stepInto(node: unknown, part: PropertyKey, document: Document): { node: unknown; offset: number } | undefined {
   if (isMap(node)) {
     const pair = node.items.find(({ key }) => isScalar(key) && String(key.value) === String(part));
-    return pair && isPair(pair) && isNode(pair.key)
-      ? { node: pair.value, offset: pair.key.range?.[0] ?? 0 }
-      : undefined;
+    if (pair !== undefined && isNode(pair.key)) return { node: pair.value, offset: pair.key.range?.[0] ?? 0 };
+    const merged = resolved(node.items.find(({ key }) => isMergeKey(key))?.value, document);
+    for (const source of isSeq(merged) ? merged.items : [merged]) {
+      const found = stepInto(resolved(source, document), part, document);
+      if (found !== undefined) return found;
+    }
+    return undefined;
   }
-  const items: unknown = isNode(node) && 'items' in node ? node.items : undefined;
-  const item: unknown = Array.isArray(items) ? items[Number(part)] : undefined;
+  const item: unknown = isSeq(node) ? node.items[Number(part)] : undefined;
   return isNode(item) ? { node: item, offset: item.range?.[0] ?? 0 } : undefined;
 }

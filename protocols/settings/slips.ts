@@ -1,4 +1,15 @@
-import { type Document, isAlias, isCollection, isMap, isPair, isScalar, type Node, type Pair, Scalar } from 'yaml';
+import {
+  type Document,
+  isAlias,
+  isCollection,
+  isMap,
+  isPair,
+  isScalar,
+  isSeq,
+  type Node,
+  type Pair,
+  Scalar,
+} from 'yaml';
 import { UNREADABLE } from './text.ts';
 import { noSpaceAfter } from './yaml-errors.ts';
 
@@ -13,6 +24,8 @@ const NUMBER = 'has a number with a comma, which ends a value between braces: wr
 const FOREIGN = 'has characters that are neither UTF-8 nor UTF-16: save the file as UTF-8';
 const TAG = 'begins with !, which YAML reads as a tag: quote the value';
 const ALIAS = 'begins with *, which YAML reads as an alias: quote the value';
+const CYCLE = 'is an alias inside its own anchor, so it would contain itself: write the value instead';
+const MERGE = 'takes the alias of a mapping, like *base, or a list of them';
 const COMMENT = 'has no value, because # begins a comment: quote the value';
 
 /** Names of channels and labels may begin with `#`. */
@@ -47,10 +60,11 @@ interface Place {
 }
 
 function slipsOfPair({ key, value }: Pair, place: Place, document: Document.Parsed): Slip[] {
-  const name = isScalar(key) ? String(key.value) : '';
+  const name = isMergeKey(key) ? '<<' : isScalar(key) ? String(key.value) : '';
   const slip = (path: readonly PropertyKey[], text: string): Slip[] => [{ path, offset: offsetOf(key), text }];
   const own = [...place.path, name];
   if (name.includes(UNREADABLE)) return slip(place.path, FOREIGN);
+  if (isMergeKey(key) && !isMergeable(value, document)) return slip(own, MERGE);
   const hasValue = isAlias(value) || isCollection(value) || (isScalar(value) && value.value !== null);
   if (hasValue) return slipsIn(value, own, document);
   const [, glued] = /^([A-Za-z]\w*):./.exec(name) ?? [];
@@ -64,10 +78,26 @@ function slipsOfPair({ key, value }: Pair, place: Place, document: Document.Pars
 }
 
 function slipOf(node: unknown, document: Document.Parsed): string | undefined {
-  if (isAlias(node)) return node.resolve(document) === undefined ? ALIAS : undefined;
+  if (isAlias(node)) {
+    const anchored = node.resolve(document);
+    if (anchored === undefined) return ALIAS;
+    // An anchor comes before its alias, so only one that has not ended yet can contain it.
+    return offsetOf(node) < (anchored.range?.[1] ?? 0) ? CYCLE : undefined;
+  }
   if (!isScalar(node)) return undefined;
   if (node.tag?.startsWith('!')) return TAG;
   return typeof node.value === 'string' && node.value.includes(UNREADABLE) ? FOREIGN : undefined;
+}
+
+/** `<<`, which copies the keys of other mappings. */
+export function isMergeKey(key: unknown): boolean {
+  return isScalar(key) && typeof key.value === 'symbol';
+}
+
+function isMergeable(value: unknown, document: Document.Parsed): boolean {
+  const resolved = (node: unknown) => (isAlias(node) ? node.resolve(document) : node);
+  const source = resolved(value);
+  return (isSeq(source) ? source.items : [source]).every((each) => isMap(resolved(each)));
 }
 
 function isNumber(node: unknown): boolean {

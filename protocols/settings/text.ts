@@ -20,3 +20,8 @@ function hasZerosAt(place: 0 | 1, bytes: Uint8Array): boolean {
   const sample = bytes.subarray(0, SAMPLE_BYTES);
   return sample.length >= 2 && sample.every((byte, at) => (byte === 0) === (at % 2 === place));
 }
+
+/** Windows ends lines with \r\n, and old Macs with \r alone, which YAML would read as one line. */
+export function withLineFeeds(text: string): string {
+  return text.replaceAll(/\r\n?/g, '\n');
+}

@@ -1,10 +1,11 @@
-import { messageOf } from '../../protocols/errors.ts';
+import { MeshError, messageOf } from '../../protocols/errors.ts';
 import { type ReadSettings, readRepositorySettings, unreadable } from '../../protocols/read-repository-settings.ts';
 import {
   DEFAULT_REPOSITORY_SETTINGS,
   REPOSITORY_SETTINGS_FILES,
   type RepositorySettings,
 } from '../../protocols/repository-settings.ts';
+import { isAway } from '../policy/failure.ts';
 import type { Forge } from '../ports/forge.ts';
 import type { Site } from './tools/site.ts';
 
@@ -17,9 +18,8 @@ export async function repositorySettings(site: SettingsSite): Promise<Repository
 }
 
 /**
- * Returns the settings with the problems of their file. Neither a mistake in it nor a forge that refuses it stops any
- * work.
- * @throws the reason of an aborted signal
+ * Returns the settings with the problems of their file. A forge that refuses the file is one of them.
+ * @throws MeshError while the forge is unavailable, or the reason of an aborted signal
  */
 export async function readSettingsAt({ repository, branch, forge, signal }: SettingsSite): Promise<ReadSettings> {
   if (forge === undefined || repository === '') return { settings: DEFAULT_REPOSITORY_SETTINGS, problems: [] };
@@ -28,8 +28,15 @@ export async function readSettingsAt({ repository, branch, forge, signal }: Sett
     return there?.read ?? { settings: DEFAULT_REPOSITORY_SETTINGS, problems: [] };
   } catch (error) {
     signal.throwIfAborted();
+    if (isAway(error)) throw error;
     return unreadable(`could not be read: ${messageOf(error)}`);
   }
+}
+
+/** @throws MeshError `exclusions-unknown` */
+export function reviewedPathsIn(read: ReadSettings, repository: string): readonly string[] {
+  if (read.lacksExclusions !== true) return read.settings.reviews.paths;
+  throw new MeshError('exclusions-unknown', { repository, problem: read.problems.join('; ') });
 }
 
 export interface SettingsFile {

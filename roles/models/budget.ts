@@ -1,4 +1,6 @@
 import { accountOf, askingOrgOf } from '../../protocols/lent-work.ts';
+import { readRepositoryPattern } from '../../protocols/repository-pattern.ts';
+import { matchesRepository } from '../policy/glob.ts';
 import type { Spender } from '../ports/model.ts';
 import { type Amount, NOTHING } from './cost.ts';
 
@@ -54,6 +56,7 @@ export function pursesOf(spender: Payer, budgets: Budgets): readonly Purse[] {
   const org = askingOrgOf(eventId);
   const { generals, perGeneral, repositories } = budgets;
   const perRepository = repository === '' ? undefined : budgets.perRepository;
+  const named = budgetNameOf(repository, Object.keys(repositories));
   const purses: readonly (Omit<Purse, 'limit'> & { readonly limit: Limit | undefined })[] = [
     // First, because the next day does not help if both are spent.
     { scope: 'month', name: '', limit: budgets.month, key: 'month' },
@@ -61,9 +64,9 @@ export function pursesOf(spender: Payer, budgets: Budgets): readonly Purse[] {
     generals[general] === undefined
       ? { scope: 'general', name: general, limit: perGeneral, key: 'perGeneral' }
       : { scope: 'general', name: general, limit: generals[general], key: `generals.${general}` },
-    repositories[repository] === undefined
+    named === undefined
       ? { scope: 'repository', name: repository, limit: perRepository, key: 'perRepository' }
-      : { scope: 'repository', name: repository, limit: repositories[repository], key: `repositories.${repository}` },
+      : { scope: 'repository', name: repository, limit: repositories[named], key: `repositories.${named}` },
   ];
   const own = purses.flatMap(({ limit, key, ...purse }) =>
     limit === undefined ? [] : [{ ...purse, limit, key: `model.budgets.${key}` }],
@@ -72,6 +75,16 @@ export function pursesOf(spender: Payer, budgets: Budgets): readonly Purse[] {
   if (org === undefined || quota === undefined) return own;
   const lent: Purse = { scope: 'repository', name: accountOf(org), limit: quota, key: `orgs.${org}.quota` };
   return [...own.filter(({ scope }) => scope !== 'repository'), lent];
+}
+
+/** Of several names and patterns that match a repository, the one that spells out most of it counts. */
+function budgetNameOf(repository: string, names: readonly string[]): string | undefined {
+  const rankOf = (name: string) => {
+    const pattern = readRepositoryPattern(name);
+    return /[*?]/.test(pattern) ? pattern.replaceAll(/[*?]/g, '').length : Number.MAX_SAFE_INTEGER;
+  };
+  const matching = names.filter((name) => repository !== '' && matchesRepository(name, repository));
+  return matching.sort((a, b) => rankOf(b) - rankOf(a))[0];
 }
 
 /** Why a budget does not cover a call. */

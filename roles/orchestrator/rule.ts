@@ -1,6 +1,6 @@
 import type { DevelopmentStep, Priority, ReviewStep, Strategy } from '../../protocols/dispatch.ts';
 import type { MeshEvent, Trust } from '../../protocols/event.ts';
-import { matchesGlob } from '../policy/glob.ts';
+import { matchesGlob, matchesName, matchesRepository } from '../policy/glob.ts';
 
 /** One pattern, or several of which any may match. */
 type OneOf = string | readonly string[];
@@ -60,11 +60,11 @@ export function fitsRule({ match, except = [] }: Rule, event: MeshEvent, standin
 }
 
 export function matchesEvent(match: Match, event: MeshEvent, { trust, development, review }: Standing): boolean {
-  const facts: readonly (readonly [OneOf | undefined, readonly string[]])[] = [
+  const facts: readonly (readonly [OneOf | undefined, readonly string[], typeof matchesGlob?])[] = [
     [match.kind, [event.kind]],
     [match.type, [event.type]],
-    [lower(match.repository), namesOf(event)],
-    [lower(match.label), labelsOf(event).map((label) => label.toLowerCase())],
+    [match.repository, namesOf(event), matchesRepository],
+    [match.label, labelsOf(event), matchesName],
     [match.branch, branchesOf(event)],
     [match.trust, [trust]],
     [match.severity, event.severity === undefined ? [] : [event.severity]],
@@ -72,12 +72,12 @@ export function matchesEvent(match: Match, event: MeshEvent, { trust, developmen
     [match.readers, [event.data.readers ?? 'people']],
     [match.review, review === undefined ? [] : [review]],
   ];
-  return facts.every(([wanted, found]) => wanted === undefined || fitsAny(wanted, found));
+  return facts.every(([wanted, found, fits]) => wanted === undefined || fitsAny(wanted, found, fits));
 }
 
 /** A renamed repository matches by either name. */
 function namesOf({ repository, data }: MeshEvent): string[] {
-  return [repository, ...(data.knownAs === undefined ? [] : [data.knownAs])].map((name) => name.toLowerCase());
+  return [repository, ...(data.knownAs === undefined ? [] : [data.knownAs])];
 }
 
 function labelsOf({ data }: MeshEvent): readonly string[] {
@@ -100,12 +100,7 @@ function branchesOf({ data }: MeshEvent): string[] {
   return branch === undefined ? [] : [branch];
 }
 
-function fitsAny(wanted: OneOf, found: readonly string[]): boolean {
+function fitsAny(wanted: OneOf, found: readonly string[], fits = matchesGlob): boolean {
   const patterns = typeof wanted === 'string' ? [wanted] : wanted;
-  return patterns.some((pattern) => found.some((name) => matchesGlob(pattern, name)));
-}
-
-function lower(wanted: OneOf | undefined): OneOf | undefined {
-  if (wanted === undefined) return undefined;
-  return typeof wanted === 'string' ? wanted.toLowerCase() : wanted.map((each) => each.toLowerCase());
+  return patterns.some((pattern) => found.some((name) => fits(pattern, name)));
 }

@@ -5,7 +5,8 @@ const ANY_FOLDERS = '**';
 /**
  * Whether a pattern matches a path, by the rules of `.gitignore`: a plain name matches files and folders at any depth,
  * a pattern with `/` begins at the root, a folder includes everything below it, and `**` between slashes matches any
- * number of folders. Braces list alternatives.
+ * number of folders. Unlike there, braces list alternatives, a class also matches its own text, and `dist/` also matches
+ * a file of that name.
  */
 export function matchesPath(pattern: string, path: string): boolean {
   const names = path.split('/');

@@ -1,5 +1,5 @@
 import { compareText } from '../../protocols/ids.ts';
-import { matchesGlob } from '../policy/glob.ts';
+import { matchesRepository } from '../policy/glob.ts';
 import { rendezvousOwner } from '../policy/rendezvous.ts';
 
 /** Assigns a repository to a cluster, whatever is live: two clusters must never both consider it theirs. */
@@ -18,8 +18,7 @@ export function homeCluster(
   clusters: readonly string[],
   configured: readonly HomeRule[],
 ): string | undefined {
-  const name = repository.toLowerCase();
-  const rule = configured.find((each) => matchesGlob(each.repository.toLowerCase(), name));
+  const rule = configured.find((each) => matchesRepository(each.repository, repository));
   if (rule !== undefined) return rule.cluster;
-  return rendezvousOwner(name, [...new Set(clusters)].sort(compareText));
+  return rendezvousOwner(repository.toLowerCase(), [...new Set(clusters)].sort(compareText));
 }

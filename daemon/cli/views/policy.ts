@@ -1,22 +1,27 @@
 import type { SharedEvent } from '../../../protocols/border.ts';
+import type { Concern } from '../../../protocols/operator.ts';
 import { clean } from '../output/clean.ts';
 import { facts } from '../output/facts.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { plural } from '../output/words.ts';
+import { concernList } from './status.ts';
 
 export interface TestedPolicyView {
   readonly valid: boolean;
   readonly file: string;
   readonly orgs: readonly string[];
   readonly tests: number;
+  /** Problems with which the file is still used; absent if there are none. */
+  readonly concerns?: readonly Concern[];
 }
 
 export const testedPolicyRendering: Rendering<TestedPolicyView> = {
   names: ({ orgs }) => orgs,
-  table: ({ file, orgs, tests }, { paint }) => {
+  table: ({ file, orgs, tests, concerns }, display) => {
     const known = orgs.length === 0 ? 'names no organisation' : `names ${orgs.join(', ')}`;
-    const passed = tests === 0 ? 'It has no tests.' : `${plural(tests, 'test')} passed.`;
-    return `${clean(file)} is ${paint.green('valid')} and ${clean(known)}. ${passed}\n`;
+    const passed = tests === 0 && concerns === undefined ? 'It has no tests.' : `${plural(tests, 'test')} passed.`;
+    const verdict = `${clean(file)} is ${display.paint.green('valid')} and ${clean(known)}. ${passed}\n`;
+    return concerns === undefined ? verdict : `${verdict}\n${concernList(concerns, display)}`;
   },
 };
 

@@ -6,6 +6,7 @@ import { maskSecrets } from '../../policy/redact.ts';
 import { isApprovedWork, trustIn } from '../../replica/developed.ts';
 import type { AgentOptions, AgentParts } from '../agent-parts.ts';
 import { manifestOf } from '../manifests.ts';
+import { reviewedPathsIn } from '../repository-settings.ts';
 import { numberedThing, placeOf, type Site } from '../tools/site.ts';
 import type { TaskContext } from '../workflow.ts';
 
@@ -29,7 +30,7 @@ export function stepContext(context: TaskContext, options: AgentOptions, parts: 
   const manifest = manifestOf(general, parts.manifests);
   const by = { general: general.name, cluster: options.self.cluster };
   const place = { ...placeOf(event), forge, signal };
-  const reviewedPaths = settings && (async () => (await settings(place)).settings.reviews.paths);
+  const reviewedPaths = settings && (async () => reviewedPathsIn(await settings(place), place.repository));
   const site = { ...place, labels: manifest.labels, by, redact, search, reviewedPaths };
   // A caller on a connection waits for a single answer, so there are no tools.
   const hasTools = assignment !== undefined && event.repository !== '';

@@ -1,4 +1,5 @@
 import { CheckBodySchema } from '../../../protocols/effect-bodies.ts';
+import { causeText } from '../../../protocols/incomplete.ts';
 import type { AgentOptions, AgentParts } from '../agent-parts.ts';
 import { type Analysis, noted } from '../engine.ts';
 import { offlineAnswer } from '../offline-answer.ts';
@@ -11,7 +12,7 @@ import type { Next, TaskContext, Workflow } from '../workflow.ts';
 import { type ActParts, act } from './act.ts';
 import { openingOf, steeringOf } from './opening.ts';
 import { isAsked, refusalOf } from './person.ts';
-import { atHead, callable, type StepContext, stepContext } from './step-context.ts';
+import { atHead, callable, readsDiff, type StepContext, stepContext } from './step-context.ts';
 import { think } from './think.ts';
 import { decodeTranscript, EMPTY_TRANSCRIPT, resumed, type Transcript } from './transcript.ts';
 
@@ -44,11 +45,23 @@ async function askModel(before: Transcript, initial: StepContext): Promise<Next<
   const step = atHead(initial, transcript.reviewing);
   const { task, parts } = step;
   if (begun?.skip !== undefined) return answered(transcript, noted(begun.skip), step);
+  const withheld = await withheldReview(transcript, step);
+  if (withheld !== undefined) return answered(transcript, withheld, step);
   if (parts.model === undefined) return answered(transcript, await offlineAnswer(step), step);
   const opened = transcript.turns === 0 ? await openingOf(transcript, step) : resumed(transcript, parts.runtime.wall());
   const thought = await think(steeringOf(opened, task), step, parts.model);
   if ('analysis' in thought) return answered(thought.transcript, thought.analysis, step);
   return { to: thought.to, state: thought.transcript };
+}
+
+/** Returns the result of a review that may read no file, because the repository's exclusions are unknown. */
+async function withheldReview(transcript: Transcript, step: StepContext): Promise<Analysis | undefined> {
+  // A node that may not even see the pull request reports that. Batches that were answered are kept by `think`.
+  const isOwn = transcript.reviewing?.isUnconfirmed !== true && transcript.batches === undefined;
+  const read = isOwn && readsDiff(step, transcript) ? await step.parts.settings?.(step.site) : undefined;
+  if (read?.lacksExclusions !== true) return undefined;
+  const incomplete = { state: 'not-done', cause: 'settings', problem: read.problems.join('; ') } as const;
+  return { ...noted(`Not reviewed, because ${causeText(incomplete)}.`), incomplete };
 }
 
 async function callTools(transcript: Transcript, initial: StepContext): Promise<Next<Transcript>> {

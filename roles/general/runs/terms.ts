@@ -1,5 +1,5 @@
 import type { CodeRunSpec, RunSource } from '../../../protocols/run.ts';
-import { matchesGlob } from '../../policy/glob.ts';
+import { matchesRepository } from '../../policy/glob.ts';
 
 /** How the coding agents of a repository open it, whose commits they make, and which model they ask. */
 export type RunTerms = Pick<CodeRunSpec, 'repositoryUrl' | 'githubUser' | 'model'>;
@@ -23,8 +23,7 @@ export function runTermsFor(
   source: RunSource,
   { rules, gitUrl }: { readonly rules: readonly RunRule[]; readonly gitUrl: string },
 ): RunTerms | undefined {
-  const name = repository.toLowerCase();
-  const rule = rules.find((each) => matchesGlob(each.repository.toLowerCase(), name));
+  const rule = rules.find((each) => matchesRepository(each.repository, repository));
   if (rule?.from.includes(source) !== true) return undefined;
   const { githubUser, signIn, model } = rule;
   const repositoryUrl =

@@ -1,6 +1,6 @@
 import type { RepositorySettings } from '../../../protocols/repository-settings.ts';
 import { isChosen } from '../../policy/chosen.ts';
-import { matchesGlob } from '../../policy/glob.ts';
+import { matchesGlob, matchesName } from '../../policy/glob.ts';
 
 type Reviews = RepositorySettings['reviews'];
 
@@ -38,14 +38,12 @@ export function leftOutBy(reviews: Reviews, pull: ReviewedPull): LeftOut | undef
   return undefined;
 }
 
-/** GitHub ignores case in labels. */
+/** A slash in a label does not separate folders. */
 function isLabel(pattern: string, label: string): boolean {
-  // A slash in a label does not separate folders.
-  return matchesGlob(pattern.toLowerCase().replaceAll('*', '**'), label.toLowerCase());
+  return matchesName(pattern.replaceAll('*', '**'), label);
 }
 
 /** People see a bot's login without `[bot]`. */
 function isLogin(pattern: string, login: string): boolean {
-  const name = login.toLowerCase();
-  return [name, name.replace(/\[bot\]$/, '')].some((each) => matchesGlob(pattern.toLowerCase(), each));
+  return [login, login.replace(/\[bot\]$/i, '')].some((each) => matchesName(pattern, each));
 }

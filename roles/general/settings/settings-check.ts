@@ -42,6 +42,9 @@ export function settingsCheck({ path: file, read }: SettingsFile, { source }: Me
   }
   const title = others.length === 0 ? first : `${first} (and ${others.length} more)`;
   const list = [first, ...others].map((problem) => `- ${problem}`).join('\n');
-  const summary = `${list}\n\nOn the default branch, defaults replace invalid settings.`;
+  const effect = read.lacksExclusions
+    ? 'this stops all reviews, because the file may exclude files'
+    : 'defaults replace invalid settings';
+  const summary = `${list}\n\nOn the default branch, ${effect}.`;
   return { ...common, conclusion: 'failure', title, summary };
 }

@@ -11,6 +11,11 @@ export interface CodeSearchParts {
   readonly runtime: Pick<Runtime, 'monotonic' | 'after' | 'log'>;
 }
 
+export interface Searched extends SourceOf {
+  /** Other files are not indexed, because an index may send them to a model for embeddings. Default: all files. */
+  readonly isReadable?: (path: string) => boolean;
+}
+
 export interface Question {
   readonly query: string;
   readonly limit: number;
@@ -50,7 +55,7 @@ export class CodeSearch {
    * Returns hits, best first, or a refusal that tells the agent why there are none.
    * @param signal also ends the reading; an agent's signal is aborted when the node leaves
    */
-  async search(of: SourceOf, question: Question, signal: AbortSignal): Promise<readonly Hit[] | Refusal> {
+  async search(of: Searched, question: Question, signal: AbortSignal): Promise<readonly Hit[] | Refusal> {
     const reading = this.#readingOf(of, signal);
     const late = Promise.withResolvers<Refusal>();
     const refusal = 'The code of this repository is still being read. Continue without a search, or ask again later.';
@@ -69,7 +74,7 @@ export class CodeSearch {
   }
 
   /** Returns the latest reading if it is recent enough, otherwise starts another. */
-  #readingOf(of: SourceOf, signal: AbortSignal): Reading {
+  #readingOf(of: Searched, signal: AbortSignal): Reading {
     const now = this.#parts.runtime.monotonic();
     const last = this.#readings.get(of.repository);
     if (last !== undefined && (!last.isOver || this.#willDo(last, of.repository, now))) return last;
@@ -84,12 +89,15 @@ export class CodeSearch {
     return now - begunAt < FRESH_MS && this.#isIndexed(repository);
   }
 
-  async #read(of: SourceOf, reading: Reading, signal: AbortSignal): Promise<void> {
+  async #read({ isReadable = () => true, ...of }: Searched, reading: Reading, signal: AbortSignal): Promise<void> {
     const { sources, retrieval, runtime } = this.#parts;
     const late = (problem: string) => new MeshError('git-failed', { what: 'fetch', problem });
     try {
       const files = await endedBy((ended) => sources.files(of, ended), { ms: READING_MS, signal, late }, runtime);
-      const { read, kept } = await retrieval.update(of.repository, files);
+      const { read, kept } = await retrieval.update(
+        of.repository,
+        files.filter(({ path }) => isReadable(path)),
+      );
       this.#whole.add(of.repository);
       runtime.log.info({ repository: of.repository, read, kept }, 'repository indexed');
     } catch (error) {

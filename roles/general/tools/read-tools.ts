@@ -129,9 +129,10 @@ export const SEARCH_CODE = toolOf({
   run: async ({ query, limit = 8 }, site) => {
     const { repository, branch, search, redact, signal } = site;
     if (search === undefined) return { refusal: 'This node cannot read repositories.' };
-    const found = await search.search({ repository, branch }, { query, limit }, signal);
-    if ('refusal' in found) return found;
     const isReadable = await readableIn(site);
+    const found = await search.search({ repository, branch, isReadable }, { query, limit }, signal);
+    if ('refusal' in found) return found;
+    // The index may be older than the settings.
     const shown = found.filter(({ path }) => isReadable(path));
     return { text: toldList('PLACES', shown, redact, { kept: 'best' }) };
   },

@@ -28,7 +28,7 @@ export interface Site {
   readonly redact: Redact;
   readonly forge?: Forge | undefined;
   readonly search?: Pick<CodeSearch, 'search'> | undefined;
-  /** Patterns of files to review. Default: all files. */
+  /** Patterns of files to review. Default: all files. @throws MeshError `exclusions-unknown` */
   readonly reviewedPaths?: (() => Promise<readonly string[]>) | undefined;
   readonly signal: AbortSignal;
 }

@@ -12,7 +12,7 @@ const DAY_MS = 24 * 60 * MINUTE_MS;
 const WAITS_MS = [MINUTE_MS, 30 * MINUTE_MS, DAY_MS / 2] as const;
 
 /** Causes that may have passed at another time. */
-const PASSING: ReadonlySet<string> = new Set(['model', 'answer', 'budget', 'diff']);
+const PASSING: ReadonlySet<string> = new Set(['model', 'answer', 'budget', 'diff', 'settings']);
 
 /** Sets when a review that is not whole is tried again (W10), unless it is given up. */
 export function withRetry(analysis: Analysis, { isUnconfirmed }: Reviewing, { task, parts }: StepContext): Analysis {

@@ -65,7 +65,7 @@ export async function beginReviewing(step: StepContext): Promise<Beginning | und
   const current = currentOf(pull, step);
   if (current?.state === 'closed') return { skip: 'The pull request is closed.', leftOut: 'closed' };
   if (current === undefined || current.head.sha === '') return undefined;
-  const paths = (await site.reviewedPaths?.()) ?? [];
+  const paths = (await unlessRefused(site.reviewedPaths?.(), site.signal)) ?? [];
   const target: Target = {
     head: current.head.sha,
     base: { ref: current.base.ref, sha: current.base.sha },

@@ -2,7 +2,7 @@ import type { BorderOffer } from '../../../protocols/border.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { AcceptDecision, Denied, ShareDecision } from '../../ports/org-policy.ts';
 import { isChosen } from '../chosen.ts';
-import { matchesGlob } from '../glob.ts';
+import { matchesName, matchesRepository } from '../glob.ts';
 import type { Redact } from '../redact.ts';
 import type { AcceptRule, OrgRules, Policy, ShareRule } from './form.ts';
 import { type AcceptQuestion, isOfOtherOrg, isPrivate, questionAbout, type ShareQuestion } from './questions.ts';
@@ -114,7 +114,7 @@ function unmetShare(rule: ShareRule, question: ShareQuestion): string[] {
     kinds: rule.kinds?.includes(kind),
     repositories: rule.repositories && isRepositoryChosen(rule.repositories, question),
     generals: rule.generals?.includes(general),
-    labels: rule.labels && isChosen(rule.labels, lower(labels), matchesGlob),
+    labels: rule.labels && isChosen(rule.labels, labels, matchesName),
     severity: rule.severity && severity !== undefined && rule.severity.includes(severity),
     private: rule.private || !isPrivate(question),
   };
@@ -134,11 +134,7 @@ function unmetIn(conditions: Readonly<Record<string, boolean | undefined>>): str
 function isRepositoryChosen(patterns: readonly string[], { repository, knownAs }: ShareQuestion): boolean {
   const excluded = patterns.filter((pattern) => pattern.startsWith('!'));
   return (
-    isChosen(patterns, lower([repository]), matchesGlob) &&
-    (knownAs === undefined || excluded.length === 0 || isChosen(excluded, lower([knownAs]), matchesGlob))
+    isChosen(patterns, [repository], matchesRepository) &&
+    (knownAs === undefined || excluded.length === 0 || isChosen(excluded, [knownAs], matchesRepository))
   );
-}
-
-function lower(names: readonly string[]): string[] {
-  return names.map((name) => name.toLowerCase());
 }

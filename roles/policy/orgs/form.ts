@@ -2,6 +2,8 @@ import * as z from 'zod';
 import { BORDER_PORT } from '../../../protocols/border.ts';
 import { KindSchema, SeveritySchema } from '../../../protocols/event.ts';
 import { generalName } from '../../../protocols/generals.ts';
+import { isEventRepository, NO_REPOSITORY, readRepositoryPattern } from '../../../protocols/repository-pattern.ts';
+import { tidyPattern } from '../../../protocols/settings/pattern.ts';
 import { sizeInBytes } from '../../../protocols/settings/size.ts';
 import { listOf } from '../../../protocols/settings/takes.ts';
 import { SHARED_PARTS } from './shared-parts.ts';
@@ -16,27 +18,29 @@ const general = z
   .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not the name of a general: use lowercase letters, digits and -')
   .transform(generalName);
 
-/** GitHub ignores the case of repositories and labels. A star alone stands for every name, even one with a slash. */
-const pattern = (text: string) =>
-  text
-    .toLowerCase()
-    .replace(/^(!?)\s*/, '$1')
-    .replace(/^(!?)\*$/, '$1**');
-
 const repositories = someOf(
   z
     .string()
-    .regex(
-      /^!?[^\s,:{}[\]/!][^\s,:{}[\]]*(?<!\/)$/,
-      'is not a repository like owner/name, or owner/* for all of an owner',
-    )
-    .transform(pattern),
+    .refine((text) => [text, readRepositoryPattern(text)].some(isRepositoryRule), NO_REPOSITORY)
+    .transform(readRepositoryPattern),
 );
+
+function isRepositoryRule(pattern: string): boolean {
+  return isEventRepository(pattern.replace(/^!/, ''));
+}
+
+/** A star alone stands for every label, even one with a slash. */
+function readLabel(text: string): string {
+  return tidyPattern(text)
+    .toLowerCase()
+    .replace(/^(!?)\*$/, '$1**');
+}
+
 const labels = someOf(
   z
     .string()
     .regex(/^!?\s*[^,\s!][^,]*$/, 'is not a label; write each on its own line')
-    .transform(pattern),
+    .transform(readLabel),
 );
 
 const ruleName = z

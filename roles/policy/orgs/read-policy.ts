@@ -5,9 +5,10 @@ import type { Problem } from '../../../protocols/settings/problem.ts';
 import { quotePatterns } from '../../../protocols/settings/quote-patterns.ts';
 import { type OrgsFile, OrgsFileSchema, type Policy, policyOf } from './form.ts';
 import { problemOfTest } from './run-test.ts';
+import { unclearExclusions, withoutUnclearRules } from './unclear-exclusions.ts';
 
 export type ReadPolicy =
-  | { readonly ok: true; readonly policy: Policy; readonly tests: number }
+  | { readonly ok: true; readonly policy: Policy; readonly tests: number; readonly warnings: readonly Problem[] }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 interface Options {
@@ -17,9 +18,9 @@ interface Options {
   readonly self?: string;
 }
 
-/** Reads `orgs.yaml` and runs its tests. One problem is enough to refuse the whole file. */
+/** Reads `orgs.yaml` and runs its tests. One problem is enough to refuse the whole file; warnings are not. */
 export function readPolicy(text: string, { file, self }: Options): ReadPolicy {
-  const document = parseSettings(quotePatterns(text), file, OrgsFileSchema);
+  const document = parseSettings(quotePatterns(text, ['repositories', 'labels']), file, OrgsFileSchema);
   const problemAt = (path: readonly PropertyKey[], text: string): Problem => ({
     source: { from: 'file', file, line: document.lineOf(path) },
     key: formatPath(path),
@@ -32,13 +33,20 @@ export function readPolicy(text: string, { file, self }: Options): ReadPolicy {
   const parsed = OrgsFileSchema.safeParse(document.value);
   if (wrong.length > 0 || !parsed.success) return { ok: false, problems: wrong };
   const findings = [...nameFindings(parsed.data, self), ...keyFindings(parsed.data), ...ruleFindings(parsed.data)];
-  const policy = policyOf(parsed.data);
-  const failed = parsed.data.tests.flatMap((test, at) => {
-    const problem = problemOfTest(policy, test);
-    return problem === undefined ? [] : [{ path: ['tests', at], text: problem }];
-  });
-  const problems = [...findings, ...failed].map(({ path, text }) => problemAt(path, text));
-  return problems.length > 0 ? { ok: false, problems } : { ok: true, policy, tests: parsed.data.tests.length };
+  const failedWith = (policy: Policy) =>
+    parsed.data.tests.flatMap((test, at) => {
+      const problem = problemOfTest(policy, test);
+      return problem === undefined ? [] : [{ path: ['tests', at], text: problem }];
+    });
+  const located = (found: readonly Finding[]) => found.map(({ path, text }) => problemAt(path, text));
+  const written = policyOf(parsed.data);
+  const problems = located([...findings, ...failedWith(written)]);
+  if (problems.length > 0) return { ok: false, problems };
+  // Nodes have started with such exclusions, so neither they nor the tests that they break refuse the file.
+  const policy = withoutUnclearRules(written);
+  const failed = failedWith(policy);
+  const warnings = located([...unclearExclusions(written), ...failed]);
+  return { ok: true, policy, tests: parsed.data.tests.length - failed.length, warnings };
 }
 
 const MAY_BE_BLANK = /^(?:orgs|tests|orgs\.[^.]+\.(?:addresses|share|accept))$/;

@@ -8,6 +8,7 @@ import {
   RepositorySettingsSchema,
 } from '../../../protocols/repository-settings.ts';
 import { keysBelow } from '../../../protocols/settings/shapes.ts';
+import { isPathChosen } from '../../../roles/policy/chosen.ts';
 import { seeded } from '../../fakes/manual-runtime.ts';
 
 interface Case {
@@ -16,6 +17,7 @@ interface Case {
   readonly reviews?: Partial<RepositorySettings['reviews']>;
   readonly tests?: RepositorySettings['tests'];
   readonly problems?: readonly string[];
+  readonly lacksExclusions?: true;
 }
 
 const CASES: readonly Case[] = [
@@ -157,17 +159,110 @@ const CASES: readonly Case[] = [
     id: 'a file that is far too long',
     text: `# ${'a'.repeat(16_000)}`,
     problems: ['.mindmesh.yaml is longer than 16000 characters'],
+    lacksExclusions: true,
+  },
+  ...Object.entries({
+    'line ends of Windows': 'reviews:\r\n  paths:\r\n    - src/**\r\n    - !src/keys/\r\n',
+    'line ends of old Macs': 'reviews:\r  paths:\r    - src/**\r    - !src/keys/\r',
+    backslashes: 'reviews:\n  paths:\n    - src\\**\n    - !src\\keys\\\n',
+    'typographic quotes': 'reviews:\n  paths: [‘src/**’, “!src/keys/”]',
+    'a block': 'reviews:\n  paths: |\n    src/**\n\n    !src/keys/\n  drafts: on',
+    'a folded block': 'reviews:\n  paths: >-\n    src/**\n    !src/keys/\n',
+    'no dashes': 'reviews:\n  paths: # ours\n    src/**\n    # theirs\n    !src/keys/\n',
+    'dashes out of line': 'reviews:\n  paths:\n    - src/**\n      -!src/keys/\n',
+    braces: 'reviews: { paths: [src/**, !src/keys/] }',
+    'dashes around the file': '---\nreviews:\n  paths: [src/**, !src/keys/]\n---\n\n',
+    'a merge key': 'reviews:\n  <<: { paths: ["src/**", "!src/keys/"] }',
+  }).map(([id, text]) => ({ id: `paths with ${id}`, text, reviews: { paths: ['src/**', '!src/keys/'] } })),
+  {
+    id: 'classes and escapes',
+    text: 'reviews:\n  paths:\n    - [Ss]rc/\n    - ![Ss]ecrets/\n    - app/\\[id\\]',
+    reviews: { paths: ['[Ss]rc/', '![Ss]ecrets/', 'app/\\[id\\]'] },
+  },
+  {
+    id: 'aliases with a hyphen and in brackets',
+    text: 'reviews:\n  labels: &not-yet !wip\n  branches: [main, *not-yet, *-lts]\n  authors: *not-yet',
+    reviews: { labels: ['!wip'], branches: ['main', '!wip', '*-lts'], authors: ['!wip'] },
+  },
+  {
+    id: 'a merged mapping, whose numbers keep their spelling',
+    text: 'tests:\n  - &js { folder: 1.10, command: npm test }\n  - <<: *js\n    command: npm run e2e',
+    tests: [
+      { folder: '1.10', command: 'npm test' },
+      { folder: '1.10', command: 'npm run e2e' },
+    ],
+  },
+  {
+    id: 'tests as a switch',
+    text: 'tests: false',
+    problems: [
+      '.mindmesh.yaml:1: tests[0].command: is not a command: tests cannot be switched on or off; without this key they are detected',
+    ],
   },
 ];
 
-for (const { id, text, reviews = {}, tests = [], problems = [] } of CASES) {
+for (const { id, text, reviews = {}, tests = [], problems = [], lacksExclusions } of CASES) {
   test(`repository settings / ${id}`, () => {
     const read = readRepositorySettings(text);
     assert.deepEqual(read.problems, problems);
+    assert.equal(read.lacksExclusions, lacksExclusions);
     const { reviews: defaults } = DEFAULT_REPOSITORY_SETTINGS;
     assert.deepEqual(read.settings, { reviews: { ...defaults, ...reviews }, tests });
   });
 }
+
+const LOST: readonly (readonly [text: string, problem: RegExp])[] = [
+  ['reviews:\n  paths: "!keys/"\n  paths: src/', /:3: .*unique/],
+  ['reviews:\n  paths: src/** !src/keys/', /several patterns/],
+  ['reviews:\n  paths: "!*.pem *.key"', /several patterns/],
+  ['reviews:\n  paths: "!private\\notes"', /separate folders with \//],
+  ["reviews:\n  paths: '!.*\\.pem'", /regular expression/],
+  ["reviews:\n  paths: '!*\\.pem'", /regular expression/],
+  ['reviews:\n  paths: "![Ssecrets/"', /\[ without its \]/],
+  ['reviews:\n  paths: "!"', /is not a path/],
+  ['reviews: &all\n  paths: *all\n  labels: !wip', /:2: reviews\.paths: is an alias inside its own anchor/],
+  ['reviews:\n  <<: *base\nbase: &base { paths: "!keys/" }', /:2: reviews\.<<: takes the alias of a mapping/],
+  ['review:\n  paths: "!keys/"', /did you mean reviews\?/],
+  ['paths: "!keys/"', /did you mean reviews\.paths\?/],
+  ['reviews:\n  path_filters: ["!keys/"]', /not a known key/],
+  ['reviews:\n  exclude: keys/', /not a known key/],
+];
+
+for (const [text, problem] of LOST) {
+  test(`repository settings / an exclusion may be lost, and the cause is named: ${JSON.stringify(text)}`, () => {
+    const { problems, lacksExclusions } = readRepositorySettings(text);
+    assert.match(problems.join('\n'), problem);
+    assert.equal(lacksExclusions, true);
+  });
+}
+
+test('repository settings / a broken file that excludes nothing stops no review', () => {
+  const { problems, lacksExclusions } = readRepositorySettings('reviews:\n\tdrafts: true');
+  assert.deepEqual([problems.length, lacksExclusions], [1, undefined]);
+});
+
+for (const [pattern, path] of [
+  ['**/My Docs/**', 'a/My Docs/b'],
+  ['**/* copy.*', 'a/b copy.txt'],
+  ['Screenshot *.png', 'Screenshot 1.png'],
+  ['app/\\(shop\\)/**', 'app/(shop)/page.ts'],
+  ['app\\[id]\\*.ts', 'app/[id]/page.ts'],
+  ['**\\.env', 'web/.env'],
+] as const) {
+  test(`repository settings / !${pattern} excludes ${path}`, () => {
+    const { problems, settings } = readRepositorySettings(`reviews:\n  paths:\n    - !${pattern}`);
+    const reviewed = [path, 'src/a.ts'].filter((each) => isPathChosen(settings.reviews.paths, each));
+    assert.deepEqual([problems, reviewed], [[], ['src/a.ts']]);
+  });
+}
+
+test('repository settings / mistakes beside the paths leave the exclusions in force', () => {
+  const read = readRepositorySettings('reviews:\n  paths: "!keys/"\n  profile: chill\n  label: "!wip"\n  show: all');
+  assert.deepEqual(
+    [read.problems.length, read.lacksExclusions, read.settings.reviews.paths],
+    [3, undefined, ['!keys/']],
+  );
+});
 
 test('repository settings / the example of docs/reviews.md is valid, and has every key', async () => {
   const page = await readFile(new URL('../../../docs/reviews.md', import.meta.url), 'utf8');

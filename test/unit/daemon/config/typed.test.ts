@@ -87,7 +87,7 @@ const REFUSED: readonly (readonly [yaml: string, says: RegExp])[] = [
   ],
   ['routes: [{ match: { label: #bug\n } }]', /label: has no value, because # begins a comment/],
   ['approvals: { wanted: [acme] }', /approvals\.wanted\[0\]: is not a repository like owner\/name/],
-  ['approvals: { autoMerge: https://github.com/acme/api }', /approvals\.autoMerge\[0\]: is not a repository/],
+  ['approvals: { autoMerge: https://github.com/acme/api/pulls }', /approvals\.autoMerge\[0\]: is not a repository/],
   ['approvals: { wanted: "acme/{api,web}" }', /approvals\.wanted\[0\]: is not a repository/],
   ['runs: { repository: acme/a/b, githubUser: ada }', /runs\[0\]\.repository: is not a repository/],
   ['jobs: { homes: { repository: /acme, cluster: c } }', /jobs\.homes\[0\]\.repository: is not a repository/],

@@ -5,7 +5,7 @@ import { CodeSearch } from '../../../../roles/general/tools/code-search.ts';
 import type { IndexedFile, Retrieval } from '../../../../roles/ports/retrieval.ts';
 import { manualRuntime, settled } from '../../../fakes/manual-runtime.ts';
 
-const REPOSITORY = { repository: 'acme/app', branch: 'main' };
+const REPOSITORY = { repository: 'acme/app', branch: 'main', isReadable: (path: string) => !path.startsWith('keys/') };
 const MINUTE = 60_000;
 
 /** An index that finds paths which contain the query, among files that the test provides. */
@@ -59,6 +59,14 @@ test('general / code search / the first questions share one index, and later one
   const later = ask('a');
   await reads('new-a.ts');
   assert.deepEqual(await later, ['new-a.ts']);
+});
+
+test('general / code search / an excluded file is not indexed', async () => {
+  const { indexes, ask, reads } = searching();
+  const found = ask('a');
+  await reads('a.ts', 'keys/a.pem');
+  await found;
+  assert.deepEqual(indexes.get('acme/app'), ['a.ts']);
 });
 
 test('general / code search / a search does not wait long for a large repository, and works once it is indexed', async () => {

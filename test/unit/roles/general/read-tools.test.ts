@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ToolName } from '../../../../protocols/manifest.ts';
+import type { Searched } from '../../../../roles/general/tools/code-search.ts';
 import { commentableLines, diffLines } from '../../../../roles/general/tools/diff-lines.ts';
 import { placeOf, type Site } from '../../../../roles/general/tools/site.ts';
 import { specsOf, TOOLS } from '../../../../roles/general/tools/tools.ts';
@@ -239,7 +240,7 @@ test('general / read tools / searches only the repository of the event', async (
   const asked: unknown[] = [];
   const snippets = [{ from: 1, to: 2, text: 'ghp_0123456789abcdefghijABCDEFGHIJ012345' }];
   const search = {
-    search: async (...[of, question]: unknown[]) => {
+    search: async ({ isReadable: _, ...of }: Searched, question: unknown) => {
       asked.push([of, question]);
       return [{ path: 'src/a.ts', score: 1, snippets }];
     },

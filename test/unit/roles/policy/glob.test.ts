@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { matchesGlob } from '../../../../roles/policy/glob.ts';
+import { matchesGlob, matchesName, matchesRepository } from '../../../../roles/policy/glob.ts';
 
 const CASES: readonly (readonly [pattern: string, name: string, matches: boolean])[] = [
   ['acme/app', 'acme/app', true],
@@ -26,6 +26,10 @@ const CASES: readonly (readonly [pattern: string, name: string, matches: boolean
   ['f*o*o', 'foo', true],
   ['f*o*o', 'fo', false],
   ['*-*-*', 'a-b-c-d', true],
+  ['release/[0-9]*', 'release/1.2', true],
+  ['release/[0-9]*', 'release/next', false],
+  ['a[!x]b', 'a/b', false],
+  ['a[b', 'a[b', true],
   ['', '', true],
   ['', 'a', false],
 ];
@@ -40,3 +44,28 @@ test('policy / glob / many stars against a long name do not backtrack', () => {
   // A backtracking matcher needs more steps here than there are atoms; this one needs 60 × 2000.
   assert.equal(matchesGlob(`${'*a'.repeat(30)}b`, 'a'.repeat(2_000)), false);
 });
+
+test('policy / glob / brackets in labels and logins are text', () => {
+  assert.deepEqual([matchesName('[WIP]*', '[wip] a'), matchesName('[WIP]*', 'wish')], [true, false]);
+  assert.deepEqual([matchesName('ci[bot]', 'CI[bot]'), matchesName('ci[bot]', 'cit')], [true, false]);
+});
+
+const SPELLINGS = [
+  'Acme/WebShop',
+  'acme/webshop.git',
+  'https://github.com/acme/webshop/',
+  'git@github.com:acme/webshop.git',
+  'github.com/acme/webshop',
+  '“acme/webshop”',
+  'acme/*shop',
+];
+
+for (const spelling of SPELLINGS) {
+  test(`policy / glob / ${spelling} is that repository and no other`, () => {
+    const names = ['acme/webshop', 'ACME/WebShop', 'acme/webshop2', 'globex/webshop'];
+    assert.deepEqual(
+      names.filter((name) => matchesRepository(spelling, name)),
+      names.slice(0, 2),
+    );
+  });
+}

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../protocols/event.ts';
+import { readSettingsAt } from '../../../../../roles/general/repository-settings.ts';
 import type { ChangedFile } from '../../../../../roles/ports/forge.ts';
 import { OutsideWorld } from '../../../../fakes/effect-world.ts';
 import { meshEvent, pullRequestEvent } from '../../../../fakes/events.ts';
@@ -84,15 +85,57 @@ test('general / settings / the file may end in .yml', async () => {
   assert.equal((await reviewed({ forge })).result.leftOut, 'reviews.enabled');
 });
 
-test('general / settings / a file that cannot be read stops no review', async () => {
-  class Failing extends MemoryForge {
+const BROKEN = 'reviews:\n\tpaths: "!keys/"';
+
+test('general / settings / with unknown exclusions no model is asked, and the review is owed', async () => {
+  const { model, result } = await reviewed({ settings: BROKEN, files: ['src/a.ts', 'keys/a.pem'] });
+  assert.equal(model.requests.length, 0);
+  const { state, cause, problem, retryAt } = result.incomplete ?? {};
+  assert.deepEqual(
+    [state, cause, problem],
+    ['not-done', 'settings', '.mindmesh.yaml:2: is indented with a tab: use spaces'],
+  );
+  assert.notEqual(retryAt, undefined);
+  assert.match(
+    result.review?.unread ?? '',
+    /^Not reviewed, because \.mindmesh\.yaml on the default branch could not be read/,
+  );
+});
+
+test('general / settings / a file that the forge refuses may exclude anything', async () => {
+  class Refusing extends MemoryForge {
+    override file(): Promise<never> {
+      return Promise.reject(new MeshError('not-allowed', { who: 'this token', action: 'read contents' }));
+    }
+  }
+  const { model, result } = await reviewed({ forge: new Refusing({ changed: [changed('keys/a.pem')] }) });
+  assert.deepEqual([model.requests.length, result.incomplete?.cause], [0, 'settings']);
+});
+
+test('general / settings / while the forge is unavailable, the task waits for the file', async () => {
+  class Away extends MemoryForge {
     override file(): Promise<never> {
       return Promise.reject(new MeshError('github-unavailable', { request: 'GET x', problem: '502' }));
     }
   }
-  const { model, result } = await reviewed({ forge: new Failing() });
-  assert.equal(model.requests.length, 1);
-  assert.match(result.notes?.join() ?? '', /^\.mindmesh\.yaml could not be read: GitHub is unavailable/);
+  const site = { repository: 'acme/app', forge: new Away(), signal: new AbortController().signal };
+  await assert.rejects(readSettingsAt(site), { code: 'github-unavailable' });
+});
+
+test('general / settings / with unknown exclusions no tool reads a file, also outside a review', async () => {
+  const event = pullRequestEvent({ state: 'closed', merged: true }, { kind: 'pr_merged' });
+  const forge = new MemoryForge({
+    files: { '.mindmesh.yaml': BROKEN, 'keys/a.pem': 'new in the file' },
+    changed: [changed('keys/a.pem')],
+  });
+  const calls = [
+    { id: '1', name: 'read_diff', arguments: '{}' },
+    { id: '2', name: 'read_file', arguments: '{"path":"keys/a.pem"}' },
+  ];
+  const { model } = await reviewed({ event, forge, turns: [{ text: '', calls }, ANSWER] });
+  const told = JSON.stringify(model.requests[1]?.messages);
+  assert.equal(told.match(/its settings may exclude some/g)?.length, 2);
+  assert.doesNotMatch(told, /new in/);
 });
 
 const READ: Turn = { text: '', calls: [{ id: '1', name: 'read_diff', arguments: '{}' }] };

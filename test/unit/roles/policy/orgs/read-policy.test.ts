@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { formatProblem } from '../../../../../protocols/settings/problem.ts';
+import { decideShare } from '../../../../../roles/policy/orgs/decide.ts';
+import type { Policy } from '../../../../../roles/policy/orgs/form.ts';
 import { readPolicy } from '../../../../../roles/policy/orgs/read-policy.ts';
 import { globexWith, KEY, OTHER_KEY, policyWith, problemsIn } from './policies.ts';
 
@@ -99,3 +102,43 @@ test('policy / orgs / file / the example is valid', () => {
   assert.ok(read.ok);
   assert.deepEqual([[...read.policy.keys()], read.tests], [['globex', 'initech'], 8]);
 });
+
+function sharedOf(policy: Policy): string[] {
+  const question = {
+    org: 'globex',
+    general: 'security-general',
+    kind: 'pr_created',
+    labels: [],
+    private: false,
+  } as const;
+  return ['acme/app', 'acme/HR'].filter((repository) => decideShare(policy, { ...question, repository }).allowed);
+}
+
+for (const exclusion of ['!acme/hr.git', '"!https://github.com/acme/hr"', '“!Acme/hr”']) {
+  test(`policy / orgs / file / ${exclusion} keeps that repository back`, () => {
+    assert.deepEqual(sharedOf(policyWith(`share: { repositories: [acme/*, ${exclusion}] }`)), ['acme/app']);
+  });
+}
+
+test('policy / orgs / file / bare exclusions hold with line ends of Windows', () => {
+  const text = globexWith('share:', '  - repositories:', '      - acme/*', '      - !acme/hr', '');
+  const read = readPolicy(text.replaceAll('\n', '\r\n'), { file: 'orgs.yaml' });
+  assert.deepEqual(read.ok && sharedOf(read.policy), ['acme/app']);
+});
+
+for (const rule of [
+  'repositories: [acme/*, "!hr"]',
+  'repositories: ["!acme/hr;acme/pay"]',
+  'labels: "!secret !legal"',
+]) {
+  test(`policy / orgs / file / a rule with ${rule} shares nothing, and the file is used with a warning`, () => {
+    const tests =
+      'tests: { share: { org: globex, kind: pr_created, general: qa, repository: acme/app }, expect: allow }';
+    const read = readPolicy(`${globexWith(`share: { ${rule} }`)}\n${tests}`, { file: 'orgs.yaml' });
+    assert.ok(read.ok);
+    assert.deepEqual([sharedOf(read.policy), read.tests], [[], 0]);
+    const [cause = '', broken = ''] = read.warnings.map(formatProblem);
+    assert.match(cause, /^orgs\.yaml:4: orgs\.globex\.share\[0\]\.\w+\[\d\]: .*the rule share-1 shares nothing$/);
+    assert.match(broken, /tests\[0\]: expects allow/);
+  });
+}
