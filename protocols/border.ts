@@ -8,7 +8,7 @@ import { ProofSchema } from './proof.ts';
 import { AnswerSchema, UsageSchema } from './result.ts';
 
 /**
- * Messages between two orgs (O2, O5). The node that connects shows its credential first and learns nothing before. After
+ * Messages between two orgs (T1, W7). The node that connects shows its credential first and learns nothing before. After
  * that, each side answers the requests of the other.
  */
 export const BORDER_PROTOCOL = '/mindmesh/border/1';

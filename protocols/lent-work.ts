@@ -3,7 +3,7 @@ import { BlobNameSchema } from './blob.ts';
 import { digestOf, type EventId, EventIdSchema, eventIdOf, PeerIdSchema, type SlotId } from './ids.ts';
 import { ProofSchema } from './proof.ts';
 
-/** Work that a general of this org does for another org (O5). */
+/** Work that a general of this org does for another org (W7). */
 export const LentToSchema = z.object({
   /** The org that asked. */
   org: z.string(),

@@ -1,21 +1,26 @@
 import * as z from 'zod';
-import { CredentialSchema } from './credential.ts';
+import { CredentialSchema, SignedRevocationsSchema } from './credential.ts';
 import { MeshError } from './errors.ts';
 import { decodeFrame, encodeFrame } from './frames.ts';
 
 /**
  * Protocol by which a node asks another one of its org for its credential, where the org requires them. The asked side
  * answers before it knows the other. If the asking side refuses the answer, it says why, so that people can read it where
- * they have to fix it.
+ * they have to fix it. A revoked node is refused without being asked.
  */
 export const MEMBER_PROTOCOL = '/mindmesh/credential/1';
 
-/** Largest frame: a credential without lists of revocations. */
+/** Largest frame: a credential, or a list that revokes some 200 nodes. */
 export const MEMBER_FRAME_BYTES = 16 * 1_024;
 
 const MemberFrameSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('shown'), credential: CredentialSchema.exactOptional() }),
-  z.object({ type: z.literal('refused'), problem: z.string().max(1_024) }),
+  z.object({
+    type: z.literal('refused'),
+    problem: z.string().max(1_024),
+    /** The list that revokes the refused node, if it fits. */
+    revocation: SignedRevocationsSchema.exactOptional(),
+  }),
 ]);
 export type MemberFrame = z.infer<typeof MemberFrameSchema>;
 

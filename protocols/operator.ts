@@ -99,14 +99,19 @@ export type StatusView = z.infer<typeof StatusViewSchema>;
 
 /**
  * joining: catches up since its start · suspect: silent for longer than usual · offline: silent for so long that others do
- * its work · left: said goodbye, or another node has its name now · banned: its credential is revoked.
+ * its work · left: said goodbye, or another node has its name now · banned: it or its credential is revoked.
  */
 const PeerStateSchema = z.enum(['joining', 'online', 'suspect', 'offline', 'left', 'banned']);
 export type PeerState = z.infer<typeof PeerStateSchema>;
 
+/** `credential.problem` of a node that is revoked itself, so that no new credential helps it. */
+export const NODE_REVOKED = 'the node is revoked';
+
 export const PeerViewSchema = z.object({
   peer: PeerIdSchema,
   name: z.string(),
+  /** The node admits nodes that this one has revoked. */
+  missesRevocations: z.literal(true).optional(),
   org: z.string(),
   cluster: z.string(),
   region: z.string(),
@@ -137,6 +142,10 @@ export const PeerViewSchema = z.object({
       id: z.string().optional(),
       /** Wall-clock milliseconds. */
       endsAt: z.number().optional(),
+      /** The node has the issuing key. */
+      issues: z.literal(true).optional(),
+      /** The org requires credentials. */
+      required: z.literal(true).optional(),
       /** Why the node could not do its work where credentials are required. */
       problem: z.string().optional(),
     })
@@ -344,6 +353,10 @@ export const NODE_ENDPOINTS = {
     path: '/v1/peers',
     summary: 'Nodes of the mesh as this one sees them',
     access: 'viewer',
+    request: z.object({
+      /** Also nodes of which only the logs are here. Revoked ones are listed anyway. */
+      all: z.stringbool().optional(),
+    }),
     response: z.array(PeerViewSchema),
   },
   generals: {

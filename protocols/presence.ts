@@ -98,6 +98,8 @@ export const PresenceSchema = z.object({
   /** True while the node shuts down and accepts no new work. */
   draining: z.boolean(),
   load: z.array(GeneralLoadSchema),
+  /** Digest of the revoked nodes and credentials that the node refuses (T2). Absent: none, or an older build. */
+  revoked: z.string().optional(),
   /** Multiaddrs where the node can be reached, the most likely first. Only a hint: an address admits no one. */
   addresses: z.array(z.string()).optional(),
   /** Peers for which the node has work but which it cannot reach. They are asked to connect to it. */

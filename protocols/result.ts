@@ -83,7 +83,7 @@ const ReviewNoteSchema = z.object({
 });
 export type ReviewNote = z.infer<typeof ReviewNoteSchema>;
 
-/** Another org's general that answered (O5). Its signature and credential were checked when the answer arrived. */
+/** Another org's general that answered (W7). Its signature and credential were checked when the answer arrived. */
 const LentBySchema = z.object({
   org: z.string(),
   cluster: z.string(),

@@ -27,7 +27,7 @@ const GRANT: readonly Option[] = [
   },
 ];
 
-/** Keys and credentials of this node's org. Only `org nodes` needs a running node. */
+/** Keys and credentials of this node's org. Only `org nodes`, and names in `org revoke`, need a running node. */
 export const ORG_COMMANDS: readonly Command[] = [
   {
     name: 'org init',
@@ -122,7 +122,7 @@ export const ORG_COMMANDS: readonly Command[] = [
       'Once every node has a credential that fits its roles and generals, the org can require them: set org.requireCredentials on an issuer.',
     options: ASKS_DAEMON,
     load: view(
-      (client) => client.peers(),
+      (client) => client.peers({ all: true }),
       async () => (await import('./views/org-nodes.ts')).orgNodesRendering,
     ),
   },
@@ -130,11 +130,26 @@ export const ORG_COMMANDS: readonly Command[] = [
     name: 'org revoke',
     summary: 'revoke nodes, single credentials or issuing keys',
     about:
-      'Adds them to the list that the org signs. Run it where the root key or the issuing key is; only the root key revokes issuing keys. An issuer with this folder passes the list on within seconds, to your own nodes and to other orgs. Without one, copy the file to an issuer. Nodes whose credential comes from a revoked issuing key need a new invite.',
+      'Adds them to the list that the org signs. Run it where the root key or the issuing key is; only the root key revokes issuing keys. A node with this folder passes the list on within seconds, to your own nodes and to other orgs. Without one, copy the file to a node. Names and short ids need a running node. Revokes nothing if one ID matches nothing or several nodes. Nodes whose credential comes from a revoked issuing key need a new invite.',
     operands: [
-      { name: 'id', help: 'peer id, name of a credential, or id of an issuing key', required: true, many: true },
+      {
+        name: 'id',
+        help: 'name of a node, its peer id or the last 8 characters of that, id of a credential or of an issuing key',
+        required: true,
+        many: true,
+      },
     ],
-    options: [DIR, ...OUTPUT, CONFIG_FILE],
+    options: [
+      {
+        name: 'force',
+        type: 'switch',
+        help: 'also take peer ids and ids of credentials that the running node does not know',
+      },
+      DIR,
+      ...OUTPUT,
+      CONFIG_FILE,
+    ],
+    examples: [['mindmesh org revoke worker-2', 'on a node with the issuing key']],
     load: () => import('./org-revoke.ts'),
   },
   {

@@ -119,7 +119,7 @@ function withAbsoluteSecrets(
 
 type Ports = Settings['http'];
 
-/** `http.port` serves one role, the only one without a port of its own (F06); a role's own port takes precedence. */
+/** `http.port` serves one role, the only one without a port of its own; a role's own port takes precedence. */
 function sharedPort(port: number | undefined, withoutPort: readonly RoleName[], ports: Ports): Partial<Ports> {
   const role = soleRole(port, withoutPort);
   return role === undefined || port === undefined ? {} : { [role]: { ...ports[role], port } };

@@ -1,14 +1,8 @@
 import { join } from 'node:path';
-import {
-  CREDENTIAL_TYPES,
-  KeyIdSchema,
-  type RevocationClaims,
-  RevocationClaimsSchema,
-} from '../../protocols/credential.ts';
+import { KeyIdSchema, type RevocationClaims, RevocationClaimsSchema } from '../../protocols/credential.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { PeerIdSchema } from '../../protocols/ids.ts';
 import { certifyIssuer, type Grant, issueCredential, signRevocations } from './issue.ts';
-import { readJws } from './jws.ts';
 import {
   endOf,
   type IssuerFile,
@@ -23,6 +17,7 @@ import {
 } from './org-files.ts';
 import { createOrgKey, pemOf } from './org-key.ts';
 import { CredentialRecord } from './record.ts';
+import { revocationsIn } from './signatures.ts';
 
 /** What an org is after `mindmesh org init` or `mindmesh org issuer`. */
 export interface OrgKeys {
@@ -110,6 +105,8 @@ export interface Revocation {
   readonly file: string;
   /** Everything that the signer has revoked so far. */
   readonly claims: RevocationClaims;
+  /** False if the signer had revoked all of it before. */
+  readonly isChanged: boolean;
 }
 
 export interface RevokingPlace {
@@ -121,28 +118,36 @@ export interface RevokingPlace {
 }
 
 /**
- * Signs the next list of revocations, with the root key if it is here, else with the issuing key.
+ * Returns the root key if it is here, else the issuing key.
+ * @throws MeshError `org-key-missing`
+ */
+export async function revokingKey({ dir, issuerFile }: RevokingPlace): Promise<RootFile | IssuerFile> {
+  const signer = (await readRoot(dir)) ?? (await readIssuer(issuerFile));
+  if (signer === undefined) throw new MeshError('org-key-missing', { what: 'root key or issuing key', dir });
+  return signer;
+}
+
+/**
+ * Signs the next list of revocations, unless the file has all of them.
  * @param revoked peer ids, names of credentials, or key ids of issuers
  * @throws MeshError `org-key-missing`
  */
-export async function revoke(
-  { dir, issuerFile, recordFile }: RevokingPlace,
-  revoked: readonly string[],
-  now: number,
-): Promise<Revocation> {
-  const root = await readRoot(dir);
-  const signer = root ?? (await readIssuer(issuerFile));
-  if (signer === undefined) throw new MeshError('org-key-missing', { what: 'root key or issuing key', dir });
+export async function revoke(place: RevokingPlace, revoked: readonly string[], now: number): Promise<Revocation> {
+  const { dir, recordFile } = place;
+  const signer = await revokingKey(place);
   const file = revocationsFile(dir, signer.key.id);
   // Other issuers may have the same key, so the newest list of this signer may have come from them.
   const known = (await CredentialRecord.open(recordFile)).lists(signer.org);
   const learnt = known.find((row) => row.signer === signer.key.id)?.claims;
   const own = await listIn(file);
-  const claims = withRevoked(learnt !== undefined && learnt.seq > own.seq ? learnt : own, revoked);
-  if (claims.issuers.length > 0 && root === undefined) {
+  const before = learnt !== undefined && learnt.seq > own.seq ? learnt : own;
+  const claims = withRevoked(before, revoked);
+  if (claims.issuers.length > 0 && 'certificate' in signer) {
     throw new MeshError('org-key-missing', { what: 'root key, which alone revokes issuers,', dir });
   }
-  const next = { ...claims, iss: signer.org, iat: Math.floor(now) };
+  const isChanged = countOf(claims) > countOf(before);
+  const next = { ...(isChanged ? claims : before), iss: signer.org, iat: Math.floor(now) };
+  if (!isChanged && before === own) return { file, claims: next, isChanged };
   if (!RevocationClaimsSchema.safeParse(next).success) {
     const fix =
       'Create a new issuing key with `mindmesh org issuer`, and revoke on a node that has it: its list is new.';
@@ -150,17 +155,20 @@ export async function revoke(
   }
   const list = await signRevocations(next, signer.key);
   await writeOrgFile(file, { list, ...('certificate' in signer && { issuer: signer.certificate }) });
-  return { file, claims: next };
+  return { file, claims: next, isChanged };
 }
 
 type Listed = Omit<RevocationClaims, 'iss' | 'iat'>;
 
+function countOf({ peers, credentials, issuers }: Listed): number {
+  return peers.length + credentials.length + issuers.length;
+}
+
 async function listIn(file: string): Promise<Listed> {
   const signed = await readRevocations(file);
   if (signed === undefined) return { seq: 0, peers: [], credentials: [], issuers: [] };
-  const read = readJws(signed.list, CREDENTIAL_TYPES.revocations);
-  const claims = RevocationClaimsSchema.safeParse(typeof read === 'string' ? undefined : read.claims);
-  if (claims.success) return claims.data;
+  const claims = revocationsIn(signed);
+  if (claims !== undefined) return claims;
   throw new MeshError('file-unusable', { file, problem: 'it does not hold a list of revocations' });
 }
 

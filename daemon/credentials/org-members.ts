@@ -1,4 +1,4 @@
-import { CREDENTIAL_TIMES, type Credential } from '../../protocols/credential.ts';
+import { CREDENTIAL_TIMES, type Credential, type SignedRevocations } from '../../protocols/credential.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Holder } from '../../roles/ports/credentials.ts';
@@ -6,9 +6,11 @@ import type { MemberCheck } from '../../roles/ports/member-check.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { SignedCredentials } from './credentials.ts';
 import type { CredentialRecord } from './record.ts';
+import type { RevokedNodes } from './revoked-nodes.ts';
 
 export interface OrgMembersParts {
-  readonly credentials: Pick<SignedCredentials, 'own' | 'check' | 'problemOf'>;
+  readonly credentials: Pick<SignedCredentials, 'own' | 'check' | 'problemOf' | 'learn'>;
+  readonly revoked: Pick<RevokedNodes, 'listOf' | 'hasRevokedCredential'>;
   readonly record: Pick<CredentialRecord, 'onAdd'>;
   readonly runtime: Pick<Runtime, 'monotonic'>;
   readonly isRequired: () => boolean;
@@ -22,7 +24,7 @@ const RENEWED_WITHIN_MS = 10 * 60_000;
 
 /**
  * Accepts nodes with a valid credential of this org. While no issuer can be reached, a credential is accepted for 7 more
- * days after its end, so that nobody is cut off (O4).
+ * days after its end, so that nobody is cut off (T2).
  */
 export class OrgMembers implements MemberCheck {
   readonly #org: string;
@@ -36,8 +38,16 @@ export class OrgMembers implements MemberCheck {
     this.#parts = parts;
   }
 
-  get isRequired(): boolean {
-    return this.#parts.isRequired();
+  isRequiredOf(peer: PeerId): boolean {
+    return this.#parts.isRequired() || this.#parts.revoked.hasRevokedCredential(peer);
+  }
+
+  revocationOf(peer: PeerId): SignedRevocations | undefined {
+    return this.#parts.revoked.listOf(peer);
+  }
+
+  learn(signed: SignedRevocations): Promise<unknown> {
+    return this.#parts.credentials.learn(signed);
   }
 
   own(): Credential | undefined {

@@ -44,6 +44,18 @@ export function claimsIn(text: string): NodeClaims | undefined {
   return typeof read === 'string' ? undefined : read.claims;
 }
 
+/** Returns the key id that a certificate names, whoever signed it. */
+export function issuerIn(certificate: string): string | undefined {
+  const read = readClaims(certificate, CREDENTIAL_TYPES.issuer, IssuerClaimsSchema);
+  return typeof read === 'string' ? undefined : read.claims.sub;
+}
+
+/** Returns what is written in a list of revocations, whoever signed it. */
+export function revocationsIn({ list }: SignedRevocations): RevocationClaims | undefined {
+  const read = readClaims(list, CREDENTIAL_TYPES.revocations, RevocationClaimsSchema);
+  return typeof read === 'string' ? undefined : read.claims;
+}
+
 export interface OpenedList {
   readonly claims: RevocationClaims;
   readonly signer: string;

@@ -6,7 +6,7 @@ import { type Page, type PageQuery, pageFields } from '../../protocols/page.ts';
 
 /** What the tools ask, of this node or of a daemon elsewhere. */
 export interface Asked {
-  peers(): Promise<unknown>;
+  peers(query: Record<never, never>): Promise<unknown>;
   routes(): Promise<unknown>;
   events(query: PageQuery & z.output<typeof EventsShape>): Promise<Page<unknown>>;
   explain(id: string): Promise<unknown>;
@@ -40,7 +40,7 @@ export function meshServer(asked: Asked, version: string): McpServer {
   server.registerTool(
     'peers',
     { description: 'Nodes of the mesh: roles, state, load.', inputSchema: z.object({}), annotations: reads },
-    () => told(asked.peers()),
+    () => told(asked.peers({})),
   );
   server.registerTool(
     'routes',

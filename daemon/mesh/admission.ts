@@ -24,7 +24,7 @@ export interface AdmissionOptions {
   readonly secret: boolean;
 }
 
-/** A peer that named another org (O1). */
+/** A peer that named another org (T0). */
 export interface ForeignPeer {
   readonly peer: PeerId;
   readonly org: string;

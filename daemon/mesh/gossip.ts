@@ -28,6 +28,7 @@ const FOREIGN = { verdict: 'ignore', reason: 'the author belongs to another org'
 export interface GossipParts {
   readonly admission: Admission;
   readonly orgs: PeerOrgs;
+  readonly isRevoked: (peer: PeerId) => boolean;
   readonly streams: Pick<Mesh, 'open' | 'serve'>;
   readonly runtime: Runtime;
   readonly meter: Meter;
@@ -183,11 +184,12 @@ export class Gossip {
     read: Read<T> = (json) => judge(topic, author, json),
   ): Judged<T> {
     if (author === this.#self) return { verdict: 'ignore', reason: 'own message' };
-    const { admission, orgs } = this.#parts;
+    const { admission, orgs, isRevoked } = this.#parts;
     if (!admission.mayBelong(author)) {
       if (topic === TOPICS.presence && author !== '') this.#strangers.note(peerIdOf(author), bytes);
       return { verdict: 'ignore', reason: 'the author is not a member' };
     }
+    if (isRevoked(author as PeerId)) return { verdict: 'ignore', reason: 'the author is revoked' };
     // Of a node of another org, only the presence is read: it may name this org by now.
     if (topic !== TOPICS.presence && !admission.isMember(author)) return FOREIGN;
     const json = unpackGossip(peerIdOf(author), bytes);

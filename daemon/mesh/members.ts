@@ -1,4 +1,5 @@
 import type { Connection, Libp2p, Stream } from '@libp2p/interface';
+import type { SignedRevocations } from '../../protocols/credential.ts';
 import { hasCode, MeshError, messageOf } from '../../protocols/errors.ts';
 import { type PeerId, peerIdOf } from '../../protocols/ids.ts';
 import {
@@ -8,6 +9,7 @@ import {
   MEMBER_PROTOCOL,
   type MemberFrame,
 } from '../../protocols/member-frames.ts';
+import { NODE_REVOKED } from '../../protocols/operator.ts';
 import type { Holder } from '../../roles/ports/credentials.ts';
 import type { MemberCheck } from '../../roles/ports/member-check.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
@@ -34,10 +36,11 @@ const LIMITS = { frameBytes: MEMBER_FRAME_BYTES, bufferedBytes: 4 * MEMBER_FRAME
 /** The same refusal by several peers is logged once in this time. Refused nodes call again much sooner. */
 const QUIET_MS = 60_000;
 const NO_CREDENTIAL = 'it shows none';
+const REVOKED_FIX = 'If `mindmesh org nodes` on an issuer says the same, stop this node: no new credential helps it.';
 
 /**
- * Where the org requires credentials, asks each connected node for its own, and ends connections without a valid one.
- * Until credentials are required, this only answers others.
+ * Ends the connections with revoked nodes. Asks each node that needs a credential for it, and ends connections without a
+ * valid one.
  */
 export class Members {
   readonly #parts: MembersParts;
@@ -74,7 +77,8 @@ export class Members {
   /** Nodes that were connected when credentials became required have some seconds to show theirs. */
   isProven(peer: PeerId): boolean {
     const { check, connections } = this.#parts;
-    return check?.isRequired !== true || this.#holders.has(peer) || connections.isAdmitted(peer);
+    if (check?.revocationOf(peer) !== undefined) return false;
+    return check?.isRequiredOf(peer) !== true || this.#holders.has(peer) || connections.isAdmitted(peer);
   }
 
   /** Returns why another node refuses this one; undefined if none did lately. */
@@ -91,7 +95,9 @@ export class Members {
 
   #review(peer: PeerId): void {
     const { check, connections } = this.#parts;
-    if (check?.isRequired !== true || this.#asking.has(peer)) return;
+    const revocation = check?.revocationOf(peer);
+    if (revocation !== undefined) return void this.#expel(peer, revocation);
+    if (check?.isRequiredOf(peer) !== true || this.#asking.has(peer)) return;
     const holder = this.#holders.get(peer);
     if (holder !== undefined && check.problemOf(holder) === undefined) return;
     const connection = connections.preferred(peer);
@@ -100,12 +106,34 @@ export class Members {
     void this.#ask(peer, connection, check).finally(() => this.#asking.delete(peer));
   }
 
+  /** Refuses a revoked node without waiting for it, and tells it why, so that it stops working. Never rejects. */
+  async #expel(peer: PeerId, revocation: SignedRevocations): Promise<void> {
+    const { connections, runtime, refused } = this.#parts;
+    const connection = connections.preferred(peer);
+    this.#holders.delete(peer);
+    refused(peer, NODE_REVOKED);
+    if (connection === undefined) return;
+    const refusal = { type: 'refused', problem: NODE_REVOKED } as const;
+    const whole = encodeMemberFrame({ ...refusal, revocation });
+    try {
+      const link = await this.#open(peer, connection);
+      link.attach({ frame: () => {}, closed: () => {} });
+      await link.send(whole.length <= MEMBER_FRAME_BYTES ? whole : encodeMemberFrame(refusal));
+    } catch (error) {
+      runtime.log.debug({ peer, problem: messageOf(error) }, 'revocation not told');
+    }
+  }
+
+  async #open(peer: PeerId, connection: Connection): Promise<StreamLink> {
+    const stream = await connection.newStream(MEMBER_PROTOCOL, { signal: AbortSignal.timeout(ANSWER_MS) });
+    return new StreamLink({ peer, limits: LIMITS }, { stream, log: this.#parts.runtime.log });
+  }
+
   /** Never rejects. */
   async #ask(peer: PeerId, connection: Connection, check: MemberCheck): Promise<void> {
     let link: StreamLink | undefined;
     try {
-      const stream = await connection.newStream(MEMBER_PROTOCOL, { signal: AbortSignal.timeout(ANSWER_MS) });
-      link = new StreamLink({ peer, limits: LIMITS }, { stream, log: this.#parts.runtime.log });
+      link = await this.#open(peer, connection);
       const shown = await this.#firstFrame(link);
       this.#holders.set(peer, await check.check(shown.type === 'shown' ? shown.credential : undefined, peer));
       this.#missed.delete(peer);
@@ -160,9 +188,15 @@ export class Members {
 
   /** Another node refuses this one. */
   #hear(frame: MemberFrame, by: PeerId): void {
-    const { runtime } = this.#parts;
-    if (frame.type !== 'refused') return;
-    const error = new MeshError('member-refused', { peer: by, problem: frame.problem });
+    const { check, runtime } = this.#parts;
+    if (frame.type !== 'refused' || check?.revocationOf(by) !== undefined) return;
+    if (frame.revocation !== undefined) {
+      const warn = (error: unknown) => runtime.log.warn({ problem: messageOf(error) }, 'revocation not kept');
+      check?.learn(frame.revocation).catch(warn);
+    }
+    // A node without the keys of its org cannot verify the list, and only reports what it was told.
+    const fix = frame.problem === NODE_REVOKED ? { fix: REVOKED_FIX } : {};
+    const error = new MeshError('member-refused', { peer: by, problem: frame.problem }, fix);
     const at = runtime.monotonic();
     this.#refusal = { at, error };
     if (at - this.#loggedAt < QUIET_MS) return;

@@ -35,7 +35,7 @@ export interface MeshNodeOptions {
   readonly listen: { readonly host: string; readonly port: number };
   /** Multiaddrs to announce to peers instead of those of the interfaces. */
   readonly announce?: readonly string[];
-  /** Org of this node. Peers that name another one are refused (O1). Default: the org does not matter. */
+  /** Org of this node. Peers that name another one are refused (T0). Default: the org does not matter. */
   readonly org?: string;
   /** Name of the mesh. Handshakes between nodes of different networks fail. Default `mindmesh`. */
   readonly network?: string;
@@ -183,7 +183,11 @@ class Libp2pNode implements MeshNode {
     const reach = (peer: PeerId) => this.#keeper.reach(peer);
     this.#streams = new Streams({ connections, log: runtime.log, reach });
     const floods = () => this.#floods;
-    this.#gossip = new Gossip({ ...self, floods }, { admission, orgs, streams: this.#streams, runtime, meter });
+    const isRevoked = (peer: PeerId) => parts.members?.revocationOf(peer) !== undefined;
+    this.#gossip = new Gossip(
+      { ...self, floods },
+      { admission, orgs, isRevoked, streams: this.#streams, runtime, meter },
+    );
     const identify = (connection: Connection) => this.#identify(connection);
     this.#repair = new GossipRepair({ connections, admission, runtime, meter, identify, gossip: this.#gossip });
     const onLoopback = isLoopback(options.listen.host);

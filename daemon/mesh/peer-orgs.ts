@@ -20,7 +20,7 @@ const MAX_PEERS = 4_096;
 const AGENT = 'mindmesh org=';
 
 /**
- * Knows the org of each peer, which must be that of this node (O1). A node names its org when it connects, and in each
+ * Knows the org of each peer, which must be that of this node (T0). A node names its org when it connects, and in each
  * presence. The nodes of an org trust each other, so the name protects from mistakes, not from lies.
  */
 export class PeerOrgs {

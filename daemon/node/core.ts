@@ -26,6 +26,7 @@ import { getRow } from '../../roles/replica/rows.ts';
 import type { Config } from '../config/config.ts';
 import { OrgMembers } from '../credentials/org-members.ts';
 import { OrgPeers } from '../credentials/org-peers.ts';
+import { RevokedNodes } from '../credentials/revoked-nodes.ts';
 import type { GitHub, GitTokens } from '../github/client.ts';
 import { hookName } from '../github/deliveries.ts';
 import { createLog } from '../log.ts';
@@ -66,6 +67,7 @@ export interface Core extends OrgMembership {
   readonly roster: MeshRoster;
   readonly announcer: Announcer;
   readonly orgPeers: OrgPeers;
+  readonly revoked: RevokedNodes;
   readonly logSync: LogSync;
   readonly retention: Retention;
   readonly blobs: Blobs;
@@ -122,8 +124,9 @@ export async function composeCore(config: Config, version: string): Promise<Core
   const { tables } = replica;
   const store: Store = { ...opened, tables };
   const { peers, secret, ...meshOptions } = config.mesh;
+  const revoked = new RevokedNodes(card, { record, lastShownBy: (peer) => replica.writers.lastShownBy(peer) });
   const members = new OrgMembers(card, {
-    ...{ runtime, record, credentials: membership.credentials },
+    ...{ runtime, record, revoked, credentials: membership.credentials },
     isRequired: () => replica.writers.requirement !== undefined,
     isIssuer: () => (membership.facts()?.issuerEndsAt ?? 0) > runtime.wall(),
     connected: () => mesh.connected(),
@@ -144,7 +147,7 @@ export async function composeCore(config: Config, version: string): Promise<Core
   const pressure = new PressureWatch(config.ingest, { room: roomOf(dir), ballast, openEvents, runtime });
   const late: Late = {};
   const dispatcher = createDispatcher({ self: identity.peer }, { mesh, runtime, handler: handlerOf(late) });
-  const roster = new MeshRoster({ self: identity.peer }, { mesh, runtime });
+  const roster = new MeshRoster({ self: identity.peer }, { mesh, runtime, isRevoked: (peer) => revoked.has(peer) });
   const issuers = () =>
     roster.members().flatMap(({ peer, live, presence }) => {
       return live && peer !== card.peer && presence.card.roles.includes('orchestrator') ? [peer] : [];
@@ -186,7 +189,14 @@ export async function composeCore(config: Config, version: string): Promise<Core
   const epoch = () => replica.epoch;
   const whereabouts = () => mesh.whereabouts();
   const health = () => late.health?.();
-  const announcer = new Announcer({ self: card }, { mesh, roster, runtime, epoch, status, whereabouts, health });
+  const announcer = new Announcer(
+    { self: card },
+    { mesh, roster, runtime, epoch, status, whereabouts, health, revoked: () => revoked.digest() },
+  );
+  record.onAdd(() => {
+    roster.dropRevoked();
+    announcer.changed();
+  });
   return {
     card,
     runtime,
@@ -195,6 +205,7 @@ export async function composeCore(config: Config, version: string): Promise<Core
     membership,
     record,
     orgPeers,
+    revoked,
     store,
     replica,
     openCount,

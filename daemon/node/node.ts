@@ -8,6 +8,7 @@ import { watchingDamage } from './damage.ts';
 import { shedAtRest, tuneHeap } from './heap.ts';
 import { createLifecycle, type Lifecycle, type Step } from './lifecycle.ts';
 import { requiringCredentials } from './org-nodes.ts';
+import { rolesUnlessRevoked } from './retirement.ts';
 import { composeRoles } from './roles.ts';
 import { composeServers } from './servers.ts';
 import { STARTED_CHANNEL } from './started.ts';
@@ -43,7 +44,15 @@ export async function composeNode(loaded: LoadedConfig, version: string): Promis
     log,
     core,
     ...createLifecycle(
-      [...below, ...above, required, ...roles.steps, watchingDamage(core, roles), ...surfaces, started(core)],
+      [
+        ...below,
+        ...above,
+        required,
+        rolesUnlessRevoked(core, roles),
+        watchingDamage(core, roles),
+        ...surfaces,
+        started(core),
+      ],
       log,
     ),
   };

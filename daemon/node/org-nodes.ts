@@ -1,13 +1,15 @@
 import { MeshError, messageOf } from '../../protocols/errors.ts';
 import { compareText, type LogId, type PeerId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
-import type { PeerView } from '../../protocols/operator.ts';
+import { NODE_REVOKED, type PeerView } from '../../protocols/operator.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { LogLengths } from '../../protocols/record.ts';
+import type { RevocationFacts } from '../../roles/operator/concerns/concern.ts';
 import { credentialGap } from '../../roles/policy/record-rights.ts';
-import { getRow, rangeRows } from '../../roles/replica/rows.ts';
+import { getRow, type Row, rangeRows } from '../../roles/replica/rows.ts';
 import type { Requirement } from '../../roles/replica/writers.ts';
 import type { Config } from '../config/config.ts';
+import { issuerIn } from '../credentials/signatures.ts';
 import type { Core } from './core.ts';
 import type { Step } from './lifecycle.ts';
 
@@ -21,17 +23,32 @@ const MOST_FORGOTTEN = 1_000;
 const SETTLED_MS = 2 * 60_000;
 
 /** Returns what the log of a node says about its credential; undefined while this org has no keys. */
-export function credentialOf(
-  { membership, replica, roster, runtime }: Core,
-  card: Pick<NodeCard, 'peer' | 'roles' | 'generals'>,
-): PeerView['credential'] {
+export function credentialOf(core: Core, card: Pick<NodeCard, 'peer' | 'roles' | 'generals'>): PeerView['credential'] {
+  const { membership, replica, roster, runtime } = core;
   if (membership.keys().length === 0) return undefined;
   const rights = rightsOf(replica, card.peer);
   // A node that is away renews its credential when it returns.
   const isLive = roster.members().some(({ peer, live }) => live && peer === card.peer);
   const isOver = isLive && rights !== undefined && rights.expiresAt < runtime.wall();
-  const problem = isOver ? 'it has expired' : credentialGap(card, rights);
-  return { ...(rights && { id: rights.id, endsAt: rights.expiresAt }), ...(problem !== undefined && { problem }) };
+  const problem = revocationProblem(core, card.peer) ?? (isOver ? 'it has expired' : credentialGap(card, rights));
+  return {
+    ...(rights && { id: rights.id, endsAt: rights.expiresAt }),
+    ...(rights?.roles.includes('issuer') && { issues: true }),
+    ...(replica.writers.requirement && { required: true }),
+    ...(problem !== undefined && { problem }),
+  };
+}
+
+function revocationProblem({ revoked, replica, record, card }: Core, peer: PeerId): string | undefined {
+  if (revoked.listOf(peer) !== undefined) return NODE_REVOKED;
+  if (revoked.hasRevokedCredential(peer)) return 'it is revoked';
+  const { issuers } = record.revoked(card.org);
+  const shown = issuers.size > 0 ? replica.writers.lastShownBy(peer) : undefined;
+  return shown && issuers.has(issuerIn(shown.issuer) ?? '') ? 'its issuing key is revoked' : undefined;
+}
+
+export function revocationFacts({ revoked, replica, membership }: Core): RevocationFacts {
+  return { digest: revoked.digest(), isRequired: replica.writers.requirement !== undefined, keys: membership.keys() };
 }
 
 /** Whether a node may decide for the org. Until credentials are required, every node may. */
@@ -125,7 +142,7 @@ async function say({ replica, card, runtime }: Core, requirement: Requirement): 
 async function requireNow(core: Core): Promise<string | undefined> {
   const { replica, runtime, isReady } = core;
   if (!isReady()) return 'this node does not have all records yet';
-  const nodes = await nodesOf(core);
+  const nodes = (await nodesOf(core)).flatMap(({ card }) => (core.revoked.listOf(card.peer) ? [] : [card]));
   const lacking = nodes.flatMap((node) => {
     const problem = credentialOf(core, node)?.problem;
     return problem === undefined ? [] : [`${node.name}: ${problem}`];
@@ -145,11 +162,10 @@ async function requireNow(core: Core): Promise<string | undefined> {
  * Returns the nodes whose logs are here, also those that are away: they would be locked out when they return. Nodes that
  * are gone for good can be revoked, and are forgotten after the retention.
  */
-async function nodesOf({ replica, card, record }: Core): Promise<readonly NodeCard[]> {
+export async function nodesOf({ replica, card }: Core): Promise<readonly Row<'cards'>[]> {
   const writers = new Set<string>(replica.have().map(([peer]) => peer));
-  const revoked = record.revoked(card.org).peers;
-  const cards = (await rangeRows(replica.tables, 'cards')).map(([, row]) => row.card);
-  return cards.filter(({ peer, org }) => org === card.org && writers.has(peer) && !revoked.has(peer));
+  const rows = (await rangeRows(replica.tables, 'cards')).map(([, row]) => row);
+  return rows.filter(({ card: { peer, org } }) => org === card.org && writers.has(peer));
 }
 
 function lengthsOf(logs: readonly (readonly [PeerId, LogId['epoch'], number, ...unknown[]])[]): LogLengths {

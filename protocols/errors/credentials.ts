@@ -17,7 +17,25 @@ export const CREDENTIAL_ERRORS = {
     retryable: true,
     http: 403,
     text: 'the node {peer} refuses the credential of this one: {problem}',
-    fix: 'This org requires credentials. Run `mindmesh org invite` on a node with the issuing key, and `mindmesh join` with the invite here.',
+    fix: 'This org requires credentials, or has revoked that of this node. Run `mindmesh org invite` on a node with the issuing key, and `mindmesh join` with the invite here.',
+  },
+  'node-revoked': {
+    retryable: false,
+    http: 403,
+    text: 'the org {org} has revoked this node: it accepts no webhooks and does no work',
+    fix: 'Stop it. To bring the machine back as a new node, move its data directory away and join with a new invite.',
+  },
+  'node-ambiguous': {
+    retryable: false,
+    http: 409,
+    text: '{name} matches several nodes: {nodes}',
+    fix: 'Name one by its peer id: `mindmesh org nodes -o wide` lists them.',
+  },
+  'revocation-unapplied': {
+    retryable: true,
+    http: 409,
+    text: 'the list is in {file}, but the running node has not applied it after {seconds} s',
+    fix: 'Its log says why. Its user must be able to read the file, and the key that signed must be valid under its org.keys.',
   },
   'record-refused': {
     retryable: false,

@@ -76,7 +76,7 @@ const LOOK_FOR_MS = 50;
 const SOON_MS = 30_000;
 
 /**
- * Answers what another org asks (O5). The policy decides first, then the quota, and only then is anything stored. An
+ * Answers what another org asks (W7). The policy decides first, then the quota, and only then is anything stored. An
  * accepted task is an event of this org, so it survives the node and its own generals work on it.
  */
 export class Answering {

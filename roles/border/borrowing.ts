@@ -99,7 +99,7 @@ const MOST_POLL_MS = 300_000;
 const PROOF_CHARS = 64 * 1024;
 
 /**
- * The workflow of a general that another org runs (O5): offers the task with what the policy shares at that moment, then
+ * The workflow of a general that another org runs (W7): offers the task with what the policy shares at that moment, then
  * fetches the signed result. The name of the task follows from the event, the slot and the shared text, so a repeated
  * offer is the same task there.
  */

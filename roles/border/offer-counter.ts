@@ -34,7 +34,7 @@ const AGAIN_MS = 5_000;
 
 /**
  * Finds the one node of this org that decides about the offers of another org. Only one node can count without gaps:
- * several that are asked at the same moment could together accept more than the quota (O7).
+ * several that are asked at the same moment could together accept more than the quota (T9).
  */
 export class OfferCounter {
   readonly #parts: OfferCounterParts;

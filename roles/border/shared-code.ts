@@ -13,7 +13,7 @@ export interface SharedCodeParts extends StoryParts {
 }
 
 /**
- * Gives another org the code of a task that it works on for this one, if the policy shares that now (O6): one
+ * Gives another org the code of a task that it works on for this one, if the policy shares that now (T4): one
  * repository, to read, for at most an hour.
  */
 export async function sharedCode(org: string, task: string, parts: SharedCodeParts): Promise<BorderReply> {

@@ -36,7 +36,7 @@ export interface GeneralOptions {
   readonly drainMs?: number;
 }
 
-/** Generals that others run. This node offers them, and passes the work on (O5). */
+/** Generals that others run. This node offers them, and passes the work on (W7). */
 export interface BorrowedGenerals {
   /** Undefined for a general of this node. */
   handlerOf(general: string): AgentHandler | undefined;

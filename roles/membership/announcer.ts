@@ -28,6 +28,8 @@ export interface AnnouncerParts {
   /** Addresses at which this node can be reached. Default: none are announced. */
   readonly whereabouts?: () => Pick<Presence, 'addresses' | 'seeks'>;
   readonly health?: () => Health | undefined;
+  /** Returns the digest of what this node refuses as revoked. */
+  readonly revoked?: () => string | undefined;
   /** Called for each presence. Once `ready` was true, it stays announced until the node leaves. */
   readonly status: () => { readonly ready: boolean; readonly load: readonly GeneralLoad[] };
 }
@@ -129,6 +131,7 @@ export class Announcer {
     this.#wasReady ||= ready;
     const health = this.#parts.health?.();
     this.#epoch = this.#parts.epoch?.() ?? this.#epoch ?? this.#parts.runtime.ulid();
+    const revoked = this.#parts.revoked?.();
     return {
       v: WIRE_VERSION,
       card: this.#options.self,
@@ -138,6 +141,7 @@ export class Announcer {
       ready: this.#wasReady && !this.#isWithdrawn,
       draining: this.#draining,
       load: [...load],
+      ...(revoked !== undefined && { revoked }),
       ...this.#parts.whereabouts?.(),
       ...(health && { health }),
     };

@@ -17,6 +17,8 @@ export interface RosterOptions {
 export interface RosterParts {
   readonly mesh: Pick<Mesh, 'connected' | 'onPeer' | 'onGossip' | 'onFrame'>;
   readonly runtime: Runtime;
+  /** Default: no node is. */
+  readonly isRevoked?: (peer: PeerId) => boolean;
 }
 
 /** A peer that has been silent for a day no longer holds anything back (L10). */
@@ -58,7 +60,7 @@ export class MeshRoster implements Roster {
     this.#options = { forgetAfterMs: FORGET_AFTER_MS, ...options };
     this.#parts = parts;
     parts.mesh.onGossip(TOPICS.presence, (from, presence) => {
-      if (from === presence.card.peer && from !== options.self) this.#apply(presence);
+      if (from === presence.card.peer && from !== options.self && !parts.isRevoked?.(from)) this.#apply(presence);
     });
     parts.mesh.onPeer(() => this.#notify());
     parts.mesh.onFrame?.((peer) => this.#noteFrame(peer));
@@ -67,6 +69,15 @@ export class MeshRoster implements Roster {
   /** Applies this node's own presence, because gossip does not return to its sender. */
   applyOwn(presence: Presence): void {
     this.#apply(presence);
+  }
+
+  /** Forgets revoked nodes at once, so that their events and tasks go to others (T2). */
+  dropRevoked(): void {
+    const revoked = [...this.#heard.keys()].filter(
+      (peer) => peer !== this.#options.self && this.#parts.isRevoked?.(peer),
+    );
+    for (const peer of revoked) this.#drop(peer);
+    if (revoked.length > 0) this.#notify();
   }
 
   members(): readonly Member[] {
@@ -111,8 +122,12 @@ export class MeshRoster implements Roster {
   #dropSilent(): void {
     const others = [...this.#heard].filter(([peer]) => peer !== this.#options.self);
     const [silent] = others.reduce((a, b) => (b[1].aliveAt < a[1].aliveAt ? b : a));
-    this.#heard.delete(silent);
-    this.#live.delete(silent);
+    this.#drop(silent);
+  }
+
+  #drop(peer: PeerId): void {
+    this.#heard.delete(peer);
+    this.#live.delete(peer);
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { Concern } from '../../protocols/operator.ts';
-import { type CheckConcerns, type ConcernFacts, errorsFirst } from './concerns/concern.ts';
+import { type CheckConcerns, type ConcernFacts, error, errorsFirst } from './concerns/concern.ts';
 import { credentialTrouble } from './concerns/credential.ts';
 import { ingestTrouble, missingCopies, sweepTrouble, uselessForward } from './concerns/ingest.ts';
 import {
@@ -10,6 +10,7 @@ import {
   undeliveredWork,
   unlistedNodes,
 } from './concerns/mesh.ts';
+import { unenforcedRevocations } from './concerns/revocations.ts';
 import { modelTrouble, noticeTrouble, policyTrouble, silentGenerals, untoldTrouble } from './concerns/services.ts';
 import { ballastTrouble, damagedStore, diskTrouble, logTrouble, notReady } from './concerns/store.ts';
 import {
@@ -34,6 +35,8 @@ export function findNodeConcerns(facts: ConcernFacts): Concern[] {
 }
 
 function runChecks(checks: readonly CheckConcerns[], facts: ConcernFacts): Concern[] {
+  // Whatever else is wrong with a revoked node follows from that.
+  if (facts.revocation !== undefined) return [error('org', facts.revocation.message, facts.revocation.fix)];
   return errorsFirst(checks.flatMap((check) => check(facts)));
 }
 
@@ -52,6 +55,7 @@ const NODE_CHECKS: readonly CheckConcerns[] = [
   untoldTrouble,
   policyTrouble,
   credentialTrouble,
+  unenforcedRevocations,
   missingCopies,
   diskTrouble,
   ballastTrouble,

@@ -1,5 +1,6 @@
 import { compareText, type PeerId } from '../../protocols/ids.ts';
 import type { PeerState, PeerView } from '../../protocols/operator.ts';
+import type { NodeCard } from '../../protocols/presence.ts';
 import type { Member } from '../ports/roster.ts';
 
 /** @param now monotonic milliseconds. This node first, then by name. */
@@ -28,16 +29,8 @@ function placeOf({ presence: { card } }: Member): string {
 function peerView({ peer, presence, live, connected, heardAt, driftMs }: Member, self: PeerId, now: number) {
   const { card, load } = presence;
   const isSelf = peer === self;
-  const { name, org, cluster, region, version } = card;
   return {
-    peer,
-    name,
-    org,
-    cluster,
-    region,
-    roles: [...card.roles],
-    generals: card.generals.map((general) => general.name),
-    version,
+    ...cardView(card),
     self: isSelf,
     live,
     connected,
@@ -47,6 +40,27 @@ function peerView({ peer, presence, live, connected, heardAt, driftMs }: Member,
     queued: sum(load.map(({ queued }) => queued)),
     capacity: sum(load.map(({ capacity }) => capacity)),
   };
+}
+
+function cardView({ peer, name, org, cluster, region, roles, generals, version }: NodeCard) {
+  return {
+    peer,
+    name,
+    org,
+    cluster,
+    region,
+    roles: [...roles],
+    generals: generals.map((general) => general.name),
+    version,
+  };
+}
+
+/** What is shown of a node without a presence. */
+const ABSENT = { self: false, live: false, connected: false, driftMs: 0, running: 0, queued: 0, capacity: 0 };
+
+/** Shows a node of which only the logs are here. */
+export function absentView(card: NodeCard, heardAgoMs: number): PeerView {
+  return { ...cardView(card), ...ABSENT, state: 'offline', heardAgoMs };
 }
 
 /** The connection to a peer, or why there is none. */
@@ -87,10 +101,9 @@ const SHORT_ID = 8;
 /** @param now monotonic milliseconds */
 export function foreignViews(foreign: readonly ForeignFacts[], now: number): PeerView[] {
   const unknown = { cluster: '', region: '', roles: [], generals: [], version: '' };
-  const idle = { driftMs: 0, running: 0, queued: 0, capacity: 0 };
   return foreign.map(({ peer, org, at }) => ({
-    ...{ peer, name: peer.slice(-SHORT_ID), org, ...unknown, ...idle },
-    ...{ self: false, live: false, connected: false, refused: true, heardAgoMs: Math.round(now - at) },
+    ...{ peer, name: peer.slice(-SHORT_ID), org, ...unknown, ...ABSENT },
+    ...{ refused: true, heardAgoMs: Math.round(now - at) },
   }));
 }
 

@@ -56,7 +56,7 @@ export interface OrgQuota {
   readonly usd?: number;
 }
 
-/** What `orgs.yaml` says now. Whatever it does not allow is denied, in both directions (O3). */
+/** What `orgs.yaml` says now. Whatever it does not allow is denied, in both directions (T4). */
 export interface OrgPolicy {
   orgs(): readonly KnownOrg[];
   /** Whether an event may be sent to a general of another org. */

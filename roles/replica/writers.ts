@@ -8,7 +8,7 @@ import {
 } from '../../protocols/record.ts';
 import { recordProblem } from '../policy/record-rights.ts';
 import type { TableOp, Tables } from '../ports/tables.ts';
-import type { LoggedRights, WriterCredentials } from '../ports/writer-credentials.ts';
+import type { LoggedCredential, LoggedRights, WriterCredentials } from '../ports/writer-credentials.ts';
 import { put } from './projection.ts';
 import { getRow, type Row, rangeRows } from './rows.ts';
 
@@ -106,6 +106,15 @@ export class Writers {
   rightsAt(position: Position): LoggedRights | undefined {
     const shown = this.#logs.get(logKey(position))?.shown.findLast(({ seq }) => seq <= position.seq);
     return shown && this.#credentials?.rightsOf(shown, position.origin);
+  }
+
+  /** Returns the last credential in the logs of a node, whoever signed it. */
+  lastShownBy(peer: PeerId): LoggedCredential | undefined {
+    const logs = [...this.#logs.values()].filter(({ origin }) => origin === peer);
+    return logs
+      .sort((a, b) => compareText(a.epoch, b.epoch))
+      .flatMap(({ shown }) => shown)
+      .at(-1);
   }
 
   /** Returns the nodes whose logs show a credential with this name. */

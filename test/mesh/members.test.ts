@@ -26,6 +26,16 @@ class Listed implements MemberCheck {
     this.#own = own;
   }
 
+  isRequiredOf(): boolean {
+    return this.isRequired;
+  }
+
+  revocationOf(): undefined {
+    return undefined;
+  }
+
+  async learn(): Promise<void> {}
+
   own(): Credential | undefined {
     return this.#own === undefined ? undefined : { node: this.#own, issuer: 'issuer' };
   }

@@ -1,4 +1,4 @@
-import type { PeerView } from '../../../protocols/operator.ts';
+import { NODE_REVOKED, type PeerView } from '../../../protocols/operator.ts';
 import { clean } from '../output/clean.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Rendering } from '../output/rendering.ts';
@@ -19,14 +19,22 @@ export const orgNodesRendering: Rendering<readonly PeerView[]> = {
   names: (peers) => peers.map(({ name }) => name),
   table: (peers, display) => {
     const nodes = peers.filter(({ refused }) => refused !== true);
-    const lacking = nodes.filter(({ credential }) => credential === undefined || credential.problem !== undefined);
+    const lacking = nodes.filter(
+      ({ credential }) => credential === undefined || (credential.problem ?? NODE_REVOKED) !== NODE_REVOKED,
+    );
     const hasKeys = nodes.some(({ credential }) => credential !== undefined);
-    return table(nodes, COLUMNS, display) + (hasKeys ? lacking.map(howTo).join('') : NO_KEYS);
+    const missing = nodes.filter(({ missesRevocations }) => missesRevocations).map(({ name }) => clean(name));
+    const unenforced = `\nRevocations do not act on ${missing.join(', ')}: \`mindmesh status\` says what to do.\n`;
+    return [
+      table(nodes, COLUMNS, display),
+      hasKeys ? lacking.map(howTo).join('') : NO_KEYS,
+      missing.length > 0 ? unenforced : '',
+    ].join('');
   },
 };
 
-function stateOf({ credential }: PeerView): string {
-  const { endsAt, problem } = credential ?? {};
+function stateOf({ credential, state }: PeerView): string {
+  const { endsAt, problem = state === 'banned' ? 'revoked' : undefined } = credential ?? {};
   return problem ?? (endsAt === undefined ? '' : `valid until ${new Date(endsAt).toISOString()}`);
 }
 

@@ -73,11 +73,19 @@ export interface RevokedView {
   readonly peers: readonly string[];
   readonly credentials: readonly string[];
   readonly issuers: readonly string[];
+  /** False if all of it was revoked before. */
+  readonly changed: boolean;
+  /** The running node has the list. */
+  readonly applied: boolean;
+  /** Names of the live nodes on which the list does not act. */
+  readonly missing: readonly string[];
+  /** What happened, and what else must be done. */
+  readonly notes: readonly string[];
 }
 
 export const revokedRendering: Rendering<RevokedView> = {
   names: ({ peers, credentials, issuers }) => [...peers, ...credentials, ...issuers],
-  table: ({ org, seq, file, peers, credentials, issuers }, display) =>
+  table: ({ org, seq, file, peers, credentials, issuers, notes }, display) =>
     [
       facts(
         [
@@ -90,7 +98,7 @@ export const revokedRendering: Rendering<RevokedView> = {
         display,
         '',
       ),
-      '\nUnless this is the folder of an issuer, copy the file to DATA_DIR/org/ of one.\n',
+      ...notes.map((note) => `\n${clean(note)}\n`),
     ].join(''),
 };
 

@@ -10,6 +10,7 @@ import { modelsOf } from '../../model/try-provider.ts';
 import { encryptionOf } from '../../store/encryption.ts';
 import type { Core } from '../core.ts';
 import { ownCredentialGap } from '../org-nodes.ts';
+import { ownRevocation } from '../retirement.ts';
 import type { Roles } from '../roles.ts';
 import { usesKubernetes } from '../runs/kube.ts';
 import { authorities, git, proxy } from './doctor-network.ts';
@@ -75,7 +76,7 @@ function clock({ roster }: Core): string {
 }
 
 function credential(core: Core): string {
-  const gap = ownCredentialGap(core);
+  const gap = ownRevocation(core) ?? ownCredentialGap(core);
   if (gap !== undefined) throw new Ailment(gap.message, gap.fix);
   const facts = core.membership.facts();
   if (facts?.problem !== undefined)

@@ -10,7 +10,8 @@ import { writesOf } from '../../config/effects.ts';
 import type { LoadedConfig } from '../../config/load.ts';
 import type { Core } from '../core.ts';
 import { priceConcerns } from '../model-concerns.ts';
-import { ownCredentialGap } from '../org-nodes.ts';
+import { ownCredentialGap, revocationFacts } from '../org-nodes.ts';
+import { ownRevocation } from '../retirement.ts';
 import type { Roles } from '../roles.ts';
 
 export interface HealthParts {
@@ -32,8 +33,10 @@ export async function nodeFacts({ loaded, core, roles }: HealthParts): Promise<C
     // A busy machine may need long to start the process, and until then the node cannot hear of others.
     uptimeMs: mesh.listensFor(),
     members: roster.members(),
-    // A peer of another org is refused, which is no failure.
-    listed: config.mesh.peers.filter(({ peer }) => mesh.foreign().every((foreign) => foreign.peer !== peer)),
+    // A revoked peer, or one of another org, is refused, which is no failure.
+    listed: config.mesh.peers.filter(
+      ({ peer }) => !core.revoked.has(peer) && mesh.foreign().every((foreign) => foreign.peer !== peer),
+    ),
     joined: mesh.sources(),
     joinProblems: mesh.joinProblems(),
     unreached: mesh
@@ -65,6 +68,8 @@ export async function nodeFacts({ loaded, core, roles }: HealthParts): Promise<C
     untold: roles.untold?.(),
     refusedPolicy: core.orgPolicy.problem,
     ...credentialFacts(core),
+    revocations: revocationFacts(core),
+    revocation: ownRevocation(core),
     refusal: mesh.refusal() ?? ownCredentialGap(core),
     bareAgents: roles.runs?.isBare === true,
     ...(closed !== undefined && { closed }),

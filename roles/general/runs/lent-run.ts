@@ -18,7 +18,7 @@ export function isLentRun(general: string, { data: { lentTo, issue } }: MeshEven
 }
 
 /**
- * Has a coding agent of this org work for another one (O6). The request names neither repository nor text: both come
+ * Has a coding agent of this org work for another one (W7). The request names neither repository nor text: both come
  * from the event and from that org when the job begins. The answer is a patch.
  */
 export function lentRun({ self }: AgentOptions, parts: AgentParts): Workflow<number> {

@@ -79,6 +79,9 @@ export interface ConcernFacts {
     /** Of the issuing key that this node has. */
     readonly issuerLeftMs?: number;
   };
+  readonly revocations?: RevocationFacts;
+  /** The org has revoked this node. */
+  readonly revocation?: { readonly message: string; readonly fix: string } | undefined;
   /** Why another node refuses the credential of this one. */
   readonly refusal?: { readonly message: string; readonly fix: string } | undefined;
   /** Coding agents run as processes of this node without a sandbox. */
@@ -89,6 +92,15 @@ export interface ConcernFacts {
   readonly deadLetters?: number;
   /** The event that has been open longest. */
   readonly oldestOpen?: { readonly eventId: EventId; readonly ageMs: number } | undefined;
+}
+
+export interface RevocationFacts {
+  /** Of what this node refuses; undefined while nothing is revoked. */
+  readonly digest: string | undefined;
+  /** The org requires credentials. */
+  readonly isRequired: boolean;
+  /** Public root keys of the org. */
+  readonly keys: readonly string[];
 }
 
 export type CheckConcerns = (facts: ConcernFacts) => Concern[];

@@ -79,3 +79,17 @@ test('cli / org / mistakes name their fix, and no key is replaced', async (t) =>
   assert.equal((await call('issue', PEER, '--roles', 'boss')).view.code, 'usage');
   assert.equal((await call('issue', 'nobody', '--roles', 'general')).view.code, 'usage');
 });
+
+test('cli / org / revoke takes nothing that it cannot match, and says when it changed nothing', async (t) => {
+  const { call } = await orgFolder(t);
+  await call('init', 'acme');
+  for (const id of ['worker-2', `…${PEER.slice(-8)}`]) {
+    const { code, view } = await call('revoke', PEER, id);
+    assert.deepEqual([code, view.code], [3, 'not-found']);
+  }
+  const { view: first } = await call('revoke', PEER);
+  assert.deepEqual([first.seq, first.changed, first.applied], [1, true, false]);
+  assert.match(first.notes.join('\n'), /No running node[\s\S]*can return with a new key/);
+  const { view: again } = await call('revoke', PEER);
+  assert.deepEqual([again.seq, again.changed], [1, false]);
+});

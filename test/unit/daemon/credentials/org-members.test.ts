@@ -7,6 +7,7 @@ import { SignedCredentials } from '../../../../daemon/credentials/credentials.ts
 import { signRevocations } from '../../../../daemon/credentials/issue.ts';
 import { OrgMembers } from '../../../../daemon/credentials/org-members.ts';
 import { CredentialRecord } from '../../../../daemon/credentials/record.ts';
+import { RevokedNodes } from '../../../../daemon/credentials/revoked-nodes.ts';
 import type { MeshError } from '../../../../protocols/errors.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
@@ -35,7 +36,8 @@ test('credentials / members / nobody is cut off for 7 days without an issuer, an
   );
   const runtime = { monotonic: () => (now - NOW) * 1_000 };
   const facts = { isRequired: () => true, isIssuer: () => isIssuer, connected: () => [] };
-  const members = new OrgMembers({ org: 'acme' }, { ...facts, credentials, record, runtime });
+  const revoked = new RevokedNodes({ org: 'acme' }, { record, lastShownBy: () => undefined });
+  const members = new OrgMembers({ org: 'acme' }, { ...facts, revoked, credentials, record, runtime });
   const credential = await acme.issue(PEER);
   const holder = await members.check(credential, PEER);
   const problemAt = async (time: number) => {

@@ -1,0 +1,52 @@
+import type { SignedRevocations } from '../../protocols/credential.ts';
+import { digestOf, type PeerId } from '../../protocols/ids.ts';
+import type { LoggedCredential } from '../../roles/ports/writer-credentials.ts';
+import type { CredentialRecord } from './record.ts';
+import { claimsIn } from './signatures.ts';
+
+export interface RevokedNodesParts {
+  /** Holds only lists whose signatures this node has verified. */
+  readonly record: Pick<CredentialRecord, 'revoked' | 'lists'>;
+  /** Returns the last credential in the logs of a node. */
+  readonly lastShownBy: (peer: PeerId) => LoggedCredential | undefined;
+}
+
+const DIGEST_LENGTH = 12;
+
+/** Says which nodes of this org are revoked, whether or not it requires credentials (T2). */
+export class RevokedNodes {
+  readonly #org: string;
+  readonly #parts: RevokedNodesParts;
+
+  constructor({ org }: { readonly org: string }, parts: RevokedNodesParts) {
+    this.#org = org;
+    this.#parts = parts;
+  }
+
+  /** Returns a valid list that names the node itself; undefined if none does. */
+  listOf(peer: PeerId): SignedRevocations | undefined {
+    const { record } = this.#parts;
+    const { peers, issuers } = record.revoked(this.#org);
+    if (!peers.has(peer)) return undefined;
+    return record.lists(this.#org).find(({ signer, claims }) => !issuers.has(signer) && claims.peers.includes(peer))
+      ?.signed;
+  }
+
+  /** Whether the last credential of a node is revoked. It may return with a new one. */
+  hasRevokedCredential(peer: PeerId): boolean {
+    const { credentials } = this.#parts.record.revoked(this.#org);
+    const shown = credentials.size > 0 ? this.#parts.lastShownBy(peer) : undefined;
+    return shown !== undefined && credentials.has(claimsIn(shown.credential)?.jti ?? '');
+  }
+
+  /** Whether the node or its last credential is revoked. */
+  has(peer: PeerId): boolean {
+    return this.listOf(peer) !== undefined || this.hasRevokedCredential(peer);
+  }
+
+  /** Returns the digest of what this node refuses, for its presence; undefined while nothing is revoked. */
+  digest(): string | undefined {
+    const { peers, credentials } = this.#parts.record.revoked(this.#org);
+    return peers.size + credentials.size > 0 ? digestOf([...peers, ...credentials].sort(), DIGEST_LENGTH) : undefined;
+  }
+}
