@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { MeshError } from '../../protocols/errors.ts';
+import { MeshError, messageOf } from '../../protocols/errors.ts';
 import { headBytes, type SignedHead } from '../../protocols/log-chain.ts';
 import type { Disk } from '../../roles/ports/disk.ts';
 import { TABLES } from '../../roles/ports/tables.ts';
@@ -36,7 +36,8 @@ export interface RebuildOptions {
 
 export interface RebuildReport extends CheckReport {
   /**
-   * Number of records from which the tables were rebuilt. Absent if a log or a file is damaged: the tables are then unchanged.
+   * Number of records from which the tables were rebuilt. Absent if a log or a file is damaged: the tables are then
+   * unchanged.
    */
   readonly rebuilt?: number;
 }
@@ -50,7 +51,7 @@ export async function rebuildDataDir({ dataDir, keyFile, onProgress }: RebuildOp
     const before = await check(store);
     // A table may still hold what a damaged log has lost.
     if (before.problems.some(({ log }) => !isTable(log))) return before;
-    await assertExists(keyFile, 'node key');
+    await assertExists(keyFile, 'node key', 'Name the configuration with its node.keyFile: --config FILE.');
     const { identity } = await loadIdentity(keyFile);
     const { log } = runtime();
     const onFault = (fault: object) => log.error(fault, 'projection failed on a record');
@@ -65,7 +66,11 @@ export async function rebuildDataDir({ dataDir, keyFile, onProgress }: RebuildOp
 export async function withStore<T>(dataDir: string, work: (store: Store) => Promise<T>): Promise<T> {
   const dir = join(dataDir, STORE_FOLDER);
   // `openStore` would create a missing store.
-  await assertExists(dir, 'store in');
+  await assertExists(
+    dir,
+    'store in',
+    'Name the data directory of a node that has run: --data-dir DIR, or --config FILE.',
+  );
   const store = await openStore({ dir }, { runtime: runtime() });
   try {
     return await work(store);
@@ -74,9 +79,13 @@ export async function withStore<T>(dataDir: string, work: (store: Store) => Prom
   }
 }
 
-async function assertExists(path: string, what: string): Promise<void> {
+async function assertExists(path: string, what: string, fix: string): Promise<void> {
   await stat(path).catch((error: unknown) => {
-    throw new MeshError('not-found', { what, id: path }, { cause: error });
+    if ((error as NodeJS.ErrnoException).code === 'EACCES') {
+      const asOwner = 'Run the command as the user of the node: `sudo -u mindmesh mindmesh …`.';
+      throw new MeshError('file-unusable', { file: path, problem: messageOf(error) }, { cause: error, fix: asOwner });
+    }
+    throw new MeshError('not-found', { what, id: path }, { cause: error, fix });
   });
 }
 
