@@ -33,7 +33,7 @@ export const ORG_COMMANDS: readonly Command[] = [
     name: 'org init',
     summary: "create the org's root key and its first issuing key",
     about:
-      'Partners list the public root key in their orgs.yaml. The root key itself stays in this folder, best on a machine that is not part of the mesh; nodes that issue credentials get only the issuing key. A running node uses a new one within seconds.',
+      'Partners list the public root key in their orgs.yaml. The root key itself stays in this folder, best on a machine that is not part of the mesh; nodes that issue credentials get only the issuing key. A running node uses a new one within seconds. No file is ever replaced, and an org that has a root key gets another only with --new-root.',
     operands: [{ name: 'org', help: 'name of the org, as partners know it', required: true }],
     options: [
       DIR,
@@ -49,6 +49,7 @@ export const ORG_COMMANDS: readonly Command[] = [
         value: 'FOLDER',
         help: 'also write a folder for your configuration, policy, generals and manifests, with the keys in it',
       },
+      { name: 'new-root', type: 'switch', help: 'replace a lost root key: see docs/organisations.md' },
       ...OUTPUT,
       CONFIG_FILE,
     ],

@@ -28,9 +28,13 @@ export interface UpgradedFolder {
   readonly files: readonly { readonly file: string; readonly change: FileChange }[];
 }
 
+export async function isOrgFolder(folder: string): Promise<boolean> {
+  return (await textOf(join(folder, ABOUT))) !== undefined;
+}
+
 /** Creates the folder of an organisation. Files that are there are kept, so another call completes an interrupted one. */
 export async function createFolder(folder: string, org: string): Promise<void> {
-  if ((await textOf(join(folder, ABOUT))) !== undefined) return;
+  if (await isOrgFolder(folder)) return;
   const { version, files } = await orgTemplate(org);
   for (const [path, text] of files) {
     await writeWhole(join(folder, BASE, path), text);

@@ -1,4 +1,4 @@
-import { CREDENTIAL_TIMES, ROLES_OF_NODES } from '../../protocols/credential.ts';
+import { CREDENTIAL_TIMES, CREDENTIAL_TYPES, ROLES_OF_NODES } from '../../protocols/credential.ts';
 import {
   ENROLMENT_TYPE,
   EnrolmentClaimsSchema,
@@ -13,6 +13,7 @@ import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { SignedCredentials } from './credentials.ts';
 import { type Invite, type Rights, redeemInvite, sealWelcome } from './invites.ts';
 import { isDue } from './issue.ts';
+import { readJws } from './jws.ts';
 import { type IssuerFile, readIssuer } from './org-files.ts';
 import { memberOf, usableIssuer } from './org-folder.ts';
 import { openPod } from './pods.ts';
@@ -104,7 +105,9 @@ export class Issuer {
     const holder = await credentials.check(credential, peer, undefined, CREDENTIAL_TIMES.late);
     if (holder.org !== issuer.org) throw refusal(`this node belongs to the org ${holder.org}`);
     const shown = claimsIn(credential.node);
-    if (shown && !isDue(shown, this.#now())) return { revocations };
+    // After the root key was replaced, nodes move to the new one at once.
+    const isSameRoot = rootOf(credential.issuer) === rootOf(issuer.certificate);
+    if (shown && isSameRoot && !isDue(shown, this.#now())) return { revocations };
     return { membership: await this.#issue(issuer, peer, rightsOf(holder)), revocations };
   }
 
@@ -131,6 +134,12 @@ export class Issuer {
 
 function rightsOf({ roles, cluster, generals }: Holder): Rights {
   return { roles: ROLES_OF_NODES.filter((role) => roles.includes(role)), cluster, generals: [...generals] };
+}
+
+/** Returns the id of the root key that signed the certificate of an issuing key. */
+function rootOf(certificate: string): string | undefined {
+  const read = readJws(certificate, CREDENTIAL_TYPES.issuer);
+  return typeof read === 'string' ? undefined : read.kid;
 }
 
 function refusal(problem: string): MeshError {

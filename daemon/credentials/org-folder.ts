@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { KeyIdSchema, type RevocationClaims, RevocationClaimsSchema } from '../../protocols/credential.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { PeerIdSchema } from '../../protocols/ids.ts';
+import { writeNew } from '../config/write-file.ts';
 import { certifyIssuer, type Grant, issueCredential, signRevocations } from './issue.ts';
 import {
   endOf,
@@ -39,10 +40,11 @@ export interface OrgKeys {
  */
 export async function createOrg(dir: string, about: Pick<RootFile, 'org' | 'network'>, now: number): Promise<OrgKeys> {
   const file = join(dir, ORG_FILES.root);
-  if ((await readRoot(dir)) !== undefined) {
-    throw new MeshError('file-exists', { file }, { fix: 'The org has its root key. Name another folder with --dir.' });
+  if (!(await writeNew(file, `${JSON.stringify({ ...about, key: pemOf(createOrgKey()) })}\n`))) {
+    const fix =
+      'It is a root key. `mindmesh org issuer` makes a new issuing key with it; another org needs another --dir.';
+    throw new MeshError('file-exists', { file }, { fix });
   }
-  await writeOrgFile(file, { ...about, key: pemOf(createOrgKey()) });
   return replaceIssuer(dir, now);
 }
 

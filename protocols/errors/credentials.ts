@@ -47,7 +47,13 @@ export const CREDENTIAL_ERRORS = {
     retryable: false,
     http: 404,
     text: 'there is no {what} in {dir}',
-    fix: 'Name the folder of the org with --dir. `mindmesh org init` creates one, with the root key that stays there.',
+    fix: 'Name the folder of the org with --dir. If its root key is lost, follow "A lost root key" in docs/organisations.md. Only an org that never had keys begins with `mindmesh org init`.',
+  },
+  'org-exists': {
+    retryable: false,
+    http: 409,
+    text: 'an org has a root key already, as {sign} shows: no key was made for {org}',
+    fix: 'Use that key: `mindmesh org issuer --dir DIR`. If it is lost, follow "A lost root key" in docs/organisations.md: `mindmesh org init ORG --new-root --dir NEW_DIR`.',
   },
   'issuer-expired': {
     retryable: false,

@@ -14,11 +14,13 @@ export interface OrgKeysView {
   readonly issuer: string;
   /** Wall-clock milliseconds. */
   readonly issuerEnds: number;
+  /** The root key lies in the data directory of a node. */
+  readonly isOnNode?: boolean;
 }
 
 export const orgKeysRendering: Rendering<OrgKeysView> = {
   names: ({ key }) => [key],
-  table: ({ org, network, key, rootFile, issuerFile, issuer, issuerEnds }, display) =>
+  table: ({ org, network, key, rootFile, issuerFile, issuer, issuerEnds, isOnNode }, display) =>
     [
       facts(
         [
@@ -31,6 +33,9 @@ export const orgKeysRendering: Rendering<OrgKeysView> = {
         display,
         '',
       ),
+      isOnNode
+        ? '\nwarning: the root key is in the data directory of a node, and would be lost or stolen with it. Move it to another machine, and name its folder there with --dir.\n'
+        : '',
       '\nPartners add to their orgs.yaml:\n',
       `  orgs:\n    ${clean(org)}:\n      keys: [${clean(key)}]\n      network: ${clean(network)}\n      addresses: [HOST:${BORDER_PORT}]\n`,
     ].join(''),

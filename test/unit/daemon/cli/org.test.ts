@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFile, stat } from 'node:fs/promises';
+import { readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { runCli } from '../../../../daemon/cli/cli.ts';
@@ -92,4 +92,30 @@ test('cli / org / revoke takes nothing that it cannot match, and says when it ch
   assert.match(first.notes.join('\n'), /No running node[\s\S]*can return with a new key/);
   const { view: again } = await call('revoke', PEER);
   assert.deepEqual([again.seq, again.changed], [1, false]);
+});
+
+test('cli / org / without its root key an org gets no other by mistake, and keeps its issuing key', async (t) => {
+  const { cwd, call } = await orgFolder(t);
+  const { view: first } = await call('init', 'acme');
+  assert.equal(first.isOnNode, true);
+  const issuer = await readFile(first.issuerFile, 'utf8');
+  await rm(first.rootFile);
+  assert.match((await call('issuer')).view.fix, /A lost root key/);
+  for (const args of [[], ['--new-root'], ['--dir', 'elsewhere']]) {
+    assert.equal((await call('init', 'acme', ...args)).view.code, 'org-exists', args.join(' '));
+  }
+  await assert.rejects(stat(join(cwd, 'elsewhere')), { code: 'ENOENT' });
+  assert.equal((await call('init', 'globex', '--dir', 'globex')).code, 0);
+  const { view: second } = await call('init', 'acme', '--dir', 'elsewhere', '--new-root');
+  assert.notEqual(second.key, first.key);
+  assert.equal(await readFile(first.issuerFile, 'utf8'), issuer);
+});
+
+test('cli / org / a clone of the folder, which has no keys, gets no new root key by mistake', async (t) => {
+  const { cwd, call } = await orgFolder(t);
+  const { view: first } = await call('init', 'acme', '--folder', 'acme');
+  assert.equal((await call('init', 'acme', '--folder', 'acme')).view.key, first.key);
+  await rm(join(cwd, 'acme/keys'), { recursive: true });
+  assert.equal((await call('init', 'acme', '--folder', 'acme')).view.code, 'org-exists');
+  assert.equal((await call('init', 'acme', '--folder', 'acme', '--new-root')).code, 0);
 });
