@@ -8,10 +8,39 @@ import { LIMITS } from './names.ts';
 
 /**
  * A backup of one node: frames of `protocols/frames.ts`, each preceded by its length (u32, big-endian). A file is
- * compressed with gzip. The frames are the header, the key if it is included, batches of records as nodes exchange them,
- * log after log, the blobs, and the end with the sha256 of all bytes before it.
+ * compressed with gzip, and may then be encrypted with age. The frames are the header, the key if it is included, the
+ * other files, batches of records as nodes exchange them, log after log, the blobs, and the end with the sha256 of all
+ * bytes before it.
  */
 export const BACKUP_FORMAT = 1;
+
+/** The files of a node beside its store and its key. Those that are secret, or useless without the key, need keys. */
+export const BACKUP_FILES = {
+  'root-key': { what: 'root key', needsKeys: true },
+  'issuing-key': { what: 'issuing key', needsKeys: true },
+  credential: { what: 'credential', needsKeys: true },
+  joined: { what: 'settings of `join`', needsKeys: true },
+  'mesh-secret': { what: 'mesh.secret of `join`', needsKeys: true },
+  'admin-token': { what: 'first token', needsKeys: true },
+  certificate: { what: 'certificate of the dashboard', needsKeys: true },
+  revocations: { what: 'revocations', needsKeys: false },
+  'known-revocations': { what: 'revocations', needsKeys: false },
+  // Only their hashes.
+  tokens: { what: 'named tokens', needsKeys: false },
+} as const;
+export type BackupFileKind = keyof typeof BACKUP_FILES;
+
+/** A later build may have more kinds. */
+const FileInBackupSchema = z.object({ kind: z.string(), name: z.string() });
+export type FileInBackup = z.infer<typeof FileInBackupSchema>;
+
+/** Without a problem, it is a file that needs a backup with keys. */
+const LeftOutSchema = FileInBackupSchema.extend({ problem: z.string().optional() });
+export type LeftOut = z.infer<typeof LeftOutSchema>;
+
+export interface BackupFile extends FileInBackup {
+  readonly bytes: Uint8Array;
+}
 
 export const BackupHeaderSchema = z.object({
   type: z.literal('backup'),
@@ -28,11 +57,16 @@ export const BackupHeaderSchema = z.object({
   records: z.int().nonnegative(),
   /** True if the backup includes the node's private key. */
   key: z.boolean(),
+  /** The other files that it includes, and those of the node that it lacks. Older builds include none, and skip them. */
+  files: z.array(FileInBackupSchema).optional(),
+  leftOut: z.array(LeftOutSchema).optional(),
 });
 export type BackupHeader = z.infer<typeof BackupHeaderSchema>;
 
 /** Part: the bytes of the node's key file. */
 export const BackupKeySchema = z.object({ type: z.literal('key') });
+/** Part: the bytes of the file. */
+export const BackupFileSchema = FileInBackupSchema.extend({ type: z.literal('file') });
 /** Part of a blob, `index` of `count`. */
 export const BackupBlobSchema = z.object({
   type: z.literal('blob'),

@@ -6,12 +6,18 @@ import { Transform, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
+import type { Encrypt } from './age.ts';
 import { syncFolder } from './sync-folder.ts';
 
 export interface Written {
   readonly bytes: number;
   /** Of the file, as `sha256sum` prints it. */
   readonly sha256: string;
+}
+
+export interface WriteOptions {
+  readonly signal: AbortSignal;
+  readonly encrypt?: Encrypt | undefined;
 }
 
 /** Level 1: records are text, which compresses well at any level, and a backup must not slow down the machine. */
@@ -24,13 +30,13 @@ const GZIP = { level: 1 };
 export async function writeBackup(
   file: string,
   chunks: AsyncIterable<Uint8Array>,
-  signal: AbortSignal,
+  options: WriteOptions,
 ): Promise<Written> {
   const part = `${file}.part`;
   try {
     // A killed backup may have left one, with another mode.
     await rm(part, { force: true });
-    const written = await compress(chunks, createWriteStream(part, { flags: 'wx', mode: 0o600, flush: true }), signal);
+    const written = await compress(chunks, createWriteStream(part, { flags: 'wx', mode: 0o600, flush: true }), options);
     await rename(part, file);
     await syncFolder(dirname(file));
     return written;
@@ -41,9 +47,9 @@ export async function writeBackup(
 }
 
 /** Writes a backup to standard output, which stays open. */
-export async function sendBackup(chunks: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<Written> {
+export async function sendBackup(chunks: AsyncIterable<Uint8Array>, options: WriteOptions): Promise<Written> {
   try {
-    return await compress(chunks, process.stdout, signal);
+    return await compress(chunks, process.stdout, options);
   } catch (error) {
     throw describe(error, 'standard output');
   }
@@ -55,11 +61,15 @@ export async function assertNew(file: string): Promise<void> {
   if (found !== undefined) throw new MeshError('file-exists', { file });
 }
 
-async function compress(chunks: AsyncIterable<Uint8Array>, to: Writable, signal: AbortSignal): Promise<Written> {
+async function compress(
+  chunks: AsyncIterable<Uint8Array>,
+  to: Writable,
+  { signal, encrypt = (plain) => plain }: WriteOptions,
+): Promise<Written> {
   const hash = createHash('sha256');
   const meter = metered(hash);
   const end = to !== process.stdout;
-  await pipeline(chunks, createGzip(GZIP), meter, to, { signal, end });
+  await pipeline(chunks, createGzip(GZIP), encrypt, meter, to, { signal, end });
   return { bytes: meter.bytes(), sha256: hash.digest('hex') };
 }
 

@@ -1,22 +1,45 @@
 import { createReadStream } from 'node:fs';
+import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { AGE_MAGIC, decrypted, type Unlock } from './age.ts';
 
 /**
- * Reads the content of a gzip file, or of standard input for `-`.
- * @throws MeshError `file-unusable`, and `backup-damaged` if the file is truncated or not in gzip format
+ * Reads the content of a gzip file, which may be encrypted, or of standard input for `-`.
+ * @throws MeshError `file-unusable`, `backup-encrypted`, and `backup-damaged` if the file is truncated or not in gzip
+ * format
  */
-export async function* unzipped(file: string): AsyncGenerator<Uint8Array> {
+export async function* unzipped(file: string, unlock: Unlock = {}): AsyncGenerator<Uint8Array> {
   const source = file === '-' ? process.stdin : createReadStream(file);
-  const gunzip = createGunzip();
-  source.once('error', (error) => gunzip.destroy(error));
   try {
-    for await (const chunk of source.pipe(gunzip)) yield chunk;
+    // An error of the pipeline also ends its last stream.
+    yield* pipeline(plain(bytesOf(source, file), file, unlock), createGunzip(), () => undefined);
   } catch (error) {
-    const problem = messageOf(error);
-    const ofZlib = error instanceof Error && 'code' in error && String(error.code).startsWith('Z_');
-    throw new MeshError(ofZlib ? 'backup-damaged' : 'file-unusable', { file, problem }, { cause: error });
+    if (error instanceof MeshError) throw error;
+    throw new MeshError('backup-damaged', { file, problem: messageOf(error) }, { cause: error });
   } finally {
     source.destroy();
   }
+}
+
+async function* bytesOf(source: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<Uint8Array> {
+  try {
+    yield* source;
+  } catch (error) {
+    throw new MeshError('file-unusable', { file, problem: messageOf(error) }, { cause: error });
+  }
+}
+
+async function* plain(chunks: AsyncGenerator<Uint8Array>, file: string, unlock: Unlock): AsyncGenerator<Uint8Array> {
+  let begin = Buffer.alloc(0);
+  while (begin.length < AGE_MAGIC.length) {
+    const { done, value } = await chunks.next();
+    if (done) break;
+    begin = Buffer.concat([begin, value]);
+  }
+  const whole = async function* (): AsyncGenerator<Uint8Array> {
+    yield begin;
+    yield* chunks;
+  };
+  yield* begin.subarray(0, AGE_MAGIC.length).equals(AGE_MAGIC) ? decrypted(whole(), file, unlock) : whole();
 }

@@ -1,5 +1,6 @@
 import type { VerifyQuery, VerifyView } from '../../protocols/audit-view.ts';
 import { type Args, textOf, usageError } from './args.ts';
+import { unlockOf } from './backup-lock.ts';
 import type { Verb } from './command.ts';
 import { settingsOf } from './config-flags.ts';
 import { dataPlaceOf } from './data-dir.ts';
@@ -29,6 +30,9 @@ async function verified(query: VerifyQuery, args: Args, terminal: Terminal): Pro
   const policy = { file: settings.org.policyFile, self: settings.node.org };
   const options = { query, policy, network: settings.mesh.network };
   const { verifyBackup, verifyDataDir } = await import('../offline/audit.ts');
-  if (backup !== undefined) return verifyBackup(backup, terminal.interrupted(), options);
-  return verifyDataDir(await dataPlaceOf(args, terminal), options);
+  if (backup === undefined) return verifyDataDir(await dataPlaceOf(args, terminal), options);
+  return verifyBackup(
+    { file: backup, unlock: await unlockOf(args, terminal), signal: terminal.interrupted() },
+    options,
+  );
 }

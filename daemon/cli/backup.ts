@@ -1,8 +1,10 @@
 import { resolve } from 'node:path';
 import { type BackupHeader, BackupHeaderSchema, readBackup } from '../../protocols/backup.ts';
 import { MeshError } from '../../protocols/errors.ts';
+import { encrypting } from '../backup/age.ts';
 import { assertNew, sendBackup, type Written, writeBackup } from '../backup/backup-file.ts';
 import { isOn, textOf, usageError } from './args.ts';
+import { lockOf } from './backup-lock.ts';
 import type { Verb } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { print } from './format.ts';
@@ -18,15 +20,18 @@ export const run: Verb = async (args, terminal) => {
   const name = textOf(args, 'file') ?? STDOUT;
   const file = name === STDOUT ? STDOUT : resolve(terminal.cwd, name);
   await assertWritable(file, isOn(args, 'force'), terminal);
+  const lock = await lockOf(args, terminal);
+  const encrypt = lock && (await encrypting(lock));
   const client = await clientOf(args, terminal);
   const signal = terminal.interrupted();
   const progress = progressOn(terminal, 'backup', 'records');
   const seen = { header: undefined as BackupHeader | undefined };
   try {
     const chunks = checked(await client.backup(isOn(args, 'with-keys'), signal), file, seen, progress);
-    const written = file === STDOUT ? await sendBackup(chunks, signal) : await writeBackup(file, chunks, signal);
+    const options = { signal, encrypt };
+    const written = file === STDOUT ? await sendBackup(chunks, options) : await writeBackup(file, chunks, options);
     progress.end();
-    if (seen.header) await tell(file, seen.header, written, args, terminal);
+    if (seen.header) await tell(file, seen.header, { ...written, encrypted: lock !== undefined }, args, terminal);
     return EXIT.ok;
   } catch (error) {
     progress.end();
@@ -60,7 +65,7 @@ async function* checked(
 async function tell(
   file: string,
   header: BackupHeader,
-  written: Written,
+  written: Written & { readonly encrypted: boolean },
   args: Parameters<Verb>[0],
   terminal: Terminal,
 ): Promise<void> {

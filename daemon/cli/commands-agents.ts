@@ -1,6 +1,16 @@
 import { USAGE_GROUPS } from '../../protocols/usage-view.ts';
 import type { Command } from './command.ts';
-import { ASKS_DAEMON, CONFIG_FILE, CURSOR, GENERAL, LIMIT, OUTPUT, REPOSITORY, WATCHES_DAEMON } from './options.ts';
+import {
+  ASKS_DAEMON,
+  CONFIG_FILE,
+  CURSOR,
+  GENERAL,
+  LIMIT,
+  OUTPUT,
+  REPOSITORY,
+  UNLOCK,
+  WATCHES_DAEMON,
+} from './options.ts';
 import { generalOf, given, sinceOf } from './requests.ts';
 import { list, view } from './view-command.ts';
 
@@ -52,6 +62,7 @@ export const AGENTS_COMMANDS: readonly Command[] = [
       { name: 'since', type: 'text', value: 'TIME', help: 'how far back to look', fallback: '24h' },
       { name: 'data-dir', type: 'text', value: 'DIR', help: 'check the data directory of a stopped node' },
       { name: 'backup', type: 'text', value: 'FILE', help: 'check a backup' },
+      ...UNLOCK,
       ...ASKS_DAEMON,
     ],
     examples: [

@@ -1,5 +1,5 @@
 import type { Command } from './command.ts';
-import { ASKS_DAEMON, CONFIG_FILE, OUTPUT } from './options.ts';
+import { ASKS_DAEMON, CONFIG_FILE, OUTPUT, UNLOCK } from './options.ts';
 
 const DATA_DIR = {
   name: 'data-dir',
@@ -57,14 +57,24 @@ export const UPKEEP_COMMANDS: readonly Command[] = [
     name: 'backup',
     summary: 'write everything a running node has to one file',
     about:
-      'The file holds the logs as of the call; tables are rebuilt from them. With --with-keys it also holds the node’s private key: protect the file like the key.',
+      'The file holds the logs as of the call; tables are rebuilt from them. It also holds revocations and named tokens, and with --with-keys the keys of the node and of its org, and its credential: encrypt it then, or protect it like the keys. The command says what it left out.',
     operands: [{ name: 'file', help: 'file to write, mode 0600; - for standard output', required: true }],
     options: [
-      { name: 'with-keys', type: 'switch', help: 'include the key: the restored node is this one, not a new peer' },
+      { name: 'with-keys', type: 'switch', help: 'include the keys: the restored node is this one, not a new peer' },
+      {
+        name: 'encrypt-to',
+        type: 'list',
+        value: 'KEY',
+        help: 'encrypt to a public key of age (age1…); may be repeated',
+      },
+      { name: 'passphrase-file', type: 'text', value: 'FILE', help: 'encrypt with the first line of this file' },
       { name: 'force', type: 'switch', help: 'replace an existing file' },
       ...ASKS_DAEMON,
     ],
-    examples: [['mindmesh backup /var/backups/mindmesh-$(date +%F).gz', 'while the node runs']],
+    examples: [
+      ['mindmesh backup /var/backups/mindmesh-$(date +%F).gz', 'while the node runs'],
+      ['mindmesh backup mindmesh.gz.age --with-keys --encrypt-to age1…', 'with keys, for the owner of that key'],
+    ],
     load: () => import('./backup.ts'),
   },
   {
@@ -73,7 +83,7 @@ export const UPKEEP_COMMANDS: readonly Command[] = [
     about:
       'The whole backup is checked first: its checksum, every chain, every signature. A directory that is not empty stays unchanged.',
     operands: [{ name: 'file', help: 'the backup, or - for standard input', required: true }],
-    options: [DATA_DIR, ...OUTPUT, CONFIG_FILE],
+    options: [DATA_DIR, ...UNLOCK, ...OUTPUT, CONFIG_FILE],
     examples: [['mindmesh restore mindmesh.gz --data-dir /var/lib/mindmesh', 'to a new disk']],
     load: () => import('./restore.ts'),
   },

@@ -3,7 +3,7 @@ import { stringify } from 'yaml';
 import type { NodeClaims } from '../../protocols/credential.ts';
 import type { Welcome } from '../../protocols/enrolment.ts';
 import { ROLES } from '../../protocols/names.ts';
-import { JOINED_FILE } from '../config/joined.ts';
+import { JOINED_FILE, JOINED_SECRET_FILE } from '../config/joined.ts';
 import { writeWhole } from '../config/write-file.ts';
 import { parseInvite } from '../credentials/invites.ts';
 import { joinOrg } from '../credentials/join.ts';
@@ -17,8 +17,6 @@ import { print } from './format.ts';
 import { useNetwork } from './network.ts';
 import { joinedRendering } from './views/org.ts';
 
-const SECRET_FILE = 'mesh-secret';
-
 /** Makes this node a member of an org: afterwards `mindmesh run` needs no configuration. */
 export const run: Verb = async (args, terminal) => {
   useNetwork(terminal);
@@ -31,8 +29,8 @@ export const run: Verb = async (args, terminal) => {
   const { identity } = await loadIdentity(settings.node.keyFile);
   const { member, node, welcome } = await joinOrg(invite, identity);
   const { dir } = settings.org;
-  if (welcome.secret !== undefined) await writeWhole(join(dir, SECRET_FILE), `${welcome.secret}\n`);
-  await writeWhole(join(dir, JOINED_FILE), configOf(node, welcome, join(dir, SECRET_FILE)));
+  if (welcome.secret !== undefined) await writeWhole(join(dir, JOINED_SECRET_FILE), `${welcome.secret}\n`);
+  await writeWhole(join(dir, JOINED_FILE), configOf(node, welcome, join(dir, JOINED_SECRET_FILE)));
   await writeOrgFile(join(dir, ORG_FILES.credential), member);
   const { iss: org, sub: peer, roles, cluster, exp } = node;
   const view = { org, peer, roles, cluster, dir, endsAt: exp * 1_000, isAdmitted: welcome.secret !== undefined };

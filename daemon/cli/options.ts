@@ -74,3 +74,9 @@ export const BY = {
   help: 'your name, for the record',
   fallback: '$USER',
 } as const;
+
+/** Opens an encrypted backup. */
+export const UNLOCK: readonly Option[] = [
+  { name: 'identity', type: 'text', value: 'FILE', help: 'private key of age, for an encrypted backup' },
+  { name: 'passphrase-file', type: 'text', value: 'FILE', help: 'file with the passphrase of an encrypted backup' },
+];

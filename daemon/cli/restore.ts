@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { textOf } from './args.ts';
+import { unlockOf } from './backup-lock.ts';
 import type { Verb } from './command.ts';
 import { dataPlaceOf } from './data-dir.ts';
 import { EXIT } from './exit-codes.ts';
@@ -12,11 +13,14 @@ export const run: Verb = async (args, terminal) => {
   const name = textOf(args, 'file') ?? '-';
   const file = name === '-' ? name : resolve(terminal.cwd, name);
   const place = await dataPlaceOf(args, terminal);
+  const unlock = await unlockOf(args, terminal);
   const { restoreBackup } = await import('../offline/restore.ts');
   const progress = progressOn(terminal, 'restore', 'records');
   try {
     const report = await restoreBackup({
-      ...place,
+      dataDir: place.dataDir,
+      places: place,
+      unlock,
       file,
       signal: terminal.interrupted(),
       onProgress: (done, { records }) => progress.at(done, records),

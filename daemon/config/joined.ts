@@ -1,2 +1,18 @@
+import { basename } from 'node:path';
+import { parseDocument } from 'yaml';
+
 /** File in `org.dir` with what `mindmesh join` learnt about the mesh. Any other source of a key takes precedence. */
 export const JOINED_FILE = 'joined.yaml';
+
+/** File in `org.dir` with `mesh.secret`. */
+export const JOINED_SECRET_FILE = 'mesh-secret';
+
+/** Returns the text of a joined file whose folder has moved: it names the secret by an absolute path. */
+export function withSecretFile(text: string, file: string): string {
+  const document = parseDocument(text);
+  const key = ['mesh', 'secret', 'file'];
+  const named = document.errors.length === 0 ? document.getIn(key) : undefined;
+  if (typeof named !== 'string' || named === file || basename(named) !== JOINED_SECRET_FILE) return text;
+  document.setIn(key, file);
+  return document.toString();
+}

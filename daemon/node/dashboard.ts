@@ -14,8 +14,7 @@ import { signInRoutes } from '../http/sign-in-api.ts';
 import { SignIns } from '../http/sign-ins.ts';
 import type { TokenBook } from '../http/token-book.ts';
 import type { Core } from './core.ts';
-
-const CERTIFICATE_FILE = 'dashboard.pem';
+import { CERTIFICATE_FILE } from './node-files.ts';
 
 /** The web page of an orchestrator, and how browsers sign in. */
 export class Dashboard {

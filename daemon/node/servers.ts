@@ -22,8 +22,9 @@ import { loadToken } from '../http/token.ts';
 import { TokenBook } from '../http/token-book.ts';
 import { isOnOverlay } from '../mesh/overlay/machines.ts';
 import { Tailscaled } from '../mesh/overlay/tailscaled.ts';
+import { composeBackup } from './api/backup.ts';
 import { composeMcp } from './api/mcp.ts';
-import { composeBackup, composeOperatorApi } from './api/operator.ts';
+import { composeOperatorApi } from './api/operator.ts';
 import { composeAggregatorApi, composeGeneralApi, composeOrchestratorApi } from './api/roles.ts';
 import type { Core } from './core.ts';
 import { Dashboard } from './dashboard.ts';
@@ -31,14 +32,13 @@ import { composeEnrolment } from './enrolment.ts';
 import { readGauges } from './gauges.ts';
 import { composeHealth } from './health/health.ts';
 import { type Step, together } from './lifecycle.ts';
+import { TOKENS_FILE } from './node-files.ts';
 import type { Roles } from './roles.ts';
 import { composeEditors } from './runs/editors.ts';
 import { SecretWatch } from './secret-watch.ts';
 import { changingSecrets } from './secrets.ts';
 import { composeWebhooks, webhookPaths } from './webhooks.ts';
 
-/** Hashes of the named tokens, inside the data directory. */
-const TOKENS_FILE = 'tokens.json';
 /** Only the node's own user can connect, so slow clients need not be looked for often. */
 const SOCKET_LIMITS = { checkMs: 30_000 };
 

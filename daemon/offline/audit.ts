@@ -17,7 +17,7 @@ import { verifyingParts } from '../node/api/verifying.ts';
 import { loadPolicy, type PolicyPlace } from '../orgs/load-policy.ts';
 import type { Store } from '../store/level.ts';
 import { withStore } from './check.ts';
-import { restoreBackup } from './restore.ts';
+import { type RestoreOptions, restoreBackup } from './restore.ts';
 
 export interface AuditOptions {
   readonly query: VerifyQuery;
@@ -47,15 +47,17 @@ export async function verifyDataDir(
 }
 
 /**
- * Checks a backup, which is restored into a temporary folder for that.
+ * Checks a backup, which is restored into a temporary folder for that, without its keys.
  * @throws MeshError `not-found`, `policy-invalid`, and errors of `restoreBackup`
  */
-export async function verifyBackup(file: string, signal: AbortSignal, options: AuditOptions): Promise<VerifyView> {
+export async function verifyBackup(
+  backup: Pick<RestoreOptions, 'file' | 'unlock' | 'signal'>,
+  options: AuditOptions,
+): Promise<VerifyView> {
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-audit-'));
   const dataDir = join(dir, 'data');
   try {
-    const about = { file, dataDir, keyFile: join(dataDir, 'node.key'), signal, onProgress: () => undefined };
-    const { peer } = await restoreBackup(about);
+    const { peer } = await restoreBackup({ ...backup, dataDir, onProgress: () => undefined });
     return await withStore(dataDir, async (store) => {
       await catchUp(store, peer);
       return verifyIn(store, options);

@@ -1,50 +1,65 @@
-import { type BackupFrame, type BackupHeader, BackupHeaderSchema, readBackup } from '../../protocols/backup.ts';
+import {
+  type BackupFile,
+  BackupFileSchema,
+  type BackupFrame,
+  type BackupHeader,
+  BackupHeaderSchema,
+  readBackup,
+} from '../../protocols/backup.ts';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
 import { BlobParts } from '../../roles/replica/backup-blobs.ts';
 import { decodeLogFrame } from '../../roles/replica/log-frames.ts';
 import { type BackupPiece, type Restored, restoreAll } from '../../roles/replica/restore.ts';
+import type { Unlock } from '../backup/age.ts';
 import { emptyFolder } from '../backup/empty-folder.ts';
 import { unzipped } from '../backup/unzipped.ts';
-import { writeKey } from '../backup/write-key.ts';
+import type { NodePlaces } from '../config/places.ts';
 import { createLog } from '../log.ts';
 import { createVerifier } from '../mesh/ed25519.ts';
 import { STORE_FOLDER } from '../node/core.ts';
 import { createRuntime } from '../runtime.ts';
 import { openStore } from '../store/level.ts';
+import { FileRestorer, type RestoredFile } from './restore-files.ts';
 
 export interface RestoreOptions {
   /** Path of the backup, or `-` for standard input. */
   readonly file: string;
   readonly dataDir: string;
-  /** Where to write the node's key, if the backup has it. */
-  readonly keyFile: string;
+  /** Where to write the keys and the other files. Absent: only the store is restored. */
+  readonly places?: NodePlaces;
+  readonly unlock?: Unlock;
   readonly signal: AbortSignal;
   /** Called after each batch. */
   readonly onProgress: (done: number, header: BackupHeader) => void;
 }
 
-export interface RestoreReport extends Omit<BackupHeader, 'type' | 'format'> {
+export interface RestoreReport extends Omit<BackupHeader, 'type' | 'format' | 'files'> {
   readonly dataDir: string;
   /** Where the key was written. */
   readonly keyFile?: string;
+  /** Absent if an older build made the backup. */
+  readonly files?: readonly RestoredFile[];
 }
 
 /**
  * Creates a data directory from a backup, completely or not at all.
- * @throws MeshError `data-dir-not-empty`, `backup-damaged`, `backup-newer`, `file-unusable`, `file-exists` for another
- * key,
- * `interrupted`, and errors of opening a store
+ * @throws MeshError `data-dir-not-empty`, `backup-damaged`, `backup-encrypted`, `backup-newer`, `file-unusable`,
+ * `file-exists` for another key, `interrupted`, and errors of opening a store
  */
 export async function restoreBackup(options: RestoreOptions): Promise<RestoreReport> {
-  const { dataDir } = options;
+  const { dataDir, places } = options;
   const folder = await emptyFolder(dataDir);
+  const restorer = places && new FileRestorer(places);
   try {
-    const { header, key } = await readInto(folder.part(STORE_FOLDER), options);
-    if (key) await writeKey(options.keyFile, key);
+    const { header, key, files } = await readInto(folder.part(STORE_FOLDER), options);
+    if (key) await restorer?.key(key);
+    const restored: RestoredFile[] = [];
+    if (restorer) for (const file of files) restored.push(await restorer.file(file));
     await folder.keep(STORE_FOLDER);
-    const { type: _type, format: _format, ...about } = header;
-    return { ...about, dataDir, ...(key && { keyFile: options.keyFile }) };
+    const { type: _type, format: _format, files: listed, ...about } = header;
+    return { ...about, dataDir, ...(key && places && { keyFile: places.keyFile }), ...(listed && { files: restored }) };
   } catch (error) {
+    await restorer?.undo();
     await folder.undo();
     throw options.signal.aborted ? new MeshError('interrupted', { what: 'the restore' }, { cause: error }) : error;
   }
@@ -53,20 +68,23 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRep
 interface Contents {
   readonly header: BackupHeader;
   readonly key?: Uint8Array;
+  readonly files: readonly BackupFile[];
 }
 
 async function readInto(dir: string, options: RestoreOptions): Promise<Contents> {
   const { file } = options;
-  const frames = readBackup(unzipped(file), file);
+  const frames = readBackup(unzipped(file, options.unlock), file);
   const first = await frames.next();
   const header = BackupHeaderSchema.parse(first.value?.header);
   const keys: Uint8Array[] = [];
+  const files: BackupFile[] = [];
   const pieces = async function* (): AsyncGenerator<BackupPiece> {
     const blobs = new BlobParts(header.peer);
     let done = 0;
     for await (const frame of frames) {
       options.signal.throwIfAborted();
       if (frame.type === 'key' && frame.parts[0]) keys.push(Buffer.from(frame.parts[0]));
+      if (frame.type === 'file') files.push(fileOf(frame, file));
       const piece = pieceOf(frame, blobs, header);
       if (piece === undefined) continue;
       yield piece;
@@ -75,7 +93,13 @@ async function readInto(dir: string, options: RestoreOptions): Promise<Contents>
     }
   };
   const restored = await fill(dir, pieces(), { header, file });
-  return { header: { ...header, ...restored }, ...(keys[0] && { key: keys[0] }) };
+  return { header: { ...header, ...restored }, files, ...(keys[0] && { key: keys[0] }) };
+}
+
+function fileOf({ header, parts: [bytes] }: BackupFrame, file: string): BackupFile {
+  const { data } = BackupFileSchema.safeParse(header);
+  if (data && bytes) return { kind: data.kind, name: data.name, bytes: Buffer.from(bytes) };
+  throw new MeshError('backup-damaged', { file, problem: 'a file in it is malformed' });
 }
 
 /** Returns undefined for a frame that has no piece, or only a part of one. */

@@ -50,6 +50,12 @@ export const STORE_ERRORS = {
     text: 'the backup {file} is damaged: {problem}',
     fix: 'Use another copy, or an older backup. Nothing of this one was restored.',
   },
+  'backup-encrypted': {
+    retryable: false,
+    http: 500,
+    text: 'the backup {file} is encrypted: {problem}',
+    fix: 'Name the file with the private key of age (--identity), or that with the passphrase (--passphrase-file).',
+  },
   'backup-newer': {
     retryable: false,
     http: 500,

@@ -1,4 +1,10 @@
-import { BACKUP_FORMAT, type BackupHeader, BackupWriter } from '../../protocols/backup.ts';
+import {
+  BACKUP_FORMAT,
+  type BackupFile,
+  type BackupHeader,
+  BackupWriter,
+  type LeftOut,
+} from '../../protocols/backup.ts';
 import { encodeFrame } from '../../protocols/frames.ts';
 import { comparePositions, logKey } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/log-chain.ts';
@@ -12,6 +18,8 @@ export interface BackupOptions {
   readonly about: Pick<BackupHeader, 'node' | 'peer' | 'org' | 'version' | 'madeAt'>;
   /** Content of the node's key file, if the backup should contain it. */
   readonly key?: Uint8Array;
+  readonly files?: readonly BackupFile[];
+  readonly leftOut?: readonly LeftOut[];
 }
 
 export interface BackupParts {
@@ -25,7 +33,7 @@ export interface BackupParts {
  * that the whole mesh could have (L4).
  */
 export async function* backupOf(
-  { about, key }: BackupOptions,
+  { about, key, files = [], leftOut = [] }: BackupOptions,
   { disk, blobs }: BackupParts,
 ): AsyncGenerator<Uint8Array> {
   const heads = inOrder(await disk.heads());
@@ -37,10 +45,13 @@ export async function* backupOf(
     logs: heads.length,
     records,
     key: key !== undefined,
+    files: files.map(({ kind, name }) => ({ kind, name })),
+    leftOut,
   };
   const writer = new BackupWriter();
   yield writer.add(encodeFrame(header));
   if (key !== undefined) yield writer.add(encodeFrame({ type: 'key' }, [key]));
+  for (const { kind, name, bytes } of files) yield writer.add(encodeFrame({ type: 'file', kind, name }, [bytes]));
   for (const head of heads) {
     for await (const frame of framesUpTo(head, disk)) yield writer.add(frame);
   }

@@ -150,7 +150,7 @@ export const LAYER_RULES: LayerRules = {
     ulid: ['daemon/runtime.ts'],
     'web-tree-sitter': ['daemon/retrieval/'],
     ws: ['daemon/http/'],
-    yaml: ['protocols/settings/', 'daemon/cli/', 'daemon/orgs/', 'daemon/workspace/'],
+    yaml: ['protocols/settings/', 'daemon/cli/', 'daemon/config/joined.ts', 'daemon/orgs/', 'daemon/workspace/'],
     'yargs-parser': ['daemon/cli/'],
     zod: ['protocols/', 'roles/', 'daemon/'],
   },

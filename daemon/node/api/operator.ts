@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import type { RoleName } from '../../../protocols/names.ts';
 import type { EventLine, StatusView } from '../../../protocols/operator.ts';
 import { NORMALIZERS } from '../../../roles/aggregator/normalize.ts';
@@ -14,12 +13,10 @@ import { usageView } from '../../../roles/operator/usage-view.ts';
 import { type RouteFacts, routeViews, type SelfFacts, statusView } from '../../../roles/operator/views.ts';
 import { workApi } from '../../../roles/operator/work.ts';
 import type { Route } from '../../../roles/orchestrator/routes.ts';
-import { backupOf } from '../../../roles/replica/backup.ts';
 import { LentTexts } from '../../../roles/replica/lent-texts.ts';
 import type { Config } from '../../config/config.ts';
 import { configRows } from '../../config/view.ts';
 import { gitUrlOf } from '../../github/git-url.ts';
-import type { BackupApi } from '../../http/backup-api.ts';
 import type { OperatorApi } from '../../http/operator-api.ts';
 import type { TokenBook } from '../../http/token-book.ts';
 import { approvalWanted } from '../approvers.ts';
@@ -86,17 +83,6 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
 function scheduleContext({ github }: Config, { card, runtime, orgPolicy }: Core) {
   const partners = orgPolicy.orgs().map(({ name }) => name);
   return { org: card.org, partners, gitUrl: gitUrlOf(github.baseUrl), unique: runtime.ulid() };
-}
-
-/** A backup is made of the disk, through its port, and the key file. */
-export function composeBackup({ node }: Config, { card, runtime, store }: Core): BackupApi {
-  return {
-    backup: async function* (withKey) {
-      const { name, peer, org, version } = card;
-      const key = withKey ? { key: await readFile(node.keyFile) } : {};
-      yield* backupOf({ about: { node: name, peer, org, version, madeAt: runtime.wall() }, ...key }, store);
-    },
-  };
 }
 
 async function status(parts: OperatorParts): Promise<StatusView> {

@@ -1,4 +1,4 @@
-import { BackupBlobSchema, BackupHeaderSchema, BackupKeySchema } from '../../../protocols/backup.ts';
+import { BackupBlobSchema, BackupFileSchema, BackupHeaderSchema, BackupKeySchema } from '../../../protocols/backup.ts';
 import { BlobFrameSchema } from '../../../protocols/blob.ts';
 import { DispatchRequestSchema, OfferReplySchema } from '../../../protocols/dispatch.ts';
 import { HeadsSchema, LogFrameSchema } from '../../../protocols/log-sync.ts';
@@ -19,6 +19,7 @@ export function framesArea(): Area {
       presence: shapeOfSchema(PresenceSchema),
       'backup header': shapeOfSchema(BackupHeaderSchema),
       'backup key': shapeOfSchema(BackupKeySchema),
+      'backup file': shapeOfSchema(BackupFileSchema),
       'backup blob': shapeOfSchema(BackupBlobSchema),
     },
     facts: { protocols: PROTOCOLS, topics: TOPICS, oldestVersionServed: OLDEST_WIRE_VERSION },

@@ -192,7 +192,18 @@ const SHOWN: Readonly<Record<string, (format: (typeof FORMATS)[number]) => Promi
   'token-list': shown(tokensRendering, TOKENS),
   'token-revoke': shown(revokedRendering, TOKENS[0]),
   keygen: shown(keygenRendering, { peer: REVIEWERS, file: '/var/lib/mindmesh/node.key', created: true, port: 7999 }),
-  backup: shown(backupRendering, { ...ABOUT_BACKUP, file: '/b.gz', bytes: 123_456, sha256: 'abc', key: true }),
+  backup: shown(backupRendering, {
+    ...ABOUT_BACKUP,
+    file: '/b.gz',
+    bytes: 123_456,
+    sha256: 'abc',
+    key: true,
+    encrypted: true,
+    files: [
+      { kind: 'issuing-key', name: 'issuer.json' },
+      { kind: 'tokens', name: 'tokens.json' },
+    ],
+  }),
   restore: shown(restoreRendering, { ...ABOUT_BACKUP, dataDir: '/d', key: true, keyFile: '/d/node.key' }),
   'restore-stranger': shown(restoreRendering, { ...ABOUT_BACKUP, dataDir: '/d', key: false }),
   'check-rebuilt': shown(checkRendering, {

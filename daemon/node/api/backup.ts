@@ -1,0 +1,25 @@
+import { readFile } from 'node:fs/promises';
+import { backupOf } from '../../../roles/replica/backup.ts';
+import type { Config } from '../../config/config.ts';
+import { placesOf } from '../../config/places.ts';
+import type { BackupApi } from '../../http/backup-api.ts';
+import type { Core } from '../core.ts';
+import { readNodeFiles } from '../node-files.ts';
+
+/** A backup is made of the disk, through its port, and the files of the node. */
+export function composeBackup(config: Config, { card, runtime, store }: Core): BackupApi {
+  return {
+    backup: async (withKeys) => {
+      // It would replace the last good backup.
+      store.damage.assertNone();
+      const { name, peer, org, version } = card;
+      const key = withKeys ? { key: await readFile(config.node.keyFile) } : {};
+      const { files, leftOut } = await readNodeFiles(placesOf(config), withKeys);
+      if (withKeys) runtime.log.info({ files: files.map((file) => file.name) }, 'a backup with keys is fetched');
+      return backupOf(
+        { about: { node: name, peer, org, version, madeAt: runtime.wall() }, ...key, files, leftOut },
+        store,
+      );
+    },
+  };
+}
