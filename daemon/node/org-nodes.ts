@@ -73,6 +73,16 @@ export function ownCredentialGap(core: Core): { readonly message: string; readon
   return { message: `the credential of this node does not allow its work: ${problem}`, fix };
 }
 
+/** Returns why partners refuse this node, if it is an orchestrator that has no credential and waits for none. */
+export function partnerCredentialGap({ card, orgPolicy, membership }: Core): ReturnType<typeof ownCredentialGap> {
+  const partners = orgPolicy.orgs().map(({ name }) => name);
+  if (partners.length === 0 || !card.roles.includes('orchestrator') || membership.facts()) return undefined;
+  return {
+    message: `this node has no credential, so it cannot work with ${partners.join(', ')} of orgs.yaml`,
+    fix: `Give it the issuing key, or run \`mindmesh join\` with an invite. An org that never had keys begins with \`mindmesh org init ${card.org}\`; if they are lost, follow "A lost root key" in docs/organisations.md.`,
+  };
+}
+
 /**
  * Lets an issuer say what applies to the records of all nodes: that credentials are required, once every node has one
  * (`org.requireCredentials`), and later which are revoked. What it writes into its log lasts after the setting is removed.

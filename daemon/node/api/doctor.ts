@@ -9,7 +9,7 @@ import type { Config } from '../../config/config.ts';
 import { modelsOf } from '../../model/try-provider.ts';
 import { encryptionOf } from '../../store/encryption.ts';
 import type { Core } from '../core.ts';
-import { ownCredentialGap } from '../org-nodes.ts';
+import { ownCredentialGap, partnerCredentialGap } from '../org-nodes.ts';
 import { ownRevocation } from '../retirement.ts';
 import type { Roles } from '../roles.ts';
 import { usesKubernetes } from '../runs/kube.ts';
@@ -76,13 +76,13 @@ function clock({ roster }: Core): string {
 }
 
 function credential(core: Core): string {
-  const gap = ownRevocation(core) ?? ownCredentialGap(core);
+  const gap = ownRevocation(core) ?? ownCredentialGap(core) ?? partnerCredentialGap(core);
   if (gap !== undefined) throw new Ailment(gap.message, gap.fix);
   const facts = core.membership.facts();
   if (facts?.problem !== undefined)
     throw new Ailment(facts.problem, 'See `mindmesh org nodes`: it says how to get one.');
-  if (facts?.endsAt === undefined) return 'this org needs none';
-  return `valid until ${new Date(facts.endsAt).toISOString()}`;
+  if (facts?.endsAt !== undefined) return `valid until ${new Date(facts.endsAt).toISOString()}`;
+  return core.orgPolicy.orgs().length === 0 ? 'this org needs none' : 'none: only orchestrators meet partners';
 }
 
 function policy({ orgPolicy }: Core): string {

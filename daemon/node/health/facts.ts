@@ -10,7 +10,7 @@ import { writesOf } from '../../config/effects.ts';
 import type { LoadedConfig } from '../../config/load.ts';
 import type { Core } from '../core.ts';
 import { priceConcerns } from '../model-concerns.ts';
-import { ownCredentialGap, revocationFacts } from '../org-nodes.ts';
+import { ownCredentialGap, partnerCredentialGap, revocationFacts } from '../org-nodes.ts';
 import { ownRevocation } from '../retirement.ts';
 import type { Roles } from '../roles.ts';
 
@@ -70,7 +70,7 @@ export async function nodeFacts({ loaded, core, roles }: HealthParts): Promise<C
     ...credentialFacts(core),
     revocations: revocationFacts(core),
     revocation: ownRevocation(core),
-    refusal: mesh.refusal() ?? ownCredentialGap(core),
+    refusal: mesh.refusal() ?? ownCredentialGap(core) ?? partnerCredentialGap(core),
     bareAgents: roles.runs?.isBare === true,
     ...(closed !== undefined && { closed }),
   };
