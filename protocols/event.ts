@@ -122,9 +122,8 @@ export const EventDataSchema = z.object({
     .optional(),
   label: text.optional(),
   /**
-   * Who reads replies to the issue or pull request. `bot`: a program opened it and answers nothing · `nobody`: it was
-   * deleted, transferred, locked or archived, so that nothing can be written · absent: people. Later builds may add
-   * values.
+   * Who reads replies to the subject. `bot`: a program opened it and answers nothing · `nobody`: it was deleted,
+   * transferred, locked or archived, so that nothing can be written · absent: people. Later builds may add values.
    */
   readers: text.optional(),
   /** GitHub's id of the repository, which survives renames and transfers. */

@@ -84,6 +84,8 @@ export function createNodeServer({
     response.writeContinue();
     handle(request, response);
   });
+  // Node would answer 417. The page of a delivery at GitHub shows an empty `Expect`, and people replay what it shows.
+  server.on('checkExpectation', answer);
   server.on('clientError', (error: NodeJS.ErrnoException, socket) => refuseGarbage(error, socket, limits));
   return server;
 }

@@ -86,7 +86,7 @@ export class WebhookFront {
       this.#refuse(call, refusal);
       return;
     }
-    if (request.headers.expect !== undefined) response.writeContinue();
+    if (request.headers.expect?.toLowerCase().includes('100-continue')) response.writeContinue();
     readBody(request, this.#body, {
       whole: (body) => void this.#take(call, body),
       failed: (error) => this.#refuse(call, error),

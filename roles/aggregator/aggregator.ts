@@ -12,6 +12,7 @@ import { macId } from '../replica/project-events.ts';
 import { repositoryKey, withKnownName } from '../replica/repository-names.ts';
 import { getRow } from '../replica/rows.ts';
 import { newsOf } from './known-alerts.ts';
+import { ReportedWorkflows } from './reported-workflows.ts';
 import { readStats } from './stats.ts';
 import { type EventDelivery, eventRecord } from './written-delivery.ts';
 
@@ -73,6 +74,7 @@ export class Aggregator implements Ingest {
   readonly #names = new Map<string, string>();
   /** Deliveries that are on this disk and wait for a copy on another node. */
   readonly #uncopied = new Set<Promise<boolean>>();
+  readonly #workflows = new ReportedWorkflows();
   readonly #closedFor = new Set<string>();
   readonly #deliveries = { accepted: 0, duplicate: 0, ping: 0, 'not-ours': 0, refused: 0 };
 
@@ -197,7 +199,7 @@ export class Aggregator implements Ingest {
 
   async #append(delivery: EventDelivery): Promise<Outcome> {
     const { event } = delivery;
-    const writing = this.#write(this.#named(delivery));
+    const writing = this.#write(this.#named(withEvent(delivery, this.#workflows.alarmOnce(event))));
     const keys = keysOf(delivery);
     const entry = { eventId: event.id, stored: this.#hasStored(writing, keys) };
     for (const key of keys) this.#inFlight.set(key, entry);
@@ -213,12 +215,8 @@ export class Aggregator implements Ingest {
     const key = repositoryKey(delivery.event);
     if (key !== undefined && this.#names.get(key) === delivery.event.repository) return delivery;
     const event = withKnownName(delivery.event, this.#parts.tables);
-    if (event === delivery.event) {
-      if (key !== undefined) this.#remember(key, event.repository);
-      return delivery;
-    }
-    const { written, ...rest } = delivery;
-    return { ...rest, event, ...(written && { at: written.at }) };
+    if (event === delivery.event && key !== undefined) this.#remember(key, event.repository);
+    return withEvent(delivery, event);
   }
 
   #remember(repository: string, name: string): void {
@@ -251,6 +249,13 @@ export class Aggregator implements Ingest {
       for (const key of keys) this.#inFlight.delete(key);
     }
   }
+}
+
+/** Another event has to be encoded again. */
+function withEvent(delivery: EventDelivery, event: EventDelivery['event']): EventDelivery {
+  if (event === delivery.event) return delivery;
+  const { written, ...rest } = delivery;
+  return { ...rest, event, ...(written && { at: written.at }) };
 }
 
 /** Returns the event's ids, its act, and its group of alerts. */

@@ -10,6 +10,10 @@ export interface AlertGroup {
   readonly alerts: readonly JsonObject[];
   /** The alerts that are firing. */
   readonly firing: readonly JsonObject[];
+  /** Number of alerts that the notification does not list. */
+  readonly leftOut: number;
+  /** False only if all are known to be resolved: the sender derives `status` from the listed ones alone. */
+  readonly isOn: boolean;
   /** 12 hex digits of the hash of the group's key, which stays the same whatever the group contains. */
   readonly fingerprint: string;
 }
@@ -17,7 +21,9 @@ export interface AlertGroup {
 export function readGroup(payload: JsonObject): AlertGroup {
   const alerts = objectsAt(payload, 'alerts');
   const fingerprint = digestOf(textAt(payload, 'groupKey')).slice(0, 12);
-  return { alerts, firing: alerts.filter((alert) => !isOver(alert)), fingerprint };
+  const firing = alerts.filter((alert) => !isOver(alert));
+  const leftOut = leftOutOf(payload);
+  return { alerts, firing, leftOut, isOn: firing.length + leftOut > 0, fingerprint };
 }
 
 /**

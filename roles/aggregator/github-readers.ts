@@ -12,6 +12,7 @@ export function readersOf(
   thread: Thread | undefined,
 ): 'bot' | 'nobody' | undefined {
   if (flagAt(objectAt(payload, 'repository'), 'archived')) return 'nobody';
+  if (event === 'push' && flagAt(payload, 'deleted')) return 'nobody';
   if (thread === undefined) return undefined;
   const isGone = (event === 'issues' || event === 'discussion') && GONE.has(textAt(payload, 'action'));
   // Apps cannot write there:

@@ -27,7 +27,7 @@ export function newsOf(delivery: AlertsDelivery, { last, isKnown, now }: KnownAl
   if (isSame(delivery, last)) return undefined;
   const [source = ''] = event.id.split(':', 1);
   const id = isKnown ? eventIdOf(source, digestOf([event.id, last.eventId], 32)) : event.id;
-  const isCalmer = last.alerts !== undefined && alerts.on.length > 0 && addsNothing(alerts, last.alerts);
+  const isCalmer = last.alerts !== undefined && addsNothing(alerts, last.alerts);
   const kind = isCalmer ? 'status_changed' : event.kind;
   // The newest event counts, and the clock of the node that stored the last one may be ahead.
   const at = Math.max(written?.at ?? now, last.at + 1);
@@ -43,5 +43,7 @@ function isSame({ event, alerts }: AlertsDelivery, last: Row<'alert_groups'>): b
 
 /** True if some alerts ended and the remaining ones were known before, so that nobody must be alerted again. */
 function addsNothing(now: AlertsState, before: AlertsState): boolean {
+  // With all listed alerts resolved, those that were left out are all that remains, and nobody has seen them.
+  if (now.on.length === 0 && before.on.length > 0) return false;
   return now.leftOut <= before.leftOut && now.on.every((each) => before.on.includes(each));
 }

@@ -3,7 +3,7 @@ import type { EventData, Severity } from '../../protocols/event.ts';
 import { LIST_LIMITS } from '../../protocols/event-words.ts';
 import { type AlertGroup, changedAt, readGroup, severityOf, stateOf } from './alert-group.ts';
 import { Clip } from './clip.ts';
-import { countAt, type JsonObject, objectAt, textAt } from './json.ts';
+import { type JsonObject, objectAt, textAt } from './json.ts';
 import type { Normalizer } from './normalizer.ts';
 
 /** For version 4 of Alertmanager's webhook: https://prometheus.io/docs/alerting/latest/configuration/#webhook_config */
@@ -24,7 +24,7 @@ function normalizerFor(sender: string, type: string): Normalizer {
     if (group.alerts.length === 0)
       throw new MeshError('payload-invalid', { event: sender, problem: 'it has no alerts' });
     const clip = new Clip();
-    const isOn = group.firing.length > 0;
+    const { isOn } = group;
     const severity = severityOf(group);
     const name = textAt(objectAt(payload, 'groupLabels'), 'alertname');
     return {
@@ -57,13 +57,12 @@ function normalizerFor(sender: string, type: string): Normalizer {
 }
 
 function readData(payload: JsonObject, group: AlertGroup, clip: Clip): EventData {
-  const { alerts, firing, fingerprint } = group;
-  const leftOut = countAt(payload, 'truncatedAlerts') ?? 0;
+  const { alerts, firing, leftOut, isOn, fingerprint } = group;
   const receiver = clip.text(textAt(payload, 'receiver'), 'name', 'facts.receiver');
   const name = clip.text(nameOf(payload, group), 'title', 'alert.name');
   const labels = readLabels(payload, group, clip);
-  const summary = clip.text(summaryOf(payload, group, clip), 'body', 'alert.summary');
-  const status = firing.length > 0 ? 'firing' : 'resolved';
+  const summary = clip.text(leftOutNote(group) + summaryOf(payload, group, clip), 'body', 'alert.summary');
+  const status = isOn ? 'firing' : 'resolved';
   const { truncated } = clip;
   return {
     action: status,
@@ -97,6 +96,13 @@ function labelsIn(labels: JsonObject): readonly (readonly [name: string, value: 
   return Object.entries(labels).flatMap(([name, value]) =>
     typeof value === 'string' && value !== '' && !name.startsWith('__') ? [[name, value] as const] : [],
   );
+}
+
+/** Comes first, so that it outlasts a cut. */
+function leftOutNote({ firing, leftOut }: AlertGroup): string {
+  if (leftOut === 0) return '';
+  const resolved = firing.length === 0 ? 'The listed alerts are resolved. ' : '';
+  return `${resolved}The sender left out ${leftOut} more (max_alerts), which may be firing.\n\n`;
 }
 
 /** Shared annotations first, then one line for each alert. */

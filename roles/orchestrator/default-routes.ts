@@ -73,10 +73,18 @@ export const DEFAULT_ROUTES: readonly Rule[] = [
   {
     name: 'review-submitted',
     match: { kind: 'review_submitted' },
-    except: [{ review: 'over' }],
+    except: [{ review: ['over', 'reply'] }],
     generals: ['code-review-general', 'quality-assurance-general'],
     strategy: 'load_balanced',
     priority: 'high',
+  },
+  // People talk to one another in the threads of a review.
+  {
+    name: 'review-reply',
+    match: { review: 'reply' },
+    generals: [],
+    strategy: 'round_robin',
+    priority: 'low',
   },
   // A pull request that was merged or closed needs no review.
   {
@@ -215,7 +223,16 @@ export const DEFAULT_ROUTES: readonly Rule[] = [
   {
     name: 'commit-graph',
     match: { kind: 'commit_graph' },
+    except: [{ readers: 'nobody' }],
     generals: ['analytics-general', 'metrics-general'],
+    strategy: 'round_robin',
+    priority: 'low',
+  },
+  // GitHub reports a deleted branch or tag as a push without commits.
+  {
+    name: 'ref-deleted',
+    match: { kind: 'commit_graph', readers: 'nobody' },
+    generals: [],
     strategy: 'round_robin',
     priority: 'low',
   },

@@ -4,7 +4,7 @@ import type { EventId, SlotId } from '../../protocols/ids.ts';
 import { standsFor } from '../../protocols/lent-work.ts';
 import type { DistributionRecord } from '../../protocols/record.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
-import { bringsChange, isReviewOver, mayAskReview, reviewCommandIn, reviewIn } from '../policy/review.ts';
+import { bringsChange, isReply, isReviewOver, mayAskReview, reviewCommandIn, reviewIn } from '../policy/review.ts';
 import { reviewStateOf } from '../policy/supersede.ts';
 import { permissionAnswer } from '../replica/permissions.ts';
 import { newestHead } from '../replica/project-reviews.ts';
@@ -46,6 +46,7 @@ export class Reviews {
   stepOf(event: MeshEvent): ReviewStep | undefined {
     if (bringsChange(event)) return 'changed';
     if (isReviewOver(event)) return 'over';
+    if (isReply(event)) return 'reply';
     const command = reviewCommandIn(event);
     if (command === undefined) return undefined;
     const permission = permissionAnswer(event.id, this.#parts.tables)?.permission;

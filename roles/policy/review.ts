@@ -45,6 +45,13 @@ export function isReviewOver({ kind, causationid, data }: Pick<MeshEvent, 'kind'
   return isWanted && causationid === undefined && data.asked === undefined && data.pullRequest?.state === 'closed';
 }
 
+/** GitHub wraps each reply in a thread, and each single comment on a line, in a review without verdict or text. */
+export function isReply({ kind, causationid, data }: Pick<MeshEvent, 'kind' | 'causationid' | 'data'>): boolean {
+  const { review, asked } = data;
+  if (kind !== 'review_submitted' || causationid !== undefined || asked !== undefined) return false;
+  return review?.state === 'commented' && review.body.trim() === '';
+}
+
 /**
  * Whether a result is a review of that head: a review that began late looked at a newer one. Older nodes do not report
  * the head.

@@ -223,6 +223,14 @@ test('http / webhook / a sender that asks first is told no, or to go on', async 
   assert.match(taken, /^HTTP\/1\.1 100 Continue\r\n\r\nHTTP\/1\.1 202 /);
 });
 
+test('http / webhook / an empty Expect is no expectation', async (t) => {
+  const { url } = await serve(t);
+  const head = 'POST /webhook/github HTTP/1.1\r\nhost: x\r\nexpect:\r\nconnection: close\r\n';
+  const fields = Object.entries(headersFor(BODY)).map(([name, value]) => `${name}: ${value}\r\n`);
+  const length = `content-length: ${Buffer.byteLength(BODY)}\r\n\r\n`;
+  assert.match(await exchange(url, [head, ...fields, length, BODY]), /^HTTP\/1\.1 202 /);
+});
+
 test('http / webhook / a chunked body is counted while it comes in and cut at the limit', async (t) => {
   const { url, front } = await serve(t, { body: { maxBytes: MIB, deadlineMs: 10_000 } });
   const head =

@@ -274,6 +274,7 @@ const READ: readonly { id: string; event: string; payload: object; by: string | 
     payload: { action: 'deleted', issue, comment: {} },
     by: undefined,
   },
+  { id: 'a deleted branch', event: 'push', payload: { ref: 'refs/heads/old', deleted: true }, by: 'nobody' },
   { id: 'a locked issue', event: 'issues', payload: { issue: { ...issue, locked: true } }, by: 'nobody' },
   { id: 'an archived repository', event: 'issues', payload: { issue, repository: { archived: true } }, by: 'nobody' },
 ];

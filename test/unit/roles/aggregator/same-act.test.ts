@@ -86,6 +86,23 @@ test('aggregator / same act / events that may be triggered repeatedly are new ea
   }
 });
 
+test('aggregator / same act / a failure in GitHub Actions raises one alarm, with or without workflow runs', async () => {
+  const repository = { id: 1, full_name: 'acme/app', default_branch: 'main' };
+  const failed = { head_branch: 'main', conclusion: 'failure', head_repository: repository };
+  const suite = (slug: string) =>
+    hook('check_suite', { action: 'completed', repository, check_suite: { ...failed, app: { slug } } });
+  const run = (action: string) => hook('workflow_run', { action, repository, workflow_run: failed });
+  const alarms = async (...all: Delivery[]) => {
+    const { aggregator, events } = build();
+    for (const delivery of all) await aggregator.admit(delivery, 'github');
+    return events().flatMap(({ kind, type }) => (kind === 'needs_attention' ? [type.split('.')[2]] : []));
+  };
+  assert.deepEqual(await alarms(run('completed'), suite('github-actions')), ['workflow_run']);
+  assert.deepEqual(await alarms(run('requested'), suite('github-actions'), run('completed')), ['workflow_run']);
+  assert.deepEqual(await alarms(suite('github-actions')), ['check_suite']);
+  assert.deepEqual(await alarms(run('requested'), suite('circleci')), ['check_suite']);
+});
+
 const OVER: GivenAlert = { status: 'resolved' };
 const LATER: GivenAlert = { labels: { instance: 'b' } };
 /** Successive notifications of one group, each with its result. */
@@ -117,6 +134,16 @@ const HISTORIES: readonly { id: string; steps: readonly (readonly [payload: obje
       [notification([{}], { truncatedAlerts: 20 }), 'duplicate'],
       [notification([{}], { truncatedAlerts: 3 }), 'status_changed'],
       [notification([{}], { truncatedAlerts: 4 }), 'needs_attention'],
+    ],
+  },
+  {
+    id: 'a group is not resolved while alerts are left out',
+    steps: [
+      [notification([{}], { truncatedAlerts: 20 }), 'needs_attention'],
+      [notification([OVER], { truncatedAlerts: 20 }), 'needs_attention'],
+      [notification([OVER], { truncatedAlerts: 20 }), 'duplicate'],
+      [notification([OVER], { truncatedAlerts: 5 }), 'status_changed'],
+      [notification([OVER]), 'status_changed'],
     ],
   },
   {

@@ -5,7 +5,9 @@ import { KINDS } from '../../../../protocols/event-words.ts';
 import { GENERALS, UNROUTED_GENERAL } from '../../../../protocols/generals.ts';
 import { GITHUB_EVENTS } from '../../../../roles/aggregator/github-events.ts';
 import { DEFAULT_ROUTES } from '../../../../roles/orchestrator/default-routes.ts';
+import { Reviews } from '../../../../roles/orchestrator/reviews.ts';
 import { type FileRule, mergeRoutes, routeEvent, UNROUTED_RULE } from '../../../../roles/orchestrator/routes.ts';
+import { MemoryJournal } from '../../../fakes/journal.ts';
 import { eventOf, issue, pullRequest } from './samples.ts';
 
 function wantsOf(event: MeshEvent, file: readonly FileRule[] = [], defaults = true): string[] {
@@ -97,6 +99,25 @@ for (const { kind, type, wants } of TYPED) {
     assert.deepEqual(wantsOf(eventOf({ kind, type })), wants);
   });
 }
+
+test('orchestrator / routes / the push of a deleted branch goes to nobody', () => {
+  assert.deepEqual(wantsOf(eventOf({ kind: 'commit_graph', data: { readers: 'nobody' } })), []);
+});
+
+test('orchestrator / routes / a reply in a thread starts no reviewer, but reaches the developer', () => {
+  const journal = new MemoryJournal();
+  const reviews = new Reviews({}, { journal, tables: journal.tables });
+  const generals = (state: string, body: string, more = {}) => {
+    const review = { id: 1, author: 'eli', url: '', state, body };
+    const event = eventOf({ kind: 'review_submitted', data: { review } });
+    const standing = { trust: 'member', review: reviews.stepOf(event), ...more } as const;
+    return routeEvent(event, DEFAULT_ROUTES, UNROUTED_GENERAL, standing).wants.map(({ general }) => general);
+  };
+  assert.deepEqual(generals('commented', ''), []);
+  assert.deepEqual(generals('commented', '', { development: 'reviewed' }), ['developer-general']);
+  assert.equal(generals('commented', 'Have a look at the rounding.').length, 2);
+  assert.equal(generals('approved', '').length, 2);
+});
 
 const bot = { actortype: 'bot', actor: 'renovate[bot]' } as const;
 test('orchestrator / routes / a bot’s edit of an issue does not count as an answer', () => {
