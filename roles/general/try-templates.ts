@@ -25,7 +25,7 @@ export const OWN_NAMES: Readonly<Record<string, readonly string[]>> = {
   'developer-general': [
     ...['languages', 'tests', 'conventions', 'words', 'issue', 'said', 'code', 'review', 'plan', 'feedback', 'task'],
   ],
-  'product-owner-general': ['issue', 'asked', 'status', 'words'],
+  'product-owner-general': ['issue', 'leftOut', 'asked', 'status', 'words'],
 };
 
 /** Templates that a general's module can replace. */

@@ -8,6 +8,7 @@ import { type Tables, tableKey } from '../../ports/tables.ts';
 import { conversationOf } from '../../replica/conversation-of.ts';
 import { getRow } from '../../replica/rows.ts';
 import { loadStory } from '../../replica/stories.ts';
+import { fitComments, leftOutNote } from '../fit-comments.ts';
 import { permissionsOf } from '../permissions-of.ts';
 import { understoodIn } from '../product-owner/words.ts';
 import type { TaskContext } from '../workflow.ts';
@@ -30,9 +31,8 @@ interface Moment {
   readonly commentId?: string | undefined;
 }
 
-/** About the length of a long issue; the newest comments are kept. */
+/** About the length of a long issue. */
 const ALL_CHARS = 16_000;
-const COMMENT_CHARS = 4_000;
 
 /** Returns what was said below an issue until its text was approved: people answer open questions there. */
 export async function saidBelow(
@@ -77,7 +77,8 @@ export interface Spoken {
  * that existed at that moment count: nobody approved what was written or edited later.
  */
 export function saidUntil(moment: Moment, spoken: Spoken, approvers: ApproverOptions = {}): Said {
-  return newest(commentsAt(moment, spoken.comments).flatMap((comment) => relevantIn(comment, spoken, approvers)));
+  const said = commentsAt(moment, spoken.comments).flatMap((comment) => relevantIn(comment, spoken, approvers));
+  return fitted(said, approvers);
 }
 
 /** Whether someone who may not approve wrote or edited a comment after the given moment. */
@@ -107,14 +108,17 @@ function relevantIn(comment: ForgeComment, { permissions, textHash, code }: Spok
   const { author: by, body } = comment;
   const isAnswer = mayApproveByRecord(comment, approvers, permissions?.get(by)) && !isOnlyCommands(body);
   const text = isAnswer ? body : approvers.isOwn?.(by) === true ? understoodIn(body, textHash, code) : undefined;
-  return text === undefined || text.trim() === '' ? [] : [{ by, text: text.slice(0, COMMENT_CHARS) }];
+  return text === undefined || text.trim() === '' ? [] : [{ by, text }];
 }
 
-function newest(said: Said): Said {
-  let chars = 0;
-  const kept = said.toReversed().filter(({ text }) => {
-    chars += text.length;
-    return chars <= ALL_CHARS;
+/** The product owner's understanding sums up the answers, so it outranks them. */
+function fitted(said: Said, approvers: ApproverOptions): Said {
+  const ranked = said.map(({ by, text }) => ({ text, rank: approvers.isOwn?.(by) === true ? 1 : 0 }));
+  const texts = fitComments(ranked, ALL_CHARS);
+  const kept = said.flatMap(({ by }, at) => {
+    const text = texts[at];
+    return text === undefined ? [] : [{ by, text }];
   });
-  return kept.reverse();
+  const note = leftOutNote(texts);
+  return note === undefined ? kept : [{ by: 'mindmesh', text: note }, ...kept];
 }

@@ -8,6 +8,7 @@ import type { AgentOptions, AgentParts } from '../agent-parts.ts';
 import { customised, promptFacts } from '../customised.ts';
 import { type Analysis, endedBy, NO_USAGE } from '../engine.ts';
 import { fenced } from '../fence.ts';
+import { fitComments, leftOutNote } from '../fit-comments.ts';
 import { sessionTokens, tokensFor } from '../loop/budget.ts';
 import { manifestOf } from '../manifests.ts';
 import { NO_MODEL, reasonForRules } from '../offline-rules.ts';
@@ -30,7 +31,7 @@ export interface Question {
 }
 
 const FOLDER = 'generals/product-owner-general';
-/** About 12 000 tokens for the comments of an issue. The newest are kept. */
+/** About 12 000 tokens for the comments of an issue. */
 const COMMENTS_CHARS = 40_000;
 const MORE_TIME = 'Raise budget.seconds in the manifest of the general, then run `mindmesh dlq retry EVENT`.';
 
@@ -99,11 +100,13 @@ async function messagesOf(
   const manifest = manifestOf(general, manifests);
   const facts = promptFacts({ general, event }, manifest, self);
   const asked = known?.asked ?? [];
+  const { issue, leftOut } = fitted(reading, redact);
   const context = {
     ...facts,
     // Without its own manifest, a general shows that of the folder.
     ...(manifests?.has(general.name) && { manifest }),
-    issue: fenced('ISSUE', shown({ ...reading, comments: newest(reading.comments) }, redact)),
+    issue: fenced('ISSUE', shown(issue, redact)),
+    leftOut,
     asked: asked.length === 0 ? '' : fenced('ASKED', shown(asked, redact)),
     status: known?.status ?? '',
     // The operator is trusted, unlike everybody else who writes.
@@ -122,11 +125,14 @@ function shown(value: unknown, redact: NonNullable<AgentParts['redact']>): strin
   return JSON.stringify(redactJson(cleanJson(value).value, redact), null, 1);
 }
 
-function newest(comments: Reading['comments']): Reading['comments'] {
-  let chars = 0;
-  const kept = comments.toReversed().filter(({ body }) => {
-    chars += body.length;
-    return chars <= COMMENTS_CHARS;
+/** Returns the issue with the comments that fit, and what the model is told of the others. */
+function fitted({ ranks, isCut, ...reading }: Reading, redact: NonNullable<AgentParts['redact']>) {
+  const ranked = reading.comments.map(({ body }, at) => ({ text: body, rank: ranks?.[at] ?? 0 }));
+  const texts = fitComments(ranked, COMMENTS_CHARS, redact);
+  const comments = reading.comments.flatMap(({ author }, at) => {
+    const body = texts[at];
+    return body === undefined ? [] : [{ author, body }];
   });
-  return kept.reverse();
+  const notes = [leftOutNote(texts), isCut && 'The newest comments could not be read, because there are too many.'];
+  return { issue: { ...reading, comments }, leftOut: notes.filter(Boolean).join(' ') };
 }

@@ -34,6 +34,8 @@ const ReadingSchema = z.object({
   isOpen: z.boolean(),
   textHash: z.string(),
   comments: z.array(z.object({ author: z.string(), body: z.string() })),
+  ranks: z.array(z.number()).optional(),
+  isCut: z.boolean().optional(),
   heard: z.string().optional(),
   isAddedTo: z.boolean().optional(),
   said: z.object({ questions: z.array(z.string()), hashes: z.array(z.string()) }),

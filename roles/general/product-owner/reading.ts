@@ -21,6 +21,10 @@ export interface Reading {
   readonly textHash: string;
   /** Comments of people, without pure commands to the mesh; the oldest first. */
   readonly comments: readonly { readonly author: string; readonly body: string }[];
+  /** For each of those comments, how much it counts where there is no room for all. */
+  readonly ranks?: readonly number[] | undefined;
+  /** The issue has more comments than the forge lists: the newest are missing. */
+  readonly isCut?: boolean | undefined;
   /** Identifies the last of those comments and the last edit of any; empty before the first, undefined if unknown. */
   readonly heard: string | undefined;
   /** Somebody who may not approve has written or edited something since the last reading. */
@@ -56,17 +60,35 @@ export async function readIssue(
   if (forge === undefined) return fromEvent(event, approvers);
   const at = { repository: event.repository, number: issue.number };
   const now = await forge.issue(at, signal);
-  const { items } = await forge.comments(at, signal);
+  const { items, cut } = await forge.comments(at, signal);
   const { number, title, body, author, labels, state, locked } = now;
   const said = items.filter(isOfPeople);
   return {
     ...{ number, title, body, author, labels, isOpen: state === 'open', textHash: hashOf(now) },
     isLocked: locked ?? event.data.readers === 'nobody',
     comments: said.map((comment) => ({ author: comment.author, body: comment.body })),
+    ranks: ranksOf(items, author, approvers),
+    ...(cut && { isCut: true }),
     heard: heardIn(said),
     isAddedTo: addedSince(said, heard).some((comment) => !mayApproveByRecord(comment, approvers)),
     said: saidIn(items.filter(({ body: text }) => hopsIn(text) > 0).map(({ body: text }) => text)),
   };
+}
+
+/**
+ * Comments of the issue's author and of people who may approve outrank all others. Among equals, a person's first
+ * comment after questions of the mesh comes first.
+ */
+function ranksOf(comments: readonly ForgeComment[], opener: string, approvers: ApproverOptions | undefined): number[] {
+  let answered: Set<string> | undefined;
+  return comments.flatMap((comment) => {
+    const { author, body } = comment;
+    if (hopsIn(body) > 0 && saidIn([body]).questions.length > 0) answered = new Set();
+    if (!isOfPeople(comment)) return [];
+    const isAnswer = answered?.has(author) === false;
+    answered?.add(author);
+    return (author === opener || mayApproveByRecord(comment, approvers) ? 2 : 0) + (isAnswer ? 1 : 0);
+  });
 }
 
 function heardIn(said: readonly ForgeComment[]): string {

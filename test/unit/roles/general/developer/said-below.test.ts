@@ -112,12 +112,12 @@ suite('developer / said below', () => {
     assert.deepEqual(heard([agent(10, understood(TEXT, false))], { at: AT }), ['All totals, a tenth off.']);
   });
 
-  test('keeps only the newest of too many comments', () => {
-    const many = Array.from({ length: 10 }, (_, i) => comment(i, `${i}${'x'.repeat(9_000)}`));
-    const told = heard([...many, approval()]);
-    assert.deepEqual(
-      told.map((text) => [text[0], text.length]),
-      ['6', '7', '8', '9'].map((i) => [i, 4_000]),
-    );
+  test('long comments are cut and hide no answer, and what is left out is told', () => {
+    const logs = (length: number) => Array.from({ length }, (_, i) => comment(i + 2, `${i} ${'log '.repeat(9_000)}`));
+    const [answer, ...others] = heard([comment(1, 'Books only.'), ...logs(10), approval()]);
+    assert.equal(answer, 'Books only.');
+    assert.equal(others.filter((text) => text.includes('characters are left out')).length, 10);
+    assert.ok(others.join('').length <= 16_000);
+    assert.equal(heard([...logs(20), approval()])[0], '5 of 20 comments are left out for lack of room.');
   });
 });

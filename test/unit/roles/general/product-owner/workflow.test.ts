@@ -108,6 +108,24 @@ test('product owner / asks in one comment, waits without a task, hears the answe
   assert.deepEqual([row.analysis.asked, row.analysis.heard], [['Which pages?', 'For whom?'], '2']);
 });
 
+test('product owner / an answer is read whole, however much is written after it, and the model is told of cuts', async () => {
+  const world = new IssueWorld();
+  const model = new ScriptedModel(unclear('Which pages?'), CLEAR);
+  const node = await boot(world, { model, templates: loadTemplates() });
+  await node.general.start();
+  await works(node, world.opened());
+  const answer = `${'Those for editors, '.repeat(200)}and no others.`;
+  world.says('ada', answer);
+  world.says('ada', `Here is the log:\n${'12:00:01 page shown\n'.repeat(3_000)}That was on Monday.`);
+  for (let i = 0; i < 200; i++) world.says(`fan${i}`, 'Me too. '.repeat(60), 'NONE');
+  await works(node, world.says('eve', 'Any news?', 'NONE'));
+  const prompt = model.requests[1]?.messages.at(-1)?.text ?? '';
+  assert.ok(prompt.includes(answer));
+  assert.match(prompt, /Here is the log.*\d+ characters are left out.*That was on Monday\./);
+  assert.match(prompt, /Any news\?.*\n\d+ of 203 comments are left out/s);
+  assert.ok(prompt.length < 45_000, `${prompt.length}`);
+});
+
 test('product owner / below a locked issue nobody can answer: it asks nothing, and no model', async () => {
   const world = new IssueWorld();
   const model = new ScriptedModel(unclear('Which pages?'));
