@@ -1,5 +1,6 @@
 import { DiscordAPIError } from '@discordjs/rest';
 import * as z from 'zod';
+import { withVisibleControls } from '../../protocols/controls.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Marker } from '../../protocols/marker.ts';
@@ -118,8 +119,8 @@ function messagesOf(channel: string): `/${string}` {
 
 function embedOf({ title, text, url, colour }: Notice, key: EffectKey) {
   return {
-    title: title.slice(0, TITLE_CHARACTERS),
-    description: escaped(text).slice(0, TEXT_CHARACTERS),
+    title: withVisibleControls(title).slice(0, TITLE_CHARACTERS),
+    description: escaped(withVisibleControls(text)).slice(0, TEXT_CHARACTERS),
     color: colour,
     footer: { text: key },
     ...(url !== undefined && { url }),

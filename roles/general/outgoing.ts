@@ -1,13 +1,14 @@
 /**
  * Turns a model's text into harmless Markdown (T7). Its prose mentions and notifies nobody, opens no HTML, fetches no
  * image and hides no link target, so that no data leaves through an address. Its code stays as it is. Secrets are
- * masked.
+ * masked, and control characters are written as escapes.
  *
  * Code must be code for the forge too, whatever stands around it. So the result has one form that no parser reads in
  * two ways: blocks are fenced, closed and outside of the text's lists and quotes, a span is on one line, and prose has
  * no backtick. Callers put whitespace between two results, and cut them with `shortened` only.
  */
 
+import { withVisibleControls } from '../../protocols/controls.ts';
 import { cutMarkdown } from '../policy/cut-text.ts';
 import {
   type CodeBlock,
@@ -102,7 +103,7 @@ function unwrapped(text: string): string {
 
 function fenced(block: CodeBlock): string {
   // GitHub's parser counts a fence only up to 255 backticks.
-  const body = withoutMarkers(block.code).replaceAll(/`{200}/g, `$&${SPLIT}`);
+  const body = defusedCode(block.code).replaceAll(/`{200}/g, `$&${SPLIT}`);
   const isIntact = block.isComplete && body === block.code && masksIn(body).length === 0;
   const isNamed = /^[\w+#.-]{1,32}$/.test(block.language) && !DRAWN_LANGUAGE.test(block.language);
   const language = isNamed && (isIntact || !isSuggestion(block)) ? block.language : '';
@@ -111,7 +112,7 @@ function fenced(block: CodeBlock): string {
 }
 
 function span(text: string): string {
-  const body = withoutMarkers(longestBackticks(text) < MAX_SPAN_BACKTICKS ? text : text.replaceAll('`', ' '));
+  const body = defusedCode(longestBackticks(text) < MAX_SPAN_BACKTICKS ? text : text.replaceAll('`', ' '));
   const ticks = '`'.repeat(longestBackticks(body) + 1);
   const pad = body.includes('`') ? ' ' : '';
   return `${ticks}${pad}${body === '' ? ' ' : body}${pad}${ticks}`;
@@ -122,8 +123,8 @@ function longestBackticks(text: string): number {
 }
 
 /** Markers are read from the raw text, where code is no different from prose (protocols/marker.ts). */
-function withoutMarkers(text: string): string {
-  return text.replaceAll(/<(?=!--\s*mindmesh:)/g, `<${SPLIT}`);
+function defusedCode(text: string): string {
+  return withVisibleControls(text).replaceAll(/<(?=!--\s*mindmesh:)/g, `<${SPLIT}`);
 }
 
 function paragraphs(prose: string): string {
@@ -147,7 +148,7 @@ function inline(text: string, escapeSpan: (span: string) => string = (same) => s
   for (const { from, to } of codeSpans(text)) {
     result += defused(text.slice(at, from));
     result += separatorAfter(text.slice(at, from));
-    result += escapeSpan(withoutMarkers(text.slice(from, to).replaceAll(/\n[ \t]*/g, ' ')));
+    result += escapeSpan(defusedCode(text.slice(from, to).replaceAll(/\n[ \t]*/g, ' ')));
     at = to;
   }
   return result + defused(text.slice(at));
@@ -165,7 +166,7 @@ const ENTITIES: Readonly<Record<string, string>> = { '`': '&grave;', '<': '&lt;'
 
 /** Defuses prose that has no code, so that it also starts nothing that the text after it could complete. */
 function defused(prose: string): string {
-  return prose
+  return withVisibleControls(prose)
     .replaceAll(/\\([\\`<[]|$)/g, (pair, sign: string) => (sign === '' ? '\\\\' : (ENTITIES[sign] ?? pair)))
     .replaceAll(/`|<(?=[a-z/!?]|[^\s<>]*$)|\[(?![^[\]\\]*\])/gi, (sign) => ENTITIES[sign] ?? sign)
     .replaceAll(/(?:[@#]|&commat;|&num;)(?=[\p{L}\p{N}&])|GH\\?-(?=\d)|!(?=\[)|\](?=[([:]|$)|~(?=~~)/giu, `$&${SPLIT}`);

@@ -46,6 +46,13 @@ describe('effects / at Discord', () => {
     assert.deepEqual([embed?.title, embed?.url, embed?.color], [NOTICE.title, NOTICE.url, NOTICE.colour]);
   });
 
+  test('discord / characters that control or reorder text are shown', async () => {
+    const notice = { ...NOTICE, title: 'a\u202eb', text: 'c\u001bd' };
+    await adapter().write({ channel: '12' }, marker(9), notice, SIGNAL);
+    const [embed] = lab.messages.at(-1)?.embeds ?? [];
+    assert.deepEqual([embed?.title, embed?.description], ['a\\u202eb', 'c\\\\u001bd']);
+  });
+
   test('discord / where a limit is reached it says so, and takes the message once there is room', async () => {
     lab.limited = 1;
     const own = adapter();

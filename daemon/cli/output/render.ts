@@ -1,4 +1,4 @@
-import { clean } from './clean.ts';
+import { clean, escapeUnsafe } from './clean.ts';
 import type { Display, Format, Rendering } from './rendering.ts';
 
 /** Renders a view in the given format. The text ends with a newline unless it is empty. */
@@ -14,7 +14,7 @@ export async function render<T>(
     case 'wide':
       return rendering.table(view, { ...look, width: undefined, wide: true });
     case 'json':
-      return `${JSON.stringify(view, null, 2)}\n`;
+      return `${escapeUnsafe(JSON.stringify(view, null, 2))}\n`;
     case 'yaml':
       return toYaml(view);
     case 'name':

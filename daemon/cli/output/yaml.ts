@@ -1,9 +1,17 @@
-import { stringify } from 'yaml';
+import { Document, Scalar, visit } from 'yaml';
+import { escapeUnsafe } from './clean.ts';
 
 /**
  * Its own module, so that the bundle can load it on demand: of packages that are imported dynamically, the bundle keeps
  * no names.
  */
 export function yamlOf(view: unknown): string {
-  return stringify(view, { lineWidth: 0, aliasDuplicateObjects: false });
+  const document = new Document(view, { aliasDuplicateObjects: false });
+  visit(document, {
+    Scalar: (_key, node) => {
+      // Only this style has escapes.
+      if (typeof node.value === 'string' && escapeUnsafe(node.value) !== node.value) node.type = Scalar.QUOTE_DOUBLE;
+    },
+  });
+  return escapeUnsafe(document.toString({ lineWidth: 0 }));
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parse } from 'yaml';
 import { formatEvent } from '../../../../daemon/cli/events-tail.ts';
 import { COLOURS, PLAIN } from '../../../../daemon/cli/output/paint.ts';
 import { render } from '../../../../daemon/cli/output/render.ts';
@@ -308,4 +309,14 @@ test('cli / views / what others wrote cannot steer the terminal', () => {
     wide: false,
   });
   assert.equal(lines.trimEnd().split('\n').length, 2);
+});
+
+test('cli / views / JSON and YAML escape what a terminal would obey, and keep the value', async () => {
+  const view = { 'k\u202e': ['a\u202eb', 'c\u009b2J', `${'long line '.repeat(9)}\n\u2066two\n`, 'plain'] };
+  const rendering: Rendering<typeof view> = { table: () => '', names: () => [] };
+  for (const format of ['json', 'yaml'] as const) {
+    const text = await render(view, format, rendering, { paint: PLAIN, width: undefined, now: 0 });
+    assert.match(text, /^[\n -~]+$/);
+    assert.deepEqual(parse(text), view);
+  }
 });

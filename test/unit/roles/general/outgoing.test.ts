@@ -154,3 +154,9 @@ test('general / outgoing / a cut at any length keeps the limit, whole characters
   }
   assert.match(shortened(text, 84), /two\(#1\);\n {2}```\n\n…$/);
 });
+
+test('outgoing / characters that control or reorder text are shown, and a suggestion with them cannot be committed', () => {
+  const text = plain('if \u202eadmin\u001b `a\u2066b`\n```suggestion\nx = 1; // \u202e\u009b\n```');
+  assert.equal(text, 'if \\u202eadmin\\u001b `a\\u2066b`\n\n```\nx = 1; // \\u202e\\u009b\n```');
+  assert.equal(oneLine('שלום\u200f 1'), 'שלום\u200f 1');
+});
