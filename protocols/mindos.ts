@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { StrategySchema } from './dispatch.ts';
 import { KindSchema, MeshEventSchema } from './event.ts';
 import { EventIdSchema, PeerIdSchema } from './ids.ts';
+import { asRfc3339 } from './loose-time.ts';
 import { GeneralViewSchema } from './operator.ts';
 import { FindingSchema, UsageSchema } from './result.ts';
 
@@ -10,20 +11,34 @@ import { FindingSchema, UsageSchema } from './result.ts';
  * released surface.
  */
 
+/** Many serialisers write null for a missing value. */
+function orNull<T extends z.ZodType>(schema: T, read: (value: unknown) => unknown = (value) => value) {
+  return z.preprocess((value) => (value === null ? undefined : read(value)), schema);
+}
+
+/** Shell scripts quote their numbers. */
+function asNumber(value: unknown): unknown {
+  return typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
+}
+
+const TimestampSchema = orNull(z.iso.datetime({ offset: true }).optional(), asRfc3339).optional();
+
 /** An event that a script sends to `POST /distribute` or `POST /events`. */
 export const SourceEventSchema = z.looseObject({
   type: KindSchema,
-  timestamp: z.iso.datetime({ offset: true }).optional(),
+  timestamp: TimestampSchema,
   /** `owner/name`. */
   repository: z.string().min(1),
-  user: z.string().default('unknown'),
-  metadata: z
-    .looseObject({
-      pr_number: z.int().nonnegative().optional(),
-      title: z.string().optional(),
-      description: z.string().optional(),
-    })
-    .default({}),
+  user: orNull(z.string().default('unknown')).default('unknown'),
+  metadata: orNull(
+    z
+      .looseObject({
+        pr_number: orNull(z.int().nonnegative().optional(), asNumber).optional(),
+        title: orNull(z.string().optional()).optional(),
+        description: orNull(z.string().optional()).optional(),
+      })
+      .default({}),
+  ).default({}),
 });
 export type SourceEvent = z.infer<typeof SourceEventSchema>;
 
@@ -99,7 +114,7 @@ export type GeneralStatus = z.infer<typeof GeneralStatusSchema>;
 /** `POST /process`: a general processes an event immediately, outside the log. */
 export const ProcessRequestSchema = z.object({
   event_type: z.string().min(1),
-  timestamp: z.iso.datetime({ offset: true }).optional(),
+  timestamp: TimestampSchema,
   data: z.record(z.string(), z.unknown()).default({}),
   /** Optional if the node offers only one general. */
   general_info: z

@@ -33,7 +33,9 @@ export interface AggregatorApi {
    * Resolves once the event is as safe as one that came as a webhook.
    * @throws MeshError with the reason for a refusal
    */
-  take(event: SourceEvent): Promise<{ readonly eventId: EventId; readonly isNew: boolean }>;
+  take(
+    event: SourceEvent,
+  ): Promise<{ readonly eventId: EventId; readonly isNew: boolean; readonly truncated?: string[] | undefined }>;
 }
 
 /** @param webhooks path → source, of the webhooks that `WebhookFront` serves: only for the list of routes */
@@ -60,9 +62,9 @@ function takeRoute(app: App, api: AggregatorApi): void {
     response: { 200: AcceptedSchema.describe('Duplicate: already received.'), 202: AcceptedSchema },
   };
   app.post('/events', { schema, config: { access: 'operator', isFrequent: true } }, async (request, reply) => {
-    const { eventId, isNew } = await api.take(request.body);
+    const { eventId, isNew, truncated } = await api.take(request.body);
     reply.status(isNew ? 202 : 200);
     const message = isNew ? 'accepted' : 'already received';
-    return { message, event_id: eventId, ...(!isNew && { duplicate: true }) };
+    return { message, event_id: eventId, ...(!isNew && { duplicate: true }), ...(truncated && { truncated }) };
   });
 }

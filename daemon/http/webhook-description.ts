@@ -34,6 +34,7 @@ export const AcceptedSchema = z.object({
   message: z.string(),
   event_id: EventIdSchema.optional(),
   duplicate: z.boolean().optional(),
+  truncated: z.array(z.string()).optional().describe('Fields of a script’s event that were cut.'),
 });
 
 /** Adds a webhook path to the list of routes. `WebhookFront` answers its requests before they get here. */

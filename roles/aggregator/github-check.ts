@@ -1,5 +1,5 @@
 import type { EventData } from '../../protocols/event.ts';
-import type { Clip } from './clip.ts';
+import type { Clip } from '../policy/clip.ts';
 import { hasFailed, isPending } from './github-conditions.ts';
 import { branchOfStatus, ownBranchOf } from './github-ref.ts';
 import { type JsonObject, objectAt, objectsAt, textAt } from './json.ts';

@@ -1,5 +1,5 @@
 import type { EventData } from '../../protocols/event.ts';
-import type { Clip } from './clip.ts';
+import type { Clip } from '../policy/clip.ts';
 import { countAt, type JsonObject, objectAt, textAt } from './json.ts';
 
 /** Reads a comment on an issue, a pull request, a line of its diff, a commit or a discussion. */

@@ -1,5 +1,5 @@
 import type { EventData } from '../../protocols/event.ts';
-import type { Clip } from './clip.ts';
+import type { Clip } from '../policy/clip.ts';
 import { readAlert } from './github-alert.ts';
 import { readCheck } from './github-check.ts';
 import { readComment, readReview } from './github-comment.ts';

@@ -1,5 +1,5 @@
 import type { EventData } from '../../protocols/event.ts';
-import type { Clip } from './clip.ts';
+import type { Clip } from '../policy/clip.ts';
 import { flagAt, type JsonObject, objectAt, textAt } from './json.ts';
 
 type Deployment = NonNullable<EventData['deployment']>;

@@ -1,5 +1,5 @@
 import type { EventData } from '../../protocols/event.ts';
-import type { Clip } from './clip.ts';
+import type { Clip } from '../policy/clip.ts';
 import { isObject, type JsonObject } from './json.ts';
 
 /** The envelope has the association of the comment's author. The thread itself may be by a stranger. */

@@ -1,5 +1,5 @@
 import type { Issue } from '../../protocols/event.ts';
-import type { Clip } from './clip.ts';
+import type { Clip } from '../policy/clip.ts';
 import { readLabels } from './github-pull-request.ts';
 import { countAt, isObject, type JsonObject, objectAt, textAt } from './json.ts';
 

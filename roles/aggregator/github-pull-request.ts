@@ -1,6 +1,6 @@
 import type { PullRequest } from '../../protocols/event.ts';
 import { LIST_LIMITS } from '../../protocols/event-words.ts';
-import type { Clip } from './clip.ts';
+import type { Clip } from '../policy/clip.ts';
 import { countAt, flagAt, type JsonObject, objectAt, objectsAt, textAt } from './json.ts';
 
 /** Reads a pull request in its full form (`pull_request` events) or its short form (all others). */

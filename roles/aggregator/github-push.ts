@@ -1,6 +1,6 @@
 import type { Commit, EventData } from '../../protocols/event.ts';
 import { LIST_LIMITS } from '../../protocols/event-words.ts';
-import type { Clip } from './clip.ts';
+import type { Clip } from '../policy/clip.ts';
 import { flagAt, type JsonObject, listAt, objectAt, objectsAt, textAt } from './json.ts';
 
 export function readPush(payload: JsonObject, clip: Clip): NonNullable<EventData['push']> {

@@ -1,8 +1,8 @@
 import { MeshError } from '../../protocols/errors.ts';
 import type { EventData, Severity } from '../../protocols/event.ts';
 import { LIST_LIMITS } from '../../protocols/event-words.ts';
+import { Clip } from '../policy/clip.ts';
 import { type AlertGroup, changedAt, readGroup, severityOf, stateOf } from './alert-group.ts';
-import { Clip } from './clip.ts';
 import { type JsonObject, objectAt, textAt } from './json.ts';
 import type { Normalizer } from './normalizer.ts';
 

@@ -1,7 +1,7 @@
 import { MeshError } from '../../protocols/errors.ts';
 import type { Kind, MeshEvent, Severity } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import { Clip } from './clip.ts';
+import { Clip } from '../policy/clip.ts';
 import { readData } from './github-data.ts';
 import { actorOf, actorTypeOf, associationOf, sourceOf, timeOf } from './github-envelope.ts';
 import { kindOfEvent, ruleOfEvent } from './github-events.ts';

@@ -1,9 +1,9 @@
 import type { EventData, Kind, MeshEvent } from '../../protocols/event.ts';
 import type { Notice } from '../../protocols/notice.ts';
 import { subjectToday } from '../../protocols/subject-name.ts';
+import { cutText } from '../policy/clip.ts';
 import { maskSecrets } from '../policy/redact.ts';
 import { titleOf } from '../policy/title-of.ts';
-import { cutText } from './clip.ts';
 
 /** Titles and colours of the kinds that get a notice of their own. */
 const LOOKS: Readonly<Partial<Record<Kind, { readonly title: string; readonly colour: number }>>> = {

@@ -1,7 +1,8 @@
 import type { EventData, MeshEvent, Severity } from '../../protocols/event.ts';
-import { TEXT_LIMITS } from '../../protocols/event-words.ts';
 import { digestOf, type EventId, eventIdOf } from '../../protocols/ids.ts';
 import type { DistributeRequest, GivenEvent, SourceEvent } from '../../protocols/mindos.ts';
+import { Clip } from '../policy/clip.ts';
+import { wholeCharacters } from '../policy/cut-text.ts';
 import { severityIn } from '../policy/severity-words.ts';
 
 export interface GivenContext {
@@ -92,9 +93,15 @@ function severityOf({ type, metadata, severity = metadata.severity }: SourceEven
 
 function dataOf(given: SourceEvent): EventData {
   const { pr_number: number, title = '', description = '', ...others } = given.metadata;
-  const texts = { title: title.slice(0, TEXT_LIMITS.title), body: description.slice(0, TEXT_LIMITS.body) };
-  const facts = factsOf(others);
-  if (number === undefined) return { facts: { ...texts, ...facts } };
+  const clip = new Clip();
+  const texts = {
+    title: clip.text(title, 'title', 'metadata.title'),
+    body: clip.text(description, 'body', 'metadata.description'),
+  };
+  const facts = factsOf(others, clip);
+  const { truncated } = clip;
+  const cut = truncated.length > 0 && { truncated };
+  if (number === undefined) return { facts: { ...texts, ...facts }, ...cut };
   const merged = given.type === 'pr_merged';
   return {
     pullRequest: {
@@ -111,17 +118,22 @@ function dataOf(given: SourceEvent): EventData {
       labels: [],
     },
     ...(Object.keys(facts).length > 0 && { facts }),
+    ...cut,
   };
 }
 
 const MAX_FACTS = 50;
+/** Of a name in the list of cut fields. */
+const MAX_FIELD_CHARS = 32;
 
-/** Returns the values that are short enough to be facts. */
-function factsOf(values: Readonly<Record<string, unknown>>): NonNullable<EventData['facts']> {
-  const facts: [string, string | number | boolean][] = [];
-  for (const [name, value] of Object.entries(values).slice(0, MAX_FACTS)) {
-    if (typeof value === 'string') facts.push([name, value.slice(0, TEXT_LIMITS.name)]);
-    else if (typeof value === 'number' || typeof value === 'boolean') facts.push([name, value]);
-  }
+/** Facts are flat, so a list or an object becomes its JSON. */
+function factsOf(values: Readonly<Record<string, unknown>>, clip: Clip): NonNullable<EventData['facts']> {
+  const given = Object.entries(values).filter(([, value]) => value !== null && value !== undefined);
+  const facts = clip.list(given, MAX_FACTS, 'metadata', ([key, value]) => {
+    const name = clip.text(key, 'name', 'metadata');
+    if (typeof value === 'number' || typeof value === 'boolean') return [name, value] as const;
+    const text = typeof value === 'string' ? value : JSON.stringify(value);
+    return [name, clip.text(text, 'message', `metadata.${wholeCharacters(name, MAX_FIELD_CHARS)}`)] as const;
+  });
   return Object.fromEntries(facts);
 }

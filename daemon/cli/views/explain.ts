@@ -95,7 +95,9 @@ function askedBy({ askedBy: asked }: ExplainView): string | undefined {
 }
 
 function cutOf({ truncated, eventId }: ExplainView): string | undefined {
-  return truncated && `${truncated.join(', ')}; whole body: mindmesh events body ${eventId}`;
+  // Only the bodies of webhooks are kept.
+  const whole = eventId.startsWith('api:') ? '' : `; whole body: mindmesh events body ${eventId}`;
+  return truncated && `${truncated.join(', ')}${whole}`;
 }
 
 function optional(label: string, value: string | undefined): [string, string][] {

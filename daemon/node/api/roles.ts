@@ -65,7 +65,7 @@ export function composeAggregatorApi(core: Core, aggregator: Aggregator): Aggreg
       const event = eventOfSource(given, contextOf(core));
       const outcome = await aggregator.admit({ status: 'event', event, mac: digestOf([event.id]) }, 'gitlens');
       if (outcome.status === 'refused') throw errorOf(outcome.code, outcome.facts);
-      return { eventId: event.id, isNew: outcome.status === 'accepted' };
+      return { eventId: event.id, isNew: outcome.status === 'accepted', truncated: event.data.truncated };
     },
   };
 }

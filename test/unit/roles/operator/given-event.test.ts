@@ -48,7 +48,7 @@ test('operator / given event / the same event again has the same id, another one
   assert.notEqual(id({ timestamp: undefined }), id({ timestamp: undefined }, 'u2'));
 });
 
-test('operator / given event / without a pull request its texts and short values are facts', () => {
+test('operator / given event / without a pull request its texts and other values are facts', () => {
   const given = SourceEventSchema.parse({
     type: 'needs_attention',
     repository: 'acme/app',
@@ -57,7 +57,14 @@ test('operator / given event / without a pull request its texts and short values
   const event = eventOfSource(given, context);
   assert.equal(event.subject, 'acme/app');
   assert.equal(event.time, '2023-11-14T22:13:20.000Z');
-  assert.deepEqual(event.data.facts, { title: 'Look', body: '', severity: 'high', count: 3, urgent: true });
+  assert.deepEqual(event.data.facts, {
+    title: 'Look',
+    body: '',
+    severity: 'high',
+    count: 3,
+    urgent: true,
+    nested: '{"a":1}',
+  });
 });
 
 const SEVERITIES = [
@@ -81,6 +88,31 @@ test('operator / given event / texts are cut to what a record holds', () => {
   });
   const { pullRequest } = eventOfSource(given, context).data;
   assert.deepEqual([pullRequest?.title.length, pullRequest?.body.length], [1_024, 32_768]);
+});
+
+test('operator / given event / whatever is cut is marked and named', () => {
+  const many = Object.fromEntries(Array.from({ length: 60 }, (_, i) => [`k${i}`, i]));
+  const metadata = { hosts: ['a', 'b'], log: 'line '.repeat(999), ...many };
+  const { facts, truncated } = eventOfSource(SourceEventSchema.parse({ ...EXAMPLE, metadata }), context).data;
+  assert.equal(facts?.hosts, '["a","b"]');
+  assert.match(String(facts?.log), /line…$/);
+  assert.deepEqual(truncated, ['metadata.log', 'metadata']);
+});
+
+test('operator / given event / times, numbers and null are taken as scripts write them', () => {
+  const times = [
+    ...['2026-12-01 10:00:00', '2026-12-01 10:00Z', '2026-12-01T10:00:00+0000', '2026-12-01 12:00:00.000+02'],
+    ...['2026-12-01 05:00:00 -0500', '2026-12-01 10:00:00 UTC', '2026-12-01 10:00:00 +0000 UTC'],
+    ...['Tue, 01 Dec 2026 11:00:00 +0100', 1_796_119_200, 1_796_119_200_000],
+  ];
+  for (const timestamp of times) {
+    const { time } = MeshEventSchema.parse(eventOfSource(SourceEventSchema.parse({ ...EXAMPLE, timestamp }), context));
+    assert.equal(new Date(time).toISOString(), '2026-12-01T10:00:00.000Z', String(timestamp));
+  }
+  const nulls = { timestamp: null, user: null, metadata: { pr_number: '12', title: null, more: null } };
+  const { subject, actor, data } = eventOfSource(SourceEventSchema.parse({ ...EXAMPLE, ...nulls }), context);
+  assert.deepEqual([subject, actor, data.facts], [`${EXAMPLE.repository}#12`, 'unknown', undefined]);
+  assert.deepEqual(SourceEventSchema.parse({ ...EXAMPLE, metadata: null }).metadata, {});
 });
 
 test('operator / given event / a normalised event keeps its id and belongs to the org that takes it in', () => {
@@ -110,6 +142,7 @@ const bad: readonly { id: string; body: object }[] = [
   { id: 'an unknown kind', body: { event: { ...EXAMPLE, type: 'made_up' } } },
   { id: 'no repository', body: { event: { ...EXAMPLE, repository: '' } } },
   { id: 'a time that is none', body: { event: { ...EXAMPLE, timestamp: 'yesterday' } } },
+  { id: 'a day that is none', body: { event: { ...EXAMPLE, timestamp: '2026-02-30 10:00' } } },
   { id: 'an unknown strategy', body: { event: EXAMPLE, distribution_strategy: 'chaos' } },
 ];
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { TEXT_LIMITS } from '../../../../protocols/event-words.ts';
-import { Clip, CUT_MARK, cutText, TEXT_BUDGET_BYTES } from '../../../../roles/aggregator/clip.ts';
+import { Clip, CUT_MARK, cutText, TEXT_BUDGET_BYTES } from '../../../../roles/policy/clip.ts';
 
 test('aggregator / clip / a text within its limit is unchanged and not listed', () => {
   const clip = new Clip();
