@@ -14,8 +14,10 @@ import { askAll, type Told } from './told.ts';
 /** The daemon may have to be built first, on a busy machine. */
 const BUILD_MS = 300_000;
 
-for (const release of RELEASES) {
-  test(`surface / data directory / this build opens that of ${release} and reports everything that it reported`, {
+const CASES = RELEASES.flatMap((release) => ['data directory', 'backup'].map((kept) => ({ release, kept })));
+
+for (const { release, kept } of CASES) {
+  test(`surface / ${kept} / this build opens that of ${release} and reports everything that it reported`, {
     timeout: BUILD_MS,
   }, async (t) => {
     const read = (name: string) => gunzipSync(readFileSync(join(goldenOf(release), name)));
@@ -26,14 +28,15 @@ for (const release of RELEASES) {
       await stop();
       await rm(dir, { recursive: true, force: true });
     });
-    execFileSync('tar', ['x', '-C', dir], { input: read('data-dir.tar.gz') });
     const launcher = await releasedDaemon();
-    const checked = execFileSync(
-      launcher.command,
-      [...launcher.args, 'check', '--data-dir', join(dir, 'data'), '-o', 'json'],
-      { cwd: dir, encoding: 'utf8' },
-    );
-    assert.deepEqual(JSON.parse(checked).problems, []);
+    const offline = (...args: readonly string[]) =>
+      execFileSync(launcher.command, [...launcher.args, ...args, '--data-dir', join(dir, 'data'), '-o', 'json'], {
+        cwd: dir,
+        encoding: 'utf8',
+      });
+    if (kept === 'backup') offline('restore', join(goldenOf(release), 'backup.gz'));
+    else execFileSync('tar', ['x', '-C', dir], { input: read('data-dir.tar.gz') });
+    assert.deepEqual(JSON.parse(offline('check')).problems, []);
     const { child, socket } = await startTelling(dir, launcher);
     stop = async () => {
       child.signal('SIGTERM');

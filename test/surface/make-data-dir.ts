@@ -1,5 +1,5 @@
 // node test/surface/make-data-dir.ts: creates the data directory of a node of the newest release with examples of
-// everything, and stores what the node reports about it.
+// everything, and stores what the node reports about it, and its backup.
 import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -29,6 +29,8 @@ try {
   const node = await live();
   const { child, socket } = await startTelling(node, launcher);
   const told = await askAll(socket, since);
+  const backup = ['backup', join(GOLDEN, 'backup.gz'), '--with-keys', '--force', '--socket', socket];
+  execFileSync(launcher.command, [...launcher.args, ...backup]);
   child.signal('SIGTERM');
   await child.exited;
   await writeFile(join(GOLDEN, 'data-dir.json.gz'), gzipSync(JSON.stringify({ since, told }), { level: 9 }));
