@@ -6,7 +6,7 @@ import { ConditionalFetch } from './conditional-fetch.ts';
 import type { GitHubOptions } from './github-options.ts';
 import { githubProblem } from './github-problem.ts';
 import { createOctokit, type OctokitParts } from './octokit.ts';
-import { placeOf } from './reply.ts';
+import { placeOf, requestOf } from './reply.ts';
 import { workflowsMissing } from './workflows.ts';
 
 export interface GitHubParts extends Omit<OctokitParts, 'clock' | 'etags'> {
@@ -107,7 +107,7 @@ export class GitHubClient implements GitHub, GitTokens {
   async request(route: string, parameters: GitHubParameters = {}, signal?: AbortSignal): Promise<GitHubReply> {
     const request = signal ? { signal } : {};
     const asked = route === GRAPHQL ? this.#forGraphql(parameters) : parameters;
-    return this.#translateErrors(route, async () => {
+    return this.#translateErrors(requestOf(route, parameters), async () => {
       const ask = (octokit: Octokit) => octokit.request(route, { ...asked, request });
       const { status, headers, data } = await this.#asInstallation(route, parameters, ask);
       return { status, headers, data };
@@ -125,7 +125,8 @@ export class GitHubClient implements GitHub, GitTokens {
       return tokenIn(await octokit.auth({ ...wanted, refresh: true }), ACCESS_TOKENS).token;
     };
     try {
-      return await this.#translateErrors(ACCESS_TOKENS, () => this.#asInstallation('', { owner, repo }, make));
+      const request = `the App’s access token for ${repository}`;
+      return await this.#translateErrors(request, () => this.#asInstallation('', { owner, repo }, make));
     } catch (error) {
       // https://docs.github.com/rest/apps/apps#create-an-installation-access-token-for-an-app
       if (access !== 'workflows' || !hasCode(error, 'github-refused') || error.facts.status !== 422) throw error;

@@ -23,7 +23,7 @@ export interface FailureContext {
 
 /**
  * Converts an error of the GitHub client, except for rate limits, which `RateLimit` handles.
- * @param request the request that failed, e.g. `GET /repos/{owner}/{repo}`
+ * @param request the request that failed, e.g. `GET /repos/acme/app`
  */
 export function githubProblem(error: unknown, request: string, { wall, hasKey }: FailureContext): MeshError {
   const { status = 0, response } = FailureSchema.safeParse(error).data ?? {};

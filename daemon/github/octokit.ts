@@ -7,6 +7,7 @@ import type { ConditionalFetch } from './conditional-fetch.ts';
 import type { GitHubOptions } from './github-options.ts';
 import { Lane } from './lane.ts';
 import { RateLimit } from './rate-limit.ts';
+import { requestOf } from './reply.ts';
 
 /** Credentials of a client. An App without an installation acts as itself. */
 export type Credential =
@@ -66,7 +67,7 @@ function limitRate(octokit: Octokit, isPaced: boolean, { clock }: OctokitParts):
   const reads = new Lane(READS, clock);
   const writes = new Lane(WRITES, clock);
   octokit.hook.wrap('request', async (send, options) => {
-    const request = `${options.method} ${options.url}`;
+    const request = requestOf(`${options.method} ${options.url}`, options);
     limit.check(request);
     const reached = limit.reached(request);
     const given = options.request?.signal;

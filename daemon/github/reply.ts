@@ -30,6 +30,11 @@ export function placeOf(repository: string): { readonly owner: string; readonly 
   return { owner, repo };
 }
 
+/** Returns a route with the values of its placeholders, for people: `GET /repos/acme/app/issues/7`. */
+export function requestOf(route: string, parameters: Readonly<Record<string, unknown>>): string {
+  return route.replace(/\{\+?(\w+)\}/g, (placeholder, name) => String(parameters[name] ?? placeholder));
+}
+
 /** Returns the route parameters of a pull request. */
 export function pullAt({ repository, number }: NumberedThing) {
   return { ...placeOf(repository), pull_number: number };

@@ -1,7 +1,7 @@
 import type { MeshError } from '../../protocols/errors.ts';
 import type { GeneralRest } from '../../protocols/presence.ts';
 import { servicePauseMs } from '../policy/backoff.ts';
-import { awayOf, countsAgainstGeneral } from '../policy/failure.ts';
+import { awayOf, countsAgainstGeneral, isAccessRefused } from '../policy/failure.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
 /** After this many different tasks failed in a row, the next ones would fail too. */
@@ -28,7 +28,7 @@ interface Open extends GeneralRest {
 export class Breaker {
   readonly #runtime: Pick<Runtime, 'monotonic' | 'wall' | 'random'>;
   readonly #open = new Map<string, Open>();
-  /** General → tasks that failed since the last success. */
+  /** General → tasks that failed, and repositories that refused access, since the last success. */
   readonly #failed = new Map<string, Set<string>>();
 
   constructor(runtime: Pick<Runtime, 'monotonic' | 'wall' | 'random'>) {
@@ -40,12 +40,16 @@ export class Breaker {
     this.#failed.delete(general);
   }
 
-  /** @returns wall clock, milliseconds, before which the general accepts no work; undefined if it continues */
-  failed(general: string, task: string, error: MeshError): number | undefined {
+  /**
+   * @param repository of the task. If it refuses access, all its tasks count as one, so that it holds up no other.
+   * @returns wall clock, milliseconds, before which the general accepts no work; undefined if it continues
+   */
+  failed(general: string, task: string, error: MeshError, repository = ''): number | undefined {
     const away = awayOf(error);
     if (away !== undefined) return this.#rest(general, this.#pauseOf(general, away.until), away.service);
     if (!countsAgainstGeneral(error)) return undefined;
-    const failed = (this.#failed.get(general) ?? new Set()).add(task);
+    const culprit = repository !== '' && isAccessRefused(error) ? repository : task;
+    const failed = (this.#failed.get(general) ?? new Set()).add(culprit);
     this.#failed.set(general, failed);
     if (failed.size >= FAILURES_IN_A_ROW) return this.#rest(general, TRIAL_EVERY_MS);
     // The service that was unavailable has answered.

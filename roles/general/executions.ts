@@ -143,7 +143,7 @@ export class Executions<J extends Job> {
 
   #failed(job: J, error: MeshError): Promise<void> {
     const { breaker, rests } = this.#parts;
-    const retryAt = breaker.failed(job.general, job.event.id, error);
+    const retryAt = breaker.failed(job.general, job.event.id, error, job.event.repository);
     if (retryAt !== undefined) rests(job.general);
     return job.failed(error, retryAt);
   }

@@ -71,8 +71,23 @@ export function isAway(error: unknown): boolean {
   return awayOf(error) !== undefined || isTooSlow(error);
 }
 
-/** Whether a failure counts against the general. A person's decision and a fault of one task alone do not. */
+/** Messages of git for a repository that does not exist, or that the server hides. */
+const GIT_HIDDEN = /repository .*not found|does not appear to be a git repository|returned error: 404/i;
+
+/** Whether the access to a repository was refused. That may hold for this repository alone, or for all. */
+export function isAccessRefused(error: MeshError): boolean {
+  return (['github-forbidden', 'github-permission-missing', 'git-failed'] as const).some((code) =>
+    hasCode(error, code),
+  );
+}
+
+/**
+ * Whether a failure counts against the general. A person's decision and a fault of one task alone do not, nor does a
+ * repository that is gone or hidden: an App may be installed for only some of those that send webhooks.
+ */
 export function countsAgainstGeneral(error: MeshError): boolean {
+  if (hasCode(error, 'github-not-found')) return false;
+  if (hasCode(error, 'git-failed') && GIT_HIDDEN.test(error.message)) return false;
   return !hasCode(error, 'session-cancelled') && !isTooSlow(error) && !FINAL.some((code) => hasCode(error, code));
 }
 

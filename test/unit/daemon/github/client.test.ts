@@ -89,7 +89,12 @@ const FAILURES: readonly {
 }[] = [
   { id: '401', answer: { status: 401, json: '{"message":"Bad credentials"}' }, code: 'github-unauthorized' },
   { id: '403', answer: { status: 403, json: '{"message":"Resource not accessible"}' }, code: 'github-forbidden' },
-  { id: '404', answer: { status: 404, json: '{"message":"Not Found"}' }, code: 'github-not-found' },
+  {
+    id: '404',
+    answer: { status: 404, json: '{"message":"Not Found"}' },
+    code: 'github-not-found',
+    says: /nothing at GET \/repos\/o\/r,/,
+  },
   {
     id: '422',
     answer: { status: 422, json: '{"message":"Reference already exists"}' },
@@ -124,7 +129,7 @@ for (const { id, answer, code, says = /./ } of FAILURES) {
       const error = await failureOf(github);
       assert.equal(error.code, code);
       assert.match(error.message, says);
-      assert.match(error.message, /GET \/repos\/\{owner\}\/\{repo\}/);
+      assert.match(error.message, /GET \/repos\/o\/r\b/);
     });
   }
 }

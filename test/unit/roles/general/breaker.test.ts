@@ -65,6 +65,28 @@ suite('general / breaker', () => {
     assert.equal(breaker.failed(GENERAL, 'd', BROKEN), undefined);
   });
 
+  test('repositories that are gone or hidden pause nothing', () => {
+    const breaker = breakerAt({ now: 0 });
+    for (const error of [
+      new MeshError('github-not-found', { request: 'GET /repos/acme/a', problem: 'Not Found' }),
+      new MeshError('git-failed', {
+        what: 'fetch',
+        problem: "fatal: repository 'https://github.com/acme/a/' not found",
+      }),
+    ]) {
+      for (const name of ['a', 'b', 'c', 'd']) breaker.failed(GENERAL, name, error, `acme/${name}`);
+    }
+    assert.equal(breaker.restMs(GENERAL), undefined);
+  });
+
+  test('a repository that refuses access counts once, and three of them pause the general', () => {
+    const breaker = breakerAt({ now: 0 });
+    const refused = new MeshError('github-forbidden', { request: 'POST /repos/acme/a/labels', problem: 'archived' });
+    for (const task of ['a', 'b', 'c', 'd']) assert.equal(breaker.failed(GENERAL, task, refused, 'acme/a'), undefined);
+    assert.equal(breaker.failed(GENERAL, 'e', refused, 'acme/b'), undefined);
+    assert.equal(breaker.failed(GENERAL, 'f', refused, 'acme/c'), WALL + MINUTE_MS);
+  });
+
   test('an error of one task alone, or a person’s decision, does not count against the general', () => {
     const breaker = breakerAt({ now: 0 });
     const own = [
