@@ -40,7 +40,15 @@ const TaskLineSchema = z.object({
 });
 export type TaskLine = z.infer<typeof TaskLineSchema>;
 
-const DeadLettersQuerySchema = TasksQuerySchema.omit({ state: true });
+/** Without a field: all dead letters. */
+const DeadLetterSelectionSchema = z.strictObject({
+  /** Id of a cause. */
+  cause: z.string().optional(),
+  general: z.string().optional(),
+});
+export type DeadLetterSelection = z.infer<typeof DeadLetterSelectionSchema>;
+
+const DeadLettersQuerySchema = z.object({ ...pageFields(), ...DeadLetterSelectionSchema.shape });
 export type DeadLettersQuery = z.input<typeof DeadLettersQuerySchema>;
 
 /** A slot that was given up. */
@@ -59,6 +67,8 @@ const DeadLetterSchema = z.object({
   /** How often an operator retried the slot. */
   round: z.int(),
   dropped: z.boolean(),
+  /** Its cause, and how many dead letters on all pages of the list have it. Absent if an older build answers. */
+  cause: z.object({ id: z.string(), count: z.int() }).optional(),
 });
 export type DeadLetter = z.infer<typeof DeadLetterSchema>;
 
@@ -160,6 +170,25 @@ export const WORK_ENDPOINTS = {
     access: 'operator',
     request: DeadLetterRequestSchema,
     response: DeadLetterChangeSchema,
+  },
+  /** Answers with the events that it changed. @throws MeshError `not-found` for a cause that no dead letter has */
+  retryAll: {
+    method: 'POST',
+    path: '/v1/dlq/retry-all',
+    summary: 'Retry all slots that were given up, or those of one cause or general',
+    access: 'operator',
+    request: DeadLetterSelectionSchema,
+    response: z.array(DeadLetterChangeSchema),
+    answerMs: 600_000,
+  },
+  dropAll: {
+    method: 'POST',
+    path: '/v1/dlq/drop-all',
+    summary: 'Remove all slots from the list of those given up, or those of one cause or general',
+    access: 'operator',
+    request: DeadLetterSelectionSchema,
+    response: z.array(DeadLetterChangeSchema),
+    answerMs: 600_000,
   },
   /** Resolves once the new event is recorded. @throws MeshError `not-found` */
   replay: {

@@ -2,7 +2,7 @@ import { KINDS } from '../../protocols/event-words.ts';
 import { isOn, textOf } from './args.ts';
 import type { Command } from './command.ts';
 import { ASKS_DAEMON, CURSOR, GENERAL, LIMIT, REPOSITORY, WATCHES_DAEMON } from './options.ts';
-import { eventsQuery, generalOf, given, slotOf } from './requests.ts';
+import { eventsQuery, generalOf, given, selectionOf } from './requests.ts';
 import { list, view } from './view-command.ts';
 
 const KIND = { name: 'kind', type: 'text', choices: KINDS, value: 'KIND', help: 'only events of this kind' } as const;
@@ -33,6 +33,15 @@ const TASK_STATES = ['waiting', 'offered', 'accepted', 'running', 'failed', 'don
 const EVENT = { name: 'event', help: 'id of the event, or its beginning or end', required: true } as const;
 
 const SLOT = { name: 'slot', help: 'one slot of the event; default: all that were given up' } as const;
+
+const CAUSE = { name: 'cause', type: 'text', value: 'ID', help: 'only this cause, as `dlq ls` names it' } as const;
+
+/** Either one event, or many dead letters. */
+const DEAD_LETTERS = {
+  operands: [{ name: EVENT.name, help: `${EVENT.help}; or use --cause, --general or --all` }, SLOT],
+  options: [CAUSE, GENERAL, { name: 'all', type: 'switch', help: 'all dead letters' }, ...ASKS_DAEMON],
+  listedBy: 'dlq ls',
+} as const;
 
 /** Follow events and their tasks, and retry or replay them. */
 export const WORK_COMMANDS: readonly Command[] = [
@@ -95,9 +104,9 @@ export const WORK_COMMANDS: readonly Command[] = [
   },
   {
     name: 'dlq ls',
-    summary: 'list the work that was given up',
-    options: [LIMIT, CURSOR, GENERAL, ...WATCHES_DAEMON],
-    load: list('deadLetters', generalOf, async () => (await import('./views/dead-letters.ts')).deadLettersRendering),
+    summary: 'list the work that was given up, by cause',
+    options: [LIMIT, CURSOR, CAUSE, GENERAL, ...WATCHES_DAEMON],
+    load: list('deadLetters', selectionOf, async () => (await import('./views/dead-letters.ts')).deadLettersRendering),
   },
   {
     name: 'dlq show',
@@ -112,25 +121,18 @@ export const WORK_COMMANDS: readonly Command[] = [
     summary: 'retry work that was given up',
     about:
       'The event and its slots stay the same; all attempts and the full deadline are available again. Work that is postponed until a budget is free resumes at once.',
-    operands: [EVENT, SLOT],
-    options: ASKS_DAEMON,
-    examples: [['mindmesh dlq ls -o name | xargs -n 2 mindmesh dlq retry', 'everything that was given up']],
-    listedBy: 'dlq ls',
-    load: view(
-      (client, args) => client.retry(slotOf(args)),
-      async () => (await import('./views/dead-letters.ts')).changeRendering('retried'),
-    ),
+    ...DEAD_LETTERS,
+    examples: [
+      ['mindmesh dlq retry --cause 5f0c1a9e', 'everything that failed for one reason'],
+      ['mindmesh dlq retry --all', 'everything that was given up'],
+    ],
+    load: async () => ({ run: (await import('./dlq-order.ts')).orderVerb('retry') }),
   },
   {
     name: 'dlq drop',
     summary: 'remove given-up work from the list; the log keeps it',
-    operands: [EVENT, SLOT],
-    options: ASKS_DAEMON,
-    listedBy: 'dlq ls',
-    load: view(
-      (client, args) => client.drop(slotOf(args)),
-      async () => (await import('./views/dead-letters.ts')).changeRendering('dropped'),
-    ),
+    ...DEAD_LETTERS,
+    load: async () => ({ run: (await import('./dlq-order.ts')).orderVerb('drop') }),
   },
   {
     name: 'replay',

@@ -1,6 +1,7 @@
 import { KINDS } from '../../protocols/event-words.ts';
 import { generalName } from '../../protocols/generals.ts';
 import type { EventsQuery } from '../../protocols/operator.ts';
+import type { DeadLetterSelection } from '../../protocols/work-view.ts';
 import { type Args, textOf, usageError } from './args.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -24,6 +25,10 @@ export function generalOf(args: Args): { readonly general?: string } {
 /** An event, or the end of its id, and one of its slots if that was given. */
 export function slotOf(args: Args): { readonly id: string; readonly slot?: string } {
   return { id: textOf(args, 'event') ?? '', ...given(args, 'slot') };
+}
+
+export function selectionOf(args: Args): DeadLetterSelection {
+  return { ...given(args, 'cause'), ...generalOf(args) };
 }
 
 export function eventsQuery(args: Args): EventsQuery {

@@ -25,10 +25,19 @@ export interface ActsParts {
 
 /** The general and slot under which the audit lists people. */
 const PEOPLE = slotOf('people');
+/** Records that share a commit. */
+const AT_ONCE = 100;
 const AboutSchema = z.object({ eventId: EventIdSchema, subject: z.string().optional() });
 
-/** Adds an act to the audit, beside the actions of agents, if its answer names the event that it was about. */
+/** Adds an act to the audit, beside the actions of agents, for each event that its answer names. */
 export async function recordAct({ name, by, request, answer }: Act, parts: ActsParts): Promise<void> {
+  if (Array.isArray(answer)) {
+    for (let from = 0; from < answer.length; from += AT_ONCE) {
+      const some = answer.slice(from, from + AT_ONCE);
+      await Promise.all(some.map((each) => recordAct({ name, by, request, answer: each }, parts)));
+    }
+    return;
+  }
   const about = AboutSchema.safeParse(answer);
   if (!about.success) return;
   const { eventId, subject = (await loadStory(eventId, parts)).event?.subject } = about.data;

@@ -1,9 +1,9 @@
 import { MeshError } from '../../protocols/errors.ts';
-import { type EventId, EventIdSchema, isShortFor } from '../../protocols/ids.ts';
+import { type EventId, EventIdSchema, generalOfSlot, isShortFor, type SlotId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { Page } from '../../protocols/page.ts';
 import type { MeshRecord } from '../../protocols/record.ts';
-import type { DeadLetter, DeadLetterChange, DeadLettersQuery } from '../../protocols/work-view.ts';
+import type { DeadLetter, DeadLetterChange, DeadLetterSelection, DeadLettersQuery } from '../../protocols/work-view.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '../ports/tables.ts';
@@ -11,6 +11,8 @@ import { isListed } from '../replica/project-ends.ts';
 import { rangeRows } from '../replica/rows.ts';
 import { loadStory } from '../replica/stories.ts';
 import { putOffUntil, type Story, type Task } from '../replica/story.ts';
+import { lineOf } from '../replica/subject-events.ts';
+import { causeOf } from './dead-letter-cause.ts';
 import { type Keyed, pageOf, sortedAfter } from './paging.ts';
 import { deadLetterOf, deadTasks } from './task-lines.ts';
 
@@ -26,6 +28,9 @@ export interface DeadLettersParts {
 export async function deadLetterCount(tables: Tables): Promise<number> {
   return (await rangeRows(tables, 'dead')).filter(([, row]) => isListed(row)).length;
 }
+
+/** Events whose orders share a commit. */
+const AT_ONCE = 100;
 
 export type DeadLettersFilter = DeadLettersQuery & { readonly limit: number };
 
@@ -45,16 +50,37 @@ export class DeadLetters {
     return pageOf('dead letters', filter, (after) => this.#matching(filter, after));
   }
 
-  async *#matching({ general }: DeadLettersQuery, after = ''): AsyncGenerator<Keyed<DeadLetter>> {
-    const listed = (await rangeRows(this.#parts.tables, 'dead'))
-      .filter(([, row]) => isListed(row))
-      .map(([task, row]) => [tableKey(newestFirst(row.letter?.at ?? 0), task), task] as const);
-    for (const [key, task] of sortedAfter(listed, after)) {
-      const [eventId, slot] = task.split(KEY_SEPARATOR);
-      const story = await loadStory(EventIdSchema.parse(eventId), this.#parts);
+  async *#matching(selection: DeadLetterSelection, after: string): AsyncGenerator<Keyed<DeadLetter>> {
+    const listed = await listedLetters(selection, this.#parts.tables);
+    const byCause = Map.groupBy(listed, ([, { cause }]) => cause);
+    for (const [key, { eventId, slot, cause }] of sortedAfter(listed, after)) {
+      const story = await loadStory(eventId, this.#parts);
       const [letter] = deadTasks(story, slot).flatMap((dead) => deadLetterOf(story, dead) ?? []);
-      if (letter !== undefined && (general === undefined || letter.general === general)) yield [key, letter];
+      if (letter) yield [key, { ...letter, cause: { id: cause, count: byCause.get(cause)?.length ?? 1 } }];
     }
+  }
+
+  /**
+   * Retries or drops all listed letters of a selection, the oldest first. Resolves once the orders are on disk.
+   * @throws MeshError `not-found` for a cause that none has
+   */
+  async answerAll(order: 'retry' | 'drop', selection: DeadLetterSelection): Promise<DeadLetterChange[]> {
+    const listed = sortedAfter(await listedLetters(selection, this.#parts.tables), '').toReversed();
+    if (listed.length === 0 && selection.cause !== undefined) {
+      throw new MeshError('not-found', { what: 'dead letter with the cause', id: selection.cause });
+    }
+    const events = [...Map.groupBy(listed, ([, { eventId }]) => eventId)];
+    const changes: DeadLetterChange[] = [];
+    for (let from = 0; from < events.length; from += AT_ONCE) {
+      const written = events.slice(from, from + AT_ONCE).map(async ([eventId, letters]) => {
+        const story = await loadStory(eventId, this.#parts);
+        const tasks = letters.flatMap(([, { slot }]) => deadTasks(story, slot));
+        return this.#write(eventId, tasks.map(ANSWERS[order]));
+      });
+      changes.push(...(await Promise.all(written)));
+    }
+    // Somebody else may have been faster.
+    return changes.filter(({ slots }) => slots.length > 0);
   }
 
   /**
@@ -66,16 +92,13 @@ export class DeadLetters {
     const now = this.#parts.runtime.wall();
     return this.#answer(id, slot, (task) => {
       const isPutOff = (putOffUntil(task) ?? 0) > now;
-      if (task.state !== 'dead' && !isPutOff) return undefined;
-      return { type: 'retried', slot: task.slot, round: task.round + 1, attempts: task.attempts.length };
+      return task.state === 'dead' || isPutOff ? ANSWERS.retry(task) : undefined;
     });
   }
 
   /** Removes slots from the list. Resolves once the order is on disk. @throws MeshError `not-found` */
   drop(id: string, slot?: string): Promise<DeadLetterChange> {
-    return this.#answer(id, slot, (task) =>
-      task.state === 'dead' ? { type: 'dropped', slot: task.slot, round: task.round } : undefined,
-    );
+    return this.#answer(id, slot, (task) => (task.state === 'dead' ? ANSWERS.drop(task) : undefined));
   }
 
   /** @param say returns undefined for a slot that the order does not concern */
@@ -90,10 +113,14 @@ export class DeadLetters {
     if (story?.event === undefined || answers.length === 0) {
       throw new MeshError('not-found', { what: 'dead letter of', id: slot === undefined ? id : `${id} ${slot}` });
     }
+    return this.#write(story.eventId, answers);
+  }
+
+  async #write(eventId: EventId, answers: readonly Answer[]): Promise<DeadLetterChange> {
     const { journal, runtime } = this.#parts;
-    const about = { v: WIRE_VERSION, at: Math.max(0, Math.round(runtime.wall())), eventId: story.eventId } as const;
+    const about = { v: WIRE_VERSION, at: Math.max(0, Math.round(runtime.wall())), eventId } as const;
     await Promise.all(answers.map((answer) => journal.append({ ...about, ...answer })));
-    return { eventId: story.eventId, slots: answers.map((answer) => answer.slot) };
+    return { eventId, slots: answers.map((answer) => answer.slot) };
   }
 
   /** Dead letters may belong to old events, so a short id is also looked up among them. */
@@ -109,6 +136,35 @@ export class DeadLetters {
     return fits.length === 1 ? EventIdSchema.parse(fits[0]) : undefined;
   }
 }
+
+interface Listed {
+  readonly eventId: EventId;
+  readonly slot: SlotId;
+  readonly cause: string;
+}
+
+/** Reads only rows, so that counting takes no story. */
+async function listedLetters(selection: DeadLetterSelection, tables: Tables): Promise<Keyed<Listed>[]> {
+  return (await rangeRows(tables, 'dead')).flatMap(([task, row]) => {
+    if (row.letter === undefined || !isListed(row)) return [];
+    // The projection made the key of them.
+    const [eventId, slot] = task.split(KEY_SEPARATOR) as [EventId, SlotId];
+    if (selection.general !== undefined && generalOfSlot(slot) !== selection.general) return [];
+    const cause = causeOf(row.letter.reason, lineOf(eventId, tables)?.repository ?? '');
+    if (selection.cause !== undefined && cause !== selection.cause) return [];
+    return [[tableKey(newestFirst(row.letter.at), task), { eventId, slot, cause }] as const];
+  });
+}
+
+const ANSWERS = {
+  retry: ({ slot, round, attempts }: Task): Answer => ({
+    type: 'retried',
+    slot,
+    round: round + 1,
+    attempts: attempts.length,
+  }),
+  drop: ({ slot, round }: Task): Answer => ({ type: 'dropped', slot, round }),
+};
 
 type Fields<T> = T extends unknown ? Omit<T, 'v' | 'at' | 'eventId'> : never;
 type Answer = Fields<Extract<MeshRecord, { type: 'retried' | 'dropped' }>>;

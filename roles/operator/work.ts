@@ -27,6 +27,8 @@ export function workApi({ queries, routing, ...logs }: WorkParts): Handlers<type
     locks: ({ repository }) => loadLocks(repository, logs.tables),
     retry: ({ id, slot }) => letters.retry(id, slot),
     drop: ({ id, slot }) => letters.drop(id, slot),
+    retryAll: (selection) => letters.answerAll('retry', selection),
+    dropAll: (selection) => letters.answerAll('drop', selection),
     replay: (request) => routing.replay(request),
   };
 }

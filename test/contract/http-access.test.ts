@@ -70,7 +70,15 @@ test('http / access / every route that is not open names a role, and refuses the
 const LEAST: Readonly<Record<AccessRole, readonly string[]>> = {
   viewer: ['GET /v1/status', 'GET /v1/config', 'GET /metrics', 'GET /v1/events/tail', 'POST /v1/routes/test'],
   operator: [
-    ...['POST /v1/dlq/retry', 'POST /v1/dlq/drop', 'POST /v1/replay', 'POST /v1/sessions/order', 'POST /distribute'],
+    ...[
+      'POST /v1/dlq/retry',
+      'POST /v1/dlq/drop',
+      'POST /v1/dlq/retry-all',
+      'POST /v1/dlq/drop-all',
+      'POST /v1/replay',
+      'POST /v1/sessions/order',
+      'POST /distribute',
+    ],
     ...['POST /v1/approvals/say', 'POST /v1/runs/want', 'POST /v1/runs/render', 'POST /events', 'POST /process'],
     'PUT /generals/{cluster}/{name}/status',
   ],

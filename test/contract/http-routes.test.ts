@@ -98,6 +98,8 @@ const ROUTES: readonly RouteCase[] = [
   { path: OPERATOR_API.locks.path, gives: [{ repository: 'acme/app' }] },
   { method: 'POST', path: OPERATOR_API.retry.path, body: { id: EVENT_ID }, gives: { slots: ['security-general'] } },
   { method: 'POST', path: OPERATOR_API.drop.path, body: { id: EVENT_ID }, gives: { eventId: EVENT_ID } },
+  { method: 'POST', path: OPERATOR_API.retryAll.path, body: { cause: '5f0c1a9e' }, gives: [{ eventId: EVENT_ID }] },
+  { method: 'POST', path: OPERATOR_API.dropAll.path, body: {}, gives: [{ eventId: EVENT_ID }] },
   { path: OPERATOR_API.usage.path, gives: { by: 'general', total: { calls: 2, costNanoUsd: 420_000 } } },
   { path: `${OPERATOR_API.usage.path}?by=model&since=2026-11-01`, gives: { by: 'model', since: '2026-11-01' } },
   { path: `${OPERATOR_API.audit.path}?subject=acme%2Fapp%239`, gives: [{ action: 'tool', subject: 'acme/app#9' }] },

@@ -111,6 +111,8 @@ function workApi(): Handlers<typeof WORK_ENDPOINTS> {
     locks: async ({ repository }) => lockLines(OPEN_RUNS, repository === undefined ? {} : { repository }),
     retry: async ({ id }) => change(id),
     drop: async ({ id }) => change(id),
+    retryAll: async () => [change('')],
+    dropAll: async () => [change('')],
     replay: async ({ dryRun }) => ({
       ...(dryRun !== true && { eventId: eventIdOf('replay', '1') }),
       causationid: EVENT_ID,

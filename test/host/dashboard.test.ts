@@ -169,6 +169,21 @@ describe('the dashboard', () => {
     await view.press('Drop', letter);
     await view.confirm('Drop');
     await letter.waitFor({ state: 'detached' });
+
+    for (const id of [2, 3]) {
+      const payload = { ...Object(release.payload), release: { ...Object(release.payload).release, id } };
+      await postWebhook(story.mesh.url('aggregator'), story.mesh.secret, { event: 'release', payload });
+    }
+    const both = view.card('2 tasks with one cause');
+    await both.getByText('Each of them').click();
+    await view.checkAccess();
+    await view.press('Retry all', both);
+    await view.said('Retried: 2 tasks.');
+    await both.waitFor({ state: 'detached' });
+    await view.press('Drop all', both);
+    await view.confirm('Drop all');
+    await view.said('Dropped: 2 tasks.');
+    await letter.waitFor({ state: 'detached' });
     view.checkProblems();
   });
 

@@ -2,7 +2,7 @@ import type { ExplainView } from '../../../protocols/operator.ts';
 import type { DeadLetter, DeadLetterChange } from '../../../protocols/work-view.ts';
 import { clean } from '../output/clean.ts';
 import { facts } from '../output/facts.ts';
-import type { Rendering } from '../output/rendering.ts';
+import type { Display, Rendering } from '../output/rendering.ts';
 import { type Column, table } from '../output/table.ts';
 import { ago, clock } from '../output/words.ts';
 import { taskPart } from './task.ts';
@@ -15,16 +15,31 @@ const COLUMNS: readonly Column<DeadLetter>[] = [
   { head: 'SUBJECT', flexible: true, cell: ({ subject }) => subject },
   { head: 'ATTEMPTS', right: true, cell: ({ attempts }) => String(attempts) },
   { head: 'ROUND', wide: true, right: true, cell: ({ round }) => String(round) },
-  { head: 'WHY', flexible: true, cell: ({ reason }) => reason },
-  { head: 'FIX', wide: true, flexible: true, cell: ({ fix }) => fix ?? '' },
+  { head: 'WHY', wide: true, flexible: true, cell: ({ reason }) => reason },
   { head: 'EVENT', id: true, cell: ({ eventId }) => eventId },
 ];
 
 /** `-o name` prints event and slot, which `dlq retry` and `dlq drop` take. */
 export const deadLettersRendering: Rendering<readonly DeadLetter[]> = {
   names: (letters) => letters.map(({ eventId, slot }) => `${eventId} ${slot}`),
-  table: (letters, look) => table(letters, COLUMNS, look),
+  table: (letters, display) => {
+    if (letters.length === 0) return table(letters, COLUMNS, display);
+    const groups = Map.groupBy(letters, ({ cause, reason }) => cause?.id ?? reason);
+    return [...groups.values()].map((group) => causePart(group, display)).join('\n');
+  },
 };
+
+/** The letters of one cause, below the reason and the fix of the newest. */
+function causePart(letters: readonly DeadLetter[], display: Display): string {
+  const { cause, reason = '', fix } = letters[0] ?? {};
+  const total = cause?.count ?? letters.length;
+  const shown = total > letters.length ? `, ${letters.length} shown` : '';
+  const title = `${cause ? `cause ${cause.id}: ` : ''}${total} dead letter${total === 1 ? '' : 's'}${shown}`;
+  const rows: [string, string][] = [['why', reason]];
+  if (fix !== undefined) rows.push(['fix', fix]);
+  if (cause) rows.push(['then', `mindmesh dlq retry --cause ${cause.id}`]);
+  return `${display.paint.bold(clean(title))}\n${facts(rows, display)}${table(letters, COLUMNS, display)}`;
+}
 
 /** The dead slots of an event: which nodes were asked, what was tried, and why it ended. */
 export const deadLetterRendering: Rendering<ExplainView> = {
@@ -47,5 +62,15 @@ export function changeRendering(what: string): Rendering<DeadLetterChange> {
   return {
     names: ({ eventId, slots }) => slots.map((slot) => `${eventId} ${slot}`),
     table: ({ eventId, slots }) => slots.map((slot) => `${slot} of ${eventId}: ${what}\n`).join(''),
+  };
+}
+
+/** The same for many events. */
+export function changesRendering(what: string): Rendering<readonly DeadLetterChange[]> {
+  const one = changeRendering(what);
+  return {
+    names: (changes) => changes.flatMap((change) => one.names(change)),
+    table: (changes, display) =>
+      changes.map((change) => one.table(change, display)).join('') || `No dead letter fits: nothing was ${what}.\n`,
   };
 }

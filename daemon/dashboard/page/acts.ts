@@ -28,11 +28,11 @@ export function dismiss(): void {
 export async function act<N extends EndpointName>(
   name: N,
   request: Request<N>,
-  done: string,
+  done: string | ((answer: Answer<N>) => string),
 ): Promise<Answer<N> | undefined> {
   try {
     const answer = await call(name, request);
-    say(done);
+    say(typeof done === 'string' ? done : done(answer));
     return answer;
   } catch (error) {
     const { message, fix = '' } = error as Error & { readonly fix?: string };

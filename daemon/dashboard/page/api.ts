@@ -20,6 +20,8 @@ const ENDPOINTS = {
   deadLetters: ['GET', '/v1/dlq'],
   retry: ['POST', '/v1/dlq/retry'],
   drop: ['POST', '/v1/dlq/drop'],
+  retryAll: ['POST', '/v1/dlq/retry-all'],
+  dropAll: ['POST', '/v1/dlq/drop-all'],
   sessions: ['GET', '/v1/sessions'],
   session: ['GET', '/v1/sessions/show'],
   orderSession: ['POST', '/v1/sessions/order'],

@@ -129,7 +129,13 @@ function timeOf(wall: number): string {
 export function deadLetters({ deadLetters: count = 0 }: ConcernFacts): Concern[] {
   if (count === 0) return [];
   const problem = `${count} ${count === 1 ? 'task was' : 'tasks were'} given up`;
-  return [warning('work', problem, 'List them: mindmesh dlq ls. Retry one: mindmesh dlq retry EVENT')];
+  return [
+    warning(
+      'work',
+      problem,
+      'List them by cause: mindmesh dlq ls. Once a cause is mended: mindmesh dlq retry --cause ID',
+    ),
+  ];
 }
 
 export function longWaiting({ oldestOpen }: ConcernFacts): Concern[] {

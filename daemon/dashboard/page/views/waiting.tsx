@@ -1,11 +1,10 @@
 import type { ApprovalLine, ConversationLine } from '../../../../protocols/people.ts';
-import type { DeadLetter } from '../../../../protocols/work-view.ts';
 import { act } from '../acts.ts';
 import { ActButton } from '../parts/act-button.tsx';
 import { Answered, Empty } from '../parts/answered.tsx';
+import { DeadLetters } from '../parts/dead-letters.tsx';
 import { Prose, Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
-import { count } from '../parts/words.ts';
 import { hrefOf } from '../place.ts';
 import { useAnswer } from '../use-answer.ts';
 
@@ -27,11 +26,7 @@ export function Waiting() {
       <h2>Given up</h2>
       <Answered asked={useAnswer('deadLetters', { limit: 200 })}>
         {(letters) =>
-          letters.length === 0 ? (
-            <Empty title="Nothing was given up." />
-          ) : (
-            letters.map((letter) => <Letter key={`${letter.eventId} ${letter.slot}`} letter={letter} />)
-          )
+          letters.length === 0 ? <Empty title="Nothing was given up." /> : <DeadLetters letters={letters} />
         }
       </Answered>
       <h2>Questions</h2>
@@ -82,40 +77,6 @@ function Approval({ line }: { readonly line: ApprovalLine }) {
           }
         >
           Deny
-        </ActButton>
-      </div>
-    </section>
-  );
-}
-
-function Letter({ letter }: { readonly letter: DeadLetter }) {
-  const { eventId, slot, subject, reason, fix, attempts, at } = letter;
-  const of = { id: eventId, slot };
-  return (
-    <section class="card">
-      <h3>
-        {slot} · <Text>{subject}</Text>
-      </h3>
-      <p>
-        <Text>{reason}</Text>
-      </p>
-      {fix && (
-        <p>
-          To repair it: <Text>{fix}</Text>
-        </p>
-      )}
-      <p class="quiet">
-        after {count(attempts, 'attempt')}, <Ago at={at} /> · <a href={hrefOf('events', eventId)}>the event</a>
-      </p>
-      <div class="acts">
-        <ActButton isMain run={() => act('retry', of, `${slot} is tried again.`)}>
-          Retry
-        </ActButton>
-        <ActButton
-          confirm="It disappears from this list. The log keeps it."
-          run={() => act('drop', of, `${slot} is off the list.`)}
-        >
-          Drop
         </ActButton>
       </div>
     </section>

@@ -67,6 +67,7 @@ export const DEAD_LETTERS: readonly DeadLetter[] = [
     attempts: 8,
     round: 0,
     dropped: false,
+    cause: { id: '5f0c1a9e', count: 12 },
   },
   {
     eventId: eventIdOf('github', 'older'),
