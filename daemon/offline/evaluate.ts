@@ -7,6 +7,8 @@ import type { EvalView } from '../../protocols/eval-view.ts';
 import { generalName } from '../../protocols/generals.ts';
 import { peerIdOf, slotOf } from '../../protocols/ids.ts';
 import type { Manifest } from '../../protocols/manifest.ts';
+import { checkJson, parseJsonObject } from '../../protocols/settings/json.ts';
+import { decodeText } from '../../protocols/settings/text.ts';
 import { EvalEventSchema, type EvalSet, EvalSetSchema } from '../../roles/general/eval/cases.ts';
 import { evaluate } from '../../roles/general/eval/evaluate.ts';
 import { agentHandlers } from '../../roles/general/handlers.ts';
@@ -111,9 +113,10 @@ function setsOf(names: readonly string[], { manifests }: LoadedGenerals, own: st
 
 function readSet(file: string): EvalSet {
   try {
-    return EvalSetSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
+    const text = decodeText(readFileSync(file));
+    return checkJson(EvalSetSchema, parseJsonObject(text), text);
   } catch (error) {
-    const problem = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error);
+    const problem = messageOf(error);
     throw new MeshError('general-invalid', { file, problem }, { cause: error });
   }
 }

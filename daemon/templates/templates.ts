@@ -3,9 +3,9 @@ import { basename, dirname, join, posix, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Script } from 'node:vm';
 import Handlebars from 'handlebars';
-import * as z from 'zod';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
 import { type Manifest, ManifestSchema } from '../../protocols/manifest.ts';
+import { checkJson, parseJsonObject } from '../../protocols/settings/json.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
 import type { Templates } from '../../roles/ports/templates.ts';
 import { describeUnknownName } from './misses.ts';
@@ -59,11 +59,12 @@ export function loadTemplates({ dir = SHIPPED, own, runs }: TemplateSources = {}
     const { file, path } = source;
     const folder = posix.dirname(file);
     if (basename(file) === 'manifest.json') {
-      const json = { ...written.get(folder), ...attempt(source, () => objectIn(path)) };
+      const text = attempt(source, () => textOf(path));
+      const json = { ...written.get(folder), ...attempt(source, () => parseJsonObject(text)) };
       written.set(folder, json);
       manifests.set(
         folder,
-        attempt(source, () => manifestOf(json, folder)),
+        attempt(source, () => manifestOf(checkJson(ManifestSchema, json, text), folder)),
       );
     }
     if (!file.endsWith('.hbs')) continue;
@@ -138,14 +139,7 @@ function textOf(path: string): string {
   return decodeText(readFileSync(path));
 }
 
-function objectIn(path: string): object {
-  const json: unknown = JSON.parse(textOf(path));
-  if (typeof json !== 'object' || json === null || Array.isArray(json)) throw new TypeError('it is not a JSON object');
-  return json;
-}
-
-function manifestOf(json: object, folder: string): Manifest {
-  const manifest = ManifestSchema.parse(json);
+function manifestOf(manifest: Manifest, folder: string): Manifest {
   if (manifest.name !== basename(folder)) {
     throw new TypeError(`its name is ${manifest.name}, but its folder is ${basename(folder)}`);
   }
@@ -156,7 +150,7 @@ function attempt<T>({ path, isOwn }: Source, make: () => T): T {
   try {
     return make();
   } catch (error) {
-    const problem = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error);
+    const problem = messageOf(error);
     if (isOwn) throw new MeshError('general-invalid', { file: path, problem }, { cause: error });
     throw new MeshError('template-failed', { template: path, problem }, { cause: error });
   }

@@ -87,7 +87,7 @@ const WRONG: readonly { id: string; files: Readonly<Record<string, string>>; fil
     id: 'a manifest with an unknown key',
     files: { 'billing-general/manifest.json': MANIFEST.replace('{', '{"colour":"red",') },
     file: /billing-general\/manifest\.json$/,
-    problem: /Unrecognized key: "colour"/,
+    problem: /line 1: colour: is not a known key/,
   },
   {
     id: 'a manifest that is not JSON',

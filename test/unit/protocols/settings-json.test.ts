@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parseJsonObject } from '../../../protocols/settings/json.ts';
+
+const SLIPS: readonly (readonly [secondLine: string, says: RegExp])[] = [
+  ['"b": [1, 2],', /^line 2 has a comma behind the last entry/],
+  ['// the name\n"b": 1', /^line 2 has a comment/],
+  ["'b': 1", /^line 2 has single or typographic quotes/],
+  ['"b": “x”', /^line 2 has single or typographic quotes/],
+  ['b: 1', /^line 2 has a word without quotes/],
+  ['"b": True', /^line 2 has a word without quotes/],
+  ['"b": "C:\\data"', /^line 2 has a text .* a single \\/],
+  ['\u00A0"b": 1', /^line 2 has a no-break space/],
+  ['"b": 1\n"c": 2', /^line 2 lacks a comma/],
+  ['"b": [1', /^it is no JSON from line 3 on/],
+];
+
+for (const [line, says] of SLIPS) {
+  test(`settings / json / ${JSON.stringify(line)} is named with its line`, () => {
+    assert.throws(() => parseJsonObject(`{ "a": "it's // no slip, ]",\r\n${line}\r\n}`), { message: says });
+  });
+}
