@@ -2,6 +2,7 @@ import { dirname } from 'node:path';
 import type { Settings } from './config.ts';
 import type { Finding } from './cross-checks.ts';
 import type { Files } from './files.ts';
+import { isHomeVariable, pathsWithVariables } from './path-variables.ts';
 import { literalOf } from './paths.ts';
 
 interface Places {
@@ -25,6 +26,12 @@ export async function findLeftBehind({ node, http }: Settings, places: Places, f
     if (found !== undefined) return [{ key, text: moveText(found, path) }];
   }
   return [];
+}
+
+/** Whether a path leads through an existing folder called `$HOME`. A node that has its state there goes on using it. */
+export async function usesLiteralHome(settings: Settings, files: Files): Promise<boolean> {
+  const homes = pathsWithVariables(settings).filter(({ variable }) => isHomeVariable(variable));
+  return (await Promise.all(homes.map(({ folder }) => isThere(folder, files)))).includes(true);
 }
 
 async function literalWith(path: string, { bases, home }: Places, files: Files): Promise<string | undefined> {

@@ -11,7 +11,7 @@ import { FILES, type Files } from './files.ts';
 import { type GivenFlags, readFlags } from './flags.ts';
 import { invalidConfig } from './invalid-config.ts';
 import { JOINED_FILE } from './joined.ts';
-import { findLeftBehind } from './left-behind.ts';
+import { findLeftBehind, usesLiteralHome } from './left-behind.ts';
 import { mergeLayers, type Sources } from './merge.ts';
 import { homeOf, pathFrom } from './paths.ts';
 import { readSecret } from './read-secret.ts';
@@ -63,13 +63,15 @@ export async function loadSettings(options: LoadOptions): Promise<LoadedSettings
   const folder = main === undefined ? options.cwd : dirname(main.path);
   const discovery = await readDiscovery(join(folder, DISCOVERY_FILE), options.cwd, files);
   const documents = [main?.document, discovery].filter((document) => document !== undefined);
-  const alone = settleLayers(documents, options, main?.path);
+  const settleAt = mergedLayers(documents, options, main?.path);
+  const expandsHome = !(await usesLiteralHome(settleAt(false).settings, files));
+  const alone = settleAt(expandsHome);
   const joined = await readJoined(alone.settings, options.cwd, files);
   const {
     settings,
     sources,
     problems: conflicts,
-  } = joined === undefined ? alone : settleLayers([...documents, joined], options, main?.path);
+  } = joined === undefined ? alone : mergedLayers([...documents, joined], options, main?.path)(expandsHome);
   if (conflicts.length > 0) throw invalidConfig(conflicts);
   const places = { bases: [folder, options.cwd, settings.node.dataDir], home: homeOf(options.env) };
   const leftBehind = await findLeftBehind(settings, places, files);
@@ -77,7 +79,8 @@ export async function loadSettings(options: LoadOptions): Promise<LoadedSettings
   return { settings, sources, ...(main && { file: main.path }) };
 }
 
-function settleLayers(documents: readonly SettingsDocument[], options: LoadOptions, file: string | undefined) {
+/** Returns a function that settles the merged layers. */
+function mergedLayers(documents: readonly SettingsDocument[], options: LoadOptions, file: string | undefined) {
   const environment = readEnvironment(options);
   const merged = mergeLayers({
     flags: readFlags(options.flags ?? {}, options),
@@ -86,11 +89,13 @@ function settleLayers(documents: readonly SettingsDocument[], options: LoadOptio
   });
   const problems = [...(merged.ok ? [] : merged.problems), ...environment.problems];
   if (!merged.ok || problems.length > 0) throw invalidConfig(problems);
-  return settle(merged.value, merged.sources, {
-    ...(file !== undefined && { file }),
-    cwd: options.cwd,
-    ...{ hostname: options.hostname ?? hostname(), home: homeOf(options.env) },
-  });
+  return (expandsHome: boolean) =>
+    settle(merged.value, merged.sources, {
+      expandsHome,
+      ...(file !== undefined && { file }),
+      cwd: options.cwd,
+      ...{ hostname: options.hostname ?? hostname(), home: homeOf(options.env) },
+    });
 }
 
 /** Reads what `mindmesh join` wrote. The other layers say where it lies. */

@@ -117,7 +117,7 @@ export const budgetsSchema = z
     generals: limits.describe('Limits for particular generals per day, instead of perGeneral.'),
     perRepository: LimitSchema.exactOptional().describe('Limit for the events of each repository per day.'),
     repositories: limits.describe(
-      'Limits for particular repositories, `owner/name`, per day, instead of perRepository.',
+      'Limits for particular repositories, `owner/name` or a pattern, per day, instead of perRepository.',
     ),
   })
   .prefault({});

@@ -1,3 +1,4 @@
+import { userInfo } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
 import { HIDDEN, shownName } from '../../protocols/settings/shown-name.ts';
@@ -103,10 +104,27 @@ async function attempt<T>(name: string, file: string, action: () => Promise<T>):
     return await action();
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? String(error.code) : 'unknown';
-    throw unreadable(name, FILE.shown(file), PROBLEMS[code] ?? `the system reports ${code}`, error);
+    const facts = { name, file: FILE.shown(file), problem: PROBLEMS[code] ?? `the system reports ${code}` };
+    throw new MeshError('secret-unreadable', facts, {
+      cause: error,
+      ...(code === 'EACCES' && { fix: chownFix(facts.file) }),
+    });
   }
 }
 
-function unreadable(name: string, file: string, problem: string, cause?: unknown): MeshError {
-  return new MeshError('secret-unreadable', { name, file, problem }, { cause });
+function chownFix(file: string): string {
+  return `Give the file to the user that runs the node, who must also be able to enter its folder: chown ${userName()} ${file}`;
+}
+
+function userName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    // Users in containers may have no name.
+    return String(process.geteuid?.());
+  }
+}
+
+function unreadable(name: string, file: string, problem: string): MeshError {
+  return new MeshError('secret-unreadable', { name, file, problem });
 }

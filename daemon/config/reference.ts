@@ -50,7 +50,7 @@ default, so an empty file is valid. \`mindmesh.example.yaml\` shows the most com
   use, and the log says why.
 
 **Paths** are relative to the configuration file; \`keyFile\`, \`socket\` and \`tokenFile\` to the data directory; paths in flags and variables to
-the working directory. \`~\` is the home of the user that runs the node.
+the working directory. \`~\` and \`$HOME\` are the home of the user that runs the node.
 
 **Environment:** only the variables listed below are read. Empty ones count as not set.`;
 

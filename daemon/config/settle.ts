@@ -5,6 +5,7 @@ import type { Checked, Settings } from './config.ts';
 import { crossCheck, type Finding } from './cross-checks.ts';
 import { type Sources, sourceIn } from './merge.ts';
 import { withDefaultModels } from './model-defaults.ts';
+import { withHome } from './path-variables.ts';
 import { pathFrom } from './paths.ts';
 import type { SecretRef } from './secret.ts';
 
@@ -15,6 +16,8 @@ export interface Place {
   readonly hostname: string;
   /** The directory that `~` stands for. */
   readonly home: string;
+  /** Whether `$HOME` stands for it too. */
+  readonly expandsHome: boolean;
 }
 
 /** Name of the issuing key in `org.dir`. */
@@ -27,7 +30,11 @@ export function settle(
   place: Place,
 ): { settings: Settings; sources: Sources; problems: readonly Problem[] } {
   const base = place.file === undefined ? place.cwd : dirname(place.file);
-  const from = (folder: string, path: string) => pathFrom(folder, path, place.home);
+  const from = (folder: string, path: string) => {
+    const resolved = pathFrom(folder, path, place.home);
+    // Paths in variables and flags are already resolved.
+    return place.expandsHome ? withHome(resolved, [folder, place.cwd], place.home) : resolved;
+  };
   const dataDir = from(base, checked.node.dataDir);
   const absolute = (ref: SecretRef): SecretRef => (ref.file === undefined ? ref : { file: from(base, ref.file) });
   const { port, ...http } = checked.http;

@@ -1,3 +1,4 @@
+import { generalName } from '../../protocols/generals.ts';
 import { accountOf, askingOrgOf } from '../../protocols/lent-work.ts';
 import { readRepositoryPattern } from '../../protocols/repository-pattern.ts';
 import { matchesRepository } from '../policy/glob.ts';
@@ -56,14 +57,17 @@ export function pursesOf(spender: Payer, budgets: Budgets): readonly Purse[] {
   const org = askingOrgOf(eventId);
   const { generals, perGeneral, repositories } = budgets;
   const perRepository = repository === '' ? undefined : budgets.perRepository;
+  const ownName = generals[general]
+    ? general
+    : Object.keys(generals).find((name) => generalName(name.toLowerCase()) === general);
   const named = budgetNameOf(repository, Object.keys(repositories));
   const purses: readonly (Omit<Purse, 'limit'> & { readonly limit: Limit | undefined })[] = [
     // First, because the next day does not help if both are spent.
     { scope: 'month', name: '', limit: budgets.month, key: 'month' },
     { scope: 'day', name: '', limit: budgets.day, key: 'day' },
-    generals[general] === undefined
+    ownName === undefined
       ? { scope: 'general', name: general, limit: perGeneral, key: 'perGeneral' }
-      : { scope: 'general', name: general, limit: generals[general], key: `generals.${general}` },
+      : { scope: 'general', name: general, limit: generals[ownName], key: `generals.${ownName}` },
     named === undefined
       ? { scope: 'repository', name: repository, limit: perRepository, key: 'perRepository' }
       : { scope: 'repository', name: repository, limit: repositories[named], key: `repositories.${named}` },

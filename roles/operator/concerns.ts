@@ -54,6 +54,7 @@ const NODE_CHECKS: readonly CheckConcerns[] = [
   noticeTrouble,
   untoldTrouble,
   policyTrouble,
+  ({ settings = [] }) => [...settings],
   credentialTrouble,
   unenforcedRevocations,
   missingCopies,

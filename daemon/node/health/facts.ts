@@ -13,6 +13,7 @@ import { priceConcerns } from '../model-concerns.ts';
 import { ownCredentialGap, partnerCredentialGap, revocationFacts } from '../org-nodes.ts';
 import { ownRevocation } from '../retirement.ts';
 import type { Roles } from '../roles.ts';
+import { settingsConcerns } from '../settings-concerns.ts';
 
 export interface HealthParts {
   readonly loaded: LoadedConfig;
@@ -27,6 +28,7 @@ export async function nodeFacts({ loaded, core, roles }: HealthParts): Promise<C
   const { card, runtime, roster, replica, logSync, pressure, mesh } = core;
   const closed = roles.aggregator?.closed;
   const log = replica.stats();
+  const offered = roster.members().flatMap(({ presence }) => presence.card.generals.map(({ name }) => name));
   return {
     self: card,
     now: runtime.monotonic(),
@@ -66,6 +68,7 @@ export async function nodeFacts({ loaded, core, roles }: HealthParts): Promise<C
     ),
     notices: roles.notices?.problem(),
     untold: roles.untold?.(),
+    settings: [...settingsConcerns(loaded.settings, offered), ...core.orgPolicy.concerns],
     refusedPolicy: core.orgPolicy.problem,
     ...credentialFacts(core),
     revocations: revocationFacts(core),

@@ -65,6 +65,8 @@ export interface ConcernFacts {
   readonly notices?: { readonly text: string; readonly fix: string } | undefined;
   /** Why findings of generals do not appear on pull requests. */
   readonly untold?: { readonly text: string; readonly fix: string } | undefined;
+  /** Settings in use that do not do what their author meant. */
+  readonly settings?: readonly Concern[];
   /** Why the changed policy for other orgs is not used. */
   readonly refusedPolicy?: string | undefined;
   /** Branches that several runs hold: two nodes each admitted one while they were disconnected (E3). */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { settingsConcerns } from '../../../../daemon/node/settings-concerns.ts';
 import { valueAt } from '../../../../protocols/settings/tree.ts';
 import { faultOf, filesOf, settingsOf } from './loading.ts';
 
@@ -57,4 +58,17 @@ test('config / home / the key of a node is not left behind either', async () => 
   const files = existing('/etc/mm/~/node.key', '/home/ada/lib/mesh');
   const { message } = await faultOf({ env: { ...env, MINDMESH_KEY_FILE: '~/node.key' }, files });
   assert.match(message, /\$MINDMESH_KEY_FILE: node\.keyFile: is \/home\/ada\/node\.key/);
+});
+
+test('config / home / $HOME is the home, unless the node has its state in a folder of that name', async () => {
+  for (const home of ['$HOME', '${HOME}']) {
+    const given = { ...env, MINDMESH_DATA_DIR: `${home}/x` };
+    const yaml = `node:\n  dataDir: ${home}/x\n`;
+    const files = { ...existing(), read: filesOf({ '/etc/mm/mindmesh.yaml': yaml }).read };
+    assert.equal((await settingsOf({ env, files })).settings.node.dataDir, '/home/ada/x');
+    assert.equal((await settingsOf({ env: given, files: existing() })).settings.node.dataDir, '/home/ada/x');
+    const { settings } = await settingsOf({ env: given, files: existing(`/etc/mm/${home}`) });
+    assert.equal(settings.node.dataDir, `/etc/mm/${home}/x`);
+    assert.match(settingsConcerns(settings)[0]?.problem ?? '', /^node\.dataDir is .* the name of a folder/);
+  }
 });

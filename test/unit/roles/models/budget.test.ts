@@ -27,6 +27,21 @@ const PURSES: readonly PurseCase[] = [
     budgets: { perGeneral: { tokens: 5 }, generals: { 'security-general': { usd: 2 } } },
     purses: [['general', 'security-general', { usd: 2 }]],
   },
+  {
+    id: 'a general by its short name',
+    budgets: { generals: { security: { usd: 2 } } },
+    purses: [['general', 'security-general', { usd: 2 }]],
+  },
+  {
+    id: 'a repository in another spelling, before the pattern of its owner',
+    budgets: { repositories: { 'acme/*': { usd: 9 }, 'Acme/App.git': { usd: 1 } } },
+    purses: [['repository', 'acme/app', { usd: 1 }]],
+  },
+  {
+    id: 'each repository of an owner',
+    budgets: { repositories: { '*': { usd: 1 }, 'acme/*': { usd: 9 } } },
+    purses: [['repository', 'acme/app', { usd: 9 }]],
+  },
   { id: 'the limit of another general does not apply', budgets: { generals: { 'x-general': { usd: 2 } } }, purses: [] },
   {
     id: 'one for a repository',
