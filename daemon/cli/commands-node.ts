@@ -42,6 +42,12 @@ export const NODE_COMMANDS: readonly Command[] = [
       },
       { name: 'json', type: 'switch', help: 'print one line of JSON when the mesh is ready, for scripts' },
       { name: 'data-dir', type: 'text', value: 'DIR', help: 'directory that keeps the state between starts' },
+      {
+        name: 'config',
+        type: 'text',
+        value: 'FILE',
+        help: 'configuration with models, routes and a token to read GitHub',
+      },
     ],
     load: () => import('./dev.ts'),
   },

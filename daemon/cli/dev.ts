@@ -17,6 +17,8 @@ export function devOptionsOf(args: Args): DevOptions {
   const dataDir = textOf(args, 'data-dir');
   const orgs = textOf(args, 'orgs') ?? '1';
   if (orgs !== '1' && orgs !== '2') throw usageError(`--orgs takes 1 or 2, not ${orgs}`);
+  const config = textOf(args, 'config');
+  if (config !== undefined && orgs === '2') throw usageError('--config is for one organisation, not for --orgs 2');
   return {
     headless: isOn(args, 'headless'),
     sample: !isOn(args, 'no-sample'),
@@ -25,5 +27,6 @@ export function devOptionsOf(args: Args): DevOptions {
     json: isOn(args, 'json'),
     orgs: orgs === '2' ? 2 : 1,
     ...(dataDir !== undefined && { dataDir }),
+    ...(config !== undefined && { config }),
   };
 }

@@ -1,7 +1,6 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { SECTIONS } from '../config/config.ts';
 import { untilAskedToLeave } from '../node/lifecycle.ts';
 import { ownLauncher } from './child.ts';
 import { DevMesh } from './mesh.ts';
@@ -10,6 +9,7 @@ import { DEV_NODES } from './plan.ts';
 import { forgetDev, rememberDev } from './pointer.ts';
 import { renderReport, reportOf } from './report.ts';
 import { followEvent, sendSample } from './sample.ts';
+import { type DevSettings, devSettings, withoutGithub } from './settings.ts';
 import { prepareTwoOrgs, showTwoOrgs, type TwoOrgs } from './two-orgs.ts';
 
 export interface DevOptions {
@@ -24,17 +24,21 @@ export interface DevOptions {
   readonly orgs: 1 | 2;
   /** If set, state is kept there between starts. */
   readonly dataDir?: string;
+  /** File with settings for all nodes of one organisation. */
+  readonly config?: string;
 }
 
 /** Runs a small mesh on loopback until it is asked to stop. Resolves with the exit code. */
 export async function runDev(options: DevOptions): Promise<number> {
+  const { env, overrides, notes } = await settingsFor(options);
+  for (const note of notes) progress(note);
   const stopRequested = Promise.race([untilAskedToLeave(), untilOrphaned()]);
   const dir = options.dataDir === undefined ? await mkdtemp(join(tmpdir(), 'mindmesh-dev-')) : resolve(options.dataDir);
   const print = options.headless || options.json ? () => undefined : progress;
   const preferPorts = options.ports === 'default';
-  const common = { dir, preferPorts, launcher: ownLauncher(), env: childEnvironment() };
+  const common = { dir, preferPorts, launcher: ownLauncher(), env };
   const both = options.orgs === 2 ? await prepareTwoOrgs(common) : undefined;
-  const mesh = both?.acme ?? (await DevMesh.prepare({ ...common, nodes: DEV_NODES }));
+  const mesh = both?.acme ?? (await DevMesh.prepare({ ...common, nodes: DEV_NODES, overrides }));
   const meshes = both === undefined ? [mesh] : [both.acme, both.globex];
   try {
     await Promise.race([both ? runOrgs(both, dir, options, print) : run(mesh, dir, options, print), stopRequested]);
@@ -46,6 +50,12 @@ export async function runDev(options: DevOptions): Promise<number> {
     await forgetDev();
     if (!options.keep && options.dataDir === undefined) await rm(dir, { recursive: true, force: true });
   }
+}
+
+async function settingsFor({ orgs, config }: DevOptions): Promise<DevSettings> {
+  const { env } = process;
+  if (orgs === 1) return devSettings(config, { env, cwd: process.cwd() });
+  return env.GITHUB_TOKEN ? withoutGithub('GITHUB_TOKEN is not used with two organisations') : withoutGithub();
 }
 
 async function startAll(mesh: DevMesh, dir: string, print: (text: string) => void): Promise<void> {
@@ -97,13 +107,6 @@ async function allEnded(meshes: readonly DevMesh[], stopRequested: Promise<strin
   });
   await Promise.all(ends);
   return 1;
-}
-
-/** Clears the variables of this process that would turn every child into the same node. */
-function childEnvironment(): Record<string, string> {
-  const shared = new Set(['model', 'log']);
-  const own = SECTIONS.filter(({ name }) => !shared.has(name)).flatMap(({ variables }) => variables);
-  return Object.fromEntries(own.map(({ name }) => [name, '']));
 }
 
 const PARENT_POLL_MS = 500;

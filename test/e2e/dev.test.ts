@@ -32,7 +32,7 @@ describe('mindmesh dev --json', () => {
     dev = spawn(command, [...args, 'dev', '--json', '--headless', '--ports', 'auto'], {
       stdio: ['ignore', 'pipe', 'inherit'],
       // A separate runtime folder hides this mesh from the commands of the person who runs the tests.
-      env: { ...process.env, XDG_RUNTIME_DIR: home, OPENAI_API_KEY: '', OPENAI_BASE_URL: '' },
+      env: { ...process.env, XDG_RUNTIME_DIR: home, OPENAI_API_KEY: '', OPENAI_BASE_URL: '', GITHUB_TOKEN: '' },
     });
     assert.ok(dev.stdout);
     const [line] = await once(createInterface({ input: dev.stdout }), 'line');
