@@ -7,6 +7,7 @@ import type { Verb } from './command.ts';
 import { settingsOf } from './config-flags.ts';
 import { EXIT } from './exit-codes.ts';
 import { print } from './format.ts';
+import { subjectOf } from './service.ts';
 import { keyRendering, keyViewOf } from './views/config.ts';
 
 /** Explains one key: its meaning, where its value came from, and what may set it. */
@@ -14,7 +15,8 @@ export const run: Verb = async (args, terminal) => {
   const key = textOf(args, 'key') ?? '';
   const info = allKeys().find((each) => each.key === key);
   if (info === undefined) throw unknownKey(key);
-  const { settings, sources } = await settingsOf(args, terminal);
+  const subject = await subjectOf(args, terminal);
+  const { settings, sources } = await settingsOf(subject.args, subject.place);
   const row = configRows(settings, sources).find((each) => each.key === key);
   await print(keyViewOf(info, row), keyRendering, args, terminal);
   return EXIT.ok;

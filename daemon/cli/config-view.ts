@@ -4,10 +4,11 @@ import type { Verb } from './command.ts';
 import { settingsOf } from './config-flags.ts';
 import { EXIT } from './exit-codes.ts';
 import { print } from './format.ts';
+import { subjectOf } from './service.ts';
 import { clientOf } from './socket.ts';
 import { configRendering } from './views/config.ts';
 
-/** Shows the configuration of a daemon that would start here, or with `--running` of the running one. */
+/** Shows the configuration of a daemon that would start here or of the service, or with `--running` of the running one. */
 export const run: Verb = async (args, terminal) => {
   const rows = isOn(args, 'running') ? await (await clientOf(args, terminal)).config() : await ownRows();
   const shown = isOn(args, 'changed') ? rows.filter(({ source }) => source !== 'default') : rows;
@@ -15,7 +16,8 @@ export const run: Verb = async (args, terminal) => {
   return EXIT.ok;
 
   async function ownRows() {
-    const { settings, sources } = await settingsOf(args, terminal);
+    const subject = await subjectOf(args, terminal);
+    const { settings, sources } = await settingsOf(subject.args, subject.place);
     return configRows(settings, sources);
   }
 };

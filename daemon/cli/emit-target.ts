@@ -6,10 +6,7 @@ import type { Secret } from '../config/secret.ts';
 import { type Args, textOf, usageError } from './args.ts';
 import { configOf } from './config-flags.ts';
 import { readDevPointer } from './dev-pointer.ts';
-import { hasConfiguration, serviceConfig } from './socket.ts';
-import type { Terminal } from './terminal.ts';
-
-type Place = Pick<Terminal, 'env' | 'cwd'>;
+import { hasConfiguration, type Place, serviceConfig } from './service.ts';
 
 export interface Webhook {
   readonly url: string;
@@ -33,7 +30,11 @@ export async function webhookOf(args: Args, terminal: Place): Promise<Webhook> {
     return { url: url ?? dev.url, secret: secret ?? (await readSecretFile('webhook secret', dev.secretFile, FILES)) };
   }
   if (wantsDev) throw usageError('--node names a node of `mindmesh dev`, and none runs here');
-  const service = await serviceConfig(args, terminal);
+  const service = await serviceConfig(args, terminal).catch((error: unknown) => {
+    // Whoever has the secret needs no right to the service's files: the default address may be right.
+    if (secret === undefined) throw error;
+    return undefined;
+  });
   const { config } = await configOf({ ...args, ...(service !== undefined && { config: service }) }, terminal);
   const configured = secret ?? config.ingest.github.secrets[0];
   if (configured === undefined) {

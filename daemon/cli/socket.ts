@@ -1,19 +1,13 @@
-import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
 import { givenPath } from '../config/paths.ts';
 import { type Args, textOf, usageError } from './args.ts';
 import { OperatorClient } from './client.ts';
 import { type DevPointer, readDevPointer } from './dev-pointer.ts';
-import type { Terminal } from './terminal.ts';
+import { DEFAULT_SOCKET, exists, hasConfiguration, type Place, serviceConfig } from './service.ts';
 import { httpTransport, socketTransport } from './transport.ts';
 
-type Place = Pick<Terminal, 'env' | 'cwd'>;
-
-const DEFAULT_SOCKET = '.mindmesh/mindmesh.sock';
 const DEV_NODE = 'orchestrator';
-/** Of the node that a package has installed as a service. */
-const SERVICE_CONFIG = '/etc/mindmesh/mindmesh.yaml';
 
 export async function clientOf(args: Args, terminal: Place): Promise<OperatorClient> {
   const url = apiUrlOf(args, terminal.env);
@@ -45,7 +39,8 @@ export function apiUrlOf(args: Args, env: Place['env']): URL | undefined {
  * Finds the socket of the daemon, in this order: `--socket`, `--node` of the dev mesh, `MINDMESH_SOCKET`, the
  * configured node, running or not, a node that runs in this folder without a configuration, the orchestrator of a
  * running `mindmesh dev`, the service of this machine.
- * @throws MeshError `not-found` for an unknown node of the dev mesh, `config-invalid`, `config-unreadable`
+ * @throws MeshError `not-found` for an unknown node of the dev mesh, `config-invalid`, `config-unreadable`,
+ * `not-allowed`
  */
 export async function findSocket(args: Args, place: Place): Promise<string> {
   const { env, cwd } = place;
@@ -62,22 +57,10 @@ export async function findSocket(args: Args, place: Place): Promise<string> {
   return service === undefined ? socket : configuredSocket(place, service);
 }
 
-/** Returns the configuration of this machine's service, in a folder where nothing else names or runs a node. */
-export async function serviceConfig(args: Args, place: Place): Promise<string | undefined> {
-  const hasOwn = (await hasConfiguration(args, place)) || (await exists(resolve(place.cwd, DEFAULT_SOCKET)));
-  return !hasOwn && (await exists(SERVICE_CONFIG)) ? SERVICE_CONFIG : undefined;
-}
-
 async function configuredSocket({ env, cwd }: Place, file: string | undefined): Promise<string> {
   // Loaded only here: it costs more than asking the daemon.
   const { loadSettings } = await import('../config/load.ts');
   return (await loadSettings({ env, cwd, ...(file !== undefined && { file }) })).settings.node.socket;
-}
-
-/** Whether a flag, a variable or a file in this folder names a node. */
-export async function hasConfiguration(args: Args, { env, cwd }: Place): Promise<boolean> {
-  const named = textOf(args, 'config') ?? (env.MINDMESH_CONFIG || env.MINDMESH_DATA_DIR || undefined);
-  return named !== undefined || (await exists(resolve(cwd, 'mindmesh.yaml')));
 }
 
 function devSocket(node: string, pointer: DevPointer | undefined): string {
@@ -88,11 +71,4 @@ function devSocket(node: string, pointer: DevPointer | undefined): string {
   if (socket !== undefined) return socket;
   const known = Object.keys(pointer.sockets).join(', ');
   throw new MeshError('not-found', { what: 'node of the dev mesh named', id: `${node} (there are ${known})` });
-}
-
-function exists(path: string): Promise<boolean> {
-  return stat(path).then(
-    () => true,
-    () => false,
-  );
 }

@@ -2,6 +2,8 @@
 export interface Terminal {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;
+  /** Where a package installs the service, whether or not one has. */
+  readonly service?: Service;
   readonly stdin: Input;
   readonly stdout: Output;
   readonly stderr: Output;
@@ -10,6 +12,22 @@ export interface Terminal {
   /** Returns a signal that the first ctrl-C aborts. Before this call, ctrl-C ends the process. */
   interrupted(): AbortSignal;
 }
+
+/** What the systemd unit of the package says. */
+export interface Service {
+  readonly config: string;
+  /** File with its variables. */
+  readonly environment: string;
+  readonly user: string;
+  readonly home: string;
+}
+
+export const SERVICE: Service = {
+  config: '/etc/mindmesh/mindmesh.yaml',
+  environment: '/etc/mindmesh/environment',
+  user: 'mindmesh',
+  home: '/var/lib/mindmesh',
+};
 
 interface Input {
   readonly isTTY: boolean;
@@ -32,6 +50,7 @@ export function processTerminal(): Terminal {
   return {
     env: process.env,
     cwd: process.cwd(),
+    service: SERVICE,
     stdin: {
       // Node opens the stream when it is first used.
       get isTTY() {

@@ -1,4 +1,6 @@
 import { OperatorClient } from '../../daemon/cli/client.ts';
+import { findSocket } from '../../daemon/cli/socket.ts';
+import { SERVICE } from '../../daemon/cli/terminal.ts';
 import { openStore } from '../../daemon/store/level.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import { silentLogger } from '../fakes/runtime-lite.ts';
@@ -15,6 +17,12 @@ const [deed, path = ''] = process.argv.slice(2);
 try {
   if (deed === 'status') await new OperatorClient(path).status();
   if (deed === 'open-store') await (await openStore({ dir: path }, { runtime: { log: silentLogger } })).close();
+  if (deed === 'find-service') {
+    await findSocket(
+      {},
+      { env: { XDG_RUNTIME_DIR: '/nowhere' }, cwd: '/nowhere', service: { ...SERVICE, config: path } },
+    );
+  }
   process.stdout.write('{}');
 } catch (error) {
   const { code, message } = asMeshError(error);

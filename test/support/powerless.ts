@@ -15,7 +15,7 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url));
  * @returns the error; both fields are absent if there was none
  */
 export async function tryPowerless(
-  deed: 'status' | 'open-store',
+  deed: 'status' | 'open-store' | 'find-service',
   path: string,
 ): Promise<{ readonly code?: string; readonly message?: string }> {
   const args = [SCRIPT, deed, path];
