@@ -1,3 +1,4 @@
+import { settingsConcerns } from '../config/concerns.ts';
 import type { Verb } from './command.ts';
 import { configOf } from './config-flags.ts';
 import { EXIT } from './exit-codes.ts';
@@ -22,7 +23,6 @@ export const run: Verb = async (args, terminal) => {
   }
   warnOfNetwork(terminal);
   const { priceConcerns } = await import('../node/model-concerns.ts');
-  const { settingsConcerns } = await import('../node/settings-concerns.ts');
   const concerns = [...priceConcerns(config), ...settingsConcerns(settings), ...(policy?.concerns ?? [])];
   const view = { valid: true, ...(file && { file }), name, org, cluster, roles };
   await print({ ...view, ...(concerns.length > 0 && { concerns }) }, checkedRendering, args, terminal);

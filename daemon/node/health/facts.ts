@@ -6,6 +6,7 @@ import { contestedBranches, lockLines } from '../../../roles/operator/lock-lines
 import type { Queries } from '../../../roles/operator/queries.ts';
 import { waitingWork } from '../../../roles/operator/waiting-work.ts';
 import { loadOpenRuns } from '../../../roles/replica/open-runs.ts';
+import { settingsConcerns } from '../../config/concerns.ts';
 import { writesOf } from '../../config/effects.ts';
 import type { LoadedConfig } from '../../config/load.ts';
 import type { Core } from '../core.ts';
@@ -13,7 +14,6 @@ import { priceConcerns } from '../model-concerns.ts';
 import { ownCredentialGap, partnerCredentialGap, revocationFacts } from '../org-nodes.ts';
 import { ownRevocation } from '../retirement.ts';
 import type { Roles } from '../roles.ts';
-import { settingsConcerns } from '../settings-concerns.ts';
 
 export interface HealthParts {
   readonly loaded: LoadedConfig;

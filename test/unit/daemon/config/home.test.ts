@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { settingsConcerns } from '../../../../daemon/node/settings-concerns.ts';
+import { settingsConcerns } from '../../../../daemon/config/concerns.ts';
 import { valueAt } from '../../../../protocols/settings/tree.ts';
 import { faultOf, filesOf, settingsOf } from './loading.ts';
 

@@ -2,9 +2,8 @@ import { GENERALS, generalName } from '../../protocols/generals.ts';
 import type { Concern } from '../../protocols/operator.ts';
 import { isOwnerAndName, readRepositoryPattern } from '../../protocols/repository-pattern.ts';
 import { nearest } from '../../protocols/settings/nearest.ts';
-import { warning } from '../../roles/operator/concerns/concern.ts';
-import type { Settings } from '../config/config.ts';
-import { pathsWithVariables } from '../config/path-variables.ts';
+import type { Settings } from './config.ts';
+import { pathsWithVariables } from './path-variables.ts';
 
 /**
  * Returns a warning for each setting that does not do what its author meant. Nodes have started with them, so they are
@@ -23,7 +22,7 @@ function unknownGenerals({ model, generals, routes }: Settings, offered: readonl
     .map((name) => {
       const guess = nearest(name, known) ?? nearest(`${name}-general`, known);
       const fix = guess === undefined ? 'Use a name that `mindmesh generals` lists.' : `Did you mean ${guess}?`;
-      return warning('config', `model.budgets.generals.${name} limits nothing: no such general is known here`, fix);
+      return warning(`model.budgets.generals.${name} limits nothing: no such general is known here`, fix);
     });
 }
 
@@ -31,15 +30,18 @@ function unknownRepositories({ model }: Settings): Concern[] {
   const fix = 'Write owner/name, or owner/* for each repository of an owner.';
   return Object.keys(model.budgets.repositories)
     .filter((name) => !isOwnerAndName(readRepositoryPattern(name)))
-    .map((name) => warning('config', `model.budgets.repositories.${name} limits no repository at GitHub`, fix));
+    .map((name) => warning(`model.budgets.repositories.${name} limits no repository at GitHub`, fix));
 }
 
 function unexpandedPaths(settings: Settings): Concern[] {
   return pathsWithVariables(settings).map(({ key, path, variable }) =>
     warning(
-      'config',
       `${key} is ${path}: ${variable} is the name of a folder there, not a variable`,
       'Stop the node, move what is in that folder to where it belongs, remove the folder, and write the path in full or with ~.',
     ),
   );
+}
+
+function warning(problem: string, fix: string): Concern {
+  return { level: 'warning', about: 'config', problem, fix };
 }
