@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { Endpoints } from './endpoint.ts';
-import { EventIdSchema, PeerIdSchema, SlotIdSchema } from './ids.ts';
+import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from './ids.ts';
 import { pageFields } from './page.ts';
 
 const AuditQuerySchema = z.object({
@@ -29,6 +29,34 @@ const AuditLineSchema = z.object({
   payload: z.unknown(),
 });
 export type AuditLine = z.infer<typeof AuditLineSchema>;
+
+/** How far a reader has come. Clients hand it back unchanged. */
+export const AuditCursorSchema = z.object({
+  /** Of the first request. */
+  since: z.int().nonnegative(),
+  /** Origin, epoch and number of records that were read. */
+  logs: z.array(z.tuple([PeerIdSchema, EpochSchema, z.int().nonnegative()])),
+  /** Records below the floors of all other logs. */
+  dropped: z.int().nonnegative(),
+});
+export type AuditCursor = z.infer<typeof AuditCursorSchema>;
+
+const AuditFeedQuerySchema = z.strictObject({
+  ...AuditQuerySchema.pick({ since: true, subject: true, general: true }).shape,
+  /** From the previous answer. With it, `since` is ignored. */
+  cursor: AuditCursorSchema.optional(),
+});
+export type AuditFeedQuery = z.output<typeof AuditFeedQuerySchema> & { readonly since: number };
+
+const AuditFeedSchema = z.object({
+  lines: z.array(AuditLineSchema),
+  /** Records of any type that the retention dropped between the cursor and these lines. */
+  missed: z.int(),
+  /** The answer was cut: ask again at once. */
+  more: z.boolean(),
+  cursor: AuditCursorSchema,
+});
+export type AuditFeed = z.infer<typeof AuditFeedSchema>;
 
 export const EffectsQuerySchema = z.object({
   ...pageFields(),
@@ -105,6 +133,15 @@ export const AUDIT_ENDPOINTS = {
     request: AuditQuerySchema,
     response: z.array(AuditLineSchema),
     paged: true,
+  },
+  /** A POST that changes nothing: the cursor of a large org does not fit into an address. */
+  auditFeed: {
+    method: 'POST',
+    path: '/v1/audit/feed',
+    summary: 'The actions that have reached this node since a cursor',
+    access: 'viewer',
+    request: AuditFeedQuerySchema,
+    response: AuditFeedSchema,
   },
   /** @throws MeshError `not-found` */
   auditVerify: {

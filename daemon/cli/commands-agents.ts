@@ -1,4 +1,5 @@
 import { USAGE_GROUPS } from '../../protocols/usage-view.ts';
+import { isOn, textOf } from './args.ts';
 import type { Command } from './command.ts';
 import {
   ASKS_DAEMON,
@@ -13,6 +14,12 @@ import {
 } from './options.ts';
 import { generalOf, given, sinceOf } from './requests.ts';
 import { list, view } from './view-command.ts';
+
+const loadAudit = list(
+  'audit',
+  async (args) => ({ ...given(args, 'subject'), ...generalOf(args), ...(await sinceOf(args)) }),
+  async () => (await import('./views/audit.ts')).auditRendering,
+);
 
 /** What agents did and cost, and the generals themselves. */
 export const AGENTS_COMMANDS: readonly Command[] = [
@@ -43,14 +50,25 @@ export const AGENTS_COMMANDS: readonly Command[] = [
       { name: 'since', type: 'text', value: 'TIME', help: 'how far back to look', fallback: '24h' },
       LIMIT,
       CURSOR,
+      { name: 'follow', type: 'switch', help: 'write each action as a line of JSON, until ctrl-C' },
+      {
+        name: 'cursor-file',
+        type: 'text',
+        value: 'FILE',
+        help: 'with --follow: keep the position here, and resume from it',
+      },
       ...WATCHES_DAEMON,
     ],
-    examples: [['mindmesh audit acme/api#7', 'what agents did about the pull request since yesterday']],
-    load: list(
-      'audit',
-      async (args) => ({ ...given(args, 'subject'), ...generalOf(args), ...(await sinceOf(args)) }),
-      async () => (await import('./views/audit.ts')).auditRendering,
-    ),
+    examples: [
+      ['mindmesh audit acme/api#7', 'what agents did about the pull request since yesterday'],
+      ['mindmesh audit --follow --cursor-file audit.cursor >> audit.jsonl', 'every action, for a log store'],
+    ],
+    load: async () => ({
+      run: async (args, ...rest) => {
+        const isFollowed = isOn(args, 'follow') || textOf(args, 'cursor-file') !== undefined;
+        return (await (isFollowed ? import('./audit-follow.ts') : loadAudit())).run(args, ...rest);
+      },
+    }),
   },
   {
     name: 'audit verify',

@@ -39,7 +39,8 @@ export interface Output {
   readonly isTTY: boolean;
   /** Width of the window; undefined if there is none. */
   readonly columns: number | undefined;
-  write(text: string | Uint8Array): void;
+  /** @param written called once the system has all of it; never if it fails */
+  write(text: string | Uint8Array, written?: () => void): void;
 }
 
 export function processTerminal(): Terminal {
@@ -75,8 +76,10 @@ function outputOf(stream: NodeJS.WriteStream): Output {
     get columns() {
       return stream.isTTY ? stream.columns : undefined;
     },
-    write: (text) => {
-      stream.write(text);
+    write: (text, written) => {
+      stream.write(text, (error) => {
+        if (!error) written?.();
+      });
     },
   };
 }

@@ -13,12 +13,14 @@ import type { Runtime } from '../ports/runtime.ts';
 import { compareKeys, KEY_SEPARATOR, newestFirst, sortable, type Tables, tableKey } from '../ports/tables.ts';
 import { isOfRepository, knownSubject } from '../replica/repository-names.ts';
 import { eachRow, getRow, type Row, rangeRows } from '../replica/rows.ts';
+import { type AuditFeedParts, auditFeed } from './audit-feed.ts';
 import { type Keyed, pageOf, sortedAfter } from './paging.ts';
 import { type VerifyParts, verifyStored } from './verify/verify.ts';
 
 const DAY_MS = 86_400_000;
 
 export interface AuditParts extends VerifyParts {
+  readonly replica: AuditFeedParts['replica'];
   readonly runtime: Pick<Runtime, 'wall'>;
 }
 
@@ -33,6 +35,8 @@ export interface AuditQuestion extends Omit<AuditQuery, 'limit' | 'since'> {
 export function auditApi({ runtime, ...parts }: AuditParts): Handlers<typeof AUDIT_ENDPOINTS> {
   return {
     audit: (query) => auditLines({ ...query, now: runtime.wall() }, parts.tables),
+    auditFeed: ({ since = Math.max(0, Math.round(runtime.wall()) - DAY_MS), ...query }) =>
+      auditFeed({ ...query, since }, parts),
     auditVerify: (query) => verifyStored({ ...query, now: runtime.wall() }, parts),
     effects: (query) => effectLines(query, parts.tables),
   };

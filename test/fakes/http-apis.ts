@@ -304,6 +304,12 @@ export function operatorApi(): FakeOperator {
         { id: 'act-1', at: 1, general: 'security-general', action: 'tool', subject, payload: { tool: 'read_file' } },
       ],
     }),
+    auditFeed: async ({ since = 0 }) => ({
+      lines: [],
+      missed: 0,
+      more: false,
+      cursor: { since, logs: [], dropped: 0 },
+    }),
     readPartnerText: async () => ({ eventId: EVENT_ID, org: 'globex', title: 'Faster parser', data: {}, answers: [] }),
     auditVerify: async ({ event }) => ({
       holds: true,

@@ -7,6 +7,7 @@ import { composeMcp } from '../../daemon/node/api/mcp.ts';
 import { NORMALIZERS } from '../../roles/aggregator/normalize.ts';
 import { recordAct } from '../../roles/operator/acts.ts';
 import { auditLines, effectLines } from '../../roles/operator/audit.ts';
+import { auditFeed } from '../../roles/operator/audit-feed.ts';
 import { peopleApi } from '../../roles/operator/people.ts';
 import { Queries } from '../../roles/operator/queries.ts';
 import { Routing } from '../../roles/operator/routing.ts';
@@ -33,6 +34,7 @@ export function listsOf({ replica: journal, disk: tables, runtime, peer, card }:
     events: (filter) => queries.events(filter),
     runs: (filter) => runs.list(filter),
     audit: (query) => auditLines({ ...query, now: AT }, tables),
+    auditFeed: ({ since = 0, ...query }) => auditFeed({ ...query, since }, { replica: journal, disk: tables, tables }),
     effects: (query) => effectLines(query, tables),
     acted: (act) => recordAct(act, logs),
   };

@@ -71,7 +71,11 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     ...people,
     ...composeRunsApi(core, roles.runs),
     usage: ({ by, since }) => usageView({ by, since, now: runtime.wall() }, tables),
-    ...auditApi({ ...verifyingParts(core, { org: card.org, network: config.mesh.network }), runtime }),
+    ...auditApi({
+      ...verifyingParts(core, { org: card.org, network: config.mesh.network }),
+      replica: journal,
+      runtime,
+    }),
     ...readPartnerTextApi({ ...logs, texts: new LentTexts({ ...logs, blobs }) }),
     acted: (act) => recordAct(act, logs),
     tokens: async () => tokens.list(),

@@ -24,9 +24,10 @@ export function fakeTerminal({ env = {}, cwd = '/nowhere', stdin, isTTY = false,
   const output = (to: 'out' | 'err'): Output => ({
     isTTY,
     columns: isTTY ? 80 : undefined,
-    write: (text) => {
+    write: (text, done) => {
       written[to] += text;
       if (to === 'out') onOutput?.(written.out);
+      done?.();
     },
   });
   return {
