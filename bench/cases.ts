@@ -3,6 +3,7 @@ import { runCatchUp } from './catch-up/catch-up.ts';
 import { runDashboard } from './dashboard/dashboard.ts';
 import { runDispatch } from './dispatch/dispatch.ts';
 import { runFanOut } from './fan-out/fan-out.ts';
+import { runFilters } from './filters/filters.ts';
 import { runFootprint } from './footprint.ts';
 import { runIngest } from './ingest/ingest.ts';
 import { reportOf } from './ingest/report.ts';
@@ -66,6 +67,10 @@ export const CASES = {
   dashboard: {
     about: 'the web page before a node with many events: its first view, its longest frame, the memory of the node',
     run: ({ events }) => runDashboard({ events: events || 10_000 }),
+  },
+  filters: {
+    about: 'lists filtered by state and subject: how much longer they take with ten times the events',
+    run: ({ events, ...options }) => runFilters({ ...options, events: events || 1_000 }),
   },
   footprint: {
     about: 'start, rejoin after a kill, `mindmesh status` and memory of the released bundle',

@@ -23,6 +23,8 @@ export const EventsQuerySchema = z.object({
   ...pageFields(50),
   kind: KindSchema.optional(),
   repository: z.string().optional(),
+  /** Issue, pull request or the like, e.g. `acme/api#7`. */
+  subject: z.string().optional(),
   state: z.string().optional(),
   /** Only events that are older than this one. */
   before: EventIdSchema.optional(),

@@ -1,5 +1,6 @@
 import type { CatchUpReport } from '../catch-up/catch-up.ts';
 import type { DashboardReport } from '../dashboard/dashboard.ts';
+import type { FiltersReport } from '../filters/filters.ts';
 import type { FootprintReport } from '../footprint.ts';
 import type { Level } from '../ingest/ingest.ts';
 import type { IngestSummary } from '../ingest/report.ts';
@@ -57,6 +58,15 @@ ${table(['seconds', 'events', 'heap MiB', 'resident MiB', 'disk MiB'], some(samp
 export function some<T>(values: readonly T[], most: number): T[] {
   const places = Array.from({ length: most }, (_, i) => Math.round((i * (values.length - 1)) / (most - 1)));
   return values.length <= most ? [...values] : values.filter((_, i) => places.includes(i));
+}
+
+export function filtersSection({ events, filters }: FiltersReport): string {
+  const heads = ['command', 'matches', ...events.map((count) => `${number(count)} events, ms`), 'ratio'];
+  const rows = filters.map(({ command, matches, cpuMs, ratio }) => [
+    `\`${command}\``,
+    ...[matches, ...cpuMs, ratio].map(number),
+  ]);
+  return `processor time of one query in LevelDB, without HTTP, with ten times the events and the same matches. Target for state and subject: about 1. A filter by state grows with the open events and the dead letters; one by repository or kind reads the rows of all events until its page is full.\n\n${table(heads, rows)}`;
 }
 
 export function dashboardSection(report: DashboardReport): string {

@@ -4,6 +4,7 @@ import { agentsSection, dispatchSection, fanOutSection, latencySection, runsSect
 import {
   catchUpSection,
   dashboardSection,
+  filtersSection,
   footprintSection,
   ingestSection,
   retrievalSection,
@@ -39,6 +40,7 @@ export function renderResults(kept: Kept): string {
     section('soak', 'Soak', kept.soak, soakSection),
     section('retrieval', 'Retrieval', kept.retrieval, retrievalSection),
     section('dashboard', 'Dashboard', kept.dashboard, dashboardSection),
+    section('filters', 'Filters', kept.filters, filtersSection),
     section('footprint', 'Footprint', kept.footprint, footprintSection),
   ]
     .filter((text) => text !== undefined)

@@ -69,8 +69,8 @@ export class OperatorClient extends endpointClient(OPERATOR_API) {
   }
 
   /** Yields events as they come, until the signal aborts or the daemon stops. */
-  async *tail({ kind, repository, state }: EventsQuery, signal: AbortSignal): AsyncGenerator<EventLine> {
-    const messages = this.live({ types: 'event', kind, repository, state }, signal);
+  async *tail({ kind, repository, subject, state }: EventsQuery, signal: AbortSignal): AsyncGenerator<EventLine> {
+    const messages = this.live({ types: 'event', kind, repository, subject, state }, signal);
     for await (const message of messages) if (message.type === 'event') yield message.event;
   }
 

@@ -7,6 +7,13 @@ import { list, view } from './view-command.ts';
 
 const KIND = { name: 'kind', type: 'text', choices: KINDS, value: 'KIND', help: 'only events of this kind' } as const;
 
+const SUBJECT = {
+  name: 'subject',
+  type: 'text',
+  value: 'SUBJECT',
+  help: 'only this issue or pull request, e.g. acme/api#7',
+} as const;
+
 /** Same as in `roles/operator/event-line.ts`. */
 export const EVENT_STATES = [
   'received',
@@ -64,13 +71,13 @@ export const WORK_COMMANDS: readonly Command[] = [
   {
     name: 'events',
     summary: 'list the newest events',
-    options: [{ ...LIMIT, fallback: '50' }, CURSOR, KIND, REPOSITORY, STATE, ...WATCHES_DAEMON],
+    options: [{ ...LIMIT, fallback: '50' }, CURSOR, KIND, REPOSITORY, SUBJECT, STATE, ...WATCHES_DAEMON],
     load: list('events', eventsQuery, async () => (await import('./views/events.ts')).eventsRendering),
   },
   {
     name: 'events tail',
     summary: 'follow events as they arrive and change, until ctrl-C',
-    options: [KIND, REPOSITORY, STATE, ...ASKS_DAEMON],
+    options: [KIND, REPOSITORY, SUBJECT, STATE, ...ASKS_DAEMON],
     load: () => import('./events-tail.ts'),
   },
   {

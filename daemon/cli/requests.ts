@@ -33,7 +33,7 @@ export function selectionOf(args: Args): DeadLetterSelection {
 
 export function eventsQuery(args: Args): EventsQuery {
   const kind = KINDS.find((each) => each === textOf(args, 'kind'));
-  return { ...(kind && { kind }), ...given(args, 'repository', 'state') };
+  return { ...(kind && { kind }), ...given(args, 'repository', 'subject', 'state') };
 }
 
 /** Who gives an order: `--by`, else the user who calls the command. */

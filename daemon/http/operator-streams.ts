@@ -69,11 +69,17 @@ function tailRoutes(app: App, api: OperatorStreams): void {
 
 export function isEventOf(
   line: EventLine,
-  { kind, repository, state }: Pick<z.output<typeof EventsQuerySchema>, 'kind' | 'repository' | 'state'>,
+  {
+    kind,
+    repository,
+    subject,
+    state,
+  }: Pick<z.output<typeof EventsQuerySchema>, 'kind' | 'repository' | 'subject' | 'state'>,
 ): boolean {
   return (
     (kind === undefined || line.kind === kind) &&
     (repository === undefined || isNamed(line, repository)) &&
+    (subject === undefined || line.subject.toLowerCase() === subject.toLowerCase()) &&
     (state === undefined || line.state === state)
   );
 }

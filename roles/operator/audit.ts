@@ -12,7 +12,7 @@ import type { Page } from '../../protocols/page.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { compareKeys, KEY_SEPARATOR, newestFirst, sortable, type Tables, tableKey } from '../ports/tables.ts';
 import { isOfRepository, knownSubject } from '../replica/repository-names.ts';
-import { eachRow, getRow, type Row, rangeRows } from '../replica/rows.ts';
+import { eachRow, getRow, type Row } from '../replica/rows.ts';
 import { type AuditFeedParts, auditFeed } from './audit-feed.ts';
 import { type Keyed, pageOf, sortedAfter } from './paging.ts';
 import { type VerifyParts, verifyStored } from './verify/verify.ts';
@@ -56,19 +56,22 @@ async function* newestActions(
   before: string,
   tables: Tables,
 ): AsyncGenerator<Keyed<AuditLine>> {
-  const subject = named === undefined ? undefined : knownSubject(named, tables);
-  const after = sortable(Math.max(0, since ?? now - DAY_MS));
-  for (const [key, by] of (await rangeRows(tables, 'agent_actions_created_at', { after })).toReversed()) {
+  const prefix = named === undefined ? '' : tableKey(knownSubject(named, tables), '');
+  const index = named === undefined ? 'agent_actions_created_at' : 'agent_actions_subject';
+  const after = prefix + sortable(Math.max(0, since ?? now - DAY_MS));
+  for (const [indexed] of (await tables.range(index, { prefix, after })).toReversed()) {
+    const key = indexed.slice(prefix.length);
     if (before !== '' && compareKeys(key, before) >= 0) continue;
-    const line = lineOf(key.slice(key.indexOf(KEY_SEPARATOR) + 1), by, tables);
-    if (line === undefined || (subject !== undefined && line.subject !== subject)) continue;
-    if (general === undefined || line.general === general) yield [key, line];
+    const line = lineOf(key, tables);
+    if (line !== undefined && (general === undefined || line.general === general)) yield [key, line];
   }
 }
 
-function lineOf(id: string, by: Row<'agent_actions_created_at'>, tables: Tables): AuditLine | undefined {
-  const row = getRow(tables, 'agent_actions', id);
-  if (row === undefined) return undefined;
+/** @param key time and id */
+function lineOf(key: string, tables: Tables): AuditLine | undefined {
+  const id = key.slice(key.indexOf(KEY_SEPARATOR) + 1);
+  const [row, by] = [getRow(tables, 'agent_actions', id), getRow(tables, 'agent_actions_created_at', key)];
+  if (row === undefined || by === undefined) return undefined;
   const { conversation_id: subject, agent_type, action_type: action, payload, created_at: at } = row;
   const who = by === true ? { general: agent_type } : { general: generalOfSlot(by.slot), ...by };
   return { id, at, action, ...who, ...(subject !== null && { subject }), payload };

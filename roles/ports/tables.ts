@@ -74,6 +74,8 @@ export const PROJECTION_TABLES = {
   /** Id → one action or decision of an agent. */
   agentActions: 'agent_actions',
   agentActionsByCreatedAt: 'agent_actions_created_at',
+  /** (subject, time, id) → nothing. */
+  agentActionsBySubject: 'agent_actions_subject',
   /** Id → code that a developer generated for an issue. */
   codeGenerations: 'code_generations',
   codeGenerationsByStatus: 'code_generations_status',

@@ -2,6 +2,7 @@ import type { Position } from '../../protocols/ids.ts';
 import { KEY_SEPARATOR, sortable, type TableOp, type Tables, tableKey } from '../ports/tables.ts';
 import type { ExpireParts } from './expire.ts';
 import { hasOpenConversation } from './in-force.ts';
+import { subjectKeysOf } from './project-agents.ts';
 import { remove } from './projection.ts';
 import { getRow, rangeRows } from './rows.ts';
 
@@ -25,7 +26,11 @@ type IsCut = (row: Position | undefined) => boolean;
 async function dropActions(cutoff: number, { tables, replica }: ExpireParts): Promise<void> {
   for await (const ids of idsBefore('agent_actions_created_at', cutoff, tables)) {
     await replica.note(
-      ids.flatMap(({ key, id }) => [remove('agent_actions_created_at', key), remove('agent_actions', id)]),
+      ids.flatMap(({ key, id }) => [
+        remove('agent_actions_created_at', key),
+        ...subjectKeysOf(getRow(tables, 'agent_actions', id)).map((each) => remove('agent_actions_subject', each)),
+        remove('agent_actions', id),
+      ]),
     );
   }
 }

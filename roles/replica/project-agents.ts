@@ -10,7 +10,7 @@ import { decodeRow, type Row } from './rows.ts';
  */
 export const AGENTS: Projection = {
   name: 'agents',
-  version: 3,
+  version: 4,
   tables: [
     'conversations',
     'conversations_issue_id',
@@ -18,6 +18,7 @@ export const AGENTS: Projection = {
     'conversations_created_at',
     'agent_actions',
     'agent_actions_created_at',
+    'agent_actions_subject',
     'code_generations',
     'code_generations_status',
     'code_generations_created_at',
@@ -99,12 +100,22 @@ function action({ record }: EntryOf<'action'>, rows: RowReader): readonly TableO
   const before = rows.get('agent_actions', id);
   const keyBefore = before && tableKey(sortable(before.created_at), id);
   const byBefore = keyBefore === undefined ? undefined : rows.get('agent_actions_created_at', keyBefore);
-  if (before !== undefined && !isEarlier([row, by], [before, byBefore ?? true])) return [];
+  const indexed = (of: Row<'agent_actions'>) => subjectKeysOf(of).map((key) => put('agent_actions_subject', key, true));
+  // A rebuild keeps the rows of an older build, which had no such index.
+  if (before !== undefined && !isEarlier([row, by], [before, byBefore ?? true])) return indexed(before);
   return [
+    ...subjectKeysOf(before).map((key) => remove('agent_actions_subject', key)),
+    ...indexed(row),
     ...(keyBefore === undefined ? [] : [remove('agent_actions_created_at', keyBefore)]),
     put('agent_actions', id, row),
     put('agent_actions_created_at', tableKey(sortable(at), id), by),
   ];
+}
+
+/** Returns the key of an action in the index by subject, if it has a subject. */
+export function subjectKeysOf(row: Row<'agent_actions'> | undefined): string[] {
+  if (row === undefined || row.conversation_id === null) return [];
+  return [tableKey(row.conversation_id, sortable(row.created_at), row.id)];
 }
 
 /** Converts a general's name to an agent type: `product-owner-general` becomes `product_owner`. */

@@ -153,6 +153,7 @@ export const ROWS = {
     z.object({ eventId: EventIdSchema, slot: SlotIdSchema, actor: z.string() }),
     z.literal(true),
   ]),
+  agent_actions_subject: z.literal(true),
   code_generations: z.object({
     id: z.string(),
     conversation_id: z.string(),

@@ -54,6 +54,13 @@ test('bench / soak / every event is processed to its end, and the samples are ev
   assert.equal(typeof report.levelled, 'boolean');
 });
 
+test('bench / filters / each filter finds the same in both stores, and has its ratio', async () => {
+  const { events, filters } = await measure('filters', '--events', '60', '--rounds', '1');
+  assert.deepEqual(events, [60, 600]);
+  const dead = filters.find(({ command }: { command: string }) => command === 'events --state dead');
+  assert.ok(dead.matches === 10 && dead.ratio > 0);
+});
+
 test('bench / command line / an unknown case is a usage error', async () => {
   const run = promisify(execFile)(process.execPath, [BENCH, 'nothing']);
   await assert.rejects(run, { code: 2 });

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { MeshRecord } from '../../../../protocols/record.ts';
 import { sortable, tableKey } from '../../../../roles/ports/tables.ts';
+import { AGENTS } from '../../../../roles/replica/project-agents.ts';
+import type { Project } from '../../../../roles/replica/projection.ts';
 import { getRow } from '../../../../roles/replica/rows.ts';
 import {
   actionRecord,
@@ -14,6 +16,7 @@ import {
 import { epochNumber, peerNamed } from '../../../fakes/cards.ts';
 import { bothWays, type Placed, place } from '../../../fakes/projected.ts';
 import { AT, eventId, SLOT } from '../../../fakes/records.ts';
+import { startedNode } from '../../../fakes/replica-node.ts';
 
 const NODES = [peerNamed('a'), peerNamed('b'), peerNamed('c')];
 const ISSUE = 'acme/app#7';
@@ -76,6 +79,19 @@ describe('replica / projections of agents', () => {
       disk.rows('agent_actions_created_at').map(([key]) => key),
       [1, 2, 3].map((i) => tableKey(sortable(AT + i), `act-${i}`)),
     );
+  });
+
+  test('the index by subject has the action that counts, and an upgrade builds it', async () => {
+    const index = [[tableKey(ISSUE, sortable(AT + 1), 'act-1'), true]];
+    const disk = await bothWays(apart(actionRecord(1, { at: AT + 5, conversationId: 'acme/app#9' }), actionRecord(1)));
+    assert.deepEqual(disk.rows('agent_actions_subject'), index);
+
+    const project: Project = (...seen) =>
+      AGENTS.project(...seen).filter(({ table }) => table !== 'agent_actions_subject');
+    const older = await startedNode('a', { projections: [{ ...AGENTS, version: 3, project }] });
+    await older.replica.append(actionRecord(1));
+    const upgraded = await startedNode('a', { disk: older.disk.crash(), projections: [AGENTS] });
+    assert.deepEqual(upgraded.disk.rows('agent_actions_subject'), index);
   });
 
   test('a generation has its released fields and its indexes', async () => {

@@ -84,6 +84,7 @@ describe('replica / retention of what agents and people say', () => {
     await sweep(node);
     assert.deepEqual(dump(node.disk), Object.fromEntries(TABLES.map((table) => [table, []])));
     assert.deepEqual(node.disk.rows('agent_rows'), []);
+    assert.deepEqual(node.disk.rows('agent_actions_subject'), []);
   });
 
   test('a rebuild keeps rows from below the floor and gives the same result', async () => {

@@ -1,0 +1,78 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Page } from '../../protocols/page.ts';
+import { auditLines } from '../../roles/operator/audit.ts';
+import { listEvents } from '../../roles/operator/event-list.ts';
+import type { StoryParts } from '../../roles/replica/stories.ts';
+import { AT } from '../../test/fakes/records.ts';
+import { median } from '../median.ts';
+import type { BenchOptions } from '../options.ts';
+import { filledStore, SUBJECT } from './filled-store.ts';
+
+export interface FiltersReport {
+  readonly case: 'filters';
+  /** In the small store, and in the large one. */
+  readonly events: readonly [number, number];
+  readonly filters: readonly {
+    readonly command: string;
+    /** The same in both stores. */
+    readonly matches: number;
+    /** Processor time of one query in each store. */
+    readonly cpuMs: readonly [number, number];
+    /** Median over the rounds of large ÷ small. */
+    readonly ratio: number;
+  }[];
+}
+
+const TIMES = 10;
+/** Processor time for which a query is repeated in one round. */
+const ROUND_MS = 100;
+const limit = 50;
+
+type Query = (parts: StoryParts) => Promise<Page<unknown>>;
+
+const QUERIES: Readonly<Record<string, Query>> = {
+  events: (parts) => listEvents({ limit }, parts),
+  'events --state dead': (parts) => listEvents({ limit, state: 'dead' }, parts),
+  'events --state running': (parts) => listEvents({ limit, state: 'running' }, parts),
+  'events --state partly': (parts) => listEvents({ limit, state: 'partly' }, parts),
+  'events --subject': (parts) => listEvents({ limit, subject: SUBJECT }, parts),
+  'audit SUBJECT': ({ tables }) => auditLines({ limit, subject: SUBJECT, now: AT }, tables),
+  'events --repository': (parts) => listEvents({ limit, repository: 'acme/other' }, parts),
+};
+
+/** Measures each filter on two stores in turns. Processor time includes LevelDB's threads, and no other process. */
+export async function runFilters({ events, rounds, tell }: BenchOptions): Promise<FiltersReport> {
+  const dir = await mkdtemp(join(tmpdir(), 'mindmesh-filters-'));
+  try {
+    await using small = await filledStore(join(dir, 'small'), events);
+    await using large = await filledStore(join(dir, 'large'), TIMES * events);
+    const filters: FiltersReport['filters'][number][] = [];
+    for (const [command, query] of Object.entries(QUERIES)) {
+      tell(command);
+      const [matches = 0, other] = [(await query(small)).items.length, (await query(large)).items.length];
+      if (matches !== other) throw new Error(`${command} finds ${matches} in one store and ${other} in the other`);
+      const samples: (readonly [number, number])[] = [];
+      for (let round = 0; round <= rounds; round++)
+        samples.push([await cpuMs(query, small), await cpuMs(query, large)]);
+      // The first round warms up.
+      const of = (figure: (sample: readonly [number, number]) => number) =>
+        Number(median(samples.slice(1).map(figure)).toFixed(2));
+      filters.push({ command, matches, cpuMs: [of(([a]) => a), of(([, b]) => b)], ratio: of(([a, b]) => b / a) });
+    }
+    return { case: 'filters', events: [events, TIMES * events], filters };
+  } finally {
+    await rm(dir, { recursive: true, force: true });
+  }
+}
+
+async function cpuMs(query: Query, parts: StoryParts): Promise<number> {
+  const before = process.cpuUsage();
+  for (let calls = 1; ; calls++) {
+    await query(parts);
+    const { user, system } = process.cpuUsage(before);
+    const ms = (user + system) / 1_000;
+    if (ms >= ROUND_MS) return ms / calls;
+  }
+}
