@@ -170,6 +170,8 @@ export const GeneralViewSchema = z.object({
   namespace: z.string(),
   endpoint: z.string(),
   status: z.enum(['active', 'inactive', 'busy']),
+  /** A person has switched it off. Otherwise `inactive` means that no node is available. */
+  isSwitchedOff: z.literal(true).optional(),
   specialization: z.array(z.string()),
   current_load: z.int(),
   max_load: z.int(),
@@ -317,6 +319,8 @@ export const ExplainViewSchema = z.object({
   distributedBy: z.string().optional(),
   /** Trust level of the actor when the event was routed. */
   trust: z.string().optional(),
+  /** The comment has `/mindmesh review` or `/mindmesh why`, and its author may not ask. */
+  isCommandIgnored: z.literal(true).optional(),
   /** Reviewers that were not asked, each with the event for which it reviews the same commit. */
   reviewedFor: z.array(z.object({ general: z.string(), eventId: EventIdSchema })).optional(),
   waiting: z.array(WaitingSchema),

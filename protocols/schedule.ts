@@ -16,6 +16,8 @@ const ScheduleRequestSchema = z.object({
     .optional(),
   /** For the rules by which a task may leave this org. */
   labels: z.array(z.string().max(100)).max(20).optional(),
+  /** Refuses a task that is known to fail at once, instead of recording it with a `warning`. */
+  ifRunnable: z.boolean().optional(),
   /** Name of the person, for the record. */
   by: z.string().min(1).max(100).optional(),
 });
@@ -32,6 +34,8 @@ const ScheduledSchema = z.object({
   cluster: z.string().optional(),
   /** Why no general has it yet. */
   waitsFor: z.string().optional(),
+  /** Why the task is going to fail. */
+  warning: z.string().optional(),
 });
 export type Scheduled = z.infer<typeof ScheduledSchema>;
 

@@ -2,7 +2,8 @@ import { type Args, usageError } from './args.ts';
 import { checkArgs } from './check-args.ts';
 import type { Command } from './command.ts';
 import { asksForHelp, helpOf, leadingWords, optionsOf } from './help-request.ts';
-import { misspelt } from './misspelt.ts';
+import { withOwnListWord } from './list-words.ts';
+import { misspelt, unknownOption } from './misspelt.ts';
 import { readArgs } from './read-args.ts';
 
 /** A command to run, or a text to print. */
@@ -18,14 +19,15 @@ const OPTIONS_FIRST = 'options follow the command, like `mindmesh status -o json
 
 /** @throws MeshError `usage` */
 export async function parse(
-  argv: readonly string[],
+  given: readonly string[],
   commands: readonly Command[],
   options: ParserOptions,
 ): Promise<Parsed> {
+  const argv = withOwnListWord(given, commands);
   const words = leadingWords(argv[0] === 'help' ? argv.slice(1) : argv, commands);
   const path = words.join(' ');
   if (asksForHelp(argv)) return { text: await helpOf(path, commands, options.width) };
-  if (argv[0] === '--version') return { text: `${options.version}\n` };
+  if (['--version', '-v', '-V'].includes(argv[0] ?? '')) return { text: `${options.version}\n` };
   if (argv[0]?.startsWith('-')) throw usageError(OPTIONS_FIRST);
   const command = commands.find(({ name }) => name === path);
   const all = command === undefined ? [] : await optionsOf(command);
@@ -33,7 +35,9 @@ export async function parse(
   // `events -n 5 tail`
   if (leadingWords([...words, ...surplus], commands).length > words.length) throw usageError(OPTIONS_FIRST);
   // Options mean nothing until the command is known.
-  const [wrong] = command === undefined ? surplus : [...unknown, ...surplus];
+  const [option] = command === undefined ? [] : unknown;
+  if (option !== undefined) throw usageError(unknownOption(option, path, all));
+  const [wrong] = surplus;
   if (wrong !== undefined) throw usageError(misspelt(wrong.trim() ? wrong : `"${wrong}"`, path, commands, all));
   if (command === undefined) throw usageError(`name ${choiceBelow(path, commands)}`);
   checkArgs(command, all, args);

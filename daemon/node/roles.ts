@@ -18,7 +18,7 @@ import type { Step } from './lifecycle.ts';
 import { composeAccounts } from './model-plan.ts';
 import { composeNotices, type NoticesStep } from './notices.ts';
 import type { RunHostQueries } from './runs/host-queries.ts';
-import { composeRuns } from './runs/runs.ts';
+import { composeRuns, type Runs } from './runs/runs.ts';
 
 /** The roles of this node. Those that it does not have are absent. */
 export interface Roles {
@@ -30,6 +30,7 @@ export interface Roles {
   readonly orchestrator?: Orchestrator;
   /** Answers questions about the jobs of runs. */
   readonly runs?: RunHostQueries;
+  readonly runObstacle?: Runs['obstacle'];
   readonly general?: General;
   /** Absent: the generals answer by rules. */
   readonly model?: Model;
@@ -64,7 +65,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
     ...(sweeper && { sweeper }),
     ...(notices && { notices }),
     ...(orchestrator && { orchestrator }),
-    ...(runs && { runs: runs.queries }),
+    ...(runs && { runs: runs.queries, runObstacle: runs.obstacle }),
     ...(general && { general }),
     ...(model && { model }),
     ...(models !== undefined && { models }),

@@ -4,6 +4,7 @@ import { logKey, type Position } from '../../protocols/ids.ts';
 import type { EffectView, ExplainView, TaskView } from '../../protocols/operator.ts';
 import type { GeneralRest } from '../../protocols/presence.ts';
 import type { RunLine } from '../../protocols/run-view.ts';
+import { reviewCommandIn } from '../policy/review.ts';
 import { titleOf } from '../policy/title-of.ts';
 import { putOffUntil, type Story, type Task, type TaskEffect } from '../replica/story.ts';
 import { fixOf } from './task-lines.ts';
@@ -48,12 +49,18 @@ export function explainView(story: Story, facts: ExplainFacts): ExplainView | un
     position: formatPosition(position),
     ...(facts.owner !== undefined && { owner: facts.owner }),
     ...decisionOf(story),
+    ...(isCommandIgnored(event, story) && { isCommandIgnored: true }),
     waiting: (story.distribution?.waiting ?? []).map((waiting) => ({ ...waiting })),
     tasks: story.tasks.map((task) => taskView(task, facts)),
     ...(story.effects && { effects: story.effects.map(effectView) }),
     ...(settled && { settled: { ...settled, ...(settledBy && { by: settledBy }) } }),
   };
   return { ...view, names: namesIn(view, facts.names) };
+}
+
+/** A command that counts also matches a route of its own. */
+function isCommandIgnored(event: MeshEvent, { distribution }: Story): boolean {
+  return distribution?.rule === 'pull-request-commented' && reviewCommandIn(event) !== undefined;
 }
 
 function askedBy({ data: { lentTo } }: MeshEvent): Pick<ExplainView, 'askedBy'> {

@@ -51,6 +51,7 @@ function replicasOf(member: Member): Replica[] {
 
 function generalView({ cluster, offer }: Replica, replicas: readonly Replica[], statusOf: StatusOf): GeneralView {
   const { name } = offer;
+  const said = statusOf(cluster, name);
   // If no node is available, the capacity of absent ones is still useful.
   const counted = replicas.some(({ takes }) => takes) ? replicas.filter(({ takes }) => takes) : replicas;
   return {
@@ -58,7 +59,8 @@ function generalView({ cluster, offer }: Replica, replicas: readonly Replica[], 
     cluster,
     namespace: NAMESPACE,
     endpoint: `http://${name}.${NAMESPACE}.svc:${PORT}`,
-    status: statusOfReplicas(replicas, statusOf(cluster, name)),
+    status: statusOfReplicas(replicas, said),
+    ...(said === 'inactive' && { isSwitchedOff: true }),
     specialization: [...new Set(replicas.flatMap((replica) => replica.offer.specialisations))],
     current_load: counted.reduce((sum, { running, queued }) => sum + running + queued, 0),
     max_load: counted.reduce((sum, { capacity }) => sum + capacity, 0),

@@ -27,6 +27,8 @@ export interface ScheduleContext {
   /** Wall-clock milliseconds. */
   readonly now: number;
   readonly unique: string;
+  /** Why no coding agent of this org can start. */
+  readonly obstacle?: string | undefined;
 }
 
 const DEVELOPER = 'developer-general';
@@ -45,7 +47,7 @@ export interface ScheduleParts {
 /** An orchestrator that is there decides within milliseconds. */
 const DECISION_MS = 3_000;
 
-/** Records a task, and says who does it if that is decided soon. @throws MeshError `not-found`, `usage` */
+/** Records a task, and says who does it if that is decided soon. @throws MeshError `not-found`, `usage`, `job-refused` */
 export async function schedule(
   request: ScheduleRequest,
   context: Omit<ScheduleContext, 'repositories' | 'now'>,
@@ -54,6 +56,11 @@ export async function schedule(
   const repositories = (await rangeRows(tables, 'repositories')).map(([, { name }]) => name);
   const at = Math.max(0, Math.round(runtime.wall()));
   const event = scheduledEvent(request, { ...context, repositories, now: at });
+  const problem = request.org === context.org ? context.obstacle : undefined;
+  if (problem !== undefined && request.ifRunnable === true) {
+    const fix = 'Nothing was recorded. Schedule the task again once a coding agent can start.';
+    throw new MeshError('job-refused', { job: 'of this task', problem }, { fix });
+  }
   const decided = Promise.withResolvers<void>();
   const unfollow = onEvent(({ eventId, state }) => {
     if (eventId === event.id && state !== 'received') decided.resolve();
@@ -68,7 +75,11 @@ export async function schedule(
   }
   const { distribution } = await loadStory(event.id, { journal, tables });
   const about = { eventId: event.id, status: 'scheduled', org: request.org, repository: event.repository } as const;
-  return { ...about, ...placeIn(distribution) };
+  return {
+    ...about,
+    ...placeIn(distribution),
+    ...(problem !== undefined && { warning: `No coding agent can start, because ${problem}.` }),
+  };
 }
 
 /** Returns the event of a task. @throws MeshError `not-found`, `usage` */

@@ -2,7 +2,7 @@ import type { MeshEvent } from '../../protocols/event.ts';
 import { type EventId, type PeerId, slotOf } from '../../protocols/ids.ts';
 import { MAX_HOPS } from '../../protocols/marker.ts';
 import { CODE_DIGITS } from '../policy/approval-code.ts';
-import type { ApproverOptions } from '../policy/approvers.ts';
+import { type ApproverOptions, isPersons } from '../policy/approvers.ts';
 import { commandsIn, isAddressed, misspeltIn } from '../policy/commands.ts';
 import { TurnTaking } from '../policy/turn-taking.ts';
 import { writingOrder } from '../policy/writing-order.ts';
@@ -15,7 +15,7 @@ import { conversationOf } from '../replica/conversation-of.ts';
 import { mayApproveIn, wordIn } from '../replica/permissions.ts';
 import { rangeRows } from '../replica/rows.ts';
 import { loadStory } from '../replica/stories.ts';
-import { type Reply, replyTo } from './command-reply.ts';
+import { type Reply, replyTo, TO_OWN_ACCOUNT } from './command-reply.ts';
 
 export interface CommandRepliesOptions {
   readonly self: PeerId;
@@ -108,7 +108,10 @@ export class CommandReplies {
   async #replyTo(event: MeshEvent, receivedAt: number): Promise<Reply | undefined> {
     const { tables } = this.#parts;
     const word = isSpoken(event) ? wordIn(event) : undefined;
-    if (word === undefined || !mayApproveIn(event, word, tables, this.#options.approvers)) return undefined;
+    if (word === undefined) return undefined;
+    const { approvers } = this.#options;
+    if (isPersons(event, word) && approvers?.isOwn?.(event.actor) === true) return TO_OWN_ACCOUNT;
+    if (!mayApproveIn(event, word, tables, approvers)) return undefined;
     const words = await rangeRows(tables, 'approvals', { prefix: tableKey(event.subject, '') });
     // A newer one may have replaced it.
     const isDecisionRecorded = words.some(([, { eventId, at }]) => eventId === event.id || at > receivedAt);

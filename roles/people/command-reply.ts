@@ -15,6 +15,11 @@ export interface CommentCommands {
 
 const COMMANDS = '`ok CODE`, `deny`, `pause`, `resume`, `cancel`, `steer TEXT`, `review`, `review full`, `why`';
 
+/** For somebody who runs the mesh with a token of their own account. */
+export const TO_OWN_ACCOUNT: Reply = {
+  say: 'Commands of this account are ignored: the mesh writes as it, or `approvals.never` lists it. Comment from another account, or give the mesh a GitHub App or an account of its own.',
+};
+
 export function replyTo({ commands, misspelt, isDecisionRecorded, code }: CommentCommands): Reply | undefined {
   if (misspelt !== undefined) return { say: `${nameOf(misspelt)} is not a command. Commands: ${COMMANDS}.` };
   if (commands.length === 0) return undefined;

@@ -3,6 +3,17 @@ import { join, resolve } from 'node:path';
 import axe from 'axe-core';
 import type { Browser, BrowserContext, Locator, Page } from 'playwright-core';
 
+/** Runs in the page: the words and amounts in tables that take more than one line. */
+const SPLIT_WORDS = String.raw`[...document.querySelectorAll('th, td, td :not(code)')]
+  .flatMap((cell) => [...cell.childNodes].filter((node) => node.nodeType === Node.TEXT_NODE))
+  .flatMap((node) => [...node.data.matchAll(/[\w$.]+/g)].filter(({ 0: word, index }) => {
+    const range = new Range();
+    range.setStart(node, index);
+    range.setEnd(node, index + word.length);
+    return range.getClientRects().length > 1;
+  }))
+  .map(([word]) => word)`;
+
 const WAIT_MS = 20_000;
 const PICTURES = resolve(import.meta.dirname, '../../docs/pictures');
 
@@ -78,6 +89,8 @@ export class DashboardPage {
   async checkWidth(): Promise<void> {
     const spare = await this.page.evaluate('innerWidth - document.documentElement.scrollWidth');
     assert.ok(Number(spare) >= 0, `${this.page.url()} is ${-Number(spare)} px too wide`);
+    const split = await this.page.evaluate(SPLIT_WORDS);
+    assert.deepEqual(split, [], `${this.page.url()} splits words in a table`);
   }
 
   /** Takes a picture for README and docs in both colours. Only `UPDATE=1 npm test -- test/host/dashboard.test.ts` does. */

@@ -227,11 +227,19 @@ describe('the dashboard', () => {
     const [, act] = (await client().audit({ general: 'people' })).slice(-2);
     assert.deepEqual([act?.action, act?.subject], ['set-general-status', 'metrics-general@test']);
 
-    await writeFile(join(agents, 'story-agent'), AGENT);
+    await rm(join(agents, 'story-agent'));
     await view.show('Work');
     await view.page.getByRole('link', { name: 'Schedule a task' }).click();
     await view.page.getByLabel('Repository').fill('acme/shop');
     await view.page.getByLabel('Task').fill('Say what the rebate is\n\nIn the README.');
+    const doomed = client().schedule({
+      org: (await client().status()).org,
+      task: 'x',
+      repository: 'acme/shop',
+      ifRunnable: true,
+    });
+    await assert.rejects(doomed, /there is no program story-agent/);
+    await writeFile(join(agents, 'story-agent'), AGENT, { mode: 0o755 });
     await view.press('Schedule');
     await view.page.waitForURL(/events\/run/);
     const task = view.card('developer-general');

@@ -1,3 +1,4 @@
+import { nobodyBecause, shownTrust } from '../../../protocols/explain-words.ts';
 import { incompleteStateOf, shownState } from '../../../protocols/incomplete.ts';
 import type { ExplainView, TaskView } from '../../../protocols/operator.ts';
 import type { ExplainedView } from '../explain-text.ts';
@@ -36,7 +37,7 @@ function eventPart(view: ExplainedView, display: Display): string {
   const who = view.actor === '' ? '' : ` by ${view.actor}`;
   const rows: [string, string][] = [
     ['event', view.eventId],
-    ['what', `${view.kind} (${view.type})${who}${view.trust === undefined ? '' : `, ${view.trust}`}`],
+    ['what', `${view.kind} (${view.type})${who}${view.trust === undefined ? '' : `, ${shownTrust(view)}`}`],
     ...optional('asked by', askedBy(view)),
     ...optional('text', view.withheld),
     ...(view.repository === '' ? [] : [['repository', view.repository] as [string, string]]),
@@ -77,10 +78,6 @@ function sharedPart({ effects = [], names = {} }: ExplainView, { paint }: Displa
   if (effects.length === 0) return '';
   const lines = effects.map((effect) => `${effectLine(effect, names)}\n`);
   return `${paint.bold('For all tasks')}\n${indent(lines.join(''))}`;
-}
-
-function nobodyBecause({ reviewedFor = [] }: ExplainView): string {
-  return reviewedFor.length > 0 ? 'the same commit is reviewed for another event' : 'its rule names no general';
 }
 
 function isNobodys({ tasks, waiting }: ExplainView): boolean {

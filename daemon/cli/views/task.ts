@@ -156,11 +156,11 @@ function lentLines({ org, peer, rule, task, run }: LentBy, width: number): strin
   return [...wrap(clean(text), width), ...(patch === undefined ? [] : [clean(patch)])];
 }
 
-function findingLines({ severity, title, detail, where }: Finding, paint: Paint, width: number): string[] {
+function findingLines({ severity, title, detail, where, line }: Finding, paint: Paint, width: number): string[] {
   const colour =
     severity === 'critical' || severity === 'high' ? paint.red : severity === 'medium' ? paint.yellow : paint.dim;
   const mark = severity.padEnd('critical '.length);
-  const place = where === undefined ? '' : ` [${clean(where)}]`;
+  const place = where === undefined ? '' : ` [${clean(where)}${line === undefined ? '' : `:${line}`}]`;
   return hanging(colour(mark), mark.length, `${clean(title)}${place}: ${clean(detail)}`, width);
 }
 

@@ -62,7 +62,11 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     onEvent,
     schedule: async (request) => {
       core.store.damage.assertNone();
-      return schedule(request, scheduleContext(config, core), { ...logs, onEvent });
+      return schedule(
+        request,
+        { ...scheduleContext(config, core), obstacle: roles.runObstacle?.() },
+        { ...logs, onEvent },
+      );
     },
     follow: (after, listener) => live.follow(after, listener),
     explain: (id) => queries.explain(id),

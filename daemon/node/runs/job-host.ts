@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { delimiter, resolve } from 'node:path';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { Jobs } from '../../../roles/ports/jobs.ts';
 import { isRequestedHere } from '../../../roles/runs/requested-here.ts';
@@ -16,6 +16,8 @@ export interface JobHost {
   readonly steps: readonly Step[];
   /** Agents are processes of this node without a sandbox, because there is no bubblewrap. */
   readonly isBare?: boolean;
+  /** Why a job would fail here at once; undefined if nothing is known against it. */
+  readonly obstacle?: () => string | undefined;
 }
 
 export interface JobHostParts {
@@ -32,21 +34,31 @@ export async function composeJobHost(config: Config, { core, kube, hasModels }: 
   const problem = hasModels ? problemOf(config, kube) : NO_MODEL;
   if (problem !== undefined) {
     core.runtime.log.info({ problem }, 'coding agents do not run on this node');
-    return { jobs: refusing(problem), steps: kube?.steps ?? [] };
+    return { jobs: refusing(problem), steps: kube?.steps ?? [], obstacle: () => problem };
   }
   if (kube !== undefined) return kube;
   const { ProcessJobs } = await import('../../launcher/process-jobs.ts');
   const { jobs: settings, node } = config;
-  const isBare = !hasBubblewrap();
+  const isBare = !isInstalled('bwrap');
+  const [agent = ''] = agentOf(config).split(' ');
+  const obstacle = () =>
+    isInstalled(agent)
+      ? undefined
+      : `there is no program ${agent} in the PATH of this node: install it, or set jobs.agent`;
   const { card, store } = core;
   const jobs = new ProcessJobs({
     dir: folderOf(node.dataDir),
     hidden: [node.dataDir],
-    programs: agentOf(config).split(' ').slice(0, 1),
+    programs: [agent],
     ...{ atOnce: settings.atOnce, secretsDir: settings.secretsDir, memoryBytes: bytesOf(settings.memoryLimit) },
     isOwn: isBare ? (run) => isRequestedHere(run, { self: card.peer, tables: store.tables }) : undefined,
   });
-  return { isBare, jobs, steps: [{ name: 'jobs as processes', start: () => jobs.start(), stop: () => jobs.stop() }] };
+  return {
+    isBare,
+    obstacle,
+    jobs,
+    steps: [{ name: 'jobs as processes', start: () => jobs.start(), stop: () => jobs.stop() }],
+  };
 }
 
 const NO_MODEL = 'no model is configured on this orchestrator: set model.apiKey or model.baseUrl';
@@ -57,8 +69,8 @@ function problemOf({ jobs }: Config, kube: Kube | undefined): string | undefined
   return 'there is no Kubernetes cluster, and agents run as processes of a node on Linux only: set jobs.host';
 }
 
-function hasBubblewrap(): boolean {
-  return (process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(join(folder, 'bwrap')));
+function isInstalled(program: string): boolean {
+  return (process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(resolve(folder, program)));
 }
 
 function refusing(problem: string): Jobs {

@@ -19,6 +19,8 @@ import { composeModelGateway } from './model-gateway.ts';
 export interface Runs {
   readonly queries: RunHostQueries;
   readonly steps: readonly Step[];
+  /** Why a run would fail at once. Undefined also if another orchestrator may start its job. */
+  readonly obstacle: () => string | undefined;
 }
 
 /** Builds an orchestrator's part in runs: admits them, starts their jobs, and serves models to their agents. */
@@ -58,5 +60,12 @@ export async function composeRuns(
     { name: 'jobs of runs', start: () => driver.start(), stop: () => driver.stop() },
     ...(board ? [{ name: 'board of runs', start: () => board.start(), stop: () => board.stop() }] : []),
   ];
-  return { queries, steps };
+  const isAlone = () =>
+    !roster
+      .members()
+      .some(
+        ({ peer, live, presence: { card } }) =>
+          live && peer !== self.peer && card.org === self.org && card.roles.includes('orchestrator'),
+      );
+  return { queries, steps, obstacle: () => (isAlone() ? host.obstacle?.() : undefined) };
 }

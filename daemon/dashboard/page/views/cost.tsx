@@ -1,6 +1,7 @@
 import type { UsageGroup, UsageLine, UsageView } from '../../../../protocols/usage-view.ts';
 import { Answered, Empty } from '../parts/answered.tsx';
 import { budgetLines } from '../parts/budget-lines.ts';
+import { Table } from '../parts/table.tsx';
 import { count, dollars } from '../parts/words.ts';
 import { hrefOf, place } from '../place.ts';
 import { useAnswer } from '../use-answer.ts';
@@ -84,34 +85,32 @@ function Usage({ by, usage: { since, lines, total } }: UsageProps) {
       <p>
         <strong>{dollars(total.costNanoUsd)}</strong> since {since} for {count(total.calls, 'call')}
       </p>
-      <div class="wide">
-        <table>
-          <thead>
-            <tr>
-              <th>{GROUPS[by]}</th>
-              <th class="number">Cost</th>
-              <th>
-                <span class="hidden">Share</span>
-              </th>
-              <th class="number">Calls</th>
-              <th class="number">Tokens</th>
+      <Table>
+        <thead>
+          <tr>
+            <th>{GROUPS[by]}</th>
+            <th class="number">Cost</th>
+            <th>
+              <span class="hidden">Share</span>
+            </th>
+            <th class="number">Calls</th>
+            <th class="number">Tokens</th>
+          </tr>
+        </thead>
+        <tbody>
+          {lines.map(({ name, costNanoUsd, calls, promptTokens, completionTokens }) => (
+            <tr key={name}>
+              <td>{name || 'none'}</td>
+              <td class="number">{dollars(costNanoUsd)}</td>
+              <td>
+                <meter max={most} value={costNanoUsd} aria-label={`Share of ${name || 'none'}`} />
+              </td>
+              <td class="number">{calls.toLocaleString('en')}</td>
+              <td class="number">{(promptTokens + completionTokens).toLocaleString('en')}</td>
             </tr>
-          </thead>
-          <tbody>
-            {lines.map(({ name, costNanoUsd, calls, promptTokens, completionTokens }) => (
-              <tr key={name}>
-                <td>{name || 'none'}</td>
-                <td class="number">{dollars(costNanoUsd)}</td>
-                <td>
-                  <meter max={most} value={costNanoUsd} aria-label={`Share of ${name || 'none'}`} />
-                </td>
-                <td class="number">{calls.toLocaleString('en')}</td>
-                <td class="number">{(promptTokens + completionTokens).toLocaleString('en')}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+          ))}
+        </tbody>
+      </Table>
     </>
   );
 }

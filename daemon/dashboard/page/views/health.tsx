@@ -67,7 +67,12 @@ function Doctor() {
         <ul class="plain">
           {checks.map(({ name, state, about, fix }) => (
             <li key={name}>
-              <State is={state} /> <strong>{name}</strong>: <Text>{about}</Text> {fix && <Text>{fix}</Text>}
+              <State is={state} /> <strong>{name}</strong>: <Text>{about}</Text>
+              {fix && (
+                <div class="quiet">
+                  <Text>{fix}</Text>
+                </div>
+              )}
             </li>
           ))}
         </ul>

@@ -6,6 +6,7 @@ import { ActButton } from '../parts/act-button.tsx';
 import { Answered } from '../parts/answered.tsx';
 import { Search } from '../parts/filters.tsx';
 import { State } from '../parts/state.tsx';
+import { Table } from '../parts/table.tsx';
 import { count, duration } from '../parts/words.ts';
 import { place } from '../place.ts';
 import { useAnswer } from '../use-answer.ts';
@@ -130,38 +131,37 @@ function linkOf({ connected, way, relay, rttMs, heardAgoMs }: PeerView): string 
 
 function Generals({ generals }: { readonly generals: readonly GeneralView[] }) {
   return (
-    <div class="wide">
-      <table>
-        <thead>
-          <tr>
-            <th>General</th>
-            <th>Cluster</th>
-            <th>State</th>
-            <th>Load</th>
-            <th>Nodes</th>
-            <th>
-              <span class="hidden">Switch</span>
-            </th>
-          </tr>
-        </thead>
-        <tbody>
-          {generals.map((general) => (
-            <General key={`${general.cluster} ${general.name}`} general={general} />
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <Table>
+      <thead>
+        <tr>
+          <th>General</th>
+          <th>Cluster</th>
+          <th>State</th>
+          <th>Load</th>
+          <th>Nodes</th>
+          <th>
+            <span class="hidden">Switch</span>
+          </th>
+        </tr>
+      </thead>
+      <tbody>
+        {generals.map((general) => (
+          <General key={`${general.cluster} ${general.name}`} general={general} />
+        ))}
+      </tbody>
+    </Table>
   );
 }
 
 function General({ general }: { readonly general: GeneralView }) {
   const { name, cluster, status, current_load: load, max_load: most, replicas } = general;
-  const isOff = status === 'inactive';
+  const isOff = general.isSwitchedOff === true;
+  const hasNoNode = status === 'inactive' && !isOff;
   const change = async () => {
     const path = `/generals/${encodeURIComponent(cluster)}/${encodeURIComponent(name)}/status`;
     try {
       await send('PUT', path, { status: isOff ? 'active' : 'inactive' });
-      say(isOff ? `${name} takes work again.` : `${name} takes no new work.`);
+      say(isOff ? `${name} is switched on.` : `${name} takes no new work.`);
     } catch (error) {
       say((error as Error).message, true);
     }
@@ -178,12 +178,16 @@ function General({ general }: { readonly general: GeneralView }) {
       </td>
       <td>{replicas.filter(({ live }) => live).length}</td>
       <td>
-        <ActButton
-          run={change}
-          {...(!isOff && { confirm: `${name} in ${cluster} gets no new work until you switch it on.` })}
-        >
-          {isOff ? 'Switch on' : 'Switch off'}
-        </ActButton>
+        {hasNoNode ? (
+          <span class="quiet">No node is available</span>
+        ) : (
+          <ActButton
+            run={change}
+            {...(!isOff && { confirm: `${name} in ${cluster} gets no new work until you switch it on.` })}
+          >
+            {isOff ? 'Switch on' : 'Switch off'}
+          </ActButton>
+        )}
       </td>
     </tr>
   );

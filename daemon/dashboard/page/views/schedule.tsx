@@ -23,7 +23,7 @@ function TaskForm({ orgs }: { readonly orgs: readonly string[] }) {
     const scheduled = await act(
       'schedule',
       {
-        ...{ org: textOf('org'), task: textOf('task') },
+        ...{ org: textOf('org'), task: textOf('task'), ifRunnable: true },
         ...(repository !== '' && { repository }),
         ...(labels !== '' && { labels: labels.split(/[\s,]+/) }),
       },
@@ -40,7 +40,7 @@ function TaskForm({ orgs }: { readonly orgs: readonly string[] }) {
       }}
     >
       <label>
-        Organisation whose agent works
+        Organisation that does the work
         <select name="org">
           {orgs.map((org) => (
             <option key={org}>{org}</option>

@@ -5,6 +5,7 @@ import { act } from '../acts.ts';
 import { ActButton } from '../parts/act-button.tsx';
 import { Effects } from '../parts/effects.tsx';
 import { State } from '../parts/state.tsx';
+import { Table } from '../parts/table.tsx';
 import { Prose, Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
 import { count, duration } from '../parts/words.ts';
@@ -70,7 +71,7 @@ export function StoryTask({ eventId, task, names }: StoryTaskProps) {
       {effects && <Effects effects={effects} />}
       <details>
         <summary>Why these nodes: {count(task.candidates.length, 'candidate')}</summary>
-        <table>
+        <Table>
           <thead>
             <tr>
               <th>Node</th>
@@ -89,7 +90,7 @@ export function StoryTask({ eventId, task, names }: StoryTaskProps) {
               </tr>
             ))}
           </tbody>
-        </table>
+        </Table>
       </details>
       <TaskActs eventId={eventId} task={task} />
     </section>

@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact';
+import { nobodyBecause, shownTrust } from '../../../../protocols/explain-words.ts';
 import { incompleteStateOf, shownState } from '../../../../protocols/incomplete.ts';
 import type { ExplainView } from '../../../../protocols/operator.ts';
 import { act } from '../acts.ts';
@@ -104,7 +105,7 @@ function What({ story: { kind, type, actor, trust } }: { readonly story: Explain
           <Text>{actor}</Text>
         </>
       )}
-      {trust && `, ${trust}`}
+      {trust && `, ${shownTrust({ type, trust })}`}
     </>
   );
 }
@@ -131,14 +132,13 @@ function decisionOf(story: ExplainView): readonly (readonly [string, ComponentCh
   } = story;
   if (distributedAt === undefined) return [['Decided', owner && `not yet: ${names[owner] ?? owner} decides`]];
   const isNobodys = story.tasks.length === 0 && story.waiting.length === 0;
-  const why = reviewedFor.length > 0 ? 'the same commit is reviewed already' : 'its rule names no general';
   return [
     [
       'Decided',
       `${duration(distributedAt - story.receivedAt)} after arrival by ${names[distributedBy] ?? distributedBy}`,
     ],
     ['Rule', rule && [rule, strategy, priority && `priority ${priority}`].filter(Boolean).join(' · ')],
-    ['Goes to', isNobodys && `nobody: ${why}`],
+    ['Goes to', isNobodys && `nobody: ${nobodyBecause(story)}`],
     ...reviewedFor.map(({ general, eventId }): [string, ComponentChildren] => [
       general,
       <span key={general}>

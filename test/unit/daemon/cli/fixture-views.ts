@@ -222,6 +222,7 @@ const RESULT: Result = {
         title: 'workflow changed',
         detail: 'a workflow with write permission was edited',
         where: '.github/workflows/release.yml',
+        line: 12,
       },
       { severity: 'info', title: 'no description', detail: 'the pull request says nothing about why' },
     ],

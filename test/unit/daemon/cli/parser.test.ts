@@ -42,6 +42,9 @@ const TAKEN: readonly {
   { line: 'explain --event a -- b', command: 'explain', args: { event: 'a' } },
   { line: 'status -- -o json', command: 'status', args: { output: undefined } },
   { line: 'dev --no-sample --json', command: 'dev', args: { 'no-sample': true, json: true } },
+  { line: 'dlq list', command: 'dlq ls', args: {} },
+  { line: 'token ls', command: 'token list', args: {} },
+  { line: 'runs ls --all', command: 'runs', args: { all: true } },
   { line: 'config explain mesh.port', command: 'config explain', args: { key: 'mesh.port' } },
 ];
 
@@ -66,7 +69,9 @@ const REFUSED: readonly (readonly [line: string, problem: RegExp])[] = [
   ['config', /name one of config view, config validate, config explain, config docs/],
   ['config vew', /did you mean config view\?/],
   ['status --ouput json', /there is no option --ouput; did you mean --output\?/],
-  ['status --role general', /does not take role/],
+  ['status --role general', /does not take --role/],
+  ['status -x', /(does not take|no option) -x/],
+  ['status ls', /status does not take ls/],
   ['status -o xml', /--output takes table, wide, json, yaml, name; not xml/],
   ['status -o', /--(o|output) requires a value/],
   ['events -n many', /--limit takes a number, not many/],
@@ -104,7 +109,7 @@ test('cli / parser / the help of the program and of every command is as it was a
 test('cli / parser / help is also a command, and needs no operands', async () => {
   assert.deepEqual(await parsed('help explain'), await parsed('explain -h'));
   assert.deepEqual(await parsed('help'), await parsed('--help'));
-  assert.deepEqual(await parsed('--version'), { text: '1.2.3\n' });
+  for (const line of ['--version', '-v']) assert.deepEqual(await parsed(line), { text: '1.2.3\n' });
 });
 
 test('cli / commands / every command of the README can be loaded, its options have one meaning each', async () => {

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { nobodyBecause, shownTrust } from '../../../../protocols/explain-words.ts';
 import { ExplainViewSchema } from '../../../../protocols/operator.ts';
 import { explainView } from '../../../../roles/operator/explain-view.ts';
 import { foldStory } from '../../../../roles/replica/fold-story.ts';
 import { epochNumber, peerNamed } from '../../../fakes/cards.ts';
+import { pullRequestEvent } from '../../../fakes/events.ts';
 import {
   AT,
   candidateOf,
@@ -118,4 +120,18 @@ test('operator / explain / says for which event somebody reviews the same commit
   const story = foldStory(EVENT_ID, [eventFact(), factOf('boss', 1, { ...decision, reviewedFor })]);
   const view = explainView(story, { names, offers: [] });
   assert.deepEqual(view?.reviewedFor, [{ general: 'security-general', eventId: EVENT_ID }]);
+});
+
+test('operator / explain / says that a command was ignored, and calls no operator a stranger', () => {
+  const decided = factOf('boss', 1, { ...distributionOf([]), rule: 'pull-request-commented' });
+  const story = foldStory(EVENT_ID, [eventFact(), decided]);
+  const because = (body: string) => {
+    const comment = { id: 1, author: 'ada', url: '', body };
+    const event = pullRequestEvent();
+    const said = { ...event, kind: 'pr_commented', data: { ...event.data, comment } } as const;
+    return nobodyBecause(explainView({ ...story, event: said }, { names, offers: [] }) ?? assert.fail('no view'));
+  };
+  assert.match(because('/mindmesh review'), /^its command is ignored/);
+  assert.equal(because('Thanks!'), 'its rule names no general');
+  assert.equal(shownTrust({ type: 'dev.mindmesh.approval', trust: 'stranger' }), 'operator');
 });

@@ -59,6 +59,7 @@ for (const { id, members, said, expected } of cases) {
   test(`operator / general views / ${id} is ${expected.status}`, () => {
     const views = generalViews(members, () => said);
     assert.equal(views.length, 1);
+    assert.equal(views[0]?.isSwitchedOff === true, said === 'inactive');
     assert.partialDeepStrictEqual(views[0], expected);
     assert.deepEqual(GeneralViewSchema.parse(views[0]), views[0]);
   });

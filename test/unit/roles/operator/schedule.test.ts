@@ -69,4 +69,13 @@ test('operator / schedule / the answer says who does it, or only that the task i
   const { agent, cluster } = await soon;
   assert.ok(agent !== undefined && cluster !== undefined);
   assert.equal(followers.size, 0);
+
+  const doomed = { org, partners, gitUrl, unique: 'doomed', obstacle: 'jobs.host is off' };
+  const before = (await recordsOn(tables)).length;
+  const refused = schedule({ ...TASK, ifRunnable: true }, doomed, { journal, tables, runtime, onEvent });
+  await assert.rejects(refused, { code: 'job-refused', message: /jobs.host is off/ });
+  assert.equal((await recordsOn(tables)).length, before);
+  const warned = ask(doomed);
+  await runtime.advance(3_000);
+  assert.match((await warned).warning ?? '', /jobs.host is off/);
 });

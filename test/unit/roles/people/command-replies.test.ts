@@ -23,7 +23,11 @@ async function world() {
   const me = { ...memberOf('me', { roles: ['general'], writes: ['comment'] }), peer };
   const effects = new EffectRecorder();
   const roster = { members: () => [me], onChange: () => {} };
-  const replies = () => new CommandReplies({ self: peer }, { journal, tables, roster, service: effects, runtime });
+  const replies = () =>
+    new CommandReplies(
+      { self: peer, approvers: { isOwn: (login) => login === 'own' } },
+      { journal, tables, roster, service: effects, runtime },
+    );
   const at = runtime.wall();
   const takeIn = (event: MeshEvent) => journal.append({ ...records.eventRecord(1), at, event });
   const decide = async () => {
@@ -32,6 +36,19 @@ async function world() {
   };
   return { ...node, effects, replies, takeIn, decide };
 }
+
+test('people / replies / who writes with the account of the mesh is told why commands are ignored', async () => {
+  for (const hops of [0, 1]) {
+    const { effects, replies, takeIn, decide } = await world();
+    replies();
+    const event = comment('', { actor: 'own', hops });
+    const said = { id: 51, body: '/mindmesh review', author: 'own', url: '' };
+    await takeIn({ ...event, data: { ...event.data, comment: said } });
+    await decide();
+    const told = effects.done.map(({ body }) => String(body).split(':')[0]);
+    assert.deepEqual(told, hops === 0 ? ['Commands of this account are ignored'] : []);
+  }
+});
 
 test('people / replies / a member’s command gets a reaction once it is decided, in any order of records', async () => {
   for (const isDecidedFirst of [false, true]) {

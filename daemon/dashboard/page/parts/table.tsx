@@ -1,0 +1,11 @@
+import type { ComponentChildren } from 'preact';
+
+/** Scrolls sideways in a narrow window, also by keyboard. */
+export function Table({ children }: { readonly children: ComponentChildren }) {
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must take the focus (WCAG 2.1.1)
+    <div class="wide" tabIndex={0}>
+      <table>{children}</table>
+    </div>
+  );
+}

@@ -1,0 +1,14 @@
+import type { ExplainView } from './operator.ts';
+
+/** Says why an event goes to no general. */
+export function nobodyBecause({ reviewedFor = [], isCommandIgnored }: ExplainView): string {
+  if (reviewedFor.length > 0) return 'the same commit is reviewed for another event';
+  return isCommandIgnored
+    ? 'its command is ignored: the author may not ask for reviews, or is the account that the mesh writes as'
+    : 'its rule names no general';
+}
+
+/** The trust of the actor, for people. An operator's approval has no account at the forge, and so counts as a stranger's. */
+export function shownTrust({ type, trust }: Pick<ExplainView, 'type' | 'trust'>): string | undefined {
+  return type === 'dev.mindmesh.approval' ? 'operator' : trust;
+}
