@@ -78,6 +78,8 @@ const ConversationRecordSchema = z.object({
    * builds.
    */
   code: z.string().optional(),
+  /** Title and body of an issue that is ready. Its approval may wait for longer than its event is kept. */
+  text: z.string().optional(),
   createdAt: count,
 });
 export type ConversationRecord = z.infer<typeof ConversationRecordSchema>;
@@ -114,7 +116,7 @@ const CodeGenerationRecordSchema = z.object({
 export type CodeGenerationRecord = z.infer<typeof CodeGenerationRecordSchema>;
 
 /** A tool or an effect is waiting for a person's approval. */
-const ApprovalAskedRecordSchema = z.object({
+export const ApprovalAskedRecordSchema = z.object({
   ...work,
   type: z.literal('approval-asked'),
   key: EffectKeySchema,
@@ -151,7 +153,7 @@ const ApprovalRecordSchema = z.object({
 export const SESSION_ORDERS = ['pause', 'resume', 'cancel', 'steer'] as const;
 
 /** A person's order to a session (`mindmesh sessions`). The newest counts. `steer` passes `text` to the agent. */
-const SessionOrderRecordSchema = z.object({
+export const SessionOrderRecordSchema = z.object({
   ...work,
   type: z.literal('session-order'),
   order: z.enum(SESSION_ORDERS),
@@ -160,12 +162,11 @@ const SessionOrderRecordSchema = z.object({
 });
 export type SessionOrderRecord = z.infer<typeof SessionOrderRecordSchema>;
 
+/** Records that hold beyond the work for their event. */
 export const AGENT_RECORD_SCHEMAS = [
   UsageRecordSchema,
   ActionRecordSchema,
   ConversationRecordSchema,
   CodeGenerationRecordSchema,
-  ApprovalAskedRecordSchema,
   ApprovalRecordSchema,
-  SessionOrderRecordSchema,
 ] as const;

@@ -25,6 +25,10 @@ export const CATCH_UP_BYTES = 4 * 1024 * 1024;
  */
 export const PARTS = 64;
 
+/** Length of the digest of a kept event's id, and how many of them fit into a frame. */
+export const KEPT_DIGITS = 12;
+export const MOST_KEPT = 80_000;
+
 /**
  * Frames on `/mindmesh/log/1` (L6). The reader opens the stream and says what it has. The writer sends what is missing
  * in batches, says `caught-up`, and from then on pushes every commit. Another `have` moves the writer's cursors, which
@@ -86,7 +90,16 @@ export type BatchHeader = z.infer<typeof BatchHeaderSchema>;
  * and the reader continues after them (L5). Parts: signature of the head at `length`, its hash. Answered by `more`,
  * like a batch.
  */
-const FloorHeaderSchema = z.object({ type: z.literal('floor'), ...log, length });
+const FloorHeaderSchema = z.object({
+  type: z.literal('floor'),
+  ...log,
+  length,
+  /**
+   * Digests of the ids of all events that the writer's floors passed although they still wait: `kept` records follow
+   * (L10). Absent: as in the last such frame, or none.
+   */
+  kept: z.array(z.string().max(KEPT_DIGITS)).max(MOST_KEPT).optional(),
+});
 export type FloorHeader = z.infer<typeof FloorHeaderSchema>;
 
 /** Asks the reader to list all its logs, because the closed epochs differ, or only the open logs of some parts. */

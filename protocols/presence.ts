@@ -39,6 +39,8 @@ export const NodeCardSchema = z.object({
   knowsCodes: z.literal(true).optional(),
   /** The node can read what other orgs send. Absent: it runs an older build, which sees no text. */
   opensTexts: z.literal(true).optional(),
+  /** The node can read the records that outlive the retention (L10). Absent: it runs an older build. */
+  readsKept: z.literal(true).optional(),
   /** Version of the build. */
   version: z.string(),
 });

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { AGENT_RECORD_SCHEMAS } from './agent-records.ts';
+import { AGENT_RECORD_SCHEMAS, ApprovalAskedRecordSchema, SessionOrderRecordSchema } from './agent-records.ts';
 import { BlobNameSchema } from './blob.ts';
 import { compiled } from './compiled.ts';
 import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from './effects.ts';
@@ -319,8 +319,8 @@ const GeneralStatusRecordSchema = z.object({
 });
 export type GeneralStatusRecord = z.infer<typeof GeneralStatusRecordSchema>;
 
-export const RecordSchema = z.discriminatedUnion('type', [
-  CardRecordSchema,
+/** Records without which the work for an event cannot be continued. */
+const KEEPABLE_SCHEMAS = [
   EventRecordSchema,
   DistributionRecordSchema,
   AcceptedRecordSchema,
@@ -340,8 +340,34 @@ export const RecordSchema = z.discriminatedUnion('type', [
   RunBegunRecordSchema,
   RunEndedRecordSchema,
   SettledRecordSchema,
+  ApprovalAskedRecordSchema,
+  SessionOrderRecordSchema,
+] as const;
+
+/**
+ * Copy of an old record about an event that still waits, so that the floor can pass the original (L10). It counts at the
+ * position `of`: original and copies are one fact, and never a second attempt or intent.
+ */
+const KeptRecordSchema = z.object({
+  ...common,
+  type: z.literal('kept'),
+  of: z.object({ origin: PeerIdSchema, epoch: EpochSchema, seq: z.int().nonnegative() }),
+  record: z.discriminatedUnion('type', KEEPABLE_SCHEMAS),
+});
+export type KeptRecord = z.infer<typeof KeptRecordSchema>;
+
+const KEEPABLE: ReadonlySet<string> = new Set(KEEPABLE_SCHEMAS.map(({ shape }) => shape.type.value));
+
+export function isKeepable(record: MeshRecord): record is KeptRecord['record'] {
+  return KEEPABLE.has(record.type);
+}
+
+export const RecordSchema = z.discriminatedUnion('type', [
+  CardRecordSchema,
+  ...KEEPABLE_SCHEMAS,
   GeneralStatusRecordSchema,
   ...AGENT_RECORD_SCHEMAS,
+  KeptRecordSchema,
 ]);
 export type MeshRecord = z.infer<typeof RecordSchema>;
 export type RecordType = MeshRecord['type'];

@@ -166,6 +166,12 @@ export async function composeCore(config: Config, version: string): Promise<Core
   const blobs = new BlobSync({ store: store.blobs, mesh, runtime, writersOf });
   if (card.roles.includes('orchestrator')) copyKeys(replica, blobs);
   const isMember = (peer: PeerId) => roster.members().some((member) => member.peer === peer);
+  const isAlone = peers.length + mesh.sources().length === 0;
+  const readiness = new Readiness(isAlone ? { aloneMs: 0 } : {}, {
+    sync: logSync,
+    runtime,
+  });
+  const isReady = () => store.damage.problem === undefined && readiness.isReady();
   const retention = new Retention(
     { keepMs: config.node.retention, self: identity.peer },
     {
@@ -177,14 +183,9 @@ export async function composeCore(config: Config, version: string): Promise<Core
       meter: metrics,
       lowestOf: (log) => logSync.lowestOf(log),
       isMember,
+      mesh: { roster, sync: logSync, isReady },
     },
   );
-  const isAlone = peers.length + mesh.sources().length === 0;
-  const readiness = new Readiness(isAlone ? { aloneMs: 0 } : {}, {
-    sync: logSync,
-    runtime,
-  });
-  const isReady = () => store.damage.problem === undefined && readiness.isReady();
   const status = () => ({ ready: isReady(), load: late.load?.() ?? [] });
   const epoch = () => replica.epoch;
   const whereabouts = () => mesh.whereabouts();
@@ -326,6 +327,7 @@ async function cardOf(config: Config, { peer }: Identity, version: string): Prom
     ...(writes.length > 0 && { writes }),
     knowsCodes: true,
     opensTexts: true,
+    readsKept: true,
     version,
   };
 }

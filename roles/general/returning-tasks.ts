@@ -29,6 +29,7 @@ export class ReturningTasks {
     if (!decoded.ok) return;
     const { inbox } = this.#parts;
     const { record } = decoded;
+    if (record.type === 'kept') this.note({ decoded: { ok: true, record: record.record }, own, position: record.of });
     // Logs arrive in any order: a task may be here before its event.
     if (record.type === 'event') for (const task of inbox.takeEventless(record.event.id)) this.resume(task);
     // An event that never arrived has ended: there is nothing left to do for it.

@@ -58,12 +58,23 @@ export class Approvals {
 
   /** Adds what an approval covers: the text, and how the product owner understood it. */
   async #withText(line: ApprovalLine): Promise<ApprovalLine> {
-    if (line.eventId === undefined) return line;
-    const issue = (await loadStory(line.eventId, this.#parts)).event?.data.issue;
-    if (issue === undefined || issueTextHash(issue) !== line.textHash) return line;
+    const text = (await this.#textOfEvent(line)) ?? (await this.#textOfConversation(line));
+    if (text === undefined) return line;
     const { refined_description: understood } = Object(readyOf(line.subject, this.#parts.tables)?.analysis);
-    const parts = [issue.title, issue.body, understood && `It was understood as: ${understood}`];
-    return { ...line, text: parts.filter(Boolean).join('\n\n') };
+    return { ...line, text: [text, understood && `It was understood as: ${understood}`].filter(Boolean).join('\n\n') };
+  }
+
+  async #textOfEvent({ eventId, textHash }: ApprovalLine): Promise<string | undefined> {
+    const issue = eventId && (await loadStory(eventId, this.#parts)).event?.data.issue;
+    if (issue === undefined || issueTextHash(issue) !== textHash) return undefined;
+    return [issue.title, issue.body].filter(Boolean).join('\n\n');
+  }
+
+  /** The record of an open conversation outlives the retention, unlike its event (L10). */
+  async #textOfConversation({ subject, textHash }: ApprovalLine): Promise<string | undefined> {
+    const row = getRow(this.#parts.tables, 'agent_rows', tableKey('conversations', subject));
+    const decoded = row?.textHash === textHash ? await this.#parts.journal.read(row) : undefined;
+    return decoded?.ok && decoded.record.type === 'conversation' ? decoded.record.text : undefined;
   }
 
   /** Informs the owner of the issue by an event, like about everything else. The event may start development. */

@@ -10,6 +10,7 @@ import {
   undeliveredWork,
   unlistedNodes,
 } from './concerns/mesh.ts';
+import { heldRetention } from './concerns/retention.ts';
 import { unenforcedRevocations } from './concerns/revocations.ts';
 import { modelTrouble, noticeTrouble, policyTrouble, silentGenerals, untoldTrouble } from './concerns/services.ts';
 import { ballastTrouble, damagedStore, diskTrouble, logTrouble, notReady } from './concerns/store.ts';
@@ -61,6 +62,7 @@ const NODE_CHECKS: readonly CheckConcerns[] = [
   diskTrouble,
   ballastTrouble,
   logTrouble,
+  heldRetention,
   notReady,
   bareAgents,
 ];

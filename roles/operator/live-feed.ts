@@ -156,4 +156,5 @@ const CHANGED_BY: Readonly<Record<MeshRecord['type'], readonly LiveList[]>> = {
   'approval-asked': ['approvals'],
   approval: ['approvals', 'tasks'],
   'session-order': ['sessions', 'runs'],
+  kept: [],
 };

@@ -7,7 +7,7 @@ import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { RouteTestView } from '../../protocols/operator.ts';
 import { PERMISSION_ASKED } from '../../protocols/permission.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
-import type { DistributionRecord, GeneralStatusRecord } from '../../protocols/record.ts';
+import type { DistributionRecord, GeneralStatusRecord, KeptRecord } from '../../protocols/record.ts';
 import type { Dispatcher } from '../ports/dispatcher.ts';
 import type { Committed, Journal } from '../ports/journal.ts';
 import type { Roster } from '../ports/roster.ts';
@@ -268,6 +268,7 @@ export class Orchestrator {
     for (const { position, decoded } of entries) {
       if (!decoded.ok) continue;
       const { record } = decoded;
+      if (record.type === 'kept') this.#takeCopy(record);
       const eventId = eventIdOfRecord(record);
       if (eventId !== undefined && !ended.has(eventId)) this.#flow.take(eventId, position, record);
       if (record.type === 'card') this.#clusterView.noteCard(record.card, record.at);
@@ -282,6 +283,15 @@ export class Orchestrator {
       }
     }
     if (isStatusNew) this.#flow.refresh();
+  }
+
+  /** A node that begins at a floor knows the older records of an open event only from their copies (L10). */
+  #takeCopy({ of, record }: KeptRecord): void {
+    const eventId = eventIdOfRecord(record);
+    if (eventId === undefined) return;
+    if (getRow(this.#parts.tables, 'open', eventId) === undefined) this.#flow.forget([eventId]);
+    else this.#flow.take(eventId, of, record);
+    if (record.type === 'distribution') this.#numbers.recorded(record.subject, record.number);
   }
 
   /** Finds events of this owner that others decided about or ended: on both sides of a partition there is an owner. */

@@ -1,5 +1,5 @@
 import type { RoleOfNode } from '../../protocols/credential.ts';
-import { generalOfSlot } from '../../protocols/ids.ts';
+import { generalOfSlot, type PeerId } from '../../protocols/ids.ts';
 import { PERMISSION_ASKED } from '../../protocols/permission.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { MeshRecord, RecordType } from '../../protocols/record.ts';
@@ -20,7 +20,7 @@ const EITHER: readonly RoleOfNode[] = ['general', 'orchestrator'];
 const ANY: readonly RoleOfNode[] = ['general', 'orchestrator', 'aggregator'];
 
 /** Roles of which a writer needs one. A general must also be named in the credential. */
-const WRITERS: { readonly [T in Exclude<RecordType, 'card'>]: readonly RoleOfNode[] } = {
+const WRITERS: { readonly [T in Exclude<RecordType, 'card' | 'kept'>]: readonly RoleOfNode[] } = {
   event: INGEST,
   distribution: ORCHESTRATOR,
   settled: ORCHESTRATOR,
@@ -69,6 +69,7 @@ const SHARED_SLOTS: ReadonlySet<string> = new Set([
 export function recordProblem(record: MeshRecord, rights: WriterRights | undefined): string | undefined {
   if (record.type === 'card') return undefined;
   if (rights === undefined) return `its writer had no valid credential for the record ${record.type}`;
+  if (record.type === 'kept') return recordProblem(record.record, rights);
   const isAnswer = record.type === 'action' && record.actionType === PERMISSION_ASKED;
   const wanted = isAnswer ? INGEST : WRITERS[record.type];
   if (wanted.some((role) => role !== 'general' && rights.roles.includes(role))) return undefined;
@@ -81,6 +82,12 @@ export function recordProblem(record: MeshRecord, rights: WriterRights | undefin
   if (general === undefined || SHARED_SLOTS.has(general)) return undefined;
   if (rights.generals.includes('*') || rights.generals.includes(general)) return undefined;
   return `the credential of its writer does not name the general ${general}`;
+}
+
+/** Only an orchestrator may copy the records of another node, which it does once that node is gone (L10). */
+export function copyProblem(record: MeshRecord, writer: PeerId, rights: WriterRights | undefined): string | undefined {
+  if (record.type !== 'kept' || record.of.origin === writer || rights?.roles.includes('orchestrator')) return undefined;
+  return 'the credential of its writer lacks the role orchestrator for a copy of the record of another node';
 }
 
 function generalOf(record: MeshRecord): string | undefined {

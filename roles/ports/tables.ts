@@ -23,6 +23,10 @@ export const PROJECTION_TABLES = {
   repositoryNames: 'repository_names',
   /** Event id → positions of all records about it. */
   facts: 'facts',
+  /** (origin, epoch, seq) of a record → its copies in `kept` records (L10). */
+  kept: 'kept',
+  /** Event id → nothing, while its own record has such a copy. */
+  keptEvents: 'kept_events',
   /** Event id → its position, until it is settled. */
   open: 'open',
   /** Event id → outcome and time, from the lowest `settled` record that knows of every retry. */
@@ -129,7 +133,7 @@ export const TABLES = { ...PROJECTION_TABLES, ...BOOK_TABLES } as const;
 export type TableName = (typeof TABLES)[keyof typeof TABLES];
 
 /** Tables whose keys are event ids. */
-export const EVENT_TABLES: readonly TableName[] = ['facts', 'open', 'settled', 'reopened'];
+export const EVENT_TABLES: readonly TableName[] = ['facts', 'open', 'settled', 'reopened', 'kept_events'];
 
 /** Tables whose keys begin with an event id. */
 export const TASK_TABLES: readonly TableName[] = [

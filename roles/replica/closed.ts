@@ -1,20 +1,12 @@
 import type { EventId, LogId, Position } from '../../protocols/ids.ts';
-import type { Decoded } from '../../protocols/record.ts';
 import { KEY_SEPARATOR, type TableName, type Tables } from '../ports/tables.ts';
 import { placesOf } from './places.ts';
+import { copiesOf } from './project-kept.ts';
 import { getRow } from './rows.ts';
-import { eventIdOfRecord } from './story.ts';
 
 export interface ClosedParts {
   readonly tables: Tables;
   readonly replica: { floorOf(log: LogId): { readonly length: number } | undefined };
-}
-
-export interface Age {
-  /** Whatever ended before this time is old; wall-clock milliseconds. */
-  readonly cutoff: number;
-  /** How long ended things are kept, milliseconds. */
-  readonly keepMs: number;
 }
 
 /** A time that is a year ahead of this node's clock is none, and would keep logs for ever. */
@@ -22,30 +14,6 @@ const WRONG_MS = 365 * 24 * 60 * 60_000;
 
 /** An event without a row in any of these tables is forgotten. */
 const KNOWN_BY: readonly TableName[] = ['ids', 'open', 'settled'];
-
-/**
- * Returns whether a record may be dropped because what it is about ended before the cutoff (L10).
- * @param hasEnded `isEventClosed`, whose answer several records of one event may share
- */
-export function isClosed(
-  decoded: Decoded,
-  { cutoff, keepMs }: Age,
-  hasEnded: (eventId: EventId) => boolean,
-  parts: ClosedParts,
-): boolean {
-  // This node will never read it.
-  if (!decoded.ok) return true;
-  const { record } = decoded;
-  const eventId = 'eventId' in record ? record.eventId : eventIdOfRecord(record);
-  const isOld = record.at <= cutoff || isWrong(record.at, cutoff);
-  if (eventId === undefined) return isOld;
-  if (!hasEnded(eventId)) return isOld && !isKnown(eventId, parts.tables);
-  // A node that has an event without its end takes the event for open, and a node that begins at our floors must not.
-  // So the end waits until the event's own record is dropped. Copies of an event in two logs could wait for each other,
-  // so no end waits longer than one more retention time.
-  const isEnd = record.type === 'settled' && record.at > cutoff - keepMs && !isWrong(record.at, cutoff);
-  return !isEnd || areCut(placesOf(eventId, parts.tables, { types: ['event'] }), parts);
-}
 
 /** Records about a forgotten event are of no use to anyone. */
 export function isKnown(eventId: EventId, tables: Pick<Tables, 'get'>): boolean {
@@ -76,16 +44,26 @@ export function isEventClosed(
   return getRow(tables, 'open', eventId) === undefined;
 }
 
+/** True if a time lies before the cutoff, or is none. */
+export function isOld(at: number, cutoff: number): boolean {
+  return at <= cutoff || isWrong(at, cutoff);
+}
+
 function isWrong(at: number, cutoff: number): boolean {
   return at > cutoff + WRONG_MS;
 }
 
 /** True if no log holds a record about the event any more. */
 export function isWithoutRecords(eventId: EventId, parts: ClosedParts): boolean {
-  return areCut(placesOf(eventId, parts.tables), parts);
+  return storedAt(placesOf(eventId, parts.tables), parts).length === 0;
 }
 
-/** True if all positions lie below the floors of their logs. */
-function areCut(places: readonly Position[], { replica }: ClosedParts): boolean {
-  return places.every((place) => place.seq < (replica.floorOf(place)?.length ?? 0));
+/** Returns where logs still hold these records, or copies of them. */
+export function storedAt(places: readonly Position[], parts: ClosedParts): readonly Position[] {
+  return places.flatMap((place) => [place, ...copiesOf(place, parts.tables)]).filter((place) => !isCut(place, parts));
+}
+
+/** True if a position lies below the floor of its log. */
+export function isCut(place: Position, { replica }: Pick<ClosedParts, 'replica'>): boolean {
+  return place.seq < (replica.floorOf(place)?.length ?? 0);
 }

@@ -1,10 +1,12 @@
 import type { UsageRecord } from '../../protocols/agent-records.ts';
 import { comparePositions, type EventId, type Position } from '../../protocols/ids.ts';
-import type { Decoded, MeshRecord } from '../../protocols/record.ts';
-import type { TableOp } from '../ports/tables.ts';
+import type { Decoded, EventRecord, KeptRecord, MeshRecord } from '../../protocols/record.ts';
+import { type TableOp, tableKey } from '../ports/tables.ts';
 import { COUNTERS } from './project-events.ts';
+import { owedIn } from './project-owed-reviews.ts';
 import { cutUsage } from './project-usage.ts';
-import { put, type RowReader, remove } from './projection.ts';
+import { positionKey, put, type RowReader, remove } from './projection.ts';
+import type { Row } from './rows.ts';
 import { eventIdOfRecord } from './story.ts';
 
 /**
@@ -16,6 +18,15 @@ export class CutRows {
   readonly #events = new Set<EventId>();
   readonly #counts = new Map<string, number>();
   readonly #usage: UsageRecord[] = [];
+  /** What is left of rows of `kept`. */
+  readonly #copies = new Map<string, Row<'kept'>>();
+  readonly #removed: TableOp[] = [];
+  readonly #isCut: (position: Position) => boolean;
+
+  /** @param isCut whether a position lies below the floor of its log once these records are dropped */
+  constructor(isCut: (position: Position) => boolean) {
+    this.#isCut = isCut;
+  }
 
   add(position: Position, decoded: Decoded, rows: RowReader): void {
     if (decoded.ok) this.#addRecord(position, decoded.record, rows);
@@ -27,7 +38,28 @@ export class CutRows {
     if (eventId !== undefined) this.#events.add(eventId);
     this.#count(COUNTERS.records(record.type));
     if (record.type === 'usage') this.#usage.push(record);
-    if (record.type !== 'event') return;
+    if (record.type === 'done' && owedIn({ position, record }) !== undefined) {
+      this.#removed.push(remove('owed_reviews', tableKey(record.eventId, record.slot)));
+    }
+    if (record.type === 'event' && this.#copiesOf(position, rows).length === 0) this.#addEvent(position, record, rows);
+    if (record.type === 'kept') this.#addCopy(position, record, rows);
+  }
+
+  #addCopy(position: Position, { of, record }: KeptRecord, rows: RowReader): void {
+    const left = this.#copiesOf(of, rows).filter((copy) => comparePositions(copy, position) !== 0);
+    this.#copies.set(positionKey(of), left);
+    if (left.length > 0 || record.type !== 'event') return;
+    this.#removed.push(remove('kept_events', record.event.id));
+    if (this.#isCut(of)) this.#addEvent(of, record, rows);
+  }
+
+  #copiesOf(position: Position, rows: RowReader): Row<'kept'> {
+    const key = positionKey(position);
+    return this.#copies.get(key) ?? rows.get('kept', key) ?? [];
+  }
+
+  /** A rebuild counts an event as long as a log holds its record or a copy of it. */
+  #addEvent(position: Position, record: EventRecord, rows: RowReader): void {
     const counted = rows.get('ids', record.event.id);
     if (counted === undefined || comparePositions(counted, position) !== 0) return;
     this.#count(COUNTERS.events);
@@ -44,7 +76,16 @@ export class CutRows {
       ];
     });
     const unknown = [...this.#events].filter((id) => rows.get('ids', id) === undefined);
-    return [...unknown.map((id) => remove('facts', id)), ...counts, ...cutUsage(this.#usage, rows)];
+    const copies = [...this.#copies].map(([key, left]) =>
+      left.length === 0 ? remove('kept', key) : put('kept', key, left),
+    );
+    return [
+      ...unknown.map((id) => remove('facts', id)),
+      ...copies,
+      ...this.#removed,
+      ...counts,
+      ...cutUsage(this.#usage, rows),
+    ];
   }
 
   #count(key: string): void {

@@ -10,9 +10,11 @@ import {
   tableKey,
 } from '../ports/tables.ts';
 import { eventsAtWork, isEventClosed, isKnown, isWithoutRecords } from './closed.ts';
+import { placesOf } from './places.ts';
 import { macId } from './project-events.ts';
+import { copiesOf, newestPlaceOf } from './project-kept.ts';
 import { subjectEventKey } from './project-work.ts';
-import { remove } from './projection.ts';
+import { positionKey, remove } from './projection.ts';
 import { getRow, rangeRows } from './rows.ts';
 
 export interface ExpireParts {
@@ -30,8 +32,9 @@ const PAGE = 512;
 /**
  * Forgets events that ended before the cutoff and of which no log holds a record any more. Until then a repeated event
  * is recognised by its id (L10). Returns how many events were forgotten.
+ * @param letters events that stay for their dead letters
  */
-export async function expireEvents(cutoff: number, parts: ExpireParts): Promise<number> {
+export async function expireEvents(cutoff: number, letters: ReadonlySet<string>, parts: ExpireParts): Promise<number> {
   let expired = 0;
   for (let after = newestFirst(cutoff); ; ) {
     const lines = await rangeRows(parts.tables, 'events', { after, limit: PAGE });
@@ -41,7 +44,9 @@ export async function expireEvents(cutoff: number, parts: ExpireParts): Promise<
     const atWork = await eventsAtWork(parts.tables);
     const gone = lines
       .map(([, { eventId }]) => eventId)
-      .filter((id) => isEventClosed(id, cutoff, atWork, parts.tables) && isWithoutRecords(id, parts));
+      .filter(
+        (id) => !letters.has(id) && isEventClosed(id, cutoff, atWork, parts.tables) && isWithoutRecords(id, parts),
+      );
     expired += gone.length;
     if (gone.length > 0) await parts.replica.note(await rowsOfEvents(gone, parts.tables));
   }
@@ -76,7 +81,7 @@ export async function openBelow(floor: SignedHead, cutoff: number, tables: Table
   const isCut = (row: { origin: string; epoch: string; seq: number }) =>
     row.origin === floor.origin && row.epoch === floor.epoch && row.seq < floor.length;
   return rows
-    .filter(([, row]) => isCut(row))
+    .filter(([, row]) => isCut(newestPlaceOf(row, tables)))
     .map(([key]) => eventIdOfKey(key))
     .filter((eventId) => !isYounger(eventId, cutoff, tables));
 }
@@ -103,6 +108,10 @@ function ownRowsOf(eventId: EventId, tables: Tables): readonly TableOp[] {
     // Other events that report the same act are just as old.
     ...(act === undefined ? [] : [remove('acts', act)]),
     ...(isNewest ? [remove('alert_groups', subject)] : []),
+    // Left over if this node jumped over the copies.
+    ...placesOf(eventId, tables)
+      .filter((place) => copiesOf(place, tables).length > 0)
+      .map((place) => remove('kept', positionKey(place))),
     ...EVENT_TABLES.map((table) => remove(table, eventId)),
   ];
 }

@@ -50,6 +50,29 @@ export class Floors {
     return heads.expectedLengthOf(floor) < floor.length;
   }
 
+  /**
+   * Notes a floor that a peer names, whether it is believed or not.
+   * @param kept the events that the peer still keeps below its floors, if that has changed
+   * @throws MeshError `head-forged`.
+   */
+  announced(floor: SignedHead, from: PeerId, kept: readonly string[] | undefined): void {
+    const { heads, intake, oldEvents } = this.#parts;
+    if (kept !== undefined) oldEvents.keptBy(from, kept);
+    if (heads.get(floor) === undefined || heads.get(floor)?.quarantined) return;
+    intake.verify(floor, from);
+    oldEvents.announced(floor);
+  }
+
+  /** Returns the events that this node's floors may have passed although they still wait, as `floor` frames name them. */
+  keptEvents(): Promise<readonly string[]> {
+    return this.#parts.oldEvents.kept();
+  }
+
+  /** True if an event is open here, but has ended long ago if a peer's floor is right. */
+  isDisputed(eventId: EventId): boolean {
+    return this.#parts.oldEvents.isDisputed(eventId);
+  }
+
   /** Returns for how many more milliseconds a peer with the same retention keeps what this node lacks of a log. */
   keptForMs(log: LogId): Promise<number> {
     const { heads, oldEvents } = this.#parts;
@@ -98,6 +121,7 @@ export class Floors {
   retire(log: LogId): void {
     this.#parts.heads.retire(log);
     this.#parts.writers.forget(log);
+    this.#parts.oldEvents.retired(log);
   }
 
   /** Lists a retired log again, so that it can be continued. */

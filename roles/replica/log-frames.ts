@@ -16,7 +16,7 @@ import type { Batch } from '../ports/disk.ts';
 export type LogMessage =
   | { readonly type: 'have'; readonly have: Have }
   | { readonly type: 'batch'; readonly batch: Batch }
-  | { readonly type: 'floor'; readonly head: SignedHead }
+  | { readonly type: 'floor'; readonly head: SignedHead; readonly kept?: readonly string[] }
   | { readonly type: 'more'; readonly stored: Stored; readonly enough: readonly PeerId[] }
   | { readonly type: 'list'; readonly parts: readonly number[] | undefined }
   | { readonly type: 'caught-up' };
@@ -64,8 +64,11 @@ export function encodeBatch({ from, records, head }: Batch): Uint8Array {
   return encodeFrame(header, [head.signature, head.hash, ...records]);
 }
 
-export function encodeFloor({ origin, epoch, length, hash, signature }: SignedHead): Uint8Array {
-  return encodeFrame({ type: 'floor', origin, epoch, length }, [signature, hash]);
+export function encodeFloor(
+  { origin, epoch, length, hash, signature }: SignedHead,
+  kept?: readonly string[],
+): Uint8Array {
+  return encodeFrame({ type: 'floor', origin, epoch, length, kept }, [signature, hash]);
 }
 
 /** @throws MeshError `frame-malformed`, `version-unknown`. */
@@ -86,7 +89,7 @@ export function decodeLogFrame(bytes: Uint8Array, peer: PeerId): LogMessage {
     case 'batch':
       return { type: 'batch', batch: batchOf(frame, parts, peer) };
     case 'floor':
-      return { type: 'floor', head: headOf(frame, parts, peer) };
+      return { type: 'floor', head: headOf(frame, parts, peer), ...(frame.kept && { kept: frame.kept }) };
   }
 }
 

@@ -23,7 +23,9 @@ interface Confirmation {
 }
 
 export interface LogReaderParts {
-  readonly replica: Pick<Replica, 'apply' | 'lengthOf'> & { readonly floors: Pick<Floors, 'jump' | 'lacks'> };
+  readonly replica: Pick<Replica, 'apply' | 'lengthOf'> & {
+    readonly floors: Pick<Floors, 'jump' | 'lacks' | 'announced'>;
+  };
   readonly log: Logger;
   readonly meter: Meter;
   /** Returns what this node has: in the short form, in full, or only the open logs of some parts. */
@@ -168,7 +170,7 @@ export class LogReader implements LinkHandler {
         this.#take(() => this.#write(message.batch));
         break;
       case 'floor':
-        this.#take(() => this.#jump(message.head));
+        this.#take(() => this.#jump(message.head, message.kept));
         break;
       case 'list':
         this.#sendHave(message.parts ?? 'all');
@@ -223,9 +225,10 @@ export class LogReader implements LinkHandler {
   }
 
   /** Never rejects: an error ends the link. */
-  async #jump(floor: SignedHead): Promise<Confirmation> {
+  async #jump(floor: SignedHead, kept: readonly string[] | undefined): Promise<Confirmation> {
     const { replica, floorWait } = this.#parts;
     try {
+      replica.floors.announced(floor, this.peer, kept);
       if (floorWait !== undefined && replica.floors.lacks(floor, this.peer)) {
         floorWait.offered(floor, this);
         return {};

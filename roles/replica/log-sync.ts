@@ -187,6 +187,11 @@ export class LogSync {
     return this.#progress.lowestOf(log);
   }
 
+  /** Returns the peers that hold back retention because they have fewer records of a log. */
+  lacking(log: LogId, length: number): readonly PeerId[] {
+    return this.#progress.lacking(log, length);
+  }
+
   stats(): LogSyncStats {
     const readers = this.#keeper.readers();
     return {

@@ -25,7 +25,7 @@ const MAX_EXCEPTED = 4_096;
 export interface LogWriterParts {
   readonly link: Link;
   readonly replica: Pick<Replica, 'have' | 'digest' | 'lengthOf' | 'readBatch' | 'floorOf'> & {
-    readonly floors: Pick<Floors, 'ofPast'>;
+    readonly floors: Pick<Floors, 'ofPast' | 'keptEvents'>;
   };
   readonly meter: Meter;
   /**
@@ -56,6 +56,8 @@ export class LogWriter implements LinkHandler {
   /** Floors to send to a reader that has to continue after one of them. */
   readonly #floors = new Map<string, SignedHead>();
   #sendsFloors = false;
+  /** The kept events that the reader was last sent. */
+  #toldKept: string | undefined;
   /** How many records of a log the reader had when it was last sent its floor. */
   readonly #toldAt = new Map<string, number>();
   /** Size of each batch that the reader has not confirmed yet, in the order sent. */
@@ -289,7 +291,10 @@ export class LogWriter implements LinkHandler {
     this.#floors.delete(key);
     this.#toldAt.set(key, this.#cursors.get(key) ?? 0);
     this.#inFlight.push(0);
-    await this.#parts.link.send(encodeFloor(floor));
+    const kept = await this.#parts.replica.floors.keptEvents();
+    const isNews = kept.join() !== this.#toldKept;
+    this.#toldKept = kept.join();
+    await this.#parts.link.send(encodeFloor(floor, isNews ? kept : undefined));
   }
 
   async #sendCaughtUp(): Promise<void> {

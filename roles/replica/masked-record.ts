@@ -35,11 +35,12 @@ const TEXTS: { readonly [T in RecordType]: FieldsOf<T> } = {
   'general-status': [],
   usage: [],
   action: ['payload'],
-  conversation: ['analysis'],
+  conversation: ['analysis', 'text'],
   'code-generation': [],
   'approval-asked': ['what'],
   approval: ['reason'],
   'session-order': ['text'],
+  kept: [],
 };
 
 /** Returns a record of this node without secrets, as it may be written. */

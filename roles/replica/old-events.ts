@@ -1,12 +1,15 @@
-import { type EventId, type LogId, logKey, type PeerId } from '../../protocols/ids.ts';
+import { digestOf, type EventId, type LogId, logKey, type PeerId } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/log-chain.ts';
+import { KEPT_DIGITS, MOST_KEPT } from '../../protocols/log-sync.ts';
 import type { RecordType } from '../../protocols/record.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { BulkTables, TableOp } from '../ports/tables.ts';
 import { isYounger, openBelow, rowsOfEvents } from './expire.ts';
 import { startOf } from './next-epoch.ts';
+import { newestPlaceOf } from './project-kept.ts';
 import { reissue } from './reissue.ts';
+import { getRow } from './rows.ts';
 
 export interface OldEventsParts {
   readonly journal: Journal;
@@ -24,13 +27,17 @@ export interface OldEventsOptions {
 /** These say that their writer holds a task, or no longer does. In the log of another node they would be false. */
 const OF_HOLDER: ReadonlySet<RecordType> = new Set(['accepted', 'started', 'failed', 'handed-back']);
 
-/** Forgets old events that are open here alone, because their ends lie below a floor (L5). Keeps younger ones. */
+/** Forgets old events that are open here alone, because their ends lie below a floor (L5). Keeps younger ones, and those that a peer still keeps (L10). */
 export class OldEvents {
   readonly #options: OldEventsOptions;
   readonly #parts: OldEventsParts;
   readonly #listeners: ((events: readonly EventId[]) => void)[] = [];
   /** Events whose rows are being deleted. */
   readonly #forgetting = new Set<EventId>();
+  /** By peer: digests of the events that it keeps below its floors. */
+  readonly #keptBy = new Map<PeerId, ReadonlySet<string>>();
+  /** By log: the highest floor that any peer named. */
+  readonly #announced = new Map<string, number>();
 
   constructor(options: OldEventsOptions, parts: OldEventsParts) {
     this.#options = options;
@@ -39,6 +46,36 @@ export class OldEvents {
 
   onForgotten(listener: (events: readonly EventId[]) => void): void {
     this.#listeners.push(listener);
+  }
+
+  async kept(): Promise<readonly string[]> {
+    const rows = await this.#parts.tables.range('kept_events', { limit: MOST_KEPT });
+    return rows.map(([eventId]) => digestOf([eventId], KEPT_DIGITS));
+  }
+
+  keptBy(peer: PeerId, digests: readonly string[]): void {
+    if (digests.length === 0) this.#keptBy.delete(peer);
+    else this.#keptBy.set(peer, new Set(digests));
+  }
+
+  announced(floor: SignedHead): void {
+    this.#announced.set(logKey(floor), Math.max(floor.length, this.#announced.get(logKey(floor)) ?? 0));
+  }
+
+  retired(log: LogId): void {
+    this.#announced.delete(logKey(log));
+  }
+
+  isDisputed(eventId: EventId): boolean {
+    const { tables } = this.#parts;
+    const open = getRow(tables, 'open', eventId);
+    const place = open && newestPlaceOf(open, tables);
+    return place !== undefined && place.seq < (this.#announced.get(logKey(place)) ?? 0) && !this.#isKept(eventId);
+  }
+
+  #isKept(eventId: EventId): boolean {
+    const digest = digestOf([eventId], KEPT_DIGITS);
+    return this.#keptBy.values().some((digests) => digests.has(digest));
   }
 
   /** Writes the records about young open events again, in this node's own log, before a jump drops them. */
@@ -55,7 +92,7 @@ export class OldEvents {
     const { tables, note } = this.#parts;
     const below = await openBelow(floor, this.#cutoff(), tables);
     // Several peers may announce the same floor at once.
-    const forgotten = below.filter((eventId) => !this.#forgetting.has(eventId));
+    const forgotten = below.filter((eventId) => !this.#forgetting.has(eventId) && !this.#isKept(eventId));
     if (forgotten.length === 0) return;
     for (const eventId of forgotten) this.#forgetting.add(eventId);
     await note(await rowsOfEvents(forgotten, tables));

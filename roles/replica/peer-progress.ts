@@ -53,6 +53,15 @@ export class PeerProgress {
     return lowest;
   }
 
+  /** Returns the peers that keep `lowestOf` below a length. */
+  lacking(log: LogId, length: number): readonly PeerId[] {
+    if (this.lowestOf(log) >= length) return [];
+    const now = this.#parts.monotonic();
+    const lacks = (report: Report) =>
+      (report.ends.get(logKey(log))?.length ?? 0) < length && !this.#isStuck(report, log, now);
+    return [...this.#reports].flatMap(([peer, report]) => (lacks(report) ? [peer] : []));
+  }
+
   /**
    * A peer that had all of a log and no longer lists it has forgotten it (L10). If it counted as lacking the log, the
    * last node to drop it would wait for a moment at which no peer has. A peer that lists none of its earlier logs has lost

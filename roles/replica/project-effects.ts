@@ -1,20 +1,22 @@
 import { compareText } from '../../protocols/ids.ts';
 import { tableKey } from '../ports/tables.ts';
 import { isNewer } from './project-nodes.ts';
-import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
+import { byType, type EntryOf, type Projection, positionKey, put, type RowReader } from './projection.ts';
 import type { Row } from './rows.ts';
 
 /** What nodes intended to do outside the mesh, and what was reported to be there (E2). */
 export const EFFECTS: Projection = {
   name: 'effects',
-  version: 2,
+  version: 3,
   tables: ['effects'],
   project: byType({
     intended: (entry, rows) => {
       const { position, record } = entry;
       const row = rowOf(entry, rows);
       const by = [...new Set([...row.by, position.origin])].sort(compareText);
-      return [put('effects', keyOf(record), { ...row, by, intents: row.intents + 1, at: Math.max(row.at, record.at) })];
+      const intendedAt = [...new Set([...(row.intendedAt ?? []), positionKey(position)])].sort(compareText);
+      const at = Math.max(row.at, record.at);
+      return [put('effects', keyOf(record), { ...row, by, intents: intendedAt.length, intendedAt, at })];
     },
     effect: (entry, rows) => {
       const { position, record } = entry;
@@ -31,7 +33,7 @@ export const EFFECTS: Projection = {
 function rowOf({ record }: EntryOf<'intended'> | EntryOf<'effect'>, rows: RowReader): Row<'effects'> {
   const { eventId, slot, key, kind, target } = record;
   const known = rows.get('effects', keyOf(record));
-  if (known === undefined) return { eventId, slot, key, kind, target, at: 0, intents: 0, by: [] };
+  if (known === undefined) return { eventId, slot, key, kind, target, at: 0, intents: 0, intendedAt: [], by: [] };
   return { ...known, target: chosen(known.target, target) };
 }
 

@@ -38,7 +38,7 @@ export const EVENTS: Projection = {
     const { decoded, position } = entry;
     if (!decoded.ok) return add(rows, decoded.isRefused ? COUNTERS.refused : COUNTERS.unreadable, 1);
     const { record } = decoded;
-    const counted = add(rows, COUNTERS.records(record.type), 1);
+    const counted = entry.isCopy ? [] : add(rows, COUNTERS.records(record.type), 1);
     return record.type === 'event' ? [...counted, ...projectEvent({ ...entry, record, position }, rows)] : counted;
   },
 };

@@ -3,11 +3,13 @@ import { tableKey } from '../ports/tables.ts';
 import { byType, type EntryOf, type Projection, put } from './projection.ts';
 import type { Row } from './rows.ts';
 
-/** Reviews that were not whole and are to be tried again (W10). A row goes with its event. */
+/** Reviews that were not whole and are to be tried again (W10). A row goes with its record. */
 export const OWED_REVIEWS: Projection = {
   name: 'owed-reviews',
   version: 1,
   tables: ['owed_reviews'],
+  // The event of the retry may be forgotten by then, and the review would be asked for again.
+  ignoresCopies: true,
   project: byType({
     done: (entry, rows) => {
       const owed = owedIn(entry);

@@ -13,6 +13,7 @@ export const REVIEWS: Projection = {
   tables: ['reviews', 'pull_heads'],
   // A reviewed head counts longer than any log lasts. `expireReviews` forgets it.
   keeps: () => true,
+  ignoresCopies: true,
   project: byType({ distribution: noteRequest, event: noteHead }),
 };
 

@@ -10,6 +10,8 @@ export interface Entry {
   readonly decoded: Decoded;
   /** Written by this node, in this boot or an earlier one. */
   readonly mine: boolean;
+  /** Taken from a `kept` record. The original and other copies may be projected too, before or after it. */
+  readonly isCopy?: boolean;
 }
 
 /** The tables including everything already projected, even if it is not written yet. */
@@ -35,6 +37,8 @@ export interface Projection {
   /** Tables that only this projection writes. It reads no others, so that each projection can be rebuilt on its own. */
   readonly tables: readonly TableName[];
   readonly project: Project;
+  /** True if records as old as those that `kept` records carry say nothing about these tables any more. */
+  readonly ignoresCopies?: true;
   /** Rows that a rebuild keeps because their records lie below a floor (L5). Default: none. */
   keeps?(table: TableName, key: string, row: unknown, isCut: (position: Position) => boolean): boolean;
 }
@@ -44,7 +48,7 @@ export interface Projection {
  * strict schema, or with a value that was refused. The next start then rebuilds all tables. Otherwise a node that was
  * upgraded late would never show such records.
  */
-const READABLE = 3;
+const READABLE = 4;
 
 /** A new wire version also makes more records readable. */
 export function storedVersion(projection: Projection): string {

@@ -3,6 +3,7 @@ import { DEVELOPMENTS } from './project-developments.ts';
 import { EFFECTS } from './project-effects.ts';
 import { DEAD_LETTERS, PROGRESS } from './project-ends.ts';
 import { EVENTS, UNREADABLE } from './project-events.ts';
+import { KEPT } from './project-kept.ts';
 import { CARDS, GENERALS } from './project-nodes.ts';
 import { OWED_REVIEWS } from './project-owed-reviews.ts';
 import { APPROVALS, SESSION_ORDERS } from './project-people.ts';
@@ -19,6 +20,7 @@ export const PROJECTIONS: readonly Projection[] = [
   EVENTS,
   REPOSITORIES,
   FACTS,
+  KEPT,
   PROGRESS,
   DEAD_LETTERS,
   DISTRIBUTIONS,

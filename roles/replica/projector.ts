@@ -3,7 +3,7 @@ import type { LogId, PeerId, Position } from '../../protocols/ids.ts';
 import type { Decoded } from '../../protocols/record.ts';
 import { type TableOp, tableKey } from '../ports/tables.ts';
 import type { Draft } from './draft.ts';
-import { type Projection, put } from './projection.ts';
+import { type Entry, type Projection, put } from './projection.ts';
 import type { Row } from './rows.ts';
 
 export interface ProjectorOptions {
@@ -28,9 +28,19 @@ export class Projector {
 
   /** @param seen how many records of this log each projection has processed. Absent: none. */
   project(position: Position, decoded: Decoded, draft: Draft, seen?: Row<'positions'>): void {
-    const entry = { position, decoded, mine: position.origin === this.#options.self };
+    const { self } = this.#options;
+    const isNew = ({ name }: Projection) => seen === undefined || (seen[name] ?? 0) <= position.seq;
+    this.#apply({ position, decoded, mine: position.origin === self }, draft, isNew);
+    if (!decoded.ok || decoded.record.type !== 'kept') return;
+    const { of, record } = decoded.record;
+    const copy: Entry = { position: of, decoded: { ok: true, record }, mine: of.origin === self, isCopy: true };
+    this.#apply(copy, draft, (projection) => isNew(projection) && !projection.ignoresCopies);
+  }
+
+  #apply(entry: Entry, draft: Draft, isWanted: (projection: Projection) => boolean): void {
+    const { position, decoded } = entry;
     for (const projection of this.#concerned(decoded.ok ? decoded.record.type : '')) {
-      if (seen && (seen[projection.name] ?? 0) > position.seq) continue;
+      if (!isWanted(projection)) continue;
       try {
         draft.apply(projection.project(entry, draft));
       } catch (error) {

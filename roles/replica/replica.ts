@@ -23,6 +23,7 @@ import { type Digest, Heads, type LogEnd } from './heads.ts';
 import { type Applied, Intake } from './intake.ts';
 import { OldEvents } from './old-events.ts';
 import { OwnLog, type OwnLogParts, positionOf } from './own-log.ts';
+import { copiesOf } from './project-kept.ts';
 import type { Projection } from './projection.ts';
 import { Projector } from './projector.ts';
 import { Quarantine } from './quarantine.ts';
@@ -261,6 +262,16 @@ export class Replica implements Journal {
   }
 
   async read(position: Position): Promise<Decoded | undefined> {
+    const original = await this.#readStored(position);
+    if (original !== undefined) return original;
+    for (const copy of copiesOf(position, this.#rows).toReversed()) {
+      const decoded = await this.#readStored(copy);
+      if (decoded?.ok && decoded.record.type === 'kept') return { ok: true, record: decoded.record.record };
+    }
+    return undefined;
+  }
+
+  async #readStored(position: Position): Promise<Decoded | undefined> {
     if (position.seq >= this.lengthOf(position)) return undefined;
     const bytes = await this.#parts.disk.record(position, position.seq);
     return bytes && this.writers.read(position, bytes);

@@ -1,34 +1,33 @@
-import { encodeRecord } from '../../protocols/encode-record.ts';
 import { messageOf } from '../../protocols/errors.ts';
-import { type EventId, type LogId, logKey, type PeerId, type Position } from '../../protocols/ids.ts';
+import { type LogId, logKey, type PeerId, type Position } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/log-chain.ts';
 import { LIMITS } from '../../protocols/names.ts';
-import type { Decoded, MeshRecord } from '../../protocols/record.ts';
+import type { Decoded } from '../../protocols/record.ts';
 import type { BlobStore } from '../ports/blobs.ts';
 import type { Batch, Disk } from '../ports/disk.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import { type BulkTables, type TableOp, tableKey } from '../ports/tables.ts';
-import { eventsAtWork, isClosed, isEventClosed, isKnown } from './closed.ts';
+import { type ClosedParts, eventsAtWork, isCut, isKnown } from './closed.ts';
+import { copyNeeded, type Judged } from './copy-needed.ts';
 import { CutRows } from './cut-rows.ts';
 import { type ExpireParts, expireDecisions, expireEvents } from './expire.ts';
 import { expireAgents } from './expire-agents.ts';
 import { expireReviews } from './expire-reviews.ts';
 import { expireUsage } from './expire-usage.ts';
-import { isInForce } from './in-force.ts';
+import { type Hold, Holds, type MeshState } from './holds.ts';
+import { keptLetters } from './kept-letters.ts';
 import { keysToDelete } from './lent-texts.ts';
 import { put, type RowReader, remove } from './projection.ts';
 import type { Replica } from './replica.ts';
 import { getRow, rangeRows } from './rows.ts';
+import { type Verdict, Verdicts } from './verdicts.ts';
 
 export interface RetentionOptions {
   /** How long a settled event and its id are kept, milliseconds. GitHub keeps deliveries for three days. */
   readonly keepMs: number;
   /** Time between two sweeps, milliseconds. Default: ten minutes, or a quarter of the retention if that is shorter. */
   readonly everyMs?: number;
-  /**
-   * This node. Its old records that are still in force are written again, so that the log before them can be dropped.
-   * Absent: nothing is written again.
-   */
+  /** This node. It copies old records that must stay, so that the floor can pass them. Absent: it copies none. */
   readonly self?: PeerId;
 }
 
@@ -36,6 +35,7 @@ export interface RetentionParts {
   readonly replica: Pick<
     Replica,
     | 'have'
+    | 'lengthOf'
     | 'note'
     | 'floorOf'
     | 'isLogProjected'
@@ -57,6 +57,8 @@ export interface RetentionParts {
   lowestOf(log: LogId): number;
   /** Whether a node has been heard of within a day. The last log of any other is forgotten too. Default: it has. */
   readonly isMember?: (peer: PeerId) => boolean;
+  /** Absent: no `kept` records are written. */
+  readonly mesh?: MeshState;
 }
 
 /** What one sweep dropped. */
@@ -68,11 +70,6 @@ export interface Swept {
 const EVERY_MS = 10 * 60_000;
 /** Most records dropped in one write. */
 const CUT_RECORDS = 4 * LIMITS.groupRecords;
-/**
- * A record in force is written again only once this many records follow it. A quiet log would otherwise just repeat
- * itself.
- */
-const RENEWED_BEHIND = 4 * LIMITS.groupRecords;
 /** Age at which a checkpoint that no record names is dropped. Its record is normally written right after it. */
 const RECORDED_WITHIN_MS = 10 * 60_000;
 interface ReadRecord {
@@ -85,19 +82,17 @@ interface ReadSegment {
   readonly entries: readonly ReadRecord[];
 }
 
-interface ClosedSegment extends ReadSegment {
-  readonly inForce: readonly Held[];
+/** The segment at which the floor of a log has stopped. */
+interface Stop {
+  readonly log: ListedLog;
+  readonly from: number;
+  readonly verdict: Exclude<Verdict, { readonly is: 'over' }>;
 }
 
 interface ListedLog extends LogId {
   readonly length: number;
   /** Its writer has begun another log, or is gone. */
   readonly hasEnded: boolean;
-}
-
-interface Held {
-  readonly position: Position;
-  readonly record: MeshRecord;
 }
 
 /**
@@ -108,8 +103,8 @@ const MANY_SEGMENTS: Parameters<Disk['read']>[2] = { records: LIMITS.groupRecord
 const NEXT_SEGMENT = { records: 1, bytes: 1 };
 
 /**
- * Raises the floor of every log over what has ended and is old (L5, L10), but never over a record of an open event, nor
- * over one that a peer heard of within a day lacks. Then forgets the ids and rows of events that have no records left.
+ * Raises the floor of every log over what has ended and is old (L5, L10), but never over a record that a peer heard of
+ * within a day lacks. Records that must stay are copied to the end of this node's log first. Then forgets the ids and rows of events that have no records left.
  */
 export class Retention {
   readonly #options: RetentionOptions & Required<Pick<RetentionOptions, 'everyMs'>>;
@@ -119,10 +114,22 @@ export class Retention {
   #stopped = false;
   /** Logs of which nothing was left at the last sweep. */
   #empty: ReadonlySet<string> = new Set();
+  readonly #holds: Holds;
+  /** Floors, where a log that is not held here has none of its records. */
+  readonly #floors: ClosedParts['replica'];
 
   constructor(options: RetentionOptions, parts: RetentionParts) {
     this.#options = { everyMs: Math.min(EVERY_MS, options.keepMs / 4), ...options };
     this.#parts = parts;
+    this.#holds = new Holds(parts);
+    const { replica } = parts;
+    const pastOf = (log: LogId) => (replica.lengthOf(log) === 0 ? Number.POSITIVE_INFINITY : replica.pastLengthOf(log));
+    this.#floors = { floorOf: (log) => replica.floorOf(log) ?? { length: pastOf(log) } };
+  }
+
+  /** Returns what kept old records from being dropped at the last sweep, and still does. */
+  holds(): readonly Hold[] {
+    return this.#holds.current();
   }
 
   start(): void {
@@ -143,17 +150,13 @@ export class Retention {
   async sweep(): Promise<Swept> {
     const { disk, tables, runtime, meter } = this.#parts;
     const cutoff = runtime.wall() - this.#options.keepMs;
-    let records = 0;
-    for (const log of this.#logs()) {
-      if (this.#stopped) break;
-      records += await this.#cutLog(log, cutoff);
-    }
-    const replica: ExpireParts['replica'] = {
-      note: (ops) => this.#parts.replica.note(ops),
-      floorOf: (log) => this.#parts.replica.floorOf(log) ?? { length: this.#parts.replica.pastLengthOf(log) },
-    };
+    const letters = await keptLetters(tables, runtime.wall());
+    const records = await this.#cutLogs(cutoff, letters.events);
+    const replica: ExpireParts['replica'] = { ...this.#floors, note: (ops) => this.#parts.replica.note(ops) };
     await expireReviews(cutoff, runtime.wall(), { tables, replica });
-    const events = await expireEvents(cutoff, { tables, replica });
+    const events = await expireEvents(cutoff, letters.events, { tables, replica });
+    const expired = letters.expired.filter((eventId) => !isKnown(eventId, tables));
+    if (expired.length > 0) runtime.log.warn({ events: expired.length }, 'dead letters expired unanswered');
     await expireDecisions(cutoff, { tables, replica });
     await expireAgents(cutoff, { tables, replica });
     await expireUsage(cutoff, runtime.wall(), { tables, replica });
@@ -218,70 +221,101 @@ export class Retention {
   }
 
   /** Returns how many records were dropped. */
-  async #cutLog(log: ListedLog, cutoff: number): Promise<number> {
+  async #cutLogs(cutoff: number, letters: ReadonlySet<string>): Promise<number> {
+    const { replica, tables, lowestOf } = this.#parts;
+    const logs = this.#logs().filter((log) => replica.isLogProjected(log) && !replica.isQuarantined(log));
+    const dropped = () => logs.reduce((sum, log) => sum + (replica.floorOf(log)?.length ?? 0), 0);
+    const before = dropped();
+    const isShared = (copy: Position) => !replica.isQuarantined(copy) && copy.seq < lowestOf(copy);
+    const judging = async (stuck?: ReadonlySet<string>) => {
+      const facts = { cutoff, keepMs: this.#options.keepMs, letters, atWork: await eventsAtWork(tables), stuck };
+      return () => new Verdicts(facts, { tables, replica: this.#floors, isShared });
+    };
+    const cut = async (some: readonly ListedLog[], stuck?: ReadonlySet<string>) => {
+      const stops: Stop[] = [];
+      for (const log of some) {
+        const stop = await this.#cutLog(log, await judging(stuck));
+        if (stop !== undefined && stop.verdict.is !== 'young') stops.push(stop);
+      }
+      return stops;
+    };
+    const logsOf = (stops: readonly Stop[]) => stops.map(({ log }) => log);
+    // An end may have waited for an event in a log that came after its own.
+    const stops = await cut(logsOf(await cut(logs)));
+    const holds: Hold[] = [];
+    for (const stop of stops) holds.push(...(await this.#pass(stop, await judging())));
+    const stuck = logsOf(stops.filter(({ verdict }) => verdict.is !== 'end'));
+    await cut(logsOf(stops), new Set(stuck.map(logKey)));
+    this.#holds.note(holds);
+    return dropped() - before;
+  }
+
+  /** Raises the floor of a log as far as possible. Returns undefined if nothing is left. */
+  async #cutLog(log: ListedLog, verdicts: () => Verdicts): Promise<Stop | undefined> {
     const { replica, disk } = this.#parts;
-    if (!replica.isLogProjected(log) || replica.isQuarantined(log)) return 0;
     const limit = this.#parts.lowestOf(log);
-    const atWork = await eventsAtWork(this.#parts.tables);
-    const floor = replica.floorOf(log)?.length ?? 0;
     let chunk: readonly ReadSegment[] = [];
     let size = MANY_SEGMENTS;
-    for (let from = floor; !this.#stopped; ) {
+    let stop: Stop | undefined;
+    for (let from = replica.floorOf(log)?.length ?? 0; !this.#stopped && stop === undefined; ) {
       const batch = await disk.read(log, from, size);
       if (batch === undefined) break;
-      const segment = batch.head.length > limit ? undefined : this.#readClosed(batch, cutoff, atWork);
-      if (segment?.inForce.length === 0) {
-        chunk = [...chunk, segment];
-        from = segment.head.length;
+      const { entries, verdict } = this.#readOver(batch, verdicts());
+      const last = { origin: log.origin, epoch: log.epoch, seq: batch.head.length - 1 };
+      const obstacle = verdict ?? (last.seq < limit ? undefined : ({ is: 'unshared', place: last } as const));
+      if (obstacle === undefined) {
+        chunk = [...chunk, { head: batch.head, entries }];
+        from = batch.head.length;
         if (recordsIn(chunk) >= CUT_RECORDS) chunk = await this.#cut(chunk, log);
-      } else if (size === MANY_SEGMENTS) {
-        size = NEXT_SEGMENT;
-      } else {
-        await this.#renew(segment?.inForce ?? [], cutoff);
-        break;
-      }
+      } else if (size === MANY_SEGMENTS) size = NEXT_SEGMENT;
+      else stop = { log, from, verdict: obstacle };
     }
     await this.#cut(chunk, log);
-    return (replica.floorOf(log)?.length ?? 0) - floor;
+    return stop;
   }
 
-  /** Decodes a segment. Returns undefined at the first record that must stay for another reason than being in force. */
-  #readClosed({ head, from, records }: Batch, cutoff: number, atWork: ReadonlySet<string>): ClosedSegment | undefined {
-    const { tables, replica } = this.#parts;
-    const age = { cutoff, keepMs: this.#options.keepMs };
-    const ended = new Map<EventId, boolean>();
-    const hasEnded = (id: EventId) => {
-      const answer = ended.get(id) ?? isEventClosed(id, cutoff, atWork, tables);
-      ended.set(id, answer);
-      return answer;
-    };
+  /** Decodes a batch up to the first record that must stay. */
+  #readOver(batch: Batch, verdicts: Verdicts): { readonly entries: ReadRecord[]; readonly verdict?: Stop['verdict'] } {
     const entries: ReadRecord[] = [];
-    const inForce: Held[] = [];
+    for (const entry of this.#decode(batch)) {
+      const verdict = verdicts.of(entry.position, entry.decoded);
+      if (verdict.is !== 'over') return { entries, verdict };
+      entries.push(entry);
+    }
+    return { entries };
+  }
+
+  *#decode({ head, from, records }: Batch): Generator<ReadRecord> {
     for (const [i, bytes] of records.entries()) {
       const position: Position = { origin: head.origin, epoch: head.epoch, seq: from + i };
-      const decoded = replica.writers.read(position, bytes);
-      entries.push({ position, decoded });
-      if (decoded.ok && isInForce(decoded.record, position, tables)) {
-        inForce.push({ position, record: decoded.record });
-      } else if (!isClosed(decoded, age, hasEnded, this.#parts)) return undefined;
+      yield { position, decoded: this.#parts.replica.writers.read(position, bytes) };
     }
-    return { head, entries, inForce };
   }
 
-  /** Writes this node's old records that are still in force again. The next sweep can then drop them here. */
-  async #renew(held: readonly Held[], cutoff: number): Promise<void> {
-    const { replica } = this.#parts;
-    if (!held.every((each) => this.#isRenewable(each, cutoff))) return;
-    // Encoded already: a repetition keeps its time.
-    for (const { record } of held) await replica.append(record, encodeRecord(record));
+  /** Copies what stopped the floor and all that would stop it later. Returns what stands in the way. */
+  async #pass(stop: Stop, verdicts: () => Verdicts): Promise<readonly Hold[]> {
+    const { self } = this.#options;
+    if (stop.verdict.is === 'unshared') return [{ by: 'peers', place: stop.verdict.place }];
+    if (stop.verdict.is !== 'needed' || self === undefined) return [];
+    return copyNeeded({ self, log: stop.log }, { ...this.#parts, oldRecords: () => this.#oldRecords(stop, verdicts) });
   }
 
-  #isRenewable({ position: { origin, epoch, seq }, record }: Held, cutoff: number): boolean {
-    const { replica } = this.#parts;
-    const length = replica.have().find((log) => log[0] === origin && log[1] === epoch)?.[2] ?? 0;
-    // The log of an earlier boot no longer grows, so even its last records can be written again.
-    const isRecent = epoch === replica.epoch && length - seq <= RENEWED_BEHIND;
-    return origin === this.#options.self && record.at <= cutoff && !isRecent;
+  /** Yields the records from a stop up to the first young one, batch by batch. */
+  async *#oldRecords({ log, from: start }: Stop, verdicts: () => Verdicts): AsyncGenerator<readonly Judged[]> {
+    for (let from = start; from < log.length && !this.#stopped; ) {
+      const batch = await this.#parts.disk.read(log, from, MANY_SEGMENTS);
+      if (batch === undefined) return;
+      const judge = verdicts();
+      const old: Judged[] = [];
+      for (const { position, decoded } of this.#decode(batch)) {
+        const verdict = judge.of(position, decoded);
+        // This sweep may have added copies.
+        if (verdict.is === 'young' || position.seq >= log.length) return yield old;
+        if (decoded.ok) old.push({ position, record: decoded.record, verdict });
+      }
+      yield old;
+      from = batch.head.length;
+    }
   }
 
   /** Drops these records, and returns those that must wait. */
@@ -290,13 +324,15 @@ export class Retention {
     const floor = last && (await this.#floorAt(last, log));
     if (last === undefined || floor === undefined) return chunk;
     const entries = chunk.flatMap((segment) => segment.entries);
-    const isCut = ({ position }: ReadRecord) => position.seq < floor.length;
+    const isBelow = ({ position }: ReadRecord) => position.seq < floor.length;
     await this.#parts.replica.floors.cut(floor, (rows) => {
-      const cut = new CutRows();
-      for (const { position, decoded } of entries.filter(isCut)) cut.add(position, decoded, rows);
+      const cut = new CutRows((place) =>
+        logKey(place) === logKey(log) ? place.seq < floor.length : isCut(place, { replica: this.#floors }),
+      );
+      for (const { position, decoded } of entries.filter(isBelow)) cut.add(position, decoded, rows);
       return [...cut.ops(rows), ...cutCredentials(log, floor.length, rows)];
     });
-    const rest = entries.filter((entry) => !isCut(entry));
+    const rest = entries.filter((entry) => !isBelow(entry));
     return rest.length === 0 ? [] : [{ head: last, entries: rest }];
   }
 

@@ -33,6 +33,9 @@ export const ROWS = {
   repository_names: z.array(z.object({ repository: z.string(), at })),
   /** Type, slot, origin and epoch → sequence numbers of the records; see places.ts. */
   facts: z.record(z.string(), z.array(count)),
+  /** Oldest first. */
+  kept: z.array(z.object({ ...position, at })),
+  kept_events: z.literal(true),
   open: z.object(position),
   settled: z.object({
     ...position,
@@ -105,6 +108,8 @@ export const ROWS = {
     at,
     /** Number of intentions of all nodes together. */
     intents: count,
+    /** Their positions as keys, sorted. A copy of one of them is no further intention. */
+    intendedAt: z.array(z.string()).optional(),
     /** Nodes that had them, sorted. */
     by: z.array(PeerIdSchema),
     /** Latest report that the effect is in place. */

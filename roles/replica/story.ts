@@ -134,6 +134,8 @@ export function eventIdOfRecord(record: MeshRecord): EventId | undefined {
     case 'approval-asked':
     case 'approval':
     case 'session-order':
+    // A copy counts at the position of its original.
+    case 'kept':
     case 'card':
     case 'general-status':
       return undefined;

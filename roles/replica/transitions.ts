@@ -75,6 +75,7 @@ export function transitionsOf(record: MeshRecord, { slots, hasRun = false }: Bef
     case 'code-generation':
     case 'approval-asked':
     case 'approval':
+    case 'kept':
     case 'card':
     case 'general-status':
       return {};

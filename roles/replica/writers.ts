@@ -6,7 +6,7 @@ import {
   type MeshRecord,
   type RevokedLogs,
 } from '../../protocols/record.ts';
-import { recordProblem } from '../policy/record-rights.ts';
+import { copyProblem, recordProblem } from '../policy/record-rights.ts';
 import type { TableOp, Tables } from '../ports/tables.ts';
 import type { LoggedCredential, LoggedRights, WriterCredentials } from '../ports/writer-credentials.ts';
 import { put } from './projection.ts';
@@ -146,7 +146,7 @@ export class Writers {
     { revoked }: Requirement,
   ): string | undefined {
     // First what never changes, because the tables keep the reason.
-    const problem = recordProblem(record, rights);
+    const problem = recordProblem(record, rights) ?? copyProblem(record, position.origin, rights);
     if (problem !== undefined || record.type === 'card') return problem;
     const ends = [revoked[position.origin], rights && revoked[rights.id]].filter((end) => end !== undefined);
     return ends.some((end) => !isBelow(position, end)) ? 'the credential of its writer was revoked' : undefined;

@@ -26,6 +26,7 @@ export function cardOf(name: string, fields: Partial<NodeCard> & { offers?: read
     roles: offers.length > 0 ? ['general'] : ['orchestrator'],
     generals: offers.map((general) => ({ name: general, specialisations: [], concurrency: 2, capacity: 10 })),
     opensTexts: true,
+    readsKept: true,
     version: '0.1.0',
     ...rest,
   };

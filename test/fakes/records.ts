@@ -2,7 +2,7 @@ import { effectKey } from '../../protocols/effects.ts';
 import { type EventId, eventIdOf, type PeerId, type SlotId, slotOf } from '../../protocols/ids.ts';
 import type { MeshRecord, RecordType } from '../../protocols/record.ts';
 import type { Result } from '../../protocols/result.ts';
-import { cardOf, peerNamed } from './cards.ts';
+import { cardOf, epochNumber, peerNamed } from './cards.ts';
 import { meshEvent } from './events.ts';
 
 type Of<T extends RecordType> = Extract<MeshRecord, { type: T }>;
@@ -132,6 +132,17 @@ export function runEndedRecord(number: number, fields: Fields<'run-ended'> = {})
 
 export function settledRecord(number: number, fields: Fields<'settled'> = {}): Of<'settled'> {
   return { v: 1, type: 'settled', at: AT + number, eventId: eventId(number), outcome: 'done', ...fields };
+}
+
+export function keptRecord(record: Of<'kept'>['record'], fields: Fields<'kept'> = {}): Of<'kept'> {
+  return {
+    v: 1,
+    type: 'kept',
+    at: AT,
+    of: { origin: peerNamed('a'), epoch: epochNumber(1), seq: 1 },
+    record,
+    ...fields,
+  };
 }
 
 export function statusRecord(general: string, fields: Fields<'general-status'> = {}): Of<'general-status'> {

@@ -44,6 +44,10 @@ export class SimReplicas {
     return [...this.#nodes.values()];
   }
 
+  get names(): readonly string[] {
+    return [...this.#nodes.keys()];
+  }
+
   node(name: string): SimReplica {
     const node = this.#nodes.get(name);
     if (node === undefined) throw new Error(`there is no ${name}`);

@@ -87,6 +87,7 @@ export async function workFacts({ core, queries }: HealthParts): Promise<Partial
   return {
     contested: contestedBranches(lockLines(await loadOpenRuns(tables))),
     waiting: await waitingWork(roster.members(), { journal, tables }),
+    retentionHolds: core.retention.holds(),
     deadLetters: await deadLetterCount(tables),
     ...(oldest && { oldestOpen: { eventId: oldest.eventId, ageMs: runtime.wall() - oldest.at } }),
   };

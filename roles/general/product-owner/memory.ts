@@ -73,8 +73,18 @@ export function conversationRecord(
     analysis: fitting(said),
     textHash: reading.textHash,
     ...(code !== undefined && { code }),
+    ...(status === 'ready_for_dev' && { text: textOf(reading) }),
     createdAt: row?.created_at ?? at,
   };
+}
+
+/** JSON may need six bytes for a character, and the record has room for 190 KiB besides the analysis. */
+const TEXT_CHARS = 30_000;
+
+function textOf({ title, body }: Reading): string {
+  const text = [title, body].filter(Boolean).join('\n\n');
+  if (text.length <= TEXT_CHARS) return text;
+  return `${text.slice(0, TEXT_CHARS)}\n\n[${text.length - TEXT_CHARS} more characters are only in the issue]`;
 }
 
 /** Drops the oldest questions if the record is too large: nobody is waiting for their answers any more. */

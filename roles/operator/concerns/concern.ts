@@ -4,6 +4,7 @@ import type { NodeCard } from '../../../protocols/presence.ts';
 import type { Stage } from '../../policy/pressure.ts';
 import type { RetiringModel } from '../../ports/model.ts';
 import type { Member } from '../../ports/roster.ts';
+import type { Hold } from '../../replica/holds.ts';
 import type { PressureFacts } from '../pressure-watch.ts';
 
 /** The facts that the checks of a node read. */
@@ -92,6 +93,8 @@ export interface ConcernFacts {
   readonly waiting?: ReadonlyMap<string, number>;
   /** Tasks that were given up and neither retried nor dropped since. */
   readonly deadLetters?: number;
+  /** What keeps old records from being dropped (L10). */
+  readonly retentionHolds?: readonly Hold[];
   /** The event that has been open longest. */
   readonly oldestOpen?: { readonly eventId: EventId; readonly ageMs: number } | undefined;
 }

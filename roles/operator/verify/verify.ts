@@ -6,6 +6,7 @@ import { decodeRecord } from '../../../protocols/record.ts';
 import type { Disk } from '../../ports/disk.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
 import { type PlacedRecord, placedRecordsOf } from '../../replica/places.ts';
+import { copiesOf } from '../../replica/project-kept.ts';
 import { getRow, rangeRows } from '../../replica/rows.ts';
 import { findEvent } from '../queries.ts';
 import { type LentProof, type OpenProof, proveAnswer, proveRequest } from './lent-proofs.ts';
@@ -80,7 +81,12 @@ type Placed = PlacedRecord & { readonly eventId: EventId };
 async function verifyEvents(ids: readonly EventId[], parts: Proving): Promise<VerifiedPart[]> {
   const logs = new Map<string, Map<number, Placed>>();
   for (const eventId of ids) {
-    for (const placed of placedRecordsOf(eventId, parts.tables)) {
+    for (const original of placedRecordsOf(eventId, parts.tables)) {
+      // A copy that the same node signed proves as much as the original.
+      const copy = copiesOf(original.position, parts.tables).findLast(
+        ({ origin }) => origin === original.position.origin,
+      );
+      const placed = { ...original, position: copy ?? original.position };
       const key = logKey(placed.position);
       logs.set(key, (logs.get(key) ?? new Map()).set(placed.position.seq, { ...placed, eventId }));
     }
@@ -120,10 +126,11 @@ async function partsOf(placed: Placed, proof: RecordProof, parts: Proving): Prom
   const own = { ...about, signer: { org: parts.org, peer: position.origin } };
   if (proof.state !== 'verified') return [{ ...own, ...proof }];
   const decoded = decodeRecord(proof.bytes);
-  if (!decoded.ok || decoded.record.type !== type) {
+  const stored = decoded.ok ? decoded.record : undefined;
+  const record = stored?.type === 'kept' ? stored.record : stored;
+  if (record?.type !== type) {
     return [{ ...own, state: 'failed', reason: 'the tables name another record: run `mindmesh check --rebuild`' }];
   }
-  const { record } = decoded;
   const { at } = record;
   const lent = await lentProofOf(record, parts);
   return [{ ...own, at, state: 'verified' }, ...(lent ? [{ ...about, ...partOfLent(lent), at }] : [])];

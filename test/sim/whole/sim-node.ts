@@ -138,11 +138,14 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   );
   roster.onChange(() => logSync.orgChanged());
   const lowestOf = (log: LogId) => logSync.lowestOf(log);
+  const { isReady } = new Readiness({}, { sync: logSync, runtime });
   const retention =
     keepMs === undefined
       ? undefined
-      : new Retention({ keepMs }, { replica, disk, tables: replica.tables, runtime, meter, lowestOf });
-  const { isReady } = new Readiness({}, { sync: logSync, runtime });
+      : new Retention(
+          { keepMs, self: card.peer },
+          { replica, disk, tables: replica.tables, runtime, meter, lowestOf, mesh: { roster, sync: logSync, isReady } },
+        );
   const epoch = () => replica.epoch;
   const status = () => ({ ready: isReady(), load: late.load?.() ?? [] });
   const announcer = new Announcer({ self: card }, { mesh, roster, runtime, epoch, status });

@@ -42,6 +42,7 @@ const RECORDS: { readonly [T in RecordType]: Extract<MeshRecord, { type: T }> } 
   'code-generation': agent.codeGenerationRecord(1),
   'approval-asked': agent.approvalAskedRecord(1),
   approval: agent.approvalRecord(1),
+  kept: records.keptRecord(records.eventRecord(1)),
   'session-order': agent.sessionOrderRecord(1),
 };
 

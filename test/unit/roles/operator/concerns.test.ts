@@ -55,7 +55,32 @@ const whole = cardOf('me', { roles: ['aggregator', 'orchestrator', 'general'] })
 
 const HOUR = 60 * MINUTE;
 
+const letter = { kind: 'dead-letter', eventId: eventIdOf('github', 'old') } as const;
+
 const cases: readonly Case[] = [
+  {
+    id: 'an older build holds back the retention of two logs',
+    facts: {
+      retentionHolds: [
+        { by: 'older-builds', peers: [peerNamed('gen')], item: letter },
+        { by: 'older-builds', peers: [peerNamed('gen')], item: { kind: 'conversation', subject: 'acme/app#7' } },
+      ],
+    },
+    expected: [['warning', 'log', /retention is held back.*dead letter of github:old waits, and the build of gen/]],
+  },
+  {
+    id: 'retention is held back for two causes',
+    facts: {
+      retentionHolds: [
+        { by: 'cut-off', item: { ...letter, kind: 'open-event' } },
+        { by: 'refusal', problem: 'too large', item: { kind: 'conversation', subject: 'acme/app#7' } },
+      ],
+    },
+    expected: [
+      ['warning', 'log', /event github:old waits, and this node has not caught up with an orchestrator/],
+      ['warning', 'log', /conversation on acme\/app#7 waits, and this node cannot copy its records: too large/],
+    ],
+  },
   { id: 'a credential is renewed in time', facts: { credential: { org: 'acme', leftMs: 11 * HOUR } }, expected: [] },
   {
     id: 'a credential ends soon',

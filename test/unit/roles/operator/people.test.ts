@@ -149,6 +149,18 @@ test('operator / approvals / an approval begins the development also where a com
   assert.deepEqual(told?.event.data.issue?.labels, ['ready-for-dev']);
 });
 
+test('operator / approvals / a request shows its text after its event is forgotten', async () => {
+  const ready = { status: 'ready_for_dev', textHash: A, analysis: { refined_description: 'A tenth off.' } } as const;
+  const {
+    replica: journal,
+    disk: tables,
+    runtime,
+  } = await nodeWith(conversationRecord(1, { ...ready, text: 'Discount' }));
+  const desk = new Approvals({ journal, tables, runtime, isWanted: () => true, org: 'acme' });
+  const [line] = (await desk.list({ limit: 10 })).items;
+  assert.equal(line?.text, 'Discount\n\nIt was understood as: A tenth off.');
+});
+
 test('operator / approvals / an answer holds for one text, and may be taken back', async () => {
   const asked = [eventRecord(1), approvalAskedRecord(1, { textHash: A })];
   const { node, desk: open } = await approvals(...asked);

@@ -40,7 +40,7 @@ function setUp() {
   const reader = new LogReader(PEER, {
     replica: {
       apply: (_batch: Batch) => new Promise<Applied>((resolve, reject) => writing.push({ resolve, reject })),
-      floors: { lacks: () => false, jump: async () => 'known' as const },
+      floors: { announced: () => {}, lacks: () => false, jump: async () => 'known' as const },
       lengthOf: () => synced,
     },
     log: manualRuntime().log,

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { encodeRecord } from '../../../../protocols/encode-record.ts';
+import type { Epoch } from '../../../../protocols/ids.ts';
 import { eventIdOf, logKey, slotOf } from '../../../../protocols/ids.ts';
-import { decodeRecord, type MeshRecord } from '../../../../protocols/record.ts';
+import { decodeRecord, isKeepable, type MeshRecord } from '../../../../protocols/record.ts';
 import { newestFirst, PROJECTION_TABLES, type TableName, tableKey } from '../../../../roles/ports/tables.ts';
 import { placesOf } from '../../../../roles/replica/places.ts';
 import { isListed } from '../../../../roles/replica/project-ends.ts';
@@ -37,6 +38,7 @@ import {
   failedRecord,
   handedBackRecord,
   intendedRecord,
+  keptRecord,
   retriedRecord,
   runAdmittedRecord,
   runBegunRecord,
@@ -395,7 +397,7 @@ function isRow(table: TableName, value: unknown): boolean {
  */
 function randomLogs(random: () => number, length = 25): Placed[][] {
   const origins = [SELF, A, B, peerNamed('c')];
-  return origins.flatMap((origin) =>
+  const logs = origins.flatMap((origin) =>
     [1, 2, 3].map((boot) =>
       Array.from({ length: Math.floor(random() * length) }, (_, seq): Placed => {
         const position = { origin, epoch: epochNumber(boot), seq };
@@ -404,6 +406,16 @@ function randomLogs(random: () => number, length = 25): Placed[][] {
       }),
     ),
   );
+  return [...logs, ...[4, 5].map((boot) => copiesOfSome(logs.flat(), epochNumber(boot), random))];
+}
+
+/** A log with `kept` copies of about a tenth of these records. */
+function copiesOfSome(originals: readonly Placed[], epoch: Epoch, random: () => number): Placed[] {
+  return originals
+    .flatMap(({ position: of, decoded }) =>
+      decoded.ok && isKeepable(decoded.record) && random() < 0.1 ? [keptRecord(decoded.record, { of })] : [],
+    )
+    .map((record, seq) => ({ position: { origin: A, epoch, seq }, decoded: { ok: true, record } }));
 }
 
 /** An event that names the head of a pull request. */

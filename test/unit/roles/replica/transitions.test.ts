@@ -84,6 +84,7 @@ const CASES: Readonly<Record<RecordType, readonly Case[]>> = {
   intended: nothing(records.intendedRecord(1)),
   effect: nothing(records.effectRecord(1)),
   settled: nothing(records.settledRecord(1)),
+  kept: nothing(records.keptRecord(records.doneRecord(1))),
   card: nothing(records.cardRecord('a')),
   'general-status': nothing(records.statusRecord('triage-general')),
   usage: nothing(agents.usageRecord(1)),

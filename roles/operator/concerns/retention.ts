@@ -1,0 +1,54 @@
+import type { PeerId } from '../../../protocols/ids.ts';
+import type { Concern } from '../../../protocols/operator.ts';
+import type { Hold } from '../../replica/holds.ts';
+import type { WaitingItem } from '../../replica/verdicts.ts';
+import { type ConcernFacts, warning } from './concern.ts';
+
+/** One concern for each cause, however many logs it holds back. */
+export function heldRetention({ retentionHolds = [], members }: ConcernFacts): Concern[] {
+  const nameOf = (peer: PeerId) => members.find((member) => member.peer === peer)?.presence.card.name ?? peer;
+  const namesOf = (peers: readonly PeerId[] = []) => peers.map(nameOf).sort().join(', ');
+  return [...Map.groupBy(retentionHolds, ({ by }) => by).values()].flatMap(([hold]) => {
+    if (hold === undefined) return [];
+    const [cause, fix] = causeOf(hold, namesOf);
+    return [warning('log', `retention is held back, so the store grows: ${cause}`, fix)];
+  });
+}
+
+function causeOf(hold: Hold, namesOf: (peers?: readonly PeerId[]) => string): readonly [cause: string, fix: string] {
+  if (hold.by === 'peers') {
+    const names = namesOf(hold.peers);
+    return [
+      `old records have not reached ${names}`,
+      `Start ${names}, or fix the connection. A node that takes no records for a day is not waited for.`,
+    ];
+  }
+  const [item, end] = describe(hold.item);
+  if (hold.by === 'refusal') {
+    return [`${item} waits, and this node cannot copy its records: ${hold.problem}`, `To free the log, ${end}.`];
+  }
+  if (hold.by === 'cut-off') {
+    const fix = `Start an orchestrator or fix the connection to one, or ${end}.`;
+    return [`${item} waits, and this node has not caught up with an orchestrator`, fix];
+  }
+  const names = namesOf(hold.peers);
+  return [
+    `${item} waits, and the build of ${names} cannot keep it beyond the retention`,
+    `Upgrade ${names}, or ${end}.`,
+  ];
+}
+
+/** Returns its name, and how a person ends it. */
+function describe(item: WaitingItem): readonly [name: string, end: string] {
+  switch (item.kind) {
+    case 'open-event':
+      return [`event ${item.eventId}`, `end the event: \`mindmesh explain ${item.eventId}\` shows what it waits for`];
+    case 'dead-letter':
+      return [
+        `the dead letter of ${item.eventId}`,
+        `run \`mindmesh dlq retry ${item.eventId}\` or \`mindmesh dlq drop ${item.eventId}\``,
+      ];
+    case 'conversation':
+      return [`the conversation on ${item.subject}`, 'close the issue'];
+  }
+}
