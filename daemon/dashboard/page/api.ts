@@ -56,7 +56,7 @@ export class Refusal extends Error {
 /** Sends an order. @throws Refusal */
 export function call<N extends EndpointName>(name: N, request: Request<N>): Promise<Answer<N>> {
   const [method, path] = ENDPOINTS[name];
-  return method === 'GET' ? send(method, `${path}${searchOf(request)}`) : send(method, path, request);
+  return method === 'GET' ? send(method, `${path}${searchOf(request ?? {})}`) : send(method, path, request);
 }
 
 /** The page does without the schemas that `protocols/page.ts` would bring. */
