@@ -32,6 +32,27 @@ const UsageRecordSchema = z.object({
 });
 export type UsageRecord = z.infer<typeof UsageRecordSchema>;
 
+const figures = { calls: count, promptTokens: count, completionTokens: count, costNanoUsd: count };
+const day = z.iso.date();
+
+/**
+ * Sums of `usage` records that lie below a floor, for nodes that begin there (L10). Each is that of the whole org as its
+ * writer knows it, so the largest counts, however many nodes write it.
+ */
+const UsageTotalsRecordSchema = z.object({
+  ...common,
+  type: z.literal('usage-totals'),
+  days: z.array(
+    UsageRecordSchema.pick({ general: true, repository: true, provider: true, model: true, modelClass: true }).extend({
+      day,
+      ...figures,
+    }),
+  ),
+  /** By the day of their events. `pull` is empty for work on no pull request. */
+  pulls: z.array(z.object({ day, pull: z.string(), ...figures })),
+});
+export type UsageTotalsRecord = z.infer<typeof UsageTotalsRecordSchema>;
+
 /** An action or a decision of an agent, for the audit. */
 const ActionRecordSchema = z.object({
   ...work,
@@ -165,6 +186,7 @@ export type SessionOrderRecord = z.infer<typeof SessionOrderRecordSchema>;
 /** Records that hold beyond the work for their event. */
 export const AGENT_RECORD_SCHEMAS = [
   UsageRecordSchema,
+  UsageTotalsRecordSchema,
   ActionRecordSchema,
   ConversationRecordSchema,
   CodeGenerationRecordSchema,

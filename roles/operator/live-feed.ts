@@ -150,6 +150,7 @@ const CHANGED_BY: Readonly<Record<MeshRecord['type'], readonly LiveList[]>> = {
   'run-begun': ['runs'],
   'run-ended': ['runs'],
   usage: ['usage'],
+  'usage-totals': ['usage'],
   action: ['audit'],
   conversation: ['conversations', 'approvals'],
   'code-generation': [],

@@ -1,6 +1,15 @@
 import type { UsageGroup, UsageLine, UsageView } from '../../protocols/usage-view.ts';
-import { KEY_SEPARATOR, type Tables, tableKey } from '../ports/tables.ts';
-import { changeOf, dayOf, OF_CHANGE, USAGE_KEY, USAGE_PARTS, usageOfTasks } from '../replica/project-usage.ts';
+import { KEY_SEPARATOR, type Range, type Tables, tableKey } from '../ports/tables.ts';
+import {
+  CUT,
+  changeOf,
+  dayOf,
+  largerOf,
+  OF_CHANGE,
+  USAGE_KEY,
+  USAGE_PARTS,
+  usageOfTasks,
+} from '../replica/project-usage.ts';
 import type { RowReader } from '../replica/projection.ts';
 import { getRow, type Row, rangeRows } from '../replica/rows.ts';
 
@@ -18,45 +27,54 @@ export interface UsageQuestion {
 /** Returns the model usage of the org, as far as this node knows. */
 export async function usageView({ by, since, now }: UsageQuestion, tables: Tables): Promise<UsageView> {
   const first = since ?? dayOf(Math.max(0, now - (DAYS - 1) * DAY_MS));
-  if (by === 'pull-request') return usageOfChanges(first, tables);
   const lines = new Map<string, UsageLine>();
-  let total: Row<'usage'> = { calls: 0, promptTokens: 0, completionTokens: 0, costNanoUsd: 0 };
-  for (const where of USAGE_PARTS) {
-    for (const [key, row] of await rangeRows(tables, 'usage', {
-      prefix: tableKey(where, ''),
-      after: before(where, first),
-    })) {
-      const name = nameOf(key, by);
-      lines.set(name, { name, ...sum(row, lines.get(name)) });
-      total = sum(row, total);
-    }
+  const sums = by === 'pull-request' ? await usageOfChanges(first, tables) : await usageOfDays(first, tables);
+  for (const [key, row] of sums) {
+    const name = nameOf(key, by);
+    lines.set(name, { name, ...sum(row, lines.get(name)) });
   }
-  return { by, since: first, lines: [...lines.values()].sort(by === 'day' ? newestFirst : dearestFirst), total };
+  const all = [...lines.values()].sort(by === 'day' ? newestFirst : dearestFirst);
+  const none: Row<'usage'> = { calls: 0, promptTokens: 0, completionTokens: 0, costNanoUsd: 0 };
+  return { by, since: first, lines: all, total: all.reduce((total, line) => sum(line, total), none) };
+}
+
+/** By the key of their rows, without its first part. */
+type Sums = Map<string, Row<'usage'>>;
+
+async function usageOfDays(since: string, tables: Tables): Promise<Sums> {
+  const sums: Sums = new Map();
+  for (const where of USAGE_PARTS) merge(sums, await rangeRows(tables, 'usage', from(where, since)), sum);
+  return merge(sums, await rangeRows(tables, 'usage_totals', from(CUT, since)), largerOf);
 }
 
 /** Adds up usage by pull request, over all generals and runs. The day is that of the event. */
-async function usageOfChanges(since: string, tables: Tables): Promise<UsageView> {
-  const lines = new Map<string, UsageLine>();
-  const add = (name: string, row: Row<'usage'>) => lines.set(name, { name, ...sum(row, lines.get(name)) });
+async function usageOfChanges(since: string, tables: Tables): Promise<Sums> {
+  const sums: Sums = new Map();
   const rows: Pick<RowReader, 'get'> = { get: (table, key) => getRow(tables, table, key) };
   for (const { task, row } of await usageOfTasks(tables)) {
     const { day, pull } = changeOf(task, rows) ?? { day: since, pull: '' };
-    if (day >= since) add(pull, row);
+    if (day >= since) merge(sums, [[tableKey(OF_CHANGE, day, pull), row]], sum);
   }
-  const cut = await rangeRows(tables, 'usage', { prefix: tableKey(OF_CHANGE, ''), after: before(OF_CHANGE, since) });
-  for (const [key, row] of cut) add(key.split(KEY_SEPARATOR)[2] ?? '', row);
-  const all = [...lines.values()].sort(dearestFirst);
-  const none: Row<'usage'> = { calls: 0, promptTokens: 0, completionTokens: 0, costNanoUsd: 0 };
-  return { by: 'pull-request', since, lines: all, total: all.reduce((total, line) => sum(line, total), none) };
+  merge(sums, await rangeRows(tables, 'usage', from(OF_CHANGE, since)), sum);
+  return merge(sums, await rangeRows(tables, 'usage_totals', from(OF_CHANGE, since)), largerOf);
 }
 
-/** Returns the key directly before those of the day. */
-function before(where: string, day: string): string {
-  return tableKey(where, day);
+function merge(sums: Sums, rows: readonly (readonly [string, Row<'usage'>])[], join: typeof sum): Sums {
+  for (const [whole, row] of rows) {
+    const key = whole.slice(whole.indexOf(KEY_SEPARATOR) + 1);
+    sums.set(key, join(row, sums.get(key)));
+  }
+  return sums;
 }
 
-function nameOf(key: string, by: Exclude<UsageGroup, 'pull-request'>): string {
-  const parts = key.split(KEY_SEPARATOR).slice(1);
+/** Returns the range of one part from a day on. */
+function from(where: string, day: string): Range {
+  return { prefix: tableKey(where, ''), after: tableKey(where, day) };
+}
+
+function nameOf(key: string, by: UsageGroup): string {
+  const parts = key.split(KEY_SEPARATOR);
+  if (by === 'pull-request') return parts[1] ?? '';
   const part = (name: (typeof USAGE_KEY)[number]) => parts[USAGE_KEY.indexOf(name)] ?? '';
   return by === 'model' ? `${part('provider')}/${part('model')}` : part(by);
 }

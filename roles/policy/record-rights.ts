@@ -30,6 +30,7 @@ const WRITERS: { readonly [T in Exclude<RecordType, 'card' | 'kept'>]: readonly 
   approval: ORCHESTRATOR,
   'session-order': ORCHESTRATOR,
   'general-status': ORCHESTRATOR,
+  'usage-totals': ORCHESTRATOR,
   'run-admitted': ORCHESTRATOR,
   'run-begun': ORCHESTRATOR,
   'run-requested': GENERAL,

@@ -109,7 +109,9 @@ export const PROJECTION_TABLES = {
    * pull request) → number and cost of model calls.
    */
   usage: 'usage',
-  /** (held or cut, day in UTC, budget scope, name) → amount spent. */
+  /** Key of a row of `usage` below a floor (cut or change) → the largest sum that any node has recorded for it. */
+  usageTotals: 'usage_totals',
+  /** (held, cut or recorded, day in UTC, budget scope, name) → amount spent. */
   spent: 'spent',
   /** (origin, epoch, seq) → why a record could not be read (L3). */
   unreadable: 'unreadable',

@@ -4,7 +4,7 @@ import { WIRE_VERSION } from '../../protocols/names.ts';
 import { isKeepable, type MeshRecord } from '../../protocols/record.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type CheckedRecord, checkRecord } from './checked-record.ts';
-import { type Hold, type MeshState, obstacleIn } from './holds.ts';
+import { type Hold, isOrchestrator, type MeshState, obstacleIn } from './holds.ts';
 import type { Replica } from './replica.ts';
 import { originalOf, type Verdict, type WaitingItem } from './verdicts.ts';
 
@@ -56,11 +56,6 @@ export async function copyNeeded(options: CopyOptions, parts: CopyParts): Promis
     if (refusal !== undefined) return isGain ? refusal.holds : [];
   }
   return [];
-}
-
-function isOrchestrator(self: PeerId, mesh: MeshState | undefined): boolean {
-  const own = mesh?.roster.members().find(({ peer }) => peer === self);
-  return own?.presence.card.roles.includes('orchestrator') === true;
 }
 
 async function freesRecords({ oldRecords }: CopyParts): Promise<boolean> {

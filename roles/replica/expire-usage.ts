@@ -1,6 +1,6 @@
 import { KEY_SEPARATOR, tableKey } from '../ports/tables.ts';
 import type { ExpireParts } from './expire.ts';
-import { dayOf, OF_CHANGE, USAGE_PARTS } from './project-usage.ts';
+import { dayOf, OF_CHANGE, RECORDED, USAGE_PARTS } from './project-usage.ts';
 import { remove } from './projection.ts';
 
 /**
@@ -13,8 +13,8 @@ const PAGE = 512;
 /** Forgets the model usage of old days. @param cutoff wall-clock milliseconds before which events are old */
 export async function expireUsage(cutoff: number, now: number, { tables, replica }: ExpireParts): Promise<void> {
   const first = dayOf(Math.max(0, Math.min(cutoff, now - KEPT_MS)));
-  for (const table of ['usage', 'spent'] as const) {
-    for (const where of [...USAGE_PARTS, OF_CHANGE]) {
+  for (const table of ['usage', 'usage_totals', 'spent'] as const) {
+    for (const where of [...USAGE_PARTS, OF_CHANGE, RECORDED]) {
       for (let isMore = true; isMore; ) {
         const rows = await tables.range(table, { prefix: tableKey(where, ''), limit: PAGE });
         const gone = rows.filter(([key]) => (key.split(KEY_SEPARATOR)[1] ?? '') < first);

@@ -16,7 +16,7 @@ export interface MeshState {
   readonly isReady: () => boolean;
 }
 
-/** Why no `kept` record may be written at the moment. */
+/** Why no record that outlives the retention may be written at the moment. */
 export type Obstacle = { readonly by: 'older-builds'; readonly peers: readonly PeerId[] } | { readonly by: 'cut-off' };
 
 /** Why old records are not dropped. */
@@ -38,6 +38,11 @@ export function obstacleIn(mesh: MeshState | undefined): Obstacle | undefined {
   const hasOrchestrator = live.some(({ presence }) => presence.card.roles.includes('orchestrator'));
   const isLinked = live.length === 1 || mesh.sync.stats().live > 0;
   return hasOrchestrator && isLinked && mesh.isReady() ? undefined : { by: 'cut-off' };
+}
+
+export function isOrchestrator(peer: PeerId | undefined, mesh: MeshState | undefined): boolean {
+  const member = mesh?.roster.members().find((each) => each.peer === peer);
+  return member?.presence.card.roles.includes('orchestrator') === true;
 }
 
 export interface HoldsParts {

@@ -34,6 +34,7 @@ const TEXTS: { readonly [T in RecordType]: FieldsOf<T> } = {
   settled: [],
   'general-status': [],
   usage: [],
+  'usage-totals': [],
   action: ['payload'],
   conversation: ['analysis', 'text'],
   'code-generation': [],

@@ -1,4 +1,4 @@
-import type { UsageRecord } from '../../protocols/agent-records.ts';
+import type { UsageRecord, UsageTotalsRecord } from '../../protocols/agent-records.ts';
 import { effectKey } from '../../protocols/effects.ts';
 import type { EventId, SlotId } from '../../protocols/ids.ts';
 import { KEY_SEPARATOR, newestFirst, type TableOp, type Tables, tableKey } from '../ports/tables.ts';
@@ -9,21 +9,26 @@ import { getRow, type Row, rangeRows } from './rows.ts';
 /**
  * Model usage, summed up: for people by day, general, repository and model and by task, and for budgets by day and
  * scope. Sums do not depend on the order of logs. Usage whose records lie below a floor has rows of its own, which a
- * rebuild keeps (L5).
+ * rebuild keeps (L5). A node that never had those records has the totals that others recorded.
  */
 export const USAGE: Projection = {
   name: 'usage',
   version: 2,
-  tables: ['usage', 'spent'],
-  keeps: (_table, key) => [CUT, OF_CHANGE].some((where) => key.startsWith(tableKey(where, ''))),
-  project: byType({ usage: ({ record }, rows) => opsOf([record], { where: HELD, sign: 1 }, rows) }),
+  tables: ['usage', 'usage_totals', 'spent'],
+  keeps: (_table, key) => [CUT, OF_CHANGE, RECORDED].some((where) => key.startsWith(tableKey(where, ''))),
+  project: byType({
+    usage: ({ record }, rows) => opsOf([record], { where: HELD, sign: 1 }, rows),
+    'usage-totals': ({ record }, rows) => raiseTotals(record, rows),
+  }),
 };
 
 /** Usage whose records are in the logs of this node. */
-const HELD = 'held';
+export const HELD = 'held';
 /** Usage whose records lie below a floor by now. */
-const CUT = 'cut';
+export const CUT = 'cut';
 export const USAGE_PARTS = [HELD, CUT] as const;
+/** What `usage_totals` adds up to for a budget. It overlaps with the other parts, so the larger counts. */
+export const RECORDED = 'recorded';
 /** The same for one task with all its attempts. Deleted together with the task's records. */
 const OF_TASK = 'task';
 
@@ -87,10 +92,10 @@ export function usageOfTask(
 export function spentOn(tables: Pick<Tables, 'get'>, today: () => string) {
   return ({ scope, name }: { readonly scope: string; readonly name: string }): Row<'spent'> => {
     const day = today();
-    return USAGE_PARTS.map((where) => getRow(tables, 'spent', tableKey(where, day, scope, name))).reduce<Row<'spent'>>(
-      (sum, row) => ({ nanoUsd: sum.nanoUsd + (row?.nanoUsd ?? 0), tokens: sum.tokens + (row?.tokens ?? 0) }),
-      { nanoUsd: 0, tokens: 0 },
-    );
+    const of = (where: string) =>
+      getRow(tables, 'spent', tableKey(where, day, scope, name)) ?? { nanoUsd: 0, tokens: 0 };
+    const [own, recorded] = [sumOf(of(HELD), of(CUT), 1), of(RECORDED)];
+    return { nanoUsd: Math.max(own.nanoUsd, recorded.nanoUsd), tokens: Math.max(own.tokens, recorded.tokens) };
   };
 }
 
@@ -106,6 +111,40 @@ export function cutUsage(records: readonly UsageRecord[], rows: RowReader): read
     ...opsOf(records, { where: HELD, sign: -1 }, rows),
     ...opsOf(records, { where: CUT, sign: 1 }, rows),
     ...[...changes].map(([key, row]) => put('usage', key, row)),
+  ];
+}
+
+/** Returns the larger of each figure: two sums of the same calls, each of which may lack some. */
+export function largerOf(a: Row<'usage'>, b: Row<'usage'> | undefined): Row<'usage'> {
+  return {
+    calls: Math.max(a.calls, b?.calls ?? 0),
+    promptTokens: Math.max(a.promptTokens, b?.promptTokens ?? 0),
+    completionTokens: Math.max(a.completionTokens, b?.completionTokens ?? 0),
+    costNanoUsd: Math.max(a.costNanoUsd, b?.costNanoUsd ?? 0),
+  };
+}
+
+function raiseTotals({ at, days, pulls }: UsageTotalsRecord, rows: RowReader): readonly TableOp[] {
+  const totals = new Map<string, Row<'usage_totals'>>();
+  const spent = new Map<string, Row<'spent'>>();
+  /** Returns what that adds to budgets. */
+  const raise = (key: string, line: Row<'usage'>): Row<'spent'> => {
+    const known = totals.get(key) ?? rows.get('usage_totals', key);
+    const row = { ...largerOf(line, known), at: Math.max(at, known?.at ?? 0) };
+    totals.set(key, row);
+    return known === undefined ? amountOf(row) : sumOf(amountOf(row), amountOf(known), -1);
+  };
+  for (const line of pulls) raise(tableKey(OF_CHANGE, line.day, line.pull), line);
+  for (const line of days) {
+    const more = raise(tableKey(CUT, ...USAGE_KEY.map((name) => line[name])), line);
+    for (const [scope, name] of scopesOf(line)) {
+      const key = tableKey(RECORDED, line.day, scope, name);
+      spent.set(key, sumOf(spent.get(key) ?? rows.get('spent', key), more, 1));
+    }
+  }
+  return [
+    ...[...totals].map(([key, row]) => put('usage_totals', key, row)),
+    ...[...spent].map(([key, row]) => put('spent', key, row)),
   ];
 }
 
@@ -137,7 +176,10 @@ function opsOf(records: readonly UsageRecord[], { where, sign }: How, rows: RowR
   ];
 }
 
-function scopesOf({ general, repository }: UsageRecord): readonly (readonly [scope: string, name: string])[] {
+function scopesOf({
+  general,
+  repository,
+}: Pick<UsageRecord, 'general' | 'repository'>): readonly (readonly [scope: string, name: string])[] {
   const ofRepository = repository === '' ? [] : [['repository', repository] as const];
   return [['day', ''], ['general', general], ...ofRepository];
 }
@@ -146,11 +188,11 @@ function rowOf({ promptTokens, completionTokens, costNanoUsd }: UsageRecord): Ro
   return { calls: 1, promptTokens, completionTokens, costNanoUsd };
 }
 
-function amountOf({ promptTokens, completionTokens, costNanoUsd }: UsageRecord): Row<'spent'> {
+function amountOf({ promptTokens, completionTokens, costNanoUsd }: Omit<Row<'usage'>, 'calls'>): Row<'spent'> {
   return { nanoUsd: costNanoUsd, tokens: promptTokens + completionTokens };
 }
 
-function sumOf<R extends Readonly<Record<string, number>>>(before: R | undefined, by: R, sign: 1 | -1): R {
+export function sumOf<R extends Readonly<Record<string, number>>>(before: R | undefined, by: R, sign: 1 | -1): R {
   const summed = Object.entries(by).map(([name, value]) => [name, (before?.[name] ?? 0) + sign * value]);
   // The same keys with other numbers.
   return Object.fromEntries(summed) as R;

@@ -18,6 +18,7 @@ import { type Hold, Holds, type MeshState } from './holds.ts';
 import { keptLetters } from './kept-letters.ts';
 import { keysToDelete } from './lent-texts.ts';
 import { put, type RowReader, remove } from './projection.ts';
+import { recordUsageTotals } from './record-usage-totals.ts';
 import type { Replica } from './replica.ts';
 import { getRow, rangeRows } from './rows.ts';
 import { type Verdict, Verdicts } from './verdicts.ts';
@@ -153,13 +154,14 @@ export class Retention {
     const letters = await keptLetters(tables, runtime.wall());
     const records = await this.#cutLogs(cutoff, letters.events);
     const replica: ExpireParts['replica'] = { ...this.#floors, note: (ops) => this.#parts.replica.note(ops) };
+    await expireUsage(cutoff, runtime.wall(), { tables, replica });
+    await recordUsageTotals({ ...this.#options, cutoff }, this.#parts);
     await expireReviews(cutoff, runtime.wall(), { tables, replica });
     const events = await expireEvents(cutoff, letters.events, { tables, replica });
     const expired = letters.expired.filter((eventId) => !isKnown(eventId, tables));
     if (expired.length > 0) runtime.log.warn({ events: expired.length }, 'dead letters expired unanswered');
     await expireDecisions(cutoff, { tables, replica });
     await expireAgents(cutoff, { tables, replica });
-    await expireUsage(cutoff, runtime.wall(), { tables, replica });
     await this.#dropBlobs(cutoff);
     await this.#retireLogs();
     if (records > 0) {

@@ -263,6 +263,8 @@ export const ROWS = {
   }),
   openRuns: z.literal(true),
   usage: z.object({ calls: count, promptTokens: count, completionTokens: count, costNanoUsd: count }),
+  /** `at`: time of the newest record with this sum. */
+  usage_totals: z.object({ calls: count, promptTokens: count, completionTokens: count, costNanoUsd: count, at }),
   spent: z.object({ nanoUsd: count, tokens: count }),
   unreadable: z.object({ problem: z.string() }),
   cards: z.object({ ...position, at, card: NodeCardSchema, codeKey: z.string().optional() }),

@@ -128,6 +128,7 @@ export function eventIdOfRecord(record: MeshRecord): EventId | undefined {
     case 'session':
     // Side reports of agents, and what people tell them, have their own tables.
     case 'usage':
+    case 'usage-totals':
     case 'action':
     case 'conversation':
     case 'code-generation':

@@ -70,6 +70,7 @@ export function transitionsOf(record: MeshRecord, { slots, hasRun = false }: Bef
     case 'effect':
     case 'settled':
     case 'usage':
+    case 'usage-totals':
     case 'action':
     case 'conversation':
     case 'code-generation':

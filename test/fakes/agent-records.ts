@@ -49,6 +49,20 @@ export function approvalRecord(number: number, fields: Fields<'approval'> = {}):
   return { v: 1, type: 'approval', at: AT + number, ...said, ...fields };
 }
 
+/** The totals of so many calls like that of `usageRecord`. */
+export function usageTotalsRecord(calls: number, fields: Fields<'usage-totals'> = {}): Of<'usage-totals'> {
+  const { general, repository, provider, model, modelClass } = usageRecord(0);
+  const sum = {
+    day: '2023-11-14',
+    calls,
+    promptTokens: calls * 1_000,
+    completionTokens: calls * 100,
+    costNanoUsd: calls * 210_000,
+  };
+  const days = [{ ...sum, general, repository, provider, model, modelClass }];
+  return { v: 1, type: 'usage-totals', at: AT, days, pulls: [{ ...sum, pull: ISSUE }], ...fields };
+}
+
 export function sessionOrderRecord(number: number, fields: Fields<'session-order'> = {}): Of<'session-order'> {
   return { v: 1, type: 'session-order', ...work(number), order: 'pause', by: 'ada', ...fields };
 }

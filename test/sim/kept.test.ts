@@ -3,15 +3,17 @@ import { describe, test } from 'node:test';
 import { encodeRecord } from '../../protocols/encode-record.ts';
 import { LIMITS } from '../../protocols/names.ts';
 import { DeadLetters } from '../../roles/operator/dead-letters.ts';
+import { usageView } from '../../roles/operator/usage-view.ts';
 import { tableKey } from '../../roles/ports/tables.ts';
 import { LETTERS_KEPT } from '../../roles/replica/kept-letters.ts';
 import { readCount } from '../../roles/replica/project-events.ts';
+import { dayOf, spentOn } from '../../roles/replica/project-usage.ts';
 import { PROJECTIONS } from '../../roles/replica/projections.ts';
 import { Projector } from '../../roles/replica/projector.ts';
 import { rebuildProjections } from '../../roles/replica/rebuild.ts';
 import { getRow, rangeRows } from '../../roles/replica/rows.ts';
 import { loadStory } from '../../roles/replica/stories.ts';
-import { conversationRecord } from '../fakes/agent-records.ts';
+import { conversationRecord, usageRecord } from '../fakes/agent-records.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import * as records from '../fakes/records.ts';
 import { type SimReplica, SimReplicas } from '../fakes/sim-replicas.ts';
@@ -262,6 +264,39 @@ describe('sim / what outlives the retention', () => {
     assert.deepEqual(known(a), [eventId(0)]);
     await sweeps.later();
     assert.deepEqual(known(a), []);
+  });
+
+  test('usage reaches new nodes, also through a node that only ever had the totals, and counts once', async () => {
+    const { sim, sweeps, a } = await meshOf('a', 'b');
+    for (const name of ['a', 'b', 'b']) await sim.append(name, usageRecord(1));
+    const usageAt = async ({ disk, runtime }: SimReplica) => {
+      const views = (['general', 'pull-request'] as const).map((by) => usageView({ by, now: runtime.wall() }, disk));
+      const spent = spentOn(disk, () => dayOf(records.AT))({ scope: 'general', name: 'security-general' });
+      return { views: await Promise.all(views), spent };
+    };
+    await sim.clock.advance(1_000);
+    const usage = await usageAt(a);
+    assert.deepEqual([...usage.views.map(({ total }) => total.calls), usage.spent.tokens], [3, 3, 3_300]);
+    await sweeps.later();
+    const length = lengthAt(a);
+    await sweeps.later(0);
+    assert.equal(lengthAt(a), length, 'the totals are recorded once');
+    await join(sim, 'c');
+    for (const node of sim.nodes) assert.deepEqual(await usageAt(node), usage);
+    for (const name of ['a', 'b']) await sim.kill(name);
+    await sweeps.later(2 * KEEP_MS);
+    assert.deepEqual(await usageAt(await join(sim, 'd')), usage);
+  });
+
+  test('totals of usage wait until no older build is a member', async () => {
+    const { sim, sweeps, a } = await meshOf('a', 'b');
+    sweeps.cards.set('b', { readsKept: undefined });
+    await sim.append('a', usageRecord(1));
+    await sweeps.later();
+    assert.deepEqual(a.disk.rows('usage_totals'), []);
+    sweeps.cards.clear();
+    await sweeps.later(0);
+    assert.equal(a.disk.rows('usage_totals').length, 2);
   });
 
   test('one sweep passes 10 000 open issues', async () => {

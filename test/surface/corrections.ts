@@ -24,6 +24,7 @@ const OUTLIVES =
 
 export const CORRECTIONS: readonly Correction[] = [
   { change: 'records: kept: is new, and older nodes cannot read it', because: OUTLIVES },
+  { change: 'records: usage-totals: is new, and older nodes cannot read it', because: OUTLIVES },
   { change: 'configuration: model.timeout: default "60s" is now "15m"', because: REASONING },
   { change: 'configuration: model.providers[].timeout: default "60s" is now "15m"', because: REASONING },
   { change: 'configuration: defaults.model.timeout: "1m" is now "15m"', because: REASONING },

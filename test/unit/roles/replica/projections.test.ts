@@ -19,6 +19,7 @@ import {
   conversationRecord,
   sessionOrderRecord,
   usageRecord,
+  usageTotalsRecord,
 } from '../../../fakes/agent-records.ts';
 import { epochNumber, peerNamed } from '../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
@@ -434,6 +435,7 @@ function randomRecord(random: () => number): MeshRecord {
     target: { repository: 'acme/app', number: 7, since: `2026-01-0${1 + below(2)}T00:00:00.000Z` },
   });
   const makers: (() => MeshRecord)[] = [
+    () => usageTotalsRecord(number, fields),
     () =>
       eventRecord(
         number,

@@ -87,6 +87,7 @@ const CASES: Readonly<Record<RecordType, readonly Case[]>> = {
   kept: nothing(records.keptRecord(records.doneRecord(1))),
   card: nothing(records.cardRecord('a')),
   'general-status': nothing(records.statusRecord('triage-general')),
+  'usage-totals': nothing(agents.usageTotalsRecord(1)),
   usage: nothing(agents.usageRecord(1)),
   action: nothing(agents.actionRecord(1)),
   conversation: nothing(agents.conversationRecord(1)),
