@@ -25,6 +25,8 @@ export const NodeCardSchema = z.object({
   generals: z.array(OfferedGeneralSchema),
   /** Webhooks whose deliveries this aggregator can list, each as 8 hex digits of the sha256 of its name (I3). */
   sweeps: z.array(z.string()).optional(),
+  /** Since when it sweeps by default, in wall-clock milliseconds. Nobody asked for what was missed before (I3). */
+  sweepsSince: z.int().optional(),
   /**
    * The node can query GitHub for others, e.g. a person's permission in a repository. Absent: it cannot, or it runs an
    * older build.
@@ -76,6 +78,8 @@ export type GeneralLoad = z.infer<typeof GeneralLoadSchema>;
 
 /** What a node tells the others of its own problems (W1). */
 const HealthSchema = z.object({
+  /** Random for each process, so that two with one key can be told apart. */
+  boot: z.string(),
   /** The gravest first. `level` is any text, so that a later build may add one. */
   concerns: z.array(z.object({ level: z.string(), about: z.string(), problem: z.string(), fix: z.string() })),
   /** Number of concerns that did not fit. */

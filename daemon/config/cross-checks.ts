@@ -188,7 +188,7 @@ function checkRuns({ runs, effects, node }: Settings): Finding[] {
 
 /** A sweep needs credentials to list deliveries. */
 function checkSweep({ ingest, github }: Settings): Finding[] {
-  const { hooks } = ingest.github.sweep;
+  const { hooks = [] } = ingest.github.sweep;
   const key = 'ingest.github.sweep.hooks';
   const lacksApp = hooks.some((hook) => 'app' in hook) && github.app === undefined;
   if (lacksApp) return [{ key, text: 'names the webhook of the App, but github.app is not set' }];

@@ -19,12 +19,21 @@ export type SecretRef = z.infer<typeof SecretRefSchema>;
 
 const MASK = '***';
 
+/** What a service has said about one value of a secret. */
+export interface KeyState {
+  /** Why the service refuses the key; undefined if it accepts it, or has not been asked. */
+  refusal?: string | undefined;
+  /** Wall-clock milliseconds, if the service names an end. */
+  expiresAt?: number | undefined;
+}
+
 /**
  * A value that does not print. Only `reveal()` returns it, so a search for that name finds every use. The value of a
  * file may change while the node runs: call `reveal()` at each use, and keep no copy.
  */
 export class Secret {
   #value: string;
+  #state: KeyState = {};
   readonly #reread: () => Promise<string>;
   /** Its source: a path, or `$NAME`. */
   readonly origin: string;
@@ -40,6 +49,11 @@ export class Secret {
     return this.#value;
   }
 
+  /** A new value gets a new state. Take it before a request, so that a late answer does not judge the new value. */
+  get state(): KeyState {
+    return this.#state;
+  }
+
   /**
    * Takes over a changed value. If the source is unusable, the old value stays.
    * @param learn called with a new value before `reveal()` returns it
@@ -51,6 +65,7 @@ export class Secret {
     if (value === this.#value) return false;
     learn(value);
     this.#value = value;
+    this.#state = {};
     return true;
   }
 

@@ -25,9 +25,9 @@ export type SweptHook = z.infer<typeof hookSchema>;
 export const sweepSchema = z
   .strictObject({
     hooks: listOf(hookSchema)
-      .default([])
+      .exactOptional()
       .describe(
-        'Webhooks whose missed deliveries are recovered: {repository: OWNER/NAME, hook: NUMBER}, {org: NAME, hook: NUMBER} or {app: true}. GitHub never repeats a delivery automatically; this node asks for those that did not arrive. The number is in the address of the webhook’s page. List the webhooks on every aggregator: one of them at a time does the sweep.',
+        'Webhooks whose missed deliveries are recovered: {repository: OWNER/NAME, hook: NUMBER}, {org: NAME, hook: NUMBER} or {app: true}. GitHub never repeats a delivery automatically; this node asks for those that did not arrive. The number is in the address of the webhook’s page. List the webhooks on every aggregator: one of them at a time does the sweep. Without this key, an aggregator with github.app sweeps the webhook of the App, back to when it first did so; [] switches that off.',
       ),
     every: duration('5m').describe(
       'Time between two sweeps. A shorter time finds missed deliveries sooner, but sends GitHub more requests.',
@@ -35,7 +35,7 @@ export const sweepSchema = z
     horizon: duration('3d')
       .refine((ms) => ms <= KEPT_MS, 'is longer than the 3d for which GitHub keeps deliveries')
       .describe(
-        'How far back the first sweep goes. A shorter time skips what an older service at the same webhook missed.',
+        'How far back the first sweep goes, at most node.retention. A shorter time skips what an older service at the same webhook missed.',
       ),
   })
   .prefault({});

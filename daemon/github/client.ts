@@ -2,6 +2,7 @@ import { createPrivateKey } from 'node:crypto';
 import type { Octokit } from '@octokit/core';
 import * as z from 'zod';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
+import type { KeyState } from '../config/secret.ts';
 import { ConditionalFetch } from './conditional-fetch.ts';
 import type { GitHubOptions } from './github-options.ts';
 import { githubProblem } from './github-problem.ts';
@@ -107,9 +108,12 @@ export class GitHubClient implements GitHub, GitTokens {
   async request(route: string, parameters: GitHubParameters = {}, signal?: AbortSignal): Promise<GitHubReply> {
     const request = signal ? { signal } : {};
     const asked = route === GRAPHQL ? this.#forGraphql(parameters) : parameters;
+    const key = this.#keyState();
     return this.#translateErrors(requestOf(route, parameters), async () => {
       const ask = (octokit: Octokit) => octokit.request(route, { ...asked, request });
       const { status, headers, data } = await this.#asInstallation(route, parameters, ask);
+      // The tokens of an App are renewed every hour.
+      if (this.#options.app === undefined) key.expiresAt = tokenExpiryIn(headers) ?? key.expiresAt;
       return { status, headers, data };
     });
   }
@@ -135,12 +139,22 @@ export class GitHubClient implements GitHub, GitTokens {
   }
 
   async #translateErrors<T>(request: string, ask: () => Promise<T>): Promise<T> {
+    const key = this.#keyState();
     try {
-      return await ask();
+      const answer = await ask();
+      key.refusal = undefined;
+      return answer;
     } catch (error) {
-      if (error instanceof MeshError) throw error;
-      throw githubProblem(error, request, { wall: this.#parts.clock.wall(), hasKey: this.#hasKey() });
+      const context = { wall: this.#parts.clock.wall(), hasKey: this.#hasKey() };
+      const failure = error instanceof MeshError ? error : githubProblem(error, request, context);
+      if (hasCode(failure, 'github-unauthorized')) key.refusal = String(failure.facts.problem);
+      throw failure;
     }
+  }
+
+  #keyState(): KeyState {
+    const { app, token } = this.#options;
+    return (app?.privateKey ?? token)?.state ?? {};
   }
 
   /** An App needs a private key to sign its requests. */
@@ -229,4 +243,10 @@ function tokenIn(reply: unknown, request: string): z.infer<typeof TokenSchema> {
   const made = TokenSchema.safeParse(reply);
   if (made.success) return made.data;
   throw new MeshError('github-nonsense', { request, problem: z.prettifyError(made.error) });
+}
+
+/** Reads `2027-01-31 12:00:00 UTC` or `2027-01-31 13:00:00 +0100`, which GitHub sends for tokens that expire. */
+function tokenExpiryIn(headers: GitHubReply['headers']): number | undefined {
+  const at = Date.parse(String(headers['github-authentication-token-expiration']));
+  return Number.isNaN(at) ? undefined : at;
 }

@@ -11,6 +11,7 @@ import { type RateLimit, sourceOf } from './rate-limit.ts';
 import { rawProblem } from './raw-problem.ts';
 import { BodyBudget, type BodyRules, readBody } from './read-body.ts';
 import { RefusalLog } from './refusal-log.ts';
+import { RefusedDeliveries } from './refused-deliveries.ts';
 import { type SenderOf, sendersBehind } from './senders.ts';
 
 interface BodyLimits {
@@ -45,6 +46,12 @@ const BUDGET_BYTES = 256 * 1024 * 1024;
  */
 const LINGER_MS = 1_000;
 
+const WRONG_PATH = {
+  http: 404,
+  message: 'nothing is served at the path of its address',
+  fix: 'End the address with ingest.github.path, by default /webhook/github, and set ingest.github.secrets.',
+};
+
 /** Receives webhooks before any framework sees them: each costs one body, one check and one synced record. */
 export class WebhookFront {
   readonly #parts: WebhookParts;
@@ -52,6 +59,7 @@ export class WebhookFront {
   readonly #body: BodyRules;
   readonly #refusals: RefusalLog;
   readonly #senderOf: SenderOf;
+  readonly deliveries: RefusedDeliveries;
 
   constructor({ paths, body, budgetBytes = BUDGET_BYTES, proxies = [] }: WebhookOptions, parts: WebhookParts) {
     this.#parts = parts;
@@ -63,6 +71,7 @@ export class WebhookFront {
       budget: new BodyBudget(budgetBytes),
     };
     this.#refusals = new RefusalLog(parts.runtime);
+    this.deliveries = new RefusedDeliveries(() => parts.runtime.monotonic());
   }
 
   /** Bytes of bodies in progress. */
@@ -74,7 +83,10 @@ export class WebhookFront {
   readonly handle = (request: IncomingMessage, response: ServerResponse): boolean => {
     if (request.method !== 'POST') return false;
     const endpoint = this.#endpoints.get(pathOf(request.url ?? ''));
-    if (endpoint === undefined) return false;
+    if (endpoint === undefined) {
+      this.deliveries.refused('github', request.headers, WRONG_PATH);
+      return false;
+    }
     this.#serve({ request, response, endpoint, startedAt: this.#parts.runtime.monotonic() });
     return true;
   };
@@ -134,13 +146,18 @@ export class WebhookFront {
 
   #settle(call: Call, outcome: Outcome, received: number): void {
     const answer = answerOf(outcome);
-    if (answer instanceof MeshError) this.#refuse(call, answer);
-    else this.#answer(call, answer, received);
+    if (answer instanceof MeshError) {
+      this.#refuse(call, answer);
+      return;
+    }
+    this.deliveries.accepted(call.endpoint.source, call.request.headers);
+    this.#answer(call, answer, received);
   }
 
   #refuse(call: Call, error: MeshError): void {
     const { request, response, endpoint } = call;
     this.#refusals.note(error, sourceOf(this.#senderOf(request)));
+    this.deliveries.refused(endpoint.source, request.headers, error);
     if (!request.complete && response.socket !== null) {
       this.#hangUp(call, error);
       return;

@@ -1,6 +1,6 @@
 import { APIConnectionError, APIConnectionTimeoutError, APIError } from 'openai';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
-import { contextOverflowError, type TokenCounts } from '../../roles/ports/model-provider.ts';
+import { contextOverflowError, keyRefusedError, type TokenCounts } from '../../roles/ports/model-provider.ts';
 import { retryAtOf } from './retry-at.ts';
 import { isPaymentRequired } from './server-errors.ts';
 import { overflowIn } from './server-habits.ts';
@@ -22,6 +22,9 @@ export function modelFailure(error: unknown, { model, key, now, tokens }: Failed
   const problem = modelProblem(error, key);
   const overflow = error instanceof APIError ? overflowIn(error) : undefined;
   if (overflow !== undefined) return contextOverflowError({ model, problem, ...overflow }, error);
+  if (key !== undefined && error instanceof APIError && error.status === 401) {
+    return keyRefusedError({ model, problem }, error);
+  }
   if (isRefusal(error)) return new MeshError('model-refused', { model, problem, ...tokens }, { cause: error });
   const retryAt = error instanceof APIError ? retryAtOf(error.headers, now) : undefined;
   return new MeshError('model-unavailable', { model, problem, ...tokens }, { cause: error, retryAt });

@@ -1,5 +1,11 @@
 import { hasCode, MeshError, messageOf } from '../../protocols/errors.ts';
-import { type Completion, isSilence, type ModelCall, type ModelProvider } from '../../roles/ports/model-provider.ts';
+import {
+  type Completion,
+  isKeyRefused,
+  isSilence,
+  type ModelCall,
+  type ModelProvider,
+} from '../../roles/ports/model-provider.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import { type ClientOptions, ModelClient } from './model-client.ts';
 
@@ -46,11 +52,14 @@ export class OpenAiProvider implements ModelProvider {
     }
     const pausedMs = this.#pausedUntil - monotonic();
     if (pausedMs > 0) throw unavailable(model, PAUSED, Math.ceil(wall() + pausedMs));
+    const key = this.#options.apiKey?.state ?? {};
     try {
       const completion = await this.#client.complete(call);
+      key.refusal = undefined;
       this.#noteAnswer();
       return completion;
     } catch (error) {
+      if (isKeyRefused(error)) key.refusal = String(error.facts.problem);
       if (!hasCode(error, 'model-unavailable')) this.#noteAnswer();
       // One slow request says nothing about the others.
       else if (!isSilence(error) && !call.signal.aborted) this.#noteFailure(model, error);
@@ -62,7 +71,7 @@ export class OpenAiProvider implements ModelProvider {
     try {
       return await this.#client.shutdownDates();
     } catch (error) {
-      // The catalogue of models has the dates too, and a wrong key is reported by the first call.
+      // The catalogue of models has the dates too.
       this.#runtime.log.debug(
         { provider: this.#options.name, problem: messageOf(error) },
         'shutdown dates could not be read',

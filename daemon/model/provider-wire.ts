@@ -56,7 +56,10 @@ export class ProviderWire implements ModelWire {
     const isOpenAi = provider.provider === 'openai' && isOwnServer(provider);
     const body = answerTokens === undefined ? request.body : capAnswer(protocol, request.body, answerTokens, isOpenAi);
     const model = String(body.model);
+    const key = provider.apiKey?.state ?? {};
     const response = await post(provider, request, body);
+    if (response.ok) key.refusal = undefined;
+    if (response.status === 401) key.refusal = 'it answered 401';
     if (response.status === 404 || response.status === 405) {
       const said = (await response.text()).replaceAll(/\s+/g, ' ').slice(0, PROBLEM_CHARS);
       const problem = `its provider ${name} answers ${response.status}: ${said}`;

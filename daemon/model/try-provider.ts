@@ -6,7 +6,7 @@ import { ANTHROPIC_VERSION, keyHeader, type WireProvider } from './provider-wire
 const ANSWER_MS = 15_000;
 
 /**
- * Asks a provider for its models, which costs nothing.
+ * Asks a provider for its models, which costs nothing. A list proves no key, because some servers give it to anybody.
  * @returns their names; undefined from a server without a list
  * @throws MeshError `model-unavailable`
  */
@@ -18,6 +18,7 @@ export async function modelsOf(provider: WireProvider, model: string): Promise<r
     ...(isOfAnthropic && { 'anthropic-version': ANTHROPIC_VERSION }),
     ...(provider.apiKey && keyHeader(provider.apiKey.reveal(), isOfAnthropic)),
   };
+  const key = provider.apiKey?.state ?? {};
   const signal = AbortSignal.timeout(ANSWER_MS);
   const answer = await fetch(url, { headers, signal, redirect: 'error' }).catch((error: unknown) => {
     const reason = error instanceof Error && error.cause !== undefined ? error.cause : error;
@@ -25,6 +26,9 @@ export async function modelsOf(provider: WireProvider, model: string): Promise<r
     throw new MeshError('model-unavailable', { model, problem }, { cause: error });
   });
   if (answer.status === 401 || answer.status === 403) {
+    // A restricted key of OpenAI may call models without being allowed to list them.
+    if (/missing scopes/i.test(await answer.text().catch(() => ''))) return undefined;
+    if (answer.status === 401) key.refusal = 'it answered 401';
     const problem = `${provider.name} refuses the API key (${answer.status})`;
     throw new MeshError('model-unavailable', { model, problem }, { fix: 'Set a valid key in model.apiKey.' });
   }

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { messageOf } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import type { GeneralLoad, Health, NodeCard } from '../../protocols/presence.ts';
-import { hookMark } from '../../roles/aggregator/sweeper.ts';
 import { Announcer } from '../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../roles/membership/roster.ts';
 import { isNeeded, PressureWatch } from '../../roles/operator/pressure-watch.ts';
@@ -28,7 +27,6 @@ import { OrgMembers } from '../credentials/org-members.ts';
 import { OrgPeers } from '../credentials/org-peers.ts';
 import { RevokedNodes } from '../credentials/revoked-nodes.ts';
 import type { GitHub, GitTokens } from '../github/client.ts';
-import { hookName } from '../github/deliveries.ts';
 import { createLog } from '../log.ts';
 import { createStaticDiscovery } from '../mesh/discovery-static.ts';
 import { createDispatcher, type MeshDispatcher } from '../mesh/dispatcher.ts';
@@ -47,6 +45,7 @@ import type { Step } from './lifecycle.ts';
 import { composeMembership, loggedCredentials, type OrgMembership } from './membership.ts';
 import { composeOverlay } from './overlay.ts';
 import { registeringTokens, secretsOf } from './secrets.ts';
+import { withSweeps } from './sweep.ts';
 
 /** Folder of the store inside the data directory. */
 export const STORE_FOLDER = 'store';
@@ -105,12 +104,13 @@ export async function composeCore(config: Config, version: string): Promise<Core
   const orgPolicy = await FilePolicy.open(policyOptions, { runtime, redact });
   const { identity, privateKey } = await loadIdentity(config.node.keyFile);
   secrets.add(await readFile(config.node.keyFile, 'utf8'));
-  const card = await cardOf(config, identity, version);
+  const configured = await cardOf(config, identity, version);
   const client = await composeGitHub(config, { log, version });
   const github = client && registeringTokens(client, secrets.learn);
   const { ballast, dir } = await prepareRoom(config, runtime);
   const opened = await openStore({ dir }, { runtime });
   const { disk } = opened;
+  const card = withSweeps(configured, config, { tables: opened.tables, now: runtime.wall() });
   const known = (org: string) => orgPolicy.orgs().find(({ name }) => name === org);
   const keysOf = (org: string) => known(org)?.keys ?? [];
   const networkOf = (org: string) => known(org)?.network;
@@ -300,9 +300,8 @@ async function handOn({ logSync, mesh, runtime }: Core): Promise<void> {
 }
 
 async function cardOf(config: Config, { peer }: Identity, version: string): Promise<NodeCard> {
-  const { node, generals, ingest, github } = config;
+  const { node, generals, github } = config;
   const offers = node.roles.includes('general') ? generals : [];
-  const hooks = node.roles.includes('aggregator') ? ingest.github.sweep.hooks : [];
   const names = offers.map(({ name }) => name);
   // Only nodes with generals need templates.
   const templates = names.length > 0 ? await import('../templates/generals.ts') : undefined;
@@ -322,7 +321,6 @@ async function cardOf(config: Config, { peer }: Identity, version: string): Prom
       capacity,
       ...(reviewers?.has(name) && { reviews: true as const }),
     })),
-    ...(hooks.length > 0 && { sweeps: hooks.map((hook) => hookMark(hookName(hook))) }),
     ...((github.app ?? github.token) !== undefined && { asksGitHub: true as const }),
     ...(writes.length > 0 && { writes }),
     knowsCodes: true,

@@ -1,6 +1,6 @@
 import { MeshError } from '../../protocols/errors.ts';
 import { Aggregator } from '../../roles/aggregator/aggregator.ts';
-import { Sweeper } from '../../roles/aggregator/sweeper.ts';
+import type { Sweeper } from '../../roles/aggregator/sweeper.ts';
 import type { General } from '../../roles/general/general.ts';
 import { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
 import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
@@ -9,7 +9,6 @@ import { mayOffer } from '../../roles/policy/pressure.ts';
 import type { Dispatcher } from '../../roles/ports/dispatcher.ts';
 import type { Model } from '../../roles/ports/model.ts';
 import type { Config } from '../config/config.ts';
-import { createDeliveries } from '../github/deliveries.ts';
 import { approvalPolicy, composePermissions } from './approvers.ts';
 import { composeOtherOrgs, type OtherOrgs } from './border.ts';
 import type { Core } from './core.ts';
@@ -19,11 +18,12 @@ import { composeAccounts } from './model-plan.ts';
 import { composeNotices, type NoticesStep } from './notices.ts';
 import type { RunHostQueries } from './runs/host-queries.ts';
 import { composeRuns, type Runs } from './runs/runs.ts';
+import { composeSweeper } from './sweep.ts';
 
 /** The roles of this node. Those that it does not have are absent. */
 export interface Roles {
   readonly aggregator?: Aggregator;
-  /** Absent if no webhooks are configured for sweeping. */
+  /** Absent if there is no webhook to sweep. */
   readonly sweeper?: Sweeper;
   /** Absent if notices are switched off. */
   readonly notices?: NoticesStep;
@@ -117,26 +117,6 @@ function closeUnderPressure(aggregator: Aggregator, { pressure }: Core): void {
     for (const reason of now.closedFor) aggregator.close(reason);
     closedFor = now.closedFor;
   });
-}
-
-/** Looks for missed deliveries of the configured webhooks; undefined if none is configured. */
-function composeSweeper({ ingest }: Config, core: Core): Sweeper | undefined {
-  const { hooks, every, horizon } = ingest.github.sweep;
-  const { card, store, roster, runtime, metrics, github, isReady } = core;
-  if (hooks.length === 0 || github === undefined) return undefined;
-  const sweeper = new Sweeper(
-    { self: card.peer, org: card.org, everyMs: every, horizonMs: horizon },
-    {
-      hooks: hooks.map((hook) => createDeliveries(hook, github)),
-      tables: store.tables,
-      roster,
-      runtime,
-      meter: metrics,
-      isReady,
-    },
-  );
-  metrics.gauge('mindmesh_sweep_missing_events', () => sweeper.report().reduce((sum, { missing }) => sum + missing, 0));
-  return sweeper;
 }
 
 function aggregatorStep(aggregator: Aggregator): Step {

@@ -31,6 +31,7 @@ import { Dashboard } from './dashboard.ts';
 import { composeEnrolment } from './enrolment.ts';
 import { readGauges } from './gauges.ts';
 import { composeHealth } from './health/health.ts';
+import { ServiceKeys } from './health/service-keys.ts';
 import { type Step, together } from './lifecycle.ts';
 import { TOKENS_FILE } from './node-files.ts';
 import type { Roles } from './roles.ts';
@@ -63,7 +64,9 @@ export async function composeServers(loaded: LoadedConfig, core: Core, roles: Ro
   const servers = new Map<RoleName, HttpServer>();
   const ops = opsOf(core);
   const editors = editorRoutes(composeEditors(core, roles.runs?.openEditor));
-  const api = composeOperatorApi({ loaded, core, roles, queries, servers, tokens });
+  const webhooks = roles.aggregator && composeWebhooks(config, core, roles.aggregator);
+  const health = { loaded, core, roles, queries, tokens, webhooks, keys: new ServiceKeys(config, core) };
+  const api = composeOperatorApi({ ...health, servers });
   const operator = operatorRoutes(api, core.redact);
   const serve = (role: RoleName, own: readonly Routes[], front?: Front) => {
     const routes = [opsRoutes(role, ops), operator, ...own];
@@ -74,7 +77,6 @@ export async function composeServers(loaded: LoadedConfig, core: Core, roles: Ro
     servers.set(role, server);
     return server;
   };
-  const webhooks = roles.aggregator && composeWebhooks(config, core, roles.aggregator);
   if (roles.aggregator) {
     const routes = aggregatorRoutes(composeAggregatorApi(core, roles.aggregator), webhookPaths(config));
     serve('aggregator', [routes], webhooks?.front);
@@ -103,7 +105,7 @@ export async function composeServers(loaded: LoadedConfig, core: Core, roles: Ro
     { start: () => secrets.start(), stop: () => secrets.stop() },
   ]);
   // Requests that are running still need the reader.
-  return [composeHealth({ loaded, core, roles, queries }), ...(webhooks ? [webhooks.reader] : []), http];
+  return [composeHealth(health), ...(webhooks ? [webhooks.reader] : []), http];
 }
 
 /** Adds the people of the tailnet who need no token. */

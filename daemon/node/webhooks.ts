@@ -1,6 +1,7 @@
 import { SOURCES, type Source } from '../../protocols/names.ts';
 import type { Aggregator } from '../../roles/aggregator/aggregator.ts';
 import { prepareDelivery } from '../../roles/aggregator/written-delivery.ts';
+import type { RefusedHook } from '../../roles/ports/ingest.ts';
 import type { Config } from '../config/config.ts';
 import { DeliveryReader } from '../http/delivery-reader.ts';
 import type { Front } from '../http/node-server.ts';
@@ -18,6 +19,7 @@ const REFUSALS = ['403', '429', '503'];
 export interface Webhooks {
   readonly front: Front;
   readonly reader: Step;
+  refused(): readonly RefusedHook[];
   /** Call when a secret has changed. */
   renewSecrets(): void;
 }
@@ -46,6 +48,7 @@ export function composeWebhooks(config: Config, core: Core, aggregator: Aggregat
   return {
     front: front.handle,
     reader: { name: 'webhook reader', stop: () => reader.stop() },
+    refused: () => front.deliveries.list(),
     renewSecrets: () => {
       options = optionsOf(config);
     },

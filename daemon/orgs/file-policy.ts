@@ -59,6 +59,10 @@ export class FilePolicy implements OrgPolicy {
     return this.#problem;
   }
 
+  get rules(): Policy {
+    return this.#policy;
+  }
+
   /** Warnings about the policy in use. */
   get concerns(): readonly Concern[] {
     return this.#concerns;

@@ -17,7 +17,7 @@ groups:
           severity: critical
         annotations:
           summary: webhooks are answered with {{ $labels.status }}
-          description: "Run `mindmesh status` on the aggregators: it names the cause and the fix. Then have GitHub redeliver what failed, unless ingest.github.sweep does."
+          description: "Run `mindmesh status`: it names the cause and the fix. Then have GitHub redeliver what failed, unless ingest.github.sweep does."
       - alert: MindmeshWebhookSecretWrong
         expr: sum(increase(mindmesh_ingest_refused_total{code="signature-wrong"}[1h])) > 0
         for: 10m
@@ -33,7 +33,7 @@ groups:
           severity: warning
         annotations:
           summary: events that GitHub sent are missing, although they were requested again
-          description: The page of the webhook at GitHub shows why its deliveries fail. `mindmesh status` on the aggregators names webhooks that cannot be checked.
+          description: The page of the webhook at GitHub shows why its deliveries fail. `mindmesh status` names webhooks that cannot be checked.
       - alert: MindmeshDiskFull
         expr: mindmesh_overload_stages{stage="closed"} > 0
         for: 1m
@@ -66,6 +66,30 @@ groups:
         annotations:
           summary: two nodes run with one key, so their log is quarantined
           description: "Run `mindmesh status`: it names the log. Stop one of the two nodes and give it its own key."
+      - alert: MindmeshKeyExpires
+        expr: mindmesh_key_expiry_timestamp_seconds{kind=~"issuer|github|token"} - time() < 14 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.key }} of {{ $labels.instance }} expires within 14 days"
+          description: "Run `mindmesh status`: it says how to replace the key."
+      - alert: MindmeshCredentialNotRenewed
+        expr: mindmesh_key_expiry_timestamp_seconds{kind="credential"} - time() < 11 * 3600
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: the credential of {{ $labels.instance }} is not renewed, and expires within 11 hours
+          description: Start an issuer of the organisation. `mindmesh status` says why the renewal fails.
+      - alert: MindmeshNodeUnhealthy
+        expr: mindmesh_concerns{level="error"} > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} reports an error, such as a refused key or a damaged store"
+          description: "Run `mindmesh status` on any node: it names the error and its fix."
       - alert: MindmeshTasksGivenUp
         expr: max(mindmesh_dead_tasks) > 0
         for: 5m
@@ -89,4 +113,4 @@ groups:
           severity: warning
         annotations:
           summary: most calls of {{ $labels.provider }} fail
-          description: "Run `mindmesh status` on a node with generals: it shows the error. Check the address, the key and the provider. Work that waits for a model resumes automatically."
+          description: "Run `mindmesh status`: it shows the error. Check the address, the key and the provider. Work that waits for a model resumes automatically."

@@ -12,6 +12,8 @@ export interface HookSweepOptions {
 
 export interface HookSweepParts {
   readonly deliveries: Deliveries;
+  /** Returns the wall-clock time before which deliveries are left alone. Default: only the horizon limits a sweep. */
+  readonly notBefore?: (() => Promise<number>) | undefined;
   readonly tables: Tables;
   readonly runtime: Pick<Runtime, 'wall' | 'log'>;
   readonly meter: Meter;
@@ -47,11 +49,11 @@ export class HookSweep {
   /** Makes one pass. @throws MeshError if GitHub failed to answer a request; the next pass repeats it */
   async run(signal: AbortSignal): Promise<void> {
     const now = this.#parts.runtime.wall();
-    const oldest = now - this.#options.horizonMs;
+    const oldest = Math.max(now - this.#options.horizonMs, (await this.#parts.notBefore?.()) ?? 0);
     const since = Math.max(this.#since ?? oldest, oldest);
     const listed = await this.#listSince(since, signal);
     const all = [...this.#missing.flatMap(({ tries }) => tries), ...listed];
-    this.#missing = missing(all, (guid) => this.#isKnown(guid), { now, horizonMs: this.#options.horizonMs });
+    this.#missing = missing(all, (guid) => this.#isKnown(guid), { now, horizonMs: now - oldest });
     this.#since = nextSince(listed, since);
     let unanswered: unknown;
     for (const event of this.#missing.filter((each) => isDue(each, now))) {

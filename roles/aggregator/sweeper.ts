@@ -5,7 +5,7 @@ import type { Deliveries } from '../ports/deliveries.ts';
 import type { Member, Roster } from '../ports/roster.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { HookSweep } from './hook-sweep.ts';
+import { HookSweep, type HookSweepParts } from './hook-sweep.ts';
 
 export interface SweeperOptions {
   readonly self: PeerId;
@@ -23,6 +23,7 @@ export interface SweeperOptions {
 
 export interface SweeperParts {
   readonly hooks: readonly Deliveries[];
+  readonly notBefore?: HookSweepParts['notBefore'];
   readonly tables: Tables;
   readonly roster: Roster;
   readonly runtime: Runtime;

@@ -4,6 +4,7 @@ import { isNewer, type Presence, presenceIntervalMs } from '../../protocols/pres
 import type { Mesh } from '../ports/links.ts';
 import type { Member, Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
+import { Twins } from './twins.ts';
 
 export interface RosterOptions {
   readonly self: PeerId;
@@ -48,6 +49,7 @@ interface Heard {
 export class MeshRoster implements Roster {
   readonly #options: Required<RosterOptions>;
   readonly #parts: RosterParts;
+  readonly twins: Twins;
   readonly #heard = new Map<PeerId, Heard>();
   readonly #listeners: (() => void)[] = [];
   #live = new Set<PeerId>();
@@ -59,8 +61,11 @@ export class MeshRoster implements Roster {
   constructor(options: RosterOptions, parts: RosterParts) {
     this.#options = { forgetAfterMs: FORGET_AFTER_MS, ...options };
     this.#parts = parts;
+    this.twins = new Twins(() => parts.runtime.monotonic());
     parts.mesh.onGossip(TOPICS.presence, (from, presence) => {
-      if (from === presence.card.peer && from !== options.self && !parts.isRevoked?.(from)) this.#apply(presence);
+      if (from !== presence.card.peer || from === options.self || parts.isRevoked?.(from)) return;
+      this.twins.note(presence);
+      this.#apply(presence);
     });
     parts.mesh.onPeer(() => this.#notify());
     parts.mesh.onFrame?.((peer) => this.#noteFrame(peer));
@@ -107,7 +112,7 @@ export class MeshRoster implements Roster {
   #apply(presence: Presence): void {
     const { peer } = presence.card;
     const before = this.#heard.get(peer);
-    if (before !== undefined && !isNewer(presence, before.presence)) return;
+    if (before !== undefined && !isNewer(presence, before.presence) && !this.#outlives(presence, before)) return;
     const { runtime } = this.#parts;
     const heardAt = runtime.monotonic();
     const news = before !== undefined && isRepeat(presence, before.presence) ? before.news : newsOf(presence);
@@ -116,6 +121,12 @@ export class MeshRoster implements Roster {
     const isNews = before?.news !== news || !this.#live.has(peer);
     this.#noteAlive(peer, heardAt);
     if (isNews) this.#notify();
+  }
+
+  /** Whether a process still runs although one with the same key and a later epoch has ended. */
+  #outlives({ health, clock }: Presence, { presence: last }: Heard): boolean {
+    const isTwin = health !== undefined && last.health !== undefined && health.boot !== last.health.boot;
+    return isTwin && clock > last.clock + this.#liveMs();
   }
 
   /** Forgets the node that has been silent the longest. */

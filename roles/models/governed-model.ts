@@ -11,7 +11,7 @@ import {
   type TurnRequest,
 } from '../ports/model.ts';
 import type { ModelCache } from '../ports/model-cache.ts';
-import type { ModelProvider } from '../ports/model-provider.ts';
+import { isKeyRefused, type ModelProvider } from '../ports/model-provider.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
 import { type Accounts, openAccounts } from './accounts.ts';
@@ -102,8 +102,9 @@ export class GovernedModel implements Model {
       return asked;
     }
     const error = endOf(await Promise.all(asked.errors.map((each) => this.#timeouts.classify(each, request.signal))));
-    // A caller that aborts knows why.
-    if (!request.signal.aborted && !isOfOneTask(error)) this.#problem = error.message;
+    // A caller that aborts knows why, and a refused key is reported for as long as it is in use.
+    const isKnown = request.signal.aborted || asked.errors.every(isKeyRefused);
+    if (!isKnown && !isOfOneTask(error)) this.#problem = error.message;
     throw error;
   }
 

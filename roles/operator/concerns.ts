@@ -1,12 +1,23 @@
 import type { Concern } from '../../protocols/operator.ts';
 import { type CheckConcerns, type ConcernFacts, error, errorsFirst } from './concerns/concern.ts';
 import { credentialTrouble } from './concerns/credential.ts';
-import { ingestTrouble, missingCopies, sweepTrouble, uselessForward } from './concerns/ingest.ts';
+import {
+  ingestTrouble,
+  missingAggregator,
+  missingCopies,
+  missingSweep,
+  refusedDeliveries,
+  sweepTrouble,
+  uselessForward,
+} from './concerns/ingest.ts';
+import { expiringKeys, missingGitHubCredential, refusedKeys } from './concerns/keys.ts';
 import {
   absentPeers,
+  differingOrchestrators,
   driftingClocks,
   lonelyNode,
   shuttingDown,
+  twinNodes,
   undeliveredWork,
   unlistedNodes,
 } from './concerns/mesh.ts';
@@ -27,7 +38,7 @@ import {
 
 /** Returns what this node finds wrong, errors first, each with its fix. A healthy node has no concerns. */
 export function findConcerns(facts: ConcernFacts): Concern[] {
-  return runChecks([...NODE_CHECKS, ...ORG_CHECKS], facts);
+  return runChecks([...ROSTER_CHECKS, ...NODE_CHECKS, ...WORK_CHECKS], facts);
 }
 
 /** Returns the concerns that only this node can know of. They travel with its presence. */
@@ -48,6 +59,12 @@ const NODE_CHECKS: readonly CheckConcerns[] = [
   unlistedNodes,
   uselessForward,
   unofferedGenerals,
+  twinNodes,
+  refusedKeys,
+  expiringKeys,
+  missingGitHubCredential,
+  refusedDeliveries,
+  missingSweep,
   modelTrouble,
   silentGenerals,
   ingestTrouble,
@@ -67,12 +84,18 @@ const NODE_CHECKS: readonly CheckConcerns[] = [
   bareAgents,
 ];
 
-/** Each node finds these itself, in its roster and its tables. */
-const ORG_CHECKS: readonly CheckConcerns[] = [
+/** Each node finds these itself. They come first, because an absent node explains much of the rest. */
+const ROSTER_CHECKS: readonly CheckConcerns[] = [
   shuttingDown,
   absentPeers,
   driftingClocks,
+  missingAggregator,
   missingOrchestrator,
+  differingOrchestrators,
+];
+
+/** Each node finds these itself, in its tables. */
+const WORK_CHECKS: readonly CheckConcerns[] = [
   contestedBranches,
   awayServices,
   failingGenerals,

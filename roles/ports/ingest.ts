@@ -103,3 +103,13 @@ export interface Ingest {
   admit(delivery: Delivery, source: Source): Promise<Outcome>;
   stats(): Promise<IngestStats>;
 }
+
+/** A webhook whose last deliveries were refused. */
+export interface RefusedHook {
+  readonly source: Source;
+  /** The source, and the number of the webhook if its sender names one. */
+  readonly hook: string;
+  readonly count: number;
+  readonly problem: string;
+  readonly fix: string;
+}

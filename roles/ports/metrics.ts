@@ -58,6 +58,13 @@ export const METRICS = {
   mindmesh_log_cut_records_total: counter('Records deleted after retention: settled, and older than `node.retention`.'),
   mindmesh_log_forks_total: counter('Logs quarantined because two signed heads disagree.'),
   mindmesh_projection_faults_total: counter('Records that a projection failed to apply.', 'projection'),
+  // health
+  mindmesh_concerns: gauge('Concerns of this node that `status` lists, by level.', 'level'),
+  mindmesh_key_expiry_timestamp_seconds: gauge(
+    'When a key of this node expires, by kind: credential, issuer, github or token.',
+    'kind',
+    'key',
+  ),
   // the mesh
   mindmesh_mesh_peers: gauge('Nodes of the mesh, by state as seen from this node.', 'state'),
   mindmesh_mesh_refused_total: counter('Connections and dials refused by admission control.', 'reason'),

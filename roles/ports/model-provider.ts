@@ -123,3 +123,15 @@ export function spentTokensOf(error: unknown): TokenCounts | undefined {
     ...(cacheWriteTokens !== undefined && { cacheWriteTokens: Number(cacheWriteTokens) }),
   };
 }
+
+export function keyRefusedError(
+  facts: { readonly model: string; readonly problem: string },
+  cause: unknown,
+): MeshError {
+  const ofKey = { ...facts, reason: 'key' };
+  return new MeshError('model-refused', ofKey, { cause });
+}
+
+export function isKeyRefused(error: unknown): error is MeshError {
+  return hasCode(error, 'model-refused') && error.facts.reason === 'key';
+}

@@ -25,3 +25,10 @@ export interface Roster {
   /** Calls `listener` when a node came or went, or when its card, readiness or load changed. */
   onChange(listener: () => void): void;
 }
+
+/** A node whose key two processes use. */
+export interface Twin {
+  readonly peer: PeerId;
+  /** The name and the first address of each process. */
+  readonly processes: readonly string[];
+}

@@ -28,7 +28,7 @@ export const ALERTS = {
     for: '10m',
     severity: 'critical',
     summary: 'webhooks are answered with {{ $labels.status }}',
-    fix: 'Run `mindmesh status` on the aggregators: it names the cause and the fix. Then have GitHub redeliver what failed, unless ingest.github.sweep does.',
+    fix: 'Run `mindmesh status`: it names the cause and the fix. Then have GitHub redeliver what failed, unless ingest.github.sweep does.',
   },
   MindmeshWebhookSecretWrong: {
     when: `${increase('mindmesh_ingest_refused_total', { where: { code: 'signature-wrong' }, over: '1h' })} > 0`,
@@ -42,7 +42,7 @@ export const ALERTS = {
     for: '60m',
     severity: 'warning',
     summary: 'events that GitHub sent are missing, although they were requested again',
-    fix: 'The page of the webhook at GitHub shows why its deliveries fail. `mindmesh status` on the aggregators names webhooks that cannot be checked.',
+    fix: 'The page of the webhook at GitHub shows why its deliveries fail. `mindmesh status` names webhooks that cannot be checked.',
   },
   MindmeshDiskFull: {
     when: `${gauge('mindmesh_overload_stages', { where: { stage: 'closed' } })} > 0`,
@@ -72,6 +72,27 @@ export const ALERTS = {
     summary: 'two nodes run with one key, so their log is quarantined',
     fix: 'Run `mindmesh status`: it names the log. Stop one of the two nodes and give it its own key.',
   },
+  MindmeshKeyExpires: {
+    when: `${gauge('mindmesh_key_expiry_timestamp_seconds', { where: { kind: /issuer|github|token/ } })} - time() < 14 * 86400`,
+    for: '10m',
+    severity: 'warning',
+    summary: '{{ $labels.key }} of {{ $labels.instance }} expires within 14 days',
+    fix: 'Run `mindmesh status`: it says how to replace the key.',
+  },
+  MindmeshCredentialNotRenewed: {
+    when: `${gauge('mindmesh_key_expiry_timestamp_seconds', { where: { kind: 'credential' } })} - time() < 11 * 3600`,
+    for: '10m',
+    severity: 'warning',
+    summary: 'the credential of {{ $labels.instance }} is not renewed, and expires within 11 hours',
+    fix: 'Start an issuer of the organisation. `mindmesh status` says why the renewal fails.',
+  },
+  MindmeshNodeUnhealthy: {
+    when: `${gauge('mindmesh_concerns', { where: { level: 'error' } })} > 0`,
+    for: '10m',
+    severity: 'warning',
+    summary: '{{ $labels.instance }} reports an error, such as a refused key or a damaged store',
+    fix: 'Run `mindmesh status` on any node: it names the error and its fix.',
+  },
   MindmeshTasksGivenUp: {
     when: `${max('mindmesh_dead_tasks')} > 0`,
     for: '5m',
@@ -91,6 +112,6 @@ export const ALERTS = {
     for: '10m',
     severity: 'warning',
     summary: 'most calls of {{ $labels.provider }} fail',
-    fix: 'Run `mindmesh status` on a node with generals: it shows the error. Check the address, the key and the provider. Work that waits for a model resumes automatically.',
+    fix: 'Run `mindmesh status`: it shows the error. Check the address, the key and the provider. Work that waits for a model resumes automatically.',
   },
 } as const satisfies Readonly<Record<string, Alert>>;

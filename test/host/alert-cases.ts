@@ -12,6 +12,8 @@ interface AlertCase {
 const NODE = { instance: 'node-1' };
 const WEBHOOK = { method: 'POST', endpoint: '/webhook/github' };
 const ALWAYS = '+0x120';
+const EXPIRY = 'mindmesh_key_expiry_timestamp_seconds';
+const DAY = 86_400;
 const GROWS = '0+1x120';
 
 /** What each alert fires for, and what looks like it but needs nobody. */
@@ -63,6 +65,25 @@ export const ALERT_CASES: Readonly<Record<keyof typeof ALERTS, AlertCase>> = {
   MindmeshLogQuarantined: {
     fires: [seriesOf('mindmesh_log_forks_total', {}, '0+0x100 1+0x20')],
     isQuiet: [seriesOf('mindmesh_log_forks_total', {}, `1${ALWAYS}`)],
+  },
+  // The clock of these tests begins at 0.
+  MindmeshKeyExpires: {
+    fires: [seriesOf(EXPIRY, { kind: 'github', key: 'the GitHub token' }, `${13 * DAY}${ALWAYS}`)],
+    isQuiet: [
+      seriesOf(EXPIRY, { kind: 'github', key: 'the GitHub token' }, `${15 * DAY}${ALWAYS}`),
+      seriesOf(EXPIRY, { kind: 'credential', key: 'the credential' }, `${DAY}${ALWAYS}`),
+    ],
+    labels: { ...NODE, kind: 'github', key: 'the GitHub token' },
+  },
+  MindmeshCredentialNotRenewed: {
+    fires: [seriesOf(EXPIRY, { kind: 'credential', key: 'the credential' }, `${DAY / 2}${ALWAYS}`)],
+    isQuiet: [seriesOf(EXPIRY, { kind: 'credential', key: 'the credential' }, `${DAY}${ALWAYS}`)],
+    labels: { ...NODE, kind: 'credential', key: 'the credential' },
+  },
+  MindmeshNodeUnhealthy: {
+    fires: [seriesOf('mindmesh_concerns', { level: 'error' }, `1${ALWAYS}`)],
+    isQuiet: [seriesOf('mindmesh_concerns', { level: 'warning' }, `1${ALWAYS}`)],
+    labels: { ...NODE, level: 'error' },
   },
   MindmeshTasksGivenUp: {
     fires: [seriesOf('mindmesh_dead_tasks', {}, `1${ALWAYS}`)],

@@ -164,7 +164,9 @@ function upgradeFrom(release: Release): void {
     const logs = await sameLogs(mesh);
     assert.equal(new Set(Object.values(logs)).size, 1, JSON.stringify(logs));
     for (const { name } of mesh.nodes) {
-      const { log, concerns } = await mesh.status(name);
+      const { log, concerns: all } = await mesh.status(name);
+      // This mesh has a token and lists no webhook, which the released builds did not mention.
+      const concerns = all.filter(({ problem }) => !problem.startsWith('the sweep for missed webhooks is off'));
       assert.deepEqual({ unreadable: log.unreadable, concerns }, { unreadable: 0, concerns: [] }, name);
     }
   }

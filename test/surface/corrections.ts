@@ -19,12 +19,15 @@ const RUN_NAMES =
 
 const REASONING = 'A model that reasoned for more than a minute never answered.';
 
+const SWEPT = 'Webhooks that an App sent while no aggregator answered were lost in silence. [] means what it did.';
+
 const OUTLIVES =
   'What had to outlive the retention held it back or was lost. The record is written only while the card of every member says `readsKept`.';
 
 export const CORRECTIONS: readonly Correction[] = [
   { change: 'records: kept: is new, and older nodes cannot read it', because: OUTLIVES },
   { change: 'records: usage-totals: is new, and older nodes cannot read it', because: OUTLIVES },
+  { change: 'configuration: defaults.ingest.github.sweep.hooks: removed', because: SWEPT },
   { change: 'configuration: model.timeout: default "60s" is now "15m"', because: REASONING },
   { change: 'configuration: model.providers[].timeout: default "60s" is now "15m"', because: REASONING },
   { change: 'configuration: defaults.model.timeout: "1m" is now "15m"', because: REASONING },

@@ -9,13 +9,17 @@ import type { Config } from '../../config/config.ts';
 import { modelsOf } from '../../model/try-provider.ts';
 import { encryptionOf } from '../../store/encryption.ts';
 import type { Core } from '../core.ts';
+import type { HealthParts } from '../health/facts.ts';
+import { healthOfOrg } from '../health/health.ts';
+import { probeRouteOf } from '../health/service-keys.ts';
 import { ownCredentialGap, partnerCredentialGap } from '../org-nodes.ts';
 import { ownRevocation } from '../retirement.ts';
-import type { Roles } from '../roles.ts';
 import { usesKubernetes } from '../runs/kube.ts';
 import { authorities, git, proxy } from './doctor-network.ts';
 
-export function composeDoctor(config: Config, core: Core, roles: Roles): Handlers<typeof DOCTOR_ENDPOINTS> {
+export function composeDoctor(parts: HealthParts): Handlers<typeof DOCTOR_ENDPOINTS> {
+  const { core, roles } = parts;
+  const { config } = parts.loaded;
   const checks = [
     ...overlayChecks(core),
     { name: 'peers', look: () => peers(core) },
@@ -30,8 +34,18 @@ export function composeDoctor(config: Config, core: Core, roles: Roles): Handler
     ...(roles.model === undefined ? [] : modelChecks(config)),
     ...(core.github === undefined ? [] : [{ name: 'GitHub', look: () => github(config, core) }]),
     ...(core.github && config.node.roles.includes('general') ? [{ name: 'git', look: () => git(config) }] : []),
+    { name: 'health', look: () => health(parts) },
   ];
   return { doctor: () => examine(checks, core.runtime) };
+}
+
+/** The other checks try only this node, which may have no model and no GitHub credential. */
+async function health(parts: HealthParts): Promise<string> {
+  const [first, ...others] = (await healthOfOrg(parts)).concerns;
+  if (first === undefined) return 'no node reports a problem';
+  const more = others.length === 0 ? '' : ` (and ${others.length} more: mindmesh status)`;
+  const where = first.nodes === undefined ? '' : `on ${first.nodes.join(', ')}: `;
+  throw new Ailment(`${where}${first.problem}${more}`, first.fix, { isMild: true });
 }
 
 function overlayChecks({ overlay }: Core): readonly Check[] {
@@ -147,8 +161,7 @@ function modelChecks({ model }: Config): readonly Check[] {
   }));
 }
 
-/** An App is asked who it is: https://docs.github.com/rest/apps/apps#get-the-authenticated-app */
-async function github({ github: settings }: Config, { github: client }: Core): Promise<string> {
-  await client?.request(settings.app === undefined ? 'GET /rate_limit' : 'GET /app');
+async function github(config: Config, { github: client }: Core): Promise<string> {
+  await client?.request(probeRouteOf(config));
   return 'it accepts the credentials of this node';
 }

@@ -18,7 +18,6 @@ import type { Config } from '../../config/config.ts';
 import { configRows } from '../../config/view.ts';
 import { gitUrlOf } from '../../github/git-url.ts';
 import type { OperatorApi } from '../../http/operator-api.ts';
-import type { TokenBook } from '../../http/token-book.ts';
 import { approvalWanted } from '../approvers.ts';
 import type { Core } from '../core.ts';
 import type { HealthParts } from '../health/facts.ts';
@@ -30,7 +29,6 @@ import { verifyingParts } from './verifying.ts';
 
 export interface OperatorParts extends HealthParts {
   readonly servers: ReadonlyMap<RoleName, { readonly url: string | undefined }>;
-  readonly tokens: TokenBook;
 }
 
 /** Joins what answers the operator API. */
@@ -55,7 +53,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     version: async () => ({ version: card.version, node: process.version }),
     ...composePeers(core, queries),
     generals: async () => queries.generals(),
-    ...composeDoctor(config, core, roles),
+    ...composeDoctor(parts),
     routes: async () => routeViews(roles.routes.map(routeFacts), config.routing.unrouted),
     routeTest: (request) => routing.test(request),
     events: (filter) => queries.events(filter),

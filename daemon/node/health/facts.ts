@@ -9,21 +9,30 @@ import { loadOpenRuns } from '../../../roles/replica/open-runs.ts';
 import { settingsConcerns } from '../../config/concerns.ts';
 import { writesOf } from '../../config/effects.ts';
 import type { LoadedConfig } from '../../config/load.ts';
+import type { TokenBook } from '../../http/token-book.ts';
 import type { Core } from '../core.ts';
 import { priceConcerns } from '../model-concerns.ts';
 import { ownCredentialGap, partnerCredentialGap, revocationFacts } from '../org-nodes.ts';
 import { ownRevocation } from '../retirement.ts';
 import type { Roles } from '../roles.ts';
+import { servesGitHub } from '../sweep.ts';
+import type { Webhooks } from '../webhooks.ts';
+import { expiringKeysOf } from './expiries.ts';
+import type { ServiceKeys } from './service-keys.ts';
 
 export interface HealthParts {
   readonly loaded: LoadedConfig;
   readonly core: Core;
   readonly roles: Roles;
   readonly queries: Queries;
+  readonly tokens: TokenBook;
+  readonly keys: ServiceKeys;
+  readonly webhooks: Webhooks | undefined;
 }
 
 /** Returns the facts of this node. They are read every few seconds, so none may scan a table. */
-export async function nodeFacts({ loaded, core, roles }: HealthParts): Promise<ConcernFacts> {
+export async function nodeFacts(parts: HealthParts): Promise<ConcernFacts> {
+  const { loaded, core, roles, keys, webhooks } = parts;
   const { config } = loaded;
   const { card, runtime, roster, replica, logSync, pressure, mesh } = core;
   const closed = roles.aggregator?.closed;
@@ -52,6 +61,12 @@ export async function nodeFacts({ loaded, core, roles }: HealthParts): Promise<C
       retiring: roles.model?.retiring,
       unpriced: priceConcerns(config),
     },
+    twins: roster.twins.list(),
+    refusedKeys: keys.refused(),
+    expiringKeys: expiringKeysOf(parts),
+    refusedHooks: webhooks?.refused(),
+    servesGitHub: servesGitHub(config),
+    lacksSweep: servesGitHub(config) && card.sweeps === undefined && config.ingest.github.sweep.hooks === undefined,
     effects: core.github && writesOf(config.effects),
     forwards: config.ingest.forwardTo !== undefined,
     webhookSecrets: SOURCES.flatMap((source) => config.ingest[source].secrets).length,

@@ -2,7 +2,9 @@ import { findConcerns, findNodeConcerns } from '../../../roles/operator/concerns
 import { type OrgHealth, orgHealth } from '../../../roles/operator/health/org-health.ts';
 import { HealthReport } from '../../../roles/operator/health/report.ts';
 import type { Step } from '../lifecycle.ts';
+import { expiryGauge } from './expiries.ts';
 import { type HealthParts, nodeFacts, workFacts } from './facts.ts';
+import { sharedSettings } from './settings.ts';
 
 /** Returns what is wrong on any node of the org. */
 export async function healthOfOrg(parts: HealthParts): Promise<OrgHealth> {
@@ -12,14 +14,24 @@ export async function healthOfOrg(parts: HealthParts): Promise<OrgHealth> {
 
 /** Announces the concerns of this node to the others. */
 export function composeHealth(parts: HealthParts): Step {
-  const { announcer, late, redact, runtime } = parts.core;
+  const { announcer, late, redact, runtime, metrics, orgPolicy } = parts.core;
   const report = new HealthReport({
-    concerns: async () => findNodeConcerns(await nodeFacts(parts)),
-    settings: () => undefined,
+    concerns: async () => {
+      parts.keys.probe();
+      return findNodeConcerns(await nodeFacts(parts));
+    },
+    settings: () => sharedSettings(parts.loaded.config, orgPolicy),
     changed: () => announcer.changed(),
     redact,
     runtime,
   });
   late.health = () => report.health;
+  metrics.gauge('mindmesh_key_expiry_timestamp_seconds', () => expiryGauge(parts));
+  metrics.gauge('mindmesh_concerns', () =>
+    ['error', 'warning'].map((level) => ({
+      labels: { level },
+      value: report.health?.concerns.filter((concern) => concern.level === level).length ?? 0,
+    })),
+  );
   return { name: 'health', start: () => report.start(), stop: () => report.stop() };
 }

@@ -2,10 +2,12 @@ import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { Concern } from '../../../protocols/operator.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { Stage } from '../../policy/pressure.ts';
+import type { RefusedHook } from '../../ports/ingest.ts';
 import type { RetiringModel } from '../../ports/model.ts';
-import type { Member } from '../../ports/roster.ts';
+import type { Member, Twin } from '../../ports/roster.ts';
 import type { Hold } from '../../replica/holds.ts';
 import type { PressureFacts } from '../pressure-watch.ts';
+import type { ExpiringKey, RefusedKey } from './keys.ts';
 
 /** The facts that the checks of a node read. */
 export interface ConcernFacts {
@@ -38,6 +40,14 @@ export interface ConcernFacts {
     /** Models that escape the budgets in dollars. */
     readonly unpriced?: readonly Concern[];
   };
+  readonly twins?: readonly Twin[];
+  readonly refusedKeys?: readonly RefusedKey[];
+  readonly expiringKeys?: readonly ExpiringKey[];
+  readonly refusedHooks?: readonly RefusedHook[] | undefined;
+  /** This node is an aggregator for webhooks of GitHub. */
+  readonly servesGitHub?: boolean;
+  /** It sweeps none of them, and nobody has switched that off on purpose. */
+  readonly lacksSweep?: boolean;
   /** Effects that generals may write at GitHub; absent without a token and an App. */
   readonly effects?: readonly string[] | undefined;
   /** `ingest.forwardTo` is set, which has no effect. */

@@ -4,8 +4,8 @@ import { type ConcernFacts, error, warning } from './concern.ts';
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 
-/** Renewal begins 12 hours before the end, so by then it has failed for six hours. */
-const SHORT_MS = 6 * HOUR_MS;
+/** Renewal begins 12 hours before the end, so by then it has failed for an hour. */
+const SHORT_MS = 11 * HOUR_MS;
 /** An issuing key is replaced by hand. */
 const ISSUER_SHORT_MS = 14 * DAY_MS;
 

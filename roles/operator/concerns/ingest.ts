@@ -26,6 +26,33 @@ export function ingestTrouble({ self, webhookSecrets, closed, draining }: Concer
   ];
 }
 
+export function refusedDeliveries({ refusedHooks = [] }: ConcernFacts): Concern[] {
+  return refusedHooks.map(({ hook, count, problem, fix }) => {
+    const which = count === 1 ? 'the last delivery' : `the last ${count} deliveries`;
+    const refused = `${which} of the webhook ${hook} ${count === 1 ? 'was' : 'were'} refused: ${problem}`;
+    return error('ingest', refused, `${fix} Then have the sender deliver again.`);
+  });
+}
+
+export function missingSweep({ self, members, lacksSweep, uptimeMs }: ConcernFacts): Concern[] {
+  const others = members.filter(({ peer, live, presence }) => live && peer !== self.peer && !presence.draining);
+  const isSwept = others.some(({ presence: { card } }) => card.org === self.org && card.sweeps !== undefined);
+  if (!lacksSweep || isSwept || (others.length === 0 && uptimeMs < SETTLING_MS)) return [];
+  const problem = 'the sweep for missed webhooks is off: what GitHub sends while no aggregator answers is lost';
+  const fix =
+    'Set github.app on the aggregators, or list the webhooks in ingest.github.sweep.hooks: docs/github.md. To do without, set that key to [].';
+  return [warning('ingest', problem, fix)];
+}
+
+/** An org that only lends generals never had an aggregator, and needs none. */
+export function missingAggregator({ self, members }: ConcernFacts): Concern[] {
+  const known = members.filter(({ presence: { card } }) => card.org === self.org && card.roles.includes('aggregator'));
+  const isLive = known.some(({ live, presence }) => live && !presence.draining);
+  if (known.length === 0 || isLive || self.roles.includes('aggregator')) return [];
+  const problem = `no aggregator of ${self.org} is live: webhooks are not answered`;
+  return [error('ingest', problem, 'Start one, or fix the connection to it.')];
+}
+
 export function sweepTrouble({ sweeps = [] }: ConcernFacts): Concern[] {
   return sweeps.map(({ hook, problem, fix }) =>
     warning('ingest', `cannot look for missed deliveries of the webhook ${hook}: ${problem}`, fix),

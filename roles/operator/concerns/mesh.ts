@@ -105,3 +105,37 @@ export function driftingClocks({ members, self }: ConcernFacts): Concern[] {
     return [level('clock', problem, 'Synchronize both machines with a time server.')];
   });
 }
+
+export function twinNodes({ twins = [] }: ConcernFacts): Concern[] {
+  return twins.map(({ peer, processes }) =>
+    error(
+      'mesh',
+      `the key ${peer} runs twice, so work gets stuck: ${processes.join(' and ')}`,
+      'Stop the copy. To run it as a node of its own, start it with an empty data directory.',
+    ),
+  );
+}
+
+/** Each event is decided by one of the orchestrators, so its fate would depend on which. */
+export function differingOrchestrators({ self, members }: ConcernFacts): Concern[] {
+  const digests = members
+    .filter(({ live, presence }) => live && !presence.draining && presence.card.org === self.org)
+    .flatMap(({ presence: { card, health } }) =>
+      Object.entries(health?.settings ?? {}).map(([setting, digest]) => ({ setting, digest, node: card.name })),
+    );
+  return [...Map.groupBy(digests, ({ setting }) => setting)].flatMap(([setting, all]) => {
+    const groups = [...Map.groupBy(all, ({ digest }) => digest).values()];
+    if (groups.length < 2) return [];
+    const sides = groups
+      .map((group) =>
+        group
+          .map(({ node }) => node)
+          .toSorted()
+          .join(', '),
+      )
+      .sort();
+    const restart = setting === 'orgs.yaml' ? 'No restart is needed.' : 'Restart those that you change.';
+    const fix = `Give every orchestrator the same ${setting}. ${restart}`;
+    return [warning('settings', `the orchestrators differ in ${setting}: ${sides.join(' against ')}`, fix)];
+  });
+}

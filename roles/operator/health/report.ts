@@ -12,7 +12,7 @@ export interface HealthReportParts {
   /** Called when a concern has come or gone, or a setting has changed. */
   readonly changed: () => void;
   readonly redact: Redact;
-  readonly runtime: Pick<Runtime, 'after'>;
+  readonly runtime: Pick<Runtime, 'after' | 'ulid'>;
 }
 
 const CHECK_MS = 5_000;
@@ -23,12 +23,14 @@ const MAX_CHARS = 600;
 /** Keeps the health that this node announces with its presence (W1). */
 export class HealthReport {
   readonly #parts: HealthReportParts;
+  readonly #boot: string;
   #health: Health | undefined;
   #cancel = (): void => {};
   #isStopped = false;
 
   constructor(parts: HealthReportParts) {
     this.#parts = parts;
+    this.#boot = parts.runtime.ulid();
   }
 
   get health(): Health | undefined {
@@ -41,7 +43,7 @@ export class HealthReport {
     if (this.#isStopped) return;
     const before = this.#health;
     const digests = settings();
-    this.#health = { ...bounded(concerns, redact), ...(digests && { settings: digests }) };
+    this.#health = { boot: this.#boot, ...bounded(concerns, redact), ...(digests && { settings: digests }) };
     if (before === undefined || outlineOf(before) !== outlineOf(this.#health)) changed();
     this.#cancel = runtime.after(CHECK_MS, () => void this.start(), 'poll');
   }
@@ -56,7 +58,7 @@ function unchecked(cause: unknown): Concern {
   return error('node', `this node cannot check its health: ${messageOf(cause)}`, 'Run `mindmesh doctor` on it.');
 }
 
-function bounded(all: readonly Concern[], redact: Redact): Health {
+function bounded(all: readonly Concern[], redact: Redact): Pick<Health, 'concerns' | 'omitted'> {
   const concerns: Concern[] = [];
   let bytes = 0;
   for (const { level, about, problem, fix } of all) {

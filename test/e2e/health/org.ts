@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LLMock } from '@copilotkit/aimock';
 import { filesOf } from '../../../daemon/dev/plan.ts';
+import { ACCOUNTS } from '../../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../../support/github-lab/lab.ts';
 import { type TestMeshOptions, testMesh } from '../mesh.ts';
 
@@ -15,12 +16,17 @@ const ANSWER = { summary: 'Read.', findings: [], recommendations: [], confidence
 
 /** Starts a mesh in which nothing is wrong: it has a model that checks its key, and is an App at GitHub. */
 export async function startOrg(options: OrgOptions) {
+  await using starting = new AsyncDisposableStack();
   const lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'README.md': '# App\n' } }] });
+  starting.defer(() => lab.stop());
   const model = new LLMock({ port: 0, auth: { apiKeys: [MODEL_KEY] } });
   model.on({ userMessage: /./ }, { content: JSON.stringify(ANSWER) });
   await model.start();
+  starting.defer(() => model.stop());
   const secrets = await mkdtemp(join(tmpdir(), 'mindmesh-keys-'));
-  const keys = { model: join(secrets, 'model'), app: join(secrets, 'app.pem') };
+  starting.defer(() => rm(secrets, { recursive: true }));
+  const keys = { model: join(secrets, 'model'), app: join(secrets, 'app.pem'), token: join(secrets, 'token') };
+  await writeFile(keys.token, ACCOUNTS['mesh-bot'].token, { mode: 0o600 });
   await writeFile(keys.model, MODEL_KEY, { mode: 0o600 });
   await writeFile(keys.app, lab.privateKey, { mode: 0o600 });
   const { mesh, dir, launcher, end } = await testMesh({
@@ -32,8 +38,10 @@ export async function startOrg(options: OrgOptions) {
       ...options.overrides,
     },
   });
+  starting.defer(end);
   mesh.startAll();
   await mesh.ready();
+  const started = starting.move();
 
   async function stop(name: string): Promise<void> {
     const child = mesh.child(name);
@@ -69,9 +77,6 @@ export async function startOrg(options: OrgOptions) {
         );
       });
     },
-    async end(): Promise<void> {
-      await end();
-      await Promise.all([lab.stop(), model.stop(), rm(secrets, { recursive: true })]);
-    },
+    end: () => started.disposeAsync(),
   };
 }

@@ -25,6 +25,7 @@ const MINUTE_MS = 60_000;
 export function testFaults(title: string, faults: readonly Fault[], options: OrgOptions = {}): void {
   describe(title, () => {
     let org: Org;
+    let unmended: string | undefined;
     before(async () => {
       org = await startOrg(options);
     });
@@ -42,6 +43,8 @@ export function testFaults(title: string, faults: readonly Fault[], options: Org
 
     for (const { title, seenOn, problem, fix, cause, mend } of faults) {
       it(`e2e / health / ${title}`, { timeout: 5 * MINUTE_MS }, async () => {
+        assert.equal(unmended, undefined, 'an earlier row has left its fault in the mesh');
+        unmended = title;
         await healthy(seenOn);
         await cause(org);
         const named = async () => {
@@ -58,6 +61,7 @@ export function testFaults(title: string, faults: readonly Fault[], options: Org
         assert.match(plain.stdout, problem);
         await mend(org, concern);
         await healthy(seenOn);
+        unmended = undefined;
       });
     }
   });

@@ -108,14 +108,14 @@ export class Deliveries {
 
   routes(): Routes {
     const list: Routes[string] = (ask) => {
-      accountOf(ask);
+      if (ask.params.hook_id !== undefined) accountOf(ask);
       const hook = Number(ask.params.hook_id ?? 1);
       const before = Number((ask.url.searchParams.get('cursor') ?? '').replace('v1_', '')) || Number.POSITIVE_INFINITY;
       const found = this.#tries.filter((each) => each.hook === hook && each.id < before).toReversed();
       return byCursor(ask, found.map(shown));
     };
     const redeliver: Routes[string] = (ask) => {
-      accountOf(ask);
+      if (ask.params.hook_id !== undefined) accountOf(ask);
       const found = this.#tries.find(({ id }) => String(id) === ask.params.delivery_id);
       if (found === undefined) throw new LabProblem(404, 'Not Found');
       // GitHub answers before it delivers.

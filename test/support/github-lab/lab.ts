@@ -98,6 +98,8 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
   const deliveries = new Deliveries();
   const diffs = new DiffFaults();
   const quota = new Quota();
+  /** Personal tokens that expire, which GitHub says in each answer. */
+  const expiries = new Map<string, Date>();
   const gitServer: GitServer = { status: undefined, requests: 0 };
   const inner = new Emulated(emulated.url, () => url);
   const lab: LabParts = {
@@ -176,6 +178,11 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
     if (account === undefined && request.headers.authorization !== undefined && !isOfApp)
       throw new LabProblem(401, 'Bad credentials');
     observe?.({ login: account?.login ?? '', method: request.method ?? '', path: at.pathname });
+    const expiry = expiries
+      .get(account?.token ?? '')
+      ?.toISOString()
+      .slice(0, 19);
+    if (expiry) response.setHeader('github-authentication-token-expiration', `${expiry.replace('T', ' ')} UTC`);
     const metered = { login: account?.login ?? '', path: at.pathname, request };
     send(response, await quota.serve(metered, () => rest(request, at, raw)));
   }
@@ -187,6 +194,10 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
       inner.ask(method, `${at.pathname}${at.search}`, authorization, body === undefined ? raw : JSON.stringify(body));
     const body: unknown = raw.length === 0 ? {} : JSON.parse(raw.toString());
     if (isJson(body)) refuseLongTexts(at.pathname, body);
+    // Only the App itself reads its deliveries, with a JWT.
+    const isOfHook = at.pathname.startsWith('/app/hook/');
+    if (isOfHook && (await inner.ask('GET', '/app', authorization, undefined)).status !== 200)
+      throw new LabProblem(401, 'A JSON web token could not be decoded');
     const found = findRoute(routes, method, at.pathname);
     if (found === undefined) {
       if (OTHER_GIT.test(at.pathname)) throw new LabProblem(501, `The lab does not answer ${method} ${at.pathname}`);
@@ -261,6 +272,7 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
     /** Counts requests, and has the switches for rate limits. */
     quota,
     gitServer,
+    expiries,
     /** `const release = await lab.lag(7)`: until then, the API shows that pull request as it is now. */
     lag: (number: number, { only, repository = names[0] ?? '' }: { only?: 'files'; repository?: string } = {}) =>
       pulls.lag(repository, number, only),

@@ -18,8 +18,9 @@ const DAY = 24 * HOUR;
 const MARK = hookMark('acme/app#1');
 const aggregator = (name: string, fields = {}) => memberOf(name, { roles: ['aggregator'], sweeps: [MARK] }, fields);
 
-function setting({ members = [aggregator('me')], hook = new FakeHook() } = {}) {
+function setting({ members = [aggregator('me')], hook = new FakeHook(), sweptForMs = 9 * DAY } = {}) {
   const runtime = manualRuntime();
+  const since = runtime.wall() - sweptForMs;
   const meter = countingMeter();
   const tables = new MemoryTables();
   let seq = 0;
@@ -29,6 +30,7 @@ function setting({ members = [aggregator('me')], hook = new FakeHook() } = {}) {
     { self: peerNamed('me'), org: 'acme', everyMs: 5 * MINUTE, horizonMs: 3 * DAY },
     {
       hooks: [hook],
+      notBefore: async () => since,
       tables,
       runtime,
       meter,
@@ -84,6 +86,16 @@ test('aggregator / sweeper / no pages beyond the horizon are read', async () => 
   await runtime.advance(5_000);
   assert.deepEqual(hook.listed, [undefined, '2']);
   assert.deepEqual(hook.asked, ['2.4', '1.5']);
+  await sweeper.stop();
+});
+
+test('aggregator / sweeper / what was missed before the sweep was switched on is left alone', async () => {
+  const { runtime, hook, sweeper, deliver } = setting({ sweptForMs: HOUR });
+  deliver('before', HOUR + MINUTE);
+  deliver('after', HOUR - MINUTE);
+  sweeper.start();
+  await runtime.advance(5_000);
+  assert.deepEqual(hook.asked, ['after.1']);
   await sweeper.stop();
 });
 

@@ -232,3 +232,29 @@ test('membership / roster / a frame does not make a node known, and does not cou
   await settled();
   assert.deepEqual(changes, [25_000, 30_000], 'it left and came back');
 });
+
+function processOf(boot: string, epoch: number, clock: () => number) {
+  let counter = 0;
+  const health = { boot, concerns: [] };
+  return () => presenceOf(OTHER, { epoch: epochNumber(epoch), counter: counter++, clock: clock(), health });
+}
+
+test('membership / roster / a restart is no twin, even if a presence of the old process comes late', () => {
+  const { runtime, roster, hear } = setUp();
+  const [old, restarted] = [processOf('old', 1, runtime.wall), processOf('new', 2, runtime.wall)];
+  const [first, late] = [old(), old()];
+  for (const presence of [first, restarted(), late, restarted(), late, restarted(), first, restarted()]) hear(presence);
+  assert.deepEqual(roster.twins.list(), []);
+});
+
+test('membership / roster / twins are reported, and the original counts again when the copy has left', async () => {
+  const { runtime, roster, hear, member } = setUp();
+  const [original, copy] = [processOf('original', 1, runtime.wall), processOf('copy', 2, runtime.wall)];
+  for (let turn = 0; turn < 3; turn++) for (const next of [original, copy]) hear(next());
+  assert.deepEqual(roster.twins.list(), [{ peer: OTHER.peer, processes: ['other', 'other'] }]);
+  hear({ ...copy(), draining: true });
+  assert.deepEqual(roster.twins.list(), []);
+  await runtime.advance(20_000);
+  hear(original());
+  assert.partialDeepStrictEqual(member(), { live: true, presence: { draining: false } });
+});

@@ -1,0 +1,33 @@
+import { type ExpiringKey, KEY_NOTICE_MS, replaceKeyFix } from '../../../roles/operator/concerns/keys.ts';
+import type { HealthParts } from './facts.ts';
+
+/** Returns the token for GitHub and the named tokens of this node, as far as they expire. */
+export function expiringKeysOf({ loaded, core, tokens }: HealthParts): ExpiringKey[] {
+  const now = core.runtime.wall();
+  const { token } = loaded.config.github;
+  const { expiresAt } = token?.state ?? {};
+  const ofGitHub =
+    token === undefined || expiresAt === undefined
+      ? []
+      : [{ about: 'github', name: 'the GitHub token', expiresAt, fix: replaceKeyFix(token.origin) }];
+  const named = tokens.list().flatMap(({ name, role, createdAt, expiresAt = 0 }) => {
+    // A short-lived token is meant to expire.
+    if (expiresAt <= now || expiresAt - createdAt <= 2 * KEY_NOTICE_MS) return [];
+    const fix = `Give its user a new one (mindmesh token create NAME --role ${role}), then run mindmesh token revoke ${name}`;
+    return [{ about: 'token', name: `the token ${name}`, expiresAt, fix }];
+  });
+  return [...ofGitHub, ...named].map((key) => ({ ...key, leftMs: key.expiresAt - now }));
+}
+
+/** Adds the keys of the org, which have their own concerns. */
+export function expiryGauge(parts: HealthParts): { labels: { kind: string; key: string }; value: number }[] {
+  const { endsAt, issuerEndsAt } = parts.core.membership.facts() ?? {};
+  const keys = [
+    { about: 'credential', name: 'the credential', expiresAt: endsAt },
+    { about: 'issuer', name: 'the issuing key', expiresAt: issuerEndsAt },
+    ...expiringKeysOf(parts),
+  ];
+  return keys.flatMap(({ about: kind, name: key, expiresAt }) =>
+    expiresAt === undefined ? [] : [{ labels: { kind, key }, value: Math.floor(expiresAt / 1_000) }],
+  );
+}

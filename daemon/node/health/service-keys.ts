@@ -1,0 +1,72 @@
+import type { RefusedKey } from '../../../roles/operator/concerns/keys.ts';
+import type { Config } from '../../config/config.ts';
+import type { KeyState, Secret } from '../../config/secret.ts';
+import { modelsOf } from '../../model/try-provider.ts';
+import type { Core } from '../core.ts';
+import { configuredProviders } from '../model-plan.ts';
+
+interface ServiceKey {
+  readonly about: RefusedKey['about'];
+  readonly service: string;
+  readonly secret: Secret;
+  /** A request that costs nothing. The client notes the answer in the state of the secret. */
+  readonly probe: () => Promise<unknown>;
+  /** Time between two probes of one value. Infinite if an accepted probe proves nothing. */
+  readonly everyMs: (state: KeyState) => number;
+}
+
+const HOUR_MS = 3_600_000;
+/** A refusal may end without a new key: a clock is corrected, or single sign-on is authorised. */
+const REFUSED_EVERY_MS = 30_000;
+
+/** Tries the keys of this node when they are new, so that a wrong one is known before the first task needs it. */
+export class ServiceKeys {
+  readonly #keys: readonly ServiceKey[];
+  readonly #now: () => number;
+  readonly #probedAt = new WeakMap<KeyState, number>();
+
+  constructor(config: Config, core: Pick<Core, 'github' | 'runtime'>) {
+    this.#keys = [...modelKeys(config), ...gitHubKeys(config, core)];
+    this.#now = core.runtime.monotonic;
+  }
+
+  /** Begins the probes that are due. */
+  probe(): void {
+    for (const { secret, probe, everyMs } of this.#keys) {
+      const last = this.#probedAt.get(secret.state);
+      if (last !== undefined && this.#now() - last < everyMs(secret.state)) continue;
+      this.#probedAt.set(secret.state, this.#now());
+      // An outage says nothing about the key, and is reported by the work that waits.
+      probe().catch(() => {});
+    }
+  }
+
+  refused(): RefusedKey[] {
+    return this.#keys.flatMap(({ about, service, secret: { state, origin } }) =>
+      state.refusal === undefined ? [] : [{ about, service, origin, refusal: state.refusal }],
+    );
+  }
+}
+
+function modelKeys({ model, node, runs }: Config): ServiceKey[] {
+  const callsModels = node.roles.includes('general') || (node.roles.includes('orchestrator') && runs.length > 0);
+  return (callsModels ? configuredProviders(model) : []).flatMap((provider): ServiceKey[] => {
+    const { name, apiKey: secret } = provider;
+    const probe = () => modelsOf(provider, name);
+    const service = `the model provider ${name}`;
+    return secret ? [{ about: 'model', service, secret, probe, everyMs: () => Number.POSITIVE_INFINITY }] : [];
+  });
+}
+
+function gitHubKeys(config: Config, { github }: Pick<Core, 'github'>): ServiceKey[] {
+  const secret = config.github.app?.privateKey ?? config.github.token;
+  if (secret === undefined || github === undefined) return [];
+  const probe = () => github.request(probeRouteOf(config));
+  const everyMs = ({ refusal }: KeyState) => (refusal === undefined ? HOUR_MS : REFUSED_EVERY_MS);
+  return [{ about: 'github', service: 'GitHub', secret, probe, everyMs }];
+}
+
+/** An App is asked who it is: https://docs.github.com/rest/apps/apps#get-the-authenticated-app */
+export function probeRouteOf({ github }: Config): string {
+  return github.app === undefined ? 'GET /rate_limit' : 'GET /app';
+}

@@ -1,0 +1,56 @@
+import type { PeerId } from '../../protocols/ids.ts';
+import type { Presence } from '../../protocols/presence.ts';
+import type { Twin } from '../ports/roster.ts';
+
+interface Boot {
+  readonly presence: Presence;
+  /** Monotonic milliseconds. */
+  readonly heardAt: number;
+  /** How often it was heard of again after another process of its key. */
+  readonly returns: number;
+}
+
+/** Twins take each other's connections, so each is silent while it waits to dial again. */
+const SILENT_MS = 40_000;
+
+/** One late presence of a process that was killed proves nothing. */
+const RETURNS = 2;
+
+/** Finds keys that run twice. After a restart the old process falls silent; twins both keep coming back. */
+export class Twins {
+  readonly #now: () => number;
+  /** The processes of each key, the one last heard of at the end. */
+  readonly #boots = new Map<PeerId, Map<string, Boot>>();
+
+  /** @param now monotonic milliseconds */
+  constructor(now: () => number) {
+    this.#now = now;
+  }
+
+  note(presence: Presence): void {
+    const id = presence.health?.boot;
+    if (id === undefined) return;
+    const boots = this.#boots.getOrInsertComputed(presence.card.peer, () => new Map());
+    const before = boots.get(id);
+    if (before !== undefined && presence.counter <= before.presence.counter) return;
+    const hasReturned = before !== undefined && [...boots.keys()].at(-1) !== id;
+    boots.delete(id);
+    boots.set(id, { presence, heardAt: this.#now(), returns: (before?.returns ?? 0) + Number(hasReturned) });
+  }
+
+  /** Also forgets the processes that have fallen silent. */
+  list(): Twin[] {
+    for (const [peer, boots] of this.#boots) {
+      for (const [id, { heardAt }] of boots) if (this.#now() - heardAt >= SILENT_MS) boots.delete(id);
+      if (boots.size === 0) this.#boots.delete(peer);
+    }
+    return [...this.#boots].flatMap(([peer, boots]) => {
+      const running = [...boots.values()].filter(({ returns, presence }) => returns >= RETURNS && !presence.draining);
+      return running.length < 2 ? [] : [{ peer, processes: running.map(({ presence }) => describe(presence)).sort() }];
+    });
+  }
+}
+
+function describe({ card, addresses: [address] = [] }: Presence): string {
+  return address === undefined ? card.name : `${card.name} at ${address}`;
+}

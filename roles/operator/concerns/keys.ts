@@ -1,0 +1,66 @@
+import { isShippedReviewer } from '../../../protocols/generals.ts';
+import type { Concern } from '../../../protocols/operator.ts';
+import type { OfferedGeneral } from '../../../protocols/presence.ts';
+import { type ConcernFacts, error, warning } from './concern.ts';
+
+export interface RefusedKey {
+  readonly about: 'model' | 'github';
+  readonly service: string;
+  /** A path, or `$NAME`. */
+  readonly origin: string;
+  readonly refusal: string;
+}
+
+/** A key that somebody has to replace by hand. */
+export interface ExpiringKey {
+  readonly about: string;
+  readonly name: string;
+  /** Wall-clock milliseconds. */
+  readonly expiresAt: number;
+  readonly leftMs: number;
+  readonly fix: string;
+}
+
+/** Time enough to replace a key, even over holidays. */
+export const KEY_NOTICE_MS = 14 * 86_400_000;
+
+export function refusedKeys({ refusedKeys = [] }: ConcernFacts): Concern[] {
+  return refusedKeys.map(({ about, service, origin, refusal }) =>
+    error(about, `${service} refuses the key in ${origin}: ${refusal}`, replaceKeyFix(origin)),
+  );
+}
+
+export function replaceKeyFix(origin: string): string {
+  return origin.startsWith('$')
+    ? `Set ${origin.slice(1)} to a valid key, and restart the node.`
+    : `Write a valid key into ${origin}. No restart is needed.`;
+}
+
+export function expiringKeys({ expiringKeys = [] }: ConcernFacts): Concern[] {
+  return expiringKeys
+    .filter(({ leftMs }) => leftMs < KEY_NOTICE_MS)
+    .map(({ about, name, expiresAt, leftMs, fix }) => {
+      const day = new Date(expiresAt).toISOString().slice(0, 10);
+      return leftMs > 0
+        ? warning(about, `${name} expires on ${day}`, fix)
+        : error(about, `${name} expired on ${day}`, fix);
+    });
+}
+
+/** Checked by aggregators, because only they know whether the org gets events from GitHub. */
+export function missingGitHubCredential({ self, members, servesGitHub }: ConcernFacts): Concern[] {
+  if (!servesGitHub) return [];
+  const blind = members
+    // Builds that announce no health may not announce their credential either.
+    .filter(({ live, presence }) => live && !presence.draining && presence.health !== undefined)
+    .map(({ presence }) => presence.card)
+    .filter(({ org, asksGitHub, generals }) => org === self.org && !asksGitHub && generals.some(needsGitHub));
+  if (blind.length === 0) return [];
+  const names = blind.map(({ name }) => name).sort();
+  const problem = `there is no GitHub credential on ${names.join(', ')}: generals there read no diff and write nothing`;
+  return [warning('github', problem, 'Set github.app or github.token there, and restart: docs/github.md.')];
+}
+
+function needsGitHub({ name, reviews }: OfferedGeneral): boolean {
+  return reviews === true || isShippedReviewer(name) || name === 'product-owner-general';
+}

@@ -1,0 +1,74 @@
+import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after } from 'node:test';
+import { type Child, startChild } from '../../../daemon/dev/child.ts';
+import { filesOf } from '../../../daemon/dev/plan.ts';
+import { pickPort } from '../../../daemon/dev/ports.ts';
+import { waitFor } from '../../support/wait-for.ts';
+import type { Org } from './org.ts';
+import { testFaults } from './table.ts';
+
+const ROUTES = [{ match: { kind: ['pr_created'] }, generals: ['security'] }];
+const PARTNER = `orgs: { globex: { keys: [${'A'.repeat(43)}] } }`;
+
+let twin: Child | undefined;
+after(() => twin?.signal('SIGKILL'));
+
+/** Copies a data directory, as whoever clones a machine does, and starts both. */
+async function startTwin(org: Org, name: string): Promise<void> {
+  const [original, copy] = [filesOf(org.mesh.node(name).dir), filesOf(join(org.dir, 'copy'))];
+  await org.stop(name);
+  await mkdir(join(org.dir, 'copy'));
+  await cp(original.data, copy.data, { recursive: true });
+  const config = JSON.parse(await readFile(original.config, 'utf8'));
+  Object.assign(config.node, { name: 'copy', dataDir: copy.data, socket: copy.socket });
+  config.mesh.port = await pickPort();
+  config.http.general.port = await pickPort();
+  await writeFile(copy.config, JSON.stringify(config));
+  org.mesh.start(name);
+  await org.mesh.ready();
+  const env = { OPENAI_API_KEY: '', OPENAI_BASE_URL: '' };
+  twin = startChild(org.launcher, { name: 'copy', configFile: copy.config, logFile: copy.log, env });
+}
+
+async function addOrchestrator(org: Org, more: object): Promise<void> {
+  await org.reconfigure('aggregator', (config) => {
+    config.node.roles = ['aggregator', 'orchestrator'];
+    config.http.orchestrator = { port: 0 };
+    config.http.dashboard = { port: 0 };
+    Object.assign(config, more);
+  });
+}
+
+testFaults('faults among nodes', [
+  {
+    title: 'one key that runs twice',
+    seenOn: 'orchestrator',
+    problem: /the key \w+ runs twice.*copy.* and general/,
+    fix: /Stop the copy/,
+    cause: (org) => startTwin(org, 'general'),
+    mend: async ({ mesh }) => {
+      twin?.signal('SIGTERM');
+      await twin?.exited;
+      const isBack = async () =>
+        (await mesh.client('orchestrator').peers()).some(({ name, state }) => name === 'general' && state === 'online');
+      await waitFor('the original to count as live', isBack, 60_000);
+    },
+  },
+  {
+    title: 'orchestrators with different routes',
+    seenOn: 'general',
+    problem: /the orchestrators differ in routes: aggregator against orchestrator/,
+    fix: /Give every orchestrator the same routes/,
+    cause: (org) => addOrchestrator(org, { routes: ROUTES }),
+    mend: (org) => org.reconfigure('orchestrator', (config) => (config.routes = ROUTES)),
+  },
+  {
+    title: 'orchestrators with different policies',
+    seenOn: 'general',
+    problem: /the orchestrators differ in orgs\.yaml: aggregator against orchestrator/,
+    fix: /the same orgs\.yaml\. No restart/,
+    cause: ({ mesh }) => writeFile(join(mesh.node('aggregator').dir, 'orgs.yaml'), PARTNER),
+    mend: ({ mesh }) => writeFile(join(mesh.node('aggregator').dir, 'orgs.yaml'), '# no partners\norgs: {}'),
+  },
+]);

@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { LIMITS } from '../../../../protocols/names.ts';
+import type { Concern } from '../../../../protocols/operator.ts';
+import { error, warning } from '../../../../roles/operator/concerns/concern.ts';
+import { orgHealth } from '../../../../roles/operator/health/org-health.ts';
+import { HealthReport } from '../../../../roles/operator/health/report.ts';
+import { cardOf } from '../../../fakes/cards.ts';
+import { manualRuntime } from '../../../fakes/manual-runtime.ts';
+import { memberOf } from '../../../fakes/members.ts';
+
+const KEY = error('model', 'the key is refused', 'Replace it.');
+const DISK = warning('disk', 'it is nearly full', 'Free space.');
+const reporting = (...concerns: Concern[]) => ({ health: { boot: 'b', concerns } });
+
+test('operator / health / one concern of several nodes is listed once, and silent builds are named', () => {
+  const members = [
+    memberOf('b', {}, { presence: reporting(KEY) }),
+    memberOf('a', {}, { presence: reporting(KEY) }),
+    memberOf('old'),
+    memberOf('dead', {}, { live: false, presence: reporting(KEY) }),
+    memberOf('leaving', {}, { presence: { ...reporting(KEY), draining: true } }),
+    memberOf('damaged', {}, { presence: { ...reporting(KEY), draining: true, ready: false } }),
+  ];
+  assert.deepEqual(orgHealth(cardOf('me'), [DISK], members), {
+    concerns: [{ ...KEY, nodes: ['a', 'b', 'damaged'] }, DISK],
+    unreported: ['old'],
+  });
+});
+
+async function reportOf(concerns: () => Promise<Concern[]>) {
+  const redact = (text: string) => text.replaceAll('hunter2', '***');
+  const report = new HealthReport({
+    concerns,
+    settings: () => undefined,
+    changed() {},
+    redact,
+    runtime: manualRuntime(),
+  });
+  await report.start();
+  report.stop();
+  return report.health ?? assert.fail('no report');
+}
+
+test('operator / health / a report fits into a presence, hides secrets, and says how much it left out', async () => {
+  const many = Array.from({ length: 500 }, (_, i) => warning('x', `${i} hunter2 ${'ü'.repeat(5_000)}`, 'Mend it.'));
+  const health = await reportOf(async () => many);
+  assert.ok(Buffer.byteLength(JSON.stringify(health)) < LIMITS.gossipBytes / 2);
+  assert.doesNotMatch(JSON.stringify(health), /hunter2/);
+  const { concerns } = orgHealth(cardOf('me'), [], [memberOf('a', {}, { presence: { health } })]);
+  assert.equal(concerns.at(-1)?.problem, `this node has ${500 - health.concerns.length} more`);
+});
+
+test('operator / health / a node that cannot check itself does not look healthy', async () => {
+  const { concerns } = await reportOf(() => Promise.reject(new Error('the store is closed')));
+  assert.match(concerns[0]?.problem ?? '', /cannot check its health: the store is closed/);
+});
