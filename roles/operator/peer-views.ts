@@ -30,7 +30,7 @@ function peerView({ peer, presence, live, connected, heardAt, driftMs }: Member,
   const { card, load } = presence;
   const isSelf = peer === self;
   return {
-    ...cardView(card),
+    ...cardView({ ...card, peer }),
     self: isSelf,
     live,
     connected,
