@@ -4,7 +4,7 @@ import type { Decoded, MeshRecord } from '../../protocols/record.ts';
 import type { Committed, Journal } from '../../roles/ports/journal.ts';
 import type { Range, TableName, Tables } from '../../roles/ports/tables.ts';
 import { EVENTS } from '../../roles/replica/project-events.ts';
-import { GENERALS } from '../../roles/replica/project-nodes.ts';
+import { CARDS } from '../../roles/replica/project-nodes.ts';
 import { REPOSITORIES } from '../../roles/replica/project-repositories.ts';
 import { getRow } from '../../roles/replica/rows.ts';
 import { epochNumber, peerNamed } from './cards.ts';
@@ -29,7 +29,7 @@ export class MemoryTables implements Tables {
 
   project(position: Position, record: MeshRecord): void {
     const reader = { get: <T extends TableName>(table: T, key: string) => getRow(this, table, key) };
-    for (const { project } of [EVENTS, REPOSITORIES, GENERALS]) {
+    for (const { project } of [EVENTS, REPOSITORIES, CARDS]) {
       const ops = project({ position, decoded: { ok: true, record }, mine: true }, reader);
       for (const { table, key, value } of ops) this.#write(table, key, value);
     }
