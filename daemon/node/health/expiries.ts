@@ -1,3 +1,4 @@
+import type { TokenLine } from '../../../protocols/token-view.ts';
 import { type ExpiringKey, KEY_NOTICE_MS, replaceKeyFix } from '../../../roles/operator/concerns/keys.ts';
 import type { HealthParts } from './facts.ts';
 
@@ -10,13 +11,16 @@ export function expiringKeysOf({ loaded, core, tokens }: HealthParts): ExpiringK
     token === undefined || expiresAt === undefined
       ? []
       : [{ about: 'github', name: 'the GitHub token', expiresAt, fix: replaceKeyFix(token.origin) }];
-  const named = tokens.list().flatMap(({ name, role, createdAt, expiresAt = 0 }) => {
+  return [...ofGitHub, ...expiringTokens(tokens.list(), now)].map((key) => ({ ...key, leftMs: key.expiresAt - now }));
+}
+
+export function expiringTokens(tokens: readonly TokenLine[], now: number): Omit<ExpiringKey, 'leftMs'>[] {
+  return tokens.flatMap(({ name, role, createdAt, expiresAt = 0 }) => {
     // A short-lived token is meant to expire.
     if (expiresAt <= now || expiresAt - createdAt <= 2 * KEY_NOTICE_MS) return [];
     const fix = `Give its user a new one (mindmesh token create NAME --role ${role}), then run mindmesh token revoke ${name}`;
     return [{ about: 'token', name: `the token ${name}`, expiresAt, fix }];
   });
-  return [...ofGitHub, ...named].map((key) => ({ ...key, leftMs: key.expiresAt - now }));
 }
 
 /** Adds the keys of the org, which have their own concerns. */

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it, test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import { Secret } from '../../../../daemon/config/secret.ts';
+import { modelsOf } from '../../../../daemon/model/try-provider.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { type Answer, AnswerSchema } from '../../../../protocols/result.ts';
 import type { Form, Message, Model } from '../../../../roles/ports/model.ts';
@@ -92,6 +93,20 @@ describe('model / openai / a server that answers', () => {
     assert.match(format, /"type":"json_schema".*"strict":true/);
     assert.match(format, /"where":\{"anyOf":\[\{"type":"string"\},\{"type":"null"\}\]\}/);
     assert.match(format, /"required":\["severity","title","detail","where"/);
+  });
+
+  it('model / openai / a refused key stays refused until a call is answered, whatever the list of models says', async () => {
+    const apiKey = new Secret(KEY, 'test');
+    const model = modelAt(url(), { apiKey });
+    server.on({ userMessage: /./ }, { error: { message: `Incorrect API key provided: ${KEY}` }, status: 401 });
+    await failureOf(model);
+    assert.match(apiKey.state.refusal ?? '', /401 Incorrect API key provided: \*\*\*/);
+    assert.equal(model.problem, undefined, 'it would outlast a new key');
+    await modelsOf({ name: 'openai', provider: 'openai', baseUrl: url(), apiKey }, 'gpt-4o-mini');
+    assert.ok(apiKey.state.refusal);
+    server.reset().on({ userMessage: /./ }, { content: GOOD });
+    await ask(model);
+    assert.equal(apiKey.state.refusal, undefined);
   });
 
   it('model / openai / counts tokens and their cost at the configured prices', async () => {
