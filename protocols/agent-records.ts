@@ -39,7 +39,7 @@ const day = z.iso.date();
  * Sums of `usage` records that lie below a floor, for nodes that begin there (L10). Each is that of the whole org as its
  * writer knows it, so the largest counts, however many nodes write it.
  */
-const UsageTotalsRecordSchema = z.object({
+export const UsageTotalsRecordSchema = z.object({
   ...common,
   type: z.literal('usage-totals'),
   days: z.array(

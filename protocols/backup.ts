@@ -9,8 +9,8 @@ import { LIMITS } from './names.ts';
 /**
  * A backup of one node: frames of `protocols/frames.ts`, each preceded by its length (u32, big-endian). A file is
  * compressed with gzip, and may then be encrypted with age. The frames are the header, the key if it is included, the
- * other files, batches of records as nodes exchange them, log after log, the blobs, and the end with the sha256 of all
- * bytes before it.
+ * other files, batches of records as nodes exchange them, log after log, totals of usage, the blobs, and the end with
+ * the sha256 of all bytes before it.
  */
 export const BACKUP_FORMAT = 1;
 

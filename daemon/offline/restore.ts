@@ -1,3 +1,5 @@
+import * as z from 'zod';
+import { UsageTotalsRecordSchema } from '../../protocols/agent-records.ts';
 import {
   type BackupFile,
   BackupFileSchema,
@@ -105,6 +107,7 @@ function fileOf({ header, parts: [bytes] }: BackupFrame, file: string): BackupFi
 /** Returns undefined for a frame that has no piece, or only a part of one. */
 function pieceOf(frame: BackupFrame, blobs: BlobParts, { peer }: BackupHeader): BackupPiece | undefined {
   if (frame.type === 'blob') return blobs.add(frame);
+  if (frame.type === 'usage-totals') return UsageTotalsRecordSchema.parse(frame.header);
   if (frame.type !== 'batch' && frame.type !== 'floor') return undefined;
   const message = decodeLogFrame(frame.bytes, peer);
   return message.type === 'batch' || message.type === 'floor' ? message : undefined;
@@ -117,8 +120,8 @@ async function fill(
 ): Promise<Restored> {
   const store = await openStore({ dir }, { runtime: createRuntime(createLog({ level: 'warn' })) });
   try {
-    const { disk, blobs } = store;
-    return await restoreAll(pieces, header.peer, { disk, blobs, verify: createVerifier() });
+    const { disk, tables, blobs } = store;
+    return await restoreAll(pieces, header.peer, { disk, tables, blobs, verify: createVerifier() });
   } catch (error) {
     throw asDamage(error, file);
   } finally {
@@ -130,6 +133,7 @@ const DAMAGE = new Set(['frame-malformed', 'version-unknown', 'record-too-large'
 
 /** Reports faults for which a peer would be blamed as damage of the file. */
 function asDamage(error: unknown, file: string): unknown {
-  if (!(error instanceof MeshError) || !DAMAGE.has(error.code)) return error;
+  const isDamage = error instanceof z.ZodError || (error instanceof MeshError && DAMAGE.has(error.code));
+  if (!isDamage) return error;
   return new MeshError('backup-damaged', { file, problem: messageOf(error) }, { cause: error });
 }

@@ -11,8 +11,10 @@ import type { SignedHead } from '../../protocols/log-chain.ts';
 import { LIMITS } from '../../protocols/names.ts';
 import type { BlobStore } from '../ports/blobs.ts';
 import type { Disk } from '../ports/disk.ts';
+import type { Tables } from '../ports/tables.ts';
 import { blobFrames } from './backup-blobs.ts';
 import { encodeBatch, encodeFloor } from './log-frames.ts';
+import { knownUsageTotals } from './record-usage-totals.ts';
 
 export interface BackupOptions {
   readonly about: Pick<BackupHeader, 'node' | 'peer' | 'org' | 'version' | 'madeAt'>;
@@ -24,6 +26,7 @@ export interface BackupOptions {
 
 export interface BackupParts {
   readonly disk: Disk;
+  readonly tables: Tables;
   readonly blobs: Pick<BlobStore, 'notes' | 'get'>;
 }
 
@@ -34,7 +37,7 @@ export interface BackupParts {
  */
 export async function* backupOf(
   { about, key, files = [], leftOut = [] }: BackupOptions,
-  { disk, blobs }: BackupParts,
+  { disk, tables, blobs }: BackupParts,
 ): AsyncGenerator<Uint8Array> {
   const heads = inOrder(await disk.heads());
   const records = lengthOf(heads) - lengthOf(await disk.floors());
@@ -55,6 +58,8 @@ export async function* backupOf(
   for (const head of heads) {
     for await (const frame of framesUpTo(head, disk)) yield writer.add(frame);
   }
+  // After the logs, so that they cover what the retention has dropped meanwhile.
+  for await (const totals of knownUsageTotals(tables)) yield writer.add(encodeFrame(totals));
   // Blobs go last: each was stored before the record that names it.
   for await (const frame of blobFrames(blobs)) yield writer.add(frame);
   yield writer.end();

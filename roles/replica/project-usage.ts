@@ -124,7 +124,8 @@ export function largerOf(a: Row<'usage'>, b: Row<'usage'> | undefined): Row<'usa
   };
 }
 
-function raiseTotals({ at, days, pulls }: UsageTotalsRecord, rows: RowReader): readonly TableOp[] {
+/** Returns the rows that these totals raise. Applying them twice changes nothing. */
+export function raiseTotals({ at, days, pulls }: UsageTotalsRecord, rows: RowReader): readonly TableOp[] {
   const totals = new Map<string, Row<'usage_totals'>>();
   const spent = new Map<string, Row<'spent'>>();
   /** Returns what that adds to budgets. */

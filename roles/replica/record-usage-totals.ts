@@ -45,6 +45,18 @@ export async function recordUsageTotals({ self, cutoff }: UsageTotalsOptions, pa
   }
 }
 
+/**
+ * Yields all totals that this node knows, for a backup: its logs lack those that no orchestrator could record yet. They
+ * count as old, so a restored orchestrator records them at its first sweep.
+ */
+export async function* knownUsageTotals(tables: Tables): AsyncGenerator<UsageTotalsRecord> {
+  const sums: Sum[] = [];
+  for await (const sum of dueSums(Number.POSITIVE_INFINITY, tables)) {
+    if (sums.push(sum) === SUMS) yield recordOf(sums.splice(0), 0);
+  }
+  if (sums.length > 0) yield recordOf(sums, 0);
+}
+
 /** Yields the sums that are larger here than in any record, and those whose records are old. */
 async function* dueSums(cutoff: number, tables: Tables): AsyncGenerator<Sum> {
   for (const where of [CUT, OF_CHANGE]) {

@@ -1,17 +1,22 @@
+import type { UsageTotalsRecord } from '../../protocols/agent-records.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { logKey, type PeerId } from '../../protocols/ids.ts';
 import { headBytes, type SignedHead } from '../../protocols/log-chain.ts';
 import type { BlobStore } from '../ports/blobs.ts';
 import type { CommitGroup, Disk } from '../ports/disk.ts';
 import type { Identity } from '../ports/runtime.ts';
+import type { Tables } from '../ports/tables.ts';
 import type { BlobPiece } from './backup-blobs.ts';
 import { emptyTip, type Tip } from './chain.ts';
 import { checkShape, fitBatch } from './check-batch.ts';
 import type { LogMessage } from './log-frames.ts';
+import { raiseTotals } from './project-usage.ts';
+import { getRow } from './rows.ts';
 
 export interface RestoreParts {
   /** Must be empty. */
   readonly disk: Disk;
+  readonly tables: Tables;
   readonly blobs: Pick<BlobStore, 'put'>;
   readonly verify: Identity['verify'];
 }
@@ -24,10 +29,10 @@ export interface Restored {
 /** A part of a log, or the floor at which a log begins whose older records were dropped (L5). */
 export type LogPiece = Extract<LogMessage, { type: 'batch' | 'floor' }>;
 
-export type BackupPiece = LogPiece | BlobPiece;
+export type BackupPiece = LogPiece | BlobPiece | UsageTotalsRecord;
 
 /**
- * Writes the logs and blobs of a backup to a disk. Checks each log as if a peer had sent it: the chain from its
+ * Writes logs, blobs and usage of a backup to a disk. Checks each log as if a peer had sent it: the chain from its
  * beginning or floor, and the signature of every head. The next start builds the tables.
  * @param from the node that made the backup
  * @throws MeshError `chain-broken`, `head-forged`, and errors of the disk
@@ -35,13 +40,17 @@ export type BackupPiece = LogPiece | BlobPiece;
 export async function restoreAll(
   pieces: AsyncIterable<BackupPiece>,
   from: PeerId,
-  { disk, blobs, verify }: RestoreParts,
+  { disk, tables, blobs, verify }: RestoreParts,
 ): Promise<Restored> {
   const tips = new Map<string, Tip>();
   let records = 0;
   for await (const piece of pieces) {
     if (piece.type === 'blob') {
       await blobs.put(piece.name, piece.bytes, piece.note);
+      continue;
+    }
+    if (piece.type === 'usage-totals') {
+      await disk.commit({ batches: [], ops: raiseTotals(piece, { get: (table, key) => getRow(tables, table, key) }) });
       continue;
     }
     const head = piece.type === 'batch' ? piece.batch.head : piece.head;

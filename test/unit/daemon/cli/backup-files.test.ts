@@ -9,9 +9,14 @@ import { runCli } from '../../../../daemon/cli/cli.ts';
 import { defaultPlacesIn } from '../../../../daemon/config/places.ts';
 import { readNodeFiles } from '../../../../daemon/node/node-files.ts';
 import type { BackupFile } from '../../../../protocols/backup.ts';
+import { usageView } from '../../../../roles/operator/usage-view.ts';
+import { tableKey } from '../../../../roles/ports/tables.ts';
 import { backupOf } from '../../../../roles/replica/backup.ts';
+import { CUT, dayOf, spentOn } from '../../../../roles/replica/project-usage.ts';
+import { put } from '../../../../roles/replica/projection.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
-import { openQuietly } from '../../../support/replica-store.ts';
+import { AT } from '../../../fakes/records.ts';
+import { openQuietly, startReplica } from '../../../support/replica-store.ts';
 import { fakeTerminal } from './fake-terminal.ts';
 import { operatorServer, temporaryFolder } from './operator-server.ts';
 
@@ -43,7 +48,7 @@ async function nodeWith(t: TestContext, names: readonly string[], more: readonly
     return { code, text: terminal.out() + terminal.err() };
   };
   return {
-    ...{ cwd, write, call },
+    ...{ cwd, store, write, call },
     backup: (...args: string[]) => call('backup', 'b', '--socket', socket, ...args),
     restore: (...args: string[]) => call('restore', 'b', '--data-dir', 'new', ...args),
     restored: async () => {
@@ -83,6 +88,26 @@ test('cli / backup / a root key elsewhere, and a file that cannot be read, are n
   assert.match(text, /root key: it is not on this node/);
   assert.match(text, /named tokens: EISDIR/);
   assert.match(text, /revocations: \S+ is larger than 1 MiB/);
+});
+
+test('cli / backup / usage that no log tells of any more comes back, for people and for budgets', async (t) => {
+  const node = await nodeWith(t, []);
+  const row = { calls: 2, promptTokens: 10, completionTokens: 1, costNanoUsd: 5 };
+  const keyOf = (i: number) => tableKey(CUT, dayOf(AT), 'security-general', `acme/r${i}`, 'openai', 'gpt', 'small');
+  await node.store.disk.commit({
+    batches: [],
+    ops: Array.from({ length: 450 }, (_, i) => put('usage', keyOf(i), row)),
+  });
+  await node.backup();
+  await node.restore();
+  const store = await openQuietly(join(node.cwd, 'new/store'));
+  try {
+    const { tables } = await startReplica(store);
+    assert.equal((await usageView({ by: 'general', now: AT }, tables)).total.calls, 900);
+    assert.deepEqual(spentOn(tables, () => dayOf(AT))({ scope: 'day', name: '' }), { nanoUsd: 2_250, tokens: 4_950 });
+  } finally {
+    await store.close();
+  }
 });
 
 test('cli / restore / the settings of a joined node name the secret at its new place', async (t) => {

@@ -29,10 +29,11 @@ async function* piecesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<LogPi
   }
 }
 
-async function restored(disk: Disk): Promise<MemoryDisk> {
+async function restored(disk: MemoryDisk): Promise<MemoryDisk> {
   const copy = new MemoryDisk();
-  await restoreAll(piecesOf(backupOf({ about }, { disk, blobs: new MemoryBlobs() })), about.peer, {
+  await restoreAll(piecesOf(backupOf({ about }, { disk, tables: disk, blobs: new MemoryBlobs() })), about.peer, {
     disk: copy,
+    tables: copy,
     blobs: new MemoryBlobs(),
     verify,
   });
@@ -51,12 +52,17 @@ describe('a backup of a running node', () => {
     const copy = new MemoryDisk();
     const busy = async function* () {
       let number = 600;
-      for await (const bytes of backupOf({ about }, { disk, blobs: new MemoryBlobs() })) {
+      for await (const bytes of backupOf({ about }, { disk, tables: disk, blobs: new MemoryBlobs() })) {
         await replica.append(eventRecord(number++));
         yield bytes;
       }
     };
-    const made = await restoreAll(piecesOf(busy()), about.peer, { disk: copy, blobs: new MemoryBlobs(), verify });
+    const made = await restoreAll(piecesOf(busy()), about.peer, {
+      disk: copy,
+      tables: copy,
+      blobs: new MemoryBlobs(),
+      verify,
+    });
     assert.deepEqual(made, { logs: 1, records: 601 });
     assert.deepEqual(await ends(copy), before);
     assert.notDeepEqual(await ends(disk), before);
@@ -102,13 +108,13 @@ describe('a backup of a log with a floor', () => {
     const copy = new MemoryDisk();
     const busy = async function* () {
       let frames = 0;
-      for await (const bytes of backupOf({ about }, { disk, blobs: new MemoryBlobs() })) {
+      for await (const bytes of backupOf({ about }, { disk, tables: disk, blobs: new MemoryBlobs() })) {
         frames += 1;
         if (frames === 2) await dropBelow(500, disk);
         yield bytes;
       }
     };
-    await restoreAll(piecesOf(busy()), about.peer, { disk: copy, blobs: new MemoryBlobs(), verify });
+    await restoreAll(piecesOf(busy()), about.peer, { disk: copy, tables: copy, blobs: new MemoryBlobs(), verify });
     assert.deepEqual(await ends(copy), before);
     assert.equal((await copy.floors())[0]?.length, 500);
   });
@@ -128,7 +134,7 @@ describe('a backup of blobs', () => {
 
   async function framesOf(blobs: MemoryBlobs): Promise<readonly BackupFrame[]> {
     const { disk } = await startedNode('a');
-    const frames = await Array.fromAsync(readBackup(backupOf({ about }, { disk, blobs }), 'b'));
+    const frames = await Array.fromAsync(readBackup(backupOf({ about }, { disk, tables: disk, blobs }), 'b'));
     return frames.filter(({ type }) => type === 'blob');
   }
 
@@ -140,7 +146,8 @@ describe('a backup of blobs', () => {
     const pieces = async function* () {
       yield* found;
     };
-    await restoreAll(pieces(), about.peer, { disk: new MemoryDisk(), blobs: copy, verify });
+    const disk = new MemoryDisk();
+    await restoreAll(pieces(), about.peer, { disk, tables: disk, blobs: copy, verify });
     assert.deepEqual(await copy.notes(), await blobs.notes());
     for (const bytes of bodies) assert.deepEqual(Buffer.from((await copy.get(blobNameOf(bytes))) ?? []), bytes);
   });
@@ -178,12 +185,15 @@ describe('a backup that was tampered with', () => {
     test(`backup / replica / ${id} is refused`, async () => {
       const { replica, disk } = await startedNode('a');
       for (let i = 0; i < 600; i++) await replica.append(eventRecord(i));
-      const pieces = await Array.fromAsync(piecesOf(backupOf({ about }, { disk, blobs: new MemoryBlobs() })));
+      const pieces = await Array.fromAsync(
+        piecesOf(backupOf({ about }, { disk, tables: disk, blobs: new MemoryBlobs() })),
+      );
       assert.ok(pieces.length > 2);
       const given = async function* () {
         yield* change(pieces);
       };
-      const parts = { disk: new MemoryDisk(), blobs: new MemoryBlobs(), verify };
+      const copy = new MemoryDisk();
+      const parts = { disk: copy, tables: copy, blobs: new MemoryBlobs(), verify };
       await assert.rejects(restoreAll(given(), about.peer, parts), (error) => hasCode(error, code));
     });
   }
