@@ -27,6 +27,10 @@ const OUTLIVES =
 export const CORRECTIONS: readonly Correction[] = [
   { change: 'records: kept: is new, and older nodes cannot read it', because: OUTLIVES },
   { change: 'records: usage-totals: is new, and older nodes cannot read it', because: OUTLIVES },
+  {
+    change: 'frames: backup file: is new, and older nodes cannot read it',
+    because: 'A backup with keys lacked those of the org. An older build skips the frame, and restores the rest.',
+  },
   { change: 'configuration: defaults.ingest.github.sweep.hooks: removed', because: SWEPT },
   { change: 'configuration: model.timeout: default "60s" is now "15m"', because: REASONING },
   { change: 'configuration: model.providers[].timeout: default "60s" is now "15m"', because: REASONING },
