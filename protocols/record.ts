@@ -344,6 +344,8 @@ const KEEPABLE_SCHEMAS = [
   SessionOrderRecordSchema,
 ] as const;
 
+const PositionSchema = z.object({ origin: PeerIdSchema, epoch: EpochSchema, seq: z.int().nonnegative() });
+
 /**
  * Copy of an old record about an event that still waits, so that the floor can pass the original (L10). It counts at the
  * position `of`: original and copies are one fact, and never a second attempt or intent.
@@ -351,8 +353,13 @@ const KEEPABLE_SCHEMAS = [
 const KeptRecordSchema = z.object({
   ...common,
   type: z.literal('kept'),
-  of: z.object({ origin: PeerIdSchema, epoch: EpochSchema, seq: z.int().nonnegative() }),
+  of: PositionSchema,
   record: z.discriminatedUnion('type', KEEPABLE_SCHEMAS),
+  /**
+   * With the record of a settled event: its end, and where that was recorded. A node that has forgotten the event must not
+   * take it for open, even if no other copy follows.
+   */
+  end: PositionSchema.extend(SettledRecordSchema.pick({ at: true, outcome: true, retries: true }).shape).optional(),
 });
 export type KeptRecord = z.infer<typeof KeptRecordSchema>;
 

@@ -1,11 +1,13 @@
 import { hasCode, messageOf } from '../../protocols/errors.ts';
 import type { LogId, PeerId, Position } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
-import { isKeepable, type MeshRecord } from '../../protocols/record.ts';
+import { isKeepable, type KeptRecord, type MeshRecord } from '../../protocols/record.ts';
 import type { Runtime } from '../ports/runtime.ts';
+import type { Tables } from '../ports/tables.ts';
 import { type CheckedRecord, checkRecord } from './checked-record.ts';
 import { type Hold, isOrchestrator, type MeshState, obstacleIn } from './holds.ts';
 import type { Replica } from './replica.ts';
+import { getRow } from './rows.ts';
 import { originalOf, type Verdict, type WaitingItem } from './verdicts.ts';
 
 export interface Judged {
@@ -17,10 +19,13 @@ export interface Judged {
 export interface CopyOptions {
   readonly self: PeerId;
   readonly log: LogId & { readonly hasEnded: boolean };
+  /** The writer of a needed record from before this time should have copied it long ago; wall-clock milliseconds. */
+  readonly overdueAt: number;
 }
 
 export interface CopyParts {
   readonly replica: Pick<Replica, 'append' | 'floors' | 'writers' | 'epoch'>;
+  readonly tables: Pick<Tables, 'get'>;
   readonly runtime: Pick<Runtime, 'wall'>;
   readonly isMember?: (peer: PeerId) => boolean;
   readonly mesh?: MeshState;
@@ -33,10 +38,14 @@ export interface CopyParts {
  * (L10). Each node copies its own, and orchestrators those of nodes that are gone. Returns what stands in the way.
  */
 export async function copyNeeded(options: CopyOptions, parts: CopyParts): Promise<readonly Hold[]> {
-  const { self, log } = options;
+  const { self, log, overdueAt } = options;
   const isOurs = log.origin === self || (parts.isMember?.(log.origin) === false && isOrchestrator(self, parts.mesh));
   // The writer reports its own log, unless it runs an older build.
-  if (!isOurs && obstacleIn(parts.mesh)?.by !== 'older-builds') return [];
+  const isReported = obstacleIn(parts.mesh)?.by === 'older-builds';
+  // An older build has dropped its records of dead letters, and cannot copy them after its upgrade.
+  const isLeftOver = ({ record, verdict }: Judged) =>
+    verdict.is === 'needed' && verdict.item?.kind === 'dead-letter' && record.at <= overdueAt;
+  const isDue = (each: Judged) => (isOurs || isReported ? each.verdict.is === 'needed' : isLeftOver(each));
   const isGain = await freesRecords(parts);
   // A quiet log would only repeat itself. One that has ended can be forgotten afterwards.
   const hasEnded = log.hasEnded || (log.origin === self && log.epoch !== parts.replica.epoch);
@@ -44,13 +53,13 @@ export async function copyNeeded(options: CopyOptions, parts: CopyParts): Promis
   for await (const batch of parts.oldRecords()) {
     const copies: CheckedRecord[] = [];
     let refusal: Refusal | undefined;
-    for (const needed of batch.filter(({ verdict }) => verdict.is === 'needed')) {
+    for (const needed of batch.filter(isDue)) {
       const copy = copyOf(needed, options, parts);
       if ('holds' in copy) {
         refusal = copy;
         break;
       }
-      if (isOurs) copies.push(copy);
+      if (isOurs || !isReported) copies.push(copy);
     }
     await Promise.all(copies.map(({ record, encoded }) => parts.replica.append(record, encoded)));
     if (refusal !== undefined) return isGain ? refusal.holds : [];
@@ -91,7 +100,9 @@ function copyOf(
   // Of two records of the same time the higher position counts, which in the log of another node need not be ours.
   const repeated = { ...record, at: record.at + (position.origin === self ? 0 : 1) };
   const at = Math.round(runtime.wall());
-  const copy: MeshRecord = isRepeated ? repeated : { v: WIRE_VERSION, type: 'kept', at, of, record };
+  const copy: MeshRecord = isRepeated
+    ? repeated
+    : { v: WIRE_VERSION, type: 'kept', at, of, record, ...endOf(record, parts.tables) };
   const problem = replica.writers.ownProblem(copy, { origin: self, epoch: replica.epoch });
   if (problem !== undefined) return refusedFor(problem);
   try {
@@ -100,4 +111,11 @@ function copyOf(
     if (hasCode(error, 'record-too-large')) return refusedFor(messageOf(error));
     throw error;
   }
+}
+
+function endOf(record: MeshRecord, tables: Pick<Tables, 'get'>): Pick<KeptRecord, 'end'> {
+  const row = record.type === 'event' ? getRow(tables, 'settled', record.event.id) : undefined;
+  if (row === undefined) return {};
+  const { event: _event, ...end } = row;
+  return { end };
 }

@@ -54,17 +54,19 @@ export interface HoldsParts {
 export class Holds {
   readonly #parts: HoldsParts;
   #holds: readonly Hold[] = [];
-  /** Logs of which a peer lacked records at the last sweep. */
-  #lagging: ReadonlySet<string> = new Set();
+  /** All that the last sweep found. */
+  #before: ReadonlySet<string> = new Set();
 
   constructor(parts: HoldsParts) {
     this.#parts = parts;
   }
 
   note(holds: readonly Hold[]): void {
-    // Records are often just on their way.
-    this.#holds = holds.filter((hold) => hold.by !== 'peers' || this.#lagging.has(logKey(hold.place)));
-    this.#lagging = new Set(holds.flatMap((hold) => (hold.by === 'peers' ? [logKey(hold.place)] : [])));
+    // Records are often just on their way, or about to be copied by another node.
+    this.#holds = holds.filter(
+      (hold) => this.#before.has(keyOf(hold)) || (hold.by !== 'peers' && hold.by !== 'refusal'),
+    );
+    this.#before = new Set(holds.map(keyOf));
   }
 
   current(): readonly Hold[] {
@@ -90,4 +92,8 @@ export class Holds {
       ({ type, slot = '' }) => type === 'dead' && isListed(getRow(tables, 'dead', tableKey(item.eventId, slot)) ?? {}),
     );
   }
+}
+
+function keyOf(hold: Hold): string {
+  return hold.by === 'peers' ? logKey(hold.place) : JSON.stringify(hold.item);
 }

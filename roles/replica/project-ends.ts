@@ -22,10 +22,20 @@ export const PROGRESS: Projection = {
     },
     settled: settle,
     retried: reopen,
+    kept: ({ record: { record, end } }, rows) => {
+      if (end === undefined || record.type !== 'event') return [];
+      const { origin, epoch, seq, ...said } = end;
+      return settle({ position: { origin, epoch, seq }, record: { ...said, eventId: record.event.id } }, rows);
+    },
   }),
 };
 
-function settle({ record, position }: EntryOf<'settled'>, rows: RowReader): readonly TableOp[] {
+interface End {
+  readonly position: Position;
+  readonly record: Pick<EntryOf<'settled'>['record'], 'eventId' | 'at' | 'outcome' | 'retries'>;
+}
+
+function settle({ record, position }: End, rows: RowReader): readonly TableOp[] {
   const { eventId, at, outcome, retries = 0 } = record;
   if (retries < retriesOf(rows.get('reopened', eventId))) return [];
   const known = rows.get('settled', eventId);

@@ -299,7 +299,11 @@ export class Retention {
     const { self } = this.#options;
     if (stop.verdict.is === 'unshared') return [{ by: 'peers', place: stop.verdict.place }];
     if (stop.verdict.is !== 'needed' || self === undefined) return [];
-    return copyNeeded({ self, log: stop.log }, { ...this.#parts, oldRecords: () => this.#oldRecords(stop, verdicts) });
+    const overdueAt = this.#parts.runtime.wall() - 1.5 * this.#options.keepMs;
+    return copyNeeded(
+      { self, log: stop.log, overdueAt },
+      { ...this.#parts, oldRecords: () => this.#oldRecords(stop, verdicts) },
+    );
   }
 
   /** Yields the records from a stop up to the first young one, batch by batch. */

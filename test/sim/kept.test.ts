@@ -256,6 +256,25 @@ describe('sim / what outlives the retention', () => {
     assert.deepEqual([known(a), known(fresh)], [[], []]);
   });
 
+  test('a dead letter that an older build has forgotten comes back whole after its upgrade, and never as open', async () => {
+    const { sim, sweeps, a } = await meshOf('a', 'b');
+    const b = sim.node('b');
+    await sim.append('b', records.eventRecord(0), records.acceptedRecord(0), records.failedRecord(0));
+    const ends = [records.deadRecord(0), records.settledRecord(0, { outcome: 'dead' })];
+    await sim.append('a', records.distributionRecord(0, [b.peer]), ...ends);
+    await finish(sim, 10);
+    const story = await storyAt(b);
+    await sim.clock.advance(KEEP_MS);
+    // Such a build pays no heed to dead letters.
+    await a.replica.note([{ table: 'dead', key: tableKey(eventId(0), SLOT), value: undefined }]);
+    await sweeps.of(a).sweep();
+    assert.deepEqual(known(a), []);
+    await sweeps.later(0);
+    assert.deepEqual([known(a), a.disk.rows('open')], [[eventId(0)], []]);
+    await sweeps.later(KEEP_MS / 2);
+    for (const node of sim.nodes) assert.deepEqual([known(node), await storyAt(node)], [[eventId(0)], story]);
+  });
+
   test('a dead letter that nobody answers goes after 90 days', async () => {
     const { sim, sweeps, a } = await meshOf('a');
     const at = a.runtime.wall() - LETTERS_KEPT.ms + 2 * KEEP_MS;

@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { type FileRule, mergeRoutes } from '../../roles/orchestrator/routes.ts';
 import { textHashOf } from '../../roles/policy/development.ts';
 import { approvalRecord } from '../fakes/agent-records.ts';
+import { epochNumber, peerNamed } from '../fakes/cards.ts';
 import { issueEvent } from '../fakes/events.ts';
+import { eventRecord, keptRecord } from '../fakes/records.ts';
 import { eventAbout, meshOf, only, TRIAGE, TWO } from '../fakes/sim-orchestration.ts';
 
 const STRATEGIES: readonly { strategy: FileRule['strategy']; executions: number }[] = [
@@ -30,6 +33,20 @@ for (const { strategy, executions } of STRATEGIES) {
     assert.equal(mesh.orchestrator('orc').stats().open, 0);
   });
 }
+
+test('orchestration / kept / an event that is known only from its copy is processed once, unless it has ended', async () => {
+  const mesh = await meshOf({ gen1: 'prod-us' });
+  const copyOf = (event: MeshEvent, seq: number) =>
+    keptRecord({ ...eventRecord(0), event }, { of: { origin: peerNamed('agg'), epoch: epochNumber(1), seq } });
+  const [open, ended] = [eventAbout('acme/app#1'), eventAbout('acme/app#2')];
+  const end = { origin: peerNamed('orc'), epoch: epochNumber(1), seq: 1, at: 1, outcome: 'dead' } as const;
+  await mesh.append('agg', { ...copyOf(ended, 1), end });
+  await mesh.append('agg', copyOf(open, 2));
+  await mesh.settle(open.id);
+  await mesh.append('agg', copyOf(open, 2));
+  await mesh.advance(5_000);
+  assert.deepEqual([mesh.executions(open.id).length, mesh.executions(ended.id).length], [1, 0]);
+});
 
 test('orchestration / groups / a decision is synced together with its event, and the end together with the last result', async () => {
   const mesh = await meshOf({ gen1: 'prod-us' });

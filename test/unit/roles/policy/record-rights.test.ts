@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { slotOf } from '../../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../../protocols/record.ts';
-import { recordProblem } from '../../../../roles/policy/record-rights.ts';
+import { copyProblem, recordProblem } from '../../../../roles/policy/record-rights.ts';
 import { actionRecord, approvalRecord, sessionOrderRecord, usageRecord } from '../../../fakes/agent-records.ts';
+import { peerNamed } from '../../../fakes/cards.ts';
 import {
   acceptedRecord,
   cardRecord,
@@ -12,6 +13,7 @@ import {
   doneRecord,
   effectRecord,
   eventRecord,
+  keptRecord,
   retriedRecord,
   runAdmittedRecord,
   runBegunRecord,
@@ -66,6 +68,15 @@ describe('policy / record rights', () => {
       );
     });
   }
+
+  test('a copy needs the rights for its original, and that of another node also the role orchestrator', () => {
+    const copy = keptRecord(doneRecord(1, { slot }));
+    assert.equal(recordProblem(copy, WRITERS.general), undefined);
+    assert.match(recordProblem(copy, WRITERS.other) ?? '', /does not name the general/);
+    assert.equal(copyProblem(copy, copy.of.origin, WRITERS.general), undefined);
+    assert.match(copyProblem(copy, peerNamed('b'), WRITERS.general) ?? '', /lacks the role orchestrator/);
+    assert.equal(copyProblem(copy, peerNamed('b'), WRITERS.orchestrator), undefined);
+  });
 
   test('the problem names what is missing', () => {
     assert.match(recordProblem(approvalRecord(1), WRITERS.general) ?? '', /lacks the role orchestrator/);

@@ -98,6 +98,9 @@ test('product owner / asks in one comment, waits without a task, hears the answe
   await works(node, world.says('ada', 'All of them, for editors.'));
   assert.deepEqual(world.writes.slice(2), ['comment', 'labels ready-for-dev']);
   assert.deepEqual(await statesOf(node), ['analyzing', 'needs_clarification', 'analyzing', 'ready_for_dev']);
+  const { title, body } = world.opened().data.issue ?? {};
+  const last = (await recordsOn(node.disk)).findLast((record) => record.type === 'conversation');
+  assert.equal(last?.text, `${title}\n\n${body}`, 'the text to approve outlives its event');
   const hash = textHashOf(world.opened()) ?? '';
   const said = world.ofAgents[1]?.body ?? '';
   assert.match(said, new RegExp(`/mindmesh ok ${hash.slice(0, 12)}`));

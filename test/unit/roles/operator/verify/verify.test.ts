@@ -7,10 +7,13 @@ import type { OpenProof } from '../../../../../roles/operator/verify/lent-proofs
 import { isSameAnswer } from '../../../../../roles/operator/verify/same-answer.ts';
 import { type VerifyParts, verifyStored } from '../../../../../roles/operator/verify/verify.ts';
 import type { Disk } from '../../../../../roles/ports/disk.ts';
+import { epochNumber } from '../../../../fakes/cards.ts';
 import { fakeCredentials } from '../../../../fakes/fake-border.ts';
 import { fakeIdentity } from '../../../../fakes/fake-identity.ts';
 import { OWNER, until } from '../../../../fakes/general-node.ts';
 import type { MemoryDisk } from '../../../../fakes/memory-disk.ts';
+import { eventId, eventRecord, keptRecord } from '../../../../fakes/records.ts';
+import { startedNode } from '../../../../fakes/replica-node.ts';
 import { borrowingOffer, eventToShare, recordsOf, twoOrgs } from '../../border/two-orgs.ts';
 
 /** `acme` has borrowed a general of `globex`, which has answered. */
@@ -52,6 +55,13 @@ function tampered(disk: MemoryDisk, from: string, to: string): VerifyParts['disk
 }
 
 suite('audit verify', () => {
+  test('a record that the retention has dropped is proven by the copy that its node signed', async () => {
+    const { replica, disk, peer: origin } = await startedNode('a');
+    await replica.append(keptRecord(eventRecord(1), { of: { origin, epoch: epochNumber(1), seq: 1 } }));
+    const view = await verifyStored({ event: eventId(1), now: 10 }, partsOf(disk, 'acme'));
+    assert.deepEqual(told(view.parts), ['event verified acme']);
+  });
+
   test('each record names its signer, and so does the answer of the other org', async () => {
     const { acme, globex, event } = await lent();
     const view = await verifyStored({ event: event.id, now: 10 }, partsOf(acme.disk, 'acme'));
