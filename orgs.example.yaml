@@ -9,8 +9,8 @@ orgs:
     # Public root keys, as `mindmesh org init` prints them. While globex replaces its key, list the old and the new one.
     keys:
       - M-_GftbkBXpZcV3kxGiZfkYpGsOfV57qyTy722geuTs
-    # mesh.network of globex, if it differs from yours.
-    network: globex
+    # The network that `mindmesh org init` printed at globex. Default: your mesh.network.
+    network: mindmesh
     # Nodes of globex that other organisations may call. Without addresses, globex has to call.
     addresses: [mesh.globex.example:7947]
 

@@ -59,9 +59,12 @@ export function accountOf(org: string): string {
   return `org/${org}`;
 }
 
-/** Whether the worker is this general, or offered in its place for another org. */
-export function standsFor(worker: string, general: string): boolean {
-  return worker === general || worker.startsWith(borrowedName(general, ''));
+/** Whether a slot is that of this general, or of a partner's general in its place. */
+export function standsFor(
+  slot: { readonly general: string; readonly own?: true | undefined },
+  general: string,
+): boolean {
+  return slot.general === general || (slot.own !== true && slot.general.startsWith(borrowedName(general, '')));
 }
 
 /** Returns the name under which a node offers a general of another org. */
@@ -69,7 +72,7 @@ export function borrowedName(general: string, org: string): string {
   return `${general}-at-${org}`;
 }
 
-/** Whether a general may belong to another org, judging by its name. */
+/** Whether a general may belong to another org. Cards and slots mark those that only have such a name as `own`. */
 export function isBorrowedName(general: string): boolean {
   return /.-at-./.test(general);
 }

@@ -53,6 +53,8 @@ const WaitingSchema = z.object({
   general: z.string(),
   cluster: z.string().optional(),
   reason: z.string(),
+  /** Partners of the rule whose general no node offers. */
+  absentOrgs: z.array(z.string()).optional(),
   ...routed,
 });
 

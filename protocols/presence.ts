@@ -11,6 +11,8 @@ const OfferedGeneralSchema = z.object({
   capacity: z.int().positive(),
   /** Set for a custom general that publishes reviews or check runs: each head of a pull request needs its own. */
   reviews: z.literal(true).optional(),
+  /** Set for a custom general whose name has the form of a partner's general, or is reserved (W7). */
+  own: z.literal(true).optional(),
 });
 export type OfferedGeneral = z.infer<typeof OfferedGeneralSchema>;
 
@@ -104,6 +106,8 @@ export const PresenceSchema = z.object({
   /** True while the node shuts down and accepts no new work. */
   draining: z.boolean(),
   load: z.array(GeneralLoadSchema),
+  /** Orgs that the node is connected with. Absent: it has no border, or runs an older build. */
+  partners: z.array(z.string()).optional(),
   /** Digest of the revoked nodes and credentials that the node refuses (T2). Absent: none, or an older build. */
   revoked: z.string().optional(),
   /** Multiaddrs where the node can be reached, the most likely first. Only a hint: an address admits no one. */

@@ -103,6 +103,8 @@ const SlotPlanSchema = z.object({
   slot: SlotIdSchema,
   general: z.string(),
   cluster: z.string().optional(),
+  /** The general is of this org, although its name has the form of a partner's. */
+  own: z.literal(true).optional(),
   ...routed,
   candidates: z.array(CandidateSchema),
 });
@@ -128,7 +130,16 @@ const DistributionRecordSchema = z.object({
    * Routed generals that no node offers yet, or that a record made inactive. With a cluster if the general is missing
    * only there (W6).
    */
-  waiting: z.array(z.object({ general: z.string(), cluster: z.string().optional(), reason: z.string(), ...routed })),
+  waiting: z.array(
+    z.object({
+      general: z.string(),
+      cluster: z.string().optional(),
+      reason: z.string(),
+      /** Partners of the rule whose general no node offers. */
+      absentOrgs: z.array(z.string()).optional(),
+      ...routed,
+    }),
+  ),
   /** Trust in the event's author when it was routed (T6). */
   trust: z.string().optional(),
   /** This event starts the development of an issue, with exactly this text. */

@@ -19,7 +19,7 @@ import type { Credentials, Holder } from '../../roles/ports/credentials.ts';
 import type { Identity, Runtime } from '../../roles/ports/runtime.ts';
 import { readJws, signJwsWith } from './jws.ts';
 import type { CredentialRecord } from './record.ts';
-import { type KeysOf, openCertificate, openCredential, openRevocations } from './signatures.ts';
+import { claimsIn, type KeysOf, openCertificate, openCredential, openRevocations } from './signatures.ts';
 
 export interface CredentialsOptions {
   readonly org: string;
@@ -78,7 +78,8 @@ export class SignedCredentials implements Credentials {
     const verified = await this.#verify(credential);
     const problem = typeof verified === 'string' ? verified : this.#problemIn(verified, { peer, role, lateBy });
     if (typeof verified === 'string' || problem !== undefined) {
-      throw new MeshError('credential-refused', { peer, problem: problem ?? '' });
+      const claimedOrg = CredentialSchema.safeParse(credential).success ? claimsIn(credential.node)?.iss : undefined;
+      throw new MeshError('credential-refused', { peer, problem: problem ?? '', ...(claimedOrg && { claimedOrg }) });
     }
     return holderOf(verified);
   }

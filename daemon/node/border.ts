@@ -1,8 +1,10 @@
 import { LentCodes } from '../../roles/border/lent-codes.ts';
 import { OfferCounter } from '../../roles/border/offer-counter.ts';
 import type { BorrowedGenerals, General } from '../../roles/general/general.ts';
+import type { PartnerFacts } from '../../roles/operator/concerns/concern.ts';
 import type { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
 import type { Config } from '../config/config.ts';
+import { claimsIn } from '../credentials/signatures.ts';
 import type { Core } from './core.ts';
 import type { Step } from './lifecycle.ts';
 import type { OpenBorder } from './open-border.ts';
@@ -12,8 +14,8 @@ import { isDecider } from './org-nodes.ts';
 export interface OtherOrgs {
   /** Generals of other orgs, for this node's own `General`. */
   readonly borrowed: BorrowedGenerals;
-  /** Number of open connections with each org that the policy names. */
-  connections(): ReadonlyMap<string, number>;
+  /** Undefined while the policy names no org. */
+  partners(): PartnerFacts | undefined;
   /** Where the code is that others share for their tasks. */
   readonly codes: LentCodes;
   readonly undecidedAt: OpenBorder['undecidedAt'];
@@ -31,13 +33,14 @@ export function composeOtherOrgs(config: Config, core: Core): OtherOrgs {
   const counter = new OfferCounter(within);
   const codes = new LentCodes({ ...within, mayRun: (peer) => isDecider(core.replica, peer) });
   let work: OpenBorder | undefined;
+  core.late.partners = () => work?.partners().flatMap(({ name, connections }) => (connections > 0 ? [name] : []));
   return {
     codes,
     borrowed: {
       handlerOf: (general) => work?.handlerOf(general),
       isDecided: (task) => work?.isDecided(task) ?? true,
     },
-    connections: () => work?.connections() ?? new Map(),
+    partners: () => work && { states: work.partners(), own: ownEntry(config, core) },
     undecidedAt: (task) => work?.undecidedAt(task),
     step: (parts) => {
       let opening: Promise<void> | undefined;
@@ -57,4 +60,10 @@ export function composeOtherOrgs(config: Config, core: Core): OtherOrgs {
       return { name: 'other orgs', start: openIfNamed, stop: () => work?.stop() };
     },
   };
+}
+
+/** What partners need of this org in their policy. The network is that of the credential, which is what they check. */
+function ownEntry({ mesh }: Config, { card, membership }: Core): PartnerFacts['own'] {
+  const claims = membership.member && claimsIn(membership.member.credential.node);
+  return { org: claims?.iss ?? card.org, keys: membership.keys(), network: claims?.aud ?? mesh.network };
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { messageOf } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import type { GeneralLoad, Health, NodeCard } from '../../protocols/presence.ts';
+import { isAmbiguousName } from '../../protocols/reserved-names.ts';
 import { Announcer } from '../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../roles/membership/roster.ts';
 import { isNeeded, PressureWatch } from '../../roles/operator/pressure-watch.ts';
@@ -91,6 +92,7 @@ interface Late {
   note?: DispatchHandler['note'];
   load?: () => readonly GeneralLoad[];
   health?: () => Health | undefined;
+  partners?: () => string[] | undefined;
 }
 
 /** Opens the identity and the store, and builds everything that depends on them. Nothing listens yet. */
@@ -192,7 +194,17 @@ export async function composeCore(config: Config, version: string): Promise<Core
   const health = () => late.health?.();
   const announcer = new Announcer(
     { self: card },
-    { mesh, roster, runtime, epoch, status, whereabouts, health, revoked: () => revoked.digest() },
+    {
+      mesh,
+      roster,
+      runtime,
+      epoch,
+      status,
+      whereabouts,
+      health,
+      revoked: () => revoked.digest(),
+      partners: () => late.partners?.(),
+    },
   );
   record.onAdd(() => {
     roster.dropRevoked();
@@ -319,6 +331,7 @@ async function cardOf(config: Config, { peer }: Identity, version: string): Prom
       specialisations: [...specialisations],
       concurrency,
       capacity,
+      ...(isAmbiguousName(name) && { own: true as const }),
       ...(reviewers?.has(name) && { reviews: true as const }),
     })),
     ...((github.app ?? github.token) !== undefined && { asksGitHub: true as const }),

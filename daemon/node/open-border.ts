@@ -1,3 +1,4 @@
+import type { PartnerState } from '../../roles/ports/border.ts';
 import type { Config } from '../config/config.ts';
 import { createBorder } from '../mesh/border/border.ts';
 import { loadIdentity } from '../mesh/identity.ts';
@@ -7,8 +8,7 @@ import { withOverlay } from './overlay.ts';
 import { readableRepository } from './runs/git-tokens.ts';
 
 export interface OpenBorder extends OrgWork {
-  /** Number of open connections with each org that the policy names. */
-  connections(): ReadonlyMap<string, number>;
+  partners(): readonly PartnerState[];
 }
 
 /** Builds this node's border, and what happens across it. */
@@ -33,5 +33,5 @@ export async function openBorder(
     ...{ ...parts, policy, credentials, border },
     repository: (name) => readableRepository(name, config, core.github),
   });
-  return { ...work, connections: () => border.connections() };
+  return { ...work, partners: () => border.partners() };
 }

@@ -2,12 +2,12 @@ import { randomBytes } from 'node:crypto';
 import { hasCode } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { OfferedGeneral } from '../../protocols/presence.ts';
+import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
 import { Answering } from '../../roles/border/answering.ts';
 import { approving } from '../../roles/border/approving.ts';
 import { borrowing } from '../../roles/border/borrowing.ts';
 import { type Lendable, LendableGenerals } from '../../roles/border/lendable-generals.ts';
 import type { LentCodes } from '../../roles/border/lent-codes.ts';
-import { APPROVAL_GENERAL } from '../../roles/border/lent-event.ts';
 import type { OfferCounter } from '../../roles/border/offer-counter.ts';
 import { ownGenerals } from '../../roles/border/own-generals.ts';
 import { Quotas } from '../../roles/border/quotas.ts';
@@ -112,7 +112,8 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
     general.offersChanged();
   };
   const changed = (lent: readonly Lendable[]) => {
-    others = lent;
+    // Tasks of a custom general must not leave because a partner's general gets the same name here.
+    others = lent.filter(({ offered }) => own.every(({ name }) => name !== offered.name));
     offer();
   };
   const lendable = new LendableGenerals({ border, policy, runtime, changed });

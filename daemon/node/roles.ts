@@ -39,7 +39,7 @@ export interface Roles {
   /** Why findings do not reach people at GitHub; undefined if they do. */
   readonly untold?: () => { readonly text: string; readonly fix: string } | undefined;
   /** Absent without a border. */
-  readonly others?: Pick<OtherOrgs, 'connections' | 'undecidedAt'>;
+  readonly others?: Pick<OtherOrgs, 'partners' | 'undecidedAt'>;
   /** Routes that an orchestrator with this configuration follows. */
   readonly routes: readonly Route[];
   readonly steps: readonly Step[];

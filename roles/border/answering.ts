@@ -14,6 +14,7 @@ import { hasCode } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { PeerId, SlotId } from '../../protocols/ids.ts';
 import { approvedIdOf, lentEventId } from '../../protocols/lent-work.ts';
+import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
 import { orderRecords } from '../policy/session-order.ts';
 import type { Credentials, Holder } from '../ports/credentials.ts';
 import type { Journal } from '../ports/journal.ts';
@@ -26,7 +27,7 @@ import { placesOf } from '../replica/places.ts';
 import { getRow } from '../replica/rows.ts';
 import { loadStory } from '../replica/stories.ts';
 import { isEnded, type Story, type Task } from '../replica/story.ts';
-import { APPROVAL_GENERAL, lentEventOf } from './lent-event.ts';
+import { lentEventOf } from './lent-event.ts';
 import type { OfferCounter } from './offer-counter.ts';
 import { type Quotas, sizeOf } from './quotas.ts';
 

@@ -3,10 +3,8 @@ import type { MeshEvent } from '../../protocols/event.ts';
 import { digestOf, type PeerId } from '../../protocols/ids.ts';
 import { approvedIdOf, lentEventId } from '../../protocols/lent-work.ts';
 import { MAX_HOPS } from '../../protocols/marker.ts';
+import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
 import { priorityRank } from '../policy/priority.ts';
-
-/** Asks a person of this org before a general works for another one. Nodes with a border offer it. */
-export const APPROVAL_GENERAL = 'approval-general';
 
 export interface Accepted {
   /** The org that asked, from its credential. */

@@ -2,12 +2,12 @@ import type { BorderOffer, BorderReply } from '../../protocols/border.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { decodeLentReply, decodePassedOffer, encodeLentFrame, type PassedOffer } from '../../protocols/lent-frames.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
+import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
 import { rendezvousOwner } from '../policy/rendezvous.ts';
 import type { Mesh } from '../ports/links.ts';
 import { answerOnce, askOnce } from '../ports/question.ts';
 import type { Member } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import { APPROVAL_GENERAL } from './lent-event.ts';
 
 export interface OfferCounterParts {
   /** This node. */
@@ -23,7 +23,7 @@ type Decide = (from: PassedOffer['from'], offer: BorderOffer) => Promise<BorderR
 /** Returns the nodes of this org that accept work of others. */
 export function nodesWithBorder({ org, members }: Pick<OfferCounterParts, 'org' | 'members'>): PeerId[] {
   const isAccepting = ({ live, presence: { card, draining } }: Member) =>
-    live && !draining && card.org === org && card.generals.some(({ name }) => name === APPROVAL_GENERAL);
+    live && !draining && card.org === org && card.generals.some(({ name, own }) => name === APPROVAL_GENERAL && !own);
   return members()
     .filter(isAccepting)
     .map(({ peer }) => peer);

@@ -1,8 +1,8 @@
 import type { BorderReply } from '../../protocols/border.ts';
 import { borrowedName } from '../../protocols/lent-work.ts';
+import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
 import type { KnownOrg } from '../ports/org-policy.ts';
 import type { Member } from '../ports/roster.ts';
-import { APPROVAL_GENERAL } from './lent-event.ts';
 
 type Summary = Extract<BorderReply, { type: 'generals' }>['generals'][number];
 
@@ -19,8 +19,8 @@ export function ownGenerals(
   for (const { live, presence } of members) {
     const { card, load, draining } = presence;
     if (!live || draining || card.org !== org || card.opensTexts !== true) continue;
-    for (const { name, capacity } of card.generals) {
-      if (name === APPROVAL_GENERAL || isPassedOn(name)) continue;
+    for (const { name, capacity, own } of card.generals) {
+      if (name === APPROVAL_GENERAL || (own !== true && isPassedOn(name))) continue;
       const key = `${card.cluster}\n${name}`;
       const known = sums.get(key) ?? { name, cluster: card.cluster, capacity: 0, load: 0 };
       const { running = 0, queued = 0 } = load.find((each) => each.name === name) ?? {};

@@ -1,6 +1,7 @@
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { accountOf, askingOrgOf } from '../../protocols/lent-work.ts';
+import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
 import { type QuotaProblem, quotaProblem } from '../policy/orgs/quota.ts';
 import { sizeOfSealed } from '../policy/sealed-text.ts';
 import type { Journal } from '../ports/journal.ts';
@@ -9,7 +10,6 @@ import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
 import { dayOf, spentOn } from '../replica/project-usage.ts';
 import { getRow, rangeRows } from '../replica/rows.ts';
-import { APPROVAL_GENERAL } from './lent-event.ts';
 
 export interface QuotasParts {
   readonly policy: Pick<OrgPolicy, 'quotaOf'>;

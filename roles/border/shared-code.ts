@@ -18,7 +18,8 @@ export interface SharedCodeParts extends StoryParts {
  */
 export async function sharedCode(org: string, task: string, parts: SharedCodeParts): Promise<BorderReply> {
   for (const { eventId, slot } of await borrowedTasks(org, parts.tables)) {
-    const { event } = await loadStory(eventId, parts);
+    const { event, tasks } = await loadStory(eventId, parts);
+    if (tasks.some((each) => each.slot === slot && each.plan.own)) continue;
     const general = generalOfSlot(slot).slice(0, -borrowedName('', org).length);
     const shared = event && parts.policy.share(org, general, event);
     if (shared?.allowed !== true || lentTaskOf({ eventId, slot }, digestOfShared(shared.event)) !== task) continue;

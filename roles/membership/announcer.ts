@@ -30,6 +30,8 @@ export interface AnnouncerParts {
   readonly health?: () => Health | undefined;
   /** Returns the digest of what this node refuses as revoked. */
   readonly revoked?: () => string | undefined;
+  /** Returns the orgs that this node is connected with; undefined without a border. */
+  readonly partners?: () => string[] | undefined;
   /** Called for each presence. Once `ready` was true, it stays announced until the node leaves. */
   readonly status: () => { readonly ready: boolean; readonly load: readonly GeneralLoad[] };
 }
@@ -46,6 +48,9 @@ const GAP_SHARE = 20;
  * before is lost. So the presence is repeated a few times within the first second.
  */
 const NEWCOMER_DELAYS_MS = [100, 400, 900];
+
+/** Their names must fit into a presence. */
+const MOST_PARTNERS = 64;
 
 /** Announces what this node is and how loaded it is (W1). */
 export class Announcer {
@@ -131,6 +136,7 @@ export class Announcer {
     this.#wasReady ||= ready;
     const health = this.#parts.health?.();
     this.#epoch = this.#parts.epoch?.() ?? this.#epoch ?? this.#parts.runtime.ulid();
+    const partners = this.#parts.partners?.()?.slice(0, MOST_PARTNERS);
     const revoked = this.#parts.revoked?.();
     return {
       v: WIRE_VERSION,
@@ -141,6 +147,7 @@ export class Announcer {
       ready: this.#wasReady && !this.#isWithdrawn,
       draining: this.#draining,
       load: [...load],
+      ...(partners && { partners }),
       ...(revoked !== undefined && { revoked }),
       ...this.#parts.whereabouts?.(),
       ...(health && { health }),

@@ -21,6 +21,8 @@ import {
   undeliveredWork,
   unlistedNodes,
 } from './concerns/mesh.ts';
+import { takenNames } from './concerns/names.ts';
+import { absentPartners } from './concerns/partners.ts';
 import { heldRetention } from './concerns/retention.ts';
 import { unenforcedRevocations } from './concerns/revocations.ts';
 import { modelTrouble, noticeTrouble, policyTrouble, silentGenerals, untoldTrouble } from './concerns/services.ts';
@@ -75,6 +77,8 @@ const NODE_CHECKS: readonly CheckConcerns[] = [
   ({ settings = [] }) => [...settings],
   credentialTrouble,
   unenforcedRevocations,
+  absentPartners,
+  takenNames,
   missingCopies,
   diskTrouble,
   ballastTrouble,

@@ -1,7 +1,7 @@
 import { generalKind, isShippedReviewer } from '../../protocols/generals.ts';
 import { type EventId, type PeerId, SlotIdSchema } from '../../protocols/ids.ts';
 import { askingOrgOf, borrowedName } from '../../protocols/lent-work.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
+import type { NodeCard, OfferedGeneral } from '../../protocols/presence.ts';
 import type { Member, Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
@@ -150,7 +150,7 @@ export class ClusterView {
   #namesOf(general: string): readonly string[] {
     const borrowed = borrowedName(general, '');
     const offered = [...this.#members.values()].flatMap(({ presence }) => presence.card.generals);
-    return [general, ...new Set(offered.map(({ name }) => name).filter((name) => name.startsWith(borrowed)))];
+    return [general, ...new Set(offered.flatMap(({ name, own }) => (name.startsWith(borrowed) && !own ? [name] : [])))];
   }
 
   /** The `count…` methods keep the load estimate current between two presences. */
@@ -203,7 +203,7 @@ export class ClusterView {
     const reported = load.find(({ name }) => name === general);
     return [
       {
-        ...this.#fixed(card, general, offered.specialisations),
+        ...this.#fixed(card, offered),
         state: stateOf(member),
         load: (reported?.running ?? 0) + (reported?.queued ?? 0),
         given: 0,
@@ -219,17 +219,26 @@ export class ClusterView {
   #absent(card: NodeCard, general: string): Offerer[] {
     const offered = card.generals.find(({ name }) => name === general);
     if (offered === undefined) return [];
-    const fixed = this.#fixed(card, general, offered.specialisations);
+    const fixed = this.#fixed(card, offered);
     return [{ ...fixed, state: 'away', load: 0, given: 0, capacity: offered.capacity, failureRate: 0, heardAt: 0 }];
   }
 
   #fixed(
     { peer, name, cluster, region, org, opensTexts }: NodeCard,
-    general: string,
-    specialisations: readonly string[],
+    { name: general, specialisations, own }: OfferedGeneral,
   ) {
     const status = getRow(this.#parts.tables, 'generals', tableKey(cluster, general))?.status ?? 'active';
-    return { peer, node: name, cluster, region, org, specialisations, status, ...(opensTexts && { opensTexts }) };
+    return {
+      peer,
+      node: name,
+      cluster,
+      region,
+      org,
+      specialisations,
+      status,
+      ...(opensTexts && { opensTexts }),
+      ...(own && { own }),
+    };
   }
 }
 

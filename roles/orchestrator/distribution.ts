@@ -4,7 +4,7 @@ import { type SlotId, slotOf } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { Candidate, DistributionRecord, SlotPlan } from '../../protocols/record.ts';
 import { priorityOf } from '../policy/priority.ts';
-import { lenderFor } from './lender.ts';
+import { absentOrgs, lenderFor } from './lender.ts';
 import type { Offering } from './offering.ts';
 import type { Outlook } from './outlook.ts';
 import type { SelectionContext } from './rank.ts';
@@ -25,14 +25,21 @@ export function place(wants: readonly Want[], subject: string, outlook: Outlook)
     const { rule, strategy, priority } = want;
     const context = contextOf(want, subject, outlook);
     const general = lenderFor(want, outlook, context);
-    const offerings = outlook.offerings(general).filter((each) => want.clusters?.includes(each.cluster) ?? true);
+    const offerings = outlook
+      .offerings(general)
+      .filter(({ cluster, own }) => (want.clusters?.includes(cluster) ?? true) && (general === want.general || !own));
+    const own = offerings.some((each) => each.own) && { own: true as const };
     for (const { cluster, candidates } of SELECTIONS[strategy](offerings, context).parts) {
       const what = { general, ...(cluster !== undefined && { cluster }), rule, strategy, priority };
       if (candidates.some(isRanked)) {
-        slots.push({ slot: slotOf(general, cluster), ...what, candidates: [...candidates] });
+        slots.push({ slot: slotOf(general, cluster), ...what, ...own, candidates: [...candidates] });
       } else {
         // Under its own name, because any org of the rule may take it later.
-        waiting.push({ ...what, general: want.general, reason: reasonToWait(offerings, candidates) });
+        waiting.push({
+          ...what,
+          general: want.general,
+          ...whyWaiting(reasonToWait(offerings, candidates), absentOrgs(want, outlook)),
+        });
       }
     }
   }
@@ -46,6 +53,12 @@ function contextOf(want: Want, subject: string, outlook: Outlook): SelectionCont
 
 export function isRanked(candidate: Candidate): boolean {
   return candidate.rank !== undefined;
+}
+
+function whyWaiting(reason: string, absentOrgs: string[]) {
+  if (absentOrgs.length === 0) return { reason };
+  const absent = absentOrgs.map((org) => `the partner ${org} is not connected, or does not lend it`);
+  return { reason: [reason, ...absent].join('; '), absentOrgs };
 }
 
 function reasonToWait(offerings: readonly Offering[], candidates: readonly Candidate[]): string {
@@ -155,7 +168,7 @@ function ranksSomebodyNew(old: SlotPlan, again: SlotPlan): boolean {
  * recorded.
  */
 export function withoutWaiting(previous: DistributionRecord, at: number): DistributionRecord {
-  const slots = previous.waiting.map(({ reason: _reason, ...what }) => ({
+  const slots = previous.waiting.map(({ reason: _reason, absentOrgs: _absentOrgs, ...what }) => ({
     slot: slotOf(what.general, what.cluster),
     ...what,
     candidates: [],

@@ -204,7 +204,7 @@ export class EventWorker {
     for (const task of story.tasks) {
       if (event.endings.get(task.slot)?.type === 'superseded') continue;
       const deadline = Math.max(distribution.deadline, (task.retried?.at ?? 0) + this.#options.deadlineMs);
-      const isReview = distribution.review?.generals.some((general) => standsFor(task.general, general)) === true;
+      const isReview = distribution.review?.generals.some((general) => standsFor(task.plan, general)) === true;
       this.#parts.scheduler.update({ eventId: event.id, subject, number, deadline }, task, {
         ...(head && !isReview && { head }),
         ends: () => ({

@@ -20,9 +20,16 @@ export function lenderFor(want: Want, outlook: Outlook, context: SelectionContex
   if (isOwnAllowed && (orgs.length === 1 || roomyFor(general).length > 0)) return general;
   const others = orgs.filter((org) => org !== SELF).map((org) => ({ org, name: borrowedName(general, org) }));
   const shared = others.filter(({ org }) => outlook.isShared?.(org, general) === true);
-  const nodes = shared.flatMap(({ name }) => roomyFor(name).map((offering) => ({ name, offering })));
+  const nodes = shared.flatMap(({ name }) =>
+    roomyFor(name).flatMap((offering) => (offering.own ? [] : [{ name, offering }])),
+  );
   const pool = nodes.map(({ offering }) => offering);
   const rated = nodes.map(({ name, offering }) => ({ name, score: scoreByLoad(offering, pool, context).score }));
   const [best] = rated.sort((a, b) => b.score - a.score);
   return best?.name ?? (isOwnAllowed ? general : (others[0]?.name ?? general));
+}
+
+/** Returns the partners of a rule whose general no node offers. */
+export function absentOrgs({ general, orgs = [] }: Want, outlook: Outlook): string[] {
+  return orgs.filter((org) => org !== SELF && outlook.offerings(borrowedName(general, org)).every(({ own }) => own));
 }

@@ -88,7 +88,7 @@ export function progressOf(
   story: Story,
   isGivenUp: (task: Task) => boolean = () => false,
 ): Progress {
-  const tasks = story.tasks.filter((task) => standsFor(task.general, general));
+  const tasks = story.tasks.filter((task) => standsFor(task.plan, general));
   const isNeedless = (task: Task) => task.superseded !== undefined || isGivenUp(task);
   if (tasks.some(({ done }) => done !== undefined && isReviewOf(head, done.result))) return 'done';
   const open = tasks.filter((task) => !isEnded(task) && !isGivenUp(task));
@@ -98,7 +98,6 @@ export function progressOf(
   if (story.settled !== undefined) return 'ended';
   // What replaced the task in one cluster also replaces the one that another cluster has no node for.
   const isWaiting =
-    story.distribution?.waiting.some((waiting) => standsFor(waiting.general, general)) === true &&
-    !tasks.some(isNeedless);
+    story.distribution?.waiting.some((waiting) => waiting.general === general) === true && !tasks.some(isNeedless);
   return open.length > 0 || isWaiting ? 'idle' : 'ended';
 }

@@ -125,8 +125,8 @@ export class Reviews {
     if (own === undefined || state === undefined) return [];
     const ask = { ...own, eventId: event.id, progress: new Map(), state };
     const newest = newestHead(getRow(this.#parts.tables, 'pull_heads', event.subject));
-    return tasks.flatMap(({ slot, general: worker }) => {
-      const general = own.generals.find((each) => standsFor(worker, each));
+    return tasks.flatMap(({ slot, plan }) => {
+      const general = own.generals.find((each) => standsFor(plan, each));
       const by = general === undefined ? undefined : successorOf(general, ask, asks, newest);
       if (by === undefined) return [];
       this.#giveUp(event.id, slot);

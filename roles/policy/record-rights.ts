@@ -1,8 +1,10 @@
 import type { RoleOfNode } from '../../protocols/credential.ts';
 import { generalOfSlot, type PeerId } from '../../protocols/ids.ts';
+import { borrowedName, isBorrowedName } from '../../protocols/lent-work.ts';
 import { PERMISSION_ASKED } from '../../protocols/permission.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { MeshRecord, RecordType } from '../../protocols/record.ts';
+import { APPROVAL_GENERAL, SHARED_SLOTS } from '../../protocols/reserved-names.ts';
 
 /** What a credential allows its node. */
 export interface WriterRights {
@@ -52,14 +54,16 @@ const WRITERS: { readonly [T in Exclude<RecordType, 'card' | 'kept'>]: readonly 
   action: ANY,
 };
 
-/** Slots of work that belongs to no general, such as notices and replies to commands. */
-const SHARED_SLOTS: ReadonlySet<string> = new Set([
-  'commands',
-  'notice',
-  'people',
-  'permissions',
-  'pull-request-summary',
-  'settings',
+/** Records of tasks. Shared slots have none, so these are of a custom general with such a name. */
+const OF_TASKS: ReadonlySet<RecordType> = new Set([
+  'accepted',
+  'started',
+  'done',
+  'failed',
+  'handed-back',
+  'superseded',
+  'run-requested',
+  'run-ended',
 ]);
 
 /**
@@ -75,13 +79,12 @@ export function recordProblem(record: MeshRecord, rights: WriterRights | undefin
   const wanted = isAnswer ? INGEST : WRITERS[record.type];
   if (wanted.some((role) => role !== 'general' && rights.roles.includes(role))) return undefined;
   const general = generalOf(record);
-  // An orchestrator passes work on to the generals of other orgs, and asks people about theirs.
-  if (general !== undefined && isPassedOn(general) && rights.roles.includes('orchestrator')) return undefined;
+  if (general !== undefined && passesOn(general, rights) && !isOwnAnswer(record, general, rights)) return undefined;
   if (!wanted.includes('general') || !rights.roles.includes('general')) {
     return `the credential of its writer lacks the role ${wanted.join(' or ')} for the record ${record.type}`;
   }
-  if (general === undefined || SHARED_SLOTS.has(general)) return undefined;
-  if (rights.generals.includes('*') || rights.generals.includes(general)) return undefined;
+  if (general === undefined || (SHARED_SLOTS.has(general) && !OF_TASKS.has(record.type))) return undefined;
+  if (names(general, rights)) return undefined;
   return `the credential of its writer does not name the general ${general}`;
 }
 
@@ -96,9 +99,23 @@ function generalOf(record: MeshRecord): string | undefined {
   return 'slot' in record ? generalOfSlot(record.slot) : undefined;
 }
 
-/** `borrowedName`, and the general that asks people about offers of other orgs. */
-function isPassedOn(general: string): boolean {
-  return general.includes('-at-') || general === 'approval-general';
+function names(general: string, { generals }: WriterRights): boolean {
+  return generals.includes('*') || generals.includes(general);
+}
+
+/** An orchestrator passes work on to the generals of other orgs, and asks people about theirs. */
+function passesOn(general: string, { roles }: WriterRights): boolean {
+  return roles.includes('orchestrator') && (isBorrowedName(general) || general === APPROVAL_GENERAL);
+}
+
+/**
+ * Whether a node that may only pass work on gives an answer itself. Released nodes with both roles have answered under
+ * such names without being named, and their records keep counting.
+ */
+function isOwnAnswer(record: MeshRecord, general: string, { roles }: WriterRights): boolean {
+  if (record.type !== 'done' || general === APPROVAL_GENERAL || roles.includes('general')) return false;
+  const org = record.result.lentBy?.org;
+  return org === undefined || !general.endsWith(borrowedName('', org));
 }
 
 /** Returns what a node's credential lacks for the work that its card offers; undefined if nothing. */
@@ -109,7 +126,6 @@ export function credentialGap(
   if (rights === undefined) return 'it has none';
   const role = roles.find((each) => !rights.roles.includes(each));
   if (role !== undefined) return `it lacks the role ${role}`;
-  const isNamed = (name: string) => rights.generals.includes('*') || rights.generals.includes(name) || isPassedOn(name);
-  const general = generals.find(({ name }) => !isNamed(name));
+  const general = generals.find(({ name }) => !names(name, rights) && !passesOn(name, rights));
   return general && `it does not name the general ${general.name}`;
 }

@@ -11,3 +11,28 @@ export interface Border {
   /** Sets the answer to requests of others. Its org comes from the credential. Must be called before the start. */
   serve(answer: (from: Holder, request: BorderRequest, signal: AbortSignal) => Promise<BorderReply>): void;
 }
+
+/** What keeps another org and this node from connecting. */
+export interface Obstacle {
+  /**
+   * - no-credential, closed: the border of this node is not open
+   * - credential: this node refuses the other's
+   * - refused: the other ends the connection once it has this node's credential; it never says why (T1)
+   * - outside: somebody called from outside `border.networks`
+   * - unanswered: the address takes the call, but no handshake follows
+   * - unreachable: the address does not take the call
+   */
+  readonly cause: 'no-credential' | 'closed' | 'credential' | 'refused' | 'outside' | 'unanswered' | 'unreachable';
+  readonly detail: string;
+}
+
+/** How this node stands with an org that the policy names. */
+export interface PartnerState {
+  readonly name: string;
+  readonly connections: number;
+  /** Time since the last connection ended, or since the policy names the org. */
+  readonly absentMs: number;
+  /** This node calls it. Otherwise it has to call. */
+  readonly hasAddresses: boolean;
+  readonly obstacles: readonly Obstacle[];
+}

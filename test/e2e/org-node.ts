@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TestContext } from 'node:test';
 import { runCli } from '../../daemon/cli/cli.ts';
 import { loadConfig } from '../../daemon/config/load.ts';
 import { pickPort } from '../../daemon/dev/ports.ts';
@@ -30,7 +29,11 @@ export class OrgNode {
   }
 
   /** Prepares a node of `acme` with all roles. It does not run yet. */
-  static async create(t: TestContext, name: string, sections: Sections = {}): Promise<OrgNode> {
+  static async create(
+    t: { after(end: () => Promise<void>): void },
+    name: string,
+    sections: Sections = {},
+  ): Promise<OrgNode> {
     const dir = await mkdtemp(join(tmpdir(), 'mindmesh-org-'));
     const ports = { mesh: await pickPort(), border: await pickPort(), api: await pickPort(), hooks: await pickPort() };
     const node = new OrgNode(name, dir, ports);

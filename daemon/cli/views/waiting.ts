@@ -5,12 +5,16 @@ import type { Display } from '../output/rendering.ts';
 /** Renders the generals that a route names and no node offers, each with its fix. */
 export function waitingLines(waiting: ExplainView['waiting'], { paint }: Display): string {
   return waiting
-    .map(({ general, cluster, reason, rule }) => {
+    .map(({ general, cluster, reason, rule, absentOrgs = [] }) => {
       const what = `${general}${cluster === undefined ? '' : ` in ${cluster}`}`;
       const where = cluster === undefined ? 'in any cluster' : `in ${cluster}`;
       return [
         `${paint.yellow('waiting')} ${clean(what)}: ${clean(reason)}${rule === undefined ? '' : ` (rule ${clean(rule)})`}`,
-        `  fix: start a node ${clean(where)} that offers it (\`mindmesh run --role general --general ${clean(general)}\`) or make it active; it is then asked automatically.`,
+        ...absentOrgs.map(
+          (org) =>
+            `  fix: \`mindmesh status\` says why ${clean(org)} is not connected. If it is, orgs.yaml must share ${clean(general)} here, and accept it at ${clean(org)}.`,
+        ),
+        `  ${absentOrgs.length > 0 ? 'or, if the route has self in its orgs' : 'fix'}: start a node ${clean(where)} that offers it (\`mindmesh run --role general --general ${clean(general)}\`) or make it active; it is then asked automatically.`,
       ].join('\n');
     })
     .map((lines) => `${lines}\n`)

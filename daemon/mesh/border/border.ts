@@ -5,7 +5,7 @@ import { decodeHello, encodeHello } from '../../../protocols/border-frames.ts';
 import type { Credential, SignedRevocations } from '../../../protocols/credential.ts';
 import { asMeshError, hasCode, MeshError, messageOf } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
-import type { Border } from '../../../roles/ports/border.ts';
+import type { Border, Obstacle, PartnerState } from '../../../roles/ports/border.ts';
 import type { Credentials, Holder } from '../../../roles/ports/credentials.ts';
 import type { Link } from '../../../roles/ports/links.ts';
 import type { KnownOrg, OrgPolicy } from '../../../roles/ports/org-policy.ts';
@@ -16,6 +16,7 @@ import { Caller } from './caller.ts';
 import { BorderHost, type BorderHostParts, hostOf } from './host.ts';
 import { LIMITS, MEMBER_LIMITS, STRANGER_LIMITS } from './limits.ts';
 import { meet } from './meet.ts';
+import { Obstacles } from './obstacles.ts';
 import { OrgConnection } from './org-connection.ts';
 import { type Answer, OrgShare } from './org-share.ts';
 import { QuietLog } from './quiet-log.ts';
@@ -52,6 +53,7 @@ export interface BorderNode extends Border {
   addresses(): readonly string[];
   /** Number of open connections with each org that the policy names. */
   connections(): ReadonlyMap<string, number>;
+  partners(): readonly PartnerState[];
 }
 
 export function createBorder(
@@ -86,6 +88,11 @@ export class OrgBorder implements BorderNode {
   readonly #parts: OrgBorderParts;
   readonly #quiet: QuietLog;
   readonly #caller: Caller;
+  readonly #obstacles: Obstacles;
+  /** When each org was last connected, or first named by the policy. */
+  #seenAt = new Map<string, number>();
+  /** Why the port could not be opened. */
+  #closedBy: string | undefined;
   readonly #shares = new Map<string, OrgShare>();
   readonly #open = new Set<OrgConnection>();
   readonly #shown = new WeakMap<OrgConnection, Shown>();
@@ -103,10 +110,12 @@ export class OrgBorder implements BorderNode {
     this.#options = options;
     this.#parts = parts;
     this.#quiet = new QuietLog(runtime);
+    this.#obstacles = new Obstacles(runtime);
     this.#caller = new Caller({ runtime, connect: (org, address) => this.#call(org, address) });
     policy.onChange(() => {
       this.#policies++;
       this.#dropUnsent();
+      this.#caller.retrySoon();
       this.#check();
     });
     credentials.onChange(() => this.#check());
@@ -157,6 +166,23 @@ export class OrgBorder implements BorderNode {
     return new Map(this.#parts.policy.orgs().map(({ name }) => [name, this.#of(name).length]));
   }
 
+  partners(): readonly PartnerState[] {
+    const now = this.#parts.runtime.monotonic();
+    return this.#parts.policy.orgs().map((org) => ({
+      name: org.name,
+      connections: this.#of(org.name).length,
+      absentMs: now - (this.#seenAt.get(org.name) ?? now),
+      hasAddresses: org.addresses.length > 0,
+      obstacles: this.#obstaclesOf(org),
+    }));
+  }
+
+  #obstaclesOf(org: KnownOrg): Obstacle[] {
+    if (this.#parts.credentials.own() === undefined) return [{ cause: 'no-credential', detail: '' }];
+    if (this.#host === undefined && this.#closedBy !== undefined) return [{ cause: 'closed', detail: this.#closedBy }];
+    return [...this.#obstacles.of(org.name), ...this.#caller.obstacles(org)];
+  }
+
   #of(org: string): readonly OrgConnection[] {
     return [...this.#open].filter(({ holder }) => holder.org === org);
   }
@@ -184,6 +210,7 @@ export class OrgBorder implements BorderNode {
     if (!this.#running) return;
     this.#review().catch((error: unknown) => {
       const { code, message } = asMeshError(error);
+      this.#closedBy = message;
       this.#quiet.warn('border', { code, problem: message }, 'border is closed');
     });
   }
@@ -191,6 +218,8 @@ export class OrgBorder implements BorderNode {
   #review(): Promise<void> {
     this.#cancelCheck?.();
     if (this.#running) this.#cancelCheck = this.#parts.runtime.after(LIMITS.checkMs, () => this.#check());
+    const { policy, runtime } = this.#parts;
+    this.#seenAt = new Map(policy.orgs().map(({ name }) => [name, this.#seenAt.get(name) ?? runtime.monotonic()]));
     this.#endInvalid();
     this.#tellRevoked();
     const done = this.#turn.then(() => this.#openOrClose());
@@ -257,7 +286,10 @@ export class OrgBorder implements BorderNode {
   #listen(): Promise<OpenHost> {
     return this.#parts.openHost({
       called: (connection, stream, admitted) => this.#called(connection, stream, admitted),
-      refused: (address, reason) => this.#refuse(address, reason, { address }),
+      refused: (address, reason) => {
+        if (reason === 'outside') this.#obstacles.note({ cause: 'outside', detail: address });
+        this.#refuse(address, reason, { address });
+      },
     });
   }
 
@@ -347,7 +379,16 @@ export class OrgBorder implements BorderNode {
 
   /** @throws MeshError */
   async #judge(hello: Uint8Array, peer: PeerId): Promise<Holder> {
-    const holder = await this.#parts.credentials.check(decodeHello(hello, peer), peer, 'orchestrator');
+    const credential = decodeHello(hello, peer);
+    const holder = await this.#parts.credentials.check(credential, peer, 'orchestrator').catch((error: unknown) => {
+      if (hasCode(error, 'credential-refused') && this.#isKnown(String(error.facts.claimedOrg))) {
+        this.#obstacles.note(
+          { cause: 'credential', detail: String(error.facts.problem) },
+          String(error.facts.claimedOrg),
+        );
+      }
+      throw error;
+    });
     if (!this.#isKnown(holder.org)) throw new MeshError('org-unknown', { org: holder.org });
     return holder;
   }
@@ -360,7 +401,16 @@ export class OrgBorder implements BorderNode {
     if (this.#of(holder.org).length >= most) throw refusal(holder.peer, `its org has ${most} connections already`);
     const share = this.#shares.get(holder.org) ?? new OrgShare(this.#answer, this.#parts);
     this.#shares.set(holder.org, share);
-    const ended = () => this.#open.delete(connection);
+    const admittedAt = runtime.monotonic();
+    this.#obstacles.forget(holder.org);
+    const ended = () => {
+      this.#open.delete(connection);
+      // A caller sees the credential of this node last, and hangs up at once if it refuses that.
+      const isRefused =
+        this.#shown.get(connection)?.hasCalled === false && runtime.monotonic() - admittedAt < HUNG_UP_MS;
+      if (isRefused) this.#obstacles.note({ cause: 'refused', detail: 'it called, and hung up at once' }, holder.org);
+      else this.#seenAt.set(holder.org, runtime.monotonic());
+    };
     const learn = async (signed: SignedRevocations) => {
       const problem = await credentials.learn(signed, holder.org).catch(messageOf);
       if (problem !== undefined) runtime.log.warn({ org: holder.org, problem }, 'a list of revocations is refused');
@@ -379,6 +429,8 @@ export class OrgBorder implements BorderNode {
     this.#quiet.warn(who, { reason, ...facts }, 'connection with another org refused');
   }
 }
+
+const HUNG_UP_MS = 2_000;
 
 const POLICY_CHANGED = 'the policy has changed before the request left';
 

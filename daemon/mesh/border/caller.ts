@@ -1,4 +1,5 @@
 import { hasCode, MeshError, messageOf } from '../../../protocols/errors.ts';
+import type { Obstacle } from '../../../roles/ports/border.ts';
 import type { KnownOrg } from '../../../roles/ports/org-policy.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { HostPort } from '../addresses.ts';
@@ -8,6 +9,8 @@ import type { OrgConnection } from './org-connection.ts';
 
 const LONGEST_PAUSE_MS = 30_000;
 
+const NOT_CALLED: Obstacle = { cause: 'unreachable', detail: 'it closed the connection' };
+
 /** An address of another org. */
 interface Place {
   readonly name: string;
@@ -16,7 +19,7 @@ interface Place {
   failures: number;
   /** Monotonic milliseconds before which it is not called again. */
   quietUntil: number;
-  problem: string;
+  obstacle: Obstacle;
 }
 
 export interface CallerParts {
@@ -67,8 +70,22 @@ export class Caller {
     }
   }
 
+  /** Returns why the last call of each address failed. */
+  obstacles({ name: org, addresses }: KnownOrg): Obstacle[] {
+    const failed = addresses.map((address) => this.#placeOf(org, address)).filter(({ failures }) => failures > 0);
+    return failed.map(({ name, obstacle: { cause, detail } }) => ({
+      cause,
+      detail: cause === 'refused' ? `at ${name}` : `${name}: ${detail}`,
+    }));
+  }
+
+  /** Ends the pauses after failed calls. */
+  retrySoon(): void {
+    for (const place of this.#places.values()) place.quietUntil = 0;
+  }
+
   #placeOf(org: string, address: HostPort): Place {
-    const fresh = { name: `${address.host}:${address.port}`, failures: 0, quietUntil: 0, problem: '' };
+    const fresh = { name: `${address.host}:${address.port}`, failures: 0, quietUntil: 0, obstacle: NOT_CALLED };
     return this.#places.get(keyOf(org, address)) ?? fresh;
   }
 
@@ -79,7 +96,7 @@ export class Caller {
     const isQuiet = place.failures > 0 && this.#parts.runtime.monotonic() < place.quietUntil;
     if (!isQuiet) place.calling ??= this.#connect(org, address, place);
     await place.calling;
-    return isConnected(place) ? undefined : `${place.name}: ${place.problem}`;
+    return isConnected(place) ? undefined : `${place.name}: ${place.obstacle.detail}`;
   }
 
   /** Never rejects. */
@@ -90,10 +107,10 @@ export class Caller {
       place.failures = 0;
       runtime.log.info({ org, peer: place.connection.holder.peer, address: place.name }, 'connected with another org');
     } catch (error) {
-      place.problem = problemOf(error);
+      place.obstacle = obstacleOf(error);
       // Further failures are no news.
       if (place.failures === 0) {
-        runtime.log.warn({ org, address: place.name, problem: place.problem }, 'another org does not answer');
+        runtime.log.warn({ org, address: place.name, problem: place.obstacle.detail }, 'another org does not answer');
       }
       place.failures++;
       place.quietUntil = runtime.monotonic() + dialPauseMs(place.failures, runtime.random(), LONGEST_PAUSE_MS);
@@ -112,12 +129,14 @@ function keyOf(org: string, { host, port }: HostPort): string {
 }
 
 /** How a connection ends before anything is said. */
-const NOT_ACCEPTED = /EncryptionFailed|ECONNRESET|reset|closed/i;
+const NOT_ACCEPTED = /EncryptionFailed|ECONNRESET|EPIPE|Unexpected EOF|reset|closed/i;
 
-function problemOf(error: unknown): string {
-  if (hasCode(error, 'peer-unreachable')) return 'the org does not accept the credential of this node';
-  if (error instanceof MeshError) return error.message;
+function obstacleOf(error: unknown): Obstacle {
+  if (hasCode(error, 'peer-unreachable')) {
+    return { cause: 'refused', detail: 'the org does not accept the credential of this node' };
+  }
+  if (error instanceof MeshError) return { cause: 'unreachable', detail: error.message };
   return NOT_ACCEPTED.test(`${error instanceof Error ? error.name : ''} ${messageOf(error)}`)
-    ? 'no border answers there, or its border.networks do not include this node'
-    : callProblem(error);
+    ? { cause: 'unanswered', detail: 'no border answers there, or its border.networks do not include this node' }
+    : { cause: 'unreachable', detail: callProblem(error) };
 }

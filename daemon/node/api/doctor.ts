@@ -16,6 +16,7 @@ import { ownCredentialGap, partnerCredentialGap } from '../org-nodes.ts';
 import { ownRevocation } from '../retirement.ts';
 import { usesKubernetes } from '../runs/kube.ts';
 import { authorities, git, proxy } from './doctor-network.ts';
+import { assertPartnerClocks, partnerChecks } from './doctor-partners.ts';
 
 export function composeDoctor(parts: HealthParts): Handlers<typeof DOCTOR_ENDPOINTS> {
   const { core, roles } = parts;
@@ -23,7 +24,7 @@ export function composeDoctor(parts: HealthParts): Handlers<typeof DOCTOR_ENDPOI
   const checks = [
     ...overlayChecks(core),
     { name: 'peers', look: () => peers(core) },
-    { name: 'clock', look: async () => clock(core) },
+    { name: 'clock', look: async () => clock(core, roles) },
     { name: 'credential', look: async () => credential(core) },
     { name: 'policy', look: async () => policy(core) },
     { name: 'store', look: () => store(config, core) },
@@ -36,7 +37,8 @@ export function composeDoctor(parts: HealthParts): Handlers<typeof DOCTOR_ENDPOI
     ...(core.github && config.node.roles.includes('general') ? [{ name: 'git', look: () => git(config) }] : []),
     { name: 'health', look: () => health(parts) },
   ];
-  return { doctor: () => examine(checks, core.runtime) };
+  const partners = () => partnerChecks(roles.others?.partners(), core.roster.members());
+  return { doctor: () => examine([...checks, ...partners()], core.runtime) };
 }
 
 /** The other checks try only this node, which may have no model and no GitHub credential. */
@@ -81,10 +83,16 @@ async function peers({ roster, mesh, card }: Core): Promise<string> {
 /** From here on, credentials and timestamps suffer. */
 const DRIFT_MS = 30_000;
 
-function clock({ roster }: Core): string {
-  const drifts = roster.members().map(({ driftMs, presence }) => ({ driftMs, name: presence.card.name }));
+function clock({ roster, card }: Core, { others }: Roles): string {
+  const drifts = roster
+    .members()
+    .filter(({ peer }) => peer !== card.peer)
+    .map(({ driftMs, presence }) => ({ driftMs, name: presence.card.name }));
   const [worst] = drifts.sort((a, b) => Math.abs(b.driftMs) - Math.abs(a.driftMs));
-  if (worst === undefined || Math.abs(worst.driftMs) < DRIFT_MS) return 'agrees with the other nodes';
+  if (worst === undefined || Math.abs(worst.driftMs) < DRIFT_MS) {
+    assertPartnerClocks(others?.partners());
+    return worst === undefined ? 'there is no other node to compare it with' : 'agrees with the other nodes';
+  }
   const seconds = Math.round(Math.abs(worst.driftMs) / 1_000);
   throw new Ailment(`differs from that of ${worst.name} by ${seconds} s`, 'Synchronize both with a time server.');
 }
@@ -93,10 +101,14 @@ function credential(core: Core): string {
   const gap = ownRevocation(core) ?? ownCredentialGap(core) ?? partnerCredentialGap(core);
   if (gap !== undefined) throw new Ailment(gap.message, gap.fix);
   const facts = core.membership.facts();
-  if (facts?.problem !== undefined)
-    throw new Ailment(facts.problem, 'See `mindmesh org nodes`: it says how to get one.');
-  if (facts?.endsAt !== undefined) return `valid until ${new Date(facts.endsAt).toISOString()}`;
-  return core.orgPolicy.orgs().length === 0 ? 'this org needs none' : 'none: only orchestrators meet partners';
+  const fix = 'See `mindmesh org nodes`: it says how to get one.';
+  if (facts?.problem !== undefined) throw new Ailment(facts.problem, fix);
+  if (facts?.endsAt === undefined) {
+    return core.orgPolicy.orgs().length === 0 ? 'this org needs none' : 'none: only orchestrators meet partners';
+  }
+  const end = new Date(facts.endsAt).toISOString();
+  if (facts.endsAt <= core.runtime.wall()) throw new Ailment(`it expired at ${end}`, fix);
+  return `valid until ${end}`;
 }
 
 function policy({ orgPolicy }: Core): string {

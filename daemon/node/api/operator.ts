@@ -98,7 +98,7 @@ async function status(parts: OperatorParts): Promise<StatusView> {
 async function selfFacts({ loaded, core, roles, queries, servers }: OperatorParts): Promise<SelfFacts> {
   const { config } = loaded;
   const { card, replica, mesh } = core;
-  const orgs = [...(roles.others?.connections() ?? [])].map(([name, connections]) => ({
+  const orgs = (roles.others?.partners()?.states ?? []).map(({ name, connections }) => ({
     name,
     connected: connections > 0,
   }));

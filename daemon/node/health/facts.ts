@@ -86,6 +86,7 @@ export async function nodeFacts(parts: HealthParts): Promise<ConcernFacts> {
     settings: [...settingsConcerns(loaded.settings, offered), ...core.orgPolicy.concerns],
     refusedPolicy: core.orgPolicy.problem,
     ...credentialFacts(core),
+    partners: roles.others?.partners(),
     revocations: revocationFacts(core),
     revocation: ownRevocation(core),
     refusal: mesh.refusal() ?? ownCredentialGap(core) ?? partnerCredentialGap(core),

@@ -2,6 +2,7 @@ import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { Concern } from '../../../protocols/operator.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { Stage } from '../../policy/pressure.ts';
+import type { PartnerState } from '../../ports/border.ts';
 import type { RefusedHook } from '../../ports/ingest.ts';
 import type { RetiringModel } from '../../ports/model.ts';
 import type { Member, Twin } from '../../ports/roster.ts';
@@ -92,6 +93,8 @@ export interface ConcernFacts {
     /** Of the issuing key that this node has. */
     readonly issuerLeftMs?: number;
   };
+  /** Of an orchestrator whose policy names other orgs. */
+  readonly partners?: PartnerFacts | undefined;
   readonly revocations?: RevocationFacts;
   /** The org has revoked this node. */
   readonly revocation?: { readonly message: string; readonly fix: string } | undefined;
@@ -107,6 +110,12 @@ export interface ConcernFacts {
   readonly retentionHolds?: readonly Hold[];
   /** The event that has been open longest. */
   readonly oldestOpen?: { readonly eventId: EventId; readonly ageMs: number } | undefined;
+}
+
+export interface PartnerFacts {
+  readonly states: readonly PartnerState[];
+  /** What they need of this org in their policy. */
+  readonly own: { readonly org: string; readonly keys: readonly string[]; readonly network: string };
 }
 
 export interface RevocationFacts {

@@ -4,9 +4,9 @@ import { type BorderReply, digestOfShared } from '../../../../protocols/border.t
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { slotOf } from '../../../../protocols/ids.ts';
 import { lentTaskOf } from '../../../../protocols/lent-work.ts';
+import { APPROVAL_GENERAL } from '../../../../protocols/reserved-names.ts';
 import { runIdOf } from '../../../../protocols/run.ts';
 import { LentCodes } from '../../../../roles/border/lent-codes.ts';
-import { APPROVAL_GENERAL } from '../../../../roles/border/lent-event.ts';
 import { sharedCode } from '../../../../roles/border/shared-code.ts';
 import { cardOf, peerNamed } from '../../../fakes/cards.ts';
 import { FakeNetwork } from '../../../fakes/fake-mesh.ts';

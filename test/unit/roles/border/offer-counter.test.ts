@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BorderOffer, BorderReply } from '../../../../protocols/border.ts';
-import { APPROVAL_GENERAL } from '../../../../roles/border/lent-event.ts';
+import { APPROVAL_GENERAL } from '../../../../protocols/reserved-names.ts';
 import { OfferCounter } from '../../../../roles/border/offer-counter.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { FakeNetwork } from '../../../fakes/fake-mesh.ts';

@@ -81,6 +81,11 @@ const cases: readonly Case[] = [
       ['warning', 'log', /conversation on acme\/app#7 waits, and this node cannot copy its records: too large/],
     ],
   },
+  {
+    id: 'a renewal is two hours late',
+    facts: { credential: { org: 'acme', leftMs: 10 * HOUR } },
+    expected: [['warning', 'org', /ends in 10 hours/]],
+  },
   { id: 'a credential is renewed in time', facts: { credential: { org: 'acme', leftMs: 11 * HOUR } }, expected: [] },
   {
     id: 'a credential ends soon',

@@ -142,3 +142,15 @@ test('orchestrator / distribution / only the requested clusters are considered',
     ['dev'],
   );
 });
+
+test('orchestrator / distribution / a custom general does not stand in for an absent partner, which is named', () => {
+  const name = 'triage-general-at-globex';
+  const seen = { ...outlook({ [name]: [offeringOf('a', { own: true })] }), isShared: () => true };
+  const [want = assert.fail()] = routing('round_robin').wants;
+  for (const orgs of [['globex'], ['self', 'globex']]) {
+    const { slots, waiting } = place([{ ...want, orgs }], EVENT.subject, seen);
+    assert.deepEqual([slots, waiting[0]?.absentOrgs], [[], ['globex']]);
+    assert.match(waiting[0]?.reason ?? '', /the partner globex is not connected/);
+  }
+  assert.equal(place([{ ...want, general: name }], EVENT.subject, seen).slots[0]?.own, true);
+});

@@ -164,3 +164,13 @@ test('orchestrator / review once / the same general of another org has done it',
   assert.equal(progressOf(GENERAL, HEAD, foldStory(eventId(1), facts)), 'done');
   assert.equal(progressOf('code-review-general', HEAD, foldStory(eventId(1), facts)), 'ended');
 });
+
+test('orchestrator / review once / a custom general with such a name has not', () => {
+  const general = `${GENERAL}-at-night`;
+  const candidates = [{ peer: SELF, cluster: 'x', score: 1, rank: 0, reason: '' }];
+  const slots = [{ slot: slotOf(general), general, own: true as const, candidates }];
+  const records = [eventRecord(1), distributionRecord(1, [], { slots }), doneRecord(1, { slot: slotOf(general) })];
+  const facts = records.map((record, seq) => ({ position: { origin: SELF, epoch: epochNumber(1), seq }, record }));
+  assert.equal(progressOf(GENERAL, HEAD, foldStory(eventId(1), facts)), 'ended');
+  assert.equal(progressOf(general, HEAD, foldStory(eventId(1), facts)), 'done');
+});

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { slotOf } from '../../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../../protocols/record.ts';
-import { copyProblem, recordProblem } from '../../../../roles/policy/record-rights.ts';
+import { copyProblem, credentialGap, recordProblem } from '../../../../roles/policy/record-rights.ts';
 import { actionRecord, approvalRecord, sessionOrderRecord, usageRecord } from '../../../fakes/agent-records.ts';
-import { peerNamed } from '../../../fakes/cards.ts';
+import { cardOf, peerNamed } from '../../../fakes/cards.ts';
 import {
   acceptedRecord,
   cardRecord,
@@ -34,6 +34,13 @@ const WRITERS = {
 };
 type Writer = keyof typeof WRITERS;
 
+function answerOf(org: string, general: string): MeshRecord {
+  const done = doneRecord(1, { slot: slotOf(general) });
+  const usage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
+  const lentBy = { org, cluster: 'eu', peer: peerNamed('partner'), task: 'task', rule: 'rule', usage };
+  return { ...done, result: { ...done.result, lentBy } };
+}
+
 const CASES: readonly (readonly [string, MeshRecord, readonly Writer[]])[] = [
   ['a card', cardRecord('a'), ['aggregator', 'orchestrator', 'general', 'other', 'issuer', 'nobody']],
   ['an event', eventRecord(1), ['aggregator', 'orchestrator']],
@@ -51,7 +58,11 @@ const CASES: readonly (readonly [string, MeshRecord, readonly Writer[]])[] = [
   ['a start', startedRecord(1, { slot }), ['general']],
   ['a result', doneRecord(1, { slot }), ['general']],
   ['a result of one cluster', doneRecord(1, { slot: slotOf('security-general', 'eu') }), ['general']],
-  ['a result of another org', doneRecord(1, { slot: slotOf('sdk-general-at-globex') }), ['orchestrator']],
+  ['a result of another org', answerOf('globex', 'sdk-general-at-globex'), ['orchestrator']],
+  ['a start for another org', startedRecord(1, { slot: slotOf('sdk-general-at-globex') }), ['orchestrator']],
+  ['a result of a general named like a partner’s', doneRecord(1, { slot: slotOf('look-at-logs') }), []],
+  ['a partner’s result for it', answerOf('globex', 'look-at-logs'), []],
+  ['a result of a general named like a shared slot', doneRecord(1, { slot: slotOf('settings') }), []],
   ['usage', usageRecord(1, { slot }), ['orchestrator', 'general']],
   ['an effect', effectRecord(1, { slot }), ['aggregator', 'orchestrator', 'general']],
   ['a notice', effectRecord(1, { slot: slotOf('notice') }), ['aggregator', 'orchestrator', 'general', 'other']],
@@ -76,6 +87,18 @@ describe('policy / record rights', () => {
     assert.equal(copyProblem(copy, copy.of.origin, WRITERS.general), undefined);
     assert.match(copyProblem(copy, peerNamed('b'), WRITERS.general) ?? '', /lacks the role orchestrator/);
     assert.equal(copyProblem(copy, peerNamed('b'), WRITERS.orchestrator), undefined);
+  });
+
+  test('a credential is said to fit exactly if the results of the general count', () => {
+    for (const name of ['plain', 'look-at-logs', 'approval-general', 'settings']) {
+      for (const roles of [['general'], ['general', 'orchestrator']] as const) {
+        for (const generals of [['other'], [name], ['*']]) {
+          const gap = credentialGap(cardOf('node', { roles: [...roles], offers: [name] }), { roles, generals });
+          const problem = recordProblem(doneRecord(1, { slot: slotOf(name) }), { roles, generals });
+          assert.equal(gap === undefined, problem === undefined, `${name} of ${roles} with ${generals}`);
+        }
+      }
+    }
   });
 
   test('the problem names what is missing', () => {

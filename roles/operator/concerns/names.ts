@@ -1,0 +1,19 @@
+import { borrowedName } from '../../../protocols/lent-work.ts';
+import type { Concern } from '../../../protocols/operator.ts';
+import { isReservedName } from '../../../protocols/reserved-names.ts';
+import { type ConcernFacts, warning } from './concern.ts';
+
+/** Finds custom generals whose slots are also those of the mesh itself, or of a partner's general (W7). */
+export function takenNames({ members, partners }: Pick<ConcernFacts, 'partners' | 'members'>): Concern[] {
+  const offered = members.flatMap(({ live, presence }) => (live ? presence.card.generals : []));
+  const isOfPartner = (general: string) =>
+    partners?.states.some(({ name }) => general.endsWith(borrowedName('', name)));
+  const taken = offered.filter(({ name, own }) => own && (isReservedName(name) || isOfPartner(name)));
+  return [...new Set(taken.map(({ name }) => name))].map((name) =>
+    warning(
+      'work',
+      `the custom general ${name} has a name that ${isReservedName(name) ? 'the mesh uses itself' : 'stands for the general of a partner'}, so their work is mixed up`,
+      'Rename it in its folder, in `generals` and in the routes.',
+    ),
+  );
+}

@@ -1,0 +1,117 @@
+import type { Concern } from '../../../protocols/operator.ts';
+import type { Obstacle, PartnerState } from '../../ports/border.ts';
+import type { Member } from '../../ports/roster.ts';
+import { type ConcernFacts, type PartnerFacts, warning } from './concern.ts';
+
+/** Why a partner is not connected, and what to do. */
+export interface Absence {
+  readonly problem: string;
+  readonly fix: string;
+  /** The clocks may be the cause. */
+  readonly clocks?: 'differ' | 'unknown';
+}
+
+/** A connection is replaced within moments after a renewal, and partners rarely start at the same second. */
+const GRACE_MS = 10_000;
+/** A partner looks for lost connections every 30 s. */
+const SILENT_MS = 45_000;
+
+export function absentPartners({ partners, members }: Pick<ConcernFacts, 'partners' | 'members'>): Concern[] {
+  if (partners === undefined) return [];
+  return partners.states.flatMap((state) => {
+    const isKnown = state.obstacles.some(({ cause }) => cause !== 'outside');
+    if (state.connections > 0 || state.absentMs < (isKnown ? GRACE_MS : SILENT_MS)) return [];
+    // A missing credential is a concern of its own.
+    if (callsAnother(state, members) || state.obstacles.some(({ cause }) => cause === 'no-credential')) return [];
+    const { problem, fix } = absenceOf(state, partners.own);
+    return [warning('partners', problem, fix)];
+  });
+}
+
+/** A partner that calls needs only one of our orchestrators. Older builds do not say whom they are connected with. */
+export function callsAnother({ name, hasAddresses, obstacles }: PartnerState, members: readonly Member[]): boolean {
+  if (hasAddresses || obstacles.some(({ cause }) => cause === 'credential')) return false;
+  return members.some(
+    ({ live, presence: { card, partners, health } }) =>
+      live && card.roles.includes('orchestrator') && (partners?.includes(name) ?? health === undefined),
+  );
+}
+
+/** The causes that say most come first. */
+const CAUSES: readonly Obstacle['cause'][] = [
+  'no-credential',
+  'closed',
+  'credential',
+  'refused',
+  'outside',
+  'unanswered',
+  'unreachable',
+];
+
+export function absenceOf({ name, obstacles, hasAddresses }: PartnerState, own: PartnerFacts['own']): Absence {
+  // Anybody may have called from outside, so that explains only the absence of a partner that has to call.
+  const telling = obstacles.filter(({ cause }) => cause !== 'outside' || !hasAddresses);
+  const [obstacle] = telling.toSorted((a, b) => CAUSES.indexOf(a.cause) - CAUSES.indexOf(b.cause));
+  const why = obstacle === undefined ? silent(name) : explain(name, obstacle, own);
+  return { ...why, problem: `the partner ${name} is not connected: ${why.problem}` };
+}
+
+function silent(org: string): Absence {
+  return {
+    problem: 'it has not called',
+    fix: `Ask ${org} what its \`mindmesh status\` says: it needs the address of this node's border.port in its orgs.yaml. Or add its addresses to orgs.yaml here.`,
+  };
+}
+
+function explain(org: string, { cause, detail }: Obstacle, own: PartnerFacts['own']): Absence {
+  switch (cause) {
+    case 'no-credential':
+      return {
+        problem: 'this node has no credential, so its border is closed',
+        fix: 'Create the keys of your org with `mindmesh org init`. If it has some, `mindmesh org nodes` on an issuer says how this node gets a credential.',
+      };
+    case 'closed':
+      return { problem: `the border cannot open: ${detail}`, fix: 'Correct border.host or border.port, and restart.' };
+    case 'credential':
+      return { problem: `its credential is refused here: ${detail}`, ...remedyOf(org, detail) };
+    case 'refused':
+      return {
+        problem: `it does not accept the credential of this node (${detail})`,
+        fix: `\`mindmesh status\` at ${org} says why. Its orgs.yaml needs ${own.org} with keys: [${own.keys.join(', ')}] and network: ${own.network}, and both clocks must agree.`,
+        clocks: 'unknown',
+      };
+    case 'outside':
+      return {
+        problem: `it has not called, but a call from ${detail} was refused as outside border.networks`,
+        fix: `If that address belongs to ${org}, add it to border.networks and restart this node.`,
+      };
+    case 'unanswered':
+      return {
+        problem: detail,
+        fix: `Ask ${org} to add the address of this node to its border.networks, and check that its addresses in orgs.yaml lead to its border.port.`,
+      };
+    case 'unreachable':
+      return {
+        problem: detail,
+        fix: `Correct the addresses of ${org} in orgs.yaml. If they are right, ask it to open that port: its orchestrator listens once it has a credential and an orgs.yaml.`,
+      };
+  }
+}
+
+/** @param problem of `credentialProblem`, or of the signatures before it */
+function remedyOf(org: string, problem: string): Omit<Absence, 'problem'> {
+  const network = /^it is for the network (.+), not for /.exec(problem)?.[1];
+  if (network !== undefined) return { fix: `Set network: ${network} for ${org} in orgs.yaml.` };
+  if (/ is not valid before /.test(problem)) {
+    return { fix: `Synchronize this node and those of ${org} with a time server.`, clocks: 'differ' };
+  }
+  const renew = `${org} must give its orchestrator a new credential: \`mindmesh status\` there says how.`;
+  if (/ expired at /.test(problem)) {
+    return { fix: `${renew} If that time has not come yet, correct the clock of this node.`, clocks: 'unknown' };
+  }
+  if (/ is revoked$|^it does not have the role /.test(problem)) return { fix: renew };
+  // Nothing is proven about such a caller, so its key is never suggested.
+  return {
+    fix: `Compare the keys of ${org} in orgs.yaml with its root key, by phone or in person: anybody can claim to be ${org}.`,
+  };
+}
