@@ -65,5 +65,5 @@ export function composeOtherOrgs(config: Config, core: Core): OtherOrgs {
 /** What partners need of this org in their policy. The network is that of the credential, which is what they check. */
 function ownEntry({ mesh }: Config, { card, membership }: Core): PartnerFacts['own'] {
   const claims = membership.member && claimsIn(membership.member.credential.node);
-  return { org: claims?.iss ?? card.org, keys: membership.keys(), network: claims?.aud ?? mesh.network };
+  return { org: claims?.iss ?? card.org, network: claims?.aud ?? mesh.network };
 }

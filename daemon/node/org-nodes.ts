@@ -47,8 +47,8 @@ function revocationProblem({ revoked, replica, record, card }: Core, peer: PeerI
   return shown && issuers.has(issuerIn(shown.issuer) ?? '') ? 'its issuing key is revoked' : undefined;
 }
 
-export function revocationFacts({ revoked, replica, membership }: Core): RevocationFacts {
-  return { digest: revoked.digest(), isRequired: replica.writers.requirement !== undefined, keys: membership.keys() };
+export function revocationFacts({ revoked, replica }: Core): RevocationFacts {
+  return { digest: revoked.digest(), isRequired: replica.writers.requirement !== undefined };
 }
 
 /** Whether a node may decide for the org. Until credentials are required, every node may. */

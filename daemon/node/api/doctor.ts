@@ -83,7 +83,7 @@ async function peers({ roster, mesh, card }: Core): Promise<string> {
 /** From here on, credentials and timestamps suffer. */
 const DRIFT_MS = 30_000;
 
-function clock({ roster, card }: Core, { others }: Roles): string {
+function clock({ roster, card }: Core, { others }: HealthParts['roles']): string {
   const drifts = roster
     .members()
     .filter(({ peer }) => peer !== card.peer)

@@ -115,7 +115,7 @@ export interface ConcernFacts {
 export interface PartnerFacts {
   readonly states: readonly PartnerState[];
   /** What they need of this org in their policy. */
-  readonly own: { readonly org: string; readonly keys: readonly string[]; readonly network: string };
+  readonly own: { readonly org: string; readonly network: string };
 }
 
 export interface RevocationFacts {
@@ -123,8 +123,6 @@ export interface RevocationFacts {
   readonly digest: string | undefined;
   /** The org requires credentials. */
   readonly isRequired: boolean;
-  /** Public root keys of the org. */
-  readonly keys: readonly string[];
 }
 
 export type CheckConcerns = (facts: ConcernFacts) => Concern[];

@@ -77,7 +77,7 @@ function explain(org: string, { cause, detail }: Obstacle, own: PartnerFacts['ow
     case 'refused':
       return {
         problem: `it does not accept the credential of this node (${detail})`,
-        fix: `\`mindmesh status\` at ${org} says why. Its orgs.yaml needs ${own.org} with keys: [${own.keys.join(', ')}] and network: ${own.network}, and both clocks must agree.`,
+        fix: `\`mindmesh status\` at ${org} says why. Its orgs.yaml needs ${own.org} with network: ${own.network} and the \`keys\` in DATA_DIR/org/credential.json of this node, and both clocks must agree.`,
         clocks: 'unknown',
       };
     case 'outside':

@@ -15,6 +15,6 @@ export function unenforcedRevocations({ self, members, revocations }: ConcernFac
   const missing = members.filter((member) => member.peer !== self.peer && missesRevocations(member, revocations));
   const names = missing.map(({ presence }) => presence.card.name);
   if (names.length === 0) return [];
-  const { message, fix } = unenforced(names, revocations.keys);
+  const { message, fix } = unenforced(names);
   return [warning('org', message, fix)];
 }

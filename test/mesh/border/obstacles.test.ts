@@ -17,7 +17,7 @@ const at = ({ name, root, issuer }: TestOrg, seconds: number) => testOrg(name, N
 async function said({ border }: TestBorder, expected: RegExp): Promise<void> {
   await waitFor(String(expected), () => {
     const [state = assert.fail()] = border.partners();
-    const { problem, fix, clocks } = absenceOf(state, { org: 'own', keys: ['KEY'], network: 'net' });
+    const { problem, fix, clocks } = absenceOf(state, { org: 'own', network: 'net' });
     assert.match(`${problem} | ${fix} | ${clocks}`, expected);
     return state.connections === 0;
   });
@@ -31,7 +31,7 @@ interface Case {
   readonly callee: RegExp;
 }
 
-const REFUSED = /does not accept the credential of this node.*keys: \[KEY\] and network: net.*\| unknown/;
+const REFUSED = /does not accept the credential of this node.*needs own with network: net.*\| unknown/;
 
 const CASES: readonly Case[] = [
   {

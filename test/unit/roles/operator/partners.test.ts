@@ -10,7 +10,7 @@ import { memberOf } from '../../../fakes/members.ts';
 const SILENT: PartnerState = { name: 'globex', connections: 0, absentMs: 60_000, hasAddresses: false, obstacles: [] };
 
 function factsOf(state: Partial<PartnerState>, members: readonly Member[] = []) {
-  const partners = { states: [{ ...SILENT, ...state }], own: { org: 'acme', keys: [], network: 'mindmesh' } };
+  const partners = { states: [{ ...SILENT, ...state }], own: { org: 'acme', network: 'mindmesh' } };
   return { partners, members } satisfies Partial<ConcernFacts>;
 }
 
