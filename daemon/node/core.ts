@@ -185,7 +185,7 @@ export async function composeCore(config: Config, version: string): Promise<Core
       meter: metrics,
       lowestOf: (log) => logSync.lowestOf(log),
       isMember,
-      mesh: { roster, sync: logSync, isReady },
+      mesh: { roster, sync: logSync, isReady, expectsPeers: !isAlone },
     },
   );
   const status = () => ({ ready: isReady(), load: late.load?.() ?? [] });

@@ -14,6 +14,8 @@ export interface MeshState {
   readonly sync: Pick<LogSync, 'lacking' | 'stats'>;
   /** Whether this node has every record that it has heard of. */
   readonly isReady: () => boolean;
+  /** Whether its configuration names peers, or a place to find them. */
+  readonly expectsPeers: boolean;
 }
 
 /** Why no record that outlives the retention may be written at the moment. */
@@ -36,7 +38,7 @@ export function obstacleIn(mesh: MeshState | undefined): Obstacle | undefined {
   if (older.length > 0) return { by: 'older-builds', peers: older.map(({ peer }) => peer) };
   const live = members.filter((member) => member.live);
   const hasOrchestrator = live.some(({ presence }) => presence.card.roles.includes('orchestrator'));
-  const isLinked = live.length === 1 || mesh.sync.stats().live > 0;
+  const isLinked = live.length === 1 ? !mesh.expectsPeers : mesh.sync.stats().live > 0;
   return hasOrchestrator && isLinked && mesh.isReady() ? undefined : { by: 'cut-off' };
 }
 

@@ -27,7 +27,12 @@ export class Sweeps {
           ...{ replica, disk, tables: replica.tables, runtime, meter },
           lowestOf: (log) => Math.min(...sim.nodes.map((each) => each.replica.lengthOf(log))),
           isMember: (peer) => sim.peers().includes(peer),
-          mesh: { roster: { members: () => this.members() }, sync, isReady: () => true },
+          mesh: {
+            roster: { members: () => this.members() },
+            sync,
+            isReady: () => true,
+            expectsPeers: sim.nodes.length > 1,
+          },
         },
       );
     this.#retentions.set(node, retention);

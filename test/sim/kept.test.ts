@@ -187,6 +187,17 @@ describe('sim / what outlives the retention', () => {
     ]);
   });
 
+  test('an orchestrator that has lost all peers copies nothing: they may have ended the event', async () => {
+    const { sim, sweeps, a } = await meshOf('a', 'b');
+    await begin(sim);
+    await finish(sim, 10);
+    const retention = sweeps.of(a);
+    await sim.kill('b');
+    await sweeps.later();
+    assert.deepEqual(a.disk.rows('kept'), []);
+    assert.deepEqual(retention.holds().at(0), { by: 'cut-off', item: { kind: 'open-event', eventId: eventId(0) } });
+  });
+
   test('with an older build in the mesh nothing is copied, no end goes before its event, and the hold is named', async () => {
     const { sim, sweeps, a } = await meshOf('a', 'b', 'c');
     sweeps.cards.set('c', { readsKept: undefined });

@@ -28,8 +28,8 @@ function causeOf(hold: Hold, namesOf: (peers?: readonly PeerId[]) => string): re
     return [`${item} waits, and this node cannot copy its records: ${hold.problem}`, `To free the log, ${end}.`];
   }
   if (hold.by === 'cut-off') {
-    const fix = `Start an orchestrator or fix the connection to one, or ${end}.`;
-    return [`${item} waits, and this node has not caught up with an orchestrator`, fix];
+    const fix = `Start an orchestrator, or fix the connection to the other nodes, or ${end}.`;
+    return [`${item} waits, and this node is cut off from its peers or from every orchestrator`, fix];
   }
   const names = namesOf(hold.peers);
   return [

@@ -144,7 +144,15 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
       ? undefined
       : new Retention(
           { keepMs, self: card.peer },
-          { replica, disk, tables: replica.tables, runtime, meter, lowestOf, mesh: { roster, sync: logSync, isReady } },
+          {
+            replica,
+            disk,
+            tables: replica.tables,
+            runtime,
+            meter,
+            lowestOf,
+            mesh: { roster, sync: logSync, isReady, expectsPeers: true },
+          },
         );
   const epoch = () => replica.epoch;
   const status = () => ({ ready: isReady(), load: late.load?.() ?? [] });

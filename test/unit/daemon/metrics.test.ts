@@ -59,7 +59,7 @@ test('metrics / process / memory, start time and CPU time are always exposed', a
 });
 
 /** A name ends in its unit or in what it counts. The names in `GIVEN` are part of the released surface. */
-const ENDINGS = /_(total|seconds|bytes|records|peers|connections|tasks|events|stages|usd_total)$/;
+const ENDINGS = /_(total|seconds|bytes|records|peers|connections|tasks|events|stages|concerns|usd_total)$/;
 const GIVEN = /^mindos_llm_generals_(total|active|busy)$/;
 
 test('metrics / table / each name ends in its unit and has a help text and few labels', () => {

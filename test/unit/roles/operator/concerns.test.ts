@@ -77,7 +77,7 @@ const cases: readonly Case[] = [
       ],
     },
     expected: [
-      ['warning', 'log', /event github:old waits, and this node has not caught up with an orchestrator/],
+      ['warning', 'log', /event github:old waits, and this node is cut off from its peers or from every orchestrator/],
       ['warning', 'log', /conversation on acme\/app#7 waits, and this node cannot copy its records: too large/],
     ],
   },
