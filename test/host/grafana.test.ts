@@ -8,6 +8,7 @@ import type { ExplainView } from '../../protocols/operator.ts';
 import { ALERTS, type Alert } from '../../scripts/grafana/alerts.ts';
 import { settledStory, testMesh } from '../e2e/mesh.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
+import { waitFor } from '../support/wait-for.ts';
 import { ALERT_CASES } from './alert-cases.ts';
 import { checkRules, type Series, seriesOf, testRules } from './promtool.ts';
 
@@ -79,7 +80,14 @@ describe('the metrics of a mesh that has reviewed a pull request', () => {
     const { delivery } = await postWebhook(mesh.url('aggregator'), mesh.secret, PULL);
     story = await settledStory(mesh, delivery);
     assert.equal((await postWebhook(mesh.url('aggregator'), 'another secret', PULL)).status, 403);
-    scraped = (await Promise.all(mesh.nodes.map(({ name }) => scrape(name)))).flat();
+    assert.equal((await postWebhook(mesh.url('aggregator'), mesh.secret, PULL, delivery)).status, 200);
+    await mesh.client('aggregator').createToken({ name: 'prometheus', role: 'viewer', expiresIn: 90 * 86_400_000 });
+    // A node may have checked itself between the refused delivery and the accepted one.
+    scraped = await waitFor('no node to report an error', async () => {
+      const all = (await Promise.all(mesh.nodes.map(({ name }) => scrape(name)))).flat();
+      const errors = all.filter(({ series }) => /^mindmesh_concerns.*"error"/.test(series));
+      return errors.every(({ values }) => values.startsWith('0+')) ? all : undefined;
+    });
   });
   after(async () => {
     await end?.();
