@@ -46,7 +46,7 @@ import type { Step } from './lifecycle.ts';
 import { composeMembership, loggedCredentials, type OrgMembership } from './membership.ts';
 import { composeOverlay } from './overlay.ts';
 import { registeringTokens, secretsOf } from './secrets.ts';
-import { withSweeps } from './sweep.ts';
+import { withSweeps } from './swept-hooks.ts';
 
 /** Folder of the store inside the data directory. */
 export const STORE_FOLDER = 'store';

@@ -18,7 +18,7 @@ import { composeAccounts } from './model-plan.ts';
 import { composeNotices, type NoticesStep } from './notices.ts';
 import type { RunHostQueries } from './runs/host-queries.ts';
 import { composeRuns, type Runs } from './runs/runs.ts';
-import { composeSweeper } from './sweep.ts';
+import { composeSweeper } from './sweeper.ts';
 
 /** The roles of this node. Those that it does not have are absent. */
 export interface Roles {

@@ -27,7 +27,10 @@ export interface OldEventsOptions {
 /** These say that their writer holds a task, or no longer does. In the log of another node they would be false. */
 const OF_HOLDER: ReadonlySet<RecordType> = new Set(['accepted', 'started', 'failed', 'handed-back']);
 
-/** Forgets old events that are open here alone, because their ends lie below a floor (L5). Keeps younger ones, and those that a peer still keeps (L10). */
+/**
+ * Forgets old events that are open here alone, because their ends lie below a floor (L5). Keeps younger ones, and those
+ * that a peer still keeps (L10).
+ */
 export class OldEvents {
   readonly #options: OldEventsOptions;
   readonly #parts: OldEventsParts;

@@ -105,7 +105,8 @@ const NEXT_SEGMENT = { records: 1, bytes: 1 };
 
 /**
  * Raises the floor of every log over what has ended and is old (L5, L10), but never over a record that a peer heard of
- * within a day lacks. Records that must stay are copied to the end of this node's log first. Then forgets the ids and rows of events that have no records left.
+ * within a day lacks. Records that must stay are copied to the end of this node's log first. Then forgets the ids and rows
+ * of events that have no records left.
  */
 export class Retention {
   readonly #options: RetentionOptions & Required<Pick<RetentionOptions, 'everyMs'>>;

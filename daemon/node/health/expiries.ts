@@ -1,6 +1,7 @@
 import type { TokenLine } from '../../../protocols/token-view.ts';
-import { type ExpiringKey, KEY_NOTICE_MS, replaceKeyFix } from '../../../roles/operator/concerns/keys.ts';
-import type { HealthParts } from './facts.ts';
+import type { ExpiringKey } from '../../../roles/operator/concerns/concern.ts';
+import { KEY_NOTICE_MS, replaceKeyFix } from '../../../roles/operator/concerns/keys.ts';
+import type { HealthParts } from './parts.ts';
 
 /** Returns the token for GitHub and the named tokens of this node, as far as they expire. */
 export function expiringKeysOf({ loaded, core, tokens }: HealthParts): ExpiringKey[] {

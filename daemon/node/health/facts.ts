@@ -3,32 +3,17 @@ import type { ConcernFacts } from '../../../roles/operator/concerns/concern.ts';
 import { routedHere } from '../../../roles/operator/concerns/work.ts';
 import { deadLetterCount } from '../../../roles/operator/dead-letters.ts';
 import { contestedBranches, lockLines } from '../../../roles/operator/lock-lines.ts';
-import type { Queries } from '../../../roles/operator/queries.ts';
 import { waitingWork } from '../../../roles/operator/waiting-work.ts';
 import { loadOpenRuns } from '../../../roles/replica/open-runs.ts';
 import { settingsConcerns } from '../../config/concerns.ts';
 import { writesOf } from '../../config/effects.ts';
-import type { LoadedConfig } from '../../config/load.ts';
-import type { TokenBook } from '../../http/token-book.ts';
 import type { Core } from '../core.ts';
 import { priceConcerns } from '../model-concerns.ts';
 import { ownCredentialGap, partnerCredentialGap, revocationFacts } from '../org-nodes.ts';
 import { ownRevocation } from '../retirement.ts';
-import type { Roles } from '../roles.ts';
-import { servesGitHub } from '../sweep.ts';
-import type { Webhooks } from '../webhooks.ts';
+import { servesGitHub } from '../swept-hooks.ts';
 import { expiringKeysOf } from './expiries.ts';
-import type { ServiceKeys } from './service-keys.ts';
-
-export interface HealthParts {
-  readonly loaded: LoadedConfig;
-  readonly core: Core;
-  readonly roles: Roles;
-  readonly queries: Queries;
-  readonly tokens: TokenBook;
-  readonly keys: ServiceKeys;
-  readonly webhooks: Webhooks | undefined;
-}
+import type { HealthParts } from './parts.ts';
 
 /** Returns the facts of this node. They are read every few seconds, so none may scan a table. */
 export async function nodeFacts(parts: HealthParts): Promise<ConcernFacts> {

@@ -3,7 +3,8 @@ import { type OrgHealth, orgHealth } from '../../../roles/operator/health/org-he
 import { HealthReport } from '../../../roles/operator/health/report.ts';
 import type { Step } from '../lifecycle.ts';
 import { expiryGauge } from './expiries.ts';
-import { type HealthParts, nodeFacts, workFacts } from './facts.ts';
+import { nodeFacts, workFacts } from './facts.ts';
+import type { HealthParts } from './parts.ts';
 import { sharedSettings } from './settings.ts';
 
 /** Returns what is wrong on any node of the org. */

@@ -1,4 +1,4 @@
-import type { RefusedKey } from '../../../roles/operator/concerns/keys.ts';
+import type { RefusedKey } from '../../../roles/operator/concerns/concern.ts';
 import type { Config } from '../../config/config.ts';
 import type { KeyState, Secret } from '../../config/secret.ts';
 import { modelsOf } from '../../model/try-provider.ts';

@@ -8,7 +8,24 @@ import type { RetiringModel } from '../../ports/model.ts';
 import type { Member, Twin } from '../../ports/roster.ts';
 import type { Hold } from '../../replica/holds.ts';
 import type { PressureFacts } from '../pressure-watch.ts';
-import type { ExpiringKey, RefusedKey } from './keys.ts';
+
+export interface RefusedKey {
+  readonly about: 'model' | 'github';
+  readonly service: string;
+  /** A path, or `$NAME`. */
+  readonly origin: string;
+  readonly refusal: string;
+}
+
+/** A key that somebody has to replace by hand. */
+export interface ExpiringKey {
+  readonly about: string;
+  readonly name: string;
+  /** Wall-clock milliseconds. */
+  readonly expiresAt: number;
+  readonly leftMs: number;
+  readonly fix: string;
+}
 
 /** The facts that the checks of a node read. */
 export interface ConcernFacts {

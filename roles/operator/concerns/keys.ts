@@ -3,24 +3,6 @@ import type { Concern } from '../../../protocols/operator.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
 import { type ConcernFacts, error, warning } from './concern.ts';
 
-export interface RefusedKey {
-  readonly about: 'model' | 'github';
-  readonly service: string;
-  /** A path, or `$NAME`. */
-  readonly origin: string;
-  readonly refusal: string;
-}
-
-/** A key that somebody has to replace by hand. */
-export interface ExpiringKey {
-  readonly about: string;
-  readonly name: string;
-  /** Wall-clock milliseconds. */
-  readonly expiresAt: number;
-  readonly leftMs: number;
-  readonly fix: string;
-}
-
 /** Time enough to replace a key, even over holidays. */
 export const KEY_NOTICE_MS = 14 * 86_400_000;
 

@@ -1,11 +1,10 @@
 import type { NodeCard } from '../../protocols/presence.ts';
-import { hookMark, Sweeper } from '../../roles/aggregator/sweeper.ts';
+import { hookMark } from '../../roles/aggregator/sweeper.ts';
 import type { Tables } from '../../roles/ports/tables.ts';
 import { getRow, rangeRows } from '../../roles/replica/rows.ts';
 import type { Config } from '../config/config.ts';
 import type { SweptHook } from '../config/sweep.ts';
-import { createDeliveries, hookName } from '../github/deliveries.ts';
-import type { Core } from './core.ts';
+import { hookName } from '../github/deliveries.ts';
 
 export function servesGitHub({ node, ingest }: Config): boolean {
   return node.roles.includes('aggregator') && ingest.github.secrets.length > 0;
@@ -15,7 +14,7 @@ function isSweptByDefault(config: Config): boolean {
   return servesGitHub(config) && config.ingest.github.sweep.hooks === undefined && config.github.app !== undefined;
 }
 
-function sweptHooks(config: Config): readonly SweptHook[] {
+export function sweptHooks(config: Config): readonly SweptHook[] {
   if (isSweptByDefault(config)) return [{ app: true }];
   return config.node.roles.includes('aggregator') ? (config.ingest.github.sweep.hooks ?? []) : [];
 }
@@ -26,29 +25,6 @@ export function withSweeps(card: NodeCard, config: Config, { tables, now }: { ta
   if (sweeps.length === 0) return card;
   if (!isSweptByDefault(config)) return { ...card, sweeps };
   return { ...card, sweeps, sweepsSince: getRow(tables, 'cards', card.peer)?.card.sweepsSince ?? Math.round(now) };
-}
-
-/** Looks for missed deliveries; undefined if there is no webhook to sweep. */
-export function composeSweeper(config: Config, core: Core): Sweeper | undefined {
-  const { every, horizon } = config.ingest.github.sweep;
-  const { card, store, roster, runtime, metrics, github, isReady } = core;
-  const hooks = sweptHooks(config);
-  if (hooks.length === 0 || github === undefined) return undefined;
-  const sweeper = new Sweeper(
-    // An event beyond the retention would look missing, and be handled twice.
-    { self: card.peer, org: card.org, everyMs: every, horizonMs: Math.min(horizon, config.node.retention) },
-    {
-      hooks: hooks.map((hook) => createDeliveries(hook, github)),
-      notBefore: () => sweptSince(card, store.tables),
-      tables: store.tables,
-      roster,
-      runtime,
-      meter: metrics,
-      isReady,
-    },
-  );
-  metrics.gauge('mindmesh_sweep_missing_events', () => sweeper.report().reduce((sum, { missing }) => sum + missing, 0));
-  return sweeper;
 }
 
 /** Reads the cards of nodes that are gone too: a new Pod has to recover what was missed while it replaced the old one. */

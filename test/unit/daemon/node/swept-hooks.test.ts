@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
-import { sweptSince, withSweeps } from '../../../../daemon/node/sweep.ts';
+import { sweptSince, withSweeps } from '../../../../daemon/node/swept-hooks.ts';
 import type { NodeCard } from '../../../../protocols/presence.ts';
 import { hookMark } from '../../../../roles/aggregator/sweeper.ts';
 import { cardOf, epochNumber } from '../../../fakes/cards.ts';

@@ -1,0 +1,17 @@
+import type { Queries } from '../../../roles/operator/queries.ts';
+import type { LoadedConfig } from '../../config/load.ts';
+import type { TokenBook } from '../../http/token-book.ts';
+import type { Core } from '../core.ts';
+import type { Roles } from '../roles.ts';
+import type { Webhooks } from '../webhooks.ts';
+import type { ServiceKeys } from './service-keys.ts';
+
+export interface HealthParts {
+  readonly loaded: LoadedConfig;
+  readonly core: Core;
+  readonly roles: Roles;
+  readonly queries: Queries;
+  readonly tokens: TokenBook;
+  readonly keys: ServiceKeys;
+  readonly webhooks: Webhooks | undefined;
+}
