@@ -67,8 +67,7 @@ export class Containers {
     await Promise.all(
       [...this.#running.values()].map((child) => child.exitCode ?? child.signalCode ?? once(child, 'exit')),
     );
-    for (const name of this.#networks()) spawnSync('ip', ['netns', 'delete', name]);
-    spawnSync('ip', ['link', 'delete', this.#id]);
+    for (const name of [...this.#networks(), this.#id]) spawnSync('ip', ['netns', 'delete', name]);
   }
 
   #inside(name: string, command: readonly string[]): string[] {
@@ -89,16 +88,21 @@ export class Containers {
     ];
   }
 
-  /** Gives each service a network namespace that is connected to one bridge. */
+  /**
+   * Gives each service a network namespace that is connected to one bridge. That has a namespace too: Chromium aborts
+   * the requests of other tests whenever the interfaces of the host change.
+   */
   #connect(): void {
     const ip = (...args: readonly string[]) => runProgram('ip', args);
-    ip('link', 'add', this.#id, 'type', 'bridge');
-    ip('link', 'set', this.#id, 'up');
+    const atBridge = (...args: readonly string[]) => ip('-n', this.#id, ...args);
+    ip('netns', 'add', this.#id);
+    atBridge('link', 'add', this.#id, 'type', 'bridge');
+    atBridge('link', 'set', this.#id, 'up');
     const hosts = Object.keys(this.#services).map((name, i) => {
       const [network, link, address] = [this.#networkOf(name), `${this.#id}-${i}`, `10.78.0.${i + 1}`];
       ip('netns', 'add', network);
-      ip('link', 'add', link, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', network);
-      ip('link', 'set', link, 'master', this.#id, 'up');
+      atBridge('link', 'add', link, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', network);
+      atBridge('link', 'set', link, 'master', this.#id, 'up');
       ip('-n', network, 'address', 'add', `${address}/24`, 'dev', 'eth0');
       for (const each of ['lo', 'eth0']) ip('-n', network, 'link', 'set', each, 'up');
       return `${address} ${name}\n`;
