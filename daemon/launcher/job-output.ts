@@ -1,4 +1,6 @@
 import { type FileHandle, open } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { MeshError } from '../../protocols/errors.ts';
 
 const READ_BYTES = 65_536;
 
@@ -36,9 +38,14 @@ export class JobOutput {
     this.#wake();
   }
 
+  /** @throws MeshError `not-found` if the job has been removed */
   async *read({ follow, signal }: { readonly follow: boolean; readonly signal: AbortSignal }): AsyncGenerator<string> {
     const decoder = new TextDecoder();
-    const handle = await open(this.#path);
+    // A follower is woken as soon as the job exists, which may be before its file does.
+    await this.#file;
+    const handle = await open(this.#path).catch((error: NodeJS.ErrnoException) => {
+      throw error.code === 'ENOENT' ? new MeshError('not-found', { what: 'output', id: basename(this.#path) }) : error;
+    });
     const left = new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
     try {
       for (let at = 0; !signal.aborted; ) {
