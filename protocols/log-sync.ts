@@ -27,7 +27,7 @@ export const PARTS = 64;
 
 /** Length of the digest of a kept event's id, and how many of them fit into a frame. */
 export const KEPT_DIGITS = 12;
-export const MOST_KEPT = 80_000;
+export const MAX_KEPT = 80_000;
 
 /**
  * Frames on `/mindmesh/log/1` (L6). The reader opens the stream and says what it has. The writer sends what is missing
@@ -98,7 +98,7 @@ const FloorHeaderSchema = z.object({
    * Digests of the ids of all events that the writer's floors passed although they still wait: `kept` records follow
    * (L10). Absent: as in the last such frame, or none.
    */
-  kept: z.array(z.string().max(KEPT_DIGITS)).max(MOST_KEPT).optional(),
+  kept: z.array(z.string().max(KEPT_DIGITS)).max(MAX_KEPT).optional(),
 });
 export type FloorHeader = z.infer<typeof FloorHeaderSchema>;
 

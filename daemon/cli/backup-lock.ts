@@ -5,7 +5,7 @@ import { givenPath } from '../config/paths.ts';
 import { type Args, listOf, textOf, usageError } from './args.ts';
 import type { Terminal } from './terminal.ts';
 
-const MOST_BYTES = 64 * 1024;
+const MAX_BYTES = 64 * 1024;
 /** Whoever has the file can try passphrases without end. */
 const LEAST_PASSPHRASE = 12;
 
@@ -38,8 +38,8 @@ async function linesOf(args: Args, option: string, terminal: Terminal): Promise<
   const file = givenPath(given, terminal);
   try {
     await using handle = await open(file);
-    const bytes = Buffer.concat(await handle.createReadStream({ end: MOST_BYTES, autoClose: false }).toArray());
-    if (bytes.length > MOST_BYTES) throw new RangeError('it is larger than 64 KiB');
+    const bytes = Buffer.concat(await handle.createReadStream({ end: MAX_BYTES, autoClose: false }).toArray());
+    if (bytes.length > MAX_BYTES) throw new RangeError('it is larger than 64 KiB');
     // Unlike toString, this drops a byte order mark.
     return new TextDecoder().decode(bytes).split(/\r?\n/);
   } catch (error) {

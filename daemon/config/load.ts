@@ -94,7 +94,8 @@ function mergedLayers(documents: readonly SettingsDocument[], options: LoadOptio
       expandsHome,
       ...(file !== undefined && { file }),
       cwd: options.cwd,
-      ...{ hostname: options.hostname ?? hostname(), home: homeOf(options.env) },
+      hostname: options.hostname ?? hostname(),
+      home: homeOf(options.env),
     });
 }
 

@@ -128,7 +128,10 @@ export async function composeCore(config: Config, version: string): Promise<Core
   const { peers, secret, ...meshOptions } = config.mesh;
   const revoked = new RevokedNodes(card, { record, lastShownBy: (peer) => replica.writers.lastShownBy(peer) });
   const members = new OrgMembers(card, {
-    ...{ runtime, record, revoked, credentials: membership.credentials },
+    runtime,
+    record,
+    revoked,
+    credentials: membership.credentials,
     isRequired: () => replica.writers.requirement !== undefined,
     isIssuer: () => (membership.facts()?.issuerEndsAt ?? 0) > runtime.wall(),
     connected: () => mesh.connected(),

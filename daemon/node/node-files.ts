@@ -19,7 +19,7 @@ export const TOKENS_FILE = 'tokens.json';
 export const CERTIFICATE_FILE = 'dashboard.pem';
 
 /** A file must fit into one frame. A full list of revocations is far smaller. */
-const MOST_FILE_BYTES = 1024 * 1024;
+const MAX_FILE_BYTES = 1024 * 1024;
 
 /** Returns where each file of a node lies, apart from the lists of revocations, which are many. */
 function pathsOf({ dataDir, orgDir, issuerFile, tokenFile }: NodePlaces) {
@@ -63,7 +63,7 @@ export async function readNodeFiles(places: NodePlaces, withKeys: boolean): Prom
     try {
       const { size } = await stat(path);
       if (BACKUP_FILES[kind as BackupFileKind].needsKeys && !withKeys) leftOut.push(file);
-      else if (size > MOST_FILE_BYTES) leftOut.push({ ...file, problem: `${path} is larger than 1 MiB` });
+      else if (size > MAX_FILE_BYTES) leftOut.push({ ...file, problem: `${path} is larger than 1 MiB` });
       else files.push({ ...file, bytes: await readFile(path) });
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') leftOut.push({ ...file, problem: messageOf(error) });

@@ -1,7 +1,6 @@
 import type { MeshEvent } from '../../protocols/event.ts';
 
-/** Most repositories that are remembered. */
-const KEPT = 10_000;
+const MAX_REPOSITORIES = 10_000;
 
 /**
  * GitHub Actions reports a failure twice, as a workflow run and as its check suite. The run is announced long before it
@@ -14,7 +13,7 @@ export class ReportedWorkflows {
   alarmOnce(event: MeshEvent): MeshEvent {
     const { type, kind, repository, data } = event;
     if (type.startsWith('com.github.workflow_run.')) {
-      if (this.#repositories.size >= KEPT) this.#repositories.clear();
+      if (this.#repositories.size >= MAX_REPOSITORIES) this.#repositories.clear();
       this.#repositories.add(repository);
     }
     const isAlarm = kind === 'needs_attention' && type === 'com.github.check_suite.completed';

@@ -50,7 +50,7 @@ const GAP_SHARE = 20;
 const NEWCOMER_DELAYS_MS = [100, 400, 900];
 
 /** Their names must fit into a presence. */
-const MOST_PARTNERS = 64;
+const MAX_PARTNERS = 64;
 
 /** Announces what this node is and how loaded it is (W1). */
 export class Announcer {
@@ -136,7 +136,7 @@ export class Announcer {
     this.#wasReady ||= ready;
     const health = this.#parts.health?.();
     this.#epoch = this.#parts.epoch?.() ?? this.#epoch ?? this.#parts.runtime.ulid();
-    const partners = this.#parts.partners?.()?.slice(0, MOST_PARTNERS);
+    const partners = this.#parts.partners?.()?.slice(0, MAX_PARTNERS);
     const revoked = this.#parts.revoked?.();
     return {
       v: WIRE_VERSION,

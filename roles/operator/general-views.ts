@@ -51,7 +51,7 @@ function replicasOf(member: Member): Replica[] {
 
 function generalView({ cluster, offer }: Replica, replicas: readonly Replica[], statusOf: StatusOf): GeneralView {
   const { name } = offer;
-  const said = statusOf(cluster, name);
+  const recorded = statusOf(cluster, name);
   // If no node is available, the capacity of absent ones is still useful.
   const counted = replicas.some(({ takes }) => takes) ? replicas.filter(({ takes }) => takes) : replicas;
   return {
@@ -59,8 +59,8 @@ function generalView({ cluster, offer }: Replica, replicas: readonly Replica[], 
     cluster,
     namespace: NAMESPACE,
     endpoint: `http://${name}.${NAMESPACE}.svc:${PORT}`,
-    status: statusOfReplicas(replicas, said),
-    ...(said === 'inactive' && { isSwitchedOff: true }),
+    status: statusOfReplicas(replicas, recorded),
+    ...(recorded === 'inactive' && { isSwitchedOff: true }),
     specialization: [...new Set(replicas.flatMap((replica) => replica.offer.specialisations))],
     current_load: counted.reduce((sum, { running, queued }) => sum + running + queued, 0),
     max_load: counted.reduce((sum, { capacity }) => sum + capacity, 0),
@@ -78,8 +78,8 @@ function generalView({ cluster, offer }: Replica, replicas: readonly Replica[], 
  * A status set by a person wins. Otherwise a general is busy if all available nodes are full, inactive if none is
  * available.
  */
-function statusOfReplicas(replicas: readonly Replica[], said: ReturnType<StatusOf>): GeneralView['status'] {
-  if (said === 'inactive' || said === 'busy') return said;
+function statusOfReplicas(replicas: readonly Replica[], recorded: ReturnType<StatusOf>): GeneralView['status'] {
+  if (recorded === 'inactive' || recorded === 'busy') return recorded;
   const takers = replicas.filter(({ takes }) => takes);
   if (takers.length === 0) return 'inactive';
   return takers.every(({ running, queued, capacity }) => running + queued >= capacity) ? 'busy' : 'active';

@@ -102,8 +102,13 @@ const SHORT_ID = 8;
 export function foreignViews(foreign: readonly ForeignFacts[], now: number): PeerView[] {
   const unknown = { cluster: '', region: '', roles: [], generals: [], version: '' };
   return foreign.map(({ peer, org, at }) => ({
-    ...{ peer, name: peer.slice(-SHORT_ID), org, ...unknown, ...ABSENT },
-    ...{ refused: true, heardAgoMs: Math.round(now - at) },
+    peer,
+    name: peer.slice(-SHORT_ID),
+    org,
+    ...unknown,
+    ...ABSENT,
+    refused: true,
+    heardAgoMs: Math.round(now - at),
   }));
 }
 

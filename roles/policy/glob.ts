@@ -52,15 +52,18 @@ function unescaped(part: string): string {
 
 const POSIX_CLASSES: ReadonlyMap<string, RegExp> = new Map(
   Object.entries({
-    ...{ alnum: /[A-Za-z\d]/, alpha: /[A-Za-z]/, lower: /[a-z]/, upper: /[A-Z]/, digit: /\d/, xdigit: /[\dA-Fa-f]/ },
-    ...{
-      blank: /[ \t]/,
-      space: /[ \t\n\r]/,
-      cntrl: /\p{Cc}/u,
-      graph: /[!-~]/,
-      print: /[ -~]/,
-      punct: /[!-/:-@[-`{-~]/,
-    },
+    alnum: /[A-Za-z\d]/,
+    alpha: /[A-Za-z]/,
+    lower: /[a-z]/,
+    upper: /[A-Z]/,
+    digit: /\d/,
+    xdigit: /[\dA-Fa-f]/,
+    blank: /[ \t]/,
+    space: /[ \t\n\r]/,
+    cntrl: /\p{Cc}/u,
+    graph: /[!-~]/,
+    print: /[ -~]/,
+    punct: /[!-/:-@[-`{-~]/,
   }),
 );
 

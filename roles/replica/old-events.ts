@@ -1,6 +1,6 @@
 import { digestOf, type EventId, type LogId, logKey, type PeerId } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/log-chain.ts';
-import { KEPT_DIGITS, MOST_KEPT } from '../../protocols/log-sync.ts';
+import { KEPT_DIGITS, MAX_KEPT } from '../../protocols/log-sync.ts';
 import type { RecordType } from '../../protocols/record.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
@@ -52,7 +52,7 @@ export class OldEvents {
   }
 
   async kept(): Promise<readonly string[]> {
-    const rows = await this.#parts.tables.range('kept_events', { limit: MOST_KEPT });
+    const rows = await this.#parts.tables.range('kept_events', { limit: MAX_KEPT });
     return rows.map(([eventId]) => digestOf([eventId], KEPT_DIGITS));
   }
 

@@ -62,8 +62,11 @@ export class OrgNode {
       mesh: { host: HOST, port: ports.mesh, secret: { file: 'mesh-secret' }, ...mesh },
       border: { host: HOST, port: ports.border, ...border },
       http: {
-        ...{ host: HOST, aggregator: { port: ports.hooks }, orchestrator: { port: ports.api } },
-        ...{ general: { port: 0 }, dashboard: { port: 0 } },
+        host: HOST,
+        aggregator: { port: ports.hooks },
+        orchestrator: { port: ports.api },
+        general: { port: 0 },
+        dashboard: { port: 0 },
       },
       ingest: { github: { secrets: [{ file: 'hook-secret' }] } },
       log: { level: 'error' },

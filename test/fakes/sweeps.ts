@@ -24,7 +24,11 @@ export class Sweeps {
       new Retention(
         { keepMs: this.#keepMs, self },
         {
-          ...{ replica, disk, tables: replica.tables, runtime, meter },
+          replica,
+          disk,
+          tables: replica.tables,
+          runtime,
+          meter,
           lowestOf: (log) => Math.min(...sim.nodes.map((each) => each.replica.lengthOf(log))),
           isMember: (peer) => sim.peers().includes(peer),
           mesh: {

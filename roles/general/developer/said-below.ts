@@ -77,8 +77,8 @@ export interface Spoken {
  * that existed at that moment count: nobody approved what was written or edited later.
  */
 export function saidUntil(moment: Moment, spoken: Spoken, approvers: ApproverOptions = {}): Said {
-  const said = commentsAt(moment, spoken.comments).flatMap((comment) => relevantIn(comment, spoken, approvers));
-  return fitted(said, approvers);
+  const relevant = commentsAt(moment, spoken.comments).flatMap((comment) => relevantIn(comment, spoken, approvers));
+  return fitted(relevant, approvers);
 }
 
 /** Whether someone who may not approve wrote or edited a comment after the given moment. */

@@ -48,17 +48,17 @@ function Cause({ letters }: LettersProps) {
 
 function Together({ cause, letters }: LettersProps & { readonly cause: NonNullable<DeadLetter['cause']> }) {
   const of = { cause: cause.id };
-  const said = (what: string) => (changes: readonly DeadLetterChange[]) =>
+  const confirmation = (what: string) => (changes: readonly DeadLetterChange[]) =>
     `${what}: ${count(changes.flatMap(({ slots }) => slots).length, 'task')}.`;
   return (
     <>
       <div class="acts">
-        <ActButton isMain run={() => act('retryAll', of, said('Retried'))}>
+        <ActButton isMain run={() => act('retryAll', of, confirmation('Retried'))}>
           Retry all
         </ActButton>
         <ActButton
           confirm={`All ${count(cause.count, 'task')} disappear from this list. The log keeps them.`}
-          run={() => act('dropAll', of, said('Dropped'))}
+          run={() => act('dropAll', of, confirmation('Dropped'))}
         >
           Drop all
         </ActButton>

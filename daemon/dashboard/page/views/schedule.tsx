@@ -23,7 +23,9 @@ function TaskForm({ orgs }: { readonly orgs: readonly string[] }) {
     const scheduled = await act(
       'schedule',
       {
-        ...{ org: textOf('org'), task: textOf('task'), ifRunnable: true },
+        org: textOf('org'),
+        task: textOf('task'),
+        ifRunnable: true,
         ...(repository !== '' && { repository }),
         ...(labels !== '' && { labels: labels.split(/[\s,]+/) }),
       },

@@ -48,7 +48,10 @@ async function nodeWith(t: TestContext, names: readonly string[], more: readonly
     return { code, text: terminal.out() + terminal.err() };
   };
   return {
-    ...{ cwd, store, write, call },
+    cwd,
+    store,
+    write,
+    call,
     backup: (...args: string[]) => call('backup', 'b', '--socket', socket, ...args),
     restore: (...args: string[]) => call('restore', 'b', '--data-dir', 'new', ...args),
     restored: async () => {

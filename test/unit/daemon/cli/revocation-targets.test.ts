@@ -10,7 +10,9 @@ import { PEERS } from './fixture-views.ts';
 const peerOf = (letter: string) => peerIdOf(`12D3KooW${letter.repeat(44)}`);
 const nodeOf = (name: string, letter: string, credential: PeerView['credential'] = {}): PeerView => ({
   ...(PEERS[0] ?? assert.fail()),
-  ...{ name, peer: peerOf(letter), credential },
+  name,
+  peer: peerOf(letter),
+  credential,
 });
 const CREDENTIAL = randomUUID();
 const nodes = [nodeOf('one', 'a', { id: CREDENTIAL, issues: true }), nodeOf('two', 'b'), nodeOf('two', 'c')];
