@@ -104,6 +104,11 @@ const schema = z
       .default('default')
       .describe('Namespace of the Jobs.'),
     image: z.string().min(1).default('mindmesh-agent:0.1.0').describe('Image of the coding agent.'),
+    imagePullSecrets: listOf(
+      z.string().regex(/^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/, 'is not a valid name of a Secret'),
+    )
+      .default([])
+      .describe('Secrets in `jobs.namespace` with the credentials of private registries, for agents and editors.'),
     ttl: duration('1800s').describe(
       'How long a Job is kept after its run has ended. The leading orchestrator then deletes it. The TTL of the Job itself is 7 days longer, for when no orchestrator leads.',
     ),

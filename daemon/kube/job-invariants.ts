@@ -67,6 +67,7 @@ const pod = z.strictObject({
   automountServiceAccountToken: z.literal(false),
   enableServiceLinks: z.literal(false),
   terminationGracePeriodSeconds: z.int().max(60),
+  imagePullSecrets: z.array(z.strictObject({ name: z.string() })).optional(),
   priorityClassName: z.string().optional(),
   securityContext: z.strictObject({
     runAsNonRoot: z.literal(true),

@@ -6,6 +6,8 @@ import { EDITOR_FOLDERS, type EditorSettings, editorContainer } from './editor-m
 /** The settings from which the objects of a job are built. */
 export interface JobSettings {
   readonly image: string;
+  /** Names of Secrets in the namespace of the Jobs. */
+  readonly imagePullSecrets?: readonly string[];
   /** How long a Job is kept after the end of its run was recorded, in milliseconds. */
   readonly ttl: number;
   readonly memoryRequest: string;
@@ -87,6 +89,7 @@ export function jobManifest(order: JobOrder, settings: JobSettings) {
 function podSpec(order: JobOrder, settings: JobSettings) {
   const volumes = volumesOf(order, settings);
   const editor = settings.editor?.enabled === 'on' ? editorOf(order, settings.editor, settings) : undefined;
+  const imagePullSecrets = (settings.imagePullSecrets ?? []).map((name) => ({ name }));
   return {
     restartPolicy: 'Never',
     automountServiceAccountToken: false,
@@ -94,6 +97,7 @@ function podSpec(order: JobOrder, settings: JobSettings) {
     enableServiceLinks: false,
     terminationGracePeriodSeconds: GRACE_S,
     ...priorityOf(order, settings),
+    ...(imagePullSecrets.length > 0 && { imagePullSecrets }),
     securityContext: {
       runAsNonRoot: true,
       runAsUser: USER,

@@ -29,6 +29,13 @@ test('kube / job invariants / accepts the Jobs that jobManifest builds', () => {
   for (const settings of [JOB_SETTINGS, EDITED]) checkJob(jobManifest(jobOrder(), settings), jobOrder(), settings);
 });
 
+test('kube / job invariants / a Pod gets the Secrets of jobs.imagePullSecrets', () => {
+  const settings = { ...JOB_SETTINGS, imagePullSecrets: ['registry', 'mirror'] };
+  const job = jobManifest(jobOrder(), settings);
+  checkJob(job, jobOrder(), settings);
+  assert.deepEqual(job.spec.template.spec.imagePullSecrets, [{ name: 'registry' }, { name: 'mirror' }]);
+});
+
 const breaches: readonly { readonly id: string; readonly job: unknown; readonly names: RegExp }[] = [
   {
     id: 'a service account token',
