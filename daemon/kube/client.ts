@@ -1,3 +1,4 @@
+import * as z from 'zod';
 import { type Connections, createConfiguration, type KubeConfig, RequestContext } from './package.js';
 import { refused, unavailable } from './refusals.ts';
 import { RUN_GROUP, RUN_VERSION } from './run-resource.ts';
@@ -13,13 +14,17 @@ const PATHS = {
   jobs: '/apis/batch/v1',
   leases: '/apis/coordination.k8s.io/v1',
   tokenreviews: '/apis/authentication.k8s.io/v1',
+  storageclasses: '/apis/storage.k8s.io/v1',
+  horizontalpodautoscalers: '/apis/autoscaling/v2',
+  // The discovery document of this API, which every account may read.
+  'metrics.k8s.io/v1beta1': '/apis',
   docsruns: `/apis/${RUN_GROUP}/${RUN_VERSION}`,
   coderuns: `/apis/${RUN_GROUP}/${RUN_VERSION}`,
 } as const;
 export type Resource = keyof typeof PATHS;
 
 /** Resources that belong to no namespace. */
-const CLUSTER_WIDE: ReadonlySet<Resource> = new Set(['tokenreviews']);
+const CLUSTER_WIDE: ReadonlySet<Resource> = new Set(['tokenreviews', 'storageclasses', 'metrics.k8s.io/v1beta1']);
 
 export interface KubeRequest {
   readonly resource: Resource;
@@ -64,6 +69,10 @@ export class KubeClient {
 
   read(request: KubeRequest): Promise<unknown> {
     return this.#request('GET', request);
+  }
+
+  async list<Item>(request: KubeRequest, schema: z.ZodType<Item>): Promise<Item[]> {
+    return z.object({ items: z.array(schema) }).parse(await this.read(request)).items;
   }
 
   create(request: KubeRequest, object: unknown): Promise<unknown> {

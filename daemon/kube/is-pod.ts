@@ -1,11 +1,14 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+
+const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 /**
  * Whether this process runs in a Pod with access to its cluster's API. Decided without loading the Kubernetes client.
  */
 export function isPod(): boolean {
-  return (
-    process.env.KUBERNETES_SERVICE_HOST !== undefined &&
-    existsSync('/var/run/secrets/kubernetes.io/serviceaccount/token')
-  );
+  return process.env.KUBERNETES_SERVICE_HOST !== undefined && existsSync(`${ACCOUNT}/token`);
+}
+
+export function readPodNamespace(): string {
+  return readFileSync(`${ACCOUNT}/namespace`, 'utf8').trim();
 }

@@ -41,10 +41,17 @@ const OUTAGE_MS = 7 * 86_400_000;
 /** Seconds after which a Pod is evicted from an unresponsive machine. The default is five minutes. */
 const UNREACHABLE_S = 60;
 
+export const APP_LABELS = { 'app.kubernetes.io/name': 'mindmesh-run', 'app.kubernetes.io/managed-by': 'mindmesh' };
+
+export const CONTAINER_SECURITY = {
+  allowPrivilegeEscalation: false,
+  readOnlyRootFilesystem: true,
+  capabilities: { drop: ['ALL'] },
+};
+
 function labelsOf({ run, attempt }: JobOrder): Record<string, string> {
   return {
-    'app.kubernetes.io/name': 'mindmesh-run',
-    'app.kubernetes.io/managed-by': 'mindmesh',
+    ...APP_LABELS,
     [RUN_LABEL]: run,
     [ATTEMPT_LABEL]: String(attempt),
   };
@@ -89,6 +96,16 @@ export function jobManifest(order: JobOrder, settings: JobSettings) {
 function podSpec(order: JobOrder, settings: JobSettings) {
   const volumes = volumesOf(order, settings);
   const editor = settings.editor?.enabled === 'on' ? editorOf(order, settings.editor, settings) : undefined;
+  return {
+    ...restrictedPod(order, settings),
+    ...(editor && { initContainers: [editor.container] }),
+    containers: [agentContainer(order, settings, volumes)],
+    volumes: [...volumes.map(({ volume }) => volume), ...(editor?.volumes ?? [])],
+  };
+}
+
+/** Returns the spec of a Job's Pod without its containers and volumes. */
+export function restrictedPod(order: Pick<JobOrder, 'trust'>, settings: JobSettings) {
   const imagePullSecrets = (settings.imagePullSecrets ?? []).map((name) => ({ name }));
   return {
     restartPolicy: 'Never',
@@ -112,9 +129,6 @@ function podSpec(order: JobOrder, settings: JobSettings) {
       effect: 'NoExecute',
       tolerationSeconds: UNREACHABLE_S,
     })),
-    ...(editor && { initContainers: [editor.container] }),
-    containers: [agentContainer(order, settings, volumes)],
-    volumes: [...volumes.map(({ volume }) => volume), ...(editor?.volumes ?? [])],
   };
 }
 
@@ -152,11 +166,7 @@ function agentContainer(order: JobOrder, settings: JobSettings, volumes: readonl
       requests: { cpu: settings.cpuRequest, memory: settings.memoryRequest },
       limits: { cpu: settings.cpuLimit, memory: settings.memoryLimit },
     },
-    securityContext: {
-      allowPrivilegeEscalation: false,
-      readOnlyRootFilesystem: true,
-      capabilities: { drop: ['ALL'] },
-    },
+    securityContext: CONTAINER_SECURITY,
     terminationMessagePath: JOB_PLACES.LEFT_FILE,
     volumeMounts: volumes.map(({ volume, path, readOnly }) => ({
       name: volume.name,

@@ -43,13 +43,13 @@ export function seenJob(objects: JobObjects, context: JobContext): SeenJob | und
   const ended = terminatedOf(pod);
   return {
     ...which,
-    ...stateOf(objects, context),
+    ...jobStateOf(objects, context),
     ...(ended && { exitCode: ended.exitCode }),
     ...(ended?.message && hasBegun(ended) && { left: ended.message }),
   };
 }
 
-function stateOf(objects: JobObjects, context: JobContext): State {
+export function jobStateOf(objects: JobObjects, context: JobContext): State {
   const { job, pod } = objects;
   const { conditions } = job.status;
   if (isTrue(conditions, 'Complete') || isTrue(conditions, 'SuccessCriteriaMet')) return { state: 'succeeded' };

@@ -20,6 +20,11 @@ const REMEDIES: readonly (readonly [message: RegExp, fix: string])[] = [
   [/violates PodSecurity/, 'Report it: jobs of mindmesh keep to the profile “restricted”.'],
   [/namespaces "[^"]*" not found/, 'Create the namespace, or name another in jobs.namespace (KUBERNETES_NAMESPACE).'],
   [/is being terminated/, 'The namespace is being deleted: wait, and create it again.'],
+  [/no PriorityClass with name/, 'Apply deploy/talos/priorities.yaml, or change jobs.priorityClass.'],
+  [
+    /cannot (list resource "(storageclasses|horizontalpodautoscalers)"|get resource "pods")/,
+    'Give this account the role `mindmesh-discovery` of this version: deploy/talos/rbac.yaml has it.',
+  ],
   [/User "[^"]*" cannot/, 'Give this account the role `mindmesh-launcher` there: deploy/talos/ has it.'],
   [/could not find the requested resource/, 'Apply deploy/talos/crds/ first.'],
   [/^Unauthorized/, 'Renew the credentials: this token or certificate is not valid any more.'],

@@ -31,6 +31,7 @@ export interface Roles {
   /** Answers questions about the jobs of runs. */
   readonly runs?: RunHostQueries;
   readonly runObstacle?: Runs['obstacle'];
+  readonly gatewayUrl?: Runs['gatewayUrl'];
   readonly general?: General;
   /** Absent: the generals answer by rules. */
   readonly model?: Model;
@@ -65,7 +66,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
     ...(sweeper && { sweeper }),
     ...(notices && { notices }),
     ...(orchestrator && { orchestrator }),
-    ...(runs && { runs: runs.queries, runObstacle: runs.obstacle }),
+    ...(runs && { runs: runs.queries, runObstacle: runs.obstacle, gatewayUrl: runs.gatewayUrl }),
     ...(general && { general }),
     ...(model && { model }),
     ...(models !== undefined && { models }),

@@ -27,6 +27,13 @@ rules:
   - apiGroups: ['']
     resources: [namespaces]
     verbs: [get, list]
+  # For `mindmesh doctor`: whether code runs get volumes, and whether an autoscaler needs metrics.
+  - apiGroups: [storage.k8s.io]
+    resources: [storageclasses]
+    verbs: [list]
+  - apiGroups: [autoscaling]
+    resources: [horizontalpodautoscalers]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

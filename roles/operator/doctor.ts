@@ -7,6 +7,8 @@ export interface Check {
   readonly name: string;
   /** Resolves to what is well. @throws Ailment or MeshError */
   readonly look: () => Promise<string>;
+  /** Whatever goes wrong, also a timeout, is only a warning. */
+  readonly isMild?: boolean;
 }
 
 /** A problem that a check found, with its remedy. */
@@ -30,7 +32,7 @@ export function examine(checks: readonly Check[], runtime: Pick<Runtime, 'after'
   return Promise.all(checks.map((check) => resultOf(check, runtime)));
 }
 
-async function resultOf({ name, look }: Check, runtime: Pick<Runtime, 'after'>): Promise<CheckView> {
+async function resultOf({ name, look, isMild }: Check, runtime: Pick<Runtime, 'after'>): Promise<CheckView> {
   const { promise: late, reject } = Promise.withResolvers<never>();
   const cancel = runtime.after(CHECK_MS, () => {
     const fix = 'Check the network between this node and the service.';
@@ -40,7 +42,7 @@ async function resultOf({ name, look }: Check, runtime: Pick<Runtime, 'after'>):
     return { name, state: 'ok', about: await Promise.race([look(), late]) };
   } catch (error) {
     const { message, fix } = error instanceof Ailment || error instanceof MeshError ? error : asMeshError(error);
-    const state = error instanceof Ailment && error.isMild ? 'warning' : 'error';
+    const state = isMild || (error instanceof Ailment && error.isMild) ? 'warning' : 'error';
     return { name, state, about: message, fix };
   } finally {
     cancel();

@@ -14,11 +14,11 @@ import type { HealthParts } from '../health/parts.ts';
 import { probeRouteOf } from '../health/service-keys.ts';
 import { ownCredentialGap, partnerCredentialGap } from '../org-nodes.ts';
 import { ownRevocation } from '../retirement.ts';
-import { usesKubernetes } from '../runs/kube.ts';
+import { clusterChecks, type DoctorParts } from './doctor-cluster.ts';
 import { authorities, git, proxy } from './doctor-network.ts';
 import { assertPartnerClocks, partnerChecks } from './doctor-partners.ts';
 
-export function composeDoctor(parts: HealthParts): Handlers<typeof DOCTOR_ENDPOINTS> {
+export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOINTS> {
   const { core, roles } = parts;
   const { config } = parts.loaded;
   const checks = [
@@ -31,7 +31,7 @@ export function composeDoctor(parts: HealthParts): Handlers<typeof DOCTOR_ENDPOI
     { name: 'encryption', look: () => encryption(config) },
     { name: 'proxy', look: () => proxy(config) },
     { name: 'authorities', look: async () => authorities() },
-    ...(roles.runs && usesKubernetes(config.jobs) ? [{ name: 'Kubernetes', look: () => kubernetes(config) }] : []),
+    ...clusterChecks(parts),
     ...(roles.model === undefined ? [] : modelChecks(config)),
     ...(core.github === undefined ? [] : [{ name: 'GitHub', look: () => github(config, core) }]),
     ...(core.github && config.node.roles.includes('general') ? [{ name: 'git', look: () => git(config) }] : []),
@@ -147,14 +147,6 @@ async function encryption({ node }: Config): Promise<string> {
     found === 'plain' ? 'the kernel does not encrypt the disk' : 'this node cannot tell whether its disk is encrypted';
   const fix = `Put ${node.dataDir} on an encrypted volume, such as LUKS. Ignore this if the disk encrypts itself.`;
   throw new Ailment(problem, fix, { isMild: true });
-}
-
-async function kubernetes({ jobs }: Config): Promise<string> {
-  const { findCluster } = await import('../../kube/find-cluster.ts');
-  const { KubeClient } = await import('../../kube/client.ts');
-  const client = new KubeClient(jobs, { config: findCluster() });
-  for (const resource of ['jobs', 'pods', 'docsruns'] as const) await client.read({ resource, query: { limit: '1' } });
-  return `answers for the namespace ${jobs.namespace}`;
 }
 
 function modelChecks({ model }: Config): readonly Check[] {

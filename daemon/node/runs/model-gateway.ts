@@ -60,7 +60,7 @@ async function composeRelay(isRemote: boolean, { store, runtime }: Core): Promis
 }
 
 /** This Pod's or machine's address on its network. */
-function ownAddress(): string {
+export function ownAddress(): string {
   const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
   return all.find(({ family, internal }) => family === 'IPv4' && !internal)?.address ?? '127.0.0.1';
 }

@@ -21,6 +21,8 @@ export interface Runs {
   readonly steps: readonly Step[];
   /** Why a run would fail at once. Undefined also if another orchestrator may start its job. */
   readonly obstacle: () => string | undefined;
+  /** Address of the model gateway for agents; undefined if there is none. */
+  readonly gatewayUrl: () => string | undefined;
 }
 
 /** Builds an orchestrator's part in runs: admits them, starts their jobs, and serves models to their agents. */
@@ -67,5 +69,10 @@ export async function composeRuns(
         ({ peer, live, presence: { card } }) =>
           live && peer !== self.peer && card.org === self.org && card.roles.includes('orchestrator'),
       );
-  return { queries, steps, obstacle: () => (isAlone() ? host.obstacle?.() : undefined) };
+  return {
+    queries,
+    steps,
+    gatewayUrl: () => gateway?.url,
+    obstacle: () => (isAlone() ? host.obstacle?.() : undefined),
+  };
 }

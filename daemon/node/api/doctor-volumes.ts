@@ -1,0 +1,73 @@
+import * as z from 'zod';
+import { asMeshError } from '../../../protocols/errors.ts';
+import { Ailment } from '../../../roles/operator/doctor.ts';
+import type { KubeClient } from '../../kube/client.ts';
+
+const PodVolumesSchema = z.object({
+  spec: z.object({
+    containers: z.array(
+      z.object({ volumeMounts: z.array(z.object({ name: z.string(), mountPath: z.string() })).default([]) }),
+    ),
+    volumes: z
+      .array(z.looseObject({ name: z.string(), persistentVolumeClaim: z.object({ claimName: z.string() }).optional() }))
+      .default([]),
+  }),
+});
+
+const StorageClassSchema = z.object({
+  metadata: z.object({ name: z.string(), annotations: z.record(z.string(), z.string()).default({}) }),
+});
+
+const DEFAULT_CLASS = [
+  'storageclass.kubernetes.io/is-default-class',
+  'storageclass.beta.kubernetes.io/is-default-class',
+];
+
+/** Reports all findings, so that a problem with one volume does not hide the state of the other. */
+export async function joinFindings(findings: readonly Promise<string>[]): Promise<string> {
+  const results = await Promise.all(
+    findings.map((finding) =>
+      finding.catch((error: unknown) => (error instanceof Ailment ? error : asMeshError(error))),
+    ),
+  );
+  const about = results.map((result) => (typeof result === 'string' ? result : result.message)).join('; ');
+  const fixes = new Set(results.flatMap((result) => (typeof result === 'string' ? [] : [result.fix])));
+  if (fixes.size > 0) throw new Ailment(about, [...fixes].join(' '));
+  return about;
+}
+
+/** Judges whether the data directory outlives the Pod. */
+export function checkStoreVolume(pod: unknown, dataDir: string): string {
+  const { containers, volumes } = PodVolumesSchema.parse(pod).spec;
+  const [mount] = containers
+    .flatMap(({ volumeMounts }) => volumeMounts)
+    .filter(({ mountPath }) => `${dataDir}/`.startsWith(mountPath.replace(/\/?$/, '/')))
+    .toSorted((a, b) => b.mountPath.length - a.mountPath.length);
+  const volume = volumes.find(({ name }) => name === mount?.name);
+  const claim = volume?.persistentVolumeClaim?.claimName;
+  if (claim !== undefined) return `the store is on the PersistentVolumeClaim ${claim}`;
+  const type = Object.keys(volume ?? {}).find((key) => key !== 'name');
+  const fix = 'Move the store to a PersistentVolumeClaim (docs/kubernetes.md#move-to-volumes).';
+  if (type === undefined) throw new Ailment('the store is on no volume, so a restart erases it', fix);
+  if (type === 'emptyDir' || type === 'ephemeral') {
+    throw new Ailment(`the store is on an ${type} volume, which a drain erases`, fix);
+  }
+  throw new Ailment(`the store is on a volume of the type ${type}, which may not follow the Pod after a drain`, fix);
+}
+
+/** @param wanted undefined for the default class */
+export async function checkStorageClass(client: KubeClient, wanted: string | undefined): Promise<string> {
+  const classes = (await client.list({ resource: 'storageclasses' }, StorageClassSchema)).map(
+    ({ metadata }) => metadata,
+  );
+  const found = classes.find(({ name, annotations }) =>
+    wanted === undefined ? DEFAULT_CLASS.some((key) => annotations[key] === 'true') : name === wanted,
+  );
+  if (found !== undefined) return `code runs have the StorageClass ${found.name}`;
+  throw new Ailment(
+    `there is no ${wanted === undefined ? 'default StorageClass' : `StorageClass ${wanted}`} for the workspaces of code runs`,
+    classes.length === 0
+      ? 'Install a provisioner with a default StorageClass, such as local-path-provisioner: Talos has none.'
+      : `Set jobs.storageClass to one of: ${classes.map(({ name }) => name).join(', ')}.`,
+  );
+}
