@@ -12,10 +12,18 @@ const REMEDIES: readonly (readonly [message: RegExp, fix: string])[] = [
     'Set jobs.cpuLimit, jobs.memoryLimit and their requests to what the LimitRange of the namespace allows.',
   ],
   [
-    /nodes are available/,
+    /Insufficient |Too many pods/,
     'Add machines, wait until others have ended, or ask for less in jobs.memoryRequest and jobs.cpuRequest.',
   ],
-  [/persistentvolumeclaim/i, 'Look at the claim of its workspace: the cluster needs a StorageClass that can serve it.'],
+  [
+    /volume node affinity|PersistentVolume's node affinity/,
+    'Bring back the machine that has its workspace, or cancel the run and delete its PersistentVolumeClaim.',
+  ],
+  [
+    /persistentvolumeclaim\b|unbound .*PersistentVolumeClaims|persistent volumes to bind|enough free storage/i,
+    'Its workspace gets no volume: the cluster needs a StorageClass, the default or jobs.storageClass, that can serve jobs.workspaceSize.',
+  ],
+  [/nodes (are )?available/, 'Give it a machine that takes Pods: add one, uncordon one, or remove a taint.'],
   [/secret "[^"]*" not found|couldn't find key/, 'Create that Secret in the namespace of the runs, or name another.'],
   [/violates PodSecurity/, 'Report it: jobs of mindmesh keep to the profile “restricted”.'],
   [/namespaces "[^"]*" not found/, 'Create the namespace, or name another in jobs.namespace (KUBERNETES_NAMESPACE).'],

@@ -4,7 +4,7 @@ import { type ConcernFacts, error, SETTLING_MS, warning } from './concern.ts';
 const MAKE_ROOM = 'Free space or enlarge the volume; the node then resumes automatically.';
 
 export const DAMAGE_FIX =
-  'Stop the node, run `mindmesh check --repair` there, and start it: it fetches what is missing from its peers. Delete a Pod instead. Have the disk tested.';
+  'Stop the node, run `mindmesh check --repair` there, and start it: it fetches what is missing from its peers. In Kubernetes, if peers have its events, delete the Pod and any PersistentVolumeClaim of it instead. Have the disk tested.';
 
 export function damagedStore({ damage }: ConcernFacts): Concern[] {
   if (damage === undefined) return [];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { refused } from '../../../../daemon/kube/refusals.ts';
+import { refused, remedyFor } from '../../../../daemon/kube/refusals.ts';
 
 const status = (message: string) => JSON.stringify({ kind: 'Status', status: 'Failure', message });
 
@@ -54,5 +54,22 @@ for (const { id, answer, code, fix } of cases) {
     const error = refused('POST jobs', ...answer);
     assert.equal(error.code, code);
     assert.match(error.fix, fix);
+  });
+}
+
+const unscheduled: readonly (readonly [reason: string, fix: RegExp])[] = [
+  ['pod has unbound immediate PersistentVolumeClaims', /jobs\.storageClass/],
+  ["1 node(s) didn't find available persistent volumes to bind", /jobs\.storageClass/],
+  ['1 node(s) did not have enough free storage', /jobs\.workspaceSize/],
+  ['1 node(s) had volume node affinity conflict', /machine that has its workspace/],
+  ["1 node(s) didn't match PersistentVolume's node affinity", /machine that has its workspace/],
+  ['1 node(s) were unschedulable', /uncordon/],
+  ['1 node(s) had untolerated taint(s)', /taint/],
+  ['1 Insufficient memory, 1 node(s) had untolerated taint(s)', /jobs\.memoryRequest/],
+];
+
+for (const [reason, fix] of unscheduled) {
+  test(`kube / refusals / the scheduler says: ${reason}`, () => {
+    assert.match(remedyFor(`0/2 nodes are available: ${reason}.`, ''), fix);
   });
 }
