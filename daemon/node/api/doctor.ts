@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { DOCTOR_ENDPOINTS } from '../../../protocols/doctor-view.ts';
 import type { Handlers } from '../../../protocols/endpoint.ts';
 import { messageOf } from '../../../protocols/errors.ts';
+import { overdueRenewal } from '../../../roles/operator/concerns/credential.ts';
 import { DAMAGE_FIX } from '../../../roles/operator/concerns/store.ts';
 import { Ailment, type Check, examine } from '../../../roles/operator/doctor.ts';
 import type { Config } from '../../config/config.ts';
@@ -108,6 +109,8 @@ function credential(core: Core): string {
   }
   const end = new Date(facts.endsAt).toISOString();
   if (facts.endsAt <= core.runtime.wall()) throw new Ailment(`it expired at ${end}`, fix);
+  const [overdue] = overdueRenewal(facts.endsAt - core.runtime.wall());
+  if (overdue !== undefined) throw new Ailment(overdue.problem, overdue.fix, { isMild: true });
   return `valid until ${end}`;
 }
 

@@ -26,9 +26,7 @@ export function credentialTrouble({ self, credential, refusal }: ConcernFacts): 
         ]),
     ...(credential.leftMs === undefined ? [warning('org', `this node gets no credential${why}`, RENEW)] : []),
     ...(leftMs <= 0 ? [error('org', `the credential has expired, so other orgs refuse this node${why}`, RENEW)] : []),
-    ...(leftMs > 0 && leftMs < SHORT_MS
-      ? [warning('org', `the credential ends in ${countOf(leftMs, HOUR_MS, 'hour')}, and is not renewed${why}`, RENEW)]
-      : []),
+    ...overdueRenewal(leftMs, why),
     ...(issuerLeftMs < ISSUER_SHORT_MS
       ? [
           warning(
@@ -41,6 +39,12 @@ export function credentialTrouble({ self, credential, refusal }: ConcernFacts): 
         ]
       : []),
   ];
+}
+
+export function overdueRenewal(leftMs: number, why = ''): Concern[] {
+  if (leftMs <= 0 || leftMs >= SHORT_MS) return [];
+  const problem = `the credential ends in ${countOf(leftMs, HOUR_MS, 'hour')}, and is not renewed${why}`;
+  return [warning('org', `${problem}; other orgs refuse this node from then on`, RENEW)];
 }
 
 function countOf(ms: number, unit: number, name: string): string {

@@ -84,7 +84,7 @@ const cases: readonly Case[] = [
   {
     id: 'a renewal is two hours late',
     facts: { credential: { org: 'acme', leftMs: 10 * HOUR } },
-    expected: [['warning', 'org', /ends in 10 hours/]],
+    expected: [['warning', 'org', /ends in 10 hours.*other orgs refuse this node from then on/]],
   },
   { id: 'a credential is renewed in time', facts: { credential: { org: 'acme', leftMs: 11 * HOUR } }, expected: [] },
   {
