@@ -25,6 +25,7 @@ import type { Tables } from '../ports/tables.ts';
 import type { LentTexts } from '../replica/lent-texts.ts';
 import { placesOf } from '../replica/places.ts';
 import { getRow } from '../replica/rows.ts';
+import { orderedTasks } from '../replica/session-orders.ts';
 import { loadStory } from '../replica/stories.ts';
 import { isEnded, type Story, type Task } from '../replica/story.ts';
 import { lentEventOf } from './lent-event.ts';
@@ -282,11 +283,11 @@ export class Answering {
 
   async #cancelled(from: string, name: string): Promise<BorderReply> {
     const { journal, runtime } = this.#parts;
-    const { event, tasks } = await this.#storyOf(from, name);
-    if (event === undefined) return { type: 'accepted' };
+    const story = await this.#storyOf(from, name);
+    if (story.event === undefined) return { type: 'accepted' };
     const at = Math.round(runtime.wall());
-    for (const { slot, round } of tasks.filter((task) => !isEnded(task))) {
-      const records = orderRecords({ eventId: event.id, slot, round }, { order: 'cancel', by: `org/${from}`, at });
+    for (const task of orderedTasks(story, 'cancel')) {
+      const records = orderRecords(task, { order: 'cancel', by: `org/${from}`, at });
       await Promise.all(records.map((record) => journal.append(record)));
     }
     return { type: 'accepted' };

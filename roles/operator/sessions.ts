@@ -15,9 +15,9 @@ import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
 import { conversationOf } from '../replica/conversation-of.ts';
 import { getRow, rangeRows } from '../replica/rows.ts';
-import { ordersFor } from '../replica/session-orders.ts';
+import { orderedTasks, ordersFor } from '../replica/session-orders.ts';
 import { loadStory } from '../replica/stories.ts';
-import { isEnded, type Story, type Task } from '../replica/story.ts';
+import type { Story, Task } from '../replica/story.ts';
 import { pageOf } from './paging.ts';
 import { taskLines } from './task-lines.ts';
 import { linesOfOpenEvents } from './task-list.ts';
@@ -73,11 +73,11 @@ export class SessionService {
   async order({ id, slot, order, text, by = OPERATOR }: SessionOrderRequest): Promise<SessionOrdered> {
     const { journal, runtime } = this.#parts;
     const story = await this.#find(id);
-    const tasks = story.tasks.filter((task) => !isEnded(task) && (slot === undefined || task.slot === slot));
+    const tasks = orderedTasks(story, order).filter((task) => slot === undefined || task.slot === slot);
     if (tasks.length === 0) throw notFound(id, slot);
     const word = { order, by, at: Math.max(0, Math.round(runtime.wall())), ...(text !== undefined && { text }) };
     const { eventId } = story;
-    const records = tasks.flatMap((task) => orderRecords({ eventId, slot: task.slot, round: task.round }, word));
+    const records = tasks.flatMap((task) => orderRecords(task, word));
     await Promise.all(records.map((record) => journal.append(record)));
     return { order, eventId, slots: tasks.map((task) => task.slot) };
   }

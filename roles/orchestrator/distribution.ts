@@ -164,14 +164,16 @@ function ranksSomebodyNew(old: SlotPlan, again: SlotPlan): boolean {
 }
 
 /**
- * Makes the last decision about generals that nobody offered for too long. Each gets a slot, so that its end can be
- * recorded.
+ * Makes the last decision about generals that nobody offered for too long, or whose work was cancelled. Each gets a
+ * slot, so that its end can be recorded.
+ * @param ended entries of `previous.waiting`
  */
-export function withoutWaiting(previous: DistributionRecord, at: number): DistributionRecord {
-  const slots = previous.waiting.map(({ reason: _reason, absentOrgs: _absentOrgs, ...what }) => ({
+export function withoutWaiting(previous: DistributionRecord, at: number, ended = previous.waiting): DistributionRecord {
+  const waiting = previous.waiting.filter((each) => !ended.includes(each));
+  const slots = ended.map(({ reason: _reason, absentOrgs: _absentOrgs, ...what }) => ({
     slot: slotOf(what.general, what.cluster),
     ...what,
     candidates: [],
   }));
-  return { ...previous, at, revision: previous.revision + 1, slots: [...previous.slots, ...slots], waiting: [] };
+  return { ...previous, at, revision: previous.revision + 1, slots: [...previous.slots, ...slots], waiting };
 }

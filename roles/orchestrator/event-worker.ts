@@ -1,6 +1,6 @@
 import { messageOf } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
-import type { EventId, SlotId } from '../../protocols/ids.ts';
+import { type EventId, type SlotId, slotOf } from '../../protocols/ids.ts';
 import { standsFor } from '../../protocols/lent-work.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { DistributionRecord, MeshRecord } from '../../protocols/record.ts';
@@ -156,6 +156,8 @@ export class EventWorker {
     }
     const isWaiting = distribution.waiting.length > 0;
     if (!isWaiting && !event.replan) return undefined;
+    const cancelled = this.#cancelledWaiting(event, distribution);
+    if (cancelled.length > 0) return planner.giveUpWaiting(distribution, cancelled);
     event.replan = false;
     const again = planner.again(distribution, story.event, this.#taken(story));
     if (again !== undefined || !isWaiting || runtime.monotonic() < this.#abandonAt(story)) return again;
@@ -163,6 +165,12 @@ export class EventWorker {
       runtime.log.warn({ eventId: event.id, general, reason }, 'no node offered the general in time');
     }
     return planner.giveUpWaiting(distribution);
+  }
+
+  /** Any orchestrator may record a cancellation, but only the owner ends the waiting. */
+  #cancelledWaiting(event: OpenEvent, { waiting }: DistributionRecord): DistributionRecord['waiting'] {
+    const dropped = new Set(ofType(this.#parts.events.factsOf(event), 'dropped').map(({ record }) => record.slot));
+    return waiting.filter(({ general, cluster }) => dropped.has(slotOf(general, cluster)));
   }
 
   #taken(story: Story): Set<SlotId> {

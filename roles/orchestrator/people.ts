@@ -13,6 +13,7 @@ import { conversationOf } from '../replica/conversation-of.ts';
 import { developedBy, pullOf, trustIn } from '../replica/developed.ts';
 import { approvedEarly, isAddedByOthers, mayApproveIn, wordIn } from '../replica/permissions.ts';
 import { getRow, rangeRows } from '../replica/rows.ts';
+import { orderedTasks } from '../replica/session-orders.ts';
 import { loadStory } from '../replica/stories.ts';
 import { isEnded } from '../replica/story.ts';
 import { newestHeadOf, openEventsOf } from '../replica/subject-events.ts';
@@ -230,10 +231,8 @@ export class People {
     const records: MeshRecord[] = [];
     for (const eventId of await openEventsOf(subject, this.#parts.tables)) {
       if (eventId === id) continue;
-      const { tasks } = await loadStory(eventId, this.#parts);
-      for (const { slot, round } of tasks.filter((task) => !isEnded(task))) {
-        records.push(...orderRecords({ eventId, slot, round }, word));
-      }
+      const story = await loadStory(eventId, this.#parts);
+      for (const task of orderedTasks(story, word.order)) records.push(...orderRecords(task, word));
     }
     return records;
   }

@@ -95,8 +95,8 @@ export class Planner {
     return next;
   }
 
-  giveUpWaiting(previous: DistributionRecord): DistributionRecord {
-    return withoutWaiting(previous, this.#wall());
+  giveUpWaiting(previous: DistributionRecord, ended = previous.waiting): DistributionRecord {
+    return withoutWaiting(previous, this.#wall(), ended);
   }
 
   /** Returns what `first` would decide now, without changing any state. */

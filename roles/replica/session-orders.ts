@@ -1,6 +1,8 @@
-import type { EventId, SlotId } from '../../protocols/ids.ts';
+import { type EventId, type SlotId, slotOf } from '../../protocols/ids.ts';
+import type { OrderedTask, SessionWord } from '../policy/session-order.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
 import { getRow } from './rows.ts';
+import { isEnded, type Story } from './story.ts';
 
 /** A person's message to the agent. */
 interface Said {
@@ -38,6 +40,15 @@ export function isResumedSince(
 ): boolean {
   const newest = getRow(tables, 'session_orders', tableKey(eventId, slot))?.newest;
   return newest?.order === 'resume' && newest.at >= at;
+}
+
+/** Returns the tasks of an event that an order applies to. Those that wait for a general can only be cancelled. */
+export function orderedTasks({ eventId, tasks, distribution }: Story, order: SessionWord['order']): OrderedTask[] {
+  const waiting = order === 'cancel' ? (distribution?.waiting ?? []) : [];
+  return [
+    ...tasks.filter((task) => !isEnded(task)).map(({ slot, round }) => ({ eventId, slot, round })),
+    ...waiting.map(({ general, cluster }) => ({ eventId, slot: slotOf(general, cluster), round: 0 })),
+  ];
 }
 
 export function ordersFor(

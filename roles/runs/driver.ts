@@ -5,7 +5,7 @@ import type { JobName, Jobs, SeenJob } from '../ports/jobs.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Tables } from '../ports/tables.ts';
 import { loadOpenRows, type OpenRow } from '../replica/open-runs.ts';
-import { isResumedSince, isSuspended } from '../replica/session-orders.ts';
+import { isResumedSince, ordersFor } from '../replica/session-orders.ts';
 import { isAboutRuns } from './about-runs.ts';
 import { type BeginParts, beginJob, jobNameOf, requestOf } from './begin-job.ts';
 import { type EndParts, endRun } from './end-run.ts';
@@ -102,9 +102,11 @@ export class RunDriver {
 
   #drive(row: OpenRow, job: SeenJob | undefined): void {
     const name = jobNameOf(row);
+    const orders = ordersFor(row, this.#parts.tables);
     const circumstances = {
       troubledMs: this.#times.since(name),
-      isSuspended: isSuspended(row, this.#parts.tables),
+      isSuspended: orders.state === 'paused',
+      cancelledBy: orders.state === 'cancelled' ? orders.by : undefined,
       isResumed: row.begun !== undefined && isResumedSince(row, row.begun.at, this.#parts.tables),
     };
     const { action } = reconcile(row, job, circumstances);
@@ -136,7 +138,8 @@ export class RunDriver {
       case 'repeat':
         return this.#requestNext(row, action.lost);
       case 'end':
-        return endRun(row, { ...action, job }, this.#parts, signal);
+        // A cancellation does not wait for the output: the job's machine may be gone.
+        return endRun(row, action.outcome === 'cancelled' ? action : { ...action, job }, this.#parts, signal);
     }
   }
 

@@ -1,3 +1,4 @@
+import { MeshError } from '../../protocols/errors.ts';
 import type { RunId, RunOutcome } from '../../protocols/run.ts';
 import type { JobName, SeenJob } from '../ports/jobs.ts';
 import { type RunStages, type RunStatus, statusOf } from './status.ts';
@@ -21,6 +22,8 @@ export interface RunCircumstances {
   readonly isSuspended?: boolean;
   /** A person resumed the run after its job was created. */
   readonly isResumed?: boolean;
+  /** The person who cancelled the run. */
+  readonly cancelledBy?: string | undefined;
 }
 
 export interface Reconciled {
@@ -47,19 +50,25 @@ const GONE = `Its job was lost ${MOST_LOST} times: the machine went away, or som
 export function reconcile(
   run: RunStages,
   job: SeenJob | undefined,
-  { behind = [], troubledMs = 0, isSuspended = false, isResumed = false }: RunCircumstances = {},
+  { behind = [], troubledMs = 0, isSuspended = false, isResumed = false, cancelledBy }: RunCircumstances = {},
 ): Reconciled {
-  const action = actionFor(run, job, { troubledMs, isSuspended, isResumed });
+  const action = actionFor(run, job, { troubledMs, isSuspended, isResumed, cancelledBy });
   return { ...(action && { action }), status: statusOf(run, job, { behind, isSuspended }) };
 }
 
 function actionFor(
   run: RunStages,
   job: SeenJob | undefined,
-  { troubledMs, isSuspended, isResumed }: Required<Omit<RunCircumstances, 'behind'>>,
+  { troubledMs, isSuspended, isResumed, cancelledBy }: Required<Omit<RunCircumstances, 'behind'>>,
 ): RunAction | undefined {
   const { requested, admitted, begun, ended } = run;
-  if (requested?.hasTask !== true || admitted === undefined || ended !== undefined) return undefined;
+  if (requested?.hasTask !== true || ended !== undefined) return undefined;
+  // Its general records the same end, but may be away.
+  if (cancelledBy !== undefined) {
+    const { message } = new MeshError('session-cancelled', { by: cancelledBy });
+    return { do: 'end', outcome: 'cancelled', message };
+  }
+  if (admitted === undefined) return undefined;
   // A job that ended on its own counts as ended. The next attempt begins once the run is resumed.
   if (isSuspended && (job === undefined || !isOver(job))) return job && { do: 'suspend' };
   if (job === undefined) return begun === undefined ? { do: 'begin' } : afterLoss(requested, isResumed);

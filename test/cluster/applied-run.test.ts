@@ -56,3 +56,24 @@ test('cluster / applied run / a manually applied object gets its Job, shows its 
     }
   });
 });
+
+test('cluster / applied run / can be deleted while nobody offers its general', async () => {
+  await inNamespace(async (namespace) => {
+    const daemon = await startRunDaemon({ namespace: namespace.name, jobs: {}, generals: ['triage-general'] });
+    try {
+      const { repositoryUrl, githubUser } = spec;
+      await namespace.apply({
+        apiVersion: 'mindmesh.dev/v1alpha1',
+        kind: 'CodeRun',
+        metadata: { name: 'by-hand' },
+        spec: { taskId: 7, service: 'trader', repositoryUrl, docsRepositoryUrl: repositoryUrl, githubUser },
+      });
+      const timeout = `--timeout=${PATIENCE_MS}ms`;
+      await namespace.kubectl('wait', 'coderun/by-hand', '--for=jsonpath={.status.phase}=Pending', timeout);
+      await namespace.kubectl('delete', 'coderun/by-hand', timeout);
+      assert.equal(await namespace.kubectl('get', 'coderuns,jobs', '--output=name'), '');
+    } finally {
+      await daemon.stop();
+    }
+  });
+});

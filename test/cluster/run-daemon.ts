@@ -13,6 +13,8 @@ export interface RunDaemonOptions {
   readonly namespace: string;
   /** Further settings in `jobs`. */
   readonly jobs: Readonly<Record<string, unknown>>;
+  /** Default: those of both kinds of runs. */
+  readonly generals?: readonly string[];
   /** Script of docs runs, instead of the built-in one. */
   readonly script?: string;
   /** Credentials of the node. Default: those of the tests. */
@@ -47,7 +49,7 @@ export async function startRunDaemon(options: RunDaemonOptions): Promise<RunDaem
     node: { name: 'only', dataDir: 'data', roles: ['orchestrator', 'general'], ballast: 0 },
     mesh: { host: '127.0.0.1', port: 0 },
     http: { host: '127.0.0.1', orchestrator: { port: 0 }, general: { port: 0 } },
-    generals: ['documentation-general', 'developer-general'],
+    generals: options.generals ?? ['documentation-general', 'developer-general'],
     model: { baseUrl: 'http://127.0.0.1:1/v1' },
     log: { level: 'silent' },
     jobs: {

@@ -255,3 +255,17 @@ test('runs / driver / runs without a task, and runs of another home cluster, get
   assert.equal(jobs.made.length, 0);
   await stop();
 });
+
+test('runs / driver / ends a cancelled run without its general, whether it works or waits for a branch', async () => {
+  const node = await setting();
+  await node.request(1);
+  await node.request(2, { branches: ['b1'] });
+  for (const number of [2, 1]) {
+    await node.replica.append(sessionOrderRecord(number, { order: 'cancel', by: 'ada' }));
+    await node.runtime.advance(10);
+    const end = await node.endOf(number);
+    assert.deepEqual([end?.outcome, end?.message], ['cancelled', 'ada has cancelled this session']);
+  }
+  assert.deepEqual(node.jobs.list(), []);
+  await node.stop();
+});
