@@ -4,7 +4,10 @@ go 1.26.6
 
 tool mindmesh.dev/talos/cmd/validate
 
-require github.com/siderolabs/talos/pkg/machinery v1.13.9
+require (
+	github.com/siderolabs/net v0.4.0
+	github.com/siderolabs/talos/pkg/machinery v1.13.9
+)
 
 require (
 	cel.dev/expr v0.25.1 // indirect
@@ -35,7 +38,6 @@ require (
 	github.com/siderolabs/crypto v0.6.5 // indirect
 	github.com/siderolabs/gen v0.8.7 // indirect
 	github.com/siderolabs/go-pointer v1.0.1 // indirect
-	github.com/siderolabs/net v0.4.0 // indirect
 	github.com/siderolabs/protoenc v0.2.4 // indirect
 	go.uber.org/multierr v1.11.0 // indirect
 	go.uber.org/zap v1.27.1 // indirect

@@ -1,10 +1,13 @@
-// Command validate applies patches to a new Talos machine configuration, and checks the result as talosctl does.
+// Command validate applies patches in turn to a new Talos machine configuration, and checks the result as talosctl does.
 package main
 
 import (
+	"flag"
 	"fmt"
+	"net/netip"
 	"os"
 
+	"github.com/siderolabs/net"
 	"github.com/siderolabs/talos/pkg/machinery/config/configpatcher"
 	"github.com/siderolabs/talos/pkg/machinery/config/generate"
 	"github.com/siderolabs/talos/pkg/machinery/config/machine"
@@ -20,22 +23,31 @@ func (metal) RequiresInstall() bool { return true }
 func (metal) InContainer() bool     { return false }
 
 func main() {
-	if len(os.Args) < 2 {
-		fmt.Fprintln(os.Stderr, "usage: validate PATCH...")
+	machineType := machine.TypeControlPlane
+	flag.TextVar(&machineType, "type", machineType, "controlplane or worker")
+	var addresses []netip.Addr
+	flag.Func("address", "an address of the machine; prints those that match the subnets of kubelet and etcd", func(text string) error {
+		address, err := netip.ParseAddr(text)
+		addresses = append(addresses, address)
+		return err
+	})
+	flag.Parse()
+	if flag.NArg() == 0 {
+		fmt.Fprintln(os.Stderr, "usage: validate [-type worker] [-address IP]... PATCH...")
 		os.Exit(2)
 	}
-	if err := validate(os.Args[1:]); err != nil {
+	if err := validate(machineType, addresses, flag.Args()); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 }
 
-func validate(files []string) error {
+func validate(machineType machine.Type, addresses []netip.Addr, files []string) error {
 	input, err := generate.NewInput("test", "https://10.0.0.1:6443", constants.DefaultKubernetesVersion, generate.WithInstallDisk("/dev/sda"))
 	if err != nil {
 		return err
 	}
-	config, err := input.Config(machine.TypeControlPlane)
+	config, err := input.Config(machineType)
 	if err != nil {
 		return err
 	}
@@ -52,15 +64,31 @@ func validate(files []string) error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", file, err)
 		}
-		result, err := patched.Config()
+		config, err = patched.Config()
 		if err != nil {
 			return fmt.Errorf("%s: %w", file, err)
 		}
-		warnings, err := result.Validate(metal{}, validation.WithLocal(), validation.WithStrict())
+		warnings, err := config.Validate(metal{}, validation.WithLocal(), validation.WithStrict())
 		if err != nil || len(warnings) > 0 {
 			return fmt.Errorf("%s: %v %v", file, err, warnings)
 		}
 		fmt.Println(file, "is valid")
 	}
+	if err := printMatches("kubelet", addresses, config.Machine().Kubelet().NodeIP().ValidSubnets()); err != nil {
+		return err
+	}
+	return printMatches("etcd", addresses, config.Cluster().Etcd().AdvertisedSubnets())
+}
+
+// printMatches uses the filter of Talos' controllers. kubelet takes the first match of each family, etcd all of them.
+func printMatches(service string, addresses []netip.Addr, subnets []string) error {
+	if len(addresses) == 0 || len(subnets) == 0 {
+		return nil
+	}
+	matches, err := net.FilterIPs(addresses, subnets)
+	if err != nil {
+		return err
+	}
+	fmt.Println(service, matches)
 	return nil
 }
