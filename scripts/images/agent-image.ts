@@ -5,6 +5,7 @@ import { runProgram } from '../run-program.ts';
 import { cachedImage } from './cached-image.ts';
 import { gatherLibraries } from './gather-program.ts';
 import { gatherShell, SHELL_PACKAGES } from './gather-shell.ts';
+import { listPackageVersions, writeInventory } from './inventory.ts';
 
 /** Same name as in `jobs.image`. */
 export const AGENT_IMAGE = 'mindmesh-agent:0.1.0';
@@ -18,11 +19,14 @@ const AGENTS = '/opt/agents';
 export async function agentImage(name = AGENT_IMAGE): Promise<string> {
   const agents = await installAgents();
   const env = { PATH: `${AGENTS}/node_modules/.bin:/usr/local/bin:/usr/bin:/bin` };
-  return cachedImage({ name, entrypoint: ['/bin/bash'], env }, [agents, process.version, ...SHELL_PACKAGES], (root) => {
+  const fill = (root: string): void => {
     gatherShell(root, process.execPath);
     mkdirSync(dirname(join(root, AGENTS)), { recursive: true });
     // Preserves hard links, so that the largest program is stored only once.
     runProgram('cp', ['--archive', agents, join(root, AGENTS)]);
     gatherLibraries(root, join(agents, 'node_modules/.bin/claude'));
-  });
+    writeInventory(root);
+  };
+  const inputs = [agents, process.version, listPackageVersions(), ...SHELL_PACKAGES];
+  return cachedImage({ name, entrypoint: ['/bin/bash'], env }, inputs, fill, 'agent-image');
 }

@@ -6,6 +6,7 @@ import { cachedImage } from './cached-image.ts';
 import { gatherCertificates } from './certificates.ts';
 import { gatherPackage } from './gather-package.ts';
 import { gatherProgram } from './gather-program.ts';
+import { listPackageVersions, writeInventory } from './inventory.ts';
 
 /** Same name as in deploy/talos. */
 export const DAEMON_IMAGE = 'mindmesh:0.1.0';
@@ -40,6 +41,7 @@ export async function daemonImage(name = DAEMON_IMAGE): Promise<string> {
     // A new volume gets the mode of this folder. The archive has no owners, so everybody may write here, as in /tmp.
     mkdirSync(join(root, DATA), { recursive: true });
     chmodSync(join(root, DATA), 0o1777);
+    writeInventory(root);
   };
-  return cachedImage(image, [entry, process.version, ...PACKAGES], fill, 'mesh-image');
+  return cachedImage(image, [entry, process.version, listPackageVersions(), ...PACKAGES], fill, 'mesh-image');
 }
