@@ -66,6 +66,11 @@ function thisMachine() {
 }
 
 function install(dir: string, arch: string): void {
+  if (!existsSync(KEYRING)) {
+    throw new Error(
+      `Debian's archive cannot be verified without ${KEYRING}: sudo apt-get install debian-archive-keyring`,
+    );
+  }
   const archives = SUITES.reduce<string | undefined>((found, suite) => found ?? download(dir, suite, arch), undefined);
   if (archives === undefined) throw new Error(`no suite of Debian has ${PACKAGE}: ${SUITES.join(', ')}`);
   const part = join(dir, 'root.part');
