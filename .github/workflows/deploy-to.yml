@@ -7,6 +7,9 @@ on:
 
 permissions: {}
 
+# Naming the shell turns on pipefail.
+defaults: { run: { shell: bash } }
+
 jobs:
   deploy:
     environment: ${{ inputs.environment }}
@@ -21,11 +24,41 @@ jobs:
       KUBECONFIG: ${{ github.workspace }}/kubeconfig
     steps:
       - run: gh release download "$VERSION" --pattern 'mindmesh-chart-*.tgz'
-      - env: { CONFIG: '${{ secrets.KUBECONFIG }}', VALUES: '${{ vars.HELM_VALUES }}' }
+      # Never from a variable: the runner prints each step's script and environment, and masks only secrets.
+      - id: secrets
+        name: write the secrets to files
+        env:
+          CONFIG: ${{ secrets.KUBECONFIG }}
+          VALUES: ${{ secrets.HELM_VALUES }}
+          ENVIRONMENT: ${{ inputs.environment }}
         run: |
-          install -m 600 /dev/null kubeconfig
+          if [ -z "$CONFIG" ]; then
+            echo "::error::The secret KUBECONFIG is missing: gh secret set KUBECONFIG --env $ENVIRONMENT < kubeconfig"
+            exit 1
+          fi
+          if [ -z "$VALUES" ]; then
+            echo "::error::The secret HELM_VALUES is missing: gh secret set HELM_VALUES --env $ENVIRONMENT < values.yaml"
+            echo "A variable of that name is not read, because this log would show it. To move it (docs/releases.md):"
+            echo "gh variable get HELM_VALUES --env $ENVIRONMENT | gh secret set HELM_VALUES --env $ENVIRONMENT"
+            exit 1
+          fi
+          umask 077
           printf '%s' "$CONFIG" > kubeconfig
           printf '%s' "$VALUES" > values.yaml
-      # A node that does not become ready is taken back.
-      - run: helm upgrade --install mindmesh mindmesh-chart-*.tgz --values values.yaml --atomic --timeout 10m
-      - run: kubectl exec -n ops deployment/mindos-orchestrator -- mindmesh status
+      # The runner masks whole lines of a secret, but an error of Helm may quote one value. Short ones are common words.
+      - name: mask each value
+        run: |
+          yq '.. | select(tag == "!!str")' values.yaml | sed -nE '/.{12}/ { s/%/%25/g; s/^/::add-mask::/p }'
+      - name: upgrade, and roll back if a node does not become ready
+        run: |
+          case $(helm version --short) in
+            v3.*) rollback=--atomic ;;
+            *) rollback=--rollback-on-failure ;;
+          esac
+          helm upgrade --install mindmesh mindmesh-chart-*.tgz --values values.yaml "$rollback" --timeout 10m
+      # The namespace comes from this release, because the cluster may hold other meshes.
+      - name: ask the mesh for its status
+        run: |
+          service='select(.kind == "Service" and .metadata.name == "mindos-orchestrator")'
+          namespace=$(helm get manifest mindmesh | yq --no-doc --exit-status "$service | .metadata.namespace")
+          kubectl exec --namespace "$namespace" service/mindos-orchestrator -- mindmesh status

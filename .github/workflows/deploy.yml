@@ -1,5 +1,5 @@
 # First to staging; production follows once that is well and, if the environment says so, a person has agreed. Each environment
-# needs the secret KUBECONFIG and the variable HELM_VALUES, a values.yaml for the chart.
+# needs the secrets KUBECONFIG and HELM_VALUES, a values.yaml for the chart: docs/releases.md.
 name: Deploy
 on:
   workflow_dispatch:
