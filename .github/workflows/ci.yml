@@ -41,12 +41,28 @@ jobs:
     steps:
       - uses: actions/checkout@df4cb1c069e1874edd31b4311f1884172cec0e10 # v6.0.3
         with: { persist-credentials: false, fetch-depth: 0 }
-      # Programs that are built once: Kubernetes, Headscale, Helm.
-      - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+      # Programs that are built once: Kubernetes, Headscale, Helm, the editor. Builds under sudo keep them in root's
+      # home, which the action can neither read nor write, so they are moved there and back.
+      - if: contains(matrix.run, 'sudo')
+        uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
-          path: |
-            ~/.cache/mindmesh
-            ~/.cache/go-build
-          key: built-${{ matrix.part }}-${{ hashFiles('scripts/**/go.sum') }}
+          path: ~/built
+          key: programs-${{ matrix.part }}-${{ hashFiles('scripts/*/programs/**', 'scripts/editor/install.ts') }}
+      - if: contains(matrix.run, 'sudo')
+        name: give the cached programs to root
+        run: |
+          mkdir -p ~/built
+          sudo chown -R root: ~/built
+          sudo mkdir -p /root/.cache
+          sudo mv -T ~/built /root/.cache/mindmesh
       - run: .ci/install-packages
+      # The sandbox needs user namespaces, which Ubuntu restricts.
+      - if: matrix.part == 'host'
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: ${{ matrix.run }}
+      - if: contains(matrix.run, 'sudo')
+        name: collect root's programs for the cache
+        run: |
+          mkdir ~/built
+          sudo find /root/.cache/mindmesh -maxdepth 1 \( -name '*-programs-*' -o -name 'editor-*' \) -exec mv -t ~/built {} +
+          sudo chown -R "$USER:" ~/built

@@ -1,7 +1,9 @@
 name: Images
 on:
-  push: { branches: [main], tags: ['v*'] }
+  push: { branches: [main] }
   pull_request:
+  # For tags, by release.yml.
+  workflow_call:
 
 permissions: {}
 
@@ -11,7 +13,10 @@ env:
 jobs:
   build:
     strategy:
+      fail-fast: false
       matrix:
+        image: [daemon, agent]
+        arch: [amd64, arm64]
         include:
           - { arch: amd64, runner: ubuntu-24.04 }
           - { arch: arm64, runner: ubuntu-24.04-arm }
@@ -21,12 +26,15 @@ jobs:
     steps:
       - uses: actions/checkout@df4cb1c069e1874edd31b4311f1884172cec0e10 # v6.0.3
         with: { persist-credentials: false }
-      - run: npm run image -- daemon --out image.tar
+      # Images are made of the runner's packages, which lack the security updates of the last days.
+      - run: sudo apt-get update && sudo DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 apt-get upgrade --yes
+      - run: npm run image -- ${{ matrix.image }} --out image.tar
       # Known holes for which there is a corrected version.
-      - uses: aquasecurity/trivy-action@57a97c7e7821a5776cebc9bb87c984fa69cba8f1 # v0.35.0
+      - uses: aquasecurity/trivy-action@ed142fd0673e97e23eac54620cfb913e5ce36c25 # v0.36.0
         with: { input: image.tar, severity: 'HIGH,CRITICAL', ignore-unfixed: true, exit-code: '1' }
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
-        with: { name: 'image-${{ matrix.arch }}', path: image.tar, retention-days: 1 }
+      - if: github.event_name != 'pull_request'
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with: { name: 'image-${{ matrix.image }}-${{ matrix.arch }}', path: image.tar, retention-days: 1 }
 
   # One name for both architectures. Images of pull requests are built and scanned, but not published.
   publish:
@@ -36,29 +44,25 @@ jobs:
     timeout-minutes: 15
     permissions: { packages: write }
     steps:
-      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
-      - uses: docker/login-action@74a5d142397b4f367a81961eba4e8cd7edddf772 # v3.4.0
-        with: { registry: ghcr.io, username: '${{ github.actor }}', password: '${{ github.token }}' }
-      - id: names
-        uses: docker/metadata-action@902fa8ec7d6ecbf8d84d538b9b233a880e428804 # v5.7.0
-        with:
-          images: ${{ env.REPOSITORY }}
-          flavor: latest=false
-          tags: |
-            type=raw,value=latest,enable={{is_default_branch}}
-            type=sha,prefix=main-,enable={{is_default_branch}}
-            type=ref,event=tag
-      - name: push both, then the names that lead to them
-        env:
-          NAMES: ${{ steps.names.outputs.tags }}
-          COMMIT: ${{ github.sha }}
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with: { pattern: 'image-*' }
+      # skopeo reads Docker's credentials too.
+      - env: { TOKEN: '${{ github.token }}' }
+        run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$TOKEN"
+      - name: push each architecture, then the tags that lead to both
         run: |
-          repository=${REPOSITORY,,}
-          parts=()
-          for arch in amd64 arm64; do
-            skopeo copy "docker-archive:image-$arch/image.tar" "docker://$repository:$COMMIT-$arch"
-            parts+=("$repository:$COMMIT-$arch")
-          done
-          while read -r name; do
-            docker buildx imagetools create --tag "$name" "${parts[@]}"
-          done <<< "$NAMES"
+          tags=(latest "main-${GITHUB_SHA::7}")
+          if [ "$GITHUB_REF_TYPE" = tag ]; then tags=("$GITHUB_REF_NAME"); fi
+          publish() {
+            local image=$1 repository=$2 parts=()
+            for arch in amd64 arm64; do
+              skopeo copy --retry-times 2 "docker-archive:image-$image-$arch/image.tar" "docker://$repository:$GITHUB_SHA-$arch"
+              parts+=("$repository:$GITHUB_SHA-$arch")
+            done
+            for tag in "${tags[@]}"; do
+              docker buildx imagetools create --tag "$repository:$tag" "${parts[@]}"
+            done
+          }
+          # Agents first: whoever finds a tag of the nodes' image derives theirs from it.
+          publish agent "${REPOSITORY,,}-agent"
+          publish daemon "${REPOSITORY,,}"

@@ -9,6 +9,11 @@ jobs:
     permissions: { contents: read }
     uses: ./.github/workflows/ci.yml
 
+  images:
+    needs: [test, packages]
+    permissions: { contents: read, packages: write }
+    uses: ./.github/workflows/images.yml
+
   packages:
     strategy:
       matrix:
@@ -28,23 +33,32 @@ jobs:
       - if: runner.os == 'macOS'
         run: brew install gnu-tar && echo "$(brew --prefix gnu-tar)/libexec/gnubin" >> "$GITHUB_PATH"
       - env: { IMAGE: 'ghcr.io/${{ github.repository }}:${{ github.ref_name }}', FOR: '${{ matrix.for }}' }
-        # shellcheck disable=SC2086 # several options
-        run: npm run package -- $FOR --image "${IMAGE,,}"
+        # The bash of macOS is too old to lower a variable's case itself.
+        run: |
+          # shellcheck disable=SC2086 # several options
+          npm run package -- $FOR --image "$(tr '[:upper:]' '[:lower:]' <<< "$IMAGE")"
         shell: bash
-      - run: release/mindmesh-*-"$(node -p 'process.platform + "-" + process.arch')" version
+      - name: start the program for this machine
+        run: |
+          programs=(release/mindmesh-*-"$(node -p 'process.platform + "-" + process.arch')")
+          "${programs[0]}" version
       - if: runner.os == 'Linux'
         run: npm pack --pack-destination release
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+      # Artifacts are unpacked into one folder at the same time, so only one may bring the files that all have.
+      - if: runner.os == 'macOS'
+        run: find release -type f ! -name 'mindmesh-*-darwin-*' -delete
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with: { name: 'packages-${{ matrix.runner }}', path: release, retention-days: 1 }
 
+  # The chart names the images, so they come first.
   publish:
-    needs: [test, packages]
+    needs: [test, packages, images]
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions: { contents: write }
     steps:
-      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
-        with: { path: release, merge-multiple: true }
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with: { pattern: 'packages-*', path: release, merge-multiple: true }
       - run: rm -f SHA256SUMS && sha256sum mindmesh* install.yaml > SHA256SUMS
         working-directory: release
       - name: a release with notes from the merged pull requests
