@@ -133,7 +133,7 @@ export const PeerViewSchema = z.object({
   rttMs: z.number().optional(),
   /** How packets travel to the peer. Absent if it is not connected, or if the overlay cannot tell. */
   way: z.enum(['direct', 'relay']).optional(),
-  /** Region of the relay on the way. */
+  /** Region of the relay on the way, or the address of a peer relay. */
   relay: z.string().optional(),
   /** Why there is no connection. */
   problem: z.string().optional(),

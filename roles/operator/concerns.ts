@@ -17,6 +17,7 @@ import {
   driftingClocks,
   lonelyNode,
   shuttingDown,
+  staleOverlay,
   twinNodes,
   undeliveredWork,
   unlistedNodes,
@@ -57,6 +58,7 @@ function runChecks(checks: readonly CheckConcerns[], facts: ConcernFacts): Conce
 const NODE_CHECKS: readonly CheckConcerns[] = [
   damagedStore,
   lonelyNode,
+  staleOverlay,
   undeliveredWork,
   unlistedNodes,
   uselessForward,

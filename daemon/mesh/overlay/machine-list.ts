@@ -1,3 +1,4 @@
+import { messageOf } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Machine, Way } from './machines.ts';
 
@@ -25,6 +26,7 @@ export class MachineList {
   #latest: readonly Machine[] = [];
   #freshUntil = Number.NEGATIVE_INFINITY;
   #isWatched = false;
+  #problem: string | undefined;
 
   constructor(server: ControlServer, { runtime }: { readonly runtime: Pick<Runtime, 'monotonic'> }) {
     this.#server = server;
@@ -39,6 +41,11 @@ export class MachineList {
     return this.#latest;
   }
 
+  /** Why `latest` is stale; undefined if it is not. */
+  get problem(): string | undefined {
+    return this.#problem;
+  }
+
   /** @throws Error while nothing was heard yet */
   async refreshed(): Promise<readonly Machine[]> {
     const now = this.#runtime.monotonic();
@@ -48,8 +55,10 @@ export class MachineList {
     void this.#watch();
     try {
       this.#latest = await this.#server.machines();
+      this.#problem = undefined;
     } catch (error) {
       this.#expire();
+      this.#problem = messageOf(error);
       if (this.#latest.length === 0) throw error;
     }
     return this.#latest;

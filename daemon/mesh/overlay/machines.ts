@@ -10,7 +10,7 @@ export interface Machine {
   readonly way?: Way;
 }
 
-/** How packets travel to a machine: straight to it, or through a relay of the named region. */
+/** How packets travel to a machine: straight to it, or through a relay, named by its region or address. */
 export interface Way {
   readonly way: 'direct' | 'relay';
   readonly relay?: string;

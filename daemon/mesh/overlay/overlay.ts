@@ -1,6 +1,7 @@
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { AddressSource } from '../address-source.ts';
 import type { HostPort } from '../addresses.ts';
+import type { JoinProblem } from '../finder.ts';
 import { type ControlServer, MachineList } from './machine-list.ts';
 import { isOnOverlay, nodesAmong, type Way } from './machines.ts';
 
@@ -40,6 +41,11 @@ export class Overlay {
       addresses: async () => nodesAmong(await list.refreshed(), { org, tags, port, isOwn: true }),
       stop: () => list.stop(),
     }));
+  }
+
+  /** Servers whose list of machines cannot be refreshed, with the reason. */
+  problems(): readonly JoinProblem[] {
+    return this.#lists.flatMap(({ name, problem }) => (problem === undefined ? [] : [{ where: name, problem }]));
   }
 
   /** Returns what tells how packets travel to an address, as far as it is known. */

@@ -7,6 +7,9 @@ import type { Machine } from './machines.ts';
 /** Only what is needed of it. https://pkg.go.dev/tailscale.com/ipn/ipnstate#Status */
 const StatusSchema = z.object({
   BackendState: z.string(),
+  /** False in userspace mode. */
+  TUN: z.boolean().default(true),
+  TailscaleIPs: z.array(z.string()).nullish(),
   Peer: z
     .record(
       z.string(),
@@ -17,6 +20,8 @@ const StatusSchema = z.object({
         CurAddr: z.string().default(''),
         /** Region of the relay that the machine prefers. */
         Relay: z.string().default(''),
+        /** Address of the machine that relays instead of that region, if any. */
+        PeerRelay: z.string().default(''),
       }),
     )
     .nullish(),
@@ -43,13 +48,22 @@ export class Tailscaled implements ControlServer {
   }
 
   async machines(): Promise<readonly Machine[]> {
-    const { BackendState: state, Peer: peers } = StatusSchema.parse(await this.#json('/localapi/v0/status'));
-    if (state !== 'Running') throw new Error(`tailscaled is not connected (${state}): run \`tailscale up\``);
-    return Object.values(peers ?? {}).map(({ TailscaleIPs, Tags, CurAddr, Relay }) => ({
+    const { TUN: hasTun, Peer: peers } = await this.#status();
+    if (!hasTun) {
+      throw new Error(
+        'tailscaled is in userspace mode, so this node cannot call other machines: start it without --tun=userspace-networking, or set TS_USERSPACE=false',
+      );
+    }
+    return Object.values(peers ?? {}).map(({ TailscaleIPs, Tags, CurAddr, Relay, PeerRelay }) => ({
       addresses: TailscaleIPs ?? [],
       tags: Tags ?? [],
-      way: CurAddr === '' ? { way: 'relay', relay: Relay } : { way: 'direct' },
+      way: CurAddr === '' ? { way: 'relay', relay: PeerRelay || Relay } : { way: 'direct' },
     }));
+  }
+
+  /** Returns the addresses of this machine on the tailnet. */
+  async ownAddresses(): Promise<readonly string[]> {
+    return (await this.#status()).TailscaleIPs ?? [];
   }
 
   /**
@@ -71,6 +85,13 @@ export class Tailscaled implements ControlServer {
     } catch {
       // Whoever needs the list learns why from `machines()`.
     }
+  }
+
+  async #status(): Promise<z.infer<typeof StatusSchema>> {
+    const status = StatusSchema.parse(await this.#json('/localapi/v0/status'));
+    const state = status.BackendState;
+    if (state !== 'Running') throw new Error(`tailscaled is not connected (${state}): run \`tailscale up\``);
+    return status;
   }
 
   async #json(path: string): Promise<unknown> {

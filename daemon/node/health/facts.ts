@@ -35,6 +35,7 @@ export async function nodeFacts(parts: HealthParts): Promise<ConcernFacts> {
     ),
     joined: mesh.sources(),
     joinProblems: mesh.joinProblems(),
+    overlayProblems: core.overlay.problems(),
     unreached: mesh
       .links()
       .flatMap(({ peer, unreachedSince: since, problem = '' }) => (since ? [{ peer, since, problem }] : [])),

@@ -41,6 +41,8 @@ export interface ConcernFacts {
   readonly joined: readonly string[];
   /** Why lookups and dials found nobody. */
   readonly joinProblems?: readonly { readonly where: string; readonly problem: string }[];
+  /** Why the machines of the tailnet cannot be listed. */
+  readonly overlayProblems?: readonly { readonly where: string; readonly problem: string }[];
   /**
    * Unreachable peers that work waits for: since when (monotonic milliseconds), the addresses dialled and the reason.
    */

@@ -36,6 +36,15 @@ export function lonelyNode({ self, listed, joined, joinProblems = [], members, u
   ];
 }
 
+/** Known peers stay connected, so nothing else would reveal an expired API key. */
+export function staleOverlay({ overlayProblems = [], uptimeMs }: ConcernFacts): Concern[] {
+  if (uptimeMs < SETTLING_MS) return [];
+  const fix = 'Check the section overlay of the configuration, and `tailscale status`.';
+  return overlayProblems.map(({ where, problem }) =>
+    warning('mesh', `new machines of the tailnet are not found (${where}: ${problem})`, fix),
+  );
+}
+
 /**
  * Skips peers that are down: only one that others have heard from since it became unreachable has a connection problem.
  */

@@ -62,7 +62,11 @@ describe('mesh / overlay / list', () => {
     const list = new MachineList(server, { runtime });
     const addresses = async () => (await list.refreshed()).flatMap((each) => each.addresses);
     return {
-      ...{ runtime, addresses, changed: () => changed(), asked: () => asked },
+      list,
+      runtime,
+      addresses,
+      changed: () => changed(),
+      asked: () => asked,
       set: (next: readonly string[] | Error) => {
         answer = next;
       },
@@ -82,7 +86,7 @@ describe('mesh / overlay / list', () => {
   });
 
   test('counts while the server cannot be asked, and before the first answer its problem is told', async () => {
-    const { addresses, changed, set } = changing();
+    const { list, addresses, changed, set } = changing();
     set(new Error('it is away'));
     await assert.rejects(addresses(), /it is away/);
     set(['100.64.0.2']);
@@ -90,6 +94,10 @@ describe('mesh / overlay / list', () => {
     set(new Error('it is away'));
     changed();
     assert.deepEqual(await addresses(), ['100.64.0.2']);
+    assert.equal(list.problem, 'it is away');
+    set(['100.64.0.2']);
+    await addresses();
+    assert.equal(list.problem, undefined);
   });
 
   test('a partner without an address is looked for on machines with its tag', async () => {
@@ -135,6 +143,14 @@ describe('mesh / overlay / trouble', () => {
       socket,
     );
     await assert.rejects(tailscaled.machines(), /not connected \(NeedsLogin\): run `tailscale up`/);
+  });
+
+  test('a peer relay is named by its address, not by the preferred region', async () => {
+    const socket = join(tmpdir(), `tailscaled-relay-${process.pid}.sock`);
+    const status = { BackendState: 'Running', Peer: { key: { Relay: 'fra', PeerRelay: '192.0.2.1:7777:vni:1' } } };
+    await listening((_request, response) => response.end(JSON.stringify(status)), socket);
+    const [peer] = await new Tailscaled(socket).machines();
+    assert.deepEqual(peer?.way, { way: 'relay', relay: '192.0.2.1:7777:vni:1' });
   });
 
   test('a Headscale that refuses the key, or is something else, says so', async () => {
