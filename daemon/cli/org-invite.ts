@@ -1,4 +1,4 @@
-import { networkInterfaces } from 'node:os';
+import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { keyIdOf } from '../../protocols/credential.ts';
 import { ENROLMENT_PATH } from '../../protocols/enrolment.ts';
 import type { Settings } from '../config/config.ts';
@@ -31,17 +31,27 @@ export const run: Verb = async (args, terminal) => {
 };
 
 /** Returns where the issuer of this machine answers others. */
-function urlOf({ node, http }: Settings): string {
+function urlOf({ node, http, overlay }: Settings): string {
   const { port } = http.orchestrator;
   if (port === 0 || !node.roles.includes('orchestrator')) {
     throw usageError('name the address of the issuer with --url: this node has no fixed one');
   }
   const isEverywhere = http.host === '0.0.0.0' || http.host === '::';
-  const host = isEverywhere ? (outerAddress() ?? '127.0.0.1') : http.host;
+  const host = isEverywhere ? (findOwnAddress(overlay) ?? '127.0.0.1') : http.host;
   return `http://${host.includes(':') ? `[${host}]` : host}:${port}${ENROLMENT_PATH}`;
 }
 
-function outerAddress(): string | undefined {
-  const all = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
-  return all.find(({ internal, family }) => !internal && family === 'IPv4')?.address;
+/** Nodes that meet on a tailnet may share no other network, so its address is preferred. */
+function findOwnAddress({ tailscaled, headscale }: Settings['overlay']): string | undefined {
+  const all = Object.entries(networkInterfaces());
+  const usesTailnet = tailscaled !== undefined || headscale !== undefined;
+  const preferred = usesTailnet ? all.filter(([name, addresses = []]) => isTailnetInterface(name, addresses)) : [];
+  return [...preferred, ...all]
+    .flatMap(([, addresses = []]) => addresses)
+    .find(({ internal, family }) => !internal && family === 'IPv4')?.address;
+}
+
+/** The IPv4 range does not tell: providers and Pod networks use it too. The name covers machines without IPv6. */
+function isTailnetInterface(name: string, addresses: readonly NetworkInterfaceInfo[]): boolean {
+  return name.startsWith('tailscale') || addresses.some(({ address }) => address.startsWith('fd7a:115c:a1e0:'));
 }

@@ -71,6 +71,6 @@ export const CREDENTIAL_ERRORS = {
     retryable: true,
     http: 503,
     text: 'no issuer answers at {url}: {problem}',
-    fix: 'Check that the node with the issuing key runs, and that this one can reach its address. `mindmesh org invite --url` names another.',
+    fix: 'Check that the node with the issuing key runs, and that this one can reach its address; on a tailnet, the policy must open that port. `mindmesh org invite --url` names another.',
   },
 } as const satisfies Record<string, ErrorEntry>;

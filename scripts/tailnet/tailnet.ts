@@ -102,7 +102,10 @@ export class Tailnet {
   }
 
   /** Adds a machine with these tags (`tag:` is added) and connects it. */
-  async addMachine(tags: readonly string[]): Promise<Machine> {
+  async addMachine(
+    tags: readonly string[],
+    { isUserspace = false }: { readonly isUserspace?: boolean } = {},
+  ): Promise<Machine> {
     const number = this.machines().length + 1;
     const machine = this.#machine(number);
     mkdirSync(machine.dir, { recursive: true });
@@ -116,7 +119,8 @@ export class Tailnet {
     ip('address', 'add', `10.77.0.${10 + number}/24`, 'dev', 'eth0');
     ip('link', 'set', 'eth0', 'up');
     ip('route', 'add', 'default', 'via', HUB_ADDRESS);
-    const state = [`--tun=ts${number}`, `--statedir=${machine.dir}`, `--socket=${machine.socket}`];
+    const tun = isUserspace ? 'userspace-networking' : `ts${number}`;
+    const state = [`--tun=${tun}`, `--statedir=${machine.dir}`, `--socket=${machine.socket}`];
     startProcess(machine, 'tailscaled', [join(this.#programs, 'tailscaled'), ...state, '--no-logs-no-support'], {
       env: ENV,
     });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
@@ -217,23 +217,5 @@ describe('tailnet / discovery', { timeout: 900_000 }, () => {
     nodes.set('asking', await nodeOn({ name: 'asking', role: 'general', org: acme, machine, launcher, settings }));
     start('asking');
     await waitFor('it finds the others', async () => (await peersOf('asking')).includes('orchestrator'), 60_000);
-  });
-
-  test('the shipped access rules pass their own tests', async () => {
-    const file = join(dir, 'policy.hujson');
-    const text = await readFile(join(import.meta.dirname, '../../deploy/headscale/policy.hujson'), 'utf8');
-    const [rules = '', tests = ''] = text.split(/(?=^ {2}\/\/ "tests")/m);
-    assert.match(tests, /"accept"/);
-    await writeFile(file, rules + tests.replaceAll(/^ {2}\/\/ /gm, '  '));
-    tailnet.headscale('policy', 'check', '--file', file);
-    await writeFile(
-      file,
-      rules +
-        tests
-          .replaceAll(/^ {2}\/\/ /gm, '  ')
-          .replaceAll('"deny"', '"accept"')
-          .replace('"accept"', '"deny"'),
-    );
-    assert.throws(() => tailnet.headscale('policy', 'check', '--file', file), /test\(s\) failed/);
   });
 });

@@ -148,6 +148,13 @@ export interface JoinedView {
   readonly isAdmitted: boolean;
 }
 
+const ORCHESTRATOR_NOTE = `
+This node will decide about events, and an invite carries no rules. Before you start it, copy from another orchestrator:
+  - routes, routing and approvals in mindmesh.yaml
+  - orgs.yaml, if you have partners; on a tailnet, set overlay to find them
+\`mindmesh status\` warns while the rules of orchestrators differ.
+`;
+
 export const joinedRendering: Rendering<JoinedView> = {
   names: ({ peer }) => [peer],
   table: ({ org, peer, roles, cluster, dir, isAdmitted }, display) =>
@@ -164,6 +171,7 @@ export const joinedRendering: Rendering<JoinedView> = {
         '',
       ),
       isAdmitted ? '' : `\nThe mesh has no secret, so add this node to mesh.peers of the others:\n  - ${clean(peer)}\n`,
+      roles.includes('orchestrator') ? ORCHESTRATOR_NOTE : '',
       '\nStart the node with `mindmesh run`.\n',
     ].join(''),
 };

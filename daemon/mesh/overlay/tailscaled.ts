@@ -9,7 +9,6 @@ const StatusSchema = z.object({
   BackendState: z.string(),
   /** False in userspace mode. */
   TUN: z.boolean().default(true),
-  TailscaleIPs: z.array(z.string()).nullish(),
   Peer: z
     .record(
       z.string(),
@@ -48,7 +47,9 @@ export class Tailscaled implements ControlServer {
   }
 
   async machines(): Promise<readonly Machine[]> {
-    const { TUN: hasTun, Peer: peers } = await this.#status();
+    const status = StatusSchema.parse(await this.#json('/localapi/v0/status'));
+    const { BackendState: state, TUN: hasTun, Peer: peers } = status;
+    if (state !== 'Running') throw new Error(`tailscaled is not connected (${state}): run \`tailscale up\``);
     if (!hasTun) {
       throw new Error(
         'tailscaled is in userspace mode, so this node cannot call other machines: start it without --tun=userspace-networking, or set TS_USERSPACE=false',
@@ -59,11 +60,6 @@ export class Tailscaled implements ControlServer {
       tags: Tags ?? [],
       way: CurAddr === '' ? { way: 'relay', relay: PeerRelay || Relay } : { way: 'direct' },
     }));
-  }
-
-  /** Returns the addresses of this machine on the tailnet. */
-  async ownAddresses(): Promise<readonly string[]> {
-    return (await this.#status()).TailscaleIPs ?? [];
   }
 
   /**
@@ -85,13 +81,6 @@ export class Tailscaled implements ControlServer {
     } catch {
       // Whoever needs the list learns why from `machines()`.
     }
-  }
-
-  async #status(): Promise<z.infer<typeof StatusSchema>> {
-    const status = StatusSchema.parse(await this.#json('/localapi/v0/status'));
-    const state = status.BackendState;
-    if (state !== 'Running') throw new Error(`tailscaled is not connected (${state}): run \`tailscale up\``);
-    return status;
   }
 
   async #json(path: string): Promise<unknown> {
