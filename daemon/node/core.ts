@@ -4,6 +4,7 @@ import { messageOf } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import type { GeneralLoad, Health, NodeCard } from '../../protocols/presence.ts';
 import { isAmbiguousName } from '../../protocols/reserved-names.ts';
+import { copyBodies } from '../../roles/aggregator/copy-bodies.ts';
 import { Announcer } from '../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../roles/membership/roster.ts';
 import { isNeeded, PressureWatch } from '../../roles/operator/pressure-watch.ts';
@@ -170,6 +171,7 @@ export async function composeCore(config: Config, version: string): Promise<Core
     placesOf(eventId, tables).flatMap(({ origin }) => (origin === identity.peer ? [] : [origin]));
   const blobs = new BlobSync({ store: store.blobs, mesh, runtime, writersOf });
   if (card.roles.includes('orchestrator')) copyKeys(replica, blobs);
+  if (card.roles.includes('aggregator')) copyBodies({ journal: replica, blobs, runtime });
   const isMember = (peer: PeerId) => roster.members().some((member) => member.peer === peer);
   const isAlone = peers.length + mesh.sources().length === 0;
   const readiness = new Readiness(isAlone ? { aloneMs: 0 } : {}, {
