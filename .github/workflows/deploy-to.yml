@@ -56,7 +56,7 @@ jobs:
             *) rollback=--rollback-on-failure ;;
           esac
           helm upgrade --install mindmesh mindmesh-chart-*.tgz --values values.yaml "$rollback" --timeout 10m
-      # The namespace comes from this release, because the cluster may hold other meshes.
+      # The values of the release choose the namespace.
       - name: ask the mesh for its status
         run: |
           service='select(.kind == "Service" and .metadata.name == "mindos-orchestrator")'

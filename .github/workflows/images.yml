@@ -9,6 +9,8 @@ permissions: {}
 
 env:
   REPOSITORY: ghcr.io/${{ github.repository }}
+  # The agents' image contains software whose terms the owner has to check first.
+  WITH_AGENT: ${{ vars.PUBLISH_AGENT_IMAGE == 'true' }}
 
 jobs:
   build:
@@ -32,7 +34,7 @@ jobs:
       # Known holes for which there is a corrected version.
       - uses: aquasecurity/trivy-action@ed142fd0673e97e23eac54620cfb913e5ce36c25 # v0.36.0
         with: { input: image.tar, severity: 'HIGH,CRITICAL', ignore-unfixed: true, exit-code: '1' }
-      - if: github.event_name != 'pull_request'
+      - if: github.event_name != 'pull_request' && (matrix.image == 'daemon' || env.WITH_AGENT == 'true')
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with: { name: 'image-${{ matrix.image }}-${{ matrix.arch }}', path: image.tar, retention-days: 1 }
 
@@ -64,5 +66,5 @@ jobs:
             done
           }
           # Agents first: whoever finds a tag of the nodes' image derives theirs from it.
-          publish agent "${REPOSITORY,,}-agent"
+          if [ "$WITH_AGENT" = true ]; then publish agent "${REPOSITORY,,}-agent"; fi
           publish daemon "${REPOSITORY,,}"
