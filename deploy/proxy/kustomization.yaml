@@ -9,7 +9,7 @@ apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [network-policy.yaml]
 patches:
-  - target: { kind: Deployment, labelSelector: app.kubernetes.io/part-of=mindmesh }
+  - target: { kind: Deployment|StatefulSet, labelSelector: app.kubernetes.io/part-of=mindmesh }
     patch: |
       apiVersion: apps/v1
       kind: Deployment

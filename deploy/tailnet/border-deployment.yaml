@@ -80,18 +80,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            httpGet:
+              path: /health
+              port: http
+            timeoutSeconds: 10
+            periodSeconds: 2
+            failureThreshold: 900
           livenessProbe:
             httpGet:
               path: /health
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 10
             periodSeconds: 30
           readinessProbe:
             httpGet:
               path: /ready
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 5
             periodSeconds: 10
+          terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - name: data
               mountPath: /var/lib/mindmesh

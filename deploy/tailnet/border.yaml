@@ -28,10 +28,13 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: { name: mindmesh-border, namespace: border }
 spec:
-  podSelector: {}
+  podSelector: { matchLabels: { app.kubernetes.io/part-of: mindmesh } }
   policyTypes: [Ingress]
   ingress:
     - from:
         - namespaceSelector: { matchLabels: { app.kubernetes.io/part-of: mindmesh } }
+          podSelector: { matchLabels: { app.kubernetes.io/part-of: mindmesh } }
+        - namespaceSelector:
+            matchExpressions: [{ key: kubernetes.io/metadata.name, operator: In, values: [ops, agents, border] }]
           podSelector: { matchLabels: { app.kubernetes.io/part-of: mindmesh } }
       ports: [{ port: peers }]

@@ -93,18 +93,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            httpGet:
+              path: /health
+              port: http
+            timeoutSeconds: 10
+            periodSeconds: 2
+            failureThreshold: 900
           livenessProbe:
             httpGet:
               path: /health
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 10
             periodSeconds: 30
           readinessProbe:
             httpGet:
               path: /ready
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 5
             periodSeconds: 10
+          terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - name: data
               mountPath: /var/lib/mindmesh
@@ -292,18 +302,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            httpGet:
+              path: /health
+              port: http
+            timeoutSeconds: 10
+            periodSeconds: 2
+            failureThreshold: 900
           livenessProbe:
             httpGet:
               path: /health
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 10
             periodSeconds: 30
           readinessProbe:
             httpGet:
               path: /ready
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 5
             periodSeconds: 10
+          terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - name: data
               mountPath: /var/lib/mindmesh
@@ -445,18 +465,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            httpGet:
+              path: /health
+              port: http
+            timeoutSeconds: 10
+            periodSeconds: 2
+            failureThreshold: 900
           livenessProbe:
             httpGet:
               path: /health
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 10
             periodSeconds: 30
           readinessProbe:
             httpGet:
               path: /ready
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 5
             periodSeconds: 10
+          terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - name: data
               mountPath: /var/lib/mindmesh
@@ -598,18 +628,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            httpGet:
+              path: /health
+              port: http
+            timeoutSeconds: 10
+            periodSeconds: 2
+            failureThreshold: 900
           livenessProbe:
             httpGet:
               path: /health
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 10
             periodSeconds: 30
           readinessProbe:
             httpGet:
               path: /ready
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 5
             periodSeconds: 10
+          terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - name: data
               mountPath: /var/lib/mindmesh
@@ -751,18 +791,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            httpGet:
+              path: /health
+              port: http
+            timeoutSeconds: 10
+            periodSeconds: 2
+            failureThreshold: 900
           livenessProbe:
             httpGet:
               path: /health
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 10
             periodSeconds: 30
           readinessProbe:
             httpGet:
               path: /ready
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 5
             periodSeconds: 10
+          terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - name: data
               mountPath: /var/lib/mindmesh
@@ -904,18 +954,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            httpGet:
+              path: /health
+              port: http
+            timeoutSeconds: 10
+            periodSeconds: 2
+            failureThreshold: 900
           livenessProbe:
             httpGet:
               path: /health
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 10
             periodSeconds: 30
           readinessProbe:
             httpGet:
               path: /ready
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 5
             periodSeconds: 10
+          terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - name: data
               mountPath: /var/lib/mindmesh
@@ -1057,18 +1117,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            httpGet:
+              path: /health
+              port: http
+            timeoutSeconds: 10
+            periodSeconds: 2
+            failureThreshold: 900
           livenessProbe:
             httpGet:
               path: /health
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 10
             periodSeconds: 30
           readinessProbe:
             httpGet:
               path: /ready
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 5
             periodSeconds: 10
+          terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - name: data
               mountPath: /var/lib/mindmesh
@@ -1210,18 +1280,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            httpGet:
+              path: /health
+              port: http
+            timeoutSeconds: 10
+            periodSeconds: 2
+            failureThreshold: 900
           livenessProbe:
             httpGet:
               path: /health
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 10
             periodSeconds: 30
           readinessProbe:
             httpGet:
               path: /ready
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 5
             periodSeconds: 10
+          terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - name: data
               mountPath: /var/lib/mindmesh
@@ -1363,18 +1443,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            httpGet:
+              path: /health
+              port: http
+            timeoutSeconds: 10
+            periodSeconds: 2
+            failureThreshold: 900
           livenessProbe:
             httpGet:
               path: /health
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 10
             periodSeconds: 30
           readinessProbe:
             httpGet:
               path: /ready
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 5
             periodSeconds: 10
+          terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - name: data
               mountPath: /var/lib/mindmesh
@@ -1516,18 +1606,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            httpGet:
+              path: /health
+              port: http
+            timeoutSeconds: 10
+            periodSeconds: 2
+            failureThreshold: 900
           livenessProbe:
             httpGet:
               path: /health
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 10
             periodSeconds: 30
           readinessProbe:
             httpGet:
               path: /ready
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 5
             periodSeconds: 10
+          terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - name: data
               mountPath: /var/lib/mindmesh
@@ -1669,18 +1769,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            httpGet:
+              path: /health
+              port: http
+            timeoutSeconds: 10
+            periodSeconds: 2
+            failureThreshold: 900
           livenessProbe:
             httpGet:
               path: /health
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 10
             periodSeconds: 30
           readinessProbe:
             httpGet:
               path: /ready
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 5
             periodSeconds: 10
+          terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - name: data
               mountPath: /var/lib/mindmesh
@@ -1822,18 +1932,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            httpGet:
+              path: /health
+              port: http
+            timeoutSeconds: 10
+            periodSeconds: 2
+            failureThreshold: 900
           livenessProbe:
             httpGet:
               path: /health
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 10
             periodSeconds: 30
           readinessProbe:
             httpGet:
               path: /ready
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 5
             periodSeconds: 10
+          terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - name: data
               mountPath: /var/lib/mindmesh
@@ -1975,18 +2095,28 @@ spec:
             capabilities:
               drop:
                 - ALL
+          startupProbe:
+            httpGet:
+              path: /health
+              port: http
+            timeoutSeconds: 10
+            periodSeconds: 2
+            failureThreshold: 900
           livenessProbe:
             httpGet:
               path: /health
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 10
             periodSeconds: 30
           readinessProbe:
             httpGet:
               path: /ready
               port: http
+            timeoutSeconds: 10
             initialDelaySeconds: 5
             periodSeconds: 10
+          terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - name: data
               mountPath: /var/lib/mindmesh

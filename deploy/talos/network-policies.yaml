@@ -1,4 +1,5 @@
 # Who may connect to whom. Your network plugin must enforce NetworkPolicies (Cilium, Calico, kube-network-policies).
+# Namespaces are selected by name too, because one that existed before lacks our label.
 #
 # Webhooks may come from anywhere. The Ingress and ingest.rate limit their number.
 apiVersion: networking.k8s.io/v1
@@ -11,6 +12,9 @@ spec:
     - ports: [{ port: http }]
     - from:
         - namespaceSelector: { matchLabels: { app.kubernetes.io/part-of: mindmesh } }
+          podSelector: { matchLabels: { app.kubernetes.io/part-of: mindmesh } }
+        - namespaceSelector:
+            matchExpressions: [{ key: kubernetes.io/metadata.name, operator: In, values: [ops, agents, border] }]
           podSelector: { matchLabels: { app.kubernetes.io/part-of: mindmesh } }
       ports: [{ port: peers }]
 ---
@@ -34,11 +38,14 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: { name: llm-generals, namespace: agents }
 spec:
-  podSelector: {}
+  podSelector: { matchLabels: { app.kubernetes.io/part-of: mindmesh } }
   policyTypes: [Ingress]
   ingress:
     - from:
         - namespaceSelector: { matchLabels: { app.kubernetes.io/part-of: mindmesh } }
+          podSelector: { matchLabels: { app.kubernetes.io/part-of: mindmesh } }
+        - namespaceSelector:
+            matchExpressions: [{ key: kubernetes.io/metadata.name, operator: In, values: [ops, agents, border] }]
           podSelector: { matchLabels: { app.kubernetes.io/part-of: mindmesh } }
 ---
 # A coding agent does what a model says, so it reaches only DNS, git, package registries and the model gateway of the

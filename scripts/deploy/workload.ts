@@ -35,6 +35,35 @@ const TEMPLATES = RUN_KINDS.map((kind) => ({
   mountPath: `/claude-templates/${kind}`,
 }));
 
+/** The same for every node, also in the chart. */
+export const COMMON_POD = {
+  // A Service called mindmesh would add variables that look like ours.
+  enableServiceLinks: false,
+  // Allows 25 s to finish or hand back active tasks.
+  terminationGracePeriodSeconds: 30,
+  securityContext: {
+    runAsNonRoot: true,
+    runAsUser: 1000,
+    runAsGroup: 1000,
+    fsGroup: 1000,
+    seccompProfile: { type: 'RuntimeDefault' },
+  },
+} as const;
+
+export const COMMON_CONTAINER = {
+  resources: { requests: { cpu: '100m', memory: '256Mi' }, limits: { cpu: '500m', memory: '512Mi' } },
+  securityContext: {
+    allowPrivilegeEscalation: false,
+    readOnlyRootFilesystem: true,
+    capabilities: { drop: ['ALL'] },
+  },
+  // After an upgrade a node may rebuild its tables before it listens.
+  startupProbe: { ...probeOf('/health'), periodSeconds: 2, failureThreshold: 900 },
+  livenessProbe: { ...probeOf('/health'), initialDelaySeconds: 10, periodSeconds: 30 },
+  readinessProbe: { ...probeOf('/ready'), initialDelaySeconds: 5, periodSeconds: 10 },
+  terminationMessagePolicy: 'FallbackToLogsOnError',
+} as const;
+
 /** Returns the manifests that run one role of a node, expose it and scale it. */
 export function manifestsOf(workload: Workload): object[] {
   const { name, namespace, role, scaling, models } = workload;
@@ -87,21 +116,11 @@ function deploymentOf(workload: Workload, metadata: object) {
   };
 }
 
-/**
- * The data folder starts empty and lives as long as the Pod. Accepted events are also on another node
- * (`ingest.ack: peer`).
- */
+/** The data folder lives as long as the Pod, unless deploy/volumes replaces it. */
 function podOf({ labels, ...workload }: Workload) {
   return {
     serviceAccountName: workload.serviceAccount,
-    // A Service called mindmesh would add variables that look like ours.
-    enableServiceLinks: false,
-    // Allows 25 s to finish or hand back active tasks.
-    terminationGracePeriodSeconds: 30,
-    securityContext: {
-      ...{ runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000 },
-      seccompProfile: { type: 'RuntimeDefault' },
-    },
+    ...COMMON_POD,
     topologySpreadConstraints: [
       {
         ...{ maxSkew: 1, topologyKey: 'kubernetes.io/hostname', whenUnsatisfiable: 'ScheduleAnyway' },
@@ -135,6 +154,11 @@ function templatesOf({ hasTemplates }: Pick<Workload, 'hasTemplates'>) {
   return hasTemplates ? TEMPLATES : [];
 }
 
+/** A busy node that is throttled to its CPU limit misses the default timeout of 1 s. */
+function probeOf(path: string): object {
+  return { httpGet: { path, port: 'http' }, timeoutSeconds: 10 };
+}
+
 function containerOf(workload: Pick<Workload, 'role' | 'env' | 'secrets' | 'models' | 'hasTemplates'>) {
   const { role, env, secrets, models } = workload;
   const variables = {
@@ -162,13 +186,7 @@ function containerOf(workload: Pick<Workload, 'role' | 'env' | 'secrets' | 'mode
         valueFrom: { secretKeyRef: { name: secret, key, optional: true } },
       })),
     ],
-    resources: { requests: { cpu: '100m', memory: '256Mi' }, limits: { cpu: '500m', memory: '512Mi' } },
-    securityContext: {
-      ...{ allowPrivilegeEscalation: false, readOnlyRootFilesystem: true },
-      capabilities: { drop: ['ALL'] },
-    },
-    livenessProbe: { httpGet: { path: '/health', port: 'http' }, initialDelaySeconds: 10, periodSeconds: 30 },
-    readinessProbe: { httpGet: { path: '/ready', port: 'http' }, initialDelaySeconds: 5, periodSeconds: 10 },
+    ...COMMON_CONTAINER,
     volumeMounts: [
       { name: 'data', mountPath: DATA },
       { name: 'tmp', mountPath: '/tmp' },

@@ -6,48 +6,71 @@ const GITHUB: SecretVariable = { variable: 'GITHUB_TOKEN', secret: 'github', key
 
 const MODELS_PORT = 8091;
 
+export const AGGREGATOR: Workload = {
+  name: 'gitlens-aggregator',
+  namespace: 'ops',
+  role: 'aggregator',
+  serviceAccount: 'mindmesh',
+  labels: { app: 'gitlens-aggregator' },
+  scaling: { least: 2, most: 8, cpu: 70 },
+  env: { MINDOS_URL: `http://mindos-orchestrator:${PORTS.orchestrator}` },
+  secrets: [
+    { variable: 'GITHUB_WEBHOOK_SECRET', secret: 'github', key: 'webhook-secret' },
+    { variable: 'ALERTMANAGER_WEBHOOK_SECRET', secret: 'alertmanager', key: 'webhook-secret' },
+    { variable: 'GRAFANA_WEBHOOK_SECRET', secret: 'grafana', key: 'webhook-secret' },
+    GITHUB,
+    { variable: 'DISCORD_TOKEN', secret: 'discord-ops-secrets', key: 'bot-token' },
+  ],
+};
+
+export const ORCHESTRATOR: Workload = {
+  name: 'mindos-orchestrator',
+  namespace: 'ops',
+  role: 'orchestrator',
+  serviceAccount: 'mindos-orchestrator',
+  labels: { app: 'mindos-orchestrator' },
+  hasTemplates: true,
+  scaling: { least: 2, most: 10, cpu: 70, memory: 80 },
+  models: MODELS_PORT,
+  env: {
+    KUBERNETES_NAMESPACE: 'claude-jobs',
+    JOB_GATEWAY_PORT: String(MODELS_PORT),
+    JOB_GATEWAY_URL: `http://mindos-orchestrator.ops:${MODELS_PORT}`,
+  },
+  secrets: [GITHUB, { variable: 'OPENAI_API_KEY', secret: 'llm-secrets', key: 'openai-api-key' }],
+};
+
 /** Nodes that accept events and assign them. */
-export const DECIDERS: readonly Workload[] = [
-  {
-    ...{ name: 'gitlens-aggregator', namespace: 'ops', role: 'aggregator', serviceAccount: 'mindmesh' },
-    labels: { app: 'gitlens-aggregator' },
-    scaling: { least: 2, most: 8, cpu: 70 },
-    env: { MINDOS_URL: `http://mindos-orchestrator:${PORTS.orchestrator}` },
-    secrets: [
-      { variable: 'GITHUB_WEBHOOK_SECRET', secret: 'github', key: 'webhook-secret' },
-      { variable: 'ALERTMANAGER_WEBHOOK_SECRET', secret: 'alertmanager', key: 'webhook-secret' },
-      { variable: 'GRAFANA_WEBHOOK_SECRET', secret: 'grafana', key: 'webhook-secret' },
-      GITHUB,
-      { variable: 'DISCORD_TOKEN', secret: 'discord-ops-secrets', key: 'bot-token' },
-    ],
-  },
-  {
-    ...{ name: 'mindos-orchestrator', namespace: 'ops', role: 'orchestrator', serviceAccount: 'mindos-orchestrator' },
-    labels: { app: 'mindos-orchestrator' },
-    hasTemplates: true,
-    scaling: { least: 2, most: 10, cpu: 70, memory: 80 },
-    models: MODELS_PORT,
-    env: {
-      KUBERNETES_NAMESPACE: 'claude-jobs',
-      JOB_GATEWAY_PORT: String(MODELS_PORT),
-      JOB_GATEWAY_URL: `http://mindos-orchestrator.ops:${MODELS_PORT}`,
-    },
-    secrets: [GITHUB, { variable: 'OPENAI_API_KEY', secret: 'llm-secrets', key: 'openai-api-key' }],
-  },
-];
+export const DECIDERS: readonly Workload[] = [AGGREGATOR, ORCHESTRATOR];
 
 /** The only node that is on a tailnet. Coding agents are run by the others, which need no privileged namespace. */
 export const BORDER: readonly Workload[] = [
   {
-    ...{ name: 'mindmesh-border', namespace: 'border', role: 'orchestrator', serviceAccount: 'mindmesh' },
-    ...{ labels: { app: 'mindmesh-border' }, replicas: 1, env: {}, secrets: [GITHUB] },
+    name: 'mindmesh-border',
+    namespace: 'border',
+    role: 'orchestrator',
+    serviceAccount: 'mindmesh',
+    labels: { app: 'mindmesh-border' },
+    replicas: 1,
+    env: {},
+    secrets: [GITHUB],
   },
 ];
 
 export const WORKERS: readonly Workload[] = GENERALS.map(({ name, specialisations, replicas }) => ({
-  ...{ name, namespace: 'agents', role: 'general', serviceAccount: 'mindmesh' },
-  labels: { app: 'llm-general', type: name },
+  ...generalWorkload(name),
   ...(name === 'code-review-general' ? { scaling: { least: 2, most: 10, cpu: 70, memory: 80 } } : { replicas }),
   env: { GENERAL_TYPE: name, SPECIALIZATION: specialisations.join(',') },
-  secrets: [GITHUB, { variable: 'OPENAI_API_KEY', secret: 'llm-secrets', key: 'openai-api-key' }],
 }));
+
+export function generalWorkload(name: string): Workload {
+  return {
+    name,
+    namespace: 'agents',
+    role: 'general',
+    serviceAccount: 'mindmesh',
+    labels: { app: 'llm-general', type: name },
+    env: {},
+    secrets: [GITHUB, { variable: 'OPENAI_API_KEY', secret: 'llm-secrets', key: 'openai-api-key' }],
+  };
+}

@@ -1,0 +1,41 @@
+import type { Namespaces } from '../../daemon/cli/org-layout.ts';
+
+/** A key that reaches Pods by its name alone: a file in `keys/` of an org's folder, or an entry of the chart's `keys`. */
+export interface KnownKey {
+  readonly secret: string;
+  readonly field: string;
+  readonly namespaces: readonly (keyof Namespaces)[];
+  /** The key is left out where this setting names one of its own, because its variable would override the setting. */
+  readonly setting?: string;
+}
+
+const NODES = ['ops', 'agents', 'border'] as const;
+
+export const KNOWN_KEYS: Readonly<Record<string, KnownKey>> = {
+  'github-token': { secret: 'github', field: 'token', namespaces: NODES, setting: 'github.token' },
+  'github-webhook-secret': {
+    secret: 'github',
+    field: 'webhook-secret',
+    namespaces: ['ops'],
+    setting: 'ingest.github.secrets',
+  },
+  'openai-api-key': {
+    secret: 'llm-secrets',
+    field: 'openai-api-key',
+    namespaces: ['ops', 'agents'],
+    setting: 'model.apiKey',
+  },
+  'https-proxy': { secret: 'mindmesh-proxy', field: 'HTTPS_PROXY', namespaces: NODES },
+  'http-proxy': { secret: 'mindmesh-proxy', field: 'HTTP_PROXY', namespaces: NODES },
+  'no-proxy': { secret: 'mindmesh-proxy', field: 'NO_PROXY', namespaces: NODES },
+  'ca-certificates': { secret: 'mindmesh-keys', field: 'ca-certificates', namespaces: NODES },
+  'registry-auth': { secret: 'mindmesh-registry', field: '.dockerconfigjson', namespaces: [...NODES, 'jobs'] },
+  'tls-cert': { secret: 'mindmesh-tls', field: 'tls.crt', namespaces: ['ops'] },
+  'tls-key': { secret: 'mindmesh-tls', field: 'tls.key', namespaces: ['ops'] },
+};
+
+/** Secrets with a type are read by Kubernetes or the Ingress controller, not by nodes. */
+export const SECRET_TYPES: Readonly<Record<string, string>> = {
+  'mindmesh-registry': 'kubernetes.io/dockerconfigjson',
+  'mindmesh-tls': 'kubernetes.io/tls',
+};
