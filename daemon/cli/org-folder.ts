@@ -5,12 +5,14 @@ import { OrgNameSchema } from '../../protocols/credential.ts';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
 import { writeWhole } from '../config/write-file.ts';
 import { mergeTexts } from './merge-texts.ts';
+import { DEFAULT_LAYOUT, type Layout, LayoutSchema, SHIPPED_LAYOUT, setComponents } from './org-layout.ts';
 import { type Files, orgTemplate } from './org-template.ts';
 
 /** What the template gave each file, so that the next version can be merged with changes of the organisation. */
 const BASE = '.mindmesh/template';
 const ABOUT = '.mindmesh/template.json';
-const AboutSchema = z.object({ org: OrgNameSchema, version: z.int() });
+const AboutSchema = z.object({ org: OrgNameSchema, version: z.int(), layout: LayoutSchema.default(SHIPPED_LAYOUT) });
+export type FolderInfo = z.output<typeof AboutSchema>;
 
 /**
  * - added, removed: by the template
@@ -35,33 +37,54 @@ export async function isOrgFolder(folder: string): Promise<boolean> {
 /** Creates the folder of an organisation. Files that are there are kept, so another call completes an interrupted one. */
 export async function createFolder(folder: string, org: string): Promise<void> {
   if (await isOrgFolder(folder)) return;
-  const { version, files } = await orgTemplate(org);
+  const { version, files } = await orgTemplate(org, DEFAULT_LAYOUT);
   for (const [path, text] of files) {
     await writeWhole(join(folder, BASE, path), text);
     if ((await textOf(join(folder, path))) === undefined) await writeWhole(join(folder, path), text);
   }
-  await writeWhole(join(folder, ABOUT), aboutOf({ org, version }));
+  await writeWhole(join(folder, ABOUT), aboutOf({ org, version, layout: DEFAULT_LAYOUT }));
+}
+
+/** @throws MeshError `not-found` for a folder that is not that of an organisation */
+export async function readFolderInfo(folder: string): Promise<FolderInfo> {
+  const { data: about } = AboutSchema.safeParse(jsonOf(await textOf(join(folder, ABOUT))));
+  if (about !== undefined) return about;
+  const fix = 'Call it in a folder that `mindmesh org init ORG --folder FOLDER` made, or name one with --folder.';
+  throw new MeshError('not-found', { what: 'folder of an organisation', id: folder }, { fix });
 }
 
 /**
  * Brings a folder up to date with the template of this build. After an interruption, another call goes on.
+ * @param newLayout merged like any other change of the template. Default: the folder keeps its layout
  * @throws MeshError `not-found` for any other folder
  */
-export async function upgradeFolder(folder: string): Promise<UpgradedFolder> {
-  const { data: about } = AboutSchema.safeParse(jsonOf(await textOf(join(folder, ABOUT))));
-  if (about === undefined) {
-    const fix = 'Call it in a folder that `mindmesh org init ORG --folder FOLDER` made, or name one with --folder.';
-    throw new MeshError('not-found', { what: 'folder of an organisation', id: folder }, { fix });
-  }
-  const { version, files } = await orgTemplate(about.org);
+export async function upgradeFolder(folder: string, newLayout?: Layout): Promise<UpgradedFolder> {
+  const about = await readFolderInfo(folder);
+  const layout = newLayout ?? about.layout;
+  const { version, files } = await orgTemplate(about.org, layout);
+  if (newLayout !== undefined) await switchComponents(folder, newLayout);
   const before = await baseOf(folder);
   const changes: UpgradedFolder['files'][number][] = [];
   for (const file of [...new Set([...before.keys(), ...files.keys()])].sort()) {
     const change = await upgradeFile(folder, file, { before: before.get(file), now: files.get(file) });
     if (change !== undefined) changes.push({ file, change });
   }
-  await writeWhole(join(folder, ABOUT), aboutOf({ ...about, version }));
+  await writeWhole(join(folder, ABOUT), aboutOf({ ...about, version, layout }));
   return { folder, from: about.version, to: version, files: changes };
+}
+
+/** A merge of that line would conflict with whatever was written right below it. */
+async function switchComponents(folder: string, layout: Layout): Promise<void> {
+  for (const environment of ['staging', 'production']) {
+    for (const place of [folder, join(folder, BASE)]) {
+      const file = join(place, 'kubernetes', environment, 'kustomization.yaml');
+      const text = (await textOf(file)) ?? '';
+      const switched = setComponents(text, layout);
+      // A list in another form is left to the merge.
+      if (switched === text) break;
+      await writeWhole(file, switched);
+    }
+  }
 }
 
 interface Versions {
@@ -103,7 +126,7 @@ async function baseOf(folder: string): Promise<Files> {
   return new Map(await Promise.all(texts));
 }
 
-function aboutOf(about: z.output<typeof AboutSchema>): string {
+function aboutOf(about: FolderInfo): string {
   return `${JSON.stringify(about)}\n`;
 }
 

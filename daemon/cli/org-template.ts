@@ -2,12 +2,13 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join, posix, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { filesOfNewGeneral } from './new-general.ts';
+import { type Layout, renameNamespaces, setComponents } from './org-layout.ts';
 
 /** Works in the source tree and in the bundle, because both have these folders at this relative path. */
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
 /** Folders of deploy/ that refer to one another. */
-const MANIFESTS = ['talos', 'orgs', 'tailnet', 'gateway', 'proxy', 'staging', 'production'];
+const MANIFESTS = ['talos', 'orgs', 'tailnet', 'gateway', 'proxy', 'staging', 'production', 'small', 'volumes'];
 
 /** Shipped folder → place in the folder of an organisation. */
 const PARTS: Readonly<Record<string, string>> = {
@@ -30,16 +31,21 @@ export interface OrgTemplate {
 }
 
 /** Returns the files of an organisation's folder as this build would create it. */
-export async function orgTemplate(org: string): Promise<OrgTemplate> {
+export async function orgTemplate(org: string, layout: Layout): Promise<OrgTemplate> {
   const parts = Object.entries(PARTS).map(([from, to]) => filesBelow(join(ROOT, from), to));
-  const shipped = (await Promise.all(parts))
-    .flat()
-    .map(([path, text]) => [path, text.replaceAll('{{org}}', org)] as const);
+  const shipped = (await Promise.all(parts)).flat().map(([path, text]) => [path, fillIn(text, org, layout)] as const);
   const generals = GENERALS.flatMap((general) =>
     Object.entries(filesOfNewGeneral(general)).map(([file, text]) => [`generals/${general}/${file}`, text] as const),
   );
   const files = new Map([...shipped, ...generals]);
   return { version: Number(/^## (\d+)/m.exec(files.get(CHANGELOG) ?? '')?.[1]), files };
+}
+
+function fillIn(text: string, org: string, layout: Layout): string {
+  const { namespaces, storageClass } = layout;
+  return setComponents(renameNamespaces(text, namespaces), layout)
+    .replaceAll('{{org}}', org)
+    .replaceAll('{{storageClass}}', storageClass ? `storageClassName: '${storageClass}'` : '# storageClassName: NAME');
 }
 
 async function filesBelow(folder: string, to: string): Promise<readonly (readonly [string, string])[]> {

@@ -3,19 +3,20 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createFolder } from '../../daemon/cli/org-folder.ts';
+import { createFolder, upgradeFolder } from '../../daemon/cli/org-folder.ts';
+import { SHIPPED_LAYOUT } from '../../daemon/cli/org-layout.ts';
 import { gatewayKinds } from '../../scripts/cluster/gateway-kinds.ts';
 import { openDeployment } from './deployment.ts';
 import { kubectl } from './kubectl.ts';
 
 /** Returns what the API server says of each object. */
-async function accepted(folder: string): Promise<readonly string[]> {
+async function accepted(folder: string, kind = 'deployment'): Promise<readonly string[]> {
   const deployment = await openDeployment(folder);
   try {
     const check = ['apply', '--dry-run=server', '--validate=strict', '--filename', '-'];
     const taken = (await kubectl(check, { input: deployment.manifests })).trim().split('\n');
     assert.ok(taken.every((line) => line.endsWith('(server dry run)')));
-    assert.ok(taken.includes('deployment.apps/code-review-general created (server dry run)'));
+    assert.ok(taken.includes(`${kind}.apps/code-review-general created (server dry run)`));
     return taken;
   } finally {
     await deployment.remove();
@@ -34,6 +35,7 @@ test('cluster / deploy / gateway: webhooks come in by a route instead of an Ingr
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-gateway-'));
   try {
     await createFolder(dir, 'acme');
+    await upgradeFolder(dir, SHIPPED_LAYOUT);
     const environment = join(dir, 'kubernetes/staging');
     const file = join(environment, 'kustomization.yaml');
     await writeFile(file, (await readFile(file, 'utf8')).replace('components: [', 'components: [../shipped/gateway, '));
@@ -52,7 +54,10 @@ test("cluster / deploy / the same for the manifests in an organisation's folder"
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-deploy-'));
   try {
     await createFolder(dir, 'acme');
+    await upgradeFolder(dir, SHIPPED_LAYOUT);
     for (const environment of ['staging', 'production']) await accepted(join(dir, 'kubernetes', environment));
+    await upgradeFolder(dir, { ...SHIPPED_LAYOUT, volumes: true });
+    await accepted(join(dir, 'kubernetes/production'), 'statefulset');
   } finally {
     await rm(dir, { recursive: true });
   }

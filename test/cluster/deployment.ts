@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { join, resolve } from 'node:path';
+import { renameNamespaces } from '../../daemon/cli/org-layout.ts';
 import { TRUST_LEVELS } from '../../protocols/event-words.ts';
 import { kubectl } from './kubectl.ts';
 
@@ -28,16 +29,10 @@ export interface Deployment {
 export async function openDeployment(folder = 'talos'): Promise<Deployment> {
   const id = `test-${randomBytes(4).toString('hex')}`;
   const own = (name: string) => `${id}-${name}`;
-  const manifests = (await kubectl(['kustomize', resolve(DEPLOY, folder)]))
-    .replaceAll(/: (ops|agents|claude-jobs)$/gm, (_, name: string) => `: ${own(name)}`)
-    // A port has this name, too.
-    .replaceAll(/(namespace|^ {2}name): border$/gm, (_, key: string) => `${key}: ${own('border')}`)
-    // Names of Services include the namespace, those of roles do not.
-    .replaceAll(
-      /\b(mindmesh-peers|mindos-orchestrator)\.(ops|agents)\b/g,
-      (_, service, name) => `${service}.${own(name)}`,
-    )
-    .replaceAll(/\b(ops|agents|border)\/mindmesh=/g, (_, name: string) => `${own(name)}/mindmesh=`)
+  const namespaces = { ops: own('ops'), agents: own('agents'), jobs: own('claude-jobs'), border: own('border') };
+  const manifests = renameNamespaces(await kubectl(['kustomize', resolve(DEPLOY, folder)]), namespaces)
+    // kustomize writes the lists of selectors as blocks.
+    .replaceAll(/(?<=- )(ops|agents|border)$/gm, own)
     .replaceAll(CLUSTER_ROLE, (_, role: string) => `: ${own(role)}`)
     .replaceAll('mindmesh-run-', own('run-'))
     // Several tests run their nodes here at the same time. With the original requests, a small machine would run them

@@ -25,19 +25,7 @@ import { giveTailscaleImage } from '../own-images.ts';
 const SCRIPT = join(import.meta.dirname, '../../../scripts/deploy-gitlens-mindos.sh');
 const SECRET = 'what GitHub signs with';
 const LONG_MS = 600_000;
-
-/** Generals of globex do the work. */
-const NO_GENERALS = `
-patches:
-  - target: { kind: Deployment, namespace: agents }
-    patch: '[{ "op": "add", "path": "/spec/replicas", "value": 0 }]'
-  - target: { kind: HorizontalPodAutoscaler, namespace: agents }
-    patch: |
-      $patch: delete
-      apiVersion: autoscaling/v2
-      kind: HorizontalPodAutoscaler
-      metadata: { name: any }
-`;
+const NAMESPACES = ['mindmesh', 'mindmesh-agents', 'mindmesh-jobs', 'mindmesh-border'];
 
 // Needs its own cluster, because it removes what other tests use, such as the kinds of runs.
 const cluster = ownCluster('-bootstrap');
@@ -85,7 +73,7 @@ describe('cluster / bootstrap', { timeout: 3 * LONG_MS }, () => {
   }
 
   function mindmesh(...args: readonly string[]): string {
-    return ask('exec', '--namespace=ops', 'deployment/mindos-orchestrator', '--', 'mindmesh', ...args);
+    return ask('exec', '--namespace=mindmesh', 'statefulset/mindos-orchestrator', '--', 'mindmesh', ...args);
   }
 
   before(async () => {
@@ -122,9 +110,9 @@ describe('cluster / bootstrap', { timeout: 3 * LONG_MS }, () => {
   test('a first look changes nothing', async () => {
     const { code, said } = await bootstrap([...options(), '--dry-run']);
     assert.equal(code, 0, said);
-    assert.match(said, /would kubectl apply -k/);
+    assert.match(said, /would create statefulset.apps\/mindos-orchestrator/);
     await assert.rejects(readFile(join(folder, 'undo.sh')), { code: 'ENOENT' });
-    assert.equal(ask('get', 'namespace', 'ops', '--ignore-not-found'), '');
+    assert.equal(ask('get', 'namespace', 'mindmesh', '--ignore-not-found'), '');
   });
 
   test('killed at each step it goes on, and ten minutes after its begin the other organisation serves a task', {
@@ -133,7 +121,7 @@ describe('cluster / bootstrap', { timeout: 3 * LONG_MS }, () => {
     const begun = Date.now();
     await bootstrap(options(), 'Key for the tailnet');
     await configure();
-    for (const step of ['Namespaces, Secrets', 'secret/mindmesh created', 'Nodes'])
+    for (const step of ['Namespaces, Secrets', 'created namespace/mindmesh', 'Nodes'])
       assert.equal((await bootstrap([...options(), ...overTailnet()], step)).code, null);
     const { code, said } = await bootstrap([...options(), ...overTailnet()]);
     assert.equal(code, 0, said);
@@ -146,9 +134,9 @@ describe('cluster / bootstrap', { timeout: 3 * LONG_MS }, () => {
     assert.ok(Date.now() - begun < LONG_MS, `it took ${(Date.now() - begun) / 1_000} s`);
   });
 
-  test('another call changes nothing', async () => {
+  test('another call changes nothing, also without the options that the folder remembers', async () => {
     const before = await versions();
-    const { code, said } = await bootstrap([...options(), ...overTailnet()]);
+    const { code, said } = await bootstrap(options());
     assert.equal(code, 0, said);
     assert.deepEqual(await versions(), before);
   });
@@ -165,7 +153,7 @@ describe('cluster / bootstrap', { timeout: 3 * LONG_MS }, () => {
   test('what it did can be undone', async () => {
     const undo = spawn(...inside(join(folder, 'undo.sh')), { stdio: 'inherit' });
     assert.deepEqual(await once(undo, 'exit'), [0, null]);
-    assert.equal(ask('get', 'namespace', 'ops', 'agents', 'border', '--ignore-not-found'), '');
+    assert.equal(ask('get', 'namespace', ...NAMESPACES, '--ignore-not-found'), '');
   });
 
   /** What people write into the new folder: a partner, a route to it, and a secret. */
@@ -176,17 +164,15 @@ describe('cluster / bootstrap', { timeout: 3 * LONG_MS }, () => {
     const settings = join(folder, 'kubernetes/base/settings.yaml');
     const routes = 'routes: [{ name: abroad, match: { kind: pr_created }, generals: [security], orgs: [globex] }]';
     const text = await readFile(settings, 'utf8');
-    await writeFile(settings, text.replace('    jobs: {', `    ${routes}\n    jobs: {`));
-    const environment = join(folder, 'kubernetes/staging/kustomization.yaml');
-    await writeFile(environment, (await readFile(environment, 'utf8')) + NO_GENERALS);
+    await writeFile(settings, text.replace('    jobs: {', `    ${routes}\n    jobs: { host: off,`));
   }
 
   /** Of all objects in the namespaces of mindmesh. Their states change by themselves. */
   async function versions(): Promise<readonly string[]> {
     const kinds =
-      'deployments,services,configmaps,serviceaccounts,networkpolicies,hpa,pdb,ingresses,roles,rolebindings';
+      'statefulsets,pods,services,configmaps,serviceaccounts,networkpolicies,hpa,pdb,ingresses,roles,rolebindings';
     const lines = await Promise.all(
-      ['ops', 'agents', 'border', 'claude-jobs'].map(async (namespace) => {
+      NAMESPACES.map(async (namespace) => {
         const list = JSON.parse(ask('get', kinds, '--namespace', namespace, '--output=json'));
         return list.items.map(({ kind, metadata: { name, uid, generation, resourceVersion } }: KubeObject) =>
           [namespace, kind, name, uid, generation ?? resourceVersion].join(' '),
@@ -203,8 +189,8 @@ describe('cluster / bootstrap', { timeout: 3 * LONG_MS }, () => {
     if (event === '') {
       const peers = ask(
         'exec',
-        '--namespace=border',
-        'deployment/mindmesh-border',
+        '--namespace=mindmesh-border',
+        'statefulset/mindmesh-border',
         '-cmindmesh',
         '--',
         'mindmesh',
@@ -220,7 +206,7 @@ describe('cluster / bootstrap', { timeout: 3 * LONG_MS }, () => {
   }
 
   async function postPullRequest(): Promise<string> {
-    const address = ask('get', 'service', 'gitlens-aggregator', '--namespace=ops', '-ojsonpath={.spec.clusterIP}');
+    const address = ask('get', 'service', 'gitlens-aggregator', '--namespace=mindmesh', '-ojsonpath={.spec.clusterIP}');
     const { command, args } = await releasedDaemon();
     const sample = join(import.meta.dirname, '../../../templates/samples/pull-request-opened.json');
     const target = [

@@ -1,3 +1,8 @@
+# Nodes get the files of keys/ that their configuration names. For a GitHub App and Anthropic, add to both:
+#
+#     github: { app: { id: 123456, privateKey: { file: keys/github-app } } }
+#     model: { provider: anthropic, apiKey: { file: keys/anthropic } }
+
 # Configuration of the aggregators and orchestrators.
 apiVersion: v1
 kind: ConfigMap

@@ -1,4 +1,4 @@
-# kubectl apply -k kubernetes/staging
+# scripts/bootstrap-org.sh {{org}} --environment staging
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../base]

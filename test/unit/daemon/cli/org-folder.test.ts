@@ -3,7 +3,9 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { parse } from 'yaml';
 import { createFolder, type FileChange, upgradeFolder } from '../../../../daemon/cli/org-folder.ts';
+import { SHIPPED_LAYOUT } from '../../../../daemon/cli/org-layout.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 
 let dir = '';
@@ -96,4 +98,17 @@ test('cli / org folder / is made once, completed after an interruption, and know
   await createFolder(folder, 'acme');
   await assert.rejects(readFile(join(folder, 'orgs.yaml')));
   await assert.rejects(upgradeFolder(dir), (error) => hasCode(error, 'not-found'));
+});
+
+test('cli / org upgrade / a folder that records no layout keeps that of deploy/, and takes another by a merge', async () => {
+  const folder = await folderNamed('layout');
+  await upgradeFolder(folder, SHIPPED_LAYOUT);
+  await writeFile(join(folder, '.mindmesh/template.json'), '{"org":"acme","version":1}');
+  assert.deepEqual((await upgradeFolder(folder)).files, []);
+  const production = join(folder, 'kubernetes/production/kustomization.yaml');
+  await edit(production, [/$/, 'replicas: [{ name: triage-general, count: 2 }]\n']);
+  await upgradeFolder(folder, { ...SHIPPED_LAYOUT, volumes: true });
+  const { components, replicas } = parse(await readFile(production, 'utf8'));
+  assert.deepEqual([components, replicas.length], [['../shipped/production', '../volumes'], 1]);
+  assert.deepEqual((await upgradeFolder(folder)).files, []);
 });

@@ -1,0 +1,74 @@
+import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { parse } from 'yaml';
+import { type FolderInfo, isOrgFolder, readFolderInfo, upgradeFolder } from '../../daemon/cli/org-folder.ts';
+import { DEFAULT_LAYOUT, type Layout } from '../../daemon/cli/org-layout.ts';
+import { writeWhole } from '../../daemon/config/write-file.ts';
+import { runProgram } from '../run-program.ts';
+import { getLive } from './kubectl.ts';
+import { coreObject } from './manifest.ts';
+import { type Options, overrideLayout } from './options.ts';
+
+export interface OrgFolder extends FolderInfo {
+  readonly path: string;
+  /** Public root key. */
+  readonly key: string;
+}
+
+const MINDMESH = join(import.meta.dirname, '../../daemon/main.ts');
+
+/**
+ * Creates the folder if it is missing, and writes the options into it.
+ * @param scratch where a dry run works on a copy
+ */
+export async function prepareFolder(options: Options, scratch: string): Promise<OrgFolder> {
+  const before = (await isOrgFolder(options.folder)) ? (await readFolderInfo(options.folder)).layout : undefined;
+  const layout = overrideLayout(before ?? DEFAULT_LAYOUT, options);
+  if (before !== undefined) refuseMove(before, layout);
+  const needsCopy = options.isDryRun && (options.image !== undefined || !isDeepStrictEqual(before, layout));
+  const path = needsCopy ? scratch : options.folder;
+  if (needsCopy && existsSync(options.folder)) {
+    cpSync(options.folder, path, { recursive: true, dereference: true, filter: (file) => !file.endsWith('/.git') });
+  }
+  const init = [MINDMESH, 'org', 'init', options.org, '--folder', path, '--output', 'json'];
+  const { key } = JSON.parse(runProgram(process.execPath, init));
+  if (!isDeepStrictEqual(before ?? DEFAULT_LAYOUT, layout)) {
+    const { files } = await upgradeFolder(path, layout);
+    const conflicts = files.filter(({ change }) => change === 'conflict').map(({ file }) => file);
+    if (conflicts.length > 0)
+      throw new Error(`resolve the merge conflicts in ${conflicts.join(', ')}, then call this again`);
+  }
+  if (options.image !== undefined) await setImage(path, options.image);
+  if (layout.volumes) refuseDeploymentPatches(join(path, 'kubernetes', options.environment, 'kustomization.yaml'));
+  return { ...(await readFolderInfo(path)), path, key };
+}
+
+function refuseMove({ namespaces }: Layout, wanted: Layout): void {
+  if (isDeepStrictEqual(namespaces, wanted.namespaces)) return;
+  if (getLive([coreObject('ConfigMap', namespaces.ops, 'mindmesh-org')]).length === 0) return;
+  throw new Error(
+    `nodes run in ${namespaces.ops}, and their stores cannot change namespaces. To start anew, run undo.sh first`,
+  );
+}
+
+async function setImage(folder: string, image: string): Promise<void> {
+  const file = join(folder, 'kubernetes/base/kustomization.yaml');
+  const colon = image.lastIndexOf(':');
+  const line = `images: [{ name: mindmesh, newName: ${image.slice(0, colon)}, newTag: '${image.slice(colon + 1)}' }]`;
+  const text = readFileSync(file, 'utf8');
+  const hasImages = /^images:/m.test(text);
+  const pattern = hasImages ? /^images: \[\{ name: mindmesh,[^{}\n]*\}\]/m : /^# images: .*/m;
+  if (pattern.test(text)) return writeWhole(file, text.replace(pattern, line));
+  if (hasImages) throw new Error(`${file} has your own list of images: name the image there, without --image`);
+  await writeWhole(file, `${text.trimEnd()}\n${line}\n`);
+}
+
+/** Kustomize ignores a patch whose target matches nothing. */
+function refuseDeploymentPatches(file: string): void {
+  const { patches }: { patches?: { target?: { kind?: string } }[] } = parse(readFileSync(file, 'utf8')) ?? {};
+  if (!patches?.some(({ target }) => target?.kind === 'Deployment')) return;
+  throw new Error(
+    `${file} patches Deployments, but nodes with volumes are StatefulSets: write kind: Deployment|StatefulSet`,
+  );
+}

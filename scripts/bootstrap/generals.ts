@@ -1,0 +1,50 @@
+import { existsSync, globSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { loadGenerals } from '../../daemon/templates/generals.ts';
+import { generalKind } from '../../protocols/generals.ts';
+import { readText } from './keys.ts';
+import { containerOf, isWorkload, type Manifest, type Workload } from './manifest.ts';
+
+export interface OrgGenerals {
+  /** By path below `generals/`. */
+  readonly files: ReadonlyMap<string, string>;
+  /** Those that are not shipped. */
+  readonly custom: readonly { readonly name: string; readonly specialisations: readonly string[] }[];
+}
+
+const PROTOTYPE = 'general-purpose-general';
+
+/** @throws MeshError `general-invalid`, as a node would at its start */
+export async function readGenerals(folder: string): Promise<OrgGenerals> {
+  const dir = join(folder, 'generals');
+  if (!existsSync(dir)) return { files: new Map(), custom: [] };
+  const { manifests } = await loadGenerals({ own: dir });
+  // Nodes do not read labelled cases.
+  const paths = globSync('*/**', { cwd: dir, exclude: ['*/eval.json'] }).filter((path) =>
+    statSync(join(dir, path)).isFile(),
+  );
+  const odd = paths.find((path) => !/^[\w./-]+$/.test(path));
+  if (odd) throw new Error(`generals/${odd}: rename it, a ConfigMap takes only letters, digits, ., _ and -`);
+  return {
+    files: new Map(paths.sort().map((path) => [path, readText(join(dir, path))])),
+    custom: [...manifests.values()]
+      .filter(({ name }) => generalKind(name) === undefined)
+      .map(({ name, specialisations }) => ({ name, specialisations })),
+  };
+}
+
+/** In the full profile each general has Pods of its own. Returns those for custom generals that have none. */
+export function customWorkloads(objects: readonly Manifest[], { custom }: OrgGenerals): Workload[] {
+  const workloads = objects.filter(isWorkload);
+  const prototype = workloads.find(({ metadata }) => metadata.name === PROTOTYPE);
+  if (prototype === undefined) return [];
+  return custom
+    .filter(({ name }) => !workloads.some(({ metadata }) => metadata.name === name))
+    .map(({ name, specialisations }) => {
+      const workload: Workload = JSON.parse(JSON.stringify(prototype).replaceAll(PROTOTYPE, name));
+      const variable = containerOf(workload).env?.find((each) => each.name === 'SPECIALIZATION');
+      if (variable) variable.value = specialisations.join(',');
+      workload.spec.replicas = 1;
+      return workload;
+    });
+}

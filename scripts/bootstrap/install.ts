@@ -1,0 +1,64 @@
+import type { OrgFolder } from './folder.ts';
+import { OWNER_LABEL, ownerOf, recordInstalled } from './inventory.ts';
+import { getLive, kubectl } from './kubectl.ts';
+import { findSame, isWorkload, type Manifest, refOf, type Workload } from './manifest.ts';
+import type { Plan } from './plan.ts';
+import { awaitHandover, awaitRollout } from './rollout.ts';
+
+export function describePlan({ apply, create, adopt, prune }: Plan): void {
+  for (const object of adopt) console.log(`  would label ${refOf(object)}`);
+  for (const object of apply) console.log(`  would ${findSame(create, object) ? 'create' : 'apply'} ${refOf(object)}`);
+  for (const object of prune) console.log(`  would delete ${refOf(object)}`);
+}
+
+/** Each step can be repeated, so another call goes on after an interruption. */
+export async function install(plan: Plan, folder: OrgFolder, orchestrator: Workload): Promise<void> {
+  const owner = ownerOf(folder);
+  const apply = (objects: readonly Manifest[]): void => {
+    const before = getLive(objects);
+    const missing = objects.filter((object) => findSame(plan.create, object)).map((object) => withOwner(object, owner));
+    // `create` never takes over what appeared meanwhile, and no later `apply` removes a label that it did not set.
+    kubectl(['create'], missing);
+    kubectl(['apply'], objects);
+    // kubectl also reports objects as configured that the API server left as they were.
+    for (const object of getLive(objects)) {
+      const earlier = findSame(before, object);
+      if (earlier === undefined) console.log(`  created ${refOf(object)}`);
+      else if (versionOf(earlier) !== versionOf(object)) console.log(`  changed ${refOf(object)}`);
+    }
+  };
+  recordInstalled(folder, plan.owned);
+  kubectl(['label', `${OWNER_LABEL}=${owner}`], plan.adopt);
+
+  console.log('\nNamespaces, Secrets and settings');
+  apply(plan.apply.filter(({ kind }) => kind === 'Namespace'));
+  apply(plan.apply.filter((object) => object.kind !== 'Namespace' && !isWorkload(object)));
+  // New Pods would read the Secrets, and two Pods must not be the same machine of the tailnet.
+  const inTheWay = plan.prune.filter(({ kind, metadata }) => kind === 'Secret' || metadata.name === 'mindmesh-border');
+  remove(inTheWay);
+
+  console.log('\nNodes');
+  const workloads = plan.apply.filter(isWorkload);
+  apply(workloads);
+  await awaitRollout(workloads);
+  const obsolete = plan.prune.filter((object) => !inTheWay.includes(object));
+  const replaced = obsolete.filter(isWorkload);
+  if (replaced.length > 0) await awaitHandover(replaced, orchestrator);
+  // The aggregators first: the others may still have to pass on their last events.
+  const aggregators = replaced.filter(({ metadata }) => metadata.name === 'gitlens-aggregator');
+  remove(aggregators);
+  remove(obsolete.filter((object) => !findSame(aggregators, object)));
+}
+
+function withOwner(object: Manifest, owner: string): Manifest {
+  return { ...object, metadata: { ...object.metadata, labels: { ...object.metadata.labels, [OWNER_LABEL]: owner } } };
+}
+
+function versionOf({ metadata }: Manifest): number | string | undefined {
+  return metadata.generation ?? metadata.resourceVersion;
+}
+
+function remove(objects: readonly Manifest[]): void {
+  for (const object of objects) console.log(`  deleting ${refOf(object)}`);
+  kubectl(['delete', '--ignore-not-found', '--cascade=foreground'], objects);
+}

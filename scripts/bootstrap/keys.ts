@@ -1,0 +1,54 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { writeWhole } from '../../daemon/config/write-file.ts';
+import { decodeText, withLineFeeds } from '../../protocols/settings/text.ts';
+
+/** Files that are not meant for Pods. */
+const LOCAL = /^(root\.json|talos-.*|\..*)$/;
+
+/** The files in `keys/` of an organisation's folder. */
+export class Keys {
+  readonly #dir: string;
+  readonly #isDryRun: boolean;
+  readonly #texts = new Map<string, string>();
+  readonly #used = new Set<string>();
+
+  constructor(dir: string, isDryRun: boolean) {
+    this.#dir = dir;
+    this.#isDryRun = isDryRun;
+    for (const name of readdirSync(dir).sort()) {
+      const text = statSync(join(dir, name)).isFile() ? readText(join(dir, name)).trim() : '';
+      if (text !== '') this.#texts.set(name, text);
+    }
+  }
+
+  names(): string[] {
+    return [...this.#texts.keys()];
+  }
+
+  has(name: string): boolean {
+    return this.#texts.has(name);
+  }
+
+  /** Without the final newline, which tailscaled would take for a part of its key. */
+  use(name: string): string | undefined {
+    this.#used.add(name);
+    return this.#texts.get(name);
+  }
+
+  unused(): string[] {
+    return this.names().filter((name) => !this.#used.has(name) && !LOCAL.test(name));
+  }
+
+  /** A dry run does not call `make`, which may create the key at a server. */
+  async write(name: string, make: () => string | Promise<string>): Promise<void> {
+    const text = this.#isDryRun ? 'x'.repeat(64) : (await make()).trim();
+    if (!this.#isDryRun) await writeWhole(join(this.#dir, name), text);
+    this.#texts.set(name, text);
+    console.log(`  ${this.#isDryRun ? 'would write' : 'wrote'} keys/${name}`);
+  }
+}
+
+export function readText(file: string): string {
+  return withLineFeeds(decodeText(readFileSync(file)));
+}

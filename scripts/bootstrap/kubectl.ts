@@ -1,0 +1,56 @@
+import { spawnSync } from 'node:child_process';
+import { parseAllDocuments } from 'yaml';
+import { runProgram } from '../run-program.ts';
+import { type Manifest, refOf } from './manifest.ts';
+
+/** Longer than any deletion that the script waits for. */
+const TIMEOUT_MS = 300_000;
+
+export function requireCluster(): void {
+  const { error, status } = spawnSync('kubectl', ['version'], { stdio: 'ignore' });
+  if (error) throw new Error('kubectl is missing: https://kubernetes.io/docs/tasks/tools');
+  if (status !== 0) throw new Error('kubectl reaches no cluster: kubectl version says why');
+}
+
+export function kustomize(folder: string): Manifest[] {
+  return parseAllDocuments(runProgram('kubectl', ['kustomize', folder])).map((document) => document.toJS());
+}
+
+/** Runs a command on these objects. They travel by standard input, where other users see no secret. */
+export function kubectl(args: readonly string[], items: readonly Manifest[]): string {
+  if (items.length === 0) return '';
+  const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+  return runProgram('kubectl', [...args, '--filename=-'], { input, timeout: TIMEOUT_MS });
+}
+
+/** Returns those of the objects that exist, as the cluster has them. */
+export function getLive<T extends Manifest>(objects: readonly T[]): T[] {
+  const unique = new Map(objects.map((object) => [refOf(object), object]));
+  return parseItems(kubectl(['get', '--ignore-not-found', '--output=json'], [...unique.values()]));
+}
+
+export function list<T = Manifest>(kinds: string, ...flags: readonly string[]): T[] {
+  return parseItems(runProgram('kubectl', ['get', kinds, ...flags, '--output=json'], { timeout: TIMEOUT_MS }));
+}
+
+/** Runs a command of mindmesh in a Pod, and returns its JSON. `doctor` prints that also when it fails. */
+export function mindmesh<T>({ kind, metadata }: Manifest, args: readonly string[], input = ''): T {
+  // Always the same Pod, which continues with the Job of its last `doctor`.
+  const target = kind === 'StatefulSet' ? `pod/${metadata.name}-0` : `${kind.toLowerCase()}/${metadata.name}`;
+  const exec = ['exec', '--stdin', `--namespace=${metadata.namespace}`, target, '--container=mindmesh', '--'];
+  const command = [...exec, 'mindmesh', ...args, '--output=json'];
+  const { status, stdout, stderr, error } = spawnSync('kubectl', command, {
+    input,
+    encoding: 'utf8',
+    maxBuffer: 2 ** 28,
+    timeout: TIMEOUT_MS,
+  });
+  if (status === 0 || stdout.startsWith('[')) return JSON.parse(stdout);
+  throw new Error(`mindmesh ${args[0]} in ${target}: ${error?.message ?? (stdout + stderr).trim()}`);
+}
+
+function parseItems<T>(json: string): T[] {
+  if (json.trim() === '') return [];
+  const answer = JSON.parse(json);
+  return answer.items ?? [answer];
+}

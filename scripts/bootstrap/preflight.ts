@@ -1,0 +1,86 @@
+import type { OrgFolder } from './folder.ts';
+import { OWNER_LABEL, ownerOf } from './inventory.ts';
+import { list } from './kubectl.ts';
+import { findSame, isWorkload, type Manifest, PART_OF, refOf } from './manifest.ts';
+import type { Plan } from './plan.ts';
+
+/** kubectl keeps a copy of what it applies in an annotation, and those have 256 KiB together. */
+const MAX_OBJECT_KIB = 250;
+const MAX_NAMED = 5;
+
+/** @throws Error with every reason why the plan must not be carried out */
+export function preflight(plan: Plan, folder: OrgFolder): void {
+  const problems = [
+    ...checkNames(plan, folder),
+    ...checkSharedNamespaces(plan, folder),
+    ...checkStorage(plan),
+    ...checkSizes(plan),
+  ];
+  if (problems.length > 0) throw new Error(['the cluster was not changed:', ...problems].join('\n- '));
+}
+
+function* checkNames({ apply, foreign }: Plan, folder: OrgFolder): Generator<string> {
+  // Our CRDs outlive a Helm release. They are updated, and never removed.
+  const taken = foreign.filter((object) => !object.metadata.name.endsWith('.mindmesh.dev') && findSame(apply, object));
+  if (taken.length === 0) return;
+  const fix = taken.every(({ metadata }) => metadata.namespace)
+    ? 'Choose another --namespace'
+    : 'A cluster holds one install of mindmesh: remove the other';
+  yield `This script did not make ${summarize(taken)}. ${fix}, or hand each over: kubectl label … ${OWNER_LABEL}=${ownerOf(folder)}`;
+}
+
+function* checkSharedNamespaces({ apply, foreign }: Plan, { version, layout }: OrgFolder): Generator<string> {
+  const unrelated = foreign.filter(({ metadata }) => metadata.labels?.[PART_OF] !== 'mindmesh');
+  const shared = unrelated.filter(({ kind }) => kind === 'Namespace').map(({ metadata }) => metadata.name);
+  if (shared.length > 0 && version < 2) {
+    yield `This folder's NetworkPolicies cannot share ${shared.join(', ')} with others. Run \`mindmesh org upgrade\` in it, or choose another --namespace`;
+  }
+  const read = unrelated.filter(
+    (object) => shared.includes(object.metadata.namespace ?? '') && !findSame(apply, object),
+  );
+  if (read.length > 0) {
+    yield `Nodes would read ${summarize(read)}. Choose another --namespace, or allow each: kubectl label … ${PART_OF}=mindmesh`;
+  }
+  const { jobs } = layout.namespaces;
+  if (!shared.includes(jobs)) return;
+  const others = list(
+    'pods,deployments,statefulsets,cronjobs',
+    `--namespace=${jobs}`,
+    '--selector=app.kubernetes.io/managed-by!=mindmesh',
+  );
+  if (others.length > 0) {
+    yield `The quota and the NetworkPolicy of coding agents would apply to ${summarize(others)}. Choose another --namespace jobs=NAME`;
+  }
+}
+
+function* checkStorage({ create }: Plan): Generator<string> {
+  const claims = create.filter(isWorkload).flatMap(({ spec }) => spec.volumeClaimTemplates ?? []);
+  if (claims.length === 0) return;
+  const classes = list('storageclasses').map(({ metadata }) => metadata);
+  const names = classes.map(({ name }) => name);
+  const hasDefault = classes.some(
+    ({ annotations }) => annotations?.['storageclass.kubernetes.io/is-default-class'] === 'true',
+  );
+  const fix =
+    names.length > 0
+      ? `Choose one with --storage-class: ${names.join(', ')}`
+      : 'Install a provisioner, such as local-path-provisioner or Longhorn';
+  for (const name of new Set(claims.map(({ spec }) => spec?.storageClassName))) {
+    if (name === undefined ? hasDefault : names.includes(name)) continue;
+    const missing = name === undefined ? 'default StorageClass' : `StorageClass ${name}`;
+    yield `The cluster has no ${missing} for the stores of the nodes. ${fix}. With --no-volumes, a drain can erase all events`;
+  }
+}
+
+function* checkSizes({ apply }: Plan): Generator<string> {
+  for (const object of apply) {
+    const kib = Math.ceil(Buffer.byteLength(JSON.stringify(object)) / 1024);
+    if (kib > MAX_OBJECT_KIB)
+      yield `${refOf(object)} has ${kib} KiB, and may have ${MAX_OBJECT_KIB}: shorten its files`;
+  }
+}
+
+function summarize(objects: readonly Manifest[]): string {
+  const more = objects.length > MAX_NAMED ? ` and ${objects.length - MAX_NAMED} more` : '';
+  return objects.slice(0, MAX_NAMED).map(refOf).join(', ') + more;
+}

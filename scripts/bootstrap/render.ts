@@ -1,0 +1,138 @@
+import { hash } from 'node:crypto';
+import { join } from 'node:path';
+import type { V1Ingress, V1VolumeProjection } from '@kubernetes/client-node';
+import { GENERALS } from '../../protocols/generals.ts';
+import type { OrgFolder } from './folder.ts';
+import { customWorkloads, type OrgGenerals, readGenerals } from './generals.ts';
+import { type Keys, readText } from './keys.ts';
+import {
+  containerOf,
+  coreObject,
+  findSame,
+  isWorkload,
+  listInputs,
+  type Manifest,
+  refOf,
+  type Workload,
+} from './manifest.ts';
+import { checkClusterKeys, renderSecrets } from './secrets.ts';
+import { NodeSettings } from './settings.ts';
+
+export const CONFIG_DIR = '/etc/mindmesh';
+
+/** Adds the keys, policy and generals of a folder to the output of its kustomization. */
+export async function render(manifests: readonly Manifest[], folder: OrgFolder, keys: Keys): Promise<Manifest[]> {
+  checkClusterKeys(keys);
+  const { namespaces, storageClass } = folder.layout;
+  const generals = await readGenerals(folder.path);
+  const objects = [...structuredClone(manifests), ...customWorkloads(manifests, generals)];
+  const added = renderSecrets('jobs', namespaces.jobs, keys);
+  for (const part of ['ops', 'agents', 'border'] as const) {
+    const namespace = namespaces[part];
+    const configMap = findSame(objects, coreObject('ConfigMap', namespace, 'mindmesh'));
+    if (configMap === undefined) continue;
+    const settings = new NodeSettings(configMap);
+    const addConfigMap = (name: string, data: Record<string, string>): void => {
+      added.push({ ...coreObject('ConfigMap', namespace, name), data });
+    };
+    added.push(...renderSecrets(part, namespace, keys, settings));
+    addConfigMap('mindmesh-org', { name: folder.org, keys: folder.key });
+    if (generals.custom.length > 0)
+      settings.setDefault('generals', [...GENERALS.map(({ name }) => name), ...generals.custom]);
+    if (part !== 'agents') {
+      addConfigMap('mindmesh-partners', { 'orgs.yaml': readText(join(folder.path, 'orgs.yaml')) });
+      configureJobs(settings, objects, keys);
+      if (storageClass) settings.setDefault('jobs.storageClass', storageClass);
+    } else if (generals.files.size > 0) {
+      addConfigMap(
+        'mindmesh-generals',
+        Object.fromEntries([...generals.files].map(([path, text]) => [flatten(path), text])),
+      );
+      settings.setDefault('node.generalsDir', 'generals');
+    }
+    // tailscaled would create it, but then undo.sh would not know it.
+    if (part === 'border') added.push(coreObject('Secret', namespace, 'tailnet-state'));
+  }
+  const all = [...added.filter((object) => !findSame(objects, object)), ...objects];
+  for (const workload of objects.filter(isWorkload)) {
+    mountInputs(workload, all, generals);
+    addChecksum(workload, all);
+  }
+  if (keys.has('tls-cert')) for (const ingress of objects.filter(({ kind }) => kind === 'Ingress')) addTls(ingress);
+  return all;
+}
+
+/** Leaves out the privileged Pod, which cannot start without an auth key, and the right of its account to enrol. */
+export function withoutBorder(manifests: readonly Manifest[], border: string): Manifest[] {
+  const others = structuredClone(manifests).filter(
+    ({ kind, metadata }) => (kind === 'Namespace' ? metadata.name : metadata.namespace) !== border,
+  );
+  for (const variable of others.filter(isWorkload).flatMap((workload) => containerOf(workload).env ?? [])) {
+    if (variable.name === 'MINDMESH_ORG_PODS')
+      variable.value &&= variable.value.replace(`,${border}/mindmesh=orchestrator`, '');
+  }
+  return others;
+}
+
+function configureJobs(settings: NodeSettings, objects: readonly Manifest[], keys: Keys): void {
+  if (keys.has('registry-auth')) settings.setDefault('jobs.imagePullSecrets', ['mindmesh-registry']);
+  const orchestrator = objects.filter(isWorkload).find(({ metadata }) => metadata.name === 'mindos-orchestrator');
+  const [, name, tag] =
+    /^([^@]+):([\w.-]+)(?:@.*)?$/.exec((orchestrator && containerOf(orchestrator).image) ?? '') ?? [];
+  if (name === undefined) return;
+  settings.setDefault('jobs.image', `${name}-agent:${tag}`);
+  settings.setDefault('jobs.editor.image', `${name}-editor:${tag}`);
+}
+
+function mountInputs(workload: Workload, objects: readonly Manifest[], { files }: OrgGenerals): void {
+  const pod = workload.spec.template.spec;
+  const container = containerOf(workload);
+  const find = (kind: string, name: string): Manifest | undefined =>
+    findSame(objects, coreObject(kind, workload.metadata.namespace, name));
+  const project = (source: V1VolumeProjection): void => {
+    const sources = pod.volumes?.find(({ name }) => name === 'config')?.projected?.sources;
+    if (sources === undefined)
+      throw new Error(`${refOf(workload)} needs the projected volume config, for keys and generals`);
+    sources.push(source);
+  };
+  const keys = Object.keys(find('Secret', 'mindmesh-keys')?.data ?? {}).sort();
+  if (keys.length > 0) {
+    // A node refuses a secret that others than its group can read.
+    project({
+      secret: { name: 'mindmesh-keys', items: keys.map((key) => ({ key, path: `keys/${key}`, mode: 0o440 })) },
+    });
+  }
+  if (keys.includes('ca-certificates')) {
+    container.env?.push({ name: 'NODE_EXTRA_CA_CERTS', value: `${CONFIG_DIR}/keys/ca-certificates` });
+  }
+  if (find('ConfigMap', 'mindmesh-generals')) {
+    const items = [...files.keys()].map((path) => ({ key: flatten(path), path: `generals/${path}` }));
+    project({ configMap: { name: 'mindmesh-generals', items } });
+  }
+  if (find('Secret', 'mindmesh-proxy'))
+    container.envFrom = [...(container.envFrom ?? []), { secretRef: { name: 'mindmesh-proxy' } }];
+  if (find('Secret', 'mindmesh-registry'))
+    pod.imagePullSecrets = [...(pod.imagePullSecrets ?? []), { name: 'mindmesh-registry' }];
+}
+
+/** Only a changed template restarts Pods. The mesh secret is among the inputs, so the hash gives no weak key away. */
+function addChecksum(workload: Workload, objects: readonly Manifest[]): void {
+  const contents = listInputs(workload)
+    // Nodes follow this one while they run.
+    .filter(({ source }) => source.metadata.name !== 'mindmesh-partners')
+    .map(({ source, field }) => {
+      const data = findSame(objects, source)?.data;
+      return field === undefined ? data : data?.[field];
+    });
+  const { metadata } = workload.spec.template;
+  metadata.annotations = { ...metadata.annotations, 'mindmesh.dev/checksum': hash('sha256', JSON.stringify(contents)) };
+}
+
+function addTls({ spec }: V1Ingress): void {
+  if (spec) spec.tls ??= [{ secretName: 'mindmesh-tls', hosts: spec.rules?.flatMap(({ host }) => host ?? []) ?? [] }];
+}
+
+/** ConfigMaps have no folders. */
+function flatten(path: string): string {
+  return path.replaceAll('/', '__');
+}

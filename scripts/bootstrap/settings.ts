@@ -1,0 +1,40 @@
+import { type Document, isScalar, parseDocument } from 'yaml';
+import { type Manifest, refOf } from './manifest.ts';
+
+const FILE = 'mindmesh.yaml';
+
+/** The `mindmesh.yaml` in a ConfigMap. */
+export class NodeSettings {
+  readonly #configMap: Manifest;
+  readonly #document: Document;
+
+  constructor(configMap: Manifest) {
+    this.#configMap = configMap;
+    this.#document = parseDocument(configMap.data?.[FILE] ?? '');
+    const [error] = this.#document.errors;
+    if (error) throw new Error(`${FILE} in ${refOf(configMap)}: ${error.message}`);
+  }
+
+  has(key: string): boolean {
+    return this.#document.getIn(key.split('.')) != null;
+  }
+
+  /** Changes the ConfigMap, unless it has a value for the key. */
+  setDefault(key: string, value: unknown): void {
+    if (this.has(key)) return;
+    const path = key.split('.');
+    for (let length = 1; length < path.length; length++) {
+      // A section without keys.
+      const section = this.#document.getIn(path.slice(0, length), true);
+      if (isScalar(section) && section.value === null) this.#document.deleteIn(path.slice(0, length));
+    }
+    this.#document.setIn(path, value);
+    this.#configMap.data = { ...this.#configMap.data, [FILE]: this.#document.toString({ lineWidth: 0 }) };
+  }
+
+  /** Returns the files of `keys/` that are named below a key, by default anywhere. */
+  referencedKeys(key?: string): string[] {
+    const json = JSON.stringify(this.#document.getIn(key?.split('.') ?? []) ?? null);
+    return [...json.matchAll(/[fF]ile":"(?:\.\/)?keys\/([^"]+)"/g)].map(([, name = '']) => name);
+  }
+}

@@ -1,0 +1,125 @@
+import { randomUUID } from 'node:crypto';
+import type { CheckView } from '../../protocols/doctor-view.ts';
+import { GENERALS, generalName } from '../../protocols/generals.ts';
+import { PORTS, type RoleName } from '../../protocols/names.ts';
+import type { ExplainView, GeneralView, TaskView } from '../../protocols/operator.ts';
+import { mindmesh } from './kubectl.ts';
+import { refOf } from './manifest.ts';
+import type { ConfiguredNode } from './validate.ts';
+import { waitUntil } from './wait.ts';
+
+/**
+ * Proves that the nodes work: generals are offered, one answers a signed webhook, and a Job runs.
+ * @returns what the folder's own choices keep from being proved
+ * @throws Error if something does not work
+ */
+export async function smokeTest(nodes: readonly ConfiguredNode[], orchestrator: ConfiguredNode): Promise<string[]> {
+  const withRole = (role: RoleName): ConfiguredNode[] =>
+    nodes.filter(({ workload, settings }) => workload.spec.replicas !== 0 && settings.node.roles.includes(role));
+  const [aggregator] = withRole('aggregator');
+  const [general] = withRole('general');
+  const wanted = withRole('general').flatMap(({ settings }) => settings.generals.map(({ name }) => name));
+  const offered = await awaitGenerals(wanted, orchestrator);
+  const absent = GENERALS.map(({ name }) => name).filter((name) => !offered.includes(name));
+  const gaps = absent.length > 0 ? [`No node offers ${absent.join(', ')}: their tasks wait.`] : [];
+
+  // Before the webhook, which would only wait if a key is wrong.
+  if (general) report(general, await runDoctor(general));
+  const checks = await runDoctor(orchestrator);
+  report(orchestrator, checks);
+
+  const recipient = generalName(orchestrator.settings.routing.unrouted);
+  if (!aggregator?.settings.ingest.github.secrets.length) {
+    gaps.push('No aggregator accepts webhooks of GitHub: write keys/github-webhook-secret.');
+  } else if (!offered.includes(recipient)) {
+    gaps.push(`No webhook was sent, because ${recipient} would have to answer it.`);
+  } else if (!(await sendWebhook(aggregator, orchestrator))) {
+    gaps.push('The webhook was accepted, but your routes gave it to no general.');
+  }
+
+  if (!['auto', 'kubernetes'].includes(orchestrator.settings.jobs.host)) return gaps;
+  const job = checks.find(({ name }) => name === 'Jobs');
+  if (job === undefined)
+    return [...gaps, 'No Job was started, because the image is older than this script: see --image.'];
+  // A new org has no model yet, which the summary says.
+  const hasRun = job.state === 'ok' || job.about.includes('but no model is configured');
+  if (!hasRun) throw new Error(`coding agents cannot run: ${job.about}\n${job.fix}`);
+  return gaps;
+}
+
+async function awaitGenerals(wanted: readonly string[], { workload }: ConfiguredNode): Promise<string[]> {
+  let offered: string[] = [];
+  const listPending = (): string[] => {
+    const generals = mindmesh<GeneralView[]>(workload, ['generals']);
+    offered = generals.filter(({ status }) => status !== 'inactive').map(({ name }) => name);
+    const missing = wanted.filter(
+      (name) => !generals.some((each) => each.name === name && each.replicas.some(({ live }) => live)),
+    );
+    return missing.length > 0 ? [missing.join(', ')] : [];
+  };
+  await waitUntil(listPending, 2, 'no node offers these generals. Are their Pods scaled to zero?');
+  return offered;
+}
+
+async function runDoctor({ workload }: ConfiguredNode): Promise<CheckView[]> {
+  let checks: CheckView[] = [];
+  const listPending = (): string[] => {
+    checks = mindmesh<CheckView[]>(workload, ['doctor']);
+    return checks.filter(isTransient).map(({ name, about }) => `${name}: ${about}`);
+  };
+  await waitUntil(listPending, 10, 'mindmesh doctor still says');
+  return checks;
+}
+
+/** A Job may have to pull its image, and a node that started before its issuer asks again. */
+function isTransient({ name, state, about }: CheckView): boolean {
+  return about.startsWith('still starting') || (name === 'credential' && state === 'error');
+}
+
+function report({ workload }: ConfiguredNode, checks: readonly CheckView[]): void {
+  console.log(`  mindmesh doctor in ${refOf(workload)}`);
+  for (const { name, state, about, fix } of checks) {
+    console.log(`    ${state.padEnd(8)}${name}: ${about}${fix ? `\n            ${fix}` : ''}`);
+  }
+  if (checks.some(({ state }) => state === 'error')) {
+    throw new Error('the nodes run, but something is missing: see above. Then call this again');
+  }
+}
+
+/** Returns false if the event was settled without a task. */
+async function sendWebhook(aggregator: ConfiguredNode, { workload }: ConfiguredNode): Promise<boolean> {
+  const url = `http://gitlens-aggregator:${PORTS.aggregator}${aggregator.settings.ingest.github.path}`;
+  const delivery = randomUUID();
+  // No built-in route knows this event, and it names no repository at which a general could write. The id in its action
+  // keeps a cached answer from standing in for the model.
+  const payload = JSON.stringify({
+    action: `check_${delivery.slice(0, 8)}`,
+    sender: { login: 'bootstrap-org', type: 'User' },
+  });
+  const emit = ['emit', '-', '--event=mindmesh_install', `--delivery=${delivery}`, `--url=${url}`];
+  const send = (): string[] => {
+    const { event_id, message } = mindmesh<{ event_id?: string; message: string }>(aggregator.workload, emit, payload);
+    return event_id === undefined ? [message] : [];
+  };
+  await waitUntil(send, 2, `${url} accepts no signed webhook`);
+
+  const event = `github:${delivery}`;
+  let tasks: TaskView[] = [];
+  const listPending = (): string[] => {
+    const view = mindmesh<ExplainView>(workload, ['explain', event]);
+    tasks = view.tasks;
+    if (view.settled !== undefined) return [];
+    return [`an answer to ${event}`, ...tasks.flatMap(({ attempts }) => attempts.at(-1)?.error ?? [])];
+  };
+  await waitUntil(listPending, 5, `no general has answered. mindmesh explain ${event} says why`);
+  for (const { general, result, dead, state } of tasks) {
+    if (result === undefined || result.incomplete !== undefined) {
+      const reason = result?.incomplete?.problem ?? result?.degraded ?? result?.incomplete?.cause ?? dead ?? state;
+      throw new Error(`${general} did not do its work: ${reason}. mindmesh explain ${event} says more`);
+    }
+    console.log(
+      `  ${general} answered a signed webhook, ${result.engine === 'model' ? `with ${result.model}` : 'by fixed rules'}`,
+    );
+  }
+  return tasks.length > 0;
+}
