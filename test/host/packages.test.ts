@@ -2,11 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { after, before, describe, it, test } from 'node:test';
-import { parse, parseAllDocuments } from 'yaml';
-import { goPrograms } from '../../scripts/packages/go-programs.ts';
-import { installManifest, writeChart } from '../../scripts/packages/kubernetes.ts';
-import { runProgram } from '../../scripts/run-program.ts';
+import { after, before, describe, it } from 'node:test';
 import { needTool } from './need.ts';
 import { type Newcomer, newcomer, startTyped, typed } from './newcomer.ts';
 import { onSystemdMachine } from './systemd-machine.ts';
@@ -123,36 +119,6 @@ describe('what people install', () => {
     for (const name of ['rolldown', 'typescript', 'playwright-core']) assert.ok(!names.includes(name), name);
   });
 });
-
-test('host / packages / Helm installs the same objects as kubectl, and what its values say', async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'mm-chart-'));
-  try {
-    const chart = join(dir, 'chart.tgz');
-    writeChart(chart, '1.2.3', 'registry.test/mindmesh:1.2.3');
-    const helm = join(await goPrograms(), 'helm');
-    const render = (...args: readonly string[]) =>
-      objectsOf(runProgram(helm, ['template', 'mindmesh', chart, '--include-crds', ...args]));
-    const expected = objectsOf(installManifest('registry.test/mindmesh:1.2.3'));
-    assert.ok(expected.size > 40);
-    assert.deepEqual(render(), expected);
-    const changed = render('--set', 'secret=s3', '--set', 'settings.ops.node.org=acme', '--set', 'image=other:1');
-    assert.equal(changed.get('Secret agents mindmesh').stringData.secret, 's3');
-    assert.equal(changed.get('ConfigMap ops mindmesh').data['mindmesh.yaml'].node.org, 'acme');
-    const [container] = changed.get('Deployment agents security-general').spec.template.spec.containers;
-    assert.equal(container.image, 'other:1');
-  } finally {
-    rmSync(dir, { recursive: true });
-  }
-});
-
-/** Reads manifests, with the settings of nodes as what they mean: their comments and layout differ. */
-function objectsOf(manifests: string) {
-  const objects = parseAllDocuments(manifests).flatMap((each) => each.toJS() ?? []);
-  for (const { kind, data } of objects) {
-    if (kind === 'ConfigMap' && data['mindmesh.yaml']) data['mindmesh.yaml'] = parse(data['mindmesh.yaml']);
-  }
-  return new Map(objects.map((each) => [`${each.kind} ${each.metadata.namespace} ${each.metadata.name}`, each]));
-}
 
 const HOMELESS = 'mindmesh: set HOME or XDG_CACHE_HOME to a folder of your own, for 160 MB\n';
 

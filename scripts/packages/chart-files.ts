@@ -1,0 +1,79 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse, parseAllDocuments, stringify } from 'yaml';
+import { renameNamespaces, SHIPPED_LAYOUT } from '../../daemon/cli/org-layout.ts';
+import { BORDER_PORT } from '../../protocols/border.ts';
+import { GENERALS } from '../../protocols/generals.ts';
+import { PORTS } from '../../protocols/names.ts';
+import { RUN_KINDS } from '../../protocols/run.ts';
+import { KNOWN_KEYS, SECRET_TYPES } from '../deploy/known-keys.ts';
+import { COMMON_CONTAINER, COMMON_POD } from '../deploy/workload.ts';
+import { AGGREGATOR, BORDER, DECIDERS, generalWorkload, ORCHESTRATOR, WORKERS } from '../deploy/workloads.ts';
+
+const DEPLOY = join(import.meta.dirname, '../../deploy');
+
+/** Files of deploy/, by the name under which the templates read them. */
+const GROUPS: Readonly<Record<string, readonly string[]>> = {
+  always: ['talos/rbac', 'talos/peers', 'talos/network-policies', 'talos/priorities', 'talos/quota'],
+  crds: ['talos/crds/docsruns', 'talos/crds/coderuns'],
+  ingress: ['talos/ingress'],
+  org: ['orgs/token-review'],
+  loadBalancer: ['orgs/border'],
+  tailnet: ['tailnet/border'],
+};
+
+/** Returns what the chart's templates take from deploy/ and from the source, by file name. */
+export function chartFiles(): Record<string, string> {
+  const groups = Object.entries(GROUPS).map(([group, files]) => [`${group}.yaml`, listObjects(files)]);
+  return { ...Object.fromEntries(groups), 'shipped.json': JSON.stringify(shippedFacts(), null, 2) };
+}
+
+/** Without the settings of nodes, which come from the values. */
+function listObjects(files: readonly string[]): string {
+  const markers = {
+    ops: 'NAMESPACE_ops',
+    agents: 'NAMESPACE_agents',
+    jobs: 'NAMESPACE_jobs',
+    border: 'NAMESPACE_border',
+  };
+  const objects = files
+    .flatMap((file) => parseAllDocuments(renameNamespaces(read(file), markers)).map((document) => document.toJS()))
+    .filter(({ kind }) => kind !== 'ConfigMap');
+  // Helm reads YAML 1.1, where `on` is a boolean.
+  return stringify(objects, { version: '1.1', aliasDuplicateObjects: false, lineWidth: 0 }).replaceAll(
+    /NAMESPACE_(\w+)/g,
+    '{{ .Values.resolved.namespaces.$1 }}',
+  );
+}
+
+function shippedFacts(): object {
+  const firstContainer = (patch: string): { resources: object } => parse(read(patch)).spec.template.spec.containers[0];
+  const small = [
+    {
+      ...ORCHESTRATOR,
+      scaling: undefined,
+      replicas: 1,
+      takesWebhooks: true,
+      secrets: [...new Set([...ORCHESTRATOR.secrets, ...AGGREGATOR.secrets])],
+      resources: firstContainer('small/orchestrator').resources,
+    },
+    { ...generalWorkload('generals'), replicas: 1, resources: firstContainer('small/generals').resources },
+  ];
+  const custom = { ...generalWorkload('custom'), replicas: 1, isCustom: true };
+  return {
+    namespaces: SHIPPED_LAYOUT.namespaces,
+    ports: { ...PORTS, border: BORDER_PORT },
+    runKinds: RUN_KINDS,
+    generals: GENERALS.map(({ name }) => name),
+    keys: KNOWN_KEYS,
+    secretTypes: SECRET_TYPES,
+    pod: COMMON_POD,
+    container: COMMON_CONTAINER,
+    tailscale: firstContainer('tailnet/machine'),
+    workloads: { small, full: [...DECIDERS, ...WORKERS], border: BORDER, custom },
+  };
+}
+
+function read(file: string): string {
+  return readFileSync(join(DEPLOY, `${file}.yaml`), 'utf8');
+}

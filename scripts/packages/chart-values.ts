@@ -1,0 +1,32 @@
+import * as z from 'zod';
+import { LayoutSchema } from '../../daemon/cli/org-layout.ts';
+
+const text = z.string();
+const mapping = z.record(text, z.unknown());
+
+/** Helm refuses values that do not fit. Unknown ones pass at the top, where a parent chart adds its own. */
+export const ChartValuesSchema = z
+  .looseObject({
+    image: text,
+    profile: LayoutSchema.shape.profile.nullable(),
+    namespaces: z.strictObject(LayoutSchema.shape.namespaces.shape).partial(),
+    volumes: z.strictObject({ enabled: z.boolean(), size: text, storageClass: text }).partial(),
+    keys: z.record(text.regex(/^[\w.-]+$/), text),
+    org: z.strictObject({ issuer: text, partners: text }).partial(),
+    tailnet: z.strictObject({ authKey: text, loginServer: text }).partial(),
+    // Two Pods cannot be the same machine of a tailnet.
+    replicas: z.object({ 'mindmesh-border': z.int().min(0).max(1).optional() }).catchall(z.int().min(0)),
+    resources: z.record(text, z.strictObject({ requests: mapping, limits: mapping }).partial()),
+    generals: z.record(text, z.record(text, text)),
+    ingress: z
+      .strictObject({
+        enabled: z.boolean(),
+        className: text,
+        annotations: z.record(text, text),
+        hosts: z.strictObject({ webhooks: text, orchestrator: text }).partial(),
+        tlsSecret: text,
+      })
+      .partial(),
+    agentEgress: z.array(mapping),
+  })
+  .partial();

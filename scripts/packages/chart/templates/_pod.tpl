@@ -1,0 +1,143 @@
+{{/* (list $ WORKLOAD): the Pod of a node. What no value changes comes from the manifests of deploy/. */}}
+{{- define "mindmesh.pod" }}
+{{- $root := first . }}
+{{- $w := last . }}
+{{- $v := $root.Values.resolved }}
+{{- $secrets := get $v.secrets $w.namespace }}
+{{- $keys := get $secrets "mindmesh-keys" | default dict }}
+{{- $isIssuer := and $v.issuer (eq $w.name "mindos-orchestrator") }}
+{{- $isMember := and $v.issuer (not $isIssuer) }}
+{{- $isBorder := eq $w.namespace "border" }}
+{{- $runKinds := and $w.hasTemplates $v.shipped.runKinds | default list }}
+serviceAccountName: {{ $w.serviceAccount }}
+{{ omit $v.shipped.pod "securityContext" | toYaml }}
+securityContext: {{- toYaml $v.shipped.pod.securityContext | nindent 2 }}
+  {{- if $v.volumes.enabled }}
+  fsGroupChangePolicy: OnRootMismatch
+  {{- end }}
+{{- if hasKey $secrets "mindmesh-registry" }}
+imagePullSecrets: [{ name: mindmesh-registry }]
+{{- end }}
+topologySpreadConstraints:
+  - maxSkew: 1
+    topologyKey: kubernetes.io/hostname
+    whenUnsatisfiable: ScheduleAnyway
+    labelSelector: { matchLabels: {{ toJson $w.labels }} }
+containers:
+  - name: mindmesh
+    image: {{ $v.image | quote }}
+    args: [run]
+    {{- omit $v.shipped.container "resources" | toYaml | nindent 4 }}
+    resources: {{ mergeOverwrite (deepCopy $v.shipped.container.resources) (dig "resources" dict $w) (dig $w.name dict $v.resources) | toJson }}
+    ports:
+      - { name: http, containerPort: {{ get $v.shipped.ports $w.role }} }
+      {{- with $w.models }}
+      - { name: models, containerPort: {{ . }} }
+      {{- end }}
+      - { name: peers, containerPort: {{ $v.shipped.ports.peers }} }
+      {{- if $w.takesWebhooks }}
+      - { name: webhooks, containerPort: {{ $v.shipped.ports.aggregator }} }
+      {{- end }}
+      {{- if $isIssuer }}
+      - { name: border, containerPort: {{ $v.shipped.ports.border }} }
+      {{- end }}
+    {{- if hasKey $secrets "mindmesh-proxy" }}
+    envFrom: [{ secretRef: { name: mindmesh-proxy } }]
+    {{- end }}
+    env:
+      - { name: MINDMESH_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+      - { name: MINDMESH_CONFIG, value: /etc/mindmesh/mindmesh.yaml }
+      - { name: MINDMESH_DATA_DIR, value: /var/lib/mindmesh }
+      - { name: MINDMESH_ROLES, value: '{{ if $w.takesWebhooks }}aggregator,{{ end }}{{ $w.role }}' }
+      {{- range $name, $value := omit $w.env "KUBERNETES_NAMESPACE" "JOB_GATEWAY_URL" }}
+      - { name: {{ $name }}, value: {{ quote $value }} }
+      {{- end }}
+      {{- with $w.models }}
+      - { name: KUBERNETES_NAMESPACE, value: {{ $v.namespaces.jobs }} }
+      - { name: JOB_GATEWAY_URL, value: 'http://mindos-orchestrator.{{ $v.namespaces.ops }}:{{ . }}' }
+      {{- end }}
+      - { name: MINDMESH_SECRET, valueFrom: { secretKeyRef: { name: mindmesh, key: secret } } }
+      {{- range $w.secrets }}
+      - { name: {{ .variable }}, valueFrom: { secretKeyRef: { name: {{ .secret }}, key: {{ .key }}, optional: true } } }
+      {{- end }}
+      {{- if hasKey $keys "ca-certificates" }}
+      - { name: NODE_EXTRA_CA_CERTS, value: /etc/mindmesh/keys/ca-certificates }
+      {{- end }}
+      {{- if $v.issuer }}
+      - { name: MINDMESH_ORG, valueFrom: { configMapKeyRef: { name: mindmesh-org, key: name } } }
+      {{- end }}
+      {{- if $isIssuer }}
+      - { name: MINDMESH_ISSUER_FILE, value: /etc/mindmesh-issuer/issuer.json }
+      - name: MINDMESH_ORG_PODS
+        value: {{ $v.namespaces.ops }}/mindmesh=aggregator,{{ $v.namespaces.agents }}/mindmesh=general
+          {{- if $v.tailnet.authKey }},{{ $v.namespaces.border }}/mindmesh=orchestrator{{ end }}
+      {{- else if $isMember }}
+      - { name: MINDMESH_ORG_KEYS, valueFrom: { configMapKeyRef: { name: mindmesh-org, key: keys } } }
+      - { name: MINDMESH_ISSUER_URL, value: 'http://mindos-orchestrator.{{ $v.namespaces.ops }}:{{ $v.shipped.ports.orchestrator }}/enrol' }
+      {{- end }}
+      {{- if $isBorder }}
+      - { name: MINDMESH_TAILSCALED, value: /var/run/tailscale/tailscaled.sock }
+      - { name: JOB_HOST, value: 'off' }
+      {{- end }}
+    volumeMounts:
+      - { name: data, mountPath: /var/lib/mindmesh }
+      - { name: tmp, mountPath: /tmp }
+      - { name: config, mountPath: /etc/mindmesh, readOnly: true }
+      {{- range $runKinds }}
+      - { name: claude-templates-{{ . }}, mountPath: /claude-templates/{{ . }}, readOnly: true }
+      {{- end }}
+      {{- if $isIssuer }}
+      - { name: issuer, mountPath: /etc/mindmesh-issuer, readOnly: true }
+      {{- else if $isMember }}
+      - { name: identity, mountPath: /var/run/secrets/mindmesh, readOnly: true }
+      {{- end }}
+  {{- if $isBorder }}
+      - { name: tailscaled, mountPath: /var/run/tailscale }
+  - {{ toJson $v.shipped.tailscale }}
+  {{- end }}
+volumes:
+  {{- if not $v.volumes.enabled }}
+  - { name: data, emptyDir: {} }
+  {{- end }}
+  - { name: tmp, emptyDir: {} }
+  - name: config
+    projected:
+      sources:
+        - configMap: { name: mindmesh, items: [{ key: mindmesh.yaml, path: mindmesh.yaml }] }
+        {{- if not $isBorder }}
+        - configMap: { name: discord-ops-discovery, optional: true, items: [{ key: discovery.yml, path: discovery.yml }] }
+        {{- end }}
+        {{- if or $isIssuer $isBorder }}
+        - configMap: { name: mindmesh-partners, optional: true, items: [{ key: orgs.yaml, path: orgs.yaml }] }
+        {{- end }}
+        {{- with keys $keys | sortAlpha }}
+        - secret:
+            name: mindmesh-keys
+            items:
+              {{- range . }}
+              - { key: {{ quote . }}, path: keys/{{ . }}, mode: 288 } # 0440
+              {{- end }}
+        {{- end }}
+        {{- if and $v.generals (eq $w.role "general") }}
+        - configMap:
+            name: mindmesh-generals
+            items:
+              {{- range $general, $files := $v.generals }}
+              {{- range keys $files | sortAlpha }}
+              - { key: {{ print $general "/" . | replace "/" "__" }}, path: generals/{{ $general }}/{{ . }} }
+              {{- end }}
+              {{- end }}
+        {{- end }}
+  {{- range $runKinds }}
+  - { name: claude-templates-{{ . }}, configMap: { name: claude-templates-{{ . }}, optional: true } }
+  {{- end }}
+  {{- if $isIssuer }}
+  - { name: issuer, secret: { secretName: mindmesh-issuer, optional: true, defaultMode: 288 } } # 0440
+  {{- else if $isMember }}
+  - name: identity
+    projected: { sources: [{ serviceAccountToken: { audience: mindmesh, expirationSeconds: 3600, path: token } }] }
+  {{- end }}
+  {{- if $isBorder }}
+  - { name: tailscaled, emptyDir: {} }
+  {{- end }}
+{{- end }}

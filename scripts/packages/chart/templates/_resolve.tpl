@@ -1,0 +1,182 @@
+{{/*
+Sets .Values.resolved: the values with their defaults, what an upgrade keeps, and what follows from them. It does so
+once, so that all templates see the same random secret.
+*/}}
+{{- define "mindmesh.resolve" }}
+{{- if not .Values.resolved }}
+  {{- $v := deepCopy .Values.AsMap }}
+  {{- /* --reuse-values replaces the defaults by those of the earlier chart. */}}
+  {{- range $name, $default := .Files.Get "files/defaults.yaml" | fromYaml }}
+    {{- if not (hasKey $v $name) }}{{ $_ := set $v $name $default }}{{ end }}
+  {{- end }}
+  {{- $_ := set .Values "resolved" $v }}
+  {{- $_ = set $v "shipped" (.Files.Get "files/shipped.json" | fromJson) }}
+  {{- $_ = set $v "seesCluster" (lookup "v1" "Namespace" "" "kube-system" | empty | not) }}
+  {{- include "mindmesh.resolveKept" . }}
+  {{- include "mindmesh.resolveSettings" . }}
+  {{- include "mindmesh.resolveSecrets" . }}
+  {{- include "mindmesh.resolveWorkloads" . }}
+{{- end }}
+{{- end }}
+
+{{/* (list $ OBJECT): not empty if the object belongs to this release. */}}
+{{- define "mindmesh.owns" }}
+  {{- $release := (first .).Release }}
+  {{- $notes := dig "metadata" "annotations" dict (last .) }}
+  {{- if and (eq (get $notes "meta.helm.sh/release-name") $release.Name) (eq (get $notes "meta.helm.sh/release-namespace") $release.Namespace) }}true{{ end }}
+{{- end }}
+
+{{/* An upgrade with any value forgets all others. Those whose loss would cost data come from a Secret of the release. */}}
+{{- define "mindmesh.resolveKept" }}
+  {{- $v := .Values.resolved }}
+  {{- $name := eq .Release.Namespace "default" | ternary "mindmesh" .Release.Namespace }}
+  {{- $kept := dict "profile" "small" "volumes" (dict "enabled" true "size" "10Gi") "keys" dict "org" dict "tailnet" dict }}
+  {{- $_ := set $kept "namespaces" (dict "ops" $name "agents" (print $name "-agents") "jobs" (print $name "-jobs") "border" (print $name "-border")) }}
+  {{- $stored := lookup "v1" "Secret" .Release.Namespace (print .Release.Name "-kept-values") }}
+  {{- $isInOps := include "mindmesh.owns" (list . (lookup "v1" "ConfigMap" "ops" "mindmesh")) }}
+  {{- if $stored }}
+    {{- $kept = $stored.data.values | b64dec | fromJson }}
+  {{- else if or $isInOps (not $v.seesCluster) }}
+    {{- /* A release of a chart without these values, or one that may be. */}}
+    {{- $_ = set $kept "profile" "full" }}
+    {{- $_ = set $kept "namespaces" (deepCopy $v.shipped.namespaces) }}
+    {{- $_ = set $kept.volumes "enabled" false }}
+  {{- end }}
+  {{- range $part := list "ops" "agents" "jobs" }}
+    {{- $before := get $kept.namespaces $part }}
+    {{- if and (or $stored $isInOps) (ne (get $v.namespaces $part | default $before) $before) }}
+      {{- fail (printf "namespaces.%s must stay %s: what is stored there cannot move. To start anew, uninstall first" $part $before) }}
+    {{- end }}
+  {{- end }}
+  {{- $_ = set $kept "profile" ($v.profile | default $kept.profile) }}
+  {{- range $section := list "namespaces" "volumes" "keys" "org" "tailnet" }}
+    {{- range $key, $value := get $v $section }}{{ $_ := set (get $kept $section) $key $value }}{{ end }}
+  {{- end }}
+  {{- range $key, $value := $kept }}{{ $_ := set $v $key $value }}{{ end }}
+  {{- $_ = set $v "kept" $kept }}
+  {{- $_ = set $v "parts" (list "ops" "agents" (and $v.tailnet.authKey "border") | compact) }}
+  {{- $_ = set $v "issuer" ($v.org.issuer | default "{}" | fromJson) }}
+{{- end }}
+
+{{/* Sets `config`, the mindmesh.yaml of each namespace with nodes, and `custom`, the generals that are not shipped. */}}
+{{- define "mindmesh.resolveSettings" }}
+  {{- $v := .Values.resolved }}
+  {{- $names := $v.shipped.generals }}
+  {{- $custom := list }}
+  {{- range $name, $files := $v.generals }}
+    {{- if not (or (has $name $names) (hasPrefix "_" $name)) }}
+      {{- $manifest := get $files "manifest.json" | fromJson }}
+      {{- $specialisations := required (printf "generals.%s needs a manifest.json with specialisations" $name) $manifest.specialisations }}
+      {{- $custom = append $custom (dict "name" $name "specialisations" $specialisations) }}
+    {{- end }}
+  {{- end }}
+  {{- $_ := set $v "custom" $custom }}
+
+  {{- $live := lookup "v1" "ConfigMap" $v.namespaces.ops "mindmesh" | dig "data" "mindmesh.yaml" "" | fromYaml }}
+  {{- $_ = set $v "liveOrg" (dig "node" "org" "" $live) }}
+  {{- $_ = set $v "config" dict }}
+  {{- range $part := $v.parts }}
+    {{- $defaults := dict "node" dict "mesh" (dict "join" (list (print "mindmesh-peers." $v.namespaces.ops) (print "mindmesh-peers." $v.namespaces.agents))) }}
+    {{- if $custom }}{{ $_ = set $defaults "generals" (concat $names $custom) }}{{ end }}
+    {{- if ne $part "agents" }}
+      {{- $jobs := dict }}
+      {{- $image := splitList "@" $v.image | first }}
+      {{- with regexFind ":[^:/]+$" $image }}
+        {{- $jobs = dict "image" (print (trimSuffix . $image) "-agent" .) "editor" (dict "image" (print (trimSuffix . $image) "-editor" .)) }}
+      {{- end }}
+      {{- if get $v.keys "registry-auth" }}{{ $_ = set $jobs "imagePullSecrets" (list "mindmesh-registry") }}{{ end }}
+      {{- with $v.volumes.storageClass }}{{ $_ = set $jobs "storageClass" . }}{{ end }}
+      {{- $_ = set $defaults "jobs" $jobs }}
+    {{- else if $v.generals }}
+      {{- $_ = set $defaults.node "generalsDir" "generals" }}
+    {{- end }}
+    {{- $config := eq $part "agents" | ternary $v.settings.agents $v.settings.ops | default dict | deepCopy | mergeOverwrite $defaults }}
+    {{- /* Under a forgotten name, new nodes would refuse those that have the events. */}}
+    {{- if or $v.issuer.org (eq ($config.node.org | default "local") "local") }}
+      {{- $_ = set $config.node "org" (coalesce $v.issuer.org $v.liveOrg "local") }}
+    {{- end }}
+    {{- with dig "mesh" "network" $v.issuer.network $live }}
+      {{- if and (ne . "mindmesh") (not $config.mesh.network) }}{{ $_ = set $config.mesh "network" . }}{{ end }}
+    {{- end }}
+    {{- $_ = set $v.config $part $config }}
+  {{- end }}
+{{- end }}
+
+{{/* Sets `secrets`: texts by namespace, Secret and field. A namespace gets only the keys that its Pods read. */}}
+{{- define "mindmesh.resolveSecrets" }}
+  {{- $v := .Values.resolved }}
+  {{- $live := lookup "v1" "Secret" $v.namespaces.ops "mindmesh" }}
+  {{- $meshSecret := coalesce $v.secret (dig "data" "secret" "" $live | b64dec) (and $v.seesCluster (randAlphaNum 64)) }}
+  {{- $reference := "[fF]ile\":\"(?:\\./)?keys/[^\"]+" }}
+  {{- $used := list }}
+  {{- $_ := set $v "secrets" dict }}
+  {{- range $part := append $v.parts "jobs" }}
+    {{- $config := get $v.config $part | default dict }}
+    {{- $fields := list }}
+    {{- $live = lookup "v1" "Secret" (get $v.namespaces $part) "mindmesh" }}
+    {{- if and $config (or $v.secret (not $live) (include "mindmesh.owns" (list $ $live))) }}
+      {{- $fields = append $fields (list "mindmesh" "secret" $meshSecret) }}
+    {{- end }}
+    {{- if eq $part "ops" }}
+      {{- $fields = append $fields (list "mindmesh-issuer" "issuer.json" $v.org.issuer) }}
+    {{- else if eq $part "border" }}
+      {{- $fields = append $fields (list "tailnet" "auth-key" $v.tailnet.authKey) }}
+      {{- with $v.tailnet.loginServer }}{{ $fields = append $fields (list "tailnet" "options" (print "--login-server=" .)) }}{{ end }}
+    {{- end }}
+    {{- range $key, $known := $v.shipped.keys }}
+      {{- $setting := $config }}
+      {{- range splitList "." (get $known "setting") }}{{ $setting = get ($setting | default dict) . }}{{ end }}
+      {{- if and (has $part $known.namespaces) (not (regexMatch $reference (toJson $setting))) }}
+        {{- $fields = append $fields (list $known.secret $known.field (get $v.keys $key)) }}
+        {{- $used = append $used $key }}
+      {{- end }}
+    {{- end }}
+    {{- range regexFindAll $reference (toJson $config) -1 }}
+      {{- $key := base . }}
+      {{- $text := required (printf "the settings name keys/%s: add --set-file keys.%s=FILE" $key $key) (get $v.keys $key) }}
+      {{- $fields = append $fields (list "mindmesh-keys" $key $text) }}
+      {{- $used = append $used $key }}
+    {{- end }}
+    {{- $secrets := dict }}
+    {{- range $fields }}
+      {{- if last . }}{{ $_ = merge $secrets (dict (first .) (dict (index . 1) (last . | toString | trim))) }}{{ end }}
+    {{- end }}
+    {{- $_ = set $v.secrets $part $secrets }}
+  {{- end }}
+  {{- $_ = set $v "usedKeys" $used }}
+{{- end }}
+
+{{/*
+Sets `workloads`, and `replaced`: installed ones that are no longer wanted. Helm would delete those at once, with the only
+copies of the events, so they stay until an upgrade finds their successors ready.
+*/}}
+{{- define "mindmesh.resolveWorkloads" }}
+  {{- $v := .Values.resolved }}
+  {{- $workloads := get $v.shipped.workloads $v.profile }}
+  {{- if eq $v.profile "full" }}
+    {{- range $v.custom }}
+      {{- $own := dict "name" .name "labels" (dict "type" .name) "env" (dict "GENERAL_TYPE" .name "SPECIALIZATION" (join "," .specialisations)) }}
+      {{- $workloads = append $workloads (mergeOverwrite (deepCopy $v.shipped.workloads.custom) $own) }}
+    {{- end }}
+  {{- end }}
+  {{- if $v.tailnet.authKey }}{{ $workloads = concat $workloads $v.shipped.workloads.border }}{{ end }}
+  {{- $_ := set $v "workloads" $workloads }}
+  {{- $_ = set $v "kind" (ternary "StatefulSet" "Deployment" $v.volumes.enabled) }}
+
+  {{- $pending := list }}
+  {{- range $workloads }}{{ if ne .namespace "border" }}{{ $pending = append $pending (print $v.kind "/" .name) }}{{ end }}{{ end }}
+  {{- $replaced := list }}
+  {{- range $namespace := list $v.namespaces.ops $v.namespaces.agents }}
+    {{- range $kind := list "Deployment" "StatefulSet" }}
+      {{- range (lookup "apps/v1" $kind $namespace "").items }}
+        {{- $ref := print $kind "/" .metadata.name }}
+        {{- if has $ref $pending }}
+          {{- if eq (int .status.readyReplicas) (int .spec.replicas) }}{{ $pending = without $pending $ref }}{{ end }}
+        {{- else if include "mindmesh.owns" (list $ .) }}
+          {{- $replaced = append $replaced (dict "apiVersion" "apps/v1" "kind" $kind "metadata" (pick .metadata "name" "namespace" "labels") "spec" .spec) }}
+        {{- end }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+  {{- $_ = set $v "replaced" (and $pending $replaced) }}
+{{- end }}

@@ -1,0 +1,37 @@
+{{- include "mindmesh.resolve" . }}
+{{- $v := .Values.resolved }}
+{{- range $part, $config := $v.config }}
+{{- $namespace := get $v.namespaces $part }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: mindmesh, namespace: {{ $namespace }} }
+data:
+  mindmesh.yaml: | {{- toYaml $config | nindent 4 }}
+{{- with $v.issuer }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: mindmesh-org, namespace: {{ $namespace }} }
+data: { name: {{ .org | quote }}, keys: {{ join "," .keys | quote }} }
+{{- end }}
+{{- if and $v.org.partners (ne $part "agents") }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: mindmesh-partners, namespace: {{ $namespace }} }
+data: { orgs.yaml: {{ toJson $v.org.partners }} }
+{{- end }}
+{{- end }}
+{{- with $v.generals }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: mindmesh-generals, namespace: {{ $v.namespaces.agents }} }
+data:
+  {{- range $general, $files := . }}
+  {{- range $file, $text := $files }}
+  {{ print $general "/" $file | replace "/" "__" }}: {{ toJson $text }}
+  {{- end }}
+  {{- end }}
+{{- end }}

@@ -1,0 +1,78 @@
+{{- include "mindmesh.resolve" . }}
+{{- $v := .Values.resolved }}
+{{- /*
+CRDs are templates, because Helm never upgrades crds/. It also refuses objects without its labels, such as CRDs that came
+from there: a hook applies those once, with the labels.
+*/}}
+{{- $unowned := dict }}
+{{- range .Files.Get "files/crds.yaml" | fromYamlArray }}
+{{- $_ := set .metadata "annotations" (dict "helm.sh/resource-policy" "keep") }}
+{{- $live := lookup .apiVersion .kind "" .metadata.name }}
+{{- if and $live (not (include "mindmesh.owns" (list $ $live))) }}
+  {{- $_ = set .metadata "labels" (dict "app.kubernetes.io/managed-by" "Helm") }}
+  {{- $_ = set .metadata.annotations "meta.helm.sh/release-name" $.Release.Name }}
+  {{- $_ = set .metadata.annotations "meta.helm.sh/release-namespace" $.Release.Namespace }}
+  {{- $_ = set $unowned .metadata.name . }}
+{{- else }}
+---
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
+{{- if $unowned }}
+{{- $hook := dict "helm.sh/hook" "post-install,post-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata: { name: mindmesh-crds, namespace: {{ $v.namespaces.ops }}, annotations: {{ toJson $hook }} }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: { name: mindmesh-crds, annotations: {{ toJson $hook }} }
+rules:
+  - apiGroups: [apiextensions.k8s.io]
+    resources: [customresourcedefinitions]
+    resourceNames: {{ keys $unowned | sortAlpha | toJson }}
+    verbs: [patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: { name: mindmesh-crds, annotations: {{ toJson $hook }} }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: mindmesh-crds }
+subjects: [{ kind: ServiceAccount, name: mindmesh-crds, namespace: {{ $v.namespaces.ops }} }]
+---
+apiVersion: batch/v1
+kind: Job
+metadata: { name: mindmesh-crds, namespace: {{ $v.namespaces.ops }}, annotations: {{ set $hook "helm.sh/hook-weight" "1" | toJson }} }
+spec:
+  template:
+    spec:
+      serviceAccountName: mindmesh-crds
+      restartPolicy: Never
+      securityContext: { runAsNonRoot: true, runAsUser: 1000, seccompProfile: { type: RuntimeDefault } }
+      {{- if get $v.keys "registry-auth" }}
+      imagePullSecrets: [{ name: mindmesh-registry }]
+      {{- else }}
+      imagePullSecrets: {{ (lookup "v1" "ServiceAccount" $v.namespaces.ops "mindmesh").imagePullSecrets | toJson }}
+      {{- end }}
+      containers:
+        - name: apply
+          image: {{ $v.image | quote }}
+          command: [/usr/local/bin/node, --input-type=module, --eval]
+          args:
+            - |
+              import { readFileSync } from 'node:fs';
+              const token = readFileSync('/var/run/secrets/kubernetes.io/serviceaccount/token', 'utf8');
+              const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/apply-patch+yaml' };
+              const api = 'https://kubernetes.default.svc/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+              for (const [name, crd] of Object.entries(JSON.parse(Buffer.from(process.env.CRDS, 'base64')))) {
+                const request = { method: 'PATCH', headers, body: JSON.stringify(crd) };
+                const response = await fetch(`${api}/${name}?fieldManager=helm&force=true`, request);
+                if (!response.ok) throw new Error(await response.text());
+              }
+          env:
+            - { name: NODE_EXTRA_CA_CERTS, value: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt }
+            - { name: CRDS, value: {{ toJson $unowned | b64enc }} }
+          resources: { requests: { cpu: 10m, memory: 64Mi }, limits: { cpu: 500m, memory: 256Mi } }
+          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+{{- end }}

@@ -1,0 +1,18 @@
+{{- include "mindmesh.resolve" . }}
+{{- $v := .Values.resolved }}
+{{- range $part := append $v.parts "jobs" }}
+{{- $name := get $v.namespaces $part }}
+{{- $live := lookup "v1" "Namespace" "" $name }}
+{{- /* --create-namespace makes that of the release after this lookup. */}}
+{{- $exists := or $live (and $v.seesCluster (eq $name $.Release.Namespace)) }}
+{{- if or (not $exists) (include "mindmesh.owns" (list $ $live)) }}
+---
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: {{ $name }}
+  labels:
+    app.kubernetes.io/part-of: mindmesh
+    pod-security.kubernetes.io/enforce: {{ eq $part "border" | ternary "privileged" "restricted" }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,29 @@
+{{- include "mindmesh.resolve" . }}
+{{- $v := .Values.resolved }}
+{{- range $part, $secrets := $v.secrets }}
+{{- range $name, $fields := $secrets }}
+---
+apiVersion: v1
+kind: Secret
+metadata: { name: {{ $name }}, namespace: {{ get $v.namespaces $part }} }
+type: {{ get $v.shipped.secretTypes $name | default "Opaque" }}
+data:
+  {{- range $field, $text := $fields }}
+  {{ $field | quote }}: {{ b64enc $text | quote }}
+  {{- end }}
+{{- end }}
+{{- end }}
+{{- if $v.tailnet.authKey }}
+---
+# tailscaled would create it, but then it would outlive the release.
+apiVersion: v1
+kind: Secret
+metadata: { name: tailnet-state, namespace: {{ $v.namespaces.border }} }
+{{- end }}
+{{- if $v.seesCluster }}
+---
+apiVersion: v1
+kind: Secret
+metadata: { name: {{ .Release.Name }}-kept-values, namespace: {{ .Release.Namespace }} }
+data: { values: {{ toJson $v.kept | b64enc }} }
+{{- end }}

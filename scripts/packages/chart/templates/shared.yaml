@@ -1,0 +1,27 @@
+{{- include "mindmesh.resolve" . }}
+{{- $v := .Values.resolved }}
+{{- /* The manifests of deploy/ that no value changes, but for their namespaces. */}}
+{{- $groups := list "always" }}
+{{- if $v.issuer }}{{ $groups = append $groups "org" }}{{ end }}
+{{- if $v.tailnet.authKey }}
+  {{- $groups = append $groups "tailnet" }}
+{{- else if ($v.org.partners | default "" | fromYaml).orgs }}
+  {{- $groups = append $groups "loadBalancer" }}
+{{- end }}
+{{- range $groups }}
+{{- range tpl ($.Files.Get (print "files/" . ".yaml")) $ | fromYamlArray }}
+{{- if and (eq $v.profile "small") (eq .metadata.name "gitlens-aggregator") }}
+  {{- $_ := set .spec.podSelector.matchLabels "app" "mindos-orchestrator" }}
+  {{- $_ = set (first (first .spec.ingress).ports) "port" "webhooks" }}
+{{- end }}
+---
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+{{- with $v.agentEgress }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: { name: runs-company, namespace: {{ $v.namespaces.jobs }} }
+spec: { podSelector: {}, policyTypes: [Egress], egress: {{ toJson . }} }
+{{- end }}

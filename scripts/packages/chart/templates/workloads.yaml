@@ -1,0 +1,87 @@
+{{- include "mindmesh.resolve" . }}
+{{- $v := .Values.resolved }}
+{{- range $w := $v.workloads }}
+{{- $labels := merge (dict "app.kubernetes.io/part-of" "mindmesh") $w.labels }}
+{{- $metadata := dict "name" $w.name "namespace" (get $v.namespaces $w.namespace) "labels" $labels }}
+{{- $replicas := dig $w.name (dig "scaling" "least" $w.replicas $w) $v.replicas | int }}
+{{- $isAutoscaled := and $w.scaling (gt $replicas 0) }}
+{{- $secrets := omit (get $v.secrets $w.namespace) "mindmesh-tls" "mindmesh-registry" }}
+---
+apiVersion: apps/v1
+kind: {{ $v.kind }}
+metadata: {{ toJson $metadata }}
+spec:
+  {{- if not $isAutoscaled }}
+  replicas: {{ $replicas }}
+  {{- end }}
+  selector: { matchLabels: {{ toJson $w.labels }} }
+  {{- if $v.volumes.enabled }}
+  serviceName: mindmesh-peers
+  podManagementPolicy: Parallel
+  volumeClaimTemplates:
+    - metadata: { name: data, labels: { app.kubernetes.io/part-of: mindmesh } }
+      spec:
+        {{- with $v.volumes.storageClass }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        accessModes: [ReadWriteOnce]
+        resources: { requests: { storage: {{ $v.volumes.size }} } }
+  {{- else if eq $w.namespace "border" }}
+  strategy: { type: Recreate }
+  {{- end }}
+  template:
+    metadata:
+      labels: {{ toJson $labels }}
+      annotations:
+        {{- /* Only a changed template restarts Pods. */}}
+        mindmesh.dev/checksum: {{ list (get $v.config $w.namespace) $secrets $v.issuer.keys (and (eq $w.role "general") $v.generals) | toJson | sha256sum | quote }}
+    spec: {{- include "mindmesh.pod" (list $ $w) | indent 6 }}
+{{- if not $w.isCustom }}
+---
+apiVersion: v1
+kind: Service
+metadata: {{ toJson $metadata }}
+spec:
+  selector: {{ toJson $w.labels }}
+  ports:
+    - { name: http, port: {{ get $v.shipped.ports $w.role }}, targetPort: http }
+    {{- with $w.models }}
+    - { name: models, port: {{ . }}, targetPort: models }
+    {{- end }}
+{{- end }}
+{{- if $w.takesWebhooks }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: gitlens-aggregator
+  namespace: {{ $metadata.namespace }}
+  labels: { app.kubernetes.io/part-of: mindmesh, app: gitlens-aggregator }
+spec:
+  selector: {{ toJson $w.labels }}
+  ports: [{ name: http, port: {{ $v.shipped.ports.aggregator }}, targetPort: webhooks }]
+{{- end }}
+{{- if $isAutoscaled }}
+---
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {{ merge (dict "name" (print $w.name "-hpa")) $metadata | toJson }}
+spec:
+  scaleTargetRef: { apiVersion: apps/v1, kind: {{ $v.kind }}, name: {{ $w.name }} }
+  minReplicas: {{ $replicas }}
+  maxReplicas: {{ max $replicas $w.scaling.most }}
+  metrics:
+    {{- range $name, $percent := pick $w.scaling "cpu" "memory" }}
+    - { type: Resource, resource: { name: {{ $name }}, target: { type: Utilization, averageUtilization: {{ $percent }} } } }
+    {{- end }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {{ toJson $metadata }}
+spec: { minAvailable: {{ sub $replicas 1 | min 1 }}, selector: { matchLabels: {{ toJson $w.labels }} } }
+{{- end }}
+{{- end }}
+{{- range $v.replaced }}
+---
+{{ toYaml . }}
+{{- end }}

@@ -1,0 +1,205 @@
+// What the script and the chart would install. It needs kubectl and Helm, but no Pod.
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { after, test } from 'node:test';
+import { generate } from 'selfsigned';
+import { parse, parseAllDocuments } from 'yaml';
+import { filesOfNewGeneral } from '../../daemon/cli/new-general.ts';
+import { createFolder, readFolderInfo, upgradeFolder } from '../../daemon/cli/org-folder.ts';
+import { DEFAULT_LAYOUT, deriveNamespaces, type Layout, SHIPPED_LAYOUT } from '../../daemon/cli/org-layout.ts';
+import { openOrg } from '../../daemon/credentials/org-folder.ts';
+import { Keys } from '../../scripts/bootstrap/keys.ts';
+import { kustomize } from '../../scripts/bootstrap/kubectl.ts';
+import { isWorkload, listInputs, type Manifest, readField, refOf } from '../../scripts/bootstrap/manifest.ts';
+import { render } from '../../scripts/bootstrap/render.ts';
+import { validateNode } from '../../scripts/bootstrap/validate.ts';
+import { goPrograms } from '../../scripts/packages/go-programs.ts';
+import { installManifest, writeChart } from '../../scripts/packages/kubernetes.ts';
+import { runProgram } from '../../scripts/run-program.ts';
+
+const dir = mkdtempSync(join(tmpdir(), 'mindmesh-rendering-'));
+after(() => rmSync(dir, { recursive: true }));
+const helm = join(await goPrograms(), 'helm');
+const chart = join(dir, 'chart.tgz');
+writeChart(chart, '0.1.0', 'mindmesh:0.1.0');
+
+const SECRET = 's'.repeat(32);
+const tls = await generate();
+const KEYS = {
+  anthropic: 'of-anthropic',
+  'openai-api-key': 'of-openai',
+  'github-token': 'token',
+  'github-webhook-secret': 'signs',
+  'https-proxy': 'http://proxy.example.org:3128',
+  'ca-certificates': tls.cert,
+  'registry-auth': '{"auths":{"registry.example.org":{"auth":"YTpi"}}}',
+  'tls-cert': tls.cert,
+  'tls-key': tls.private,
+};
+const MODEL = { provider: 'anthropic', apiKey: { file: 'keys/anthropic' } };
+const GENERALS = { 'billing-general': filesOfNewGeneral('billing-general') };
+
+function template(values: object): Manifest[] {
+  return parseObjects(
+    runProgram(helm, ['template', 'mindmesh', chart, '--values=-'], { input: JSON.stringify(values) }),
+  );
+}
+
+function parseObjects(yaml: string): Manifest[] {
+  return parseAllDocuments(yaml).flatMap((document) => document.toJS() ?? []);
+}
+
+/** Renders a folder that uses every setting. */
+async function renderFolder(layout: Layout, changed: Record<string, string> = {}) {
+  const path = mkdtempSync(join(dir, 'org-'));
+  const { key } = await openOrg(join(path, 'keys'), { org: 'acme', network: 'mindmesh' }, Date.now() / 1_000);
+  await createFolder(path, 'acme');
+  await upgradeFolder(path, layout);
+  rmSync(join(path, 'generals'), { recursive: true });
+  const read = (file: string) => readFileSync(join(path, file), 'utf8');
+  const keys = {
+    ...KEYS,
+    'mesh-secret': SECRET,
+    'tailnet-key': 'joins',
+    'tailnet-options': '--login-server=https://hs.example.org',
+  };
+  const files = {
+    ...Object.fromEntries(Object.entries(keys).map(([name, text]) => [`keys/${name}`, text])),
+    ...Object.fromEntries(
+      Object.entries(GENERALS['billing-general']).map(([name, text]) => [`generals/billing-general/${name}`, text]),
+    ),
+    'kubernetes/base/settings.yaml':
+      `${read('kubernetes/base/settings.yaml')}    model: ${JSON.stringify(MODEL)}\n`.replaceAll(
+        'cluster: acme',
+        'org: acme, cluster: local',
+      ),
+    'kubernetes/base/kustomization.yaml': read('kubernetes/base/kustomization.yaml').replaceAll(
+      /# (- target| {2}patch)/g,
+      '$1',
+    ),
+    ...changed,
+  };
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(path, file)), { recursive: true });
+    writeFileSync(join(path, file), text);
+  }
+  const folder = { ...(await readFolderInfo(path)), path, key };
+  const environment = join(path, 'kubernetes', layout.profile === 'small' ? 'production' : 'staging');
+  return { read, objects: await render(kustomize(environment), folder, new Keys(join(path, 'keys'), true)) };
+}
+
+/** Drops what has no meaning here: the order of named items, the layout of settings, and annotations for tools. */
+function normalize(objects: readonly Manifest[]) {
+  const text = JSON.stringify(Object.fromEntries(objects.map((object) => [refOf(object), object])));
+  return JSON.parse(text, (key, value) => {
+    if (key === 'mindmesh.yaml') return parse(value);
+    if (key === 'annotations' && (value['mindmesh.dev/checksum'] || value['helm.sh/resource-policy'])) return undefined;
+    // Only the script has the environment production.
+    if (key === 'topologySpreadConstraints') return value.slice(0, 1);
+    return Array.isArray(value) && value[0]?.name ? value.toSorted((a, b) => a.name.localeCompare(b.name)) : value;
+  });
+}
+
+function assertSame(actual: Record<string, unknown>, expected: Record<string, unknown>) {
+  assert.deepEqual(Object.keys(actual).sort(), Object.keys(expected).sort());
+  for (const ref of Object.keys(expected)) assert.deepEqual({ [ref]: actual[ref] }, { [ref]: expected[ref] });
+}
+
+test('cluster / rendering / a chart that sees no cluster has the objects of install.yaml', () => {
+  const expected = normalize(parseObjects(installManifest('mindmesh:0.1.0')));
+  const images = { image: 'mindmesh-agent:0.1.0', editor: { image: 'mindmesh-editor:0.1.0' } };
+  Object.assign(expected['configmap/mindmesh -n ops'].data['mindmesh.yaml'].jobs, images);
+  assertSame(normalize(template({})), expected);
+});
+
+const LAYOUTS: readonly Layout[] = [
+  DEFAULT_LAYOUT,
+  SHIPPED_LAYOUT,
+  { profile: 'full', namespaces: deriveNamespaces('agents'), volumes: true, storageClass: 'fast' },
+];
+
+for (const layout of LAYOUTS) {
+  test(`cluster / rendering / chart and script agree on ${layout.profile} in ${layout.namespaces.ops}`, async () => {
+    const { read, objects } = await renderFolder(layout);
+    const values = {
+      profile: layout.profile,
+      namespaces: layout.namespaces,
+      volumes: { enabled: layout.volumes, storageClass: layout.storageClass },
+      secret: SECRET,
+      keys: KEYS,
+      org: { issuer: read('keys/issuer.json'), partners: read('orgs.yaml') },
+      tailnet: { authKey: 'joins', loginServer: 'https://hs.example.org' },
+      generals: GENERALS,
+      ingress: {
+        className: 'nginx',
+        hosts: { webhooks: 'webhooks.example.org', orchestrator: 'mindmesh.example.org' },
+      },
+      settings: { agents: { model: MODEL } },
+      replicas:
+        layout.profile === 'full'
+          ? { 'gitlens-aggregator': 1, 'mindos-orchestrator': 1, 'code-review-general': 1 }
+          : {},
+    };
+    assertSame(normalize(template(values)), normalize(objects));
+    const nodes = await Promise.all(objects.filter(isWorkload).map((workload) => validateNode(workload, objects)));
+    const generals = nodes.flatMap(({ settings }) =>
+      settings.node.roles.includes('general') ? settings.generals : [],
+    );
+    assert.equal(new Set(generals.map(({ name }) => name)).size, 14);
+  });
+}
+
+test('cluster / rendering / a new org with a tailnet has three Pods, within 1 GiB and half a processor', async () => {
+  const { objects } = await renderFolder(DEFAULT_LAYOUT);
+  const workloads = objects.filter(isWorkload);
+  assert.deepEqual(
+    workloads.map(({ spec }) => spec.replicas),
+    [1, 1, 1],
+  );
+  const requests = workloads.flatMap(({ spec }) =>
+    spec.template.spec.containers.map(({ resources }) => resources?.requests),
+  );
+  const sum = (name: string, unit: string) =>
+    requests.reduce((total, each) => total + Number(new RegExp(`^(\\d+)${unit}$`).exec(each?.[name] ?? '')?.[1]), 0);
+  assert.deepEqual([sum('cpu', 'm'), sum('memory', 'Mi')], [420, 960]);
+  const issuers = workloads.filter((each) =>
+    listInputs(each).some(({ source }) => source.metadata.name === 'mindmesh-issuer'),
+  );
+  assert.deepEqual(issuers.map(refOf), ['statefulset.apps/mindos-orchestrator -n mindmesh']);
+  assert.doesNotMatch(JSON.stringify(objects), /[".,](ops|agents|claude-jobs)\b|[,[]"?border["/]/);
+});
+
+test('cluster / rendering / a key reaches only those that read it, and never another provider', async () => {
+  const { objects } = await renderFolder(DEFAULT_LAYOUT);
+  const holders = (text: string) =>
+    objects.filter((each) => Object.keys(each.data ?? {}).some((field) => readField(each, field) === text)).map(refOf);
+  assert.deepEqual(holders('of-anthropic'), ['secret/mindmesh-keys -n mindmesh-agents']);
+  assert.deepEqual(holders('of-openai'), ['secret/llm-secrets -n mindmesh']);
+  assert.deepEqual(holders('signs'), ['secret/github -n mindmesh']);
+});
+
+test('cluster / rendering / mistakes in a folder are named', async () => {
+  const check = async (files: Record<string, string>) => {
+    const { objects } = await renderFolder(DEFAULT_LAYOUT, files);
+    for (const workload of objects.filter(isWorkload)) await validateNode(workload, objects);
+  };
+  await assert.rejects(check({ 'keys/anthropic': '\n' }), /keys\/anthropic, which is missing or empty/);
+  await assert.rejects(check({ 'keys/anthropic': 'ANTHROPIC_API_KEY=x' }), /generals .*would not start/);
+  await assert.rejects(check({ 'keys/tls-key': (await generate()).private }), /a certificate and its key/);
+  await assert.rejects(
+    check({ 'keys/registry-auth': '{"auths":{"ghcr.io":{}},"credsStore":"desktop"}' }),
+    /has no password/,
+  );
+  await assert.rejects(check({ 'generals/billing-general/manifest.json': '{' }), /manifest\.json/);
+});
+
+test('cluster / rendering / mistakes in values are named', () => {
+  assert.throws(() => template({ profile: 'tiny' }), /profile/);
+  assert.throws(() => template({ volumes: { class: 'fast' } }), /class/);
+  assert.throws(() => template({ replicas: { generals: 2 } }), /profile full has no workload generals/);
+  assert.throws(() => template({ tailnet: { authKey: 'joins' } }), /need an organisation/);
+  assert.throws(() => template({ settings: { agents: { model: MODEL } } }), /--set-file keys\.anthropic=FILE/);
+  assert.throws(() => template({ namespaces: { jobs: 'ops' } }), /must differ/);
+});
