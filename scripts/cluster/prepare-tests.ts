@@ -4,6 +4,8 @@ import { CACHE } from '../cached.ts';
 import { selectTests } from '../collect-tests.ts';
 import { agentImage } from '../images/agent-image.ts';
 import { editorImage } from '../images/editor-image.ts';
+import { goPrograms } from '../packages/go-programs.ts';
+import { releasedInstall } from '../surface/released-install.ts';
 import { tailnetPrograms } from '../tailnet/tailnet.ts';
 import { gatewayKinds } from './gateway-kinds.ts';
 
@@ -49,6 +51,8 @@ function needsOf(texts: readonly string[]): readonly Need[] {
     { sign: 'support/browser.ts', tools: { '/usr/bin/chromium': 'chromium' } },
     { sign: 'images/agent-image.ts', tools: {}, get: agentImage },
     { sign: 'cluster/gateway-kinds.ts', tools: {}, get: gatewayKinds },
+    { sign: 'packages/go-programs.ts', tools: {}, get: goPrograms },
+    { sign: 'surface/released-install.ts', tools: {}, get: releasedInstall },
     { sign: 'tailnet/tailnet.ts', tools: {}, get: tailnetPrograms },
     { sign: 'images/editor-image.ts', tools: isBuilt ? {} : BUILD_TOOLS, get: editorImage },
   ];

@@ -4,12 +4,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync, mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { selectTests } from '../collect-tests.ts';
 import { withLock } from '../with-lock.ts';
 import { withUsage } from '../with-usage.ts';
 import { checkMachine } from './check-machine.ts';
-import { ownCluster } from './cluster.ts';
+import { type Cluster, ownCluster } from './cluster.ts';
 import { takeDown } from './down.ts';
 import { commandInside, environmentOf } from './inside.ts';
 import { untilInterrupted } from './interrupted.ts';
@@ -30,6 +31,10 @@ const TIME = { TEST_TIMEOUT_MS: '600000' };
 /** These tests often wait for Pods. With more of them at once, Pods starve and fail their liveness probes. */
 const AT_ONCE = { TEST_CONCURRENCY: String(availableParallelism() + 1) };
 
+const RUNNER = [process.execPath, 'scripts/run-tests.ts'];
+/** These drain the machine and remove the CRDs, so each file gets a cluster to itself. */
+const INSTALLS = 'test/cluster/installs';
+
 process.exitCode = await withUsage(USAGE, () => {
   const { values, positionals } = parseArgs({
     options: { keep: { type: 'boolean', default: false } },
@@ -37,24 +42,33 @@ process.exitCode = await withUsage(USAGE, () => {
   });
   const foreign = Boolean(process.env.KUBECONFIG);
   const paths = positionals.length > 0 ? positionals : foreign ? testsForAnyCluster() : ['test/cluster'];
-  const runner = [process.execPath, 'scripts/run-tests.ts', ...paths];
   return tellErrors(async () => {
     if (!foreign) checkMachine();
     await prepareTests(paths);
-    return foreign ? run(runner, {}) : runOnOwnCluster(runner, values.keep);
+    return foreign ? run([...RUNNER, ...paths], {}) : runOnOwnClusters(paths, values.keep);
   });
 });
 
 /** Tests of outages start their own clusters, and those with a tailnet reach into the network of this one. */
 function testsForAnyCluster(): string[] {
-  return globSync('test/cluster/**/*.test.ts', { exclude: ['test/cluster/outages', 'test/cluster/tailnet'] });
+  return globSync('test/cluster/**/*.test.ts', { exclude: ['test/cluster/outages', 'test/cluster/tailnet', INSTALLS] });
 }
 
-async function runOnOwnCluster(runner: readonly string[], keep: boolean): Promise<number> {
-  const cluster = ownCluster();
-  const toolbox = await openToolbox();
+async function runOnOwnClusters(paths: readonly string[], keep: boolean): Promise<number> {
+  const files = selectTests(globSync('test/**/*.test.ts'), paths);
+  if (files.length === 0) throw new Error(`no test file matches ${paths.join(' ')}`);
+  const installs = files.filter((file) => file.startsWith(INSTALLS));
+  const others = files.filter((file) => !installs.includes(file));
   const signal = untilInterrupted();
-  const test = () => run(commandInside(cluster, runner), environmentOf(cluster, toolbox));
+  const first = others.length === 0 ? 0 : await runOn(ownCluster(), others, keep, signal);
+  signal.throwIfAborted();
+  const codes = installs.map((file) => runOn(ownCluster(`-${basename(file, '.test.ts')}`), [file], false, signal));
+  return Math.max(first, ...(await Promise.all(codes)));
+}
+
+async function runOn(cluster: Cluster, files: readonly string[], keep: boolean, signal: AbortSignal): Promise<number> {
+  const toolbox = await openToolbox();
+  const test = () => run(commandInside(cluster, [...RUNNER, ...files]), environmentOf(cluster, toolbox));
   // The process that starts the cluster also stops it, so others wait for that.
   const code = await withLock(`${cluster.name} tests`, async () => {
     if (!(await bringUp(cluster, toolbox, signal)) || keep) return undefined;

@@ -1,0 +1,157 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { GENERALS } from '../../../protocols/generals.ts';
+import { NODE } from '../../../scripts/cluster/cluster.ts';
+import { DAEMON_IMAGE } from '../../../scripts/images/daemon-image.ts';
+import { goPrograms } from '../../../scripts/packages/go-programs.ts';
+import { writeChart } from '../../../scripts/packages/kubernetes.ts';
+import { INSTALLED_RELEASE, releasedInstall } from '../../../scripts/surface/released-install.ts';
+import { waitFor } from '../../support/wait-for.ts';
+import { giveDaemonImage } from '../daemon-pods.ts';
+import { kubectl } from '../kubectl.ts';
+import { giveImage } from '../own-images.ts';
+import { manual, mindmesh, nodePods, REPOSITORY, ROOT, shell, tagImage, whileWebhooksArrive } from './operator.ts';
+
+const SECRET = 'what GitHub signs with';
+const SUITE = { timeout: 1_800_000 };
+const UPGRADE = 'helm upgrade mindmesh mindmesh-chart-0.1.0.tgz --wait';
+const dir = mkdtempSync(join(tmpdir(), 'mindmesh-helm-'));
+
+const type = (commands: string, code = 0) =>
+  shell(`mindmesh() { node ${ROOT}/daemon/main.ts "$@"; }\n${commands}`, dir, code);
+const writeValues = (values: object) => writeFileSync(join(dir, 'values.yaml'), JSON.stringify(values));
+const status = async (namespace: string) => JSON.parse(await mindmesh(namespace, 'status', '--output=json'));
+const secrets = (namespace: string) => kubectl(['get', 'secrets', '-n', namespace, '-ojsonpath={.items[*].data}']);
+const images = async () => {
+  const all = await kubectl([
+    'get',
+    'pods',
+    '-A',
+    '-lapp.kubernetes.io/part-of=mindmesh',
+    '-ojsonpath={..containers[*].image}',
+  ]);
+  return [...new Set(all.split(' '))].join();
+};
+const awaitImage = (tag: string) =>
+  waitFor(`Pods of ${tag}`, async () => (await images()) === `${REPOSITORY}:${tag}`, 180_000);
+
+before(async () => {
+  process.env.PATH += `:${await goPrograms()}`;
+  writeChart(join(dir, 'mindmesh-chart-0.1.0.tgz'), '0.1.0', `${REPOSITORY}:0.1.0`);
+  writeFileSync(join(dir, 'webhook-secret'), `${SECRET}\n`);
+  await giveDaemonImage();
+  for (const tag of ['0.1.0', '0.1.1']) tagImage(DAEMON_IMAGE, `${REPOSITORY}:${tag}`);
+});
+
+after(() => rmSync(dir, { recursive: true }));
+
+describe('cluster / installs / Helm / a new release', SUITE, () => {
+  test('without its StorageClass it does not begin', async () => {
+    assert.match(
+      await type(`${UPGRADE} --install --set volumes.storageClass=fast`, 1),
+      /no StorageClass fast.*\[local\]/,
+    );
+  });
+
+  test('it is small, has volumes and credentials, and leaves a namespace that exists as it is', async () => {
+    await type('kubectl create namespace mindmesh');
+    writeValues({});
+    await type(manual('helm install'));
+    assert.deepEqual(Object.keys(await nodePods()).sort(), ['generals-0', 'mindos-orchestrator-0']);
+    const hasCredential = async () =>
+      /credential.*valid until/.test(await type('kubectl exec -n mindmesh-agents generals-0 -- mindmesh doctor'));
+    await waitFor('the generals to enrol', hasCredential, 120_000);
+    assert.equal(
+      await kubectl(['get', 'ns/mindmesh', '-ojsonpath={.metadata.labels}']),
+      '{"kubernetes.io/metadata.name":"mindmesh"}',
+    );
+  });
+
+  test('a setting restarts what reads it; an image alone keeps Secrets and org; no event is lost', async () => {
+    const [pods, keys] = [await nodePods(), await secrets('mindmesh')];
+    await whileWebhooksArrive('mindmesh', SECRET, async () => {
+      writeValues({ settings: { ops: { node: { region: 'north' } } } });
+      await type(manual('helm upgrade'));
+      assert.equal((await status('mindmesh')).region, 'north');
+      assert.equal((await nodePods())['generals-0'], pods['generals-0']);
+      await type(`${UPGRADE} --set image=${REPOSITORY}:0.1.1`);
+      await awaitImage('0.1.1');
+    });
+    assert.equal(await secrets('mindmesh'), keys);
+    assert.equal((await status('mindmesh')).org, 'acme');
+    assert.match(await type(`${UPGRADE} --set namespaces.ops=other`, 1), /must stay mindmesh/);
+  });
+
+  test('the next upgrade replaces a Pod that cannot start', async () => {
+    await type(`${UPGRADE}=false --reuse-values --set settings.agents.ingest.ack=pear`);
+    const isFailing = async () =>
+      /Error|CrashLoop/.test(await kubectl(['get', 'pod/generals-0', '-n', 'mindmesh-agents']));
+    await waitFor('the generals to fail', isFailing, 120_000);
+    await type(`${UPGRADE} --set image=${REPOSITORY}:0.1.1`);
+    assert.equal(await isFailing(), false);
+  });
+
+  test('uninstall removes only the namespaces that it made', async () => {
+    await type('helm uninstall mindmesh --wait');
+    assert.deepEqual((await kubectl(['get', 'ns', '-oname'])).match(/mindmesh.*/g), ['mindmesh']);
+  });
+});
+
+describe(`cluster / installs / Helm / a release of ${INSTALLED_RELEASE}`, SUITE, () => {
+  const column = () =>
+    kubectl(['get', 'crd/coderuns.mindmesh.dev', '-ojsonpath={.spec.versions[0].additionalPrinterColumns[0].name}']);
+  const ageCrd = () => {
+    const patch = [{ op: 'replace', path: '/spec/versions/0/additionalPrinterColumns/0/name', value: 'Outdated' }];
+    return kubectl(['patch', 'crd/coderuns.mindmesh.dev', '--type=json', `--patch=${JSON.stringify(patch)}`]);
+  };
+
+  before(async () => {
+    const release = await releasedInstall();
+    giveImage(join(release, 'image.tar'));
+    // Twenty Pods do not fit on a small machine.
+    writeValues({
+      replicas: { ...Object.fromEntries(GENERALS.map(({ name }) => [name, 0])), 'general-purpose-general': 1 },
+    });
+    await type(`kubectl delete crd --all
+      kubectl cordon ${NODE}
+      helm install mindmesh ${release}/chart.tgz --set secret=$(openssl rand -hex 32) --set=settings.{ops,agents}.node.org=acme
+      kubectl create secret generic github -n ops --from-file=webhook-secret
+      kubectl scale deployment --all -n agents --replicas=0
+      kubectl scale deployment general-purpose-general -n agents --replicas=1
+      kubectl uncordon ${NODE}`);
+  });
+
+  test('an upgrade keeps Secrets, org, profile and namespaces, brings the CRDs, and loses no event', async () => {
+    const [keys, current] = [await secrets('ops'), await column()];
+    await ageCrd();
+    await whileWebhooksArrive('ops', SECRET, async () => {
+      assert.match(await type(`${UPGRADE} --reuse-values --dry-run=server`), /-n ops deployment\/mindos-orchestrator/);
+      assert.match(await type(manual('helm upgrade')), /have no volumes/);
+      await awaitImage('0.1.0');
+    });
+    assert.equal(await secrets('ops'), keys);
+    assert.equal((await status('ops')).org, 'acme');
+    assert.equal(await column(), current);
+    assert.equal((await kubectl(['get', 'deployments', '-n', 'agents', '-oname'])).match(/-general/g)?.length, 13);
+  });
+
+  test('two upgrades move it to volumes, and lose no event', async () => {
+    await whileWebhooksArrive('ops', SECRET, async () => {
+      assert.match(await type(manual('volumes.enabled=true')), /The move is not finished/);
+      assert.match(
+        await type('kubectl exec -n ops mindos-orchestrator-0 -- mindmesh peers'),
+        /gitlens-aggregator-\w+-\w+ .*online/,
+      );
+      assert.doesNotMatch(await type(manual('volumes.enabled=true')), /not finished/);
+      await waitFor(
+        'the old Pods to end',
+        async () => Object.keys(await nodePods()).every((name) => /-\d$/.test(name)),
+        120_000,
+      );
+    });
+    assert.equal((await type('helm get manifest mindmesh')).match(/^kind: CustomResourceDefinition/gm)?.length, 2);
+  });
+});
