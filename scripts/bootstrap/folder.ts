@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
@@ -40,6 +40,7 @@ export async function prepareFolder(options: Options, scratch: string): Promise<
       throw new Error(`resolve the merge conflicts in ${conflicts.join(', ')}, then call this again`);
   }
   if (options.image !== undefined) await setImage(path, options.image);
+  refuseCarriageReturns(join(path, 'kubernetes'));
   if (layout.volumes) refuseDeploymentPatches(join(path, 'kubernetes', options.environment, 'kustomization.yaml'));
   return { ...(await readFolderInfo(path)), path, key };
 }
@@ -62,6 +63,14 @@ async function setImage(folder: string, image: string): Promise<void> {
   if (pattern.test(text)) return writeWhole(file, text.replace(pattern, line));
   if (hasImages) throw new Error(`${file} has your own list of images: name the image there, without --image`);
   await writeWhole(file, `${text.trimEnd()}\n${line}\n`);
+}
+
+/** Kustomize skips such a patch without a word. */
+function refuseCarriageReturns(dir: string): void {
+  const file = globSync('*/*.yaml', { cwd: dir }).find((each) =>
+    /\r[^\n\0]/.test(readFileSync(join(dir, each), 'utf8')),
+  );
+  if (file) throw new Error(`the lines of kubernetes/${file} end with CR alone: save it with LF`);
 }
 
 /** Kustomize ignores a patch whose target matches nothing. */

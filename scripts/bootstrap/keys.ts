@@ -4,7 +4,7 @@ import { writeWhole } from '../../daemon/config/write-file.ts';
 import { decodeText, withLineFeeds } from '../../protocols/settings/text.ts';
 
 /** Files that are not meant for Pods. */
-const LOCAL = /^(root\.json|talos-.*|\..*)$/;
+const LOCAL = /^(root\.json|talos-.*)$/;
 
 /** The files in `keys/` of an organisation's folder. */
 export class Keys {
@@ -17,8 +17,10 @@ export class Keys {
     this.#dir = dir;
     this.#isDryRun = isDryRun;
     for (const name of readdirSync(dir).sort()) {
-      const text = statSync(join(dir, name)).isFile() ? readText(join(dir, name)).trim() : '';
-      if (text !== '') this.#texts.set(name, text);
+      if (name.startsWith('.') || !statSync(join(dir, name)).isFile()) continue;
+      const text = readText(join(dir, name)).trim();
+      if (text === '') console.log(`  warning: keys/${name} is empty, and counts as missing`);
+      else this.#texts.set(name, text);
     }
   }
 

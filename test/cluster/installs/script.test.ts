@@ -151,6 +151,9 @@ describe('cluster / installs / script / by the manual, beside a foreign ops', SU
     const revert = edit('kubernetes/base/settings.yaml', (text) => text.replace('ack: peer', 'ack: pear'));
     assert.match(await bootstrap('', 1), /would not start.*ingest\.ack/s);
     revert();
+    edit('kubernetes/base/settings.yaml', (text) => text.replaceAll('\n', '\r'));
+    assert.match(await bootstrap('', 1), /settings.yaml end with CR alone/);
+    revert();
     assert.match(await bootstrap('--namespace elsewhere', 1), /cannot change namespaces/);
     edit('generals/general-purpose-general/context.hbs', () => 'Amounts are in euros.');
     await bootstrap();
