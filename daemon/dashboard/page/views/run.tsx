@@ -34,6 +34,7 @@ export function Run({ id }: { readonly id: string }) {
 function Shown({ run: line }: { readonly run: RunLine }) {
   const { run, kind, repository, branches, phase, since, cluster, attempt, message, usage, eventId, slot } = line;
   const isOver = OVER.has(phase);
+  const isCancelled = phase === 'Cancelled';
   const order = (word: 'pause' | 'resume' | 'cancel', done: string) => () =>
     act('orderSession', { id: eventId, slot, order: word }, done);
   return (
@@ -74,8 +75,12 @@ function Shown({ run: line }: { readonly run: RunLine }) {
         </div>
       )}
       <h2>Output</h2>
-      <Output path={isOver ? `/v1/runs/output?run=${run}` : `/v1/runs/logs?run=${run}&follow=true`} />
-      {isOver && (
+      {isCancelled ? (
+        <p class="quiet">The output of a cancelled run is not kept.</p>
+      ) : (
+        <Output path={isOver ? `/v1/runs/output?run=${run}` : `/v1/runs/logs?run=${run}&follow=true`} />
+      )}
+      {isOver && !isCancelled && (
         <>
           <h2>Changes</h2>
           <Output path={`/v1/runs/output?run=${run}&artifact=patch`} isPatch />
