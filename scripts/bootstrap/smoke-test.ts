@@ -10,7 +10,7 @@ import { waitUntil } from './wait.ts';
 
 /**
  * Proves that the nodes work: generals are offered, one answers a signed webhook, and a Job runs.
- * @returns what the folder's own choices keep from being proved
+ * @returns what the folder or the cluster lacks for a full proof
  * @throws Error if something does not work
  */
 export async function smokeTest(nodes: readonly ConfiguredNode[], orchestrator: ConfiguredNode): Promise<string[]> {
@@ -44,7 +44,9 @@ export async function smokeTest(nodes: readonly ConfiguredNode[], orchestrator: 
   // A new org has no model yet, which the summary says.
   const hasRun = job.state === 'ok' || job.about.includes('but no model is configured');
   if (!hasRun) throw new Error(`coding agents cannot run: ${job.about}\n${job.fix}`);
-  return gaps;
+  // A Job also starts where agents are not isolated, or where code runs would wait for a workspace.
+  const unmet = checks.filter(({ name, state }) => ['NetworkPolicies', 'volumes'].includes(name) && state !== 'ok');
+  return [...gaps, ...unmet.map(({ name, about, fix }) => `${name}: ${about}. ${fix}`)];
 }
 
 async function awaitGenerals(wanted: readonly string[], { workload }: ConfiguredNode): Promise<string[]> {
