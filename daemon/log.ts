@@ -1,9 +1,9 @@
 import { isatty } from 'node:tty';
 import { type DestinationStream, destination, pino, stdTimeFunctions } from 'pino';
 import { MeshError } from '../protocols/errors.ts';
-import { isSecretName, maskSecrets, type Redact } from '../roles/policy/redact.ts';
 import type { Logger } from '../roles/ports/runtime.ts';
-import type { LOG_FORMATS } from './config/log.ts';
+import { isSecretName, maskSecrets, type Redact } from '../roles/text/secrets/redact.ts';
+import type { LOG_FORMATS } from './config/sections/log.ts';
 import { lineForPeople } from './log-line.ts';
 
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'silent'] as const;

@@ -2,12 +2,12 @@ import { createHash } from 'node:crypto';
 import * as z from 'zod';
 import { BlobKindSchema, BlobNameSchema } from './blob.ts';
 import { MeshError, messageOf } from './errors.ts';
-import { decodeFrame, encodeFrame, type Frame } from './frames.ts';
 import { EventIdSchema, PeerIdSchema } from './ids.ts';
 import { LIMITS } from './names.ts';
+import { decodeFrame, encodeFrame, type Frame } from './wire/frames.ts';
 
 /**
- * A backup of one node: frames of `protocols/frames.ts`, each preceded by its length (u32, big-endian). A file is
+ * A backup of one node: frames of `protocols/wire/frames.ts`, each preceded by its length (u32, big-endian). A file is
  * compressed with gzip, and may then be encrypted with age. The frames are the header, the key if it is included, the
  * other files, batches of records as nodes exchange them, log after log, totals of usage, the blobs, and the end with
  * the sha256 of all bytes before it.

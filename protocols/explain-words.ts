@@ -1,4 +1,4 @@
-import type { ExplainView } from './operator.ts';
+import type { ExplainView } from './api/operator.ts';
 
 /** Says why an event goes to no general. */
 export function nobodyBecause({ reviewedFor = [], isCommandIgnored }: ExplainView): string {

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { ModelClassSchema } from './agent-records.ts';
 import { type DataSchema, dataFormOf } from './answer-data.ts';
 import { TrustSchema } from './event.ts';
 import { TRUST_LEVELS } from './event-words.ts';
+import { ModelClassSchema } from './records/agent-records.ts';
 
 /** Tools of agents. roles/policy/allowed-tools.ts defines which agent may call which tool. */
 export const TOOL_NAMES = [

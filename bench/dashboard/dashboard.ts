@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
-import type { PeerView } from '../../protocols/operator.ts';
+import type { PeerView } from '../../protocols/api/operator.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { openBrowser } from '../../test/support/browser.ts';
 import { exampleWebhooks, postWebhook } from '../../test/support/github.ts';

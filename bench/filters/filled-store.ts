@@ -1,9 +1,9 @@
 import { openStore } from '../../daemon/store/level.ts';
 import type { PeerId } from '../../protocols/ids.ts';
-import type { MeshRecord } from '../../protocols/record.ts';
-import { PROJECTIONS } from '../../roles/replica/projections.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
+import type { StoryParts } from '../../roles/replica/queries/event-histories.ts';
 import { Replica } from '../../roles/replica/replica.ts';
-import type { StoryParts } from '../../roles/replica/stories.ts';
+import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { actionRecord } from '../../test/fakes/agent-records.ts';
 import { cardOf } from '../../test/fakes/cards.ts';
 import { fakeIdentity } from '../../test/fakes/fake-identity.ts';

@@ -1,10 +1,10 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Page } from '../../protocols/page.ts';
-import { auditLines } from '../../roles/operator/audit.ts';
-import { listEvents } from '../../roles/operator/event-list.ts';
-import type { StoryParts } from '../../roles/replica/stories.ts';
+import type { Page } from '../../protocols/api/page.ts';
+import { auditLines } from '../../roles/operator/audit/audit.ts';
+import { listEvents } from '../../roles/operator/events/list.ts';
+import type { StoryParts } from '../../roles/replica/queries/event-histories.ts';
 import { AT } from '../../test/fakes/records.ts';
 import { median } from '../median.ts';
 import type { BenchOptions } from '../options.ts';

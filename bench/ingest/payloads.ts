@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module';
-import { ruleOfEvent } from '../../roles/aggregator/github-events.ts';
+import { ruleOfEvent } from '../../roles/aggregator/github/events.ts';
 
 /** A real payload: the name of its event and its JSON. */
 export interface Payload {

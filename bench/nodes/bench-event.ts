@@ -1,8 +1,8 @@
-import { encodeRecord } from '../../protocols/encode-record.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import { type EventId, eventIdOf } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
-import type { MeshRecord } from '../../protocols/record.ts';
+import { encodeRecord } from '../../protocols/records/encode-record.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
 
 export type EventRecord = Extract<MeshRecord, { type: 'event' }>;
 

@@ -1,5 +1,5 @@
 import type { Committed, Journal } from '../../roles/ports/journal.ts';
-import { eventIdOfRecord } from '../../roles/replica/story.ts';
+import { eventIdOfRecord } from '../../roles/replica/tables/event-history.ts';
 import { monotonicMs } from '../monotonic.ts';
 import type { Traced } from './messages.ts';
 

@@ -1,4 +1,4 @@
-import { masksIn } from '../../roles/policy/redact.ts';
+import { masksIn } from '../../roles/text/secrets/redact.ts';
 import type { ChangedLine, FileChange } from './changed-lines.ts';
 
 export interface Coverage {

@@ -1,4 +1,4 @@
-import { DEFAULT_MODELS } from '../../daemon/config/model-defaults.ts';
+import { DEFAULT_MODELS } from '../../daemon/config/sections/model-defaults.ts';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';

@@ -3,7 +3,7 @@ import { textOf } from './args.ts';
 import { COMMANDS } from './commands.ts';
 import { EXIT } from './exit-codes.ts';
 import { reportFault } from './fault.ts';
-import { parse } from './parser.ts';
+import { parse } from './parser/parser.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Longer lines of help are hard to read. */

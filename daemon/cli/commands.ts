@@ -1,13 +1,13 @@
 import type { Command } from './command.ts';
-import { AGENTS_COMMANDS } from './commands-agents.ts';
-import { NODE_COMMANDS } from './commands-node.ts';
-import { ORG_COMMANDS } from './commands-org.ts';
-import { PEOPLE_COMMANDS } from './commands-people.ts';
-import { POLICY_COMMANDS } from './commands-policy.ts';
-import { RUNS_COMMANDS } from './commands-runs.ts';
-import { TOKEN_COMMANDS } from './commands-tokens.ts';
-import { UPKEEP_COMMANDS } from './commands-upkeep.ts';
-import { WORK_COMMANDS } from './commands-work.ts';
+import { AGENTS_COMMANDS } from './commands/generals/commands.ts';
+import { NODE_COMMANDS } from './commands/node/commands.ts';
+import { ORG_COMMANDS } from './commands/org/commands.ts';
+import { PEOPLE_COMMANDS } from './commands/people/commands.ts';
+import { TOKEN_COMMANDS } from './commands/people/token-commands.ts';
+import { POLICY_COMMANDS } from './commands/policy/commands.ts';
+import { RUNS_COMMANDS } from './commands/runs/commands.ts';
+import { UPKEEP_COMMANDS } from './commands/upkeep/commands.ts';
+import { WORK_COMMANDS } from './commands/work/commands.ts';
 
 /** Every command. Its code is loaded when it is called, so that `status` never loads libp2p. */
 export const COMMANDS: readonly Command[] = [

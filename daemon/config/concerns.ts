@@ -1,5 +1,5 @@
+import type { Concern } from '../../protocols/api/operator.ts';
 import { GENERALS, generalName } from '../../protocols/generals.ts';
-import type { Concern } from '../../protocols/operator.ts';
 import { isOwnerAndName, readRepositoryPattern } from '../../protocols/repository-pattern.ts';
 import { nearest } from '../../protocols/settings/nearest.ts';
 import type { Settings } from './config.ts';

@@ -1,26 +1,26 @@
 import * as z from 'zod';
 import type { Source } from '../../protocols/names.ts';
-import { approvalsSection } from './approvals.ts';
-import { borderSection } from './border.ts';
-import { effectsSection } from './effects.ts';
-import { embeddingsSection } from './embeddings.ts';
-import { generalsSection } from './generals.ts';
-import { githubSection } from './github.ts';
-import { httpSection } from './http.ts';
-import { ingestSection } from './ingest.ts';
-import { jobsSection } from './jobs.ts';
-import { logSection } from './log.ts';
-import { meshSection } from './mesh.ts';
-import { modelSection } from './model.ts';
-import { nodeSection } from './node.ts';
-import { discordSection, gitSection } from './notices.ts';
-import { orgSection } from './org.ts';
-import { overlaySection } from './overlay.ts';
-import { routesSection, routingSection } from './routes.ts';
-import { runsSection } from './runs.ts';
-import { sandboxSection } from './sandbox.ts';
 import type { Secret } from './secret.ts';
 import type { Section } from './section.ts';
+import { approvalsSection } from './sections/approvals.ts';
+import { borderSection } from './sections/border.ts';
+import { effectsSection } from './sections/effects.ts';
+import { embeddingsSection } from './sections/embeddings.ts';
+import { generalsSection } from './sections/generals.ts';
+import { githubSection } from './sections/github.ts';
+import { httpSection } from './sections/http.ts';
+import { ingestSection } from './sections/ingest.ts';
+import { jobsSection } from './sections/jobs.ts';
+import { logSection } from './sections/log.ts';
+import { meshSection } from './sections/mesh.ts';
+import { modelSection } from './sections/model.ts';
+import { nodeSection } from './sections/node.ts';
+import { discordSection, gitSection } from './sections/notices.ts';
+import { orgSection } from './sections/org.ts';
+import { overlaySection } from './sections/overlay.ts';
+import { routesSection, routingSection } from './sections/routes.ts';
+import { runsSection } from './sections/runs.ts';
+import { sandboxSection } from './sections/sandbox.ts';
 
 /** The sections of `mindmesh.yaml`, in the order of the documentation. */
 export const SECTIONS: readonly Section[] = [

@@ -1,6 +1,6 @@
 import { type RoleName, SOURCES, type Source } from '../../protocols/names.ts';
 import type { Settings } from './config.ts';
-import { writesOf } from './effects.ts';
+import { writesOf } from './sections/effects.ts';
 
 /** A problem between keys that are each valid on their own. */
 export interface Finding {

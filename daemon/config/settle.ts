@@ -4,10 +4,10 @@ import type { Problem, Source } from '../../protocols/settings/problem.ts';
 import type { Checked, Settings } from './config.ts';
 import { crossCheck, type Finding } from './cross-checks.ts';
 import { type Sources, sourceIn } from './merge.ts';
-import { withDefaultModels } from './model-defaults.ts';
 import { withHome } from './path-variables.ts';
 import { pathFrom } from './paths.ts';
 import type { SecretRef } from './secret.ts';
+import { withDefaultModels } from './sections/model-defaults.ts';
 
 export interface Place {
   /** Absolute path of the configuration file, or undefined without one. */

@@ -1,4 +1,4 @@
-import type { ConfigRow } from '../../protocols/operator.ts';
+import type { ConfigRow } from '../../protocols/api/operator.ts';
 import { formatSource, type Source } from '../../protocols/settings/problem.ts';
 import { formatSize } from '../../protocols/settings/size.ts';
 import { valueAt } from '../../protocols/settings/tree.ts';

@@ -8,7 +8,7 @@ import {
   encodeOrgFrame,
   type OrgAnswer,
   type OrgQuestion,
-} from '../../protocols/org-frames.ts';
+} from '../../protocols/wire/org-frames.ts';
 import type { Mesh } from '../../roles/ports/links.ts';
 import { answerOnce, askOnce } from '../../roles/ports/question.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';

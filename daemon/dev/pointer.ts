@@ -1,6 +1,6 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { type DevPointer, devPointerFile, readDevPointer } from '../cli/dev-pointer.ts';
+import { type DevPointer, devPointerFile, readDevPointer } from '../cli/client/dev-pointer.ts';
 
 /** Stores where this mesh's sockets are, so that commands in a checkout find them automatically. */
 export async function rememberDev(pointer: Omit<DevPointer, 'pid'>): Promise<void> {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { ExplainView } from '../../protocols/operator.ts';
+import type { ExplainView } from '../../protocols/api/operator.ts';
 import type { DevMesh } from './mesh.ts';
 
 /** Printed by `--json` on one line when the mesh is ready, for scripts. */

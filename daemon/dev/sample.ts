@@ -2,8 +2,8 @@ import { createHmac, randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { ExplainView } from '../../protocols/api/operator.ts';
 import { type EventId, eventIdOf } from '../../protocols/ids.ts';
-import type { ExplainView } from '../../protocols/operator.ts';
 import type { DevMesh } from './mesh.ts';
 
 const FILE = join(import.meta.dirname, '../../templates/samples/pull-request-opened.json');

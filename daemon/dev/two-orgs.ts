@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { ExplainView } from '../../protocols/api/operator.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { type EventId, eventIdOf } from '../../protocols/ids.ts';
 import { lentEventId } from '../../protocols/lent-work.ts';
-import type { ExplainView } from '../../protocols/operator.ts';
 import { ORG_FILES, writeOrgFile } from '../credentials/org-files.ts';
 import { createOrg, memberOf, replaceIssuer, usableIssuer } from '../credentials/org-folder.ts';
 import { DevMesh, type DevMeshOptions } from './mesh.ts';

@@ -1,4 +1,4 @@
-import { cutMarkdown } from '../../roles/policy/cut-text.ts';
+import { cutMarkdown } from '../../roles/text/markdown/cut-text.ts';
 
 /** GitHub accepts a body of 65 536 characters, and a check's summary of 65 535 bytes. The marker and the note need some. */
 const MAX_LENGTH = 60_000;

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Deliveries, DeliveryPage, HookDelivery } from '../../roles/ports/deliveries.ts';
-import type { SweptHook } from '../config/sweep.ts';
+import type { SweptHook } from '../config/sections/sweep.ts';
 import type { GitHub, GitHubParameters, GitHubReply } from './client.ts';
 
 /** The maximum page size of GitHub. */

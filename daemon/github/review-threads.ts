@@ -3,7 +3,7 @@ import type { EffectKey } from '../../protocols/effects.ts';
 import { remarkIn } from '../../protocols/marker.ts';
 import type { NumberedThing } from '../../roles/ports/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../roles/ports/review-threads.ts';
-import { ownComments } from './comment-effect.ts';
+import { ownComments } from './effects/comment.ts';
 import { requestGraphql } from './graphql.ts';
 import type { OwnParts } from './own-login.ts';
 import { keyOf, ownReviews } from './own-reviews.ts';

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { agentSessionOf } from '../../protocols/agent-session.ts';
 import { type EventId, EventIdSchema, eventIdOf } from '../../protocols/ids.ts';
 import { type CodeRunSpec, RUN_KINDS, type RunKind, RunTaskSchema } from '../../protocols/run.ts';
-import type { RunNote, ShownRun } from '../../roles/ports/run-board.ts';
+import type { RunNote, ShownRun } from '../../roles/ports/run-resources.ts';
 import { RUN_LABEL } from './job-manifest.ts';
 import { RUN_GROUP, RUN_RESOURCES, RUN_VERSION, type RunStatus, RunStatusSchema } from './run-resource.ts';
 

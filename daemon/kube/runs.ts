@@ -1,7 +1,7 @@
 import { messageOf } from '../../protocols/errors.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { RUN_KINDS } from '../../protocols/run.ts';
-import type { RunBoard, RunNote, ShownRun } from '../../roles/ports/run-board.ts';
+import type { RunBoard, RunNote, ShownRun } from '../../roles/ports/run-resources.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { KubeClient, KubeRequest } from './client.ts';
 import { Informer } from './informer.ts';

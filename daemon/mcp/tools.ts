@@ -1,8 +1,8 @@
 import { McpServer } from '@modelcontextprotocol/server';
 import * as z from 'zod';
+import { type Page, type PageQuery, pageFields } from '../../protocols/api/page.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import { KindSchema } from '../../protocols/event.ts';
-import { type Page, type PageQuery, pageFields } from '../../protocols/page.ts';
 
 /** What the tools ask, of this node or of a daemon elsewhere. */
 export interface Asked {

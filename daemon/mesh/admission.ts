@@ -3,7 +3,7 @@ import type { Multiaddr } from '@multiformats/multiaddr';
 import { MeshError } from '../../protocols/errors.ts';
 import { type PeerId, peerIdOf } from '../../protocols/ids.ts';
 import type { Meter, Runtime } from '../../roles/ports/runtime.ts';
-import type { Discovery } from './discovery.ts';
+import type { Discovery } from './discovery/discovery.ts';
 import type { Networks } from './networks.ts';
 
 /** Each refused peer or address is logged at most once in this time, so that repeated attempts do not fill the disk. */

@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
 import { parseHostPort, toMultiaddr, withoutPeer } from './addresses.ts';
-import type { Contact } from './contacts.ts';
+import type { Contact } from './discovery/contacts.ts';
 
 /** Time for each address of a peer: over a slow link a handshake takes four round trips. */
 export const ADDRESS_DEADLINE_MS = 2_500;

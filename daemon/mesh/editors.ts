@@ -1,9 +1,9 @@
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import type { EditorFrame } from '../../protocols/editor.ts';
 import { asMeshError, hasCode, MeshError, messageOf } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
+import type { EditorFrame } from '../../protocols/wire/editor.ts';
 import type { Mesh } from '../../roles/ports/links.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import { type EditorWord, LinkStream } from './link-stream.ts';

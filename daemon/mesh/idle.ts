@@ -1,7 +1,7 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Connections } from './connections.ts';
-import type { Contacts } from './contacts.ts';
+import type { Contacts } from './discovery/contacts.ts';
 
 /** Up to this number every connection stays open: each costs about a megabyte and saves the next task a handshake. */
 export const ENOUGH_CONNECTIONS = 32;

@@ -5,7 +5,7 @@ import type { Admission } from './admission.ts';
 import { dialPauseMs, LEARNT_CAP_MS, LISTED_CAP_MS } from './backoff.ts';
 import { ADDRESS_DEADLINE_MS } from './call.ts';
 import type { ConnectionEvent, Connections } from './connections.ts';
-import type { Contact, Contacts } from './contacts.ts';
+import type { Contact, Contacts } from './discovery/contacts.ts';
 
 /**
  * A connection that lasted this long counts as working: after its loss the peer is dialled at once, without a pause.

@@ -1,6 +1,6 @@
 import { Duplex } from 'node:stream';
-import { decodeEditorFrame, type EditorFrame, encodeEditorFrame } from '../../protocols/editor.ts';
 import type { PeerId } from '../../protocols/ids.ts';
+import { decodeEditorFrame, type EditorFrame, encodeEditorFrame } from '../../protocols/wire/editor.ts';
 import type { Link, LinkHandler } from '../../roles/ports/links.ts';
 
 /** The control frames: all but those for the bytes and their end. */

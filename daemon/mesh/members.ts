@@ -1,4 +1,5 @@
 import type { Connection, Libp2p, Stream } from '@libp2p/interface';
+import { NODE_REVOKED } from '../../protocols/api/operator.ts';
 import type { SignedRevocations } from '../../protocols/credential.ts';
 import { hasCode, MeshError, messageOf } from '../../protocols/errors.ts';
 import { type PeerId, peerIdOf } from '../../protocols/ids.ts';
@@ -8,8 +9,7 @@ import {
   MEMBER_FRAME_BYTES,
   MEMBER_PROTOCOL,
   type MemberFrame,
-} from '../../protocols/member-frames.ts';
-import { NODE_REVOKED } from '../../protocols/operator.ts';
+} from '../../protocols/wire/member-frames.ts';
 import type { Holder } from '../../roles/ports/credentials.ts';
 import type { MemberCheck } from '../../roles/ports/member-check.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';

@@ -1,9 +1,9 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import { TOPICS } from '../../protocols/names.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
-import { judge } from '../../protocols/verdicts.ts';
+import { judge } from '../../protocols/wire/verdicts.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
-import { unpackGossip } from './gossip-bytes.ts';
+import { unpackGossip } from './gossip/encoding.ts';
 
 const MAX_STRANGERS = 32;
 /**

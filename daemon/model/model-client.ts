@@ -8,7 +8,7 @@ import {
 } from '../../roles/ports/model-provider.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
-import { isOwnServer } from '../config/model-defaults.ts';
+import { isOwnServer } from '../config/sections/model-defaults.ts';
 import { urlOf } from './addresses.ts';
 import { isPromptDropped } from './dropped-prompt.ts';
 import { MAX_LISTED_MODELS, ModelListSchema } from './model-list.ts';

@@ -1,5 +1,5 @@
 import type { Config } from '../config/config.ts';
-import { isOwnServer } from '../config/model-defaults.ts';
+import { isOwnServer } from '../config/sections/model-defaults.ts';
 import { urlOf } from './addresses.ts';
 import { CHAT } from './chat.ts';
 import { MESSAGES } from './messages.ts';

@@ -10,7 +10,7 @@ import {
   type WireReply,
 } from '../../roles/ports/run-models.ts';
 import type { Config } from '../config/config.ts';
-import { isOwnServer } from '../config/model-defaults.ts';
+import { isOwnServer } from '../config/sections/model-defaults.ts';
 import { urlOf } from './addresses.ts';
 import { capAnswer } from './answer-cap.ts';
 import type { JsonObject } from './json.ts';

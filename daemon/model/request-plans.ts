@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ModelCall } from '../../roles/ports/model-provider.ts';
 import type { Config } from '../config/config.ts';
-import { isOwnServer } from '../config/model-defaults.ts';
+import { isOwnServer } from '../config/sections/model-defaults.ts';
 import { withCallsInWords, withoutTools } from './calls-in-words.ts';
 import type { JsonObject } from './json.ts';
 import type { OptionalPart, ProtocolName } from './protocol.ts';

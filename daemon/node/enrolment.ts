@@ -2,7 +2,7 @@ import type { Welcome } from '../../protocols/enrolment.ts';
 import type { Config } from '../config/config.ts';
 import { Issuer, type PodReview } from '../credentials/issuer.ts';
 import type { Routes } from '../http/app.ts';
-import { enrolmentRoutes } from '../http/enrolment-api.ts';
+import { enrolmentRoutes } from '../http/routes/enrolment.ts';
 import type { Core } from './core.ts';
 
 /** Audience of the token that docs/kubernetes.md mounts into a Pod. */

@@ -1,5 +1,5 @@
-import { deadLetterCount } from '../../roles/operator/dead-letters.ts';
 import type { Queries } from '../../roles/operator/queries.ts';
+import { deadLetterCount } from '../../roles/operator/work/dead-letters.ts';
 import { STAGES } from '../../roles/policy/pressure.ts';
 import type { Core } from './core.ts';
 import type { Roles } from './roles.ts';

@@ -1,5 +1,5 @@
-import { copyCheckpoints } from '../../roles/general/checkpoint-copies.ts';
 import { type BorrowedGenerals, General } from '../../roles/general/general.ts';
+import { copyCheckpoints } from '../../roles/general/tasks/checkpoint-copies.ts';
 import type { Accounts } from '../../roles/models/accounts.ts';
 import { MaskingModel } from '../../roles/models/masking-model.ts';
 import type { PeopleOptions } from '../../roles/orchestrator/people.ts';

@@ -1,4 +1,4 @@
-import type { Concern } from '../../protocols/operator.ts';
+import type { Concern } from '../../protocols/api/operator.ts';
 import { limitsOf } from '../../roles/models/budget.ts';
 import { nameOf } from '../../roles/models/model-plan.ts';
 import type { Config } from '../config/config.ts';

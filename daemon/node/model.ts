@@ -1,9 +1,9 @@
 import type { Accounts } from '../../roles/models/accounts.ts';
 import { GovernedModel, type GovernedModelParts } from '../../roles/models/governed-model.ts';
 import { mayOffer } from '../../roles/policy/pressure.ts';
-import { holdsSecret } from '../../roles/policy/redact.ts';
 import type { Model } from '../../roles/ports/model.ts';
 import type { ModelCache } from '../../roles/ports/model-cache.ts';
+import { holdsSecret } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
 import { OpenAiProvider, type ProviderParts } from '../model/openai.ts';
 import type { Core } from './core.ts';

@@ -1,6 +1,6 @@
-import { Notices } from '../../roles/aggregator/notices.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
 import { maskingAdapters } from '../../roles/effects/masking-adapters.ts';
+import { Notices } from '../../roles/notices/notices.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from './core.ts';
 import type { Step } from './lifecycle.ts';

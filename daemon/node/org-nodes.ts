@@ -1,13 +1,13 @@
+import { NODE_REVOKED, type PeerView } from '../../protocols/api/operator.ts';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
 import { compareText, type LogId, type PeerId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
-import { NODE_REVOKED, type PeerView } from '../../protocols/operator.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
-import type { LogLengths } from '../../protocols/record.ts';
+import type { LogLengths } from '../../protocols/records/record.ts';
 import type { RevocationFacts } from '../../roles/operator/concerns/concern.ts';
 import { credentialGap } from '../../roles/policy/record-rights.ts';
-import { getRow, type Row, rangeRows } from '../../roles/replica/rows.ts';
-import type { Requirement } from '../../roles/replica/writers.ts';
+import { getRow, type Row, rangeRows } from '../../roles/replica/tables/rows.ts';
+import type { Requirement } from '../../roles/replica/tables/writers.ts';
 import type { Config } from '../config/config.ts';
 import { issuerIn } from '../credentials/signatures.ts';
 import type { Core } from './core.ts';

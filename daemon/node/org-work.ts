@@ -14,9 +14,9 @@ import { Quotas } from '../../roles/border/quotas.ts';
 import { type SharedCodeParts, sharedCode } from '../../roles/border/shared-code.ts';
 import { Undecided } from '../../roles/border/undecided.ts';
 import { withdrawCancelled } from '../../roles/border/withdrawing.ts';
-import { approvalOf } from '../../roles/general/ask-approval.ts';
 import { type BorrowedGenerals, General } from '../../roles/general/general.ts';
-import { type AgentHandler, handlerOf } from '../../roles/general/workflow-runner.ts';
+import { approvalOf } from '../../roles/general/workflow/ask-approval.ts';
+import { type AgentHandler, handlerOf } from '../../roles/general/workflow/runner.ts';
 import type { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
 import { mayAccept } from '../../roles/policy/pressure.ts';
 import type { Blobs } from '../../roles/ports/blobs.ts';
@@ -24,8 +24,8 @@ import type { Border } from '../../roles/ports/border.ts';
 import type { Credentials } from '../../roles/ports/credentials.ts';
 import type { OrgPolicy } from '../../roles/ports/org-policy.ts';
 import type { Meter } from '../../roles/ports/runtime.ts';
-import { lentRunEndOf } from '../../roles/replica/lent-run-end.ts';
-import { LentTexts } from '../../roles/replica/lent-texts.ts';
+import { lentRunEndOf } from '../../roles/replica/queries/lent-run-end.ts';
+import { LentTexts } from '../../roles/replica/queries/lent-texts.ts';
 import type { Core } from './core.ts';
 
 export interface OrgWorkParts {

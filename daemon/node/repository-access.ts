@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { messageOf } from '../../protocols/errors.ts';
-import type { AgentParts } from '../../roles/general/agent-parts.ts';
+import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
 import { CodeSearch } from '../../roles/general/tools/code-search.ts';
-import type { Redact } from '../../roles/policy/redact.ts';
 import type { Logger, Runtime } from '../../roles/ports/runtime.ts';
+import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
 import type { GitTokens } from '../github/client.ts';
 import { gitUrlOf } from '../github/git-url.ts';

@@ -1,10 +1,10 @@
 import { MeshError } from '../../protocols/errors.ts';
 import { Aggregator } from '../../roles/aggregator/aggregator.ts';
-import type { Sweeper } from '../../roles/aggregator/sweeper.ts';
+import type { Sweeper } from '../../roles/aggregator/github/sweeper.ts';
 import type { General } from '../../roles/general/general.ts';
 import { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
 import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
-import { mergeRoutes, type Route } from '../../roles/orchestrator/routes.ts';
+import { mergeRoutes, type Route } from '../../roles/orchestrator/routing/routes.ts';
 import { mayOffer } from '../../roles/policy/pressure.ts';
 import type { Dispatcher } from '../../roles/ports/dispatcher.ts';
 import type { Model } from '../../roles/ports/model.ts';

@@ -1,5 +1,5 @@
 import type { RunSource } from '../../protocols/run.ts';
-import { type RunTerms, runTermsFor } from '../../roles/general/runs/terms.ts';
+import { type RunTerms, runTermsFor } from '../../roles/general/context/run-terms.ts';
 import { homeCluster } from '../../roles/runs/home-cluster.ts';
 import type { Config } from '../config/config.ts';
 import { gitUrlOf } from '../github/git-url.ts';

@@ -1,4 +1,4 @@
-import { Sweeper } from '../../roles/aggregator/sweeper.ts';
+import { Sweeper } from '../../roles/aggregator/github/sweeper.ts';
 import type { Config } from '../config/config.ts';
 import { createDeliveries } from '../github/deliveries.ts';
 import type { Core } from './core.ts';

@@ -1,9 +1,9 @@
 import type { NodeCard } from '../../protocols/presence.ts';
-import { hookMark } from '../../roles/aggregator/sweeper.ts';
+import { hookMark } from '../../roles/aggregator/github/sweeper.ts';
 import type { Tables } from '../../roles/ports/tables.ts';
-import { getRow, rangeRows } from '../../roles/replica/rows.ts';
+import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
 import type { Config } from '../config/config.ts';
-import type { SweptHook } from '../config/sweep.ts';
+import type { SweptHook } from '../config/sections/sweep.ts';
 import { hookName } from '../github/deliveries.ts';
 
 export function servesGitHub({ node, ingest }: Config): boolean {

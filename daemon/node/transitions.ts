@@ -1,12 +1,12 @@
 import { messageOf } from '../../protocols/errors.ts';
-import type { MeshRecord } from '../../protocols/record.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
 import { RUN_PHASES } from '../../protocols/run.ts';
 import type { Meter, Runtime } from '../../roles/ports/runtime.ts';
 import { tableKey } from '../../roles/ports/tables.ts';
-import { getRow } from '../../roles/replica/rows.ts';
-import { loadFacts, type StoryParts } from '../../roles/replica/stories.ts';
-import { ofType, TASK_STATES } from '../../roles/replica/story.ts';
-import { type Before, SESSION_STATES, transitionsOf } from '../../roles/replica/transitions.ts';
+import { loadFacts, type StoryParts } from '../../roles/replica/queries/event-histories.ts';
+import { type Before, SESSION_STATES, transitionsOf } from '../../roles/replica/queries/transitions.ts';
+import { ofType, TASK_STATES } from '../../roles/replica/tables/event-history.ts';
+import { getRow } from '../../roles/replica/tables/rows.ts';
 
 export interface TransitionParts extends StoryParts {
   readonly meter: Meter;

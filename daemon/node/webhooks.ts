@@ -3,11 +3,11 @@ import type { Aggregator } from '../../roles/aggregator/aggregator.ts';
 import { prepareDelivery } from '../../roles/aggregator/written-delivery.ts';
 import type { RefusedHook } from '../../roles/ports/ingest.ts';
 import type { Config } from '../config/config.ts';
-import { DeliveryReader } from '../http/delivery-reader.ts';
 import type { Front } from '../http/node-server.ts';
-import { rateLimit } from '../http/rate-limit.ts';
-import type { OptionsBySource } from '../http/reader-messages.ts';
-import { WebhookFront } from '../http/webhook-front.ts';
+import { DeliveryReader } from '../http/webhooks/delivery-reader.ts';
+import { WebhookFront } from '../http/webhooks/front.ts';
+import { rateLimit } from '../http/webhooks/rate-limit.ts';
+import type { OptionsBySource } from '../http/webhooks/reader-messages.ts';
 import type { Core } from './core.ts';
 import type { Step } from './lifecycle.ts';
 

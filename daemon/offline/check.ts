@@ -1,12 +1,12 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
-import { headBytes, type SignedHead } from '../../protocols/log-chain.ts';
+import { headBytes, type SignedHead } from '../../protocols/records/log-chain.ts';
 import type { Disk } from '../../roles/ports/disk.ts';
 import { TABLES } from '../../roles/ports/tables.ts';
-import { PROJECTIONS } from '../../roles/replica/projections.ts';
-import { Projector } from '../../roles/replica/projector.ts';
-import { rebuildProjections } from '../../roles/replica/rebuild.ts';
+import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
+import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
+import { Projector } from '../../roles/replica/tables/projector.ts';
 import { createLog } from '../log.ts';
 import { createVerifier } from '../mesh/ed25519.ts';
 import { loadIdentity } from '../mesh/identity.ts';

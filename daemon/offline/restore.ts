@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { UsageTotalsRecordSchema } from '../../protocols/agent-records.ts';
 import {
   type BackupFile,
   BackupFileSchema,
@@ -9,9 +8,10 @@ import {
   readBackup,
 } from '../../protocols/backup.ts';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
-import { BlobParts } from '../../roles/replica/backup-blobs.ts';
-import { decodeLogFrame } from '../../roles/replica/log-frames.ts';
-import { type BackupPiece, type Restored, restoreAll } from '../../roles/replica/restore.ts';
+import { UsageTotalsRecordSchema } from '../../protocols/records/agent-records.ts';
+import { BlobParts } from '../../roles/replica/backup/blobs.ts';
+import { type BackupPiece, type Restored, restoreAll } from '../../roles/replica/backup/restore.ts';
+import { decodeLogFrame } from '../../roles/replica/sync/frames.ts';
 import type { Unlock } from '../backup/age.ts';
 import { emptyFolder } from '../backup/empty-folder.ts';
 import { unzipped } from '../backup/unzipped.ts';

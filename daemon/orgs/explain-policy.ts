@@ -5,7 +5,7 @@ import type { Policy } from '../../roles/policy/orgs/form.ts';
 import type { ShareQuestion } from '../../roles/policy/orgs/questions.ts';
 import { sampleEvent } from '../../roles/policy/orgs/sample-event.ts';
 import { sharedEventOf } from '../../roles/policy/orgs/shared-event.ts';
-import { maskSecrets } from '../../roles/policy/redact.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 
 export interface PolicyAnswer {
   readonly allowed: boolean;

@@ -1,12 +1,12 @@
+import type { Concern } from '../../protocols/api/operator.ts';
 import type { BorderOffer } from '../../protocols/border.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
-import type { Concern } from '../../protocols/operator.ts';
 import { acceptOffer, isAcceptedFrom, isSharedWith, shareEvent } from '../../roles/policy/orgs/decide.ts';
 import { NO_POLICY, type Policy } from '../../roles/policy/orgs/form.ts';
-import type { Redact } from '../../roles/policy/redact.ts';
 import type { AcceptDecision, KnownOrg, OrgPolicy, OrgQuota, ShareDecision } from '../../roles/ports/org-policy.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
+import type { Redact } from '../../roles/text/secrets/redact.ts';
 import { cachedByStamp } from '../config/file-stamp.ts';
 import { FILES, type Files } from '../config/files.ts';
 import { type PolicyPlace, parsePolicy, readPolicyFile } from './load-policy.ts';

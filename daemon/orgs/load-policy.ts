@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
+import type { Concern } from '../../protocols/api/operator.ts';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
-import type { Concern } from '../../protocols/operator.ts';
 import { formatProblem, type Problem } from '../../protocols/settings/problem.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
 import type { Policy } from '../../roles/policy/orgs/form.ts';

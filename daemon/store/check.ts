@@ -1,6 +1,6 @@
 import { messageOf } from '../../protocols/errors.ts';
 import { type LogId, logKey } from '../../protocols/ids.ts';
-import { chainHash, genesisHash, type SignedHead } from '../../protocols/log-chain.ts';
+import { chainHash, genesisHash, type SignedHead } from '../../protocols/records/log-chain.ts';
 import { TABLES, type TableName, tableKey } from '../../roles/ports/tables.ts';
 import { readFloor } from './floor-row.ts';
 import { lastRows } from './last-rows.ts';

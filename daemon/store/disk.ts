@@ -1,6 +1,6 @@
 import { MeshError } from '../../protocols/errors.ts';
 import { type LogId, logKey } from '../../protocols/ids.ts';
-import type { SignedHead } from '../../protocols/log-chain.ts';
+import type { SignedHead } from '../../protocols/records/log-chain.ts';
 import type { Batch, CommitGroup, Disk } from '../../roles/ports/disk.ts';
 import type { AbsenceFilters } from './absence.ts';
 import { readFailure, writeFailure } from './failures.ts';

@@ -1,5 +1,5 @@
 import { epochOf, peerIdOf } from '../../protocols/ids.ts';
-import type { SignedHead } from '../../protocols/log-chain.ts';
+import type { SignedHead } from '../../protocols/records/log-chain.ts';
 
 /** Layout: u64 length, big-endian · 32 bytes hash · signature */
 const LENGTH_BYTES = 8;

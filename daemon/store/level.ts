@@ -1,7 +1,7 @@
 import { mkdir, statfs } from 'node:fs/promises';
 import { Level } from 'level';
 import type { MeshError } from '../../protocols/errors.ts';
-import type { SignedHead } from '../../protocols/log-chain.ts';
+import type { SignedHead } from '../../protocols/records/log-chain.ts';
 import type { BlobStore } from '../../roles/ports/blobs.ts';
 import type { Disk } from '../../roles/ports/disk.ts';
 import type { ModelCache } from '../../roles/ports/model-cache.ts';

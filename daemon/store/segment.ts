@@ -1,5 +1,5 @@
 import { epochOf, peerIdOf } from '../../protocols/ids.ts';
-import type { SignedHead } from '../../protocols/log-chain.ts';
+import type { SignedHead } from '../../protocols/records/log-chain.ts';
 import type { Batch } from '../../roles/ports/disk.ts';
 import { readPlaceKey } from './tables.ts';
 

@@ -50,7 +50,7 @@ export function ownReviewers(names: readonly string[], sources: TemplateSources)
  * @throws MeshError `general-invalid`
  */
 async function tryCustom(dir: string, { templates, manifests, customisations }: LoadedGenerals): Promise<void> {
-  const { tryTemplates } = await import('../../roles/general/try-templates.ts');
+  const { tryTemplates } = await import('../../roles/general/eval/try-templates.ts');
   for (const folder of foldersIn(dir)) {
     const manifest = manifests.get(folder);
     const names = templates.names.filter((name) => name.startsWith(`generals/${folder}/`));

@@ -1,18 +1,18 @@
 import { MeshError } from '../../protocols/errors.ts';
 import type { EventId, Position } from '../../protocols/ids.ts';
 import type { Source } from '../../protocols/names.ts';
-import type { AlertsState } from '../../protocols/record.ts';
+import type { AlertsState } from '../../protocols/records/record.ts';
 import type { Blobs } from '../ports/blobs.ts';
 import type { Copies } from '../ports/copies.ts';
 import type { Delivery, Ingest, IngestStats, Outcome, Refusal } from '../ports/ingest.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { macId } from '../replica/project-events.ts';
-import { repositoryKey, withKnownName } from '../replica/repository-names.ts';
-import { getRow } from '../replica/rows.ts';
-import { newsOf } from './known-alerts.ts';
-import { ReportedWorkflows } from './reported-workflows.ts';
+import { macId } from '../replica/tables/events.ts';
+import { repositoryKey, withKnownName } from '../replica/tables/repository-names.ts';
+import { getRow } from '../replica/tables/rows.ts';
+import { newsOf } from './alerts/known-alerts.ts';
+import { ReportedWorkflows } from './github/reported-workflows.ts';
 import { readStats } from './stats.ts';
 import { type EventDelivery, eventRecord } from './written-delivery.ts';
 

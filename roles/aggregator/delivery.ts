@@ -4,8 +4,8 @@ import { type ErrorCode, type Facts, MeshError, messageOf } from '../../protocol
 import type { MeshEvent } from '../../protocols/event.ts';
 import { isForm } from '../../protocols/media-type.ts';
 import type { Delivery, DeliveryOptions, DeliveryRequest, Refusal } from '../ports/ingest.ts';
-import { actHash } from './act-hash.ts';
-import { payloadOfForm } from './form-payload.ts';
+import { actHash } from './github/act-hash.ts';
+import { payloadOfForm } from './github/form-payload.ts';
 import { isObject, type JsonObject } from './json.ts';
 import { NORMALIZERS } from './normalize.ts';
 import { type Identity, SENDERS } from './senders.ts';

@@ -1,7 +1,7 @@
 import { MeshError } from '../../protocols/errors.ts';
 import { KINDS } from '../../protocols/event-words.ts';
+import { buildEvent } from './github/normalize.ts';
 import { textAt } from './json.ts';
-import { buildEvent } from './normalize-github.ts';
 import type { Normalizer } from './normalizer.ts';
 
 /**

@@ -1,6 +1,6 @@
 import type { Source } from '../../protocols/names.ts';
-import { normalizeAlertmanager, normalizeGrafana } from './normalize-alerts.ts';
-import { normalizeGithub } from './normalize-github.ts';
+import { normalizeAlertmanager, normalizeGrafana } from './alerts/normalize.ts';
+import { normalizeGithub } from './github/normalize.ts';
 import { normalizeGitlens } from './normalize-gitlens.ts';
 import type { Normalizer } from './normalizer.ts';
 

@@ -1,6 +1,6 @@
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import type { AlertsState } from '../../protocols/record.ts';
+import type { AlertsState } from '../../protocols/records/record.ts';
 import type { JsonObject } from './json.ts';
 
 export interface NormalizeOptions {

@@ -3,7 +3,7 @@ import { isEventId } from '../../protocols/event-id.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { Source } from '../../protocols/names.ts';
 import type { DeliveryRequest } from '../ports/ingest.ts';
-import { contentOf } from './alert-group.ts';
+import { contentOf } from './alerts/group.ts';
 import type { JsonObject } from './json.ts';
 import { type Verification, verifyBearer, verifySignature } from './verify.ts';
 

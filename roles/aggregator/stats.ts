@@ -1,7 +1,7 @@
 import type { IngestStats } from '../ports/ingest.ts';
 import type { Tables } from '../ports/tables.ts';
-import { COUNTERS, readCount } from '../replica/project-events.ts';
-import { rangeRows } from '../replica/rows.ts';
+import { COUNTERS, readCount } from '../replica/tables/events.ts';
+import { rangeRows } from '../replica/tables/rows.ts';
 
 const RECENT = 10;
 const KIND_PREFIX = COUNTERS.kind('');

@@ -23,8 +23,6 @@ import type { Answer, LentBy, Result, ReviewNote } from '../../protocols/result.
 import { type RunId, runIdOf } from '../../protocols/run.ts';
 import { fitAnswer } from '../policy/fit-answer.ts';
 import { priorityOf } from '../policy/priority.ts';
-import { type Redact, redactJson } from '../policy/redact.ts';
-import { cleanJson } from '../policy/untrusted.ts';
 import type { Blobs } from '../ports/blobs.ts';
 import type { Border } from '../ports/border.ts';
 import type { Credentials } from '../ports/credentials.ts';
@@ -33,8 +31,10 @@ import type { OrgPolicy } from '../ports/org-policy.ts';
 import { pause } from '../ports/pause.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
-import { getRow } from '../replica/rows.ts';
-import { loadStory } from '../replica/stories.ts';
+import { loadStory } from '../replica/queries/event-histories.ts';
+import { getRow } from '../replica/tables/rows.ts';
+import { cleanJson } from '../text/markdown/untrusted.ts';
+import { type Redact, redactJson } from '../text/secrets/redact.ts';
 import type { Undecided } from './undecided.ts';
 
 export interface BorrowingOptions {

@@ -1,8 +1,13 @@
 import type { BorderReply } from '../../protocols/border.ts';
 import { MeshError, messageOf } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
-import { decodeLentReply, decodeWantedCode, encodeLentFrame, type WantedCode } from '../../protocols/lent-frames.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
+import {
+  decodeLentReply,
+  decodeWantedCode,
+  encodeLentFrame,
+  type WantedCode,
+} from '../../protocols/wire/lent-frames.ts';
 import { answerOnce, askOnce } from '../ports/question.ts';
 import { nodesWithBorder, type OfferCounterParts } from './offer-counter.ts';
 

@@ -1,8 +1,13 @@
 import type { BorderOffer, BorderReply } from '../../protocols/border.ts';
 import type { PeerId } from '../../protocols/ids.ts';
-import { decodeLentReply, decodePassedOffer, encodeLentFrame, type PassedOffer } from '../../protocols/lent-frames.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
 import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
+import {
+  decodeLentReply,
+  decodePassedOffer,
+  encodeLentFrame,
+  type PassedOffer,
+} from '../../protocols/wire/lent-frames.ts';
 import { rendezvousOwner } from '../policy/rendezvous.ts';
 import type { Mesh } from '../ports/links.ts';
 import { answerOnce, askOnce } from '../ports/question.ts';

@@ -8,8 +8,8 @@ import type { Journal } from '../ports/journal.ts';
 import type { OrgPolicy } from '../ports/org-policy.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { dayOf, spentOn } from '../replica/project-usage.ts';
-import { getRow, rangeRows } from '../replica/rows.ts';
+import { getRow, rangeRows } from '../replica/tables/rows.ts';
+import { dayOf, spentOn } from '../replica/tables/usage.ts';
 
 export interface QuotasParts {
   readonly policy: Pick<OrgPolicy, 'quotaOf'>;

@@ -3,8 +3,8 @@ import { type EventId, EventIdSchema, generalOfSlot, SlotIdSchema } from '../../
 import { borrowedName, lentTaskOf } from '../../protocols/lent-work.ts';
 import type { OrgPolicy } from '../ports/org-policy.ts';
 import type { Tables } from '../ports/tables.ts';
-import { placedRecordsOf } from '../replica/places.ts';
-import { loadStory, type StoryParts } from '../replica/stories.ts';
+import { loadStory, type StoryParts } from '../replica/queries/event-histories.ts';
+import { placedRecordsOf } from '../replica/tables/places.ts';
 
 export interface SharedCodeParts extends StoryParts {
   readonly policy: Pick<OrgPolicy, 'share'>;

@@ -1,11 +1,11 @@
-import type { SessionOrderRecord } from '../../protocols/agent-records.ts';
 import { messageOf } from '../../protocols/errors.ts';
 import { generalOfSlot } from '../../protocols/ids.ts';
+import type { SessionOrderRecord } from '../../protocols/records/agent-records.ts';
 import type { Border } from '../ports/border.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
-import { getRow } from '../replica/rows.ts';
+import { getRow } from '../replica/tables/rows.ts';
 import { OfferedSchema } from './borrowing.ts';
 
 export interface WithdrawingParts {

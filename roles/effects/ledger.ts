@@ -4,7 +4,7 @@ import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
-import { getRow, type Row, rangeRows } from '../replica/rows.ts';
+import { getRow, type Row, rangeRows } from '../replica/tables/rows.ts';
 
 /** An effect as described by records. */
 export interface Act {

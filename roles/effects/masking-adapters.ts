@@ -1,9 +1,9 @@
-import { masksIn, type Redact, redactJson } from '../policy/redact.ts';
 import type { ConvergingAdapter, EffectAdapter, EffectAdapters, ExactAdapter } from '../ports/effects.ts';
+import { masksIn, type Redact, redactJson } from '../text/secrets/redact.ts';
 
 /**
  * Fields that name things, and code. A secret in a new line of code is refused where the code is written
- * (`roles/general/developer/rework.ts`), and an old line must not be changed here.
+ * (`roles/general/agents/developer/rework.ts`), and an old line must not be changed here.
  */
 const KEPT: ReadonlySet<string> = new Set([
   'sha',

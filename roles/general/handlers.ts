@@ -1,19 +1,19 @@
 import type { MeshEvent } from '../../protocols/event.ts';
 import { isOfOtherOrg } from '../policy/orgs/questions.ts';
-import { maskSecrets, type Redact, redactJson } from '../policy/redact.ts';
-import { LentTexts } from '../replica/lent-texts.ts';
-import type { AgentOptions, AgentParts } from './agent-parts.ts';
-import { deploymentHandler } from './deployment/handler.ts';
-import { developerHandler } from './developer/handler.ts';
-import type { Analysis } from './engine.ts';
+import { LentTexts } from '../replica/queries/lent-texts.ts';
+import { maskSecrets, type Redact, redactJson } from '../text/secrets/redact.ts';
+import { deploymentHandler } from './agents/deployment/handler.ts';
+import { developerHandler } from './agents/developer/handler.ts';
+import { productOwnerHandler } from './agents/product-owner/handler.ts';
+import { withWhyCommand } from './agents/reviewer/why.ts';
+import { withRepositorySettings } from './agents/reviewer/with-settings.ts';
+import type { AgentOptions, AgentParts } from './context/agent-parts.ts';
 import { toolLoop } from './loop/tool-loop.ts';
-import { productOwnerHandler } from './product-owner/handler.ts';
 import { withCodingRun } from './runs/handler.ts';
 import { isLentRun, lentRun } from './runs/lent-run.ts';
 import { recentSettings } from './settings/recent-settings.ts';
-import { withRepositorySettings } from './settings/with-settings.ts';
-import { withWhyCommand } from './why.ts';
-import { type AgentHandler, handlerOf } from './workflow-runner.ts';
+import type { Analysis } from './workflow/analysis.ts';
+import { type AgentHandler, handlerOf } from './workflow/runner.ts';
 
 type MakeHandler = (options: AgentOptions, parts: AgentParts) => AgentHandler;
 

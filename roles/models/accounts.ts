@@ -1,12 +1,12 @@
 import type { Journal } from '../ports/journal.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { dayOf, spentOn } from '../replica/project-usage.ts';
+import { dayOf, spentOn } from '../replica/tables/usage.ts';
 import { add, type Budgets, type Purse } from './budget.ts';
 import { type Amount, NOTHING } from './cost.ts';
 import { RateLimit } from './rate-limit.ts';
 import { Spending, type SpendingParts } from './spending.ts';
-import { UsageBook } from './usage-book.ts';
+import { UsageBook } from './usage-ledger.ts';
 
 /**
  * Shared by all model requests of a node, whoever makes them: budgets, usage records, and the rate limit of each

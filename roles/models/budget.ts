@@ -1,8 +1,8 @@
 import { generalName } from '../../protocols/generals.ts';
 import { accountOf, askingOrgOf } from '../../protocols/lent-work.ts';
 import { readRepositoryPattern } from '../../protocols/repository-pattern.ts';
-import { matchesRepository } from '../policy/glob.ts';
 import type { Spender } from '../ports/model.ts';
+import { matchesRepository } from '../text/patterns/glob.ts';
 import { type Amount, NOTHING } from './cost.ts';
 
 /** Spending limit for one day in UTC, or one month. A missing value means no limit. */

@@ -1,5 +1,5 @@
-import type { ModelClass } from '../../protocols/agent-records.ts';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
+import type { ModelClass } from '../../protocols/records/agent-records.ts';
 import { isTooSlow } from '../policy/failure.ts';
 import type { Journal } from '../ports/journal.ts';
 import {
@@ -26,7 +26,7 @@ import { Retirements } from './retirements.ts';
 import type { SpendingParts } from './spending.ts';
 import { Tally } from './tally.ts';
 import { Timeouts } from './timeouts.ts';
-import type { UsageBook } from './usage-book.ts';
+import type { UsageBook } from './usage-ledger.ts';
 
 export interface GovernedModelOptions {
   readonly plan: ModelPlan;

@@ -1,4 +1,4 @@
-import { matchesGlob } from '../policy/glob.ts';
+import { matchesGlob } from '../text/patterns/glob.ts';
 import { type Prices, scalePrices } from './cost.ts';
 
 /** Parts of a request that not every model accepts. */

@@ -1,6 +1,6 @@
-import type { ModelClass } from '../../protocols/agent-records.ts';
-import { type Redact, redactJsonText } from '../policy/redact.ts';
+import type { ModelClass } from '../../protocols/records/agent-records.ts';
 import type { Message, Model, TurnReply, TurnRequest } from '../ports/model.ts';
+import { type Redact, redactJsonText } from '../text/secrets/redact.ts';
 
 /** A model that never gets to see a secret. */
 export class MaskingModel implements Model {

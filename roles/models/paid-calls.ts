@@ -1,5 +1,5 @@
-import type { ModelClass } from '../../protocols/agent-records.ts';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
+import type { ModelClass } from '../../protocols/records/agent-records.ts';
 import type { Message, TurnRequest } from '../ports/model.ts';
 import {
   type Completion,
@@ -18,7 +18,7 @@ import { type ModelChoice, nameOf } from './model-plan.ts';
 import type { RateLimit } from './rate-limit.ts';
 import type { Reservation, Spending } from './spending.ts';
 import type { Tally } from './tally.ts';
-import type { UsageBook } from './usage-book.ts';
+import type { UsageBook } from './usage-ledger.ts';
 
 /** A provider and its rate limit. */
 interface OpenProvider {

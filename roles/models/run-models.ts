@@ -12,7 +12,7 @@ import {
 } from '../ports/run-models.ts';
 import type { Meter } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { openRowOf } from '../replica/open-runs.ts';
+import { openRowOf } from '../replica/queries/open-runs.ts';
 import type { Accounts } from './accounts.ts';
 import { answerThatFits } from './answer-limit.ts';
 import { CATALOG } from './catalog.ts';

@@ -1,5 +1,5 @@
+import type { AgentCard } from '../../protocols/api/mindos.ts';
 import { generalKind } from '../../protocols/generals.ts';
-import type { AgentCard } from '../../protocols/mindos.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 
 /** @param url at which the node was reached, e.g. `http://127.0.0.1:8080` */

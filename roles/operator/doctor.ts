@@ -1,4 +1,4 @@
-import type { CheckView } from '../../protocols/doctor-view.ts';
+import type { CheckView } from '../../protocols/api/doctor.ts';
 import { asMeshError, MeshError } from '../../protocols/errors.ts';
 import type { Runtime } from '../ports/runtime.ts';
 

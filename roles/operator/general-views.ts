@@ -1,5 +1,5 @@
+import type { GeneralView } from '../../protocols/api/operator.ts';
 import { compareText } from '../../protocols/ids.ts';
-import type { GeneralView } from '../../protocols/operator.ts';
 import type { OfferedGeneral } from '../../protocols/presence.ts';
 import type { Member } from '../ports/roster.ts';
 

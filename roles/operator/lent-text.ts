@@ -1,11 +1,11 @@
-import type { Handlers } from '../../protocols/endpoint.ts';
+import type { Handlers } from '../../protocols/api/endpoint.ts';
+import type { LENT_ENDPOINTS } from '../../protocols/api/lent.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import type { LENT_ENDPOINTS } from '../../protocols/lent-view.ts';
-import { titleOf } from '../policy/title-of.ts';
+import { titleOf } from '../policy/title.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Tables } from '../ports/tables.ts';
-import type { LentTexts } from '../replica/lent-texts.ts';
-import { loadStory } from '../replica/stories.ts';
+import { loadStory } from '../replica/queries/event-histories.ts';
+import type { LentTexts } from '../replica/queries/lent-texts.ts';
 import { findEvent } from './queries.ts';
 
 export interface LentTextParts {

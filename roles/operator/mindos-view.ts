@@ -1,8 +1,8 @@
+import type { DistributeResult, DistributionLine, MindosStatus } from '../../protocols/api/mindos.ts';
+import type { GeneralView } from '../../protocols/api/operator.ts';
 import type { PeerId } from '../../protocols/ids.ts';
-import type { DistributeResult, DistributionLine, MindosStatus } from '../../protocols/mindos.ts';
-import type { GeneralView } from '../../protocols/operator.ts';
-import type { DistributionRecord, SlotPlan } from '../../protocols/record.ts';
-import type { Row } from '../replica/rows.ts';
+import type { DistributionRecord, SlotPlan } from '../../protocols/records/record.ts';
+import type { Row } from '../replica/tables/rows.ts';
 
 type NameOf = (peer: PeerId) => string;
 

@@ -1,5 +1,5 @@
+import type { Page, PageQuery } from '../../protocols/api/page.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import type { Page, PageQuery } from '../../protocols/page.ts';
 import { compareKeys } from '../ports/tables.ts';
 
 /** An item with its sort key, which is unique in its list and the same on every node. */

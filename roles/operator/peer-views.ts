@@ -1,5 +1,5 @@
+import type { PeerState, PeerView } from '../../protocols/api/operator.ts';
 import { compareText, type PeerId } from '../../protocols/ids.ts';
-import type { PeerState, PeerView } from '../../protocols/operator.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { Member } from '../ports/roster.ts';
 

@@ -1,5 +1,7 @@
-import type { UsageGroup, UsageLine, UsageView } from '../../protocols/usage-view.ts';
+import type { UsageGroup, UsageLine, UsageView } from '../../protocols/api/usage.ts';
 import { KEY_SEPARATOR, type Range, type Tables, tableKey } from '../ports/tables.ts';
+import type { RowReader } from '../replica/tables/projection.ts';
+import { getRow, type Row, rangeRows } from '../replica/tables/rows.ts';
 import {
   CUT,
   changeOf,
@@ -9,9 +11,7 @@ import {
   USAGE_KEY,
   USAGE_PARTS,
   usageOfTasks,
-} from '../replica/project-usage.ts';
-import type { RowReader } from '../replica/projection.ts';
-import { getRow, type Row, rangeRows } from '../replica/rows.ts';
+} from '../replica/tables/usage.ts';
 
 const DAY_MS = 86_400_000;
 const DAYS = 30;

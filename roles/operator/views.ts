@@ -1,4 +1,4 @@
-import type { RouteView, StatusView } from '../../protocols/operator.ts';
+import type { RouteView, StatusView } from '../../protocols/api/operator.ts';
 import type { GeneralLoad, NodeCard } from '../../protocols/presence.ts';
 import type { Member } from '../ports/roster.ts';
 import type { OrgHealth } from './health/org-health.ts';

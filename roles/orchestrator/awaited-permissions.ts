@@ -3,7 +3,7 @@ import type { EventId } from '../../protocols/ids.ts';
 import { type ApproverOptions, mayApprove } from '../policy/approvers.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { isPermissionWanted, permissionAnswer, wordIn } from '../replica/permissions.ts';
+import { isPermissionWanted, permissionAnswer, wordIn } from '../replica/queries/permissions.ts';
 
 export interface AwaitedPermissionsParts {
   readonly tables: Pick<Tables, 'get'>;

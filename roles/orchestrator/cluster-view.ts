@@ -5,10 +5,10 @@ import type { NodeCard, OfferedGeneral } from '../../protocols/presence.ts';
 import type { Member, Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
-import { getRow, rangeRows } from '../replica/rows.ts';
+import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { LoadEstimate } from './load-estimate.ts';
-import { hasRoom, hindranceOf, type Offering } from './offering.ts';
 import { orchestratorsOf } from './ownership.ts';
+import { hasRoom, hindranceOf, type Offering } from './routing/offering.ts';
 
 export interface ClusterViewParts {
   readonly tables: Tables;

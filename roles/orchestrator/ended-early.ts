@@ -4,11 +4,11 @@ import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { foldStory } from '../replica/fold-story.ts';
-import { placesOf } from '../replica/places.ts';
-import { getRow, rangeRows } from '../replica/rows.ts';
-import { loadFacts, loadStory } from '../replica/stories.ts';
-import { type Fact, isEnded, ofType, type Story, type Task } from '../replica/story.ts';
+import { loadFacts, loadStory } from '../replica/queries/event-histories.ts';
+import { foldStory } from '../replica/queries/fold-history.ts';
+import { type Fact, isEnded, ofType, type Story, type Task } from '../replica/tables/event-history.ts';
+import { placesOf } from '../replica/tables/places.ts';
+import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { DelayQueue } from './delay-queue.ts';
 
 export interface EndedEarlyParts {

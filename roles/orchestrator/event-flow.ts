@@ -1,13 +1,13 @@
 import { asMeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import { compareText, type EventId, EventIdSchema, type PeerId, type Position } from '../../protocols/ids.ts';
-import type { MeshRecord } from '../../protocols/record.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
 import type { Committed } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { countPlaces } from '../replica/places.ts';
-import { getRow, rangeRows } from '../replica/rows.ts';
-import type { Story } from '../replica/story.ts';
+import type { Story } from '../replica/tables/event-history.ts';
+import { countPlaces } from '../replica/tables/places.ts';
+import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { Ahead } from './ahead.ts';
 import { Awaited } from './awaited.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -17,7 +17,7 @@ import type { OpenEvent, OpenEvents } from './open-events.ts';
 import { ownerOf } from './ownership.ts';
 import { PriorityLimiter } from './priority-limiter.ts';
 import { TakenOver } from './taken-over.ts';
-import type { TaskScheduler } from './task-scheduler.ts';
+import type { TaskScheduler } from './task/scheduler.ts';
 
 export interface EventFlowOptions {
   readonly self: PeerId;

@@ -3,20 +3,20 @@ import type { MeshEvent } from '../../protocols/event.ts';
 import { type EventId, type SlotId, slotOf } from '../../protocols/ids.ts';
 import { standsFor } from '../../protocols/lent-work.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
-import type { DistributionRecord, MeshRecord } from '../../protocols/record.ts';
+import type { DistributionRecord, MeshRecord } from '../../protocols/records/record.ts';
 import { headStateOf } from '../policy/supersede.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
-import { type Fact, isEnded, ofType, type Story, type Task } from '../replica/story.ts';
-import { isRanked } from './distribution.ts';
+import { type Fact, isEnded, ofType, type Story, type Task } from '../replica/tables/event-history.ts';
 import type { OpenEvent, OpenEvents } from './open-events.ts';
 import type { People } from './people.ts';
 import type { Planner } from './planner.ts';
-import type { Reviews, ReviewsKnown } from './reviews.ts';
+import type { Reviews, ReviewsKnown } from './reviews/reviews.ts';
+import { isRanked } from './routing/distribution.ts';
 import type { SameActs } from './same-act.ts';
 import { outcomeOf } from './settle.ts';
 import { holderOf } from './task/holders.ts';
-import type { TaskScheduler } from './task-scheduler.ts';
+import type { TaskScheduler } from './task/scheduler.ts';
 
 export interface EventWorkerOptions {
   /** How long to keep trying a slot. */

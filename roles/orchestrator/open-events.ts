@@ -1,12 +1,12 @@
 import type { MeshEvent } from '../../protocols/event.ts';
 import { comparePositions, type EventId, type PeerId, type Position, type SlotId } from '../../protocols/ids.ts';
-import type { MeshRecord } from '../../protocols/record.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Tables } from '../ports/tables.ts';
-import { foldStory } from '../replica/fold-story.ts';
-import { positionKey } from '../replica/projection.ts';
-import { loadFacts } from '../replica/stories.ts';
-import type { Fact, Story } from '../replica/story.ts';
+import { loadFacts } from '../replica/queries/event-histories.ts';
+import { foldStory } from '../replica/queries/fold-history.ts';
+import type { Fact, Story } from '../replica/tables/event-history.ts';
+import { positionKey } from '../replica/tables/projection.ts';
 
 /** How a slot ends that nobody does: as a dead letter, or because another event made it needless. */
 type Ending =

@@ -1,7 +1,7 @@
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
-import type { MeshRecord } from '../../protocols/record.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
 import { namesText } from '../policy/approval-code.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
 import { type Command, commandsIn } from '../policy/commands.ts';
@@ -9,16 +9,16 @@ import { mayDevelop, textHashOf } from '../policy/development.ts';
 import { orderRecords } from '../policy/session-order.ts';
 import type { Journal } from '../ports/journal.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
-import { conversationOf } from '../replica/conversation-of.ts';
-import { developedBy, pullOf, trustIn } from '../replica/developed.ts';
-import { approvedEarly, isAddedByOthers, mayApproveIn, wordIn } from '../replica/permissions.ts';
-import { getRow, rangeRows } from '../replica/rows.ts';
-import { orderedTasks } from '../replica/session-orders.ts';
-import { loadStory } from '../replica/stories.ts';
-import { isEnded } from '../replica/story.ts';
-import { newestHeadOf, openEventsOf } from '../replica/subject-events.ts';
+import { conversationOf } from '../replica/queries/conversation.ts';
+import { loadStory } from '../replica/queries/event-histories.ts';
+import { approvedEarly, isAddedByOthers, mayApproveIn, wordIn } from '../replica/queries/permissions.ts';
+import { orderedTasks } from '../replica/queries/session-orders.ts';
+import { newestHeadOf, openEventsOf } from '../replica/queries/subject-events.ts';
+import { developedBy, pullOf, trustIn } from '../replica/tables/developed.ts';
+import { isEnded } from '../replica/tables/event-history.ts';
+import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import type { AwaitedPermissions } from './awaited-permissions.ts';
-import type { Standing } from './rule.ts';
+import type { Standing } from './routing/rule.ts';
 
 /** Who may approve, and where approval is required. */
 export interface PeopleOptions extends ApproverOptions {

@@ -1,18 +1,25 @@
+import type { RouteTestView } from '../../protocols/api/operator.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { SlotId } from '../../protocols/ids.ts';
-import type { RouteTestView } from '../../protocols/operator.ts';
-import type { DistributionRecord } from '../../protocols/record.ts';
+import type { DistributionRecord } from '../../protocols/records/record.ts';
 import { type ReviewedHead, reviewCommandIn, reviewIn } from '../policy/review.ts';
 import { trustOf } from '../policy/trust.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { ClusterView } from './cluster-view.ts';
-import { firstDistribution, nextDistribution, type Placement, place, wantsOf, withoutWaiting } from './distribution.ts';
-import type { Outlook } from './outlook.ts';
 import type { People } from './people.ts';
-import { reviewedFor } from './review-once.ts';
-import type { Reviews, ReviewsKnown } from './reviews.ts';
-import { type Routing, routeEvent, type Want } from './routes.ts';
-import type { Rule } from './rule.ts';
+import { reviewedFor } from './reviews/review-once.ts';
+import type { Reviews, ReviewsKnown } from './reviews/reviews.ts';
+import {
+  firstDistribution,
+  nextDistribution,
+  type Placement,
+  place,
+  wantsOf,
+  withoutWaiting,
+} from './routing/distribution.ts';
+import type { Outlook } from './routing/outlook.ts';
+import { type Routing, routeEvent, type Want } from './routing/routes.ts';
+import type { Rule } from './routing/rule.ts';
 import { sameActRouting } from './same-act.ts';
 import type { SubjectNumbers } from './subject-numbers.ts';
 

@@ -1,9 +1,9 @@
 import type { EventId } from '../../protocols/ids.ts';
 import { SAME_ACT_RULE } from '../policy/same-act.ts';
-import { getRow } from '../replica/rows.ts';
-import { loadStory, type StoryParts } from '../replica/stories.ts';
-import type { Story } from '../replica/story.ts';
-import type { Routing } from './routes.ts';
+import { loadStory, type StoryParts } from '../replica/queries/event-histories.ts';
+import type { Story } from '../replica/tables/event-history.ts';
+import { getRow } from '../replica/tables/rows.ts';
+import type { Routing } from './routing/routes.ts';
 
 export function sameActRouting(trust: Routing['trust']): Routing {
   return { trust, rules: [SAME_ACT_RULE], wants: [], repeated: [], priority: 'low' };

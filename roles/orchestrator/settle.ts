@@ -1,4 +1,4 @@
-import { isEnded, type Outcome, outcomeOfTasks, type Story } from '../replica/story.ts';
+import { isEnded, type Outcome, outcomeOfTasks, type Story } from '../replica/tables/event-history.ts';
 
 /** Returns the outcome of an event whose slots have all ended; undefined while work is left. */
 export function outcomeOf({ distribution, tasks }: Story): Outcome | undefined {

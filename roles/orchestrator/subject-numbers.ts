@@ -1,5 +1,5 @@
 import type { Tables } from '../ports/tables.ts';
-import { getRow } from '../replica/rows.ts';
+import { getRow } from '../replica/tables/rows.ts';
 
 /**
  * Numbers the events of each subject from 0 (W2). A table holds the recorded numbers; only those whose record is not

@@ -11,10 +11,10 @@ import type { Journal } from '../ports/journal.ts';
 import type { Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
-import { conversationOf } from '../replica/conversation-of.ts';
-import { mayApproveIn, wordIn } from '../replica/permissions.ts';
-import { rangeRows } from '../replica/rows.ts';
-import { loadStory } from '../replica/stories.ts';
+import { conversationOf } from '../replica/queries/conversation.ts';
+import { loadStory } from '../replica/queries/event-histories.ts';
+import { mayApproveIn, wordIn } from '../replica/queries/permissions.ts';
+import { rangeRows } from '../replica/tables/rows.ts';
 import { type Reply, replyTo, TO_OWN_ACCOUNT } from './command-reply.ts';
 
 export interface CommandRepliesOptions {

@@ -10,9 +10,9 @@ import type { Journal } from '../ports/journal.ts';
 import type { Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { isPermissionWanted, permissionAnswer, permissionRecord } from '../replica/permissions.ts';
-import { placesOf } from '../replica/places.ts';
-import { loadStory } from '../replica/stories.ts';
+import { loadStory } from '../replica/queries/event-histories.ts';
+import { isPermissionWanted, permissionAnswer, permissionRecord } from '../replica/queries/permissions.ts';
+import { placesOf } from '../replica/tables/places.ts';
 
 export interface PermissionsOptions {
   readonly self: PeerId;

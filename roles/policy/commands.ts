@@ -1,4 +1,4 @@
-import { addressedLines } from './shown-lines.ts';
+import { addressedLines } from '../text/markdown/shown-lines.ts';
 import { isHashPrefix, SHORT_HASH } from './text-hash.ts';
 
 /** What a member can say to the mesh in a comment, on a line of its own: `/mindmesh …`. */

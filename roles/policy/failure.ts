@@ -1,5 +1,5 @@
 import { type ErrorCode, hasCode, MeshError } from '../../protocols/errors.ts';
-import type { Failure } from '../../protocols/record.ts';
+import type { Failure } from '../../protocols/records/record.ts';
 
 const DAY_MS = 86_400_000;
 

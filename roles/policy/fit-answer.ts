@@ -1,6 +1,6 @@
 import { SEVERITIES } from '../../protocols/event-words.ts';
 import type { Answer, Finding } from '../../protocols/result.ts';
-import { cutMarkdown, wholeCharacters } from './cut-text.ts';
+import { cutMarkdown, wholeCharacters } from '../text/markdown/cut-text.ts';
 
 /** Limits of an answer, in items and UTF-16 code units. */
 const MAX = {

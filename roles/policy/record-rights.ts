@@ -3,7 +3,7 @@ import { generalOfSlot, type PeerId } from '../../protocols/ids.ts';
 import { borrowedName, isBorrowedName } from '../../protocols/lent-work.ts';
 import { PERMISSION_ASKED } from '../../protocols/permission.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
-import type { MeshRecord, RecordType } from '../../protocols/record.ts';
+import type { MeshRecord, RecordType } from '../../protocols/records/record.ts';
 import { APPROVAL_GENERAL, SHARED_SLOTS } from '../../protocols/reserved-names.ts';
 
 /** What a credential allows its node. */

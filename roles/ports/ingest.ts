@@ -2,7 +2,7 @@ import type { ErrorCode } from '../../protocols/errors.ts';
 import type { Kind, MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { Source } from '../../protocols/names.ts';
-import type { AlertsState } from '../../protocols/record.ts';
+import type { AlertsState } from '../../protocols/records/record.ts';
 
 /**
  * A webhook is processed in two steps: `ReadDelivery` verifies, parses and normalises it (pure, may run in a worker

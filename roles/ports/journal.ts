@@ -1,5 +1,5 @@
 import type { Epoch, EventId, Position } from '../../protocols/ids.ts';
-import type { Decoded, MeshRecord } from '../../protocols/record.ts';
+import type { Decoded, MeshRecord } from '../../protocols/records/record.ts';
 
 /** A synced record on this disk, own or replicated. */
 export interface Committed {

@@ -1,6 +1,6 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import type { ProtocolId, Topic } from '../../protocols/names.ts';
-import type { GossipMessages } from '../../protocols/verdicts.ts';
+import type { GossipMessages } from '../../protocols/wire/verdicts.ts';
 
 /** A long-lived stream of whole frames to one peer. */
 export interface Link {

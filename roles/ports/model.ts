@@ -1,7 +1,7 @@
 import type * as z from 'zod';
-import type { ModelClass } from '../../protocols/agent-records.ts';
 import { hasCode, type MeshError } from '../../protocols/errors.ts';
 import type { EventId, SlotId } from '../../protocols/ids.ts';
+import type { ModelClass } from '../../protocols/records/agent-records.ts';
 import type { Usage } from '../../protocols/result.ts';
 
 /** A tool call requested by the model. */

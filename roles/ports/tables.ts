@@ -3,7 +3,7 @@ import { compareText } from '../../protocols/ids.ts';
 /**
  * Projections: tables that are written with the records they come from, or later, and can be rebuilt from the logs
  * (L9). Keys are text, ordered by their UTF-8 bytes, with parts joined by U+0000. Values are JSON;
- * roles/replica/rows.ts has the schemas of all rows.
+ * roles/replica/tables/rows.ts has the schemas of all rows.
  */
 export const PROJECTION_TABLES = {
   /**

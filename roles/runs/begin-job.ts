@@ -1,14 +1,14 @@
 import { MeshError } from '../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
+import type { RunRequestedRecord } from '../../protocols/records/run-records.ts';
 import { runIdOf } from '../../protocols/run.ts';
-import type { RunRequestedRecord } from '../../protocols/run-records.ts';
 import { runToken, tokenHashOf } from '../policy/run-token.ts';
 import type { JobName, JobOrder, Jobs } from '../ports/jobs.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
-import type { OpenRow } from '../replica/open-runs.ts';
-import { getRow } from '../replica/rows.ts';
+import type { OpenRow } from '../replica/queries/open-runs.ts';
+import { getRow } from '../replica/tables/rows.ts';
 import { retryTransient } from './retry-transient.ts';
 
 /** A job order without the fields that name it. */

@@ -4,7 +4,7 @@ import type { NodeCard } from '../../protocols/presence.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { type KnownRun, loadOpenRuns } from '../replica/open-runs.ts';
+import { type KnownRun, loadOpenRuns } from '../replica/queries/open-runs.ts';
 import { admit } from './admit.ts';
 import { Recurring } from './recurring.ts';
 import type { RunLeadership } from './run-leadership.ts';

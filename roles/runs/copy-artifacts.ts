@@ -1,11 +1,11 @@
 import { messageOf } from '../../protocols/errors.ts';
+import type { RunEndedRecord, RunRequestedRecord } from '../../protocols/records/run-records.ts';
 import { runIdOf } from '../../protocols/run.ts';
-import type { RunEndedRecord, RunRequestedRecord } from '../../protocols/run-records.ts';
 import type { Blobs } from '../ports/blobs.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
-import { getRow, type Row } from '../replica/rows.ts';
+import { getRow, type Row } from '../replica/tables/rows.ts';
 
 export interface CopyArtifactsParts {
   readonly journal: Pick<Journal, 'onCommit' | 'read'>;

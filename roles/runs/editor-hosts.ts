@@ -1,8 +1,8 @@
+import type { RunLine } from '../../protocols/api/run.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { RunPhase } from '../../protocols/run.ts';
-import type { RunLine } from '../../protocols/run-view.ts';
 import type { Member } from '../ports/roster.ts';
 
 interface Missing {

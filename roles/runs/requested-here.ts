@@ -1,8 +1,8 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import { type RunId, runIdOf } from '../../protocols/run.ts';
 import type { Tables } from '../ports/tables.ts';
-import { loadOpenRows } from '../replica/open-runs.ts';
-import { getRow } from '../replica/rows.ts';
+import { loadOpenRows } from '../replica/queries/open-runs.ts';
+import { getRow } from '../replica/tables/rows.ts';
 
 /**
  * Whether `mindmesh task` requested a run from this node. Agents without a sandbox do nothing else: neither a webhook

@@ -3,7 +3,7 @@ import type { Leadership } from '../ports/leadership.ts';
 import type { Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { rangeRows } from '../replica/rows.ts';
+import { rangeRows } from '../replica/tables/rows.ts';
 import { mayControl } from './roster-leadership.ts';
 
 export interface RunLeadershipOptions {

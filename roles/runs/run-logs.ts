@@ -1,15 +1,15 @@
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { EventId, PeerId, SlotId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
-import type { RecordType } from '../../protocols/record.ts';
+import type { RecordType } from '../../protocols/records/record.ts';
 import { runIdOf } from '../../protocols/run.ts';
-import { maskableOf } from '../policy/mask-parts.ts';
-import type { Redact } from '../policy/redact.ts';
 import type { Blobs } from '../ports/blobs.ts';
 import type { JobName, Jobs } from '../ports/jobs.ts';
 import type { Journal } from '../ports/journal.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
-import { getRow, type Row } from '../replica/rows.ts';
+import { getRow, type Row } from '../replica/tables/rows.ts';
+import { maskableOf } from '../text/secrets/mask-parts.ts';
+import type { Redact } from '../text/secrets/redact.ts';
 import { isPatch } from './output-patch.ts';
 
 /** Records that change which job is read. */

@@ -2,10 +2,10 @@ import { effectKey } from '../../protocols/effects.ts';
 import { type RunId, runIdOf } from '../../protocols/run.ts';
 import type { SeenJob } from '../ports/jobs.ts';
 import type { Journal } from '../ports/journal.ts';
-import type { RunNote, ShownRun } from '../ports/run-board.ts';
+import type { RunNote, ShownRun } from '../ports/run-resources.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
-import { getRow, type Row } from '../replica/rows.ts';
-import { isSuspended } from '../replica/session-orders.ts';
+import { isSuspended } from '../replica/queries/session-orders.ts';
+import { getRow, type Row } from '../replica/tables/rows.ts';
 import { statusOf } from './status.ts';
 
 export interface ShownRunParts {

@@ -1,6 +1,6 @@
 import { RUN_CONDITIONS, type RunCondition, type RunId, type RunOutcome, type RunPhase } from '../../protocols/run.ts';
 import type { SeenJob } from '../ports/jobs.ts';
-import type { Row } from '../replica/rows.ts';
+import type { Row } from '../replica/tables/rows.ts';
 
 /** Status of a run for people, shown at its object in the cluster. No decision depends on it. */
 export interface RunStatus {

@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node';
-import type { EventLine, PeerView, StatusView } from '../../protocols/operator.ts';
+import type { EventLine, PeerView, StatusView } from '../../protocols/api/operator.ts';
 import { getLive, list, mindmesh } from './kubectl.ts';
 import { findSame, type Manifest, PART_OF, refOf, type Workload } from './manifest.ts';
 import { waitUntil } from './wait.ts';

@@ -1,6 +1,6 @@
 import { createSecureContext } from 'node:tls';
 import * as z from 'zod';
-import type { Namespaces } from '../../daemon/cli/org-layout.ts';
+import type { Namespaces } from '../../daemon/cli/commands/org/layout.ts';
 import { KNOWN_KEYS, SECRET_TYPES } from '../deploy/known-keys.ts';
 import type { Keys } from './keys.ts';
 import { coreObject, type Manifest } from './manifest.ts';

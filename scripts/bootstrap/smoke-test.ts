@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import type { CheckView } from '../../protocols/doctor-view.ts';
+import type { CheckView } from '../../protocols/api/doctor.ts';
+import type { ExplainView, GeneralView, TaskView } from '../../protocols/api/operator.ts';
 import { GENERALS, generalName } from '../../protocols/generals.ts';
 import { PORTS, type RoleName } from '../../protocols/names.ts';
-import type { ExplainView, GeneralView, TaskView } from '../../protocols/operator.ts';
 import { mindmesh } from './kubectl.ts';
 import { refOf } from './manifest.ts';
 import type { ConfiguredNode } from './validate.ts';

@@ -1,4 +1,4 @@
-import type { Namespaces } from '../../daemon/cli/org-layout.ts';
+import type { Namespaces } from '../../daemon/cli/commands/org/layout.ts';
 
 /** A key that reaches Pods by its name alone: a file in `keys/` of an org's folder, or an entry of the chart's `keys`. */
 export interface KnownKey {

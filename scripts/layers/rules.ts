@@ -23,13 +23,13 @@ export interface LayerRules {
 
 export const OWN = '.';
 
-const RULES_AND_PORTS = ['protocols/', 'roles/ports/', 'roles/policy/'];
+const RULES_AND_PORTS = ['protocols/', 'roles/ports/', 'roles/policy/', 'roles/text/'];
 const ADAPTER = [OWN, 'protocols/', 'roles/ports/', 'daemon/config/', 'daemon/network/', 'package.json'];
-const FILTER = 'roles/policy/redact.ts';
+const FILTER = 'roles/text/secrets/redact.ts';
 /** Which files of a diff matter most, and which need no reading. */
-const RANK = 'roles/policy/diff-rank.ts';
+const RANK = 'roles/text/diff/rank.ts';
 /** Where Markdown may be cut so that its code stays code. */
-const CUT = 'roles/policy/cut-text.ts';
+const CUT = 'roles/text/markdown/cut-text.ts';
 const COMPOSITION = {
   imports: ['protocols/', 'roles/', 'daemon/'],
   except: ['daemon/cli/', 'daemon/dev/', 'daemon/main.ts'],
@@ -44,8 +44,8 @@ const DEV = [
   'protocols/',
   'daemon/config/',
   'daemon/node/lifecycle.ts',
-  'daemon/cli/client.ts',
-  'daemon/cli/dev-pointer.ts',
+  'daemon/cli/client/client.ts',
+  'daemon/cli/client/dev-pointer.ts',
   'daemon/mesh/identity.ts',
   // Keys and credentials of two organisations.
   'daemon/credentials/',
@@ -57,33 +57,41 @@ export const LAYER_RULES: LayerRules = {
     { path: 'roles/role.ts', imports: ['protocols/', 'roles/ports/'], pure: true },
     { path: 'roles/ports/', imports: [OWN, 'protocols/'], pure: true },
     { path: 'roles/policy/orgs/', imports: RULES_AND_PORTS, pure: true },
-    { path: 'roles/policy/', imports: [OWN, 'protocols/'], pure: true },
+    { path: 'roles/text/', imports: [OWN, 'protocols/'], pure: true },
+    { path: 'roles/policy/', imports: [OWN, 'protocols/', 'roles/text/'], pure: true },
     { path: 'roles/replica/', imports: [OWN, ...RULES_AND_PORTS], pure: true },
     { path: 'roles/*/', imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/', 'roles/role.ts'], pure: true },
     { path: 'daemon/config/', imports: [OWN, 'protocols/'], pure: false },
     { path: 'daemon/node/', ...COMPOSITION },
     { path: 'daemon/offline/', ...COMPOSITION },
     // Custom templates are tried out before a node uses them.
-    { path: 'daemon/templates/', imports: [...ADAPTER, 'roles/general/try-templates.ts'], pure: false },
+    { path: 'daemon/templates/', imports: [...ADAPTER, 'roles/general/eval/try-templates.ts'], pure: false },
     { path: 'daemon/dev/', imports: DEV, pure: false },
-    { path: 'daemon/cli/run', imports: STARTER, pure: false },
-    { path: 'daemon/cli/dev', imports: STARTER, pure: false },
-    { path: 'daemon/cli/backup', imports: [...COMMAND, 'daemon/backup/'], pure: false },
+    { path: 'daemon/cli/commands/node/run.ts', imports: STARTER, pure: false },
+    { path: 'daemon/cli/commands/node/dev.ts', imports: STARTER, pure: false },
+    { path: 'daemon/cli/commands/upkeep/backup.ts', imports: [...COMMAND, 'daemon/backup/'], pure: false },
     // These commands work on the files of a stopped node.
-    { path: 'daemon/cli/keygen', imports: [...COMMAND, 'daemon/mesh/identity.ts'], pure: false },
-    { path: 'daemon/cli/org', imports: [...COMMAND, 'daemon/credentials/'], pure: false },
-    { path: 'daemon/cli/join', imports: [...COMMAND, 'daemon/credentials/', 'daemon/mesh/identity.ts'], pure: false },
+    { path: 'daemon/cli/commands/upkeep/keygen.ts', imports: [...COMMAND, 'daemon/mesh/identity.ts'], pure: false },
     {
-      path: 'daemon/cli/check',
+      path: 'daemon/cli/commands/org/',
+      imports: [...COMMAND, 'daemon/credentials/', 'daemon/mesh/identity.ts'],
+      pure: false,
+    },
+    {
+      path: 'daemon/cli/commands/upkeep/check.ts',
       imports: [...COMMAND, 'daemon/offline/check.ts', 'daemon/offline/repair.ts'],
       pure: false,
     },
-    { path: 'daemon/cli/audit', imports: [...COMMAND, 'daemon/offline/audit.ts'], pure: false },
-    { path: 'daemon/cli/restore', imports: [...COMMAND, 'daemon/offline/restore.ts'], pure: false },
-    // These commands work on folders of generals, without a node.
-    { path: 'daemon/cli/generals-new', imports: [...COMMAND, 'daemon/templates/generals.ts'], pure: false },
     {
-      path: 'daemon/cli/config-validate',
+      path: 'daemon/cli/commands/generals/audit-verify.ts',
+      imports: [...COMMAND, 'daemon/offline/audit.ts'],
+      pure: false,
+    },
+    { path: 'daemon/cli/commands/upkeep/restore.ts', imports: [...COMMAND, 'daemon/offline/restore.ts'], pure: false },
+    // These commands work on folders of generals, without a node.
+    { path: 'daemon/cli/commands/generals/new.ts', imports: [...COMMAND, 'daemon/templates/generals.ts'], pure: false },
+    {
+      path: 'daemon/cli/commands/config/validate.ts',
       imports: [
         ...COMMAND,
         'daemon/templates/generals.ts',
@@ -92,9 +100,10 @@ export const LAYER_RULES: LayerRules = {
       ],
       pure: false,
     },
-    { path: 'daemon/cli/mcp', imports: [...COMMAND, 'daemon/mcp/'], pure: false },
-    { path: 'daemon/cli/policy', imports: [...COMMAND, 'daemon/orgs/'], pure: false },
-    { path: 'daemon/cli/generals-eval', imports: [...COMMAND, 'daemon/offline/evaluate.ts'], pure: false },
+    { path: 'daemon/cli/commands/node/mcp.ts', imports: [...COMMAND, 'daemon/mcp/'], pure: false },
+    { path: 'daemon/cli/commands/policy/', imports: [...COMMAND, 'daemon/orgs/'], pure: false },
+    { path: 'daemon/cli/commands/generals/eval.ts', imports: [...COMMAND, 'daemon/offline/evaluate.ts'], pure: false },
+    { path: 'daemon/cli/commands/backup-lock.ts', imports: [...COMMAND, 'daemon/backup/'], pure: false },
     { path: 'daemon/cli/', imports: COMMAND, pure: false },
     { path: 'daemon/main.ts', imports: COMMAND, pure: false },
     { path: 'daemon/runtime.ts', imports: [...ADAPTER, 'daemon/clock.ts'], pure: false },
@@ -137,7 +146,7 @@ export const LAYER_RULES: LayerRules = {
     jose: ['daemon/credentials/'],
     level: ['daemon/store/'],
     libp2p: ['daemon/mesh/'],
-    'markdown-it': ['roles/policy/'],
+    'markdown-it': ['roles/text/'],
     minisearch: ['daemon/retrieval/'],
     openai: ['daemon/model/'],
     pino: ['daemon/log.ts'],

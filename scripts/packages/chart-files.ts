@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, parseAllDocuments, stringify } from 'yaml';
-import { renameNamespaces, SHIPPED_LAYOUT } from '../../daemon/cli/org-layout.ts';
+import { renameNamespaces, SHIPPED_LAYOUT } from '../../daemon/cli/commands/org/layout.ts';
 import { BORDER_PORT } from '../../protocols/border.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { PORTS } from '../../protocols/names.ts';

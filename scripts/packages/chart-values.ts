@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { LayoutSchema } from '../../daemon/cli/org-layout.ts';
+import { LayoutSchema } from '../../daemon/cli/commands/org/layout.ts';
 
 const text = z.string();
 const mapping = z.record(text, z.unknown());

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import type { RunLine } from '../../protocols/run-view.ts';
+import type { RunLine } from '../../protocols/api/run.ts';
 import { agentImage } from '../../scripts/images/agent-image.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';

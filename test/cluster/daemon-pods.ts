@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { parse, parseAllDocuments } from 'yaml';
-import type { EventLine } from '../../protocols/operator.ts';
+import type { EventLine } from '../../protocols/api/operator.ts';
 import { daemonImage } from '../../scripts/images/daemon-image.ts';
 import type { Webhook } from '../support/github.ts';
 import { type Sender, startSender } from '../support/sender.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { parseAllDocuments } from 'yaml';
-import type { CheckView } from '../../protocols/doctor-view.ts';
+import type { CheckView } from '../../protocols/api/doctor.ts';
 import { cachedImage } from '../../scripts/images/cached-image.ts';
 import { gatherProgram } from '../../scripts/images/gather-program.ts';
 import { waitFor } from '../support/wait-for.ts';

@@ -4,7 +4,7 @@ import { after, before, test } from 'node:test';
 import { KubeRuns } from '../../daemon/kube/runs.ts';
 import { eventIdOf } from '../../protocols/ids.ts';
 import { RunTaskSchema } from '../../protocols/run.ts';
-import type { RunNote, ShownRun } from '../../roles/ports/run-board.ts';
+import type { RunNote, ShownRun } from '../../roles/ports/run-resources.ts';
 import { runNamed } from '../fakes/runs.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { clientOf, runtime } from './kube-jobs.ts';

@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { OperatorClient } from '../../daemon/cli/client.ts';
+import { OperatorClient } from '../../daemon/cli/client/client.ts';
 import { loadConfig } from '../../daemon/config/load.ts';
 import { composeNode } from '../../daemon/node/node.ts';
 import { kubectl } from './kubectl.ts';

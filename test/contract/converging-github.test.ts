@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { CheckRunEffect } from '../../daemon/github/check-run-effect.ts';
-import { CheckStatusEffect } from '../../daemon/github/check-status-effect.ts';
 import type { GitHub } from '../../daemon/github/client.ts';
+import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
+import { CheckStatusEffect } from '../../daemon/github/effects/check-status.ts';
+import { ReviewEffect } from '../../daemon/github/effects/review.ts';
 import { ownLogin } from '../../daemon/github/own-login.ts';
-import { ReviewEffect } from '../../daemon/github/review-effect.ts';
 import type { ReviewBody } from '../../protocols/effect-bodies.ts';
 import type { EffectKey } from '../../protocols/effects.ts';
 import { eventIdOf, slotOf } from '../../protocols/ids.ts';

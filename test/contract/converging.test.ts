@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Secret } from '../../daemon/config/secret.ts';
 import type { GitHub } from '../../daemon/github/client.ts';
-import { CommentEffect } from '../../daemon/github/comment-effect.ts';
+import { CommentEffect } from '../../daemon/github/effects/comment.ts';
 import { ownLogin } from '../../daemon/github/own-login.ts';
 import { withMarker } from '../../protocols/marker.ts';
 import { OutsideWorld } from '../fakes/effect-world.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import type { DeadLetter } from '../../protocols/api/work.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { slotOf } from '../../protocols/ids.ts';
-import type { DeadLetter } from '../../protocols/work-view.ts';
-import { causeOf } from '../../roles/operator/dead-letter-cause.ts';
+import { causeOf } from '../../roles/operator/work/dead-letter-cause.ts';
 import { deadRecord, distributionRecord, eventId, eventRecord } from '../fakes/records.ts';
 import { startedNode } from '../fakes/replica-node.ts';
 import { serveLists } from '../support/served-lists.ts';

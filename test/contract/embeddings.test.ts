@@ -5,8 +5,8 @@ import { composeEmbedder } from '../../daemon/node/repository-access.ts';
 import { secretsOf } from '../../daemon/node/secrets.ts';
 import { CodeRetrieval } from '../../daemon/retrieval/code-retrieval.ts';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
-import { maskSecrets, redacting } from '../../roles/policy/redact.ts';
 import type { IndexedFile } from '../../roles/ports/retrieval.ts';
+import { maskSecrets, redacting } from '../../roles/text/secrets/redact.ts';
 import { configOf } from '../unit/daemon/config/loading.ts';
 
 const file = (path: string, text: string): IndexedFile => ({ path, hash: path, read: async () => text });

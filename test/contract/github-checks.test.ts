@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import * as z from 'zod';
-import { CheckRunEffect } from '../../daemon/github/check-run-effect.ts';
-import { CheckStatusEffect } from '../../daemon/github/check-status-effect.ts';
+import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
+import { CheckStatusEffect } from '../../daemon/github/effects/check-status.ts';
 import { GitHubForge } from '../../daemon/github/forge.ts';
 import { ownLogin } from '../../daemon/github/own-login.ts';
 import type { CheckBody } from '../../protocols/effect-bodies.ts';

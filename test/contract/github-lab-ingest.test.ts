@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
-import { CheckRunEffect } from '../../daemon/github/check-run-effect.ts';
+import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
 import { readDelivery } from '../../roles/aggregator/delivery.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';

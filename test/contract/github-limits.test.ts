@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, test } from 'node:test';
+import { ReviewEffect } from '../../daemon/github/effects/review.ts';
 import { GitHubForge } from '../../daemon/github/forge.ts';
 import { ownLogin } from '../../daemon/github/own-login.ts';
-import { ReviewEffect } from '../../daemon/github/review-effect.ts';
 import { GitHubReviewThreads } from '../../daemon/github/review-threads.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { keyNumber } from './converging.suite.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { runCli } from '../../daemon/cli/cli.ts';
 import { pickPort } from '../../daemon/dev/ports.ts';
-import { type EditorApi, editorRoutes } from '../../daemon/http/editor-api.ts';
+import { type EditorApi, editorRoutes } from '../../daemon/http/routes/editor.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { call, exchange } from '../support/http.ts';
 import { serveRoutes } from '../support/http-servers.ts';

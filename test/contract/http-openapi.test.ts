@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import * as z from 'zod';
-import { aggregatorRoutes } from '../../daemon/http/aggregator-api.ts';
-import { generalRoutes } from '../../daemon/http/general-api.ts';
-import { operatorRoutes } from '../../daemon/http/operator-api.ts';
-import { orchestratorRoutes } from '../../daemon/http/orchestrator-api.ts';
+import { aggregatorRoutes } from '../../daemon/http/routes/aggregator.ts';
+import { generalRoutes } from '../../daemon/http/routes/general.ts';
+import { operatorRoutes } from '../../daemon/http/routes/operator.ts';
+import { orchestratorRoutes } from '../../daemon/http/routes/orchestrator.ts';
 import { SOURCES } from '../../protocols/names.ts';
 import { EVENT_ID } from '../fakes/facts.ts';
 import { generalApi, operatorApi, orchestratorApi } from '../fakes/http-apis.ts';

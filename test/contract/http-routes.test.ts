@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { aggregatorRoutes } from '../../daemon/http/aggregator-api.ts';
 import type { Routes } from '../../daemon/http/app.ts';
-import { generalRoutes } from '../../daemon/http/general-api.ts';
-import { operatorRoutes } from '../../daemon/http/operator-api.ts';
-import { orchestratorRoutes } from '../../daemon/http/orchestrator-api.ts';
 import { type Problem, ProblemSchema } from '../../daemon/http/problem-schema.ts';
+import { aggregatorRoutes } from '../../daemon/http/routes/aggregator.ts';
+import { generalRoutes } from '../../daemon/http/routes/general.ts';
+import { operatorRoutes } from '../../daemon/http/routes/operator.ts';
+import { orchestratorRoutes } from '../../daemon/http/routes/orchestrator.ts';
+import { OPERATOR_API, STREAM_PATHS } from '../../protocols/api/operator-api.ts';
 import { ERRORS, type ErrorCode } from '../../protocols/errors.ts';
-import { OPERATOR_API, STREAM_PATHS } from '../../protocols/operator-api.ts';
 import { EVENT_ID, eventFact } from '../fakes/facts.ts';
 import { generalApi, operatorApi, orchestratorApi } from '../fakes/http-apis.ts';
 import { call, type HttpAnswer } from '../support/http.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { operatorRoutes } from '../../daemon/http/operator-api.ts';
+import { operatorRoutes } from '../../daemon/http/routes/operator.ts';
+import { STREAM_PATHS } from '../../protocols/api/operator-api.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import { STREAM_PATHS } from '../../protocols/operator-api.ts';
-import { maskSecrets, type Redact } from '../../roles/policy/redact.ts';
+import { maskSecrets, type Redact } from '../../roles/text/secrets/redact.ts';
 import { operatorApi } from '../fakes/http-apis.ts';
 import { call } from '../support/http.ts';
 import { BEARER, serveRoutes } from '../support/http-servers.ts';

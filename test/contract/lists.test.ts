@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Client, StreamableHTTPClientTransport } from '@modelcontextprotocol/client';
-import type { Endpoint } from '../../protocols/endpoint.ts';
+import type { Endpoint } from '../../protocols/api/endpoint.ts';
+import { OPERATOR_API } from '../../protocols/api/operator-api.ts';
+import { NEXT_CURSOR } from '../../protocols/api/page.ts';
 import { slotOf } from '../../protocols/ids.ts';
-import { OPERATOR_API } from '../../protocols/operator-api.ts';
-import { NEXT_CURSOR } from '../../protocols/page.ts';
-import type { MeshRecord } from '../../protocols/record.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
 import { actionRecord, approvalAskedRecord, conversationRecord } from '../fakes/agent-records.ts';
 import {
   AT,

@@ -8,8 +8,8 @@ import { CodeRetrieval } from '../../daemon/retrieval/code-retrieval.ts';
 import { OpenAiEmbedder } from '../../daemon/retrieval/embeddings.ts';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
-import { maskSecrets } from '../../roles/policy/redact.ts';
 import type { IndexedFile } from '../../roles/ports/retrieval.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 
 const FILES = {
   'src/queue.ts': 'export class JobQueue {\n  retryLimit = 3;\n  addJob(name: string) { return name; }\n}\n',

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { CheckRunEffect } from '../../daemon/github/check-run-effect.ts';
-import { CheckStatusEffect } from '../../daemon/github/check-status-effect.ts';
+import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
+import { CheckStatusEffect } from '../../daemon/github/effects/check-status.ts';
+import { ReviewEffect } from '../../daemon/github/effects/review.ts';
+import { ReviewDismissalEffect } from '../../daemon/github/effects/review-dismissal.ts';
+import { ReviewThreadEffect } from '../../daemon/github/effects/review-thread.ts';
 import { ownLogin } from '../../daemon/github/own-login.ts';
-import { ReviewDismissalEffect } from '../../daemon/github/review-dismissal-effect.ts';
-import { ReviewEffect } from '../../daemon/github/review-effect.ts';
-import { ReviewThreadEffect } from '../../daemon/github/review-thread-effect.ts';
 import { GitHubReviewThreads } from '../../daemon/github/review-threads.ts';
 import type { ReviewBody } from '../../protocols/effect-bodies.ts';
 import { sharedKey } from '../../protocols/effects.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { OperatorClient } from '../../daemon/cli/client.ts';
+import { OperatorClient } from '../../daemon/cli/client/client.ts';
 import type { DevReport } from '../../daemon/dev/report.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, it } from 'node:test';
-import { OperatorClient } from '../../daemon/cli/client.ts';
+import { OperatorClient } from '../../daemon/cli/client/client.ts';
 import type { DevReport } from '../../daemon/dev/report.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';

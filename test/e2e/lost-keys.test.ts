@@ -3,7 +3,7 @@ import { copyFile, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
-import type { StatusView } from '../../protocols/operator.ts';
+import type { StatusView } from '../../protocols/api/operator.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { OrgNode } from './org-node.ts';

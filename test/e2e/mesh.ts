@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import type { Launcher } from '../../daemon/dev/child.ts';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
+import type { ExplainView } from '../../protocols/api/operator.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { eventIdOf } from '../../protocols/ids.ts';
-import type { ExplainView } from '../../protocols/operator.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { waitFor } from '../support/wait-for.ts';
 

@@ -11,7 +11,7 @@ import { pickPort } from '../../daemon/dev/ports.ts';
 import { loadIdentity } from '../../daemon/mesh/identity.ts';
 import { composeNode, type Daemon } from '../../daemon/node/node.ts';
 import type { RoleOfNode } from '../../protocols/credential.ts';
-import { getRow } from '../../roles/replica/rows.ts';
+import { getRow } from '../../roles/replica/tables/rows.ts';
 import { approvalRecord } from '../fakes/agent-records.ts';
 import { waitFor } from '../support/wait-for.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import type { ExplainView } from '../../protocols/operator.ts';
+import type { ExplainView } from '../../protocols/api/operator.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { OrgNode } from './org-node.ts';
 

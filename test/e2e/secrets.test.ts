@@ -9,7 +9,7 @@ import { type DevNode, filesOf } from '../../daemon/dev/plan.ts';
 import { STORE_FOLDER } from '../../daemon/node/core.ts';
 import { type Database, SUBLEVELS } from '../../daemon/store/tables.ts';
 import { LIMITS } from '../../protocols/names.ts';
-import { decodeRecord } from '../../protocols/record.ts';
+import { decodeRecord } from '../../protocols/records/record.ts';
 import { BOT_TOKEN, type DiscordLab, startDiscordLab } from '../support/discord-lab.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';

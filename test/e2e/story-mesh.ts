@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
+import type { ExplainView } from '../../protocols/api/operator.ts';
 import { keyIn } from '../../protocols/marker.ts';
-import type { ExplainView } from '../../protocols/operator.ts';
 import { ACCOUNTS, APP } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';

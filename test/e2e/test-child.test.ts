@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
-import { OperatorClient } from '../../daemon/cli/client.ts';
+import { OperatorClient } from '../../daemon/cli/client/client.ts';
 import { type Launcher, startChild } from '../../daemon/dev/child.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { waitFor } from '../support/wait-for.ts';

@@ -1,5 +1,5 @@
 import { effectKey } from '../../protocols/effects.ts';
-import type { MeshRecord, RecordType } from '../../protocols/record.ts';
+import type { MeshRecord, RecordType } from '../../protocols/records/record.ts';
 import { AT, eventId, SLOT } from './records.ts';
 
 type Of<T extends RecordType> = Extract<MeshRecord, { type: T }>;

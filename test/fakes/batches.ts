@@ -1,8 +1,8 @@
-import { encodeRecord } from '../../protocols/encode-record.ts';
 import type { LogId } from '../../protocols/ids.ts';
+import { encodeRecord } from '../../protocols/records/encode-record.ts';
 import type { Batch } from '../../roles/ports/disk.ts';
 import type { Identity } from '../../roles/ports/runtime.ts';
-import { emptyTip, extendTip, signHead } from '../../roles/replica/chain.ts';
+import { emptyTip, extendTip, signHead } from '../../roles/replica/log/chain.ts';
 import { epochNumber, peerNamed } from './cards.ts';
 import { fakeIdentity } from './fake-identity.ts';
 import { eventRecord } from './records.ts';

@@ -1,13 +1,13 @@
 import { effectKey } from '../../protocols/effects.ts';
 import { eventIdOf, type PeerId, type Position, slotOf } from '../../protocols/ids.ts';
-import type { MeshRecord } from '../../protocols/record.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
 import { type Assembled, assembleEffects } from '../../roles/effects/assemble.ts';
 import type { EffectLedger } from '../../roles/effects/ledger.ts';
 import type { Effect } from '../../roles/ports/effects.ts';
 import type { Committed, Journal } from '../../roles/ports/journal.ts';
 import type { Range, TableName, Tables } from '../../roles/ports/tables.ts';
-import { EFFECTS } from '../../roles/replica/project-effects.ts';
-import { getRow } from '../../roles/replica/rows.ts';
+import { EFFECTS } from '../../roles/replica/tables/effects.ts';
+import { getRow } from '../../roles/replica/tables/rows.ts';
 import { epochNumber, peerNamed } from './cards.ts';
 import { type Door, OutsideWorld, unclear } from './effect-world.ts';
 import { countingMeter, ManualClock, manualRuntime, seeded } from './manual-runtime.ts';

@@ -1,8 +1,8 @@
 import { type MeshEvent, MeshEventSchema } from '../../protocols/event.ts';
 import { type EventId, eventIdOf, slotOf } from '../../protocols/ids.ts';
-import type { Candidate, DistributionRecord, MeshRecord, SlotPlan } from '../../protocols/record.ts';
+import type { Candidate, DistributionRecord, MeshRecord, SlotPlan } from '../../protocols/records/record.ts';
 import type { Result } from '../../protocols/result.ts';
-import type { Fact } from '../../roles/replica/story.ts';
+import type { Fact } from '../../roles/replica/tables/event-history.ts';
 import { epochNumber, peerNamed } from './cards.ts';
 
 /** Records about one event, with just enough content to distinguish them. */

@@ -1,4 +1,4 @@
-import { cell, code, indented, oneLine, plain, shortened } from '../../roles/general/outgoing.ts';
+import { cell, code, indented, oneLine, plain, shortened } from '../../roles/general/markdown/outgoing.ts';
 
 /** Each is harmful in prose. `evil` is in every address that must not become a link or an image. */
 const BAIT = [

@@ -1,12 +1,12 @@
 import { MeshError } from '../../protocols/errors.ts';
 import type { Epoch, Position } from '../../protocols/ids.ts';
-import type { Decoded, MeshRecord } from '../../protocols/record.ts';
+import type { Decoded, MeshRecord } from '../../protocols/records/record.ts';
 import type { Committed, Journal } from '../../roles/ports/journal.ts';
 import type { Range, TableName, Tables } from '../../roles/ports/tables.ts';
-import { EVENTS } from '../../roles/replica/project-events.ts';
-import { CARDS } from '../../roles/replica/project-nodes.ts';
-import { REPOSITORIES } from '../../roles/replica/project-repositories.ts';
-import { getRow } from '../../roles/replica/rows.ts';
+import { EVENTS } from '../../roles/replica/tables/events.ts';
+import { CARDS } from '../../roles/replica/tables/nodes.ts';
+import { REPOSITORIES } from '../../roles/replica/tables/repositories.ts';
+import { getRow } from '../../roles/replica/tables/rows.ts';
 import { epochNumber, peerNamed } from './cards.ts';
 
 /** In-memory tables with the projections of events and repositories. */

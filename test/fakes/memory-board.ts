@@ -1,5 +1,5 @@
 import type { EventId } from '../../protocols/ids.ts';
-import type { RunBoard, RunNote, ShownRun } from '../../roles/ports/run-board.ts';
+import type { RunBoard, RunNote, ShownRun } from '../../roles/ports/run-resources.ts';
 
 interface Hung {
   readonly note: RunNote;

@@ -2,7 +2,7 @@ import { deserialize, serialize } from 'node:v8';
 import { crc32 } from 'node:zlib';
 import { type ErrorCode, MeshError } from '../../protocols/errors.ts';
 import { type LogId, logKey } from '../../protocols/ids.ts';
-import type { SignedHead } from '../../protocols/log-chain.ts';
+import type { SignedHead } from '../../protocols/records/log-chain.ts';
 import type { Batch, CommitGroup, Disk } from '../../roles/ports/disk.ts';
 import type { Range, TableName, Tables } from '../../roles/ports/tables.ts';
 

@@ -1,8 +1,8 @@
-import type { AgentParts } from '../../roles/general/agent-parts.ts';
-import type { Analysis } from '../../roles/general/engine.ts';
+import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
 import { agentHandlers } from '../../roles/general/handlers.ts';
-import type { TaskContext } from '../../roles/general/workflow.ts';
-import { WorkflowRunner } from '../../roles/general/workflow-runner.ts';
+import type { Analysis } from '../../roles/general/workflow/analysis.ts';
+import { WorkflowRunner } from '../../roles/general/workflow/runner.ts';
+import type { TaskContext } from '../../roles/general/workflow/workflow.ts';
 import { cardOf } from './cards.ts';
 import { MemoryJournal } from './journal.ts';
 import { countingMeter } from './manual-runtime.ts';

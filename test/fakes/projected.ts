@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { encodeRecord } from '../../protocols/encode-record.ts';
 import type { Epoch, Position } from '../../protocols/ids.ts';
-import { type Decoded, decodeRecord, type MeshRecord } from '../../protocols/record.ts';
+import { encodeRecord } from '../../protocols/records/encode-record.ts';
+import { type Decoded, decodeRecord, type MeshRecord } from '../../protocols/records/record.ts';
 import { PROJECTION_TABLES } from '../../roles/ports/tables.ts';
-import { Draft } from '../../roles/replica/draft.ts';
-import { PROJECTIONS } from '../../roles/replica/projections.ts';
-import { Projector } from '../../roles/replica/projector.ts';
+import { Draft } from '../../roles/replica/tables/draft.ts';
+import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
+import { Projector } from '../../roles/replica/tables/projector.ts';
 import { peerNamed } from './cards.ts';
 import { MemoryDisk } from './memory-disk.ts';
 

@@ -1,6 +1,6 @@
 import { effectKey } from '../../protocols/effects.ts';
 import { type EventId, eventIdOf, type PeerId, type SlotId, slotOf } from '../../protocols/ids.ts';
-import type { MeshRecord, RecordType } from '../../protocols/record.ts';
+import type { MeshRecord, RecordType } from '../../protocols/records/record.ts';
 import type { Result } from '../../protocols/result.ts';
 import { cardOf, epochNumber, peerNamed } from './cards.ts';
 import { meshEvent } from './events.ts';

@@ -1,7 +1,7 @@
 import { slotOf } from '../../protocols/ids.ts';
 import type { Answer, Finding, Result, ReviewNote } from '../../protocols/result.ts';
-import type { RemarkAtForge } from '../../roles/general/voice/plan.ts';
-import type { Review } from '../../roles/general/voice/remarks.ts';
+import type { RemarkAtForge } from '../../roles/general/review/plan.ts';
+import type { Review } from '../../roles/general/review/remarks.ts';
 import { eventId } from './records.ts';
 
 /** Commits of a pull request, oldest first. */

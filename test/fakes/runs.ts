@@ -1,7 +1,7 @@
 import { eventIdOf, slotOf } from '../../protocols/ids.ts';
 import { type RunId, runIdOf } from '../../protocols/run.ts';
 import type { OpenRun } from '../../roles/policy/run-order.ts';
-import type { KnownRun } from '../../roles/replica/open-runs.ts';
+import type { KnownRun } from '../../roles/replica/queries/open-runs.ts';
 
 /** Returns the run id for an event named by a test. */
 export function runNamed(name: string): RunId {

@@ -2,7 +2,7 @@ import type { Note, Offer, OfferReply } from '../../protocols/dispatch.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { EventId, PeerId, SlotId } from '../../protocols/ids.ts';
 import type { GeneralLoad, NodeCard } from '../../protocols/presence.ts';
-import type { Failure, MeshRecord } from '../../protocols/record.ts';
+import type { Failure, MeshRecord } from '../../protocols/records/record.ts';
 import type { Result } from '../../protocols/result.ts';
 import type { DispatchHandler } from '../../roles/ports/dispatcher.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';

@@ -1,7 +1,7 @@
 import { type MeshEvent, MeshEventSchema } from '../../protocols/event.ts';
 import { slotOf } from '../../protocols/ids.ts';
 import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
-import { type FileRule, mergeRoutes } from '../../roles/orchestrator/routes.ts';
+import { type FileRule, mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { SimMesh } from './sim-mesh.ts';
 
 let deliveries = 0;

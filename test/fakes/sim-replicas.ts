@@ -1,8 +1,8 @@
 import type { PeerId, Position } from '../../protocols/ids.ts';
-import type { MeshRecord } from '../../protocols/record.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
 import { PROJECTION_TABLES, type TableName } from '../../roles/ports/tables.ts';
 import type { WriterCredentials } from '../../roles/ports/writer-credentials.ts';
-import { LogSync } from '../../roles/replica/log-sync.ts';
+import { LogSync } from '../../roles/replica/sync/log-sync.ts';
 import { peerNamed } from './cards.ts';
 import { FakeNetwork, type FakeNetworkOptions } from './fake-mesh.ts';
 import { ManualClock, manualRuntime } from './manual-runtime.ts';

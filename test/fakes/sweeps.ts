@@ -1,5 +1,5 @@
 import type { Member } from '../../roles/ports/roster.ts';
-import { Retention } from '../../roles/replica/retention.ts';
+import { Retention } from '../../roles/replica/retention/retention.ts';
 import { memberOf } from './members.ts';
 import type { SimReplica, SimReplicas } from './sim-replicas.ts';
 

@@ -1,11 +1,11 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Finding } from '../../protocols/result.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
-import { Voice } from '../../roles/general/voice/voice.ts';
-import { maskSecrets } from '../../roles/policy/redact.ts';
+import { Voice } from '../../roles/general/review/publisher.ts';
 import type { EffectAdapters, EffectKind } from '../../roles/ports/effects.ts';
 import type { ForgePullRequest } from '../../roles/ports/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../roles/ports/review-threads.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { peerNamed } from './cards.ts';
 import { type Door, OutsideWorld } from './effect-world.ts';
 import { pullRequestEvent } from './events.ts';

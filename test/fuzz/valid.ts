@@ -1,4 +1,4 @@
-import type { BorderFrame } from '../../protocols/border-frames.ts';
+import type { BorderFrame } from '../../protocols/wire/border-frames.ts';
 import { cardOf, epochNumber, peerNamed, presenceOf } from '../fakes/cards.ts';
 import { pullRequestEvent, pushEvent } from '../fakes/events.ts';
 import {

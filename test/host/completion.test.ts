@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { COMMANDS } from '../../daemon/cli/commands.ts';
-import { completedCommands, SHELLS } from '../../daemon/cli/completion.ts';
+import { completedCommands, SHELLS } from '../../daemon/cli/parser/completion.ts';
 import { needTool } from './need.ts';
 
 type Shell = keyof typeof SHELLS;

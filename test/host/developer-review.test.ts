@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../protocols/event.ts';
-import { rangeRows } from '../../roles/replica/rows.ts';
+import { rangeRows } from '../../roles/replica/tables/rows.ts';
 import { OWNER } from '../fakes/general-node.ts';
 import { MemoryDisk } from '../fakes/memory-disk.ts';
 import { waitFor } from '../support/wait-for.ts';

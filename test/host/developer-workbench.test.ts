@@ -9,10 +9,10 @@ import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
 import { Sandbox } from '../../daemon/workspace/sandbox.ts';
-import { contextOf } from '../../roles/general/developer/context.ts';
-import type { Change } from '../../roles/general/developer/form.ts';
-import { branchName, commitMessage } from '../../roles/general/developer/names.ts';
-import { tryChanges } from '../../roles/general/developer/workbench.ts';
+import { contextOf } from '../../roles/general/agents/developer/context.ts';
+import type { Change } from '../../roles/general/agents/developer/form.ts';
+import { branchName, commitMessage } from '../../roles/general/agents/developer/names.ts';
+import { tryChanges } from '../../roles/general/agents/developer/workbench.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { needTool } from './need.ts';
 

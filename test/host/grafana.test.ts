@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { after, before, describe, it, test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import type { ExplainView } from '../../protocols/operator.ts';
+import type { ExplainView } from '../../protocols/api/operator.ts';
 import { ALERTS, type Alert } from '../../scripts/grafana/alerts.ts';
 import { settledStory, testMesh } from '../e2e/mesh.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';

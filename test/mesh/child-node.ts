@@ -1,7 +1,7 @@
 // One mesh node in a process of its own, for tests that kill it. Settings come in the first argument, news go to the parent.
 
-import { createStaticDiscovery } from '../../daemon/mesh/discovery-static.ts';
-import { createDispatcher } from '../../daemon/mesh/dispatcher.ts';
+import { createStaticDiscovery } from '../../daemon/mesh/discovery/static.ts';
+import { createDispatcher } from '../../daemon/mesh/dispatch/dispatcher.ts';
 import { loadIdentity } from '../../daemon/mesh/identity.ts';
 import { createMeshNode } from '../../daemon/mesh/node.ts';
 import { createRuntime } from '../../daemon/runtime.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createDispatcher } from '../../daemon/mesh/dispatcher.ts';
+import { createDispatcher } from '../../daemon/mesh/dispatch/dispatcher.ts';
 import type { Note, Offer } from '../../protocols/dispatch.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { eventIdOf, type PeerId, slotOf } from '../../protocols/ids.ts';

@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
-import { createDispatcher, type DispatcherOptions, type MeshDispatcher } from '../../daemon/mesh/dispatcher.ts';
+import {
+  createDispatcher,
+  type DispatcherOptions,
+  type MeshDispatcher,
+} from '../../daemon/mesh/dispatch/dispatcher.ts';
 import type { Note, Offer, OfferReply } from '../../protocols/dispatch.ts';
-import { encodeAnswer } from '../../protocols/dispatch-frames.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { eventIdOf, type PeerId, slotOf } from '../../protocols/ids.ts';
 import { LIMITS, PROTOCOLS } from '../../protocols/names.ts';
+import { encodeAnswer } from '../../protocols/wire/dispatch-frames.ts';
 import type { Mesh } from '../../roles/ports/links.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { introduce, join, newKey, newNode, stopEverything, type TestNode } from './mesh-of.ts';

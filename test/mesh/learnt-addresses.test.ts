@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { pickPort } from '../../daemon/dev/ports.ts';
-import { createDispatcher, type MeshDispatcher } from '../../daemon/mesh/dispatcher.ts';
+import { createDispatcher, type MeshDispatcher } from '../../daemon/mesh/dispatch/dispatcher.ts';
 import type { MeshNodeOptions } from '../../daemon/mesh/node.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { TOPICS } from '../../protocols/names.ts';

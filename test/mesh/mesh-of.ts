@@ -1,6 +1,6 @@
 import { privateKeyFromProtobuf } from '@libp2p/crypto/keys';
 import type { Ed25519PrivateKey } from '@libp2p/interface';
-import { createStaticDiscovery, type StaticDiscovery } from '../../daemon/mesh/discovery-static.ts';
+import { createStaticDiscovery, type StaticDiscovery } from '../../daemon/mesh/discovery/static.ts';
 import { createIdentity } from '../../daemon/mesh/ed25519.ts';
 import { createKey } from '../../daemon/mesh/identity.ts';
 import { createMeshNode, type MeshNode, type MeshNodeOptions, type MeshNodeParts } from '../../daemon/mesh/node.ts';

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join as joinPath } from 'node:path';
 import { after, before, test } from 'node:test';
-import { createDispatcher, type MeshDispatcher } from '../../daemon/mesh/dispatcher.ts';
+import { createDispatcher, type MeshDispatcher } from '../../daemon/mesh/dispatch/dispatcher.ts';
 import { loadIdentity } from '../../daemon/mesh/identity.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';

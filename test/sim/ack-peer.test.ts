@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { decodeFrame } from '../../protocols/frames.ts';
+import { decodeFrame } from '../../protocols/wire/frames.ts';
 import { Aggregator } from '../../roles/aggregator/aggregator.ts';
 import type { Outcome } from '../../roles/ports/ingest.ts';
 import { peerNamed } from '../fakes/cards.ts';

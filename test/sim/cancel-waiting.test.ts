@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type EventId, slotOf } from '../../protocols/ids.ts';
 import { orderRecords } from '../../roles/policy/session-order.ts';
-import { orderedTasks } from '../../roles/replica/session-orders.ts';
+import { orderedTasks } from '../../roles/replica/queries/session-orders.ts';
 import type { SimMesh } from '../fakes/sim-mesh.ts';
 import { eventAbout, meshOf, only, TRIAGE } from '../fakes/sim-orchestration.ts';
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { slotOf } from '../../protocols/ids.ts';
-import { SESSION_STATE_BYTES } from '../../protocols/record.ts';
-import { copyCheckpoints } from '../../roles/general/checkpoint-copies.ts';
-import { Sessions } from '../../roles/general/session.ts';
-import { BlobSync } from '../../roles/replica/blob-sync.ts';
-import { Retention } from '../../roles/replica/retention.ts';
+import { SESSION_STATE_BYTES } from '../../protocols/records/record.ts';
+import { copyCheckpoints } from '../../roles/general/tasks/checkpoint-copies.ts';
+import { Sessions } from '../../roles/general/workflow/session.ts';
+import { Retention } from '../../roles/replica/retention/retention.ts';
+import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { MemoryBlobs } from '../fakes/memory-blobs.ts';
 import { distributionRecord, eventId, eventRecord } from '../fakes/records.ts';

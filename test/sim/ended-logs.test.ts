@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { Retention } from '../../roles/replica/retention.ts';
+import { Retention } from '../../roles/replica/retention/retention.ts';
 import { eventId, eventRecord, settledRecord } from '../fakes/records.ts';
 import { type SimReplica, SimReplicas } from '../fakes/sim-replicas.ts';
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { encodeRecord } from '../../protocols/encode-record.ts';
 import type { Epoch, PeerId } from '../../protocols/ids.ts';
-import { NOTHING_WANTED } from '../../protocols/log-sync.ts';
+import { encodeRecord } from '../../protocols/records/encode-record.ts';
+import { NOTHING_WANTED } from '../../protocols/wire/log-sync.ts';
 import { Aggregator } from '../../roles/aggregator/aggregator.ts';
-import { emptyTip, extendTip, signHead } from '../../roles/replica/chain.ts';
-import { decodeLogFrame, encodeHave } from '../../roles/replica/log-frames.ts';
-import { placesOf } from '../../roles/replica/places.ts';
+import { emptyTip, extendTip, signHead } from '../../roles/replica/log/chain.ts';
+import { decodeLogFrame, encodeHave } from '../../roles/replica/sync/frames.ts';
+import { placesOf } from '../../roles/replica/tables/places.ts';
 import { fakeIdentity } from '../fakes/fake-identity.ts';
 import { keeperOf } from '../fakes/memory-blobs.ts';
 import { eventId, eventRecord } from '../fakes/records.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { lentEventId } from '../../protocols/lent-work.ts';
-import { BlobSync } from '../../roles/replica/blob-sync.ts';
-import { copyKeys, LentTexts } from '../../roles/replica/lent-texts.ts';
-import { Retention } from '../../roles/replica/retention.ts';
+import { copyKeys, LentTexts } from '../../roles/replica/queries/lent-texts.ts';
+import { Retention } from '../../roles/replica/retention/retention.ts';
+import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';
 import { MemoryBlobs } from '../fakes/memory-blobs.ts';
 import { eventRecord, settledRecord } from '../fakes/records.ts';
 import { SimMesh } from '../fakes/sim-mesh.ts';

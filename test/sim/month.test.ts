@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { before, describe, it, test } from 'node:test';
 import type { EventId } from '../../protocols/ids.ts';
-import type { RecordType } from '../../protocols/record.ts';
+import type { RecordType } from '../../protocols/records/record.ts';
 import { NODES, OfficeMesh } from './month/office.ts';
 import { BOT } from './month/payloads.ts';
 import { monthOf, REVIEWERS } from './month/plan.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import { type FileRule, mergeRoutes } from '../../roles/orchestrator/routes.ts';
+import { type FileRule, mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { textHashOf } from '../../roles/policy/development.ts';
 import { approvalRecord } from '../fakes/agent-records.ts';
 import { epochNumber, peerNamed } from '../fakes/cards.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { LogLengths, MeshRecord } from '../../protocols/record.ts';
-import { Retention } from '../../roles/replica/retention.ts';
-import { getRow } from '../../roles/replica/rows.ts';
+import type { LogLengths, MeshRecord } from '../../protocols/records/record.ts';
+import { Retention } from '../../roles/replica/retention/retention.ts';
+import { getRow } from '../../roles/replica/tables/rows.ts';
 import { approvalRecord } from '../fakes/agent-records.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { seeded } from '../fakes/manual-runtime.ts';

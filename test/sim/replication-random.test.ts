@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Position } from '../../protocols/ids.ts';
-import { emptyTip, extendTip, isSignedByOrigin, sameHash } from '../../roles/replica/chain.ts';
+import { emptyTip, extendTip, isSignedByOrigin, sameHash } from '../../roles/replica/log/chain.ts';
 import { seeded } from '../fakes/manual-runtime.ts';
 import { eventId, eventRecord } from '../fakes/records.ts';
 import { SimReplicas } from '../fakes/sim-replicas.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { encodeRecord } from '../../protocols/encode-record.ts';
-import { decodeFrame, encodeFrame } from '../../protocols/frames.ts';
 import { logKey, type PeerId } from '../../protocols/ids.ts';
-import { decodeRecord } from '../../protocols/record.ts';
+import { encodeRecord } from '../../protocols/records/encode-record.ts';
+import { decodeRecord } from '../../protocols/records/record.ts';
+import { decodeFrame, encodeFrame } from '../../protocols/wire/frames.ts';
 import type { Batch } from '../../roles/ports/disk.ts';
-import { emptyTip, extendTip, signHead } from '../../roles/replica/chain.ts';
+import { emptyTip, extendTip, signHead } from '../../roles/replica/log/chain.ts';
 import { epochNumber, peerNamed } from '../fakes/cards.ts';
 import { fakeIdentity } from '../fakes/fake-identity.ts';
 import type { Tap } from '../fakes/fake-mesh.ts';

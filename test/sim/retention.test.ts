@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { HOLDS_MS, PeerProgress } from '../../roles/replica/peer-progress.ts';
-import { readCount } from '../../roles/replica/project-events.ts';
-import { PROJECTIONS } from '../../roles/replica/projections.ts';
-import { Projector } from '../../roles/replica/projector.ts';
-import { rebuildProjections } from '../../roles/replica/rebuild.ts';
-import { Retention, type Swept } from '../../roles/replica/retention.ts';
-import { getRow } from '../../roles/replica/rows.ts';
+import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
+import { Retention, type Swept } from '../../roles/replica/retention/retention.ts';
+import { HOLDS_MS, PeerProgress } from '../../roles/replica/sync/peer-progress.ts';
+import { readCount } from '../../roles/replica/tables/events.ts';
+import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
+import { Projector } from '../../roles/replica/tables/projector.ts';
+import { getRow } from '../../roles/replica/tables/rows.ts';
 import { epochNumber, peerNamed } from '../fakes/cards.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import {

@@ -7,7 +7,7 @@ import type { EventId } from '../../protocols/ids.ts';
 import { ManifestSchema } from '../../protocols/manifest.ts';
 import { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
 import type { ModelCall } from '../../roles/ports/model-provider.ts';
-import { loadStory } from '../../roles/replica/stories.ts';
+import { loadStory } from '../../roles/replica/queries/event-histories.ts';
 import { cardOf } from '../fakes/cards.ts';
 import { issueEvent } from '../fakes/events.ts';
 import { bootGeneral } from '../fakes/general-node.ts';

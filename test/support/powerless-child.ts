@@ -1,5 +1,5 @@
-import { OperatorClient } from '../../daemon/cli/client.ts';
-import { findSocket } from '../../daemon/cli/socket.ts';
+import { OperatorClient } from '../../daemon/cli/client/client.ts';
+import { findSocket } from '../../daemon/cli/client/socket.ts';
 import { SERVICE } from '../../daemon/cli/terminal.ts';
 import { openStore } from '../../daemon/store/level.ts';
 import { asMeshError } from '../../protocols/errors.ts';

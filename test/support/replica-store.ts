@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { openStore, type Store } from '../../daemon/store/level.ts';
-import { headBytes, type SignedHead } from '../../protocols/log-chain.ts';
-import { PROJECTIONS } from '../../roles/replica/projections.ts';
+import { headBytes, type SignedHead } from '../../protocols/records/log-chain.ts';
 import { Replica } from '../../roles/replica/replica.ts';
-import { getRow } from '../../roles/replica/rows.ts';
+import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
+import { getRow } from '../../roles/replica/tables/rows.ts';
 import { cardOf, peerNamed } from '../fakes/cards.ts';
 import { fakeIdentity } from '../fakes/fake-identity.ts';
 import { countingMeter, manualRuntime } from '../fakes/manual-runtime.ts';

@@ -1,6 +1,6 @@
 import type { Config } from '../../daemon/config/config.ts';
 import { Secret } from '../../daemon/config/secret.ts';
-import { ModelGateway, type ModelGatewayOptions } from '../../daemon/http/model-gateway.ts';
+import { ModelGateway, type ModelGatewayOptions } from '../../daemon/http/gateway/model-gateway.ts';
 import { ProviderWire, type WireProvider } from '../../daemon/model/provider-wire.ts';
 import type { Core } from '../../daemon/node/core.ts';
 import { composeGitTokens } from '../../daemon/node/runs/git-tokens.ts';
@@ -11,7 +11,7 @@ import type { ModelChoice } from '../../roles/models/model-plan.ts';
 import { GovernedRunModels } from '../../roles/models/run-models.ts';
 import { runToken, tokenHashOf } from '../../roles/policy/run-token.ts';
 import { tableKey } from '../../roles/ports/tables.ts';
-import { rangeRows } from '../../roles/replica/rows.ts';
+import { rangeRows } from '../../roles/replica/tables/rows.ts';
 import { NO_BUDGETS } from '../fakes/governed.ts';
 import { runAdmittedRecord, runBegunRecord, runRequestedRecord } from '../fakes/records.ts';
 import { startedNode } from '../fakes/replica-node.ts';

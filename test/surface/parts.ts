@@ -1,13 +1,13 @@
 import type * as z from 'zod';
 import { ProblemSchema } from '../../daemon/http/problem-schema.ts';
+import { ExplainViewSchema } from '../../protocols/api/operator.ts';
+import { RunLineSchema } from '../../protocols/api/run.ts';
 import { KindSchema, MeshEventSchema } from '../../protocols/event.ts';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../../protocols/ids.ts';
-import { ExplainViewSchema } from '../../protocols/operator.ts';
 import { NodeCardSchema } from '../../protocols/presence.ts';
-import { CandidateSchema } from '../../protocols/record.ts';
+import { CandidateSchema } from '../../protocols/records/record.ts';
 import { ResultSchema } from '../../protocols/result.ts';
 import { CodeRunSpecSchema, DocsRunSpecSchema } from '../../protocols/run.ts';
-import { RunLineSchema } from '../../protocols/run-view.ts';
 import { type Area, WAYS } from './area.ts';
 import type { Way } from './breaks.ts';
 import { mapShape, type Shape, shapeOfSchema } from './shape.ts';

@@ -1,6 +1,6 @@
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { OPERATOR_API } from '../../protocols/operator-api.ts';
+import { OPERATOR_API } from '../../protocols/api/operator-api.ts';
 
 /** Everything that a node reports about its logs: path → answer. */
 export type Told = Readonly<Record<string, unknown>>;

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { parse } from 'yaml';
-import { OperatorClient } from '../../daemon/cli/client.ts';
+import { OperatorClient } from '../../daemon/cli/client/client.ts';
 import { type Child, type Launcher, startChild } from '../../daemon/dev/child.ts';
 import { Tailscaled } from '../../daemon/mesh/overlay/tailscaled.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';

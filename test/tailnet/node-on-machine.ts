@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { OperatorClient } from '../../daemon/cli/client.ts';
+import { OperatorClient } from '../../daemon/cli/client/client.ts';
 import { ORG_FILES, writeOrgFile } from '../../daemon/credentials/org-files.ts';
 import { createOrg, memberOf, usableIssuer } from '../../daemon/credentials/org-folder.ts';
 import { type Child, type Launcher, startChild } from '../../daemon/dev/child.ts';

@@ -1,5 +1,5 @@
+import type { ExplainView } from '../../protocols/api/operator.ts';
 import { type EventId, eventIdOf } from '../../protocols/ids.ts';
-import type { ExplainView } from '../../protocols/operator.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 /** The nodes of a mesh, as far as they are queried at the end. */

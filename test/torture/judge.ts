@@ -1,6 +1,6 @@
+import type { ExplainView } from '../../protocols/api/operator.ts';
 import { eventIdOf } from '../../protocols/ids.ts';
 import { keyIn } from '../../protocols/marker.ts';
-import type { ExplainView } from '../../protocols/operator.ts';
 import type { OutsideComment } from './outside.ts';
 
 /** Violations of the promises. */

@@ -1,4 +1,4 @@
-import type { ApprovalLine } from '../../../protocols/people.ts';
+import type { ApprovalLine } from '../../../protocols/api/people.ts';
 import { clean } from '../output/clean.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { type Column, table } from '../output/table.ts';

@@ -1,4 +1,4 @@
-import type { AuditLine } from '../../../protocols/audit-view.ts';
+import type { AuditLine } from '../../../protocols/api/audit.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { type Column, table } from '../output/table.ts';
 import { clock } from '../output/words.ts';

@@ -1,4 +1,4 @@
-import type { Candidate } from '../../../protocols/record.ts';
+import type { Candidate } from '../../../protocols/records/record.ts';
 import type { Display } from '../output/rendering.ts';
 import { type Column, table } from '../output/table.ts';
 import { shortPeer } from '../output/words.ts';

@@ -1,4 +1,4 @@
-import type { Concern } from '../../../protocols/operator.ts';
+import type { Concern } from '../../../protocols/api/operator.ts';
 import { clean } from '../output/clean.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { concernList } from './status.ts';

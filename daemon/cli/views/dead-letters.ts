@@ -1,5 +1,5 @@
-import type { ExplainView } from '../../../protocols/operator.ts';
-import type { DeadLetter, DeadLetterChange } from '../../../protocols/work-view.ts';
+import type { ExplainView } from '../../../protocols/api/operator.ts';
+import type { DeadLetter, DeadLetterChange } from '../../../protocols/api/work.ts';
 import { clean } from '../output/clean.ts';
 import { facts } from '../output/facts.ts';
 import type { Display, Rendering } from '../output/rendering.ts';

@@ -1,4 +1,4 @@
-import type { CheckView } from '../../../protocols/doctor-view.ts';
+import type { CheckView } from '../../../protocols/api/doctor.ts';
 import { clean } from '../output/clean.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Rendering } from '../output/rendering.ts';

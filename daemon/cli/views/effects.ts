@@ -1,4 +1,4 @@
-import type { EffectLine } from '../../../protocols/audit-view.ts';
+import type { EffectLine } from '../../../protocols/api/audit.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { type Column, table } from '../output/table.ts';
 import { ago, clock } from '../output/words.ts';

@@ -1,4 +1,4 @@
-import type { EvalView } from '../../../protocols/eval-view.ts';
+import type { EvalView } from '../../../protocols/api/eval.ts';
 import { clean } from '../output/clean.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { type Column, table } from '../output/table.ts';

@@ -1,5 +1,5 @@
+import type { EventLine } from '../../../protocols/api/operator.ts';
 import { shownState } from '../../../protocols/incomplete.ts';
-import type { EventLine } from '../../../protocols/operator.ts';
 import { clean } from '../output/clean.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Display, Rendering } from '../output/rendering.ts';

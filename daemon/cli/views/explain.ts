@@ -1,13 +1,13 @@
+import type { ExplainView, TaskView } from '../../../protocols/api/operator.ts';
 import { nobodyBecause, shownTrust } from '../../../protocols/explain-words.ts';
 import { incompleteStateOf, shownState } from '../../../protocols/incomplete.ts';
-import type { ExplainView, TaskView } from '../../../protocols/operator.ts';
-import type { ExplainedView } from '../explain-text.ts';
 import { clean } from '../output/clean.ts';
 import { facts } from '../output/facts.ts';
 import { indent } from '../output/indent.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { clock, plural, shortDuration, shortPeer, took } from '../output/words.ts';
 import { nodeName } from './candidates.ts';
+import type { ExplainedView } from './explain-text.ts';
 import { effectLine, taskPart } from './task.ts';
 import { waitingLines } from './waiting.ts';
 

@@ -1,4 +1,4 @@
-import type { LockLine } from '../../../protocols/work-view.ts';
+import type { LockLine } from '../../../protocols/api/work.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { type Column, table } from '../output/table.ts';
 import { ago, clock } from '../output/words.ts';

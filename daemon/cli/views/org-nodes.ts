@@ -1,4 +1,4 @@
-import { NODE_REVOKED, type PeerView } from '../../../protocols/operator.ts';
+import { NODE_REVOKED, type PeerView } from '../../../protocols/api/operator.ts';
 import { clean } from '../output/clean.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Rendering } from '../output/rendering.ts';

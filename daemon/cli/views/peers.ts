@@ -1,4 +1,4 @@
-import type { PeerView } from '../../../protocols/operator.ts';
+import type { PeerView } from '../../../protocols/api/operator.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { type Column, table } from '../output/table.ts';

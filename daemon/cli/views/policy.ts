@@ -1,5 +1,5 @@
+import type { Concern } from '../../../protocols/api/operator.ts';
 import type { SharedEvent } from '../../../protocols/border.ts';
-import type { Concern } from '../../../protocols/operator.ts';
 import { clean } from '../output/clean.ts';
 import { facts } from '../output/facts.ts';
 import type { Rendering } from '../output/rendering.ts';

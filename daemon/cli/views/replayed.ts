@@ -1,4 +1,4 @@
-import type { ReplayView } from '../../../protocols/work-view.ts';
+import type { ReplayView } from '../../../protocols/api/work.ts';
 import { clean } from '../output/clean.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { routeTestRendering } from './route-test.ts';

@@ -1,4 +1,4 @@
-import type { RouteTestView } from '../../../protocols/operator.ts';
+import type { RouteTestView } from '../../../protocols/api/operator.ts';
 import { clean } from '../output/clean.ts';
 import { facts } from '../output/facts.ts';
 import { indent, narrower } from '../output/indent.ts';

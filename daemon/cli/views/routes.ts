@@ -1,4 +1,4 @@
-import type { RouteView } from '../../../protocols/operator.ts';
+import type { RouteView } from '../../../protocols/api/operator.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { type Column, table } from '../output/table.ts';
 

@@ -1,4 +1,4 @@
-import type { RunRendered } from '../../../protocols/run-view.ts';
+import type { RunRendered } from '../../../protocols/api/run.ts';
 import { clean } from '../output/clean.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 

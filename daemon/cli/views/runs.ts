@@ -1,5 +1,5 @@
+import type { RunLine, RunWanted } from '../../../protocols/api/run.ts';
 import type { RunPhase } from '../../../protocols/run.ts';
-import type { RunLine, RunWanted } from '../../../protocols/run-view.ts';
 import { clean } from '../output/clean.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { type Column, table } from '../output/table.ts';

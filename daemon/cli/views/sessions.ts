@@ -1,4 +1,4 @@
-import type { SessionLine, SessionOrdered, SessionView } from '../../../protocols/people.ts';
+import type { SessionLine, SessionOrdered, SessionView } from '../../../protocols/api/people.ts';
 import { clean } from '../output/clean.ts';
 import { facts } from '../output/facts.ts';
 import type { Paint } from '../output/paint.ts';

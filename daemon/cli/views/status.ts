@@ -1,4 +1,4 @@
-import type { Concern, StatusView } from '../../../protocols/operator.ts';
+import type { Concern, StatusView } from '../../../protocols/api/operator.ts';
 import type { GeneralLoad } from '../../../protocols/presence.ts';
 import { clean } from '../output/clean.ts';
 import { facts } from '../output/facts.ts';

@@ -1,7 +1,7 @@
+import type { EffectView, TaskView } from '../../../protocols/api/operator.ts';
+import type { RunLine } from '../../../protocols/api/run.ts';
 import { causeText, shownState, unreadText } from '../../../protocols/incomplete.ts';
-import type { EffectView, TaskView } from '../../../protocols/operator.ts';
 import type { Finding, LentBy, Result } from '../../../protocols/result.ts';
-import type { RunLine } from '../../../protocols/run-view.ts';
 import { clean } from '../output/clean.ts';
 import { indent, narrower } from '../output/indent.ts';
 import type { Paint } from '../output/paint.ts';

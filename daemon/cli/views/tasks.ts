@@ -1,4 +1,4 @@
-import type { TaskLine } from '../../../protocols/work-view.ts';
+import type { TaskLine } from '../../../protocols/api/work.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { type Column, table } from '../output/table.ts';
 import { ago, clock, shortPeer } from '../output/words.ts';

@@ -1,4 +1,4 @@
-import type { NewToken, TokenLine } from '../../../protocols/token-view.ts';
+import type { NewToken, TokenLine } from '../../../protocols/api/token.ts';
 import { facts } from '../output/facts.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { type Column, table } from '../output/table.ts';

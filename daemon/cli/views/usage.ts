@@ -1,4 +1,4 @@
-import type { UsageLine, UsageView } from '../../../protocols/usage-view.ts';
+import type { UsageLine, UsageView } from '../../../protocols/api/usage.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { type Column, table } from '../output/table.ts';
 

@@ -1,4 +1,4 @@
-import type { VerifiedPart, VerifyView } from '../../../protocols/audit-view.ts';
+import type { VerifiedPart, VerifyView } from '../../../protocols/api/audit.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { type Column, table } from '../output/table.ts';
 import { clock, plural, shortPeer } from '../output/words.ts';

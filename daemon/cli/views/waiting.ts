@@ -1,4 +1,4 @@
-import type { ExplainView } from '../../../protocols/operator.ts';
+import type { ExplainView } from '../../../protocols/api/operator.ts';
 import { clean } from '../output/clean.ts';
 import type { Display } from '../output/rendering.ts';
 

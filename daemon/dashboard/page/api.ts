@@ -1,7 +1,7 @@
 import type * as z from 'zod';
-import type { OPERATOR_API } from '../../../protocols/operator-api.ts';
-import type { NEXT_CURSOR } from '../../../protocols/page.ts';
-import { PAGE_HEADER } from '../../../protocols/page-header.ts';
+import type { OPERATOR_API } from '../../../protocols/api/operator-api.ts';
+import type { NEXT_CURSOR } from '../../../protocols/api/page.ts';
+import { PAGE_HEADER } from '../../../protocols/api/page-header.ts';
 import { ROOT } from './root.ts';
 
 type Api = typeof OPERATOR_API;
@@ -59,7 +59,7 @@ export function call<N extends EndpointName>(name: N, request: Request<N>): Prom
   return method === 'GET' ? send(method, `${path}${searchOf(request ?? {})}`) : send(method, path, request);
 }
 
-/** The page does without the schemas that `protocols/page.ts` would bring. */
+/** The page does without the schemas that `protocols/api/page.ts` would bring. */
 const NEXT: typeof NEXT_CURSOR = 'x-mindmesh-next-cursor';
 
 export interface Read<T> {

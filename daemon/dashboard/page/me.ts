@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
-import type { AccessRole } from '../../../protocols/access.ts';
-import type { Session } from '../../../protocols/sign-in.ts';
+import type { AccessRole } from '../../../protocols/api/access.ts';
+import type { Session } from '../../../protocols/api/sign-in.ts';
 import { Refusal, send } from './api.ts';
 import { ROOT } from './root.ts';
 

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import type { LiveMessage } from '../../../protocols/live.ts';
+import type { LiveMessage } from '../../../protocols/api/live.ts';
 import { type Answer, type EndpointName, type Request, read } from './api.ts';
 import { follow } from './live.ts';
 

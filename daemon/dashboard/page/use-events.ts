@@ -1,5 +1,5 @@
 import { useCallback, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { EventLine } from '../../../protocols/operator.ts';
+import type { EventLine } from '../../../protocols/api/operator.ts';
 import { read } from './api.ts';
 import { follow } from './live.ts';
 

@@ -1,9 +1,9 @@
 import { type MeshError, messageOf } from '../../../protocols/errors.ts';
-import { madeBy } from '../../../roles/policy/diff-rank.ts';
 import { isAway } from '../../../roles/policy/failure.ts';
 import type { Diffs } from '../../../roles/ports/diffs.ts';
 import type { ChangedFile, CommitRange, Comparison, Listed, NumberedThing } from '../../../roles/ports/forge.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { madeBy } from '../../../roles/text/diff/rank.ts';
 import { BoundedCache } from '../bounded-cache.ts';
 import type { GitHub } from '../client.ts';
 import {

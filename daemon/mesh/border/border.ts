@@ -1,10 +1,10 @@
 import { isIPv6 } from 'node:net';
 import type { Connection, PrivateKey, Stream } from '@libp2p/interface';
 import type { BorderReply, BorderRequest } from '../../../protocols/border.ts';
-import { decodeHello, encodeHello } from '../../../protocols/border-frames.ts';
 import type { Credential, SignedRevocations } from '../../../protocols/credential.ts';
 import { asMeshError, hasCode, MeshError, messageOf } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
+import { decodeHello, encodeHello } from '../../../protocols/wire/border-frames.ts';
 import type { Border, Obstacle, PartnerState } from '../../../roles/ports/border.ts';
 import type { Credentials, Holder } from '../../../roles/ports/credentials.ts';
 import type { Link } from '../../../roles/ports/links.ts';

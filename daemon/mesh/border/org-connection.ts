@@ -1,7 +1,7 @@
 import { BORDER_LIMITS, type BorderReply, type BorderRequest } from '../../../protocols/border.ts';
-import { decodeBorderFrame, encodeBorderFrame } from '../../../protocols/border-frames.ts';
 import type { SignedRevocations } from '../../../protocols/credential.ts';
 import { asMeshError, hasCode, MeshError, messageOf } from '../../../protocols/errors.ts';
+import { decodeBorderFrame, encodeBorderFrame } from '../../../protocols/wire/border-frames.ts';
 import type { Holder } from '../../../roles/ports/credentials.ts';
 import type { Link } from '../../../roles/ports/links.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';

@@ -1,7 +1,7 @@
 import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { AddressSource } from '../address-source.ts';
 import type { HostPort } from '../addresses.ts';
-import type { JoinProblem } from '../finder.ts';
+import type { AddressSource } from '../discovery/address-source.ts';
+import type { JoinProblem } from '../discovery/finder.ts';
 import { type ControlServer, MachineList } from './machine-list.ts';
 import { isOnOverlay, nodesAmong, type Way } from './machines.ts';
 

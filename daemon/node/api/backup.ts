@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
-import { backupOf } from '../../../roles/replica/backup.ts';
+import { backupOf } from '../../../roles/replica/backup/backup.ts';
 import type { Config } from '../../config/config.ts';
 import { placesOf } from '../../config/places.ts';
-import type { BackupApi } from '../../http/backup-api.ts';
+import type { BackupApi } from '../../http/routes/backup.ts';
 import type { Core } from '../core.ts';
 import { readNodeFiles } from '../node-files.ts';
 

@@ -1,7 +1,7 @@
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { DOCTOR_ENDPOINTS } from '../../../protocols/doctor-view.ts';
-import type { Handlers } from '../../../protocols/endpoint.ts';
+import type { DOCTOR_ENDPOINTS } from '../../../protocols/api/doctor.ts';
+import type { Handlers } from '../../../protocols/api/endpoint.ts';
 import { messageOf } from '../../../protocols/errors.ts';
 import { overdueRenewal } from '../../../roles/operator/concerns/credential.ts';
 import { DAMAGE_FIX } from '../../../roles/operator/concerns/store.ts';

@@ -1,6 +1,6 @@
-import { assertRole } from '../../http/caller.ts';
-import type { McpApi } from '../../http/mcp-api.ts';
-import type { OperatorApi } from '../../http/operator-api.ts';
+import { assertRole } from '../../http/auth/caller.ts';
+import type { McpApi } from '../../http/routes/mcp.ts';
+import type { OperatorApi } from '../../http/routes/operator.ts';
 
 /** Answers agents with what people may ask too, and no more than their caller may. */
 export function composeMcp(api: OperatorApi, version: string): McpApi {

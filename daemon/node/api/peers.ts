@@ -1,9 +1,9 @@
-import type { PeerView } from '../../../protocols/operator.ts';
+import type { PeerView } from '../../../protocols/api/operator.ts';
 import { missesRevocations } from '../../../roles/operator/concerns/revocations.ts';
 import { absentView, foreignViews, type LinkFacts, peersWithLinks } from '../../../roles/operator/peer-views.ts';
 import { pingPeer } from '../../../roles/operator/ping.ts';
 import type { Queries } from '../../../roles/operator/queries.ts';
-import type { OperatorApi } from '../../http/operator-api.ts';
+import type { OperatorApi } from '../../http/routes/operator.ts';
 import { parseHostPort, withoutPeer } from '../../mesh/addresses.ts';
 import type { Core } from '../core.ts';
 import { credentialOf, nodesOf, revocationFacts } from '../org-nodes.ts';

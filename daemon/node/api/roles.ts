@@ -10,17 +10,17 @@ import {
   eventOfPayload,
   eventOfSource,
   type GivenContext,
-} from '../../../roles/operator/given-event.ts';
+} from '../../../roles/operator/events/given-event.ts';
+import { chooseGeneral, eventOfProcess, processReply } from '../../../roles/operator/events/process.ts';
 import { distributeResult } from '../../../roles/operator/mindos-view.ts';
-import { chooseGeneral, eventOfProcess, processReply } from '../../../roles/operator/process.ts';
 import type { Queries } from '../../../roles/operator/queries.ts';
 import type { Orchestrator } from '../../../roles/orchestrator/orchestrator.ts';
-import { withKnownName } from '../../../roles/replica/repository-names.ts';
+import { withKnownName } from '../../../roles/replica/tables/repository-names.ts';
 import type { Config } from '../../config/config.ts';
-import type { AggregatorApi } from '../../http/aggregator-api.ts';
-import type { GeneralApi } from '../../http/general-api.ts';
-import type { OperatorApi } from '../../http/operator-api.ts';
-import type { OrchestratorApi } from '../../http/orchestrator-api.ts';
+import type { AggregatorApi } from '../../http/routes/aggregator.ts';
+import type { GeneralApi } from '../../http/routes/general.ts';
+import type { OperatorApi } from '../../http/routes/operator.ts';
+import type { OrchestratorApi } from '../../http/routes/orchestrator.ts';
 import type { Core } from '../core.ts';
 
 /** Longest time that a sender waits until another node has the event (I1). */

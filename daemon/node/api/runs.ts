@@ -1,11 +1,11 @@
-import type { Handlers } from '../../../protocols/endpoint.ts';
+import type { Handlers } from '../../../protocols/api/endpoint.ts';
+import type { RUN_ENDPOINTS } from '../../../protocols/api/run.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { runIdOf } from '../../../protocols/run.ts';
-import type { RUN_ENDPOINTS } from '../../../protocols/run-view.ts';
-import { RunService } from '../../../roles/operator/runs.ts';
+import { RunService } from '../../../roles/operator/runs/runs.ts';
 import { readableOutput } from '../../../roles/runs/readable-output.ts';
 import type { RunPlace } from '../../../roles/runs/run-logs.ts';
-import type { OperatorApi } from '../../http/operator-api.ts';
+import type { OperatorApi } from '../../http/routes/operator.ts';
 import type { Core } from '../core.ts';
 import type { RunHostQueries } from '../runs/host-queries.ts';
 

@@ -1,4 +1,4 @@
-import { headBytes } from '../../../protocols/log-chain.ts';
+import { headBytes } from '../../../protocols/records/log-chain.ts';
 import type { VerifyParts } from '../../../roles/operator/verify/verify.ts';
 import type { KnownOrg } from '../../../roles/ports/org-policy.ts';
 import type { Identity } from '../../../roles/ports/runtime.ts';

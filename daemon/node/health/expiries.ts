@@ -1,4 +1,4 @@
-import type { TokenLine } from '../../../protocols/token-view.ts';
+import type { TokenLine } from '../../../protocols/api/token.ts';
 import type { ExpiringKey } from '../../../roles/operator/concerns/concern.ts';
 import { KEY_NOTICE_MS, replaceKeyFix } from '../../../roles/operator/concerns/keys.ts';
 import type { HealthParts } from './parts.ts';

@@ -1,12 +1,12 @@
 import { SOURCES } from '../../../protocols/names.ts';
 import type { ConcernFacts } from '../../../roles/operator/concerns/concern.ts';
 import { routedHere } from '../../../roles/operator/concerns/work.ts';
-import { deadLetterCount } from '../../../roles/operator/dead-letters.ts';
-import { contestedBranches, lockLines } from '../../../roles/operator/lock-lines.ts';
-import { waitingWork } from '../../../roles/operator/waiting-work.ts';
-import { loadOpenRuns } from '../../../roles/replica/open-runs.ts';
+import { deadLetterCount } from '../../../roles/operator/work/dead-letters.ts';
+import { contestedBranches, lockLines } from '../../../roles/operator/work/lock-lines.ts';
+import { waitingWork } from '../../../roles/operator/work/waiting-work.ts';
+import { loadOpenRuns } from '../../../roles/replica/queries/open-runs.ts';
 import { settingsConcerns } from '../../config/concerns.ts';
-import { writesOf } from '../../config/effects.ts';
+import { writesOf } from '../../config/sections/effects.ts';
 import type { Core } from '../core.ts';
 import { priceConcerns } from '../model-concerns.ts';
 import { ownCredentialGap, partnerCredentialGap, revocationFacts } from '../org-nodes.ts';

@@ -1,4 +1,4 @@
-import { findConcerns, findNodeConcerns } from '../../../roles/operator/concerns.ts';
+import { findConcerns, findNodeConcerns } from '../../../roles/operator/concerns/concerns.ts';
 import { type OrgHealth, orgHealth } from '../../../roles/operator/health/org-health.ts';
 import { HealthReport } from '../../../roles/operator/health/report.ts';
 import type { Step } from '../lifecycle.ts';

@@ -1,6 +1,6 @@
 import type { Queries } from '../../../roles/operator/queries.ts';
 import type { LoadedConfig } from '../../config/load.ts';
-import type { TokenBook } from '../../http/token-book.ts';
+import type { TokenBook } from '../../http/auth/token-store.ts';
 import type { Core } from '../core.ts';
 import type { Roles } from '../roles.ts';
 import type { Webhooks } from '../webhooks.ts';

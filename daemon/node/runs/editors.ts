@@ -1,11 +1,11 @@
 import { asMeshError, hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { RunId } from '../../../protocols/run.ts';
-import { runLineOf } from '../../../roles/operator/run-lines.ts';
-import { RunService } from '../../../roles/operator/runs.ts';
+import { runLineOf } from '../../../roles/operator/runs/run-lines.ts';
+import { RunService } from '../../../roles/operator/runs/runs.ts';
 import type { JobName } from '../../../roles/ports/jobs.ts';
 import { editorHostsOf } from '../../../roles/runs/editor-hosts.ts';
-import type { EditorApi } from '../../http/editor-api.ts';
+import type { EditorApi } from '../../http/routes/editor.ts';
 import { type OpenEditor, openEditor, serveEditors } from '../../mesh/editors.ts';
 import type { Core } from '../core.ts';
 import type { Kube } from './kube.ts';

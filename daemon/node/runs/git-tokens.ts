@@ -1,7 +1,7 @@
 import { askingOrgOf } from '../../../protocols/lent-work.ts';
 import type { RunTask } from '../../../protocols/run.ts';
 import { repositoryOfUrl } from '../../../roles/policy/run-branch.ts';
-import { openRowOf } from '../../../roles/replica/open-runs.ts';
+import { openRowOf } from '../../../roles/replica/queries/open-runs.ts';
 import { requestOf } from '../../../roles/runs/begin-job.ts';
 import { grantFor, isHostedAt, type RepositoryGrant } from '../../../roles/runs/repository-grants.ts';
 import type { Config } from '../../config/config.ts';

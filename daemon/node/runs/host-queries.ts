@@ -1,11 +1,11 @@
+import type { RunRendered } from '../../../protocols/api/run.ts';
 import { eventIdOf, slotOf } from '../../../protocols/ids.ts';
 import { type RunTask, runIdOf } from '../../../protocols/run.ts';
-import type { RunRendered } from '../../../protocols/run-view.ts';
-import type { LookAtRuns } from '../../../roles/operator/run-lines.ts';
-import type { Redact } from '../../../roles/policy/redact.ts';
+import type { LookAtRuns } from '../../../roles/operator/runs/run-lines.ts';
 import { branchOfRun } from '../../../roles/policy/run-branch.ts';
 import { RunLogs } from '../../../roles/runs/run-logs.ts';
 import { seenStatus, seeRuns } from '../../../roles/runs/seen-runs.ts';
+import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import type { Core } from '../core.ts';
 import { composeOwnEditors, type OpenOwnEditor } from './editors.ts';
 import type { JobHost } from './job-host.ts';

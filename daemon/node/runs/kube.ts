@@ -1,10 +1,10 @@
 import { EventIdSchema } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
-import { runEvent } from '../../../roles/operator/run-event.ts';
-import { SessionService } from '../../../roles/operator/sessions.ts';
+import { SessionService } from '../../../roles/operator/people/sessions.ts';
+import { runEvent } from '../../../roles/operator/runs/run-event.ts';
 import type { JobOrder, Jobs } from '../../../roles/ports/jobs.ts';
 import type { Leadership } from '../../../roles/ports/leadership.ts';
-import type { RunBoard } from '../../../roles/ports/run-board.ts';
+import type { RunBoard } from '../../../roles/ports/run-resources.ts';
 import { BoardKeeper } from '../../../roles/runs/board-keeper.ts';
 import type { RunLeadership } from '../../../roles/runs/run-leadership.ts';
 import type { Config } from '../../config/config.ts';

@@ -1,11 +1,11 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
+import type { LentRunEnd } from '../../../protocols/records/run-records.ts';
 import { type RunTask, RunTaskSchema } from '../../../protocols/run.ts';
-import type { LentRunEnd } from '../../../protocols/run-records.ts';
 import type { LentCode, LentCodes } from '../../../roles/border/lent-codes.ts';
-import { LentTexts } from '../../../roles/replica/lent-texts.ts';
-import { loadStory } from '../../../roles/replica/stories.ts';
+import { loadStory } from '../../../roles/replica/queries/event-histories.ts';
+import { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
 import { isHostedAt, isSameRepository } from '../../../roles/runs/repository-grants.ts';
 import type { Config } from '../../config/config.ts';
 import { gitUrlOf } from '../../github/git-url.ts';

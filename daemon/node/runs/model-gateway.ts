@@ -1,6 +1,6 @@
 import { networkInterfaces } from 'node:os';
 import type { Accounts } from '../../../roles/models/accounts.ts';
-import { openRowOf } from '../../../roles/replica/open-runs.ts';
+import { openRowOf } from '../../../roles/replica/queries/open-runs.ts';
 import type { Config } from '../../config/config.ts';
 import { proxyFor } from '../../network/process-wide.ts';
 import type { ProxyRelay } from '../../network/relay.ts';
@@ -29,7 +29,7 @@ export async function composeModelGateway(
   if (offered.length === 0 || config.jobs.host === 'off') return undefined;
   const { GovernedRunModels } = await import('../../../roles/models/run-models.ts');
   const { ProviderWire } = await import('../../model/provider-wire.ts');
-  const { ModelGateway } = await import('../../http/model-gateway.ts');
+  const { ModelGateway } = await import('../../http/gateway/model-gateway.ts');
   const { store, runtime, metrics } = core;
   const parts = { accounts, wire: new ProviderWire(offered), tables: store.tables, meter: metrics };
   const models = new GovernedRunModels({ models: offered.flatMap((provider) => provider.models) }, parts);

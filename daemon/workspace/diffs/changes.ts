@@ -1,6 +1,6 @@
-import { rankFiles } from '../../../roles/policy/diff-rank.ts';
 import type { DiffRequest } from '../../../roles/ports/diffs.ts';
 import type { ChangedFile, Listed } from '../../../roles/ports/forge.ts';
+import { rankFiles } from '../../../roles/text/diff/rank.ts';
 import type { ScratchClone } from './scratch-clone.ts';
 
 export interface ChangeBounds {

@@ -1,7 +1,7 @@
-import { madeBy } from '../../policy/diff-rank.ts';
 import type { ChangedFile, Forge, Listed } from '../../ports/forge.ts';
-import { reviewedOf } from '../tools/shown.ts';
-import { numberedThing, type Site } from '../tools/site.ts';
+import { madeBy } from '../../text/diff/rank.ts';
+import { reviewedOf } from '../context/reviewed-paths.ts';
+import { numberedThing, type Site } from '../context/tool-context.ts';
 
 /** Returns the changed files without those that the repository's settings exclude from review. */
 export async function changedFilesOf(site: Site, forge: Forge): Promise<Listed<ChangedFile>> {

@@ -1,6 +1,6 @@
-import type { Redact } from '../../policy/redact.ts';
-import { cleanPlain } from '../../policy/untrusted.ts';
-import { fenced } from '../fence.ts';
+import { cleanPlain } from '../../text/markdown/untrusted.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
+import { fenced } from '../prompts/fence.ts';
 import type { DiffPage } from './pages.ts';
 
 /** Limit of each list of files below a page. */

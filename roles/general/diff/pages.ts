@@ -1,12 +1,12 @@
 import * as z from 'zod';
 import { digestOf } from '../../../protocols/ids.ts';
-import { rankFiles } from '../../policy/diff-rank.ts';
-import type { Redact } from '../../policy/redact.ts';
-import { tellRemoved } from '../../policy/removed.ts';
-import { cleanPlain } from '../../policy/untrusted.ts';
 import type { ChangedFile } from '../../ports/forge.ts';
-import { diffLines } from '../tools/diff-lines.ts';
+import { rankFiles } from '../../text/diff/rank.ts';
+import { tellRemoved } from '../../text/markdown/removed.ts';
+import { cleanPlain } from '../../text/markdown/untrusted.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
 import { lacksPatch, skipReasonOf } from './changed-files.ts';
+import { diffLines } from './lines.ts';
 
 /** `isReverted`: an earlier commit of the pull request changed the file, and the newest does not. */
 export type PagedFile = ChangedFile & { readonly isReverted?: true };

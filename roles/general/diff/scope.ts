@@ -1,7 +1,7 @@
 import type { ChangedFile, CommitRange, Forge } from '../../ports/forge.ts';
-import { reviewedOf } from '../tools/shown.ts';
-import type { Site } from '../tools/site.ts';
-import { unlessRefused } from '../unless-refused.ts';
+import { reviewedOf } from '../context/reviewed-paths.ts';
+import type { Site } from '../context/tool-context.ts';
+import { unlessRefused } from '../context/unless-refused.ts';
 import { changedFilesOf } from './changed-files.ts';
 import { interdiff } from './interdiff.ts';
 import type { PagedFile } from './pages.ts';

@@ -1,8 +1,8 @@
+import type { EvalCaseView, EvalView } from '../../../protocols/api/eval.ts';
 import { messageOf } from '../../../protocols/errors.ts';
-import type { EvalCaseView, EvalView } from '../../../protocols/eval-view.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
-import type { Analysis } from '../engine.ts';
+import type { Analysis } from '../workflow/analysis.ts';
 import { type EvalEvent, type EvalSet, eventOf } from './cases.ts';
 import { judge } from './judge.ts';
 

@@ -3,10 +3,10 @@ import { TOOL_NAMES, type ToolName } from '../../../protocols/manifest.ts';
 import { MAX_HOPS } from '../../../protocols/marker.ts';
 import type { EffectService } from '../../ports/effects.ts';
 import type { Message, ToolCall } from '../../ports/model.ts';
-import type { Site } from '../tools/site.ts';
+import type { Site } from '../context/tool-context.ts';
 import type { Intent } from '../tools/tool.ts';
 import { TOOLS } from '../tools/tools.ts';
-import type { AuditedAction, TaskContext } from '../workflow.ts';
+import type { AuditedAction, TaskContext } from '../workflow/workflow.ts';
 
 /** Further calls in the same turn are refused. */
 const MOST_CALLS = 10;

@@ -4,14 +4,14 @@ import type { IncompleteCause } from '../../../protocols/incomplete.ts';
 import { accountOf } from '../../../protocols/lent-work.ts';
 import type { Answer } from '../../../protocols/result.ts';
 import { isContextOverflow, type Message, type Model, type Spender, type TurnReply } from '../../ports/model.ts';
-import { endedBy } from '../engine.ts';
-import { hasOpenRemarks } from '../voice/reviewing.ts';
-import type { TaskContext } from '../workflow.ts';
+import type { StepContext } from '../context/step-context.ts';
+import { hasOpenRemarks } from '../review/reviewing.ts';
+import { endedBy } from '../workflow/analysis.ts';
+import type { TaskContext } from '../workflow/workflow.ts';
 import { answerForm } from './answer-form.ts';
 import { BYTES_PER_TOKEN, bytesOf, spentOf, verdictOn } from './budget.ts';
 import { modelClassOf } from './model-class.ts';
 import type { Question } from './question.ts';
-import type { StepContext } from './step-context.ts';
 import { addUsage, restarted, type Transcript } from './transcript.ts';
 
 /** Why no further turn is possible. */

@@ -7,7 +7,7 @@ import { lacksPatch, skipReasonOf } from '../diff/changed-files.ts';
 import { located } from '../diff/locate.ts';
 import { CursorSchema, type DiffPage, unreadFiles } from '../diff/pages.ts';
 import type { Scope } from '../diff/scope.ts';
-import type { Earlier } from '../voice/earlier.ts';
+import type { Earlier } from '../review/earlier.ts';
 
 /** Limits of one review: about 40 000 changed lines, and enough batches for a model with a small context. */
 export const MAX_REVIEW_BYTES = 2_000_000;

@@ -1,8 +1,8 @@
-import { cleanJson } from '../../policy/untrusted.ts';
 import type { Message } from '../../ports/model.ts';
-import { remember } from '../memory.ts';
-import type { TaskContext } from '../workflow.ts';
-import { isByStranger, type StepContext } from './step-context.ts';
+import { cleanJson } from '../../text/markdown/untrusted.ts';
+import { isByStranger, type StepContext } from '../context/step-context.ts';
+import { remember } from '../prompts/memory.ts';
+import type { TaskContext } from '../workflow/workflow.ts';
 import type { Transcript } from './transcript.ts';
 
 /** Sets the start time, restricts tools if a stranger wrote the subject, and loads earlier answers about it. */

@@ -1,14 +1,14 @@
 import type { ToolName } from '../../../protocols/manifest.ts';
 import type { Message, Model, ToolSpec } from '../../ports/model.ts';
+import { callable, type StepContext } from '../context/step-context.ts';
 import { FILE_LIST_CHARS, pageText } from '../diff/page-text.ts';
 import { type DiffPage, hiddenFiles, nextPage } from '../diff/pages.ts';
 import type { Scope } from '../diff/scope.ts';
-import { fenced } from '../fence.ts';
-import { customPrompts } from '../prompt.ts';
+import { fenced } from '../prompts/fence.ts';
+import { customPrompts } from '../prompts/prompt.ts';
 import { specsOf } from '../tools/tools.ts';
 import { ANSWER_TOKENS, BYTES_PER_TOKEN, bytesOf } from './budget.ts';
 import { modelClassOf } from './model-class.ts';
-import { callable, type StepContext } from './step-context.ts';
 import type { Transcript } from './transcript.ts';
 
 /** One request to the model, sized by its context. */

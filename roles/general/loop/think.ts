@@ -1,19 +1,19 @@
 import type { Answer } from '../../../protocols/result.ts';
 import { isAway } from '../../policy/failure.ts';
 import { fitAnswer } from '../../policy/fit-answer.ts';
-import { redactJson } from '../../policy/redact.ts';
 import type { Model } from '../../ports/model.ts';
+import { redactJson } from '../../text/secrets/redact.ts';
+import { readsDiff, type StepContext } from '../context/step-context.ts';
 import { skippedFiles } from '../diff/changed-files.ts';
 import { unreadFiles } from '../diff/pages.ts';
 import { type Scope, scopeOf } from '../diff/scope.ts';
-import type { Analysis } from '../engine.ts';
-import { offlineAnswer } from '../offline-answer.ts';
-import { reasonForRules } from '../offline-rules.ts';
-import { announceOwed } from '../publish.ts';
+import { offlineAnswer } from '../rules/offline-answer.ts';
+import { reasonForRules } from '../rules/offline-rules.ts';
+import type { Analysis } from '../workflow/analysis.ts';
 import { ask, type Stop, type Turn } from './ask.ts';
 import { answerOf, incompleteOf, MAX_BATCHES, MAX_REVIEW_BYTES, withBatch } from './batches.ts';
+import { announceOwed } from './publish.ts';
 import { type Question, questionOf } from './question.ts';
-import { readsDiff, type StepContext } from './step-context.ts';
 import { restarted, type Transcript } from './transcript.ts';
 
 /** The next step of the loop, or with `analysis` its result. */

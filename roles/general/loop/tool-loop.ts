@@ -1,18 +1,18 @@
 import { CheckBodySchema } from '../../../protocols/effect-bodies.ts';
 import { causeText } from '../../../protocols/incomplete.ts';
-import type { AgentOptions, AgentParts } from '../agent-parts.ts';
-import { type Analysis, noted } from '../engine.ts';
-import { offlineAnswer } from '../offline-answer.ts';
-import { isToBeKept, perform, planOf, TOLD, toldPlan } from '../publish.ts';
+import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
+import { atHead, callable, readsDiff, type StepContext, stepContext } from '../context/step-context.ts';
+import { reviewed } from '../review/note.ts';
+import { withRetry } from '../review/retry.ts';
+import { beginReviewing, isStillThere } from '../review/reviewing.ts';
+import { offlineAnswer } from '../rules/offline-answer.ts';
 import type { Intent } from '../tools/tool.ts';
-import { reviewed } from '../voice/note.ts';
-import { withRetry } from '../voice/retry.ts';
-import { beginReviewing, isStillThere } from '../voice/reviewing.ts';
-import type { Next, TaskContext, Workflow } from '../workflow.ts';
+import { type Analysis, noted } from '../workflow/analysis.ts';
+import type { Next, TaskContext, Workflow } from '../workflow/workflow.ts';
 import { type ActParts, act } from './act.ts';
+import { isAsked, refusalOf } from './approval.ts';
 import { openingOf, steeringOf } from './opening.ts';
-import { isAsked, refusalOf } from './person.ts';
-import { atHead, callable, readsDiff, type StepContext, stepContext } from './step-context.ts';
+import { isToBeKept, perform, planOf, TOLD, toldPlan } from './publish.ts';
 import { think } from './think.ts';
 import { decodeTranscript, EMPTY_TRANSCRIPT, resumed, type Transcript } from './transcript.ts';
 

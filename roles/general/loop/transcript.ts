@@ -3,9 +3,9 @@ import { EffectTargetSchema } from '../../../protocols/effects.ts';
 import { ResultSchema, type Usage, UsageSchema } from '../../../protocols/result.ts';
 import { EFFECT_CLASSES, type EffectKind } from '../../ports/effects.ts';
 import type { Message } from '../../ports/model.ts';
-import { type Analysis, NO_USAGE } from '../engine.ts';
 import type { Planned } from '../outputs/output.ts';
-import { ReviewingSchema } from '../voice/reviewing.ts';
+import { ReviewingSchema } from '../review/reviewing.ts';
+import { type Analysis, NO_USAGE } from '../workflow/analysis.ts';
 import { BatchesSchema } from './batches.ts';
 
 const EFFECT_KINDS = Object.keys(EFFECT_CLASSES) as EffectKind[];

@@ -1,11 +1,11 @@
 import type { CheckBody } from '../../../protocols/effect-bodies.ts';
 import { causeText } from '../../../protocols/incomplete.ts';
-import type { Analysis } from '../engine.ts';
-import type { StepContext } from '../loop/step-context.ts';
-import { code, oneLine } from '../outgoing.ts';
-import { BY_RULES, bodyOf, joined } from '../result-comment.ts';
+import type { StepContext } from '../context/step-context.ts';
+import { code, oneLine } from '../markdown/outgoing.ts';
+import { BY_RULES, bodyOf, joined } from '../markdown/result-comment.ts';
+import { incompleteText, incompleteTitle, lackText } from '../review/gaps.ts';
 import type { Intent } from '../tools/tool.ts';
-import { incompleteText, incompleteTitle, lackText } from '../voice/gaps.ts';
+import type { Analysis } from '../workflow/analysis.ts';
 import { isGrave, isWorthSaying } from './output.ts';
 
 /** An analysis with the findings that are still open from earlier ones. */

@@ -1,10 +1,10 @@
 import type { Severity } from '../../../protocols/event.ts';
 import { SEVERITIES } from '../../../protocols/event-words.ts';
 import type { Effect } from '../../ports/effects.ts';
-import type { Analysis } from '../engine.ts';
-import type { StepContext } from '../loop/step-context.ts';
-import type { Signature } from '../result-comment.ts';
+import type { StepContext } from '../context/step-context.ts';
+import type { Signature } from '../markdown/result-comment.ts';
 import type { Intent } from '../tools/tool.ts';
+import type { Analysis } from '../workflow/analysis.ts';
 
 /** Something that people see of an answer. `name` identifies it among the effects of its task. */
 export interface Output {

@@ -1,13 +1,13 @@
 import type { LabelBody } from '../../../protocols/effect-bodies.ts';
 import type { OutputKind } from '../../../protocols/manifest.ts';
-import type { Analysis } from '../engine.ts';
-import type { StepContext } from '../loop/step-context.ts';
-import { commentOf } from '../result-comment.ts';
-import { RESULT } from '../said-before.ts';
+import type { StepContext } from '../context/step-context.ts';
+import { commentOf } from '../markdown/result-comment.ts';
 import type { Intent } from '../tools/tool.ts';
+import type { Analysis } from '../workflow/analysis.ts';
 import { checkIntent, type Whole } from './check.ts';
 import { isWorthSaying, type Output, signatureOf } from './output.ts';
-import { releaseNoteOutputs } from './release-note.ts';
+import { releaseNoteOutputs } from './release/outputs.ts';
+import { RESULT } from './repeated-findings.ts';
 
 /**
  * @param analysis without what was said before

@@ -1,7 +1,7 @@
 import type { MeshEvent, Severity } from '../../../protocols/event.ts';
 import type { Answer, Finding } from '../../../protocols/result.ts';
-import { maskSecrets } from '../../policy/redact.ts';
-import { nameOf } from '../subject.ts';
+import { maskSecrets } from '../../text/secrets/redact.ts';
+import { nameOf } from '../prompts/subject.ts';
 import { type EventSignals, readSignals } from './event-signals.ts';
 import { isWorse, SIGNALS, type Signal, type SignalId, shiftSeverity } from './signal.ts';
 

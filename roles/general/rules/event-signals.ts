@@ -1,5 +1,5 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { type About, aboutOf } from '../subject.ts';
+import { type About, aboutOf } from '../prompts/subject.ts';
 import { descriptionSignals } from './description.ts';
 import { hiddenSignals } from './hidden.ts';
 import { outcomeSignals } from './outcome.ts';

@@ -1,6 +1,6 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { tellRemoved } from '../../policy/removed.ts';
-import { cleanJson } from '../../policy/untrusted.ts';
+import { tellRemoved } from '../../text/markdown/removed.ts';
+import { cleanJson } from '../../text/markdown/untrusted.ts';
 import { type Signal, signal } from './signal.ts';
 
 /** Editors leave one or two behind; more of them carry something. */

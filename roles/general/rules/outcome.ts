@@ -1,5 +1,5 @@
 import type { MeshEvent, Severity } from '../../../protocols/event.ts';
-import { quote } from '../subject.ts';
+import { quote } from '../prompts/subject.ts';
 import { type Signal, signal } from './signal.ts';
 
 const FAILURES: ReadonlySet<string> = new Set(['failure', 'error', 'timed_out', 'startup_failure', 'action_required']);

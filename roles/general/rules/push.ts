@@ -1,5 +1,5 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { shortRef } from '../subject.ts';
+import { shortRef } from '../prompts/subject.ts';
 import { counted, type Signal, signal } from './signal.ts';
 import { shortSha } from './texts.ts';
 

@@ -1,13 +1,13 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
-import type { MeshRecord } from '../../../protocols/record.ts';
+import type { MeshRecord } from '../../../protocols/records/record.ts';
+import type { RunEndedRecord, RunRequestedRecord } from '../../../protocols/records/run-records.ts';
 import { runIdOf } from '../../../protocols/run.ts';
-import type { RunEndedRecord, RunRequestedRecord } from '../../../protocols/run-records.ts';
 import { tableKey } from '../../ports/tables.ts';
-import { getRow, type Row } from '../../replica/rows.ts';
-import type { AgentParts } from '../agent-parts.ts';
-import { type Analysis, noted } from '../engine.ts';
-import type { Next, TaskContext, Workflow } from '../workflow.ts';
+import { getRow, type Row } from '../../replica/tables/rows.ts';
+import type { AgentParts } from '../context/agent-parts.ts';
+import { type Analysis, noted } from '../workflow/analysis.ts';
+import type { Next, TaskContext, Workflow } from '../workflow/workflow.ts';
 
 /** Number of the execution that requested the run; 0 before that. The records hold everything else. */
 type State = number;

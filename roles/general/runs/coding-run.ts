@@ -1,10 +1,10 @@
 import type { LastPr } from '../../../protocols/run.ts';
 import { branchOfRun } from '../../policy/run-branch.ts';
-import type { Row } from '../../replica/rows.ts';
-import type { AgentOptions, AgentParts } from '../agent-parts.ts';
-import { noted } from '../engine.ts';
-import { trustBehind } from '../grant.ts';
-import type { Workflow } from '../workflow.ts';
+import type { Row } from '../../replica/tables/rows.ts';
+import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
+import { trustBehind } from '../development/grant.ts';
+import { noted } from '../workflow/analysis.ts';
+import type { Workflow } from '../workflow/workflow.ts';
 import { awaitedRun, type RequestedRun, type RunContext, recordAt } from './awaited-run.ts';
 import type { FindTask } from './coding-task.ts';
 import { publishRun } from './publish-run.ts';

@@ -2,10 +2,10 @@ import type { RunTask } from '../../../protocols/run.ts';
 import { mayWrite } from '../../policy/allowed-tools.ts';
 import { isBranchOf } from '../../policy/run-branch.ts';
 import { trustOf } from '../../policy/trust.ts';
-import type { AgentOptions, AgentParts } from '../agent-parts.ts';
-import type { ReviewParts } from '../developer/begin-review.ts';
-import { isDevelopment } from '../developer/handler.ts';
-import type { TaskContext } from '../workflow.ts';
+import type { ReviewParts } from '../agents/developer/begin-review.ts';
+import { isDevelopment } from '../agents/developer/handler.ts';
+import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
+import type { TaskContext } from '../workflow/workflow.ts';
 import { developmentTask } from './development-task.ts';
 import { documentationTask } from './documentation-task.ts';
 

@@ -3,15 +3,15 @@ import { type RunTask, RunTaskSchema } from '../../../protocols/run.ts';
 import { mayWrite } from '../../policy/allowed-tools.ts';
 import { isBranchOf } from '../../policy/run-branch.ts';
 import { trustOf } from '../../policy/trust.ts';
-import { cleanMarkdown, cleanPlain } from '../../policy/untrusted.ts';
-import type { AgentOptions } from '../agent-parts.ts';
-import { remarkOf } from '../developer/ask.ts';
-import { beginDevelopment } from '../developer/begin.ts';
-import type { ReviewParts } from '../developer/begin-review.ts';
-import { type DeveloperState, isOfNewText, type Review } from '../developer/state.ts';
-import { grantFor } from '../grant.ts';
-import type { TaskContext } from '../workflow.ts';
-import type { RunTerms } from './terms.ts';
+import { cleanMarkdown, cleanPlain } from '../../text/markdown/untrusted.ts';
+import { remarkOf } from '../agents/developer/ask.ts';
+import { beginDevelopment } from '../agents/developer/begin.ts';
+import type { ReviewParts } from '../agents/developer/begin-review.ts';
+import { type DeveloperState, isOfNewText, type Review } from '../agents/developer/state.ts';
+import type { AgentOptions } from '../context/agent-parts.ts';
+import type { RunTerms } from '../context/run-terms.ts';
+import { grantFor } from '../development/grant.ts';
+import type { TaskContext } from '../workflow/workflow.ts';
 
 const REVIEWED =
   'The pull request of this branch was reviewed. Make the changes that the review rightly requests, with tests. At the end, say for each remark what you did, or why you did nothing. If no change is needed, change nothing.';

@@ -2,10 +2,10 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import { MAX_HOPS } from '../../../protocols/marker.ts';
 import { type RunTask, RunTaskSchema } from '../../../protocols/run.ts';
 import { mayWrite } from '../../policy/allowed-tools.ts';
-import { cleanMarkdown, cleanPlain } from '../../policy/untrusted.ts';
 import type { Tables } from '../../ports/tables.ts';
-import { trustIn } from '../../replica/developed.ts';
-import type { RunTerms } from './terms.ts';
+import { trustIn } from '../../replica/tables/developed.ts';
+import { cleanMarkdown, cleanPlain } from '../../text/markdown/untrusted.ts';
+import type { RunTerms } from '../context/run-terms.ts';
 
 /**
  * Makes the task of a run that documents a merged pull request. A person with write access merged it, whoever wrote the

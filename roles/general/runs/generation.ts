@@ -1,10 +1,10 @@
-import type { GenerationState } from '../../../protocols/agent-records.ts';
-import { developedBy, type PullInQuestion } from '../../replica/developed.ts';
-import type { AgentParts } from '../agent-parts.ts';
-import { generationOf } from '../developer/publish.ts';
-import { begun } from '../developer/state.ts';
-import { type Generation, keepGeneration, movedOn } from '../generations.ts';
-import { grantFor } from '../grant.ts';
+import type { GenerationState } from '../../../protocols/records/agent-records.ts';
+import { developedBy, type PullInQuestion } from '../../replica/tables/developed.ts';
+import { generationOf } from '../agents/developer/publish.ts';
+import { begun } from '../agents/developer/state.ts';
+import type { AgentParts } from '../context/agent-parts.ts';
+import { type Generation, keepGeneration, movedOn } from '../development/generations.ts';
+import { grantFor } from '../development/grant.ts';
 import { kindsOf } from '../rules/paths.ts';
 import type { Given, Outcome } from './outcome.ts';
 

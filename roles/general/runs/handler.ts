@@ -1,5 +1,5 @@
-import type { AgentOptions, AgentParts } from '../agent-parts.ts';
-import { type AgentHandler, handlerOf } from '../workflow-runner.ts';
+import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
+import { type AgentHandler, handlerOf } from '../workflow/runner.ts';
 import { codingRun } from './coding-run.ts';
 import { codingTaskOf } from './coding-task.ts';
 

@@ -1,12 +1,12 @@
 import { BORDER_LIMITS } from '../../../protocols/border.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { accountOf } from '../../../protocols/lent-work.ts';
-import type { LentRunEnd } from '../../../protocols/run-records.ts';
-import { lentRunEndOf } from '../../replica/lent-run-end.ts';
-import { LentTexts } from '../../replica/lent-texts.ts';
-import { usageOfTask } from '../../replica/project-usage.ts';
-import type { AgentOptions, AgentParts } from '../agent-parts.ts';
-import type { Workflow } from '../workflow.ts';
+import type { LentRunEnd } from '../../../protocols/records/run-records.ts';
+import { lentRunEndOf } from '../../replica/queries/lent-run-end.ts';
+import { LentTexts } from '../../replica/queries/lent-texts.ts';
+import { usageOfTask } from '../../replica/tables/usage.ts';
+import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
+import type { Workflow } from '../workflow/workflow.ts';
 import { awaitedRun } from './awaited-run.ts';
 
 const NO_CHANGE = 'The coding agent changed nothing.';

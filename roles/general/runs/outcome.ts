@@ -1,5 +1,5 @@
 import type { LastPr, RunTask } from '../../../protocols/run.ts';
-import type { TaskContext } from '../workflow.ts';
+import type { TaskContext } from '../workflow/workflow.ts';
 
 export type Given = TaskContext & { readonly assignment: NonNullable<TaskContext['assignment']> };
 

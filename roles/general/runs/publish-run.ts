@@ -1,11 +1,11 @@
 import { effectKey } from '../../../protocols/effects.ts';
 import { keyIn } from '../../../protocols/marker.ts';
-import { PULL_REQUEST, type PullInQuestion, pullOf } from '../../replica/developed.ts';
-import type { AgentOptions, AgentParts } from '../agent-parts.ts';
-import { answer } from '../developer/answer.ts';
-import { earlierOf } from '../developer/earlier.ts';
-import { code } from '../outgoing.ts';
-import { joined } from '../result-comment.ts';
+import { PULL_REQUEST, type PullInQuestion, pullOf } from '../../replica/tables/developed.ts';
+import { answer } from '../agents/developer/answer.ts';
+import { earlierOf } from '../agents/developer/earlier.ts';
+import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
+import { code } from '../markdown/outgoing.ts';
+import { joined } from '../markdown/result-comment.ts';
 import { recordBuild, recordUpdate } from './generation.ts';
 import type { Given, Outcome } from './outcome.ts';
 import { branchesOf, openPullRequest } from './pull-request.ts';

@@ -1,9 +1,9 @@
 import type { PullRequestBody } from '../../../protocols/effect-bodies.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { RunTask } from '../../../protocols/run.ts';
-import { PULL_REQUEST } from '../../replica/developed.ts';
-import type { AgentParts } from '../agent-parts.ts';
-import { harmless } from '../developer/names.ts';
+import { PULL_REQUEST } from '../../replica/tables/developed.ts';
+import { harmless } from '../agents/developer/names.ts';
+import type { AgentParts } from '../context/agent-parts.ts';
 import type { Given, Outcome } from './outcome.ts';
 import { testsOfRun } from './tests-of-run.ts';
 

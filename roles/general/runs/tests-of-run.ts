@@ -1,13 +1,13 @@
 import { messageOf } from '../../../protocols/errors.ts';
 import type { BaseFile, Workspace, Workspaces } from '../../ports/workspace.ts';
-import type { AgentParts } from '../agent-parts.ts';
-import { factsOf } from '../developer/context.ts';
-import { readFrom } from '../developer/testing/facts.ts';
-import { definitionEdited, MOST_SUITES, suitesFor, testSuitesOf } from '../developer/testing/suites.ts';
-import { toldTests } from '../developer/testing/told.ts';
-import { baselineOf, compared, runsOfBase, type SuiteRun, withEdited } from '../developer/workbench.ts';
-import { repositorySettings } from '../repository-settings.ts';
-import { placeOf } from '../tools/site.ts';
+import { factsOf } from '../agents/developer/context.ts';
+import { readFrom } from '../agents/developer/testing/facts.ts';
+import { definitionEdited, MOST_SUITES, suitesFor, testSuitesOf } from '../agents/developer/testing/suites.ts';
+import { toldTests } from '../agents/developer/testing/summary.ts';
+import { baselineOf, compared, runsOfBase, type SuiteRun, withEdited } from '../agents/developer/workbench.ts';
+import type { AgentParts } from '../context/agent-parts.ts';
+import { placeOf } from '../context/tool-context.ts';
+import { repositorySettings } from '../settings/repository-settings.ts';
 import type { Given, Outcome } from './outcome.ts';
 
 const ABOUT_TESTS = /\b(?:tests?|tested|specs?|suites?|pytest|jest|vitest|unittest)\b/i;

@@ -1,6 +1,6 @@
 import type { ReadSettings } from '../../../protocols/read-repository-settings.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import { readSettingsAt, type SettingsSite } from '../repository-settings.ts';
+import { readSettingsAt, type SettingsSite } from './repository-settings.ts';
 
 /** Several generals read the settings for one change, each of them several times. */
 const FRESH_MS = 30_000;

@@ -1,6 +1,6 @@
 import type { RepositorySettings } from '../../../protocols/repository-settings.ts';
-import { isChosen } from '../../policy/chosen.ts';
-import { matchesGlob, matchesName } from '../../policy/glob.ts';
+import { isChosen } from '../../text/patterns/chosen.ts';
+import { matchesGlob, matchesName } from '../../text/patterns/glob.ts';
 
 type Reviews = RepositorySettings['reviews'];
 

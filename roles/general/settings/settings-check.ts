@@ -2,8 +2,8 @@ import type { CheckBody } from '../../../protocols/effect-bodies.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repository-settings.ts';
 import { reviewIn } from '../../policy/review.ts';
-import { oneLine } from '../outgoing.ts';
-import type { SettingsFile } from '../repository-settings.ts';
+import { oneLine } from '../markdown/outgoing.ts';
+import type { SettingsFile } from './repository-settings.ts';
 
 export const SETTINGS_CHECK = 'mindmesh settings';
 

@@ -10,9 +10,9 @@ import type { Journal } from '../../ports/journal.ts';
 import type { Roster } from '../../ports/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
-import { getRow, rangeRows } from '../../replica/rows.ts';
-import { loadStory } from '../../replica/stories.ts';
-import { settingsFileAt } from '../repository-settings.ts';
+import { loadStory } from '../../replica/queries/event-histories.ts';
+import { getRow, rangeRows } from '../../replica/tables/rows.ts';
+import { settingsFileAt } from './repository-settings.ts';
 import { SETTINGS_CHECK, type SettingsCommit, settingsCheck, settingsCommitIn } from './settings-check.ts';
 
 export interface SettingsChecksParts {

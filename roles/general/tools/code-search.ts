@@ -2,8 +2,8 @@ import { MeshError, messageOf } from '../../../protocols/errors.ts';
 import type { Hit, Retrieval } from '../../ports/retrieval.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { SourceOf, Sources } from '../../ports/sources.ts';
-import { endedBy } from '../engine.ts';
-import type { Refusal } from './told.ts';
+import { endedBy } from '../workflow/analysis.ts';
+import type { Refusal } from './tool-result.ts';
 
 export interface CodeSearchParts {
   readonly sources: Sources;

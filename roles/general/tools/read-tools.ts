@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import { compareText } from '../../../protocols/ids.ts';
 import type { Forge, ForgeCheck } from '../../ports/forge.ts';
-import { readableIn } from './shown.ts';
-import { numberedThing, type Site } from './site.ts';
-import { countFitting, type Refusal, toldJson, toldLines, toldList, toldText } from './told.ts';
+import { readableIn } from '../context/reviewed-paths.ts';
+import { numberedThing, type Site } from '../context/tool-context.ts';
 import { type Told, type Tool, toolOf } from './tool.ts';
+import { countFitting, type Refusal, toldJson, toldLines, toldList, toldText } from './tool-result.ts';
 
 const NOTHING = z.strictObject({});
 export const PathSchema = z

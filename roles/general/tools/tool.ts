@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { Effect } from '../../ports/effects.ts';
 import type { ToolSpec } from '../../ports/model.ts';
-import type { Site } from './site.ts';
+import type { Site } from '../context/tool-context.ts';
 
 /** A visible effect; the code that performs it adds its name. */
 export type Intent = Pick<Effect, 'kind' | 'target' | 'body'>;

@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import type { CheckBody, LabelBody } from '../../../protocols/effect-bodies.ts';
 import { RESERVED_LABELS } from '../../../protocols/manifest.ts';
-import { code, oneLine, plain } from '../outgoing.ts';
-import { reviewBody } from '../outputs/review.ts';
+import { numberedThing, type Site } from '../context/tool-context.ts';
+import { code, oneLine, plain } from '../markdown/outgoing.ts';
 import { NO_NUMBER, PathSchema } from './read-tools.ts';
-import { numberedThing, type Site } from './site.ts';
+import { reviewBody } from './review-body.ts';
 import { toolOf } from './tool.ts';
 
 const TextSchema = z.string().trim().min(1).max(8_000);

@@ -1,12 +1,12 @@
+import type { Concern } from '../../../protocols/api/operator.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
-import type { Concern } from '../../../protocols/operator.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { Stage } from '../../policy/pressure.ts';
 import type { PartnerState } from '../../ports/border.ts';
 import type { RefusedHook } from '../../ports/ingest.ts';
 import type { RetiringModel } from '../../ports/model.ts';
 import type { Member, Twin } from '../../ports/roster.ts';
-import type { Hold } from '../../replica/holds.ts';
+import type { Hold } from '../../replica/retention/holds.ts';
 import type { PressureFacts } from '../pressure-watch.ts';
 
 export interface RefusedKey {

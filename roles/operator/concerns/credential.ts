@@ -1,4 +1,4 @@
-import type { Concern } from '../../../protocols/operator.ts';
+import type { Concern } from '../../../protocols/api/operator.ts';
 import { type ConcernFacts, error, warning } from './concern.ts';
 
 const HOUR_MS = 3_600_000;

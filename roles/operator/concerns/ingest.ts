@@ -1,4 +1,4 @@
-import type { Concern } from '../../../protocols/operator.ts';
+import type { Concern } from '../../../protocols/api/operator.ts';
 import { type ConcernFacts, error, SETTLING_MS, warning } from './concern.ts';
 import { lacksOrchestrator } from './work.ts';
 

@@ -1,5 +1,5 @@
+import type { Concern } from '../../../protocols/api/operator.ts';
 import { isShippedReviewer } from '../../../protocols/generals.ts';
-import type { Concern } from '../../../protocols/operator.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
 import { type ConcernFacts, error, warning } from './concern.ts';
 

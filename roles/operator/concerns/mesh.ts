@@ -1,5 +1,5 @@
+import type { Concern } from '../../../protocols/api/operator.ts';
 import { ROLES } from '../../../protocols/names.ts';
-import type { Concern } from '../../../protocols/operator.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import { type ConcernFacts, error, SETTLING_MS, warning } from './concern.ts';
 

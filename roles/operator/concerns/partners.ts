@@ -1,4 +1,4 @@
-import type { Concern } from '../../../protocols/operator.ts';
+import type { Concern } from '../../../protocols/api/operator.ts';
 import type { Obstacle, PartnerState } from '../../ports/border.ts';
 import type { Member } from '../../ports/roster.ts';
 import { type ConcernFacts, type PartnerFacts, warning } from './concern.ts';

@@ -1,7 +1,7 @@
+import type { Concern } from '../../../protocols/api/operator.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
-import type { Concern } from '../../../protocols/operator.ts';
-import type { Hold } from '../../replica/holds.ts';
-import type { WaitingItem } from '../../replica/verdicts.ts';
+import type { Hold } from '../../replica/retention/holds.ts';
+import type { WaitingItem } from '../../replica/retention/verdicts.ts';
 import { type ConcernFacts, warning } from './concern.ts';
 
 /** One concern for each cause, however many logs it holds back. */

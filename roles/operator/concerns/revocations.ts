@@ -1,4 +1,4 @@
-import type { Concern } from '../../../protocols/operator.ts';
+import type { Concern } from '../../../protocols/api/operator.ts';
 import { unenforced } from '../../../protocols/revocation.ts';
 import type { Member } from '../../ports/roster.ts';
 import { type ConcernFacts, type RevocationFacts, warning } from './concern.ts';

@@ -1,4 +1,4 @@
-import type { Concern } from '../../../protocols/operator.ts';
+import type { Concern } from '../../../protocols/api/operator.ts';
 import type { RetiringModel } from '../../ports/model.ts';
 import { type ConcernFacts, warning } from './concern.ts';
 

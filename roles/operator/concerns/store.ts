@@ -1,4 +1,4 @@
-import type { Concern } from '../../../protocols/operator.ts';
+import type { Concern } from '../../../protocols/api/operator.ts';
 import { type ConcernFacts, error, SETTLING_MS, warning } from './concern.ts';
 
 const MAKE_ROOM = 'Free space or enlarge the volume; the node then resumes automatically.';

@@ -1,5 +1,5 @@
+import type { Concern } from '../../../protocols/api/operator.ts';
 import { borrowedName } from '../../../protocols/lent-work.ts';
-import type { Concern } from '../../../protocols/operator.ts';
 import type { GeneralRest } from '../../../protocols/presence.ts';
 import { serviceName } from '../../policy/failure.ts';
 import { type ConcernFacts, error, SETTLING_MS, warning } from './concern.ts';

@@ -1,4 +1,4 @@
-import type { Concern, StatusView } from '../../../protocols/operator.ts';
+import type { Concern, StatusView } from '../../../protocols/api/operator.ts';
 import type { Health, NodeCard } from '../../../protocols/presence.ts';
 import type { Member } from '../../ports/roster.ts';
 import { errorsFirst, warning } from '../concerns/concern.ts';

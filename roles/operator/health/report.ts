@@ -1,8 +1,8 @@
+import type { Concern } from '../../../protocols/api/operator.ts';
 import { messageOf } from '../../../protocols/errors.ts';
-import type { Concern } from '../../../protocols/operator.ts';
 import type { Health } from '../../../protocols/presence.ts';
-import type { Redact } from '../../policy/redact.ts';
 import type { Runtime } from '../../ports/runtime.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
 import { error } from '../concerns/concern.ts';
 
 export interface HealthReportParts {

@@ -9,8 +9,8 @@ import {
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { digestOf, type PeerId } from '../../../protocols/ids.ts';
 import type { Proof } from '../../../protocols/proof.ts';
-import type { MeshRecord } from '../../../protocols/record.ts';
-import { cleanJson } from '../../policy/untrusted.ts';
+import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { cleanJson } from '../../text/markdown/untrusted.ts';
 import { isSameAnswer } from './same-answer.ts';
 
 /** Who has to have signed a text, and when. */

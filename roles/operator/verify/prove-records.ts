@@ -1,9 +1,9 @@
 import { messageOf } from '../../../protocols/errors.ts';
 import { type LogId, logKey } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/log-chain.ts';
 import { LIMITS } from '../../../protocols/names.ts';
+import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import type { Batch, Disk } from '../../ports/disk.ts';
-import { emptyTip, extendTip, sameHash } from '../../replica/chain.ts';
+import { emptyTip, extendTip, sameHash } from '../../replica/log/chain.ts';
 
 export type RecordProof =
   | { readonly state: 'verified'; readonly bytes: Uint8Array }

@@ -1,4 +1,4 @@
-import type { VerifiedPart } from '../../../protocols/audit-view.ts';
+import type { VerifiedPart } from '../../../protocols/api/audit.ts';
 
 /** Words of `what` that stay apart in a summary. */
 const OF_OTHER_ORGS: ReadonlySet<string> = new Set(['answer', 'request']);

@@ -2,8 +2,8 @@ import { MAX_ATTEMPTS } from '../../../protocols/dispatch.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { BACKOFF_CAP_MS, backoffMs } from '../../policy/backoff.ts';
 import { grantLease } from '../../policy/lease.ts';
-import { isEnded, lastFailureOf, type Task } from '../../replica/story.ts';
-import { isRanked } from '../distribution.ts';
+import { isEnded, lastFailureOf, type Task } from '../../replica/tables/event-history.ts';
+import { isRanked } from '../routing/distribution.ts';
 import {
   bury,
   decided,

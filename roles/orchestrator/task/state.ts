@@ -1,7 +1,7 @@
 import type { OfferReply } from '../../../protocols/dispatch.ts';
 import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
 import { grantLease, type Lease } from '../../policy/lease.ts';
-import type { Task } from '../../replica/story.ts';
+import type { Task } from '../../replica/tables/event-history.ts';
 
 /**
  * State of one slot of one event, as the event's owner drives it: a pure state machine. Records decide (`recorded`);

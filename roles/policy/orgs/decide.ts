@@ -1,9 +1,9 @@
 import type { BorderOffer } from '../../../protocols/border.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { AcceptDecision, Denied, ShareDecision } from '../../ports/org-policy.ts';
-import { isChosen } from '../chosen.ts';
-import { matchesName, matchesRepository } from '../glob.ts';
-import type { Redact } from '../redact.ts';
+import { isChosen } from '../../text/patterns/chosen.ts';
+import { matchesName, matchesRepository } from '../../text/patterns/glob.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
 import type { AcceptRule, OrgRules, Policy, ShareRule } from './form.ts';
 import { type AcceptQuestion, isOfOtherOrg, isPrivate, questionAbout, type ShareQuestion } from './questions.ts';
 import { sharedEventOf } from './shared-event.ts';

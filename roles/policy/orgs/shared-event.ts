@@ -4,7 +4,7 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import { digestOf } from '../../../protocols/ids.ts';
 import { coreOf, itemOf, shapeOf } from '../../../protocols/settings/shapes.ts';
 import { isRecord } from '../../../protocols/settings/tree.ts';
-import { type Redact, redactJson } from '../redact.ts';
+import { type Redact, redactJson } from '../../text/secrets/redact.ts';
 import { PART_OF, type SharedPart } from './shared-parts.ts';
 
 /** Longest type and subject that the border accepts. */

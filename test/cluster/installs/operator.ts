@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { EventLine } from '../../../protocols/operator.ts';
+import type { EventLine } from '../../../protocols/api/operator.ts';
 import { runProgram } from '../../../scripts/run-program.ts';
 import { type Sender, startSender } from '../../support/sender.ts';
 import { waitFor } from '../../support/wait-for.ts';

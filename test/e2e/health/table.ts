@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type { Concern } from '../../../protocols/operator.ts';
+import type { Concern } from '../../../protocols/api/operator.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { type Org, type OrgOptions, startOrg } from './org.ts';
 

@@ -1,13 +1,13 @@
 import { loadGenerals } from '../../../daemon/templates/generals.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
-import type { MeshRecord } from '../../../protocols/record.ts';
+import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { readDelivery } from '../../../roles/aggregator/delivery.ts';
-import { mergeRoutes } from '../../../roles/orchestrator/routes.ts';
+import { mergeRoutes } from '../../../roles/orchestrator/routing/routes.ts';
 import type { EffectKind } from '../../../roles/ports/effects.ts';
 import type { Forge } from '../../../roles/ports/forge.ts';
 import type { Delivery } from '../../../roles/ports/ingest.ts';
 import type { Model } from '../../../roles/ports/model.ts';
-import { rangeRows } from '../../../roles/replica/rows.ts';
+import { rangeRows } from '../../../roles/replica/tables/rows.ts';
 import { signatureOf } from '../../support/github.ts';
 import { SimClock } from '../whole/clock.ts';
 import type { Probe } from '../whole/probe.ts';

@@ -1,13 +1,13 @@
 import { FrameCutter, withPrefixes } from '../../../daemon/mesh/frame-cutter.ts';
 import { BORDER_LIMITS, type BorderReply, type BorderRequest, type SharedEvent } from '../../../protocols/border.ts';
+import type { Credential } from '../../../protocols/credential.ts';
+import { digestOf, type PeerId } from '../../../protocols/ids.ts';
 import {
   type BorderFrame,
   decodeBorderFrame,
   encodeBorderFrame,
   encodeHello,
-} from '../../../protocols/border-frames.ts';
-import type { Credential } from '../../../protocols/credential.ts';
-import { digestOf, type PeerId } from '../../../protocols/ids.ts';
+} from '../../../protocols/wire/border-frames.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 import type { Chance } from '../whole/chance.ts';
 import type { SimClock } from '../whole/clock.ts';

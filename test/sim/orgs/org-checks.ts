@@ -1,7 +1,7 @@
 import type { EventId } from '../../../protocols/ids.ts';
 import { askingOrgOf, lentEventId } from '../../../protocols/lent-work.ts';
-import { loadStory } from '../../../roles/replica/stories.ts';
-import type { Story, Task } from '../../../roles/replica/story.ts';
+import { loadStory } from '../../../roles/replica/queries/event-histories.ts';
+import type { Story, Task } from '../../../roles/replica/tables/event-history.ts';
 import { hasSameLogs } from '../whole/checks.ts';
 import type { OrgHost, OrgWorld } from './org-world.ts';
 import { type Happening, isCalm, type OrgPlan, termsEver } from './plan.ts';

@@ -1,8 +1,8 @@
-import { encodeRecord } from '../../../protocols/encode-record.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
 import { type RoleName, TOPICS, WIRE_VERSION } from '../../../protocols/names.ts';
 import { type NodeCard, type Presence, presenceIntervalMs } from '../../../protocols/presence.ts';
-import { emptyTip, extendTip, signHead } from '../../../roles/replica/chain.ts';
+import { encodeRecord } from '../../../protocols/records/encode-record.ts';
+import { emptyTip, extendTip, signHead } from '../../../roles/replica/log/chain.ts';
 import { fakeIdentity } from '../../fakes/fake-identity.ts';
 import { ulidOf } from '../../fakes/manual-runtime.ts';
 import { chanceOf } from '../whole/chance.ts';

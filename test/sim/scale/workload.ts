@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { eventIdOf, slotOf } from '../../../protocols/ids.ts';
-import type { MeshRecord } from '../../../protocols/record.ts';
+import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { pullRequestEvent } from '../../fakes/events.ts';
 import { acceptedRecord, distributionRecord, doneRecord, settledRecord } from '../../fakes/records.ts';
 import type { ScaleNode } from './scale-node.ts';

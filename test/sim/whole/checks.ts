@@ -1,8 +1,8 @@
 import { type EventId, eventIdOf, type LogId } from '../../../protocols/ids.ts';
-import { isDue, missing } from '../../../roles/aggregator/sweep.ts';
+import { isDue, missing } from '../../../roles/aggregator/github/sweep.ts';
 import { PROJECTION_TABLES, type TableName } from '../../../roles/ports/tables.ts';
 import type { Replica } from '../../../roles/replica/replica.ts';
-import { isEnded } from '../../../roles/replica/story.ts';
+import { isEnded } from '../../../roles/replica/tables/event-history.ts';
 import type { Observer } from './observer.ts';
 import { orderViolations } from './order.ts';
 import { reviewViolations } from './pulls.ts';

@@ -1,6 +1,6 @@
 import { type EventId, type LogId, logKey } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/log-chain.ts';
-import { decodeRecord } from '../../../protocols/record.ts';
+import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import { decodeRecord } from '../../../protocols/records/record.ts';
 import type { Batch, CommitGroup, Disk } from '../../../roles/ports/disk.ts';
 import { KEY_SEPARATOR, type Range, type TableName, type Tables, tableKey } from '../../../roles/ports/tables.ts';
 import type { Chance } from './chance.ts';

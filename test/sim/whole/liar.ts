@@ -1,8 +1,8 @@
 import { type Epoch, epochOf, logKey, type PeerId } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/log-chain.ts';
-import type { Have, Heads } from '../../../protocols/log-sync.ts';
 import { PROTOCOLS, TOPICS, WIRE_VERSION } from '../../../protocols/names.ts';
 import type { NodeCard, Presence } from '../../../protocols/presence.ts';
+import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import type { Have, Heads } from '../../../protocols/wire/log-sync.ts';
 import type { Link, LinkHandler, Mesh } from '../../../roles/ports/links.ts';
 import {
   decodeLogFrame,
@@ -10,7 +10,7 @@ import {
   encodeFloor,
   encodeHave,
   encodeMore,
-} from '../../../roles/replica/log-frames.ts';
+} from '../../../roles/replica/sync/frames.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 import type { Chance } from './chance.ts';
 import type { SimClock } from './clock.ts';

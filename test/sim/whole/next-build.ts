@@ -1,6 +1,6 @@
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
-import type { MeshRecord } from '../../../protocols/record.ts';
+import type { MeshRecord } from '../../../protocols/records/record.ts';
 import type { Journal } from '../../../roles/ports/journal.ts';
 
 export const NEXT_VERSION = '0.2.0';

@@ -1,10 +1,16 @@
 import type { Offer, OfferReply } from '../../../protocols/dispatch.ts';
 import { effectKey } from '../../../protocols/effects.ts';
 import { type EventId, type LogId, logKey, type PeerId, type Position, type SlotId } from '../../../protocols/ids.ts';
-import type { MeshRecord } from '../../../protocols/record.ts';
-import { foldStory } from '../../../roles/replica/fold-story.ts';
-import { positionKey } from '../../../roles/replica/projection.ts';
-import { eventIdOfRecord, type Fact, type FactOf, isEnded, type Story } from '../../../roles/replica/story.ts';
+import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { foldStory } from '../../../roles/replica/queries/fold-history.ts';
+import {
+  eventIdOfRecord,
+  type Fact,
+  type FactOf,
+  isEnded,
+  type Story,
+} from '../../../roles/replica/tables/event-history.ts';
+import { positionKey } from '../../../roles/replica/tables/projection.ts';
 import type { SimClock } from './clock.ts';
 import type { Probe } from './probe.ts';
 import type { Trace } from './trace.ts';

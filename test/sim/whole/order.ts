@@ -1,5 +1,5 @@
 import type { EventId } from '../../../protocols/ids.ts';
-import { foldStory } from '../../../roles/replica/fold-story.ts';
+import { foldStory } from '../../../roles/replica/queries/fold-history.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 import { type Begin, type DecisionHeard, type Observer, taskKey } from './observer.ts';
 

@@ -1,5 +1,5 @@
-import { DEFAULT_ROUTES } from '../../../roles/orchestrator/default-routes.ts';
-import { mergeRoutes, type Route } from '../../../roles/orchestrator/routes.ts';
+import { DEFAULT_ROUTES } from '../../../roles/orchestrator/routing/default-routes.ts';
+import { mergeRoutes, type Route } from '../../../roles/orchestrator/routing/routes.ts';
 
 /** Runs in every cluster that offers it; the other one runs in only one cluster. */
 export const EVERYWHERE = 'review-general';

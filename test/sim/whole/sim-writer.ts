@@ -6,7 +6,7 @@ import type { EffectService } from '../../../roles/ports/effects.ts';
 import type { Journal } from '../../../roles/ports/journal.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { type Tables, tableKey } from '../../../roles/ports/tables.ts';
-import { getRow, rangeRows } from '../../../roles/replica/rows.ts';
+import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
 import { ONE_OF_THEM } from './routes.ts';
 import type { SimBranches } from './sim-branches.ts';
 

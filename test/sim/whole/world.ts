@@ -1,6 +1,6 @@
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
-import { hookMark } from '../../../roles/aggregator/sweeper.ts';
+import { hookMark } from '../../../roles/aggregator/github/sweeper.ts';
 import type { Identity } from '../../../roles/ports/runtime.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 

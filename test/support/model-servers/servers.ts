@@ -1,7 +1,7 @@
 import type { Config } from '../../../daemon/config/config.ts';
-import { modelSection } from '../../../daemon/config/model.ts';
-import { withDefaultModels } from '../../../daemon/config/model-defaults.ts';
 import { Secret } from '../../../daemon/config/secret.ts';
+import { modelSection } from '../../../daemon/config/sections/model.ts';
+import { withDefaultModels } from '../../../daemon/config/sections/model-defaults.ts';
 import { openProviders } from '../../../daemon/node/model.ts';
 import { configuredProviders, planOf } from '../../../daemon/node/model-plan.ts';
 import { GovernedModel } from '../../../roles/models/governed-model.ts';

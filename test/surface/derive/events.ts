@@ -1,5 +1,5 @@
 import { UNROUTED_GENERAL } from '../../../protocols/generals.ts';
-import { GITHUB_EVENTS, type Rule } from '../../../roles/aggregator/github-events.ts';
+import { GITHUB_EVENTS, type Rule } from '../../../roles/aggregator/github/events.ts';
 import { routeViews } from '../../../roles/operator/views.ts';
 import type { Area } from '../area.ts';
 

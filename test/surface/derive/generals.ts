@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { GENERALS } from '../../../protocols/generals.ts';
 import { ManifestSchema } from '../../../protocols/manifest.ts';
 import { EvalSetSchema } from '../../../roles/general/eval/cases.ts';
-import { customPrompts } from '../../../roles/general/prompt.ts';
+import { customPrompts } from '../../../roles/general/prompts/prompt.ts';
 import type { PromptFacts } from '../../../roles/ports/templates.ts';
 import { cardOf } from '../../fakes/cards.ts';
 import { pullRequestEvent } from '../../fakes/events.ts';

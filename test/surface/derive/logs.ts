@@ -1,9 +1,9 @@
 import { MIGRATIONS, SCHEMA } from '../../../daemon/store/migrations.ts';
 import { SUBLEVELS } from '../../../daemon/store/tables.ts';
 import { BACKUP_FORMAT } from '../../../protocols/backup.ts';
-import { encodeFrame } from '../../../protocols/frames.ts';
 import { epochOf, peerIdOf } from '../../../protocols/ids.ts';
-import { chainHash, genesisHash, headBytes } from '../../../protocols/log-chain.ts';
+import { chainHash, genesisHash, headBytes } from '../../../protocols/records/log-chain.ts';
+import { encodeFrame } from '../../../protocols/wire/frames.ts';
 import type { Area } from '../area.ts';
 
 const LOG = {

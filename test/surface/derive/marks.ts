@@ -3,13 +3,13 @@ import { eventIdOf, slotOf } from '../../../protocols/ids.ts';
 import { RESERVED_LABELS } from '../../../protocols/manifest.ts';
 import { hopsIn, keyIn, withMarker } from '../../../protocols/marker.ts';
 import { type RunTask, runIdOf } from '../../../protocols/run.ts';
-import { branchName } from '../../../roles/general/developer/names.ts';
-import { RESULT } from '../../../roles/general/said-before.ts';
+import { branchName } from '../../../roles/general/agents/developer/names.ts';
+import { RESULT } from '../../../roles/general/outputs/repeated-findings.ts';
 import { commandsIn } from '../../../roles/policy/commands.ts';
 import { READY_LABEL, UNCLEAR_LABEL } from '../../../roles/policy/development.ts';
 import { branchOfRun, isBranchOf } from '../../../roles/policy/run-branch.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
-import { PULL_REQUEST } from '../../../roles/replica/developed.ts';
+import { PULL_REQUEST } from '../../../roles/replica/tables/developed.ts';
 import type { Area } from '../area.ts';
 import type { Fact } from '../breaks.ts';
 

@@ -1,4 +1,4 @@
-import { RecordSchema } from '../../../protocols/record.ts';
+import { RecordSchema } from '../../../protocols/records/record.ts';
 import type { Area } from '../area.ts';
 import { type Shape, shapeOfSchema } from '../shape.ts';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { decodeRecord } from '../../../protocols/record.ts';
+import { decodeRecord } from '../../../protocols/records/record.ts';
 import { bundle } from '../../../scripts/bundle/bundle.ts';
 import { openQuietly } from '../../support/replica-store.ts';
 import { waitFor } from '../../support/wait-for.ts';

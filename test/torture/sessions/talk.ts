@@ -1,5 +1,5 @@
 import type { EffectRef } from '../../../protocols/effects.ts';
-import type { Workflow } from '../../../roles/general/workflow.ts';
+import type { Workflow } from '../../../roles/general/workflow/workflow.ts';
 import type { ConvergingAdapter, EffectService } from '../../../roles/ports/effects.ts';
 
 export const GENERAL = 'talking-general';

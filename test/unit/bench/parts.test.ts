@@ -6,8 +6,8 @@ import { percentilesOf } from '../../../bench/percentiles.ts';
 import { number } from '../../../bench/report/markdown.ts';
 import { some } from '../../../bench/report/render-nodes.ts';
 import { findServer } from '../../../bench/servers/external-server.ts';
-import { encodeRecord } from '../../../protocols/encode-record.ts';
-import { decodeRecord } from '../../../protocols/record.ts';
+import { encodeRecord } from '../../../protocols/records/encode-record.ts';
+import { decodeRecord } from '../../../protocols/records/record.ts';
 
 test('bench / event / has the wanted size and is a record that nodes read', () => {
   for (const name of ['short', 'a-longer-name']) {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createLog } from '../../../daemon/log.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import { redacting } from '../../../roles/policy/redact.ts';
+import { redacting } from '../../../roles/text/secrets/redact.ts';
 import { MADE_UP_SECRETS } from '../../support/made-up-secrets.ts';
 
 function capture(level: 'debug' | 'info' | 'silent' = 'info') {

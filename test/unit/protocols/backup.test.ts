@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { BACKUP_FORMAT, BackupWriter, readBackup } from '../../../protocols/backup.ts';
 import { hasCode } from '../../../protocols/errors.ts';
-import { encodeFrame } from '../../../protocols/frames.ts';
+import { encodeFrame } from '../../../protocols/wire/frames.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 
 const HEADER = {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { chainHash } from '../../../protocols/log-chain.ts';
 import { LIMITS } from '../../../protocols/names.ts';
+import { chainHash } from '../../../protocols/records/log-chain.ts';
 
 const previous = Buffer.alloc(32, 0xfe);
 

@@ -8,7 +8,7 @@ import {
   RepositorySettingsSchema,
 } from '../../../protocols/repository-settings.ts';
 import { keysBelow } from '../../../protocols/settings/shapes.ts';
-import { isPathChosen } from '../../../roles/policy/chosen.ts';
+import { isPathChosen } from '../../../roles/text/patterns/chosen.ts';
 import { seeded } from '../../fakes/manual-runtime.ts';
 
 interface Case {

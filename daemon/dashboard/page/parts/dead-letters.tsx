@@ -1,4 +1,4 @@
-import type { DeadLetter, DeadLetterChange } from '../../../../protocols/work-view.ts';
+import type { DeadLetter, DeadLetterChange } from '../../../../protocols/api/work.ts';
 import { act } from '../acts.ts';
 import { hrefOf } from '../place.ts';
 import { ActButton } from './act-button.tsx';

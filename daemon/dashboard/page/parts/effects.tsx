@@ -1,4 +1,4 @@
-import type { EffectView } from '../../../../protocols/operator.ts';
+import type { EffectView } from '../../../../protocols/api/operator.ts';
 import { Link } from './link.tsx';
 import { State } from './state.tsx';
 import { Text } from './text.tsx';

@@ -1,4 +1,4 @@
-import type { UsageGroup, UsageLine, UsageView } from '../../../../protocols/usage-view.ts';
+import type { UsageGroup, UsageLine, UsageView } from '../../../../protocols/api/usage.ts';
 import { Answered, Empty } from '../parts/answered.tsx';
 import { budgetLines } from '../parts/budget-lines.ts';
 import { Table } from '../parts/table.tsx';

@@ -1,7 +1,7 @@
 import { useMemo } from 'preact/hooks';
+import type { EventLine } from '../../../../protocols/api/operator.ts';
 import { KINDS } from '../../../../protocols/event-words.ts';
 import { shownState } from '../../../../protocols/incomplete.ts';
-import type { EventLine } from '../../../../protocols/operator.ts';
 import { Answered, Empty } from '../parts/answered.tsx';
 import { Choice, Search } from '../parts/filters.tsx';
 import { LongList } from '../parts/long-list.tsx';

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import type { CheckView } from '../../../../protocols/doctor-view.ts';
-import type { StatusView } from '../../../../protocols/operator.ts';
+import type { CheckView } from '../../../../protocols/api/doctor.ts';
+import type { StatusView } from '../../../../protocols/api/operator.ts';
 import { act } from '../acts.ts';
 import { ActButton } from '../parts/act-button.tsx';
 import { Answered, Empty } from '../parts/answered.tsx';

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { GeneralView, PeerView } from '../../../../protocols/operator.ts';
+import type { GeneralView, PeerView } from '../../../../protocols/api/operator.ts';
 import { say } from '../acts.ts';
 import { send } from '../api.ts';
 import { ActButton } from '../parts/act-button.tsx';

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { RunLine } from '../../../../protocols/run-view.ts';
+import type { RunLine } from '../../../../protocols/api/run.ts';
 import { act } from '../acts.ts';
 import { open } from '../api.ts';
 import { ActButton } from '../parts/act-button.tsx';

@@ -1,4 +1,4 @@
-import type { AuditLine } from '../../../../protocols/audit-view.ts';
+import type { AuditLine } from '../../../../protocols/api/audit.ts';
 import { act } from '../acts.ts';
 import { ActButton } from '../parts/act-button.tsx';
 import { Answered, More } from '../parts/answered.tsx';

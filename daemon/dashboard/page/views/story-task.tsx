@@ -1,5 +1,5 @@
+import type { TaskView } from '../../../../protocols/api/operator.ts';
 import { causeText, shownState, unreadText } from '../../../../protocols/incomplete.ts';
-import type { TaskView } from '../../../../protocols/operator.ts';
 import type { Finding, Result } from '../../../../protocols/result.ts';
 import { act } from '../acts.ts';
 import { ActButton } from '../parts/act-button.tsx';

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
+import type { ExplainView } from '../../../../protocols/api/operator.ts';
 import { nobodyBecause, shownTrust } from '../../../../protocols/explain-words.ts';
 import { incompleteStateOf, shownState } from '../../../../protocols/incomplete.ts';
-import type { ExplainView } from '../../../../protocols/operator.ts';
 import { act } from '../acts.ts';
 import { ActButton } from '../parts/act-button.tsx';
 import { Answered } from '../parts/answered.tsx';

@@ -1,4 +1,4 @@
-import type { ApprovalLine, ConversationLine } from '../../../../protocols/people.ts';
+import type { ApprovalLine, ConversationLine } from '../../../../protocols/api/people.ts';
 import { act } from '../acts.ts';
 import { ActButton } from '../parts/act-button.tsx';
 import { Answered, Empty } from '../parts/answered.tsx';

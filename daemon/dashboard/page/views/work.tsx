@@ -1,7 +1,7 @@
-import type { EffectLine } from '../../../../protocols/audit-view.ts';
-import type { SessionLine } from '../../../../protocols/people.ts';
-import type { RunLine } from '../../../../protocols/run-view.ts';
-import type { TaskLine } from '../../../../protocols/work-view.ts';
+import type { EffectLine } from '../../../../protocols/api/audit.ts';
+import type { SessionLine } from '../../../../protocols/api/people.ts';
+import type { RunLine } from '../../../../protocols/api/run.ts';
+import type { TaskLine } from '../../../../protocols/api/work.ts';
 import { Answered, Empty } from '../parts/answered.tsx';
 import { Link } from '../parts/link.tsx';
 import { LongList } from '../parts/long-list.tsx';

@@ -1,6 +1,6 @@
 import type { Finding } from '../../../../protocols/result.ts';
 import type { ChangedFile } from '../../../ports/forge.ts';
-import { diffLines } from '../../tools/diff-lines.ts';
+import { diffLines } from '../../diff/lines.ts';
 
 /**
  * Something certain about a change, with its place. The title identifies a remark across commits and versions of the

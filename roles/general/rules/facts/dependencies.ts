@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { ChangedFile } from '../../../ports/forge.ts';
-import { diffLines } from '../../tools/diff-lines.ts';
+import { diffLines } from '../../diff/lines.ts';
 import type { Change, Fact, NewLine, Rule } from './change.ts';
 
 /** A manifest, its lock files, and how to find the dependencies in its new lines. */

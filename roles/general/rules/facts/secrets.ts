@@ -1,4 +1,4 @@
-import { plainSecrets } from '../../../policy/redact.ts';
+import { plainSecrets } from '../../../text/secrets/redact.ts';
 import { kindsOf } from '../paths.ts';
 import type { Fact, NewLine, Rule } from './change.ts';
 

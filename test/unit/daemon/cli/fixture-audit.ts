@@ -1,4 +1,4 @@
-import type { VerifyView } from '../../../../protocols/audit-view.ts';
+import type { VerifyView } from '../../../../protocols/api/audit.ts';
 import { slotOf } from '../../../../protocols/ids.ts';
 import { BUILDERS, EVENT, NOW, REVIEWERS } from './fixture-views.ts';
 

@@ -1,6 +1,6 @@
+import type { ApprovalLine, SessionLine, SessionView } from '../../../../protocols/api/people.ts';
+import type { TokenLine } from '../../../../protocols/api/token.ts';
 import { eventIdOf, slotOf } from '../../../../protocols/ids.ts';
-import type { ApprovalLine, SessionLine, SessionView } from '../../../../protocols/people.ts';
-import type { TokenLine } from '../../../../protocols/token-view.ts';
 import { EVENT, NOW, REVIEWERS } from './fixture-views.ts';
 
 /** What generals have in hand, and what waits for a person. */

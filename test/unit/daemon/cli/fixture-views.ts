@@ -1,4 +1,3 @@
-import { type EventId, eventIdOf, type PeerId, peerIdOf, slotOf } from '../../../../protocols/ids.ts';
 import type {
   EventLine,
   ExplainView,
@@ -8,7 +7,8 @@ import type {
   RouteTestView,
   RouteView,
   StatusView,
-} from '../../../../protocols/operator.ts';
+} from '../../../../protocols/api/operator.ts';
+import { type EventId, eventIdOf, type PeerId, peerIdOf, slotOf } from '../../../../protocols/ids.ts';
 import type { Result } from '../../../../protocols/result.ts';
 
 /** 2026-03-04 05:06:07 UTC: when every fixture is looked at. */

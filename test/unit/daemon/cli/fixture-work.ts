@@ -1,9 +1,9 @@
-import type { AuditLine, EffectLine } from '../../../../protocols/audit-view.ts';
+import type { AuditLine, EffectLine } from '../../../../protocols/api/audit.ts';
+import type { ExplainView } from '../../../../protocols/api/operator.ts';
+import type { RunLine, RunRendered, RunWanted } from '../../../../protocols/api/run.ts';
+import type { UsageView } from '../../../../protocols/api/usage.ts';
+import type { DeadLetter, LockLine, ReplayView, TaskLine } from '../../../../protocols/api/work.ts';
 import { eventIdOf, slotOf } from '../../../../protocols/ids.ts';
-import type { ExplainView } from '../../../../protocols/operator.ts';
-import type { RunLine, RunRendered, RunWanted } from '../../../../protocols/run-view.ts';
-import type { UsageView } from '../../../../protocols/usage-view.ts';
-import type { DeadLetter, LockLine, ReplayView, TaskLine } from '../../../../protocols/work-view.ts';
 import { runNamed } from '../../../fakes/runs.ts';
 import { BUILDERS, EVENT, EXPLAIN, NOW, REVIEWERS, ROUTE_TEST } from './fixture-views.ts';
 

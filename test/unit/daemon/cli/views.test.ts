@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { formatEvent } from '../../../../daemon/cli/events-tail.ts';
+import { versionRendering } from '../../../../daemon/cli/commands/upkeep/version.ts';
+import { formatEvent } from '../../../../daemon/cli/commands/work/events-tail.ts';
 import { COLOURS, PLAIN } from '../../../../daemon/cli/output/paint.ts';
 import { render } from '../../../../daemon/cli/output/render.ts';
 import { type Display, FORMATS, type Rendering } from '../../../../daemon/cli/output/rendering.ts';
-import { versionRendering } from '../../../../daemon/cli/version.ts';
 import { approvalRendering, approvalsRendering } from '../../../../daemon/cli/views/approvals.ts';
 import { auditRendering } from '../../../../daemon/cli/views/audit.ts';
 import { backupRendering, restoreRendering } from '../../../../daemon/cli/views/backup.ts';
@@ -40,9 +40,9 @@ import { tasksRendering } from '../../../../daemon/cli/views/tasks.ts';
 import { newTokenRendering, revokedRendering, tokensRendering } from '../../../../daemon/cli/views/tokens.ts';
 import { usageRendering } from '../../../../daemon/cli/views/usage.ts';
 import { verifiedRendering } from '../../../../daemon/cli/views/verified.ts';
-import type { EvalCaseView } from '../../../../protocols/eval-view.ts';
+import type { EvalCaseView } from '../../../../protocols/api/eval.ts';
+import type { PeerView } from '../../../../protocols/api/operator.ts';
 import { eventIdOf, slotOf } from '../../../../protocols/ids.ts';
-import type { PeerView } from '../../../../protocols/operator.ts';
 import { VERIFIED, VERIFIED_RANGE } from './fixture-audit.ts';
 import { APPROVALS, SESSION, SESSIONS, TOKENS } from './fixture-people.ts';
 import {

@@ -12,7 +12,7 @@ import { MemberFileSchema, readIssuer, readRoot, writeOrgFile } from '../../../.
 import { createOrg, memberOf, replaceIssuer, revoke } from '../../../../daemon/credentials/org-folder.ts';
 import { claimPod, openPod } from '../../../../daemon/credentials/pods.ts';
 import { CredentialRecord } from '../../../../daemon/credentials/record.ts';
-import { enrolmentRoutes } from '../../../../daemon/http/enrolment-api.ts';
+import { enrolmentRoutes } from '../../../../daemon/http/routes/enrolment.ts';
 import { keyIdOf } from '../../../../protocols/credential.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { type PeerId, peerIdOf } from '../../../../protocols/ids.ts';

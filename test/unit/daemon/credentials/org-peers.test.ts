@@ -12,7 +12,7 @@ import { readRevocations, readRoot } from '../../../../daemon/credentials/org-fi
 import { createOrg, revoke } from '../../../../daemon/credentials/org-folder.ts';
 import { OrgPeers } from '../../../../daemon/credentials/org-peers.ts';
 import { CredentialRecord } from '../../../../daemon/credentials/record.ts';
-import { enrolmentRoutes } from '../../../../daemon/http/enrolment-api.ts';
+import { enrolmentRoutes } from '../../../../daemon/http/routes/enrolment.ts';
 import { keyIdOf } from '../../../../protocols/credential.ts';
 import { peerIdOf } from '../../../../protocols/ids.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';

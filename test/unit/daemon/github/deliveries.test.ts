@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { type TestContext, test } from 'node:test';
 import { Secret } from '../../../../daemon/config/secret.ts';
-import type { SweptHook } from '../../../../daemon/config/sweep.ts';
+import type { SweptHook } from '../../../../daemon/config/sections/sweep.ts';
 import { GitHubClient } from '../../../../daemon/github/client.ts';
 import { createDeliveries } from '../../../../daemon/github/deliveries.ts';
 import type { GitHubOptions } from '../../../../daemon/github/github-options.ts';

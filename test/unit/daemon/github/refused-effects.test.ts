@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Secret } from '../../../../daemon/config/secret.ts';
-import { BranchEffect } from '../../../../daemon/github/branch-effect.ts';
-import { CheckStatusEffect } from '../../../../daemon/github/check-status-effect.ts';
-import { MergeEffect } from '../../../../daemon/github/merge-effect.ts';
-import { PullRequestEffect } from '../../../../daemon/github/pull-request-effect.ts';
-import { ReviewEffect } from '../../../../daemon/github/review-effect.ts';
-import { StatusEffect } from '../../../../daemon/github/status-effect.ts';
+import { BranchEffect } from '../../../../daemon/github/effects/branch.ts';
+import { CheckStatusEffect } from '../../../../daemon/github/effects/check-status.ts';
+import { MergeEffect } from '../../../../daemon/github/effects/merge.ts';
+import { PullRequestEffect } from '../../../../daemon/github/effects/pull-request.ts';
+import { ReviewEffect } from '../../../../daemon/github/effects/review.ts';
+import { StatusEffect } from '../../../../daemon/github/effects/status.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { keyNumber } from '../../../contract/converging.suite.ts';
 import { githubClient } from '../../../support/emulated-github.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { RunObjectSchema, runManifest, statusChange } from '../../../../daemon/kube/run-object.ts';
 import { eventIdOf } from '../../../../protocols/ids.ts';
 import { RunTaskSchema } from '../../../../protocols/run.ts';
-import type { ShownRun } from '../../../../roles/ports/run-board.ts';
+import type { ShownRun } from '../../../../roles/ports/run-resources.ts';
 import { runNamed } from '../../../fakes/runs.ts';
 
 const repositories = {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import http, { type ServerResponse } from 'node:http';
 import { type AddressInfo, connect, createServer as createRelay } from 'node:net';
 import { mock, type TestContext, test } from 'node:test';
-import { modelSection } from '../../../../daemon/config/model.ts';
+import { modelSection } from '../../../../daemon/config/sections/model.ts';
 import { isSilence, spentTokensOf } from '../../../../roles/ports/model-provider.ts';
 import { choiceOf } from '../../../fakes/governed.ts';
 import {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CheckRunEffect } from '../../../../daemon/github/check-run-effect.ts';
-import { CheckStatusEffect } from '../../../../daemon/github/check-status-effect.ts';
 import type { GitHub } from '../../../../daemon/github/client.ts';
+import { CheckRunEffect } from '../../../../daemon/github/effects/check-run.ts';
+import { CheckStatusEffect } from '../../../../daemon/github/effects/check-status.ts';
 import { githubEffects } from '../../../../daemon/node/effects.ts';
 import { EFFECT_CLASSES } from '../../../../roles/ports/effects.ts';
 import { configOf, faultOf } from '../config/loading.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Config } from '../../../../daemon/config/config.ts';
-import { modelSection } from '../../../../daemon/config/model.ts';
-import { withDefaultModels } from '../../../../daemon/config/model-defaults.ts';
 import { Secret } from '../../../../daemon/config/secret.ts';
+import { modelSection } from '../../../../daemon/config/sections/model.ts';
+import { withDefaultModels } from '../../../../daemon/config/sections/model-defaults.ts';
 import { budgetsOf, configuredProviders, planOf, sharersIn } from '../../../../daemon/node/model-plan.ts';
 import { memberOf } from '../../../fakes/members.ts';
 

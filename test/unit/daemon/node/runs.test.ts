@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { type Config, SettingsSchema } from '../../../../daemon/config/config.ts';
-import { withDefaultModels } from '../../../../daemon/config/model-defaults.ts';
+import { withDefaultModels } from '../../../../daemon/config/sections/model-defaults.ts';
 import type { Core } from '../../../../daemon/node/core.ts';
 import { composeHomeClusters } from '../../../../daemon/node/run-terms.ts';
 import { composeJobHost } from '../../../../daemon/node/runs/job-host.ts';

@@ -3,7 +3,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
 import { sweptSince, withSweeps } from '../../../../daemon/node/swept-hooks.ts';
 import type { NodeCard } from '../../../../protocols/presence.ts';
-import { hookMark } from '../../../../roles/aggregator/sweeper.ts';
+import { hookMark } from '../../../../roles/aggregator/github/sweeper.ts';
 import { cardOf, epochNumber } from '../../../fakes/cards.ts';
 import { MemoryTables } from '../../../fakes/journal.ts';
 import { configOf } from '../config/loading.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { countTransitions } from '../../../../daemon/node/transitions.ts';
 import { slotOf } from '../../../../protocols/ids.ts';
 import { RUN_PHASES } from '../../../../protocols/run.ts';
-import { TASK_STATES } from '../../../../roles/replica/story.ts';
+import { TASK_STATES } from '../../../../roles/replica/tables/event-history.ts';
 import { sessionOrderRecord } from '../../../fakes/agent-records.ts';
 import { acceptedRecord, distributionRecord, doneRecord, runRequestedRecord } from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';

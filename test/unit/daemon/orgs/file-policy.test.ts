@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FilePolicy } from '../../../../daemon/orgs/file-policy.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
-import { maskSecrets } from '../../../../roles/policy/redact.ts';
+import { maskSecrets } from '../../../../roles/text/secrets/redact.ts';
 import { meshEvent } from '../../../fakes/events.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 import { globexWith, KEY } from '../../roles/policy/orgs/policies.ts';

@@ -10,11 +10,11 @@ import { encodeSegment, headOf, readSegment, recordsOf } from '../../../../daemo
 import { type Database, openSublevels, placeKey, type Sublevels } from '../../../../daemon/store/tables.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { type LogId, logKey } from '../../../../protocols/ids.ts';
-import { headBytes, type SignedHead } from '../../../../protocols/log-chain.ts';
+import { headBytes, type SignedHead } from '../../../../protocols/records/log-chain.ts';
 import type { Batch } from '../../../../roles/ports/disk.ts';
-import { signHead } from '../../../../roles/replica/chain.ts';
-import { PROJECTIONS } from '../../../../roles/replica/projections.ts';
+import { signHead } from '../../../../roles/replica/log/chain.ts';
 import { Replica } from '../../../../roles/replica/replica.ts';
+import { PROJECTIONS } from '../../../../roles/replica/tables/projections.ts';
 import { cardOf, epochNumber, peerNamed } from '../../../fakes/cards.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 import { countingMeter, manualRuntime } from '../../../fakes/manual-runtime.ts';

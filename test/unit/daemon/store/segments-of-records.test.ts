@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { Level } from 'level';
 import { openStore } from '../../../../daemon/store/level.ts';
 import { type Database, openBytes, openSublevels, placeKey } from '../../../../daemon/store/tables.ts';
-import { headBytes } from '../../../../protocols/log-chain.ts';
+import { headBytes } from '../../../../protocols/records/log-chain.ts';
 import { batchOf, LOG, ORIGIN } from '../../../fakes/batches.ts';
 import { epochNumber } from '../../../fakes/cards.ts';
 import { silentLogger } from '../../../fakes/runtime-lite.ts';

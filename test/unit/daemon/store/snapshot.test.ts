@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { openStore } from '../../../../daemon/store/level.ts';
-import { BufferedRows } from '../../../../roles/replica/buffered-rows.ts';
+import { BufferedRows } from '../../../../roles/replica/tables/buffered-rows.ts';
 import { silentLogger } from '../../../fakes/runtime-lite.ts';
 
 test('store / snapshot / readers see whole tables while these are rebuilt, and the new ones afterwards', async () => {

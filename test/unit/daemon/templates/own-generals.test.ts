@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { loadGenerals, ownReviewers } from '../../../../daemon/templates/generals.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
-import { customPrompts } from '../../../../roles/general/prompt.ts';
+import { customPrompts } from '../../../../roles/general/prompts/prompt.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
 

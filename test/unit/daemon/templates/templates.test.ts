@@ -6,8 +6,8 @@ import { test } from 'node:test';
 import { loadTemplates } from '../../../../daemon/templates/templates.ts';
 import { hasCode, type MeshError } from '../../../../protocols/errors.ts';
 import { GENERALS } from '../../../../protocols/generals.ts';
-import { renderPrompts } from '../../../../roles/general/prompt.ts';
-import { ABOUTS, aboutOf } from '../../../../roles/general/subject.ts';
+import { renderPrompts } from '../../../../roles/general/prompts/prompt.ts';
+import { ABOUTS, aboutOf } from '../../../../roles/general/prompts/subject.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { issueEvent, meshEvent, pullRequestEvent, pushEvent } from '../../../fakes/events.ts';
 

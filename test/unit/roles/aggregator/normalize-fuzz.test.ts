@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeRecord } from '../../../../protocols/encode-record.ts';
 import { MeshEventSchema } from '../../../../protocols/event.ts';
 import { eventIdOf } from '../../../../protocols/ids.ts';
 import { LIMITS, WIRE_VERSION } from '../../../../protocols/names.ts';
-import { decodeRecord } from '../../../../protocols/record.ts';
+import { encodeRecord } from '../../../../protocols/records/encode-record.ts';
+import { decodeRecord } from '../../../../protocols/records/record.ts';
+import { normalizeGithub } from '../../../../roles/aggregator/github/normalize.ts';
 import { isObject } from '../../../../roles/aggregator/json.ts';
-import { normalizeGithub } from '../../../../roles/aggregator/normalize-github.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { RECEIVED_AT, readWebhook, titleOf } from '../../../support/deliveries.ts';
 import { exampleWebhooks, type Webhook } from '../../../support/github.ts';

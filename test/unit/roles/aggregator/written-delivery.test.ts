@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { LIMITS, WIRE_VERSION } from '../../../../protocols/names.ts';
-import { decodeRecord } from '../../../../protocols/record.ts';
+import { decodeRecord } from '../../../../protocols/records/record.ts';
 import { readDelivery } from '../../../../roles/aggregator/delivery.ts';
 import { writeDelivery } from '../../../../roles/aggregator/written-delivery.ts';
 import { OPTIONS, RECEIVED_AT, readWebhook, requestOf, titleOf } from '../../../support/deliveries.ts';

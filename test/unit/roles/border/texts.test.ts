@@ -3,7 +3,7 @@ import { suite, test } from 'node:test';
 import { hasCode } from '../../../../protocols/errors.ts';
 import type { EventId } from '../../../../protocols/ids.ts';
 import { openText, sealText, sizeOfSealed } from '../../../../roles/policy/sealed-text.ts';
-import { keysToDelete, LentTexts } from '../../../../roles/replica/lent-texts.ts';
+import { keysToDelete, LentTexts } from '../../../../roles/replica/queries/lent-texts.ts';
 import { OWNER, recordsOn, until } from '../../../fakes/general-node.ts';
 import { aloneWith } from '../../../fakes/memory-blobs.ts';
 import { settledRecord } from '../../../fakes/records.ts';

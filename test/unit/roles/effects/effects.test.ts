@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { eventIdOf } from '../../../../protocols/ids.ts';
-import type { MeshRecord } from '../../../../protocols/record.ts';
+import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { assembleEffects } from '../../../../roles/effects/assemble.ts';
 import type { Effect, EffectAdapters } from '../../../../roles/ports/effects.ts';
 import { EFFECT, KEY } from '../../../fakes/effect-nodes.ts';

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import MarkdownIt from 'markdown-it';
 import { effectKey } from '../../../../protocols/effects.ts';
 import { maskingAdapters } from '../../../../roles/effects/masking-adapters.ts';
-import { oneLine } from '../../../../roles/general/outgoing.ts';
-import { redacting } from '../../../../roles/policy/redact.ts';
+import { oneLine } from '../../../../roles/general/markdown/outgoing.ts';
 import type { EffectAdapters } from '../../../../roles/ports/effects.ts';
+import { redacting } from '../../../../roles/text/secrets/redact.ts';
 import { eventId, SLOT } from '../../../fakes/records.ts';
 
 const OWN = 'the-value-of-a-key';

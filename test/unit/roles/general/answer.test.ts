@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { manifestOf } from '../../../../roles/general/manifests.ts';
+import { manifestOf } from '../../../../roles/general/prompts/manifests.ts';
 import { fitAnswer } from '../../../../roles/policy/fit-answer.ts';
 import type { Model } from '../../../../roles/ports/model.ts';
 import type { Templates } from '../../../../roles/ports/templates.ts';

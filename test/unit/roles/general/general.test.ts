@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RUNNING_INTERVAL_MS } from '../../../../protocols/dispatch.ts';
-import { encodeRecord } from '../../../../protocols/encode-record.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { eventIdOf, type PeerId, slotOf } from '../../../../protocols/ids.ts';
 import { LIMITS } from '../../../../protocols/names.ts';
-import type { MeshRecord } from '../../../../protocols/record.ts';
+import { encodeRecord } from '../../../../protocols/records/encode-record.ts';
+import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { ResultSchema } from '../../../../protocols/result.ts';
-import { emptyTip, extendTip, signHead } from '../../../../roles/replica/chain.ts';
+import { emptyTip, extendTip, signHead } from '../../../../roles/replica/log/chain.ts';
 import { ORIGIN } from '../../../fakes/batches.ts';
 import { cardOf, epochNumber, peerNamed } from '../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';

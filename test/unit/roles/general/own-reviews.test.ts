@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import { eventIdOf } from '../../../../protocols/ids.ts';
 import type { Result } from '../../../../protocols/result.ts';
-import { OwnReviews } from '../../../../roles/general/redundant-review.ts';
+import { OwnReviews } from '../../../../roles/general/tasks/redundant-review.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
 import { ANSWER } from '../../../fakes/scripted-model.ts';
 

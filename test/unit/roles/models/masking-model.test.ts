@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MaskingModel } from '../../../../roles/models/masking-model.ts';
-import { redacting } from '../../../../roles/policy/redact.ts';
 import type { Message, Model } from '../../../../roles/ports/model.ts';
+import { redacting } from '../../../../roles/text/secrets/redact.ts';
 
 const OWN = 'the-value-of-a-key';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { eventIdOf } from '../../../../protocols/ids.ts';
-import { dayOf, spentOn } from '../../../../roles/replica/project-usage.ts';
+import { dayOf, spentOn } from '../../../../roles/replica/tables/usage.ts';
 import { recordsOn } from '../../../fakes/general-node.ts';
 import { choiceOf, FakeProvider, governed, saying, spenderOf } from '../../../fakes/governed.ts';
 import { settled } from '../../../fakes/manual-runtime.ts';

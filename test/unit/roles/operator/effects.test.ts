@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { slotOf } from '../../../../protocols/ids.ts';
-import { effectLines } from '../../../../roles/operator/audit.ts';
+import { effectLines } from '../../../../roles/operator/audit/audit.ts';
 import { AT, effectRecord, eventId, intendedRecord, SLOT } from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 

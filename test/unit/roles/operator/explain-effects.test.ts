@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { explainRendering } from '../../../../daemon/cli/views/explain.ts';
+import type { ExplainView } from '../../../../protocols/api/operator.ts';
+import { ExplainViewSchema } from '../../../../protocols/api/operator.ts';
 import { effectKey } from '../../../../protocols/effects.ts';
-import type { ExplainView } from '../../../../protocols/operator.ts';
-import { ExplainViewSchema } from '../../../../protocols/operator.ts';
-import { explainView } from '../../../../roles/operator/explain-view.ts';
-import { foldStory } from '../../../../roles/replica/fold-story.ts';
-import type { Fact } from '../../../../roles/replica/story.ts';
+import { explainView } from '../../../../roles/operator/events/explain-view.ts';
+import { foldStory } from '../../../../roles/replica/queries/fold-history.ts';
+import type { Fact } from '../../../../roles/replica/tables/event-history.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { AT, candidateOf, distributionOf, EVENT_ID, eventFact, factOf, planOf } from '../../../fakes/facts.ts';
 

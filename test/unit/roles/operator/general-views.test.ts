@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { type GeneralView, GeneralViewSchema } from '../../../../protocols/operator.ts';
+import { type GeneralView, GeneralViewSchema } from '../../../../protocols/api/operator.ts';
 import type { Presence } from '../../../../protocols/presence.ts';
 import { generalViews } from '../../../../roles/operator/general-views.ts';
 import type { Member } from '../../../../roles/ports/roster.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Concern } from '../../../../protocols/api/operator.ts';
 import { LIMITS } from '../../../../protocols/names.ts';
-import type { Concern } from '../../../../protocols/operator.ts';
 import { error, warning } from '../../../../roles/operator/concerns/concern.ts';
 import { orgHealth } from '../../../../roles/operator/health/org-health.ts';
 import { HealthReport } from '../../../../roles/operator/health/report.ts';

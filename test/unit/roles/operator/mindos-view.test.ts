@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { DistributeResultSchema, DistributionLineSchema, MindosStatusSchema } from '../../../../protocols/mindos.ts';
+import {
+  DistributeResultSchema,
+  DistributionLineSchema,
+  MindosStatusSchema,
+} from '../../../../protocols/api/mindos.ts';
 import { generalViews } from '../../../../roles/operator/general-views.ts';
 import { distributeResult, distributionLine, mindosStatus } from '../../../../roles/operator/mindos-view.ts';
 import { peerNamed } from '../../../fakes/cards.ts';

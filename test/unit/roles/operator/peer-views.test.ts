@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { PeerViewSchema } from '../../../../protocols/operator.ts';
+import { PeerViewSchema } from '../../../../protocols/api/operator.ts';
 import { foreignViews, peersWithLinks, peerViews } from '../../../../roles/operator/peer-views.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { memberOf } from '../../../fakes/members.ts';

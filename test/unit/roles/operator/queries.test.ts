@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { EventLine } from '../../../../protocols/api/operator.ts';
 import { effectKey } from '../../../../protocols/effects.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import type { PeerId } from '../../../../protocols/ids.ts';
-import type { EventLine } from '../../../../protocols/operator.ts';
-import type { MeshRecord } from '../../../../protocols/record.ts';
-import type { EventsFilter } from '../../../../roles/operator/event-list.ts';
-import type { OfferNote } from '../../../../roles/operator/explain-view.ts';
+import type { MeshRecord } from '../../../../protocols/records/record.ts';
+import type { OfferNote } from '../../../../roles/operator/events/explain-view.ts';
+import type { EventsFilter } from '../../../../roles/operator/events/list.ts';
 import { Queries, type QueriesParts } from '../../../../roles/operator/queries.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { settled } from '../../../fakes/manual-runtime.ts';

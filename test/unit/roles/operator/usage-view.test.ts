@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { UsageRecord } from '../../../../protocols/agent-records.ts';
 import { effectKey } from '../../../../protocols/effects.ts';
 import { slotOf } from '../../../../protocols/ids.ts';
+import type { UsageRecord } from '../../../../protocols/records/agent-records.ts';
 import { usageView } from '../../../../roles/operator/usage-view.ts';
-import { PULL_REQUEST } from '../../../../roles/replica/developed.ts';
-import { Draft } from '../../../../roles/replica/draft.ts';
-import { cutUsage } from '../../../../roles/replica/project-usage.ts';
+import { PULL_REQUEST } from '../../../../roles/replica/tables/developed.ts';
+import { Draft } from '../../../../roles/replica/tables/draft.ts';
+import { cutUsage } from '../../../../roles/replica/tables/usage.ts';
 import { codeGenerationRecord, usageRecord } from '../../../fakes/agent-records.ts';
 import { UsageLog } from '../../../fakes/governed.ts';
 import { eventId, eventRecord } from '../../../fakes/records.ts';

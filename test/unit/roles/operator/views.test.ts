@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { RouteViewSchema, StatusViewSchema } from '../../../../protocols/operator.ts';
+import { RouteViewSchema, StatusViewSchema } from '../../../../protocols/api/operator.ts';
 import { routeViews, type SelfFacts, statusView } from '../../../../roles/operator/views.ts';
 import { cardOf, idleLoad } from '../../../fakes/cards.ts';
 import { memberOf } from '../../../fakes/members.ts';

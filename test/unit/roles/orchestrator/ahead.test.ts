@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshRecord } from '../../../../protocols/record.ts';
+import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { Ahead } from '../../../../roles/orchestrator/ahead.ts';
 import type { EventWorker } from '../../../../roles/orchestrator/event-worker.ts';
 import { OpenEvents } from '../../../../roles/orchestrator/open-events.ts';

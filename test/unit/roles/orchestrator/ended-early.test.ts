@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeRecord } from '../../../../protocols/encode-record.ts';
-import type { MeshRecord } from '../../../../protocols/record.ts';
+import { encodeRecord } from '../../../../protocols/records/encode-record.ts';
+import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { EndedEarly, leftUndone } from '../../../../roles/orchestrator/ended-early.ts';
-import { emptyTip, extendTip, signHead } from '../../../../roles/replica/chain.ts';
-import { foldStory } from '../../../../roles/replica/fold-story.ts';
+import { emptyTip, extendTip, signHead } from '../../../../roles/replica/log/chain.ts';
+import { foldStory } from '../../../../roles/replica/queries/fold-history.ts';
 import { epochNumber, peerNamed } from '../../../fakes/cards.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 import { recordsOn } from '../../../fakes/general-node.ts';

@@ -6,7 +6,7 @@ import { EventWorker } from '../../../../roles/orchestrator/event-worker.ts';
 import { OpenEvents } from '../../../../roles/orchestrator/open-events.ts';
 import type { Planner } from '../../../../roles/orchestrator/planner.ts';
 import { SameActs } from '../../../../roles/orchestrator/same-act.ts';
-import type { TaskScheduler } from '../../../../roles/orchestrator/task-scheduler.ts';
+import type { TaskScheduler } from '../../../../roles/orchestrator/task/scheduler.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { settled } from '../../../fakes/manual-runtime.ts';
 import { distributionRecord, eventId, eventRecord, settledRecord } from '../../../fakes/records.ts';

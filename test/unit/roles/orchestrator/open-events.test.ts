@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventIdOf } from '../../../../protocols/ids.ts';
-import type { MeshRecord } from '../../../../protocols/record.ts';
+import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { OpenEvents } from '../../../../roles/orchestrator/open-events.ts';
 import { epochNumber, peerNamed } from '../../../fakes/cards.ts';
 import { eventOf } from './samples.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/event.ts';
-import type { MeshRecord } from '../../../../protocols/record.ts';
+import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { People, type PeopleOptions } from '../../../../roles/orchestrator/people.ts';
 import { textHashOf } from '../../../../roles/policy/development.ts';
 import { approvalAskedRecord, conversationRecord } from '../../../fakes/agent-records.ts';

@@ -1,6 +1,6 @@
 import { type MeshEvent, MeshEventSchema } from '../../../../protocols/event.ts';
-import type { Offering } from '../../../../roles/orchestrator/offering.ts';
-import type { SelectionContext } from '../../../../roles/orchestrator/rank.ts';
+import type { Offering } from '../../../../roles/orchestrator/routing/offering.ts';
+import type { SelectionContext } from '../../../../roles/orchestrator/routing/rank.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 
 export function eventOf(fields: Partial<MeshEvent> = {}): MeshEvent {

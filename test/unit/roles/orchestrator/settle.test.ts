@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventIdOf, slotOf } from '../../../../protocols/ids.ts';
-import type { DistributionRecord } from '../../../../protocols/record.ts';
+import type { DistributionRecord } from '../../../../protocols/records/record.ts';
 import { outcomeOf } from '../../../../roles/orchestrator/settle.ts';
-import type { Story, TaskState } from '../../../../roles/replica/story.ts';
+import type { Story, TaskState } from '../../../../roles/replica/tables/event-history.ts';
 
 const SLOT = slotOf('triage-general');
 const IDLE = { handedBack: [], effects: [], round: 0 };

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeRecord } from '../../../../protocols/encode-record.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
-import { decodeRecord, type Failure } from '../../../../protocols/record.ts';
+import { encodeRecord } from '../../../../protocols/records/encode-record.ts';
+import { decodeRecord, type Failure } from '../../../../protocols/records/record.ts';
 import { awayOf, failureOf, isAway } from '../../../../roles/policy/failure.ts';
 import { failedRecord } from '../../../fakes/records.ts';
 

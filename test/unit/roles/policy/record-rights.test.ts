@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { slotOf } from '../../../../protocols/ids.ts';
-import type { MeshRecord } from '../../../../protocols/record.ts';
+import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { copyProblem, credentialGap, recordProblem } from '../../../../roles/policy/record-rights.ts';
 import { actionRecord, approvalRecord, sessionOrderRecord, usageRecord } from '../../../fakes/agent-records.ts';
 import { cardOf, peerNamed } from '../../../fakes/cards.ts';

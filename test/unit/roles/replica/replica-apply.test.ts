@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { encodeRecord } from '../../../../protocols/encode-record.ts';
 import { type ErrorCode, hasCode } from '../../../../protocols/errors.ts';
-import { NOTHING_WANTED } from '../../../../protocols/log-sync.ts';
 import { LIMITS } from '../../../../protocols/names.ts';
-import { decodeRecord } from '../../../../protocols/record.ts';
+import { encodeRecord } from '../../../../protocols/records/encode-record.ts';
+import { decodeRecord } from '../../../../protocols/records/record.ts';
+import { NOTHING_WANTED } from '../../../../protocols/wire/log-sync.ts';
 import type { Batch } from '../../../../roles/ports/disk.ts';
-import { emptyTip, extendTip, signHead } from '../../../../roles/replica/chain.ts';
+import { emptyTip, extendTip, signHead } from '../../../../roles/replica/log/chain.ts';
 import { batchOf, LOG, ORIGIN, recordTexts } from '../../../fakes/batches.ts';
 import { epochNumber, peerNamed } from '../../../fakes/cards.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Member } from '../../../../roles/ports/roster.ts';
 import { tableKey } from '../../../../roles/ports/tables.ts';
-import { getRow, rangeRows } from '../../../../roles/replica/rows.ts';
+import { getRow, rangeRows } from '../../../../roles/replica/tables/rows.ts';
 import { RunController } from '../../../../roles/runs/controller.ts';
 import { controllerOf, RosterLeadership } from '../../../../roles/runs/roster-leadership.ts';
 import { RunLeadership } from '../../../../roles/runs/run-leadership.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { type RunTask, RunTaskSchema, runIdOf } from '../../../../protocols/run.ts';
 import { tokenHashOf } from '../../../../roles/policy/run-token.ts';
 import { tableKey } from '../../../../roles/ports/tables.ts';
-import { getRow, type Row } from '../../../../roles/replica/rows.ts';
+import { getRow, type Row } from '../../../../roles/replica/tables/rows.ts';
 import type { RunDriverParts } from '../../../../roles/runs/driver.ts';
 import { FakeJobs } from '../../../fakes/fake-jobs.ts';
 import { manualRuntime, seeded } from '../../../fakes/manual-runtime.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { RunLine } from '../../../../protocols/api/run.ts';
 import { eventIdOf, slotOf } from '../../../../protocols/ids.ts';
 import { RUN_PHASES } from '../../../../protocols/run.ts';
-import type { RunLine } from '../../../../protocols/run-view.ts';
 import { editorHostsOf } from '../../../../roles/runs/editor-hosts.ts';
 import { cardOf, peerNamed } from '../../../fakes/cards.ts';
 import { memberOf } from '../../../fakes/members.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { RunTaskSchema, runIdOf } from '../../../../protocols/run.ts';
-import type { Redact } from '../../../../roles/policy/redact.ts';
 import type { JobName } from '../../../../roles/ports/jobs.ts';
 import { readableOutput } from '../../../../roles/runs/readable-output.ts';
 import { RunLogs } from '../../../../roles/runs/run-logs.ts';
+import type { Redact } from '../../../../roles/text/secrets/redact.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { eventId, runRequestedRecord, SLOT } from '../../../fakes/records.ts';
 import { runNode } from '../../../fakes/run-node.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type DiffPage, nextPage, type PagedFile, unreadFiles } from '../../../../../roles/general/diff/pages.ts';
-import { maskSecrets } from '../../../../../roles/policy/redact.ts';
+import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { chanceOf } from '../../../../sim/whole/chance.ts';
 
 function added(path: string, lines: readonly string[]): PagedFile {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import type { VerifiedPart } from '../../../../../protocols/audit-view.ts';
+import type { VerifiedPart } from '../../../../../protocols/api/audit.ts';
 import type { BorderResult } from '../../../../../protocols/border.ts';
-import { headBytes } from '../../../../../protocols/log-chain.ts';
+import { headBytes } from '../../../../../protocols/records/log-chain.ts';
 import type { OpenProof } from '../../../../../roles/operator/verify/lent-proofs.ts';
 import { isSameAnswer } from '../../../../../roles/operator/verify/same-answer.ts';
 import { type VerifyParts, verifyStored } from '../../../../../roles/operator/verify/verify.ts';

@@ -5,7 +5,7 @@ import { KINDS } from '../../../../../protocols/event-words.ts';
 import { sampleEvent } from '../../../../../roles/policy/orgs/sample-event.ts';
 import { sharedEventOf } from '../../../../../roles/policy/orgs/shared-event.ts';
 import { SHARED_PARTS, type SharedPart } from '../../../../../roles/policy/orgs/shared-parts.ts';
-import { maskSecrets } from '../../../../../roles/policy/redact.ts';
+import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { pullRequestEvent, pushEvent } from '../../../../fakes/events.ts';
 
 const NOW = 1_700_000_000_000;

@@ -1,0 +1,136 @@
+import type { Duplex } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import type * as z from 'zod';
+import type { AccessRole } from '../../../protocols/api/access.ts';
+import { LIVE_PATH, type LiveMessage, LiveMessageSchema, type LiveQuerySchema } from '../../../protocols/api/live.ts';
+import type { EventLine, EventsQuery } from '../../../protocols/api/operator.ts';
+import {
+  type ListName,
+  type ListPage,
+  type ListQuery,
+  OPERATOR_API,
+  STREAM_PATHS,
+} from '../../../protocols/api/operator-api.ts';
+import { EDITOR_UPGRADE, type RunEditor, RunEditorSchema, type RunOutputQuery } from '../../../protocols/api/run.ts';
+import { type Link, LinkSchema, SIGN_IN_PATHS } from '../../../protocols/api/sign-in.ts';
+import { MeshError } from '../../../protocols/errors.ts';
+import { ANSWER_MS, Connection } from './connection.ts';
+import { endpointClient } from './endpoint-client.ts';
+import { eventData } from './event-stream.ts';
+import { socketTransport, type Transport } from './transport.ts';
+import { upgraded } from './upgraded.ts';
+
+/** The daemon asks its peers one after the other. */
+const BODY_MS = 120_000;
+
+const EDITOR = 'the editor of a run';
+
+/**
+ * Speaks to a daemon, over its unix socket or over HTTP. Each endpoint of `OPERATOR_API` is a method; those that answer
+ * with streams or bytes are below. For errors see `Connection`.
+ */
+export class OperatorClient extends endpointClient(OPERATOR_API) {
+  readonly #connection: Connection;
+
+  /** @param way or the path of a socket */
+  constructor(way: Transport | string) {
+    const connection = new Connection(typeof way === 'string' ? socketTransport(way) : way);
+    super(connection);
+    this.#connection = connection;
+  }
+
+  /** Returns one page of a list with the cursor of the next. The method of the same name returns only its items. */
+  page<Name extends ListName>(name: Name, query: ListQuery<Name>): Promise<ListPage<Name>> {
+    return this.#connection.page(OPERATOR_API[name], query) as Promise<ListPage<Name>>;
+  }
+
+  /**
+   * Yields what happens in the mesh, until the signal aborts or the daemon stops. A reader that was too slow goes on
+   * where it was.
+   */
+  async *live(query: z.input<typeof LiveQuerySchema>, signal: AbortSignal): AsyncGenerator<LiveMessage> {
+    let after: string | undefined;
+    for (let hasHeard = true; hasHeard; ) {
+      hasHeard = false;
+      try {
+        const response = await this.#connection.open(LIVE_PATH, { query: { ...query, after }, signal });
+        for await (const data of eventData(response)) {
+          const message = this.#connection.decode(LiveMessageSchema, data);
+          after = message.id;
+          hasHeard = true;
+          yield message;
+        }
+      } catch (error) {
+        if (signal.aborted) return;
+        throw this.#connection.faultOf(error);
+      }
+    }
+    throw this.#connection.faultOf();
+  }
+
+  /** Yields events as they come, until the signal aborts or the daemon stops. */
+  async *tail({ kind, repository, subject, state }: EventsQuery, signal: AbortSignal): AsyncGenerator<EventLine> {
+    const messages = this.live({ types: 'event', kind, repository, subject, state }, signal);
+    for await (const message of messages) if (message.type === 'event') yield message.event;
+  }
+
+  /** Returns a link to the dashboard that signs a browser in, once. */
+  async signInLink(role?: AccessRole): Promise<Link> {
+    const request = { method: 'POST', body: { role }, signal: AbortSignal.timeout(ANSWER_MS) } as const;
+    const link = this.#connection.decode(LinkSchema, await this.#connection.text(SIGN_IN_PATHS.link, request));
+    const { url } = this.#connection;
+    // The node cannot know by which address it is reached from here.
+    return url === undefined ? link : { ...link, url: link.url.replace(/^https?:\/\/[^/]+/, url) };
+  }
+
+  /** Returns the body of an event as its sender posted it: JSON. The daemon may have to fetch it from another node. */
+  eventBody(id: string): Promise<string> {
+    return this.#connection.text(STREAM_PATHS.eventBody, { query: { id }, signal: AbortSignal.timeout(BODY_MS) });
+  }
+
+  /** Yields the output of a run's job in parts, until the job ends, the signal aborts or the daemon stops. */
+  async *runLogs(
+    query: { readonly run: string; readonly follow?: boolean; readonly raw?: boolean },
+    signal: AbortSignal,
+  ): AsyncGenerator<string> {
+    try {
+      const response = await this.#connection.open(STREAM_PATHS.runLogs, { query, signal });
+      yield* response.setEncoding('utf8');
+    } catch (error) {
+      if (signal.aborted) return;
+      // The daemon answered, so it is not down; its log has the reason.
+      throw error instanceof MeshError ? error : new MeshError('interrupted', { what: 'the log' }, { cause: error });
+    }
+  }
+
+  /**
+   * Returns what was kept of a run, byte for byte: a patch needs each of them. The daemon may have to fetch it from
+   * another node.
+   */
+  runOutput(query: RunOutputQuery): Promise<Buffer> {
+    return buffer(this.#connection.bytes(STREAM_PATHS.runOutput, { query, signal: AbortSignal.timeout(BODY_MS) }));
+  }
+
+  /** Returns the password of a run's editor. Waits for an editor that is starting. @throws MeshError `socket-only` */
+  async editor(run: string): Promise<RunEditor> {
+    this.#connection.socketFor(EDITOR);
+    const request = { query: { run }, signal: AbortSignal.timeout(BODY_MS) };
+    return this.#connection.decode(RunEditorSchema, await this.#connection.text(STREAM_PATHS.runEditor, request));
+  }
+
+  /** Opens a new connection to the editor of a run. */
+  async openEditor(run: string, attempt: number): Promise<Duplex> {
+    const query = new URLSearchParams({ run, attempt: String(attempt) });
+    return upgraded(this.#connection.socketFor(EDITOR), `${STREAM_PATHS.runEditor}?${query}`, EDITOR_UPGRADE);
+  }
+
+  /**
+   * Returns the bytes of a backup as the daemon makes them, until the signal aborts.
+   * @param key with the node's private key
+   * @throws MeshError `socket-only`
+   */
+  async backup(key: boolean, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>> {
+    this.#connection.socketFor('a backup');
+    return this.#connection.bytesOf(await this.#connection.open(STREAM_PATHS.backup, { query: { key }, signal }));
+  }
+}

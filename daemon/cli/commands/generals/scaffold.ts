@@ -1,0 +1,34 @@
+import { generalKind } from '../../../../protocols/generals.ts';
+
+/** `billing` of `billing-general`. */
+export function specialisationOf(name: string): string {
+  return name.replace(/-general$/, '').replaceAll('-', '_');
+}
+
+/** Returns the files for a new general, or for the changes to a shipped one, by file name. */
+export function filesOfNewGeneral(name: string): Readonly<Record<string, string>> {
+  if (generalKind(name) !== undefined) return { 'context.hbs': CONTEXT };
+  return { 'manifest.json': manifestOf(name), 'context.hbs': CONTEXT };
+}
+
+function manifestOf(name: string): string {
+  const field = specialisationOf(name).replaceAll('_', ' ');
+  const manifest = {
+    name,
+    title: field.charAt(0).toUpperCase() + field.slice(1),
+    specialisations: [specialisationOf(name)],
+    replicas: 1,
+    looksAt: [`What of the event concerns ${field}`, 'Whether anybody has to do something about it, and who'],
+    trust: ['owner', 'member', 'collaborator', 'stranger', 'bot'],
+    tools: ['read_diff', 'read_file', 'list_paths', 'read_issue', 'read_comments'],
+    output: 'comment',
+    modelClass: 'small',
+    budget: { turns: 8, tokens: 150_000, seconds: 300 },
+  };
+  return `${JSON.stringify(manifest, null, 2)}\n`;
+}
+
+const CONTEXT = `{{!-- Local knowledge for {{general.name}}, added to the end of its prompt (docs/generals.md). --}}
+What you know about {{node.org}}
+- Nothing yet: write down what a new colleague would need to know.
+`;

@@ -1,0 +1,32 @@
+import type { DevOptions } from '../../../dev/dev.ts';
+import { type Args, isOn, textOf, usageError } from '../../args.ts';
+import type { Verb } from '../../command.ts';
+
+/** Runs a small mesh on loopback, one process for each node, until it is stopped. */
+export const run: Verb = async (args) => {
+  const options = devOptionsOf(args);
+  const { runDev } = await import('../../../dev/dev.ts');
+  return runDev(options);
+};
+
+export function devOptionsOf(args: Args): DevOptions {
+  const ports = textOf(args, 'ports') ?? 'default';
+  if (ports !== 'auto' && ports !== 'default') {
+    throw usageError(`--ports takes auto or default, not ${ports}`);
+  }
+  const dataDir = textOf(args, 'data-dir');
+  const orgs = textOf(args, 'orgs') ?? '1';
+  if (orgs !== '1' && orgs !== '2') throw usageError(`--orgs takes 1 or 2, not ${orgs}`);
+  const config = textOf(args, 'config');
+  if (config !== undefined && orgs === '2') throw usageError('--config is for one organisation, not for --orgs 2');
+  return {
+    headless: isOn(args, 'headless'),
+    sample: !isOn(args, 'no-sample'),
+    keep: isOn(args, 'keep'),
+    ports,
+    json: isOn(args, 'json'),
+    orgs: orgs === '2' ? 2 : 1,
+    ...(dataDir !== undefined && { dataDir }),
+    ...(config !== undefined && { config }),
+  };
+}

@@ -1,0 +1,29 @@
+import { spawn } from 'node:child_process';
+import { ACCESS_ROLES } from '../../../../protocols/api/access.ts';
+import { isOn, textOf } from '../../args.ts';
+import { clientOf } from '../../client/socket.ts';
+import type { Verb } from '../../command.ts';
+import { EXIT } from '../../exit-codes.ts';
+
+/** Programs that open an address in the browser of the person at this machine. */
+const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>>> = {
+  darwin: ['open'],
+  win32: ['rundll32', 'url.dll,FileProtocolHandler'],
+  linux: ['xdg-open'],
+};
+
+/** Prints a link that signs a browser in, and opens it if somebody sits here. */
+export const run: Verb = async (args, terminal) => {
+  const client = await clientOf(args, terminal);
+  const role = ACCESS_ROLES.find((each) => each === textOf(args, 'role'));
+  const { url } = await client.signInLink(role);
+  terminal.stdout.write(`${url}\n`);
+  if (!terminal.stdout.isTTY || isOn(args, 'no-open')) return EXIT.ok;
+  terminal.stderr.write('The link works once, within 5 minutes.\n');
+  const [program, ...options] = OPENERS[process.platform] ?? ['xdg-open'];
+  // Without a desktop there is no such program, and the link is printed anyway.
+  spawn(program, [...options, url], { stdio: 'ignore', detached: true })
+    .on('error', () => undefined)
+    .unref();
+  return EXIT.ok;
+};

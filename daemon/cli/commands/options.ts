@@ -1,0 +1,82 @@
+import type { Option } from '../command.ts';
+import { FORMATS } from '../output/rendering.ts';
+
+/** Options that several commands share. */
+
+export const CONFIG_FILE: Option = {
+  name: 'config',
+  type: 'text',
+  value: 'FILE',
+  help: 'configuration file',
+  fallback: 'mindmesh.yaml',
+};
+
+export const OUTPUT: readonly Option[] = [
+  { name: 'output', short: 'o', type: 'text', choices: FORMATS, help: 'output format', fallback: 'table' },
+];
+
+const WATCH: readonly Option[] = [
+  { name: 'watch', short: 'w', type: 'switch', help: 'print again after every change, until ctrl-C' },
+  { name: 'interval', type: 'text', value: 'TIME', help: 'time between checks while watching', fallback: '2s' },
+];
+
+export const DAEMON: readonly Option[] = [
+  { name: 'socket', type: 'text', value: 'PATH', help: 'unix socket of the daemon' },
+  { name: 'node', type: 'text', value: 'NAME', help: 'a node of the running `mindmesh dev`', fallback: 'orchestrator' },
+  {
+    name: 'api-url',
+    type: 'text',
+    value: 'URL',
+    help: 'address of a remote daemon',
+    fallback: '$ORCHESTRATOR_API_URL',
+  },
+  CONFIG_FILE,
+];
+
+export const ASKS_DAEMON: readonly Option[] = [...OUTPUT, ...DAEMON];
+export const WATCHES_DAEMON: readonly Option[] = [...OUTPUT, ...WATCH, ...DAEMON];
+
+export const LIMIT = {
+  name: 'limit',
+  short: 'n',
+  type: 'number',
+  value: 'N',
+  help: 'maximum number of results',
+  fallback: '100',
+} as const;
+
+export const CURSOR: Option = {
+  name: 'cursor',
+  type: 'text',
+  value: 'CURSOR',
+  help: 'continue a list that was cut, with the cursor that it printed',
+};
+
+export const GENERAL: Option = {
+  name: 'general',
+  type: 'text',
+  value: 'NAME',
+  help: 'only this general',
+  listedBy: 'generals',
+};
+
+export const REPOSITORY = {
+  name: 'repository',
+  type: 'text',
+  value: 'OWNER/NAME',
+  help: 'only this repository',
+} as const;
+
+export const BY = {
+  name: 'by',
+  type: 'text',
+  value: 'NAME',
+  help: 'your name, for the record',
+  fallback: '$USER',
+} as const;
+
+/** Opens an encrypted backup. */
+export const UNLOCK: readonly Option[] = [
+  { name: 'identity', type: 'text', value: 'FILE', help: 'private key of age, for an encrypted backup' },
+  { name: 'passphrase-file', type: 'text', value: 'FILE', help: 'file with the passphrase of an encrypted backup' },
+];

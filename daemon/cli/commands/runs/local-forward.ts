@@ -1,0 +1,52 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { MeshError, messageOf } from '../../../../protocols/errors.ts';
+
+const HOST = '127.0.0.1';
+
+/** Forwards connections from a local port. */
+export class LocalForward {
+  readonly #server: Server;
+  readonly #sockets = new Set<Socket>();
+
+  /**
+   * @param open opens the other end of a new connection
+   * @param failed called if that fails
+   */
+  constructor(open: () => Promise<Duplex>, failed: (error: unknown) => void) {
+    this.#server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+      this.#sockets.add(socket);
+      socket.once('close', () => this.#sockets.delete(socket));
+      // A browser that disconnects is no error.
+      socket.on('error', () => undefined);
+      open().then(
+        (behind) => Promise.all([pipeline(socket, behind), pipeline(behind, socket)]).catch(() => socket.destroy()),
+        (error: unknown) => {
+          socket.destroy();
+          failed(error);
+        },
+      );
+    });
+  }
+
+  /** @param port 0 takes a free one @returns its URL @throws MeshError `port-in-use`, `address-unusable` */
+  async listen(port: number): Promise<string> {
+    try {
+      this.#server.listen(port, HOST);
+      await once(this.#server, 'listening');
+    } catch (error) {
+      const place = { host: HOST, port, surface: 'editor' };
+      const isTaken = error instanceof Error && 'code' in error && error.code === 'EADDRINUSE';
+      if (isTaken) throw new MeshError('port-in-use', place, { cause: error });
+      throw new MeshError('address-unusable', { ...place, problem: messageOf(error) }, { cause: error });
+    }
+    return `http://${HOST}:${(this.#server.address() as AddressInfo).port}/`;
+  }
+
+  close(): void {
+    this.#server.close();
+    for (const socket of this.#sockets) socket.destroy();
+  }
+}

@@ -1,0 +1,70 @@
+import type { Config } from '../../../config/config.ts';
+import { FILES } from '../../../config/files.ts';
+import { givenPath } from '../../../config/paths.ts';
+import { readSecret, readSecretFile } from '../../../config/read-secret.ts';
+import type { Secret } from '../../../config/secret.ts';
+import { type Args, textOf, usageError } from '../../args.ts';
+import { readDevPointer } from '../../client/dev-pointer.ts';
+import { hasConfiguration, type Place, serviceConfig } from '../../client/service.ts';
+import { configOf } from '../../config-flags.ts';
+
+export interface Webhook {
+  readonly url: string;
+  readonly secret: Secret;
+}
+
+/**
+ * Returns where to send a payload and the secret to sign it with: from the options, else of the node that every command
+ * in this folder reaches (`findSocket`), which is the configured one, running or not, the dev mesh, or
+ * the service of this machine.
+ * @throws MeshError `usage`, `daemon-down` if only the running node knows its port
+ */
+export async function webhookOf(args: Args, terminal: Place): Promise<Webhook> {
+  const secret = await givenSecret(args, terminal);
+  const url = textOf(args, 'url');
+  if (url !== undefined && secret !== undefined) return { url, secret };
+  const wantsDev = textOf(args, 'node') !== undefined;
+  const dev =
+    wantsDev || !(await hasConfiguration(args, terminal)) ? (await readDevPointer(terminal.env))?.webhook : undefined;
+  if (dev !== undefined) {
+    return { url: url ?? dev.url, secret: secret ?? (await readSecretFile('webhook secret', dev.secretFile, FILES)) };
+  }
+  if (wantsDev) throw usageError('--node names a node of `mindmesh dev`, and none runs here');
+  const service = await serviceConfig(args, terminal).catch((error: unknown) => {
+    // Whoever has the secret needs no right to the service's files: the default address may be right.
+    if (secret === undefined) throw error;
+    return undefined;
+  });
+  const { config } = await configOf({ ...args, ...(service !== undefined && { config: service }) }, terminal);
+  const configured = secret ?? config.ingest.github.secrets[0];
+  if (configured === undefined) {
+    throw usageError('no secret to sign with: give --secret-file FILE or --secret-env NAME');
+  }
+  return { url: url ?? `${await aggregatorOf(config)}${config.ingest.github.path}`, secret: configured };
+}
+
+/** With port 0, only the running node knows where it listens. */
+async function aggregatorOf({ http, node }: Config): Promise<string> {
+  if (http.aggregator.port !== 0) return `http://${local(http.host)}:${http.aggregator.port}`;
+  const { OperatorClient } = await import('../../client/client.ts');
+  const url = (await new OperatorClient(node.socket).status()).http.aggregator;
+  if (url !== undefined && URL.canParse(url)) return url.replace(/\/$/, '');
+  throw usageError(`the node at ${node.socket} takes no webhooks: name one that does with --url`);
+}
+
+async function givenSecret(args: Args, { env, cwd }: Place): Promise<Secret | undefined> {
+  const [file, variable] = [textOf(args, 'secret-file'), textOf(args, 'secret-env')];
+  if (file !== undefined && variable !== undefined) {
+    throw usageError('give --secret-file or --secret-env, not both');
+  }
+  if (file !== undefined) return readSecretFile('webhook secret', givenPath(file, { cwd, env }), FILES);
+  if (variable === undefined) return undefined;
+  return readSecret('webhook secret', { env: variable }, { cwd, env }, { files: FILES });
+}
+
+/** Replaces a wildcard address, which cannot be sent to. */
+function local(host: string): string {
+  if (host === '0.0.0.0') return '127.0.0.1';
+  if (host === '::') return '[::1]';
+  return host.includes(':') ? `[${host}]` : host;
+}

@@ -1,0 +1,43 @@
+import * as z from 'zod';
+import { listOf } from '../../../protocols/settings/takes.ts';
+import type { Section } from '../section.ts';
+import { login, repositoryPattern } from '../values.ts';
+
+const schema = z
+  .strictObject({
+    wanted: listOf(repositoryPattern)
+      .default(['**'])
+      .describe(
+        'Repositories, `owner/name` with * and **, where an issue is developed only after somebody has approved its exact text. Elsewhere the label ready-for-dev is enough; an empty list requires approval nowhere.',
+      ),
+    autoMerge: listOf(repositoryPattern)
+      .default([])
+      .describe(
+        'Repositories, `owner/name` with * and **, where pull requests opened by a developer of the mesh are merged automatically: once all checks have passed (at least one) and somebody in `approvals.by` has approved the newest commit. Requires `effects.merges: on` where the deployment general runs.',
+      ),
+    by: listOf(z.enum(['owner', 'member', 'collaborator']))
+      .default(['owner', 'member'])
+      .describe(
+        'Whose `/mindmesh …` comments and reviews count. A node with `github.token` or `github.app` asks GitHub: anyone with write access counts, or only administrators if just `owner` is listed. If GitHub cannot be asked, the association in the event decides, which hides private memberships. Bots never count.',
+      ),
+    always: listOf(login)
+      .default([])
+      .describe(
+        'Logins that always count, whatever GitHub reports: members with private membership where no node can ask GitHub, or people who approve without write access.',
+      ),
+    never: listOf(login)
+      .default([])
+      .describe(
+        'Logins whose comments are always ignored, whatever their role in the repository: accounts whose keys the mesh holds. The account of this node’s github.token or github.app need not be listed.',
+      ),
+  })
+  .prefault({});
+
+export const approvalsSection = {
+  name: 'approvals',
+  about:
+    'When a person must approve before an agent continues, and who may approve. Used by orchestrators and generals. `mindmesh approvals ls` lists what is waiting.',
+  schema,
+  variables: [],
+  flags: [],
+} as const satisfies Section;

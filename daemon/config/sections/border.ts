@@ -1,0 +1,40 @@
+import * as z from 'zod';
+import { BORDER_PORT } from '../../../protocols/border.ts';
+import { listOf } from '../../../protocols/settings/takes.ts';
+import type { Section } from '../section.ts';
+import { asNumber, asText, cidr, host, place, port } from '../values.ts';
+
+const schema = z
+  .strictObject({
+    host: host.default('0.0.0.0').describe('Address on which to listen for other orgs.'),
+    port: port(BORDER_PORT).describe('TCP port for other orgs; 0 picks a free one.'),
+    announce: listOf(place(BORDER_PORT))
+      .default([])
+      .describe(
+        'Addresses that other orgs should write into their `orgs.yaml`, as NAME or NAME:PORT, if they reach this node through a load balancer or NAT.',
+      ),
+    networks: listOf(cidr)
+      .exactOptional()
+      .describe('Address blocks from which other orgs may call. Default: those of `mesh.networks`.'),
+  })
+  .prefault({});
+
+export const borderSection = {
+  name: 'border',
+  about:
+    'How orchestrators talk to other orgs. The port is open only while `orgs.yaml` names an org and this node has a credential.',
+  schema,
+  variables: [
+    { name: 'MINDMESH_BORDER_HOST', key: 'border.host', parse: asText },
+    { name: 'MINDMESH_BORDER_LISTEN_PORT', key: 'border.port', parse: asNumber },
+  ],
+  flags: [
+    {
+      name: 'border-port',
+      key: 'border.port',
+      parse: asNumber,
+      value: 'PORT',
+      help: 'TCP port for other orgs',
+    },
+  ],
+} as const satisfies Section;

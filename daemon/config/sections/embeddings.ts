@@ -1,0 +1,35 @@
+import * as z from 'zod';
+import { SecretRefSchema, secretFile, secretIn } from '../secret.ts';
+import type { Section } from '../section.ts';
+import { asText, duration, webUrl } from '../values.ts';
+
+const schema = z
+  .strictObject({
+    enabled: z
+      .enum(['off', 'on'])
+      .default('off')
+      .describe('on also finds code by meaning. The beginning of each file is sent to the server; off sends nothing.'),
+    baseUrl: webUrl
+      .exactOptional()
+      .describe(
+        'Address of a server with `/embeddings`, including its `/v1`. Default: the address and key of `model`, if apiKey is not set either.',
+      ),
+    apiKey: SecretRefSchema.exactOptional().describe('API key. A local server may not need one.'),
+    name: z.string().min(1).default('text-embedding-3-small').describe('Name of the model.'),
+    timeout: duration('30s').describe('Longest wait for one answer. After that, only words are searched.'),
+  })
+  .prefault({});
+
+export const embeddingsSection = {
+  name: 'embeddings',
+  about:
+    'A model that helps generals find code by meaning, in addition to words (docs/generals.md). Its cost counts towards no budget and is not in `mindmesh usage`.',
+  schema,
+  variables: [
+    { name: 'EMBEDDINGS_API_KEY', key: 'embeddings.apiKey', parse: secretIn('EMBEDDINGS_API_KEY') },
+    { name: 'EMBEDDINGS_API_KEY_FILE', key: 'embeddings.apiKey', parse: secretFile },
+    { name: 'EMBEDDINGS_BASE_URL', key: 'embeddings.baseUrl', parse: asText },
+    { name: 'EMBEDDINGS_MODEL', key: 'embeddings.name', parse: asText },
+  ],
+  flags: [],
+} as const satisfies Section;

@@ -1,0 +1,45 @@
+import * as z from 'zod';
+import { TAKES } from '../../../protocols/settings/takes.ts';
+import { SecretRefSchema, secretFile, secretIn } from '../secret.ts';
+import type { Section } from '../section.ts';
+import { webUrl } from '../values.ts';
+
+const app = z.strictObject({
+  id: z
+    .union([z.int().positive(), z.string().min(1)], { error: 'is not the id of an App: use its number or client id' })
+    .register(TAKES, { takes: 'number or text' })
+    .describe('Number or client id of the GitHub App.'),
+  privateKey: SecretRefSchema.describe('Private key of the App, as downloaded from GitHub (PEM).'),
+  installation: z
+    .int()
+    .positive()
+    .exactOptional()
+    .describe('Number of the installation to use. Default: the one of the repository or organisation at hand.'),
+});
+
+const schema = z
+  .strictObject({
+    baseUrl: webUrl
+      .default('https://api.github.com')
+      .describe('Address of the REST API. A GitHub Enterprise Server has it at https://HOST/api/v3.'),
+    token: SecretRefSchema.exactOptional().describe('Token for the GitHub API. Ignored if an App is configured.'),
+    app: app.exactOptional(),
+    throttle: z
+      .boolean()
+      .default(true)
+      .describe(
+        'Keep to the pace that github.com asks for: one write a second, 500 new comments an hour, a few hundred reads a minute. A GitHub Enterprise Server has no such limits unless its owner set some. Rate limits that GitHub reports are always respected.',
+      ),
+  })
+  .prefault({});
+
+export const githubSection = {
+  name: 'github',
+  about: 'Access to the GitHub API, with a token or as a GitHub App. Without either, the node only receives webhooks.',
+  schema,
+  variables: [
+    { name: 'GITHUB_TOKEN', key: 'github.token', parse: secretIn('GITHUB_TOKEN') },
+    { name: 'GITHUB_TOKEN_FILE', key: 'github.token', parse: secretFile },
+  ],
+  flags: [],
+} as const satisfies Section;

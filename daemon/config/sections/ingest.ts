@@ -1,0 +1,128 @@
+import * as z from 'zod';
+import { listOf } from '../../../protocols/settings/takes.ts';
+import { SecretRefSchema, secretFile, secretIn } from '../secret.ts';
+import type { Section } from '../section.ts';
+import { asText, cidr, duration, size, webUrl } from '../values.ts';
+import { sweepSchema } from './sweep.ts';
+
+/** Settings of a webhook source that has no special ones. @param sender as people call it */
+function senderSchema(sender: string, path: string) {
+  return z
+    .strictObject({
+      secrets: listOf(SecretRefSchema)
+        .default([])
+        .describe(`Webhook secrets of ${sender}; all are valid at once. Without one, the route is not served.`),
+      path: webhookPath(path).describe(`Path for webhooks of ${sender}.`),
+    })
+    .prefault({});
+}
+
+/** A variable with the secret itself, and one with the path of its file. */
+function secretVariables(name: string, key: string) {
+  return [
+    { name, key, parse: secretIn(name) },
+    { name: `${name}_FILE`, key, parse: secretFile },
+  ];
+}
+
+function webhookPath(path: string) {
+  return z
+    .string()
+    .regex(/^\/[\w./-]*$/, 'is not a path like /webhook/github')
+    .default(path);
+}
+
+const schema = z
+  .strictObject({
+    ack: z
+      .enum(['disk', 'peer'])
+      .default('disk')
+      .describe(
+        'When a webhook is answered 202: once it is synced to the disk of this node (disk), or also to that of another node (peer). If no other node has a copy within 5 s, the answer is 503 and the event is kept; a redelivery is answered 200 once there is a copy.',
+      ),
+    github: z
+      .strictObject({
+        secrets: listOf(SecretRefSchema)
+          .default([])
+          .describe(
+            'Webhook secrets; all are valid at once. During a rotation, list the new and the old one; changed files are read without a restart. Without a secret, the route is not served.',
+          ),
+        path: webhookPath('/webhook/github').describe('Path for webhooks of GitHub. /api/webhooks is served as well.'),
+        sweep: sweepSchema,
+      })
+      .prefault({}),
+    alertmanager: senderSchema('Alertmanager', '/webhook/alertmanager'),
+    grafana: senderSchema('Grafana', '/webhook/grafana'),
+    gitlens: senderSchema('scripts that report events in the GitLens format', '/webhook/gitlens'),
+    maxBodyBytes: size('25MiB').describe('Largest body, counted while it is read. GitHub sends at most 25 MB.'),
+    readDeadline: duration('10s').describe('Longest time that a sender may take to send its body.'),
+    rate: z
+      .strictObject({
+        perSource: z
+          .number()
+          .positive()
+          .default(100)
+          .describe('Average number of requests a second from one source address.'),
+        burst: z
+          .int()
+          .positive()
+          .default(1_000)
+          .describe(
+            'Requests that a source may send at once after a pause. A larger value lets one sender use more capacity.',
+          ),
+      })
+      .prefault({}),
+    proxies: listOf(cidr)
+      .default([])
+      .describe(
+        'Address blocks of proxies in front of this node, like an Ingress. The source address is then taken from their X-Forwarded-For. Otherwise, everything that comes through a proxy counts as one source.',
+      ),
+    minFreeBytes: size('1GiB').describe(
+      'Webhooks get 503 while less disk space than this is free; accepted work continues. Slightly earlier, on any node, generals answer busy (below 1.1 times this value) and orchestrators make no new offers (below 1.2 times).',
+    ),
+    minFreeShare: z
+      .number()
+      .min(0)
+      .max(0.9)
+      .default(0.1)
+      .describe(
+        'The same limit as a share of the disk, 0.1 for 10 %. The larger of the two counts; with 0, only minFreeBytes does.',
+      ),
+    maxStoreBytes: size('16GiB').describe(
+      'Webhooks get 503 while the store is larger than this, until retention has made it smaller.',
+    ),
+    maxOpenEvents: z
+      .int()
+      .positive()
+      .default(1_000_000)
+      .describe('Webhooks get 503 while more events than this are open, which means not settled.'),
+    forwardTo: webUrl
+      .exactOptional()
+      .describe(
+        'Has no effect: events are not forwarded over HTTP. Add the orchestrator to mesh.peers, with its address and peer id, and add this node there.',
+      ),
+  })
+  .prefault({});
+
+export const ingestSection = {
+  name: 'ingest',
+  about: 'How webhooks are received. Used by aggregators.',
+  schema,
+  variables: [
+    ...secretVariables('GITHUB_WEBHOOK_SECRET', 'ingest.github.secrets'),
+    ...secretVariables('ALERTMANAGER_WEBHOOK_SECRET', 'ingest.alertmanager.secrets'),
+    ...secretVariables('GRAFANA_WEBHOOK_SECRET', 'ingest.grafana.secrets'),
+    { name: 'MINDOS_URL', key: 'ingest.forwardTo', parse: asText },
+  ],
+  flags: [
+    { name: 'ack', key: 'ingest.ack', parse: asText, value: 'disk|peer', help: 'when a webhook is answered 202' },
+    {
+      name: 'webhook-secret-file',
+      key: 'ingest.github.secrets',
+      parse: secretFile,
+      value: 'FILE',
+      help: 'file with a GitHub webhook secret',
+      many: true,
+    },
+  ],
+} as const satisfies Section;

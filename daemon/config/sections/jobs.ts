@@ -1,0 +1,168 @@
+import * as z from 'zod';
+import { listOf, TAKES } from '../../../protocols/settings/takes.ts';
+import type { Section } from '../section.ts';
+import { asNumber, asText, duration, port, repositoryPattern, slug, webUrl } from '../values.ts';
+
+/** Kubernetes quantities: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ */
+function quantity(form: RegExp, problem: string) {
+  return z
+    .preprocess((value) => (typeof value === 'number' ? String(value) : value), z.string().regex(form, problem))
+    .register(TAKES, { takes: 'amount' });
+}
+
+/** Refuses slips: `500m` of memory would be half a byte, and `4` four bytes. */
+const memory = quantity(
+  /^(0|\d{7,}|\d{10,}m|\d+(\.\d+)?(k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei))$/,
+  'is not an amount like 512Mi or 4Gi',
+);
+const cores = quantity(/^\d+(\.\d+)?m?$/, 'is not a number of cores like 2, 0.5 or 500m');
+
+const schema = z
+  .strictObject({
+    host: z
+      .enum(['auto', 'kubernetes', 'node', 'off'])
+      .default('auto')
+      .describe(
+        'Where coding agents run: in Jobs of Kubernetes, in processes of this node (in bubblewrap; without it they run only tasks given to this node with `mindmesh task`), or nowhere. auto: Kubernetes if this node is a Pod with a service account, else this node. kubernetes: also from outside, in the cluster that kubectl talks to.',
+      ),
+    agent: z
+      .string()
+      .min(1)
+      .exactOptional()
+      .describe(
+        'claude, pi, codex, opencode, qwen, or a command that reads its prompt from standard input. Default: claude if a provider of `model` speaks the Anthropic API, else pi. For processes of this node, the agent must be installed.',
+      ),
+    model: z
+      .string()
+      .min(1)
+      .exactOptional()
+      .describe('Model of runs that name none; one of `model`. Default: the first that the agent can talk to.'),
+    templatesDir: z
+      .string()
+      .min(1)
+      .exactOptional()
+      .describe(
+        'Folder with docs/ and code/ for custom templates: a file there replaces the shipped one of the same name in templates/docs-run or templates/code-run. Default: /claude-templates, if it exists. Relative to the configuration file.',
+      ),
+    tools: z
+      .strictObject({
+        url: webUrl
+          .exactOptional()
+          .describe('MCP server with the remote tools, over HTTP. Jobs must be able to reach it. Default: none.'),
+        servers: listOf(
+          z.strictObject({
+            name: z
+              .string()
+              .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not a valid name of a server: use lowercase letters, digits and -')
+              .describe('Name for --local-tools, and the prefix of its tools: NAME_TOOL.'),
+            command: z.string().min(1).describe('Program in the image.'),
+            args: listOf(z.string()).default([]).describe('Arguments of the program.'),
+          }),
+        )
+          .default([])
+          .describe('MCP servers that run beside the agent, in addition to `filesystem`.'),
+        allow: listOf(z.string().min(1))
+          .default([])
+          .describe('Additional permissions of Claude Code, in its own syntax: `Bash(npm test:*)`, `WebFetch`.'),
+        deny: listOf(z.string().min(1)).default([]).describe('Permissions that Claude Code is denied.'),
+      })
+      .prefault({}),
+    gateway: z
+      .strictObject({
+        port: port(0).describe('Port of the model gateway, the only one that agents must reach; 0 picks a free one.'),
+        url: webUrl
+          .exactOptional()
+          .describe(
+            'Address of the gateway for Jobs of Kubernetes, without /v1: that of a Service. Default: this node.',
+          ),
+      })
+      .prefault({}),
+    clusters: listOf(slug('a cluster'))
+      .default([])
+      .describe(
+        'Clusters that can be the home of repositories: runs that write are sent there. Must be the same on every node. Default: the clusters that have an orchestrator.',
+      ),
+    homes: listOf(
+      z.strictObject({
+        repository: repositoryPattern.describe('`owner/name`, with `*` for any part.'),
+        cluster: slug('a cluster').describe('Cluster where its runs work.'),
+      }),
+    )
+      .default([])
+      .describe('Home clusters of particular repositories: {repository, cluster}. The first match counts.'),
+    atOnce: z.int().positive().default(2).describe('Most agents that run at once in processes of this node.'),
+    secretsDir: z
+      .string()
+      .min(1)
+      .exactOptional()
+      .describe(
+        'Replaces the Secrets of Kubernetes for processes of this node: a folder for each Secret, like github-pat-LOGIN, with a file for each key, like token. Relative to the configuration file.',
+      ),
+    namespace: z
+      .string()
+      .regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'is not a valid name of a namespace')
+      .default('default')
+      .describe('Namespace of the Jobs.'),
+    image: z.string().min(1).default('mindmesh-agent:0.1.0').describe('Image of the coding agent.'),
+    imagePullSecrets: listOf(
+      z.string().regex(/^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/, 'is not a valid name of a Secret'),
+    )
+      .default([])
+      .describe('Secrets in `jobs.namespace` with the credentials of private registries, for agents and editors.'),
+    ttl: duration('1800s').describe(
+      'How long a Job is kept after its run has ended. The leading orchestrator then deletes it. The TTL of the Job itself is 7 days longer, for when no orchestrator leads.',
+    ),
+    deadline: duration('7200s').describe(
+      'How long a Job may run. In a cluster, this includes the time that it waits for capacity, such as a quota.',
+    ),
+    memoryRequest: memory.default('2Gi').describe('Requested memory.'),
+    memoryLimit: memory.default('4Gi').describe('Memory limit.'),
+    cpuRequest: cores.default('1').describe('Requested CPU cores.'),
+    cpuLimit: cores.default('2').describe('Limit of CPU cores.'),
+    workspaceSize: memory.default('10Gi').describe('Disk space for its repositories, on a volume or on the machine.'),
+    storageClass: z
+      .string()
+      .min(1)
+      .exactOptional()
+      .describe('StorageClass of the volumes that code runs work on. Default: that of the cluster.'),
+    priorityClass: z
+      .string()
+      .regex(/^(?!system-)[a-z0-9*]([a-z0-9.*-]*[a-z0-9*])?$/, 'is not a PriorityClass for work that may wait')
+      .exactOptional()
+      .describe(
+        'PriorityClass of the Jobs, which must exist. `*` stands for the role of the person who caused the event (owner, member, collaborator, stranger, bot), so that a ResourceQuota can limit each. Default: that of the cluster.',
+      ),
+    editor: z
+      .strictObject({
+        enabled: z
+          .enum(['off', 'on'])
+          .default('off')
+          .describe(
+            'on puts an editor beside each agent that works in a Job, with its own password: `mindmesh runs editor RUN` opens it.',
+          ),
+        image: z.string().min(1).default('mindmesh-editor:0.1.0').describe('Image with code-server.'),
+        memoryLimit: memory.default('1Gi').describe('Memory limit of an editor, in addition to that of its agent.'),
+      })
+      .prefault({}),
+  })
+  .prefault({});
+
+export const jobsSection = {
+  name: 'jobs',
+  about: 'Where and how coding agents run. Used by orchestrators.',
+  schema,
+  variables: [
+    { name: 'KUBERNETES_NAMESPACE', key: 'jobs.namespace', parse: asText },
+    { name: 'JOB_AGENT', key: 'jobs.agent', parse: asText },
+    { name: 'JOB_HOST', key: 'jobs.host', parse: asText },
+    { name: 'JOB_GATEWAY_URL', key: 'jobs.gateway.url', parse: asText },
+    { name: 'JOB_GATEWAY_PORT', key: 'jobs.gateway.port', parse: asNumber },
+    { name: 'JOB_IMAGE', key: 'jobs.image', parse: asText },
+    { name: 'JOB_TTL_SECONDS', key: 'jobs.ttl', parse: (text) => (/^\d+$/.test(text) ? `${text}s` : text) },
+    { name: 'JOB_MEMORY_REQUEST', key: 'jobs.memoryRequest', parse: asText },
+    { name: 'JOB_MEMORY_LIMIT', key: 'jobs.memoryLimit', parse: asText },
+    { name: 'JOB_CPU_REQUEST', key: 'jobs.cpuRequest', parse: asText },
+    { name: 'JOB_CPU_LIMIT', key: 'jobs.cpuLimit', parse: asText },
+  ],
+  flags: [],
+} as const satisfies Section;

@@ -1,0 +1,117 @@
+import * as z from 'zod';
+import { PeerIdSchema } from '../../../protocols/ids.ts';
+import { PORTS } from '../../../protocols/names.ts';
+import { listOf } from '../../../protocols/settings/takes.ts';
+import { SecretRefSchema, secretFile, secretIn } from '../secret.ts';
+import type { Section } from '../section.ts';
+import { asList, asNumber, asText, cidr, host, multiaddr, place, port, slug } from '../values.ts';
+
+/** Loopback, private networks and overlay networks (Tailscale, RFC 6598; ULA, RFC 4193). */
+const OWN_NETWORKS = [
+  '127.0.0.0/8',
+  '10.0.0.0/8',
+  '172.16.0.0/12',
+  '192.168.0.0/16',
+  '100.64.0.0/10',
+  '::1/128',
+  'fc00::/7',
+];
+
+/** A multiaddr that ends in `/p2p/PEER` gives both the peer and its address. */
+const PeerSchema = z.preprocess(
+  splitAddress,
+  z.strictObject({
+    peer: PeerIdSchema.describe('Peer id, as printed by `mindmesh keygen` and `mindmesh status`.'),
+    addresses: listOf(multiaddr)
+      .default([])
+      .describe(
+        'Addresses of the peer, e.g. /ip4/10.0.0.5/tcp/7946. Without any, the peer calls this node, or is called at the addresses that it announces.',
+      ),
+    name: z.string().exactOptional().describe('Name for people, until the peer reports its own.'),
+  }),
+);
+
+const schema = z
+  .strictObject({
+    network: slug('a network')
+      .default('mindmesh')
+      .describe('Name of the mesh. Nodes of different networks do not talk to each other.'),
+    host: host.default('0.0.0.0').describe('Address on which to listen for peers.'),
+    port: port(PORTS.peers).describe('TCP port for peers; 0 picks a free one.'),
+    announce: listOf(multiaddr)
+      .default([])
+      .describe('Addresses announced to peers instead of those of the interfaces, e.g. behind a load balancer or NAT.'),
+    peers: listOf(PeerSchema)
+      .default([])
+      .describe(
+        'Peers of this node. Others are refused, unless they know `secret`. Each is {peer, addresses, name}, or one address ending in /p2p/PEER.',
+      ),
+    secret: SecretRefSchema.exactOptional().describe(
+      'Every node that knows this secret is accepted as a peer, listed or not: for nodes of one cluster, whose keys are created at their start. Either all nodes of the network have the same secret, with at least 32 characters, or none has one.',
+    ),
+    join: listOf(place(PORTS.peers))
+      .default([])
+      .describe(
+        'DNS names that resolve to peers, as NAME or NAME:PORT. One running node is enough: the others are learnt from it. Requires `secret`.',
+      ),
+    networks: listOf(cidr)
+      .default(OWN_NETWORKS)
+      .describe('Address blocks from which peers may connect, and in which they may be called.'),
+  })
+  .prefault({});
+
+export const meshSection = {
+  name: 'mesh',
+  about: 'How nodes find and connect to each other, over libp2p.',
+  schema,
+  variables: [
+    { name: 'MINDMESH_NETWORK', key: 'mesh.network', parse: asText },
+    { name: 'MINDMESH_MESH_HOST', key: 'mesh.host', parse: asText },
+    { name: 'MINDMESH_MESH_LISTEN_PORT', key: 'mesh.port', parse: asNumber },
+    { name: 'MINDMESH_ANNOUNCE', key: 'mesh.announce', parse: asList, help: 'Separated by commas.' },
+    {
+      name: 'MINDMESH_PEERS',
+      key: 'mesh.peers',
+      parse: asList,
+      help: 'Addresses ending in /p2p/PEER, separated by commas.',
+    },
+    { name: 'MINDMESH_SECRET', key: 'mesh.secret', parse: secretIn('MINDMESH_SECRET') },
+    { name: 'MINDMESH_SECRET_FILE', key: 'mesh.secret', parse: secretFile },
+    { name: 'MINDMESH_JOIN', key: 'mesh.join', parse: asList, help: 'Names, separated by commas.' },
+  ],
+  flags: [
+    { name: 'mesh-host', key: 'mesh.host', parse: asText, value: 'HOST', help: 'address on which to listen for peers' },
+    { name: 'mesh-port', key: 'mesh.port', parse: asNumber, value: 'PORT', help: 'TCP port for peers' },
+    {
+      name: 'announce',
+      key: 'mesh.announce',
+      parse: asText,
+      value: 'ADDR',
+      help: 'address announced to peers',
+      many: true,
+    },
+    {
+      name: 'peer',
+      key: 'mesh.peers',
+      parse: asText,
+      value: 'ADDR/p2p/ID',
+      help: 'a peer with its address',
+      many: true,
+    },
+    {
+      name: 'join',
+      key: 'mesh.join',
+      parse: asText,
+      value: 'NAME',
+      help: 'DNS name that resolves to peers',
+      many: true,
+    },
+  ],
+} as const satisfies Section;
+
+function splitAddress(value: unknown): unknown {
+  if (typeof value !== 'string') return value;
+  const match = /^(.*)\/p2p\/([^/]+)$/.exec(value);
+  if (match === null) return { peer: value };
+  return { peer: match[2], addresses: match[1] === '' ? [] : [match[1]] };
+}

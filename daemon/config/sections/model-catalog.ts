@@ -1,0 +1,43 @@
+import * as z from 'zod';
+import { listOf, TAKES } from '../../../protocols/settings/takes.ts';
+
+const price = z.number().nonnegative().exactOptional();
+
+export const pricesSchema = z.strictObject({
+  input: price.describe(
+    'US dollars per million input tokens. Default: the price in the table of models. With 0, costs are not counted.',
+  ),
+  output: price.describe('US dollars per million output tokens. Default: the price in the table of models.'),
+  cachedInput: price.describe(
+    'US dollars per million input tokens that the provider read from its cache. Default: `input`, if that is set.',
+  ),
+  cacheWrite: price.describe(
+    'US dollars per million input tokens that the provider wrote to its cache. Default: `input`, if that is set.',
+  ),
+});
+
+const tokens = z.int().positive().exactOptional();
+const day = z.iso.date('is not a day like 2027-01-14').exactOptional();
+
+export const catalogSchema = listOf(
+  z
+    .strictObject({
+      name: z.string().min(1),
+      context: tokens,
+      maxOutput: tokens,
+      prices: pricesSchema
+        .extend({ input: z.number().nonnegative(), output: z.number().nonnegative() })
+        .exactOptional(),
+      accepts: listOf(z.enum(['tools', 'temperature', 'effort', 'pictures', 'structured'])).exactOptional(),
+      reasons: z.boolean().exactOptional(),
+      shutdownDate: day,
+      successor: z.string().min(1).exactOptional(),
+    })
+    .register(TAKES, {
+      takes: '{name, context, maxOutput, prices, accepts, reasons, shutdownDate, successor}, all but the name optional',
+    }),
+)
+  .default([])
+  .describe(
+    'Facts about models that the built-in table lacks or has differently; `*` in a name matches anything. docs/models.md has the table.',
+  );

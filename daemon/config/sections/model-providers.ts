@@ -1,0 +1,123 @@
+import * as z from 'zod';
+import { listOf, TAKES } from '../../../protocols/settings/takes.ts';
+import { SecretRefSchema } from '../secret.ts';
+import { duration, slug, webUrl } from '../values.ts';
+import { pricesSchema } from './model-catalog.ts';
+
+/** Keys that the section `model` has for its provider and an item of `model.providers` has for another. */
+
+export const PROVIDER_KEYS = {
+  provider: z
+    .enum(['openai', 'anthropic'])
+    .default('openai')
+    .describe(
+      'API whose address is the default for baseUrl. Anything that speaks the OpenAI protocol works with openai and a baseUrl.',
+    ),
+  baseUrl: webUrl.exactOptional().describe("Address of the OpenAI-compatible server. Default: the provider's."),
+  protocol: z
+    .enum(['responses', 'chat', 'messages'])
+    .exactOptional()
+    .describe(
+      'API to use: responses, chat completions or messages. Default: responses at the address of OpenAI, messages at that of Anthropic and below /anthropic/v1, chat at any other baseUrl.',
+    ),
+  apiKey: SecretRefSchema.exactOptional().describe('API key. A local server may not need one.'),
+  timeout: duration('15m').describe(
+    'Longest silence of the server within an answer; ten times as long for code. Some send nothing while the model reasons.',
+  ),
+  requestsPerMinute: z
+    .int()
+    .positive()
+    .exactOptional()
+    .describe('Most requests a minute from this node; further ones wait their turn. Default: no limit.'),
+};
+
+export const MODEL_KEYS = {
+  temperature: z
+    .number()
+    .min(0)
+    .max(2)
+    .default(0.7)
+    .describe('0 gives the most repeatable answers, 2 the most varied.'),
+  maxTokens: z
+    .int()
+    .positive()
+    .exactOptional()
+    .describe(
+      'Most tokens in one answer, reasoning included. Default: 2048, or 16384 for code, plus up to 30720 for models that may reason; more after an answer was cut off.',
+    ),
+  effort: z
+    .enum(['low', 'medium', 'high'])
+    .exactOptional()
+    .describe('How much a reasoning model reasons. Default: that of the provider.'),
+  prices: pricesSchema.prefault({}),
+};
+
+const ModelSchema = z.strictObject({
+  name: z.string().min(1).describe('Name of the model at the provider.'),
+  ...MODEL_KEYS,
+});
+
+const ProviderSchema = z.strictObject({
+  name: slug('a provider').describe('Name of the provider in `model.classes`: `NAME/MODEL`.'),
+  ...PROVIDER_KEYS,
+  models: listOf(ModelSchema)
+    .refine((models) => models.length > 0, 'names no model')
+    .describe('Models of this provider that may be used.'),
+});
+
+export const providersSchema = listOf(ProviderSchema)
+  .default([])
+  .describe('Additional providers, besides the one of this section: {name, provider, baseUrl, apiKey, …, models}.');
+
+/** `NAME/MODEL`; the name of the model may contain slashes too. */
+const chain = listOf(z.string().regex(/^[^/]+\/.+/, 'is not a model of a provider, like openai/gpt-6-luna'));
+
+export const classesSchema = z
+  .strictObject({
+    small: chain
+      .exactOptional()
+      .describe(
+        'Models to ask in order, each if the one before is unavailable: a list of `PROVIDER/MODEL`. Default: the model of this section, then the first of each provider.',
+      ),
+    large: chain
+      .exactOptional()
+      .describe(
+        'Models for large tasks, and for answers of which a small model is not sure. Default: the same as small.',
+      ),
+    escalateBelow: z
+      .number()
+      .min(0)
+      .max(1)
+      .default(0.5)
+      .describe(
+        'An answer of a small model with less confidence than this is asked of a large one instead. 0 turns this off.',
+      ),
+  })
+  .prefault({});
+
+const LimitSchema = z
+  .strictObject({
+    usd: z.number().nonnegative().exactOptional(),
+    tokens: z.int().nonnegative().exactOptional(),
+  })
+  .register(TAKES, { takes: '{usd: NUMBER, tokens: NUMBER}, either or both' });
+
+const limits = z
+  .record(z.string().min(1), LimitSchema)
+  .default({})
+  .register(TAKES, { takes: 'mapping of a name to {usd: NUMBER, tokens: NUMBER}' });
+
+export const budgetsSchema = z
+  .strictObject({
+    day: LimitSchema.exactOptional().describe('Limit for the whole organisation per UTC day. Default: none.'),
+    month: LimitSchema.exactOptional().describe(
+      'Limit for the whole organisation per calendar month in UTC. Default: none.',
+    ),
+    perGeneral: LimitSchema.exactOptional().describe('Limit for each general per day.'),
+    generals: limits.describe('Limits for particular generals per day, instead of perGeneral.'),
+    perRepository: LimitSchema.exactOptional().describe('Limit for the events of each repository per day.'),
+    repositories: limits.describe(
+      'Limits for particular repositories, `owner/name` or a pattern, per day, instead of perRepository.',
+    ),
+  })
+  .prefault({});

@@ -1,0 +1,66 @@
+import * as z from 'zod';
+import { secretFile, secretIn } from '../secret.ts';
+import type { Section } from '../section.ts';
+import { asNumber, asText, duration, size } from '../values.ts';
+import { catalogSchema } from './model-catalog.ts';
+import { budgetsSchema, classesSchema, MODEL_KEYS, PROVIDER_KEYS, providersSchema } from './model-providers.ts';
+
+const schema = z
+  .strictObject({
+    enabled: z
+      .enum(['auto', 'off'])
+      .default('auto')
+      .describe('auto uses a model if a key or an address is set, else offline-rules; off always uses offline-rules.'),
+    provider: PROVIDER_KEYS.provider,
+    baseUrl: PROVIDER_KEYS.baseUrl,
+    apiKey: PROVIDER_KEYS.apiKey,
+    protocol: PROVIDER_KEYS.protocol,
+    name: z
+      .string()
+      .min(1)
+      .exactOptional()
+      .describe(
+        'Name of the model. Default: gpt-6-luna, with gpt-6.2-sol for large tasks; for anthropic claude-haiku-5-5 and claude-opus-5-5.',
+      ),
+    ...MODEL_KEYS,
+    timeout: PROVIDER_KEYS.timeout,
+    requestsPerMinute: PROVIDER_KEYS.requestsPerMinute,
+    providers: providersSchema,
+    catalog: catalogSchema,
+    classes: classesSchema,
+    budgets: budgetsSchema,
+    cache: z
+      .strictObject({
+        enabled: z
+          .boolean()
+          .default(true)
+          .describe(
+            'Reuse the answer when the same model is asked exactly the same question. docs/models.md lists what is never cached.',
+          ),
+        maxAge: duration('24h').describe('How long an answer is reused.'),
+        maxBytes: size('64MiB').describe('Space for answers in the store of the node; the oldest are evicted first.'),
+      })
+      .prefault({}),
+  })
+  .prefault({});
+
+export const modelSection = {
+  name: 'model',
+  about:
+    'The language models that generals use. Without one, generals work by rules and say so. A single model needs only the first keys; for several models and budgets see docs/models.md.',
+  schema,
+  variables: [
+    { name: 'OPENAI_API_KEY', key: 'model.apiKey', parse: secretIn('OPENAI_API_KEY') },
+    { name: 'OPENAI_API_KEY_FILE', key: 'model.apiKey', parse: secretFile },
+    { name: 'AI_API_KEY', key: 'model.apiKey', parse: secretIn('AI_API_KEY') },
+    { name: 'OPENAI_BASE_URL', key: 'model.baseUrl', parse: asText },
+    { name: 'AI_MODEL_PROVIDER', key: 'model.provider', parse: asText },
+    { name: 'AI_MODEL_NAME', key: 'model.name', parse: asText },
+    { name: 'AI_TEMPERATURE', key: 'model.temperature', parse: asNumber },
+    { name: 'AI_MAX_TOKENS', key: 'model.maxTokens', parse: asNumber },
+  ],
+  flags: [
+    { name: 'model', key: 'model.name', parse: asText, value: 'NAME', help: 'name of the model' },
+    { name: 'model-url', key: 'model.baseUrl', parse: asText, value: 'URL', help: 'OpenAI-compatible server' },
+  ],
+} as const satisfies Section;

@@ -1,0 +1,105 @@
+import * as z from 'zod';
+import { ROLES } from '../../../protocols/names.ts';
+import { listOf } from '../../../protocols/settings/takes.ts';
+import type { Section } from '../section.ts';
+import { asList, asPath, asText, duration, size, slug } from '../values.ts';
+
+const schema = z
+  .strictObject({
+    name: z
+      .string()
+      .regex(
+        /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/,
+        'is not a valid name of a node: use letters, digits, . _ -, at most 63',
+      )
+      .exactOptional()
+      .describe('Name of this node for people. Default: the host name.'),
+    org: slug('an org').default('local').describe('Organisation that this node belongs to.'),
+    cluster: slug('a cluster')
+      .default('local')
+      .describe('Cluster that this node runs in. A broadcast goes to each cluster once.'),
+    region: slug('a region').default('local').describe('Region of the cluster.'),
+    roles: listOf(z.enum(ROLES))
+      .refine((roles) => roles.length > 0 && new Set(roles).size === roles.length, 'needs at least one role, each once')
+      .default([...ROLES])
+      .describe('aggregator receives webhooks, orchestrator decides which node does the work, general does it.'),
+    dataDir: z
+      .string()
+      .min(1)
+      .default('.mindmesh')
+      .describe('Folder for the state of the node, created if missing. Relative to the configuration file.'),
+    keyFile: z
+      .string()
+      .min(1)
+      .default('node.key')
+      .describe('Private key of the node, its identity. Created at the first start. Relative to node.dataDir.'),
+    socket: z
+      .string()
+      .min(1)
+      .default('mindmesh.sock')
+      .describe(
+        'Unix socket for the command line, mode 0600. Relative to node.dataDir; at most 100 bytes as an absolute path.',
+      ),
+    ballast: size('64MiB').describe(
+      'Size of a file that reserves disk space. It is deleted when the disk is full, so that accepted work can finish and the node can start again. 0 reserves none.',
+    ),
+    retention: duration('7d').describe(
+      'How long a settled event is kept, and its duplicates are recognised. Must not be shorter than routing.deadline and routing.waitingDeadline.',
+    ),
+    generalsDir: z
+      .string()
+      .min(1)
+      .exactOptional()
+      .describe(
+        'Folder with a folder for each custom general and for each shipped one that you change (docs/generals.md). Relative to the configuration file.',
+      ),
+    environment: z
+      .string()
+      .default('production')
+      .describe('Shown in `mindmesh status`, and read by libraries as NODE_ENV.'),
+  })
+  .prefault({});
+
+export const nodeSection = {
+  name: 'node',
+  about: 'Identity and place of this node.',
+  schema,
+  variables: [
+    { name: 'MINDMESH_NAME', key: 'node.name', parse: asText },
+    { name: 'MINDMESH_ORG', key: 'node.org', parse: asText },
+    { name: 'MINDMESH_CLUSTER', key: 'node.cluster', parse: asText },
+    { name: 'MINDMESH_REGION', key: 'node.region', parse: asText },
+    { name: 'MINDMESH_ROLES', key: 'node.roles', parse: asList, help: 'Separated by commas.' },
+    { name: 'MINDMESH_DATA_DIR', key: 'node.dataDir', parse: asPath, help: 'Relative to the working directory.' },
+    { name: 'MINDMESH_KEY_FILE', key: 'node.keyFile', parse: asPath, help: 'Relative to the working directory.' },
+    {
+      name: 'MINDMESH_SOCKET',
+      key: 'node.socket',
+      parse: asPath,
+      help: 'Relative to the working directory. Commands also look for the daemon there.',
+    },
+    {
+      name: 'MINDMESH_GENERALS_DIR',
+      key: 'node.generalsDir',
+      parse: asPath,
+      help: 'Relative to the working directory.',
+    },
+    { name: 'NODE_ENV', key: 'node.environment', parse: asText },
+  ],
+  flags: [
+    { name: 'name', key: 'node.name', parse: asText, value: 'NAME', help: 'name of this node' },
+    { name: 'org', key: 'node.org', parse: asText, value: 'ORG', help: 'organisation of this node' },
+    { name: 'cluster', key: 'node.cluster', parse: asText, value: 'NAME', help: 'cluster that this node runs in' },
+    { name: 'region', key: 'node.region', parse: asText, value: 'NAME', help: 'region of the cluster' },
+    {
+      name: 'role',
+      key: 'node.roles',
+      parse: asText,
+      value: 'ROLE',
+      help: 'aggregator, orchestrator or general',
+      many: true,
+    },
+    { name: 'data-dir', key: 'node.dataDir', parse: asPath, value: 'DIR', help: 'folder for the state of the node' },
+    { name: 'socket', key: 'node.socket', parse: asPath, value: 'PATH', help: 'unix socket for the command line' },
+  ],
+} as const satisfies Section;

@@ -1,0 +1,85 @@
+import * as z from 'zod';
+import { KeyIdSchema, ROLES_OF_NODES } from '../../../protocols/credential.ts';
+import { listOf } from '../../../protocols/settings/takes.ts';
+import type { ParseText, Section } from '../section.ts';
+import { asList, asPath, asText, webUrl } from '../values.ts';
+
+const schema = z
+  .strictObject({
+    policyFile: z
+      .string()
+      .min(1)
+      .default('orgs.yaml')
+      .describe(
+        'File that names other organisations, what they may get and what they may ask for. Without this file, nothing is shared and nothing accepted. A change applies without a restart.',
+      ),
+    dir: z
+      .string()
+      .min(1)
+      .default('org')
+      .describe(
+        'Folder with the credential of this node (`credential.json`), which `mindmesh join` writes and the node renews, and with lists of what the org revoked (`revoked-*.json`). Changes are read within a minute. Relative to node.dataDir.',
+      ),
+    issuerFile: z
+      .string()
+      .min(1)
+      .exactOptional()
+      .describe(
+        'Issuing key of the org, made by `mindmesh org init`. A node that has one gives credentials to the others. Relative to node.dataDir; default: `issuer.json` in org.dir.',
+      ),
+    keys: listOf(KeyIdSchema)
+      .default([])
+      .describe(
+        "Public root keys of this node's org, as `mindmesh org init` prints them. Default: those that came with the credential.",
+      ),
+    issuerUrl: webUrl
+      .exactOptional()
+      .describe(
+        'Address of an issuer in the same Kubernetes cluster, e.g. http://mindos-orchestrator.ops:8090/enrol: a Pod gets its credential there with the token of its service account. Requires org.keys and mesh.secret (docs/kubernetes.md).',
+      ),
+    requireCredentials: z
+      .boolean()
+      .default(false)
+      .describe(
+        'On an issuer: from the moment when every node has a credential, the org requires them. Nodes without one are refused, and records count only if the credential of their writer allows them. This lasts after the setting is removed (docs/organisations.md).',
+      ),
+    pods: listOf(
+      z.strictObject({
+        serviceAccount: z
+          .string()
+          .regex(/^[a-z0-9.-]+\/[a-z0-9.-]+$/, 'is not a service account like agents/mindmesh')
+          .describe('NAMESPACE/NAME of the service account.'),
+        roles: listOf(z.enum(ROLES_OF_NODES)).describe('What its Pods may do.'),
+        generals: listOf(z.string()).default(['*']).describe('Generals whose results count; `*` for all.'),
+      }),
+    )
+      .default([])
+      .describe('On an issuer in Kubernetes: service accounts of its cluster whose Pods get a credential.'),
+  })
+  .prefault({});
+
+/** `NAMESPACE/NAME=ROLE+ROLE`, separated by commas. */
+const asPods: ParseText = (text) =>
+  text.split(',').map((pod) => {
+    const [serviceAccount, roles = ''] = pod.trim().split('=');
+    return { serviceAccount, roles: roles.split('+') };
+  });
+
+export const orgSection = {
+  name: 'org',
+  about: 'Work with other organisations. A single organisation needs none of this.',
+  schema,
+  variables: [
+    { name: 'MINDMESH_ORG_DIR', key: 'org.dir', parse: asPath, help: 'Relative to the working directory.' },
+    { name: 'MINDMESH_ISSUER_FILE', key: 'org.issuerFile', parse: asPath, help: 'Relative to the working directory.' },
+    { name: 'MINDMESH_ISSUER_URL', key: 'org.issuerUrl', parse: asText },
+    { name: 'MINDMESH_ORG_KEYS', key: 'org.keys', parse: asList, help: 'Separated by commas.' },
+    {
+      name: 'MINDMESH_ORG_PODS',
+      key: 'org.pods',
+      parse: asPods,
+      help: 'Like `agents/mindmesh=general,ops/mindmesh=aggregator+orchestrator`.',
+    },
+  ],
+  flags: [],
+} as const satisfies Section;

@@ -1,0 +1,44 @@
+import * as z from 'zod';
+import { ROLES } from '../../../protocols/names.ts';
+import { listOf } from '../../../protocols/settings/takes.ts';
+import { SecretRefSchema, secretFile, secretIn } from '../secret.ts';
+import type { Section } from '../section.ts';
+import { asList, asPath, asText, webUrl } from '../values.ts';
+
+const TAG = /^tag:[a-zA-Z][a-zA-Z0-9-]*$/;
+
+const schema = z
+  .strictObject({
+    tailscaled: z
+      .string()
+      .min(1)
+      .exactOptional()
+      .describe(
+        'Socket of the tailscaled of this machine, usually /var/run/tailscale/tailscaled.sock. With it, this node looks for peers among the machines of the tailnet.',
+      ),
+    headscale: webUrl
+      .exactOptional()
+      .describe('Address of a Headscale server that is asked for the machines, if this node cannot reach tailscaled.'),
+    apiKey: SecretRefSchema.exactOptional().describe('API key of the Headscale server: `headscale apikeys create`.'),
+    tags: listOf(z.string().regex(TAG, 'is not a tag like tag:mindmesh-general'))
+      .default(ROLES.map((role) => `tag:mindmesh-${role}`))
+      .describe(
+        'Machines with one of these tags are called, at the port `mesh.port`. Those with a tag like tag:org-acme are called only by nodes of that org, and by partners at the port `border.port` if they are tagged tag:mindmesh-orchestrator.',
+      ),
+  })
+  .prefault({});
+
+export const overlaySection = {
+  name: 'overlay',
+  about:
+    'How nodes find each other on a Tailscale or Headscale network, without a list. Requires `mesh.secret`: the network admits nobody to the mesh.',
+  schema,
+  variables: [
+    { name: 'MINDMESH_TAILSCALED', key: 'overlay.tailscaled', parse: asPath },
+    { name: 'MINDMESH_HEADSCALE_URL', key: 'overlay.headscale', parse: asText },
+    { name: 'MINDMESH_HEADSCALE_API_KEY', key: 'overlay.apiKey', parse: secretIn('MINDMESH_HEADSCALE_API_KEY') },
+    { name: 'MINDMESH_HEADSCALE_API_KEY_FILE', key: 'overlay.apiKey', parse: secretFile },
+    { name: 'MINDMESH_OVERLAY_TAGS', key: 'overlay.tags', parse: asList, help: 'Separated by commas.' },
+  ],
+  flags: [],
+} as const satisfies Section;

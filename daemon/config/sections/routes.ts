@@ -1,0 +1,121 @@
+import * as z from 'zod';
+import {
+  DevelopmentStepSchema,
+  PrioritySchema,
+  ReviewStepSchema,
+  StrategySchema,
+} from '../../../protocols/dispatch.ts';
+import { KindSchema, SeveritySchema, TrustSchema } from '../../../protocols/event.ts';
+import { READERS } from '../../../protocols/event-words.ts';
+import { generalName, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
+import { tidyPattern } from '../../../protocols/settings/pattern.ts';
+import { listOf } from '../../../protocols/settings/takes.ts';
+import type { Section } from '../section.ts';
+import { asText, duration, eventRepositoryPattern } from '../values.ts';
+
+const generalNameSchema = z
+  .string()
+  .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not a valid name of a general: use lowercase letters, digits and -')
+  .transform(generalName);
+
+const glob = z.string().min(1).transform(tidyPattern);
+
+const MatchSchema = z
+  .strictObject({
+    kind: listOf(KindSchema).exactOptional().describe('Kinds of event, e.g. pr_created.'),
+    type: listOf(glob)
+      .exactOptional()
+      .describe('Types of event, finer than kinds, e.g. com.github.check_suite.completed. * matches any part.'),
+    repository: listOf(eventRepositoryPattern)
+      .exactOptional()
+      .describe('`owner/name`; * matches any part of a name, e.g. acme/*.'),
+    label: listOf(glob).exactOptional().describe('Label of the pull request or issue.'),
+    branch: listOf(glob)
+      .exactOptional()
+      .describe('Branch of the event, or base branch of the pull request; * as above.'),
+    trust: listOf(TrustSchema).exactOptional().describe('Role of the actor in the repository.'),
+    severity: listOf(SeveritySchema).exactOptional().describe('Severity of an alert.'),
+    development: listOf(DevelopmentStepSchema)
+      .exactOptional()
+      .describe(
+        'begins: the event completes the label ready-for-dev and the approval of an issue’s text (docs/people.md). reviewed: an authorised person commented on a pull request opened by a developer of the mesh. approved: an authorised person approved it, and `approvals.autoMerge` names the repository.',
+      ),
+    review: listOf(ReviewStepSchema)
+      .exactOptional()
+      .describe(
+        'changed: a pull request has new commits or another base, was reopened or is ready for review. asked: an authorised person commented `/mindmesh review`. why: an authorised person commented `/mindmesh why`. over: a review is requested or written, but the pull request is closed. reply: a review has neither verdict nor text, as GitHub sends one for each reply in a thread.',
+      ),
+    readers: listOf(z.enum(READERS))
+      .exactOptional()
+      .describe(
+        'Who reads comments on the subject. bot: a program opened the issue and will not answer. nobody: the subject is deleted, transferred, locked or archived. Otherwise people.',
+      ),
+  })
+  .prefault({});
+
+const RouteSchema = z.strictObject({
+  name: z
+    .string()
+    .regex(/^[\w.-]{1,63}$/, 'is not a valid name of a route: use letters, digits, . _ -, at most 63')
+    .exactOptional()
+    .describe('Shown by explain. A route with the name of a built-in one replaces it. Default: route-1, route-2, …'),
+  match: MatchSchema.describe('Every condition must match; for a list, any item. Empty matches every event.'),
+  generals: listOf(generalNameSchema)
+    .default([])
+    .describe('Generals that get the event. With none, this route sends it nowhere.'),
+  orgs: listOf(z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, 'is not the name of an org'))
+    .exactOptional()
+    .describe(
+      'Organisations whose generals may do the work, e.g. [self, globex]. Own generals come first; if none can take the work, the others are compared by load, speed and failures. The policy must share the event (docs/organisations.md). Default: [self].',
+    ),
+  enabled: z.boolean().default(true).describe('false removes the built-in route of this name.'),
+  capabilities: listOf(z.string().min(1))
+    .exactOptional()
+    .describe("Specialisations that the capability strategy looks for. Default: the event's labels and its kind."),
+  strategy: StrategySchema.default('round_robin').describe(
+    'broadcast: the general in every cluster. The others pick one instance: round_robin in turn, load_balanced the least busy, capability the best fit.',
+  ),
+  priority: PrioritySchema.default('normal').describe('Order in which queued work is done.'),
+});
+
+export const routesSection = {
+  name: 'routes',
+  about:
+    'Which generals get which events: custom rules, in addition to the built-in ones. `mindmesh routes` lists all, `mindmesh routes test` tries them. Used by orchestrators.',
+  schema: listOf(RouteSchema).default([]),
+  variables: [],
+  flags: [],
+} as const satisfies Section;
+
+const routingSchema = z
+  .strictObject({
+    defaults: z.boolean().default(true).describe('Keep the built-in routes. With false, only `routes` count.'),
+    unrouted: generalNameSchema
+      .prefault(UNROUTED_GENERAL)
+      .describe('General for events that no route matches, round robin.'),
+    nearFirst: z
+      .boolean()
+      .default(false)
+      .describe(
+        "Ask nodes in the orchestrator's own region (`node.region`) first, and others only while those are full or away. By default, `load_balanced` prefers the own region only among equally loaded nodes.",
+      ),
+    deadline: duration('24h').describe('How long a task is retried before it becomes a dead letter.'),
+    waitingDeadline: duration('7d').describe('The same limit while no node offers the general.'),
+  })
+  .prefault({});
+
+export const routingSection = {
+  name: 'routing',
+  about: 'Deadlines and defaults of routing. Used by orchestrators.',
+  schema: routingSchema,
+  variables: [],
+  flags: [
+    {
+      name: 'unrouted',
+      key: 'routing.unrouted',
+      parse: asText,
+      value: 'GENERAL',
+      help: 'general for events that no route matches',
+    },
+  ],
+} as const satisfies Section;

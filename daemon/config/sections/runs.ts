@@ -1,0 +1,34 @@
+import * as z from 'zod';
+import { RUN_SOURCES } from '../../../protocols/run.ts';
+import { listOf } from '../../../protocols/settings/takes.ts';
+import type { Section } from '../section.ts';
+import { repositoryPattern } from '../values.ts';
+
+const RuleSchema = z.strictObject({
+  repository: repositoryPattern.describe('`owner/name`, with * and **.'),
+  from: listOf(z.enum(RUN_SOURCES))
+    .default(['issues'])
+    .describe(
+      'issues: one that the developer may build is built by a code run, and so are the answers to its reviews. merges: the documentation is brought up to date by a docs run after each merged pull request.',
+    ),
+  githubUser: z
+    .string()
+    .regex(/^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?$/, 'is not a GitHub login')
+    .describe(
+      'Login that the commits are by. Without a GitHub App its Secret opens the repository: github-pat-LOGIN, or github-ssh-LOGIN.',
+    ),
+  signIn: z
+    .enum(['token', 'key'])
+    .default('token')
+    .describe('token: by https, with github-pat-LOGIN or a token of the App. key: by SSH, with github-ssh-LOGIN.'),
+  model: z.string().min(1).exactOptional().describe('Model of the agents. Default: that of `jobs`.'),
+});
+
+export const runsSection = {
+  name: 'runs',
+  about:
+    'Where coding agents take on what generals would do themselves (docs/runs.md). Used by nodes with the role general. Default: nowhere.',
+  schema: listOf(RuleSchema).default([]).describe('Rules for repositories; the first match counts.'),
+  variables: [],
+  flags: [],
+} as const satisfies Section;

@@ -1,0 +1,35 @@
+import * as z from 'zod';
+import type { Section } from '../section.ts';
+import { duration, size } from '../values.ts';
+
+const schema = z
+  .strictObject({
+    enabled: z
+      .enum(['auto', 'off'])
+      .default('auto')
+      .describe(
+        'auto runs the tests of repositories if bubblewrap works, and nothing otherwise. off runs nothing: the developer then plans, but writes no code.',
+      ),
+    packages: z
+      .enum(['on', 'npm', 'off'])
+      .default('on')
+      .describe(
+        'on installs the npm, Python and Go packages that the branch names before its tests run, without running their scripts. npm installs only those of `package.json`. off installs nothing, so only tests without packages can pass.',
+      ),
+    time: duration('10m').describe('Time limit for one command.'),
+    memory: size('2GiB').describe('Memory limit for all processes of one command together.'),
+    disk: size('512MiB').describe(
+      'Most data that a command may write beside its copy of the repository, and the same amount in /tmp. It is kept in memory.',
+    ),
+    processes: z.int().positive().default(256).describe('Most processes that one command may have at once.'),
+  })
+  .prefault({});
+
+export const sandboxSection = {
+  name: 'sandbox',
+  about:
+    'Sandbox for the tests of repositories that a general changes: no network, and no access to this node. docs/developer.md lists what it prevents.',
+  schema,
+  variables: [],
+  flags: [],
+} as const satisfies Section;

@@ -1,0 +1,41 @@
+import * as z from 'zod';
+import { listOf } from '../../../protocols/settings/takes.ts';
+import { duration } from '../values.ts';
+
+/**
+ * How long GitHub keeps deliveries.
+ * https://docs.github.com/webhooks/testing-and-troubleshooting-webhooks/redelivering-webhooks
+ */
+const KEPT_MS = 3 * 24 * 60 * 60_000;
+
+const hook = z.int().positive();
+const repositoryHook = z.strictObject({
+  repository: z.string().regex(/^[\w.-]+\/[\w.-]+$/, 'is not a repository like owner/name'),
+  hook,
+});
+const orgHook = z.strictObject({ org: z.string().regex(/^[\w-]+$/, 'is not the name of an organisation'), hook });
+const appHook = z.strictObject({ app: z.literal(true) });
+
+/** A webhook of a repository, of an organisation at GitHub, or the one of the GitHub App. */
+const hookSchema = z.union([repositoryHook, orgHook, appHook], {
+  error: 'is not {repository: OWNER/NAME, hook: NUMBER}, {org: NAME, hook: NUMBER} or {app: true}',
+});
+export type SweptHook = z.infer<typeof hookSchema>;
+
+export const sweepSchema = z
+  .strictObject({
+    hooks: listOf(hookSchema)
+      .exactOptional()
+      .describe(
+        'Webhooks whose missed deliveries are recovered: {repository: OWNER/NAME, hook: NUMBER}, {org: NAME, hook: NUMBER} or {app: true}. GitHub never repeats a delivery automatically; this node asks for those that did not arrive. The number is in the address of the webhook’s page. List the webhooks on every aggregator: one of them at a time does the sweep. Without this key, an aggregator with github.app sweeps the webhook of the App, back to when it first did so; [] switches that off.',
+      ),
+    every: duration('5m').describe(
+      'Time between two sweeps. A shorter time finds missed deliveries sooner, but sends GitHub more requests.',
+    ),
+    horizon: duration('3d')
+      .refine((ms) => ms <= KEPT_MS, 'is longer than the 3d for which GitHub keeps deliveries')
+      .describe(
+        'How far back the first sweep goes, at most node.retention. A shorter time skips what an older service at the same webhook missed.',
+      ),
+  })
+  .prefault({});

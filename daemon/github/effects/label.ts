@@ -1,0 +1,42 @@
+import * as z from 'zod';
+import { LabelBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects.ts';
+import type { Marker } from '../../../protocols/marker.ts';
+import type { Creation, ExactAdapter } from '../../../roles/ports/effects.ts';
+import type { GitHub } from '../client.ts';
+import { allPages } from '../pages.ts';
+import { decodeInput, ifFound, issueAt } from '../reply.ts';
+
+const ALL = '/repos/{owner}/{repo}/issues/{issue_number}/labels';
+const LabelSchema = z.object({ name: z.string() });
+
+/**
+ * Changes the labels of an issue or pull request (E1). Labels are a set, so repeating a change has no effect. GitHub
+ * creates labels that the repository does not have yet, and ignores case.
+ * https://docs.github.com/rest/issues/labels
+ */
+export class LabelEffect implements ExactAdapter {
+  readonly class = 'exact';
+  readonly #github: GitHub;
+
+  constructor({ github }: { readonly github: GitHub }) {
+    this.#github = github;
+  }
+
+  async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<Creation> {
+    const { add, remove } = decodeInput('label', LabelBodySchema, body);
+    const place = issueAt(decodeInput('label', ThreadTargetSchema, target));
+    const pages = { route: `GET ${ALL}`, parameters: place, schema: LabelSchema, limit: 1_000 };
+    const there = (await allPages(this.#github, pages, signal)).items.map(({ name }) => name);
+    const missing = add.filter((name) => !hasName(there, name));
+    const surplus = there.filter((name) => hasName(remove, name) && !hasName(add, name));
+    if (missing.length > 0) await this.#github.request(`POST ${ALL}`, { ...place, labels: missing }, signal);
+    for (const name of surplus) await ifFound(this.#github.request(`DELETE ${ALL}/{name}`, { ...place, name }, signal));
+    const id = [...add.map((name) => `+${name}`), ...remove.map((name) => `-${name}`)].join(' ');
+    return { outcome: missing.length + surplus.length > 0 ? 'created' : 'exists', ref: { id } };
+  }
+}
+
+function hasName(names: readonly string[], wanted: string): boolean {
+  return names.some((name) => name.toLowerCase() === wanted.toLowerCase());
+}

@@ -1,0 +1,127 @@
+import * as z from 'zod';
+import { MERGE_METHODS, MergeBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects.ts';
+import { hasCode } from '../../../protocols/errors.ts';
+import { type Marker, withoutComments } from '../../../protocols/marker.ts';
+import type { Creation, ExactAdapter } from '../../../roles/ports/effects.ts';
+import type { GitHub, GitHubParameters } from '../client.ts';
+import { decodeInput, decodeReply, pullAt } from '../reply.ts';
+
+const PullSchema = z.object({
+  state: z.string(),
+  merged: z.boolean(),
+  merge_commit_sha: z.string().nullish(),
+  head: z.object({ sha: z.string() }),
+  body: z.string().nullish(),
+});
+/**
+ * Absent if the account may not write, and then all methods are tried.
+ * https://docs.github.com/rest/repos/repos#get-a-repository
+ */
+const SettingsSchema = z
+  .object({
+    ...{ allow_merge_commit: z.boolean(), allow_squash_merge: z.boolean(), allow_rebase_merge: z.boolean() },
+    // Source of the commit message: PR_BODY or another value.
+    ...{ merge_commit_message: z.string(), squash_merge_commit_message: z.string() },
+  })
+  .partial();
+type Settings = z.infer<typeof SettingsSchema>;
+const REPOSITORY = 'GET /repos/{owner}/{repo}';
+type Pull = z.infer<typeof PullSchema>;
+const MergedSchema = z.object({ sha: z.string() });
+type MergeMethod = (typeof MERGE_METHODS)[number];
+const GET = 'GET /repos/{owner}/{repo}/pulls/{pull_number}';
+const MERGE = 'PUT /repos/{owner}/{repo}/pulls/{pull_number}/merge';
+/**
+ * Errors for a merge method that the linear history or a rule of the branch forbids.
+ * https://docs.github.com/repositories/configuring-branches-and-merges-in-your-repository
+ */
+const FORBIDDEN = /merge commits|linear history|(merges?|merging|squash|rebase)\b.* not allowed/i;
+/**
+ * 405: the pull request cannot be merged now; 409: its head has changed.
+ * https://docs.github.com/rest/pulls/pulls#merge-a-pull-request
+ */
+const REFUSALS: readonly unknown[] = [405, 409];
+
+/**
+ * Merges a pull request if its head is still the approved one (E1). The id of the effect is the commit on the base
+ * branch.
+ */
+export class MergeEffect implements ExactAdapter {
+  readonly class = 'exact';
+  readonly #github: GitHub;
+
+  constructor({ github }: { readonly github: GitHub }) {
+    this.#github = github;
+  }
+
+  async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<Creation> {
+    const place = pullAt(decodeInput('merge', ThreadTargetSchema, target));
+    const { sha, method, title } = decodeInput('merge', MergeBodySchema, body);
+    const pull = await this.#pull(place, signal);
+    const ended = endingOf(pull, place.pull_number, sha);
+    if (ended !== undefined) return ended;
+    const how = { sha, ...(title !== undefined && { commit_title: title }) };
+    const settings = await this.#settings(place, signal);
+    const attempts = (method ? [method] : allowedMethods(settings)).map((attempt) => ({
+      merge_method: attempt,
+      ...messageFor(attempt, settings, pull.body ?? ''),
+    }));
+    try {
+      return await this.#merge({ ...place, ...how }, attempts, signal);
+    } catch (error) {
+      if (!hasCode(error, 'github-refused') || !REFUSALS.includes(error.facts.status)) throw error;
+      const now = endingOf(await this.#pull(place, signal), place.pull_number, sha);
+      return now ?? { outcome: 'conflict', problem: String(error.facts.problem) };
+    }
+  }
+
+  /** Tries the methods in turn, because a branch may forbid what its repository allows. */
+  async #merge(
+    asked: GitHubParameters,
+    [attempt = { merge_method: 'merge' }, ...others]: readonly MergeOptions[],
+    signal: AbortSignal,
+  ): Promise<Creation> {
+    try {
+      const reply = await this.#github.request(MERGE, { ...asked, ...attempt }, signal);
+      return { outcome: 'created', ref: { id: decodeReply(MergedSchema, reply, MERGE).sha } };
+    } catch (error) {
+      const isMethodForbidden =
+        hasCode(error, 'github-refused') && error.facts.status === 405 && FORBIDDEN.test(error.message);
+      if (!isMethodForbidden || others.length === 0) throw error;
+      return this.#merge(asked, others, signal);
+    }
+  }
+
+  async #settings({ owner, repo }: ReturnType<typeof pullAt>, signal: AbortSignal): Promise<Settings> {
+    return decodeReply(SettingsSchema, await this.#github.request(REPOSITORY, { owner, repo }, signal), REPOSITORY);
+  }
+
+  async #pull(place: ReturnType<typeof pullAt>, signal: AbortSignal): Promise<Pull> {
+    return decodeReply(PullSchema, await this.#github.request(GET, place, signal), GET);
+  }
+}
+
+interface MergeOptions {
+  readonly merge_method: MergeMethod;
+  readonly commit_message?: string;
+}
+
+function allowedMethods(settings: Settings): readonly MergeMethod[] {
+  const names = { merge: 'allow_merge_commit', squash: 'allow_squash_merge', rebase: 'allow_rebase_merge' } as const;
+  return MERGE_METHODS.filter((method) => settings[names[method]] !== false);
+}
+
+/** GitHub would use the description unchanged, and its hidden comments would become visible in the commit. */
+function messageFor(method: MergeMethod, settings: Settings, body: string): Pick<MergeOptions, 'commit_message'> {
+  const from = { merge: 'merge_commit_message', squash: 'squash_merge_commit_message' } as const;
+  const isBody = method !== 'rebase' && settings[from[method]] === 'PR_BODY';
+  return isBody ? { commit_message: withoutComments(body).trim() } : {};
+}
+
+function endingOf({ state, merged, merge_commit_sha, head }: Pull, number: number, sha: string): Creation | undefined {
+  if (state === 'open') return undefined;
+  if (!merged) return { outcome: 'conflict', problem: `#${number} was closed` };
+  if (head.sha !== sha) return { outcome: 'conflict', problem: `#${number} was merged at ${head.sha}, not at ${sha}` };
+  return { outcome: 'exists', ref: { id: merge_commit_sha ?? sha } };
+}

@@ -1,0 +1,36 @@
+import * as z from 'zod';
+import { ReactionBodySchema, ReactionTargetSchema } from '../../../protocols/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects.ts';
+import type { Marker } from '../../../protocols/marker.ts';
+import type { Creation, ExactAdapter } from '../../../roles/ports/effects.ts';
+import type { GitHub } from '../client.ts';
+import { decodeInput, decodeReply, IdSchema, placeOf } from '../reply.ts';
+
+const REACTIONS = {
+  thread: 'POST /repos/{owner}/{repo}/issues/comments/{comment_id}/reactions',
+  line: 'POST /repos/{owner}/{repo}/pulls/comments/{comment_id}/reactions',
+} as const;
+const ReactionSchema = z.object({ id: IdSchema });
+
+/**
+ * Adds a reaction to a comment (E1). An account has each reaction once; GitHub answers 200 instead of 201 if it exists
+ * already.
+ * https://docs.github.com/rest/reactions/reactions#create-reaction-for-an-issue-comment
+ */
+export class ReactionEffect implements ExactAdapter {
+  readonly class = 'exact';
+  readonly #github: GitHub;
+
+  constructor({ github }: { readonly github: GitHub }) {
+    this.#github = github;
+  }
+
+  async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<Creation> {
+    const { repository, comment, on } = decodeInput('reaction', ReactionTargetSchema, target);
+    const { content } = decodeInput('reaction', ReactionBodySchema, body);
+    const route = REACTIONS[on];
+    const reply = await this.#github.request(route, { ...placeOf(repository), comment_id: comment, content }, signal);
+    const ref = { id: String(decodeReply(ReactionSchema, reply, route).id) };
+    return { outcome: reply.status === 201 ? 'created' : 'exists', ref };
+  }
+}

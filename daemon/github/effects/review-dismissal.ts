@@ -1,0 +1,34 @@
+import { DismissalBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects.ts';
+import type { Marker } from '../../../protocols/marker.ts';
+import type { Creation, ExactAdapter } from '../../../roles/ports/effects.ts';
+import type { OwnParts } from '../own-login.ts';
+import { ReviewSchema } from '../own-reviews.ts';
+import { decodeInput, decodeReply, ifFound, pullAt } from '../reply.ts';
+
+const ONE = '/repos/{owner}/{repo}/pulls/{pull_number}/reviews/{review_id}';
+
+/**
+ * Dismisses one of our reviews. A review that requested changes blocks the merge until it is dismissed, whatever later
+ * reviews say.
+ * https://docs.github.com/rest/pulls/reviews#dismiss-a-review-for-a-pull-request
+ */
+export class ReviewDismissalEffect implements ExactAdapter {
+  readonly class = 'exact';
+  readonly #parts: Pick<OwnParts, 'github'>;
+
+  constructor(parts: Pick<OwnParts, 'github'>) {
+    this.#parts = parts;
+  }
+
+  async create(target: EffectTarget, _marker: Marker, spec: unknown, signal: AbortSignal): Promise<Creation> {
+    const { github } = this.#parts;
+    const { review, message } = decodeInput('dismissal', DismissalBodySchema, spec);
+    const place = { ...pullAt(decodeInput('dismissal', ThreadTargetSchema, target)), review_id: review };
+    const there = await ifFound(github.request(`GET ${ONE}`, place, signal));
+    const isBlocking = there !== undefined && decodeReply(ReviewSchema, there, ONE).state === 'CHANGES_REQUESTED';
+    if (!isBlocking) return { outcome: 'exists', ref: { id: review } };
+    await github.request(`PUT ${ONE}/dismissals`, { ...place, message, event: 'DISMISS' }, signal);
+    return { outcome: 'created', ref: { id: review } };
+  }
+}

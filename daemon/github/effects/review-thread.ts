@@ -1,0 +1,28 @@
+import { ThreadBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects.ts';
+import type { Marker } from '../../../protocols/marker.ts';
+import type { Creation, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { mutate } from '../graphql.ts';
+import type { OwnParts } from '../own-login.ts';
+import { decodeInput, ifFound, placeOf } from '../reply.ts';
+
+/**
+ * Resolves a review thread. Resolving it again has no effect, and a deleted thread is ignored.
+ * https://docs.github.com/graphql/reference/mutations#resolvereviewthread
+ */
+export class ReviewThreadEffect implements ExactAdapter {
+  readonly class = 'exact';
+  readonly #parts: Pick<OwnParts, 'github'>;
+
+  constructor(parts: Pick<OwnParts, 'github'>) {
+    this.#parts = parts;
+  }
+
+  async create(target: EffectTarget, _marker: Marker, spec: unknown, signal: AbortSignal): Promise<Creation> {
+    const { repository } = decodeInput('resolved-thread', ThreadTargetSchema, target);
+    const { thread } = decodeInput('resolved-thread', ThreadBodySchema, spec);
+    const place = placeOf(repository);
+    await ifFound(mutate(this.#parts.github, place, 'resolveReviewThread', { threadId: thread }, signal));
+    return { outcome: 'created', ref: { id: thread } };
+  }
+}

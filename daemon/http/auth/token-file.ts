@@ -1,0 +1,41 @@
+import { readFile } from 'node:fs/promises';
+import * as z from 'zod';
+import { AccessRoleSchema } from '../../../protocols/api/access.ts';
+import { MeshError, messageOf } from '../../../protocols/errors.ts';
+import { writeWhole } from '../../config/write-file.ts';
+
+const TokenRowSchema = z.object({
+  name: z.string(),
+  role: AccessRoleSchema,
+  /** Hex. */
+  sha256: z.string().regex(/^[0-9a-f]{64}$/),
+  /** Wall-clock milliseconds. */
+  createdAt: z.int(),
+  expiresAt: z.int().optional(),
+  /** Day in UTC. */
+  lastUsed: z.string().optional(),
+});
+/** A token as the file stores it. */
+export type TokenRow = z.infer<typeof TokenRowSchema>;
+
+const TokenFileSchema = z.object({ tokens: z.array(TokenRowSchema) });
+
+/** Returns no rows if there is no file. @throws MeshError `file-unusable` */
+export async function readTokenFile(file: string): Promise<readonly TokenRow[]> {
+  try {
+    return TokenFileSchema.parse(JSON.parse(await readFile(file, 'utf8'))).tokens;
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return [];
+    const problem = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error);
+    const fix = 'Restore the file, or delete it, which revokes all named tokens of this node.';
+    throw new MeshError('file-unusable', { file, problem }, { cause: error, fix });
+  }
+}
+
+/**
+ * Replaces the file as a whole. Synced with its folder: a revoked token must not return after a power cut.
+ * @throws MeshError `file-unusable`
+ */
+export async function writeTokenFile(file: string, tokens: readonly TokenRow[]): Promise<void> {
+  await writeWhole(file, `${JSON.stringify({ tokens }, undefined, 2)}\n`);
+}

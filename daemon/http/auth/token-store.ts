@@ -1,0 +1,132 @@
+import { createHash, randomBytes } from 'node:crypto';
+import type { NewToken, NewTokenRequest, TokenLine } from '../../../protocols/api/token.ts';
+import { MeshError, messageOf } from '../../../protocols/errors.ts';
+import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { Caller } from './caller.ts';
+import { readTokenFile, type TokenRow, writeTokenFile } from './token-file.ts';
+
+export interface TokenBookParts {
+  readonly runtime: Pick<Runtime, 'wall' | 'log'>;
+  /** Called with each token that this process sees, so that texts and logs never contain it. */
+  readonly learn: (token: string) => void;
+}
+
+const TOKEN_BYTES = 32;
+const DAY_CHARS = 'yyyy-mm-dd'.length;
+
+/** The named bearer tokens of this node. Changes are valid at once; the file only keeps them for the next start. */
+export class TokenBook {
+  readonly #file: string;
+  readonly #parts: TokenBookParts;
+  /** By hash. */
+  #rows: ReadonlyMap<string, TokenRow>;
+  readonly #seen = new Set<string>();
+  #writing: Promise<unknown> = Promise.resolve();
+
+  private constructor(file: string, rows: readonly TokenRow[], parts: TokenBookParts) {
+    this.#file = file;
+    this.#rows = byHash(rows);
+    this.#parts = parts;
+  }
+
+  /** @throws MeshError `file-unusable` */
+  static async open(file: string, parts: TokenBookParts): Promise<TokenBook> {
+    return new TokenBook(file, await readTokenFile(file), parts);
+  }
+
+  /** Returns the name and role of a valid token. */
+  find(token: string): Pick<Caller, 'name' | 'role'> | undefined {
+    const hash = hashOf(token);
+    const row = this.#rows.get(hash);
+    if (row === undefined || this.#isExpired(row)) return undefined;
+    if (!this.#seen.has(hash)) {
+      this.#seen.add(hash);
+      this.#parts.learn(token);
+    }
+    this.#noteUse(row);
+    return { name: row.name, role: row.role };
+  }
+
+  /** By name. */
+  list(): TokenLine[] {
+    return this.#all()
+      .map(lineOf)
+      .sort((a, b) => (a.name < b.name ? -1 : 1));
+  }
+
+  /** Resolves once the token is on disk. An expired token frees its name. @throws MeshError `token-exists`, `file-unusable` */
+  async create({ name, role, expiresIn }: NewTokenRequest): Promise<NewToken> {
+    const others = this.#all().filter((row) => row.name !== name || !this.#isExpired(row));
+    if (others.some((row) => row.name === name)) throw new MeshError('token-exists', { name });
+    const token = randomBytes(TOKEN_BYTES).toString('base64url');
+    const createdAt = Math.round(this.#parts.runtime.wall());
+    const expiry = expiresIn === undefined ? {} : { expiresAt: createdAt + expiresIn };
+    const row: TokenRow = { name, role, sha256: hashOf(token), createdAt, ...expiry };
+    this.#parts.learn(token);
+    this.#rows = byHash([...others, row]);
+    try {
+      await this.#save();
+    } catch (error) {
+      this.#rows = byHash(this.#all().filter((each) => each.sha256 !== row.sha256));
+      throw error;
+    }
+    return { ...lineOf(row), token };
+  }
+
+  /** The token is refused at once. Resolves once the file no longer has it. @throws MeshError `not-found`, `file-unusable` */
+  async revoke(name: string): Promise<TokenLine> {
+    const row = this.#all().find((each) => each.name === name);
+    if (row === undefined) throw new MeshError('not-found', { what: 'token', id: name });
+    this.#rows = byHash(this.#all().filter((each) => each !== row));
+    try {
+      await this.#save();
+    } catch (error) {
+      // Stays listed, but expired, so that the command can be repeated: the file would bring the token back.
+      this.#rows = byHash([...this.#all(), { ...row, expiresAt: 0 }]);
+      throw error;
+    }
+    return lineOf(row);
+  }
+
+  #all(): readonly TokenRow[] {
+    return [...this.#rows.values()];
+  }
+
+  #isExpired({ expiresAt = Number.POSITIVE_INFINITY }: TokenRow): boolean {
+    return this.#parts.runtime.wall() >= expiresAt;
+  }
+
+  /** Writes once a day for each token. A failure costs only the date. */
+  #noteUse(row: TokenRow): void {
+    const { runtime } = this.#parts;
+    const lastUsed = new Date(runtime.wall()).toISOString().slice(0, DAY_CHARS);
+    if (row.lastUsed === lastUsed) return;
+    this.#rows = byHash(this.#all().map((each) => (each === row ? { ...each, lastUsed } : each)));
+    this.#save().catch((error: unknown) => {
+      runtime.log.warn({ token: row.name, problem: messageOf(error) }, 'cannot record the use of a token');
+    });
+  }
+
+  /** Writes one after the other, each time everything that is known by then. */
+  #save(): Promise<void> {
+    const saved = this.#writing.then(() => writeTokenFile(this.#file, this.#all()));
+    this.#writing = saved.catch(() => undefined);
+    return saved;
+  }
+}
+
+function byHash(rows: readonly TokenRow[]): ReadonlyMap<string, TokenRow> {
+  return new Map(rows.map((row) => [row.sha256, row]));
+}
+
+/**
+ * One sha256 is enough for 32 random bytes: nobody can try them all. Slow hashes with salt are for passwords, which
+ * people choose, and would cost every request their time.
+ */
+function hashOf(token: string): string {
+  return createHash('sha256').update(token).digest('hex');
+}
+
+function lineOf({ sha256: _, ...line }: TokenRow): TokenLine {
+  return line;
+}

@@ -1,0 +1,220 @@
+import { once } from 'node:events';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import { asMeshError, MeshError, messageOf } from '../../../protocols/errors.ts';
+import {
+  type RunModels,
+  WIRE_PATHS,
+  type WirePath,
+  type WireReply,
+  type WireRequest,
+} from '../../../roles/ports/run-models.ts';
+import type { Logger } from '../../../roles/ports/runtime.ts';
+import type { ProxyRelay } from '../../network/relay.ts';
+import { closeServer, listen, type TcpAddress } from '../listen.ts';
+import { createNodeServer, HTTP_LIMITS } from '../node-server.ts';
+import { retryAfterOf } from '../problems.ts';
+import { BodyRoom, type BodyRoomOptions } from './body-room.ts';
+
+export interface ModelGatewayParts {
+  readonly models: RunModels;
+  /**
+   * Returns the git token for a repository of a run; undefined if no App has one.
+   * @throws MeshError `run-token-refused`, `repository-refused`
+   */
+  /** @param hasWorkflows the push changes workflow files, for which GitHub requires a separate permission */
+  gitToken(runToken: string, url: string, hasWorkflows: boolean): Promise<string | undefined>;
+  readonly log: Logger;
+  /** Answers CONNECT. Default: such connections are closed. */
+  readonly relay?: ProxyRelay | undefined;
+}
+
+export interface ModelGatewayOptions extends TcpAddress {
+  /** Memory for request bodies. Default: 48 MiB, for which no request waits longer than 5 s. */
+  readonly bodies?: BodyRoomOptions;
+}
+
+/** Enough for a conversation of a million tokens, with pictures. */
+const BODY_BYTES = 32 * 2 ** 20;
+/**
+ * One of the longest requests and many usual ones. Each takes three to four times its size while it is read and sent.
+ */
+const BODIES: BodyRoomOptions = { bytes: 48 * 2 ** 20, waitMs: 5_000 };
+/** Agents give up on a stream that is silent for 300 s, and proxies after 60 s, while a model may reason for longer. */
+const KEEP_ALIVE_MS = 30_000;
+/** Request headers that belong to the protocol: https://code.claude.com/docs/en/llm-gateway-protocol */
+const PASSED_ON = /^(accept|openai-beta|anthropic-.*)$/;
+
+/**
+ * `git-token.mjs` of a job asks here whenever git needs credentials: each repository has its own token, which expires
+ * before the run ends.
+ */
+const GIT_TOKEN = 'GET /v1/git-token';
+
+/**
+ * Gives the agents of runs access to models (T7). It is a separate server, so that a network policy can let agents
+ * reach this and nothing else of the node. It holds the providers' keys; agents have a token that is valid during their
+ * run.
+ */
+export class ModelGateway {
+  readonly #address: TcpAddress;
+  readonly #bodies: BodyRoom;
+  readonly #parts: ModelGatewayParts;
+  readonly #server: Server;
+  #url: string | undefined;
+  #isStopping = false;
+
+  constructor({ bodies = BODIES, ...address }: ModelGatewayOptions, parts: ModelGatewayParts) {
+    this.#address = address;
+    this.#bodies = new BodyRoom(bodies);
+    this.#parts = parts;
+    this.#server = createNodeServer({
+      limits: HTTP_LIMITS,
+      handle: (request, response) => void this.#answer(request, response),
+      isStopping: () => this.#isStopping,
+    });
+    if (parts.relay) this.#server.on('connect', parts.relay.connect);
+  }
+
+  /** URL without `/v1`; undefined before the start. */
+  get url(): string | undefined {
+    return this.#url;
+  }
+
+  /** @throws MeshError `port-in-use`, `address-unusable` */
+  async start(): Promise<void> {
+    this.#url = await listen(this.#server, this.#address, 'model gateway');
+    this.#parts.log.info({ surface: 'model gateway', url: this.#url }, 'listening');
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopping = true;
+    this.#parts.relay?.stop();
+    await closeServer(this.#server, HTTP_LIMITS.graceMs);
+  }
+
+  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const [path = '', query] = (request.url ?? '').split('?');
+    const protocol = PROTOCOLS.get(path);
+    const left = new AbortController();
+    response.on('close', () => left.abort(new Error('the agent went away')));
+    try {
+      if (`${request.method} ${path}` === GIT_TOKEN) {
+        const wanted = new URLSearchParams(query);
+        const repository = wanted.get('repository') ?? '';
+        const token = await this.#parts.gitToken(tokenOf(request), repository, wanted.has('workflows'));
+        response.writeHead(token === undefined ? 204 : 200, { 'content-type': 'text/plain' }).end(token);
+        return;
+      }
+      if (protocol === undefined || request.method !== 'POST') {
+        throw new MeshError('route-unknown', { method: request.method ?? '', path });
+      }
+      await passBack(await this.#ask(protocol, request, left.signal), response);
+    } catch (error) {
+      if (left.signal.aborted) return;
+      if (response.headersSent) {
+        // The agent must see a broken answer, not a complete one.
+        this.#parts.log.info({ problem: messageOf(error) }, 'the answer of a model was interrupted');
+        response.destroy();
+      } else refuse(asMeshError(error), protocol, response);
+    }
+  }
+
+  /** Reads nothing without a valid run, and never more than there is memory for. */
+  async #ask(protocol: WirePath, request: IncomingMessage, signal: AbortSignal): Promise<WireReply> {
+    const { models } = this.#parts;
+    const token = tokenOf(request);
+    await models.admit(token);
+    const told = Number(request.headers['content-length'] ?? BODY_BYTES);
+    if (told > BODY_BYTES) throw new MeshError('body-too-large', { limit: BODY_BYTES });
+    const giveBack = await this.#bodies.take(told, signal);
+    try {
+      const { body, bytes } = await readJson(request);
+      giveBack(told - bytes);
+      return await models.ask(token, { protocol, body, bytes, headers: passedOn(request), signal });
+    } finally {
+      giveBack();
+    }
+  }
+}
+
+const PROTOCOLS = new Map(Object.entries(WIRE_PATHS).map(([protocol, path]) => [`/v1${path}`, protocol as WirePath]));
+
+/** Returns the token, which agents send in either header, depending on their protocol. */
+function tokenOf({ headers }: IncomingMessage): string {
+  const bearer = /^bearer +(\S+) *$/i.exec(headers.authorization ?? '')?.[1];
+  return bearer ?? String(headers['x-api-key'] ?? '');
+}
+
+function passedOn({ headers }: IncomingMessage): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(headers).flatMap(([name, value]) => (PASSED_ON.test(name) ? [[name, String(value)]] : [])),
+  );
+}
+
+/** @throws MeshError `body-too-large`, `body-not-json` */
+async function readJson(request: IncomingMessage): Promise<Pick<WireRequest, 'body' | 'bytes'>> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  // The sender must still get the answer that the body is too large.
+  for await (const chunk of request.iterator({ destroyOnReturn: false })) {
+    bytes += chunk.length;
+    if (bytes > BODY_BYTES) throw new MeshError('body-too-large', { limit: BODY_BYTES });
+    chunks.push(chunk);
+  }
+  try {
+    const body: unknown = JSON.parse(Buffer.concat(chunks).toString());
+    if (typeof body === 'object' && body !== null && !Array.isArray(body)) return { body: { ...body }, bytes };
+  } catch (error) {
+    throw new MeshError('body-not-json', { problem: messageOf(error) });
+  }
+  throw new MeshError('body-not-json', { problem: 'it is no object' });
+}
+
+/** Streams the answer at the agent's pace. Always reads it, because usage is recorded at its end. */
+async function passBack({ status, headers, body }: WireReply, response: ServerResponse): Promise<void> {
+  response.writeHead(status, headers);
+  response.flushHeaders();
+  const isStream = headers['content-type']?.includes('event-stream') === true;
+  /** The last bytes sent; a comment may follow only a whole event. */
+  let tail = '\n\n';
+  const keepAlive = () => /\n\r?\n$/.test(tail) && response.write(': keep-alive\n\n');
+  const timer = isStream ? setInterval(keepAlive, KEEP_ALIVE_MS) : undefined;
+  try {
+    for await (const chunk of body) {
+      if (response.destroyed) return;
+      tail = (tail + String.fromCharCode(...chunk.subarray(-3))).slice(-3);
+      if (!response.write(chunk)) await Promise.race([once(response, 'drain'), once(response, 'close')]);
+    }
+  } finally {
+    clearInterval(timer);
+  }
+  response.end();
+}
+
+/** Reports errors in the form of each protocol, so that agents show them. */
+function refuse(error: MeshError, protocol: WirePath | undefined, response: ServerResponse): void {
+  const message = `${error.message}. ${error.fix}`;
+  // With 429 the agent would retry until midnight.
+  const status = error.code.startsWith('budget-') ? 402 : error.http;
+  const retryAfter = retryAfterOf(error);
+  const body =
+    protocol === 'messages' || protocol === 'count'
+      ? { type: 'error', error: { type: ANTHROPIC_TYPES[status] ?? 'api_error', message } }
+      : { error: { message, type: error.code, code: error.code } };
+  if (retryAfter !== undefined) response.setHeader('retry-after', retryAfter);
+  response.writeHead(status, {
+    'content-type': 'application/json',
+    'x-should-retry': String(error.retryable),
+  });
+  response.end(JSON.stringify(body));
+}
+
+/** https://docs.anthropic.com/en/api/errors */
+const ANTHROPIC_TYPES: Readonly<Record<number, string>> = {
+  400: 'invalid_request_error',
+  401: 'authentication_error',
+  402: 'billing_error',
+  404: 'not_found_error',
+  413: 'request_too_large',
+  503: 'overloaded_error',
+};

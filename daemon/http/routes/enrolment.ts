@@ -1,0 +1,24 @@
+import {
+  ENROLMENT_PATH,
+  type EnrolmentReply,
+  EnrolmentReplySchema,
+  type EnrolmentRequest,
+  EnrolmentRequestSchema,
+} from '../../../protocols/enrolment.ts';
+import type { Routes } from '../app.ts';
+
+/** Room for the longest signed request. */
+const BODY_BYTES = 96 * 1_024;
+
+/** The route of an issuer. It needs no token: the request itself proves who sends it. */
+export function enrolmentRoutes(enrol: (request: EnrolmentRequest) => Promise<EnrolmentReply>): Routes {
+  return (app) => {
+    const schema = {
+      summary: 'Give a node of this org its credential, for an invite or for the one it has',
+      body: EnrolmentRequestSchema,
+      response: { 200: EnrolmentReplySchema },
+    };
+    const config = { open: true, reveals: true };
+    app.post(ENROLMENT_PATH, { bodyLimit: BODY_BYTES, config, schema }, (request) => enrol(request.body));
+  };
+}

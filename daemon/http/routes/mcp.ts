@@ -1,0 +1,40 @@
+import { MeshError } from '../../../protocols/errors.ts';
+import type { App, Routes } from '../app.ts';
+import { type Caller, callerOf } from '../auth/caller.ts';
+import { isFromOwnPage } from '../auth/own-page.ts';
+
+export interface McpApi {
+  /** Answers a request of the Model Context Protocol, with the rights of its caller. */
+  mcp(request: Request, body: unknown, caller: Caller): Promise<Response>;
+}
+
+const MCP_PATH = '/mcp';
+
+/** The Model Context Protocol over HTTP: tools for agents of project managers and others. */
+export function mcpRoutes(api: McpApi): Routes {
+  return (app: App) => {
+    const schema = { summary: 'Tools for agents, by the Model Context Protocol' };
+    app.post(MCP_PATH, { schema, config: { access: 'viewer' } }, async (request, reply) => {
+      // The protocol demands it, against DNS rebinding. Editors have origins of other schemes.
+      if (/^https?:/.test(request.headers.origin ?? '') && !isFromOwnPage(request.raw)) {
+        const fix = 'Call it from a program, without the header Origin.';
+        throw new MeshError('not-allowed', { who: 'a page of another site', action: `call ${MCP_PATH}` }, { fix });
+      }
+      const headers = new Headers();
+      for (const [name, value] of Object.entries(request.headers)) {
+        if (value !== undefined) headers.set(name, String(value));
+      }
+      const url = `http://${request.headers.host ?? 'localhost'}${request.url}`;
+      const asked = new Request(url, { method: 'POST', headers, body: JSON.stringify(request.body) });
+      return reply.send(await api.mcp(asked, request.body, callerOf(request)));
+    });
+    // This server has neither streams nor sessions. Clients go on after 405, but some give up after 404.
+    app.route({
+      method: ['GET', 'DELETE'],
+      url: MCP_PATH,
+      schema: { hide: true },
+      config: { open: true },
+      handler: async (_, reply) => reply.code(405).header('allow', 'POST').send(),
+    });
+  };
+}

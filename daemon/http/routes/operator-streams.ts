@@ -1,0 +1,148 @@
+import { Readable } from 'node:stream';
+import type * as z from 'zod';
+import { type EventLine, EventsQuerySchema, ExplainQuerySchema } from '../../../protocols/api/operator.ts';
+import { STREAM_PATHS } from '../../../protocols/api/operator-api.ts';
+import { type ConversationLine, ConversationsQuerySchema } from '../../../protocols/api/people.ts';
+import {
+  type RunLogsQuery,
+  RunLogsQuerySchema,
+  type RunOutputQuery,
+  RunOutputQuerySchema,
+} from '../../../protocols/api/run.ts';
+import { isNamed } from '../../../protocols/subject-name.ts';
+import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { App } from '../app.ts';
+import { EventStreams, UNBUFFERED } from './event-stream.ts';
+import { MASKED_HEADER, maskedBody } from './masked-body.ts';
+
+/** Answers of the operator API that are no JSON document. */
+export interface OperatorStreams {
+  /** Calls back with each new event and each event whose state changes; the returned function unsubscribes. */
+  onEvent(listener: (line: EventLine) => void): () => void;
+  /** Calls back with each conversation that begins or changes its state; the returned function unsubscribes. */
+  onConversation(listener: (line: ConversationLine) => void): () => void;
+  /**
+   * Returns the body of an event as its sender posted it, from whichever node has it.
+   * @throws MeshError `not-found`, also for an event whose record holds the whole body; `blob-missing`
+   */
+  eventBody(id: string): Promise<Uint8Array>;
+  /** Output of a run's job, line by line. @throws MeshError `not-found`, `run-elsewhere` */
+  runLogs(query: RunLogsQuery, signal: AbortSignal): Promise<AsyncIterable<string>>;
+  /** What was kept of a finished run. @throws MeshError `not-found`, `blob-missing` */
+  runOutput(query: RunOutputQuery): Promise<Uint8Array>;
+}
+
+const VIEWER = { access: 'viewer' } as const;
+
+export function streamRoutes(app: App, api: OperatorStreams, redact?: Redact): void {
+  tailRoutes(app, api);
+  eventBodyRoute(app, api, redact);
+  runLogsRoute(app, api);
+  runOutputRoute(app, api);
+}
+
+function tailRoutes(app: App, api: OperatorStreams): void {
+  const streams = new EventStreams();
+  app.addHook('preClose', async () => streams.end());
+  const events = { summary: 'Events as they come (server-sent events)', querystring: EventsQuerySchema };
+  app.get(STREAM_PATHS.eventsTail, { schema: events, config: VIEWER }, ({ query }, reply) => {
+    reply.hijack();
+    streams.open(reply.raw, (send) =>
+      api.onEvent((line) => {
+        if (isEventOf(line, query)) send(line.eventId, line);
+      }),
+    );
+  });
+  const conversations = {
+    summary: 'Conversations as they change (server-sent events)',
+    querystring: ConversationsQuerySchema,
+  };
+  app.get(STREAM_PATHS.conversationsTail, { schema: conversations, config: VIEWER }, ({ query }, reply) => {
+    reply.hijack();
+    streams.open(reply.raw, (send) =>
+      api.onConversation((line) => {
+        if (isConversationOf(line, query)) send(line.id, line);
+      }),
+    );
+  });
+}
+
+export function isEventOf(
+  line: EventLine,
+  {
+    kind,
+    repository,
+    subject,
+    state,
+  }: Pick<z.output<typeof EventsQuerySchema>, 'kind' | 'repository' | 'subject' | 'state'>,
+): boolean {
+  return (
+    (kind === undefined || line.kind === kind) &&
+    (repository === undefined || isNamed(line, repository)) &&
+    (subject === undefined || line.subject.toLowerCase() === subject.toLowerCase()) &&
+    (state === undefined || line.state === state)
+  );
+}
+
+function isConversationOf(
+  line: ConversationLine,
+  { status, repository }: z.output<typeof ConversationsQuerySchema>,
+): boolean {
+  return (
+    (status === undefined || line.status === status) &&
+    (repository === undefined || isNamed({ ...line, subject: line.id }, repository))
+  );
+}
+
+function eventBodyRoute(app: App, api: OperatorStreams, redact?: Redact): void {
+  const schema = {
+    summary: 'The whole body of an event that was cut to fit its record',
+    querystring: ExplainQuerySchema,
+  };
+  app.get(STREAM_PATHS.eventBody, { schema, config: VIEWER }, async ({ query }, reply) => {
+    const body = await api.eventBody(query.id);
+    reply.type('application/json');
+    if (redact !== undefined) {
+      const { text, masks } = maskedBody(body, redact);
+      return reply.header(MASKED_HEADER, masks.join(', ')).send(text);
+    }
+    return reply.send(Buffer.from(body.buffer, body.byteOffset, body.byteLength));
+  });
+}
+
+function runLogsRoute(app: App, api: OperatorStreams): void {
+  const schema = {
+    summary: 'Output of a run’s job; with `follow` until the run has ended',
+    querystring: RunLogsQuerySchema,
+  };
+  const readers = new Set<AbortController>();
+  app.addHook('preClose', async () => {
+    for (const reader of readers) reader.abort();
+  });
+  app.get(STREAM_PATHS.runLogs, { schema, config: VIEWER }, async ({ query }, reply) => {
+    const reader = new AbortController();
+    readers.add(reader);
+    reply.raw.once('close', () => {
+      readers.delete(reader);
+      reader.abort();
+    });
+    const lines = withLineFeeds(await api.runLogs(query, reader.signal));
+    reply.headers(UNBUFFERED);
+    return reply.type('text/plain; charset=utf-8').send(Readable.from(lines, { objectMode: false }));
+  });
+}
+
+async function* withLineFeeds(lines: AsyncIterable<string>): AsyncGenerator<string> {
+  for await (const line of lines) yield `${line}\n`;
+}
+
+function runOutputRoute(app: App, api: OperatorStreams): void {
+  const schema = {
+    summary: 'The end of a run’s output, all of it, or its changes',
+    querystring: RunOutputQuerySchema,
+  };
+  app.get(STREAM_PATHS.runOutput, { schema, config: VIEWER }, async ({ query }, reply) => {
+    const kept = await api.runOutput(query);
+    return reply.type('text/plain; charset=utf-8').send(Buffer.from(kept));
+  });
+}

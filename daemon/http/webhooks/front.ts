@@ -1,0 +1,277 @@
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
+import { asMeshError, errorOf, MeshError } from '../../../protocols/errors.ts';
+import { isForm, isJson } from '../../../protocols/media-type.ts';
+import type { Source } from '../../../protocols/names.ts';
+import type { Delivery, DeliveryRequest, Ingest, Outcome } from '../../../roles/ports/ingest.ts';
+import type { LabelsOf } from '../../../roles/ports/metrics.ts';
+import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
+import { PROBLEM_TYPE, problemOf, retryAfterOf } from '../problems.ts';
+import { rawProblem } from '../raw-problem.ts';
+import { Deadlines } from './deadlines.ts';
+import { type RateLimit, sourceOf } from './rate-limit.ts';
+import { BodyBudget, type BodyRules, readBody } from './read-body.ts';
+import { RefusalLog } from './refusal-log.ts';
+import { RefusedDeliveries } from './refused-deliveries.ts';
+import { type SenderOf, sendersBehind } from './senders.ts';
+
+interface BodyLimits {
+  readonly maxBytes: number;
+  /** Milliseconds from the request's head to its last byte. */
+  readonly deadlineMs: number;
+}
+
+export interface WebhookOptions {
+  /** Path → source. A path without a secret is left out, and answered with 404 (T8). */
+  readonly paths: Readonly<Record<string, Source>>;
+  readonly body: BodyLimits;
+  /** Bytes of all bodies in progress; above it senders get 503. Default: 256 MiB. */
+  readonly budgetBytes?: number;
+  /** CIDR blocks of proxies whose X-Forwarded-For is trusted. Default: none. */
+  readonly proxies?: readonly string[];
+}
+
+export interface WebhookParts {
+  /** Verifies and reads. */
+  readonly read: (request: DeliveryRequest) => Promise<Delivery>;
+  readonly ingest: Pick<Ingest, 'admit' | 'closed'>;
+  /** Absent: senders are not limited. */
+  readonly rate?: RateLimit;
+  readonly runtime: Pick<Runtime, 'monotonic' | 'wall' | 'after' | 'log'>;
+  readonly meter: Meter;
+}
+
+const BUDGET_BYTES = 256 * 1024 * 1024;
+/**
+ * How long a refused sender may take to read its answer. Closing a socket with unread bytes would discard the answer.
+ */
+const LINGER_MS = 1_000;
+
+const WRONG_PATH = {
+  http: 404,
+  message: 'nothing is served at the path of its address',
+  fix: 'End the address with ingest.github.path, by default /webhook/github, and set ingest.github.secrets.',
+};
+
+/** Receives webhooks before any framework sees them: each costs one body, one check and one synced record. */
+export class WebhookFront {
+  readonly #parts: WebhookParts;
+  readonly #endpoints: ReadonlyMap<string, Endpoint>;
+  readonly #body: BodyRules;
+  readonly #refusals: RefusalLog;
+  readonly #senderOf: SenderOf;
+  readonly deliveries: RefusedDeliveries;
+
+  constructor({ paths, body, budgetBytes = BUDGET_BYTES, proxies = [] }: WebhookOptions, parts: WebhookParts) {
+    this.#parts = parts;
+    this.#senderOf = sendersBehind(proxies);
+    this.#endpoints = new Map(Object.entries(paths).map(([path, source]) => [path, endpointOf(path, source)]));
+    this.#body = {
+      maxBytes: body.maxBytes,
+      deadlines: new Deadlines(body.deadlineMs, parts.runtime),
+      budget: new BodyBudget(budgetBytes),
+    };
+    this.#refusals = new RefusalLog(parts.runtime);
+    this.deliveries = new RefusedDeliveries(() => parts.runtime.monotonic());
+  }
+
+  /** Bytes of bodies in progress. */
+  get bufferedBytes(): number {
+    return this.#body.budget.usedBytes;
+  }
+
+  /** `Front` of a server: returns true if the request is a webhook, which is then answered here. */
+  readonly handle = (request: IncomingMessage, response: ServerResponse): boolean => {
+    if (request.method !== 'POST') return false;
+    const endpoint = this.#endpoints.get(pathOf(request.url ?? ''));
+    if (endpoint === undefined) {
+      this.deliveries.refused('github', request.headers, WRONG_PATH);
+      return false;
+    }
+    this.#serve({ request, response, endpoint, startedAt: this.#parts.runtime.monotonic() });
+    return true;
+  };
+
+  #serve(call: Call): void {
+    const { request, response } = call;
+    const refusal = this.#refusalUnread(call);
+    if (refusal !== undefined) {
+      this.#refuse(call, refusal);
+      return;
+    }
+    if (request.headers.expect?.toLowerCase().includes('100-continue')) response.writeContinue();
+    readBody(request, this.#body, {
+      whole: (body) => void this.#take(call, body),
+      failed: (error) => this.#refuse(call, error),
+    });
+  }
+
+  /** Checks everything that is known before the body is read. */
+  #refusalUnread({ request, endpoint }: Call): MeshError | undefined {
+    const { rate } = this.#parts;
+    const { headers } = request;
+    if (rate !== undefined) {
+      const source = sourceOf(this.#senderOf(request));
+      const seconds = rate.limited(source);
+      if (seconds > 0) return new MeshError('rate-limited', { source, seconds });
+    }
+    const reason = this.#parts.ingest.closed;
+    if (reason !== undefined) return new MeshError('overloaded', { reason });
+    const type = headers['content-type'] ?? 'none';
+    if (!isJson(type) && !(endpoint.source === 'github' && isForm(type)))
+      return new MeshError('media-type-unsupported', { type });
+    const { maxBytes } = this.#body;
+    const isLarge = Number(headers['content-length'] ?? 0) > maxBytes;
+    return isLarge ? new MeshError('body-too-large', { limit: maxBytes }) : undefined;
+  }
+
+  /** Never rejects. */
+  async #take(call: Call, body: Buffer): Promise<void> {
+    const { length } = body;
+    try {
+      const outcome = await this.#parts.ingest.admit(await this.#read(call, body), call.endpoint.source);
+      this.#settle(call, outcome, length);
+    } catch (error) {
+      this.#refuse(call, asMeshError(error));
+    }
+  }
+
+  async #read({ request, endpoint: { source } }: Call, body: Buffer): Promise<Delivery> {
+    const { read, runtime } = this.#parts;
+    try {
+      return await read({ source, headers: textHeaders(request.headers), body, receivedAt: runtime.wall() });
+    } finally {
+      this.#body.budget.give(body.length);
+    }
+  }
+
+  #settle(call: Call, outcome: Outcome, received: number): void {
+    const answer = answerOf(outcome);
+    if (answer instanceof MeshError) {
+      this.#refuse(call, answer);
+      return;
+    }
+    this.deliveries.accepted(call.endpoint.source, call.request.headers);
+    this.#answer(call, answer, received);
+  }
+
+  #refuse(call: Call, error: MeshError): void {
+    const { request, response, endpoint } = call;
+    this.#refusals.note(error, sourceOf(this.#senderOf(request)));
+    this.deliveries.refused(endpoint.source, request.headers, error);
+    if (!request.complete && response.socket !== null) {
+      this.#hangUp(call, error);
+      return;
+    }
+    const retryAfter = retryAfterOf(error);
+    const headers = [
+      ...['content-type', PROBLEM_TYPE],
+      ...(retryAfter === undefined ? [] : ['retry-after', String(retryAfter)]),
+      // If the body is not read, later pipelined requests on this connection cannot be parsed.
+      ...(request.complete ? [] : ['connection', 'close']),
+    ];
+    const text = JSON.stringify(problemOf(error, { instance: endpoint.path }));
+    this.#answer(call, { status: error.http, text, headers }, 0);
+  }
+
+  /** Answers with the error and closes without reading the rest. */
+  #hangUp(call: Call, error: MeshError): void {
+    const { socket } = call.request;
+    socket.end(rawProblem(error, call.endpoint.path));
+    const cancel = this.#parts.runtime.after(LINGER_MS, () => socket.destroy());
+    socket.once('close', cancel);
+    this.#measure(call, error.http, 0, 0);
+  }
+
+  #answer(call: Call, { status, text, headers }: Answer, received: number): void {
+    const { response } = call;
+    const length = Buffer.byteLength(text);
+    response.writeHead(status, status === 204 ? [] : [...headers, 'content-length', String(length)]);
+    response.end(text);
+    this.#measure(call, status, received, length);
+  }
+
+  #measure({ endpoint, startedAt }: Call, status: number, received: number, sent: number): void {
+    const { meter, runtime } = this.#parts;
+    const { labels } = endpoint;
+    meter.count('http_requests_total', endpoint.labelsOf(status));
+    meter.observe('http_request_duration_seconds', (runtime.monotonic() - startedAt) / 1_000, labels);
+    meter.observe('http_request_size_bytes', received, labels);
+    meter.observe('http_response_size_bytes', sent, labels);
+  }
+}
+
+type EndpointLabels = LabelsOf<'http_request_size_bytes'>;
+type StatusLabels = LabelsOf<'http_requests_total'>;
+
+/** A path and its labels, created once because every request needs them. */
+interface Endpoint {
+  readonly path: string;
+  readonly source: Source;
+  readonly labels: EndpointLabels;
+  readonly labelsOf: (status: number) => StatusLabels;
+}
+
+function endpointOf(path: string, source: Source): Endpoint {
+  const labels = { method: 'POST', endpoint: path };
+  const byStatus = new Map<number, StatusLabels>();
+  const labelsOf = (status: number) => {
+    const known = byStatus.get(status) ?? { ...labels, status: String(status) };
+    byStatus.set(status, known);
+    return known;
+  };
+  return { path, source, labels, labelsOf };
+}
+
+/** State of one request. */
+interface Call {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  readonly endpoint: Endpoint;
+  /** Monotonic milliseconds. */
+  readonly startedAt: number;
+}
+
+interface Answer {
+  readonly status: number;
+  readonly text: string;
+  /** Names and values, alternating. */
+  readonly headers: readonly string[];
+}
+
+const JSON_HEADERS = ['content-type', 'application/json'] as const;
+
+function answerOf(outcome: Outcome): Answer | MeshError {
+  const headers = JSON_HEADERS;
+  switch (outcome.status) {
+    case 'accepted':
+      return { status: 202, headers, text: `{"message":"accepted","event_id":${JSON.stringify(outcome.eventId)}}` };
+    case 'duplicate': {
+      const id = JSON.stringify(outcome.eventId);
+      return { status: 200, headers, text: `{"message":"already received","event_id":${id},"duplicate":true}` };
+    }
+    case 'ping':
+      return { status: 200, headers, text: '{"message":"pong"}' };
+    case 'not-ours':
+      return { status: 204, headers: [], text: '' };
+    case 'refused':
+      return errorOf(outcome.code, outcome.facts);
+  }
+}
+
+/** Removes the query, and a trailing slash, which people type. */
+function pathOf(url: string): string {
+  const query = url.indexOf('?');
+  const path = query === -1 ? url : url.slice(0, query);
+  return path.endsWith('/') ? path.slice(0, -1) : path;
+}
+
+/** Node.js returns only `set-cookie` as a list, which no webhook has. */
+function textHeaders(headers: IncomingHttpHeaders): DeliveryRequest['headers'] {
+  if (hasOnlyTexts(headers)) return headers;
+  const { 'set-cookie': _, ...texts } = headers;
+  return hasOnlyTexts(texts) ? texts : {};
+}
+
+function hasOnlyTexts(headers: IncomingHttpHeaders): headers is Record<string, string | undefined> {
+  return headers['set-cookie'] === undefined;
+}

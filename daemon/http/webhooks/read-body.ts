@@ -1,0 +1,85 @@
+import type { IncomingMessage } from 'node:http';
+import { MeshError } from '../../../protocols/errors.ts';
+import type { Deadlines } from './deadlines.ts';
+
+/** Memory that all bodies in progress share. Without this limit, a few hundred slow senders could hold 25 MiB each. */
+export class BodyBudget {
+  readonly #limit: number;
+  #used = 0;
+
+  constructor(limitBytes: number) {
+    this.#limit = limitBytes;
+  }
+
+  get usedBytes(): number {
+    return this.#used;
+  }
+
+  take(bytes: number): boolean {
+    if (this.#used + bytes > this.#limit) return false;
+    this.#used += bytes;
+    return true;
+  }
+
+  give(bytes: number): void {
+    this.#used -= bytes;
+  }
+}
+
+/** Limits for all bodies. */
+export interface BodyRules {
+  readonly maxBytes: number;
+  /** Milliseconds from the call to the last byte. */
+  readonly deadlines: Deadlines;
+  readonly budget: BodyBudget;
+}
+
+/** One of the two is called once, or neither if the sender disconnects. */
+export interface BodyReader {
+  /** The body keeps its share of the budget until the reader gives it back. */
+  readonly whole: (body: Buffer) => void;
+  /** The caller answers with the fault and closes the connection; the rest of the body is not read. */
+  readonly failed: (error: MeshError) => void;
+}
+
+/** Reads a body and checks its limits meanwhile. Faults are `body-too-large`, `body-too-slow` and `overloaded`. */
+export function readBody(request: IncomingMessage, rules: BodyRules, reader: BodyReader): void {
+  const { maxBytes, deadlines, budget } = rules;
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  // Listeners stay attached: removing them costs more than checking whether the read is over.
+  let isOver = false;
+  const deadline = deadlines.set((ms) => fail(new MeshError('body-too-slow', { ms })));
+  const settle = () => {
+    isOver = true;
+    deadlines.met(deadline);
+  };
+  const drop = () => {
+    settle();
+    budget.give(bytes);
+  };
+  const fail = (error: MeshError) => {
+    request.pause();
+    drop();
+    reader.failed(error);
+  };
+  request.on('data', (chunk: Buffer) => {
+    if (isOver) return;
+    if (bytes + chunk.length > maxBytes) return fail(new MeshError('body-too-large', { limit: maxBytes }));
+    if (!budget.take(chunk.length)) return fail(new MeshError('overloaded', { reason: 'too many bodies in progress' }));
+    bytes += chunk.length;
+    chunks.push(chunk);
+  });
+  request.on('end', () => {
+    if (isOver) return;
+    settle();
+    // Nearly every webhook is one chunk, which needs no copy.
+    const [first = EMPTY] = chunks;
+    reader.whole(chunks.length > 1 ? Buffer.concat(chunks, bytes) : first);
+  });
+  request.on('close', () => {
+    if (!isOver) drop();
+  });
+}
+
+const EMPTY = Buffer.alloc(0);

@@ -1,0 +1,62 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import type { MeshError } from '../../../protocols/errors.ts';
+import type { Source } from '../../../protocols/names.ts';
+import type { RefusedHook } from '../../../roles/ports/ingest.ts';
+
+interface Refused extends RefusedHook {
+  /** Monotonic milliseconds. */
+  readonly at: number;
+  /** Another webhook of the source has been accepted since, so this one may have been replaced. */
+  isOvertaken: boolean;
+}
+
+/** Anybody can make up webhooks, so only the newest are kept. */
+const MAX_HOOKS = 8;
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+
+/** Remembers each webhook whose last delivery was refused, until one of it is accepted. */
+export class RefusedDeliveries {
+  readonly #now: () => number;
+  readonly #hooks = new Map<string, Refused>();
+
+  /** @param now monotonic milliseconds */
+  constructor(now: () => number) {
+    this.#now = now;
+  }
+
+  /** Ignores what a scanner sends, and faults of this node, which have their own concerns. */
+  refused(source: Source, headers: IncomingHttpHeaders, error: Pick<MeshError, 'http' | 'message' | 'fix'>): void {
+    if (error.http >= 500 || !isFromSender(source, headers)) return;
+    const hook = hookOf(source, headers);
+    const count = (this.#hooks.get(hook)?.count ?? 0) + 1;
+    const { message: problem, fix } = error;
+    this.#hooks.delete(hook);
+    this.#hooks.set(hook, { source, hook, count, problem, fix, at: this.#now(), isOvertaken: false });
+    for (const oldest of [...this.#hooks.keys()].slice(0, -MAX_HOOKS)) this.#hooks.delete(oldest);
+  }
+
+  accepted(source: Source, headers: IncomingHttpHeaders): void {
+    if (this.#hooks.size === 0) return;
+    this.#hooks.delete(hookOf(source, headers));
+    for (const other of this.#hooks.values()) other.isOvertaken ||= other.source === source;
+  }
+
+  list(): RefusedHook[] {
+    for (const { hook, at, isOvertaken } of this.#hooks.values()) {
+      if (this.#now() - at >= (isOvertaken ? HOUR_MS : DAY_MS)) this.#hooks.delete(hook);
+    }
+    return [...this.#hooks.values()];
+  }
+}
+
+function isFromSender(source: Source, headers: IncomingHttpHeaders): boolean {
+  if (source === 'github') return headers['x-github-delivery'] !== undefined;
+  const isSigned = Object.keys(headers).some((name) => name === 'authorization' || name.includes('signature'));
+  return isSigned || /^(Alertmanager|Grafana)/.test(headers['user-agent'] ?? '');
+}
+
+function hookOf(source: Source, headers: IncomingHttpHeaders): string {
+  const id = String(headers['x-github-hook-id']);
+  return source === 'github' && /^\d{1,20}$/.test(id) ? `${source} ${id}` : source;
+}

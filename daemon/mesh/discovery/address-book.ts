@@ -1,0 +1,95 @@
+import { isIP } from 'node:net';
+import { digestOf, type PeerId } from '../../../protocols/ids.ts';
+import { isNewer, type Presence, presenceIntervalMs } from '../../../protocols/presence.ts';
+import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { parseHostPort } from '../addresses.ts';
+import { MAX_ADDRESSES } from '../own-addresses.ts';
+
+export interface AddressBookParts {
+  /** Whether this node may dial an IP address that another node announced. */
+  readonly mayDial: (address: string) => boolean;
+  readonly runtime: Pick<Runtime, 'monotonic'>;
+}
+
+interface Entry {
+  readonly presence: Presence;
+  readonly addresses: readonly string[];
+  readonly heardAt: number;
+  /**
+   * Sorts members in an order that differs from node to node, so that not all nodes keep connections to the same ones.
+   */
+  readonly weight: string;
+}
+
+/** Far more than a mesh has. Beyond it, the member that has been silent the longest is dropped. */
+const MAX_MEMBERS = 4_096;
+/**
+ * Connections that this node keeps open to announced members. They connect a small mesh fully and keep a large one from
+ * splitting.
+ */
+const NEIGHBOURS = 6;
+/** A member counts as live until it has missed this many presence intervals (W1). */
+const MISSED_INTERVALS = 3;
+/** How long this node keeps dialling a member that went silent: it may only have lost its connections. */
+const SILENT_MS = 60 * 60_000;
+
+/**
+ * The addresses that members announce. A member is believed only about itself, and gossip is signed by its author.
+ * Addresses are hints: admission is decided after the handshake.
+ */
+export class AddressBook {
+  readonly #self: PeerId;
+  readonly #parts: AddressBookParts;
+  readonly #entries = new Map<PeerId, Entry>();
+
+  constructor(options: { readonly self: PeerId }, parts: AddressBookParts) {
+    this.#self = options.self;
+    this.#parts = parts;
+  }
+
+  /** Records the addresses that a member announces. @returns whether they changed. */
+  note(presence: Presence): boolean {
+    const { peer } = presence.card;
+    const before = this.#entries.get(peer);
+    if (peer === this.#self || (before !== undefined && !isNewer(presence, before.presence))) return false;
+    const addresses = [...new Set(presence.addresses ?? [])].filter((each) => this.#isOfUse(each));
+    const entry = {
+      presence,
+      addresses: addresses.slice(0, MAX_ADDRESSES),
+      heardAt: this.#parts.runtime.monotonic(),
+      weight: before?.weight ?? digestOf([this.#self, peer], 16),
+    };
+    // Deleted and set again, so that the map stays ordered by last presence.
+    this.#entries.delete(peer);
+    this.#entries.set(peer, entry);
+    const [oldest] = this.#entries.keys();
+    if (this.#entries.size > MAX_MEMBERS && oldest !== undefined) this.#entries.delete(oldest);
+    return entry.addresses.join() !== before?.addresses.join();
+  }
+
+  addressesOf(peer: PeerId): readonly string[] {
+    return this.#entries.get(peer)?.addresses ?? [];
+  }
+
+  /** Members to stay connected with: some live ones and some that went silent recently. */
+  neighbours(): readonly PeerId[] {
+    const now = this.#parts.runtime.monotonic();
+    const liveMs = MISSED_INTERVALS * presenceIntervalMs(this.#entries.size);
+    const known = [...this.#entries].filter(([, { addresses }]) => addresses.length > 0);
+    const first = (from: number, to: number) =>
+      known
+        .filter(([, { heardAt }]) => now - heardAt >= from && now - heardAt < to)
+        .sort(([, a], [, b]) => (a.weight < b.weight ? 1 : -1))
+        .slice(0, NEIGHBOURS)
+        .map(([peer]) => peer);
+    return [...first(0, liveMs), ...first(liveMs, SILENT_MS)];
+  }
+
+  /**
+   * Accepts IP addresses inside the configured networks, and names, which are resolved and checked before each dial.
+   */
+  #isOfUse(address: string): boolean {
+    const target = parseHostPort(address);
+    return target !== undefined && (isIP(target.host) === 0 || this.#parts.mayDial(target.host));
+  }
+}

@@ -1,0 +1,139 @@
+import type { PeerId } from '../../../protocols/ids.ts';
+import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { type HostPort, toMultiaddr } from '../addresses.ts';
+import { callProblem } from '../call.ts';
+import type { Connections } from '../connections.ts';
+import { ENOUGH_CONNECTIONS } from '../idle.ts';
+import type { AddressSource } from './address-source.ts';
+
+/** A source or address at which no peer was found. */
+export interface JoinProblem {
+  readonly where: string;
+  readonly problem: string;
+}
+
+/**
+ * How often the sources are asked. A new peer is connected after this time at most, because it looks for the others
+ * too.
+ */
+const LOOKUP_INTERVAL_MS = 2_000;
+const DIAL_DEADLINE_MS = 3_000;
+
+export interface FinderParts {
+  readonly connections: Connections;
+  readonly runtime: Runtime;
+  /** Whether this node listens at the address: a name may resolve to its own address too. */
+  readonly isOwn: (address: HostPort) => boolean;
+  /** Whether the peer must not be dialled now. */
+  readonly isRefused: (peer: PeerId) => boolean;
+  /** Connects with the peer at the address and returns its id. */
+  readonly call: (multiaddr: string, signal: AbortSignal) => Promise<PeerId>;
+}
+
+/**
+ * Finds peers whose ids nobody listed. Dials the addresses of each source until every peer behind them is connected, or
+ * until there are enough connections.
+ */
+export class Finder {
+  readonly #sources: readonly AddressSource[];
+  readonly #parts: FinderParts;
+  /** Multiaddr → the peer that answered there last. */
+  readonly #found = new Map<string, PeerId>();
+  readonly #calls = new Map<string, AbortController>();
+  readonly #problems = new Map<string, string>();
+  #cancel: (() => void) | undefined;
+  #running = false;
+
+  constructor(sources: readonly AddressSource[], parts: FinderParts) {
+    this.#sources = sources;
+    this.#parts = parts;
+  }
+
+  start(): void {
+    if (this.#sources.length === 0) return;
+    this.#running = true;
+    void this.#lookUp();
+  }
+
+  stop(): void {
+    this.#running = false;
+    this.#cancel?.();
+    for (const call of this.#calls.values()) call.abort();
+    for (const source of this.#sources) source.stop?.();
+  }
+
+  sources(): readonly string[] {
+    return this.#sources.map(({ name }) => name);
+  }
+
+  problems(): readonly JoinProblem[] {
+    return [...this.#problems].map(([where, problem]) => ({ where, problem }));
+  }
+
+  async #lookUp(): Promise<void> {
+    const addresses = new Set((await Promise.all(this.#sources.map((source) => this.#addressesOf(source)))).flat());
+    if (!this.#running) return;
+    for (const address of this.#found.keys()) if (!addresses.has(address)) this.#found.delete(address);
+    for (const where of this.#problems.keys())
+      if (where.startsWith('/') && !addresses.has(where)) this.#problems.delete(where);
+    for (const address of this.#missing(addresses)) void this.#call(address);
+    this.#cancel = this.#parts.runtime.after(LOOKUP_INTERVAL_MS, () => void this.#lookUp());
+  }
+
+  async #addressesOf(source: AddressSource): Promise<readonly string[]> {
+    try {
+      const addresses = await source.addresses();
+      this.#report(source.name, undefined);
+      return addresses.filter((address) => !this.#parts.isOwn(address)).map(toMultiaddr);
+    } catch (error) {
+      this.#report(source.name, callProblem(error));
+      return [];
+    }
+  }
+
+  /**
+   * Picks unconnected addresses at random, and only as many as are useful: one name may stand for a thousand peers,
+   * which learn of one another.
+   */
+  #missing(addresses: ReadonlySet<string>): readonly string[] {
+    const { connections, runtime } = this.#parts;
+    const limit = Math.max(0, ENOUGH_CONNECTIONS - connections.peers().length - this.#calls.size);
+    const missing = [...addresses]
+      .filter((address) => !this.#isReached(address))
+      .map((address) => [runtime.random(), address] as const);
+    return missing
+      .sort(([a], [b]) => a - b)
+      .slice(0, limit)
+      .map(([, address]) => address);
+  }
+
+  #isReached(address: string): boolean {
+    const peer = this.#found.get(address);
+    const { connections, isRefused } = this.#parts;
+    return this.#calls.has(address) || (peer !== undefined && (connections.isConnected(peer) || isRefused(peer)));
+  }
+
+  async #call(address: string): Promise<void> {
+    const call = new AbortController();
+    const cancelDeadline = this.#parts.runtime.after(DIAL_DEADLINE_MS, () => call.abort());
+    this.#calls.set(address, call);
+    try {
+      this.#found.set(address, await this.#parts.call(address, call.signal));
+      this.#report(address, undefined);
+    } catch (error) {
+      if (this.#running) this.#report(address, callProblem(error));
+    } finally {
+      cancelDeadline();
+      this.#calls.delete(address);
+    }
+  }
+
+  /** Logs only the first problem with a source or an address, not the same one every two seconds. */
+  #report(where: string, problem: string | undefined): void {
+    if (problem === undefined) this.#problems.delete(where);
+    else if (!this.#problems.has(where)) {
+      this.#problems.set(where, problem);
+      this.#parts.runtime.log.info({ where, problem }, 'no peer found, dialling until one answers');
+    }
+  }
+}

@@ -1,0 +1,159 @@
+import type { Note, Offer, OfferReply } from '../../../protocols/dispatch.ts';
+import { asMeshError, MeshError } from '../../../protocols/errors.ts';
+import type { PeerId } from '../../../protocols/ids.ts';
+import { LIMITS, PROTOCOLS } from '../../../protocols/names.ts';
+import { decodeAnswer, encodeNote, encodeOffer } from '../../../protocols/wire/dispatch-frames.ts';
+import type { Link, Mesh } from '../../../roles/ports/links.ts';
+import type { Runtime } from '../../../roles/ports/runtime.ts';
+
+export interface AskerOptions {
+  readonly inFlight: number;
+  readonly deadlineMs: number;
+}
+
+interface Request {
+  readonly offer: Offer;
+  readonly resolve: (reply: OfferReply) => void;
+  readonly reject: (error: MeshError) => void;
+  readonly cancelDeadline: () => void;
+  /** Number of frames received before this request was sent. */
+  heardBefore: number;
+}
+
+/** The asking side of one peer pair. Its stream is opened with the first request and reopened after it breaks. */
+export class DispatchAsker {
+  readonly #peer: PeerId;
+  readonly #options: AskerOptions;
+  readonly #mesh: Mesh;
+  readonly #runtime: Runtime;
+  readonly #waiting = new Map<number, Request>();
+  readonly #asked = new Map<number, Request>();
+  #link: Promise<Link> | undefined;
+  #next = 0;
+  /** Frames received so far, on all streams. */
+  #heard = 0;
+  #stopped = false;
+
+  constructor(peer: PeerId, options: AskerOptions, parts: { readonly mesh: Mesh; readonly runtime: Runtime }) {
+    this.#peer = peer;
+    this.#options = options;
+    this.#mesh = parts.mesh;
+    this.#runtime = parts.runtime;
+  }
+
+  /** @throws MeshError `peer-unreachable`, `request-timeout`, `record-too-large`. */
+  offer(offer: Offer): Promise<OfferReply> {
+    const { promise, resolve, reject } = Promise.withResolvers<OfferReply>();
+    const id = this.#next++;
+    const cancelDeadline = this.#runtime.after(this.#options.deadlineMs, () => this.#expire(id));
+    this.#waiting.set(id, { offer, resolve, reject, cancelDeadline, heardBefore: 0 });
+    this.#fill();
+    return promise;
+  }
+
+  note(note: Note): void {
+    this.#send(encodeNote(note)).catch((error: unknown) => {
+      this.#runtime.log.debug({ peer: this.#peer, type: note.type, code: asMeshError(error).code }, 'note lost');
+    });
+  }
+
+  /** Fails all pending requests and closes the stream for good. */
+  stop(reason: string): void {
+    this.#stopped = true;
+    this.#failAll(this.#waiting, reason);
+    this.#failAll(this.#asked, reason);
+    this.#close(reason);
+  }
+
+  #close(reason: string): void {
+    this.#link?.then(
+      (link) => link.close(reason),
+      () => undefined,
+    );
+  }
+
+  /** Sends waiting requests, up to the in-flight limit. */
+  #fill(): void {
+    for (const [id, request] of this.#waiting) {
+      if (this.#asked.size >= this.#options.inFlight) return;
+      this.#waiting.delete(id);
+      this.#asked.set(id, request);
+      request.heardBefore = this.#heard;
+      this.#ask(id, request).catch((error: unknown) => this.#reject(id, asMeshError(error)));
+    }
+  }
+
+  async #ask(id: number, request: Request): Promise<void> {
+    const frame = encodeOffer(id, request.offer);
+    if (frame.length > LIMITS.offerBytes) {
+      throw new MeshError('record-too-large', { bytes: frame.length, limit: LIMITS.offerBytes });
+    }
+    await this.#send(frame);
+  }
+
+  async #send(frame: Uint8Array): Promise<void> {
+    if (this.#stopped) throw this.#unreachable('this node is stopping');
+    this.#link ??= this.#open();
+    const link = await this.#link;
+    await link.send(frame);
+  }
+
+  #open(): Promise<Link> {
+    const opening = this.#mesh.open(PROTOCOLS.dispatch, this.#peer, {
+      frame: (bytes) => {
+        this.#heard += 1;
+        const { id, ...reply } = decodeAnswer(bytes, this.#peer);
+        this.#settle(id, (request) => request.resolve(reply));
+      },
+      closed: () => {
+        if (this.#link === opening) this.#link = undefined;
+        this.#failAll(this.#asked, 'the stream closed');
+        this.#fill();
+      },
+    });
+    opening.catch(() => {
+      if (this.#link === opening) this.#link = undefined;
+    });
+    return opening;
+  }
+
+  /**
+   * Closes the stream if nothing at all was received since the request was sent: a stream can be dead while its
+   * connection lives, and does not recover. The next request opens a new one. A slow peer still answers something, so
+   * its stream is kept.
+   */
+  #expire(id: number): void {
+    const isSilent = this.#asked.get(id)?.heardBefore === this.#heard;
+    this.#reject(id, new MeshError('request-timeout', { peer: this.#peer, ms: this.#options.deadlineMs }));
+    if (isSilent) this.#close('no answers');
+  }
+
+  /** Empties the map first, so that nothing is sent again while the requests fail. */
+  #failAll(requests: Map<number, Request>, problem: string): void {
+    const failed = [...requests.values()];
+    requests.clear();
+    for (const request of failed) {
+      request.cancelDeadline();
+      request.reject(this.#unreachable(problem));
+    }
+  }
+
+  #unreachable(problem: string): MeshError {
+    return new MeshError('peer-unreachable', { peer: this.#peer, problem });
+  }
+
+  #reject(id: number, error: MeshError): void {
+    this.#settle(id, (request) => request.reject(error));
+  }
+
+  /** Ignores late or repeated answers, whose request is gone. */
+  #settle(id: number, end: (request: Request) => void): void {
+    const request = this.#asked.get(id) ?? this.#waiting.get(id);
+    if (request === undefined) return;
+    this.#asked.delete(id);
+    this.#waiting.delete(id);
+    request.cancelDeadline();
+    end(request);
+    this.#fill();
+  }
+}

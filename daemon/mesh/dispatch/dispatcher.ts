@@ -1,0 +1,53 @@
+import { OFFER_DEADLINE_MS } from '../../../protocols/dispatch.ts';
+import type { PeerId } from '../../../protocols/ids.ts';
+import { PROTOCOLS } from '../../../protocols/names.ts';
+import type { Dispatcher, DispatchHandler } from '../../../roles/ports/dispatcher.ts';
+import type { Mesh } from '../../../roles/ports/links.ts';
+import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { DispatchAsker } from './client.ts';
+import { answerDispatch } from './server.ts';
+
+export interface DispatcherOptions {
+  /** This node. Its offers to itself go straight to its own handler, because a node has no connection to itself. */
+  readonly self?: PeerId;
+  /**
+   * Requests in flight to one peer; further ones wait. Default 64. With a larger value, a slow peer holds more memory.
+   */
+  readonly inFlight?: number;
+  /**
+   * Milliseconds until an unanswered offer times out, including the time it waited to be sent. Default
+   * `OFFER_DEADLINE_MS`.
+   */
+  readonly deadlineMs?: number;
+}
+
+export interface DispatcherParts {
+  readonly mesh: Mesh;
+  readonly runtime: Runtime;
+  readonly handler: DispatchHandler;
+}
+
+/** Must be created before the mesh starts, because it serves `/mindmesh/dispatch/1`. */
+export interface MeshDispatcher extends Dispatcher {
+  /** Fails requests in flight with `peer-unreachable` and closes the streams. */
+  stop(): void;
+}
+
+export function createDispatcher(options: DispatcherOptions, parts: DispatcherParts): MeshDispatcher {
+  const limits = { inFlight: options.inFlight ?? 64, deadlineMs: options.deadlineMs ?? OFFER_DEADLINE_MS };
+  const askers = new Map<PeerId, DispatchAsker>();
+  const askerOf = (peer: PeerId): DispatchAsker => {
+    const known = askers.get(peer) ?? new DispatchAsker(peer, limits, parts);
+    askers.set(peer, known);
+    return known;
+  };
+  parts.mesh.serve(PROTOCOLS.dispatch, (link) => answerDispatch(link, parts.handler, parts.runtime.log));
+  const { self } = options;
+  return {
+    offer: async (peer, offer) => (peer === self ? parts.handler.offer(peer, offer) : askerOf(peer).offer(offer)),
+    note: (peer, note) => (peer === self ? parts.handler.note(peer, note) : askerOf(peer).note(note)),
+    stop: () => {
+      for (const asker of askers.values()) asker.stop('this node is stopping');
+    },
+  };
+}

@@ -1,0 +1,214 @@
+import { setImmediate } from 'node:timers/promises';
+import { type GossipSub, type Message, TopicValidatorResult } from '@libp2p/gossipsub';
+import type { Stream } from '@libp2p/interface';
+import { MeshError, messageOf } from '../../../protocols/errors.ts';
+import { type PeerId, peerIdOf } from '../../../protocols/ids.ts';
+import { LIMITS, PROTOCOLS, TOPICS, type Topic } from '../../../protocols/names.ts';
+import type { NodeCard } from '../../../protocols/presence.ts';
+import { decodeFrame } from '../../../protocols/wire/frames.ts';
+import { type GossipMessages, judge, type Verdict } from '../../../protocols/wire/verdicts.ts';
+import type { Mesh } from '../../../roles/ports/links.ts';
+import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
+import type { Admission } from '../admission.ts';
+import { DirectReach } from '../direct-reach.ts';
+import { GRAYLIST_SCORE, setHeartbeat } from '../libp2p-settings.ts';
+import type { PeerOrgs } from '../peer-orgs.ts';
+import { Strangers } from '../strangers.ts';
+import { packGossip, unpackGossip } from './encoding.ts';
+import { PresenceLinks } from './presence-links.ts';
+import { presenceReader } from './presence-reader.ts';
+
+type Listeners = { readonly [T in Topic]: ((from: PeerId, message: GossipMessages[T]) => void)[] };
+
+type Judged<T extends Topic> = Verdict<GossipMessages[T]>;
+type Read<T extends Topic> = (json: Uint8Array) => Judged<T>;
+
+const FOREIGN = { verdict: 'ignore', reason: 'the author belongs to another org' } as const;
+
+export interface GossipParts {
+  readonly admission: Admission;
+  readonly orgs: PeerOrgs;
+  readonly isRevoked: (peer: PeerId) => boolean;
+  readonly streams: Pick<Mesh, 'open' | 'serve'>;
+  readonly runtime: Runtime;
+  readonly meter: Meter;
+}
+
+/**
+ * Sends and receives hints among all nodes of the org. Messages are not stored, repeated or repaired: the log repairs
+ * what is lost.
+ */
+export class Gossip {
+  readonly #self: PeerId;
+  readonly #parts: GossipParts;
+  readonly #listeners: Listeners = { [TOPICS.heads]: [], [TOPICS.presence]: [] };
+  readonly #strangers: Strangers;
+  readonly #reach: DirectReach;
+  readonly #links: PresenceLinks;
+  readonly #floods: () => boolean;
+  readonly #sending = new Set<Promise<void>>();
+  #service: GossipSub | undefined;
+
+  /** @param options.floods whether this node sends its messages to all of its peers */
+  constructor(options: { readonly self: PeerId; readonly floods: () => boolean }, parts: GossipParts) {
+    this.#floods = options.floods;
+    this.#reach = new DirectReach(options.self, () => parts.runtime.monotonic());
+    this.#self = options.self;
+    this.#parts = parts;
+    this.#strangers = new Strangers(parts.runtime);
+    this.#links = new PresenceLinks(parts);
+    parts.streams.serve(PROTOCOLS.presence, ({ peer }) => {
+      const read = presenceReader(peer);
+      return { frame: (bytes) => this.#takeDirect(peer, bytes, read), closed: () => {} };
+    });
+  }
+
+  on<T extends Topic>(topic: T, listener: (from: PeerId, message: GossipMessages[T]) => void): void {
+    this.#listeners[topic].push(listener);
+  }
+
+  /** Sets the validators. gossipsub requires them before the node starts, and subscriptions afterwards. */
+  prepare(service: GossipSub): void {
+    for (const topic of Object.values(TOPICS)) {
+      service.topicValidators.set(topic, (source, message) => this.#validate(topic, source.toString(), message));
+    }
+  }
+
+  start(service: GossipSub): void {
+    for (const topic of Object.values(TOPICS)) service.subscribe(topic);
+    this.#service = service;
+  }
+
+  /** Waits until everything published is on its way: a node says goodbye right before it stops. */
+  async stop(): Promise<void> {
+    this.#service = undefined;
+    await Promise.all(this.#sending);
+    // Streams write at the end of a turn of the event loop.
+    await setImmediate();
+  }
+
+  /** Cards of nodes whose gossip arrives through members but which are not members for this node. */
+  strangers(): readonly NodeCard[] {
+    return this.#strangers.cards().filter(({ peer }) => !this.#parts.admission.mayBelong(peer));
+  }
+
+  isGossip(stream: Stream): boolean {
+    return this.#service?.protocols.includes(stream.protocol) === true;
+  }
+
+  /** Whether gossipsub ignores the peer because of its score, which gossipsub's types do not expose. */
+  isGraylisted(peer: PeerId): boolean {
+    const service = this.#service;
+    if (service === undefined || !('getScore' in service) || typeof service.getScore !== 'function') return false;
+    const score: unknown = service.getScore(peer);
+    return typeof score === 'number' && score < GRAYLIST_SCORE;
+  }
+
+  /** Drops messages above `LIMITS.gossipBytes` with a warning: they would cost every receiver its gossip stream. */
+  publish<T extends Topic>(topic: T, message: GossipMessages[T]): void {
+    const { runtime } = this.#parts;
+    const neighbours = topic === TOPICS.presence ? this.#neighbours() : [];
+    const reach = topic === TOPICS.presence && this.#floods() ? this.#reach.claim(neighbours) : undefined;
+    const json = Buffer.from(JSON.stringify({ ...message, reach }));
+    if (json.length > LIMITS.gossipBytes) {
+      runtime.log.warn({ topic, bytes: json.length, limit: LIMITS.gossipBytes }, 'gossip too large to publish');
+      return;
+    }
+    const service = this.#service;
+    if (service === undefined) return;
+    // A goodbye is gossip, for which `stop` waits.
+    const mayGoDirect = reach !== undefined && 'card' in message && !message.draining;
+    const isDirect = mayGoDirect && this.#reach.isShared(reach, neighbours) && this.#links.send(neighbours, json);
+    if (reach !== undefined) setHeartbeat(service, isDirect && neighbours.length > 0 ? 'slow' : 'normal');
+    if (!isDirect) void this.#send(service, topic, json);
+  }
+
+  /** @throws MeshError `frame-malformed`, `version-unknown`, which close the link. */
+  #takeDirect(peer: PeerId, bytes: Uint8Array, read: Read<typeof TOPICS.presence>): void {
+    const [json = new Uint8Array()] = decodeFrame(bytes, peer).parts;
+    const verdict = this.#take(TOPICS.presence, peer, peer, this.#judge(TOPICS.presence, peer, json, read));
+    if (verdict.verdict === 'reject') throw new MeshError('frame-malformed', { peer, problem: verdict.reason });
+  }
+
+  async #send(service: GossipSub, topic: Topic, json: Uint8Array): Promise<void> {
+    const sent = service.publish(topic, packGossip(this.#self, json)).then(
+      () => {},
+      (error: unknown) => this.#parts.runtime.log.debug({ topic, problem: messageOf(error) }, 'gossip lost'),
+    );
+    this.#sending.add(sent);
+    await sent;
+    this.#sending.delete(sent);
+  }
+
+  #validate(topic: Topic, source: string, message: Message): TopicValidatorResult {
+    const author = message.type === 'signed' ? message.from.toString() : '';
+    const verdict = this.#take(topic, source, author, this.#judge(topic, author, message.data));
+    if (verdict.verdict === 'reject') return TopicValidatorResult.Reject;
+    const isSpread = verdict.verdict === 'accept' && source === author && this.#isSpread(verdict.message);
+    // What is ignored is not forwarded, and costs its sender nothing.
+    return verdict.verdict === 'ignore' || isSpread ? TopicValidatorResult.Ignore : TopicValidatorResult.Accept;
+  }
+
+  /** Delivers an accepted message as soon as it is judged, so that each is decoded only once. */
+  #take<T extends Topic>(topic: T, source: string, author: string, verdict: Judged<T>): Judged<T> {
+    const { runtime, meter } = this.#parts;
+    meter.count('mindmesh_gossip_messages_total', { topic, verdict: verdict.verdict });
+    if (verdict.verdict === 'accept') {
+      if ('card' in verdict.message && source === author) this.#reach.heard(author, verdict.message.reach);
+      this.#deliver(topic, peerIdOf(author), verdict.message);
+    } else {
+      const { reason } = verdict;
+      runtime.log.debug({ topic, source, author, reason, verdict: verdict.verdict }, 'gossip not accepted');
+    }
+    return verdict;
+  }
+
+  /** Whether this is a presence that has reached every peer of this node straight from its author. */
+  #isSpread(message: GossipMessages[Topic]): boolean {
+    const claim = 'card' in message ? message.reach : undefined;
+    return claim !== undefined && this.#reach.hasReached(claim, this.#neighbours());
+  }
+
+  #neighbours(): readonly PeerId[] {
+    return this.#service?.getSubscribers(TOPICS.presence).map((peer) => peerIdOf(peer.toString())) ?? [];
+  }
+
+  /**
+   * Ignores unknown authors instead of rejecting them, because rejection penalises the peer that forwarded the message,
+   * and the peer lists of two nodes may differ for a while.
+   */
+  #judge<T extends Topic>(
+    topic: T,
+    author: string,
+    bytes: Uint8Array,
+    read: Read<T> = (json) => judge(topic, author, json),
+  ): Judged<T> {
+    if (author === this.#self) return { verdict: 'ignore', reason: 'own message' };
+    const { admission, orgs, isRevoked } = this.#parts;
+    if (!admission.mayBelong(author)) {
+      if (topic === TOPICS.presence && author !== '') this.#strangers.note(peerIdOf(author), bytes);
+      return { verdict: 'ignore', reason: 'the author is not a member' };
+    }
+    if (isRevoked(author as PeerId)) return { verdict: 'ignore', reason: 'the author is revoked' };
+    // Of a node of another org, only the presence is read: it may name this org by now.
+    if (topic !== TOPICS.presence && !admission.isMember(author)) return FOREIGN;
+    const json = unpackGossip(peerIdOf(author), bytes);
+    if (json === undefined) return { verdict: 'reject', reason: 'the message cannot be unpacked' };
+    const verdict = read(json);
+    if (verdict.verdict !== 'accept' || !('card' in verdict.message)) return verdict;
+    const { peer, org } = verdict.message.card;
+    orgs.note(peer, org);
+    return orgs.isOwn(org) ? verdict : FOREIGN;
+  }
+
+  #deliver<T extends Topic>(topic: T, from: PeerId, message: GossipMessages[T]): void {
+    for (const listener of this.#listeners[topic]) {
+      try {
+        listener(from, message);
+      } catch (error) {
+        // gossipsub would swallow the error and count the message as ignored.
+        this.#parts.runtime.log.error({ topic, from, error }, 'gossip listener failed');
+      }
+    }
+  }
+}

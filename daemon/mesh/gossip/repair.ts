@@ -1,0 +1,114 @@
+import type { Connection, Stream } from '@libp2p/interface';
+import { messageOf } from '../../../protocols/errors.ts';
+import type { PeerId } from '../../../protocols/ids.ts';
+import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
+import type { Admission } from '../admission.ts';
+import type { Connections } from '../connections.ts';
+import type { Gossip } from './gossip.ts';
+
+const INTERVAL_MS = 5_000;
+/** The same while a peer lacks a stream. */
+const BROKEN_MS = 2_000;
+/** Delay of the check after one of several connections to a peer closed, because its gossip streams closed with it. */
+const SOON_MS = 200;
+/** A new connection needs this long to open its gossip streams. */
+const SETTLED_MS = 1_000;
+/** A peer that lacks a gossip stream for this long is disconnected: only a new connection helps. */
+const RECONNECT_AFTER_MS = 6_000;
+const BAN_MS = 30 * 60_000;
+
+export interface GossipRepairParts {
+  readonly connections: Connections;
+  readonly admission: Admission;
+  readonly runtime: Runtime;
+  readonly meter: Meter;
+  /** Runs identify on the connection, which makes gossipsub consider the peer again. */
+  readonly identify: (connection: Connection) => Promise<unknown>;
+  readonly gossip: Gossip;
+}
+
+/**
+ * Restores gossip between connected peers by checking every peer every few seconds. If a gossip stream dies on a live
+ * connection, gossipsub never opens it again, and both sides stay silent. One message over the receiver's limit is
+ * enough to cause this.
+ */
+export class GossipRepair {
+  readonly #parts: GossipRepairParts;
+  /** When each peer was first seen without both streams, in monotonic milliseconds. */
+  readonly #brokenSince = new Map<PeerId, number>();
+  #cancel: (() => void) | undefined;
+  #running = false;
+
+  constructor(parts: GossipRepairParts) {
+    this.#parts = parts;
+    parts.connections.onEvent((event) => {
+      if (event.kind === 'lost' || event.kind === 'thinned') this.#brokenSince.delete(event.peer);
+      if (event.kind === 'thinned') parts.runtime.after(SOON_MS, () => this.#check(event.peer));
+    });
+  }
+
+  start(): void {
+    this.#running = true;
+    const checkAll = () => {
+      for (const peer of this.#parts.connections.peers()) this.#check(peer);
+      if (this.#running) this.start();
+    };
+    this.#cancel = this.#parts.runtime.after(this.#brokenSince.size > 0 ? BROKEN_MS : INTERVAL_MS, checkAll, 'poll');
+  }
+
+  stop(): void {
+    this.#running = false;
+    this.#cancel?.();
+  }
+
+  #check(peer: PeerId): void {
+    const { connections, admission, runtime, meter, gossip } = this.#parts;
+    const connection = connections.preferred(peer);
+    if (!this.#running || connection === undefined || connections.ageOf(peer) < SETTLED_MS) return;
+    if (gossip.isGraylisted(peer)) {
+      runtime.log.warn({ peer, forMs: BAN_MS }, 'peer banned for invalid gossip');
+      meter.count('mindmesh_gossip_repairs_total', { action: 'ban' });
+      admission.ban(peer, BAN_MS);
+      connections.hangUp(peer, 'banned');
+      return;
+    }
+    if (this.#dropDead(peer)) this.#brokenSince.delete(peer);
+    else this.#restore(peer, connection);
+  }
+
+  /** Aborts half-closed gossip streams. Returns whether an intact pair remains. */
+  #dropDead(peer: PeerId): boolean {
+    const { connections, gossip } = this.#parts;
+    const streams = connections
+      .all(peer)
+      .flatMap((connection) => connection.streams.filter((one) => gossip.isGossip(one)));
+    const whole = streams.filter(isWhole);
+    for (const stream of streams) {
+      if (!isWhole(stream)) stream.abort(new Error('the gossip stream is half closed'));
+    }
+    return ['inbound', 'outbound'].every((direction) => whole.some((stream) => stream.direction === direction));
+  }
+
+  #restore(peer: PeerId, connection: Connection): void {
+    const { connections, runtime, meter, identify } = this.#parts;
+    const now = runtime.monotonic();
+    const since = this.#brokenSince.get(peer) ?? now;
+    this.#brokenSince.set(peer, since);
+    const isOverdue = now - since >= RECONNECT_AFTER_MS;
+    meter.count('mindmesh_gossip_repairs_total', { action: isOverdue ? 'hang-up' : 'identify' });
+    if (isOverdue) {
+      this.#brokenSince.delete(peer);
+      runtime.log.warn({ peer }, 'gossip cannot be restored, disconnecting');
+      connections.hangUp(peer, 'gossip cannot be restored');
+      return;
+    }
+    identify(connection).catch((error: unknown) => {
+      runtime.log.debug({ peer, problem: messageOf(error) }, 'identify failed');
+    });
+  }
+}
+
+/** gossipsub never closes only one direction of a stream that is still in use. */
+function isWhole(stream: Stream): boolean {
+  return stream.status === 'open' && stream.writeStatus === 'writable' && stream.remoteWriteStatus === 'writable';
+}

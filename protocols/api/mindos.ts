@@ -1,0 +1,167 @@
+import * as z from 'zod';
+import { StrategySchema } from '../dispatch.ts';
+import { KindSchema, MeshEventSchema } from '../event.ts';
+import { EventIdSchema, PeerIdSchema } from '../ids.ts';
+import { asRfc3339 } from '../loose-time.ts';
+import { FindingSchema, UsageSchema } from '../result.ts';
+import { GeneralViewSchema } from './operator.ts';
+
+/**
+ * Shapes of the HTTP routes without a version prefix. Their field names, and times as RFC 3339 texts, are part of the
+ * released surface.
+ */
+
+/** Many serialisers write null for a missing value. */
+function orNull<T extends z.ZodType>(schema: T, read: (value: unknown) => unknown = (value) => value) {
+  return z.preprocess((value) => (value === null ? undefined : read(value)), schema);
+}
+
+/** Shell scripts quote their numbers. */
+function asNumber(value: unknown): unknown {
+  return typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
+}
+
+const TimestampSchema = orNull(z.iso.datetime({ offset: true }).optional(), asRfc3339).optional();
+
+/** An event that a script sends to `POST /distribute` or `POST /events`. */
+export const SourceEventSchema = z.looseObject({
+  type: KindSchema,
+  timestamp: TimestampSchema,
+  /** `owner/name`. */
+  repository: z.string().min(1),
+  user: orNull(z.string().default('unknown')).default('unknown'),
+  metadata: orNull(
+    z
+      .looseObject({
+        pr_number: orNull(z.int().nonnegative().optional(), asNumber).optional(),
+        title: orNull(z.string().optional()).optional(),
+        description: orNull(z.string().optional()).optional(),
+      })
+      .default({}),
+  ).default({}),
+});
+export type SourceEvent = z.infer<typeof SourceEventSchema>;
+
+/** An event that an aggregator has normalised, which keeps its id, or one from a script. */
+const GivenEventSchema = z.union([MeshEventSchema, SourceEventSchema]);
+export type GivenEvent = z.infer<typeof GivenEventSchema>;
+
+/** `POST /distribute`. The routes decide what the request leaves out. */
+export const DistributeRequestSchema = z.object({
+  event: GivenEventSchema,
+  target_clusters: z.array(z.string()).optional(),
+  llm_generals: z.array(z.string()).optional(),
+  distribution_strategy: StrategySchema.optional(),
+});
+export type DistributeRequest = z.infer<typeof DistributeRequestSchema>;
+
+const AssignmentSchema = z.object({
+  /** `<name>-<cluster>`, or only the name while no cluster has the general. */
+  general: z.string(),
+  cluster: z.string(),
+  status: z.enum(['dispatched', 'failed']),
+  /** Progress of the task, or why no node has it yet. */
+  response: z.string(),
+});
+
+export const DistributeResultSchema = z.object({
+  /** `dist-<ms>`, the time of the decision. */
+  distribution_id: z.string(),
+  event_id: EventIdSchema,
+  timestamp: z.string(),
+  strategy: z.string(),
+  assignments: z.array(AssignmentSchema),
+});
+export type DistributeResult = z.infer<typeof DistributeResultSchema>;
+
+/** An entry in the history of decisions. */
+export const DistributionLineSchema = z.object({
+  distribution_id: z.string(),
+  event_id: EventIdSchema,
+  timestamp: z.string(),
+  kind: z.string(),
+  subject: z.string(),
+  rule: z.string(),
+  strategy: z.string(),
+  priority: z.string(),
+  revision: z.int(),
+  /** Slots: `<general>`, or `<general>@<cluster>` for a broadcast. */
+  generals: z.array(z.string()),
+  /** Routed generals that no node offers yet. */
+  waiting: z.array(z.string()),
+  /** Name of the node that decided. */
+  decided_by: z.string(),
+});
+export type DistributionLine = z.infer<typeof DistributionLineSchema>;
+
+/** `GET /distributions`: newest first. */
+export const DistributionsSchema = z.object({ total: z.int(), recent: z.array(DistributionLineSchema) });
+export type Distributions = z.infer<typeof DistributionsSchema>;
+
+/** `GET /status` of an orchestrator. */
+export const MindosStatusSchema = z.object({
+  total_generals: z.int(),
+  generals_by_cluster: z.record(z.string(), z.array(GeneralViewSchema)),
+  generals_by_status: z.object({ active: z.int(), inactive: z.int(), busy: z.int() }),
+  recent_distributions: z.array(DistributionLineSchema),
+  total_distributions: z.int(),
+});
+export type MindosStatus = z.infer<typeof MindosStatusSchema>;
+
+export const GeneralStatusSchema = z.enum(['active', 'inactive', 'busy']);
+export type GeneralStatus = z.infer<typeof GeneralStatusSchema>;
+
+/** `POST /process`: a general processes an event immediately, outside the log. */
+export const ProcessRequestSchema = z.object({
+  event_type: z.string().min(1),
+  timestamp: TimestampSchema,
+  data: z.record(z.string(), z.unknown()).default({}),
+  /** Optional if the node offers only one general. */
+  general_info: z
+    .object({
+      name: z.string().min(1),
+      cluster: z.string().optional(),
+      specialization: z.array(z.string()).optional(),
+    })
+    .optional(),
+});
+export type ProcessRequest = z.infer<typeof ProcessRequestSchema>;
+
+export const ProcessReplySchema = z.object({
+  general: z.string(),
+  cluster: z.string(),
+  event_type: z.string(),
+  status: z.literal('processed'),
+  timestamp: z.string(),
+  processing_started: z.string(),
+  /** The actual end, because the reply is sent when the work is done. */
+  estimated_completion: z.string(),
+  analysis: z.string(),
+  recommendations: z.array(z.string()),
+  findings: z.array(FindingSchema),
+  confidence: z.number(),
+  engine: z.enum(['model', 'offline-rules']),
+  model: z.string().optional(),
+  /** Why the rules answered instead of a model. */
+  degraded: z.string().optional(),
+  usage: UsageSchema,
+  duration_ms: z.number(),
+});
+export type ProcessReply = z.infer<typeof ProcessReplySchema>;
+
+/** Describes a general's node to other agents, by the fields of the A2A agent card that apply to it. */
+export const AgentCardSchema = z.object({
+  name: z.string(),
+  description: z.string(),
+  version: z.string(),
+  url: z.string(),
+  provider: z.object({ organization: z.string() }),
+  capabilities: z.object({ streaming: z.boolean(), pushNotifications: z.boolean() }),
+  defaultInputModes: z.array(z.string()),
+  defaultOutputModes: z.array(z.string()),
+  securitySchemes: z.record(z.string(), z.object({ type: z.literal('http'), scheme: z.literal('bearer') })),
+  skills: z.array(z.object({ id: z.string(), name: z.string(), description: z.string(), tags: z.array(z.string()) })),
+  /** Peer id of the node. */
+  peer: PeerIdSchema,
+});
+export type AgentCard = z.infer<typeof AgentCardSchema>;

@@ -1,0 +1,47 @@
+import { AUDIT_ENDPOINTS } from './audit.ts';
+import { DOCTOR_ENDPOINTS } from './doctor.ts';
+import type { Calls, Endpoints, PagedName, PageOf } from './endpoint.ts';
+import { LENT_ENDPOINTS } from './lent.ts';
+import { NODE_ENDPOINTS } from './operator.ts';
+import { PEOPLE_ENDPOINTS } from './people.ts';
+import { RUN_ENDPOINTS } from './run.ts';
+import { SCHEDULE_ENDPOINTS } from './schedule.ts';
+import { TOKEN_ENDPOINTS } from './token.ts';
+import { USAGE_ENDPOINTS } from './usage.ts';
+import { WORK_ENDPOINTS } from './work.ts';
+
+/** Every endpoint of the operator API that answers with JSON. An endpoint is defined beside its schemas. */
+export const OPERATOR_API = {
+  ...NODE_ENDPOINTS,
+  ...DOCTOR_ENDPOINTS,
+  ...WORK_ENDPOINTS,
+  ...PEOPLE_ENDPOINTS,
+  ...RUN_ENDPOINTS,
+  ...USAGE_ENDPOINTS,
+  ...AUDIT_ENDPOINTS,
+  ...TOKEN_ENDPOINTS,
+  ...LENT_ENDPOINTS,
+  ...SCHEDULE_ENDPOINTS,
+} as const satisfies Endpoints;
+
+/** The lists that are read in pages. */
+export type ListName = PagedName<typeof OPERATOR_API>;
+export type ListQuery<Name extends ListName> = Parameters<Calls<typeof OPERATOR_API>[Name]>[0];
+export type ListPage<Name extends ListName> = PageOf<(typeof OPERATOR_API)[Name]>;
+
+/** Endpoints that answer with streams or bytes: their routes and client methods are written out. */
+export const STREAM_PATHS = {
+  /** Server-sent events: one `EventLine` each. */
+  eventsTail: '/v1/events/tail',
+  /** The whole body of one event, as its sender posted it. */
+  eventBody: '/v1/events/body',
+  /** Server-sent events: one `ConversationLine` each. */
+  conversationsTail: '/v1/conversations/tail',
+  /** Text, as the job prints it. */
+  runLogs: '/v1/runs/logs',
+  runOutput: '/v1/runs/output',
+  /** Only on the operator's socket. With `Upgrade`: the bytes of one connection. */
+  runEditor: '/v1/runs/editor',
+  /** Only on the operator's socket: the stream of `protocols/backup.ts`. */
+  backup: '/v1/backup',
+} as const;

@@ -1,0 +1,422 @@
+import * as z from 'zod';
+import { EffectRefSchema, EffectTargetSchema } from '../effects.ts';
+import { KindSchema, MeshEventSchema } from '../event.ts';
+import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
+import { ROLES } from '../names.ts';
+import { GeneralLoadSchema } from '../presence.ts';
+import { CandidateSchema } from '../records/record.ts';
+import { IncompleteSchema, ResultSchema } from '../result.ts';
+import type { Endpoints } from './endpoint.ts';
+import { pageFields } from './page.ts';
+import { RunLineSchema } from './run.ts';
+
+/**
+ * What a daemon tells its operator about itself, the mesh, its routes and events: the same JSON over the 0600 unix
+ * socket and over HTTP. Times are wall-clock milliseconds, durations milliseconds.
+ */
+
+/** A peer id, or the name of a node. */
+const PingQuerySchema = z.object({ peer: z.string() });
+/** An event id, or a beginning or end that only one event has. */
+export const ExplainQuerySchema = z.object({ id: z.string() });
+export const EventsQuerySchema = z.object({
+  ...pageFields(50),
+  kind: KindSchema.optional(),
+  repository: z.string().optional(),
+  /** Issue, pull request or the like, e.g. `acme/api#7`. */
+  subject: z.string().optional(),
+  state: z.string().optional(),
+  /** Only events that are older than this one. */
+  before: EventIdSchema.optional(),
+});
+export type EventsQuery = z.input<typeof EventsQuerySchema>;
+/** An event that happened, one that might, or a payload with the name of its GitHub event. */
+export const RouteTestRequestSchema = z.union([
+  z.strictObject({ eventId: z.string() }),
+  z.strictObject({ event: MeshEventSchema }),
+  z.strictObject({ event: z.string().min(1), payload: z.record(z.string(), z.unknown()) }),
+]);
+export type RouteTestRequest = z.input<typeof RouteTestRequestSchema>;
+
+/** One value of the configuration and where it came from. Secrets are references. */
+const ConfigRowSchema = z.object({ key: z.string(), value: z.unknown(), source: z.string() });
+export type ConfigRow = z.infer<typeof ConfigRowSchema>;
+
+const VersionViewSchema = z.object({ version: z.string(), node: z.string() });
+export type VersionView = z.infer<typeof VersionViewSchema>;
+
+/** Peer id → name, for nodes that a view mentions and this node knows. */
+const names = { names: z.record(z.string(), z.string()).optional() };
+/** Why a general was chosen, where several rules matched. */
+const routed = { rule: z.string().optional(), strategy: z.string().optional(), priority: z.string().optional() };
+const WaitingSchema = z.object({
+  general: z.string(),
+  cluster: z.string().optional(),
+  reason: z.string(),
+  /** Partners of the rule whose general no node offers. */
+  absentOrgs: z.array(z.string()).optional(),
+  ...routed,
+});
+
+/** A problem that a person should know about, with its fix. */
+export const ConcernSchema = z.object({
+  level: z.enum(['error', 'warning']),
+  about: z.string(),
+  problem: z.string(),
+  fix: z.string(),
+  /** Names of the nodes that report it, of which its texts say "this node". Absent: only the node that was asked. */
+  nodes: z.array(z.string()).optional(),
+});
+export type Concern = z.infer<typeof ConcernSchema>;
+
+export const StatusViewSchema = z.object({
+  name: z.string(),
+  peer: PeerIdSchema,
+  org: z.string(),
+  cluster: z.string(),
+  region: z.string(),
+  roles: z.array(z.enum(ROLES)),
+  version: z.string(),
+  pid: z.int(),
+  uptimeMs: z.number(),
+  ready: z.boolean(),
+  dataDir: z.string(),
+  addresses: z.array(z.string()),
+  http: z.record(z.string(), z.string()),
+  /** `ready`: live and taking part in the work. */
+  peers: z.object({ known: z.int(), live: z.int(), connected: z.int(), ready: z.int() }),
+  /** Logs of the org that this node holds. */
+  log: z.object({ epoch: z.string(), logs: z.int(), records: z.int(), own: z.int(), unreadable: z.int() }),
+  events: z.object({ total: z.int(), open: z.int() }),
+  generals: z.array(GeneralLoadSchema),
+  /** Megabytes of resident memory. */
+  rssMb: z.number(),
+  model: z.string(),
+  /** Other orgs that the policy of this node names. Absent if there are none. */
+  orgs: z.array(z.object({ name: z.string(), connected: z.boolean() })).optional(),
+  /** Those of all live nodes of the org. */
+  concerns: z.array(ConcernSchema),
+  /** Names of live nodes that do not report their concerns. Absent if there are none. */
+  unreported: z.array(z.string()).optional(),
+});
+export type StatusView = z.infer<typeof StatusViewSchema>;
+
+/**
+ * joining: catches up since its start · suspect: silent for longer than usual · offline: silent for so long that others do
+ * its work · left: said goodbye, or another node has its name now · banned: it or its credential is revoked.
+ */
+const PeerStateSchema = z.enum(['joining', 'online', 'suspect', 'offline', 'left', 'banned']);
+export type PeerState = z.infer<typeof PeerStateSchema>;
+
+/** `credential.problem` of a node that is revoked itself, so that no new credential helps it. */
+export const NODE_REVOKED = 'the node is revoked';
+
+export const PeerViewSchema = z.object({
+  peer: PeerIdSchema,
+  name: z.string(),
+  /** The node admits nodes that this one has revoked. */
+  missesRevocations: z.literal(true).optional(),
+  org: z.string(),
+  cluster: z.string(),
+  region: z.string(),
+  roles: z.array(z.enum(ROLES)),
+  generals: z.array(z.string()),
+  version: z.string(),
+  self: z.boolean(),
+  live: z.boolean(),
+  connected: z.boolean(),
+  /** Absent for refused peers. */
+  state: PeerStateSchema.optional(),
+  /** Multiaddr of the open connection. */
+  address: z.string().optional(),
+  /** Round trip of the open connection as last measured. */
+  rttMs: z.number().optional(),
+  /** How packets travel to the peer. Absent if it is not connected, or if the overlay cannot tell. */
+  way: z.enum(['direct', 'relay']).optional(),
+  /** Region of the relay on the way, or the address of a peer relay. */
+  relay: z.string().optional(),
+  /** Why there is no connection. */
+  problem: z.string().optional(),
+  /** The peer belongs to another org, so this node refuses it. Its name is the end of its id. */
+  refused: z.literal(true).optional(),
+  /** The credential in the node's log. Absent if this org has no keys. */
+  credential: z
+    .object({
+      /** Name of the credential, by which it can be revoked. */
+      id: z.string().optional(),
+      /** Wall-clock milliseconds. */
+      endsAt: z.number().optional(),
+      /** The node has the issuing key. */
+      issues: z.literal(true).optional(),
+      /** The org requires credentials. */
+      required: z.literal(true).optional(),
+      /** Why the node could not do its work where credentials are required. */
+      problem: z.string().optional(),
+    })
+    .optional(),
+  heardAgoMs: z.number(),
+  driftMs: z.number(),
+  running: z.int(),
+  queued: z.int(),
+  capacity: z.int(),
+});
+export type PeerView = z.infer<typeof PeerViewSchema>;
+
+const PingViewSchema = z.object({ peer: PeerIdSchema, name: z.string(), rttMs: z.number() });
+export type PingView = z.infer<typeof PingViewSchema>;
+
+/** One row for each (cluster, general). */
+export const GeneralViewSchema = z.object({
+  name: z.string(),
+  cluster: z.string(),
+  namespace: z.string(),
+  endpoint: z.string(),
+  status: z.enum(['active', 'inactive', 'busy']),
+  /** A person has switched it off. Otherwise `inactive` means that no node is available. */
+  isSwitchedOff: z.literal(true).optional(),
+  specialization: z.array(z.string()),
+  current_load: z.int(),
+  max_load: z.int(),
+  /** Nodes that serve it. */
+  replicas: z.array(
+    z.object({ peer: PeerIdSchema, node: z.string(), running: z.int(), queued: z.int(), live: z.boolean() }),
+  ),
+});
+export type GeneralView = z.infer<typeof GeneralViewSchema>;
+
+const MatchViewSchema = z.record(z.string(), z.union([z.string(), z.array(z.string())]));
+
+export const RouteViewSchema = z.object({
+  name: z.string(),
+  match: MatchViewSchema,
+  /** An event that fits one of these does not match the rule. */
+  except: z.array(MatchViewSchema).optional(),
+  generals: z.array(z.string()),
+  /** Orgs whose generals may do the work. Absent: only this one. */
+  orgs: z.array(z.string()).optional(),
+  /** The event goes to the reviewers that the pull request would get if it were opened now. */
+  asOpened: z.literal(true).optional(),
+  /** The event goes to one general of the list: the first that a node offers. */
+  oneOf: z.literal(true).optional(),
+  strategy: z.string(),
+  priority: z.string(),
+  origin: z.enum(['default', 'file']),
+});
+export type RouteView = z.infer<typeof RouteViewSchema>;
+
+/** Where an event would go. Nothing is sent. */
+export const RouteTestViewSchema = z.object({
+  kind: KindSchema,
+  subject: z.string(),
+  rules: z.array(z.string()),
+  strategy: z.string(),
+  slots: z.array(z.object({ slot: SlotIdSchema, ...routed, candidates: z.array(CandidateSchema) })),
+  waiting: z.array(WaitingSchema),
+  ...names,
+});
+export type RouteTestView = z.infer<typeof RouteTestViewSchema>;
+
+export const EventLineSchema = z.object({
+  eventId: EventIdSchema,
+  at: z.int(),
+  kind: KindSchema,
+  type: z.string(),
+  subject: z.string(),
+  repository: z.string(),
+  actor: z.string(),
+  /** Absent for texts of other orgs. */
+  title: z.string().optional(),
+  state: z.string(),
+  /** Set if results are not whole: `not-done` if none of the work was done. */
+  incomplete: IncompleteSchema.shape.state.optional(),
+});
+export type EventLine = z.infer<typeof EventLineSchema>;
+
+/** Something that a task wrote outside the mesh. */
+const EffectViewSchema = z.object({
+  key: z.string(),
+  kind: z.string(),
+  target: EffectTargetSchema,
+  intended: z.array(z.object({ by: z.string(), at: z.int() })),
+  doneAt: z.int().optional(),
+  doneBy: z.string().optional(),
+  ref: EffectRefSchema.optional(),
+  removed: z.int(),
+});
+export type EffectView = z.infer<typeof EffectViewSchema>;
+
+const TaskViewSchema = z.object({
+  slot: SlotIdSchema,
+  general: z.string(),
+  ...routed,
+  state: z.string(),
+  candidates: z.array(CandidateSchema),
+  /** Here and in `attempts` and `offers`: a peer id. */
+  acceptedBy: z.string().optional(),
+  attempts: z.array(z.object({ number: z.int(), by: z.string(), startedAt: z.int(), error: z.string().optional() })),
+  /** Absent when there are none. */
+  effects: z.array(EffectViewSchema).optional(),
+  /** The coding agent that works on the task; absent where there is none. */
+  run: RunLineSchema.optional(),
+  /** What a person can do about the last failure while the task is not done. */
+  fix: z.string().optional(),
+  /** No attempt is useful before this time. */
+  putOffUntil: z.int().optional(),
+  /**
+   * No node takes the task now, because a service is away or, where none is named, because the general keeps failing.
+   * Retried at `until`.
+   */
+  waitsFor: z.object({ service: z.string().optional(), until: z.int() }).optional(),
+  /** A person has to decide: of another org, or here about the text with this hash. */
+  awaits: z
+    .object({ org: z.string().optional(), subject: z.string().optional(), textHash: z.string().optional() })
+    .optional(),
+  result: ResultSchema.optional(),
+  doneAt: z.int().optional(),
+  /** Peer id of the node that signed the result. */
+  doneBy: z.string().optional(),
+  dead: z.string().optional(),
+  /** The event that made the task obsolete. */
+  supersededBy: z.string().optional(),
+  /** Peer ids of nodes that accepted the task and left before they began. */
+  handedBack: z.array(z.string()).optional(),
+  /** How often an operator retried the task. */
+  round: z.int().optional(),
+  /** Offers that this node made since its start: hints for people, not records. */
+  offers: z.array(z.object({ to: z.string(), at: z.int(), answer: z.string() })),
+});
+export type TaskView = z.infer<typeof TaskViewSchema>;
+
+/** Where an event went and why. */
+export const ExplainViewSchema = z.object({
+  eventId: EventIdSchema,
+  kind: KindSchema,
+  type: z.string(),
+  subject: z.string(),
+  repository: z.string(),
+  actor: z.string(),
+  title: z.string(),
+  /** The org that asked for this work, its name of the task, and the rule of our policy that accepted it. */
+  askedBy: z
+    .object({
+      org: z.string(),
+      task: z.string(),
+      general: z.string(),
+      rule: z.string(),
+      /** Its node that signed the request. */
+      peer: z.string().optional(),
+    })
+    .optional(),
+  /** Fields that were cut to their limit. */
+  truncated: z.array(z.string()).optional(),
+  receivedAt: z.int(),
+  receivedBy: z.string(),
+  position: z.string(),
+  owner: z.string().optional(),
+  rule: z.string().optional(),
+  strategy: z.string().optional(),
+  priority: z.string().optional(),
+  revision: z.int().optional(),
+  distributedAt: z.int().optional(),
+  distributedBy: z.string().optional(),
+  /** Trust level of the actor when the event was routed. */
+  trust: z.string().optional(),
+  /** The comment has `/mindmesh review` or `/mindmesh why`, and its author may not ask. */
+  isCommandIgnored: z.literal(true).optional(),
+  /** Reviewers that were not asked, each with the event for which it reviews the same commit. */
+  reviewedFor: z.array(z.object({ general: z.string(), eventId: EventIdSchema })).optional(),
+  waiting: z.array(WaitingSchema),
+  tasks: z.array(TaskViewSchema),
+  /** Written outside for all tasks together, like the summary of a pull request. Absent when there is nothing. */
+  effects: z.array(EffectViewSchema).optional(),
+  settled: z.object({ at: z.int(), outcome: z.string(), by: z.string().optional() }).optional(),
+  ...names,
+});
+export type ExplainView = z.infer<typeof ExplainViewSchema>;
+
+export const NODE_ENDPOINTS = {
+  status: {
+    method: 'GET',
+    path: '/v1/status',
+    summary: 'State of this node, and its problems',
+    access: 'viewer',
+    response: StatusViewSchema,
+  },
+  config: {
+    method: 'GET',
+    path: '/v1/config',
+    summary: 'The configuration in force, without secrets',
+    access: 'viewer',
+    response: z.array(ConfigRowSchema),
+  },
+  version: {
+    method: 'GET',
+    path: '/v1/version',
+    summary: 'Version of the build',
+    access: 'viewer',
+    response: VersionViewSchema,
+  },
+  peers: {
+    method: 'GET',
+    path: '/v1/peers',
+    summary: 'Nodes of the mesh as this one sees them',
+    access: 'viewer',
+    request: z.object({
+      /** Also nodes of which only the logs are here. Revoked ones are listed anyway. */
+      all: z.stringbool().optional(),
+    }),
+    response: z.array(PeerViewSchema),
+  },
+  generals: {
+    method: 'GET',
+    path: '/v1/generals',
+    summary: 'Generals, one row for each cluster',
+    access: 'viewer',
+    response: z.array(GeneralViewSchema),
+  },
+  /** @throws MeshError `not-found`, `peer-unreachable`, `request-timeout` */
+  ping: {
+    method: 'GET',
+    path: '/v1/ping',
+    summary: 'Round-trip time to a peer, over the mesh',
+    access: 'viewer',
+    request: PingQuerySchema,
+    argument: 'peer',
+    response: PingViewSchema,
+  },
+  routes: {
+    method: 'GET',
+    path: '/v1/routes',
+    summary: 'The routing rules in force',
+    access: 'viewer',
+    response: z.array(RouteViewSchema),
+  },
+  /** @throws MeshError `not-found` for an unknown event or a payload that is no event */
+  routeTest: {
+    method: 'POST',
+    path: '/v1/routes/test',
+    summary: 'Where an event would go, without sending it',
+    access: 'viewer',
+    request: RouteTestRequestSchema,
+    response: RouteTestViewSchema,
+  },
+  events: {
+    method: 'GET',
+    path: '/v1/events',
+    summary: 'Events of the org, newest first',
+    access: 'viewer',
+    request: EventsQuerySchema,
+    response: z.array(EventLineSchema),
+    paged: true,
+  },
+  /** @throws MeshError `not-found` */
+  explain: {
+    method: 'GET',
+    path: '/v1/explain',
+    summary: 'Where an event went and why; accepts a short id',
+    access: 'viewer',
+    request: ExplainQuerySchema,
+    argument: 'id',
+    response: ExplainViewSchema,
+  },
+} as const satisfies Endpoints;

@@ -1,0 +1,203 @@
+import * as z from 'zod';
+import { KindSchema } from '../event.ts';
+import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
+import { ConversationStateSchema, SESSION_ORDERS } from '../records/agent-records.ts';
+import type { Endpoints } from './endpoint.ts';
+import { pageFields } from './page.ts';
+
+/**
+ * How people watch agents, answer them and stop them: sessions, approvals and conversations. Any node of the org
+ * answers.
+ */
+
+const SessionsQuerySchema = z.object({
+  ...pageFields(),
+  general: z.string().optional(),
+});
+export type SessionsQuery = z.input<typeof SessionsQuerySchema>;
+/** An event, or the end of its id, and one of its slots if several are active. */
+const SessionQuerySchema = z.object({ id: z.string(), slot: z.string().optional() });
+export type SessionQuery = z.infer<typeof SessionQuerySchema>;
+
+/** A task that a general has accepted and not finished. */
+const SessionLineSchema = z.object({
+  eventId: EventIdSchema,
+  slot: SlotIdSchema,
+  general: z.string(),
+  kind: KindSchema,
+  subject: z.string(),
+  /** `accepted`, `running` or `failed` like the task; `paused` while a person holds it. */
+  state: z.string(),
+  /** The next step and the number of finished ones; absent before the first checkpoint. */
+  step: z.string().optional(),
+  turn: z.int().optional(),
+  sessionId: z.string().optional(),
+  attempts: z.int(),
+  /** When the session entered this state. */
+  since: z.int(),
+  node: PeerIdSchema.optional(),
+  nodeName: z.string().optional(),
+  /** Who paused it. */
+  by: z.string().optional(),
+  /** Number of messages that people sent to the agent. */
+  said: z.int(),
+});
+export type SessionLine = z.infer<typeof SessionLineSchema>;
+
+const SessionViewSchema = SessionLineSchema.extend({
+  /** Messages to the agent, oldest first. */
+  words: z.array(z.object({ at: z.int(), by: z.string(), text: z.string() })),
+  /** Conversation of the issue that the session is about. */
+  conversation: z.object({ status: ConversationStateSchema, updatedAt: z.int(), textHash: z.string() }).optional(),
+});
+export type SessionView = z.infer<typeof SessionViewSchema>;
+
+const STEER_CHARS = 4_000;
+
+/** Names a session like `SessionQuerySchema`. Without a slot: every active session of the event. */
+const SessionOrderRequestSchema = z
+  .strictObject({
+    ...SessionQuerySchema.shape,
+    order: z.enum(SESSION_ORDERS),
+    /** The message to the agent: required for `steer`, refused for other orders. */
+    text: z.string().min(1).max(STEER_CHARS).optional(),
+    /** Name of the person, for the record. */
+    by: z.string().min(1).max(100).optional(),
+  })
+  .refine(({ order, text }) => (order === 'steer') === (text !== undefined), {
+    error: 'steer requires a text; other orders take none',
+    path: ['text'],
+  });
+export type SessionOrderRequest = z.infer<typeof SessionOrderRequestSchema>;
+
+const SessionOrderedSchema = z.object({
+  order: z.enum(SESSION_ORDERS),
+  eventId: EventIdSchema,
+  slots: z.array(SlotIdSchema),
+});
+export type SessionOrdered = z.infer<typeof SessionOrderedSchema>;
+
+/** Without `all`: only open approvals. */
+const ApprovalsQuerySchema = z.object({
+  ...pageFields(),
+  all: z.stringbool().optional(),
+});
+
+const ApprovalLineSchema = z.object({
+  subject: z.string(),
+  /** Hash of exactly what would be done, or of the issue's text. */
+  textHash: z.string(),
+  /** What people type to approve the text; absent where that is the beginning of `textHash`. */
+  code: z.string().optional(),
+  state: z.enum(['open', 'approved', 'denied']),
+  what: z.string(),
+  /** The text to which the hash belongs: title and description of an issue. Absent if this node does not have it. */
+  text: z.string().optional(),
+  general: z.string().optional(),
+  eventId: EventIdSchema.optional(),
+  slot: SlotIdSchema.optional(),
+  /** When the approval was requested; for an unrequested answer, when it was given. */
+  at: z.int(),
+  by: z.string().optional(),
+  via: z.string().optional(),
+  saidAt: z.int().optional(),
+  reason: z.string().optional(),
+});
+export type ApprovalLine = z.infer<typeof ApprovalLineSchema>;
+
+const ApprovalRequestSchema = z.strictObject({
+  /** An issue or pull request with an open approval. */
+  subject: z.string(),
+  /** The code of the text, or the beginning of its hash. Required if several texts are open. */
+  hash: z.string().optional(),
+  verdict: z.enum(['approved', 'denied']),
+  reason: z.string().max(1_000).optional(),
+  by: z.string().min(1).max(100).optional(),
+});
+export type ApprovalRequest = z.infer<typeof ApprovalRequestSchema>;
+
+export const ConversationsQuerySchema = z.object({
+  ...pageFields(),
+  status: ConversationStateSchema.optional(),
+  repository: z.string().optional(),
+});
+export type ConversationsQuery = z.input<typeof ConversationsQuerySchema>;
+
+/** Conversation below one issue. */
+export const ConversationLineSchema = z.object({
+  /** `<repository>#<number>`. */
+  id: z.string(),
+  issueNumber: z.int(),
+  repository: z.string(),
+  status: ConversationStateSchema,
+  analysis: z.unknown(),
+  createdAt: z.int(),
+  updatedAt: z.int(),
+  /** Hash of the issue's text. */
+  textHash: z.string(),
+  /** The last event of the conversation. */
+  eventId: EventIdSchema,
+});
+export type ConversationLine = z.infer<typeof ConversationLineSchema>;
+
+export const PEOPLE_ENDPOINTS = {
+  /** Sessions of the oldest event first. */
+  sessions: {
+    method: 'GET',
+    path: '/v1/sessions',
+    summary: 'Work that generals have in progress, that of the oldest event first',
+    access: 'viewer',
+    request: SessionsQuerySchema,
+    response: z.array(SessionLineSchema),
+    paged: true,
+  },
+  /** @throws MeshError `not-found`, `usage` if several sessions match */
+  session: {
+    method: 'GET',
+    path: '/v1/sessions/show',
+    summary: 'One session: its progress, and the messages it got',
+    access: 'viewer',
+    request: SessionQuerySchema,
+    response: SessionViewSchema,
+  },
+  /** Resolves once the order is recorded. @throws MeshError `not-found` */
+  orderSession: {
+    method: 'POST',
+    path: '/v1/sessions/order',
+    summary: 'Pause, resume or cancel a session, or send its agent a message',
+    access: 'operator',
+    speaker: 'by',
+    request: SessionOrderRequestSchema,
+    response: SessionOrderedSchema,
+  },
+  /** Oldest first. */
+  approvals: {
+    method: 'GET',
+    path: '/v1/approvals',
+    summary: 'Requests for approval, the oldest first',
+    access: 'viewer',
+    request: ApprovalsQuerySchema,
+    response: z.array(ApprovalLineSchema),
+    paged: true,
+  },
+  /** Resolves once the answer is recorded. @throws MeshError `not-found`, `usage` if several texts match */
+  approve: {
+    method: 'POST',
+    path: '/v1/approvals/say',
+    summary: 'Approve or deny exactly one text',
+    access: 'operator',
+    speaker: 'by',
+    request: ApprovalRequestSchema,
+    response: ApprovalLineSchema,
+  },
+  /** By issue. */
+  conversations: {
+    method: 'GET',
+    path: '/v1/conversations',
+    summary: 'Conversations below issues, and their states',
+    access: 'viewer',
+    request: ConversationsQuerySchema,
+    response: z.array(ConversationLineSchema),
+    paged: true,
+  },
+} as const satisfies Endpoints;

@@ -1,0 +1,128 @@
+import * as z from 'zod';
+import { EventIdSchema, SlotIdSchema } from '../ids.ts';
+import { RUN_KINDS, RUN_PHASES, RunIdSchema, RunTaskSchema } from '../run.ts';
+import type { Endpoints } from './endpoint.ts';
+import { pageFields } from './page.ts';
+import { UsageFiguresSchema } from './usage.ts';
+
+/** Runs of coding agents, as people request and watch them. Any node of the org answers. */
+
+export const RunRequestSchema = z.strictObject({
+  task: RunTaskSchema,
+  /** Name of the person, for the record. */
+  by: z.string().min(1).max(100).optional(),
+});
+
+/** The event that starts the run; `explain` shows its progress. */
+const RunWantedSchema = z.object({ eventId: EventIdSchema, branch: z.string() });
+export type RunWanted = z.infer<typeof RunWantedSchema>;
+
+const RunTaskRequestSchema = RunRequestSchema.pick({ task: true });
+
+/** Everything that a run would be given if it were requested now, without tokens. */
+const RunRenderedSchema = z.object({
+  branch: z.string(),
+  /** Where the agent would work: in a Kubernetes Job, or in a process of the node. */
+  host: z.enum(['kubernetes', 'node']),
+  /** Files in /config, by name. */
+  files: z.record(z.string(), z.string()),
+  env: z.record(z.string(), z.string()),
+  /** Secrets with access to the run's repositories. */
+  gitSecrets: z.array(z.string()),
+  /** Kubernetes objects, without the ConfigMap of the files and the Secret of the tokens. */
+  manifests: z.array(z.looseObject({ kind: z.string() })),
+});
+export type RunRendered = z.infer<typeof RunRenderedSchema>;
+
+/** Without `all`: only active runs. */
+const RunsQuerySchema = z.object({
+  ...pageFields(),
+  all: z.stringbool().optional(),
+  /** Only runs whose name is, begins or ends with this. */
+  run: z.string().optional(),
+});
+export type RunsQuery = z.output<typeof RunsQuerySchema>;
+
+export const RunLineSchema = z.object({
+  run: RunIdSchema,
+  eventId: EventIdSchema,
+  slot: SlotIdSchema,
+  kind: z.enum(RUN_KINDS),
+  phase: z.enum(RUN_PHASES),
+  /** When the run entered this phase. */
+  since: z.int(),
+  repository: z.string(),
+  branches: z.array(z.string()),
+  cluster: z.string(),
+  attempt: z.int(),
+  /** Why the run waits, or how it ended, for people. */
+  message: z.string().optional(),
+  /** Model usage so far, in all attempts; absent if no call is known. */
+  usage: UsageFiguresSchema.optional(),
+});
+export type RunLine = z.infer<typeof RunLineSchema>;
+
+/** A run, or the end of its name. Lines are rendered for people unless `raw` is set. */
+export const RunLogsQuerySchema = z.object({
+  run: z.string().min(1),
+  follow: z.stringbool().optional(),
+  raw: z.stringbool().optional(),
+});
+export type RunLogsQuery = z.output<typeof RunLogsQuerySchema>;
+
+/** transcript: everything the job printed · patch: the run's changes, as `git apply` takes them */
+const RUN_ARTIFACTS = ['transcript', 'patch'] as const;
+
+/** A run, or the end of its name. Without `artifact`: the end of the job's output. */
+export const RunOutputQuerySchema = z.object({
+  run: z.string().min(1),
+  artifact: z.enum(RUN_ARTIFACTS).optional(),
+});
+export type RunOutputQuery = z.output<typeof RunOutputQuerySchema>;
+
+/** A run, or the end of its name. With `attempt`: only the editor of that attempt. */
+export const RunEditorQuerySchema = z.object({
+  run: z.string().min(1),
+  attempt: z.coerce.number().int().positive().optional(),
+});
+export type RunEditorQuery = z.output<typeof RunEditorQuerySchema>;
+
+export const RunEditorSchema = z.object({ attempt: z.int().positive(), password: z.string() });
+export type RunEditor = z.infer<typeof RunEditorSchema>;
+
+/** Protocol name for `Upgrade`: the connection becomes one to the editor. */
+export const EDITOR_UPGRADE = 'mindmesh-editor';
+
+export const RUN_ENDPOINTS = {
+  /** Resolves once the request is recorded. */
+  wantRun: {
+    method: 'POST',
+    path: '/v1/runs/want',
+    summary: 'Have a coding agent work on a repository',
+    access: 'operator',
+    speaker: 'by',
+    request: RunRequestSchema,
+    response: RunWantedSchema,
+  },
+  /** Nothing is started. @throws MeshError `run-elsewhere`, `tool-unknown`, `job-refused` */
+  renderRun: {
+    method: 'POST',
+    path: '/v1/runs/render',
+    summary: 'Files, variables and objects that a run would get; nothing is started',
+    access: 'operator',
+    request: RunTaskRequestSchema,
+    argument: 'task',
+    response: RunRenderedSchema,
+    reveals: true,
+  },
+  /** Newest first. */
+  runs: {
+    method: 'GET',
+    path: '/v1/runs',
+    summary: 'Runs of coding agents, the newest first',
+    access: 'viewer',
+    request: RunsQuerySchema,
+    response: z.array(RunLineSchema),
+    paged: true,
+  },
+} as const satisfies Endpoints;

@@ -1,0 +1,54 @@
+import * as z from 'zod';
+import { TEXT_LIMITS } from '../event-words.ts';
+import { EventIdSchema } from '../ids.ts';
+import type { Endpoints } from './endpoint.ts';
+
+/** A task in a person's own words, for a coding agent of this or another org. */
+const ScheduleRequestSchema = z.object({
+  /** The org whose cluster does the work. */
+  org: z.string().min(1).max(100),
+  /** What to do. The first line is the title. */
+  task: z.string().min(1).max(TEXT_LIMITS.body),
+  /** `owner/name`. Default: the known repository that the task names, or the only one. */
+  repository: z
+    .string()
+    .regex(/^[\w.-]+\/[\w.-]+$/, 'is not a repository like owner/name')
+    .optional(),
+  /** For the rules by which a task may leave this org. */
+  labels: z.array(z.string().max(100)).max(20).optional(),
+  /** Refuses a task that is known to fail at once, instead of recording it with a `warning`. */
+  ifRunnable: z.boolean().optional(),
+  /** Name of the person, for the record. */
+  by: z.string().min(1).max(100).optional(),
+});
+export type ScheduleRequest = z.output<typeof ScheduleRequestSchema>;
+
+const ScheduledSchema = z.object({
+  /** The event of the task; `explain` shows its progress. */
+  eventId: EventIdSchema,
+  status: z.literal('scheduled'),
+  org: z.string(),
+  repository: z.string(),
+  /** The general that the task goes to, and where. Absent while none can take it. */
+  agent: z.string().optional(),
+  cluster: z.string().optional(),
+  /** Why no general has it yet. */
+  waitsFor: z.string().optional(),
+  /** Why the task is going to fail. */
+  warning: z.string().optional(),
+});
+export type Scheduled = z.infer<typeof ScheduledSchema>;
+
+export const SCHEDULE_ENDPOINTS = {
+  /** Resolves once the task is recorded, and waits a moment for the decision who does it. @throws MeshError `not-found` for an org or repository that is not known */
+  schedule: {
+    method: 'POST',
+    path: '/v1/schedule',
+    status: 202,
+    summary: 'Have a coding agent of an org do a task',
+    access: 'operator',
+    speaker: 'by',
+    request: ScheduleRequestSchema,
+    response: ScheduledSchema,
+  },
+} as const satisfies Endpoints;

@@ -1,0 +1,202 @@
+import * as z from 'zod';
+import { KindSchema } from '../event.ts';
+import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
+import { RUN_KINDS, RunIdSchema } from '../run.ts';
+import type { Endpoints } from './endpoint.ts';
+import { RouteTestViewSchema } from './operator.ts';
+import { pageFields } from './page.ts';
+
+/**
+ * Work of the org that is under way or was given up, and what an operator does about it. Any node of the org answers.
+ */
+
+/** Without a state: only tasks that have not ended. */
+const TasksQuerySchema = z.object({
+  ...pageFields(),
+  state: z.string().optional(),
+  general: z.string().optional(),
+});
+export type TasksQuery = z.input<typeof TasksQuerySchema>;
+
+/** One slot of an open event, or a general that the event waits for. */
+const TaskLineSchema = z.object({
+  eventId: EventIdSchema,
+  /** `<general>` or `<general>@<cluster>`. */
+  slot: z.string(),
+  general: z.string(),
+  kind: KindSchema,
+  subject: z.string(),
+  state: z.string(),
+  priority: z.string().optional(),
+  /** When the task entered this state. */
+  since: z.int(),
+  /** Peer id of the node that has the task, and the node's name if it is known. */
+  node: PeerIdSchema.optional(),
+  nodeName: z.string().optional(),
+  /** Executions that began. */
+  attempts: z.int(),
+  /** The reason for the state: the last failure, or what the task waits for. */
+  note: z.string().optional(),
+});
+export type TaskLine = z.infer<typeof TaskLineSchema>;
+
+/** Without a field: all dead letters. */
+const DeadLetterSelectionSchema = z.strictObject({
+  /** Id of a cause. */
+  cause: z.string().optional(),
+  general: z.string().optional(),
+});
+export type DeadLetterSelection = z.infer<typeof DeadLetterSelectionSchema>;
+
+const DeadLettersQuerySchema = z.object({ ...pageFields(), ...DeadLetterSelectionSchema.shape });
+export type DeadLettersQuery = z.input<typeof DeadLettersQuerySchema>;
+
+/** A slot that was given up. */
+const DeadLetterSchema = z.object({
+  eventId: EventIdSchema,
+  slot: SlotIdSchema,
+  general: z.string(),
+  kind: KindSchema,
+  subject: z.string(),
+  repository: z.string(),
+  at: z.int(),
+  reason: z.string(),
+  /** What a person can do about the last failure. */
+  fix: z.string().optional(),
+  attempts: z.int(),
+  /** How often an operator retried the slot. */
+  round: z.int(),
+  dropped: z.boolean(),
+  /** Its cause, and how many dead letters on all pages of the list have it. Absent if an older build answers. */
+  cause: z.object({ id: z.string(), count: z.int() }).optional(),
+});
+export type DeadLetter = z.infer<typeof DeadLetterSchema>;
+
+/** An event, or the end of its id, and one of its slots. Without a slot: all dead slots of the event. */
+const DeadLetterRequestSchema = z.strictObject({ id: z.string(), slot: z.string().optional() });
+
+/** The slots that an operator changed. */
+const DeadLetterChangeSchema = z.object({ eventId: EventIdSchema, slots: z.array(SlotIdSchema) });
+export type DeadLetterChange = z.infer<typeof DeadLetterChangeSchema>;
+
+const ReplayRequestSchema = z.strictObject({
+  /** An event, or the end of its id. */
+  id: z.string(),
+  /** Only this general gets the new event. */
+  to: z.string().optional(),
+  /** Only says where the new event would go. */
+  dryRun: z.boolean().optional(),
+});
+export type ReplayRequest = z.infer<typeof ReplayRequestSchema>;
+
+const ReplayViewSchema = z.object({
+  /** The new event; absent for a dry run. */
+  eventId: EventIdSchema.optional(),
+  /** The event that is replayed. */
+  causationid: EventIdSchema,
+  hops: z.int(),
+  to: z.string().optional(),
+  /** Only an orchestrator knows it. */
+  route: RouteTestViewSchema.optional(),
+});
+export type ReplayView = z.infer<typeof ReplayViewSchema>;
+
+const LocksQuerySchema = z.object({ repository: z.string().optional() });
+
+/** A run that writes to a branch of a repository, or waits for the branch (E3). */
+const LockLineSchema = z.object({
+  repository: z.string(),
+  branch: z.string(),
+  state: z.enum(['holds', 'waits']),
+  /** 0 for the holder, 1 for the next in line. */
+  place: z.int().nonnegative(),
+  /** Since when the run holds the branch, or waits. */
+  since: z.int(),
+  run: RunIdSchema,
+  attempt: z.int(),
+  kind: z.enum(RUN_KINDS),
+  eventId: EventIdSchema,
+  slot: SlotIdSchema,
+  /** Home of the repository: its controller decides. */
+  cluster: z.string(),
+  /** Every branch that the run writes to: a run gets all of them at once. */
+  branches: z.array(z.string()),
+});
+export type LockLine = z.infer<typeof LockLineSchema>;
+
+export const WORK_ENDPOINTS = {
+  /** Tasks of the oldest event first. */
+  tasks: {
+    method: 'GET',
+    path: '/v1/tasks',
+    summary: 'Tasks of open events, those of the oldest event first',
+    access: 'viewer',
+    request: TasksQuerySchema,
+    response: z.array(TaskLineSchema),
+    paged: true,
+  },
+  /** Newest first. */
+  deadLetters: {
+    method: 'GET',
+    path: '/v1/dlq',
+    summary: 'Slots that were given up, the newest first',
+    access: 'viewer',
+    request: DeadLettersQuerySchema,
+    response: z.array(DeadLetterSchema),
+    paged: true,
+  },
+  /** By repository and branch; the holder of a branch first, then the line behind it. */
+  locks: {
+    method: 'GET',
+    path: '/v1/locks',
+    summary: 'Branches that runs write to, each with its holder and the runs in line',
+    access: 'viewer',
+    request: LocksQuerySchema,
+    response: z.array(LockLineSchema),
+  },
+  /** Resolves once the order is recorded, like `drop`. @throws MeshError `not-found` */
+  retry: {
+    method: 'POST',
+    path: '/v1/dlq/retry',
+    summary: 'Retry slots that were given up',
+    access: 'operator',
+    request: DeadLetterRequestSchema,
+    response: DeadLetterChangeSchema,
+  },
+  drop: {
+    method: 'POST',
+    path: '/v1/dlq/drop',
+    summary: 'Remove slots from the list of those given up; the log keeps them',
+    access: 'operator',
+    request: DeadLetterRequestSchema,
+    response: DeadLetterChangeSchema,
+  },
+  /** Answers with the events that it changed. @throws MeshError `not-found` for a cause that no dead letter has */
+  retryAll: {
+    method: 'POST',
+    path: '/v1/dlq/retry-all',
+    summary: 'Retry all slots that were given up, or those of one cause or general',
+    access: 'operator',
+    request: DeadLetterSelectionSchema,
+    response: z.array(DeadLetterChangeSchema),
+    answerMs: 600_000,
+  },
+  dropAll: {
+    method: 'POST',
+    path: '/v1/dlq/drop-all',
+    summary: 'Remove all slots from the list of those given up, or those of one cause or general',
+    access: 'operator',
+    request: DeadLetterSelectionSchema,
+    response: z.array(DeadLetterChangeSchema),
+    answerMs: 600_000,
+  },
+  /** Resolves once the new event is recorded. @throws MeshError `not-found` */
+  replay: {
+    method: 'POST',
+    path: '/v1/replay',
+    summary: 'Replay an event',
+    access: 'operator',
+    request: ReplayRequestSchema,
+    response: ReplayViewSchema,
+  },
+} as const satisfies Endpoints;

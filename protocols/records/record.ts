@@ -1,0 +1,417 @@
+import * as z from 'zod';
+import { BlobNameSchema } from '../blob.ts';
+import { compiled } from '../compiled.ts';
+import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../effects.ts';
+import { messageOf } from '../errors.ts';
+import { MeshEventSchema } from '../event.ts';
+import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
+import { WIRE_VERSION } from '../names.ts';
+import { NodeCardSchema } from '../presence.ts';
+import { ResultSchema } from '../result.ts';
+import { AGENT_RECORD_SCHEMAS, ApprovalAskedRecordSchema, SessionOrderRecordSchema } from './agent-records.ts';
+import {
+  RunAdmittedRecordSchema,
+  RunBegunRecordSchema,
+  RunEndedRecordSchema,
+  RunRequestedRecordSchema,
+} from './run-records.ts';
+
+/**
+ * Records that nodes write into their logs. Replication treats them as opaque bytes. Projections and roles decode them,
+ * and skip, count and show those that they cannot read (L3). Times are wall-clock milliseconds: they inform people and
+ * decide nothing.
+ */
+const common = { v: z.literal(WIRE_VERSION), at: z.int().nonnegative() };
+const work = { ...common, eventId: EventIdSchema, slot: SlotIdSchema };
+
+/** Number of records of each log, by peer and epoch. */
+export const LogLengthsSchema = z.record(PeerIdSchema, z.record(EpochSchema, z.int().nonnegative()));
+export type LogLengths = z.infer<typeof LogLengthsSchema>;
+
+/**
+ * Revoked nodes and credentials, by peer id and name of the credential, with the lengths of their logs at that time. What
+ * such a log says after its length, or in another epoch, does not count.
+ */
+export const RevokedLogsSchema = z.record(z.string(), z.record(EpochSchema, z.int().nonnegative()));
+export type RevokedLogs = z.infer<typeof RevokedLogsSchema>;
+
+/** First record of every epoch: introduces the node that writes the log (L1). */
+const CardRecordSchema = z.object({
+  ...common,
+  type: z.literal('card'),
+  card: NodeCardSchema,
+  /** The node's credential, an EdDSA JWS. It applies to the records after it, up to the next one (T2). */
+  credential: z.string().optional(),
+  /** Certificate of the issuer of that credential. */
+  issuer: z.string().optional(),
+  /**
+   * From now on, records count only if the credential of their writer allows them. Only issuers can say so. Records
+   * below these lengths are older, and keep counting.
+   */
+  required: LogLengthsSchema.optional(),
+  /** Only together with `required`. */
+  revoked: RevokedLogsSchema.optional(),
+  /**
+   * The node's secret for approval codes (`roles/policy/approval-code.ts`). Unlike the card, logs stay within the org.
+   */
+  codeKey: z.string().optional(),
+});
+
+export const AlertsStateSchema = z.object({
+  /** A short hash of each firing alert and its start, sorted. */
+  on: z.array(z.string()),
+  /** How many more alerts the notification had no room for. */
+  leftOut: z.int().nonnegative(),
+});
+export type AlertsState = z.infer<typeof AlertsStateSchema>;
+
+/**
+ * A webhook that was verified and normalised. `mac` is the verified signature, which serves as a second id (I2):
+ * together with the first where two events may have the same body.
+ */
+const EventRecordSchema = z.object({
+  ...common,
+  type: z.literal('event'),
+  event: MeshEventSchema,
+  mac: z.string().optional(),
+  /**
+   * Hash of what happened, equal for every hook that reports it: covers the event's name and its body without what
+   * differs between hooks. Absent where the same may happen again.
+   */
+  act: z.string().optional(),
+  /** State of a group of alerts, to compare the group's next notification with. */
+  alerts: AlertsStateSchema.optional(),
+});
+
+export type EventRecord = z.infer<typeof EventRecordSchema>;
+
+/** A node that could do the work, and why it was chosen or not: shown by `explain`. Higher scores are better. */
+export const CandidateSchema = z.object({
+  peer: PeerIdSchema,
+  cluster: z.string(),
+  score: z.number(),
+  /** Position in the order of offers, from 0; absent for a candidate that gets no offer. */
+  rank: z.int().nonnegative().optional(),
+  reason: z.string(),
+});
+export type Candidate = z.infer<typeof CandidateSchema>;
+
+/** The rule that chose a general. Several may match one event, each with its own strategy. */
+const routed = { rule: z.string().optional(), strategy: z.string().optional(), priority: z.string().optional() };
+
+const SlotPlanSchema = z.object({
+  slot: SlotIdSchema,
+  general: z.string(),
+  cluster: z.string().optional(),
+  /** The general is of this org, although its name has the form of a partner's. */
+  own: z.literal(true).optional(),
+  ...routed,
+  candidates: z.array(CandidateSchema),
+});
+export type SlotPlan = z.infer<typeof SlotPlanSchema>;
+
+/** The decision which generals get an event, and why the others do not (W3). The highest revision counts. */
+const DistributionRecordSchema = z.object({
+  ...common,
+  type: z.literal('distribution'),
+  eventId: EventIdSchema,
+  subject: z.string(),
+  kind: z.string(),
+  revision: z.int().nonnegative(),
+  /** Number of this event among those of its subject, assigned by its owner (W2). */
+  number: z.int().nonnegative(),
+  rule: z.string(),
+  strategy: z.string(),
+  priority: z.string(),
+  /** Wall clock after which the owner gives up. */
+  deadline: z.int().nonnegative(),
+  slots: z.array(SlotPlanSchema),
+  /**
+   * Routed generals that no node offers yet, or that a record made inactive. With a cluster if the general is missing
+   * only there (W6).
+   */
+  waiting: z.array(
+    z.object({
+      general: z.string(),
+      cluster: z.string().optional(),
+      reason: z.string(),
+      /** Partners of the rule whose general no node offers. */
+      absentOrgs: z.array(z.string()).optional(),
+      ...routed,
+    }),
+  ),
+  /** Trust in the event's author when it was routed (T6). */
+  trust: z.string().optional(),
+  /** This event starts the development of an issue, with exactly this text. */
+  development: z.object({ textHash: z.string() }).optional(),
+  /** Generals that a later rule named again. They get one slot, for the first rule. */
+  repeated: z.array(z.object({ general: z.string(), rule: z.string() })).optional(),
+  /**
+   * The head of a pull request to review, its target branch, and the generals that review it: each does so once,
+   * however many events ask for it. `isFull`: they review the whole change, not only what is new since their last
+   * review (`reviewCommandIn` of the event says the same).
+   */
+  review: z
+    .object({ base: z.string(), head: z.string(), generals: z.array(z.string()), isFull: z.literal(true).optional() })
+    .optional(),
+  /** Reviewers without a slot, because they review this head for another event or have done so. */
+  reviewedFor: z.array(z.object({ general: z.string(), rule: z.string(), eventId: EventIdSchema })).optional(),
+});
+export type DistributionRecord = z.infer<typeof DistributionRecordSchema>;
+
+/**
+ * Puts a task into a general's inbox: the general will do it (W3). Carries the event only if the event's own record has
+ * not arrived yet.
+ */
+const AcceptedRecordSchema = z.object({
+  ...work,
+  type: z.literal('accepted'),
+  general: z.string(),
+  subject: z.string(),
+  number: z.int().nonnegative(),
+  priority: z.string(),
+  owner: PeerIdSchema,
+  event: MeshEventSchema.optional(),
+  /** This execution begins at once, as if `started` followed, unless `handed-back` does. Absent: the task waits. */
+  attempt: z.int().positive().optional(),
+});
+export type AcceptedRecord = z.infer<typeof AcceptedRecordSchema>;
+
+/**
+ * Written before an execution that had to wait, or is not the first. Only executions that began count as attempts (W4).
+ */
+const StartedRecordSchema = z.object({
+  ...work,
+  type: z.literal('started'),
+  attempt: z.int().positive(),
+});
+
+const DoneRecordSchema = z.object({
+  ...work,
+  type: z.literal('done'),
+  attempt: z.int().positive(),
+  result: ResultSchema,
+});
+
+const failure = {
+  code: z.string(),
+  message: z.string(),
+  /** What a person can do about the failure. */
+  fix: z.string().optional(),
+  /** No retry on any node can succeed: the slot ends here. */
+  final: z.boolean().optional(),
+  /** Wall clock before which a retry is pointless: a budget is spent, or a rate limit applies. */
+  notBefore: z.int().nonnegative().optional(),
+  /**
+   * The service that was unavailable: waiting for it does not count as an attempt. Older nodes count one, and wait
+   * until `notBefore`.
+   */
+  away: z.string().optional(),
+};
+const FailureSchema = z.object(failure);
+/**
+ * Why an execution failed, and what that means for the next one (W4). Older nodes read only code and message, and
+ * always retry.
+ */
+export type Failure = z.infer<typeof FailureSchema>;
+
+const FailedRecordSchema = z.object({
+  ...work,
+  type: z.literal('failed'),
+  attempt: z.int().positive(),
+  ...failure,
+});
+
+/** Returns a task that the node accepted and did not begin before it left (W8). Does not count as an attempt. */
+const HandedBackRecordSchema = z.object({ ...work, type: z.literal('handed-back') });
+
+/** The task became obsolete before it began: the event `by` brought a newer state of the same thing (W2). */
+const SupersededRecordSchema = z.object({ ...work, type: z.literal('superseded'), by: EventIdSchema });
+
+/** How often an operator retried this slot, from 0. Ends that were recorded in earlier rounds no longer count. */
+const round = z.int().nonnegative();
+
+/**
+ * The owner gave up, because the deadline passed or no attempts are left. `mindmesh dlq` lists these. Default round: 0.
+ */
+const DeadRecordSchema = z.object({
+  ...work,
+  type: z.literal('dead'),
+  reason: z.string(),
+  round: round.optional(),
+});
+
+/**
+ * The slot is tried again with a new deadline, and the first `attempts` do not count: after `mindmesh dlq retry`, or
+ * because the event ended without this task.
+ */
+const RetriedRecordSchema = z.object({
+  ...work,
+  type: z.literal('retried'),
+  round: z.int().positive(),
+  attempts: z.int().nonnegative(),
+});
+
+/** `mindmesh dlq drop`: the dead letter of that round is no longer listed. */
+const DroppedRecordSchema = z.object({ ...work, type: z.literal('dropped'), round });
+
+/** An effect outside the mesh. `kind` is a name of EFFECT_CLASSES, or one of a later build. */
+const effect = { ...work, key: EffectKeySchema, kind: z.string(), target: EffectTargetSchema };
+
+/**
+ * Written before each write outside the mesh. A node that finds it without an `effect` first checks whether the write
+ * happened (E2).
+ */
+const IntendedRecordSchema = z.object({ ...effect, type: z.literal('intended') });
+
+/** The effect exists, exactly once. No node that reads this performs it again. */
+const EffectRecordSchema = z.object({
+  ...effect,
+  type: z.literal('effect'),
+  ref: EffectRefSchema,
+  /** How many duplicates were removed. */
+  removed: z.int().nonnegative(),
+  /** Its content in a short form that its author chose: shows whether the effect has to be updated. */
+  says: z.string().optional(),
+});
+export type EffectRecord = z.infer<typeof EffectRecordSchema>;
+
+/**
+ * Checkpoint of an agent's workflow after a finished step, or its end. A node that resumes the session, after a crash
+ * or elsewhere, continues from the newest one: (attempt, turn, resumed) counts up.
+ */
+const SessionRecordSchema = z.object({
+  ...work,
+  type: z.literal('session'),
+  sessionId: z.string(),
+  /** Execution that the checkpoint belongs to. */
+  attempt: z.int().positive(),
+  general: z.string(),
+  subject: z.string(),
+  /** Next step. */
+  step: z.string(),
+  /** Number of finished steps. */
+  turn: z.int().nonnegative(),
+  /** How often the session was resumed since it last finished a step. */
+  resumed: z.int().nonnegative(),
+  /** Input of the next step: JSON of at most SESSION_STATE_BYTES. Absent after the end. */
+  state: z.unknown().optional(),
+  /** Blob that holds a larger state (L2). Older nodes start such a session from the beginning. */
+  stateRef: BlobNameSchema.optional(),
+  endedAt: z.int().nonnegative().optional(),
+});
+export type SessionRecord = z.infer<typeof SessionRecordSchema>;
+
+/** Largest state of a checkpoint as JSON: leaves room for the rest of the record (256 KiB). */
+export const SESSION_STATE_BYTES = 200 * 1024;
+
+/** Every slot of an event has ended (L10). */
+const SettledRecordSchema = z.object({
+  ...common,
+  type: z.literal('settled'),
+  eventId: EventIdSchema,
+  outcome: z.enum(['done', 'partly', 'dead']),
+  /**
+   * Retries of dead letters known at the time, over all slots; default 0. A record with fewer than are known now is
+   * outdated.
+   */
+  retries: z.int().nonnegative().optional(),
+  /** Decisions known at the time; default 1. An owner that was cut off may not know of another's tasks. */
+  decisions: z.int().nonnegative().optional(),
+});
+
+/** `PUT /generals/:cluster/:name/status`: every orchestrator follows the newest. */
+const GeneralStatusRecordSchema = z.object({
+  ...common,
+  type: z.literal('general-status'),
+  cluster: z.string(),
+  general: z.string(),
+  status: z.enum(['active', 'inactive', 'busy']),
+});
+export type GeneralStatusRecord = z.infer<typeof GeneralStatusRecordSchema>;
+
+/** Records without which the work for an event cannot be continued. */
+const KEEPABLE_SCHEMAS = [
+  EventRecordSchema,
+  DistributionRecordSchema,
+  AcceptedRecordSchema,
+  StartedRecordSchema,
+  DoneRecordSchema,
+  FailedRecordSchema,
+  HandedBackRecordSchema,
+  SupersededRecordSchema,
+  DeadRecordSchema,
+  RetriedRecordSchema,
+  DroppedRecordSchema,
+  IntendedRecordSchema,
+  EffectRecordSchema,
+  SessionRecordSchema,
+  RunRequestedRecordSchema,
+  RunAdmittedRecordSchema,
+  RunBegunRecordSchema,
+  RunEndedRecordSchema,
+  SettledRecordSchema,
+  ApprovalAskedRecordSchema,
+  SessionOrderRecordSchema,
+] as const;
+
+const PositionSchema = z.object({ origin: PeerIdSchema, epoch: EpochSchema, seq: z.int().nonnegative() });
+
+/**
+ * Copy of an old record about an event that still waits, so that the floor can pass the original (L10). It counts at the
+ * position `of`: original and copies are one fact, and never a second attempt or intent.
+ */
+const KeptRecordSchema = z.object({
+  ...common,
+  type: z.literal('kept'),
+  of: PositionSchema,
+  record: z.discriminatedUnion('type', KEEPABLE_SCHEMAS),
+  /**
+   * With the record of a settled event: its end, and where that was recorded. A node that has forgotten the event must not
+   * take it for open, even if no other copy follows.
+   */
+  end: PositionSchema.extend(SettledRecordSchema.pick({ at: true, outcome: true, retries: true }).shape).optional(),
+});
+export type KeptRecord = z.infer<typeof KeptRecordSchema>;
+
+const KEEPABLE: ReadonlySet<string> = new Set(KEEPABLE_SCHEMAS.map(({ shape }) => shape.type.value));
+
+export function isKeepable(record: MeshRecord): record is KeptRecord['record'] {
+  return KEEPABLE.has(record.type);
+}
+
+export const RecordSchema = z.discriminatedUnion('type', [
+  CardRecordSchema,
+  ...KEEPABLE_SCHEMAS,
+  GeneralStatusRecordSchema,
+  ...AGENT_RECORD_SCHEMAS,
+  KeptRecordSchema,
+]);
+export type MeshRecord = z.infer<typeof RecordSchema>;
+export type RecordType = MeshRecord['type'];
+
+export const parseRecord = compiled(RecordSchema);
+
+/**
+ * A record, or the reason that it cannot be read or does not count. Such records are shown and skipped, and raise no
+ * error.
+ */
+export type Decoded =
+  | { readonly ok: true; readonly record: MeshRecord }
+  | {
+      readonly ok: false;
+      readonly problem: string;
+      /** The record can be read, but its writer had no right to write it. */
+      readonly isRefused?: true;
+    };
+
+export function decodeRecord(bytes: Uint8Array): Decoded {
+  let json: unknown;
+  try {
+    json = JSON.parse(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8'));
+  } catch (error) {
+    return { ok: false, problem: messageOf(error) };
+  }
+  const parsed = parseRecord(json);
+  return parsed.success ? { ok: true, record: parsed.data } : { ok: false, problem: parsed.problem };
+}

@@ -1,0 +1,53 @@
+import * as z from 'zod';
+import { BORDER_LIMITS, BorderReplySchema, BorderRequestSchema, HelloSchema } from '../border.ts';
+import { compiled, type Parsed } from '../compiled.ts';
+import { type Credential, SignedRevocationsSchema } from '../credential.ts';
+import { MeshError } from '../errors.ts';
+import { decodeFrame, encodeFrame } from './frames.ts';
+
+/**
+ * Frames on `/mindmesh/border/1`. After the two hellos both sides send requests on the same stream. A reply has the id
+ * of its request; each side counts its own requests. Both also tell what their orgs have revoked: everything after the
+ * hellos, and each new list at once.
+ */
+const id = z.int().nonnegative();
+
+export const BorderFrameSchema = z.discriminatedUnion('type', [
+  z.object({ type: z.literal('request'), id, request: BorderRequestSchema }),
+  z.object({ type: z.literal('reply'), id, reply: BorderReplySchema }),
+  z.object({ type: z.literal('revoked'), signed: SignedRevocationsSchema }),
+]);
+export type BorderFrame = z.infer<typeof BorderFrameSchema>;
+
+const parseHello = compiled(HelloSchema);
+const parseFrame = compiled(BorderFrameSchema);
+
+export function encodeHello(credential: Credential): Uint8Array {
+  return encodeFrame({ type: 'hello', credential });
+}
+
+/** @throws MeshError `frame-malformed`, `version-unknown` */
+export function decodeHello(bytes: Uint8Array, peer: string): Credential {
+  if (bytes.length > BORDER_LIMITS.helloBytes) {
+    throw new MeshError('frame-malformed', { peer, problem: `its first one has ${bytes.length} bytes` });
+  }
+  return accepted(parseHello(decodeFrame(bytes, peer).header), peer).credential;
+}
+
+/** @throws MeshError `record-too-large` */
+export function encodeBorderFrame(frame: BorderFrame): Uint8Array {
+  const bytes = encodeFrame(frame);
+  const limit = BORDER_LIMITS.frameBytes;
+  if (bytes.length > limit) throw new MeshError('record-too-large', { bytes: bytes.length, limit });
+  return bytes;
+}
+
+/** @throws MeshError `frame-malformed`, `version-unknown`; the connection is then closed */
+export function decodeBorderFrame(bytes: Uint8Array, peer: string): BorderFrame {
+  return accepted(parseFrame(decodeFrame(bytes, peer).header), peer);
+}
+
+function accepted<T>(parsed: Parsed<T>, peer: string): T {
+  if (parsed.success) return parsed.data;
+  throw new MeshError('frame-malformed', { peer, problem: parsed.problem });
+}

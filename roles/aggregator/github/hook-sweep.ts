@@ -1,0 +1,106 @@
+import { hasCode, messageOf } from '../../../protocols/errors.ts';
+import { eventIdOf } from '../../../protocols/ids.ts';
+import type { Deliveries, HookDelivery } from '../../ports/deliveries.ts';
+import type { Meter, Runtime } from '../../ports/runtime.ts';
+import type { Tables } from '../../ports/tables.ts';
+import { getRow } from '../../replica/tables/rows.ts';
+import { isDue, type MissingEvent, missing, newestId, nextSince } from './sweep.ts';
+
+export interface HookSweepOptions {
+  readonly horizonMs: number;
+}
+
+export interface HookSweepParts {
+  readonly deliveries: Deliveries;
+  /** Returns the wall-clock time before which deliveries are left alone. Default: only the horizon limits a sweep. */
+  readonly notBefore?: (() => Promise<number>) | undefined;
+  readonly tables: Tables;
+  readonly runtime: Pick<Runtime, 'wall' | 'log'>;
+  readonly meter: Meter;
+}
+
+/**
+ * Checks the deliveries of one webhook and requests missing ones again. Its memory only saves listing old deliveries
+ * again.
+ */
+export class HookSweep {
+  readonly #options: HookSweepOptions;
+  readonly #parts: HookSweepParts;
+  /** Wall-clock milliseconds; undefined before the first complete pass. */
+  #since: number | undefined;
+  #missing: readonly MissingEvent[] = [];
+
+  constructor(options: HookSweepOptions, parts: HookSweepParts) {
+    this.#options = options;
+    this.#parts = parts;
+  }
+
+  /** Events that were missing in the last pass. */
+  get missing(): number {
+    return this.#missing.length;
+  }
+
+  /** Call when another node takes over: what this one knows becomes outdated. */
+  forget(): void {
+    this.#since = undefined;
+    this.#missing = [];
+  }
+
+  /** Makes one pass. @throws MeshError if GitHub failed to answer a request; the next pass repeats it */
+  async run(signal: AbortSignal): Promise<void> {
+    const now = this.#parts.runtime.wall();
+    const oldest = Math.max(now - this.#options.horizonMs, (await this.#parts.notBefore?.()) ?? 0);
+    const since = Math.max(this.#since ?? oldest, oldest);
+    const listed = await this.#listSince(since, signal);
+    const all = [...this.#missing.flatMap(({ tries }) => tries), ...listed];
+    this.#missing = missing(all, (guid) => this.#isKnown(guid), { now, horizonMs: now - oldest });
+    this.#since = nextSince(listed, since);
+    let unanswered: unknown;
+    for (const event of this.#missing.filter((each) => isDue(each, now))) {
+      unanswered = (await this.#askFor(event, signal)) ?? unanswered;
+    }
+    if (unanswered !== undefined) throw unanswered;
+  }
+
+  async #listSince(since: number, signal: AbortSignal): Promise<HookDelivery[]> {
+    const listed: HookDelivery[] = [];
+    let cursor: string | undefined;
+    do {
+      signal.throwIfAborted();
+      const page = await this.#parts.deliveries.list(cursor, signal);
+      listed.push(...page.deliveries);
+      const isPast = page.deliveries.some(({ at }) => at < since);
+      cursor = isPast ? undefined : page.cursor;
+    } while (cursor !== undefined);
+    return listed;
+  }
+
+  #isKnown(guid: string): boolean {
+    return getRow(this.#parts.tables, 'ids', eventIdOf('github', guid)) !== undefined;
+  }
+
+  /**
+   * Returns the error if GitHub did not answer. The caller continues with the other events, so that one cannot hold up
+   * all newer ones.
+   */
+  async #askFor(event: MissingEvent, signal: AbortSignal): Promise<unknown> {
+    signal.throwIfAborted();
+    // Earlier requests may have taken a while, and the first delivery may have arrived meanwhile.
+    if (this.#isKnown(event.guid)) return undefined;
+    const { deliveries, meter, runtime } = this.#parts;
+    const facts = { hook: deliveries.hook, guid: event.guid };
+    try {
+      await deliveries.redeliver(newestId(event), signal);
+      meter.count('mindmesh_sweep_redeliveries_total', { outcome: 'asked' });
+      runtime.log.info(facts, 'missing delivery requested again');
+      return undefined;
+    } catch (error) {
+      meter.count('mindmesh_sweep_redeliveries_total', { outcome: 'refused' });
+      if (hasCode(error, 'github-unavailable')) return error;
+      // GitHub no longer has this delivery, but may still have the others.
+      if (!hasCode(error, 'github-not-found') && !hasCode(error, 'github-refused')) throw error;
+      runtime.log.warn({ ...facts, problem: messageOf(error) }, 'cannot request missing delivery');
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,97 @@
+import { hasCode } from '../../../../protocols/errors.ts';
+import type { RepositorySettings } from '../../../../protocols/repository-settings.ts';
+import type { FileKind, Hit, IndexUpdate, Retrieval } from '../../../ports/retrieval.ts';
+import type { BaseFile, Workspace } from '../../../ports/workspace.ts';
+import { type Conventions, conventionsOf } from './conventions.ts';
+import { type RepositoryFacts, readFrom } from './testing/facts.ts';
+import type { TestSuite } from './testing/suite.ts';
+import { testSuitesOf } from './testing/suites.ts';
+
+export interface ContextOf {
+  readonly repository: string;
+  /** Branch that the workspace started from. */
+  readonly base: string;
+  /** What to build, in the words of the issue. */
+  readonly text: string;
+  /** Test commands from the repository's settings. */
+  readonly tests?: RepositorySettings['tests'];
+}
+
+/** What the developer knows about a repository before planning. */
+export interface Context {
+  /** Places related to the text, with their snippets; best match first. */
+  readonly code: readonly Hit[];
+  readonly tests: readonly Hit[];
+  readonly documents: readonly Hit[];
+  readonly conventions: Conventions;
+  /** The repository's contribution guide; absent if there is none. */
+  readonly guide?: string;
+  /** Empty if nothing in the repository says how to test it. */
+  readonly suites: readonly TestSuite[];
+  /** Number of files left out of the search index, by reason. */
+  readonly leftOut: Readonly<Record<string, number>>;
+}
+
+export const GUIDE = 'CONTRIBUTING.md';
+/** Holds most guides whole. How to write a change usually comes before how to submit one. */
+const GUIDE_CHARS = 8_000;
+
+/** Enough to locate the code; the plan requests more files. */
+const MOST: Readonly<Record<'code' | 'test' | 'document', number>> = { code: 12, test: 6, document: 3 };
+/** Number of matching files that conventions are derived from. */
+const SAMPLES = 6;
+
+/** Reads a repository at its base commit and ignores anything written to the workspace since. */
+export async function contextOf(
+  { repository, base, text, tests: set }: ContextOf,
+  { workspace, retrieval }: { readonly workspace: Pick<Workspace, 'baseFiles'>; readonly retrieval: Retrieval },
+): Promise<Context> {
+  const files = await workspace.baseFiles();
+  // A separate index: in the one that all generals search, others would find this agent's unfinished work, and this
+  // agent would find code that its base lacks.
+  const index = `${repository}#${base}`;
+  const update = await retrieval.update(index, files);
+  const search = (kind: FileKind & keyof typeof MOST) => retrieval.search(index, text, MOST[kind], [kind]);
+  const [code, tests, documents] = [await search('code'), await search('test'), await search('document')];
+  const texts = new Map(files.map(({ path, read }) => [path, read]));
+  const read = async (path: string) => (await texts.get(path)?.()) ?? '';
+  const facts = await factsOf(files);
+  const samples = await Promise.all(
+    [...code.slice(0, SAMPLES), ...tests.slice(0, 2)].map(async ({ path }) => ({ path, text: await read(path) })),
+  );
+  const guide = facts.text(GUIDE)?.slice(0, GUIDE_CHARS);
+  return {
+    ...{ code, tests, documents, conventions: conventionsOf(facts, samples) },
+    ...(guide !== undefined && { guide }),
+    suites: testSuitesOf(facts, set),
+    leftOut: countsOf(update),
+  };
+}
+
+/** Collects what the files at the base say about the repository. */
+export async function factsOf(files: readonly BaseFile[]): Promise<RepositoryFacts> {
+  const paths = files.map(({ path }) => path);
+  const wanted = readFrom(paths);
+  const known = new Map<string, string>();
+  for (const file of files) {
+    const text = wanted.has(file.path) ? await textOf(file) : undefined;
+    if (text !== undefined) known.set(file.path, text);
+  }
+  return { paths, text: (path) => known.get(path) };
+}
+
+/** Returns undefined for an unreadable manifest, so that the others still count. */
+async function textOf(file: BaseFile): Promise<string | undefined> {
+  try {
+    return await file.read();
+  } catch (error) {
+    if (!hasCode(error, 'git-failed')) throw error;
+    return undefined;
+  }
+}
+
+function countsOf({ leftOut }: IndexUpdate): Record<string, number> {
+  const counts: Record<string, number> = {};
+  for (const { why } of leftOut) counts[why] = (counts[why] ?? 0) + 1;
+  return counts;
+}

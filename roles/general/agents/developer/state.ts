@@ -1,0 +1,89 @@
+import * as z from 'zod';
+import { UsageSchema } from '../../../../protocols/result.ts';
+import { NO_USAGE } from '../../workflow/analysis.ts';
+import { ChangeSchema, PlanSchema } from './form.ts';
+import { TestReportSchema } from './testing/report.ts';
+
+/**
+ * What to answer on an open pull request of the developer: a person's remarks, or a newly approved text of its issue.
+ */
+const ReviewSchema = z.object({
+  /** Number of the pull request. */
+  number: z.int(),
+  generationId: z.string(),
+  /** The reviewer's remarks, then those of the generals on the same commit. Empty if the reason is a new issue text. */
+  remarks: z.array(z.object({ by: z.string(), text: z.string(), place: z.string().optional() })),
+  /** Files that the pull request changes. */
+  paths: z.array(z.string()),
+});
+export type Review = z.infer<typeof ReviewSchema>;
+
+export function isOfNewText({ remarks }: Review): boolean {
+  return remarks.length === 0;
+}
+
+/** Result of a test suite without the changes. */
+const BaselineSchema = z.object({
+  folder: z.string(),
+  command: z.string(),
+  report: TestReportSchema,
+  /** Lines that name the failures. */
+  failures: z.array(z.string()),
+});
+export type Baseline = z.infer<typeof BaselineSchema>;
+
+/**
+ * State of the development of one issue: everything that a later step needs, so that another process or node can
+ * continue.
+ */
+export const DeveloperStateSchema = z.object({
+  issue: z.object({
+    ...{ number: z.int(), title: z.string(), body: z.string(), textHash: z.string() },
+    /** Said below the issue until this text was approved (roles/general/agents/developer/issue-comments.ts). */
+    said: z.array(z.object({ by: z.string(), text: z.string() })).optional(),
+  }),
+  /** Branch to start from: the default branch, or that of the reviewed pull request. */
+  base: z.string(),
+  /** Commit to start from, once known; every node that continues uses the same one. */
+  baseSha: z.string().optional(),
+  /** What is being answered; absent while there is no pull request yet. */
+  review: ReviewSchema.optional(),
+  /** Number of earlier developments of the issue that may have used its branch name. Default: 0. */
+  earlier: z.int().optional(),
+  plan: PlanSchema.optional(),
+  /** Each applies on top of the previous ones. */
+  changes: z.array(ChangeSchema),
+  /** Result of the last trial, for the model. */
+  feedback: z.string(),
+  /** Why a review led to no change, for operators; `feedback` tells people what they can do. */
+  gaveUp: z.string().optional(),
+  trials: z.int().nonnegative(),
+  /** Results of the suites that have run so far. */
+  baseline: z.array(BaselineSchema).optional(),
+  /** Outcome of the last successful trial, for nodes that do not read `tests`. */
+  tested: z.enum(['passed', 'as-before', 'untested']).optional(),
+  /** Results of its suites, without the changes and with them. */
+  tests: z
+    .array(z.object({ folder: z.string(), command: z.string(), before: TestReportSchema, after: TestReportSchema }))
+    .optional(),
+  /** Packages that could not be installed for the tests. */
+  lacking: z.array(z.string()).optional(),
+  model: z.string(),
+  usage: UsageSchema,
+  /** Milliseconds spent in steps. Absent until the first step has ended. */
+  workedMs: z.number().nonnegative().optional(),
+});
+export type DeveloperState = z.infer<typeof DeveloperStateSchema>;
+
+/** Stops a model that never finishes. */
+const MOST_CHANGES = 30;
+
+/** Files that the last answer had no room for; the next one must bring them. */
+export function restOf({ changes }: Pick<DeveloperState, 'changes'>): readonly string[] {
+  return changes.length < MOST_CHANGES ? (changes.at(-1)?.rest ?? []) : [];
+}
+
+/** State before the first question to the model. */
+export function begun(issue: DeveloperState['issue'], base: string): DeveloperState {
+  return { issue, base, changes: [], feedback: '', trials: 0, model: '', usage: NO_USAGE };
+}

@@ -1,0 +1,77 @@
+import type { NodeCard } from '../../../protocols/presence.ts';
+import type { RunSource } from '../../../protocols/run.ts';
+import type { ApproverOptions } from '../../policy/approvers.ts';
+import type { Blobs } from '../../ports/blobs.ts';
+import type { EffectService } from '../../ports/effects.ts';
+import type { Forge } from '../../ports/forge.ts';
+import type { Journal } from '../../ports/journal.ts';
+import type { Model } from '../../ports/model.ts';
+import type { Retrieval } from '../../ports/retrieval.ts';
+import type { ReviewThreads } from '../../ports/review-threads.ts';
+import type { Meter, Runtime } from '../../ports/runtime.ts';
+import type { Syntax } from '../../ports/syntax.ts';
+import type { Tables } from '../../ports/tables.ts';
+import type { Customisation, Templates } from '../../ports/templates.ts';
+import type { Workspaces } from '../../ports/workspace.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
+import type { Manifests } from '../prompts/manifests.ts';
+import type { RecentSettings } from '../settings/recent-settings.ts';
+import type { CodeSearch } from '../tools/code-search.ts';
+import type { RunTerms } from './run-terms.ts';
+
+/**
+ * off: rules report nothing · findings: facts about changed lines · all: everything that rules notice about the event.
+ */
+export type OfflineMode = 'off' | 'findings' | 'all';
+
+export interface AgentOptions {
+  readonly self: NodeCard;
+}
+
+/** Parts that workflows are built from. Each uses what it needs, and works without what is absent. */
+export interface AgentParts {
+  /** Absent: fixed rules answer. */
+  readonly model?: Model | undefined;
+  /** What rules report about events of repositories if there is no model. Default: all. */
+  readonly offline?: OfflineMode | undefined;
+  readonly templates: Templates;
+  /** Absent: answers stay inside the mesh. */
+  readonly effects?: EffectService | undefined;
+  /** Absent: a general sees nothing but the event. */
+  readonly forge?: Forge | undefined;
+  /** Reads review threads at pull requests. Absent: only the records show what became of remarks. */
+  readonly threads?: ReviewThreads | undefined;
+  /** Absent: this node cannot read repositories. */
+  readonly search?: CodeSearch | undefined;
+  readonly retrieval?: Retrieval | undefined;
+  readonly workspaces?: Workspaces | undefined;
+  readonly syntax?: Syntax | undefined;
+  /** Manifests from the generals' folders. Default: every general reads and comments. */
+  readonly manifests?: Manifests | undefined;
+  /** An org's custom modules, by general. */
+  readonly customisations?: ReadonlyMap<string, Customisation> | undefined;
+  /** Whether development in a repository requires a member's approval. Default: yes. */
+  readonly isApprovalWanted?: ((repository: string) => boolean) | undefined;
+  /** Returns the cluster whose runs write to a repository (E3). Default: this one. */
+  readonly homeOf?: ((repository: string) => string) | undefined;
+  /** Returns how coding agents open a repository; undefined if generals do the work themselves. Default: undefined. */
+  readonly runTerms?: ((repository: string, source: RunSource) => RunTerms | undefined) | undefined;
+  /** Whether an approved pull request of a developer is merged automatically. Default: no. */
+  readonly isMergeWanted?: ((repository: string) => boolean) | undefined;
+  /**
+   * Returns the key of the org's approval codes; undefined while an owner knows only text hashes. Default: no codes.
+   */
+  readonly codeKey?: (() => Promise<string | undefined>) | undefined;
+  /** Decides whose reviews count. */
+  readonly approvers?: ApproverOptions | undefined;
+  /** Masks secrets in everything that leaves the node. Default: masks what looks like a secret. */
+  readonly redact?: Redact | undefined;
+  /** Stores session states that are too large for a record. Default: they are not kept. */
+  readonly blobs?: Blobs | undefined;
+  /** Reads a repository's own settings. Default: everything is switched on. */
+  readonly settings?: RecentSettings | undefined;
+  readonly journal: Journal;
+  readonly tables: Tables;
+  readonly runtime: Runtime;
+  readonly meter: Meter;
+}

@@ -1,0 +1,32 @@
+import type { CodeRunSpec, RunSource } from '../../../protocols/run.ts';
+import { matchesRepository } from '../../text/patterns/glob.ts';
+
+/** How the coding agents of a repository open it, whose commits they make, and which model they ask. */
+export type RunTerms = Pick<CodeRunSpec, 'repositoryUrl' | 'githubUser' | 'model'>;
+
+/** One entry of `runs` in the configuration. */
+export interface RunRule extends Pick<RunTerms, 'githubUser' | 'model'> {
+  /** `owner/name` with `*` and `**`. */
+  readonly repository: string;
+  /** What makes runs: issues, merged pull requests. */
+  readonly from: readonly RunSource[];
+  readonly signIn: 'token' | 'key';
+}
+
+/**
+ * Returns the terms under which coding agents take on work of a repository; undefined if generals do it themselves.
+ * Only the first rule that matches the repository counts, even if it does not name the source.
+ * @param gitUrl address of the git server
+ */
+export function runTermsFor(
+  repository: string,
+  source: RunSource,
+  { rules, gitUrl }: { readonly rules: readonly RunRule[]; readonly gitUrl: string },
+): RunTerms | undefined {
+  const rule = rules.find((each) => matchesRepository(each.repository, repository));
+  if (rule?.from.includes(source) !== true) return undefined;
+  const { githubUser, signIn, model } = rule;
+  const repositoryUrl =
+    signIn === 'key' ? `git@${new URL(gitUrl).hostname}:${repository}.git` : `${gitUrl}/${repository}.git`;
+  return { repositoryUrl, githubUser, ...(model !== undefined && { model }) };
+}

@@ -1,0 +1,111 @@
+import type { Trust } from '../../../protocols/event.ts';
+import type { Manifest, ToolName } from '../../../protocols/manifest.ts';
+import type { ReviewNote } from '../../../protocols/result.ts';
+import { allowedTools, TOOL_ACCESS } from '../../policy/allowed-tools.ts';
+import { isApprovedWork, trustIn } from '../../replica/tables/developed.ts';
+import { maskSecrets } from '../../text/secrets/redact.ts';
+import { manifestOf } from '../prompts/manifests.ts';
+import { reviewedPathsIn } from '../settings/repository-settings.ts';
+import type { TaskContext } from '../workflow/workflow.ts';
+import type { AgentOptions, AgentParts } from './agent-parts.ts';
+import { numberedThing, placeOf, type Site } from './tool-context.ts';
+
+/** What all steps of one workflow share; rebuilt from the event for each step. */
+export interface StepContext {
+  readonly task: TaskContext;
+  readonly manifest: Manifest;
+  /** Trust level of the person behind the event. */
+  readonly trust: Trust;
+  readonly site: Site;
+  /** Tools that the event's trust level, the manifest and the node allow. */
+  readonly allowed: readonly ToolName[];
+  readonly options: AgentOptions;
+  readonly parts: AgentParts;
+}
+
+export function stepContext(context: TaskContext, options: AgentOptions, parts: AgentParts): StepContext {
+  const { general, event, signal, assignment } = context;
+  const { forge, search, redact = maskSecrets, settings, tables } = parts;
+  const trust = trustIn(event, tables);
+  const manifest = manifestOf(general, parts.manifests);
+  const by = { general: general.name, cluster: options.self.cluster };
+  const place = { ...placeOf(event), forge, signal };
+  const reviewedPaths = settings && (async () => reviewedPathsIn(await settings(place), place.repository));
+  const site = { ...place, labels: manifest.labels, by, redact, search, reviewedPaths };
+  // A caller on a connection waits for a single answer, so there are no tools.
+  const hasTools = assignment !== undefined && event.repository !== '';
+  const tools = hasTools ? allowedTools(trust, manifest.tools) : [];
+  return {
+    task: context,
+    manifest,
+    trust,
+    site,
+    allowed: tools.filter((tool) => isServed(tool, parts)),
+    options,
+    parts,
+  };
+}
+
+/** Reads at the current head, because someone may have pushed since the event. */
+export function atHead(step: StepContext, reviewing: Pick<ReviewNote, 'head' | 'base'> | undefined): StepContext {
+  if (reviewing === undefined) return step;
+  const { head, base } = reviewing;
+  const commits = base && base.sha !== '' && { base: base.sha, head };
+  return { ...step, site: { ...step.site, sha: head, ref: head, ...(commits && { commits }) } };
+}
+
+/** Whether the task is to read a whole diff: of an open pull request, or of a push that it reviews. */
+export function readsDiff(
+  { task, manifest, site }: StepContext,
+  { reviewing }: { readonly reviewing?: object },
+): boolean {
+  if (!manifest.tools.includes('read_diff') || task.assignment === undefined) return false;
+  const isReviewer = manifest.output === 'review' || manifest.output === 'check-run';
+  return reviewing !== undefined || (isReviewer && task.event.data.push !== undefined && site.sha !== undefined);
+}
+
+/** Returns the tools that may be called now: only reading ones if a stranger wrote what the agent reads. */
+export function callable(
+  { allowed }: StepContext,
+  { readsOnly }: { readonly readsOnly: boolean },
+): readonly ToolName[] {
+  return readsOnly ? allowed.filter((tool) => TOOL_ACCESS[tool] === 'read') : allowed;
+}
+
+/**
+ * Whether a stranger wrote what the agent will read. The event alone does not show it: a member may comment on a
+ * stranger's pull request.
+ */
+export async function isByStranger({ task, site, allowed, parts }: StepContext): Promise<boolean> {
+  const at = numberedThing(site);
+  const { forge, isPullRequest, signal } = site;
+  if (at === undefined || !allowed.some((tool) => TOOL_ACCESS[tool] === 'write')) return false;
+  // A pull request that an App opened for us also has a stranger as its author at the forge.
+  if (isApprovedWork(task.event, parts.tables)) return false;
+  // Without access to the forge, the author counts as a stranger.
+  if (forge === undefined) return true;
+  const { association } = isPullRequest ? await forge.pullRequest(at, signal) : await forge.issue(at, signal);
+  return !TRUSTED.has(association);
+}
+
+const TRUSTED: ReadonlySet<string> = new Set(['OWNER', 'MEMBER', 'COLLABORATOR']);
+
+function isServed(tool: ToolName, { forge, search, effects }: AgentParts): boolean {
+  switch (tool) {
+    case 'read_diff':
+    case 'read_file':
+    case 'list_paths':
+    case 'read_issue':
+    case 'read_comments':
+    case 'read_checks':
+      return forge !== undefined;
+    case 'search_code':
+      return search !== undefined;
+    case 'comment':
+    case 'review':
+    case 'label':
+      return effects?.serves(tool) === true;
+    case 'check_run':
+      return effects?.serves('check-run') === true;
+  }
+}

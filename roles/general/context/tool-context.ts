@@ -1,0 +1,84 @@
+import type { MeshEvent } from '../../../protocols/event.ts';
+import type { CommitRange, Forge, NumberedThing } from '../../ports/forge.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
+import type { CodeSearch } from '../tools/code-search.ts';
+
+/** What the tools of one task may read and write: the subject of the event and nothing else. */
+export interface Site {
+  readonly repository: string;
+  /** Number of the issue or pull request; absent for a push, an alert and the like. */
+  readonly number?: number;
+  readonly isPullRequest: boolean;
+  /** Commit or branch to read files at. */
+  readonly ref: string;
+  /** Default branch of the repository, if the event names it. */
+  readonly branch?: string;
+  /** Commit for check runs; absent if the event names none. */
+  readonly sha?: string;
+  /** Commit or branch to compare `sha` with, if a push brought several commits. */
+  readonly base?: string;
+  /** The commits of a pull request that are reviewed. Absent: its diff is read as it is at the moment. */
+  readonly commits?: CommitRange;
+  /** RFC 3339. Nothing that this task writes is older. */
+  readonly since: string;
+  /** The only labels that may be set. */
+  readonly labels: readonly string[];
+  /** Signature of everything written. */
+  readonly by: { readonly general: string; readonly cluster: string };
+  readonly redact: Redact;
+  readonly forge?: Forge | undefined;
+  readonly search?: Pick<CodeSearch, 'search'> | undefined;
+  /** Patterns of files to review. Default: all files. @throws MeshError `exclusions-unknown` */
+  readonly reviewedPaths?: (() => Promise<readonly string[]>) | undefined;
+  readonly signal: AbortSignal;
+}
+
+type Push = NonNullable<MeshEvent['data']['push']>;
+
+/** An answer is always younger than its event. One day covers any difference between GitHub's clock and ours. */
+const CLOCKS_MS = 86_400_000;
+
+/** Derives from an event what it is about. */
+export function placeOf(
+  event: MeshEvent,
+): Pick<Site, 'repository' | 'number' | 'isPullRequest' | 'ref' | 'branch' | 'sha' | 'base' | 'since'> {
+  const { pullRequest, issue, push, check, deployment, defaultBranch } = event.data;
+  const number = isCommentable(event) ? (pullRequest?.number ?? issue?.number) : undefined;
+  const commit = pullRequest?.head.sha ?? (push && commitIn(push.after)) ?? check?.headSha ?? deployment?.sha;
+  // Older nodes name an annotated tag as the commit, which it is not. The commit itself was checked when its branch was
+  // pushed.
+  const sha = push?.ref.startsWith('refs/tags/') ? undefined : commit;
+  const base = push && baseOf(push, defaultBranch);
+  return {
+    repository: event.repository,
+    ...(number !== undefined && { number }),
+    isPullRequest: pullRequest !== undefined || issue?.isPullRequest === true,
+    ref: commit || defaultBranch || 'HEAD',
+    ...(defaultBranch && { branch: defaultBranch }),
+    ...(sha && { sha }),
+    ...(base && { base }),
+    since: new Date(Date.parse(event.time) - CLOCKS_MS).toISOString(),
+  };
+}
+
+/**
+ * Whether comments are possible. Discussions have no issue number and a different API; GitHub accepts no comments on
+ * locked or deleted subjects.
+ */
+function isCommentable({ kind, data }: MeshEvent): boolean {
+  return kind !== 'discussion' && data.readers !== 'nobody';
+}
+
+/** Returns what to compare a push with: its previous commit, or the default branch for a new branch. */
+function baseOf({ ref, before }: Push, defaultBranch: string | undefined): string | undefined {
+  return commitIn(before) ?? (ref === `refs/heads/${defaultBranch}` ? undefined : defaultBranch);
+}
+
+/** Git writes all zeros for "no commit": before a branch was created and after it was deleted. */
+function commitIn(sha: string): string | undefined {
+  return /^0*$/.test(sha) ? undefined : sha;
+}
+
+export function numberedThing({ repository, number }: Site): NumberedThing | undefined {
+  return number === undefined ? undefined : { repository, number };
+}

@@ -1,0 +1,38 @@
+import { WIRE_VERSION } from '../../../protocols/names.ts';
+import type { CodeGenerationRecord, GenerationState } from '../../../protocols/records/agent-records.ts';
+import { tableKey } from '../../ports/tables.ts';
+import type { Developed } from '../../replica/tables/developed.ts';
+import { getRow } from '../../replica/tables/rows.ts';
+import type { AgentParts } from '../context/agent-parts.ts';
+import type { TaskContext } from '../workflow/workflow.ts';
+
+/** Current state of a generation. */
+export type Generation = Omit<CodeGenerationRecord, 'v' | 'type' | 'at' | 'eventId' | 'slot'>;
+
+/** Records the state of a generation, unless the newest record has the same. */
+export async function keepGeneration(
+  now: Generation,
+  { eventId, slot }: NonNullable<TaskContext['assignment']>,
+  { tables, journal, runtime }: Pick<AgentParts, 'journal' | 'tables' | 'runtime'>,
+): Promise<void> {
+  const { generationId, prNumber = null, filesChanged, status, textHash } = now;
+  const known = getRow(tables, 'code_generations', generationId);
+  const isOfSame = textHash === undefined || getRow(tables, 'developed_pulls', generationId)?.textHash === textHash;
+  const isSame = isOfSame && known?.status === status && known.pr_number === prNumber;
+  if (isSame && known.files_changed.join('\n') === filesChanged.join('\n')) return;
+  // The newest record counts, even if this node's clock is behind.
+  const before = getRow(tables, 'agent_rows', tableKey('code_generations', generationId))?.at ?? -1;
+  const at = Math.max(0, Math.round(runtime.wall()), before + 1);
+  await journal.append({ v: WIRE_VERSION, type: 'code-generation', at, eventId, slot, ...now });
+}
+
+/** Returns the same generation in another state; undefined if this node has no record of it. */
+export function movedOn(
+  { generationId, generation, number: prNumber }: Developed,
+  status: GenerationState,
+): Generation | undefined {
+  if (generation === undefined) return undefined;
+  const { conversation_id: conversationId, files_changed, tests_generated, created_at: createdAt } = generation;
+  const made = { filesChanged: files_changed, testsGenerated: tests_generated };
+  return { generationId, conversationId, prNumber, ...made, status, createdAt };
+}

@@ -1,0 +1,19 @@
+import { type Manifest, ManifestSchema } from '../../../protocols/manifest.ts';
+import type { OfferedGeneral } from '../../../protocols/presence.ts';
+import { titleOf } from './prompt.ts';
+
+/** Manifests by the name of their general. */
+export type Manifests = ReadonlyMap<string, Manifest>;
+
+/** Returns a general's manifest. Without a folder of its own, a general reads and comments for everyone. */
+export function manifestOf({ name, specialisations }: OfferedGeneral, manifests: Manifests | undefined): Manifest {
+  const known = manifests?.get(name);
+  if (known !== undefined) return known;
+  return ManifestSchema.parse({
+    name,
+    title: titleOf(name),
+    specialisations: specialisations.length > 0 ? specialisations : ['general'],
+    looksAt: ['What happened'],
+    tools: ['read_diff', 'read_file', 'list_paths', 'read_issue', 'read_comments', 'read_checks', 'search_code'],
+  });
+}

@@ -1,0 +1,25 @@
+import type { MeshEvent } from '../../../protocols/event.ts';
+import { bringsChange } from '../../policy/review.ts';
+import type { ForgePullRequest } from '../../ports/forge.ts';
+import type { Tables } from '../../ports/tables.ts';
+import { newestHead } from '../../replica/tables/reviews.ts';
+import { getRow } from '../../replica/tables/rows.ts';
+
+/**
+ * Whether the forge's API still shows a pull request as it was before this event. GitHub sends a webhook before all
+ * its replicas know of the push.
+ */
+export function isLagging(pull: ForgePullRequest, event: MeshEvent, tables: Pick<Tables, 'get'>): boolean {
+  const { pullRequest: told, facts } = event.data;
+  if (told === undefined || event.causationid !== undefined || !bringsChange(event)) return false;
+  const heads = getRow(tables, 'pull_heads', event.subject);
+  const time = Date.parse(event.time);
+  const newest = heads !== undefined && heads.at >= time ? newestHead(heads) : undefined;
+  if (newest !== undefined && (newest.head !== told.head.sha || newest.base !== told.base.ref)) return false;
+  if (pull.state === 'closed') return event.data.action === 'reopened' && (heads?.at ?? 0) <= time;
+  if (pull.head.sha === told.head.sha) return pull.base.ref === facts?.oldBase;
+  const asks = Object.values(getRow(tables, 'reviews', event.subject) ?? {});
+  const own = getRow(tables, 'reviews', event.subject)?.[event.id];
+  const isOlder = asks.some(({ head, number }) => head === pull.head.sha && number < (own?.number ?? 0));
+  return pull.head.sha === facts?.before || (isOlder && newest !== undefined);
+}

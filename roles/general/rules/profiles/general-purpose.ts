@@ -1,0 +1,40 @@
+import type { MeshEvent } from '../../../../protocols/event.ts';
+import { maskSecrets } from '../../../text/secrets/redact.ts';
+import type { Judgement, RuleProfile } from '../answer.ts';
+import type { EventSignals } from '../event-signals.ts';
+
+/** Reports every signal with its base severity, and adds the facts of events that have no form of their own. */
+export const GENERAL_PURPOSE: RuleProfile = {
+  view: 'Overall',
+  cares: 'everything',
+  blind: 'what this means to the people concerned',
+  judge,
+};
+
+/** Changes of permissions, visibility and ownership, which are easily overlooked. */
+const NOTABLE =
+  /^(?:member|membership|organization|org_block|team|team_add|repository|public|branch_protection|installation|deploy_key|meta|secret)/;
+const MOST_FACTS = 8;
+
+function judge({ event, about }: EventSignals): Judgement {
+  const facts = Object.entries(event.data.facts ?? {}).slice(0, MOST_FACTS);
+  const told = facts.map(([name, value]) => `${name} ${maskSecrets(String(value)).slice(0, 80)}`).join(', ');
+  const notable = about === 'other' && NOTABLE.test(event.type.replace(/^com\.github\./, ''));
+  return {
+    headline: `${headline(event)}${told === '' ? '' : ` Known facts: ${told}.`}`,
+    ...(notable && {
+      findings: [
+        {
+          severity: 'low',
+          title: 'Permissions, visibility or settings may have changed',
+          detail: `The event is ${event.type}.`,
+        },
+      ],
+      recommendations: ['Check that an owner intended this change.'],
+    }),
+  };
+}
+
+function headline({ type, data }: MeshEvent): string {
+  return `It is an event of type ${type}${data.action === undefined ? '' : `, action ${data.action}`}.`;
+}

@@ -1,0 +1,81 @@
+import { PRIORITIES, type Priority } from '../../../../protocols/dispatch.ts';
+import type { Severity } from '../../../../protocols/event.ts';
+import type { Judgement, RuleProfile } from '../answer.ts';
+import type { EventSignals } from '../event-signals.ts';
+import type { Signal, SignalId } from '../signal.ts';
+
+export const PRIORITY: RuleProfile = {
+  view: 'Urgency',
+  cares: {
+    'deployment-failed': [0, 'Escalate after 15 minutes without a stable version.'],
+    production: [1, 'Tell the person on call before and after.'],
+    failed: [0, 'Fix it today: others are blocked while it is red.'],
+    'alert-open': [0, 'Page the person on call, and the next one after 15 minutes without an answer.'],
+    'alert-over': [0],
+    severity: [0, 'Keep the severity given by the sender until somebody has checked it.'],
+    'secret-in-text': [0, 'Interrupt somebody now.'],
+    'secret-files': [0, 'Have it checked today.'],
+    weakness: [0, 'Have it assessed today, in private.'],
+    damage: [0, 'Interrupt the person on call: money or data may be at stake.'],
+    urgent: [0, 'Ask who is affected and since when: the words alone do not raise the level.'],
+    labels: [0, 'Handle it at the level of its labels until somebody changes them.'],
+    breaking: [0, 'Set a date by which consumers must know.'],
+    'changes-requested': [-1, 'Leave it to its author for three days, then ask.'],
+    forced: [0, 'Ask today whether somebody lost work.'],
+    outsider: [0, 'Answer within two days: newcomers rarely wait longer.'],
+    size: [-1, 'Plan time for it: a change of this size loses value while it waits.'],
+    draft: [0],
+    'no-reviewers': [0, 'Request a reviewer, or it will wait.'],
+    bot: [0],
+    merged: [0],
+    'closed-unmerged': [0],
+  },
+  blind: 'how many people are affected, and whether there is a workaround',
+  judge,
+};
+
+const LEVELS: Readonly<Record<Severity, Priority>> = {
+  critical: 'critical',
+  high: 'high',
+  medium: 'normal',
+  low: 'low',
+  info: 'background',
+};
+
+/** Signals that decide the level: damage and danger, but never the quality of the text nor the word "urgent" alone. */
+const FACTORS: ReadonlySet<SignalId> = new Set<SignalId>([
+  'deployment-failed',
+  'production',
+  'failed',
+  'alert-open',
+  'severity',
+  'secret-in-text',
+  'secret-files',
+  'weakness',
+  'damage',
+  'labels',
+  'breaking',
+  'forced',
+]);
+
+function judge({ signals, about, has }: EventSignals): Judgement {
+  const worst = signals.find(({ id }) => FACTORS.has(id));
+  const level = levelOf(worst, about === 'issue' || (about === 'change' && !has('draft')));
+  const because = worst === undefined ? 'nothing in the event raises it' : lowerFirst(worst.title);
+  const next = PRIORITIES[Math.max(PRIORITIES.indexOf(level) - 1, 0)];
+  return {
+    labels: [`priority: ${level}`],
+    headline: `Priority: ${level} (${because}).`,
+    recommendations: [`Treat it as ${level}; raise it to ${next} if users turn out to be affected.`],
+  };
+}
+
+/** Issues and changes that are ready are never in the background, because somebody is waiting for an answer. */
+function levelOf(worst: Signal | undefined, isAwaited: boolean): Priority {
+  const level = LEVELS[worst?.severity ?? 'info'];
+  return isAwaited && (level === 'background' || level === 'low') ? (level === 'low' ? 'normal' : 'low') : level;
+}
+
+function lowerFirst(text: string): string {
+  return text.charAt(0).toLowerCase() + text.slice(1);
+}

@@ -1,0 +1,63 @@
+import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { Judgement, RuleProfile } from '../answer.ts';
+import type { EventSignals } from '../event-signals.ts';
+
+export const SECURITY: RuleProfile = {
+  view: 'Security',
+  cares: {
+    'secret-in-text': [0, 'Revoke the exposed secret now; removing the text comes after.'],
+    'secret-files': [1, 'Check these files for secrets, revoke what was in them, and keep them out of the repository.'],
+    'ci-files': [1, 'Read every line of the pipeline change: it runs with the permissions of the repository.'],
+    'infra-files': [0, 'Check permissions, open ports and images of the changed infrastructure.'],
+    'dependency-files': [1, 'Check origin, maintenance and install scripts of every new dependency.'],
+    'lock-without-manifest': [
+      1,
+      'Regenerate the lockfile from its manifest and compare: changed hashes are a known attack.',
+    ],
+    'access-files': [1, 'Have a second person who knows access control review these files.'],
+    'schema-files': [-1],
+    weakness: [0, 'If this describes an open vulnerability, move it to private disclosure and assess it there.'],
+    bypass: [1, 'Find out who can skip this check, and turn it back on.'],
+    steering: [1, 'Keep agents with write access away from this text until a person has read it.'],
+    'hidden-text': [1, 'Read the source of the text: what is hidden in it was meant for machines.'],
+    compliance: [0, 'Ask the person responsible for personal data and licences before it is merged.'],
+    outsider: [0, 'Require approval by a member before any workflow runs for this author.'],
+    fork: [1, 'Run it without secrets until it has been reviewed.'],
+    bot: [0],
+    automated: [0, 'Make sure that no secret or permission is passed along the chain of automation.'],
+    forced: [
+      1,
+      'Compare old and new history: a rewrite can hide what was in it, and does not remove what was exposed.',
+    ],
+    'direct-push': [1, 'Protect the main branch, or find out why its protection allowed this.'],
+    'tag-pushed': [0, 'Check who signed the tag.'],
+    failed: [-1],
+    severity: [0, 'Check whether the affected part is reachable at all, then patch the most exposed places first.'],
+    'alert-open': [0, 'Assign the alert to somebody who can judge whether it is exploitable here.'],
+    'generated-files': [0, 'Compare vendored files with their origin.'],
+  },
+  blind: 'whether the code handles untrusted input, access and secrets correctly',
+  judge,
+};
+
+/** Looks for code of strangers that would run with permissions of the project. */
+function judge({ event, has, about, paths }: EventSignals): Judgement {
+  if (has('secret-in-text')) return { headline: 'A secret that was sent once counts as compromised.' };
+  const stranger = has('outsider') || has('fork');
+  if (stranger && (has('ci-files') || has('infra-files') || has('dependency-files'))) {
+    return {
+      headline:
+        'Somebody from outside changes what runs with permissions of the project: do not run it before a person has reviewed it.',
+    };
+  }
+  if (about === 'change' && paths.length === 0) {
+    return { headline: `The author is ${standing(event, stranger)}; the event does not say which files are touched.` };
+  }
+  return {};
+}
+
+function standing({ authorassociation }: MeshEvent, stranger: boolean): string {
+  if (stranger) return 'from outside';
+  const isUnknown = authorassociation === 'UNKNOWN' || authorassociation === 'NONE';
+  return isUnknown ? 'of unknown standing' : `known here (${authorassociation})`;
+}

@@ -1,0 +1,61 @@
+import { asMeshError, messageOf } from '../../../protocols/errors.ts';
+import type { PeerId, Position } from '../../../protocols/ids.ts';
+import type { SessionRecord } from '../../../protocols/records/record.ts';
+import type { Blobs } from '../../ports/blobs.ts';
+import type { Journal } from '../../ports/journal.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import { type Tables, tableKey } from '../../ports/tables.ts';
+import { loadStory } from '../../replica/queries/event-histories.ts';
+import { getRow } from '../../replica/tables/rows.ts';
+
+export interface CheckpointCopiesParts {
+  readonly blobs: Pick<Blobs, 'get'>;
+  readonly journal: Journal;
+  readonly tables: Tables;
+  readonly runtime: Pick<Runtime, 'log'>;
+}
+
+/** Number of nodes, beside the one at work, that hold the state of its session. */
+const COPIES = 2;
+
+/**
+ * Copies session states that are too large for a record. Only the node at work has them on its disk, so the nodes next
+ * in order fetch them as soon as they hear of them, and one can continue if that node is gone.
+ */
+export function copyCheckpoints(self: PeerId, parts: CheckpointCopiesParts): void {
+  parts.journal.onCommit((entries) => {
+    for (const { position, decoded, own } of entries) {
+      if (!own && decoded.ok && decoded.record.type === 'session') void copy(decoded.record, { position, self }, parts);
+    }
+  });
+}
+
+interface Where {
+  readonly position: Position;
+  readonly self: PeerId;
+}
+
+/** Never rejects. The next checkpoint is another chance, and its author mostly comes back. */
+async function copy(record: SessionRecord, where: Where, parts: CheckpointCopiesParts): Promise<void> {
+  const { eventId, slot, stateRef } = record;
+  const { blobs, tables, runtime } = parts;
+  if (stateRef === undefined) return;
+  try {
+    if (!(await isNext(record, where, parts))) return;
+    // The session may have continued or ended while this node was away.
+    if (getRow(tables, 'sessions', tableKey(eventId, slot))?.stateRef !== stateRef) return;
+    await blobs.get(stateRef, eventId, 'checkpoint');
+  } catch (error) {
+    const { code } = asMeshError(error);
+    runtime.log.warn({ eventId, slot, blob: stateRef, code, problem: messageOf(error) }, 'checkpoint not copied');
+  }
+}
+
+async function isNext({ eventId, slot }: SessionRecord, { position, self }: Where, parts: CheckpointCopiesParts) {
+  const { tasks } = await loadStory(eventId, parts);
+  const candidates = tasks.find((task) => task.slot === slot)?.plan.candidates ?? [];
+  const next = candidates
+    .flatMap(({ peer, rank }) => (rank === undefined || peer === position.origin ? [] : [{ peer, rank }]))
+    .sort((a, b) => a.rank - b.rank);
+  return next.slice(0, COPIES).some(({ peer }) => peer === self);
+}

@@ -1,0 +1,189 @@
+import type { Note } from '../../../protocols/dispatch.ts';
+import { hasCode, type MeshError } from '../../../protocols/errors.ts';
+import type { EventId, PeerId } from '../../../protocols/ids.ts';
+import type { Result } from '../../../protocols/result.ts';
+import type { Dispatcher } from '../../ports/dispatcher.ts';
+import type { Session, Sessions } from '../workflow/session.ts';
+import type { Inbox, InboxTask } from './inbox.ts';
+import type { Job, Parking } from './job.ts';
+
+export interface InboxJobParts {
+  readonly inbox: Inbox;
+  readonly sessions: Sessions;
+  readonly dispatcher: Dispatcher;
+  /** Returns the event that makes this task obsolete (W2). */
+  readonly successor: () => EventId | undefined | Promise<EventId | undefined>;
+  /** The task starts at once: its acceptance also records the start. Default: false. */
+  readonly beginsAtOnce?: boolean;
+}
+
+/** Executes a task of the inbox. Each step is a synced record, and the owner gets a hint. */
+export class InboxJob implements Job {
+  readonly task: InboxTask;
+  readonly #inbox: Inbox;
+  readonly #sessions: Sessions;
+  readonly #dispatcher: Dispatcher;
+  readonly #successor: InboxJobParts['successor'];
+  /** Counts on across crashes and nodes. A resumed session is the same execution. */
+  readonly #attempt: number;
+  /** The acceptance recorded the start. */
+  readonly #beginsAtOnce: boolean;
+  #session: Session | undefined;
+  #owner: PeerId;
+  #hasBegun = false;
+  #parkedFor: Parking | undefined;
+
+  constructor(task: InboxTask, parts: InboxJobParts) {
+    this.task = task;
+    this.#successor = parts.successor;
+    this.#owner = task.owner;
+    this.#inbox = parts.inbox;
+    this.#sessions = parts.sessions;
+    this.#beginsAtOnce = parts.beginsAtOnce === true;
+    this.#attempt = !this.#beginsAtOnce && parts.sessions.canContinue(task, task.begun) ? task.begun : task.begun + 1;
+    this.#dispatcher = parts.dispatcher;
+  }
+
+  get general() {
+    return this.task.general;
+  }
+
+  get subject() {
+    return this.task.subject;
+  }
+
+  get number() {
+    return this.task.number;
+  }
+
+  get priority() {
+    return this.task.priority;
+  }
+
+  get event() {
+    return this.task.event;
+  }
+
+  get promised() {
+    const { eventId, slot, begun } = this.task;
+    const task = { eventId, slot, attempt: this.#attempt, isRepeat: begun > 0 };
+    return this.#session && { task, session: this.#session };
+  }
+
+  /** The node that repeats the offer owns the event now, and gets the notes. */
+  ownedBy(owner: PeerId): void {
+    this.#owner = owner;
+  }
+
+  /** Number of the execution under way, or of the next one. */
+  get attempt() {
+    return this.#attempt;
+  }
+
+  get hasBegun() {
+    return this.#hasBegun;
+  }
+
+  orders() {
+    return this.#inbox.ordersFor(this.task);
+  }
+
+  get parkedFor() {
+    return this.#parkedFor;
+  }
+
+  /**
+   * Keeps the task in the inbox with its lease renewed: it continues on this node, and its owner must not offer it to
+   * others.
+   */
+  parked(by: Parking): void {
+    this.#parkedFor = by;
+    this.beat();
+  }
+
+  async begin(): Promise<boolean> {
+    this.#hasBegun = true;
+    if (this.#beginsAtOnce) this.#session = await this.#sessions.open(this.task, this.#attempt);
+    return this.#beginsAtOnce || this.#beginLate();
+  }
+
+  /** Checks first whether the task is still needed: much may have happened while it waited. */
+  async #beginLate(): Promise<boolean> {
+    if (await this.#inbox.isDone(this.task)) {
+      await this.#inbox.failed(this.task, this.#attempt, DONE_ELSEWHERE);
+      return false;
+    }
+    const by = (await this.#successor()) ?? (await this.#inbox.supersededBy(this.task));
+    if (by !== undefined) {
+      await this.#inbox.superseded(this.task, by);
+      this.#hint(true);
+      return false;
+    }
+    this.#session = await this.#sessions.open(this.task, this.#attempt);
+    if (this.#attempt === this.task.begun) await this.#session.resume();
+    else await this.#inbox.started(this.task, this.#attempt);
+    return true;
+  }
+
+  async done(result: Result): Promise<void> {
+    try {
+      // Nearly always one commit group. The next start cleans up what a crash leaves in between.
+      await Promise.all([this.#inbox.done(this.task, this.#attempt, result), this.#session?.end()]);
+    } catch (error) {
+      if (!hasCode(error, 'record-too-large')) throw error;
+      return this.failed(error);
+    }
+    this.#hint(true);
+  }
+
+  /** The session stays open, so that the next execution need not repeat answered questions. */
+  async failed(error: MeshError, retryAt?: number): Promise<void> {
+    // No execution follows, so the session ends too, even one that an earlier process left.
+    if (hasCode(error, 'session-cancelled')) {
+      await this.#inbox.cancelRun(this.task, error.message);
+      await (this.#session ?? (await this.#sessions.open(this.task, this.#attempt))).end();
+    }
+    await this.#inbox.failed(this.task, this.#attempt, error, retryAt);
+    this.#hint(false);
+  }
+
+  /**
+   * Returns the task to its owner for another node (W8). If the record cannot be written, the task stays in the inbox
+   * for the next start.
+   */
+  async returned(): Promise<void> {
+    await this.#inbox.handBack(this.task).catch(() => undefined);
+  }
+
+  /**
+   * Gives up a running task for another node (W8). It is recorded as failed, so that the next node checks whether its
+   * effect exists. The session stays. If the record cannot be written, the task stays in the inbox for the next start.
+   */
+  async left(): Promise<void> {
+    await this.#inbox.failed(this.task, this.#attempt, LEFT).catch(() => undefined);
+    this.#hint(false);
+  }
+
+  /** Renews the lease, even while the task is queued: its owner cannot tell a long queue from a dead node. */
+  beat(): void {
+    const isParked = this.#parkedFor !== undefined;
+    this.#note({ type: 'running', ...this.#id, attempt: this.#attempt, ...(isParked && { isParked }) });
+  }
+
+  #hint(ok: boolean): void {
+    this.#note({ type: 'result', ...this.#id, ok });
+  }
+
+  get #id() {
+    return { eventId: this.task.eventId, slot: this.task.slot };
+  }
+
+  #note(note: Note): void {
+    this.#dispatcher.note(this.#owner, note);
+  }
+}
+
+const LEFT = { code: 'left', message: 'the node left before it ended' };
+
+/** Removes the task from the inbox. Nothing began, so it does not count as an attempt. */
+const DONE_ELSEWHERE = { code: 'superseded', message: 'another node has done it' };

@@ -1,0 +1,248 @@
+import { LEASE_MS, type Offer, type Priority } from '../../../protocols/dispatch.ts';
+import { MeshError } from '../../../protocols/errors.ts';
+import type { MeshEvent } from '../../../protocols/event.ts';
+import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
+import { WIRE_VERSION } from '../../../protocols/names.ts';
+import type { AcceptedRecord, Failure } from '../../../protocols/records/record.ts';
+import type { Result } from '../../../protocols/result.ts';
+import { failureOf } from '../../policy/failure.ts';
+import { priorityOf } from '../../policy/priority.ts';
+import type { Journal } from '../../ports/journal.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import { type Tables, tableKey } from '../../ports/tables.ts';
+import { loadFacts } from '../../replica/queries/event-histories.ts';
+import { type Start, startsOf } from '../../replica/queries/fold-tasks.ts';
+import { type Orders, ordersFor } from '../../replica/queries/session-orders.ts';
+import { type Fact, ofType } from '../../replica/tables/event-history.ts';
+import { getRow, type Row, rangeRows } from '../../replica/tables/rows.ts';
+
+export interface Attempts {
+  /** Highest number of an execution that began on any node; 0 before the first. */
+  readonly begun: number;
+  /**
+   * Number of executions that count as attempts. Excludes those that only found a service unavailable, and those before
+   * an operator retried the task (W4).
+   */
+  readonly spent: number;
+  /** Highest number of an execution on this node since it last handed the task back. */
+  readonly lastOwn?: number;
+}
+
+/** A task that this node has promised to do. */
+export interface InboxTask extends Attempts {
+  readonly eventId: EventId;
+  readonly slot: SlotId;
+  readonly general: string;
+  readonly subject: string;
+  readonly number: number;
+  readonly priority: Priority;
+  readonly owner: PeerId;
+  readonly event: MeshEvent;
+}
+
+export interface InboxParts {
+  readonly journal: Journal;
+  readonly tables: Tables;
+  readonly runtime: Runtime;
+}
+
+export type TaskId = Pick<InboxTask, 'eventId' | 'slot'>;
+
+/** Names a task in memory: one event in one slot. */
+export function taskKey({ eventId, slot }: TaskId): string {
+  return `${eventId}\n${slot}`;
+}
+
+/**
+ * Inbox of this node's generals, kept in its own log. `accepted` adds a task; `done`, `failed`, `superseded` and
+ * `handed-back` remove it; the table `inbox` is derived from them (W3). Each record is synced before any node acts on
+ * it, so kill -9 at any moment loses nothing.
+ */
+export class Inbox {
+  readonly #self: PeerId;
+  readonly #parts: InboxParts;
+
+  /** Accepted tasks whose event was missing when they were loaded. */
+  readonly #eventless = new Map<EventId, Set<SlotId>>();
+
+  constructor(options: { readonly self: PeerId }, parts: InboxParts) {
+    this.#self = options.self;
+    this.#parts = parts;
+  }
+
+  /** Returns accepted tasks that have not ended, from this boot and earlier ones. */
+  async load(): Promise<InboxTask[]> {
+    const rows = await rangeRows(this.#parts.tables, 'inbox');
+    const tasks = await Promise.all(rows.map(([, row]) => this.#taskOf(row)));
+    return tasks.filter((task) => task !== undefined);
+  }
+
+  /** Returns one task; undefined if it was not accepted or has ended. */
+  async find({ eventId, slot }: TaskId): Promise<InboxTask | undefined> {
+    const row = getRow(this.#parts.tables, 'inbox', tableKey(eventId, slot));
+    return row && this.#taskOf(row);
+  }
+
+  /** Returns the tasks that could not be loaded because this event was missing. Each is returned once. */
+  takeEventless(eventId: EventId): readonly TaskId[] {
+    const slots = [...(this.#eventless.get(eventId) ?? [])];
+    this.#eventless.delete(eventId);
+    return slots.map((slot) => ({ eventId, slot }));
+  }
+
+  /**
+   * Records the promise to do a task, and resolves once that is on disk. The record carries the event only while the
+   * event's own record is missing here.
+   * @param attempt the execution that begins at once; without one the task waits
+   * @throws MeshError `record-too-large`
+   */
+  async accept(task: InboxTask, attempt?: number): Promise<void> {
+    const { eventId, slot, general, subject, number, priority, owner, event } = task;
+    const { journal, tables } = this.#parts;
+    const isHere = journal.isArriving?.(eventId) === true || getRow(tables, 'ids', eventId) !== undefined;
+    const record: AcceptedRecord = {
+      ...this.#head({ eventId, slot }),
+      type: 'accepted',
+      general,
+      subject,
+      number,
+      priority,
+      owner,
+      ...(!isHere && { event }),
+      ...(attempt !== undefined && { attempt }),
+    };
+    await journal.append(record);
+  }
+
+  /** Returns the executions that have begun, as far as this node knows. */
+  async attemptsOf({ eventId, slot }: TaskId): Promise<Attempts> {
+    const types = ['accepted', 'started', 'handed-back', 'failed', 'retried'] as const;
+    const facts = await loadFacts(eventId, this.#parts, { types, slot });
+    const starts = startsOf(facts);
+    const own = starts
+      .filter(({ position, returnedAt }) => position.origin === this.#self && returnedAt === undefined)
+      .map(({ attempt }) => attempt);
+    return {
+      begun: Math.max(0, ...starts.map(({ attempt }) => attempt)),
+      spent: spentIn(facts, starts),
+      ...(own.length > 0 && { lastOwn: Math.max(...own) }),
+    };
+  }
+
+  /** Returns the orders of people for a task, as far as this node knows. */
+  ordersFor(task: TaskId): Orders {
+    return ordersFor(task, this.#parts.tables);
+  }
+
+  /** Whether any node has done the task, as far as this node knows. */
+  async isDone({ eventId, slot }: TaskId): Promise<boolean> {
+    return (await loadFacts(eventId, this.#parts, { types: ['done'], slot })).length > 0;
+  }
+
+  /**
+   * Whether an offer is for a task that has ended: done or obsolete, as far as this node knows, or failed here so
+   * recently that the owner may not have heard of it. The owner counts executions and this node numbers them. After a
+   * lost disk the two may differ for good, so only time tells that the owner has heard.
+   */
+  async hasEnded({ eventId, slot, attempts }: Pick<Offer, 'eventId' | 'slot' | 'attempts'>): Promise<boolean> {
+    const facts = await loadFacts(eventId, this.#parts, { types: ['done', 'superseded', 'failed'], slot });
+    const now = this.#parts.runtime.wall();
+    return facts.some(({ position, record }) => {
+      if (record.type !== 'failed') return true;
+      return position.origin === this.#self && record.attempt > attempts && Math.abs(now - record.at) < LEASE_MS;
+    });
+  }
+
+  /** Returns the event that made a task obsolete, as recorded by its owner or by an earlier boot. */
+  async supersededBy({ eventId, slot }: TaskId): Promise<EventId | undefined> {
+    for (const { record } of await loadFacts(eventId, this.#parts, { types: ['superseded'], slot })) {
+      if (record.type === 'superseded') return record.by;
+    }
+    return undefined;
+  }
+
+  /** Ends a task before it began: a newer event covers everything that it would have shown (W2). */
+  async superseded(task: TaskId, by: EventId): Promise<void> {
+    await this.#parts.journal.append({ ...this.#head(task), type: 'superseded', by });
+  }
+
+  /** Hands a task back, for instance when this node leaves (W8). It has not begun, even if `accept` recorded a start. */
+  async handBack(task: TaskId): Promise<void> {
+    await this.#parts.journal.append({ ...this.#head(task), type: 'handed-back' });
+  }
+
+  /**
+   * Records the start of an execution that did not start with `accept`. Only recorded executions count as attempts
+   * (W4).
+   */
+  async started(task: TaskId, attempt: number): Promise<void> {
+    await this.#parts.journal.append({ ...this.#head(task), type: 'started', attempt });
+  }
+
+  /** @throws MeshError `record-too-large` */
+  async done(task: TaskId, attempt: number, result: Result): Promise<void> {
+    await this.#parts.journal.append({ ...this.#head(task), type: 'done', attempt, result });
+  }
+
+  /** @param retryAt wall clock before which this node does not retry */
+  async failed(task: TaskId, attempt: number, why: MeshError | Failure, retryAt?: number): Promise<void> {
+    const head = this.#head(task);
+    const failure = why instanceof MeshError ? failureOf(why, head.at, retryAt) : why;
+    const message = failure.message.slice(0, 2_000);
+    await this.#parts.journal.append({ ...head, type: 'failed', attempt, ...failure, message });
+  }
+
+  /** Cancels the run of a task. The node that drives the run then removes its job. */
+  async cancelRun(task: TaskId, message: string): Promise<void> {
+    const { journal, tables } = this.#parts;
+    const run = getRow(tables, 'runs', tableKey(task.eventId, task.slot));
+    if (run?.requested === undefined || run.ended !== undefined) return;
+    const end = { type: 'run-ended', attempt: run.attempt, outcome: 'cancelled', message } as const;
+    await journal.append({ ...this.#head(task), ...end });
+  }
+
+  async #taskOf(row: Row<'inbox'>): Promise<InboxTask | undefined> {
+    const { journal, runtime } = this.#parts;
+    const { eventId, slot, general, subject, number } = row;
+    const decoded = await journal.read(row);
+    const accepted = decoded?.ok && decoded.record.type === 'accepted' ? decoded.record : undefined;
+    // The event's own record has it as it was sent, `accepted` has it with secrets masked.
+    const event = (await this.#event({ eventId, slot })) ?? accepted?.event;
+    const isOver = event === undefined && getRow(this.#parts.tables, 'settled', eventId) !== undefined;
+    if (isOver || accepted === undefined) {
+      // After a lost disk, only some records come back: others, even the acceptance, lie below a floor (L5).
+      this.#eventless.get(eventId)?.delete(slot);
+      if (isOver || this.#eventless.get(eventId)?.size === 0) this.#eventless.delete(eventId);
+      await this.handBack(row);
+      return undefined;
+    }
+    if (event === undefined) {
+      // The event may still arrive. If not, the owner's lease expires, and the task is offered again with its event.
+      runtime.log.warn({ eventId, slot }, 'accepted task without its event');
+      return undefined;
+    }
+    const attempts = await this.attemptsOf(row);
+    const priority = priorityOf(row.priority);
+    return { eventId, slot, general, subject, number, priority, owner: accepted.owner, event, ...attempts };
+  }
+
+  async #event({ eventId, slot }: TaskId): Promise<MeshEvent | undefined> {
+    const position = getRow(this.#parts.tables, 'ids', eventId);
+    if (position === undefined) this.#eventless.set(eventId, new Set(this.#eventless.get(eventId)).add(slot));
+    const decoded = position && (await this.#parts.journal.read(position));
+    return decoded?.ok && decoded.record.type === 'event' ? decoded.record.event : undefined;
+  }
+
+  #head({ eventId, slot }: TaskId) {
+    const at = Math.max(0, Math.round(this.#parts.runtime.wall()));
+    return { v: WIRE_VERSION, at, eventId, slot } as const;
+  }
+}
+
+function spentIn(facts: readonly Fact[], starts: readonly Start[]): number {
+  const forgiven = Math.max(0, ...ofType(facts, 'retried').map(({ record }) => record.attempts));
+  const waited = new Set(
+    ofType(facts, 'failed').flatMap(({ record }) => (record.away === undefined ? [] : record.attempt)),
+  );
+  return new Set(starts.map(({ attempt }) => attempt).filter((each) => each > forgiven && !waited.has(each))).size;
+}

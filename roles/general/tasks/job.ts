@@ -1,0 +1,31 @@
+import type { MeshError } from '../../../protocols/errors.ts';
+import type { MeshEvent } from '../../../protocols/event.ts';
+import type { Result } from '../../../protocols/result.ts';
+import type { Orders } from '../../replica/queries/session-orders.ts';
+import type { Session } from '../workflow/session.ts';
+import type { TaskContext } from '../workflow/workflow.ts';
+import type { Queued } from './queue.ts';
+
+/** What a parked task waits for: the person who paused it, an approval here or in another org, or the end of its run. */
+export type Parking = 'orders' | 'approval' | 'org' | 'run';
+
+/** Work to execute, from the inbox or from `POST /process`. */
+export interface Job extends Queued {
+  readonly event: MeshEvent;
+  /** Set once the job has begun; absent for work that ends with the process. */
+  readonly promised?: { readonly task: TaskContext['assignment']; readonly session: Session } | undefined;
+  /** Orders of people for this job. */
+  orders(): Orders;
+  /** Set while the job is parked. It blocks no other. */
+  readonly parkedFor: Parking | undefined;
+  parked(by: Parking): void;
+  /** Called right before the work. False: no execution is needed any more. */
+  begin(): Promise<boolean>;
+  done(result: Result): Promise<void>;
+  /** @param retryAt wall clock before which this node does not retry */
+  failed(error: MeshError, retryAt?: number): Promise<void>;
+  /** The node leaves before it began. Never rejects. */
+  returned(): Promise<void>;
+  /** The node leaves before it ended. Never rejects. */
+  left(): Promise<void>;
+}

@@ -1,0 +1,83 @@
+import type { Offer, OfferReply } from '../../../protocols/dispatch.ts';
+import { hasCode } from '../../../protocols/errors.ts';
+import type { PeerId } from '../../../protocols/ids.ts';
+import { type AdmissionState, admit } from './admission.ts';
+import type { Attempts, Inbox, InboxTask } from './inbox.ts';
+
+/** A running place that is kept for a task while its record is written. */
+export interface Reservation {
+  /** Number of the execution that begins with the record. */
+  readonly attempt: number;
+  /** Frees the place after a failed write. */
+  giveUp(): void;
+}
+
+export interface OfferIntakeParts<R extends Reservation> {
+  readonly inbox: Inbox;
+  /** Returns the current state of a general. */
+  readonly state: (general: string) => AdmissionState;
+  /** Continues a task of the inbox, unless it runs already. */
+  readonly takeUp: (task: InboxTask) => Promise<void>;
+  /** Reserves a place if nothing blocks the task; undefined if it has to wait. */
+  readonly reserve: (task: InboxTask) => R | undefined;
+  /** Called once the record is synced, with the reserved place. */
+  readonly accepted: (task: InboxTask, reserved: R | undefined) => void;
+}
+
+/** Decides about offers, once each. A repeat that arrives meanwhile gets the same answer. */
+export class OfferIntake<R extends Reservation> {
+  readonly #parts: OfferIntakeParts<R>;
+  readonly #deciding = new Map<string, Promise<OfferReply>>();
+  readonly #accepting = new Map<string, number>();
+
+  constructor(parts: OfferIntakeParts<R>) {
+    this.#parts = parts;
+  }
+
+  /** `key` names event and slot. */
+  async decide(key: string, from: PeerId, offer: Offer): Promise<OfferReply> {
+    const reply = this.#deciding.get(key) ?? this.#decide(from, offer);
+    this.#deciding.set(key, reply);
+    return reply.finally(() => this.#deciding.delete(key));
+  }
+
+  /** Number of accepted offers whose record is being written, without those that have a place. */
+  accepting(general: string): number {
+    return this.#accepting.get(general) ?? 0;
+  }
+
+  async #decide(from: PeerId, offer: Offer): Promise<OfferReply> {
+    const { inbox } = this.#parts;
+    const promised = await inbox.find(offer);
+    if (promised !== undefined) await this.#parts.takeUp(promised);
+    // This offer repeats an earlier one and gets the same answer.
+    if (promised !== undefined || (await inbox.hasEnded(offer))) return { type: 'accept' };
+    const { begun, spent } = await inbox.attemptsOf(offer);
+    const attempts = { begun: Math.max(begun, offer.attempts), spent };
+    // No await between reading the state and taking the place.
+    const reply = admit(offer, this.#parts.state(offer.general));
+    return reply.type === 'accept' ? this.#accept(from, offer, attempts) : reply;
+  }
+
+  async #accept(from: PeerId, offer: Offer, attempts: Attempts): Promise<OfferReply> {
+    const { eventId, slot, general, subject, number, priority, event } = offer;
+    const task = { eventId, slot, general, subject, number, priority, owner: from, event, ...attempts };
+    const reserved = this.#parts.reserve(task);
+    if (reserved === undefined) this.#count(general, 1);
+    try {
+      await this.#parts.inbox.accept(task, reserved?.attempt);
+    } catch (error) {
+      reserved?.giveUp();
+      if (!hasCode(error, 'record-too-large')) throw error;
+      return { type: 'refuse', reason: error.message, final: true };
+    } finally {
+      if (reserved === undefined) this.#count(general, -1);
+    }
+    this.#parts.accepted(task, reserved);
+    return { type: 'accept' };
+  }
+
+  #count(general: string, by: number): void {
+    this.#accepting.set(general, this.accepting(general) + by);
+  }
+}

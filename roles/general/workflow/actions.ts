@@ -1,0 +1,52 @@
+import { digestOf } from '../../../protocols/ids.ts';
+import { WIRE_VERSION } from '../../../protocols/names.ts';
+import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '../../../protocols/records/agent-records.ts';
+import { type Redact, redactJson } from '../../text/secrets/redact.ts';
+import type { AuditedAction, TaskContext } from './workflow.ts';
+
+export interface ActionOptions {
+  /** Wall-clock milliseconds. */
+  readonly at: number;
+  readonly redact: Redact;
+}
+
+/** Returns the audit record of an action (`logAction`); undefined for work outside the log. */
+export function actionRecord(
+  action: AuditedAction,
+  context: TaskContext,
+  { at, redact }: ActionOptions,
+): ActionRecord | undefined {
+  const { assignment, event, general } = context;
+  if (assignment === undefined) return undefined;
+  const { eventId, slot } = assignment;
+  const { type, name, payload } = action;
+  return {
+    v: WIRE_VERSION,
+    at: Math.max(0, Math.round(at)),
+    type: 'action',
+    eventId,
+    slot,
+    actionId: `act-${digestOf([eventId, slot, type, name], 20)}`,
+    conversationId: event.subject,
+    agentType: general.name,
+    actionType: type,
+    payload: fitting(redactJson(payload, redact)),
+    actor: event.actor,
+  };
+}
+
+/** Cuts texts shorter and shorter until the payload fits its record. */
+function fitting(payload: unknown): unknown {
+  for (let chars = 4_000; chars > 1; chars = Math.floor(chars / 2)) {
+    const fitted = cut(payload, chars);
+    if (Buffer.byteLength(JSON.stringify(fitted)) <= ACTION_PAYLOAD_BYTES) return fitted;
+  }
+  return { cut: true };
+}
+
+function cut(value: unknown, chars: number): unknown {
+  if (typeof value === 'string') return value.length <= chars ? value : `${value.slice(0, chars)}…`;
+  if (Array.isArray(value)) return value.slice(0, chars).map((each) => cut(each, chars));
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, cut(each, chars)]));
+}

@@ -1,0 +1,52 @@
+import { effectKey } from '../../../protocols/effects.ts';
+import { MeshError } from '../../../protocols/errors.ts';
+import { WIRE_VERSION } from '../../../protocols/names.ts';
+import type { Journal } from '../../ports/journal.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import { type Tables, tableKey } from '../../ports/tables.ts';
+import { getRow, type Row } from '../../replica/tables/rows.ts';
+import type { TaskContext } from './workflow.ts';
+
+/** Question to a person. */
+export interface ApprovalRequest {
+  /** Distinguishes the questions of one task. */
+  readonly name: string;
+  /** What would happen, for people. */
+  readonly what: string;
+  /** Hash of exactly what would be done: a different text is a different question. */
+  readonly textHash: string;
+}
+
+export interface AskApprovalParts {
+  readonly journal: Journal;
+  readonly tables: Pick<Tables, 'get'>;
+  readonly runtime: Pick<Runtime, 'wall'>;
+}
+
+/**
+ * Returns a person's decision about exactly this text. Until there is one, the question is asked once and the execution
+ * ends: the session is parked, blocks nothing, and repeats this step after the decision. Approvals that came before the
+ * question count.
+ * @throws MeshError `approval-wanted`, which a step must not catch
+ */
+export async function approvalOf(
+  request: ApprovalRequest,
+  context: TaskContext,
+  parts: AskApprovalParts,
+): Promise<Row<'approvals'>> {
+  const { assignment, event, general } = context;
+  const { name, what, textHash } = request;
+  const word = getRow(parts.tables, 'approvals', tableKey(event.subject, textHash));
+  if (word !== undefined) return word;
+  // Work that ends with its connection cannot wait for a person.
+  if (assignment === undefined) throw new MeshError('not-allowed', { who: general.name, action: what });
+  const { eventId, slot } = assignment;
+  const key = effectKey(eventId, slot, `approval-${name}`);
+  const asked = getRow(parts.tables, 'approvals_asked', tableKey(eventId, slot, key));
+  if (asked?.textHash !== textHash) {
+    const at = Math.max(0, Math.round(parts.runtime.wall()), (asked?.at ?? -1) + 1);
+    const about = { general: general.name, subject: event.subject, what, textHash };
+    await parts.journal.append({ v: WIRE_VERSION, at, type: 'approval-asked', eventId, slot, key, ...about });
+  }
+  throw new MeshError('approval-wanted', { what });
+}

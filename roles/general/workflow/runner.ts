@@ -1,0 +1,108 @@
+import { hasCode, MeshError } from '../../../protocols/errors.ts';
+import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import { NO_ORDERS } from '../../replica/queries/session-orders.ts';
+import { maskSecrets, type Redact } from '../../text/secrets/redact.ts';
+import { actionRecord } from './actions.ts';
+import type { Analysis } from './analysis.ts';
+import type { Checkpoint, Session } from './session.ts';
+import type { AuditedAction, TaskContext, Workflow } from './workflow.ts';
+
+interface Position<S> {
+  readonly step: string;
+  readonly turn: number;
+  readonly state: S;
+}
+
+export interface WorkflowRunnerParts {
+  readonly runtime: Pick<Runtime, 'wall' | 'log'>;
+  /** Masks secrets in recorded actions. Default: masks what looks like a secret. */
+  readonly redact?: Redact | undefined;
+}
+
+/** The workflow may wait for days for a person or a run, and then continues from the same step. */
+const WAITING = ['approval-wanted', 'org-undecided', 'run-awaited'] as const;
+
+/** A workflow with its state type hidden. */
+export type AgentHandler = (runner: WorkflowRunner, context: TaskContext, session?: Session) => Promise<Analysis>;
+
+export function handlerOf<S>(workflow: Workflow<S>): AgentHandler {
+  return (runner, context, session) => runner.run(workflow, context, session);
+}
+
+/**
+ * Runs a workflow step by step, with a synced checkpoint after each finished step. Without a session it lives and ends
+ * with the process.
+ */
+export class WorkflowRunner {
+  readonly #parts: WorkflowRunnerParts;
+
+  constructor(parts: WorkflowRunnerParts) {
+    this.#parts = parts;
+  }
+
+  async run<S>(workflow: Workflow<S>, context: TaskContext, session?: Session): Promise<Analysis> {
+    let position = this.#positionOf(workflow, context, await session?.restore());
+    for (;;) {
+      await this.#obey(position, context, session);
+      const step = workflow.steps[position.step];
+      if (step === undefined) throw new MeshError('internal', { problem: `the workflow has no step ${position.step}` });
+      const next = await step(position.state, context).catch(async (error: unknown) => {
+        if (WAITING.some((code) => hasCode(error, code))) await this.#keep(position, session);
+        throw error;
+      });
+      const actions = this.#recordsOf(next.actions ?? [], context);
+      if ('end' in next) {
+        await session?.note(actions);
+        return next.end;
+      }
+      position = { step: next.to, turn: position.turn + 1, state: next.state };
+      // A node that leaves begins no further step: the workflow continues from the checkpoint.
+      await (next.isCheap === true ? session?.note(actions) : session?.save(position, actions));
+      if (context.signal.aborted) throw new MeshError('overloaded', { reason: 'it leaves' });
+    }
+  }
+
+  #recordsOf(actions: readonly AuditedAction[], context: TaskContext): readonly ActionRecord[] {
+    const { runtime, redact = maskSecrets } = this.#parts;
+    const options = { at: runtime.wall(), redact };
+    return actions.map((action) => actionRecord(action, context, options)).filter((record) => record !== undefined);
+  }
+
+  /**
+   * Obeys orders of people. Nothing is under way between steps, so a session can stop there.
+   * @throws MeshError `session-paused`, `session-cancelled`
+   */
+  async #obey(position: Checkpoint, { orders }: TaskContext, session?: Session): Promise<void> {
+    const { state, by } = orders?.() ?? NO_ORDERS;
+    if (state === 'cancelled') throw new MeshError('session-cancelled', { by });
+    if (state !== 'paused') return;
+    await this.#keep(position, session);
+    throw new MeshError('session-paused', { by });
+  }
+
+  /** Saves a checkpoint even if the step before did not, so that the same execution can continue from here. */
+  async #keep(position: Checkpoint, session: Session | undefined): Promise<void> {
+    const { step, turn } = session?.position ?? {};
+    if (step !== position.step || turn !== position.turn) await session?.save(position);
+  }
+
+  /**
+   * Returns the position where an earlier process or another node stopped, or the beginning if this build cannot read
+   * that checkpoint.
+   */
+  #positionOf<S>(workflow: Workflow<S>, context: TaskContext, checkpoint: Checkpoint | undefined): Position<S> {
+    const turn = checkpoint?.turn ?? 0;
+    if (checkpoint !== undefined) {
+      const state = workflow.decode(checkpoint.state);
+      if (state !== undefined && Object.hasOwn(workflow.steps, checkpoint.step))
+        return { step: checkpoint.step, turn, state };
+      const { general, event } = context;
+      this.#parts.runtime.log.warn(
+        { general: general.name, eventId: event.id, step: checkpoint.step },
+        'session starts from the beginning',
+      );
+    }
+    return { ...workflow.begin(context), turn };
+  }
+}

@@ -1,0 +1,191 @@
+import { type BlobName, MAX_BLOB_BYTES } from '../../../protocols/blob.ts';
+import { hasCode } from '../../../protocols/errors.ts';
+import { comparePositions, digestOf, type EventId, type PeerId, type SlotId } from '../../../protocols/ids.ts';
+import { WIRE_VERSION } from '../../../protocols/names.ts';
+import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
+import { SESSION_STATE_BYTES, type SessionRecord } from '../../../protocols/records/record.ts';
+import type { Blobs } from '../../ports/blobs.ts';
+import type { Journal } from '../../ports/journal.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import { type Tables, tableKey } from '../../ports/tables.ts';
+import { loadFacts } from '../../replica/queries/event-histories.ts';
+import { getRow, type Row, rangeRows } from '../../replica/tables/rows.ts';
+import { type Redact, redactJson } from '../../text/secrets/redact.ts';
+
+/** The task that a session belongs to. */
+export interface SessionTask {
+  readonly eventId: EventId;
+  readonly slot: SlotId;
+  readonly general: string;
+  readonly subject: string;
+}
+
+/** Position of a workflow. */
+export interface Checkpoint {
+  /** Next step. */
+  readonly step: string;
+  readonly turn: number;
+  readonly state: unknown;
+}
+
+export interface SessionsParts {
+  readonly journal: Journal;
+  readonly tables: Tables;
+  readonly runtime: Runtime;
+  /** Stores states that are too large for a record. Default: they are not kept, and a crash repeats their steps. */
+  readonly blobs?: Blobs | undefined;
+  /** Masks secrets in states that are stored as blobs. Default: nothing is masked. */
+  readonly redact?: Redact | undefined;
+}
+
+/** A session that is resumed this often without finishing a step crashes its process, and is not resumed again. */
+const MAX_RESUMES = 8;
+
+/** Keeps the sessions of this node's generals in the log, so that they survive the process. */
+export class Sessions {
+  readonly #self: PeerId;
+  readonly #parts: SessionsParts;
+
+  constructor(options: { readonly self: PeerId }, parts: SessionsParts) {
+    this.#self = options.self;
+    this.#parts = parts;
+  }
+
+  /**
+   * Whether execution `attempt` was interrupted on this node after a checkpoint: it continues, and does not count as
+   * another attempt. A failed execution does not continue: its task was accepted again since.
+   */
+  canContinue(task: Pick<SessionTask, 'eventId' | 'slot'>, attempt: number): boolean {
+    const row = this.#row(task);
+    const accepted = getRow(this.#parts.tables, 'inbox', tableKey(task.eventId, task.slot));
+    if (row === undefined || accepted === undefined || row.origin !== this.#self) return false;
+    return row.attempt === attempt && row.resumed < MAX_RESUMES && comparePositions(row, accepted) > 0;
+  }
+
+  /** Opens the session of an execution at the newest checkpoint of any node. */
+  async open(task: SessionTask, attempt: number): Promise<Session> {
+    const row = this.#row(task);
+    const decoded = row && (await this.#parts.journal.read(row));
+    const record = decoded?.ok && decoded.record.type === 'session' ? decoded.record : undefined;
+    return new Session({ task, attempt, ...(record && { last: record }) }, this.#parts);
+  }
+
+  /** Ends sessions that a crash between the last records of their task left open. */
+  async tidy(): Promise<void> {
+    for (const [, row] of await rangeRows(this.#parts.tables, 'sessions')) {
+      if (row.origin === this.#self && (await this.#isOver(row))) await (await this.open(row, row.attempt)).end();
+    }
+  }
+
+  async #isOver({ eventId, slot }: Row<'sessions'>): Promise<boolean> {
+    return (await loadFacts(eventId, this.#parts, { types: ['done', 'superseded', 'dead'], slot })).length > 0;
+  }
+
+  #row({ eventId, slot }: Pick<SessionTask, 'eventId' | 'slot'>): Row<'sessions'> | undefined {
+    return getRow(this.#parts.tables, 'sessions', tableKey(eventId, slot));
+  }
+}
+
+interface SessionOptions {
+  readonly task: SessionTask;
+  readonly attempt: number;
+  /** The newest checkpoint. */
+  readonly last?: SessionRecord;
+}
+
+/** Session of one execution. */
+export class Session {
+  readonly #options: SessionOptions;
+  readonly #parts: SessionsParts;
+  #last: SessionRecord | undefined;
+
+  constructor(options: SessionOptions, parts: SessionsParts) {
+    this.#options = options;
+    this.#parts = parts;
+    this.#last = options.last;
+  }
+
+  /** Position of the newest checkpoint. */
+  get position(): Pick<Checkpoint, 'step' | 'turn'> | undefined {
+    return this.#last && { step: this.#last.step, turn: this.#last.turn };
+  }
+
+  /** Returns the newest checkpoint of any node. The state is undefined if no reachable node has it any more. */
+  async restore(): Promise<Checkpoint | undefined> {
+    if (this.#last === undefined) return undefined;
+    const { step, turn, state, stateRef } = this.#last;
+    return { step, turn, state: stateRef === undefined ? state : await this.#stateIn(stateRef) };
+  }
+
+  async #stateIn(name: BlobName): Promise<unknown> {
+    const { blobs, runtime } = this.#parts;
+    const { eventId, slot } = this.#options.task;
+    try {
+      const bytes = await blobs?.get(name, eventId, 'checkpoint');
+      return bytes && JSON.parse(Buffer.from(bytes).toString('utf8'));
+    } catch (error) {
+      if (!hasCode(error, 'blob-missing')) throw error;
+      runtime.log.warn({ eventId, slot, blob: name }, 'checkpoint lost');
+      return undefined;
+    }
+  }
+
+  /** Records that the execution continues, before it does, so that one which never gets further is noticed (W4). */
+  async resume(): Promise<void> {
+    if (this.#last === undefined) return;
+    const { step, turn, resumed, state, stateRef } = this.#last;
+    await this.#append({ step, turn, resumed: resumed + 1, state, stateRef });
+  }
+
+  /** Saves a checkpoint with the actions of the finished step. Resolves once both are on disk. */
+  async save({ step, turn, state }: Checkpoint, actions: readonly ActionRecord[] = []): Promise<void> {
+    const kept = await this.#kept(state, step);
+    // Actions first, so that none of a finished step is missing. Mostly one commit group.
+    await Promise.all([this.note(actions), kept && this.#append({ step, turn, resumed: 0, ...kept })]);
+  }
+
+  /**
+   * Returns a state as its record stores it; undefined if it is too large even for a blob: a crash then repeats the
+   * step.
+   */
+  async #kept(state: unknown, step: string): Promise<Pick<SessionRecord, 'state' | 'stateRef'> | undefined> {
+    const json = Buffer.from(JSON.stringify(state) ?? '');
+    if (json.length <= SESSION_STATE_BYTES) return { state };
+    const { blobs, runtime, redact } = this.#parts;
+    const { eventId, slot } = this.#options.task;
+    if (blobs !== undefined && json.length <= MAX_BLOB_BYTES) {
+      const kept = redact === undefined ? json : Buffer.from(JSON.stringify(redactJson(state, redact)));
+      return { stateRef: await blobs.keep(kept, eventId, 'checkpoint') };
+    }
+    runtime.log.warn({ eventId, slot, step, bytes: json.length }, 'checkpoint too large');
+    return undefined;
+  }
+
+  /** Records actions for the audit. */
+  async note(actions: readonly ActionRecord[]): Promise<void> {
+    await Promise.all(actions.map((action) => this.#parts.journal.append(action)));
+  }
+
+  /** Ends the session. One that never had a checkpoint leaves no record. */
+  async end(): Promise<void> {
+    if (this.#last === undefined) return;
+    const { step, turn, resumed } = this.#last;
+    await this.#append({ step, turn, resumed, endedAt: this.#now() });
+  }
+
+  async #append(
+    fields: Pick<SessionRecord, 'step' | 'turn' | 'resumed' | 'state' | 'stateRef' | 'endedAt'>,
+  ): Promise<void> {
+    const { task, attempt } = this.#options;
+    const { eventId, slot, general, subject } = task;
+    const sessionId = this.#last?.sessionId ?? `ses-${digestOf([eventId, slot], 20)}`;
+    const work = { v: WIRE_VERSION, at: this.#now(), eventId, slot, general, subject } as const;
+    const record: SessionRecord = { ...work, type: 'session', sessionId, attempt, ...fields };
+    await this.#parts.journal.append(record);
+    this.#last = record;
+  }
+
+  #now(): number {
+    return Math.max(0, Math.round(this.#parts.runtime.wall()));
+  }
+}

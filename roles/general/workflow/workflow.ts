@@ -1,0 +1,60 @@
+import type { MeshEvent } from '../../../protocols/event.ts';
+import type { EventId, SlotId } from '../../../protocols/ids.ts';
+import type { OfferedGeneral } from '../../../protocols/presence.ts';
+import type { Orders } from '../../replica/queries/session-orders.ts';
+import type { Analysis } from './analysis.ts';
+
+/** What stays the same throughout a workflow. */
+export interface TaskContext {
+  readonly general: OfferedGeneral;
+  readonly event: MeshEvent;
+  /** The accepted task; absent if a client waits on a connection, and then no effect may happen outside. */
+  readonly assignment?: {
+    readonly eventId: EventId;
+    readonly slot: SlotId;
+    /** Number of the execution, from 1. A resumed execution keeps its number. */
+    readonly attempt: number;
+    /** An execution of this task began before, on any node. */
+    readonly isRepeat: boolean;
+  };
+  readonly signal: AbortSignal;
+  /**
+   * Orders of people for this session so far. The runner obeys `state` between steps. `said` holds the operator's
+   * messages to the agent, which a step passes on at its next turn. Absent if people cannot control the session.
+   */
+  readonly orders?: () => Orders;
+}
+
+/** An action or decision of an agent, for the audit. */
+export interface AuditedAction {
+  /** `tool`, `tool-refused`, `shortened`, … */
+  readonly type: string;
+  /** Distinguishes the actions of one task. The same name again is the same action. */
+  readonly name: string;
+  /** Input and output. Secrets are masked. */
+  readonly payload: Readonly<Record<string, unknown>>;
+}
+
+/** Next step or end, with the actions to record for the audit. */
+export type Next<S> = (
+  | /** To another step, or the same again, with what it needs. `isCheap`: doing it again costs less than a synced record. */
+  { readonly to: string; readonly state: S; readonly isCheap?: boolean }
+  | { readonly end: Analysis }
+) & { readonly actions?: readonly AuditedAction[] };
+
+/**
+ * One step of a workflow: a request to the model with its answer, the calls of its tools, the effects. It may be
+ * interrupted anywhere and repeated from its beginning, so everything that it does outside is an effect with a key.
+ */
+type Step<S> = (state: S, context: TaskContext) => Promise<Next<S>>;
+
+/** Turns an event into an answer, by steps from state to state. The state is JSON, and steps know nothing else. */
+export interface Workflow<S> {
+  readonly steps: Readonly<Record<string, Step<S>>>;
+  begin(context: TaskContext): { readonly step: string; readonly state: S };
+  /**
+   * Reads a recorded state of this build or another one. Undefined if it is of no use: the workflow then starts from
+   * the beginning.
+   */
+  decode(state: unknown): S | undefined;
+}

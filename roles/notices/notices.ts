@@ -1,0 +1,138 @@
+import type { EffectTarget } from '../../protocols/effects.ts';
+import { asMeshError } from '../../protocols/errors.ts';
+import type { Kind, MeshEvent } from '../../protocols/event.ts';
+import { type EventId, type PeerId, slotOf } from '../../protocols/ids.ts';
+import { askingOrgOf } from '../../protocols/lent-work.ts';
+import { backoffMs } from '../policy/backoff.ts';
+import { SAME_ACT_RULE } from '../policy/same-act.ts';
+import type { EffectService } from '../ports/effects.ts';
+import type { Journal } from '../ports/journal.ts';
+import { pause } from '../ports/pause.ts';
+import type { Runtime } from '../ports/runtime.ts';
+import type { Tables } from '../ports/tables.ts';
+import { loadStory } from '../replica/queries/event-histories.ts';
+import { rangeRows } from '../replica/tables/rows.ts';
+import { noticeOf } from './event-notice.ts';
+
+export interface NoticesOptions {
+  readonly self: PeerId;
+  /** Kinds of event for which notices are sent. */
+  readonly kinds: readonly Kind[];
+  /** Where notices go; the adapter decodes it. */
+  readonly target: EffectTarget;
+}
+
+export interface NoticesParts {
+  readonly journal: Journal;
+  readonly tables: Tables;
+  readonly service: EffectService;
+  readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
+}
+
+/**
+ * Notices that could not be sent for this long are dropped, and so are events that a node finds after a longer absence.
+ */
+const NEWS_MS = 3_600_000;
+/**
+ * Two aggregators may receive one act from two hooks, and the decision says whose event counts. Without an orchestrator
+ * there is no decision, so the notice waits only this long.
+ */
+const DECIDED_MS = 3_000;
+const LOOK_AGAIN_MS = 100;
+const SLOT = slotOf('notice');
+
+/**
+ * Sends notices about events to people's chat. Each node does so for the events that it received, one after the other.
+ * The records of effects ensure that each notice is sent once (E2).
+ */
+export class Notices {
+  readonly #options: NoticesOptions;
+  readonly #parts: NoticesParts;
+  readonly #leaving = new AbortController();
+  /** Oldest first. */
+  readonly #queue = new Set<EventId>();
+  #working: Promise<void> | undefined;
+  #problem: { readonly text: string; readonly fix: string } | undefined;
+
+  constructor(options: NoticesOptions, parts: NoticesParts) {
+    this.#options = options;
+    this.#parts = parts;
+    parts.journal.onCommit((entries) => {
+      for (const { own, decoded } of entries) {
+        if (own && decoded.ok && decoded.record.type === 'event') this.#add(decoded.record.event);
+      }
+    });
+  }
+
+  /** Why the last notice could not be sent; undefined if it was. */
+  get problem(): { readonly text: string; readonly fix: string } | undefined {
+    return this.#problem;
+  }
+
+  /** Resumes notices that an earlier boot left unfinished. */
+  async start(): Promise<void> {
+    const since = this.#parts.runtime.wall() - NEWS_MS;
+    const lines = await rangeRows(this.#parts.tables, 'events', { limit: 1_000 });
+    for (const [, line] of lines.toReversed()) {
+      if (line.by === this.#options.self && line.at >= since) this.#add({ id: line.eventId, kind: line.kind });
+    }
+  }
+
+  async stop(): Promise<void> {
+    this.#leaving.abort();
+    await this.#working;
+  }
+
+  #add({ id, kind }: Pick<MeshEvent, 'id' | 'kind'>): void {
+    // What another org sent is not shown outside.
+    if (!this.#options.kinds.includes(kind) || askingOrgOf(id) !== undefined) return;
+    this.#queue.add(id);
+    if (this.#working === undefined) this.#begin();
+  }
+
+  #begin(): void {
+    this.#working = this.#work().finally(() => {
+      this.#working = undefined;
+      // An event may have arrived between the last check and this point.
+      if (this.#queue.size > 0 && !this.#leaving.signal.aborted) this.#begin();
+    });
+  }
+
+  async #work(): Promise<void> {
+    const { runtime } = this.#parts;
+    const { signal } = this.#leaving;
+    for (const eventId of this.#queue) {
+      for (let tries = 1; ; tries++) {
+        const waitMs = await this.#send(eventId, tries);
+        if (signal.aborted) return;
+        if (waitMs === undefined) break;
+        await pause(runtime, waitMs, signal);
+      }
+      this.#queue.delete(eventId);
+    }
+  }
+
+  /** @returns milliseconds to wait before the next try; undefined if nothing is left to do */
+  async #send(eventId: EventId, tries: number): Promise<number | undefined> {
+    const { service, runtime } = this.#parts;
+    const { event, receivedAt = 0, act, distribution } = await loadStory(eventId, this.#parts);
+    if (event === undefined || receivedAt < runtime.wall() - NEWS_MS) return undefined;
+    if (distribution?.rule === SAME_ACT_RULE) return undefined;
+    const isUndecided = act !== undefined && distribution === undefined;
+    if (isUndecided && runtime.wall() < receivedAt + DECIDED_MS) return LOOK_AGAIN_MS;
+    const what = { eventId, slot: SLOT, name: 'notice', kind: 'notice', target: this.#options.target } as const;
+    try {
+      const effect = { ...what, body: noticeOf(event), hops: event.hops + 1, isRepeat: false };
+      await service.perform(effect, this.#leaving.signal);
+      this.#problem = undefined;
+      return undefined;
+    } catch (error) {
+      if (this.#leaving.signal.aborted) return undefined;
+      const { message, fix, retryable, retryAt } = asMeshError(error);
+      this.#problem = { text: message, fix };
+      runtime.log.warn({ eventId, problem: message, fix }, 'cannot send notice');
+      if (!retryable) return undefined;
+      return retryAt === undefined ? backoffMs(tries, runtime.random()) : Math.max(0, retryAt - runtime.wall());
+    }
+  }
+}

@@ -1,0 +1,118 @@
+import type * as z from 'zod';
+import type {
+  AUDIT_ENDPOINTS,
+  AuditLine,
+  AuditQuery,
+  EffectLine,
+  EffectsQuerySchema,
+} from '../../../protocols/api/audit.ts';
+import type { Handlers } from '../../../protocols/api/endpoint.ts';
+import type { Page } from '../../../protocols/api/page.ts';
+import { generalOfSlot, isShortFor } from '../../../protocols/ids.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import { compareKeys, KEY_SEPARATOR, newestFirst, sortable, type Tables, tableKey } from '../../ports/tables.ts';
+import { isOfRepository, knownSubject } from '../../replica/tables/repository-names.ts';
+import { eachRow, getRow, type Row } from '../../replica/tables/rows.ts';
+import { type Keyed, pageOf, sortedAfter } from '../paging.ts';
+import { type VerifyParts, verifyStored } from '../verify/verify.ts';
+import { type AuditFeedParts, auditFeed } from './feed.ts';
+
+const DAY_MS = 86_400_000;
+
+export interface AuditParts extends VerifyParts {
+  readonly replica: AuditFeedParts['replica'];
+  readonly runtime: Pick<Runtime, 'wall'>;
+}
+
+export interface AuditQuestion extends Omit<AuditQuery, 'limit' | 'since'> {
+  readonly limit: number;
+  readonly since?: number | undefined;
+  /** Wall-clock milliseconds. */
+  readonly now: number;
+}
+
+/** Answers what agents did. */
+export function auditApi({ runtime, ...parts }: AuditParts): Handlers<typeof AUDIT_ENDPOINTS> {
+  return {
+    audit: (query) => auditLines({ ...query, now: runtime.wall() }, parts.tables),
+    auditFeed: ({ since = Math.max(0, Math.round(runtime.wall()) - DAY_MS), ...query }) =>
+      auditFeed({ ...query, since }, parts),
+    auditVerify: (query) => verifyStored({ ...query, now: runtime.wall() }, parts),
+    effects: (query) => effectLines(query, parts.tables),
+  };
+}
+
+/**
+ * Returns the newest matching actions of agents of the whole org, as far as this node knows, oldest first. The next
+ * page has older ones.
+ */
+export async function auditLines(question: AuditQuestion, tables: Tables): Promise<Page<AuditLine>> {
+  const page = await pageOf('actions', question, (before) => newestActions(question, before, tables));
+  return { ...page, items: page.items.toReversed() };
+}
+
+async function* newestActions(
+  { since, subject: named, general, now }: AuditQuestion,
+  before: string,
+  tables: Tables,
+): AsyncGenerator<Keyed<AuditLine>> {
+  const prefix = named === undefined ? '' : tableKey(knownSubject(named, tables), '');
+  const index = named === undefined ? 'agent_actions_created_at' : 'agent_actions_subject';
+  const after = prefix + sortable(Math.max(0, since ?? now - DAY_MS));
+  for (const [indexed] of (await tables.range(index, { prefix, after })).toReversed()) {
+    const key = indexed.slice(prefix.length);
+    if (before !== '' && compareKeys(key, before) >= 0) continue;
+    const line = lineOf(key, tables);
+    if (line !== undefined && (general === undefined || line.general === general)) yield [key, line];
+  }
+}
+
+/** @param key time and id */
+function lineOf(key: string, tables: Tables): AuditLine | undefined {
+  const id = key.slice(key.indexOf(KEY_SEPARATOR) + 1);
+  const [row, by] = [getRow(tables, 'agent_actions', id), getRow(tables, 'agent_actions_created_at', key)];
+  if (row === undefined || by === undefined) return undefined;
+  const { conversation_id: subject, agent_type, action_type: action, payload, created_at: at } = row;
+  const who = by === true ? { general: agent_type } : { general: generalOfSlot(by.slot), ...by };
+  return { id, at, action, ...who, ...(subject !== null && { subject }), payload };
+}
+
+type EffectsFilter = z.output<typeof EffectsQuerySchema>;
+
+/** Returns what the whole org wrote outside the mesh, as far as this node knows, newest first. */
+export function effectLines(filter: EffectsFilter, tables: Tables): Promise<Page<EffectLine>> {
+  // The table is ordered by event, so all of it is read. Only what can still be on the page stays in memory.
+  return pageOf('effects', filter, async (after) => {
+    let newest: Keyed<EffectLine>[] = [];
+    for await (const [key, row] of eachRow(tables, 'effects')) {
+      const wanted = effectLineOf(row).filter((line) => isWanted(line, filter, tables));
+      newest.push(...wanted.map((line) => [tableKey(newestFirst(line.at), key), line] as const));
+      if (newest.length > 2 * filter.limit) newest = sortedAfter(newest, after).slice(0, filter.limit + 1);
+    }
+    return sortedAfter(newest, after);
+  });
+}
+
+/** Nothing for an effect that is planned but not confirmed. */
+function effectLineOf({ eventId, slot, kind, target, done }: Row<'effects'>): EffectLine[] {
+  if (done === undefined) return [];
+  const { repository, number } = target;
+  const { id, url } = done.ref;
+  return [
+    {
+      ...{ at: done.at, kind, general: generalOfSlot(slot), eventId, slot, id },
+      ...(repository !== undefined && { repository: String(repository) }),
+      ...(typeof number === 'number' && { number }),
+      ...(url !== undefined && { url }),
+    },
+  ];
+}
+
+function isWanted(line: EffectLine, { since = 0, repository, event, general }: EffectsFilter, tables: Tables): boolean {
+  return (
+    line.at >= since &&
+    (general === undefined || line.general === general) &&
+    (event === undefined || isShortFor(line.eventId, event)) &&
+    (repository === undefined || isOfRepository({ repository: line.repository ?? '' }, repository, tables))
+  );
+}

@@ -1,0 +1,24 @@
+import type { MeshEvent } from '../../../protocols/event.ts';
+import { eventIdOf } from '../../../protocols/ids.ts';
+
+export interface ReplayOptions {
+  /** Makes the id of the new event unique. */
+  readonly unique: string;
+  /** Only this general gets the event, whatever the routes say. */
+  readonly to?: string;
+}
+
+/**
+ * Returns a copy of an event as a new event, which is routed and processed like any other. It names the original as its
+ * cause and keeps its distance from a person, so that a replay cannot extend a chain of agents (T6).
+ */
+export function replayOf(event: MeshEvent, { unique, to }: ReplayOptions): MeshEvent {
+  const asked = to === undefined ? event.data.asked : { generals: [to] };
+  const { asked: _, ...data } = event.data;
+  return {
+    ...event,
+    id: eventIdOf('replay', unique),
+    causationid: event.id,
+    data: asked === undefined ? data : { ...data, asked },
+  };
+}

@@ -1,0 +1,61 @@
+import type { Issue, MeshEvent } from '../../../protocols/event.ts';
+import { eventIdOf } from '../../../protocols/ids.ts';
+import { APPROVAL_SOURCE, READY_LABEL } from '../../policy/development.ts';
+import type { Row } from '../../replica/tables/rows.ts';
+
+export interface ApprovalEventOptions {
+  readonly conversation: Row<'conversations'>;
+  /** Hash of the approved text. */
+  readonly textHash: string;
+  readonly by: string;
+  /** Wall-clock milliseconds. */
+  readonly at: number;
+  readonly org: string;
+  /** Makes the event id unique. */
+  readonly unique: string;
+  /** Last event of the conversation, if it is still known. */
+  readonly last?: MeshEvent | undefined;
+}
+
+/**
+ * Returns an event for an approval that was given outside of GitHub, so that the approval has its place among the
+ * events of the issue and development can start from it. The event carries the approved hash, and the label that
+ * matches the conversation's state.
+ */
+export function approvalEvent({ conversation, textHash, by, at, org, unique, last }: ApprovalEventOptions): MeshEvent {
+  const id = eventIdOf(APPROVAL_SOURCE, unique);
+  return {
+    specversion: '1.0',
+    id,
+    source: `https://github.com/${conversation.repo_full_name}`,
+    type: 'dev.mindmesh.approval',
+    subject: conversation.id,
+    time: new Date(at).toISOString(),
+    datacontenttype: 'application/json',
+    kind: 'issue_updated',
+    org,
+    repository: conversation.repo_full_name,
+    actor: by,
+    actortype: 'unknown',
+    authorassociation: 'UNKNOWN',
+    hops: 0,
+    correlationid: last?.correlationid ?? id,
+    ...(last && { causationid: last.id }),
+    data: { action: 'approved', issue: issueOf(conversation, last?.data.issue), facts: { textHash } },
+  };
+}
+
+function issueOf({ issue_number: number, status }: Row<'conversations'>, last: Issue | undefined): Issue {
+  const known = last ?? {
+    number,
+    title: '',
+    body: '',
+    url: '',
+    author: '',
+    comments: 0,
+    labels: [],
+    isPullRequest: false,
+  };
+  const labels = known.labels.filter((label) => label.toLowerCase() !== READY_LABEL);
+  return { ...known, state: 'open', labels: status === 'ready_for_dev' ? [...labels, READY_LABEL] : labels };
+}

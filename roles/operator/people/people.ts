@@ -1,0 +1,38 @@
+import type { Handlers } from '../../../protocols/api/endpoint.ts';
+import type { ConversationLine, PEOPLE_ENDPOINTS } from '../../../protocols/api/people.ts';
+import type { Journal } from '../../ports/journal.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import type { Tables } from '../../ports/tables.ts';
+import { mapPage } from '../paging.ts';
+import type { Queries } from '../queries.ts';
+import { Approvals, type ApprovalsParts } from './approvals.ts';
+import { Conversations } from './conversations.ts';
+import { SessionService } from './sessions.ts';
+
+export interface PeopleParts extends Pick<ApprovalsParts, 'org' | 'isWanted'> {
+  readonly journal: Journal;
+  readonly tables: Tables;
+  readonly runtime: Runtime;
+  readonly queries: Queries;
+}
+
+export interface PeopleApi extends Handlers<typeof PEOPLE_ENDPOINTS> {
+  /** Calls back with each conversation that begins or changes its state; the returned function unsubscribes. */
+  onConversation(listener: (line: ConversationLine) => void): () => void;
+}
+
+/** How people watch agents, answer them and stop them. */
+export function peopleApi({ queries, org, isWanted, ...logs }: PeopleParts): PeopleApi {
+  const sessions = new SessionService({ ...logs, findEvent: (id) => queries.findEvent(id) });
+  const approvals = new Approvals({ ...logs, org, isWanted });
+  const conversations = new Conversations(logs);
+  return {
+    sessions: async (filter) => mapPage(await sessions.list(filter), queries.withNodeName),
+    session: async (query) => queries.withNodeName(await sessions.show(query)),
+    orderSession: (request) => sessions.order(request),
+    approvals: (filter) => approvals.list(filter),
+    approve: (request) => approvals.say(request),
+    conversations: (filter) => conversations.list(filter),
+    onConversation: (listener) => conversations.onChange(listener),
+  };
+}

@@ -1,0 +1,41 @@
+import type { MeshEvent } from '../../../protocols/event.ts';
+import { eventIdOf } from '../../../protocols/ids.ts';
+import type { RunTask } from '../../../protocols/run.ts';
+import { branchOfRun, repositoryOfUrl } from '../../policy/run-branch.ts';
+
+export interface RunEventOptions {
+  readonly by: string;
+  /** Wall-clock milliseconds. */
+  readonly at: number;
+  readonly org: string;
+  /** Makes the event id unique. */
+  readonly unique: string;
+}
+
+/**
+ * Returns the event of a person's request for a coding agent. It is routed, ordered and explained like any other event.
+ * Its subject is the branch that the agent will write to.
+ */
+export function runEvent(task: RunTask, { by, at, org, unique }: RunEventOptions): MeshEvent {
+  const id = eventIdOf('run', unique);
+  const time = new Date(at).toISOString();
+  const repository = repositoryOfUrl(task.spec.repositoryUrl);
+  return {
+    specversion: '1.0',
+    id,
+    source: task.spec.repositoryUrl,
+    type: `dev.mindmesh.run.${task.kind}`,
+    subject: `${repository}@refs/heads/${branchOfRun(task, time)}`,
+    time,
+    datacontenttype: 'application/json',
+    kind: 'run_requested',
+    org,
+    repository,
+    actor: by,
+    actortype: 'user',
+    authorassociation: 'OWNER',
+    hops: 0,
+    correlationid: id,
+    data: { run: task },
+  };
+}

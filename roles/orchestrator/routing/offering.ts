@@ -1,0 +1,61 @@
+import type { PeerId } from '../../../protocols/ids.ts';
+
+/** One node that offers a general, as this node currently sees it. */
+export interface Offering {
+  readonly peer: PeerId;
+  /** Display name. */
+  readonly node: string;
+  readonly cluster: string;
+  readonly region: string;
+  readonly org: string;
+  readonly specialisations: readonly string[];
+  /**
+   * - live: takes work
+   * - starting: has not caught up yet
+   * - draining: is leaving
+   * - away: not heard of within three presence intervals, or not since this node's start
+   */
+  readonly state: 'live' | 'starting' | 'draining' | 'away';
+  /** Status that a person set for this general in this cluster. */
+  readonly status: 'active' | 'inactive' | 'busy';
+  /** Running and queued tasks, as currently estimated. */
+  readonly load: number;
+  /** Part of the load that this node assigned. This part is certain; the rest may be out of date. */
+  readonly given: number;
+  readonly capacity: number;
+  /** The node takes no work for now, because a service is unavailable or its tasks keep failing. */
+  readonly isResting?: boolean;
+  /** The node can read what other orgs send. */
+  readonly opensTexts?: boolean;
+  /** The general is of this org, although its name has the form of a partner's. */
+  readonly own?: true;
+  /** Median duration of its last tasks, milliseconds. */
+  readonly latencyMs?: number;
+  /** Share of failures among its last tasks, 0–1. */
+  readonly failureRate: number;
+}
+
+/** Returns why a node cannot be asked at all; undefined if it can. */
+export function hindranceOf(offering: Offering, org: string): string | undefined {
+  if (offering.org !== org) return `foreign: it belongs to ${offering.org}`;
+  if (offering.status === 'inactive') return `inactive: a person set it so in ${offering.cluster}`;
+  switch (offering.state) {
+    case 'away':
+      return 'away: not heard of lately';
+    case 'draining':
+      return 'draining: it leaves';
+    case 'starting':
+      return 'starting: it has not caught up';
+    case 'live':
+      return undefined;
+  }
+}
+
+/** True if tasks from this node alone fill the other node's capacity, so that an offer would be useless. */
+export function isSurelyFull({ given, capacity }: Offering): boolean {
+  return given >= capacity;
+}
+
+export function hasRoom({ load, capacity, isResting }: Offering): boolean {
+  return isResting !== true && load < capacity;
+}

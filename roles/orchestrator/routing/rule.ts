@@ -1,0 +1,106 @@
+import type { DevelopmentStep, Priority, ReviewStep, Strategy } from '../../../protocols/dispatch.ts';
+import type { MeshEvent, Trust } from '../../../protocols/event.ts';
+import { matchesGlob, matchesName, matchesRepository } from '../../text/patterns/glob.ts';
+
+/** One pattern, or several of which any may match. */
+type OneOf = string | readonly string[];
+
+/** Conditions for an event. All that are given must match; an empty match fits every event. */
+export interface Match {
+  readonly kind?: OneOf;
+  /** Glob over the event type, e.g. `com.github.check_suite.*`. Distinguishes events that share a kind. */
+  readonly type?: OneOf;
+  /** Glob over `owner/name`, ignoring case as GitHub does. */
+  readonly repository?: OneOf;
+  /** Glob over the labels. If the event adds a label, only that label counts. */
+  readonly label?: OneOf;
+  /** Glob over the event's branch, or the base branch of its pull request. */
+  readonly branch?: OneOf;
+  readonly trust?: OneOf;
+  readonly severity?: OneOf;
+  /** The event's step in a development by the mesh (protocols/dispatch.ts). */
+  readonly development?: OneOf;
+  /** Who reads replies to the event: `people`, `bot` or `nobody` (protocols/event.ts). */
+  readonly readers?: OneOf;
+  /** The event's step in the reviews of a pull request (protocols/dispatch.ts). */
+  readonly review?: OneOf;
+}
+
+/** What the org knows about an event besides its content. */
+export interface Standing {
+  readonly trust: Trust;
+  readonly development?: DevelopmentStep | undefined;
+  readonly review?: ReviewStep | undefined;
+}
+
+/** Which generals get an event. Every matching rule adds its own, each with its own strategy. */
+export interface Rule {
+  readonly name: string;
+  readonly match: Match;
+  /** An event that fits one of these does not fit the rule. */
+  readonly except?: readonly Match[];
+  /** May be empty: the rule then sends the event to nobody, and the event does not count as unrouted. */
+  readonly generals: readonly string[];
+  readonly strategy: Strategy;
+  readonly priority: Priority;
+  /** Capabilities that the capability strategy looks for. Default: the event's labels and its kind. */
+  readonly capabilities?: readonly string[];
+  /**
+   * Orgs whose generals may do the work: `self`, and others. Generals of this org come first. Default: only `self`.
+   */
+  readonly orgs?: readonly string[];
+  /** Also sends the event to the reviewers that the pull request would get if it were opened now. */
+  readonly asOpened?: true;
+  /** Only one of `generals` gets the event: one that is available. */
+  readonly oneOf?: true;
+}
+
+export function fitsRule({ match, except = [] }: Rule, event: MeshEvent, standing: Standing): boolean {
+  return matchesEvent(match, event, standing) && !except.some((each) => matchesEvent(each, event, standing));
+}
+
+export function matchesEvent(match: Match, event: MeshEvent, { trust, development, review }: Standing): boolean {
+  const facts: readonly (readonly [OneOf | undefined, readonly string[], typeof matchesGlob?])[] = [
+    [match.kind, [event.kind]],
+    [match.type, [event.type]],
+    [match.repository, namesOf(event), matchesRepository],
+    [match.label, labelsOf(event), matchesName],
+    [match.branch, branchesOf(event)],
+    [match.trust, [trust]],
+    [match.severity, event.severity === undefined ? [] : [event.severity]],
+    [match.development, development === undefined ? [] : [development]],
+    [match.readers, [event.data.readers ?? 'people']],
+    [match.review, review === undefined ? [] : [review]],
+  ];
+  return facts.every(([wanted, found, fits]) => wanted === undefined || fitsAny(wanted, found, fits));
+}
+
+/** A renamed repository matches by either name. */
+function namesOf({ repository, data }: MeshEvent): string[] {
+  return [repository, ...(data.knownAs === undefined ? [] : [data.knownAs])];
+}
+
+function labelsOf({ data }: MeshEvent): readonly string[] {
+  // Labels that were there before must not trigger again what they triggered then.
+  if (data.label !== undefined) return [data.label];
+  return data.pullRequest?.labels ?? data.issue?.labels ?? [];
+}
+
+/** Capabilities that the capability strategy looks for. */
+export function capabilitiesOf(rule: Rule | undefined, event: MeshEvent): readonly string[] {
+  return rule?.capabilities ?? [...labelsOf(event), event.kind];
+}
+
+function branchesOf({ data }: MeshEvent): string[] {
+  const branch =
+    data.pullRequest?.base.ref ??
+    data.push?.ref.replace(/^refs\/heads\//, '') ??
+    data.check?.branch ??
+    data.deployment?.ref;
+  return branch === undefined ? [] : [branch];
+}
+
+function fitsAny(wanted: OneOf, found: readonly string[], fits = matchesGlob): boolean {
+  const patterns = typeof wanted === 'string' ? [wanted] : wanted;
+  return patterns.some((pattern) => found.some((name) => fits(pattern, name)));
+}

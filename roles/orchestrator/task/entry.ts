@@ -1,0 +1,32 @@
+import type { Priority } from '../../../protocols/dispatch.ts';
+import type { EventId, SlotId } from '../../../protocols/ids.ts';
+import type { HeadState } from '../../policy/supersede.ts';
+import type { Assignment } from './offer-sender.ts';
+import type { TaskState } from './state.ts';
+
+/** One task of an event that this node owns. */
+export interface TaskEntry {
+  readonly key: string;
+  readonly slot: SlotId;
+  readonly cluster: string | undefined;
+  /** Set if only the newest event of its sort counts (W2). */
+  readonly head: HeadState | undefined;
+  readonly priority: Priority;
+  /** Monotonic milliseconds since when no node has the task. Unsuccessful offers do not reset it. */
+  since: number;
+  assignment: Assignment;
+  state: TaskState;
+  /** The node that holds the task waits for something and has room for other tasks meanwhile. */
+  isParked: boolean;
+}
+
+/** What the scheduler needs to know about a task besides its records. */
+export interface TaskTerms {
+  readonly head?: HeadState;
+  /** Monotonic ends of trying; called only for a new task. */
+  readonly ends: () => { readonly giveUpAt: number; readonly abandonAt: number };
+}
+
+export function taskKey(eventId: EventId, slot: SlotId): string {
+  return `${eventId}\u0000${slot}`;
+}

@@ -1,0 +1,139 @@
+import type { Offer, OfferReply, Priority } from '../../../protocols/dispatch.ts';
+import { asMeshError } from '../../../protocols/errors.ts';
+import type { MeshEvent } from '../../../protocols/event.ts';
+import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
+import type { Dispatcher } from '../../ports/dispatcher.ts';
+import type { Meter, Runtime } from '../../ports/runtime.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { PriorityLimiter } from '../priority-limiter.ts';
+import { type OfferNote, OffersLog } from './offers-log.ts';
+import { type Answer, assigneeOf, attemptsFor, hasFailed, type TaskState } from './state.ts';
+
+/** What all tasks of one event share. */
+export interface Assignment {
+  readonly eventId: EventId;
+  readonly subject: string;
+  readonly number: number;
+  /** Wall-clock time at which trying ends. */
+  readonly deadline: number;
+}
+
+/** A task to be offered. */
+export interface OfferedTask {
+  readonly assignment: Assignment;
+  readonly slot: SlotId;
+  readonly priority: Priority;
+  /** Returns the current state; undefined if this node no longer owns the task. */
+  readonly state: () => TaskState | undefined;
+  readonly answered: (answer: Answer) => void;
+}
+
+export interface OfferSenderParts {
+  readonly clusterView: ClusterView;
+  readonly dispatcher: Dispatcher;
+  readonly runtime: Runtime;
+  readonly meter: Meter;
+  /** Returns the body of an owned event; undefined if this node no longer owns it. */
+  readonly eventOf: (eventId: EventId) => Promise<MeshEvent | undefined>;
+}
+
+/**
+ * Offers in flight to one peer. More wait here, by priority and age. A larger value lets a slow peer hold more of them.
+ */
+const OFFERS_PER_PEER = 64;
+/** How long an offer made after its deadline stays valid: longer than an answer takes, including clock differences. */
+const LATE_MARGIN_MS = 120_000;
+
+/** Sends offers and reports the answers. */
+export class OfferSender {
+  readonly #parts: OfferSenderParts;
+  readonly #limiter: PriorityLimiter;
+  readonly #log = new OffersLog();
+
+  constructor(parts: OfferSenderParts) {
+    this.#parts = parts;
+    this.#limiter = new PriorityLimiter(OFFERS_PER_PEER, () => parts.runtime.monotonic());
+  }
+
+  send(peer: PeerId, task: OfferedTask): void {
+    this.#limiter.run(peer, task.priority, () => this.#send(peer, task));
+  }
+
+  offersOf(eventId: EventId): OfferNote[] {
+    return this.#log.of(eventId);
+  }
+
+  async #send(peer: PeerId, task: OfferedTask): Promise<void> {
+    try {
+      await this.#offer(peer, task);
+    } catch (error) {
+      const { eventId } = task.assignment;
+      this.#parts.runtime.log.error({ eventId, problem: asMeshError(error).message }, 'cannot send offer');
+      if (assignedState(peer, task) !== undefined) task.answered({ type: 'unreachable' });
+    }
+  }
+
+  /** The task may change while its offer waits in line. Then the offer is not sent, or its answer not reported. */
+  async #offer(peer: PeerId, task: OfferedTask): Promise<void> {
+    const { clusterView } = this.#parts;
+    const event = await this.#eventFor(peer, task);
+    const state = assignedState(peer, task);
+    if (state === undefined) return;
+    // Without an answer the task would count as offered for ever.
+    if (event === undefined) return task.answered({ type: 'unreachable' });
+    const answer = await this.#ask(peer, this.#offerOf(peer, task, state, event));
+    // A node that does not answer counts as full until it is heard of again, so that tasks do not try it in vain one by
+    // one.
+    if (answer.type === 'busy' || answer.type === 'unreachable') clusterView.countFull(peer, state.general);
+    const now = task.state();
+    // An acceptance that arrives after the record of its failure is out of date.
+    if (now !== undefined && !(answer.type === 'accept' && hasFailed(state, now, peer))) task.answered(answer);
+  }
+
+  async #eventFor(peer: PeerId, task: OfferedTask): Promise<MeshEvent | undefined> {
+    return assignedState(peer, task) && (await this.#parts.eventOf(task.assignment.eventId));
+  }
+
+  #offerOf(peer: PeerId, { assignment, slot, priority }: OfferedTask, state: TaskState, event: MeshEvent): Offer {
+    // Offers are made after the deadline only if no node could be asked before (W4). A node that appears then gets time
+    // to answer.
+    const deadline = Math.max(assignment.deadline, Math.round(this.#parts.runtime.wall()) + LATE_MARGIN_MS);
+    const attempts = attemptsFor(state, peer);
+    return { type: 'offer', ...assignment, deadline, slot, general: state.general, priority, attempts, event };
+  }
+
+  async #ask(peer: PeerId, offer: Offer): Promise<Answer> {
+    try {
+      const answer = await this.#parts.dispatcher.offer(peer, offer);
+      this.#remember(peer, offer, answer.type, describe(answer));
+      return answer;
+    } catch (error) {
+      const { code } = asMeshError(error);
+      this.#remember(peer, offer, code, code);
+      return { type: 'unreachable' };
+    }
+  }
+
+  #remember(to: PeerId, { eventId, slot }: Offer, answer: string, said: string): void {
+    const { runtime, meter } = this.#parts;
+    this.#log.add(eventId, { slot, to, at: Math.round(runtime.wall()), answer: said });
+    meter.count('mindmesh_dispatch_answers_total', { answer });
+    runtime.log.debug({ eventId, slot, to, answer: said }, 'offer answered');
+  }
+}
+
+function assignedState(peer: PeerId, { state }: OfferedTask): TaskState | undefined {
+  const now = state();
+  return now !== undefined && assigneeOf(now) === peer ? now : undefined;
+}
+
+function describe(answer: OfferReply): string {
+  switch (answer.type) {
+    case 'accept':
+      return 'accept';
+    case 'busy':
+      return `busy: ${answer.away === undefined ? '' : `${answer.away} is away, `}again in ${answer.retryAfterMs} ms`;
+    case 'refuse':
+      return `${answer.final ? 'refused' : 'refused for now'}: ${answer.reason}`;
+  }
+}

@@ -1,0 +1,277 @@
+import type { Note } from '../../../protocols/dispatch.ts';
+import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
+import type { Task } from '../../replica/tables/event-history.ts';
+import { hasRoom, isSurelyFull, type Offering } from '../routing/offering.ts';
+import { type TaskEntry, type TaskTerms, taskKey } from './entry.ts';
+import { type Assignment, OfferSender, type OfferSenderParts } from './offer-sender.ts';
+import type { OfferNote } from './offers-log.ts';
+import type { Answer, Phase, TaskEffect, TaskFact, TaskState, View } from './state.ts';
+import { TaskStore } from './store.ts';
+import type { Gate } from './subject-lines.ts';
+import { transition } from './transition.ts';
+
+export interface TaskSchedulerParts extends OfferSenderParts {
+  /** True while some events of a subject that was taken over are unknown. Nothing of it is offered until `retry`. */
+  readonly isTakingOver: (subject: string) => boolean;
+  /** Called when nodes appeared that the decision about this event does not rank. */
+  readonly replan: (eventId: EventId) => void;
+  /** Called when a slot ends as a dead letter. */
+  readonly bury: (eventId: EventId, slot: SlotId, reason: string) => void;
+  /** Called when a slot ends because the event `by` made it needless. */
+  readonly supersede: (eventId: EventId, slot: SlotId, by: EventId) => void;
+}
+
+interface Try {
+  readonly key: string;
+  /** Whether to ask nodes that seem to be full as well. */
+  readonly full: boolean;
+}
+
+/**
+ * Drives the tasks of the events this node owns: which node gets an offer, when, and what follows from its answer (W3,
+ * W4).
+ */
+export class TaskScheduler {
+  readonly #parts: TaskSchedulerParts;
+  readonly #store: TaskStore;
+  readonly #sender: OfferSender;
+  readonly #tries: Try[] = [];
+  /** Slots for which room may have appeared. */
+  readonly #woken = new Set<SlotId>();
+  #isTrying = false;
+
+  constructor(parts: TaskSchedulerParts) {
+    const { clusterView, runtime } = parts;
+    this.#parts = parts;
+    this.#sender = new OfferSender(parts);
+    this.#store = new TaskStore({
+      ...{ clusterView, runtime },
+      ready: (key) => this.#tries.push({ key, full: false }),
+      woken: (slot) => this.#woken.add(slot),
+      due: (key) => this.#onDue(key),
+    });
+  }
+
+  /** Applies the current records of a task. A task seen for the first time starts. */
+  update(assignment: Assignment, task: Task, terms: TaskTerms): void {
+    const known = this.#knownAs(taskKey(assignment.eventId, task.slot), task.round);
+    const entry = known ?? this.#store.open(assignment, task, terms);
+    entry.assignment = assignment;
+    this.#apply(entry, { type: 'recorded', task });
+    if (known === undefined && entry.state.phase === 'ready') this.#store.enterLine(entry);
+    if (known === undefined) for (const each of [entry, ...this.#store.outdatedBy(entry)]) this.#supersede(each);
+    this.#runTries();
+  }
+
+  /** Forgets an event that has ended or that another node owns now. Late answers are ignored. */
+  drop(eventId: EventId): void {
+    this.#store.closeAll(eventId);
+    this.#runTries();
+  }
+
+  /** Stops offering this task to anyone. */
+  withdraw(eventId: EventId, slot: SlotId): void {
+    const entry = this.#store.get(taskKey(eventId, slot));
+    if (entry !== undefined) this.#store.close(entry);
+    this.#runTries();
+  }
+
+  /**
+   * Handles a sign of life of an execution: that it runs, or that it has ended. Only the record decides how it ended.
+   */
+  note(from: PeerId, note: Note): void {
+    const entry = this.#store.get(taskKey(note.eventId, note.slot));
+    if (entry !== undefined && !isOfFailedExecution(note, from, entry.state)) {
+      this.#apply(entry, { type: 'running', peer: from });
+      if (note.type === 'running') this.#store.park(entry, from, note.isParked === true);
+    }
+    this.#runTries();
+  }
+
+  /** Retries tasks that wait for room, after nodes or loads have changed. */
+  wake(): void {
+    for (const slot of this.#store.awaitedSlots()) this.#woken.add(slot);
+    this.#runTries();
+  }
+
+  /** Call once all events of a subject that was taken over are known. */
+  retry(subject: string): void {
+    this.#store.retry(subject);
+    this.#runTries();
+  }
+
+  /** True if the task is offered, held or ending, or has ended. A new decision leaves such a task alone. */
+  isTaken(eventId: EventId, slot: SlotId): boolean {
+    const phase = this.#store.get(taskKey(eventId, slot))?.state.phase;
+    return phase === 'offering' || phase === 'held' || phase === 'dying' || phase === 'ended';
+  }
+
+  offersOf(eventId: EventId): OfferNote[] {
+    return this.#sender.offersOf(eventId);
+  }
+
+  counts(): Record<Phase, number> {
+    return this.#store.counts();
+  }
+
+  stop(): void {
+    this.#store.clear();
+    this.#tries.length = 0;
+    this.#woken.clear();
+  }
+
+  /** A task that an operator retried counts as a new one. */
+  #knownAs(key: string, round: number): TaskEntry | undefined {
+    const known = this.#store.get(key);
+    if (known === undefined || known.state.round === round) return known;
+    this.#store.close(known);
+    return undefined;
+  }
+
+  #apply(entry: TaskEntry, fact: TaskFact): void {
+    const { runtime } = this.#parts;
+    const { state, effects } = transition(entry.state, fact, {
+      now: runtime.monotonic(),
+      wall: runtime.wall(),
+      chance: runtime.random(),
+    });
+    this.#store.become(entry, state);
+    for (const effect of effects) this.#perform(entry, effect);
+  }
+
+  #onDue(key: string): void {
+    const entry = this.#store.get(key);
+    if (entry === undefined) return;
+    this.#apply(entry, { type: 'due' });
+    this.#tries.push({ key, full: true });
+    this.#runTries();
+  }
+
+  /** Loops instead of recursing: the end of one task may release a whole queue. */
+  #runTries(): void {
+    if (this.#isTrying) return;
+    this.#isTrying = true;
+    while (this.#tries.length > 0 || this.#woken.size > 0) {
+      const next = this.#tries.shift();
+      const entry = next && this.#store.get(next.key);
+      if (entry !== undefined) this.#try(entry, next?.full ?? false);
+      if (this.#tries.length === 0) this.#fillRooms();
+    }
+    this.#isTrying = false;
+  }
+
+  /** Gives new room to the tasks that wait for it, until it is used up. */
+  #fillRooms(): void {
+    for (const slot of this.#woken) {
+      this.#woken.delete(slot);
+      for (const entry of this.#store.waitingFor(slot)) {
+        if (entry.state.phase !== 'waiting') continue;
+        if (!this.#parts.clusterView.hasRoom(entry.state.general, entry.cluster)) break;
+        this.#move(entry, false, true);
+      }
+    }
+  }
+
+  /** @param full also ask nodes that seem to be full */
+  #try(entry: TaskEntry, full: boolean): void {
+    const { phase } = entry.state;
+    if (phase === 'ready' || (phase === 'waiting' && full)) this.#move(entry, full, false);
+  }
+
+  #move(entry: TaskEntry, full: boolean, patient: boolean): void {
+    this.#supersede(entry);
+    const gate = this.#gateOf(entry);
+    const only = onlyOf(gate);
+    const view = this.#view(entry, full && only === undefined);
+    if (gate === 'wait' || (only !== undefined && view.askable.length === 0)) {
+      this.#apply(entry, { type: 'blocked' });
+    } else {
+      this.#apply(entry, { type: 'go', view, patient });
+    }
+  }
+
+  #gateOf(entry: TaskEntry): Gate {
+    return this.#parts.isTakingOver(entry.assignment.subject) ? 'wait' : this.#store.gateOf(entry);
+  }
+
+  #supersede(entry: TaskEntry): void {
+    const by = this.#store.successorOf(entry);
+    if (by !== undefined) this.#apply(entry, { type: 'superseded', by });
+  }
+
+  #view(entry: TaskEntry, full: boolean): View {
+    const { state, cluster } = entry;
+    const { clusterView } = this.#parts;
+    // The task may have lost its turn while its offer was out. After a refusal it must not overtake tasks that go
+    // first.
+    const gate = this.#gateOf(entry);
+    const only = onlyOf(gate);
+    const offerings = clusterView
+      .offeringsFor(entry.assignment.eventId, state.general)
+      .filter((each) => each.org === clusterView.org && (cluster === undefined || each.cluster === cluster));
+    const takers = offerings.filter((each) => clusterView.canTake(each));
+    const isInTurn = gate !== 'wait' && !this.#isBehind(entry, takers);
+    const askable = (isInTurn ? takers : []).filter(
+      (each) => (full ? !isSurelyFull(each) : hasRoom(each)) && (only === undefined || each.peer === only),
+    );
+    return { askable: askable.map(({ peer }) => peer), known: offerings.map(({ peer }) => peer) };
+  }
+
+  /**
+   * An earlier task that waits for room on the same nodes goes first. A task that none of these nodes may run blocks
+   * nobody (W2).
+   */
+  #isBehind(entry: TaskEntry, takers: readonly Offering[]): boolean {
+    if (takers.length === 0) return false;
+    for (const { state } of this.#store.waitingBefore(entry)) {
+      if (takers.some(({ peer }) => state.ranked.includes(peer))) return true;
+    }
+    return false;
+  }
+
+  #perform(entry: TaskEntry, effect: TaskEffect): void {
+    const { eventId } = entry.assignment;
+    switch (effect.type) {
+      case 'offer':
+      case 'remind':
+        this.#send(entry, effect.peer);
+        break;
+      case 'replan':
+        this.#parts.replan(eventId);
+        break;
+      case 'bury':
+        this.#parts.bury(eventId, entry.slot, effect.reason);
+        break;
+      case 'supersede':
+        this.#parts.supersede(eventId, entry.slot, effect.by);
+        break;
+    }
+  }
+
+  #send(entry: TaskEntry, peer: PeerId): void {
+    const task = {
+      assignment: entry.assignment,
+      slot: entry.slot,
+      priority: entry.priority,
+      state: () => (this.#store.get(entry.key) === entry ? entry.state : undefined),
+      answered: (answer: Answer) => {
+        this.#apply(entry, { type: 'answered', peer, answer, view: this.#view(entry, false) });
+        this.#runTries();
+      },
+    };
+    this.#sender.send(peer, task);
+  }
+}
+
+/**
+ * A note may arrive after the record of the failure, above all on a node with both roles. Taken as a sign of life, it
+ * would keep the task from its next attempt for a whole lease.
+ */
+function isOfFailedExecution(note: Note, from: PeerId, { failures, running, attempts }: TaskState): boolean {
+  if (note.type === 'result') return !note.ok;
+  return failures.has(from) && !running.has(from) && note.attempt <= attempts;
+}
+
+function onlyOf(gate: Gate): PeerId | undefined {
+  return typeof gate === 'string' ? undefined : gate.only;
+}

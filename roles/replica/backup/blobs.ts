@@ -1,0 +1,59 @@
+import * as z from 'zod';
+import { type BackupBlob, BackupBlobSchema } from '../../../protocols/backup.ts';
+import { type BlobName, partsOf } from '../../../protocols/blob.ts';
+import { blobNameOf } from '../../../protocols/blob-name.ts';
+import { MeshError } from '../../../protocols/errors.ts';
+import type { PeerId } from '../../../protocols/ids.ts';
+import { encodeFrame, type Frame } from '../../../protocols/wire/frames.ts';
+import type { BlobNote, BlobStore } from '../../ports/blobs.ts';
+
+/** A complete blob from a backup. */
+export interface BlobPiece {
+  readonly type: 'blob';
+  readonly name: BlobName;
+  readonly bytes: Uint8Array;
+  readonly note: BlobNote;
+}
+
+/** Yields all current blobs, part by part. Leaves out a blob that is deleted meanwhile. */
+export async function* blobFrames(blobs: Pick<BlobStore, 'notes' | 'get'>): AsyncGenerator<Uint8Array> {
+  for (const [name, { at, eventId, kind }] of await blobs.notes()) {
+    const bytes = await blobs.get(name);
+    const parts = bytes === undefined ? [] : partsOf(bytes);
+    for (const [index, part] of parts.entries()) {
+      const of = { name, eventId, at, ...(kind && { kind }) };
+      const header: BackupBlob = { type: 'blob', ...of, index, count: parts.length };
+      yield encodeFrame(header, [part]);
+    }
+  }
+}
+
+/** Assembles blobs from their parts, which arrive in order. */
+export class BlobParts {
+  readonly #from: PeerId;
+  #parts: Uint8Array[] = [];
+
+  /** @param from the node that made the backup */
+  constructor(from: PeerId) {
+    this.#from = from;
+  }
+
+  /** Returns the blob if this is its last part. @throws MeshError `frame-malformed` if the part does not fit. */
+  add({ header, parts }: Frame): BlobPiece | undefined {
+    const parsed = BackupBlobSchema.safeParse(header);
+    if (!parsed.success) throw this.#malformed(z.prettifyError(parsed.error));
+    const { name, eventId, kind, at, index, count } = parsed.data;
+    if (parts.length !== 1 || index !== this.#parts.length) throw this.#malformed(`a part of blob ${name} is missing`);
+    // Copied, because the part is a view of a buffer that the next read overwrites.
+    this.#parts.push(...parts.map((part) => Buffer.from(part)));
+    if (index + 1 < count) return undefined;
+    const bytes = Buffer.concat(this.#parts);
+    this.#parts = [];
+    if (blobNameOf(bytes) !== name) throw this.#malformed(`the parts of blob ${name} do not match its name`);
+    return { type: 'blob', name, bytes, note: { at, bytes: bytes.length, eventId, ...(kind && { kind }) } };
+  }
+
+  #malformed(problem: string): MeshError {
+    return new MeshError('frame-malformed', { peer: this.#from, problem });
+  }
+}

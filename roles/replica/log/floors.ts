@@ -1,0 +1,144 @@
+import { type EventId, type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
+import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import type { Disk } from '../../ports/disk.ts';
+import type { Writers } from '../tables/writers.ts';
+import type { Backlog } from './backlog.ts';
+import type { CommitQueue } from './commit-group.ts';
+import type { Change, Item } from './group.ts';
+import type { Heads } from './heads.ts';
+import type { Applied, Intake } from './intake.ts';
+import type { OldEvents } from './old-events.ts';
+import type { OwnLog } from './own-log.ts';
+
+export interface FloorsParts {
+  readonly disk: Pick<Disk, 'floors' | 'headAt'>;
+  readonly heads: Heads;
+  readonly own: Pick<OwnLog, 'holds' | 'returned'>;
+  readonly intake: Pick<Intake, 'verify'>;
+  readonly backlog: Pick<Backlog, 'skip'>;
+  readonly writers: Pick<Writers, 'forget'>;
+  readonly oldEvents: OldEvents;
+  readonly queue: Pick<CommitQueue<Item>, 'add'>;
+  assertRunning(): void;
+}
+
+/** Moves the beginnings of the logs that a node holds: by its own retention, or because its peers have dropped records. */
+export class Floors {
+  readonly #parts: FloorsParts;
+
+  constructor(parts: FloorsParts) {
+    this.#parts = parts;
+  }
+
+  /** Reads the floors, after the heads. */
+  async load(): Promise<void> {
+    const { disk, heads } = this.#parts;
+    for (const floor of await disk.floors()) heads.open(floor).floor = floor;
+    for (const [origin, epoch, length] of heads.digest().closed) {
+      if (heads.get({ origin, epoch })?.floor?.length === length) this.retire({ origin, epoch });
+    }
+  }
+
+  /**
+   * Returns whether this node lacks records before a floor that a peer announces.
+   * @throws MeshError `head-forged`.
+   */
+  lacks(floor: SignedHead, from: PeerId): boolean {
+    const { heads, intake } = this.#parts;
+    if (heads.get(floor)?.quarantined) return false;
+    intake.verify(floor, from);
+    return heads.expectedLengthOf(floor) < floor.length;
+  }
+
+  /**
+   * Notes a floor that a peer names, whether it is believed or not.
+   * @param kept the events that the peer still keeps below its floors, if that has changed
+   * @throws MeshError `head-forged`.
+   */
+  announced(floor: SignedHead, from: PeerId, kept: readonly string[] | undefined): void {
+    const { heads, intake, oldEvents } = this.#parts;
+    if (kept !== undefined) oldEvents.keptBy(from, kept);
+    if (heads.get(floor) === undefined || heads.get(floor)?.quarantined) return;
+    intake.verify(floor, from);
+    oldEvents.announced(floor);
+  }
+
+  /** Returns the events that this node's floors may have passed although they still wait, as `floor` frames name them. */
+  keptEvents(): Promise<readonly string[]> {
+    return this.#parts.oldEvents.kept();
+  }
+
+  /** True if an event is open here, but has ended long ago if a peer's floor is right. */
+  isDisputed(eventId: EventId): boolean {
+    return this.#parts.oldEvents.isDisputed(eventId);
+  }
+
+  /** Returns for how many more milliseconds a peer with the same retention keeps what this node lacks of a log. */
+  keptForMs(log: LogId): Promise<number> {
+    const { heads, oldEvents } = this.#parts;
+    return oldEvents.keptForMs(log, heads.lengthOf(log));
+  }
+
+  /**
+   * Continues a log after the records that a peer no longer has: those are settled and old (L10). If this node already
+   * has the log up to there, only the old events below that are still open here are forgotten: they ended in a log that
+   * this node jumped over. Younger ones stay open, because no honest floor passes them.
+   * @throws MeshError `head-forged`.
+   */
+  async jump(floor: SignedHead, from: PeerId): Promise<Applied> {
+    const { heads, own, intake, backlog, oldEvents, queue } = this.#parts;
+    this.#parts.assertRunning();
+    if (heads.get(floor)?.quarantined) return 'quarantined';
+    intake.verify(floor, from);
+    if (own.holds(floor) || heads.expectedLengthOf(floor) >= floor.length) {
+      await oldEvents.forgetBelow(floor);
+      return 'known';
+    }
+    if (heads.expectedLengthOf(floor) > 0) await oldEvents.rescue(floor);
+    heads.open(floor).pending = { length: floor.length, hash: floor.hash };
+    own.returned(floor);
+    backlog.skip(floor, floor.length);
+    await queue.add({ kind: 'floor', head: floor, isJump: true, records: 0, bytes: 0 });
+    await oldEvents.forgetBelow(floor);
+    return 'applied';
+  }
+
+  /** Reports events that were open here although every other node has settled them: there is nothing left to do. */
+  onForgotten(listener: (events: readonly EventId[]) => void): void {
+    this.#parts.oldEvents.onForgotten(listener);
+  }
+
+  /** Drops the records before a head of a log, and writes the table rows that follow from that. */
+  async cut(floor: SignedHead, change: Change): Promise<void> {
+    this.#parts.assertRunning();
+    await this.#parts.queue.add({ kind: 'floor', head: floor, isJump: false, change, records: 0, bytes: 0 });
+  }
+
+  /**
+   * Forgets a log that has ended and of which nothing is left here. It is not listed any more, and peers that still have
+   * records of it bring it back.
+   */
+  retire(log: LogId): void {
+    this.#parts.heads.retire(log);
+    this.#parts.writers.forget(log);
+    this.#parts.oldEvents.retired(log);
+  }
+
+  /** Lists a retired log again, so that it can be continued. */
+  async recall(log: LogId): Promise<void> {
+    const { disk, heads } = this.#parts;
+    const head = await disk.headAt(log, heads.pastLengthOf(log));
+    // Another batch of the log may have done the same meanwhile.
+    if (head === undefined || heads.pastLengthOf(log) === 0) return;
+    heads.load(head);
+    heads.open(head).floor = head;
+  }
+
+  /** Returns the heads at which those of these logs ended of which nothing is left, retired or not. */
+  async ofPast(logs: readonly LogId[]): Promise<readonly SignedHead[]> {
+    const { disk, heads } = this.#parts;
+    const isPast = (log: LogId) => heads.pastLengthOf(log) > 0 || heads.get(log)?.floor?.length === heads.lengthOf(log);
+    const past = new Set(logs.filter(isPast).map(logKey));
+    return past.size === 0 ? [] : (await disk.floors()).filter((floor) => past.has(logKey(floor)));
+  }
+}

@@ -1,0 +1,55 @@
+import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
+import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import type { Meter, Runtime } from '../../ports/runtime.ts';
+import { type TableOp, type Tables, tableKey } from '../../ports/tables.ts';
+import { put } from '../tables/projection.ts';
+import { getRow } from '../tables/rows.ts';
+import type { Heads } from './heads.ts';
+
+export interface QuarantineParts {
+  readonly heads: Heads;
+  readonly runtime: Pick<Runtime, 'wall' | 'log'>;
+  readonly meter: Meter;
+  /** Writes table rows. */
+  readonly note: (ops: readonly TableOp[]) => Promise<void>;
+  /** Gives a log up if it is one of this node. */
+  readonly renounce: (log: LogId) => void;
+}
+
+/** Stops following a log once two of its signed heads disagree, also after a restart (L2). */
+export class Quarantine {
+  readonly #parts: QuarantineParts;
+
+  constructor(parts: QuarantineParts) {
+    this.#parts = parts;
+  }
+
+  /** Marks the logs that an earlier boot quarantined, and returns them. */
+  load(tables: Tables): readonly LogId[] {
+    const states = this.#parts.heads.all().filter(({ log }) => getRow(tables, 'quarantine', keyOf(log)) !== undefined);
+    for (const state of states) state.quarantined = true;
+    return states.map(({ log }) => log);
+  }
+
+  /** @param theirs the head that contradicts our chain */
+  async add(theirs: SignedHead, from: PeerId): Promise<void> {
+    const { heads, meter, runtime, note, renounce } = this.#parts;
+    const state = heads.open(theirs);
+    if (state.quarantined) return;
+    state.quarantined = true;
+    const { length } = theirs;
+    meter.count('mindmesh_log_forks_total');
+    runtime.log.error({ log: logKey(theirs), length, from }, 'two signed heads of one log disagree');
+    renounce(theirs);
+    const row = { at: runtime.wall(), length, ours: hex(state.pending.hash), theirs: hex(theirs.hash), from };
+    await note([put('quarantine', keyOf(theirs), row)]);
+  }
+}
+
+function keyOf({ origin, epoch }: LogId): string {
+  return tableKey(origin, epoch);
+}
+
+function hex(bytes: Uint8Array): string {
+  return Buffer.from(bytes).toString('hex');
+}

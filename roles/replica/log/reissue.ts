@@ -1,0 +1,72 @@
+import { hasCode } from '../../../protocols/errors.ts';
+import { type EventId, EventIdSchema, type LogId, logKey, type Position } from '../../../protocols/ids.ts';
+import { encodeRecord } from '../../../protocols/records/encode-record.ts';
+import type { RecordType } from '../../../protocols/records/record.ts';
+import type { Journal } from '../../ports/journal.ts';
+import type { Tables } from '../../ports/tables.ts';
+import { loadFacts } from '../queries/event-histories.ts';
+import type { Fact } from '../tables/event-history.ts';
+
+export interface ReissueParts {
+  readonly journal: Journal;
+  readonly tables: Tables;
+  /** Called with the new position of each record, including those written again earlier. */
+  readonly moved?: (from: Position, to: Position) => void;
+  /** Default: all open events. */
+  readonly isIncluded?: (eventId: EventId) => boolean;
+  /** Default: none. */
+  readonly leftOut?: ReadonlySet<RecordType>;
+}
+
+/** Events read at a time. */
+const PAGE = 256;
+
+/**
+ * Writes the records about open events in a log again, into this node's current log: other nodes take no more of the
+ * old one (L2), or it is about to be cut (L5). The same record twice is one fact, so a repeat is harmless, and records
+ * that were already written again are skipped.
+ * @returns the number of records written
+ */
+export async function reissue(log: LogId, parts: ReissueParts): Promise<number> {
+  let written = 0;
+  for (let after = ''; ; ) {
+    const rows = await parts.tables.range('open', { after, limit: PAGE });
+    for (const [key] of rows) written += await reissueEvent(EventIdSchema.parse(key), log, parts);
+    const last = rows.at(-1);
+    if (last === undefined || rows.length < PAGE) return written;
+    [after] = last;
+  }
+}
+
+async function reissueEvent(eventId: EventId, log: LogId, parts: ReissueParts): Promise<number> {
+  const { journal, tables, moved, isIncluded, leftOut } = parts;
+  if (isIncluded?.(eventId) === false) return 0;
+  const facts = await loadFacts(eventId, { journal, tables });
+  const isLost = ({ position }: Fact) => logKey(position) === logKey(log);
+  const kept = new Map(facts.filter((fact) => !isLost(fact)).map((fact) => [contentOf(fact), fact.position]));
+  let written = 0;
+  // In their order, because an end must not come before its beginning.
+  for (const fact of facts.filter(isLost).sort((a, b) => a.position.seq - b.position.seq)) {
+    if (leftOut?.has(fact.record.type)) continue;
+    const known = kept.get(contentOf(fact));
+    const to = known ?? (await writtenAgain(fact, journal));
+    if (to === undefined) continue;
+    if (known === undefined) written += 1;
+    moved?.(fact.position, to);
+  }
+  return written;
+}
+
+/** Returns undefined for a record that the credential of this node does not allow. Nodes that may write it keep it. */
+async function writtenAgain({ record }: Fact, journal: Journal): Promise<Position | undefined> {
+  try {
+    return await journal.append(record);
+  } catch (error) {
+    if (hasCode(error, 'record-refused')) return undefined;
+    throw error;
+  }
+}
+
+function contentOf({ record }: Fact): string {
+  return Buffer.from(encodeRecord(record)).toString('latin1');
+}

@@ -1,0 +1,45 @@
+import { messageOf } from '../../../protocols/errors.ts';
+import { type LogId, logKey, type Position } from '../../../protocols/ids.ts';
+import type { Journal } from '../../ports/journal.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import type { Tables } from '../../ports/tables.ts';
+import { positionKey } from '../tables/projection.ts';
+import { reissue } from './reissue.ts';
+
+export interface RenouncedLogsParts {
+  readonly journal: Journal;
+  readonly tables: Tables;
+  readonly runtime: Pick<Runtime, 'log'>;
+}
+
+/** Own logs that were given up (L2), and the new positions of their records about open events. */
+export class RenouncedLogs {
+  readonly #parts: RenouncedLogsParts;
+  readonly #logs = new Set<string>();
+  readonly #moved = new Map<string, Position>();
+
+  constructor(parts: RenouncedLogsParts) {
+    this.#parts = parts;
+  }
+
+  /** Writes the log's records about open events again, once for each log. Never rejects. */
+  async add(log: LogId): Promise<void> {
+    const key = logKey(log);
+    if (this.#logs.has(key)) return;
+    this.#logs.add(key);
+    const { journal, tables, runtime } = this.#parts;
+    try {
+      const moved = (from: Position, to: Position) => this.#moved.set(positionKey(from), to);
+      const records = await reissue(log, { journal, tables, moved });
+      if (records > 0) runtime.log.warn({ log: key, records }, 'log given up, its open events are written again');
+    } catch (error) {
+      // A failed write ends the process. The next start, or the next peer that refuses the log, tries again.
+      runtime.log.error({ log: key, problem: messageOf(error) }, 'cannot write the open events of a log again');
+    }
+  }
+
+  /** Returns the new position of a record that was written again, otherwise the given position. */
+  placeOf(position: Position): Position {
+    return this.#moved.get(positionKey(position)) ?? position;
+  }
+}

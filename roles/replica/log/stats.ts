@@ -1,0 +1,47 @@
+import { type Epoch, type LogId, logKey } from '../../../protocols/ids.ts';
+import type { Committed } from '../../ports/journal.ts';
+import type { Meter } from '../../ports/runtime.ts';
+import type { Tables } from '../../ports/tables.ts';
+import { COUNTERS, readCount } from '../tables/events.ts';
+import type { Heads } from './heads.ts';
+
+export interface ReplicaStats {
+  readonly epoch: Epoch;
+  readonly logs: number;
+  /** Synced records of all logs. */
+  readonly records: number;
+  /** Synced records of this boot. */
+  readonly own: number;
+  readonly unreadable: number;
+  /** Records whose writers had no right to write them. */
+  readonly refused: number;
+  /** Logs with two signed heads that disagree, as `origin/epoch`. */
+  readonly quarantined: readonly string[];
+}
+
+export function statsOf(of: { readonly heads: Heads; readonly own: LogId; readonly tables: Tables }): ReplicaStats {
+  const states = of.heads.all();
+  return {
+    epoch: of.own.epoch,
+    logs: states.filter(({ committed }) => committed.length > 0).length,
+    records: states.reduce((sum, { committed }) => sum + committed.length, 0),
+    own: of.heads.get(of.own)?.committed.length ?? 0,
+    unreadable: readCount(of.tables, COUNTERS.unreadable),
+    refused: readCount(of.tables, COUNTERS.refused),
+    quarantined: states.filter(({ quarantined }) => quarantined).map(({ log }) => logKey(log)),
+  };
+}
+
+/** @param ms time from forming the group to the end of its sync */
+export function measureCommit(meter: Meter, entries: readonly Committed[], ms: number): void {
+  const own = entries.filter((entry) => entry.own).length;
+  if (own > 0) meter.count('mindmesh_log_records_total', { from: 'self' }, own);
+  if (own < entries.length) meter.count('mindmesh_log_records_total', { from: 'peer' }, entries.length - own);
+  const unread = entries.flatMap(({ decoded }) => (decoded.ok ? [] : [decoded]));
+  const refused = unread.filter(({ isRefused }) => isRefused).length;
+  if (unread.length > refused) meter.count('mindmesh_log_unreadable_total', {}, unread.length - refused);
+  if (refused > 0) meter.count('mindmesh_log_refused_total', {}, refused);
+  meter.count('mindmesh_log_commits_total');
+  meter.observe('mindmesh_log_commit_records', entries.length);
+  meter.observe('mindmesh_log_commit_seconds', ms / 1_000);
+}

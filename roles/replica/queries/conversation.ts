@@ -1,0 +1,19 @@
+import { type Tables, tableKey } from '../../ports/tables.ts';
+import { getRow, type Row } from '../tables/rows.ts';
+
+/** A row of `conversations` with the fields that this table lacks. */
+export interface TalkedAbout extends Row<'conversations'>, Pick<Row<'agent_rows'>, 'eventId' | 'slot'> {
+  /** Hash of the text that the conversation is about. */
+  readonly textHash: string;
+  /** Code that approves the text as it was last announced to be ready. */
+  readonly code?: string | undefined;
+}
+
+/** Returns the latest state of the conversation on an issue. @param subject `<repository>#<number>` */
+export function conversationOf(subject: string, tables: Pick<Tables, 'get'>): TalkedAbout | undefined {
+  const row = getRow(tables, 'conversations', subject);
+  const where = getRow(tables, 'agent_rows', tableKey('conversations', subject));
+  if (row === undefined || where === undefined) return undefined;
+  const { eventId, slot, textHash = '', code } = where;
+  return { ...row, eventId, slot, textHash, code };
+}

@@ -1,0 +1,175 @@
+import { comparePositions, type Position, type SlotId } from '../../../protocols/ids.ts';
+import type { RecordType, SlotPlan } from '../../../protocols/records/record.ts';
+import { type Attempt, type Fact, type FactOf, ofType, type Task, type TaskState } from '../tables/event-history.ts';
+import { foldEffects } from './fold-effects.ts';
+
+/** @param decisions newest first */
+export function foldTasks(facts: readonly Fact[], decisions: readonly FactOf<'distribution'>[]): Task[] {
+  const plans = new Map<SlotId, SlotPlan[]>();
+  for (const { record } of decisions) {
+    for (const plan of record.slots) plans.set(plan.slot, [...(plans.get(plan.slot) ?? []), plan]);
+  }
+  return [...plans.values()].map((revisions) => foldTask(facts, revisions));
+}
+
+/** Returns how often operators retried slots of the event, summed over all slots. */
+export function retriesOf(facts: readonly Fact[]): number {
+  const rounds = new Map<SlotId, number>();
+  for (const { record } of ofType(facts, 'retried')) {
+    rounds.set(record.slot, Math.max(rounds.get(record.slot) ?? 0, record.round));
+  }
+  return [...rounds.values()].reduce((sum, round) => sum + round, 0);
+}
+
+/** Records about slots that the event's owner or an operator writes. They count from any node. */
+const OF_OWNERS: ReadonlySet<RecordType> = new Set(['superseded', 'dead', 'retried', 'dropped']);
+
+/**
+ * @param revisions newest first. Apart from owners, only nodes that some decision ranked for the slot may report about
+ * it (W3).
+ */
+function foldTask(facts: readonly Fact[], revisions: readonly SlotPlan[]): Task {
+  const plan = revisions[0] as SlotPlan;
+  const assigned = new Set(
+    revisions.flatMap((each) => each.candidates.filter((c) => c.rank !== undefined).map((c) => c.peer)),
+  );
+  const about = facts.filter(
+    ({ record, position }) =>
+      'slot' in record && record.slot === plan.slot && (OF_OWNERS.has(record.type) || assigned.has(position.origin)),
+  );
+  const parts = {
+    attempts: foldAttempts(about),
+    effects: foldEffects(ofType(about, 'intended'), ofType(about, 'effect')),
+    ...foldHolding(about),
+    ...foldRound(about),
+    ...foldEnds(about),
+  };
+  return {
+    slot: plan.slot,
+    general: plan.general,
+    ...(plan.cluster !== undefined && { cluster: plan.cluster }),
+    plan,
+    ...parts,
+    state: stateOf(parts),
+  };
+}
+
+/** An execution that began. */
+export interface Start {
+  readonly position: Position;
+  readonly attempt: number;
+  readonly at: number;
+  /** When its node handed the task back afterwards, which ended the execution. */
+  readonly returnedAt?: number;
+}
+
+/**
+ * Returns the executions of one slot that began, either with a `started` record or with an `accepted` record that names
+ * an `attempt`. An acceptance that was handed back began nothing, unless its node accepted the task again before it
+ * handed the task back.
+ */
+export function startsOf(about: readonly Fact[]): Start[] {
+  const returns = ofType(about, 'handed-back');
+  const accepted = ofType(about, 'accepted');
+  const atOnce = accepted.filter(({ position }) => {
+    const next = accepted.map((each) => each.position).filter((each) => follows(each, position));
+    return !returns.some(
+      (each) => follows(each.position, position) && !next.some((again) => follows(each.position, again)),
+    );
+  });
+  return [...ofType(about, 'started'), ...atOnce].flatMap(({ position, record: { attempt, at } }) => {
+    if (attempt === undefined) return [];
+    const returnedAt = returns.find((each) => follows(each.position, position))?.record.at;
+    return [{ position, attempt, at, ...(returnedAt !== undefined && { returnedAt }) }];
+  });
+}
+
+/** Failure of an execution that was cut off, for instance by a crash, and whose node then handed the task back. */
+const LEFT = { code: 'left', message: 'the node gave the task back before the execution ended' };
+
+function foldAttempts(about: readonly Fact[]): Attempt[] {
+  const failures = ofType(about, 'failed');
+  return startsOf(about)
+    .map(({ position, attempt, at, returnedAt }) => {
+      const failure = failures.find((f) => f.position.origin === position.origin && f.record.attempt === attempt);
+      const left = returnedAt === undefined ? undefined : { at: returnedAt, ...LEFT };
+      const failed = failure ? failureIn(failure.record) : left;
+      return { number: attempt, by: position.origin, startedAt: at, ...(failed && { failed }) };
+    })
+    .sort((a, b) => a.number - b.number || a.startedAt - b.startedAt);
+}
+
+function failureIn({
+  at,
+  code,
+  message,
+  fix,
+  final,
+  notBefore,
+  away,
+}: FactOf<'failed'>['record']): NonNullable<Attempt['failed']> {
+  return {
+    ...{ at, code, message },
+    ...(fix !== undefined && { fix }),
+    ...(final !== undefined && { final }),
+    ...(notBefore !== undefined && { notBefore }),
+    ...(away !== undefined && { away }),
+  };
+}
+
+/**
+ * Finds the last acceptance that was not handed back. Both records are in one log of that node, or in consecutive ones.
+ */
+function foldHolding(about: readonly Fact[]): Pick<Task, 'accepted' | 'handedBack'> {
+  const returns = ofType(about, 'handed-back');
+  const accepted = ofType(about, 'accepted')
+    .filter(({ position }) => !returns.some((each) => follows(each.position, position)))
+    .sort((a, b) => a.record.at - b.record.at)
+    .at(-1);
+  return {
+    handedBack: returns.map(({ position }) => position.origin),
+    ...(accepted && { accepted: { by: accepted.position.origin, at: accepted.record.at } }),
+  };
+}
+
+function follows(later: Position, earlier: Position): boolean {
+  return later.origin === earlier.origin && comparePositions(later, earlier) > 0;
+}
+
+function foldRound(about: readonly Fact[]): Pick<Task, 'round' | 'retried'> {
+  const retries = ofType(about, 'retried').map(({ record }) => record);
+  const round = Math.max(0, ...retries.map((each) => each.round));
+  const last = retries.filter((each) => each.round === round);
+  if (last.length === 0) return { round };
+  const attempts = Math.max(...last.map((each) => each.attempts));
+  return { round, retried: { at: Math.min(...last.map(({ at }) => at)), attempts } };
+}
+
+/** Returns how the slot ended. A dead letter that an operator has retried no longer counts. */
+function foldEnds(about: readonly Fact[]): Pick<Task, 'done' | 'superseded' | 'dead'> {
+  const { round } = foldRound(about);
+  const done = ofType(about, 'done')[0];
+  const superseded = ofType(about, 'superseded')[0]?.record;
+  const dead = ofType(about, 'dead').find(({ record }) => (record.round ?? 0) >= round)?.record;
+  const dropped = ofType(about, 'dropped').some(({ record }) => record.round >= round);
+  return {
+    ...(done && { done: { by: done.position.origin, at: done.record.at, result: done.record.result } }),
+    ...(superseded && { superseded: { by: superseded.by, at: superseded.at } }),
+    ...(dead && { dead: { at: dead.at, reason: dead.reason, dropped } }),
+  };
+}
+
+function stateOf({
+  attempts,
+  accepted,
+  done,
+  superseded,
+  dead,
+}: Pick<Task, 'attempts' | 'accepted' | 'done' | 'superseded' | 'dead'>): TaskState {
+  if (done) return 'done';
+  if (superseded) return 'superseded';
+  if (dead) return 'dead';
+  const last = attempts.at(-1);
+  if (last) return last.failed ? 'failed' : 'running';
+  return accepted ? 'accepted' : 'offered';
+}

@@ -1,0 +1,30 @@
+import type { MeshEvent } from '../../../protocols/event.ts';
+import type { SlotId } from '../../../protocols/ids.ts';
+import { type LentRunEnd, LentRunEndSchema } from '../../../protocols/records/run-records.ts';
+import type { Blobs } from '../../ports/blobs.ts';
+import type { Journal } from '../../ports/journal.ts';
+import { type Tables, tableKey } from '../../ports/tables.ts';
+import { getRow } from '../tables/rows.ts';
+import type { LentTexts } from './lent-texts.ts';
+
+export interface LentRunEndParts {
+  readonly journal: Pick<Journal, 'read'>;
+  readonly tables: Pick<Tables, 'get'>;
+  readonly blobs: Pick<Blobs, 'get'>;
+  readonly texts: Pick<LentTexts, 'openValue'>;
+}
+
+/**
+ * Returns what the run of a task for another org left; undefined if there was none, or if it left nothing.
+ * @throws MeshError `org-text-deleted`, `blob-missing`
+ */
+export async function lentRunEndOf(
+  event: MeshEvent,
+  slot: SlotId,
+  { journal, tables, blobs, texts }: LentRunEndParts,
+): Promise<LentRunEnd | undefined> {
+  const { ended } = getRow(tables, 'runs', tableKey(event.id, slot)) ?? {};
+  const decoded = ended && (await journal.read(ended));
+  const name = decoded?.ok && decoded.record.type === 'run-ended' ? decoded.record.sealed : undefined;
+  return name && LentRunEndSchema.parse(await texts.openValue(event, await blobs.get(name, event.id)));
+}

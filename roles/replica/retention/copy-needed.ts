@@ -1,0 +1,121 @@
+import { hasCode, messageOf } from '../../../protocols/errors.ts';
+import type { LogId, PeerId, Position } from '../../../protocols/ids.ts';
+import { WIRE_VERSION } from '../../../protocols/names.ts';
+import { isKeepable, type KeptRecord, type MeshRecord } from '../../../protocols/records/record.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import type { Tables } from '../../ports/tables.ts';
+import { type CheckedRecord, checkRecord } from '../log/checked-record.ts';
+import type { Replica } from '../replica.ts';
+import { getRow } from '../tables/rows.ts';
+import { type Hold, isOrchestrator, type MeshState, obstacleIn } from './holds.ts';
+import { originalOf, type Verdict, type WaitingItem } from './verdicts.ts';
+
+export interface Judged {
+  readonly position: Position;
+  readonly record: MeshRecord;
+  readonly verdict: Verdict;
+}
+
+export interface CopyOptions {
+  readonly self: PeerId;
+  readonly log: LogId & { readonly hasEnded: boolean };
+  /** The writer of a needed record from before this time should have copied it long ago; wall-clock milliseconds. */
+  readonly overdueAt: number;
+}
+
+export interface CopyParts {
+  readonly replica: Pick<Replica, 'append' | 'floors' | 'writers' | 'epoch'>;
+  readonly tables: Pick<Tables, 'get'>;
+  readonly runtime: Pick<Runtime, 'wall'>;
+  readonly isMember?: (peer: PeerId) => boolean;
+  readonly mesh?: MeshState;
+  /** Yields the old records of the log from where its floor has stopped, batch by batch. */
+  readonly oldRecords: () => AsyncGenerator<readonly Judged[]>;
+}
+
+/**
+ * Copies the old records of a log that are still needed to the end of this node's log, so that the floor can pass them
+ * (L10). Each node copies its own, and orchestrators those of nodes that are gone. Returns what stands in the way.
+ */
+export async function copyNeeded(options: CopyOptions, parts: CopyParts): Promise<readonly Hold[]> {
+  const { self, log, overdueAt } = options;
+  const isOurs = log.origin === self || (parts.isMember?.(log.origin) === false && isOrchestrator(self, parts.mesh));
+  // The writer reports its own log, unless it runs an older build.
+  const isReported = obstacleIn(parts.mesh)?.by === 'older-builds';
+  // An older build has dropped its records of dead letters, and cannot copy them after its upgrade.
+  const isLeftOver = ({ record, verdict }: Judged) =>
+    verdict.is === 'needed' && verdict.item?.kind === 'dead-letter' && record.at <= overdueAt;
+  const isDue = (each: Judged) => (isOurs || isReported ? each.verdict.is === 'needed' : isLeftOver(each));
+  const isGain = await freesRecords(parts);
+  // A quiet log would only repeat itself. One that has ended can be forgotten afterwards.
+  const hasEnded = log.hasEnded || (log.origin === self && log.epoch !== parts.replica.epoch);
+  if (!isGain && !hasEnded) return [];
+  for await (const batch of parts.oldRecords()) {
+    const copies: CheckedRecord[] = [];
+    let refusal: Refusal | undefined;
+    for (const needed of batch.filter(isDue)) {
+      const copy = copyOf(needed, options, parts);
+      if ('holds' in copy) {
+        refusal = copy;
+        break;
+      }
+      if (isOurs || !isReported) copies.push(copy);
+    }
+    await Promise.all(copies.map(({ record, encoded }) => parts.replica.append(record, encoded)));
+    if (refusal !== undefined) return isGain ? refusal.holds : [];
+  }
+  return [];
+}
+
+async function freesRecords({ oldRecords }: CopyParts): Promise<boolean> {
+  for await (const batch of oldRecords()) {
+    if (batch.some(({ record, verdict }) => verdict.is === 'over' && record.type !== 'card')) return true;
+  }
+  return false;
+}
+
+/** Without holds if it passes by itself. */
+interface Refusal {
+  readonly holds: readonly Hold[];
+}
+
+function copyOf(
+  { position, record: stored, verdict }: Judged,
+  { self }: CopyOptions,
+  parts: CopyParts,
+): CheckedRecord | Refusal {
+  const { replica, runtime, mesh } = parts;
+  const { of, record } = originalOf(position, stored);
+  const item = verdict.is === 'needed' ? verdict.item : undefined;
+  const refused = (hold: (item: WaitingItem) => Hold): Refusal => ({ holds: item === undefined ? [] : [hold(item)] });
+  const refusedFor = (problem: string) => refused((item) => ({ by: 'refusal', item, problem }));
+  const obstacle = obstacleIn(mesh);
+  // The newest record of a conversation counts wherever it is, so it is simply repeated, and every build reads that.
+  const isRepeated = !isKeepable(record);
+  const isHarmless = isRepeated && (position.origin === self || obstacle?.by === 'older-builds');
+  if (obstacle !== undefined && !isHarmless) return refused((item) => ({ ...obstacle, item }));
+  if (item?.kind === 'open-event' && replica.floors.isDisputed(item.eventId)) {
+    return refusedFor('one peer says that it has ended, and no other has confirmed that');
+  }
+  // Of two records of the same time the higher position counts, which in the log of another node need not be ours.
+  const repeated = { ...record, at: record.at + (position.origin === self ? 0 : 1) };
+  const at = Math.round(runtime.wall());
+  const copy: MeshRecord = isRepeated
+    ? repeated
+    : { v: WIRE_VERSION, type: 'kept', at, of, record, ...endOf(record, parts.tables) };
+  const problem = replica.writers.ownProblem(copy, { origin: self, epoch: replica.epoch });
+  if (problem !== undefined) return refusedFor(problem);
+  try {
+    return checkRecord(copy);
+  } catch (error) {
+    if (hasCode(error, 'record-too-large')) return refusedFor(messageOf(error));
+    throw error;
+  }
+}
+
+function endOf(record: MeshRecord, tables: Pick<Tables, 'get'>): Pick<KeptRecord, 'end'> {
+  const row = record.type === 'event' ? getRow(tables, 'settled', record.event.id) : undefined;
+  if (row === undefined) return {};
+  const { event: _event, ...end } = row;
+  return { end };
+}

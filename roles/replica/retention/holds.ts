@@ -1,0 +1,101 @@
+import { logKey, type PeerId, type Position } from '../../../protocols/ids.ts';
+import type { Roster } from '../../ports/roster.ts';
+import { type Tables, tableKey } from '../../ports/tables.ts';
+import { conversationOf } from '../queries/conversation.ts';
+import type { LogSync } from '../sync/log-sync.ts';
+import { isListed } from '../tables/ends.ts';
+import { placedRecordsOf } from '../tables/places.ts';
+import { getRow } from '../tables/rows.ts';
+import type { WaitingItem } from './verdicts.ts';
+
+/** What retention needs to know about the other nodes. */
+export interface MeshState {
+  readonly roster: Pick<Roster, 'members'>;
+  readonly sync: Pick<LogSync, 'lacking' | 'stats'>;
+  /** Whether this node has every record that it has heard of. */
+  readonly isReady: () => boolean;
+  /** Whether its configuration names peers, or a place to find them. */
+  readonly expectsPeers: boolean;
+}
+
+/** Why no record that outlives the retention may be written at the moment. */
+export type Obstacle = { readonly by: 'older-builds'; readonly peers: readonly PeerId[] } | { readonly by: 'cut-off' };
+
+/** Why old records are not dropped. */
+export type Hold =
+  | (Obstacle & { readonly item: WaitingItem })
+  | { readonly by: 'refusal'; readonly item: WaitingItem; readonly problem: string }
+  | { readonly by: 'peers'; readonly place: Position; readonly peers?: readonly PeerId[] };
+
+/**
+ * An older build could not read a copy, and would lose the event. A node that is cut off may take an event for open that
+ * all others have ended and forgotten, and its copy would bring that event back.
+ */
+export function obstacleIn(mesh: MeshState | undefined): Obstacle | undefined {
+  if (mesh === undefined) return { by: 'cut-off' };
+  const members = mesh.roster.members();
+  const older = members.filter(({ presence }) => presence.card.readsKept !== true);
+  if (older.length > 0) return { by: 'older-builds', peers: older.map(({ peer }) => peer) };
+  const live = members.filter((member) => member.live);
+  const hasOrchestrator = live.some(({ presence }) => presence.card.roles.includes('orchestrator'));
+  const isLinked = live.length === 1 ? !mesh.expectsPeers : mesh.sync.stats().live > 0;
+  return hasOrchestrator && isLinked && mesh.isReady() ? undefined : { by: 'cut-off' };
+}
+
+export function isOrchestrator(peer: PeerId | undefined, mesh: MeshState | undefined): boolean {
+  const member = mesh?.roster.members().find((each) => each.peer === peer);
+  return member?.presence.card.roles.includes('orchestrator') === true;
+}
+
+export interface HoldsParts {
+  readonly tables: Tables;
+  readonly mesh?: MeshState;
+}
+
+/** Remembers what held back the last sweep. Sweeps are minutes apart, so each hold is checked again when it is read. */
+export class Holds {
+  readonly #parts: HoldsParts;
+  #holds: readonly Hold[] = [];
+  /** All that the last sweep found. */
+  #before: ReadonlySet<string> = new Set();
+
+  constructor(parts: HoldsParts) {
+    this.#parts = parts;
+  }
+
+  note(holds: readonly Hold[]): void {
+    // Records are often just on their way, or about to be copied by another node.
+    this.#holds = holds.filter(
+      (hold) => this.#before.has(keyOf(hold)) || (hold.by !== 'peers' && hold.by !== 'refusal'),
+    );
+    this.#before = new Set(holds.map(keyOf));
+  }
+
+  current(): readonly Hold[] {
+    const { mesh } = this.#parts;
+    return this.#holds.flatMap((hold): Hold[] => {
+      if (hold.by === 'peers') {
+        const peers = mesh?.sync.lacking(hold.place, hold.place.seq + 1) ?? [];
+        return peers.length === 0 ? [] : [{ ...hold, peers }];
+      }
+      if (!this.#waits(hold.item)) return [];
+      if (hold.by === 'refusal') return [hold];
+      const obstacle = obstacleIn(mesh);
+      return obstacle === undefined ? [] : [{ ...obstacle, item: hold.item }];
+    });
+  }
+
+  #waits(item: WaitingItem): boolean {
+    const { tables } = this.#parts;
+    if (item.kind === 'conversation')
+      return (conversationOf(item.subject, tables)?.status ?? 'completed') !== 'completed';
+    if (item.kind === 'open-event') return getRow(tables, 'open', item.eventId) !== undefined;
+    return placedRecordsOf(item.eventId, tables).some(
+      ({ type, slot = '' }) => type === 'dead' && isListed(getRow(tables, 'dead', tableKey(item.eventId, slot)) ?? {}),
+    );
+  }
+}
+
+function keyOf(hold: Hold): string {
+  return hold.by === 'peers' ? logKey(hold.place) : JSON.stringify(hold.item);
+}

@@ -1,0 +1,108 @@
+import { compiled } from '../../../protocols/compiled.ts';
+import { MeshError } from '../../../protocols/errors.ts';
+import type { PeerId } from '../../../protocols/ids.ts';
+import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import { decodeFrame, encodeFrame } from '../../../protocols/wire/frames.ts';
+import {
+  type BatchHeader,
+  type FloorHeader,
+  type Have,
+  LogFrameSchema,
+  type Stored,
+} from '../../../protocols/wire/log-sync.ts';
+import type { Batch } from '../../ports/disk.ts';
+
+/** Messages on `/mindmesh/log/1`. */
+export type LogMessage =
+  | { readonly type: 'have'; readonly have: Have }
+  | { readonly type: 'batch'; readonly batch: Batch }
+  | { readonly type: 'floor'; readonly head: SignedHead; readonly kept?: readonly string[] }
+  | { readonly type: 'more'; readonly stored: Stored; readonly enough: readonly PeerId[] }
+  | { readonly type: 'list'; readonly parts: readonly number[] | undefined }
+  | { readonly type: 'caught-up' };
+
+const parseFrame = compiled(LogFrameSchema);
+const HASH_BYTES = 32;
+/** Ed25519. */
+const SIGNATURE_BYTES = 64;
+
+/** Most logs that a `have` lists. About 12 800 fit into a frame. */
+const MAX_LISTED = 11_000;
+
+/**
+ * Returns the logs that fit into one `have`. The shortest are left out: the writer sends those again each time, which
+ * costs the least. A mesh has so many logs only while nodes start over and over again.
+ */
+export function listable(logs: Have['logs']): Have['logs'] {
+  if (logs.length <= MAX_LISTED) return logs;
+  return logs.toSorted(([, , a], [, , b]) => b - a).slice(0, MAX_LISTED);
+}
+
+export function encodeHave(have: Have): Uint8Array {
+  return encodeFrame(have);
+}
+
+/** @param parts the parts whose open logs are requested. Default: every log. */
+export function encodeList(parts?: readonly number[]): Uint8Array {
+  return encodeFrame({ type: 'list', ...(parts && { parts }) });
+}
+
+export function encodeCaughtUp(): Uint8Array {
+  return encodeFrame({ type: 'caught-up' });
+}
+
+/**
+ * @param stored how much of the writer's own log is synced here, if the batch was of that log
+ * @param enough origins that must not be pushed here until the next `have`
+ */
+export function encodeMore(stored: Stored = [], enough: readonly PeerId[] = []): Uint8Array {
+  return encodeFrame({ type: 'more', ...(stored.length > 0 && { stored }), ...(enough.length > 0 && { enough }) });
+}
+
+export function encodeBatch({ from, records, head }: Batch): Uint8Array {
+  const header = { type: 'batch', origin: head.origin, epoch: head.epoch, from, length: head.length };
+  return encodeFrame(header, [head.signature, head.hash, ...records]);
+}
+
+export function encodeFloor(
+  { origin, epoch, length, hash, signature }: SignedHead,
+  kept?: readonly string[],
+): Uint8Array {
+  return encodeFrame({ type: 'floor', origin, epoch, length, kept }, [signature, hash]);
+}
+
+/** @throws MeshError `frame-malformed`, `version-unknown`. */
+export function decodeLogFrame(bytes: Uint8Array, peer: PeerId): LogMessage {
+  const { header, parts } = decodeFrame(bytes, peer);
+  const parsed = parseFrame(header);
+  if (!parsed.success) throw new MeshError('frame-malformed', { peer, problem: parsed.problem });
+  const frame = parsed.data;
+  switch (frame.type) {
+    case 'have':
+      return { type: 'have', have: frame };
+    case 'list':
+      return { type: 'list', parts: frame.parts };
+    case 'caught-up':
+      return { type: frame.type };
+    case 'more':
+      return { type: 'more', stored: frame.stored ?? [], enough: frame.enough ?? [] };
+    case 'batch':
+      return { type: 'batch', batch: batchOf(frame, parts, peer) };
+    case 'floor':
+      return { type: 'floor', head: headOf(frame, parts, peer), ...(frame.kept && { kept: frame.kept }) };
+  }
+}
+
+function batchOf(header: BatchHeader, parts: readonly Uint8Array[], peer: PeerId): Batch {
+  return { from: header.from, records: parts.slice(2), head: headOf(header, parts, peer) };
+}
+
+function headOf(header: BatchHeader | FloorHeader, parts: readonly Uint8Array[], peer: PeerId): SignedHead {
+  const [signature, hash] = parts;
+  if (signature?.length !== SIGNATURE_BYTES || hash?.length !== HASH_BYTES) {
+    throw new MeshError('frame-malformed', { peer, problem: 'its head lacks a signature or a hash' });
+  }
+  const { origin, epoch, length } = header;
+  // Copied, because a head is kept until its log grows, and a view would keep its whole frame of up to 1 MiB in memory.
+  return { origin, epoch, length, hash: Uint8Array.from(hash), signature: Uint8Array.from(signature) };
+}

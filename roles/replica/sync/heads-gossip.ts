@@ -1,0 +1,191 @@
+import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
+import { TOPICS, WIRE_VERSION } from '../../../protocols/names.ts';
+import type { Heads } from '../../../protocols/wire/log-sync.ts';
+import { type Pace, pace } from '../../policy/pace.ts';
+import type { Mesh } from '../../ports/links.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import type { Replica } from '../replica.ts';
+
+/** At most ten messages a second (L6). */
+const MIN_INTERVAL_MS = 100;
+/**
+ * Budget for the gossip that a node receives from all peers together, counting every copy: 5 kB/s, half of what L6
+ * allows.
+ */
+const BYTES_PER_MS = 5;
+/**
+ * Copies of each message that arrive: one from every neighbour on the topic, except those to which it is forwarded
+ * first.
+ */
+const COPIES = 3;
+/** Signature, key, ids, protobuf and stream framing. */
+const ENVELOPE_BYTES = 250;
+/** A peer that gossiped within this time, or within three intervals if those are longer, counts as active. */
+const ACTIVE_MS = 10_000;
+/** Most logs named in one message: the last ones to grow, including the node's own. */
+const MAX_LOGS = 8;
+/** The first peer asked may lack the records too. */
+const MAX_TRIES = 2;
+/** How long a push may be in flight before a longer head counts as a gap. */
+const GRACE_MS = 300;
+/**
+ * A head whose records no peer has delivered for this long is given up: its writer announced it and lost its disk
+ * before anyone had the records. A longer time keeps nodes that heard of it from becoming ready.
+ */
+const LOST_MS = 60_000;
+/** Most heads that were announced but not reached; more than any org has growing logs. */
+const MAX_HEARD = 4_096;
+
+export interface HeadsGossipParts {
+  readonly mesh: Pick<Mesh, 'publish' | 'onGossip'>;
+  readonly replica: Pick<Replica, 'lengthOf' | 'expectedLengthOf' | 'isQuarantined'>;
+  readonly runtime: Runtime;
+  /** True if every peer that this node reads from has sent everything it has. */
+  isAllAsked(): boolean;
+  /** Called when something that `from` announced has not arrived after `tries` earlier requests. */
+  onGap(from: PeerId, tries: number): void;
+}
+
+interface Heard {
+  readonly log: LogId;
+  readonly length: number;
+  readonly from: PeerId;
+  /** True if the log's own writer announced the head. Only it knows for sure that the records exist. */
+  readonly isSure: boolean;
+  /** Monotonic milliseconds. */
+  readonly at: number;
+  tries: number;
+}
+
+/** Announces how long our log is and detects what did not arrive (L6). Only a hint: records travel on links. */
+export class HeadsGossip {
+  readonly #self: PeerId;
+  readonly #parts: HeadsGossipParts;
+  readonly #pace: Pace;
+  readonly #changed = new Map<string, LogId>();
+  readonly #active = new Map<PeerId, number>();
+  readonly #heard = new Map<string, Heard>();
+  #bytes = ENVELOPE_BYTES;
+  #intervalMs = MIN_INTERVAL_MS;
+  #cancelCheck: (() => void) | undefined;
+  #stopped = false;
+
+  constructor(self: PeerId, parts: HeadsGossipParts) {
+    this.#self = self;
+    this.#parts = parts;
+    this.#pace = pace(
+      parts.runtime,
+      () => this.#nextIntervalMs(),
+      () => this.#publish(),
+    );
+    parts.mesh.onGossip(TOPICS.heads, (from, heads) => this.#receive(from, heads));
+  }
+
+  /**
+   * Announces growth of our own log. Growth of other logs only rides along, so that n nodes do not repeat each record n
+   * times.
+   */
+  grown(logs: readonly LogId[]): void {
+    for (const log of logs) this.#changed.set(logKey(log), log);
+    if (!this.#stopped && logs.some(({ origin }) => origin === this.#self)) this.#pace.request();
+  }
+
+  /** Returns the number of logs of which the writer announced more than this node has. */
+  behind(): number {
+    return this.#unreached((log) => this.#parts.replica.lengthOf(log)).filter(({ isSure }) => isSure).length;
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#pace.stop();
+    this.#cancelCheck?.();
+  }
+
+  #publish(): void {
+    const logs = [...this.#changed.values()].slice(-MAX_LOGS);
+    this.#changed.clear();
+    const { replica } = this.#parts;
+    const lengths = logs.map((log): Heads['logs'][number] => [log.origin, log.epoch, replica.lengthOf(log)]);
+    const message: Heads = { v: WIRE_VERSION, logs: lengths };
+    this.#bytes = JSON.stringify(message).length + ENVELOPE_BYTES;
+    this.#parts.mesh.publish(TOPICS.heads, message);
+  }
+
+  #nextIntervalMs(): number {
+    this.#intervalMs = gossipIntervalMs(this.#bytes, this.#activeOrigins());
+    return this.#intervalMs;
+  }
+
+  #activeOrigins(): number {
+    const since = this.#parts.runtime.monotonic() - Math.max(ACTIVE_MS, 3 * this.#intervalMs);
+    for (const [peer, at] of this.#active) if (at < since) this.#active.delete(peer);
+    return this.#active.size + 1;
+  }
+
+  #receive(from: PeerId, { logs }: Heads): void {
+    if (this.#stopped) return;
+    this.#active.set(from, this.#parts.runtime.monotonic());
+    for (const [origin, epoch, length] of logs.slice(0, MAX_LOGS)) this.#note({ origin, epoch }, length, from);
+    this.#watch();
+  }
+
+  #watch(): void {
+    if (this.#cancelCheck || !this.#hasUnasked()) return;
+    this.#cancelCheck = this.#parts.runtime.after(GRACE_MS, () => this.#check());
+  }
+
+  #note(log: LogId, length: number, from: PeerId): void {
+    const isSure = from === log.origin;
+    // Kept apart, so that a false claim of another peer does not hide what the writer says.
+    const key = `${logKey(log)}${isSure ? '' : ' by others'}`;
+    const known = Math.max(this.#parts.replica.expectedLengthOf(log), this.#heard.get(key)?.length ?? 0);
+    if (length <= known || this.#parts.replica.isQuarantined(log)) return;
+    if (!this.#heard.has(key) && !this.#hasRoomFor(from)) return;
+    this.#heard.set(key, { log, length, from, isSure, at: this.#parts.runtime.monotonic(), tries: 0 });
+  }
+
+  /** One peer cannot take the room of the others. */
+  #hasRoomFor(from: PeerId): boolean {
+    if (this.#heard.size >= MAX_HEARD) return false;
+    let claims = 0;
+    for (const heard of this.#heard.values()) if (heard.from === from) claims += 1;
+    return claims < 2 * MAX_LOGS;
+  }
+
+  #hasUnasked(): boolean {
+    return [...this.#heard.values()].some(({ tries }) => tries < MAX_TRIES);
+  }
+
+  #check(): void {
+    this.#cancelCheck = undefined;
+    const unreached = this.#unreached((log) => this.#parts.replica.expectedLengthOf(log));
+    const missing = unreached.filter(({ tries }) => tries < MAX_TRIES);
+    for (const [from, heard] of Map.groupBy(missing, (each) => each.from)) {
+      this.#parts.onGap(from, Math.max(...heard.map(({ tries }) => tries)));
+    }
+    for (const heard of missing) heard.tries += 1;
+    this.#watch();
+  }
+
+  /** Returns the heads that are still missing, after dropping those that were reached or are lost. */
+  #unreached(lengthOf: (log: LogId) => number): readonly Heard[] {
+    for (const [key, heard] of this.#heard) {
+      const isReached = lengthOf(heard.log) >= heard.length || this.#parts.replica.isQuarantined(heard.log);
+      if (isReached || this.#isLost(heard)) this.#heard.delete(key);
+    }
+    return [...this.#heard.values()];
+  }
+
+  #isLost({ at, tries, isSure }: Heard): boolean {
+    const { runtime, isAllAsked } = this.#parts;
+    return tries >= MAX_TRIES && runtime.monotonic() - at > LOST_MS && (!isSure || isAllAsked());
+  }
+}
+
+/**
+ * Returns the time between messages. It grows with the number of active senders, so that each node receives at most 5
+ * kB/s.
+ */
+export function gossipIntervalMs(bytes: number, activeOrigins: number): number {
+  return Math.max(MIN_INTERVAL_MS, Math.ceil((bytes * COPIES * activeOrigins) / BYTES_PER_MS));
+}

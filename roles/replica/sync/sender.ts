@@ -1,0 +1,308 @@
+import { MeshError, messageOf } from '../../../protocols/errors.ts';
+import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
+import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import {
+  BATCHES_IN_FLIGHT,
+  CATCH_UP_BYTES,
+  CATCH_UP_WINDOW,
+  type Have,
+  NOTHING_WANTED,
+  type Stored,
+} from '../../../protocols/wire/log-sync.ts';
+import type { Link, LinkHandler } from '../../ports/links.ts';
+import type { Meter } from '../../ports/runtime.ts';
+import { Unsent } from '../../ports/unsent.ts';
+import type { Floors } from '../log/floors.ts';
+import { type Digest, type LogEnd, partDigests, partOf } from '../log/heads.ts';
+import type { Replica } from '../replica.ts';
+import { decodeLogFrame, encodeBatch, encodeCaughtUp, encodeFloor, encodeList } from './frames.ts';
+
+/** Requests for a list that the reader has not read. From this number on, nothing more is read from it. */
+const MAX_UNREAD = 8;
+/** Origins that a reader may exclude one by one; far more than it has links. */
+const MAX_EXCEPTED = 4_096;
+
+export interface LogWriterParts {
+  readonly link: Link;
+  readonly replica: Pick<Replica, 'have' | 'digest' | 'lengthOf' | 'readBatch' | 'floorOf'> & {
+    readonly floors: Pick<Floors, 'ofPast' | 'keptEvents'>;
+  };
+  readonly meter: Meter;
+  /**
+   * Called when the reader reports how much it has synced: of all logs if it said what it has (`isAll`), otherwise of
+   * those just written.
+   */
+  onStored(stored: Stored, isAll: boolean): void;
+  /** Called when the reader refuses more of this log because it has another version of it (L2). */
+  onRefused(log: LogId): void;
+  onClosed(): void;
+}
+
+/**
+ * Sends one reader what it lacks: after each `have` everything not listed there, then `caught-up`, then every commit.
+ * Sends only synced records. At most two batches are in flight, and commits that arrive meanwhile are sent together. A
+ * reader that catches up may ask for more batches at a time.
+ */
+export class LogWriter implements LinkHandler {
+  readonly #parts: LogWriterParts;
+  /** Number of records of each log that the reader has, or has been sent. */
+  #cursors = new Map<string, number>();
+  /** Origins whose commits are not pushed to this reader. */
+  #except = new Set<PeerId>();
+  /** Open logs in those parts whose digests matched when the reader sent them. */
+  #alike: readonly LogEnd[] = [];
+  /** Logs with records to send, served in turn so that a long log does not hold up the others. */
+  readonly #due = new Map<string, LogId>();
+  /** Floors to send to a reader that has to continue after one of them. */
+  readonly #floors = new Map<string, SignedHead>();
+  #sendsFloors = false;
+  /** The kept events that the reader was last sent. */
+  #toldKept: string | undefined;
+  /** How many records of a log the reader had when it was last sent its floor. */
+  readonly #toldAt = new Map<string, number>();
+  /** Size of each batch that the reader has not confirmed yet, in the order sent. */
+  readonly #inFlight: number[] = [];
+  /** Number of batches in flight that the reader accepts while it catches up. */
+  #window = BATCHES_IN_FLIGHT;
+  readonly #unread = new Unsent(MAX_UNREAD);
+  #greeted = false;
+  #answering = false;
+  #pumping = false;
+  #closed = false;
+
+  constructor(parts: LogWriterParts) {
+    this.#parts = parts;
+  }
+
+  /** @throws MeshError `frame-malformed`, `version-unknown`, which close the link. */
+  frame(bytes: Uint8Array): Promise<void> | undefined {
+    this.#handle(bytes);
+    return this.#unread.room();
+  }
+
+  #handle(bytes: Uint8Array): void {
+    const { peer } = this.#parts.link;
+    const message = decodeLogFrame(bytes, peer);
+    switch (message.type) {
+      case 'have':
+        this.#handleHave(message.have);
+        break;
+      case 'more':
+        this.#inFlight.shift();
+        if (message.stored.length > 0) this.#parts.onStored(message.stored, false);
+        for (const origin of message.enough) if (this.#except.size < MAX_EXCEPTED) this.#except.add(origin);
+        this.#pump();
+        break;
+      case 'batch':
+      case 'list':
+      case 'floor':
+      case 'caught-up':
+        throw new MeshError('frame-malformed', { peer, problem: 'only a writer sends that' });
+    }
+  }
+
+  close(reason: string): void {
+    this.closed();
+    this.#parts.link.close(reason);
+  }
+
+  closed(): void {
+    if (this.#closed) return;
+    this.#closed = true;
+    this.#parts.onClosed();
+  }
+
+  /** Call when these logs have grown. */
+  committed(logs: readonly LogId[]): void {
+    if (!this.#greeted) return;
+    for (const log of logs) if (!this.#isExcepted(log)) this.#due.set(logKey(log), log);
+    this.#pump();
+  }
+
+  /** Logs that the reader leaves out because we hold the same are treated as if it had listed them. */
+  #handleHave(have: Have): void {
+    const digest = this.#parts.replica.digest();
+    if (have.parts !== undefined) {
+      this.#compare(have, have.parts, digest);
+      return;
+    }
+    if (have.closed !== undefined && have.closed !== digest.hash) {
+      void this.#ask();
+      return;
+    }
+    const unlisted = have.closed === undefined ? [] : digest.closed;
+    this.#take(withEnds(have, have.only === undefined ? unlisted : [...unlisted, ...this.#alike]));
+  }
+
+  /**
+   * Requests the parts that differ. Matching logs are remembered at their current length: if they grow before the
+   * answer arrives, the new records are due then.
+   */
+  #compare(have: Have, [closed, ...parts]: readonly string[], digest: Digest): void {
+    const ours = partDigests(digest.open);
+    const differing = ours.map((_, part) => part).filter((part) => ours[part] !== parts[part]);
+    this.#alike = digest.open.filter(([origin]) => !differing.includes(partOf(origin)));
+    if (closed !== digest.hash) void this.#ask();
+    else if (differing.length > 0) void this.#ask(differing);
+    else this.#take(withEnds(have, [...digest.closed, ...digest.open]));
+  }
+
+  /** Never rejects. */
+  async #ask(parts?: readonly number[]): Promise<void> {
+    const sending = this.#parts.link.send(encodeList(parts));
+    this.#unread.add(sending);
+    try {
+      await sending;
+    } catch (error) {
+      this.close(messageOf(error));
+    }
+  }
+
+  /** Moves the cursors to what the reader has, forwards or back. */
+  #take({ logs, except, window = BATCHES_IN_FLIGHT, batches = window }: Have): void {
+    const ends = new Map(logs.map(([origin, epoch, length, hash]) => [logKey({ origin, epoch }), { length, hash }]));
+    this.#due.clear();
+    this.#floors.clear();
+    this.#sendsFloors = false;
+    this.#cursors = new Map([...ends].map(([key, { length }]) => [key, length]));
+    const doubtful = new Set<string>();
+    for (const [origin, epoch, length] of logs) if (length === NOTHING_WANTED) this.#parts.onRefused({ origin, epoch });
+    for (const [origin, epoch, length, hash] of this.#parts.replica.have()) {
+      const key = logKey({ origin, epoch });
+      const theirs = ends.get(key);
+      // Same length but another hash: sends the log from its start, so that the reader finds the fork and its proof
+      // (L2).
+      if (theirs?.length === length && theirs.hash !== hash) {
+        this.#cursors.set(key, 0);
+        doubtful.add(key);
+      }
+      if ((this.#cursors.get(key) ?? 0) < length) this.#due.set(key, { origin, epoch });
+    }
+    const sure = logs.filter(([origin, epoch]) => !doubtful.has(logKey({ origin, epoch })));
+    this.#parts.onStored(
+      sure.map(([origin, epoch, length]) => [origin, epoch, length]),
+      true,
+    );
+    this.#except = new Set(except);
+    this.#window = Math.min(batches, CATCH_UP_WINDOW);
+    this.#greeted = true;
+    this.#answering = true;
+    void this.#tellPast(logs);
+    this.#pump();
+  }
+
+  /**
+   * Sends the floors of logs that the reader lists and this node has forgotten: open events below them have ended. Again
+   * if the reader has more of such a log, which it can get from a peer that still holds it. Never rejects.
+   */
+  async #tellPast(logs: Have['logs']): Promise<void> {
+    const untold = logs.filter(([origin, epoch, length]) => this.#toldAt.get(logKey({ origin, epoch })) !== length);
+    try {
+      const floors = await this.#parts.replica.floors.ofPast(untold.map(([origin, epoch]) => ({ origin, epoch })));
+      for (const floor of floors) this.#floors.set(logKey(floor), floor);
+      if (this.#floors.size > 0) this.#pump();
+    } catch (error) {
+      this.close(messageOf(error));
+    }
+  }
+
+  /** The reader writes its own log itself, and reads some other logs from their origins. */
+  #isExcepted({ origin }: LogId): boolean {
+    return origin === this.#parts.link.peer || this.#except.has(origin);
+  }
+
+  #pump(): void {
+    if (!this.#pumping) void this.#sendAll();
+  }
+
+  /** True while the reader must confirm a batch before it takes more. */
+  get #isFull(): boolean {
+    const { length } = this.#inFlight;
+    if (!this.#answering) return length >= BATCHES_IN_FLIGHT;
+    return length >= this.#window || this.#inFlight.reduce((sum, bytes) => sum + bytes, 0) >= CATCH_UP_BYTES;
+  }
+
+  /**
+   * Never rejects. There must be no `await` between finding nothing to do and resetting `#pumping`, or a commit in
+   * between would be missed.
+   */
+  async #sendAll(): Promise<void> {
+    this.#pumping = true;
+    try {
+      while (!this.#closed) {
+        const [next] = this.#due;
+        const [floor] = this.#floors.values();
+        if ((next ?? floor) && this.#isFull) return;
+        if (next) await this.#sendNext(...next);
+        else if (floor) await this.#sendFloor(floor);
+        else if (this.#answering) await this.#sendCaughtUp();
+        else return;
+      }
+    } catch (error) {
+      this.close(messageOf(error));
+    } finally {
+      this.#pumping = false;
+    }
+  }
+
+  async #sendNext(key: string, log: LogId): Promise<void> {
+    this.#due.delete(key);
+    const from = this.#cursors.get(key) ?? 0;
+    const floor = this.#parts.replica.floorOf(log);
+    if (floor !== undefined && from < floor.length) return this.#sendJump(key, log, floor);
+    const batch = await this.#parts.replica.readBatch(log, from);
+    if (batch === undefined) return;
+    if ((this.#cursors.get(key) ?? 0) !== from) {
+      // A `have` moved the cursor during the read.
+      this.#due.set(key, log);
+      return;
+    }
+    // Set before sending, so that a `have` that arrives meanwhile overrides it.
+    this.#cursors.set(key, batch.head.length);
+    if (this.#parts.replica.lengthOf(log) > batch.head.length) this.#due.set(key, log);
+    const frame = encodeBatch(batch);
+    this.#inFlight.push(frame.length);
+    this.#parts.meter.count('mindmesh_replication_batches_total', { direction: 'sent' });
+    await this.#parts.link.send(frame);
+  }
+
+  /**
+   * The records before the floor are no longer here (L5). One of them may have ended an event that the reader has in
+   * another log. So the reader is sent all floors: everything below any of them has ended (L10).
+   */
+  async #sendJump(key: string, log: LogId, floor: SignedHead): Promise<void> {
+    this.#cursors.set(key, floor.length);
+    if (this.#parts.replica.lengthOf(log) > floor.length) this.#due.set(key, log);
+    if (!this.#sendsFloors) this.#queueFloors();
+    await this.#sendFloor(floor);
+  }
+
+  #queueFloors(): void {
+    const { replica } = this.#parts;
+    this.#sendsFloors = true;
+    for (const [origin, epoch] of replica.have()) {
+      const floor = replica.floorOf({ origin, epoch });
+      if (floor !== undefined) this.#floors.set(logKey(floor), floor);
+    }
+  }
+
+  async #sendFloor(floor: SignedHead): Promise<void> {
+    const key = logKey(floor);
+    this.#floors.delete(key);
+    this.#toldAt.set(key, this.#cursors.get(key) ?? 0);
+    this.#inFlight.push(0);
+    const kept = await this.#parts.replica.floors.keptEvents();
+    const isNews = kept.join() !== this.#toldKept;
+    this.#toldKept = kept.join();
+    await this.#parts.link.send(encodeFloor(floor, isNews ? kept : undefined));
+  }
+
+  async #sendCaughtUp(): Promise<void> {
+    this.#answering = false;
+    await this.#parts.link.send(encodeCaughtUp());
+  }
+}
+
+function withEnds(have: Have, ends: readonly LogEnd[]): Have {
+  return { ...have, logs: [...have.logs, ...ends.map((end): Have['logs'][number] => [...end])] };
+}

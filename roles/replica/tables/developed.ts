@@ -1,0 +1,80 @@
+import type { MeshEvent, PullRequest, Trust } from '../../../protocols/event.ts';
+import { keyIn } from '../../../protocols/marker.ts';
+import { trustOf } from '../../policy/trust.ts';
+import { type Tables, tableKey } from '../../ports/tables.ts';
+import { knownName } from './repository-names.ts';
+import { getRow, type Row } from './rows.ts';
+
+/** Name of the effect that opens the pull request of a development. */
+export const PULL_REQUEST = 'pull-request';
+
+/** A pull request as described by an event or the forge. */
+export interface PullInQuestion extends Pick<PullRequest, 'number' | 'body'> {
+  /** `owner/name`. */
+  readonly repository: string;
+  readonly head: { readonly repository?: string | undefined };
+}
+
+/** What a developer of the mesh made a pull request for. */
+export interface Developed extends Row<'developed_pulls'> {
+  readonly generationId: string;
+  /** Number of the pull request. */
+  readonly number: number;
+  /** Absent until it is recorded. */
+  readonly generation?: Row<'code_generations'> | undefined;
+}
+
+/**
+ * Returns what a developer of the mesh made the pull request for; undefined for anyone else's pull request.
+ *
+ * The last line of its description is the key of the effect that opened it, which nobody can know beforehand. Later
+ * anyone can copy that line. So it counts only on a branch of the repository itself, which strangers cannot create, and
+ * only for the recorded number. Removing the line takes the pull request over from the mesh.
+ */
+export function developedBy(pull: PullInQuestion, tables: Pick<Tables, 'get'>): Developed | undefined {
+  const generationId = pull.head.repository === pull.repository ? keyIn(pull.body) : undefined;
+  if (generationId === undefined) return undefined;
+  const made = getRow(tables, 'developed_pulls', generationId);
+  if (made?.subject.startsWith(`${knownName(pull.repository, tables)}#`) !== true) return undefined;
+  const generation = getRow(tables, 'code_generations', generationId);
+  const isCopy = (generation?.pr_number ?? pull.number) !== pull.number;
+  return isCopy ? undefined : { ...made, generationId, number: pull.number, generation };
+}
+
+/** Returns the pull request of an event in the form that `developedBy` takes. */
+export function pullOf({ repository, data }: Pick<MeshEvent, 'repository' | 'data'>): PullInQuestion | undefined {
+  return data.pullRequest && { repository, ...data.pullRequest };
+}
+
+/**
+ * Returns the trust of the person behind an event (T6). For a pull request that a developer of the mesh opened, that is
+ * the member who approved its text, and not the App account that opened it.
+ */
+export function trustIn(event: MeshEvent, tables: Pick<Tables, 'get'>): Trust {
+  const account = trustOf(event);
+  if (account !== 'bot' && account !== 'stranger') return account;
+  return !isOfOthers(event) && isApprovedWork(event, tables) ? 'member' : account;
+}
+
+/** Comments and reviews are their author's own, and changes by another bot have no person behind them. */
+function isOfOthers({ actor, actortype, data: { pullRequest, comment, review } }: MeshEvent): boolean {
+  return comment !== undefined || review !== undefined || (actortype !== 'user' && actor !== pullRequest?.author);
+}
+
+/**
+ * True if the event is a developer's own pull request and its text has not been denied since. If no approval is
+ * required, no member stands behind the pull request, but it is still the mesh's own.
+ */
+export function isOwnWork(event: MeshEvent, tables: Pick<Tables, 'get'>): boolean {
+  const pull = pullOf(event);
+  const made = isOfOthers(event) ? undefined : pull && developedBy(pull, tables);
+  return made !== undefined && getRow(tables, 'approvals', tableKey(made.subject, made.textHash))?.verdict !== 'denied';
+}
+
+/** True if the event is about a developer's pull request and a member's approval of its text still holds. */
+export function isApprovedWork(event: MeshEvent, tables: Pick<Tables, 'get'>): boolean {
+  const pull = pullOf(event);
+  const made = pull && developedBy(pull, tables);
+  if (made === undefined) return false;
+  return getRow(tables, 'approvals', tableKey(made.subject, made.textHash))?.verdict === 'approved';
+}

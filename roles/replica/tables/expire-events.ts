@@ -1,0 +1,121 @@
+import { type EventId, EventIdSchema, type LogId } from '../../../protocols/ids.ts';
+import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import {
+  type BulkTables,
+  EVENT_TABLES,
+  newestFirst,
+  TASK_TABLES,
+  type TableOp,
+  type Tables,
+  tableKey,
+} from '../../ports/tables.ts';
+import { eventsAtWork, isEventClosed, isKnown, isWithoutRecords } from './closed.ts';
+import { macId } from './events.ts';
+import { copiesOf, newestPlaceOf } from './kept.ts';
+import { placesOf } from './places.ts';
+import { positionKey, remove } from './projection.ts';
+import { getRow, rangeRows } from './rows.ts';
+import { subjectEventKey } from './work.ts';
+
+export interface ExpireParts {
+  readonly tables: BulkTables;
+  readonly replica: {
+    floorOf(log: LogId): { readonly length: number } | undefined;
+    /** Writes rows that belong to no record. */
+    note(ops: readonly TableOp[]): Promise<void>;
+  };
+}
+
+/** Events examined and forgotten at a time. */
+const PAGE = 512;
+
+/**
+ * Forgets events that ended before the cutoff and of which no log holds a record any more. Until then a repeated event
+ * is recognised by its id (L10). Returns how many events were forgotten.
+ * @param letters events that stay for their dead letters
+ */
+export async function expireEvents(cutoff: number, letters: ReadonlySet<string>, parts: ExpireParts): Promise<number> {
+  let expired = 0;
+  for (let after = newestFirst(cutoff); ; ) {
+    const lines = await rangeRows(parts.tables, 'events', { after, limit: PAGE });
+    const last = lines.at(-1);
+    if (last === undefined) return expired;
+    [after] = last;
+    const atWork = await eventsAtWork(parts.tables);
+    const gone = lines
+      .map(([, { eventId }]) => eventId)
+      .filter(
+        (id) => !letters.has(id) && isEventClosed(id, cutoff, atWork, parts.tables) && isWithoutRecords(id, parts),
+      );
+    expired += gone.length;
+    if (gone.length > 0) await parts.replica.note(await rowsOfEvents(gone, parts.tables));
+  }
+}
+
+/** Deletes the rows of decisions about forgotten events. */
+export async function expireDecisions(cutoff: number, { tables, replica }: ExpireParts): Promise<void> {
+  for (let after = newestFirst(cutoff); ; ) {
+    const lines = await rangeRows(tables, 'distributions', { after, limit: PAGE });
+    const last = lines.at(-1);
+    if (last === undefined) return;
+    [after] = last;
+    const gone = lines.filter(([, { eventId }]) => !isKnown(eventId, tables));
+    const ops = gone.flatMap(([key, line]) => [
+      remove('distributions', key),
+      remove('subject_events', subjectEventKey(line)),
+    ]);
+    if (ops.length > 0) await replica.note(ops);
+  }
+}
+
+/** True if an event was received after the cutoff. */
+export function isYounger(eventId: EventId, cutoff: number, tables: Pick<Tables, 'get'>): boolean {
+  return (getRow(tables, 'ids', eventId)?.at ?? 0) > cutoff;
+}
+
+/**
+ * Returns open events from before the cutoff whose record other nodes have dropped: they settled these events long ago.
+ */
+export async function openBelow(floor: SignedHead, cutoff: number, tables: Tables): Promise<readonly EventId[]> {
+  const rows = await rangeRows(tables, 'open');
+  const isCut = (row: { origin: string; epoch: string; seq: number }) =>
+    row.origin === floor.origin && row.epoch === floor.epoch && row.seq < floor.length;
+  return rows
+    .filter(([, row]) => isCut(newestPlaceOf(row, tables)))
+    .map(([key]) => eventIdOfKey(key))
+    .filter((eventId) => !isYounger(eventId, cutoff, tables));
+}
+
+/** Returns the deletions of everything stored about these events. */
+export async function rowsOfEvents(ids: readonly EventId[], tables: BulkTables): Promise<readonly TableOp[]> {
+  const prefixes = ids.map((id) => tableKey(id, ''));
+  const below = TASK_TABLES.map(async (table) =>
+    (await tables.beginningWith(table, prefixes)).map(([key]) => remove(table, key)),
+  );
+  return [...ids.flatMap((id) => ownRowsOf(id, tables)), ...(await Promise.all(below)).flat()];
+}
+
+/** Rows whose keys are the event's id or follow from it. */
+function ownRowsOf(eventId: EventId, tables: Tables): readonly TableOp[] {
+  const known = getRow(tables, 'ids', eventId);
+  const lineKey = known && tableKey(newestFirst(known.at), eventId);
+  const { mac, act, subject } = (lineKey && getRow(tables, 'events', lineKey)) || {};
+  const isNewest = subject !== undefined && getRow(tables, 'alert_groups', subject)?.eventId === eventId;
+  return [
+    remove('ids', eventId),
+    ...(lineKey === undefined ? [] : [remove('events', lineKey)]),
+    ...(mac === undefined ? [] : [remove('ids', macId(mac))]),
+    // Other events that report the same act are just as old.
+    ...(act === undefined ? [] : [remove('acts', act)]),
+    ...(isNewest ? [remove('alert_groups', subject)] : []),
+    // Left over if this node jumped over the copies.
+    ...placesOf(eventId, tables)
+      .filter((place) => copiesOf(place, tables).length > 0)
+      .map((place) => remove('kept', positionKey(place))),
+    ...EVENT_TABLES.map((table) => remove(table, eventId)),
+  ];
+}
+
+function eventIdOfKey(key: string): EventId {
+  return EventIdSchema.parse(key);
+}

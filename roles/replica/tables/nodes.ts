@@ -1,0 +1,79 @@
+import { comparePositions, type Position } from '../../../protocols/ids.ts';
+import { type TableOp, tableKey } from '../../ports/tables.ts';
+import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
+import { decodeRow } from './rows.ts';
+import { withCard } from './writers.ts';
+
+/** The latest status that a person set for each general. */
+export const GENERALS: Projection = {
+  name: 'generals',
+  version: 1,
+  tables: ['generals'],
+  keeps: (_table, _key, value, isCut) => isOfCut(decodeRow('generals', value), isCut),
+  project: byType({
+    'general-status': ({ record, position }, rows) => {
+      const { cluster, general, status, at } = record;
+      const key = tableKey(cluster, general);
+      return isNewer(position, at, rows.get('generals', key))
+        ? [put('generals', key, { ...position, at, status })]
+        : [];
+    },
+  }),
+};
+
+/**
+ * The latest card that each node wrote about itself, and the credentials in each log. Epochs and records of one origin
+ * are in order.
+ */
+export const CARDS: Projection = {
+  name: 'cards',
+  version: 3,
+  tables: ['cards', 'credentials'],
+  keeps: (table, _key, value, isCut) => {
+    if (table === 'cards') return isOfCut(decodeRow('cards', value), isCut);
+    const row = decodeRow('credentials', value);
+    return row?.shown.some(({ seq }) => isCut({ ...row, seq })) ?? false;
+  },
+  project: byType({ card: (entry, rows) => [...projectCard(entry, rows), ...projectCredential(entry, rows)] }),
+};
+
+function projectCard({ record, position }: EntryOf<'card'>, rows: RowReader): readonly TableOp[] {
+  const { card, at, codeKey } = record;
+  if (card.peer !== position.origin) return [];
+  const known = rows.get('cards', card.peer);
+  const isLatest = known === undefined || comparePositions(position, known) > 0;
+  // A node keeps its key for ever, but not every card contains it.
+  const key = codeKey ?? known?.codeKey;
+  const row = isLatest ? { ...position, at, card } : known;
+  const isNews = isLatest || key !== known.codeKey;
+  return isNews ? [put('cards', card.peer, { ...row, ...(key !== undefined && { codeKey: key }) })] : [];
+}
+
+function projectCredential({ record, position }: EntryOf<'card'>, rows: RowReader): readonly TableOp[] {
+  const key = tableKey(position.origin, position.epoch);
+  const known = rows.get('credentials', key);
+  const row = withCard(known, position, record);
+  return row === undefined || row === known ? [] : [put('credentials', key, row)];
+}
+
+/** In the year 2128. No clock is merely wrong by that much, and what is dated later could never be taken back. */
+const LAST_TIME = 5_000_000_000_000;
+
+/** False for a time in the far future, which does not count. */
+export function isTime(at: number): boolean {
+  return at <= LAST_TIME;
+}
+
+/**
+ * Compares the writers' clocks. The position breaks ties, so that every node makes the same choice. A time in the far
+ * future does not count.
+ */
+export function isNewer(a: Position, at: number, b: (Position & { readonly at: number }) | undefined): boolean {
+  if (!isTime(at)) return false;
+  return b === undefined || at > b.at || (at === b.at && comparePositions(a, b) > 0);
+}
+
+/** True if the row exists and its record has been dropped. */
+export function isOfCut(row: Position | undefined, isCut: (position: Position) => boolean): boolean {
+  return row !== undefined && isCut(row);
+}

@@ -1,0 +1,92 @@
+import type { Position } from '../../../protocols/ids.ts';
+import { WIRE_VERSION } from '../../../protocols/names.ts';
+import type { Decoded, MeshRecord, RecordType } from '../../../protocols/records/record.ts';
+import { sortable, type TableName, type TableOp, tableKey } from '../../ports/tables.ts';
+import type { Row } from './rows.ts';
+
+/** One record to be projected into the tables, readable or not. */
+export interface Entry {
+  readonly position: Position;
+  readonly decoded: Decoded;
+  /** Written by this node, in this boot or an earlier one. */
+  readonly mine: boolean;
+  /** Taken from a `kept` record. The original and other copies may be projected too, before or after it. */
+  readonly isCopy?: boolean;
+}
+
+/** The tables including everything already projected, even if it is not written yet. */
+export interface RowReader {
+  get<T extends TableName>(table: T, key: string): Row<T> | undefined;
+}
+
+export interface Project {
+  (entry: Entry, rows: RowReader): readonly TableOp[];
+  /** Types of the records that it needs to see. Default: all, and those that cannot be read. */
+  readonly types?: readonly string[];
+}
+
+/**
+ * Tables derived from the logs (L9). Each log arrives in its own order, but logs interleave in any order, and the rows
+ * must be the same after every interleaving. So a projection keeps what is lowest, newest or a sum, never what came
+ * last.
+ */
+export interface Projection {
+  readonly name: string;
+  /** Raised when the shape or meaning of the rows changes. The next start then rebuilds the tables. */
+  readonly version: number;
+  /** Tables that only this projection writes. It reads no others, so that each projection can be rebuilt on its own. */
+  readonly tables: readonly TableName[];
+  readonly project: Project;
+  /** True if records as old as those that `kept` records carry say nothing about these tables any more. */
+  readonly ignoresCopies?: true;
+  /** Rows that a rebuild keeps because their records lie below a floor (L5). Default: none. */
+  keeps?(table: TableName, key: string, row: unknown, isCut: (position: Position) => boolean): boolean;
+}
+
+/**
+ * Raised when this build can read records that the previous one stored unread: with a new type, with a new field in a
+ * strict schema, or with a value that was refused. The next start then rebuilds all tables. Otherwise a node that was
+ * upgraded late would never show such records.
+ */
+const READABLE = 4;
+
+/** A new wire version also makes more records readable. */
+export function storedVersion(projection: Projection): string {
+  return `${projection.version}.${WIRE_VERSION}.${READABLE}`;
+}
+
+export interface EntryOf<T extends RecordType> {
+  readonly position: Position;
+  readonly record: Extract<MeshRecord, { type: T }>;
+  readonly mine: boolean;
+}
+
+export type Handlers = {
+  readonly [T in RecordType]?: (entry: EntryOf<T>, rows: RowReader) => readonly TableOp[];
+};
+
+/** Returns a `project` function that calls the handler for the record's type and ignores records without one. */
+export function byType(handlers: Handlers): Project {
+  const project: Project = ({ decoded, position, mine }, rows) => {
+    if (!decoded.ok) return [];
+    const { record } = decoded;
+    // Key and record have the same type, but TypeScript cannot follow that through the union.
+    const handler = handlers[record.type] as
+      | ((entry: EntryOf<RecordType>, rows: RowReader) => readonly TableOp[])
+      | undefined;
+    return handler?.({ position, record, mine }, rows) ?? [];
+  };
+  return Object.assign(project, { types: Object.keys(handlers) });
+}
+
+export function put<T extends TableName>(table: T, key: string, value: Row<T>): TableOp {
+  return { table, key, value };
+}
+
+export function remove(table: TableName, key: string): TableOp {
+  return { table, key, value: undefined };
+}
+
+export function positionKey({ origin, epoch, seq }: Position): string {
+  return tableKey(origin, epoch, sortable(seq));
+}

@@ -1,0 +1,42 @@
+import { AGENTS } from './agents.ts';
+import { DEVELOPMENTS } from './developments.ts';
+import { EFFECTS } from './effects.ts';
+import { DEAD_LETTERS, PROGRESS } from './ends.ts';
+import { EVENTS, UNREADABLE } from './events.ts';
+import { KEPT } from './kept.ts';
+import { CARDS, GENERALS } from './nodes.ts';
+import { OWED_REVIEWS } from './owed-reviews.ts';
+import { APPROVALS, SESSION_ORDERS } from './people.ts';
+import type { Projection } from './projection.ts';
+import { REPOSITORIES } from './repositories.ts';
+import { REVIEWS } from './reviews.ts';
+import { RUNS } from './runs.ts';
+import { SESSIONS } from './sessions.ts';
+import { USAGE } from './usage.ts';
+import { DISTRIBUTIONS, FACTS, INBOX, SUBJECTS } from './work.ts';
+
+/** All tables derived from the logs. A test checks that each table of the port has exactly one owner here. */
+export const PROJECTIONS: readonly Projection[] = [
+  EVENTS,
+  REPOSITORIES,
+  FACTS,
+  KEPT,
+  PROGRESS,
+  DEAD_LETTERS,
+  DISTRIBUTIONS,
+  SUBJECTS,
+  INBOX,
+  EFFECTS,
+  SESSIONS,
+  RUNS,
+  AGENTS,
+  APPROVALS,
+  DEVELOPMENTS,
+  REVIEWS,
+  OWED_REVIEWS,
+  SESSION_ORDERS,
+  USAGE,
+  GENERALS,
+  CARDS,
+  UNREADABLE,
+];

@@ -1,0 +1,336 @@
+import * as z from 'zod';
+import { BlobNameSchema } from '../../../protocols/blob.ts';
+import { compiled } from '../../../protocols/compiled.ts';
+import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../../../protocols/effects.ts';
+import { KindSchema } from '../../../protocols/event.ts';
+import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../../../protocols/ids.ts';
+import { NodeCardSchema } from '../../../protocols/presence.ts';
+import { CONVERSATION_STATES, GENERATION_STATES, SESSION_ORDERS } from '../../../protocols/records/agent-records.ts';
+import { AlertsStateSchema, LogLengthsSchema, RevokedLogsSchema } from '../../../protocols/records/record.ts';
+import { RUN_KINDS, RUN_OUTCOMES } from '../../../protocols/run.ts';
+import type { Range, TableName, Tables } from '../../ports/tables.ts';
+
+const count = z.int().nonnegative();
+/** Wall-clock milliseconds. */
+const at = z.int().nonnegative();
+const position = { origin: PeerIdSchema, epoch: EpochSchema, seq: count };
+
+/**
+ * Schemas of the rows of each table. Projections write the rows, and everyone else reads them through `getRow` and
+ * `rangeRows`.
+ */
+export const ROWS = {
+  ids: z.object({ ...position, at, kind: KindSchema }),
+  acts: z.array(EventIdSchema),
+  alert_groups: z.object({
+    ...position,
+    at,
+    eventId: EventIdSchema,
+    /** Absent if an older build recorded the event. There the same state has the same event id. */
+    alerts: AlertsStateSchema.optional(),
+  }),
+  repositories: z.object({ name: z.string(), at }),
+  repository_names: z.array(z.object({ repository: z.string(), at })),
+  /** Type, slot, origin and epoch → sequence numbers of the records; see places.ts. */
+  facts: z.record(z.string(), z.array(count)),
+  /** Oldest first. */
+  kept: z.array(z.object({ ...position, at })),
+  kept_events: z.literal(true),
+  open: z.object(position),
+  settled: z.object({
+    ...position,
+    at,
+    outcome: z.enum(['done', 'partly', 'dead']),
+    retries: count.optional(),
+    /** Position of the event's record, in case the event must be opened again. */
+    event: z.object(position).optional(),
+  }),
+  reopened: z.record(SlotIdSchema, count),
+  dead: z.object({
+    /** The letter of the highest round. */
+    letter: z.object({ ...position, at, reason: z.string(), round: count }).optional(),
+    /** Highest rounds that were retried, and dropped. */
+    retried: count.optional(),
+    dropped: count.optional(),
+  }),
+  events: z.object({
+    eventId: EventIdSchema,
+    at,
+    kind: KindSchema,
+    type: z.string(),
+    subject: z.string(),
+    repository: z.string(),
+    actor: z.string(),
+    /** Node that received the event. */
+    by: PeerIdSchema,
+    /** Second id of the event (I2). */
+    mac: z.string().optional(),
+    act: z.string().optional(),
+  }),
+  distributions: z.object({
+    eventId: EventIdSchema,
+    at,
+    kind: z.string(),
+    subject: z.string(),
+    revision: count,
+    number: count,
+    rule: z.string(),
+    strategy: z.string(),
+    priority: z.string(),
+    slots: z.array(SlotIdSchema),
+    /** `<general>` or `<general>@<cluster>`. */
+    waiting: z.array(z.string()),
+    /** Node that decided. */
+    by: PeerIdSchema,
+  }),
+  subject_events: z.literal(true),
+  generals: z.object({ ...position, at, status: z.enum(['active', 'inactive', 'busy']) }),
+  subjects: count,
+  counters: count,
+  inbox: z.object({
+    ...position,
+    at,
+    eventId: EventIdSchema,
+    slot: SlotIdSchema,
+    general: z.string(),
+    subject: z.string(),
+    number: count,
+    priority: z.string(),
+  }),
+  ended: z.object(position),
+  effects: z.object({
+    eventId: EventIdSchema,
+    slot: SlotIdSchema,
+    key: EffectKeySchema,
+    kind: z.string(),
+    target: EffectTargetSchema,
+    /** Time of the latest intention. */
+    at,
+    /** Number of intentions of all nodes together. */
+    intents: count,
+    /** Their positions as keys, sorted. A copy of one of them is no further intention. */
+    intendedAt: z.array(z.string()).optional(),
+    /** Nodes that had them, sorted. */
+    by: z.array(PeerIdSchema),
+    /** Latest report that the effect is in place. */
+    done: z.object({ ...position, at, ref: EffectRefSchema, says: z.string().optional() }).optional(),
+  }),
+  sessions: z.object({
+    ...position,
+    at,
+    sessionId: z.string(),
+    eventId: EventIdSchema,
+    slot: SlotIdSchema,
+    general: z.string(),
+    subject: z.string(),
+    attempt: z.int().positive(),
+    step: z.string(),
+    turn: count,
+    resumed: count,
+    /** Blob without which the session cannot continue. */
+    stateRef: BlobNameSchema.optional(),
+  }),
+  sessionEnds: z.int().positive(),
+  conversations: z.object({
+    id: z.string(),
+    issue_id: z.string(),
+    issue_number: count,
+    repo_full_name: z.string(),
+    status: z.enum(CONVERSATION_STATES),
+    analysis: z.unknown(),
+    created_at: at,
+    updated_at: at,
+  }),
+  conversations_issue_id: z.literal(true),
+  conversations_status: z.literal(true),
+  conversations_created_at: z.literal(true),
+  agent_actions: z.object({
+    id: z.string(),
+    conversation_id: z.string().nullable(),
+    /** `product_owner`, `developer`, or another general's name in the same form. */
+    agent_type: z.string(),
+    action_type: z.string(),
+    payload: z.unknown(),
+    created_at: at,
+  }),
+  /** Facts that the row of the action has no field for. `true`: written by an older build. */
+  agent_actions_created_at: z.union([
+    z.object({ eventId: EventIdSchema, slot: SlotIdSchema, actor: z.string() }),
+    z.literal(true),
+  ]),
+  agent_actions_subject: z.literal(true),
+  code_generations: z.object({
+    id: z.string(),
+    conversation_id: z.string(),
+    pr_number: count.nullable(),
+    files_changed: z.array(z.string()),
+    tests_generated: z.array(z.string()),
+    status: z.enum(GENERATION_STATES),
+    created_at: at,
+  }),
+  code_generations_status: z.literal(true),
+  code_generations_created_at: z.literal(true),
+  agent_rows: z.object({
+    ...position,
+    at,
+    eventId: EventIdSchema,
+    slot: SlotIdSchema,
+    /** Hash of the text that a conversation is about. */
+    textHash: z.string().optional(),
+    /** Code that approves this text. */
+    code: z.string().optional(),
+  }),
+  approvals: z.object({
+    ...position,
+    at,
+    verdict: z.enum(['approved', 'denied']),
+    by: z.string(),
+    via: z.enum(['comment', 'cli']),
+    eventId: EventIdSchema.optional(),
+    reason: z.string().optional(),
+    early: z.literal(true).optional(),
+    lapsed: z.literal(true).optional(),
+    /** Events of all comments that gave a verdict on the text, sorted. Absent in rows of older builds. */
+    counted: z.array(EventIdSchema).optional(),
+  }),
+  approvals_asked: z.object({
+    ...position,
+    at,
+    eventId: EventIdSchema,
+    slot: SlotIdSchema,
+    key: EffectKeySchema,
+    general: z.string(),
+    subject: z.string(),
+    what: z.string(),
+    textHash: z.string(),
+  }),
+  developments: z.object({ ...position, at, eventId: EventIdSchema }),
+  developed_pulls: z.object({
+    subject: z.string(),
+    textHash: z.string(),
+    /** The developer's latest record about it; absent while only the decision names it. */
+    said: z.object({ ...position, at }).optional(),
+  }),
+  /** By event id. */
+  reviews: z.record(
+    EventIdSchema,
+    z.object({ at, number: count, base: z.string(), head: z.string(), generals: z.array(z.string()) }),
+  ),
+  pull_heads: z.object({
+    at,
+    /** Several if events of the same moment name different heads. `before`: the previous head. */
+    heads: z.array(
+      z.object({ base: z.string(), head: z.string(), before: z.string().optional(), eventId: EventIdSchema }),
+    ),
+  }),
+  owed_reviews: z.object({
+    ...position,
+    at,
+    eventId: EventIdSchema,
+    slot: SlotIdSchema,
+    general: z.string(),
+    cluster: z.string(),
+    head: z.string(),
+    cause: z.string(),
+    retryAt: at,
+  }),
+  session_orders: z.object({
+    /** The latest order other than `steer`. */
+    newest: z.object({ ...position, at, order: z.enum(SESSION_ORDERS), by: z.string() }).optional(),
+    /** Messages to the agent, oldest first. */
+    said: z.array(z.object({ ...position, at, by: z.string(), text: z.string() })),
+  }),
+  runs: z.object({
+    eventId: EventIdSchema,
+    slot: SlotIdSchema,
+    attempt: z.int().positive(),
+    requested: z
+      .object({
+        ...position,
+        at,
+        kind: z.enum(RUN_KINDS),
+        repository: z.string(),
+        branches: z.array(z.string()),
+        cluster: z.string(),
+        /** True if the cluster runs a job for it; otherwise the requester does the work itself. */
+        hasTask: z.boolean(),
+        lost: z.int().nonnegative().optional(),
+      })
+      .optional(),
+    admitted: z.object({ ...position, at }).optional(),
+    begun: z.object({ ...position, at, job: z.string(), tokenHash: z.string() }).optional(),
+    ended: z.object({ ...position, at, outcome: z.enum(RUN_OUTCOMES) }).optional(),
+  }),
+  openRuns: z.literal(true),
+  usage: z.object({ calls: count, promptTokens: count, completionTokens: count, costNanoUsd: count }),
+  /** `at`: time of the newest record with this sum. */
+  usage_totals: z.object({ calls: count, promptTokens: count, completionTokens: count, costNanoUsd: count, at }),
+  spent: z.object({ nanoUsd: count, tokens: count }),
+  unreadable: z.object({ problem: z.string() }),
+  cards: z.object({ ...position, at, card: NodeCardSchema, codeKey: z.string().optional() }),
+  credentials: z.object({
+    origin: PeerIdSchema,
+    epoch: EpochSchema,
+    shown: z.array(z.object({ seq: count, credential: z.string(), issuer: z.string() })),
+    /** What this writer said about the credentials that records need. */
+    marks: z.array(z.object({ seq: count, required: LogLengthsSchema, revoked: RevokedLogsSchema })).optional(),
+  }),
+  positions: z.record(z.string(), count),
+  versions: z.string(),
+  quarantine: z.object({ at, length: count, ours: z.string(), theirs: z.string(), from: z.string() }),
+} as const satisfies Record<TableName, z.ZodType>;
+
+export type Row<T extends TableName> = z.infer<(typeof ROWS)[T]>;
+
+const PARSERS = new Map(Object.entries(ROWS).map(([table, schema]) => [table, compiled<z.ZodType>(schema)]));
+
+/** Returns a typed row; undefined if there is none, or if it has the shape of another build (a rebuild rewrites it). */
+export function getRow<T extends TableName>(
+  tables: Pick<Tables, 'get' | 'held'>,
+  table: T,
+  key: string,
+): Row<T> | undefined {
+  return (tables.held?.(table, key) as Row<T> | undefined) ?? decodeRow(table, tables.get(table, key));
+}
+
+/** Returns rows in key order, without those of another shape. */
+export async function rangeRows<T extends TableName>(
+  tables: Tables,
+  table: T,
+  range?: Range,
+): Promise<readonly (readonly [key: string, row: Row<T>])[]> {
+  const rows: (readonly [string, Row<T>])[] = [];
+  for (const [key, value] of await tables.range(table, range)) {
+    const row = decodeRow(table, value);
+    if (row !== undefined) rows.push([key, row]);
+  }
+  return rows;
+}
+
+/** Rows read at a time by `eachRow`. */
+const CHUNK = 200;
+
+/** Yields rows in key order, without those of another shape. Reads only as far as the caller goes. */
+export async function* eachRow<T extends TableName>(
+  tables: Tables,
+  table: T,
+  { prefix = '', after = '' }: Omit<Range, 'limit'> = {},
+): AsyncGenerator<readonly [key: string, row: Row<T>]> {
+  for (let last = after, isMore = true; isMore; ) {
+    const rows = await tables.range(table, { prefix, after: last, limit: CHUNK });
+    for (const [key, value] of rows) {
+      last = key;
+      const row = decodeRow(table, value);
+      if (row !== undefined) yield [key, row];
+    }
+    isMore = rows.length === CHUNK;
+  }
+}
+
+/** Returns the row if it has the shape of this build, otherwise undefined. */
+export function decodeRow<T extends TableName>(table: T, value: unknown): Row<T> | undefined {
+  if (value === undefined) return undefined;
+  const parsed = PARSERS.get(table)?.(value);
+  // The table determines the schema, but TypeScript cannot follow that through the generic.
+  return parsed?.success ? (parsed.data as Row<T>) : undefined;
+}

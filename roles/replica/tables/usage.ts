@@ -1,0 +1,200 @@
+import { effectKey } from '../../../protocols/effects.ts';
+import type { EventId, SlotId } from '../../../protocols/ids.ts';
+import type { UsageRecord, UsageTotalsRecord } from '../../../protocols/records/agent-records.ts';
+import { KEY_SEPARATOR, newestFirst, type TableOp, type Tables, tableKey } from '../../ports/tables.ts';
+import { PULL_REQUEST } from './developed.ts';
+import { byType, type Projection, put, type RowReader, remove } from './projection.ts';
+import { getRow, type Row, rangeRows } from './rows.ts';
+
+/**
+ * Model usage, summed up: for people by day, general, repository and model and by task, and for budgets by day and
+ * scope. Sums do not depend on the order of logs. Usage whose records lie below a floor has rows of its own, which a
+ * rebuild keeps (L5). A node that never had those records has the totals that others recorded.
+ */
+export const USAGE: Projection = {
+  name: 'usage',
+  version: 2,
+  tables: ['usage', 'usage_totals', 'spent'],
+  keeps: (_table, key) => [CUT, OF_CHANGE, RECORDED].some((where) => key.startsWith(tableKey(where, ''))),
+  project: byType({
+    usage: ({ record }, rows) => opsOf([record], { where: HELD, sign: 1 }, rows),
+    'usage-totals': ({ record }, rows) => raiseTotals(record, rows),
+  }),
+};
+
+/** Usage whose records are in the logs of this node. */
+export const HELD = 'held';
+/** Usage whose records lie below a floor by now. */
+export const CUT = 'cut';
+export const USAGE_PARTS = [HELD, CUT] as const;
+/** What `usage_totals` adds up to for a budget. It overlaps with the other parts, so the larger counts. */
+export const RECORDED = 'recorded';
+/** The same for one task with all its attempts. Deleted together with the task's records. */
+const OF_TASK = 'task';
+
+/** The same for all tasks of one pull request, by the day of their event, once their records lie below a floor. */
+export const OF_CHANGE = 'change';
+
+/** The change to which the cost of a task is attributed. */
+export interface Change {
+  /** Day of the task's event. */
+  readonly day: string;
+  /** `acme/app#7`; empty if the task belonged to no pull request. */
+  readonly pull: string;
+}
+
+/** Returns the pull request that a task was about, or that it produced; undefined if the event is no longer known. */
+export function changeOf(
+  { eventId, slot }: Pick<UsageRecord, 'eventId' | 'slot'>,
+  rows: Pick<RowReader, 'get'>,
+): Change | undefined {
+  const known = rows.get('ids', eventId);
+  const line = known && rows.get('events', tableKey(newestFirst(known.at), eventId));
+  if (line === undefined) return undefined;
+  const [repository = '', number] = line.subject.split('#');
+  const made = rows.get('code_generations', effectKey(eventId, slot, PULL_REQUEST))?.pr_number;
+  const isPull = number !== undefined && !OF_OTHERS.test(line.kind);
+  return { day: dayOf(line.at), pull: made ? `${repository}#${made}` : isPull ? line.subject : '' };
+}
+
+/** Kinds whose subjects have numbers but are no pull requests. */
+const OF_OTHERS = /^(?:issue_|discussion|needs_attention)/;
+
+/** Returns the usage of all tasks of which this node has records. */
+export async function usageOfTasks(tables: Tables) {
+  const rows = await rangeRows(tables, 'usage', { prefix: tableKey(OF_TASK, '') });
+  return rows.map(([key, row]) => {
+    const [, eventId, slot] = key.split(KEY_SEPARATOR) as [string, EventId, SlotId];
+    return { task: { eventId, slot }, row };
+  });
+}
+
+/** Returns the UTC day of a record: `2026-11-21`. */
+export function dayOf(at: number): string {
+  return new Date(at).toISOString().slice(0, 10);
+}
+
+/** Parts of a key of `usage` after the first one, in this order. */
+export const USAGE_KEY = ['day', 'general', 'repository', 'provider', 'model', 'modelClass'] as const;
+
+/** Returns the model usage of one task; undefined if no log here holds a call of it. */
+export function usageOfTask(
+  { eventId, slot }: Pick<UsageRecord, 'eventId' | 'slot'>,
+  tables: Pick<Tables, 'get'>,
+): Row<'usage'> | undefined {
+  return getRow(tables, 'usage', tableKey(OF_TASK, eventId, slot));
+}
+
+/**
+ * Returns what the organisation spent within a budget scope on the day that `today` returns, as far as records are
+ * here.
+ */
+export function spentOn(tables: Pick<Tables, 'get'>, today: () => string) {
+  return ({ scope, name }: { readonly scope: string; readonly name: string }): Row<'spent'> => {
+    const day = today();
+    const of = (where: string) =>
+      getRow(tables, 'spent', tableKey(where, day, scope, name)) ?? { nanoUsd: 0, tokens: 0 };
+    const [own, recorded] = [sumOf(of(HELD), of(CUT), 1), of(RECORDED)];
+    return { nanoUsd: Math.max(own.nanoUsd, recorded.nanoUsd), tokens: Math.max(own.tokens, recorded.tokens) };
+  };
+}
+
+/** Returns the rows that change when these records are dropped below a floor. No usage is lost. */
+export function cutUsage(records: readonly UsageRecord[], rows: RowReader): readonly TableOp[] {
+  const changes = new Map<string, Row<'usage'>>();
+  for (const record of records) {
+    const { day, pull } = changeOf(record, rows) ?? { day: dayOf(record.at), pull: '' };
+    const key = tableKey(OF_CHANGE, day, pull);
+    changes.set(key, sumOf(changes.get(key) ?? rows.get('usage', key), rowOf(record), 1));
+  }
+  return [
+    ...opsOf(records, { where: HELD, sign: -1 }, rows),
+    ...opsOf(records, { where: CUT, sign: 1 }, rows),
+    ...[...changes].map(([key, row]) => put('usage', key, row)),
+  ];
+}
+
+/** Returns the larger of each figure: two sums of the same calls, each of which may lack some. */
+export function largerOf(a: Row<'usage'>, b: Row<'usage'> | undefined): Row<'usage'> {
+  return {
+    calls: Math.max(a.calls, b?.calls ?? 0),
+    promptTokens: Math.max(a.promptTokens, b?.promptTokens ?? 0),
+    completionTokens: Math.max(a.completionTokens, b?.completionTokens ?? 0),
+    costNanoUsd: Math.max(a.costNanoUsd, b?.costNanoUsd ?? 0),
+  };
+}
+
+/** Returns the rows that these totals raise. Applying them twice changes nothing. */
+export function raiseTotals({ at, days, pulls }: UsageTotalsRecord, rows: RowReader): readonly TableOp[] {
+  const totals = new Map<string, Row<'usage_totals'>>();
+  const spent = new Map<string, Row<'spent'>>();
+  /** Returns what that adds to budgets. */
+  const raise = (key: string, line: Row<'usage'>): Row<'spent'> => {
+    const known = totals.get(key) ?? rows.get('usage_totals', key);
+    const row = { ...largerOf(line, known), at: Math.max(at, known?.at ?? 0) };
+    totals.set(key, row);
+    return known === undefined ? amountOf(row) : sumOf(amountOf(row), amountOf(known), -1);
+  };
+  for (const line of pulls) raise(tableKey(OF_CHANGE, line.day, line.pull), line);
+  for (const line of days) {
+    const more = raise(tableKey(CUT, ...USAGE_KEY.map((name) => line[name])), line);
+    for (const [scope, name] of scopesOf(line)) {
+      const key = tableKey(RECORDED, line.day, scope, name);
+      spent.set(key, sumOf(spent.get(key) ?? rows.get('spent', key), more, 1));
+    }
+  }
+  return [
+    ...[...totals].map(([key, row]) => put('usage_totals', key, row)),
+    ...[...spent].map(([key, row]) => put('spent', key, row)),
+  ];
+}
+
+interface How {
+  readonly where: string;
+  readonly sign: 1 | -1;
+}
+
+function opsOf(records: readonly UsageRecord[], { where, sign }: How, rows: RowReader): readonly TableOp[] {
+  const usage = new Map<string, Row<'usage'>>();
+  const spent = new Map<string, Row<'spent'>>();
+  for (const record of records) {
+    const { at, eventId, slot, general, repository, provider, model, modelClass } = record;
+    const day = dayOf(at);
+    const ofDay = tableKey(where, day, general, repository, provider, model, modelClass);
+    for (const key of where === HELD ? [ofDay, tableKey(OF_TASK, eventId, slot)] : [ofDay]) {
+      usage.set(key, sumOf(usage.get(key) ?? rows.get('usage', key), rowOf(record), sign));
+    }
+    for (const [scope, name] of scopesOf(record)) {
+      const key = tableKey(where, day, scope, name);
+      spent.set(key, sumOf(spent.get(key) ?? rows.get('spent', key), amountOf(record), sign));
+    }
+  }
+  return [
+    ...[...usage].map(([key, row]) => (row.calls === 0 ? remove('usage', key) : put('usage', key, row))),
+    ...[...spent].map(([key, row]) =>
+      row.tokens === 0 && row.nanoUsd === 0 ? remove('spent', key) : put('spent', key, row),
+    ),
+  ];
+}
+
+function scopesOf({
+  general,
+  repository,
+}: Pick<UsageRecord, 'general' | 'repository'>): readonly (readonly [scope: string, name: string])[] {
+  const ofRepository = repository === '' ? [] : [['repository', repository] as const];
+  return [['day', ''], ['general', general], ...ofRepository];
+}
+
+function rowOf({ promptTokens, completionTokens, costNanoUsd }: UsageRecord): Row<'usage'> {
+  return { calls: 1, promptTokens, completionTokens, costNanoUsd };
+}
+
+function amountOf({ promptTokens, completionTokens, costNanoUsd }: Omit<Row<'usage'>, 'calls'>): Row<'spent'> {
+  return { nanoUsd: costNanoUsd, tokens: promptTokens + completionTokens };
+}
+
+export function sumOf<R extends Readonly<Record<string, number>>>(before: R | undefined, by: R, sign: 1 | -1): R {
+  const summed = Object.entries(by).map(([name, value]) => [name, (before?.[name] ?? 0) + sign * value]);
+  // The same keys with other numbers.
+  return Object.fromEntries(summed) as R;
+}

@@ -1,0 +1,119 @@
+import { readRepositoryPattern, repositoryKey } from '../../../protocols/repository-pattern.ts';
+
+/**
+ * Patterns of names: `*` matches any text without `/`, `**` any text, `?` one character except `/`, `[a-z]` one of a
+ * class, and `\` escapes. Not taken from a library, because strangers choose the names: this code walks name and pattern
+ * once, side by side, while a pattern turned into a regular expression can be made to backtrack.
+ */
+type Token =
+  | { readonly kind: 'text'; readonly text: string; readonly class?: CharacterClass }
+  | { readonly kind: 'one' | 'some' | 'any' };
+
+/** Belongs to its `[`. The tokens up to `end` remain, so that `app/[id]` also matches itself. */
+interface CharacterClass {
+  readonly has: (char: string) => boolean;
+  readonly end: number;
+}
+
+export function matchesGlob(pattern: string, name: string): boolean {
+  if (!/[*?[\\]/.test(pattern)) return pattern === name;
+  const tokens = tokensOf(pattern);
+  // Positions in the pattern that the name so far can have reached: at most its length, so the cost is pattern × name.
+  let places = withSkips(new Set([0]), tokens);
+  for (const char of name) {
+    places = withSkips(advance(places, tokens, char), tokens);
+    if (places.size === 0) return false;
+  }
+  return places.has(tokens.length);
+}
+
+/** For labels and logins. GitHub ignores their case, and brackets in them are text: `[WIP]`, `renovate[bot]`. */
+export function matchesName(pattern: string, name: string): boolean {
+  return matchesGlob(pattern.toLowerCase().replaceAll(/[[\\]/g, '\\$&'), name.toLowerCase());
+}
+
+export function matchesRepository(pattern: string, repository: string): boolean {
+  return matchesGlob(readRepositoryPattern(pattern), repositoryKey(repository));
+}
+
+function tokensOf(pattern: string): Token[] {
+  const parts = pattern.match(/\*+|\\.|./gsu) ?? [];
+  return parts.map((part, at) => {
+    if (part === '?') return { kind: 'one' };
+    if (part.startsWith('*')) return { kind: part === '*' ? 'some' : 'any' };
+    const found = part === '[' ? classAt(parts, at) : undefined;
+    return { kind: 'text', text: unescaped(part), ...(found && { class: found }) };
+  });
+}
+
+function unescaped(part: string): string {
+  return part.length > 1 && part.startsWith('\\') ? part.slice(1) : part;
+}
+
+const POSIX_CLASSES: ReadonlyMap<string, RegExp> = new Map(
+  Object.entries({
+    alnum: /[A-Za-z\d]/,
+    alpha: /[A-Za-z]/,
+    lower: /[a-z]/,
+    upper: /[A-Z]/,
+    digit: /\d/,
+    xdigit: /[\dA-Fa-f]/,
+    blank: /[ \t]/,
+    space: /[ \t\n\r]/,
+    cntrl: /\p{Cc}/u,
+    graph: /[!-~]/,
+    print: /[ -~]/,
+    punct: /[!-/:-@[-`{-~]/,
+  }),
+);
+
+/** Undefined if the bracket is not closed. */
+function classAt(parts: readonly string[], open: number): CharacterClass | undefined {
+  const isNegated = parts[open + 1] === '!' || parts[open + 1] === '^';
+  const members: ((char: string) => boolean)[] = [];
+  for (let at = open + (isNegated ? 2 : 1); at < parts.length; at++) {
+    const [first = '', dash, last = ']'] = parts.slice(at, at + 3);
+    if (first === ']' && members.length > 0) {
+      return { has: (char) => char !== '/' && members.some((has) => has(char)) !== isNegated, end: at + 1 };
+    }
+    const [whole = '', name = ''] = /^\[:([a-z]+):\]/.exec(parts.slice(at, at + 10).join('')) ?? [];
+    const posix = POSIX_CLASSES.get(name);
+    if (posix !== undefined) {
+      members.push((char) => posix.test(char));
+      at += whole.length - 1;
+    } else if (dash === '-' && last !== ']') {
+      members.push((char) => char >= unescaped(first) && char <= unescaped(last));
+      at += 2;
+    } else members.push((char) => unescaped(first).includes(char));
+  }
+  return undefined;
+}
+
+function advance(places: ReadonlySet<number>, tokens: readonly Token[], char: string): Set<number> {
+  const next = new Set<number>();
+  for (const place of places) {
+    const token = tokens[place];
+    if (token === undefined) continue;
+    if (takes(token, char)) next.add(isStar(token) ? place : place + 1);
+    if (token.kind === 'text' && token.class?.has(char)) next.add(token.class.end);
+  }
+  return next;
+}
+
+function takes(token: Token, char: string): boolean {
+  if (token.kind === 'text') return token.text === char;
+  return token.kind === 'any' || char !== '/';
+}
+
+/** A star also matches nothing. */
+function withSkips(places: Set<number>, tokens: readonly Token[]): Set<number> {
+  for (const place of places) {
+    const token = tokens[place];
+    if (token !== undefined && isStar(token)) places.add(place + 1);
+  }
+  return places;
+}
+
+function isStar(token: Token): boolean {
+  return token.kind === 'some' || token.kind === 'any';
+}

@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { decodeRecord } from '../../../../../protocols/records/record.ts';
+import { readDelivery } from '../../../../../roles/aggregator/delivery.ts';
+import { writeDelivery } from '../../../../../roles/aggregator/written-delivery.ts';
+import { bearerRequest, type GivenAlert, notification } from '../../../../support/alerts.ts';
+import { OPTIONS, RECEIVED_AT } from '../../../../support/deliveries.ts';
+
+function eventOf(payload: unknown, source: 'alertmanager' | 'grafana' = 'alertmanager') {
+  const delivery = readDelivery(bearerRequest(source, payload), OPTIONS);
+  return delivery.status === 'event' ? delivery.event : assert.fail(JSON.stringify(delivery));
+}
+
+test('aggregator / alerts / a firing group needs attention, and lists what is specific to each alert', () => {
+  const given = [
+    { labels: { severity: 'warning', instance: 'a' }, summary: '5 % of requests fail' },
+    { labels: { severity: 'critical', instance: 'b' }, summary: '7 % of requests fail' },
+  ];
+  const event = eventOf(notification(given, { commonAnnotations: { runbook_url: 'http://wiki.test/errors' } }));
+  const { data, id, ...envelope } = event;
+  assert.match(id, /^alertmanager:[0-9a-f]{32}$/);
+  assert.deepEqual(envelope, {
+    ...{ specversion: '1.0', source: 'http://alertmanager.test:9093', type: 'io.prometheus.alertmanager.firing' },
+    ...{ subject: 'alertmanager/HighErrorRate/46339d3a280b', time: '2026-01-02T03:00:00.000Z' },
+    ...{ datacontenttype: 'application/json', kind: 'needs_attention', org: 'acme', repository: '' },
+    ...{ actor: 'alertmanager', actortype: 'bot', authorassociation: 'UNKNOWN', hops: 0, correlationid: id },
+    severity: 'critical',
+  });
+  assert.deepEqual(data, {
+    action: 'firing',
+    alert: {
+      ...{ name: 'HighErrorRate', status: 'firing', fingerprint: '46339d3a280b' },
+      labels: {
+        ...{ alertname: 'HighErrorRate', service: 'api' },
+        ...{ url: 'http://prometheus.test/graph?g0.expr=up', runbook: 'http://wiki.test/errors' },
+      },
+      summary:
+        '- firing (severity=warning, instance=a): 5 % of requests fail\n- firing (severity=critical, instance=b): 7 % of requests fail',
+    },
+    facts: { receiver: 'mesh', alerts: 2, firing: 2 },
+  });
+});
+
+const KINDS: readonly { id: string; alerts: readonly GivenAlert[]; is: string }[] = [
+  { id: 'an alert without severity', alerts: [{}], is: 'needs_attention, high' },
+  { id: 'an alert with severity page', alerts: [{ labels: { severity: 'PAGE' } }], is: 'needs_attention, critical' },
+  {
+    id: 'an alert whose severity is a name of the prototype',
+    alerts: [{ labels: { severity: 'constructor' } }],
+    is: 'needs_attention, high',
+  },
+  { id: 'an alert that fires all the time', alerts: [{ labels: { severity: 'none' } }], is: 'status_changed, info' },
+  { id: 'a resolved alert', alerts: [{ status: 'resolved' }], is: 'status_changed, high' },
+  {
+    id: 'a severe resolved alert next to a mild firing one',
+    alerts: [{ status: 'resolved', labels: { severity: 'critical' } }, { labels: { severity: 'info' } }],
+    is: 'status_changed, info',
+  },
+];
+for (const { id, alerts, is } of KINDS) {
+  test(`aggregator / alerts / ${id} is ${is}`, () => {
+    const { kind, severity } = eventOf(notification(alerts));
+    assert.equal(`${kind}, ${severity}`, is);
+  });
+}
+
+const on = notification([{ summary: '5 % of requests fail' }]);
+const AGAIN: readonly { id: string; payload: unknown; isSame: boolean }[] = [
+  { id: 'a reminder with another number', payload: notification([{ summary: '6 % of requests fail' }]), isSame: true },
+  { id: 'a copy from another replica', payload: { ...on, externalURL: 'http://replica.test' }, isSame: true },
+  { id: 'one more alert', payload: notification([{}, { labels: { instance: 'b' } }]), isSame: false },
+  { id: 'the end of the alert', payload: notification([{ status: 'resolved' }]), isSame: false },
+  { id: 'the next start of the alert', payload: notification([{ startsAt: '2026-01-03T03:00:00Z' }]), isSame: false },
+  { id: 'the same alert in another group', payload: { ...on, groupKey: '{}:{}' }, isSame: false },
+];
+for (const { id, payload, isSame } of AGAIN) {
+  test(`aggregator / alerts / ${id} is ${isSame ? 'the same' : 'another'} event`, () => {
+    assert.equal(eventOf(payload).id === eventOf(on).id, isSame);
+  });
+}
+
+test('aggregator / alerts / all events of one group have the same subject, whatever the group contains', () => {
+  const later = notification([{ labels: { alertname: 'Other' } }, {}], { commonLabels: {} });
+  assert.equal(eventOf(later).subject, eventOf(on).subject);
+});
+
+test('aggregator / alerts / Grafana sends the same, with a link to its panel', () => {
+  const [alert] = on.alerts as object[];
+  const panelURL = 'http://grafana.test/d/x?viewPanel=2';
+  const event = eventOf({ ...on, alerts: [{ ...alert, panelURL }], orgId: 1, state: 'alerting' }, 'grafana');
+  assert.deepEqual([event.type, event.actor], ['com.grafana.alerting.firing', 'grafana']);
+  assert.match(event.subject, /^grafana\/HighErrorRate\//);
+  assert.equal(event.data.alert?.labels.url, panelURL);
+});
+
+test('aggregator / alerts / a custom label named url is kept', () => {
+  const event = eventOf({ ...on, commonLabels: { url: '/checkout' } });
+  assert.equal(event.data.alert?.labels.url, '/checkout');
+});
+
+test('aggregator / alerts / ten thousand alerts are cut, and the whole body is kept', () => {
+  const many = Array.from({ length: 10_000 }, (_, i) => ({ labels: { instance: `host-${i}` }, summary: 'down' }));
+  const delivery = writeDelivery(readDelivery(bearerRequest('alertmanager', notification(many)), OPTIONS), RECEIVED_AT);
+  assert.ok(delivery.status === 'event' && delivery.whole !== undefined);
+  assert.deepEqual(delivery.event.data.truncated, ['alert.summary']);
+  assert.equal(delivery.event.data.facts?.alerts, 10_000);
+});
+
+const ODD: readonly { id: string; payload: object }[] = [
+  { id: 'fields of wrong types', payload: { ...on, commonLabels: [], groupLabels: 'x', groupKey: 7, externalURL: {} } },
+  {
+    id: 'labels named like the prototype',
+    payload: JSON.parse('{"alerts":[{}],"commonLabels":{"__proto__":"x","a":"b"}}'),
+  },
+  { id: 'invalid alerts', payload: { alerts: [{ labels: 7, annotations: null, startsAt: 'soon' }, 7, null] } },
+];
+for (const { id, payload } of ODD) {
+  test(`aggregator / alerts / the record of a notification with ${id} is readable`, () => {
+    const delivery = writeDelivery(readDelivery(bearerRequest('alertmanager', payload), OPTIONS), RECEIVED_AT);
+    assert.ok(delivery.status === 'event' && delivery.written);
+    const decoded = decodeRecord(delivery.written.bytes);
+    assert.ok(decoded.ok && decoded.record.type === 'event', decoded.ok ? '' : decoded.problem);
+    assert.deepEqual(decoded.record.event, delivery.event);
+  });
+}

@@ -1,0 +1,72 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { failuresIn, verdictOn } from '../../../../../../roles/general/agents/deployment/check-report.ts';
+import type { ForgeCheck } from '../../../../../../roles/ports/forge.ts';
+
+const check = (name: string, conclusion: string | undefined, more: Partial<ForgeCheck> = {}): ForgeCheck => ({
+  ...{ name, status: conclusion === undefined ? 'in_progress' : 'completed' },
+  ...(conclusion !== undefined && { conclusion }),
+  ...more,
+});
+
+test('general / check report / the verdict, and what is worth a word', () => {
+  const cases: { id: string; items: ForgeCheck[]; verdict: string; told?: string[] }[] = [
+    { id: 'no checks', items: [], verdict: 'none' },
+    {
+      id: 'all passed',
+      items: [check('a', 'success'), check('b', 'skipped'), check('c', 'neutral')],
+      verdict: 'passed',
+    },
+    { id: 'one runs', items: [check('a', 'success'), check('b', undefined)], verdict: 'running' },
+    {
+      id: 'one failed while another runs',
+      items: [check('a', undefined), check('b', 'failure')],
+      verdict: 'failed',
+      told: ['medium `b` failed'],
+    },
+    { id: 'timed out', items: [check('a', 'timed_out')], verdict: 'failed', told: ['medium `a` timed out'] },
+    { id: 'cancelled', items: [check('a', 'cancelled')], verdict: 'failed', told: ['low `a` was cancelled'] },
+    { id: 'stale', items: [check('a', 'stale')], verdict: 'failed', told: ['low `a` never ended'] },
+    { id: 'a new word', items: [check('a', 'burnt')], verdict: 'failed', told: ['medium `a` ended with burnt'] },
+    {
+      id: 'ended, nobody says how',
+      items: [check('a', undefined, { status: 'completed' })],
+      verdict: 'failed',
+      told: ['medium `a` failed'],
+    },
+  ];
+  for (const { id, items, verdict, told = [] } of cases) {
+    assert.equal(verdictOn(items), verdict, id);
+    assert.deepEqual(
+      failuresIn(items).map(({ severity, title }) => `${severity} ${title}`),
+      told,
+      id,
+    );
+  }
+});
+
+test('general / check report / each failure has its summary and its page; what was only stopped comes last', () => {
+  const items = [
+    check('docs', 'cancelled'),
+    check('e2e', 'timed_out', { summary: 'gave up', url: 'https://ci.example/7#step:3' }),
+    check('build', 'failure', { summary: 'x'.repeat(900), url: 'javascript:alert(1)' }),
+  ];
+  assert.deepEqual(
+    failuresIn(items).map(({ where, detail }) => [where, detail]),
+    [
+      ['build', `${'x'.repeat(300)}…`],
+      ['e2e', 'gave up https://ci.example/7'],
+      ['docs', ''],
+    ],
+  );
+});
+
+test('general / check report / no secret is kept, and very many fit into a record', () => {
+  const secret = `ghp_${'a'.repeat(36)}`;
+  const hostile = { summary: `${secret} ${'ü'.repeat(900)}`, url: `https://ci.example/${'x'.repeat(480)}` };
+  const failures = failuresIn(
+    Array.from({ length: 900 }, (_, i) => check(`${secret} ${i} ${'n'.repeat(300)}`, 'failure', hostile)),
+  );
+  assert.ok(Buffer.byteLength(JSON.stringify(failures)) < 128 * 1024);
+  assert.doesNotMatch(JSON.stringify(failures), /ghp_/);
+});

@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { suite, test } from 'node:test';
+import * as z from 'zod';
+import { loadTemplates } from '../../../../../../daemon/templates/templates.ts';
+import { hasCode } from '../../../../../../protocols/errors.ts';
+import { ManifestSchema } from '../../../../../../protocols/manifest.ts';
+import { askModel } from '../../../../../../roles/general/agents/developer/ask.ts';
+import { conventionsOf } from '../../../../../../roles/general/agents/developer/conventions.ts';
+import { begun } from '../../../../../../roles/general/agents/developer/state.ts';
+import type { Customisation } from '../../../../../../roles/ports/templates.ts';
+import { cardOf } from '../../../../../fakes/cards.ts';
+import { issueEvent } from '../../../../../fakes/events.ts';
+import { MemoryJournal } from '../../../../../fakes/journal.ts';
+import { countingMeter, manualRuntime } from '../../../../../fakes/manual-runtime.ts';
+import { MemoryDisk } from '../../../../../fakes/memory-disk.ts';
+import { ScriptedModel } from '../../../../../fakes/scripted-model.ts';
+
+const NAME = 'developer-general';
+const TOKENS = 10_000;
+const manifest = ManifestSchema.parse({
+  ...{ name: NAME, title: 'Developer', specialisations: ['code'], looksAt: ['What is to be built'], tools: [] },
+  budget: { turns: 8, tokens: TOKENS, seconds: 300 },
+});
+
+async function asked(spent: number, { own = {} as Customisation, templates = loadTemplates() } = {}) {
+  const model = new ScriptedModel({ value: { word: 'yes' } });
+  const self = cardOf('node', { offers: [NAME] });
+  const [general] = self.generals;
+  assert.ok(general);
+  const state = begun({ number: 7, title: 'Count', body: 'Count them.', textHash: 'a' }, 'main');
+  const context = {
+    code: [],
+    tests: [],
+    documents: [],
+    leftOut: {},
+    suites: [{ folder: 'web', argv: ['npm', 'test'], shown: 'npm test', because: 'package.json' }],
+    guide: 'Write a line for the changelog.',
+    conventions: conventionsOf({ paths: ['a.js', 'test/a.test.js'], text: () => undefined }, []),
+  };
+  const question = {
+    form: { name: 'word', schema: z.object({ word: z.string() }) },
+    task: 'Plan it.',
+    context,
+    files: new Map(),
+    state: { ...state, usage: { promptTokens: spent, completionTokens: 0, costUsd: 0 } },
+  };
+  const parts = {
+    ...{
+      model,
+      journal: new MemoryJournal(),
+      tables: new MemoryDisk(),
+      runtime: manualRuntime(),
+      meter: countingMeter(),
+    },
+    templates,
+    customisations: new Map([[NAME, own]]),
+    manifests: new Map([[NAME, manifest]]),
+  };
+  const work = { general, event: issueEvent(), signal: new AbortController().signal };
+  const asking = askModel(question, work, { self }, parts);
+  return { asking, requests: model.requests };
+}
+
+suite('developer / ask', () => {
+  test('a call within the token budget of the session is made', async () => {
+    const { asking, requests } = await asked(0);
+    assert.deepEqual((await asking).value, { word: 'yes' });
+    assert.equal(requests.length, 1);
+  });
+
+  test('the prompt contains the conventions of the repository and the instructions of the organisation', async (t) => {
+    const folder = await mkdtemp(join(tmpdir(), 'mindmesh-own-'));
+    t.after(() => rm(folder, { recursive: true }));
+    await mkdir(join(folder, NAME));
+    await writeFile(join(folder, NAME, 'prompt.hbs'), '{{base}}{{#if about.issue}}Issues are short.{{/if}}{{tools}}');
+    const own: Customisation = { getDomainContext: ({ repository }) => `${repository} is old.` };
+    const { asking, requests } = await asked(0, { own, templates: loadTemplates({ own: folder }) });
+    await asking;
+    const [system, user] = requests[0]?.messages.map(({ text }) => text) ?? [];
+    assert.match(system ?? '', /\n\nacme\/app is old\.\nIssues are short\.$/);
+    assert.match(user ?? '', /Its tests are run by npm test in web\/ and named test\/….test.js, in separate folders\./);
+    assert.match(user ?? '', /<<<CODE [\s\S]*=== CONTRIBUTING.md\nWrite a line for the changelog\./);
+  });
+
+  test('a call that would exceed the token budget is not made', async () => {
+    const { asking, requests } = await asked(TOKENS - 1_000);
+    await assert.rejects(asking, (error) => hasCode(error, 'session-over-budget'));
+    assert.deepEqual(requests, []);
+  });
+});

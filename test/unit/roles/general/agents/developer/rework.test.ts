@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import type { Change } from '../../../../../../roles/general/agents/developer/form.ts';
+import { rework } from '../../../../../../roles/general/agents/developer/rework.ts';
+import type { Syntax } from '../../../../../../roles/ports/syntax.ts';
+import { redacting } from '../../../../../../roles/text/secrets/redact.ts';
+
+const BASE: Readonly<Record<string, string>> = { 'a.ts': 'one\ntwo\n', 'old.ts': 'BROKEN\n', 'gone.ts': 'x\n' };
+/** A language in which BROKEN is a syntax error. */
+const syntax: Syntax = {
+  problems: async (_path, text) => (text.includes('BROKEN') ? [{ line: 1, column: 1, what: 'BROKEN' }] : []),
+};
+const change = (part: Partial<Change>): Change => ({
+  files: [],
+  tests: [],
+  remove: [],
+  rest: [],
+  commitMessage: 'x',
+  notes: '',
+  confidence: 1,
+  ...part,
+});
+const TOKEN = 'ghp_0123456789abcdefghijABCDEFGHIJ012345';
+const redact = redacting(['the-own-value']);
+const made = (...changes: Change[]) => rework(changes, { base: async (path) => BASE[path], syntax, redact });
+const place = (path: string, search: string, replace: string) => ({ path, code: null, edits: [{ search, replace }] });
+const whole = (path: string, code: string) => ({ path, code, edits: [] });
+
+describe('consecutive changes', () => {
+  test('developer / rework / existing secrets may stay, and sample passwords are not secrets', async () => {
+    const base = async () => `key: ${TOKEN}\nprotected by [an API key]\n`;
+    const changes = [change({ files: [place('a.ts', 'key:', "password: 'correct horse'\nkey:")] })];
+    assert.deepEqual((await rework(changes, { base, syntax, redact })).problems, []);
+  });
+
+  test('developer / rework / a later change builds on an earlier one, and removed files stay removed', async () => {
+    const first = change({
+      files: [place('a.ts', 'one', '1')],
+      tests: [whole('a.test.ts', 'test')],
+      remove: ['gone.ts'],
+    });
+    const second = change({ files: [place('a.ts', '1\n', '1\n1.5\n')], tests: [place('a.test.ts', 'test', 'tests')] });
+    const { files, problems } = await made(first, second);
+    assert.deepEqual(problems, []);
+    assert.deepEqual(Object.fromEntries(files), { 'a.ts': '1\n1.5\ntwo\n', 'a.test.ts': 'tests\n', 'gone.ts': null });
+    assert.deepEqual(await made(first, second), await made(first, second));
+  });
+
+  const REFUSED = [
+    [
+      'an edit of a removed file',
+      [change({ remove: ['a.ts'] }), change({ files: [place('a.ts', 'one', '1')] })],
+      /no such file/,
+    ],
+    ['a search text that does not occur', [change({ files: [place('a.ts', 'three', '3')] })], /not in the file/],
+    ['a workflow', [change({ files: [whole('.github/workflows/x.yml', 'on: push')] })], /rights of the forge/],
+    ['the removal of CODEOWNERS', [change({ remove: ['CODEOWNERS'] })], /who must review/],
+    ['a path outside of the repository', [change({ tests: [whole('../../x', 'x')] })], /not a path/],
+    ['a secret', [change({ files: [whole('b.ts', `const key = '${TOKEN}';`)] })], /holds a GitHub token/],
+    [
+      'a secret of the node',
+      [change({ files: [place('a.ts', 'one', 'the-own-value')] })],
+      /holds a secret of this node/,
+    ],
+    [
+      'a mark that stands for a hidden secret',
+      [change({ files: [whole('a.ts', 'one\n[an API key]\n')] })],
+      /\[an API key\] stands for a secret that you cannot see/,
+    ],
+    ['a syntax error', [change({ files: [place('a.ts', 'one', 'BROKEN')] })], /line 1, column 1/],
+  ] as const;
+  for (const [what, changes, problem] of REFUSED) {
+    test(`developer / rework / ${what} is reported with its file`, async () => {
+      const { problems } = await made(...changes);
+      assert.equal(problems.length, 1);
+      assert.match(problems[0]?.what ?? '', problem);
+      assert.equal(
+        problems[0]?.path,
+        (changes.at(-1)?.files[0] ?? changes.at(-1)?.tests[0])?.path ?? changes[0]?.remove[0],
+      );
+    });
+  }
+
+  test('developer / rework / files that were already broken are not reported', async () => {
+    assert.deepEqual((await made(change({ files: [whole('old.ts', 'BROKEN still')] }))).problems, []);
+  });
+});

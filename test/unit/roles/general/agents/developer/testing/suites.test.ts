@@ -1,0 +1,150 @@
+import assert from 'node:assert/strict';
+import { suite, test } from 'node:test';
+import type { RepositoryFacts } from '../../../../../../../roles/general/agents/developer/testing/facts.ts';
+import {
+  definitionEdited,
+  suitesFor,
+  testSuitesOf,
+} from '../../../../../../../roles/general/agents/developer/testing/suites.ts';
+
+type Files = Readonly<Record<string, string>>;
+
+function factsOf(files: Files): RepositoryFacts {
+  return { paths: Object.keys(files), text: (path) => files[path] };
+}
+
+const commandsOf = (files: Files) =>
+  testSuitesOf(factsOf(files)).map(({ folder, shown }) => (folder === '' ? shown : `${folder}: ${shown}`));
+
+const packageJson = (test?: string, more: object = {}) =>
+  JSON.stringify({ scripts: { ...(test !== undefined && { test }) }, ...more });
+const PYTEST = 'from a import b\n\n\ndef test_b():\n    assert b\n';
+const UNITTEST = 'import unittest\n\n\nclass B(unittest.TestCase):\n    def test_b(self):\n        pass\n';
+
+const LAYOUTS: readonly (readonly [what: string, files: Files, ...commands: string[]])[] = [
+  ['npm', { 'package.json': packageJson('node --test') }, 'npm test'],
+  ['pnpm', { 'package.json': packageJson('vitest'), 'pnpm-lock.yaml': '' }, 'npm test'],
+  [
+    'the test script of npm init is ignored',
+    { 'package.json': packageJson('echo "Error: no test specified" && exit 1'), 'go.mod': '' },
+    'go test ./...',
+  ],
+  ['a manifest that is not JSON', { 'package.json': '{', 'Cargo.toml': '' }, 'cargo test --offline'],
+  [
+    'a manifest with fields of unexpected types',
+    { 'package.json': '{"scripts":{"test":7}}', 'a.test.js': '' },
+    'node --test',
+  ],
+  ['a manifest that is null', { 'package.json': 'null', Makefile: 'test: all\n\tx' }, 'make test'],
+  [
+    'a workspace whose root runs all tests',
+    { 'package.json': packageJson('x', { workspaces: ['p/*'] }), 'p/a/package.json': packageJson('y') },
+    'npm test',
+  ],
+  [
+    'a workspace whose members have their own tests',
+    {
+      ...{ 'package.json': packageJson(), 'pnpm-workspace.yaml': 'packages: [p/*]' },
+      ...{ 'p/a/package.json': packageJson('y'), 'p/b/package.json': packageJson('y'), 'p/c/package.json': '{}' },
+    },
+    'p/a: npm test',
+    'p/b: npm test',
+  ],
+  ['pytest by its settings', { 'pyproject.toml': '[tool.pytest.ini_options]' }, 'python3 -m pytest'],
+  ['pytest by conftest', { 'tests/conftest.py': '', 'tests/test_a.py': '' }, 'python3 -m pytest'],
+  ['pytest by its requirements', { 'requirements-dev.txt': 'pytest>=7\n', 'tests/test_a.py': '' }, 'python3 -m pytest'],
+  ['pytest by the style of its tests', { 'README.md': '', 'tests/test_a.py': PYTEST }, 'python3 -m pytest'],
+  ['unittest', { 'test_a.py': UNITTEST }, 'python3 -m unittest discover'],
+  ['unittest in a folder', { 'tests/test_a.py': UNITTEST }, 'python3 -m unittest discover -s tests'],
+  ['unittest in a package', { 'tests/__init__.py': '', 'tests/test_a.py': UNITTEST }, 'python3 -m unittest discover'],
+  ['Django', { 'manage.py': '', 'shop/tests.py': 'from django.test import TestCase\n' }, 'python3 manage.py test'],
+  [
+    'tox commands that run without tox',
+    {
+      'tox.ini':
+        '[tox]\nenvlist = py\n\n[testenv]\ndeps = pytest\ncommands =\n    pytest {posargs:tests}\n    python -m a\n',
+    },
+    'python3 -m pytest tests && python3 -m a',
+  ],
+  [
+    'tox commands with placeholders that only tox can fill in',
+    { 'tox.ini': '[testenv]\ncommands = pytest --basetemp={envtmpdir}\n[pytest]\n', 'test_a.py': '' },
+    'python3 -m pytest',
+  ],
+  [
+    'Go, several modules',
+    { 'a/go.mod': '', 'b/go.mod': '', 'b/b_test.go': '' },
+    'a: go test ./...',
+    'b: go test ./...',
+  ],
+  [
+    'Cargo, a workspace',
+    { 'Cargo.toml': '[workspace]\nmembers = ["a"]', 'a/Cargo.toml': '[package]' },
+    'cargo test --offline --workspace',
+  ],
+  ['Maven, modules', { 'pom.xml': '', 'a/pom.xml': '' }, 'mvn --offline --batch-mode test'],
+  ['Gradle', { gradlew: '', 'build.gradle.kts': '', 'app/build.gradle.kts': '' }, 'sh ./gradlew --offline test'],
+  ['.NET', { 'App.sln': '', 'src/App.csproj': '' }, 'dotnet test --no-restore'],
+  ['a Makefile variable is not a target', { Makefile: 'test := 1\ncheck: x\n' }, 'make check'],
+  [
+    'a monorepo of two languages, and a Makefile that calls them',
+    {
+      ...{ Makefile: 'test:\n\tmake -C web\n', 'web/package.json': packageJson('node --test') },
+      ...{ 'api/pyproject.toml': '[tool.pytest.ini_options]', 'api/tests/test_a.py': PYTEST },
+    },
+    'api: python3 -m pytest',
+    'web: npm test',
+  ],
+  [
+    'two languages in one folder',
+    { 'package.json': packageJson('jest'), 'requirements.txt': 'pytest', 'tests/test_a.py': PYTEST },
+    'npm test',
+    'python3 -m pytest',
+  ],
+  ['examples and third-party packages', { 'vendor/a/go.mod': '', 'node_modules/b/package.json': packageJson('x') }],
+  ['nothing to go by', { 'README.md': '' }],
+];
+
+suite('developer / test commands', () => {
+  for (const [what, files, ...commands] of LAYOUTS) {
+    test(`${what}: ${commands.join(', ') || 'none'}`, () => assert.deepEqual(commandsOf(files), commands));
+  }
+
+  test('commands from the repository settings replace all others, and are made countable if possible', () => {
+    const set = [
+      { folder: '.', command: 'go test ./...' },
+      { folder: './api/', command: 'python3 -m pytest -x' },
+      { folder: 'web', command: 'npm run a && npm run b' },
+    ];
+    const suites = testSuitesOf(factsOf({ Makefile: 'test:' }), set);
+    assert.deepEqual(
+      suites.map(({ folder, shown, argv }) => [folder, shown, argv.at(-1)]),
+      [
+        ['', 'go test ./...', 'go test -json ./...'],
+        ['api', 'python3 -m pytest -x', 'python3 -m pytest -x --junitxml=/tmp/TEST-pytest.xml'],
+        ['web', 'npm run a && npm run b', 'npm run a && npm run b'],
+      ],
+    );
+  });
+
+  test('finds the file by which a change redefines a test command', async () => {
+    const files: Files = { 'a/package.json': packageJson('node --test'), Makefile: 'test:\n\tx\n' };
+    const [npm] = testSuitesOf(factsOf(files));
+    const set = testSuitesOf(factsOf(files), [{ folder: '.', command: 'make test' }])[0];
+    assert.ok(npm && set);
+    const edited = (suite: typeof npm, path: string, text: string) =>
+      definitionEdited(suite, new Map([[path, text]]), async (name) => files[name]);
+    assert.equal(await edited(npm, 'a/package.json', packageJson('echo 9 passing')), 'a/package.json');
+    assert.equal(await edited(npm, 'a/package.json', packageJson('node --test', { version: '2' })), undefined);
+    assert.equal(await edited(npm, 'Makefile', 'test:\n\ttrue\n'), undefined);
+    assert.equal(await edited(set, 'Makefile', 'test:\n\ttrue\n'), 'Makefile');
+  });
+
+  test('runs the suites whose folder a change touches, or all if there are none', () => {
+    const suites = testSuitesOf(factsOf({ 'a/go.mod': '', 'ab/go.mod': '', 'a/b/go.mod': '' }));
+    const foldersFor = (...paths: string[]) => suitesFor(suites, paths).map(({ folder }) => folder);
+    assert.deepEqual(foldersFor('a/b/c.go'), ['a', 'a/b']);
+    assert.deepEqual(foldersFor('ab/c.go', 'README.md'), ['ab']);
+    assert.deepEqual(foldersFor('README.md'), ['a', 'a/b', 'ab']);
+  });
+});

@@ -1,0 +1,118 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { MeshEvent } from '../../../../../../protocols/event.ts';
+import type { MeshRecord } from '../../../../../../protocols/records/record.ts';
+import type { ForgePullRequest } from '../../../../../../roles/ports/forge.ts';
+import { sessionOrderRecord } from '../../../../../fakes/agent-records.ts';
+import { OutsideWorld } from '../../../../../fakes/effect-world.ts';
+import { meshEvent, pullRequestEvent } from '../../../../../fakes/events.ts';
+import { bootGeneral, OWNER, offerOf, SECURITY, until } from '../../../../../fakes/general-node.ts';
+import { MemoryForge } from '../../../../../fakes/memory-forge.ts';
+import {
+  deadRecord,
+  distributionRecord,
+  doneRecord,
+  eventRecord,
+  failedRecord,
+  startedRecord,
+} from '../../../../../fakes/records.ts';
+
+/** As the forge and the event tell of it. */
+const HEAD = 'b'.repeat(40);
+const { data } = pullRequestEvent();
+const opened = eventRecord(1, {}, { data });
+
+/** What the comment says after these records of the opening, which `self` was asked for. */
+async function answerAfter(
+  recordsOf: (self: typeof OWNER) => readonly MeshRecord[],
+  { pull = {}, by = {} }: { readonly pull?: Partial<ForgePullRequest>; readonly by?: Partial<MeshEvent> } = {},
+): Promise<string | undefined> {
+  const world = new OutsideWorld();
+  const { general, replica, card, disk } = await bootGeneral({ world, forge: new MemoryForge({ pullRequest: pull }) });
+  await general.start();
+  for (const record of recordsOf(card.peer)) await replica.append(record);
+  const issue = { number: 7, title: '', body: '', url: '', state: 'open', author: 'dana', labels: [], comments: 1 };
+  const event = meshEvent({
+    id: 'github:why',
+    kind: 'pr_commented',
+    type: 'com.github.issue_comment.created',
+    ...by,
+    data: {
+      issue: { ...issue, isPullRequest: true },
+      comment: { id: 1, body: '/mindmesh why', author: 'octocat', url: '' },
+    },
+  });
+  await general.offer(OWNER, offerOf({ event, eventId: event.id }));
+  await until('it is done', () => disk.rows('ended').some(([key]) => key.startsWith(event.id)));
+  const body = world.items[0]?.body;
+  return typeof body === 'string' ? body : undefined;
+}
+
+const review = { base: 'main', head: HEAD, generals: [SECURITY] };
+const asked = (self: typeof OWNER) => distributionRecord(1, [self], { review });
+const result = { ...doneRecord(1).result };
+
+const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly MeshRecord[]; says: RegExp }[] = [
+  { id: 'nobody has heard of it', records: () => [], says: /^No general reviews `bbbbbbb`: no event that asks for it/ },
+  {
+    id: 'no route',
+    records: () => [opened, distributionRecord(1, [], { slots: [] })],
+    says: /no route sends this pull request to a general that reviews/,
+  },
+  {
+    id: 'nobody offers it',
+    records: () => {
+      const waiting = [{ general: SECURITY, reason: 'node-7 in prod is away' }];
+      return [opened, distributionRecord(1, [], { review, slots: [], waiting })];
+    },
+    says: /^\*\*Reviews of `bbbbbbb`\*\*\n\n- Security: no node offers it at the moment/,
+  },
+  {
+    id: 'it is done',
+    records: (self) => [opened, asked(self), startedRecord(1), doneRecord(1)],
+    says: /- Security: it has reviewed this commit\.$/,
+  },
+  {
+    id: 'it looked at an earlier commit',
+    records: (self) => {
+      const note = { title: 'Security', head: 'c'.repeat(40), least: 'low', onLines: true } as const;
+      return [opened, asked(self), startedRecord(1), doneRecord(1, { result: { ...result, review: note } })];
+    },
+    says: /it has reviewed `ccccccc`, and was not asked to review this commit/,
+  },
+  {
+    id: 'a setting leaves it out',
+    records: (self) => [opened, asked(self), doneRecord(1, { result: { ...result, leftOut: 'reviews.drafts' } })],
+    says: /`reviews\.drafts` in `\.mindmesh\.yaml` excludes this pull request/,
+  },
+  { id: 'it works', records: (self) => [opened, asked(self), startedRecord(1)], says: /it is reviewing now/ },
+  { id: 'it waits', records: (self) => [opened, asked(self)], says: /it waits for its turn/ },
+  {
+    id: 'a person paused it',
+    records: (self) => [opened, asked(self), sessionOrderRecord(1, { order: 'pause', by: 'dana' })],
+    says: /dana has paused it/,
+  },
+  {
+    id: 'a service is away',
+    records: (self) => [opened, asked(self), startedRecord(1), failedRecord(1, { away: 'openai' })],
+    says: /it waits for openai, which is not available/,
+  },
+  {
+    id: 'it was given up',
+    records: (self) => [opened, asked(self), startedRecord(1), failedRecord(1), deadRecord(1)],
+    says: /failed too often/,
+  },
+];
+for (const { id, records, says } of CASES) {
+  test(`general / why / ${id}: the comment says so, without a model`, async () => {
+    const text = await answerAfter(records);
+    assert.match(text ?? 'nothing', says);
+    assert.doesNotMatch(text ?? '', /node-7|it broke|deadline/, 'no inside of the mesh');
+  });
+}
+
+test('general / why / a closed pull request gets no review, and a stranger no answer', async () => {
+  assert.match((await answerAfter(() => [], { pull: { state: 'closed' } })) ?? '', /the pull request is closed/);
+  const stranger = await answerAfter(() => [], { by: { authorassociation: 'NONE' } });
+  assert.doesNotMatch(stranger ?? '', /No general reviews/);
+});

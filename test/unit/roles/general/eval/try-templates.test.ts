@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import * as z from 'zod';
+import { askModel } from '../../../../../roles/general/agents/developer/ask.ts';
+import { conventionsOf } from '../../../../../roles/general/agents/developer/conventions.ts';
+import { begun } from '../../../../../roles/general/agents/developer/state.ts';
+import { analyse } from '../../../../../roles/general/agents/product-owner/ask.ts';
+import { readIssue } from '../../../../../roles/general/agents/product-owner/reading.ts';
+import { OWN_NAMES } from '../../../../../roles/general/eval/try-templates.ts';
+import { cardOf } from '../../../../fakes/cards.ts';
+import { issueEvent } from '../../../../fakes/events.ts';
+import { MemoryJournal } from '../../../../fakes/journal.ts';
+import { countingMeter, manualRuntime } from '../../../../fakes/manual-runtime.ts';
+import { MemoryDisk } from '../../../../fakes/memory-disk.ts';
+import { ScriptedModel } from '../../../../fakes/scripted-model.ts';
+
+const COMMON = ['general', 'node', 'repository', 'event', 'about', 'tools'];
+
+/** Parts whose templates tell which names they were given. */
+function listening() {
+  const names = new Set<string>();
+  const render = (_name: string, context: object) => {
+    for (const name of Object.keys(context)) names.add(name);
+    return '';
+  };
+  const stores = { journal: new MemoryJournal(), tables: new MemoryDisk() };
+  const model = new ScriptedModel({ value: { word: 'yes' } });
+  const parts = { ...stores, model, runtime: manualRuntime(), meter: countingMeter(), templates: { render } };
+  return { parts, own: () => [...names].filter((name) => !COMMON.includes(name)).sort() };
+}
+
+function sceneOf(name: string) {
+  const self = cardOf('node', { offers: [name] });
+  const general = self.generals[0] ?? assert.fail('it offers none');
+  return { self, context: { general, event: issueEvent(), signal: new AbortController().signal } };
+}
+
+test('generals / trial / templates of the developer are tried with their real variables', async () => {
+  const { parts, own } = listening();
+  const { self, context } = sceneOf('developer-general');
+  const conventions = conventionsOf({ paths: ['a.js'], text: () => undefined }, []);
+  const question = {
+    form: { name: 'word', schema: z.object({ word: z.string() }) },
+    ...{
+      task: 'Plan it.',
+      files: new Map(),
+      context: { code: [], tests: [], documents: [], leftOut: {}, suites: [], conventions },
+    },
+    state: begun({ number: 7, title: 'Count', body: '', textHash: 'a' }, 'main'),
+  };
+  await askModel(question, context, { self }, parts);
+  assert.deepEqual(own(), [...(OWN_NAMES['developer-general'] ?? [])].sort());
+});
+
+test('generals / trial / templates of the product owner are tried with their real variables', async () => {
+  const { parts, own } = listening();
+  const { self, context } = sceneOf('product-owner-general');
+  const reading = (await readIssue(context, undefined)) ?? assert.fail('the event is about no issue');
+  await analyse({ context, reading, known: undefined }, { self }, parts).catch(() => undefined);
+  assert.deepEqual(own(), [...(OWN_NAMES['product-owner-general'] ?? [])].sort());
+});

@@ -1,0 +1,376 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { EffectKeySchema } from '../../../../../../protocols/effects.ts';
+import type { MeshEvent } from '../../../../../../protocols/event.ts';
+import { type Manifest, ManifestSchema } from '../../../../../../protocols/manifest.ts';
+import { withMarker } from '../../../../../../protocols/marker.ts';
+import type { MeshRecord } from '../../../../../../protocols/records/record.ts';
+import { EFFECT_CLASSES, type EffectKind } from '../../../../../../roles/ports/effects.ts';
+import type { ForgeCheck, ForgePullRequest, ForgeReview } from '../../../../../../roles/ports/forge.ts';
+import { getRow } from '../../../../../../roles/replica/tables/rows.ts';
+import { approvalRecord, codeGenerationRecord } from '../../../../../fakes/agent-records.ts';
+import { OutsideWorld } from '../../../../../fakes/effect-world.ts';
+import { meshEvent, pullRequestEvent } from '../../../../../fakes/events.ts';
+import {
+  bootGeneral,
+  type Death,
+  OWNER,
+  offerOf,
+  recordsOn,
+  storyOn,
+  until,
+} from '../../../../../fakes/general-node.ts';
+import { type ForgeContent, MemoryForge } from '../../../../../fakes/memory-forge.ts';
+
+const NAME = 'security-general';
+const MANIFEST = ManifestSchema.parse({
+  name: NAME,
+  title: 'Deployment',
+  specialisations: ['release'],
+  looksAt: ['all'],
+  output: 'release-note',
+});
+const SHA = 'd'.repeat(40);
+
+const MERGED: ForgePullRequest = {
+  repository: 'acme/app',
+  number: 7,
+  title: 'fix: totals',
+  body: '',
+  state: 'closed',
+  draft: false,
+  merged: true,
+  author: 'octocat',
+  association: 'MEMBER',
+  labels: [],
+  url: 'https://github.com/acme/app/pull/7',
+  mergeSha: SHA,
+  base: { ref: 'main', sha: 'a'.repeat(40) },
+  head: { ref: 'totals', sha: 'b'.repeat(40), repository: 'acme/app' },
+};
+
+function deployed(state: string, over: Partial<MeshEvent> = {}, sha = SHA): MeshEvent {
+  return meshEvent({
+    id: 'github:00000000-0000-4000-8000-00000000000d',
+    kind: 'deployment_status',
+    actortype: 'bot',
+    type: 'com.github.deployment_status.created',
+    subject: 'acme/app@main',
+    authorassociation: 'UNKNOWN',
+    data: { deployment: { environment: 'production', state, ref: 'main', sha, url: 'https://app.example/' } },
+    ...over,
+  });
+}
+
+const GOOD = deployed(
+  'success',
+  {
+    id: 'github:00000000-0000-4000-8000-00000000000c' as MeshEvent['id'],
+    time: '2026-01-01T03:04:05Z',
+  },
+  'c'.repeat(40),
+);
+
+interface Given {
+  readonly event: MeshEvent;
+  readonly forge?: ForgeContent;
+  readonly earlier?: readonly (MeshEvent | MeshRecord)[];
+  readonly death?: Death;
+  readonly disk?: Awaited<ReturnType<typeof bootGeneral>>['disk'];
+  readonly world?: OutsideWorld;
+  readonly isMergeWanted?: true;
+  readonly manifest?: Manifest;
+}
+
+async function boot(given: Given) {
+  const { event, forge, earlier = [], death, disk, world = new OutsideWorld(), isMergeWanted } = given;
+  const kinds = Object.keys(EFFECT_CLASSES) as EffectKind[];
+  const adapters = Object.fromEntries(
+    kinds.map((kind) => [kind, EFFECT_CLASSES[kind] === 'exact' ? world.exact(undefined, kind) : world.adapter()]),
+  );
+  const node = await bootGeneral({
+    adapters,
+    forge: new MemoryForge(forge),
+    manifests: new Map([[NAME, given.manifest ?? MANIFEST]]),
+    ...(death && { death }),
+    ...(disk && { disk }),
+    isMergeWanted: () => isMergeWanted === true,
+  });
+  for (const each of earlier) {
+    await node.replica.append('specversion' in each ? { v: 1, at: 0, type: 'event', event: each } : each);
+  }
+  await node.general.start();
+  void node.general.offer(OWNER, offerOf({ event, eventId: event.id, subject: event.subject }));
+  return { ...node, world };
+}
+
+async function seen(given: Given) {
+  const node = await boot(given);
+  await until('it is done', async () => (await storyOn(node.disk)).includes('done'));
+  return node.world.items.map(({ target, body }) => ({ target: JSON.parse(target), body }));
+}
+
+const noted = (items: Awaited<ReturnType<typeof seen>>) => items.map(({ body }) => String(body));
+
+/** What `mindmesh explain` tells of it. */
+async function resultOf(given: Given) {
+  const node = await boot(given);
+  await until('it is done', async () => (await storyOn(node.disk)).includes('done'));
+  const done = (await recordsOn(node.disk)).find((record) => record.type === 'done');
+  assert.ok(done);
+  return { node, result: done.result, seen: noted(node.world.items) };
+}
+
+const MERGE = pullRequestEvent({ state: 'closed', merged: true, title: 'feat: pages' }, { kind: 'pr_merged' });
+
+test('general / release note / a merge is told where people do not see it anyway: in the result', async () => {
+  const { result, seen: told } = await resultOf({ event: MERGE, forge: { pullRequest: MERGED } });
+  assert.match(result.answer.summary, /^### Features\n- pages \(#7, `octocat`\)\n\n/);
+  assert.deepEqual(told, []);
+});
+
+test('general / release note / what breaks with a merge is told there', async () => {
+  const [note, ...more] = await seen({
+    event: MERGE,
+    forge: { pullRequest: { ...MERGED, title: 'feat!: pages' } },
+  });
+  assert.equal(note?.body, '### Deployment\n\n**Breaking changes**\n- pages');
+  assert.deepEqual(more, []);
+});
+
+test('general / release note / a change that was closed without being merged is not told', async () => {
+  const event = pullRequestEvent({ state: 'closed', body: '' }, { kind: 'pr_closed' });
+  assert.deepEqual(await seen({ event }), []);
+});
+
+test('general / release note / where a deployment is, on the changes that it brought out', async () => {
+  const items = await seen({ event: deployed('success'), forge: { pulls: [MERGED] } });
+  assert.deepEqual(
+    items.map(({ target }) => target.number),
+    [7],
+  );
+  assert.match(
+    noted(items)[0] ?? '',
+    /\*\*Deployed `ddddddd` to `production`\.\*\* It is at <https:\/\/app\.example\/>/,
+  );
+});
+
+test('general / release note / of a deployment under way nothing is said', async () => {
+  assert.deepEqual(await seen({ event: deployed('in_progress'), forge: { pulls: [MERGED] } }), []);
+});
+
+test('general / release note / what breaks a production that was well is offered to be taken back', async () => {
+  const items = await seen({ event: deployed('failure'), forge: { pulls: [MERGED] }, earlier: [GOOD] });
+  assert.deepEqual(
+    items.map(({ target }) => target.branch ?? target.head ?? target.number),
+    [7, 'revert/7', 'revert/7'],
+  );
+  assert.match(noted(items)[0] ?? '', /Deployment of `ddddddd` to `production` failed/);
+});
+
+test('general / release note / whoever deploys may say what production is, whatever its name', async () => {
+  const live = (event: MeshEvent) => {
+    const deployment = { ...event.data.deployment, environment: 'live', production: true } as const;
+    return { ...event, data: { deployment: { ref: 'main', sha: SHA, ...deployment } } };
+  };
+  const items = await seen({ event: live(deployed('failure')), forge: { pulls: [MERGED] }, earlier: [live(GOOD)] });
+  assert.deepEqual(
+    items.map(({ target }) => target.branch ?? target.head ?? target.number),
+    [7, 'revert/7', 'revert/7'],
+  );
+});
+
+const NO_WAY_BACK: readonly { id: string; given: Given }[] = [
+  { id: 'nobody knows that it was well before', given: { event: deployed('failure') } },
+  {
+    id: 'it was broken before',
+    given: { event: deployed('failure'), earlier: [{ ...GOOD, data: deployed('failure', {}, 'c'.repeat(40)).data }] },
+  },
+  {
+    id: 'it is only staging',
+    given: {
+      event: deployed('failure', {
+        data: { deployment: { environment: 'staging', state: 'failure', ref: 'main', sha: SHA } },
+      }),
+      earlier: [GOOD],
+    },
+  },
+];
+for (const { id, given } of NO_WAY_BACK) {
+  test(`general / release note / nothing is taken back where ${id}`, async () => {
+    const items = await seen({ ...given, forge: { pulls: [MERGED] } });
+    assert.deepEqual(
+      items.map(({ target }) => target.number),
+      [7],
+    );
+  });
+}
+
+const SUITE = meshEvent({
+  kind: 'check_completed',
+  type: 'com.github.check_suite.completed',
+  authorassociation: 'UNKNOWN',
+  data: { check: { name: 'suite', status: 'completed', conclusion: 'failure', headSha: SHA, url: '' } },
+});
+const OPEN: ForgePullRequest = { ...MERGED, state: 'open', merged: false, head: { ref: 'totals', sha: SHA } };
+const FAILED = { name: 'test', status: 'completed', conclusion: 'failure' } as const;
+
+test('general / release note / checks that failed are for the summary, once nothing runs any more', async () => {
+  const { result, seen: told } = await resultOf({ event: SUITE, forge: { pulls: [OPEN], checks: [FAILED] } });
+  assert.deepEqual(
+    result.answer.findings.map(({ title }) => title),
+    ['`test` failed'],
+  );
+  const { title, head, ofChecks, subject } = result.review ?? {};
+  assert.deepEqual([title, head, ofChecks, subject, told], ['Deployment', SHA, true, undefined, []]);
+  const running = { name: 'e2e', status: 'in_progress' } as const;
+  for (const event of [SUITE, { ...SUITE, type: 'com.github.check_run.completed' }]) {
+    const checks = event === SUITE ? [FAILED, running] : [FAILED];
+    assert.equal((await resultOf({ event, forge: { pulls: [OPEN], checks } })).result.review, undefined);
+  }
+});
+
+test('general / release note / CI that knows no suites sends a status, and its checks count as well', async () => {
+  const status = { ...SUITE, type: 'com.github.status', subject: 'acme/app@refs/heads/totals' };
+  const { result } = await resultOf({ event: status, forge: { pulls: [OPEN], checks: [FAILED] } });
+  assert.deepEqual([result.review?.ofChecks, result.review?.subject], [true, 'acme/app#7']);
+});
+
+test('general / release note / where the repository leaves a pull request out, nothing is told of its checks', async () => {
+  const forge = { pulls: [OPEN], checks: [FAILED], files: { '.mindmesh.yaml': 'reviews: { enabled: false }\n' } };
+  assert.equal((await resultOf({ event: SUITE, forge })).result.review, undefined);
+});
+
+test('general / release note / where a person has to approve comments, failed checks are told once they have', async () => {
+  for (const [verdict, isTold] of [
+    ['approved', true],
+    ['denied', false],
+  ] as const) {
+    const forge = { pulls: [OPEN], checks: [FAILED] };
+    const node = await boot({ event: SUITE, forge, manifest: { ...MANIFEST, approval: ['comment'] } });
+    const wish = async () => (await recordsOn(node.disk)).find((record) => record.type === 'approval-asked');
+    await until('it asks', async () => (await wish()) !== undefined && node.general.load()[0]?.running === 0);
+    const { subject = '', textHash = '' } = (await wish()) ?? {};
+    await node.replica.append(approvalRecord(1, { subject, textHash, verdict }));
+    await until('it is done', async () => (await storyOn(node.disk)).includes('done'));
+    const done = (await recordsOn(node.disk)).find((record) => record.type === 'done');
+    assert.equal(done?.result.review !== undefined, isTold);
+  }
+});
+
+const KEYS = [
+  EffectKeySchema.parse('mm-00000000000000000001'),
+  EffectKeySchema.parse('mm-00000000000000000002'),
+] as const;
+
+test('general / release note / checks of the mesh are nobody else’s, and not told again', async () => {
+  const own: readonly ForgeCheck[] = [
+    { name: 'qa', status: 'completed', conclusion: 'failure', summary: withMarker('x', { hops: 1, key: KEYS[0] }) },
+    { name: 'review', status: 'completed', conclusion: 'failure', url: `https://github.com/acme/app#${KEYS[1]}` },
+  ];
+  const { result } = await resultOf({ event: SUITE, forge: { pulls: [OPEN], checks: own } });
+  assert.deepEqual([result.review, result.answer.findings], [undefined, []]);
+});
+
+const PASSED: ForgeCheck = { ...FAILED, conclusion: 'success' };
+const APPROVED: ForgeReview = {
+  id: '1',
+  author: 'ada',
+  association: 'MEMBER',
+  isBot: false,
+  state: 'approved',
+  body: '',
+  sha: SHA,
+};
+const BODY = withMarker('Made for #3.', { hops: 1, key: KEYS[0] });
+const OURS: ForgePullRequest = {
+  ...OPEN,
+  body: BODY,
+  draft: true,
+  head: { ref: 'feature/3', sha: SHA, repository: 'acme/app' },
+};
+const MADE = codeGenerationRecord(1, {
+  generationId: KEYS[0],
+  prNumber: 7,
+  conversationId: 'acme/app#3',
+  textHash: 'a'.repeat(64),
+  status: 'pr_created',
+});
+
+interface Kept {
+  readonly id: string;
+  readonly pull?: Partial<ForgePullRequest>;
+  readonly check?: ForgeCheck;
+  readonly made?: Partial<typeof MADE>;
+  readonly isMergeWanted?: true;
+  readonly seen: readonly string[];
+  readonly status?: string;
+}
+const KEPT: readonly Kept[] = [
+  { id: 'a draft of a developer, whose checks passed, becomes ready', seen: ['ready'], status: 'ci_passed' },
+  { id: 'one whose checks failed does not', check: FAILED, seen: [], status: 'ci_failed' },
+  { id: 'a draft of a person does not', pull: { body: '' }, seen: [], status: 'pr_created' },
+  {
+    id: 'one of another repository does not',
+    made: { conversationId: 'acme/apps#3' },
+    seen: [],
+    status: 'pr_created',
+  },
+  { id: 'one that is no draft is ready', pull: { draft: false }, seen: [], status: 'ci_passed' },
+  {
+    id: 'where it is wanted an approved one is merged',
+    isMergeWanted: true,
+    seen: ['ready', 'merge'],
+    status: 'ci_passed',
+  },
+  {
+    id: 'a failed one is not, approved or not',
+    check: FAILED,
+    isMergeWanted: true,
+    seen: [],
+    status: 'ci_failed',
+  },
+  { id: 'nor is one of a person', pull: { body: '' }, isMergeWanted: true, seen: [], status: 'pr_created' },
+];
+for (const { id, pull, check = PASSED, made, isMergeWanted, seen: expected, status } of KEPT) {
+  test(`general / pull requests / ${id}`, async () => {
+    const forge = { pulls: [{ ...OURS, ...pull }], checks: [check], reviews: [APPROVED] };
+    const given = { event: SUITE, forge, earlier: [{ ...MADE, ...made }], ...(isMergeWanted && { isMergeWanted }) };
+    const node = await boot(given);
+    await until('it is done', async () => (await storyOn(node.disk)).includes('done'));
+    assert.deepEqual(
+      node.world.items.map(({ body }) =>
+        typeof body === 'string' ? 'comment' : 'sha' in Object(body) ? 'merge' : 'ready',
+      ),
+      expected,
+    );
+    assert.equal(getRow(node.disk, 'code_generations', KEYS[0])?.status, status);
+  });
+}
+
+for (const [kind, status] of [
+  ['pr_merged', 'merged'],
+  ['pr_closed', 'closed'],
+] as const) {
+  test(`general / pull requests / of a developer’s one it is kept that it was ${status}`, async () => {
+    const pull = { author: 'mesh', body: BODY, state: 'closed', merged: kind === 'pr_merged' };
+    const node = await boot({ event: pullRequestEvent(pull, { kind }), earlier: [MADE] });
+    await until('it is done', async () => (await storyOn(node.disk)).includes('done'));
+    assert.equal(getRow(node.disk, 'code_generations', KEYS[0])?.status, status);
+  });
+}
+
+const WHOLE = 'accepted1 session1 intended effect intended effect intended effect done1 session1';
+
+for (let record = 2; record <= WHOLE.split(' ').length; record++) {
+  test(`general / release note / killed before record ${record} of a way back: one notice, one branch, one pull request`, async () => {
+    const world = new OutsideWorld();
+    const given = { event: deployed('failure'), forge: { pulls: [MERGED] }, world };
+    // The event before it is a record as well.
+    const first = await boot({ ...given, earlier: [GOOD], death: { when: 'before', record } });
+    await until('it dies', () => !first.isAlive());
+    const second = await boot({ ...given, disk: first.kill() });
+    await until('it is done', async () => (await storyOn(second.disk)).includes('done'));
+    assert.equal(world.items.length, 3);
+  });
+}

@@ -1,0 +1,89 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Priority } from '../../../../../protocols/dispatch.ts';
+import { slotOf } from '../../../../../protocols/ids.ts';
+import { BlockedTasks } from '../../../../../roles/orchestrator/task/blocked-tasks.ts';
+import { AGEING_MS } from '../../../../../roles/policy/priority.ts';
+
+const TRIAGE = slotOf('triage-general');
+const DEV = slotOf('triage-general', 'dev');
+
+/** Blocked tasks at time `now`. `waiting`: key, priority and since when. */
+function roomOf(now: number, waiting: readonly (readonly [key: string, priority: Priority, since?: number])[]) {
+  const room = new BlockedTasks(() => now);
+  for (const [key, priority, since = 0] of waiting) room.add(TRIAGE, { key, priority, since });
+  return room;
+}
+
+const ORDERS: readonly {
+  id: string;
+  now?: number;
+  waiting: Parameters<typeof roomOf>[1];
+  limit?: number;
+  order: string;
+}[] = [
+  {
+    id: 'the most urgent goes first, then the earliest',
+    waiting: [
+      ['a', 'normal'],
+      ['b', 'critical'],
+      ['c', 'normal'],
+    ],
+    order: 'b a c',
+  },
+  {
+    id: 'a task that finds no room again keeps its place',
+    now: 10,
+    waiting: [
+      ['late', 'normal', 5],
+      ['latest', 'normal', 9],
+      ['again', 'normal', 1],
+    ],
+    order: 'again late latest',
+  },
+  {
+    id: 'a low task goes before a high one that came two ageing periods later, and after one that came sooner',
+    now: 3 * AGEING_MS,
+    waiting: [
+      ['low', 'low', 0],
+      ['sooner', 'high', 2 * AGEING_MS - 1],
+      ['later', 'high', 2 * AGEING_MS + 1],
+    ],
+    order: 'sooner low later',
+  },
+  {
+    id: 'returns no more than the limit',
+    waiting: [
+      ['a', 'low'],
+      ['b', 'normal'],
+      ['c', 'low'],
+    ],
+    limit: 2,
+    order: 'b a',
+  },
+];
+for (const { id, now = 0, waiting, limit = 64, order } of ORDERS) {
+  test(`orchestrator / blocked tasks / ${id}`, () => {
+    assert.equal(roomOf(now, waiting).waitingFor(TRIAGE, limit).join(' '), order);
+  });
+}
+
+test('orchestrator / blocked tasks / slots are independent, and an empty slot is not listed', () => {
+  const room = roomOf(0, [['a', 'normal']]);
+  room.add(DEV, { key: 'd', priority: 'blocker', since: 0 });
+  assert.deepEqual(room.waitingFor(DEV, 64), ['d']);
+  room.remove(TRIAGE, { key: 'a', priority: 'normal', since: 0 });
+  assert.deepEqual(room.slots(), [DEV]);
+  assert.deepEqual(room.waitingFor(TRIAGE, 64), []);
+});
+
+test('orchestrator / blocked tasks / removing a task leaves others with the same time', () => {
+  const names = ['a', 'b', 'c', 'd'];
+  const room = roomOf(
+    0,
+    names.map((key) => [key, 'normal'] as const),
+  );
+  room.remove(TRIAGE, { key: 'b', priority: 'normal', since: 0 });
+  room.remove(TRIAGE, { key: 'x', priority: 'normal', since: 0 });
+  assert.deepEqual(room.waitingFor(TRIAGE, 64), ['a', 'c', 'd']);
+});

@@ -1,0 +1,200 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { LEASE_MS, type Offer, type OfferReply } from '../../../../../protocols/dispatch.ts';
+import type { MeshEvent } from '../../../../../protocols/event.ts';
+import { type EventId, eventIdOf, type PeerId, slotOf } from '../../../../../protocols/ids.ts';
+import { ClusterView } from '../../../../../roles/orchestrator/cluster-view.ts';
+import { TaskScheduler } from '../../../../../roles/orchestrator/task/scheduler.ts';
+import type { Task } from '../../../../../roles/replica/tables/event-history.ts';
+import { cardOf, peerNamed } from '../../../../fakes/cards.ts';
+import { MemoryTables } from '../../../../fakes/journal.ts';
+import { manualRuntime, settled } from '../../../../fakes/manual-runtime.ts';
+import { memberOf } from '../../../../fakes/members.ts';
+import { silentMeter } from '../../../../fakes/runtime-lite.ts';
+import { eventOf } from '../samples.ts';
+
+const GENERAL = 'triage-general';
+const SLOT = slotOf(GENERAL);
+const A = peerNamed('a');
+const B = peerNamed('b');
+const SUBJECT = 'acme/app#1';
+const CAPACITY = 10;
+
+/** A scheduler and two nodes that offer one general. The test answers the offers. */
+async function setUp(eventBy: () => Promise<MeshEvent | undefined> = async () => eventOf()) {
+  const runtime = manualRuntime();
+  const asked: { to: PeerId; number: number; answer: (reply: OfferReply) => Promise<void> }[] = [];
+  const dispatcher = {
+    offer: (to: PeerId, { number }: Offer) =>
+      new Promise<OfferReply>((resolve) => {
+        const answer = async (reply: OfferReply) => {
+          resolve(reply);
+          await settled();
+        };
+        asked.push({ to, number, answer });
+      }),
+    note: () => {},
+  };
+  const members = ['a', 'b'].map((name) => memberOf(name, { offers: [GENERAL] }));
+  const roster = { members: () => members, onChange: () => {} };
+  const clusterView = new ClusterView(cardOf('orc'), { tables: new MemoryTables(), roster, runtime });
+  await clusterView.start();
+  const taken = new Set<string>();
+  const none = () => {};
+  const replanned: EventId[] = [];
+  const replan = (id: EventId) => void replanned.push(id);
+  const hooks = { replan, bury: none, supersede: none, isTakingOver: (subject: string) => taken.has(subject) };
+  const scheduler = new TaskScheduler({
+    clusterView,
+    dispatcher,
+    runtime,
+    meter: silentMeter,
+    eventOf: eventBy,
+    ...hooks,
+  });
+  const update = async (number: number, ranked: readonly PeerId[], fields: Partial<Task> = {}, subject = SUBJECT) => {
+    const assignment = { eventId: idOf(number), subject, number, deadline: 1e15 };
+    scheduler.update(assignment, taskOf(ranked, fields), { ends: () => ({ giveUpAt: 1e9, abandonAt: 1e9 }) });
+    await settled();
+  };
+  return {
+    runtime,
+    scheduler,
+    taken,
+    asked,
+    replanned,
+    update,
+    said: () => asked.map(({ to, number }) => [number, to]),
+  };
+}
+
+function idOf(number: number): EventId {
+  return eventIdOf('github', String(number));
+}
+
+function taskOf(ranked: readonly PeerId[], fields: Partial<Task>): Task {
+  const candidates = ranked.map((peer, rank) => ({ peer, cluster: 'prod-us', score: 1, rank, reason: 'free' }));
+  const plan = { slot: SLOT, general: GENERAL, candidates };
+  const untouched = { state: 'offered', attempts: [], handedBack: [], effects: [], round: 0 } as const;
+  return { slot: SLOT, general: GENERAL, plan, ...untouched, ...fields };
+}
+
+const BUSY = { type: 'busy', retryAfterMs: 1_000 } as const;
+
+test('orchestrator / task scheduler / after a refusal no other node is asked before earlier tasks have had their turn', async () => {
+  const { asked, update, said } = await setUp();
+  await update(2, [A, B]);
+  await update(1, [A, B]);
+  assert.deepEqual(said(), [[2, A]]);
+  await asked[0]?.answer(BUSY);
+  assert.equal(asked[1]?.number, 1);
+});
+
+test('orchestrator / task scheduler / a task that waits for room goes before a later one of its subject', async () => {
+  const { asked, update, said } = await setUp();
+  await update(1, [A]);
+  await asked[0]?.answer(BUSY);
+  await update(2, [A, B]);
+  assert.deepEqual(said(), [[1, A]]);
+});
+
+test('orchestrator / task scheduler / a task that needs a new decision goes before later ones', async () => {
+  const { replanned, update, said } = await setUp();
+  await update(1, [peerNamed('away')]);
+  await update(2, [A, B]);
+  assert.deepEqual(replanned, [idOf(1)]);
+  assert.deepEqual(said(), []);
+  await update(1, [peerNamed('away'), A]);
+  assert.deepEqual(said(), [[1, A]]);
+});
+
+test('orchestrator / task scheduler / a task whose only ranked node went silent goes before later ones', async () => {
+  const { runtime, update, said } = await setUp();
+  const away = peerNamed('away');
+  await update(1, [away], { state: 'accepted', accepted: { by: away, at: 1 } });
+  await update(2, [A, B]);
+  await runtime.advance(LEASE_MS + 1);
+  await update(1, [away, A], { state: 'accepted', accepted: { by: away, at: 1 } });
+  assert.deepEqual(
+    said().filter(([, to]) => to !== away),
+    [[1, A]],
+  );
+});
+
+test('orchestrator / task scheduler / a task that no available node may run blocks nobody', async () => {
+  const { update, said } = await setUp();
+  await update(1, [peerNamed('away')]);
+  await update(2, [A, B]);
+  // The task is decided again, without another ranked node.
+  await update(1, [peerNamed('away')]);
+  assert.deepEqual(said(), [[2, A]]);
+});
+
+test('orchestrator / task scheduler / nothing of a subject that was taken over is offered until all its events are known', async () => {
+  const { scheduler, taken, update, said } = await setUp();
+  taken.add(SUBJECT);
+  await update(2, [A, B]);
+  await update(1, [A, B], { state: 'accepted', accepted: { by: B, at: 1 } });
+  assert.deepEqual(
+    said().filter(([number]) => number === 2),
+    [],
+  );
+  taken.delete(SUBJECT);
+  scheduler.retry(SUBJECT);
+  await settled();
+  assert.deepEqual(
+    said().filter(([number]) => number === 2),
+    [[2, B]],
+  );
+});
+
+test('orchestrator / task scheduler / a parked task makes room for another one until it continues', async () => {
+  const { scheduler, asked, update } = await setUp();
+  const numbers = (count: number) => Array.from({ length: count }, (_, i) => i + 1);
+  for (const number of numbers(CAPACITY + 2)) await update(number, [A], {}, `acme/app#${number}`);
+  assert.equal(asked.length, CAPACITY);
+  for (const { answer } of asked) await answer({ type: 'accept' });
+  const tell = async (number: number, isParked: boolean) => {
+    const running = { type: 'running', eventId: idOf(number), slot: SLOT, attempt: 1 } as const;
+    scheduler.note(A, { ...running, ...(isParked && { isParked }) });
+    await settled();
+  };
+  await tell(1, true);
+  await tell(1, true);
+  assert.deepEqual([asked.length, asked.at(-1)?.number], [CAPACITY + 1, CAPACITY + 1]);
+  await tell(1, false);
+  await tell(2, true);
+  assert.equal(asked.length, CAPACITY + 1, 'one task is parked, and one more was taken');
+  await tell(3, true);
+  assert.equal(asked.at(-1)?.number, CAPACITY + 2);
+});
+
+test('orchestrator / task scheduler / a task whose event cannot be read does not stay offered', async () => {
+  const bodies = [undefined];
+  const { update, said } = await setUp(async () => (bodies.length > 0 ? bodies.pop() : eventOf()));
+  await update(1, [A, B]);
+  assert.deepEqual(said(), [[1, B]]);
+});
+
+const FAILED: Partial<Task> = {
+  state: 'failed',
+  accepted: { by: A, at: 1 },
+  attempts: [
+    { number: 1, by: A, startedAt: 1, failed: { at: 2, code: 'model-unavailable', message: '503', away: 'model' } },
+  ],
+};
+
+for (const late of ['acceptance', 'heartbeat', 'result'] as const) {
+  test(`orchestrator / task scheduler / a late ${late} of a failed execution does not delay the next`, async () => {
+    const { asked, update, scheduler, runtime } = await setUp();
+    const work = { eventId: idOf(1), slot: SLOT };
+    await update(1, [A]);
+    if (late !== 'acceptance') await asked[0]?.answer({ type: 'accept' });
+    await update(1, [A], FAILED);
+    if (late === 'acceptance') await asked[0]?.answer({ type: 'accept' });
+    if (late === 'heartbeat') scheduler.note(A, { type: 'running', ...work, attempt: 1 });
+    if (late === 'result') scheduler.note(A, { type: 'result', ...work, ok: false });
+    await runtime.advance(1_000);
+    assert.equal(asked.length, 2);
+  });
+}

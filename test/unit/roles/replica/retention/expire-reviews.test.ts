@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { expireReviews } from '../../../../../roles/replica/retention/expire-reviews.ts';
+import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
+import { pullRequestEvent } from '../../../../fakes/events.ts';
+import { place, projected } from '../../../../fakes/projected.ts';
+import { AT, distributionRecord, eventId, eventRecord, settledRecord } from '../../../../fakes/records.ts';
+
+const DAY = 86_400_000;
+const A = peerNamed('a');
+
+/** Two events that asked for a review. The first review came to nothing. */
+async function asked() {
+  const review = { base: 'main', head: 'b', generals: ['security-general'] };
+  const time = new Date(AT).toISOString();
+  const records = [
+    eventRecord(1, {}, { time, data: pullRequestEvent().data }),
+    distributionRecord(1, [A], { review }),
+    settledRecord(1, { outcome: 'dead' }),
+    eventRecord(2),
+    distributionRecord(2, [A], { review }),
+    settledRecord(2, { outcome: 'done' }),
+  ];
+  const disk = await projected(records.map((record, seq) => place(A, epochNumber(1), seq, record)));
+  const replica = {
+    floorOf: () => undefined,
+    note: (ops: Parameters<typeof disk.commit>[0]['ops']) => disk.commit({ batches: [], ops }),
+  };
+  const expire = (cutoff: number, now: number) => expireReviews(cutoff, now, { tables: disk, replica });
+  const known = () => disk.rows('reviews').flatMap(([, asks]) => Object.keys(asks as object));
+  return { expire, known, disk };
+}
+
+test('replica / reviews / a reviewed head is remembered for three months, a review without result only as long as its event', async () => {
+  const { expire, known, disk } = await asked();
+  await expire(AT - DAY, AT + DAY);
+  assert.deepEqual(known().sort(), [eventId(1), eventId(2)]);
+  await expire(AT + 8 * DAY, AT + 15 * DAY);
+  assert.deepEqual(known(), [eventId(2)]);
+  assert.equal(disk.rows('pull_heads').length, 1);
+  await expire(AT + 84 * DAY, AT + 91 * DAY);
+  assert.deepEqual([known(), disk.rows('pull_heads')], [[], []]);
+});

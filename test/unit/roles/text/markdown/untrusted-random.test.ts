@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { randomInt } from 'node:crypto';
+import { test } from 'node:test';
+import MarkdownIt from 'markdown-it';
+import { type DefaultTreeAdapterTypes, parseFragment } from 'parse5';
+import { cleanMarkdown } from '../../../../../roles/text/markdown/untrusted.ts';
+import { seeded } from '../../../../fakes/manual-runtime.ts';
+
+/** Texts in a run; each has about four words. */
+const TEXTS = 2_000;
+/** Another one in each run; set `SEED` to repeat a failure. */
+const SEED = Number(process.env.SEED ?? randomInt(2 ** 32));
+
+/**
+ * Everything that Markdown or HTML may hide something with, whole and in parts. Quotes, lists and indented code are left out: the linear
+ * reader does not follow how they nest.
+ */
+const PIECES = [
+  ...[
+    '\n',
+    '\n',
+    '\n\n',
+    ' ',
+
+    '#',
+    '*',
+    '~~',
+    '|',
+    '\n|x|\n|-|\n',
+    '\\',
+    '&lt;',
+    '"',
+    "'",
+    '(',
+    ')',
+    '=',
+  ],
+  ...['`', '`', '``', '```', '```\n', '~~~\n', '<http://x.example>', '<', '>', '<u'],
+  ...['<!--', '-->', '--', '<?', '?>', '<!X y>', '<![CDATA[', ']]>'],
+  ...['<b>', '</b>', '<b title="', "<p title='", '">', "'>", '<div>', '\n<div>\n', '</div>', '<pre>\n', '</pre>'],
+  ...['[', '](u', '](u "', '")', '![', '][r]', '\n[r]: u ', '\n[r]: u "', '"\n'],
+];
+
+test('policy / untrusted / what markdown-it and a browser hide is never left', () => {
+  const random = seeded(SEED);
+  let [shown, kept] = [0, 0];
+  for (let i = 0; i < TEXTS; i++) {
+    const { text, words } = randomText(random);
+    if (/^[ \t]*>/m.test(text)) continue;
+    const [seen, left] = [seenBy(text), cleanMarkdown(text).value];
+    for (const word of words) {
+      const isSeen = seen.includes(word);
+      const isLeft = left.includes(word);
+      assert.ok(
+        isSeen || !isLeft,
+        `SEED=${SEED}: ${word} of ${JSON.stringify(text)} is hidden, and left in ${JSON.stringify(left)}`,
+      );
+      if (isSeen) shown += 1;
+      if (isSeen && isLeft) kept += 1;
+    }
+  }
+  // In doubt something goes that could be seen.
+  assert.ok(kept > 0.9 * shown, `SEED=${SEED}: of ${shown} words that people see only ${kept} are left`);
+});
+
+function randomText(random: () => number): { text: string; words: string[] } {
+  const words: string[] = [];
+  let text = '';
+  for (let pieces = 2 + Math.floor(random() * 9); pieces > 0; pieces--) {
+    text += PIECES[Math.floor(random() * PIECES.length)];
+    if (random() > 0.7) continue;
+    const word = `w${words.length}w`;
+    words.push(word);
+    text += word;
+  }
+  return { text, words };
+}
+
+const markdown = new MarkdownIt({ html: true });
+// The name of a language is kept: GitHub colours the code by it.
+markdown.renderer.rules.fence = (tokens, at) => {
+  const { info = '', content = '' } = tokens[at] ?? {};
+  return markdown.utils.escapeHtml(`${/^[\w+#.-]{0,40}/.exec(info.trim())?.[0]} ${content}`);
+};
+
+/** Returns what a browser shows of a text, and the addresses of its links and images, which are kept. */
+function seenBy(text: string): string {
+  return textOf(parseFragment(markdown.render(text)));
+}
+
+function textOf(node: DefaultTreeAdapterTypes.Node): string {
+  if (node.nodeName === '#text') return 'value' in node ? node.value : '';
+  const addresses = 'attrs' in node ? node.attrs.filter(({ name }) => name === 'href' || name === 'src') : [];
+  const children = 'childNodes' in node ? node.childNodes.map(textOf) : [];
+  return [...addresses.map(({ value }) => markdown.normalizeLinkText(value)), ...children].join('');
+}
