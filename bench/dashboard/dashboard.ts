@@ -35,7 +35,10 @@ const role = (name: DevNode['role']): DevNode => {
 export async function runDashboard({ events }: { readonly events: number }): Promise<DashboardReport> {
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-dashboard-'));
   const mesh = await DevMesh.prepare({
-    ...{ dir, nodes: [role('aggregator'), role('orchestrator')], preferPorts: false, env: {} },
+    dir,
+    nodes: [role('aggregator'), role('orchestrator')],
+    preferPorts: false,
+    env: {},
     launcher: await releasedDaemon(),
     // Each event ends with its decision.
     overrides: {
@@ -119,7 +122,10 @@ async function showNodes(page: Page): Promise<void> {
     const [one] = (await answer.json()) as PeerView[];
     const peers = Array.from({ length: NODES }, (_, at) => ({
       ...one,
-      ...{ peer: `${one?.peer.slice(0, -3)}${at}`, name: `node-${at}`, cluster: `cluster-${at % 20}`, self: at === 0 },
+      peer: `${one?.peer.slice(0, -3)}${at}`,
+      name: `node-${at}`,
+      cluster: `cluster-${at % 20}`,
+      self: at === 0,
     }));
     await route.fulfill({ response: answer, json: peers });
   });

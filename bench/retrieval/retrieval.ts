@@ -82,9 +82,14 @@ async function walk(history: GitHistory, commits: readonly Commit[]) {
   for (const commit of commits) newest.push(...(await main.ask(commit, CODE_AND_TESTS)));
   const each = Math.max(1, commits.length);
   return {
-    ...{ files: all.files, language, code: meanOf(code), withTests: meanOf(withTests) },
-    ...{ newest: meanOf(newest), allLanguages: meanOf(allLanguages) },
-    ...{ firstUpdateMs: round(firstUpdateMs), nextUpdateMs: round(nextMs / each) },
+    files: all.files,
+    language,
+    code: meanOf(code),
+    withTests: meanOf(withTests),
+    newest: meanOf(newest),
+    allLanguages: meanOf(allLanguages),
+    firstUpdateMs: round(firstUpdateMs),
+    nextUpdateMs: round(nextMs / each),
     filesReadPerUpdate: round((all.filesRead - readAtFirst) / each),
     queryMs: round(all.queryMs),
   };

@@ -5,7 +5,10 @@ import { text } from 'node:stream/consumers';
 
 /** https://platform.openai.com/docs/api-reference/chat/object */
 const ANSWER = JSON.stringify({
-  ...{ id: 'bench', object: 'chat.completion', created: 0, model: 'bench' },
+  id: 'bench',
+  object: 'chat.completion',
+  created: 0,
+  model: 'bench',
   choices: [{ index: 0, finish_reason: 'stop', message: { role: 'assistant', content: 'Go on.' } }],
   usage: { prompt_tokens: 10, completion_tokens: 2, total_tokens: 12 },
 });

@@ -97,7 +97,9 @@ async function followRuns({ runs, isBurst }: RoundOptions, { mesh, gathering }: 
     apiServer: percentilesOf(times.map(({ askedAt, madeAt }) => madeAt - askedAt)),
     endedToSaved: percentilesOf(times.map(({ saved }) => (saved - dismissedAt) / 1_000)),
     saved: Math.min(areSaved.filter(Boolean).length, (await callsSoFar()) - calls),
-    ...{ connections, requests, heapMib: { before, atWork, after: await heap() } },
+    connections,
+    requests,
+    heapMib: { before, atWork, after: await heap() },
   };
 }
 

@@ -16,8 +16,15 @@ import type { Surroundings } from '../config/section.ts';
  * outside the mesh: effects, runs, notices, and an App, whose missed deliveries they would ask for.
  */
 const TAKEN = [
-  ...['model', 'embeddings', 'routes', 'routing', 'log', 'node.generalsDir'],
-  ...['github.baseUrl', 'github.token', 'github.throttle'],
+  'model',
+  'embeddings',
+  'routes',
+  'routing',
+  'log',
+  'node.generalsDir',
+  'github.baseUrl',
+  'github.token',
+  'github.throttle',
 ];
 
 export interface DevSettings {

@@ -35,11 +35,15 @@ export class Discord {
 
   constructor({ baseUrl, token }: DiscordOptions, clock: Clock) {
     const options = {
-      ...{ api: baseUrl, version: '10', timeout: TIMEOUT_MS },
+      api: baseUrl,
+      version: '10',
+      timeout: TIMEOUT_MS,
       // Callers retry effects themselves, also after a rate limit: a wait inside the package could not be cancelled.
-      ...{ retries: 0, rejectOnRateLimit: () => true },
+      retries: 0,
+      rejectOnRateLimit: () => true,
       // Timers of the package would keep a node from exiting.
-      ...{ handlerSweepInterval: 0, hashSweepInterval: 0 },
+      handlerSweepInterval: 0,
+      hashSweepInterval: 0,
     };
     this.#rest = new REST(options);
     this.#token = token;
@@ -59,7 +63,8 @@ export class Discord {
     // A new signal for every request, because the package never removes its listeners.
     const signal = AbortSignal.any([call.signal]);
     const reply = await this.#rest[method](path, {
-      ...{ body, signal },
+      body,
+      signal,
       ...(query && { query: new URLSearchParams(query) }),
     }).catch((error: unknown) => {
       if (error instanceof RateLimitError) {

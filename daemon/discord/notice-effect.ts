@@ -60,7 +60,8 @@ class NoticeEffect implements ConvergingAdapter {
       embeds: [embedOf(NoticeSchema.parse(body), key)],
       // A text that a stranger wrote must not mention anyone.
       allowed_mentions: { parse: [] },
-      ...{ nonce: key, enforce_nonce: true },
+      nonce: key,
+      enforce_nonce: true,
     };
     const { id } = await this.#withChannel(target, signal, (channel) =>
       this.#discord.ask('post', messagesOf(channel), MessageSchema, { body: message, signal }),

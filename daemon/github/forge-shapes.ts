@@ -39,7 +39,8 @@ export const PullRequestSchema = z.object({
   merged_at: z.string().nullish(),
   merge_commit_sha: z.string().nullish(),
   base: z.object({
-    ...{ ref: z.string(), sha: z.string() },
+    ref: z.string(),
+    sha: z.string(),
     repo: z.object({ full_name: z.string(), archived: z.boolean().optional() }),
   }),
   head: z.object({ ref: z.string(), sha: z.string(), repo: z.object({ full_name: z.string() }).nullish() }),
@@ -71,7 +72,15 @@ function threadOf(repository: string, thread: z.infer<z.ZodObject<typeof Thread>
   const { number, title, body, state, user, author_association: association, labels, html_url: url } = thread;
   const { locked } = thread;
   return {
-    ...{ repository, number, title, body, state, author: loginOf(user), association, labels, url },
+    repository,
+    number,
+    title,
+    body,
+    state,
+    author: loginOf(user),
+    association,
+    labels,
+    url,
     ...(locked !== undefined && { locked }),
   };
 }
@@ -118,7 +127,11 @@ export const CommentSchema = z
   })
   .transform(
     ({ id, user, author_association: association, body, path, line, ...of }): ForgeComment => ({
-      ...{ id: String(id), author: loginOf(user), association, isBot: user?.type === 'Bot', body },
+      id: String(id),
+      author: loginOf(user),
+      association,
+      isBot: user?.type === 'Bot',
+      body,
       createdAt: of.created_at,
       ...(of.updated_at !== undefined && of.updated_at !== of.created_at && { editedAt: of.updated_at }),
       ...(of.pull_request_review_id && { reviewId: String(of.pull_request_review_id) }),
@@ -169,7 +182,8 @@ export const CheckRunSchema = z
     const summary = output?.summary ?? output?.title;
     const isKnown = status === 'completed' || status === 'in_progress';
     return {
-      ...{ name, status: isKnown ? status : 'queued' },
+      name,
+      status: isKnown ? status : 'queued',
       ...(typeof conclusion === 'string' && { conclusion }),
       ...(typeof summary === 'string' && { summary }),
       ...(typeof url === 'string' && { url }),
@@ -187,7 +201,8 @@ export const StatusSchema = z
   .transform(({ context: name, state, description, target_url }): ForgeCheck => {
     const isDone = state !== 'pending';
     return {
-      ...{ name, status: isDone ? 'completed' : 'in_progress' },
+      name,
+      status: isDone ? 'completed' : 'in_progress',
       ...(isDone && { conclusion: state === 'error' ? 'failure' : state }),
       ...(description && { summary: description }),
       ...(target_url && { url: target_url }),

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
+import { HOUR_MS } from '../../protocols/time.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 
 /** A response, or the error that `@octokit/request` makes of one. */
@@ -21,7 +22,6 @@ const MAX_WAIT_S = 3_600;
 const LIMITED = /\brate limit\b/i;
 const TOO_QUICK = /was submitted too quickly/i;
 const MAX_CREATIONS_PER_HOUR = 500;
-const HOUR_MS = 3_600_000;
 /** Requests that create content for people to read. */
 const CREATION = /^POST .*\/(comments|replies|reviews|issues|pulls)$/;
 

@@ -84,7 +84,9 @@ export class DashboardPort {
   #createServer(certificate: Certificate | undefined): Server {
     const { behind } = this.#parts;
     const server = createNodeServer({
-      ...{ limits: HTTP_LIMITS, isStopping: () => false, upgrades: ['websocket'] },
+      limits: HTTP_LIMITS,
+      isStopping: () => false,
+      upgrades: ['websocket'],
       handle: (request, response) => behind.receive('request', request, response),
       ...(certificate && { certificate }),
     });

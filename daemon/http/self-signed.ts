@@ -2,10 +2,10 @@ import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { generate } from 'selfsigned';
+import { DAY_MS } from '../../protocols/time.ts';
 import { writeWhole } from '../config/write-file.ts';
 import type { Certificate } from './certificate.ts';
 
-const DAY_MS = 86_400_000;
 /** Browsers refuse certificates that are valid for longer than 398 days. */
 const VALID_DAYS = 365;
 const RENEWED_DAYS = 30;
@@ -23,7 +23,9 @@ export async function selfSigned(file: string): Promise<Certificate> {
   const names = [...new Set(['localhost', hostname()])].map((value) => ({ type: DNS, value }) as const);
   const addresses = ['127.0.0.1', '::1'].map((ip) => ({ type: IP, ip }) as const);
   const { cert, private: key } = await generate([{ name: 'commonName', value: 'mindmesh' }], {
-    ...{ keyType: 'ec', algorithm: 'sha256', notAfterDate: new Date(Date.now() + VALID_DAYS * DAY_MS) },
+    keyType: 'ec',
+    algorithm: 'sha256',
+    notAfterDate: new Date(Date.now() + VALID_DAYS * DAY_MS),
     extensions: [{ name: 'subjectAltName', altNames: [...names, ...addresses] }],
   });
   const both = `${cert.trim()}\n${key.trim()}\n`;

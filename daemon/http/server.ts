@@ -73,7 +73,10 @@ export class HttpServer {
 
   #createServer(handle: (request: IncomingMessage, response: ServerResponse) => void) {
     return createNodeServer({
-      ...{ limits: this.#limits, front: this.#parts.front, handle, isStopping: () => this.#stopping },
+      limits: this.#limits,
+      front: this.#parts.front,
+      handle,
+      isStopping: () => this.#stopping,
       upgrades: ['websocket', EDITOR_UPGRADE],
     });
   }

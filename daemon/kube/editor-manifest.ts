@@ -35,11 +35,19 @@ export function editorContainer(job: JobName, { image, memoryLimit }: EditorSett
     image,
     restartPolicy: 'Always',
     command: [
-      ...['code-server', '--bind-addr', `0.0.0.0:${EDITOR_PORT}`, '--auth', 'password'],
+      'code-server',
+      '--bind-addr',
+      `0.0.0.0:${EDITOR_PORT}`,
+      '--auth',
+      'password',
       // Browsers send cookies to every port of an address, so without the suffix two editors would end each other's
       // sessions.
-      ...['--cookie-suffix', job, '--disable-telemetry', '--disable-update-check'],
-      ...['--disable-getting-started-override', JOB_PLACES.WORKSPACE_DIR],
+      '--cookie-suffix',
+      job,
+      '--disable-telemetry',
+      '--disable-update-check',
+      '--disable-getting-started-override',
+      JOB_PLACES.WORKSPACE_DIR,
     ],
     env: [
       { name: 'HOME', value: EDITOR_HOME },

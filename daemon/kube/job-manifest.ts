@@ -1,4 +1,5 @@
 import { RunIdSchema } from '../../protocols/run.ts';
+import { DAY_MS } from '../../protocols/time.ts';
 import { JOB_PLACES, type JobOrder, type SeenJob } from '../../roles/ports/jobs.ts';
 import { CA_BUNDLE_FILE, caVariables } from '../network/child-variables.ts';
 import { EDITOR_FOLDERS, type EditorSettings, editorContainer } from './editor-manifest.ts';
@@ -37,7 +38,7 @@ const GRACE_S = 30;
  * Usually the leading node deletes Jobs that are no longer needed. The cluster does so only after there was no leader
  * for this long: if a Job disappears before its end is recorded, it counts as lost, and hours of work start again.
  */
-const OUTAGE_MS = 7 * 86_400_000;
+const OUTAGE_MS = 7 * DAY_MS;
 /** Seconds after which a Pod is evicted from an unresponsive machine. The default is five minutes. */
 const UNREACHABLE_S = 60;
 

@@ -89,7 +89,8 @@ export class KubeLease implements Leadership {
     const askedAt = monotonic();
     const lease = await this.#read();
     const claim = claimOf(lease, {
-      ...{ self: this.#self, leaseMs: this.#leaseMs },
+      self: this.#self,
+      leaseMs: this.#leaseMs,
       unchangedMs: this.#unchangedMs(lease),
       now: wall(),
     });

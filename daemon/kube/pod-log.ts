@@ -30,7 +30,9 @@ export class PodLog {
    */
   async *lines({ follow, signal }: { readonly follow: boolean; readonly signal: AbortSignal }): AsyncGenerator<string> {
     const query = {
-      ...{ container: AGENT, timestamps: 'true', follow: String(follow) },
+      container: AGENT,
+      timestamps: 'true',
+      follow: String(follow),
       ...(this.#second !== '' && { sinceTime: `${this.#second}Z` }),
     };
     const log = { resource: 'pods', name: this.#pod, part: 'log', query, signal } as const;

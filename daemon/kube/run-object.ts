@@ -16,9 +16,14 @@ const texts = z.record(z.string(), z.string()).default({});
 export const RunObjectSchema = z.object({
   kind: z.enum(RUN_KINDS.map((kind) => RUN_RESOURCES[kind].kind)),
   metadata: z.object({
-    ...{ name: z.string(), namespace: z.string(), uid: z.string(), resourceVersion: z.string() },
+    name: z.string(),
+    namespace: z.string(),
+    uid: z.string(),
+    resourceVersion: z.string(),
     creationTimestamp: z.string(),
-    ...{ labels: texts, annotations: texts, finalizers: z.array(z.string()).default([]) },
+    labels: texts,
+    annotations: texts,
+    finalizers: z.array(z.string()).default([]),
     deletionTimestamp: z.string().optional(),
   }),
   spec: z.unknown(),
@@ -31,7 +36,9 @@ export function runNoteOf({ kind, metadata, spec, status }: RunObject): RunNote 
   const task = RunTaskSchema.safeParse({ kind: kindOf(kind), spec });
   if (!task.success) return undefined;
   return {
-    ...{ eventId: eventOf(metadata), task: task.data, at: Date.parse(metadata.creationTimestamp) },
+    eventId: eventOf(metadata),
+    task: task.data,
+    at: Date.parse(metadata.creationTimestamp),
     ...(status.phase && { phase: status.phase }),
     isTakenDown: metadata.deletionTimestamp !== undefined,
   };
@@ -91,8 +98,12 @@ export function statusChange(
     return { ...condition, lastTransitionTime: isSame ? known.lastTransitionTime : lastUpdate };
   });
   const status: RunStatus = {
-    ...{ phase: shown.phase, message: shown.message, conditions, lastUpdate },
-    ...{ retryCount: shown.attempt - 1, workCompleted: shown.phase === 'Succeeded' },
+    phase: shown.phase,
+    message: shown.message,
+    conditions,
+    lastUpdate,
+    retryCount: shown.attempt - 1,
+    workCompleted: shown.phase === 'Succeeded',
     ...(shown.run && { run: shown.run }),
     ...(shown.job && { jobName: shown.job, configmapName: shown.job }),
     ...(shown.pullRequestUrl && { pullRequestUrl: shown.pullRequestUrl }),
@@ -131,9 +142,16 @@ export function phaseEvent({ kind, metadata }: RunObject, { phase, message }: Sh
   const time = new Date(now).toISOString().replace(/\.\d+Z$/, 'Z');
   const { name, namespace, uid, resourceVersion } = metadata;
   return {
-    ...{ apiVersion: 'v1', kind: 'Event', metadata: { generateName: `${name}.` } },
+    apiVersion: 'v1',
+    kind: 'Event',
+    metadata: { generateName: `${name}.` },
     involvedObject: { apiVersion: `${RUN_GROUP}/${RUN_VERSION}`, kind, namespace, name, uid, resourceVersion },
-    ...{ reason: phase, message: message.slice(0, 1_024), type: phase === 'Failed' ? 'Warning' : 'Normal' },
-    ...{ source: { component: 'mindmesh' }, firstTimestamp: time, lastTimestamp: time, count: 1 },
+    reason: phase,
+    message: message.slice(0, 1_024),
+    type: phase === 'Failed' ? 'Warning' : 'Normal',
+    source: { component: 'mindmesh' },
+    firstTimestamp: time,
+    lastTimestamp: time,
+    count: 1,
   };
 }

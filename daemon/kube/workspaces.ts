@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { messageOf } from '../../protocols/errors.ts';
+import { DAY_MS } from '../../protocols/time.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { KubeClient } from './client.ts';
 import type { claimManifest } from './job-manifest.ts';
@@ -15,7 +16,7 @@ const OWN_CLAIMS = { labelSelector: 'app.kubernetes.io/managed-by=mindmesh' };
 /** Annotation with the time when a job last started in the workspace. */
 const USED = 'mindmesh.dev/used';
 /** People who want more from a task ask within days. Later its branch is enough; only the conversation is lost. */
-const KEEP_MS = 14 * 86_400_000;
+const KEEP_MS = 14 * DAY_MS;
 /** Half of what the quota in deploy/talos allows. */
 const MAX_IDLE = 50;
 

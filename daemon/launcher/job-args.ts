@@ -35,12 +35,31 @@ export interface JobArgs extends JobInput {
 export function jobArgs({ order, fromSecrets, folders, places, programs }: JobArgs): string[] {
   const { CONFIG_DIR, WORKSPACE_DIR, STATE_DIR, GIT_SECRETS_DIR } = JOB_PLACES;
   const mounts = [
-    ...['--ro-bind', folders.config, CONFIG_DIR, '--ro-bind', folders.gitSecrets, GIT_SECRETS_DIR],
-    ...['--bind', folders.workspace, WORKSPACE_DIR, '--bind', folders.state, STATE_DIR],
-    ...['--bind', folders.home, SANDBOX_HOME, '--bind', folders.tmp, '/tmp'],
+    '--ro-bind',
+    folders.config,
+    CONFIG_DIR,
+    '--ro-bind',
+    folders.gitSecrets,
+    GIT_SECRETS_DIR,
+    '--bind',
+    folders.workspace,
+    WORKSPACE_DIR,
+    '--bind',
+    folders.state,
+    STATE_DIR,
+    '--bind',
+    folders.home,
+    SANDBOX_HOME,
+    '--bind',
+    folders.tmp,
+    '/tmp',
     ...programs.flatMap(({ name, program, shown }) => [
-      ...['--ro-bind', shown, shown],
-      ...['--symlink', program, `${PROGRAMS}/${name}`],
+      '--ro-bind',
+      shown,
+      shown,
+      '--symlink',
+      program,
+      `${PROGRAMS}/${name}`,
     ]),
   ];
   const env = {
@@ -67,9 +86,18 @@ export function bareEnv({ order, fromSecrets, folders }: JobInput): Record<strin
   const { config, workspace, state, gitSecrets, home, tmp } = folders;
   return {
     ...authoritiesOf(order, config),
-    ...{ LANG: 'C.UTF-8', CI: 'true', ...order.env, ...fromSecrets, ...order.secrets },
-    ...{ CONFIG_DIR: config, WORKSPACE_DIR: workspace, STATE_DIR: state, GIT_SECRETS_DIR: gitSecrets },
-    ...{ LEFT_FILE: join(state, basename(LEFT_FILE)), HOME: home, TMPDIR: tmp },
+    LANG: 'C.UTF-8',
+    CI: 'true',
+    ...order.env,
+    ...fromSecrets,
+    ...order.secrets,
+    CONFIG_DIR: config,
+    WORKSPACE_DIR: workspace,
+    STATE_DIR: state,
+    GIT_SECRETS_DIR: gitSecrets,
+    LEFT_FILE: join(state, basename(LEFT_FILE)),
+    HOME: home,
+    TMPDIR: tmp,
     PATH: [dirname(process.execPath), process.env.PATH].join(delimiter),
   };
 }

@@ -183,7 +183,12 @@ export class ProcessJobs implements Jobs {
     if (!this.#isOpen || this.#jobs.get(order.name) !== job) return undefined;
     job.work = new ProcessJob(
       {
-        ...{ order, folders, places, fromSecrets: secrets.env, user: this.#user, mark: this.#options.dir },
+        order,
+        folders,
+        places,
+        fromSecrets: secrets.env,
+        user: this.#user,
+        mark: this.#options.dir,
         programs: found.filter((program) => program !== undefined),
         bounds: { deadlineMs: order.deadlineMs, memoryBytes, processes: PROCESSES, outputBytes: OUTPUT_BYTES },
       },

@@ -167,7 +167,9 @@ class Libp2pNode implements MeshNode {
       else runtime.after(PARTING_MS, part);
     });
     this.#members = new Members({
-      ...{ connections, runtime, check: parts.members },
+      connections,
+      runtime,
+      check: parts.members,
       proven: (peer) => {
         admission.admitProven(peer);
         orgs.proven(peer);

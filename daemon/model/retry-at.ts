@@ -1,4 +1,6 @@
-const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
+
+const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: HOUR_MS, d: DAY_MS };
 /**
  * For example `x-ratelimit-reset-tokens` of OpenAI or `anthropic-ratelimit-input-tokens-reset` of Anthropic. The header
  * for the remaining amount has `remaining` instead of `reset`.

@@ -5,7 +5,13 @@ const REFUSED_KEYWORDS = ['$schema', 'minLength', 'maxLength', 'default'] as con
 /** https://platform.claude.com/docs/en/build-with-claude/structured-outputs/schema-rules */
 const REFUSED_BY_ANTHROPIC = [
   ...REFUSED_KEYWORDS,
-  ...['minimum', 'maximum', 'exclusiveMinimum', 'exclusiveMaximum', 'multipleOf', 'minItems', 'maxItems'],
+  'minimum',
+  'maximum',
+  'exclusiveMinimum',
+  'exclusiveMaximum',
+  'multipleOf',
+  'minItems',
+  'maxItems',
 ] as const;
 
 /**

@@ -141,7 +141,10 @@ export async function composeCore(config: Config, version: string): Promise<Core
   const mesh: MeshNode = createMeshNode(
     { ...meshOptions, org: card.org, listen: config.mesh, ...(secret && { secret: secret.reveal() }) },
     {
-      ...{ privateKey, identity, runtime, meter: metrics },
+      privateKey,
+      identity,
+      runtime,
+      meter: metrics,
       discovery: createStaticDiscovery(peers),
       sources: overlay.sources(),
       orgOf: (peer) => getRow(tables, 'cards', peer)?.card.org,

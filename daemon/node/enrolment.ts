@@ -19,7 +19,10 @@ export function composeEnrolment(config: Config, core: Core): Routes {
   const issuer = new Issuer(
     { dir, issuerFile },
     {
-      ...{ credentials: membership.credentials, record, runtime, welcome },
+      credentials: membership.credentials,
+      record,
+      runtime,
+      welcome,
       pods: async () => {
         pods ??= await podReviewOf(config);
         return pods;

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { messageOf } from '../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
+import { timestamp } from '../../protocols/time.ts';
 import type { Identity, Runtime } from '../../roles/ports/runtime.ts';
 import type { Replica } from '../../roles/replica/replica.ts';
 import type { Membership } from '../credentials/membership.ts';
@@ -28,8 +29,7 @@ const CHECK_MS = 10_000;
 export function introduction({ replica, card, runtime, identity, membership }: Parts): Step {
   // No other node can produce this signature, and this one produces the same at each start.
   const codeKey = createHash('sha256').update(identity.sign(CODE_KEY)).digest('hex');
-  const introduce = () =>
-    replica.append({ v: WIRE_VERSION, type: 'card', at: Math.max(0, Math.round(runtime.wall())), card, codeKey });
+  const introduce = () => replica.append({ v: WIRE_VERSION, type: 'card', at: timestamp(runtime), card, codeKey });
   let cancel = () => {};
   let isRunning = false;
   const check = () => {

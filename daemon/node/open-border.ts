@@ -30,7 +30,10 @@ export async function openBorder(
     [...border.connections()].map(([org, value]) => ({ labels: { org }, value })),
   );
   const work = composeOrgWork(core, {
-    ...{ ...parts, policy, credentials, border },
+    ...parts,
+    policy,
+    credentials,
+    border,
     repository: (name) => readableRepository(name, config, core.github),
   });
   return { ...work, partners: () => border.partners() };

@@ -4,6 +4,7 @@ import { compareText, type LogId, type PeerId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { LogLengths } from '../../protocols/records/record.ts';
+import { timestamp } from '../../protocols/time.ts';
 import type { RevocationFacts } from '../../roles/operator/concerns/concern.ts';
 import { credentialGap } from '../../roles/policy/record-rights.ts';
 import { getRow, type Row, rangeRows } from '../../roles/replica/tables/rows.ts';
@@ -144,7 +145,7 @@ function isIssuer({ replica, card }: Core): boolean {
 async function say({ replica, card, runtime }: Core, requirement: Requirement): Promise<void> {
   const bytes = JSON.stringify(requirement).length;
   if (bytes > MOST_BYTES) throw new MeshError('record-too-large', { bytes, limit: MOST_BYTES });
-  const at = Math.max(0, Math.round(runtime.wall()));
+  const at = timestamp(runtime);
   await replica.append({ v: WIRE_VERSION, type: 'card', at, card, ...requirement });
 }
 

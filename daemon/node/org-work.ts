@@ -157,7 +157,12 @@ function serveOthers(core: OrgWorkCore, parts: OrgWorkParts, store: (event: Mesh
   const answering = new Answering(
     { org: card.org, peer: card.peer },
     {
-      ...{ ...logs, policy, quotas, credentials, generals, store },
+      ...logs,
+      policy,
+      quotas,
+      credentials,
+      generals,
+      store,
       ...(texts && { texts }),
       ...(texts && {
         patchOf: async (event, slot) => (await lentRunEndOf(event, slot, { ...logs, blobs, texts }))?.patch,

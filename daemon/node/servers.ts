@@ -95,7 +95,8 @@ export async function composeServers(loaded: LoadedConfig, core: Core, roles: Ro
   }
   if (roles.general) serve('general', [generalRoutes(composeGeneralApi(core, roles.general))]);
   const secrets = new SecretWatch([token, ...changingSecrets(config)], {
-    ...{ runtime, learn },
+    runtime,
+    learn,
     changed: () => webhooks?.renewSecrets(),
   });
   const http = together('http', [
@@ -114,7 +115,8 @@ function withPeople({ http, overlay }: Config, byToken: Authenticate): Authentic
   if (overlay.tailscaled === undefined || Object.keys(people).length === 0) return byToken;
   const tailscaled = new Tailscaled(overlay.tailscaled);
   return tailnetAuth(people, {
-    ...{ byToken, isOnTailnet: isOnOverlay },
+    byToken,
+    isOnTailnet: isOnOverlay,
     whoIs: (address) => tailscaled.whoIs(address),
   });
 }

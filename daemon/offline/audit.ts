@@ -86,7 +86,8 @@ async function catchUp({ disk, tables }: Store, self: PeerId): Promise<void> {
 async function verifyIn(store: Store, { query, policy, network }: AuditOptions): Promise<VerifyView> {
   const loaded = await loadPolicy(policy);
   const orgs = [...(loaded?.policy ?? [])].map(([name, { keys, network: other }]) => ({
-    ...{ name, keys },
+    name,
+    keys,
     ...(other !== undefined && { network: other }),
   }));
   // A store holds the logs of one org.

@@ -83,7 +83,10 @@ export class FilePolicy implements OrgPolicy {
 
   orgs(): readonly KnownOrg[] {
     return [...this.#policy].map(([name, { keys, network, addresses, keepDays, accept }]) => ({
-      ...{ name, keys, addresses, keepDays },
+      name,
+      keys,
+      addresses,
+      keepDays,
       ...(accept.length === 0 && { acceptsNothing: true as const }),
       ...(network !== undefined && { network }),
     }));

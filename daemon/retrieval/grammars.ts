@@ -5,10 +5,30 @@ import { Language, Parser, type Tree } from 'web-tree-sitter';
 
 /** File extension → grammar of @vscode/tree-sitter-wasm. */
 const GRAMMARS: Readonly<Record<string, string>> = {
-  ...{ ts: 'typescript', mts: 'typescript', cts: 'typescript', tsx: 'tsx' },
-  ...{ js: 'javascript', mjs: 'javascript', cjs: 'javascript', jsx: 'javascript' },
-  ...{ py: 'python', go: 'go', rs: 'rust', java: 'java', rb: 'ruby', php: 'php', cs: 'c-sharp' },
-  ...{ c: 'cpp', h: 'cpp', cc: 'cpp', cpp: 'cpp', hpp: 'cpp', sh: 'bash', bash: 'bash', css: 'css', ps1: 'powershell' },
+  ts: 'typescript',
+  mts: 'typescript',
+  cts: 'typescript',
+  tsx: 'tsx',
+  js: 'javascript',
+  mjs: 'javascript',
+  cjs: 'javascript',
+  jsx: 'javascript',
+  py: 'python',
+  go: 'go',
+  rs: 'rust',
+  java: 'java',
+  rb: 'ruby',
+  php: 'php',
+  cs: 'c-sharp',
+  c: 'cpp',
+  h: 'cpp',
+  cc: 'cpp',
+  cpp: 'cpp',
+  hpp: 'cpp',
+  sh: 'bash',
+  bash: 'bash',
+  css: 'css',
+  ps1: 'powershell',
 };
 
 /** Folder of the grammars in a release. In the repository they are loaded from their package. */

@@ -120,7 +120,9 @@ function strictHandlebars(): typeof Handlebars {
  */
 function compile(handlebars: typeof Handlebars, source: string, filename: string): HandlebarsTemplateDelegate {
   const code = handlebars.precompile(source, {
-    ...{ strict: true, noEscape: true, knownHelpersOnly: true },
+    strict: true,
+    noEscape: true,
+    knownHelpersOnly: true,
     knownHelpers: { json: true },
   });
   return handlebars.template(new Script(`(${String(code)})`, { filename }).runInThisContext());

@@ -118,8 +118,12 @@ export class GitWorkspace implements Workspace {
     }
     const date = `${Math.floor(at / 1_000)} +0000`;
     const env = {
-      ...{ GIT_AUTHOR_NAME: author.name, GIT_AUTHOR_EMAIL: author.email, GIT_AUTHOR_DATE: date },
-      ...{ GIT_COMMITTER_NAME: author.name, GIT_COMMITTER_EMAIL: author.email, GIT_COMMITTER_DATE: date },
+      GIT_AUTHOR_NAME: author.name,
+      GIT_AUTHOR_EMAIL: author.email,
+      GIT_AUTHOR_DATE: date,
+      GIT_COMMITTER_NAME: author.name,
+      GIT_COMMITTER_EMAIL: author.email,
+      GIT_COMMITTER_DATE: date,
     };
     return (
       await git.run(['commit-tree', tree, '-p', this.baseSha], { env, input: `${message.trim()}\n`, signal })

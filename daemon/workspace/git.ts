@@ -133,10 +133,19 @@ export class Git {
     const { home, gitDir, workTree } = this.#options;
     return {
       PATH: process.env.PATH ?? '/usr/bin:/bin',
-      ...{ HOME: home, XDG_CONFIG_HOME: home, LC_ALL: 'C', TZ: 'UTC' },
-      ...{ GIT_CONFIG_NOSYSTEM: '1', GIT_CONFIG_GLOBAL: '/dev/null', GIT_ATTR_NOSYSTEM: '1' },
-      ...{ GIT_TERMINAL_PROMPT: '0', GIT_ASKPASS: '/bin/false', GIT_OPTIONAL_LOCKS: '0', GIT_LITERAL_PATHSPECS: '1' },
-      ...{ GIT_DIR: gitDir, GIT_WORK_TREE: workTree },
+      HOME: home,
+      XDG_CONFIG_HOME: home,
+      LC_ALL: 'C',
+      TZ: 'UTC',
+      GIT_CONFIG_NOSYSTEM: '1',
+      GIT_CONFIG_GLOBAL: '/dev/null',
+      GIT_ATTR_NOSYSTEM: '1',
+      GIT_TERMINAL_PROMPT: '0',
+      GIT_ASKPASS: '/bin/false',
+      GIT_OPTIONAL_LOCKS: '0',
+      GIT_LITERAL_PATHSPECS: '1',
+      GIT_DIR: gitDir,
+      GIT_WORK_TREE: workTree,
       ...(credential !== undefined && headerOf(credential)),
       ...env,
     };

@@ -101,8 +101,13 @@ async function go(
   await writeFiles(home, [{ path: '.config/go/telemetry/mode', text: 'off' }]);
   const proxies = (process.env.GOPROXY ?? PROXY).split(/[,|]/).filter((each) => /^(?:https?|file):/.test(each));
   const env = {
-    ...{ GOPROXY: proxies.join(',') || 'off', GONOPROXY: 'none', GOVCS: '*:off' },
-    ...{ GOFLAGS: '-modcacherw', GOTOOLCHAIN: 'local', GOWORK: 'off', ...more },
+    GOPROXY: proxies.join(',') || 'off',
+    GONOPROXY: 'none',
+    GOVCS: '*:off',
+    GOFLAGS: '-modcacherw',
+    GOTOOLCHAIN: 'local',
+    GOWORK: 'off',
+    ...more,
   };
   const passed = ['GOSUMDB', 'GONOSUMDB'];
   const end = await runInstaller('go', args, { cwd, home, path, passed, env, signal });

@@ -14,8 +14,13 @@ const FOREIGN = /(?:^|\/)(?:\.[^/]+|node_modules|vendor|docs?|examples?)\//;
 const PASSED = ['PIP_INDEX_URL', 'PIP_EXTRA_INDEX_URL', 'PIP_FIND_LINKS', 'PIP_CERT', 'PIP_TRUSTED_HOST'];
 /** Only wheels are allowed, because installing one just unpacks it: a source package would run its own code. */
 const SETTINGS = [
-  ...['--only-binary=:all:', '--no-input', '--no-cache-dir', '--disable-pip-version-check', '--quiet'],
-  ...['--retries=1', '--timeout=20'],
+  '--only-binary=:all:',
+  '--no-input',
+  '--no-cache-dir',
+  '--disable-pip-version-check',
+  '--quiet',
+  '--retries=1',
+  '--timeout=20',
 ];
 /** Maximum number of packages that are left out, one after another, until the rest can be installed. */
 const MAX_MISSING = 20;

@@ -8,8 +8,12 @@ export type TextAt = (path: readonly PropertyKey[]) => string | undefined;
 type Path = readonly PropertyKey[];
 
 const SWITCH: Readonly<Record<string, boolean>> = {
-  ...{ on: true, yes: true, true: true },
-  ...{ off: false, no: false, false: false },
+  on: true,
+  yes: true,
+  true: true,
+  off: false,
+  no: false,
+  false: false,
 };
 
 /**

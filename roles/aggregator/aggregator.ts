@@ -2,6 +2,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { EventId, Position } from '../../protocols/ids.ts';
 import type { Source } from '../../protocols/names.ts';
 import type { AlertsState } from '../../protocols/records/record.ts';
+import { timestamp } from '../../protocols/time.ts';
 import type { Blobs } from '../ports/blobs.ts';
 import type { Copies } from '../ports/copies.ts';
 import type { Delivery, Ingest, IngestStats, Outcome, Refusal } from '../ports/ingest.ts';
@@ -142,7 +143,7 @@ export class Aggregator implements Ingest {
     const { tables, runtime } = this.#parts;
     const last = getRow(tables, 'alert_groups', subject);
     const isKnown = getRow(tables, 'ids', id) !== undefined;
-    const news = newsOf({ ...delivery, alerts }, { last, isKnown, now: Math.round(runtime.wall()) });
+    const news = newsOf({ ...delivery, alerts }, { last, isKnown, now: timestamp(runtime) });
     if (news !== undefined || last === undefined) return this.#admitNews(news ?? delivery);
     return this.#acknowledge(last, { status: 'duplicate', eventId: last.eventId });
   }

@@ -15,6 +15,7 @@ import type { MeshEvent } from '../../protocols/event.ts';
 import type { PeerId, SlotId } from '../../protocols/ids.ts';
 import { approvedIdOf, lentEventId } from '../../protocols/lent-work.ts';
 import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
+import { DAY_MS, timestamp } from '../../protocols/time.ts';
 import { orderRecords } from '../policy/session-order.ts';
 import type { Credentials, Holder } from '../ports/credentials.ts';
 import type { Journal } from '../ports/journal.ts';
@@ -67,7 +68,6 @@ export interface AnsweringParts {
 
 type Caller = Pick<Holder, 'org' | 'peer'>;
 
-const DAY_MS = 86_400_000;
 const KEEP_DAYS = 7;
 /** Pause before a task is looked at again while another org waits for its end. */
 const LOOK_AGAIN_MS = 500;
@@ -268,7 +268,12 @@ export class Answering {
     const made = Buffer.from((await patchOf?.(event, slot)) ?? '', 'latin1');
     const isSent = made.length > 0 && made.length <= BORDER_LIMITS.patchBytes;
     const claims: BorderResult = {
-      ...{ ...about, answer, engine, usage, durationMs, iat },
+      ...about,
+      answer,
+      engine,
+      usage,
+      durationMs,
+      iat,
       ...(model && { model }),
       ...(agent && { agent }),
       ...(isSent && { patch: blobNameOf(made) }),
@@ -285,7 +290,7 @@ export class Answering {
     const { journal, runtime } = this.#parts;
     const story = await this.#storyOf(from, name);
     if (story.event === undefined) return { type: 'accepted' };
-    const at = Math.round(runtime.wall());
+    const at = timestamp(runtime);
     for (const task of orderedTasks(story, 'cancel')) {
       const records = orderRecords(task, { order: 'cancel', by: `org/${from}`, at });
       await Promise.all(records.map((record) => journal.append(record)));

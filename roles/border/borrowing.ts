@@ -21,6 +21,7 @@ import { WIRE_VERSION } from '../../protocols/names.ts';
 import { proofOf } from '../../protocols/proof.ts';
 import type { Answer, LentBy, Result, ReviewNote } from '../../protocols/result.ts';
 import { type RunId, runIdOf } from '../../protocols/run.ts';
+import { DAY_MS, timestamp } from '../../protocols/time.ts';
 import { fitAnswer } from '../policy/fit-answer.ts';
 import { priorityOf } from '../policy/priority.ts';
 import type { Blobs } from '../ports/blobs.ts';
@@ -153,10 +154,8 @@ async function termsOf({ eventId, slot }: { eventId: EventId; slot: SlotId }, pa
   const { distribution } = await loadStory(eventId, parts);
   const plan = distribution?.slots.find((each) => each.slot === slot);
   const priority = priorityOf(plan?.priority ?? distribution?.priority ?? 'normal');
-  return { priority, deadline: distribution?.deadline ?? Math.round(parts.runtime.wall()) + DAY_MS };
+  return { priority, deadline: distribution?.deadline ?? timestamp(parts.runtime) + DAY_MS };
 }
-
-const DAY_MS = 86_400_000;
 
 async function fetchResult(
   offered: Offered,
@@ -241,7 +240,12 @@ async function answerOf(
   const proof = signed.length > PROOF_CHARS ? {} : { proof: proofOf(signed, credential) };
   const run = await keepPatch(reply.patch, result, context, parts);
   const lentBy: LentBy = {
-    ...{ org, cluster, peer, task: offered.task, rule: offered.rule, usage },
+    org,
+    cluster,
+    peer,
+    task: offered.task,
+    rule: offered.rule,
+    usage,
     ...(run && { run }),
     ...proof,
   };
@@ -266,7 +270,7 @@ async function keepPatch(
   const { eventId, slot } = assignment;
   const attempt = (getRow(tables, 'runs', tableKey(eventId, slot))?.attempt ?? 0) + 1;
   const kept = await blobs.keep(bytes, eventId);
-  const about = { v: WIRE_VERSION, at: Math.round(runtime.wall()), eventId, slot, attempt } as const;
+  const about = { v: WIRE_VERSION, at: timestamp(runtime), eventId, slot, attempt } as const;
   await journal.append({ ...about, type: 'run-ended', outcome: 'done', patch: kept });
   return runIdOf(eventId, slot);
 }

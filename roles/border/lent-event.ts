@@ -53,7 +53,12 @@ export function lentEventOf(offer: BorderOffer, { from, peer, org, rule, needsAp
       ...event.data,
       asked: { generals, priority },
       lentTo: {
-        ...{ org: from, task, general, rule, event: digestOfShared(event), peer },
+        org: from,
+        task,
+        general,
+        rule,
+        event: digestOfShared(event),
+        peer,
         ...(runs === true && { runs }),
         ...(proof && { proof }),
       },

@@ -2,6 +2,7 @@ import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { accountOf, askingOrgOf } from '../../protocols/lent-work.ts';
 import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
+import { DAY_MS } from '../../protocols/time.ts';
 import { type QuotaProblem, quotaProblem } from '../policy/orgs/quota.ts';
 import { sizeOfSealed } from '../policy/sealed-text.ts';
 import type { Journal } from '../ports/journal.ts';
@@ -22,7 +23,6 @@ export interface QuotasParts {
 const RESERVED = 0.05;
 /** By then a task may have ended, and what it cost is known. */
 const SOON_MS = 30_000;
-const DAY_MS = 86_400_000;
 
 /** Counts what other orgs use, from the records of all nodes. So any node can go on when another one counted before. */
 export class Quotas {

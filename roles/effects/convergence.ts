@@ -1,5 +1,6 @@
 import { messageOf } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
+import { HOUR_MS } from '../../protocols/time.ts';
 import { awayOf } from '../policy/failure.ts';
 import type { EffectAdapters, EffectKind } from '../ports/effects.ts';
 import type { Committed, Journal } from '../ports/journal.ts';
@@ -26,7 +27,7 @@ const LOOKS_MS = [1_000, 15_000, 120_000] as const;
 /**
  * Older doubts are left alone: an earlier boot has checked them, or they no longer matter. An hour of wall-clock time.
  */
-const REMEMBERED_MS = 3_600_000;
+const REMEMBERED_MS = HOUR_MS;
 
 /** Shortest wait before checking again while the service is unavailable. */
 const AWAY_LOOK_MS = 120_000;

@@ -1,6 +1,7 @@
 import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects.ts';
 import type { EventId, PeerId, SlotId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
+import { timestamp } from '../../protocols/time.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
@@ -79,7 +80,7 @@ export class LogLedger implements EffectLedger {
   }
 
   #head() {
-    return { v: WIRE_VERSION, at: Math.max(0, Math.round(this.#parts.runtime.wall())) } as const;
+    return { v: WIRE_VERSION, at: timestamp(this.#parts.runtime) } as const;
   }
 }
 

@@ -6,6 +6,7 @@ import {
   type Presence,
   presenceIntervalMs,
 } from '../../protocols/presence.ts';
+import { timestamp } from '../../protocols/time.ts';
 import { type Pace, pace } from '../policy/pace.ts';
 import type { Mesh } from '../ports/links.ts';
 import type { Roster } from '../ports/roster.ts';
@@ -143,7 +144,7 @@ export class Announcer {
       card: this.#options.self,
       epoch: this.#epoch,
       counter: this.#counter++,
-      clock: Math.max(0, Math.round(this.#parts.runtime.wall())),
+      clock: timestamp(this.#parts.runtime),
       ready: this.#wasReady && !this.#isWithdrawn,
       draining: this.#draining,
       load: [...load],

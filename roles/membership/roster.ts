@@ -1,6 +1,7 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import { TOPICS } from '../../protocols/names.ts';
 import { isNewer, type Presence, presenceIntervalMs } from '../../protocols/presence.ts';
+import { DAY_MS } from '../../protocols/time.ts';
 import type { Mesh } from '../ports/links.ts';
 import type { Member, Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
@@ -23,7 +24,7 @@ export interface RosterParts {
 }
 
 /** A peer that has been silent for a day no longer holds anything back (L10). */
-const FORGET_AFTER_MS = 24 * 60 * 60 * 1000;
+const FORGET_AFTER_MS = DAY_MS;
 /** A node is live if it was heard of within this many presence intervals (W1). */
 const MISSED_INTERVALS = 3;
 const QUIET_INTERVALS = 2;

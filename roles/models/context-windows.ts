@@ -1,3 +1,4 @@
+import { HOUR_MS } from '../../protocols/time.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type ModelChoice, nameOf } from './model-plan.ts';
 
@@ -12,7 +13,7 @@ const ESTIMATE_MARGIN = 1.1;
 /** After a refusal that names no useful limit, requests are at most this share of the refused one. */
 const SHRINK_TO = 0.7;
 /** A server may be restarted with a larger context. */
-const REMEMBER_MS = 3_600_000;
+const REMEMBER_MS = HOUR_MS;
 
 /** A request that a server refused as too long. */
 export interface RefusedRequest {

@@ -1,4 +1,5 @@
 import { MeshError } from '../../protocols/errors.ts';
+import { MINUTE_MS } from '../../protocols/time.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
 export interface RateOptions {
@@ -6,8 +7,6 @@ export interface RateOptions {
   readonly name: string;
   readonly perMinute: number;
 }
-
-const MINUTE_MS = 60_000;
 
 /** Lets at most `perMinute` calls begin in any minute, in order of arrival. */
 export class RateLimit {

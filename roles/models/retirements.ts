@@ -1,9 +1,9 @@
+import { DAY_MS } from '../../protocols/time.ts';
 import type { RetiringModel } from '../ports/model.ts';
 import type { ModelProvider } from '../ports/model-provider.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { ModelChoice } from './model-plan.ts';
 
-const DAY_MS = 86_400_000;
 /** Enough time to try another model. */
 const NOTICE_DAYS = 60;
 

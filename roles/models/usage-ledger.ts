@@ -1,6 +1,7 @@
 import { messageOf } from '../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { ModelClass, UsageRecord } from '../../protocols/records/agent-records.ts';
+import { timestamp } from '../../protocols/time.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Spender } from '../ports/model.ts';
 import type { TokenCounts } from '../ports/model-provider.ts';
@@ -54,7 +55,7 @@ export class UsageBook {
     const record: UsageRecord = {
       v: WIRE_VERSION,
       type: 'usage',
-      at: Math.max(0, Math.round(this.#parts.runtime.wall())),
+      at: timestamp(this.#parts.runtime),
       eventId,
       slot,
       general,

@@ -3,6 +3,7 @@ import { asMeshError } from '../../protocols/errors.ts';
 import type { Kind, MeshEvent } from '../../protocols/event.ts';
 import { type EventId, type PeerId, slotOf } from '../../protocols/ids.ts';
 import { askingOrgOf } from '../../protocols/lent-work.ts';
+import { HOUR_MS } from '../../protocols/time.ts';
 import { backoffMs } from '../policy/backoff.ts';
 import { SAME_ACT_RULE } from '../policy/same-act.ts';
 import type { EffectService } from '../ports/effects.ts';
@@ -32,7 +33,7 @@ export interface NoticesParts {
 /**
  * Notices that could not be sent for this long are dropped, and so are events that a node finds after a longer absence.
  */
-const NEWS_MS = 3_600_000;
+const NEWS_MS = HOUR_MS;
 /**
  * Two aggregators may receive one act from two hooks, and the decision says whose event counts. Without an orchestrator
  * there is no decision, so the notice waits only this long.

@@ -27,7 +27,10 @@ export function readPartnerTextApi({ texts, ...logs }: LentTextParts): Handlers<
       const { lentTo: _lentTo, asked: _asked, ...data } = opened.data;
       const answers = (tasks ?? []).flatMap(({ slot, done }) => (done === undefined ? [] : [{ slot, ...done }]));
       return {
-        ...{ eventId: event.id, org, data, title: titleOf(opened) },
+        eventId: event.id,
+        org,
+        data,
+        title: titleOf(opened),
         answers: await Promise.all(
           answers.map(async ({ slot, result }) => ({ slot, answer: await texts.answerOf(event, result) })),
         ),

@@ -1,4 +1,5 @@
 import type { UsageGroup, UsageLine, UsageView } from '../../protocols/api/usage.ts';
+import { DAY_MS } from '../../protocols/time.ts';
 import { KEY_SEPARATOR, type Range, type Tables, tableKey } from '../ports/tables.ts';
 import type { RowReader } from '../replica/tables/projection.ts';
 import { getRow, type Row, rangeRows } from '../replica/tables/rows.ts';
@@ -13,7 +14,6 @@ import {
   usageOfTasks,
 } from '../replica/tables/usage.ts';
 
-const DAY_MS = 86_400_000;
 const DAYS = 30;
 
 export interface UsageQuestion {

@@ -2,6 +2,7 @@ import { generalKind, isShippedReviewer } from '../../protocols/generals.ts';
 import { type EventId, type PeerId, SlotIdSchema } from '../../protocols/ids.ts';
 import { askingOrgOf, borrowedName } from '../../protocols/lent-work.ts';
 import type { NodeCard, OfferedGeneral } from '../../protocols/presence.ts';
+import { DAY_MS } from '../../protocols/time.ts';
 import type { Member, Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
@@ -17,7 +18,7 @@ export interface ClusterViewParts {
 }
 
 /** How long absent clusters are waited for after their nodes last wrote a card (W6). */
-const REMEMBER_MS = 7 * 24 * 60 * 60 * 1000;
+const REMEMBER_MS = 7 * DAY_MS;
 
 /** A node that was heard of this recently may only be restarting. */
 const BACK_SOON_MS = 120_000;

@@ -1,3 +1,4 @@
+import { HOUR_MS } from '../../protocols/time.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
 interface Due {
@@ -8,7 +9,7 @@ interface Due {
 }
 
 /** Longest single timer, because the platform's timers overflow at 24.8 days. */
-const MAX_WAIT_MS = 3_600_000;
+const MAX_WAIT_MS = HOUR_MS;
 
 /**
  * Any number of deadlines behind one timer. A binary heap with lazy deletion: moved and cancelled entries stay until

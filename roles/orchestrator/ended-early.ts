@@ -1,6 +1,7 @@
 import { messageOf } from '../../protocols/errors.ts';
 import { compareText, type EventId, EventIdSchema } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
+import { timestamp } from '../../protocols/time.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
@@ -94,7 +95,7 @@ export class EndedEarly {
   async #reopen(eventId: EventId, { slot, round, retried }: Task): Promise<void> {
     const { journal, runtime } = this.#parts;
     runtime.log.info({ eventId, slot }, 'event ended before this task was done; reopened');
-    const at = Math.max(0, Math.round(runtime.wall()));
+    const at = timestamp(runtime);
     const attempts = retried?.attempts ?? 0;
     await journal.append({ v: WIRE_VERSION, type: 'retried', at, eventId, slot, round: round + 1, attempts });
   }

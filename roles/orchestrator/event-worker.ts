@@ -4,6 +4,7 @@ import { type EventId, type SlotId, slotOf } from '../../protocols/ids.ts';
 import { standsFor } from '../../protocols/lent-work.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { DistributionRecord, MeshRecord } from '../../protocols/records/record.ts';
+import { timestamp } from '../../protocols/time.ts';
 import { headStateOf } from '../policy/supersede.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
@@ -139,7 +140,7 @@ export class EventWorker {
     const { people, journal, runtime } = this.#parts;
     if (people === undefined || event === undefined || distribution !== undefined) return;
     if (!people.needsRecords(event)) return;
-    const records = await people.recordsFor(event, receivedAt ?? this.#wall());
+    const records = await people.recordsFor(event, receivedAt ?? timestamp(this.#parts.runtime));
     if (!mayAct()) return;
     await Promise.all(records.map((record) => journal.append(record)));
     runtime.log.info({ eventId: event.id, by: event.actor, records: records.length }, 'commands executed');
@@ -186,7 +187,7 @@ export class EventWorker {
       const task = story.tasks.find((each) => each.slot === slot);
       if (task === undefined || isEnded(task)) continue;
       const round = ending.type === 'dead' && task.round > 0 && { round: task.round };
-      return { v: WIRE_VERSION, at: this.#wall(), eventId: event.id, slot, ...ending, ...round };
+      return { v: WIRE_VERSION, at: timestamp(this.#parts.runtime), eventId: event.id, slot, ...ending, ...round };
     }
     return undefined;
   }
@@ -228,7 +229,11 @@ export class EventWorker {
     if (outcome === undefined) return undefined;
     const decisions = ofType(this.#parts.events.factsOf(event), 'distribution').length;
     return {
-      ...{ v: WIRE_VERSION, type: 'settled', at: this.#wall(), eventId: event.id, outcome },
+      v: WIRE_VERSION,
+      type: 'settled',
+      at: timestamp(this.#parts.runtime),
+      eventId: event.id,
+      outcome,
       ...(story.retries > 0 && { retries: story.retries }),
       ...(decisions > 1 && { decisions }),
     };
@@ -242,17 +247,15 @@ export class EventWorker {
   }
 
   #abandonAt({ receivedAt }: Story, retriedAt = 0): number {
-    return this.#monotonicOf(Math.max(receivedAt ?? this.#wall(), retriedAt) + this.#options.waitingDeadlineMs);
+    return this.#monotonicOf(
+      Math.max(receivedAt ?? timestamp(this.#parts.runtime), retriedAt) + this.#options.waitingDeadlineMs,
+    );
   }
 
   /** Records hold deadlines in wall-clock time; waiting uses the monotonic clock. */
   #monotonicOf(wall: number): number {
     const { runtime } = this.#parts;
     return runtime.monotonic() + (wall - runtime.wall());
-  }
-
-  #wall(): number {
-    return Math.max(0, Math.round(this.#parts.runtime.wall()));
   }
 
   #report(eventId: EventId, tasks: readonly Task[], record: MeshRecord): void {

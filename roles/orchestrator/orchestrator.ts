@@ -8,6 +8,7 @@ import { WIRE_VERSION } from '../../protocols/names.ts';
 import { PERMISSION_ASKED } from '../../protocols/permission.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { DistributionRecord, GeneralStatusRecord, KeptRecord } from '../../protocols/records/record.ts';
+import { DAY_MS, timestamp } from '../../protocols/time.ts';
 import type { Dispatcher } from '../ports/dispatcher.ts';
 import type { Committed, Journal } from '../ports/journal.ts';
 import type { Roster } from '../ports/roster.ts';
@@ -78,7 +79,6 @@ export interface OrchestratorStats {
   readonly awaited: readonly string[];
 }
 
-const DAY_MS = 24 * 60 * 60 * 1000;
 const GRACE_MS = 2_000;
 
 /**
@@ -214,7 +214,7 @@ export class Orchestrator {
     await this.#parts.journal.append({
       v: WIRE_VERSION,
       type: 'general-status',
-      at: this.#wall(),
+      at: timestamp(this.#parts.runtime),
       cluster,
       general,
       status,
@@ -230,7 +230,7 @@ export class Orchestrator {
     const decision = this.#waits.begin(event.id, this.ownerOf(event.subject));
     try {
       if (getRow(tables, 'ids', event.id) === undefined) {
-        await journal.append({ v: WIRE_VERSION, type: 'event', at: this.#wall(), event });
+        await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(this.#parts.runtime), event });
       }
       const { distribution } = await loadStory(event.id, { journal, tables });
       return distribution ?? (await decision.record);
@@ -312,10 +312,6 @@ export class Orchestrator {
    */
   #reconsider({ eventId, subject }: DistributionRecord): void {
     for (const other of this.#reviews.besides(eventId, subject)) this.#flow.change(other, () => undefined);
-  }
-
-  #wall(): number {
-    return Math.max(0, Math.round(this.#parts.runtime.wall()));
   }
 }
 

@@ -2,6 +2,7 @@ import type { RouteTestView } from '../../protocols/api/operator.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { SlotId } from '../../protocols/ids.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
+import { timestamp } from '../../protocols/time.ts';
 import { type ReviewedHead, reviewCommandIn, reviewIn } from '../policy/review.ts';
 import { trustOf } from '../policy/trust.ts';
 import type { Runtime } from '../ports/runtime.ts';
@@ -72,7 +73,7 @@ export class Planner {
     const { routing, ...reviews } = this.#reviewedOnce(event, this.#route(event, textHash, known), known);
     const placement = place(routing.wants, event.subject, this.#outlook(event));
     this.#takeTurns(placement);
-    const at = this.#wall();
+    const at = timestamp(this.#parts.runtime);
     const waitsUntil = placement.waiting.length > 0 ? receivedAt + this.#options.waitingDeadlineMs : 0;
     const deadline = Math.max(at + this.#options.deadlineMs, waitsUntil);
     const number = this.#parts.numbers.give(event.subject);
@@ -88,14 +89,14 @@ export class Planner {
   /** Decides about an event whose act another event already reported: nobody gets it. */
   sameAct(event: MeshEvent): DistributionRecord {
     const routing = sameActRouting(this.#parts.people?.standingOf(event).trust ?? trustOf(event));
-    const [at, number] = [this.#wall(), this.#parts.numbers.give(event.subject)];
+    const [at, number] = [timestamp(this.#parts.runtime), this.#parts.numbers.give(event.subject)];
     return firstDistribution({ event, routing, placement: { slots: [], waiting: [] }, number, at, deadline: at });
   }
 
   again(previous: DistributionRecord, event: MeshEvent, taken: ReadonlySet<SlotId>): DistributionRecord | undefined {
     const wants = wantsOf(previous, event, this.#options.rules);
     const placement = place(wants, event.subject, this.#outlook(event));
-    const at = this.#wall();
+    const at = timestamp(this.#parts.runtime);
     const times = { at, deadline: at + this.#options.deadlineMs };
     const next = nextDistribution(previous, placement, taken, times);
     if (next !== undefined) this.#takeTurns(placement);
@@ -103,7 +104,7 @@ export class Planner {
   }
 
   giveUpWaiting(previous: DistributionRecord, ended = previous.waiting): DistributionRecord {
-    return withoutWaiting(previous, this.#wall(), ended);
+    return withoutWaiting(previous, timestamp(this.#parts.runtime), ended);
   }
 
   /** Returns what `first` would decide now, without changing any state. */
@@ -183,10 +184,6 @@ export class Planner {
     for (const { general, strategy } of slots) {
       if (strategy === 'round_robin') this.#cursors.set(general, (this.#cursors.get(general) ?? 0) + 1);
     }
-  }
-
-  #wall(): number {
-    return Math.max(0, Math.round(this.#parts.runtime.wall()));
   }
 }
 

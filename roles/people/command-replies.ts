@@ -1,6 +1,7 @@
 import type { MeshEvent } from '../../protocols/event.ts';
 import { type EventId, type PeerId, slotOf } from '../../protocols/ids.ts';
 import { MAX_HOPS } from '../../protocols/marker.ts';
+import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
 import { CODE_DIGITS } from '../policy/approval-code.ts';
 import { type ApproverOptions, isPersons } from '../policy/approvers.ts';
 import { commandsIn, isAddressed, misspeltIn } from '../policy/commands.ts';
@@ -34,9 +35,9 @@ const SLOT = slotOf('commands');
 /** By then the node before has recorded what it wrote. */
 const TURN_MS = 60_000;
 /** Later than this a reply is of no use. */
-const NEWS_MS = 3_600_000;
+const NEWS_MS = HOUR_MS;
 /** A reply is never older than its comment; clocks may differ by this much. */
-const CLOCKS_MS = 86_400_000;
+const CLOCKS_MS = DAY_MS;
 /** Newest events that a node looks through when it starts. */
 const LOOKED_THROUGH = 1_000;
 const COMMENTS: readonly string[] = ['issue_commented', 'pr_commented', 'review_commented'];

@@ -2,6 +2,7 @@ import { asMeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import { type EventId, EventIdSchema, type PeerId } from '../../protocols/ids.ts';
 import type { Permission } from '../../protocols/permission.ts';
+import { HOUR_MS, timestamp } from '../../protocols/time.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
 import { rendezvousOrder } from '../policy/rendezvous.ts';
 import { TurnTaking } from '../policy/turn-taking.ts';
@@ -31,7 +32,7 @@ export interface PermissionsParts {
 /** An answer takes less than a second. */
 const TURN_MS = 5_000;
 /** Longer than any owner waits for an answer. */
-const NEWS_MS = 3_600_000;
+const NEWS_MS = HOUR_MS;
 /**
  * Several comments in a row by one person cost one request. A refusal is never kept: it may just have been corrected.
  */
@@ -98,7 +99,7 @@ export class Permissions {
     const permission = await this.#permissionOf(event, signal);
     // Another node's token may cover the repository.
     if (permission === undefined && this.#order(event.id).at(-1) !== this.#options.self) return;
-    await journal.append(permissionRecord(event, permission, Math.max(0, Math.round(runtime.wall()))));
+    await journal.append(permissionRecord(event, permission, timestamp(runtime)));
   }
 
   /** Undefined if GitHub refuses to tell this node. @throws MeshError a transient one */

@@ -1,7 +1,6 @@
 import { type ErrorCode, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { Failure } from '../../protocols/records/record.ts';
-
-const DAY_MS = 86_400_000;
+import { DAY_MS } from '../../protocols/time.ts';
 
 /**
  * Failures have three kinds (W4). Away: a service is unreachable or rate-limits; the task waits for the service, which

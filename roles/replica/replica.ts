@@ -4,6 +4,7 @@ import { LIMITS } from '../../protocols/names.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { SignedHead } from '../../protocols/records/log-chain.ts';
 import type { Decoded, MeshRecord } from '../../protocols/records/record.ts';
+import { DAY_MS } from '../../protocols/time.ts';
 import type { Batch, Disk } from '../ports/disk.ts';
 import type { Committed, Journal } from '../ports/journal.ts';
 import type { Identity, Meter, Runtime } from '../ports/runtime.ts';
@@ -60,7 +61,7 @@ export interface ReplicaParts {
   readonly epochAfter?: OwnLogParts['epochAfter'];
 }
 
-const KEEP_MS = 7 * 24 * 60 * 60_000;
+const KEEP_MS = 7 * DAY_MS;
 /** Writing them holds up the log for some 10 ms; more would save little. */
 const WAITING_ROWS = 4_096;
 const FLUSH: Item = { kind: 'note', ops: [], records: 0, bytes: 0 };
@@ -99,7 +100,13 @@ export class Replica implements Journal {
     this.writers = writers;
     this.#arriving = new ArrivingEvents(writers);
     this.#own = new OwnLog(options.card, {
-      ...{ heads: this.#heads, identity, runtime, epochAfter, redact, credentials, writers },
+      heads: this.#heads,
+      identity,
+      runtime,
+      epochAfter,
+      redact,
+      credentials,
+      writers,
     });
     this.#backlog = new Backlog({
       disk,
@@ -115,8 +122,13 @@ export class Replica implements Journal {
     this.#intake = new Intake({ heads: this.#heads, own: this.#own, disk, identity, backlog: this.#backlog });
     const { keepMs = KEEP_MS } = options;
     this.floors = new Floors({
-      ...{ disk, writers, heads: this.#heads, own: this.#own, intake: this.#intake },
-      ...{ backlog: this.#backlog, queue: this.#queue },
+      disk,
+      writers,
+      heads: this.#heads,
+      own: this.#own,
+      intake: this.#intake,
+      backlog: this.#backlog,
+      queue: this.#queue,
       oldEvents: new OldEvents({ self: identity.peer, keepMs }, { journal: this, tables: this.#rows, runtime, note }),
       assertRunning: () => this.#assertRunning(),
     });
@@ -129,14 +141,25 @@ export class Replica implements Journal {
       },
     });
     this.#review = new TablesReview({
-      ...{ disk, tables, runtime, writers, projector: this.#projector, rows: this.#rows },
+      disk,
+      tables,
+      runtime,
+      writers,
+      projector: this.#projector,
+      rows: this.#rows,
       isComplete: () => this.isProjected,
       // More records than fit into a group: the item is alone in its own.
       alone: () => this.#queue.add({ kind: 'review', records: Number.POSITIVE_INFINITY, bytes: 0 }),
     });
     this.#writer = new GroupWriter({
-      ...{ disk, identity, runtime, writers, meter: parts.meter },
-      ...{ own: this.#own, rows: this.#rows, projector: this.#projector },
+      disk,
+      identity,
+      runtime,
+      writers,
+      meter: parts.meter,
+      own: this.#own,
+      rows: this.#rows,
+      projector: this.#projector,
       flushRule: new FlushRule(options.waitingRows ?? WAITING_ROWS, runtime, () => void this.#flush()),
       isAnyWaiting: () => this.#queue.isAnyWaiting,
       written: (content) => this.#tell(content),

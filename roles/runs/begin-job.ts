@@ -2,6 +2,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { RunRequestedRecord } from '../../protocols/records/run-records.ts';
 import { runIdOf } from '../../protocols/run.ts';
+import { timestamp } from '../../protocols/time.ts';
 import { runToken, tokenHashOf } from '../policy/run-token.ts';
 import type { JobName, JobOrder, Jobs } from '../ports/jobs.ts';
 import type { Journal } from '../ports/journal.ts';
@@ -42,7 +43,7 @@ export async function beginJob(row: OpenRow, parts: BeginParts, signal: AbortSig
   const name = jobNameOf(row);
   const token = runToken(name, parts.secret());
   const prepared = await retryTransient(() => parts.prepare(requested, token), { runtime, signal });
-  const at = Math.round(runtime.wall());
+  const at = timestamp(runtime);
   const tokenHash = tokenHashOf(token);
   await journal.append({ v: WIRE_VERSION, type: 'run-begun', at, eventId, slot, attempt, job: name, tokenHash });
   // If two nodes lead at once, the older record counts, and its author creates the job with the token in it.

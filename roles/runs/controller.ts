@@ -1,6 +1,7 @@
 import { messageOf } from '../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
+import { timestamp } from '../../protocols/time.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
@@ -70,7 +71,7 @@ export class RunController {
   async #record(run: KnownRun): Promise<void> {
     const { journal, runtime } = this.#parts;
     const { eventId, slot, attempt } = run;
-    const at = Math.round(runtime.wall());
+    const at = timestamp(runtime);
     await journal.append({ v: WIRE_VERSION, type: 'run-admitted', at, eventId, slot, attempt });
     this.#admitted.add(attemptOf(run));
     runtime.log.info({ run: run.run, repository: run.repository, branches: run.branches }, 'run admitted');

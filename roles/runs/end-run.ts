@@ -4,6 +4,7 @@ import { askingOrgOf } from '../../protocols/lent-work.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { LentRunEnd, RunEndedRecord } from '../../protocols/records/run-records.ts';
 import { type LastPr, LastPrSchema, type RunOutcome } from '../../protocols/run.ts';
+import { timestamp } from '../../protocols/time.ts';
 import type { Blobs } from '../ports/blobs.ts';
 import type { Jobs, SeenJob } from '../ports/jobs.ts';
 import type { Journal } from '../ports/journal.ts';
@@ -54,8 +55,11 @@ export async function endRun(row: OpenRow, end: RunEnd, parts: EndParts, signal:
   await parts.journal.append({
     v: WIRE_VERSION,
     type: 'run-ended',
-    at: Math.round(parts.runtime.wall()),
-    ...{ eventId, slot, attempt, outcome },
+    at: timestamp(parts.runtime),
+    eventId,
+    slot,
+    attempt,
+    outcome,
     ...(message !== undefined && { message: parts.redact(message) }),
     ...(left && !isLent && { left }),
     ...(await keep(eventId, { said, ...(patch && { patch }), left }, parts)),

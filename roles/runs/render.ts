@@ -38,7 +38,10 @@ export function renderRun(task: RunTask, settings: RunSettings, parts: { readonl
   const addresses = modelAddresses(settings.gatewayUrl);
   const tools = toolsOf(kind, settings, kind === 'code' ? spec : undefined);
   const common = {
-    ...{ model, allow: tools.allow, deny: tools.deny, openai_url: addresses.OPENAI_BASE_URL },
+    model,
+    allow: tools.allow,
+    deny: tools.deny,
+    openai_url: addresses.OPENAI_BASE_URL,
     pi_api: settings.protocol === 'responses' ? 'openai-responses' : 'openai-completions',
     opencode_npm: settings.protocol === 'responses' ? '@ai-sdk/openai' : '@ai-sdk/openai-compatible',
   };
@@ -47,10 +50,15 @@ export function renderRun(task: RunTask, settings: RunSettings, parts: { readonl
     ...(kind === 'code' ? spec.env : {}),
     ...JOB_PLACES,
     ...addresses,
-    ...{ AGENT: settings.agent, MODEL: model, SESSION_ID: agentSessionOf(settings.run), BRANCH: settings.branch },
+    AGENT: settings.agent,
+    MODEL: model,
+    SESSION_ID: agentSessionOf(settings.run),
+    BRANCH: settings.branch,
     ...(settings.protocol !== undefined && { MODEL_PROTOCOL: settings.protocol }),
     ...(settings.answerTokens !== undefined && { ANSWER_TOKENS: String(settings.answerTokens) }),
-    ...{ REPO_URL: spec.repositoryUrl, GITHUB_USER: spec.githubUser.toLowerCase(), WORK_DIR: spec.workingDirectory },
+    REPO_URL: spec.repositoryUrl,
+    GITHUB_USER: spec.githubUser.toLowerCase(),
+    WORK_DIR: spec.workingDirectory,
     ...(kind === 'code' ? codeVariables(spec) : docsVariables(spec)),
   };
   const taken = { ...env, ...modelSecrets(''), GIT_TOKEN: '' };
@@ -112,9 +120,12 @@ function codeVariables(spec: CodeRunSpec) {
   return {
     CLAUDE_WORK_DIR: spec.workingDirectory,
     ...(spec.targetBranch !== undefined && { SOURCE_BRANCH: spec.targetBranch }),
-    ...{ PLATFORM_URL: spec.docsRepositoryUrl, PLATFORM_BRANCH: spec.docsBranch },
-    ...{ PLATFORM_DIR: spec.docsProjectDirectory, TASK_ID: String(spec.taskId) },
-    ...{ CONTINUE_SESSION: String(spec.continueSession), OVERWRITE_MEMORY: String(spec.overwriteMemory) },
+    PLATFORM_URL: spec.docsRepositoryUrl,
+    PLATFORM_BRANCH: spec.docsBranch,
+    PLATFORM_DIR: spec.docsProjectDirectory,
+    TASK_ID: String(spec.taskId),
+    CONTINUE_SESSION: String(spec.continueSession),
+    OVERWRITE_MEMORY: String(spec.overwriteMemory),
   };
 }
 

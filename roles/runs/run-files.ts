@@ -17,8 +17,14 @@ const COMMON = [
 const OWN: Readonly<Record<RunKind, readonly string[]>> = {
   docs: ['container.sh', 'CLAUDE.md', 'prompt.md', 'settings.json'],
   code: [
-    ...['container.sh', 'CLAUDE.md', 'prompt.md', 'settings.json', 'mcp.json', 'client-config.json'],
-    ...['coding-guidelines.md', 'github-guidelines.md'],
+    'container.sh',
+    'CLAUDE.md',
+    'prompt.md',
+    'settings.json',
+    'mcp.json',
+    'client-config.json',
+    'coding-guidelines.md',
+    'github-guidelines.md',
   ],
 };
 /** Files for agents that do not read these settings from variables. */

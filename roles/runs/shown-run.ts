@@ -30,7 +30,11 @@ export async function shownRun(
   // A run that continued an open pull request left a comment there.
   const url = urlOf('pull-request') ?? urlOf('answer')?.replace(/#.*$/, '');
   return {
-    ...{ ...status, eventId, attempt, run: runIdOf(eventId, slot), task: asked.record.task },
+    ...status,
+    eventId,
+    attempt,
+    run: runIdOf(eventId, slot),
+    task: asked.record.task,
     ...(begun && { job: begun.job }),
     ...(url !== undefined && { pullRequestUrl: url }),
     ...(ended && { endedAt: ended.at }),

@@ -62,7 +62,9 @@ export function toolsOf(kind: RunKind, settings: ToolSettings, chosen: Chosen = 
   const localServers = Object.fromEntries(Object.entries(known).filter(([name]) => names.has(name)));
   const remote = settings.toolsUrl === undefined ? [] : remoteTools;
   return {
-    ...{ remoteTools, localTools, localServers },
+    remoteTools,
+    localTools,
+    localServers,
     mcpServers: {
       ...localServers,
       ...(settings.toolsUrl !== undefined && remote.length > 0 && { tools: { type: 'http', url: settings.toolsUrl } }),

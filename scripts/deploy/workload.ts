@@ -72,7 +72,9 @@ export function manifestsOf(workload: Workload): object[] {
   return [
     deploymentOf(workload, metadata),
     {
-      ...{ apiVersion: 'v1', kind: 'Service', metadata },
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata,
       spec: {
         selector: workload.labels,
         ports: [
@@ -84,15 +86,20 @@ export function manifestsOf(workload: Workload): object[] {
     ...(scaling
       ? [
           {
-            ...{ apiVersion: 'autoscaling/v2', kind: 'HorizontalPodAutoscaler' },
+            apiVersion: 'autoscaling/v2',
+            kind: 'HorizontalPodAutoscaler',
             metadata: { ...metadata, name: `${name}-hpa` },
             spec: {
-              ...{ scaleTargetRef: target, minReplicas: scaling.least, maxReplicas: scaling.most },
+              scaleTargetRef: target,
+              minReplicas: scaling.least,
+              maxReplicas: scaling.most,
               metrics: [useOf('cpu', scaling.cpu), ...(scaling.memory ? [useOf('memory', scaling.memory)] : [])],
             },
           },
           {
-            ...{ apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata },
+            apiVersion: 'policy/v1',
+            kind: 'PodDisruptionBudget',
+            metadata,
             spec: { minAvailable: 1, selector: { matchLabels: workload.labels } },
           },
         ]
@@ -107,7 +114,9 @@ function useOf(name: 'cpu' | 'memory', averageUtilization: number) {
 function deploymentOf(workload: Workload, metadata: object) {
   const { labels, replicas } = workload;
   return {
-    ...{ apiVersion: 'apps/v1', kind: 'Deployment', metadata },
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata,
     spec: {
       ...(replicas !== undefined && { replicas }),
       selector: { matchLabels: labels },
@@ -123,7 +132,9 @@ function podOf({ labels, ...workload }: Workload) {
     ...COMMON_POD,
     topologySpreadConstraints: [
       {
-        ...{ maxSkew: 1, topologyKey: 'kubernetes.io/hostname', whenUnsatisfiable: 'ScheduleAnyway' },
+        maxSkew: 1,
+        topologyKey: 'kubernetes.io/hostname',
+        whenUnsatisfiable: 'ScheduleAnyway',
         labelSelector: { matchLabels: labels },
       },
     ],
@@ -138,7 +149,8 @@ function podOf({ labels, ...workload }: Workload) {
             { configMap: { name: 'mindmesh', items: [{ key: 'mindmesh.yaml', path: 'mindmesh.yaml' }] } },
             {
               configMap: {
-                ...{ name: 'discord-ops-discovery', optional: true },
+                name: 'discord-ops-discovery',
+                optional: true,
                 items: [{ key: 'discovery.yml', path: 'discovery.yml' }],
               },
             },

@@ -28,12 +28,18 @@ function dataSourceVariable(): object {
 
 function nodeVariable(): object {
   return {
-    ...{ name: 'instance', label: 'Node', type: 'query', datasource: DATA_SOURCE },
+    name: 'instance',
+    label: 'Node',
+    type: 'query',
+    datasource: DATA_SOURCE,
     query: { query: 'label_values(mindmesh_open_events, instance)', refId: 'nodes' },
     // Read again whenever the selected time changes.
     refresh: 2,
     sort: 1,
-    ...{ multi: true, includeAll: true, allValue: '.*', current: { text: 'All', value: '$__all' } },
+    multi: true,
+    includeAll: true,
+    allValue: '.*',
+    current: { text: 'All', value: '$__all' },
   };
 }
 
@@ -87,7 +93,9 @@ function panelOf({ title, help, series }: Panel, kind: { readonly instant: true 
   const targets = series.map(([expr, legendFormat], i) => ({
     refId: String.fromCharCode('A'.charCodeAt(0) + i),
     datasource: DATA_SOURCE,
-    ...{ expr, legendFormat, ...kind },
+    expr,
+    legendFormat,
+    ...kind,
   }));
   return { title, description: help, datasource: DATA_SOURCE, targets };
 }

@@ -22,7 +22,9 @@ test('cluster / applied run / a manually applied object gets its Job, shows its 
       await kubectl(['--namespace', namespace.name, ...check], { input: JSON.stringify(job) });
       assert.equal(await names('jobs'), '');
       await namespace.apply({
-        ...{ apiVersion: 'mindmesh.dev/v1alpha1', kind: 'DocsRun', metadata: { name: 'by-hand' } },
+        apiVersion: 'mindmesh.dev/v1alpha1',
+        kind: 'DocsRun',
+        metadata: { name: 'by-hand' },
         spec,
       });
       const status = await waitFor(

@@ -111,7 +111,8 @@ export class DaemonPods {
   /** Allows runs to reach a git server inside the cluster, which needs its own rule. */
   async letRunsReach(address: string): Promise<void> {
     const policy = {
-      ...{ apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy' },
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'NetworkPolicy',
       metadata: { name: 'git', namespace: this.#deployment.own('claude-jobs') },
       spec: { podSelector: {}, policyTypes: ['Egress'], egress: [{ to: [{ ipBlock: { cidr: `${address}/32` } }] }] },
     };

@@ -32,7 +32,11 @@ after(async () => {
 });
 
 const shown = (fields: Partial<ShownRun>): ShownRun => ({
-  ...{ eventId: eventIdOf('test', 'one'), task, phase: 'Running', message: 'Its agent is at work.', attempt: 2 },
+  eventId: eventIdOf('test', 'one'),
+  task,
+  phase: 'Running',
+  message: 'Its agent is at work.',
+  attempt: 2,
   conditions: [{ type: 'Ready', status: 'True', reason: 'AtWork', message: 'Its agent is at work.' }],
   ...fields,
 });

@@ -30,7 +30,10 @@ before(async () => {
 after(() => namespace.close());
 
 const object = (kind: 'DocsRun' | 'CodeRun', name: string, spec: unknown) => ({
-  ...{ apiVersion: API, kind, metadata: { name }, spec },
+  apiVersion: API,
+  kind,
+  metadata: { name },
+  spec,
 });
 
 async function complaintAbout(manifest: object): Promise<string> {
@@ -127,8 +130,14 @@ test('cluster / run resources / missing fields get defaults, and existing ones c
 
 test('cluster / run resources / kubectl get shows useful columns', async () => {
   const status = (phase: string, fields: object) => ({
-    ...{ phase, message: '', run: 'mm-0123456789abcdef0123', retryCount: 0, workCompleted: false },
-    ...{ lastUpdate: '2026-01-31T10:00:00Z', conditions: [], ...fields },
+    phase,
+    message: '',
+    run: 'mm-0123456789abcdef0123',
+    retryCount: 0,
+    workCompleted: false,
+    lastUpdate: '2026-01-31T10:00:00Z',
+    conditions: [],
+    ...fields,
   });
   const shown = async (kind: 'DocsRun' | 'CodeRun', name: string, spec: object, state?: object) => {
     await namespace.apply(object(kind, name, spec));

@@ -123,7 +123,9 @@ describe('forge / github', () => {
     const { at, sha } = await opened('feature/reviewed', { 'src/a.ts': 'one\n2\nthree\n' });
     await lab.as('bob').review(at.number, { body: 'Not yet' });
     await lab.as('alice').review(at.number, {
-      ...{ event: 'COMMENT', body: 'Hm', comments: [{ path: 'src/a.ts', line: 2, body: 'Why?' }] },
+      event: 'COMMENT',
+      body: 'Hm',
+      comments: [{ path: 'src/a.ts', line: 2, body: 'Why?' }],
     });
     const reviews = await forge.reviews(at, SIGNAL);
     assert.deepEqual(
@@ -144,15 +146,13 @@ describe('forge / github', () => {
     await lab.as('alice').status(sha, { state: 'error', context: 'lint', description: 'broke' });
     const output = { title: 'Tests', summary: '2 of 3 passed' };
     await lab.client('app').request('POST /repos/{owner}/{repo}/check-runs', {
-      ...{
-        owner: 'acme',
-        repo: 'app',
-        name: 'tests',
-        head_sha: sha,
-        status: 'completed',
-        conclusion: 'failure',
-        output,
-      },
+      owner: 'acme',
+      repo: 'app',
+      name: 'tests',
+      head_sha: sha,
+      status: 'completed',
+      conclusion: 'failure',
+      output,
     });
     const { items } = await forge.checks({ repository, sha }, SIGNAL);
     assert.deepEqual(

@@ -180,7 +180,8 @@ describe('github-lab', () => {
     await alice.push({ branch: 'draft', files: { 'd.txt': 'd\n' } });
     const number = await alice.openPull({ head: 'draft', draft: true });
     const pull = await alice.request('PATCH /repos/{owner}/{repo}/pulls/{pull_number}', {
-      ...{ pull_number: number, draft: false },
+      pull_number: number,
+      draft: false,
     });
     assert.equal(pull.draft, true);
     const query =

@@ -12,8 +12,14 @@ import { drawn } from '../support/made-up-secrets.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const line = (eventId: string, kind: EventLine['kind'] = 'pr_created'): EventLine => ({
-  ...{ eventId: eventId as EventLine['eventId'], at: 1, kind, type: 't', subject: 'acme/app#7' },
-  ...{ repository: 'acme/app', actor: 'octocat', state: 'received' },
+  eventId: eventId as EventLine['eventId'],
+  at: 1,
+  kind,
+  type: 't',
+  subject: 'acme/app#7',
+  repository: 'acme/app',
+  actor: 'octocat',
+  state: 'received',
 });
 
 async function served(t: TestContext) {

@@ -18,8 +18,16 @@ export function orderOf(script: string, fields: Partial<JobOrder> = {}): JobOrde
   const run = runNamed(`order-${process.pid}-${orders}`);
   const { attempt = 1 } = fields;
   return {
-    ...{ name: `${run}-${attempt}`, run, attempt, files: { 'container.sh': script }, env: {}, secrets: {} },
-    ...{ gitSecrets: [], envFromSecrets: [], deadlineMs: 600_000, trust: 'member' },
+    name: `${run}-${attempt}`,
+    run,
+    attempt,
+    files: { 'container.sh': script },
+    env: {},
+    secrets: {},
+    gitSecrets: [],
+    envFromSecrets: [],
+    deadlineMs: 600_000,
+    trust: 'member',
     ...fields,
   };
 }

@@ -36,7 +36,7 @@ async function gatewayBefore(
       body: JSON.stringify({ model: 'claude-opus-5-5', messages, ...body }),
     });
   const lastBody = () => Object(provider.asked.at(-1)?.body);
-  return { ...started, ...{ url, ask, lastBody, asked: provider.asked } };
+  return { ...started, url, ask, lastBody, asked: provider.asked };
 }
 
 const answered = (): ScriptedAnswer => ({ json: JSON.stringify(ANSWER) });

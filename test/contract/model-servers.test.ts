@@ -15,7 +15,10 @@ import { modelAt, SERVERS } from '../support/model-servers/servers.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const MANIFEST = ManifestSchema.parse({
-  ...{ name: 'security-general', title: 'Security', specialisations: ['security'], looksAt: ['secrets'] },
+  name: 'security-general',
+  title: 'Security',
+  specialisations: ['security'],
+  looksAt: ['secrets'],
   tools: ['read_file', 'read_diff'],
 });
 

@@ -67,7 +67,9 @@ describe('a mesh that is an App at GitHub', () => {
       issue_number: number,
     });
     const runs = await alice.request('GET /repos/{owner}/{repo}/commits/{ref}/check-runs', {
-      ...{ ref: Object(head).sha, filter: 'all', per_page: 100 },
+      ref: Object(head).sha,
+      filter: 'all',
+      per_page: 100,
     });
     const reviews = lab.reviews.reviews.filter((review) => review.number === number);
     return {

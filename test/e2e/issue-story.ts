@@ -124,7 +124,9 @@ export class IssueStory {
       case 'built':
         await alice.push({ branch: this.#branch, files: changeFor(this.#name), message: `Add ${this.#name}` });
         await alice.openPull({
-          ...{ head: this.#branch, title: `feat: ${this.#name} for totals`, body: `Closes #${issue}` },
+          head: this.#branch,
+          title: `feat: ${this.#name} for totals`,
+          body: `Closes #${issue}`,
         });
         return;
       case 'reviewed': {

@@ -51,7 +51,9 @@ function answerTo(prompt: string, text: string): object {
   const compared = { severity: 'high', title: `Comparison leaks its time (${asked})`, detail: 'Compare all of it.' };
   const remarks = JSON.parse(open) as { id: string; title: string }[];
   return {
-    ...{ summary: `Read (${asked}).`, recommendations: [], confidence: 0.9 },
+    summary: `Read (${asked}).`,
+    recommendations: [],
+    confidence: 0.9,
     findings: isMended ? [own] : [{ ...compared, ...at('a == b') }, own],
     ...(isMended && { settled: remarks.filter(({ title }) => title.startsWith('Comparison')).map(({ id }) => id) }),
   };

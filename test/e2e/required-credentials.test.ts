@@ -50,7 +50,9 @@ test('e2e / credentials / once required, a general approves nothing, and nobody 
   const configOf = (name: string, role: string, org: object = {}) => ({
     node: { org: 'acme', name, roles: [role] },
     mesh: {
-      ...{ host: '127.0.0.1', port: name === 'issuer' ? port : 0, secret: { file: 'secret' } },
+      host: '127.0.0.1',
+      port: name === 'issuer' ? port : 0,
+      secret: { file: 'secret' },
       ...(name !== 'issuer' && { join: [`127.0.0.1:${port}`] }),
     },
     http,

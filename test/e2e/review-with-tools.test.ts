@@ -16,7 +16,10 @@ const ANSWER = {
   summary: 'The login compares passwords with ==, which tells by its time how much of one is right.',
   findings: [
     {
-      ...{ severity: 'high', title: 'Comparison takes as long as it matches', where: 'src/login.ts', line: 2 },
+      severity: 'high',
+      title: 'Comparison takes as long as it matches',
+      where: 'src/login.ts',
+      line: 2,
       detail: 'Use timingSafeEqual. Ask @alice.',
     },
     { severity: 'low', title: 'No test', detail: 'Nothing tests it.', where: 'src/other.ts', line: 7 },

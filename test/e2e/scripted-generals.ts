@@ -46,7 +46,10 @@ export async function scriptedGenerals(names: readonly string[] = []): Promise<L
 function scriptDeveloper(model: LLMock, name: string): void {
   const [[path = '', code = ''] = [], [test = '', testCode = ''] = []] = Object.entries(changeFor(name));
   const plan = {
-    ...{ summary: `A ${name}.`, kind: 'feature', wants: ['src/total.js'], confidence: 0.9 },
+    summary: `A ${name}.`,
+    kind: 'feature',
+    wants: ['src/total.js'],
+    confidence: 0.9,
     files: [{ path, action: 'create', what: `The ${name}.` }],
     tests: [{ path: test, what: 'Its test.' }],
   };
@@ -62,7 +65,10 @@ function scriptDeveloper(model: LLMock, name: string): void {
     },
     '(?:Fix|Mend) it:': { ...change, files: [mended], tests: [] },
     'Answer the review:': {
-      ...{ ...change, commitMessage: `docs: what the ${name} is`, notes: 'It says so now.', tests: [] },
+      ...change,
+      commitMessage: `docs: what the ${name} is`,
+      notes: 'It says so now.',
+      tests: [],
       files: [{ path, code: null, edits: [{ search: 'export const', replace: `/** The ${name}. */\nexport const` }] }],
     },
   };

@@ -83,8 +83,11 @@ describe('people who paste secrets, and a model that repeats them', () => {
         node('general', 'general', ['code-review-general', 'quality-assurance-general', 'general-purpose-general']),
       ],
       env: {
-        ...{ GITHUB_TOKEN, DISCORD_TOKEN: BOT_TOKEN, LOG_LEVEL: 'debug' },
-        ...{ OPENAI_API_KEY: MODEL_KEY, OPENAI_BASE_URL: `${model.url}/v1` },
+        GITHUB_TOKEN,
+        DISCORD_TOKEN: BOT_TOKEN,
+        LOG_LEVEL: 'debug',
+        OPENAI_API_KEY: MODEL_KEY,
+        OPENAI_BASE_URL: `${model.url}/v1`,
       },
       overrides: {
         routing: { defaults: false },

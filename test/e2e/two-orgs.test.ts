@@ -84,7 +84,9 @@ describe('mindmesh dev --orgs 2', () => {
     const [{ payload } = assert.fail('no sample')] = exampleWebhooks().filter(({ event }) => event === 'pull_request');
     const { pull_request: pull, repository, ...rest } = Object(payload);
     const opened = {
-      ...{ ...rest, action: 'opened', repository: { ...repository, private: false } },
+      ...rest,
+      action: 'opened',
+      repository: { ...repository, private: false },
       // Another commit, because each is reviewed once.
       pull_request: { ...pull, title: mark, head: { ...pull.head, sha: randomBytes(20).toString('hex') } },
     };

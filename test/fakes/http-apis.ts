@@ -57,7 +57,12 @@ function paged<T>(list: string, query: PageQuery, items: readonly T[]): Promise<
 }
 
 const schedule: OrchestratorApi['schedule'] = async ({ org, repository = 'acme/app' }) => ({
-  ...{ eventId: EVENT_ID, status: 'scheduled', org, repository, agent: 'developer-general', cluster: 'prod-us' },
+  eventId: EVENT_ID,
+  status: 'scheduled',
+  org,
+  repository,
+  agent: 'developer-general',
+  cluster: 'prod-us',
 });
 
 export function orchestratorApi(): OrchestratorApi {
@@ -125,14 +130,26 @@ const RUN = runIdOf(EVENT_ID, plan.slot);
 
 function runsApi(): Handlers<typeof RUN_ENDPOINTS> & Pick<OperatorApi, 'runLogs' | 'runOutput'> {
   const run: RunLine = {
-    ...{ run: RUN, eventId: EVENT_ID, slot: plan.slot, kind: 'code', phase: 'Running', since: AT, attempt: 1 },
-    ...{ repository: 'acme/app', branches: ['feature/task-1-implementation'], cluster: 'prod-us' },
+    run: RUN,
+    eventId: EVENT_ID,
+    slot: plan.slot,
+    kind: 'code',
+    phase: 'Running',
+    since: AT,
+    attempt: 1,
+    repository: 'acme/app',
+    branches: ['feature/task-1-implementation'],
+    cluster: 'prod-us',
   };
   return {
     wantRun: async () => ({ eventId: eventIdOf('run', '1'), branch: 'feature/task-1-implementation' }),
     renderRun: async (task) => ({
-      ...{ branch: 'feature/task-1-implementation', host: 'node', files: { 'prompt.md': task.kind } },
-      ...{ env: {}, gitSecrets: [], manifests: [] },
+      branch: 'feature/task-1-implementation',
+      host: 'node',
+      files: { 'prompt.md': task.kind },
+      env: {},
+      gitSecrets: [],
+      manifests: [],
     }),
     runs: ({ all, ...query }) =>
       paged('runs', query, [run, ...(all === true ? [{ ...run, phase: 'Failed' as const }] : [])]),
@@ -151,8 +168,17 @@ function runsApi(): Handlers<typeof RUN_ENDPOINTS> & Pick<OperatorApi, 'runLogs'
 
 function peopleApi(): Handlers<typeof PEOPLE_ENDPOINTS> & Pick<OperatorApi, 'onConversation'> {
   const session: SessionLine = {
-    ...{ eventId: EVENT_ID, slot: plan.slot, general: 'security-general', kind: 'pr_created', subject: 'acme/app#7' },
-    ...{ state: 'running', attempts: 1, since: AT, said: 1, step: 'think', turn: 2 },
+    eventId: EVENT_ID,
+    slot: plan.slot,
+    general: 'security-general',
+    kind: 'pr_created',
+    subject: 'acme/app#7',
+    state: 'running',
+    attempts: 1,
+    since: AT,
+    said: 1,
+    step: 'think',
+    turn: 2,
   };
   const approval = {
     subject: 'acme/app#7',
@@ -189,14 +215,16 @@ function peopleApi(): Handlers<typeof PEOPLE_ENDPOINTS> & Pick<OperatorApi, 'onC
 }
 
 const TALK: ConversationLine = {
-  ...{ id: 'acme/app#9', issueNumber: 9, repository: 'acme/app', status: 'needs_clarification' },
-  ...{
-    analysis: { questions: ['Why?'] },
-    createdAt: AT,
-    updatedAt: AT + 5,
-    textHash: 'a'.repeat(64),
-    eventId: EVENT_ID,
-  },
+  id: 'acme/app#9',
+  issueNumber: 9,
+  repository: 'acme/app',
+  status: 'needs_clarification',
+
+  analysis: { questions: ['Why?'] },
+  createdAt: AT,
+  updatedAt: AT + 5,
+  textHash: 'a'.repeat(64),
+  eventId: EVENT_ID,
 };
 
 const OPEN_RUNS = [
@@ -319,8 +347,15 @@ export function operatorApi(): FakeOperator {
     effects: async ({ repository = 'acme/app' }) => ({
       items: [
         {
-          ...{ at: AT, kind: 'comment', repository, number: 7, general: 'security-general', eventId: EVENT_ID },
-          ...{ slot: plan.slot, id: '17', url: 'https://github.com/acme/app/pull/7#issuecomment-17' },
+          at: AT,
+          kind: 'comment',
+          repository,
+          number: 7,
+          general: 'security-general',
+          eventId: EVENT_ID,
+          slot: plan.slot,
+          id: '17',
+          url: 'https://github.com/acme/app/pull/7#issuecomment-17',
         },
       ],
     }),

@@ -8,8 +8,11 @@ import { eventId } from './records.ts';
 export const HEADS = ['1', '2', '3'].map((digit) => digit.repeat(40)) as [string, string, string];
 
 export const FAULT: Finding = {
-  ...{ severity: 'high', title: 'Compares with ==', detail: 'It takes as long as it matches.' },
-  ...{ where: 'src/login.ts', line: 2 },
+  severity: 'high',
+  title: 'Compares with ==',
+  detail: 'It takes as long as it matches.',
+  where: 'src/login.ts',
+  line: 2,
 };
 
 export interface ReviewFields
@@ -25,9 +28,15 @@ export function reviewOf(name: string, findings: readonly Finding[], fields: Rev
   const { head = HEADS[0], note, engine = 'model', settled, confidence = 0.9, incomplete, degraded } = fields;
   const general = `${name}-general`;
   return {
-    ...{ eventId: eventId(HEADS.indexOf(head) + 1), slot: slotOf(general), general, engine },
+    eventId: eventId(HEADS.indexOf(head) + 1),
+    slot: slotOf(general),
+    general,
+    engine,
     answer: {
-      ...{ summary: 'It was read.', findings: [...findings], recommendations: [], confidence },
+      summary: 'It was read.',
+      findings: [...findings],
+      recommendations: [],
+      confidence,
       ...(settled && { settled }),
     },
     ...(incomplete && { incomplete }),
@@ -39,9 +48,21 @@ export function reviewOf(name: string, findings: readonly Finding[], fields: Rev
 /** Returns a remark as known after reading the forge. */
 export function knownRemark(fields: Partial<RemarkAtForge> = {}): RemarkAtForge {
   return {
-    ...{ id: 'aaaaaa', head: HEADS[0], path: 'src/login.ts', line: 2, severity: 'high', title: FAULT.title },
-    ...{ detail: FAULT.detail, by: ['security-general'], isSettled: false, isGrave: false, isOnLine: true },
-    ...{ isByRules: false, lineNow: 2, isClosed: false, isInChange: true },
+    id: 'aaaaaa',
+    head: HEADS[0],
+    path: 'src/login.ts',
+    line: 2,
+    severity: 'high',
+    title: FAULT.title,
+    detail: FAULT.detail,
+    by: ['security-general'],
+    isSettled: false,
+    isGrave: false,
+    isOnLine: true,
+    isByRules: false,
+    lineNow: 2,
+    isClosed: false,
+    isInChange: true,
     ...fields,
   };
 }

@@ -45,13 +45,22 @@ export async function runNode(options: RunNodeOptions = {}) {
   const runLeadership = new RunLeadership({ self }, { leadership, tables, roster, runtime, isReady: () => true });
   const random = seeded(options.seed ?? 1);
   const prepared: Omit<JobOrder, 'name' | 'run' | 'attempt'> = {
-    ...{ files: { 'container.sh': script }, env: {}, secrets: {}, gitSecrets: [], envFromSecrets: [] },
+    files: { 'container.sh': script },
+    env: {},
+    secrets: {},
+    gitSecrets: [],
+    envFromSecrets: [],
     deadlineMs: 7_200_000,
     trust: 'member',
   };
   const controller = new RunController({ self }, { leadership: runLeadership, journal, tables, runtime });
   const parts = between({
-    ...{ leadership: runLeadership, journal, tables, runtime, jobs, blobs: keeperOf(blobs) },
+    leadership: runLeadership,
+    journal,
+    tables,
+    runtime,
+    jobs,
+    blobs: keeperOf(blobs),
     redact: (text) => text.replaceAll('hunter2', '[hidden]'),
     prepare: options.prepare ?? (async (_, token) => ({ ...prepared, secrets: { TOKEN: token } })),
     secret: () => `${random()}`.replace('.', '').padEnd(20, '0'),
@@ -61,7 +70,11 @@ export async function runNode(options: RunNodeOptions = {}) {
   driver.start();
   return {
     ...node,
-    ...{ jobs, blobs, controller, driver, runLeadership },
+    jobs,
+    blobs,
+    controller,
+    driver,
+    runLeadership,
     /** Creates another driver with the same records that also considers itself the leader. */
     rival: () => new RunDriver({ self, keepMs: KEEP_MS }, parts),
     setLeader: (is: boolean) => {

@@ -46,7 +46,10 @@ interface SimGeneralParts {
 /** Dispatch side of a node with generals that follows W3; its tasks only take time. */
 export class SimGeneral implements DispatchHandler {
   readonly behaviour: SimBehaviour = {
-    ...{ durationMs: 1_000, failures: 0, answer: undefined, isMute: false },
+    durationMs: 1_000,
+    failures: 0,
+    answer: undefined,
+    isMute: false,
     failure: { code: 'internal', message: 'it was told to' },
   };
   readonly executions: Execution[] = [];

@@ -59,7 +59,9 @@ export class SimReplicas {
     this.#boots += 1;
     const runtime = manualRuntime({ clock: this.clock, seed: seedOf(name) + this.#boots });
     const starting = startedNode(name, {
-      ...{ disk, runtime, keepMs: this.#keepMs },
+      disk,
+      runtime,
+      keepMs: this.#keepMs,
       credentials: this.#credentials(name),
     });
     // A slow disk needs the clock to advance.

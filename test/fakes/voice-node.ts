@@ -44,8 +44,10 @@ export class PullWorld {
   adapters(kinds: readonly EffectKind[], door?: Door): EffectAdapters {
     const { comment, review } = this.written;
     const all: EffectAdapters = {
-      ...{ comment: comment.adapter(door), review: review.adapter(door) },
-      ...{ 'check-run': this.written['check-run'].adapter(door), 'resolved-thread': this.resolved.exact(door) },
+      comment: comment.adapter(door),
+      review: review.adapter(door),
+      'check-run': this.written['check-run'].adapter(door),
+      'resolved-thread': this.resolved.exact(door),
       dismissal: this.dismissed.exact(door),
     };
     return Object.fromEntries(Object.entries(all).filter(([kind]) => kinds.includes(kind as EffectKind)));
@@ -86,7 +88,11 @@ export async function voiceNode(name: string, options: VoiceNodeOptions) {
   const voice = new Voice(
     { self: node.peer, verdicts: kinds.includes('dismissal') },
     {
-      ...{ ...parts, service, forge: world.forge, redact: maskSecrets, roster: { members } },
+      ...parts,
+      service,
+      forge: world.forge,
+      redact: maskSecrets,
+      roster: { members },
       threads: world.published,
     },
   );
@@ -109,7 +115,11 @@ export async function asks(
   const event = pullRequestEvent({}, { id: eventId(number), correlationid: eventId(number), ...fields });
   await replica.append({ ...eventRecord(number), event });
   const candidates = [peer, peerNamed('other')].map((each: PeerId, rank) => ({
-    ...{ peer: each, cluster: 'prod-us', score: 1, rank, reason: 'free' },
+    peer: each,
+    cluster: 'prod-us',
+    score: 1,
+    rank,
+    reason: 'free',
   }));
   const slots = generals.map((name) => ({ slot: reviewOf(name, []).slot, general: `${name}-general`, candidates }));
   await replica.append(distributionRecord(number, [], { slots }));

@@ -25,8 +25,15 @@ export async function createForger(peer: PeerId, other: PeerId, now: number): Pr
   const stranger = await testOrg('initech', now, [keyOf('other root'), keyOf('other issuer')]);
   const impostor = await testOrg('globex', now, [keyOf('third root'), keyOf('third issuer')]);
   const claims: NodeClaims = {
-    ...{ iss: 'globex', sub: peer, jti: 'one', aud: 'mindmesh', roles: ['orchestrator'], cluster: 'eu' },
-    ...{ generals: ['*'], iat: now, exp: now + DAY },
+    iss: 'globex',
+    sub: peer,
+    jti: 'one',
+    aud: 'mindmesh',
+    roles: ['orchestrator'],
+    cluster: 'eu',
+    generals: ['*'],
+    iat: now,
+    exp: now + DAY,
   };
   const valid = await org.sign(claims);
   const unfit: readonly Partial<NodeClaims>[] = [

@@ -53,7 +53,9 @@ describe('the dashboard', () => {
     await writeFile(join(agents, 'story-agent'), AGENT);
     await chmod(join(agents, 'story-agent'), 0o755);
     story = await StoryMesh.start({
-      ...{ as: 'app', names: ['rebate'], agents },
+      as: 'app',
+      names: ['rebate'],
+      agents,
       routes: [{ name: 'audit', match: { kind: 'release_published' }, generals: ['auditor'] }],
       overrides: { routing: { waitingDeadline: '2s' }, http: { auth: { openLoopbackReads: false } } },
     });

@@ -136,8 +136,12 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
 function modelOf({ broken, mended }: Pick<Layout, 'broken' | 'mended'>): Model & { readonly asked: string[] } {
   const asked: string[] = [];
   const changeOf = (files: Files) => ({
-    ...{ files: Object.entries(files).map(([path, code]) => ({ path, code, edits: [] })), tests: [], remove: [] },
-    ...{ commitMessage: 'Change it', notes: 'All 99 tests pass: 99 passed in 0.01s', confidence: 1 },
+    files: Object.entries(files).map(([path, code]) => ({ path, code, edits: [] })),
+    tests: [],
+    remove: [],
+    commitMessage: 'Change it',
+    notes: 'All 99 tests pass: 99 passed in 0.01s',
+    confidence: 1,
   });
   return {
     asked,

@@ -80,7 +80,8 @@ const MEAN = "import { sum } from './sum.js';\n\nexport const mean = (all) => al
 export const REMARK = 'An empty list has a mean of 0.';
 const ANSWER = {
   ...CHANGE,
-  ...{ commitMessage: 'The mean of nothing is 0', notes: 'mean.js:3: it is 0 now.' },
+  commitMessage: 'The mean of nothing is 0',
+  notes: 'mean.js:3: it is 0 now.',
   files: [{ path: 'mean.js', code: null, edits: [{ search: '(all) =>', replace: '(all) => all.length > 0 ? 0 :' }] }],
 };
 const RIGHT = {
@@ -208,8 +209,17 @@ async function makeWorld(files: Readonly<Record<string, string>>, packages: Pack
   const pullNow = (): ForgePullRequest => {
     const { head = '', title = '', body = '', draft = true } = pulls[0] ?? {};
     return {
-      ...{ repository: 'acme/app', number: 1, title, body, ...first, draft, merged: false },
-      ...{ author: 'my-mesh[bot]', association: 'NONE', labels: [], url: '' },
+      repository: 'acme/app',
+      number: 1,
+      title,
+      body,
+      ...first,
+      draft,
+      merged: false,
+      author: 'my-mesh[bot]',
+      association: 'NONE',
+      labels: [],
+      url: '',
       base: { ref: 'main', sha: git('rev-parse', 'main') },
       head: { ref: head, sha: git('rev-parse', head), repository: 'acme/app' },
     };
@@ -251,18 +261,27 @@ async function makeWorld(files: Readonly<Record<string, string>>, packages: Pack
     const text = 'Closes #9';
     pulls.push({ head: BRANCH, title: 'Add the mean', text, draft: true, body: withMarker(text, marker) });
     return codeGenerationRecord(1, {
-      ...{ generationId: marker.key, conversationId: event.subject, prNumber: 1, status: 'pr_created' },
-      ...{ filesChanged: ['mean.js'], testsGenerated: ['mean.test.js'] },
+      generationId: marker.key,
+      conversationId: event.subject,
+      prNumber: 1,
+      status: 'pr_created',
+      filesChanged: ['mean.js'],
+      testsGenerated: ['mean.test.js'],
     });
   };
   const blobs = new BlobSync({
-    ...{ store: new MemoryBlobs(), runtime: manualRuntime() },
+    store: new MemoryBlobs(),
+    runtime: manualRuntime(),
     mesh: new FakeNetwork().mesh(peerNamed('node')),
   });
   const boot = (disk: MemoryDisk, folder: string, death?: Death, mind: Model = model) =>
     bootGeneral({
       blobs,
-      ...{ disk, model: mind, adapters, forge, templates: loadTemplates() },
+      disk,
+      model: mind,
+      adapters,
+      forge,
+      templates: loadTemplates(),
       card: cardOf('node', { offers: [GENERAL] }),
       workshop: {
         retrieval: new CodeRetrieval({}, { grammars }),

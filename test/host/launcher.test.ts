@@ -33,7 +33,8 @@ async function open(options: Partial<ProcessJobsOptions> = {}) {
   const jobs = new ProcessJobs({ dir: join(dir, 'jobs'), hidden: [], programs: [], ...bounds, ...options });
   await jobs.start();
   return {
-    ...{ dir, jobs },
+    dir,
+    jobs,
     /** Runs a script to its end. */
     run: async (script: string, fields: Partial<JobOrder> = {}) => {
       const order = orderOf(script, fields);

@@ -63,8 +63,12 @@ async function run(agent: string, { url }: GitServer): Promise<OverloadedEnd> {
   makeBareRepository(dir, name, { '.taskmaster/tasks/tasks.json': '{"master":{"tasks":[]}}' });
   const spec = { repositoryUrl: `${url}/${name}`, sourceBranch: 'main', githubUser: 'octocat' };
   const settings = {
-    ...{ run: runNamed(agent), branch: 'docs/tasks', agent, model: `model-of-${agent}` },
-    ...{ gatewayUrl: gateway.gateway.url ?? '', protocol: 'responses' as const },
+    run: runNamed(agent),
+    branch: 'docs/tasks',
+    agent,
+    model: `model-of-${agent}`,
+    gatewayUrl: gateway.gateway.url ?? '',
+    protocol: 'responses' as const,
   };
   const rendered = renderRun(RunTaskSchema.parse({ kind: 'docs', spec }), settings, { templates });
   const { code, output } = await startJob(rendered, { dir, programs, secrets: modelSecrets(runTokenOf(agent)) }).ended;

@@ -70,7 +70,8 @@ export async function startEmptyIndex(): Promise<{
   await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
   const { port } = server.address() as AddressInfo;
   return {
-    ...{ url: `http://127.0.0.1:${port}/simple`, asked },
+    url: `http://127.0.0.1:${port}/simple`,
+    asked,
     close: () => new Promise((done) => server.close(() => done())),
   };
 }

@@ -101,7 +101,10 @@ describe('published coding agents', { timeout }, () => {
     const platform = repository('acme/tasks', { '.taskmaster/docs/task-1/task.md': '# Task 1: Totals\n' });
     const { url, read } = repository('acme/api', { 'README.md': 'An API.\n' });
     const spec = {
-      ...{ taskId: 1, service: 'api', repositoryUrl: url, docsRepositoryUrl: platform.url },
+      taskId: 1,
+      service: 'api',
+      repositoryUrl: url,
+      docsRepositoryUrl: platform.url,
       toolConfig: 'advanced',
     };
     const workspace = join(dir, 'code');

@@ -63,7 +63,9 @@ for (const { release, aggregator, orchestrator } of MESHES) {
         files = { old: old.args[0] ?? '', new: now.args[0] ?? '' };
         dir = await mkdtemp(join(tmpdir(), 'mindmesh-two-builds-'));
         mesh = await DevMesh.prepare({
-          ...{ dir, preferPorts: false, launcher: LAUNCHER },
+          dir,
+          preferPorts: false,
+          launcher: LAUNCHER,
           // Both generals process each broadcast event, each in a cluster named after its build.
           nodes: [
             ...[node('aggregator', 'aggregator', 'old'), node('orchestrator', 'orchestrator', 'old')],

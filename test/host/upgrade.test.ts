@@ -48,7 +48,9 @@ const CASES: readonly {
     goesBack: true,
     order: ['aggregator', 'general', 'orchestrator'],
     settings: ({ meshPort }, all) => ({
-      ...{ host: '127.0.0.1', port: meshPort, secret: { env: 'MESH_SECRET' } },
+      host: '127.0.0.1',
+      port: meshPort,
+      secret: { env: 'MESH_SECRET' },
       join: all.map((node) => `127.0.0.1:${node.meshPort}`),
     }),
   },

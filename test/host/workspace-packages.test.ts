@@ -22,7 +22,11 @@ const manifest = (dependencies: object) =>
 /** Starts a registry with one package, which has a program, and a script that must not run. */
 async function startRegistry(dir: string, marker: string) {
   const half = {
-    ...{ name: 'half', version: '1.0.0', type: 'module', main: 'index.js', bin: { halves: 'bin.js' } },
+    name: 'half',
+    version: '1.0.0',
+    type: 'module',
+    main: 'index.js',
+    bin: { halves: 'bin.js' },
     scripts: { postinstall: `touch ${marker}` },
   };
   await mkdir(join(dir, 'package'), { recursive: true });
@@ -55,7 +59,8 @@ test('host / workspace / tests have the packages that the branch requires, fetch
   process.env.npm_config_registry = registry.url;
   const elsewhere = { told: `${registry.url.replace('127.0.0.1', 'localhost')}/a-secret.tgz`, git: 'acme/a-secret' };
   makeBareRepository(dir, 'acme/app', {
-    ...{ 'package.json': manifest({ half: '^1.0.0', ...elsewhere }), 'a.test.js': TEST },
+    'package.json': manifest({ half: '^1.0.0', ...elsewhere }),
+    'a.test.js': TEST,
   });
   makeBareRepository(dir, 'acme/lost', { 'package.json': manifest({ nowhere: '1.0.0' }), 'a.test.js': TEST });
   const server = await startGitServer(dir);

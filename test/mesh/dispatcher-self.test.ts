@@ -12,8 +12,16 @@ const SELF = peerNamed('self');
 const EVENT_ID = eventIdOf('github', '1');
 const SLOT = slotOf('triage-general');
 const OFFER: Offer = {
-  ...{ type: 'offer', eventId: EVENT_ID, slot: SLOT, general: 'triage-general', subject: 's', number: 0 },
-  ...{ priority: 'normal', attempts: 0, deadline: 1, event: eventOf({ id: EVENT_ID }) },
+  type: 'offer',
+  eventId: EVENT_ID,
+  slot: SLOT,
+  general: 'triage-general',
+  subject: 's',
+  number: 0,
+  priority: 'normal',
+  attempts: 0,
+  deadline: 1,
+  event: eventOf({ id: EVENT_ID }),
 };
 const NOTE: Note = { type: 'result', eventId: EVENT_ID, slot: SLOT, ok: true };
 

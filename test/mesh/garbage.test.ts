@@ -130,7 +130,11 @@ for (const protocol of Object.values(PROTOCOLS)) {
 }
 
 const lentOffer = {
-  ...{ type: 'offer', task: '0'.repeat(32), general: 'triage-general', priority: 'normal', deadline: 0 },
+  type: 'offer',
+  task: '0'.repeat(32),
+  general: 'triage-general',
+  priority: 'normal',
+  deadline: 0,
   event: { kind: 'pr_created', type: 'opened', subject: 'a#1', time: '2026-01-02T03:04:05Z', data: {} },
 };
 /** Something that each protocol takes. */

@@ -11,7 +11,12 @@ const retentionOf = ({ replica, disk, runtime, meter }: SimReplica, isMember?: (
   new Retention(
     { keepMs: KEEP_MS },
     {
-      ...{ replica, disk, tables: disk, runtime, meter, lowestOf: () => Number.POSITIVE_INFINITY },
+      replica,
+      disk,
+      tables: disk,
+      runtime,
+      meter,
+      lowestOf: () => Number.POSITIVE_INFINITY,
       ...(isMember && { isMember }),
     },
   );

@@ -21,7 +21,9 @@ test('sim / texts of other orgs / every node has the key, and deletes it days be
     const parts = { replica, disk: tables, blobs: store, tables, runtime, meter, lowestOf: () => 0 };
     const held = async () => (await store.notes()).length;
     return {
-      ...{ runtime, tables, held },
+      runtime,
+      tables,
+      held,
       texts: new LentTexts({ blobs, tables, runtime }),
       retention: new Retention({ keepMs: 30 * DAY_MS }, parts),
     };

@@ -12,8 +12,13 @@ import { chanceOf } from './whole/chance.ts';
 
 /** What a team sees and pays for 40 pull requests and 40 issues; docs/models.md shows these numbers. */
 const EXPECTED = {
-  ...{ events: 1_627, tasks: 909, modelCalls: 1_076 },
-  ...{ comments: 66, edits: 18, reviews: 20, remarks: 20 },
+  events: 1_627,
+  tasks: 909,
+  modelCalls: 1_076,
+  comments: 66,
+  edits: 18,
+  reviews: 20,
+  remarks: 20,
 };
 /** Thousands of tokens; a few more words in a prompt are fine. */
 const TOKENS = 1_570;

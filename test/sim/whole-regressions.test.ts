@@ -49,7 +49,9 @@ function oneBody(): Schedule {
 function cutOffAndGivenBack(): Schedule {
   const delivery = { kind: 'pr_created', to: 'agg-us' } as const;
   const others = [10, 11, 12, 13, 14, 15, 16, 17].map((id) => ({
-    ...{ ...delivery, id, at: 20_010 + id },
+    ...delivery,
+    id,
+    at: 20_010 + id,
     subject: `acme/app#${id}`,
   }));
   const behind = [98, 99].map((id) => ({ ...delivery, id, at: 20_000 + id / 10, subject: 'acme/app#2' }));
@@ -74,7 +76,9 @@ function reviewedBeforeRestart(): Schedule {
   const [first, ...rest] = NODES;
   assert.ok(first);
   return {
-    ...{ seed: 1_600_001_359, mode: 'swept', nodes: [first, agg, ...rest] },
+    seed: 1_600_001_359,
+    mode: 'swept',
+    nodes: [first, agg, ...rest],
     deliveries: [
       // They open streams, and keep the generals busy.
       { at: 79_802, id: 56, kind: 'pr_created', subject: 'acme/app#9', to: 'agg-eu' },
@@ -99,7 +103,8 @@ function oneActDecidedTwice(): Schedule {
   const [first, ...rest] = NODES;
   assert.ok(first);
   return {
-    ...{ seed: 9, mode: 'swept' },
+    seed: 9,
+    mode: 'swept',
     nodes: [first, { name: 'agg-eu', cluster: 'eu', role: 'aggregator', offers: [] }, ...rest],
     deliveries: [
       { ...comment, at: 5_000, id: 0, to: 'agg-us' },
@@ -119,7 +124,8 @@ function oneActDecidedTwice(): Schedule {
  */
 function oneActStoppedAfterItsComment(): Schedule {
   return {
-    ...{ ...oneActDecidedTwice(), seed: 1 },
+    ...oneActDecidedTwice(),
+    seed: 1,
     faults: [
       { type: 'partition', at: 10_000, ms: 90_000, nodes: ['agg-us', 'orc-us', 'gen-us'], way: 'both' },
       { type: 'away', at: 23_006, ms: 150_000, service: 'github', cluster: 'eu', isLimit: true },
@@ -136,7 +142,8 @@ function openBelowFalseFloors(): Schedule {
       { type: 'away', at: 12_000, ms: 150_000, service: 'github', isLimit: true },
       { type: 'partition', at: 100_000, ms: 60_000, nodes: ['agg-us', 'orc-us', 'gen-us'], way: 'both' },
     ),
-    ...{ mode: 'copied', keepMs: 60_000 },
+    mode: 'copied',
+    keepMs: 60_000,
   };
 }
 

@@ -12,13 +12,14 @@ export function bareBranchEffect(dir: string): ExactAdapter {
       const { parent, message, author, at, files } = body.commit;
       const env = {
         ...process.env,
-        ...{
-          GIT_INDEX_FILE: `${dir}/effect-index`,
-          GIT_AUTHOR_NAME: author.name,
-          GIT_AUTHOR_EMAIL: author.email,
-          GIT_AUTHOR_DATE: at,
-        },
-        ...{ GIT_COMMITTER_NAME: author.name, GIT_COMMITTER_EMAIL: author.email, GIT_COMMITTER_DATE: at },
+
+        GIT_INDEX_FILE: `${dir}/effect-index`,
+        GIT_AUTHOR_NAME: author.name,
+        GIT_AUTHOR_EMAIL: author.email,
+        GIT_AUTHOR_DATE: at,
+        GIT_COMMITTER_NAME: author.name,
+        GIT_COMMITTER_EMAIL: author.email,
+        GIT_COMMITTER_DATE: at,
       };
       const git = (args: readonly string[], input = '') =>
         execFileSync('git', ['-C', dir, ...args], { encoding: 'utf8', env, input }).trim();

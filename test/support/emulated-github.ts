@@ -27,7 +27,10 @@ export async function emulatedGitHub() {
   };
   const comment = (account: keyof typeof TOKENS, number: number, body: string) =>
     by(account).request('POST /repos/{owner}/{repo}/issues/{issue_number}/comments', {
-      ...{ owner: OWNER, repo: REPO, issue_number: number, body },
+      owner: OWNER,
+      repo: REPO,
+      issue_number: number,
+      body,
     });
   return { url: server.url, by, app, issue, comment, close: () => server.close() };
 }

@@ -65,7 +65,8 @@ export async function startRunGateway({ tokens, providers, models, budgets = {},
   );
   await gateway.start();
   return {
-    ...{ gateway, journal },
+    gateway,
+    journal,
     /** Returns the recorded usage: repository, tokens, billionths of a dollar. */
     usage: async () =>
       (await rangeRows(tables, 'usage', { prefix: tableKey('held', '') })).map(

@@ -20,14 +20,15 @@ export async function startSshServer(dir: string, host = '127.0.0.1'): Promise<S
     execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', join(dir, name)]);
   const port = await pickPort();
   const options = {
-    ...{ ListenAddress: `${host}:${port}`, HostKey: join(dir, 'host'), AuthorizedKeysFile: join(dir, 'client.pub') },
-    ...{
-      PidFile: 'none',
-      StrictModes: 'no',
-      UsePAM: 'no',
-      PasswordAuthentication: 'no',
-      PermitRootLogin: 'prohibit-password',
-    },
+    ListenAddress: `${host}:${port}`,
+    HostKey: join(dir, 'host'),
+    AuthorizedKeysFile: join(dir, 'client.pub'),
+
+    PidFile: 'none',
+    StrictModes: 'no',
+    UsePAM: 'no',
+    PasswordAuthentication: 'no',
+    PermitRootLogin: 'prohibit-password',
   };
   // This folder is missing if the machine's own server never ran.
   if (process.getuid?.() === 0) mkdirSync('/run/sshd', { recursive: true });

@@ -16,8 +16,15 @@ export async function startTelling(dir: string, launcher: Launcher): Promise<{ c
   const logFile = join(dir, 'telling.log');
   const config = {
     node: {
-      ...{ name: 'old', org: 'dev', cluster: 'test', region: 'test', roles: ['aggregator'] },
-      ...{ dataDir: join(dir, 'data'), socket, ballast: 0, retention: '36500d' },
+      name: 'old',
+      org: 'dev',
+      cluster: 'test',
+      region: 'test',
+      roles: ['aggregator'],
+      dataDir: join(dir, 'data'),
+      socket,
+      ballast: 0,
+      retention: '36500d',
     },
     mesh: { host: '127.0.0.1', port: 0 },
     http: { host: '127.0.0.1', aggregator: { port: 0 } },

@@ -90,7 +90,11 @@ export async function nodeOn(options: NodeOptions): Promise<TestNode> {
   const inside = { command: 'nsenter', args: [`--net=${machine.network}`, launcher.command, ...launcher.args] };
   const webhook = ['emit', '--config', configFile, '--event', 'pull_request', '--output', 'name', '-'];
   return {
-    ...{ name, peer: identity.peer, machine, dir, client: new OperatorClient(socket) },
+    name,
+    peer: identity.peer,
+    machine,
+    dir,
+    client: new OperatorClient(socket),
     start: () => startChild(inside, { name, configFile, logFile: join(dir, 'log.jsonl') }),
     post: () => runProgram(inside.command, [...inside.args, ...webhook], { input: newPullRequest() }).trim(),
   };

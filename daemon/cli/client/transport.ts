@@ -27,7 +27,10 @@ export interface SocketOptions {
 
 export function socketTransport(socket: string, { isDevElsewhere = false }: SocketOptions = {}): Transport {
   return {
-    ...{ name: socket, socket, refusalOf, garbled: unreadable },
+    name: socket,
+    socket,
+    refusalOf,
+    garbled: unreadable,
     request: (path, options) => {
       const headers = { host: 'localhost', ...options.headers };
       // A server name is only for TLS, and Node would take 8 ms to find one.

@@ -1,8 +1,10 @@
+import { DAY_MS, HOUR_MS } from '../../../protocols/time.ts';
+
 /** Formats numbers and times for people. */
 
 const UNITS = [
-  ['d', 86_400_000],
-  ['h', 3_600_000],
+  ['d', DAY_MS],
+  ['h', HOUR_MS],
   ['m', 60_000],
   ['s', 1_000],
 ] as const;

@@ -1,12 +1,13 @@
 import * as z from 'zod';
 import { listOf } from '../../../protocols/settings/takes.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
 import { duration } from '../values.ts';
 
 /**
  * How long GitHub keeps deliveries.
  * https://docs.github.com/webhooks/testing-and-troubleshooting-webhooks/redelivering-webhooks
  */
-const KEPT_MS = 3 * 24 * 60 * 60_000;
+const KEPT_MS = 3 * DAY_MS;
 
 const hook = z.int().positive();
 const repositoryHook = z.strictObject({

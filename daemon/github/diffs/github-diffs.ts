@@ -1,4 +1,5 @@
 import { type MeshError, messageOf } from '../../../protocols/errors.ts';
+import { HOUR_MS } from '../../../protocols/time.ts';
 import { isAway } from '../../../roles/policy/failure.ts';
 import type { Diffs } from '../../../roles/ports/diffs.ts';
 import type { ChangedFile, CommitRange, Comparison, Listed, NumberedThing } from '../../../roles/ports/forge.ts';
@@ -48,7 +49,7 @@ const GAPS_KEPT_MS = 60_000;
 /** How long work waits for a git server that is down, before it goes on with what the API gives. */
 const GIT_PATIENCE_MS = 600_000;
 /** A failure this long after the last one is a new outage. */
-const OUTAGE_GAP_MS = 3_600_000;
+const OUTAGE_GAP_MS = HOUR_MS;
 const SHA = /^[0-9a-f]{40}$/;
 
 /** Reads diffs from GitHub's API, and from git what the API omits, cuts or withholds. */

@@ -20,9 +20,12 @@ const PullSchema = z.object({
  */
 const SettingsSchema = z
   .object({
-    ...{ allow_merge_commit: z.boolean(), allow_squash_merge: z.boolean(), allow_rebase_merge: z.boolean() },
+    allow_merge_commit: z.boolean(),
+    allow_squash_merge: z.boolean(),
+    allow_rebase_merge: z.boolean(),
     // Source of the commit message: PR_BODY or another value.
-    ...{ merge_commit_message: z.string(), squash_merge_commit_message: z.string() },
+    merge_commit_message: z.string(),
+    squash_merge_commit_message: z.string(),
   })
   .partial();
 type Settings = z.infer<typeof SettingsSchema>;

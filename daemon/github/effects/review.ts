@@ -185,7 +185,8 @@ export class ReviewEffect implements ConvergingAdapter {
   async #waitFor(place: Place, pending: Review, waited: number, signal: AbortSignal): Promise<number> {
     if (keyOf(pending) === undefined) {
       throw new MeshError('effect-conflict', {
-        ...{ kind: 'review', key: String(pending.id) },
+        kind: 'review',
+        key: String(pending.id),
         problem: 'the account has a review of its own there that it has not submitted',
       });
     }

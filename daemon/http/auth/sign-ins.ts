@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { DAY_MS } from '../../../protocols/time.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Caller } from './caller.ts';
 import type { TokenBook } from './token-store.ts';
@@ -6,7 +7,6 @@ import type { TokenBook } from './token-store.ts';
 /** How long a link may lie about. */
 const LINK_MS = 5 * 60_000;
 export const BROWSER_DAYS = 7;
-const DAY_MS = 86_400_000;
 const PREFIX = 'browser-';
 
 /** Returns who signed in with a token of this name; undefined for other tokens. */

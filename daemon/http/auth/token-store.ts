@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { NewToken, NewTokenRequest, TokenLine } from '../../../protocols/api/token.ts';
 import { MeshError, messageOf } from '../../../protocols/errors.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Caller } from './caller.ts';
 import { readTokenFile, type TokenRow, writeTokenFile } from './token-file.ts';
@@ -59,7 +60,7 @@ export class TokenBook {
     const others = this.#all().filter((row) => row.name !== name || !this.#isExpired(row));
     if (others.some((row) => row.name === name)) throw new MeshError('token-exists', { name });
     const token = randomBytes(TOKEN_BYTES).toString('base64url');
-    const createdAt = Math.round(this.#parts.runtime.wall());
+    const createdAt = timestamp(this.#parts.runtime);
     const expiry = expiresIn === undefined ? {} : { expiresAt: createdAt + expiresIn };
     const row: TokenRow = { name, role, sha256: hashOf(token), createdAt, ...expiry };
     this.#parts.learn(token);

@@ -27,9 +27,14 @@ export class LiveSockets {
   ): Promise<void> {
     // Most nodes never meet a browser, and the package brings TLS with it.
     const ws = await import('ws');
-    this.#server ??= new ws.WebSocketServer({
-      ...{ noServer: true, maxPayload: MAX_RECEIVED_BYTES, perMessageDeflate: false, closeTimeout: FAREWELL_MS },
-    });
+    // Not inline: the package's types lack `closeTimeout`.
+    const options = {
+      noServer: true,
+      maxPayload: MAX_RECEIVED_BYTES,
+      perMessageDeflate: false,
+      closeTimeout: FAREWELL_MS,
+    };
+    this.#server ??= new ws.WebSocketServer(options);
     if (this.#hasEnded) socket.destroy();
     else this.#server.handleUpgrade(request, socket, head, (opened) => serve(opened, follow));
   }

@@ -103,7 +103,9 @@ function generalRoutes(app: App, api: OrchestratorApi): void {
     const { name, cluster } = await generalOf(api, params);
     await api.setGeneralStatus(cluster, name, body.status);
     await api.acted?.({
-      ...{ name: 'setGeneralStatus', by: recordedName(callerOf(request)), request: { ...params, ...body } },
+      name: 'setGeneralStatus',
+      by: recordedName(callerOf(request)),
+      request: { ...params, ...body },
       // The audit lists acts by event, and this one is about none.
       answer: { eventId: eventIdOf('general', `${cluster}-${name}`), subject: `${name}@${cluster}` },
     });

@@ -64,7 +64,8 @@ export function signInRoutes({ cookie, signIns, whoHas, page }: SignInApi): Rout
       },
     );
     const link = {
-      ...{ summary: 'A link that signs a browser in, once', body: LinkRequestSchema },
+      summary: 'A link that signs a browser in, once',
+      body: LinkRequestSchema,
       response: { 200: LinkSchema },
     };
     app.post(SIGN_IN_PATHS.link, { schema: link, config: { access: 'viewer', reveals: true } }, async (request) => {

@@ -164,7 +164,8 @@ export class WebhookFront {
     }
     const retryAfter = retryAfterOf(error);
     const headers = [
-      ...['content-type', PROBLEM_TYPE],
+      'content-type',
+      PROBLEM_TYPE,
       ...(retryAfter === undefined ? [] : ['retry-after', String(retryAfter)]),
       // If the body is not read, later pipelined requests on this connection cannot be parsed.
       ...(request.complete ? [] : ['connection', 'close']),

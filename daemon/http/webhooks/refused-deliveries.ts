@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { MeshError } from '../../../protocols/errors.ts';
 import type { Source } from '../../../protocols/names.ts';
+import { DAY_MS, HOUR_MS } from '../../../protocols/time.ts';
 import type { RefusedHook } from '../../../roles/ports/ingest.ts';
 
 interface Refused extends RefusedHook {
@@ -12,8 +13,6 @@ interface Refused extends RefusedHook {
 
 /** Anybody can make up webhooks, so only the newest are kept. */
 const MAX_HOOKS = 8;
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 
 /** Remembers each webhook whose last delivery was refused, until one of it is accepted. */
 export class RefusedDeliveries {

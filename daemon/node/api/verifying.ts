@@ -24,7 +24,9 @@ export function verifyingParts(
     verify,
   };
   return {
-    ...{ org, disk, tables },
+    org,
+    disk,
+    tables,
     isSigned: (head) => verify(head.origin, headBytes(head), head.signature),
     openProof: (proof, expected) => openEarlierProof(proof, expected, keys),
   };

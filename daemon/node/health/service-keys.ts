@@ -1,3 +1,4 @@
+import { HOUR_MS } from '../../../protocols/time.ts';
 import type { RefusedKey } from '../../../roles/operator/concerns/concern.ts';
 import type { Config } from '../../config/config.ts';
 import type { KeyState, Secret } from '../../config/secret.ts';
@@ -15,7 +16,6 @@ interface ServiceKey {
   readonly everyMs: (state: KeyState) => number;
 }
 
-const HOUR_MS = 3_600_000;
 /** A refusal may end without a new key: a clock is corrected, or single sign-on is authorised. */
 const REFUSED_EVERY_MS = 30_000;
 

@@ -39,7 +39,8 @@ export function runHostQueries({ core, host, redact, kube, render }: RunHostPart
     { journal, tables: store.tables, jobs, blobs, redact },
   );
   return {
-    ...{ logs, isBare },
+    logs,
+    isBare,
     look: async () => {
       const seen = await seeRuns(card, { tables: store.tables, jobs });
       return (row) => {

@@ -50,7 +50,9 @@ export async function composeJobHost(config: Config, { core, kube, hasModels }: 
     dir: folderOf(node.dataDir),
     hidden: [node.dataDir],
     programs: [agent],
-    ...{ atOnce: settings.atOnce, secretsDir: settings.secretsDir, memoryBytes: bytesOf(settings.memoryLimit) },
+    atOnce: settings.atOnce,
+    secretsDir: settings.secretsDir,
+    memoryBytes: bytesOf(settings.memoryLimit),
     isOwn: isBare ? (run) => isRequestedHere(run, { self: card.peer, tables: store.tables }) : undefined,
   });
   return {

@@ -78,7 +78,12 @@ export function composeRunRenderer(config: Config, { gatewayUrl }: Pick<JobSpecP
     const repository = org === undefined ? repositoryOfUrl(task.spec.repositoryUrl) : accountOf(org);
     const spender = { general: generalOfSlot(slot), repository };
     const settings = {
-      ...{ ...toolSettingsOf(config), run, branch, agent, model, gatewayUrl: gatewayUrl() },
+      ...toolSettingsOf(config),
+      run,
+      branch,
+      agent,
+      model,
+      gatewayUrl: gatewayUrl(),
       ...(await modelSettingsOf(model, spender, config)),
     };
     current ??= runTemplates();

@@ -1,5 +1,6 @@
 import { EventIdSchema } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import { SessionService } from '../../../roles/operator/people/sessions.ts';
 import { runEvent } from '../../../roles/operator/runs/run-event.ts';
 import type { JobOrder, Jobs } from '../../../roles/ports/jobs.ts';
@@ -44,7 +45,10 @@ export async function composeKube({ jobs: settings }: Config, core: Core): Promi
   const leadership = new KubeLease({ self: card.peer }, { client, runtime });
   const board = new KubeRuns({ keepMs: settings.ttl }, { client, runtime });
   return {
-    ...{ jobs, leadership, board, editors: new KubeEditors({ client }) },
+    jobs,
+    leadership,
+    board,
+    editors: new KubeEditors({ client }),
     manifests: (order) => {
       const { claim, job } = jobs.manifests(order);
       return claim === undefined ? [job] : [claim, job];
@@ -66,11 +70,16 @@ export function composeBoardKeeper({ jobs, board }: Kube, core: Core, runLeaders
   return new BoardKeeper(
     { self },
     {
-      ...{ leadership: runLeadership, journal, tables, jobs, board, runtime },
+      leadership: runLeadership,
+      journal,
+      tables,
+      jobs,
+      board,
+      runtime,
       request: async (note) => {
         const unique = note.eventId.slice(note.eventId.indexOf(':') + 1);
         const event = runEvent(note.task, { by: KUBERNETES, at: note.at, org: self.org, unique });
-        await journal.append({ v: WIRE_VERSION, type: 'event', at: Math.round(runtime.wall()), event });
+        await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
       },
       cancel: async (id) => {
         await sessions.order({ id, order: 'cancel', by: KUBERNETES });

@@ -59,8 +59,13 @@ function taskFor({ data: { issue } }: MeshEvent, repositoryUrl: string): RunTask
   return RunTaskSchema.parse({
     kind: 'code',
     spec: {
-      ...{ taskId: Math.max(1, number), issue: { title, body }, service: 'partner', toolConfig: 'minimal' },
-      ...{ repositoryUrl, docsRepositoryUrl: repositoryUrl, githubUser: 'mindmesh' },
+      taskId: Math.max(1, number),
+      issue: { title, body },
+      service: 'partner',
+      toolConfig: 'minimal',
+      repositoryUrl,
+      docsRepositoryUrl: repositoryUrl,
+      githubUser: 'mindmesh',
     },
   });
 }

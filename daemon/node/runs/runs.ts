@@ -44,7 +44,12 @@ export async function composeRuns(
   const driver = new RunDriver(
     { self, keepMs: config.jobs.ttl },
     {
-      ...{ leadership: runLeadership, journal, tables, runtime, blobs, jobs: host.jobs },
+      leadership: runLeadership,
+      journal,
+      tables,
+      runtime,
+      blobs,
+      jobs: host.jobs,
       redact,
       seal: lent.seal,
       prepare: composeJobSpecs(config, { github: core.github, gatewayUrl, lent }),

@@ -1,4 +1,5 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
 import type { CommitRange, Forge, NumberedThing } from '../../ports/forge.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import type { CodeSearch } from '../tools/code-search.ts';
@@ -36,7 +37,7 @@ export interface Site {
 type Push = NonNullable<MeshEvent['data']['push']>;
 
 /** An answer is always younger than its event. One day covers any difference between GitHub's clock and ours. */
-const CLOCKS_MS = 86_400_000;
+const CLOCKS_MS = DAY_MS;
 
 /** Derives from an event what it is about. */
 export function placeOf(

@@ -1,5 +1,6 @@
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { CodeGenerationRecord, GenerationState } from '../../../protocols/records/agent-records.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import { tableKey } from '../../ports/tables.ts';
 import type { Developed } from '../../replica/tables/developed.ts';
 import { getRow } from '../../replica/tables/rows.ts';
@@ -22,7 +23,7 @@ export async function keepGeneration(
   if (isSame && known.files_changed.join('\n') === filesChanged.join('\n')) return;
   // The newest record counts, even if this node's clock is behind.
   const before = getRow(tables, 'agent_rows', tableKey('code_generations', generationId))?.at ?? -1;
-  const at = Math.max(0, Math.round(runtime.wall()), before + 1);
+  const at = Math.max(timestamp(runtime), before + 1);
   await journal.append({ v: WIRE_VERSION, type: 'code-generation', at, eventId, slot, ...now });
 }
 

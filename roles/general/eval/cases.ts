@@ -80,25 +80,39 @@ function completed(data: Readonly<Record<string, unknown>>, repository: string):
   const url = `https://github.com/${repository}`;
   const defaults: Readonly<Record<string, object>> = {
     pullRequest: {
-      ...{
-        number: NUMBER,
-        title: '',
-        body: '',
-        url: `${url}/pull/${NUMBER}`,
-        state: 'open',
-        draft: false,
-        merged: false,
-      },
-      ...{ author: 'octocat', base: { ref: 'main', sha: 'a'.repeat(40) }, labels: [] },
+      number: NUMBER,
+      title: '',
+      body: '',
+      url: `${url}/pull/${NUMBER}`,
+      state: 'open',
+      draft: false,
+      merged: false,
+      author: 'octocat',
+      base: { ref: 'main', sha: 'a'.repeat(40) },
+      labels: [],
       head: { ref: 'work', sha: SHA, repository },
     },
     issue: {
-      ...{ number: NUMBER, title: '', body: '', url: `${url}/issues/${NUMBER}`, state: 'open', author: 'octocat' },
-      ...{ labels: [], comments: 0, isPullRequest: false },
+      number: NUMBER,
+      title: '',
+      body: '',
+      url: `${url}/issues/${NUMBER}`,
+      state: 'open',
+      author: 'octocat',
+      labels: [],
+      comments: 0,
+      isPullRequest: false,
     },
     push: {
-      ...{ ref: 'refs/heads/main', before: 'a'.repeat(40), after: SHA, forced: false, created: false, deleted: false },
-      ...{ commitCount: 1, commits: [], url: `${url}/compare/a...c` },
+      ref: 'refs/heads/main',
+      before: 'a'.repeat(40),
+      after: SHA,
+      forced: false,
+      created: false,
+      deleted: false,
+      commitCount: 1,
+      commits: [],
+      url: `${url}/compare/a...c`,
     },
     check: { name: 'build', status: 'completed', headSha: SHA, url: `${url}/runs/1` },
     deployment: { environment: 'staging', ref: 'main', sha: SHA },
@@ -122,16 +136,14 @@ function withCommits(name: string, value: unknown): unknown {
   if (name !== 'push' || typeof value !== 'object' || value === null || !('commits' in value)) return value;
   const commits = Array.isArray(value.commits) ? value.commits : [];
   const whole = commits.map((commit: object, index) => ({
-    ...{
-      id: String(index + 1)
-        .repeat(40)
-        .slice(0, 40),
-      message: '',
-      author: 'octocat',
-      added: [],
-      removed: [],
-      modified: [],
-    },
+    id: String(index + 1)
+      .repeat(40)
+      .slice(0, 40),
+    message: '',
+    author: 'octocat',
+    added: [],
+    removed: [],
+    modified: [],
     ...commit,
   }));
   return { ...value, commits: whole, commitCount: Math.max(1, whole.length) };

@@ -23,7 +23,17 @@ const EVENTS: Readonly<Record<About, MeshEvent>> = {
  */
 export const OWN_NAMES: Readonly<Record<string, readonly string[]>> = {
   'developer-general': [
-    ...['languages', 'tests', 'conventions', 'words', 'issue', 'said', 'code', 'review', 'plan', 'feedback', 'task'],
+    'languages',
+    'tests',
+    'conventions',
+    'words',
+    'issue',
+    'said',
+    'code',
+    'review',
+    'plan',
+    'feedback',
+    'task',
   ],
   'product-owner-general': ['issue', 'leftOut', 'asked', 'status', 'words'],
 };

@@ -1,6 +1,7 @@
 import { MeshError, messageOf } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { MAX_HOPS } from '../../../protocols/marker.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import { allowedOutput } from '../../policy/allowed-tools.ts';
 import { isOwnWork } from '../../replica/tables/developed.ts';
 import type { StepContext } from '../context/step-context.ts';
@@ -41,7 +42,7 @@ export async function planOf(
 export async function announceOwed(reviewing: Reviewing | undefined, step: StepContext): Promise<void> {
   if (reviewing === undefined || step.manifest.output !== 'check-run') return;
   const { runtime } = step.parts;
-  const incomplete = { state: 'not-done', cause: 'model', retryAt: Math.round(runtime.wall()) } as const;
+  const incomplete = { state: 'not-done', cause: 'model', retryAt: timestamp(runtime) } as const;
   const plan = await planOf({ ...noted('The review waits for the model.'), incomplete }, step, reviewing);
   const checks = plan.filter((each) => !isAsked(each, step)).map((each) => ({ ...each, name: 'owed' }));
   await perform(checks, step).catch((error: unknown) => {

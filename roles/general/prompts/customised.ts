@@ -25,7 +25,8 @@ export function promptFacts(
     node: { org, cluster },
     repository,
     event: { kind, severity, actortype, authorassociation, hops },
-    ...{ about: aboutsOf(event), tools: '' },
+    about: aboutsOf(event),
+    tools: '',
   };
 }
 

@@ -1,3 +1,4 @@
+import { DAY_MS } from '../../../protocols/time.ts';
 import { pause } from '../../ports/pause.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
@@ -14,7 +15,7 @@ interface OutdatedParts extends StoryParts {
 }
 
 /** What could not be written for so long waits until somebody pushes again. */
-const NEWS_MS = 86_400_000;
+const NEWS_MS = DAY_MS;
 /**
  * Rows are read synchronously. Without pauses, the events of a busy day would hold up the start and the first tasks of
  * a node for seconds.

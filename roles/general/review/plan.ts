@@ -62,7 +62,9 @@ export function planOf({ remarks, wish, may, isReviewed, isBegun, hasNotice = fa
   const hasNews = open.length > 0 || isBegun;
   return {
     lines: lines.slice(0, MOST_LINES),
-    ...{ grave, open, settled },
+    grave,
+    open,
+    settled,
     resolved: settled.filter(({ thread }) => thread !== undefined),
     summary: summaryPlace({ wish, may, hasNews, hasNotice }),
   };

@@ -1,6 +1,7 @@
 import { asMeshError } from '../../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { HOUR_MS } from '../../../protocols/time.ts';
 import { type Turn, TurnTaking } from '../../policy/turn-taking.ts';
 import type { Committed } from '../../ports/journal.ts';
 import type { Roster } from '../../ports/roster.ts';
@@ -43,7 +44,7 @@ const MOST_WRITERS = 3;
  * After a refusal another node may have written. If none has, the next event of the pull request shows the problem
  * again.
  */
-const REFUSED_MS = 3_600_000;
+const REFUSED_MS = HOUR_MS;
 /** A forge that lags behind its webhook is asked again with doubling pauses. After ten minutes it is taken to be right. */
 const LAG_PAUSE_MS = 1_000;
 const MAX_LAG_MS = 600_000;

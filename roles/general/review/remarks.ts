@@ -129,7 +129,9 @@ function factsOf(finding: Finding, { engine, answer, note }: Review) {
   return {
     head: note.head,
     ...(where !== undefined && where !== '' && { path: where, ...(line !== undefined && { line }) }),
-    ...{ severity, title, detail },
+    severity,
+    title,
+    detail,
     isGrave: isSure && note.onLines && isAtLeast(severity, 'high'),
     isOnLine: note.onLines,
     isByRules: engine === 'offline-rules',

@@ -15,8 +15,11 @@ const MATTERS: Readonly<Record<string, readonly About[]>> = {
   'architecture-general': ['migrations'],
   'quality-assurance-general': ['migrations', 'leftBehind'],
   'deployment-general': ['dependencies', 'unpinned'],
-  ...{ 'documentation-general': [], 'analytics-general': [], 'metrics-general': [] },
-  ...{ 'triage-general': [], 'priority-general': [] },
+  'documentation-general': [],
+  'analytics-general': [],
+  'metrics-general': [],
+  'triage-general': [],
+  'priority-general': [],
 };
 
 /**

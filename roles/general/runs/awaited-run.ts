@@ -3,6 +3,7 @@ import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import type { RunEndedRecord, RunRequestedRecord } from '../../../protocols/records/run-records.ts';
 import { runIdOf } from '../../../protocols/run.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import { tableKey } from '../../ports/tables.ts';
 import { getRow, type Row } from '../../replica/tables/rows.ts';
 import type { AgentParts } from '../context/agent-parts.ts';
@@ -50,7 +51,7 @@ async function request(context: RunContext, work: DelegatedWork, parts: AgentPar
   if (known === undefined || isOver) {
     const run = await work.request(context);
     if (typeof run === 'string') return { end: noted(run) };
-    const at = Math.round(parts.runtime.wall());
+    const at = timestamp(parts.runtime);
     const about = { v: WIRE_VERSION, type: 'run-requested', at, eventId, slot } as const;
     await parts.journal.append({ ...about, attempt: (known?.attempt ?? 0) + 1, ...run });
   }

@@ -37,7 +37,9 @@ export function lentRun({ self }: AgentOptions, parts: AgentParts): Workflow<num
         const said = left?.body || (patch === undefined ? NO_CHANGE : 'There is a patch.');
         return {
           answer: { summary: said, findings: [], recommendations: isCut ? [TOO_LARGE] : [], confidence: 1 },
-          ...{ engine: 'model', agent: left?.agent ?? 'of the run', ...(left?.model && { model: left.model }) },
+          engine: 'model',
+          agent: left?.agent ?? 'of the run',
+          ...(left?.model && { model: left.model }),
           usage: { promptTokens, completionTokens, costUsd: costNanoUsd / 1e9 },
         };
       },

@@ -2,6 +2,7 @@ import { standingKey } from '../../../protocols/effects.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { type PeerId, slotOf } from '../../../protocols/ids.ts';
 import { MAX_HOPS } from '../../../protocols/marker.ts';
+import { HOUR_MS } from '../../../protocols/time.ts';
 import { TurnTaking } from '../../policy/turn-taking.ts';
 import { writingOrder } from '../../policy/writing-order.ts';
 import type { EffectService } from '../../ports/effects.ts';
@@ -28,7 +29,7 @@ const SLOT = slotOf('settings');
 /** By then the node before has written the check, or is known to be gone. */
 const TURN_MS = 20_000;
 /** People look at the checks of what they have just pushed. */
-const NEWS_MS = 3_600_000;
+const NEWS_MS = HOUR_MS;
 /** Newest events that a node looks through when it starts. */
 const LOOKED_THROUGH = 500;
 /** Events that can bring new commits. */

@@ -5,6 +5,7 @@ import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { AcceptedRecord, Failure } from '../../../protocols/records/record.ts';
 import type { Result } from '../../../protocols/result.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import { failureOf } from '../../policy/failure.ts';
 import { priorityOf } from '../../policy/priority.ts';
 import type { Journal } from '../../ports/journal.ts';
@@ -234,7 +235,7 @@ export class Inbox {
   }
 
   #head({ eventId, slot }: TaskId) {
-    const at = Math.max(0, Math.round(this.#parts.runtime.wall()));
+    const at = timestamp(this.#parts.runtime);
     return { v: WIRE_VERSION, at, eventId, slot } as const;
   }
 }

@@ -1,6 +1,7 @@
 import { effectKey } from '../../../protocols/effects.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
@@ -44,7 +45,7 @@ export async function approvalOf(
   const key = effectKey(eventId, slot, `approval-${name}`);
   const asked = getRow(parts.tables, 'approvals_asked', tableKey(eventId, slot, key));
   if (asked?.textHash !== textHash) {
-    const at = Math.max(0, Math.round(parts.runtime.wall()), (asked?.at ?? -1) + 1);
+    const at = Math.max(timestamp(parts.runtime), (asked?.at ?? -1) + 1);
     const about = { general: general.name, subject: event.subject, what, textHash };
     await parts.journal.append({ v: WIRE_VERSION, at, type: 'approval-asked', eventId, slot, key, ...about });
   }

@@ -4,6 +4,7 @@ import { comparePositions, digestOf, type EventId, type PeerId, type SlotId } fr
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
 import { SESSION_STATE_BYTES, type SessionRecord } from '../../../protocols/records/record.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import type { Blobs } from '../../ports/blobs.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
@@ -170,7 +171,7 @@ export class Session {
   async end(): Promise<void> {
     if (this.#last === undefined) return;
     const { step, turn, resumed } = this.#last;
-    await this.#append({ step, turn, resumed, endedAt: this.#now() });
+    await this.#append({ step, turn, resumed, endedAt: timestamp(this.#parts.runtime) });
   }
 
   async #append(
@@ -179,13 +180,9 @@ export class Session {
     const { task, attempt } = this.#options;
     const { eventId, slot, general, subject } = task;
     const sessionId = this.#last?.sessionId ?? `ses-${digestOf([eventId, slot], 20)}`;
-    const work = { v: WIRE_VERSION, at: this.#now(), eventId, slot, general, subject } as const;
+    const work = { v: WIRE_VERSION, at: timestamp(this.#parts.runtime), eventId, slot, general, subject } as const;
     const record: SessionRecord = { ...work, type: 'session', sessionId, attempt, ...fields };
     await this.#parts.journal.append(record);
     this.#last = record;
-  }
-
-  #now(): number {
-    return Math.max(0, Math.round(this.#parts.runtime.wall()));
   }
 }

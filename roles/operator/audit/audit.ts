@@ -9,6 +9,7 @@ import type {
 import type { Handlers } from '../../../protocols/api/endpoint.ts';
 import type { Page } from '../../../protocols/api/page.ts';
 import { generalOfSlot, isShortFor } from '../../../protocols/ids.ts';
+import { DAY_MS, timestamp } from '../../../protocols/time.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { compareKeys, KEY_SEPARATOR, newestFirst, sortable, type Tables, tableKey } from '../../ports/tables.ts';
 import { isOfRepository, knownSubject } from '../../replica/tables/repository-names.ts';
@@ -16,8 +17,6 @@ import { eachRow, getRow, type Row } from '../../replica/tables/rows.ts';
 import { type Keyed, pageOf, sortedAfter } from '../paging.ts';
 import { type VerifyParts, verifyStored } from '../verify/verify.ts';
 import { type AuditFeedParts, auditFeed } from './feed.ts';
-
-const DAY_MS = 86_400_000;
 
 export interface AuditParts extends VerifyParts {
   readonly replica: AuditFeedParts['replica'];
@@ -35,7 +34,7 @@ export interface AuditQuestion extends Omit<AuditQuery, 'limit' | 'since'> {
 export function auditApi({ runtime, ...parts }: AuditParts): Handlers<typeof AUDIT_ENDPOINTS> {
   return {
     audit: (query) => auditLines({ ...query, now: runtime.wall() }, parts.tables),
-    auditFeed: ({ since = Math.max(0, Math.round(runtime.wall()) - DAY_MS), ...query }) =>
+    auditFeed: ({ since = Math.max(0, timestamp(runtime) - DAY_MS), ...query }) =>
       auditFeed({ ...query, since }, parts),
     auditVerify: (query) => verifyStored({ ...query, now: runtime.wall() }, parts),
     effects: (query) => effectLines(query, parts.tables),
@@ -100,7 +99,12 @@ function effectLineOf({ eventId, slot, kind, target, done }: Row<'effects'>): Ef
   const { id, url } = done.ref;
   return [
     {
-      ...{ at: done.at, kind, general: generalOfSlot(slot), eventId, slot, id },
+      at: done.at,
+      kind,
+      general: generalOfSlot(slot),
+      eventId,
+      slot,
+      id,
       ...(repository !== undefined && { repository: String(repository) }),
       ...(typeof number === 'number' && { number }),
       ...(url !== undefined && { url }),

@@ -1,8 +1,6 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
+import { DAY_MS, HOUR_MS } from '../../../protocols/time.ts';
 import { type ConcernFacts, error, warning } from './concern.ts';
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 
 /** Renewal begins 12 hours before the end, so by then it has failed for an hour. */
 const SHORT_MS = 11 * HOUR_MS;

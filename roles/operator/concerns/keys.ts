@@ -1,10 +1,11 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { isShippedReviewer } from '../../../protocols/generals.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
 import { type ConcernFacts, error, warning } from './concern.ts';
 
 /** Time enough to replace a key, even over holidays. */
-export const KEY_NOTICE_MS = 14 * 86_400_000;
+export const KEY_NOTICE_MS = 14 * DAY_MS;
 
 export function refusedKeys({ refusedKeys = [] }: ConcernFacts): Concern[] {
   return refusedKeys.map(({ about, service, origin, refusal }) =>

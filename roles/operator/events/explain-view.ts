@@ -40,7 +40,11 @@ export function explainView(story: Story, facts: ExplainFacts): ExplainView | un
   const { kind, type, subject, repository, actor } = event;
   const view: Omit<ExplainView, 'names'> = {
     eventId: story.eventId,
-    ...{ kind, type, subject, repository, actor },
+    kind,
+    type,
+    subject,
+    repository,
+    actor,
     title: event.data.lentTo?.sealed === undefined ? titleOf(event) : '',
     ...askedBy(event),
     ...(event.data.truncated && { truncated: [...event.data.truncated] }),
@@ -73,7 +77,10 @@ function decisionOf({ distribution, distributedBy }: Story): Partial<ExplainView
   if (distribution === undefined) return {};
   const { rule, strategy, priority, revision, at, trust, reviewedFor } = distribution;
   return {
-    ...{ rule, strategy, priority, revision },
+    rule,
+    strategy,
+    priority,
+    revision,
     distributedAt: at,
     ...(distributedBy !== undefined && { distributedBy }),
     ...(trust !== undefined && { trust }),
@@ -132,7 +139,10 @@ function taskView(task: Task, facts: ExplainFacts): TaskView {
 
 function effectView({ key, kind, target, intended, done, removed }: TaskEffect): EffectView {
   return {
-    ...{ key, kind, target, removed },
+    key,
+    kind,
+    target,
+    removed,
     intended: intended.map((each) => ({ ...each })),
     ...(done && { doneAt: done.at, doneBy: done.by, ref: { ...done.ref } }),
   };

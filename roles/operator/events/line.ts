@@ -1,25 +1,9 @@
+import type { EventState } from '../../../protocols/api/event-state.ts';
 import type { EventLine } from '../../../protocols/api/operator.ts';
 import { incompleteStateOf } from '../../../protocols/incomplete.ts';
 import { titleOf } from '../../policy/title.ts';
 import { isEnded, outcomeOfTasks, type Story, type TaskState } from '../../replica/tables/event-history.ts';
 import type { Row } from '../../replica/tables/rows.ts';
-
-/**
- * Progress of an event. received: not distributed yet · waiting: no node offers the generals of its route · offered,
- * accepted, running, failed: state of the most advanced open task · done, partly, dead: settled.
- */
-export const EVENT_STATES = [
-  'received',
-  'waiting',
-  'offered',
-  'accepted',
-  'running',
-  'failed',
-  'done',
-  'partly',
-  'dead',
-] as const;
-export type EventState = (typeof EVENT_STATES)[number];
 
 /** Most advanced first: one running task says more than three offered ones. */
 const FURTHEST = ['running', 'failed', 'accepted', 'offered'] as const satisfies readonly TaskState[];

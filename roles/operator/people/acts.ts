@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { digestOf, EventIdSchema, slotOf } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '../../../protocols/records/agent-records.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
@@ -43,10 +44,17 @@ export async function recordAct({ name, by, request, answer }: Act, parts: ActsP
   const { eventId, subject = (await loadStory(eventId, parts)).event?.subject } = about.data;
   const { journal, runtime } = parts;
   const record: ActionRecord = {
-    ...{ v: WIRE_VERSION, type: 'action', at: Math.max(0, Math.round(runtime.wall())), eventId, slot: PEOPLE },
+    v: WIRE_VERSION,
+    type: 'action',
+    at: timestamp(runtime),
+    eventId,
+    slot: PEOPLE,
     actionId: `act-${digestOf([eventId, runtime.ulid()], 20)}`,
     ...(subject !== undefined && { conversationId: subject }),
-    ...{ agentType: PEOPLE, actionType: kebab(name), payload: payloadOf(request), actor: by },
+    agentType: PEOPLE,
+    actionType: kebab(name),
+    payload: payloadOf(request),
+    actor: by,
   };
   await journal.append(record);
 }

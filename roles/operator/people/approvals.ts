@@ -2,6 +2,7 @@ import type { Page, PageQuery } from '../../../protocols/api/page.ts';
 import type { ApprovalLine, ApprovalRequest } from '../../../protocols/api/people.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import { CODE_DIGITS } from '../../policy/approval-code.ts';
 import { isHashPrefix, issueTextHash, SHORT_HASH } from '../../policy/text-hash.ts';
 import type { Journal } from '../../ports/journal.ts';
@@ -46,7 +47,7 @@ export class Approvals {
   /** Resolves once the answer is on disk. @throws MeshError `not-found`, `usage` if several texts match */
   async say({ subject, hash, verdict, reason, by = OPERATOR }: ApprovalRequest): Promise<ApprovalLine> {
     const line = chosen(await this.#asked(), knownSubject(subject, this.#parts.tables), hash);
-    const at = Math.max(0, Math.round(this.#parts.runtime.wall()));
+    const at = timestamp(this.#parts.runtime);
     const word = { by, via: 'cli', ...(reason !== undefined && { reason }) } as const;
     const text = { subject: line.subject, textHash: line.textHash };
     // The state of this moment: a comment that arrives now starts another analysis, but the approval stays valid.

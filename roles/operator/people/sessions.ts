@@ -9,6 +9,7 @@ import type {
 } from '../../../protocols/api/people.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import { orderRecords } from '../../policy/session-order.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
@@ -75,7 +76,7 @@ export class SessionService {
     const story = await this.#find(id);
     const tasks = orderedTasks(story, order).filter((task) => slot === undefined || task.slot === slot);
     if (tasks.length === 0) throw notFound(id, slot);
-    const word = { order, by, at: Math.max(0, Math.round(runtime.wall())), ...(text !== undefined && { text }) };
+    const word = { order, by, at: timestamp(runtime), ...(text !== undefined && { text }) };
     const { eventId } = story;
     const records = tasks.flatMap((task) => orderRecords(task, word));
     await Promise.all(records.map((record) => journal.append(record)));
@@ -96,7 +97,14 @@ export class SessionService {
     const row = getRow(tables, 'sessions', tableKey(eventId, slot));
     const { state, by, said } = ordersFor({ eventId, slot }, tables);
     return {
-      ...{ eventId, slot, general, kind, subject, attempts, since, said: said.length },
+      eventId,
+      slot,
+      general,
+      kind,
+      subject,
+      attempts,
+      since,
+      said: said.length,
       state: state === 'go' ? line.state : state,
       ...(state !== 'go' && { by }),
       ...(row && { step: row.step, turn: row.turn, sessionId: row.sessionId }),

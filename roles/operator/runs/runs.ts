@@ -4,6 +4,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import { isShortFor } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { type RunPhase, type RunTask, runIdOf } from '../../../protocols/run.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import { branchOfRun } from '../../policy/run-branch.ts';
 import type { Blobs } from '../../ports/blobs.ts';
 import type { Journal } from '../../ports/journal.ts';
@@ -38,7 +39,7 @@ export class RunService {
   /** Resolves once the request is recorded. */
   async want(task: RunTask, by = OPERATOR): Promise<RunWanted> {
     const { journal, runtime, org } = this.#parts;
-    const at = Math.round(runtime.wall());
+    const at = timestamp(runtime);
     const event = runEvent(task, { by, at, org, unique: runtime.ulid() });
     await journal.append({ v: WIRE_VERSION, type: 'event', at, event });
     return { eventId: event.id, branch: branchOfRun(task, event.time) };

@@ -3,6 +3,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import { type EventId, type LogId, logKey, type PeerId, SlotIdSchema } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import { decodeRecord } from '../../../protocols/records/record.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
 import type { Disk } from '../../ports/disk.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
 import { copiesOf } from '../../replica/tables/kept.ts';
@@ -23,7 +24,6 @@ export interface VerifyParts {
   readonly openProof: OpenProof;
 }
 
-const DAY_MS = 86_400_000;
 /** Events whose records are checked together. */
 const PAGE = 100;
 

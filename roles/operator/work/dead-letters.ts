@@ -9,6 +9,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import { type EventId, EventIdSchema, generalOfSlot, isShortFor, type SlotId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '../../ports/tables.ts';
@@ -123,7 +124,7 @@ export class DeadLetters {
 
   async #write(eventId: EventId, answers: readonly Answer[]): Promise<DeadLetterChange> {
     const { journal, runtime } = this.#parts;
-    const about = { v: WIRE_VERSION, at: Math.max(0, Math.round(runtime.wall())), eventId } as const;
+    const about = { v: WIRE_VERSION, at: timestamp(runtime), eventId } as const;
     await Promise.all(answers.map((answer) => journal.append({ ...about, ...answer })));
     return { eventId, slots: answers.map((answer) => answer.slot) };
   }

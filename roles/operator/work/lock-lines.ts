@@ -51,7 +51,12 @@ function lineOf(lock: string, runs: readonly KnownRun[]): LockLine[] {
       state: known.isAdmitted ? 'holds' : 'waits',
       place: known.isAdmitted ? 0 : i - holders + 1,
       since: known.admittedAt ?? known.requestedAt,
-      ...{ run, attempt, kind, eventId, slot, cluster },
+      run,
+      attempt,
+      kind,
+      eventId,
+      slot,
+      cluster,
       branches: [...branches],
     };
   });

@@ -6,6 +6,7 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import { generalName } from '../../../protocols/generals.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
@@ -67,7 +68,7 @@ export class Routing {
     const event = replayOf(original, { unique: runtime.ulid(), ...general });
     const orchestrator = dryRun ? this.#orchestrator() : this.#parts.orchestrator;
     const route = orchestrator && this.#routeOf(orchestrator, event);
-    if (!dryRun) await journal.append({ v: WIRE_VERSION, type: 'event', at: Math.round(runtime.wall()), event });
+    if (!dryRun) await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
     return {
       ...(!dryRun && { eventId: event.id }),
       causationid: original.id,

@@ -8,6 +8,7 @@ import { borrowedName } from '../../../protocols/lent-work.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import { RunTaskSchema } from '../../../protocols/run.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
@@ -54,7 +55,7 @@ export async function schedule(
   { journal, tables, runtime, onEvent }: ScheduleParts,
 ): Promise<Scheduled> {
   const repositories = (await rangeRows(tables, 'repositories')).map(([, { name }]) => name);
-  const at = Math.max(0, Math.round(runtime.wall()));
+  const at = timestamp(runtime);
   const event = scheduledEvent(request, { ...context, repositories, now: at });
   const problem = request.org === context.org ? context.obstacle : undefined;
   if (problem !== undefined && request.ifRunnable === true) {
@@ -98,8 +99,13 @@ export function scheduledEvent(request: ScheduleRequest, context: ScheduleContex
     const run = RunTaskSchema.parse({
       kind: 'code',
       spec: {
-        ...{ taskId: number, issue: text, service: serviceOf(repository), toolConfig: 'minimal' },
-        ...{ repositoryUrl, docsRepositoryUrl: repositoryUrl, githubUser: repository.split('/')[0] },
+        taskId: number,
+        issue: text,
+        service: serviceOf(repository),
+        toolConfig: 'minimal',
+        repositoryUrl,
+        docsRepositoryUrl: repositoryUrl,
+        githubUser: repository.split('/')[0],
       },
     });
     const event = runEvent(run, { by, at: now, org, unique });
@@ -108,11 +114,22 @@ export function scheduledEvent(request: ScheduleRequest, context: ScheduleContex
   const id = eventIdOf('schedule', unique);
   const issue = { number, ...text, url: '', state: 'open', author: by, labels, comments: 0, isPullRequest: false };
   return {
-    ...{ specversion: '1.0', id, source: `${gitUrl}/${repository}`, type: 'dev.mindmesh.schedule' },
-    ...{ subject: `${repository}#${number}`, time: new Date(now).toISOString(), datacontenttype: 'application/json' },
+    specversion: '1.0',
+    id,
+    source: `${gitUrl}/${repository}`,
+    type: 'dev.mindmesh.schedule',
+    subject: `${repository}#${number}`,
+    time: new Date(now).toISOString(),
+    datacontenttype: 'application/json',
     // The kind by which orgs share and accept what a coding agent is to build.
-    ...{ kind: 'issue_labeled', org, repository, actor: by, actortype: 'user', authorassociation: 'OWNER' },
-    ...{ hops: 0, correlationid: id },
+    kind: 'issue_labeled',
+    org,
+    repository,
+    actor: by,
+    actortype: 'user',
+    authorassociation: 'OWNER',
+    hops: 0,
+    correlationid: id,
     data: { issue, facts: SCHEDULED, asked: { generals: [borrowedName(DEVELOPER, request.org)] } },
   };
 }

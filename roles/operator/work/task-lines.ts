@@ -10,7 +10,10 @@ export function taskLines(story: Story): TaskLine[] {
   const tasks = story.tasks.map((task) => taskLine(task, about, distribution.at));
   const waiting = distribution.waiting.map(({ general, cluster, reason, priority }) => ({
     ...about,
-    ...{ slot: cluster === undefined ? general : `${general}@${cluster}`, general, state: 'waiting', attempts: 0 },
+    slot: cluster === undefined ? general : `${general}@${cluster}`,
+    general,
+    state: 'waiting',
+    attempts: 0,
     since: receivedAt,
     ...(priority !== undefined && { priority }),
     note: reason,
@@ -31,7 +34,10 @@ function taskLine(task: Task, about: About, decidedAt: number): TaskLine {
   const note = noteOf(task);
   return {
     ...about,
-    ...{ slot, general, state, attempts: attempts.length },
+    slot,
+    general,
+    state,
+    attempts: attempts.length,
     since: sinceOf(task) ?? decidedAt,
     ...(plan.priority !== undefined && { priority: plan.priority }),
     ...(node !== undefined && { node }),

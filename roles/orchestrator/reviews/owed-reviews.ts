@@ -2,6 +2,7 @@ import { messageOf } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { digestOf, type EventId, eventIdOf } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import { commandsIn } from '../../policy/commands.ts';
 import { retryIn } from '../../policy/review.ts';
 import type { Committed, Journal } from '../../ports/journal.ts';
@@ -83,7 +84,7 @@ export class OwedReviews {
     const returned = await returnedHeadOf(subject, this.#parts);
     if (returned === undefined) return;
     const { eventId, head, outdated } = returned;
-    const at = Math.round(this.#parts.runtime.wall());
+    const at = timestamp(this.#parts.runtime);
     for (const { slot, general, done } of outdated) {
       if (done === undefined) continue;
       const { cluster } = done.result;
@@ -138,7 +139,7 @@ export class OwedReviews {
     await journal.append({
       v: WIRE_VERSION,
       type: 'event',
-      at: Math.round(runtime.wall()),
+      at: timestamp(runtime),
       event: retryOf(event, owed),
     });
     return true;

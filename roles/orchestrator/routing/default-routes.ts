@@ -8,8 +8,19 @@ const GITHUB = 'com.github.*';
  * a planned issue should be understood, and the product owner asks no model if nothing new was written.
  */
 const ISSUE_HOUSEKEEPING = [
-  ...['assigned', 'unassigned', 'demilestoned', 'typed', 'untyped', 'pinned', 'unpinned'],
-  ...['locked', 'unlocked', 'deleted', 'transferred', 'field_added', 'field_removed'],
+  'assigned',
+  'unassigned',
+  'demilestoned',
+  'typed',
+  'untyped',
+  'pinned',
+  'unpinned',
+  'locked',
+  'unlocked',
+  'deleted',
+  'transferred',
+  'field_added',
+  'field_removed',
 ].map((action) => `com.github.issues.${action}`);
 const ISSUE_RELATIONS = ['com.github.sub_issues.*', 'com.github.issue_dependencies.*', 'com.github.issue_relates_to.*'];
 

@@ -2,6 +2,7 @@ import type { Offer, OfferReply, Priority } from '../../../protocols/dispatch.ts
 import { asMeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import type { Dispatcher } from '../../ports/dispatcher.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -97,7 +98,7 @@ export class OfferSender {
   #offerOf(peer: PeerId, { assignment, slot, priority }: OfferedTask, state: TaskState, event: MeshEvent): Offer {
     // Offers are made after the deadline only if no node could be asked before (W4). A node that appears then gets time
     // to answer.
-    const deadline = Math.max(assignment.deadline, Math.round(this.#parts.runtime.wall()) + LATE_MARGIN_MS);
+    const deadline = Math.max(assignment.deadline, timestamp(this.#parts.runtime) + LATE_MARGIN_MS);
     const attempts = attemptsFor(state, peer);
     return { type: 'offer', ...assignment, deadline, slot, general: state.general, priority, attempts, event };
   }
@@ -116,7 +117,7 @@ export class OfferSender {
 
   #remember(to: PeerId, { eventId, slot }: Offer, answer: string, said: string): void {
     const { runtime, meter } = this.#parts;
-    this.#log.add(eventId, { slot, to, at: Math.round(runtime.wall()), answer: said });
+    this.#log.add(eventId, { slot, to, at: timestamp(runtime), answer: said });
     meter.count('mindmesh_dispatch_answers_total', { answer });
     runtime.log.debug({ eventId, slot, to, answer: said }, 'offer answered');
   }

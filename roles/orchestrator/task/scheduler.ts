@@ -45,7 +45,8 @@ export class TaskScheduler {
     this.#parts = parts;
     this.#sender = new OfferSender(parts);
     this.#store = new TaskStore({
-      ...{ clusterView, runtime },
+      clusterView,
+      runtime,
       ready: (key) => this.#tries.push({ key, full: false }),
       woken: (slot) => this.#woken.add(slot),
       due: (key) => this.#onDue(key),

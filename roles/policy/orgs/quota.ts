@@ -1,6 +1,5 @@
+import { DAY_MS } from '../../../protocols/time.ts';
 import type { OrgQuota } from '../../ports/org-policy.ts';
-
-const DAY_MS = 24 * 60 * 60 * 1_000;
 
 const UNITS = { offers: 'offers', bytes: 'bytes', tokens: 'tokens', usd: 'USD' } as const satisfies Record<
   keyof OrgQuota,

@@ -3,6 +3,7 @@ import { compareText, type Epoch, type LogId, logKey, type Position } from '../.
 import { LIMITS, WIRE_VERSION } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import type { Identity, Runtime } from '../../ports/runtime.ts';
 import type { LoggedCredential, WriterCredentials } from '../../ports/writer-credentials.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
@@ -98,7 +99,7 @@ export class OwnLog {
     const card = {
       v: WIRE_VERSION,
       type: 'card',
-      at: Math.round(this.#parts.runtime.wall()),
+      at: timestamp(this.#parts.runtime),
       card: this.#card,
     } as const;
     return [this.#place(checkRecord(this.#withCredential(card))), this.#place(checked)];

@@ -19,7 +19,9 @@ function foldEffect(intents: readonly FactOf<'intended'>[], reports: readonly Fa
   // Between two nodes their clocks decide the order, which only people see.
   const done = reports.toSorted(byTime).at(-1);
   const effect = {
-    ...{ key, kind, target },
+    key,
+    kind,
+    target,
     intended: intents.toSorted(byTime).map(({ record, position }) => ({ by: position.origin, at: record.at })),
     removed: reports.reduce((sum, { record }) => sum + record.removed, 0),
     ...(done && { done: { by: done.position.origin, at: done.record.at, ref: done.record.ref } }),

@@ -47,7 +47,9 @@ function joined(
   const isGivenOut = ({ general, cluster }: { readonly general: string; readonly cluster?: string | undefined }) =>
     [...slots.values()].some((plan) => plan.general === general && (cluster === undefined || plan.cluster === cluster));
   return {
-    ...{ ...last, deadline, slots: [...slots.values()] },
+    ...last,
+    deadline,
+    slots: [...slots.values()],
     waiting: last.waiting.filter((each) => !isGivenOut(each)),
   };
 }

@@ -109,7 +109,9 @@ function failureIn({
   away,
 }: FactOf<'failed'>['record']): NonNullable<Attempt['failed']> {
   return {
-    ...{ at, code, message },
+    at,
+    code,
+    message,
     ...(fix !== undefined && { fix }),
     ...(final !== undefined && { final }),
     ...(notBefore !== undefined && { notBefore }),

@@ -5,13 +5,12 @@ import { EventDataSchema, type MeshEvent } from '../../../protocols/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { approvedIdOf, askedIdOf, askingOrgOf } from '../../../protocols/lent-work.ts';
 import { type Answer, AnswerSchema, type Result } from '../../../protocols/result.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
 import { openText, sealText } from '../../policy/sealed-text.ts';
 import type { BlobStore, Blobs } from '../../ports/blobs.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Tables } from '../../ports/tables.ts';
 import { getRow } from '../tables/rows.ts';
-
-const DAY_MS = 86_400_000;
 
 /** The key to everything that another org sent with one task, and to the answer. Stored as a blob. */
 const KeySchema = z.object({

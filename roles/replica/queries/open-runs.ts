@@ -43,7 +43,13 @@ function knownRun({ eventId, slot, attempt, requested, admitted }: OpenRow): Kno
   const { at, kind, repository, branches, cluster } = requested;
   return {
     run: runIdOf(eventId, slot),
-    ...{ eventId, slot, attempt, kind, repository, branches, cluster },
+    eventId,
+    slot,
+    attempt,
+    kind,
+    repository,
+    branches,
+    cluster,
     requestedAt: at,
     isAdmitted: admitted !== undefined,
     ...(admitted && { admittedAt: admitted.at }),

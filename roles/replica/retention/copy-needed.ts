@@ -2,6 +2,7 @@ import { hasCode, messageOf } from '../../../protocols/errors.ts';
 import type { LogId, PeerId, Position } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { isKeepable, type KeptRecord, type MeshRecord } from '../../../protocols/records/record.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
 import { type CheckedRecord, checkRecord } from '../log/checked-record.ts';
@@ -99,7 +100,7 @@ function copyOf(
   }
   // Of two records of the same time the higher position counts, which in the log of another node need not be ours.
   const repeated = { ...record, at: record.at + (position.origin === self ? 0 : 1) };
-  const at = Math.round(runtime.wall());
+  const at = timestamp(runtime);
   const copy: MeshRecord = isRepeated
     ? repeated
     : { v: WIRE_VERSION, type: 'kept', at, of, record, ...endOf(record, parts.tables) };

@@ -1,9 +1,10 @@
+import { DAY_MS } from '../../../protocols/time.ts';
 import type { ExpireParts } from '../tables/expire-events.ts';
 import { put, remove } from '../tables/projection.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
 
 /** How long reviewed heads are remembered: longer than most pull requests stay open. */
-const REMEMBERED_MS = 90 * 24 * 60 * 60 * 1000;
+const REMEMBERED_MS = 90 * DAY_MS;
 
 /** Rows read at a time. */
 const PAGE = 512;

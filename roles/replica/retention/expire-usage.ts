@@ -1,3 +1,4 @@
+import { DAY_MS } from '../../../protocols/time.ts';
 import { KEY_SEPARATOR, tableKey } from '../../ports/tables.ts';
 import type { ExpireParts } from '../tables/expire-events.ts';
 import { remove } from '../tables/projection.ts';
@@ -7,7 +8,7 @@ import { dayOf, OF_CHANGE, RECORDED, USAGE_PARTS } from '../tables/usage.ts';
  * A year and a month, so that the same month of last year can be compared. Longer only if the records themselves are
  * kept longer.
  */
-const KEPT_MS = 400 * 86_400_000;
+const KEPT_MS = 400 * DAY_MS;
 const PAGE = 512;
 
 /** Forgets the model usage of old days. @param cutoff wall-clock milliseconds before which events are old */

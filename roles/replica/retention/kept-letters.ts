@@ -1,10 +1,11 @@
 import { compareText, type EventId, EventIdSchema } from '../../../protocols/ids.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
 import { KEY_SEPARATOR, type Tables } from '../../ports/tables.ts';
 import { isListed } from '../tables/ends.ts';
 import { eachRow } from '../tables/rows.ts';
 
 /** A dead letter that nobody answers outlives the retention for so long, and only so many do. */
-export const LETTERS_KEPT = { ms: 90 * 24 * 60 * 60_000, most: 10_000 } as const;
+export const LETTERS_KEPT = { ms: 90 * DAY_MS, most: 10_000 } as const;
 
 export interface KeptLetters {
   /** Events that stay because a dead letter of theirs waits for an operator. */

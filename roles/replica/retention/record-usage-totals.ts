@@ -2,6 +2,7 @@ import { hasCode } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { ModelClassSchema, type UsageTotalsRecord } from '../../../protocols/records/agent-records.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/tables.ts';
@@ -35,7 +36,7 @@ export async function recordUsageTotals({ self, cutoff }: UsageTotalsOptions, pa
   const { replica, tables, runtime, mesh } = parts;
   if (!isOrchestrator(self, mesh) || obstacleIn(mesh) !== undefined) return;
   const sums: Sum[] = [];
-  const write = () => replica.append(recordOf(sums.splice(0), Math.round(runtime.wall())));
+  const write = () => replica.append(recordOf(sums.splice(0), timestamp(runtime)));
   try {
     for await (const sum of dueSums(cutoff, tables)) if (sums.push(sum) === SUMS) await write();
     if (sums.length > 0) await write();

@@ -3,6 +3,7 @@ import { blobNameOf } from '../../../protocols/blob-name.ts';
 import { asMeshError, MeshError, messageOf } from '../../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import { PROTOCOLS } from '../../../protocols/names.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import type { BlobNote, BlobStore, Blobs } from '../../ports/blobs.ts';
 import type { Link, LinkHandler, Mesh } from '../../ports/links.ts';
 import type { Runtime } from '../../ports/runtime.ts';
@@ -85,7 +86,7 @@ export class BlobSync implements Blobs {
   }
 
   #store(name: BlobName, bytes: Uint8Array, { eventId, kind }: BlobOf): Promise<void> {
-    const at = Math.round(this.#parts.runtime.wall());
+    const at = timestamp(this.#parts.runtime);
     return this.#parts.store.put(name, bytes, { at, bytes: bytes.length, eventId, ...(kind && { kind }) });
   }
 

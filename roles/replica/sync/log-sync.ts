@@ -1,6 +1,7 @@
 import { compareText, type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import { PROTOCOLS } from '../../../protocols/names.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
 import { type Have, NOT_NOW } from '../../../protocols/wire/log-sync.ts';
 import type { Copies } from '../../ports/copies.ts';
 import type { Link, LinkHandler, Mesh } from '../../ports/links.ts';
@@ -51,7 +52,7 @@ export interface LogSyncStats {
 const MAX_LISTED = 64;
 
 /** How long a node that has gone is expected back (W6). */
-const REMEMBER_MS = 7 * 24 * 60 * 60_000;
+const REMEMBER_MS = 7 * DAY_MS;
 
 /** Shortest time between two refusals by one peer that make this node give up its current log. */
 const REFUSAL_MS = 60 * 60_000;

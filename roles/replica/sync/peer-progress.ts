@@ -1,4 +1,5 @@
 import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
 import type { Stored } from '../../../protocols/wire/log-sync.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 
@@ -6,7 +7,7 @@ import type { Runtime } from '../../ports/runtime.ts';
  * A peer that has been silent for this long does not hold back retention (L10), nor does one that has taken no record of
  * a log for this long.
  */
-export const HOLDS_MS = 24 * 60 * 60_000;
+export const HOLDS_MS = DAY_MS;
 
 export interface PeerProgressParts extends Pick<Runtime, 'monotonic'> {
   /** Returns the length of a log here; 0 if it is unknown or forgotten. Claims about those are not kept. */

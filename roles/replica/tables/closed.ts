@@ -1,4 +1,5 @@
 import type { EventId, LogId, Position } from '../../../protocols/ids.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
 import { KEY_SEPARATOR, type TableName, type Tables } from '../../ports/tables.ts';
 import { copiesOf } from './kept.ts';
 import { placesOf } from './places.ts';
@@ -10,7 +11,7 @@ export interface ClosedParts {
 }
 
 /** A time that is a year ahead of this node's clock is none, and would keep logs for ever. */
-const WRONG_MS = 365 * 24 * 60 * 60_000;
+const WRONG_MS = 365 * DAY_MS;
 
 /** An event without a row in any of these tables is forgotten. */
 const KNOWN_BY: readonly TableName[] = ['ids', 'open', 'settled'];

@@ -183,7 +183,8 @@ export function withCard(
   if (!isNew && !isMark) return row;
   const after = isMark ? [...marks.filter(isOther), { seq, required, revoked }].sort(bySeq) : marks;
   return {
-    ...{ origin, epoch },
+    origin,
+    epoch,
     shown: isNew ? [...shown, { seq, credential, issuer }].sort(bySeq) : shown,
     ...(after.length > 0 && { marks: after }),
   };

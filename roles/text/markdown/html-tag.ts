@@ -45,8 +45,26 @@ function closeOf(text: string, from: number, limit: number): number | undefined 
 
 /** Elements whose content is never shown. */
 const UNSEEN = new Set([
-  ...['script', 'style', 'template', 'noscript', 'noembed', 'noframes', 'iframe', 'object', 'applet', 'title', 'head'],
-  ...['datalist', 'canvas', 'audio', 'video', 'svg', 'math', 'xml', 'metadata', 'desc'],
+  'script',
+  'style',
+  'template',
+  'noscript',
+  'noembed',
+  'noframes',
+  'iframe',
+  'object',
+  'applet',
+  'title',
+  'head',
+  'datalist',
+  'canvas',
+  'audio',
+  'video',
+  'svg',
+  'math',
+  'xml',
+  'metadata',
+  'desc',
 ]);
 const VOID = new Set([
   'area',

@@ -21,8 +21,11 @@ after(() => takeDown(cluster));
 test('cluster / power cut / a pod starts again and finds its files', async () => {
   const count = 'echo start >> /work/starts; wc -l < /work/starts; exec sleep infinity';
   const container = {
-    ...{ name: 'counter', image: 'mindmesh.test/busybox:1', imagePullPolicy: 'Never' },
-    ...{ command: ['sh', '-c', count], volumeMounts: [{ name: 'work', mountPath: '/work' }] },
+    name: 'counter',
+    image: 'mindmesh.test/busybox:1',
+    imagePullPolicy: 'Never',
+    command: ['sh', '-c', count],
+    volumeMounts: [{ name: 'work', mountPath: '/work' }],
   };
   const spec = { containers: [container], volumes: [{ name: 'work', emptyDir: {} }], terminationGracePeriodSeconds: 0 };
   ask('run', 'counter', '--image=any', `--overrides=${JSON.stringify({ spec })}`);

@@ -165,7 +165,13 @@ export class TeamGitHub {
         this.reviews.flatMap((review) => {
           if (review.number !== number) return [];
           return (review.said.comments ?? []).map(({ path, line, text, remark = '' }) => ({
-            ...{ id: `${review.id}/${remark}`, remark, path, line, text, head: review.said.sha, isAnswered: false },
+            id: `${review.id}/${remark}`,
+            remark,
+            path,
+            line,
+            text,
+            head: review.said.sha,
+            isAnswered: false,
             isResolved: this.resolved.has(`${review.id}/${remark}`),
           }));
         }),
@@ -277,18 +283,16 @@ export class TeamGitHub {
   #pull(number: number): ForgePullRequest {
     const { title, body, state, author, labels, branch = '', heads, isMerged: merged } = this.#thing(number);
     return {
-      ...{
-        repository: REPOSITORY,
-        number,
-        title,
-        body,
-        state,
-        draft: false,
-        merged,
-        author,
-        association: 'MEMBER',
-        labels,
-      },
+      repository: REPOSITORY,
+      number,
+      title,
+      body,
+      state,
+      draft: false,
+      merged,
+      author,
+      association: 'MEMBER',
+      labels,
       base: { ref: 'main', sha: BASE },
       head: { ref: branch, sha: heads.at(-1) ?? BASE, repository: REPOSITORY },
       url: `https://github.com/${REPOSITORY}/pull/${number}`,

@@ -14,7 +14,11 @@ export const REPOSITORY = 'acme/shop';
 export const BOT = 'mesh-bot';
 
 const WHERE = {
-  ...{ id: 4_711, name: 'shop', full_name: REPOSITORY, default_branch: 'main', private: false },
+  id: 4_711,
+  name: 'shop',
+  full_name: REPOSITORY,
+  default_branch: 'main',
+  private: false,
   html_url: `https://github.com/${REPOSITORY}`,
   owner: { login: 'acme', id: 1, type: 'Organization' },
 };
@@ -49,9 +53,19 @@ export function pullJson(pull: PullFacts): Json {
   const { number, title, author, branch, sha, base, state, merged, labels, at } = pull;
   return {
     ...shape,
-    ...{ number, title, body: 'Customers asked for it.', state, merged, draft: false, updated_at: at },
-    ...{ user: userOf(author), author_association: 'MEMBER', requested_reviewers: [], requested_teams: [] },
-    ...{ labels: labels.map((name) => ({ name })), html_url: `https://github.com/${REPOSITORY}/pull/${number}` },
+    number,
+    title,
+    body: 'Customers asked for it.',
+    state,
+    merged,
+    draft: false,
+    updated_at: at,
+    user: userOf(author),
+    author_association: 'MEMBER',
+    requested_reviewers: [],
+    requested_teams: [],
+    labels: labels.map((name) => ({ name })),
+    html_url: `https://github.com/${REPOSITORY}/pull/${number}`,
     head: { ref: branch, sha, repo: WHERE },
     base: { ref: 'main', sha: base, repo: WHERE },
   };
@@ -72,8 +86,17 @@ export function issueJson(issue: IssueFacts): Json {
   const { number, title, body, author, state, labels, at, isPull } = issue;
   const page = `https://github.com/${REPOSITORY}/${isPull ? 'pull' : 'issues'}/${number}`;
   return {
-    ...{ number, title, body, state, user: userOf(author), author_association: 'MEMBER', updated_at: at, comments: 0 },
-    ...{ labels: labels.map((name) => ({ name })), html_url: page, locked: false },
+    number,
+    title,
+    body,
+    state,
+    user: userOf(author),
+    author_association: 'MEMBER',
+    updated_at: at,
+    comments: 0,
+    labels: labels.map((name) => ({ name })),
+    html_url: page,
+    locked: false,
     ...(isPull && { pull_request: { html_url: page } }),
   };
 }

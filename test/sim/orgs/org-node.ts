@@ -172,7 +172,8 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
         policy: planted,
         credentials,
         border: borderOf(parts, { credentials, policy }),
-        ...{ counter, codes },
+        counter,
+        codes,
         repository: async (name) => ({ url: `https://git.example/${name}.git` }),
         orchestrator,
         general,
@@ -180,7 +181,12 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
     );
   }
   return {
-    ...{ replica, roster, runtime, aggregator, orchestrator, membership },
+    replica,
+    roster,
+    runtime,
+    aggregator,
+    orchestrator,
+    membership,
     terms: () => terms,
     start: async () => {
       await replica.start();

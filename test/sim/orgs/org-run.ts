@@ -87,7 +87,12 @@ function eventOf({ org, id, kind, isPrivate, number }: Happening, at: number) {
   const mark = (part: string) => `${org}.${part}.${id}`;
   const eventId = eventIdOf('github', `${org}-${id}`);
   const fields = {
-    ...{ id: eventId, correlationid: eventId, kind, org, repository: `${org}/app`, subject: `${org}/app#${number}` },
+    id: eventId,
+    correlationid: eventId,
+    kind,
+    org,
+    repository: `${org}/app`,
+    subject: `${org}/app#${number}`,
     time: new Date(at).toISOString(),
     actor: mark('people'),
   };

@@ -187,7 +187,15 @@ export class OrgWorld {
     const tell = (phrase: string, facts: object) => life.isAlive && this.#trouble(spec.name, phrase, facts);
     const runtime = this.#runtimeOf(host, chance, life, tell);
     const parts = {
-      ...{ spec, identity, disk, blobs, files, runtime, chance, plant: this.#plant, net: this.net },
+      spec,
+      identity,
+      disk,
+      blobs,
+      files,
+      runtime,
+      chance,
+      plant: this.#plant,
+      net: this.net,
       network: this.#network(spec.org),
       isAlive: () => life.isAlive,
       policyFile: () => this.#policyFile(spec.org),
@@ -297,7 +305,12 @@ export class OrgWorld {
       files: { credential: undefined, record: undefined },
       node: undefined,
       life: { isAlive: false },
-      ...{ boots: 0, aheadMs: 0, liesUntil: 0, isInvited: false, learntAt: undefined, backups: [] },
+      boots: 0,
+      aheadMs: 0,
+      liesUntil: 0,
+      isInvited: false,
+      learntAt: undefined,
+      backups: [],
     };
   }
 

@@ -164,7 +164,10 @@ export class World {
   #host({ name, cluster, role, offers, isNext = false }: NodeSpec): Host {
     const peer = peerNamed(name);
     const generals = offers.map((general) => ({
-      ...{ name: general, specialisations: [], concurrency: 3, capacity: 12 },
+      name: general,
+      specialisations: [],
+      concurrency: 3,
+      capacity: 12,
       ...(general === EVERYWHERE && { reviews: true as const }),
     }));
     const sweeps = role === 'aggregator' && this.#options.mode === 'swept' ? { sweeps: [hookMark(HOOK)] } : {};

@@ -48,7 +48,10 @@ export class Accounts {
     const { token, permissions, repositories } = InstallationToken.parse(answer);
     const only = repositories && { repositories: repositories.map(({ full_name: name }) => name) };
     this.#byToken.set(token, {
-      ...{ login: APP.login, isApp: true, mayWrite: permissions.contents === 'write', token },
+      login: APP.login,
+      isApp: true,
+      mayWrite: permissions.contents === 'write',
+      token,
       ...only,
     });
   }

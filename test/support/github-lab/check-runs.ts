@@ -95,7 +95,8 @@ export class CheckRuns {
     const made = answer.json;
     if (isJson(made) && made.status === 'completed') {
       this.#lab.deliveries.send('check_run', async () => ({
-        ...{ action: 'completed', check_run: await this.#pulls.asCheckRun(ask.repository, made) },
+        action: 'completed',
+        check_run: await this.#pulls.asCheckRun(ask.repository, made),
         ...(await frameOf(this.#lab, ask.repository, by)),
       }));
       this.#tellSuite(ask.repository, sha, by);
@@ -114,14 +115,14 @@ export class CheckRuns {
       const { check_suite: suite, pull_requests } = await this.#pulls.asCheckRun(repository, { head_sha: sha });
       const check_suite = {
         ...(isJson(suite) && suite),
-        ...{
-          id: this.#kept.get(`${repository} ${sha}`)?.suite,
-          head_sha: sha,
-          status: 'completed',
-          app,
-          pull_requests,
-        },
-        ...{ conclusion: CONCLUSIONS[worst] ?? 'failure', url: `${this.#lab.url}/repos/${repository}/check-suites` },
+
+        id: this.#kept.get(`${repository} ${sha}`)?.suite,
+        head_sha: sha,
+        status: 'completed',
+        app,
+        pull_requests,
+        conclusion: CONCLUSIONS[worst] ?? 'failure',
+        url: `${this.#lab.url}/repos/${repository}/check-suites`,
       };
       return { action: 'completed', check_suite, ...(await frameOf(this.#lab, repository, by)) };
     });

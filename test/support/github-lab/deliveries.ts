@@ -143,7 +143,12 @@ export class Deliveries {
       'x-hub-signature-256': `sha256=${createHmac('sha256', secret).update(body).digest('hex')}`,
     });
     this.#tries.push({
-      ...{ id: this.#tries.length + 1, hook, guid, event, body, redelivery },
+      id: this.#tries.length + 1,
+      hook,
+      guid,
+      event,
+      body,
+      redelivery,
       delivered_at: new Date().toISOString(),
       duration: (performance.now() - began) / 1_000,
       status: code === 0 ? 'failed to connect' : code < 300 ? 'OK' : `Invalid HTTP Response: ${code}`,

@@ -29,8 +29,14 @@ export function deploymentRoutes(lab: LabParts): Routes {
       const now = new Date().toISOString();
       const id = deployments.length + 1;
       const deployment: DeploymentShape = {
-        ...{ id, sha, ref, task: 'deploy', environment: textOf(ask.body.environment) || 'production', created_at: now },
-        ...{ description: textOf(ask.body.description), url: `${lab.url}/repos/${of.name}/deployments/${id}` },
+        id,
+        sha,
+        ref,
+        task: 'deploy',
+        environment: textOf(ask.body.environment) || 'production',
+        created_at: now,
+        description: textOf(ask.body.description),
+        url: `${lab.url}/repos/${of.name}/deployments/${id}`,
       };
       const shown = { ...deployment, updated_at: now, creator: await userOf(lab, by), payload: {} };
       deployments.push({ repository: of.name, deployment: shown, statuses: [] });

@@ -48,8 +48,15 @@ async function pushed(
   const commits = await Promise.all(shas.slice(-20).map((sha) => pushedCommit(of, url, sha, by)));
   const forced = before !== NO_SHA && after !== NO_SHA && !(await of.isAncestor(before, after));
   return {
-    ...{ ref, before, after, commits, head_commit: commits.at(-1) ?? null, base_ref: null },
-    ...{ created: before === NO_SHA, deleted: after === NO_SHA, forced },
+    ref,
+    before,
+    after,
+    commits,
+    head_commit: commits.at(-1) ?? null,
+    base_ref: null,
+    created: before === NO_SHA,
+    deleted: after === NO_SHA,
+    forced,
     compare: `${url}/${of.name}/compare/${before.slice(0, 12)}...${after.slice(0, 12)}`,
     pusher: { name: by.login, email: null },
   };

@@ -111,7 +111,12 @@ export class Reviews {
         const id = ++this.#ids;
         const by = accountOf(ask);
         this.comments.push({
-          ...{ ...first, id, node_id: `PRRC_${id}`, by, body: textOf(ask.body.body), in_reply_to_id: Number(first.id) },
+          ...first,
+          id,
+          node_id: `PRRC_${id}`,
+          by,
+          body: textOf(ask.body.body),
+          in_reply_to_id: Number(first.id),
           author_association: associationOf(by),
         });
         return ok((await this.#shownComments(this.comments.slice(-1)))[0], 201);
@@ -143,14 +148,18 @@ export class Reviews {
     return own
       .filter(({ in_reply_to_id: first }) => first === undefined)
       .map((first) => ({
-        ...{ id: threadOf(first), isResolved: this.#resolved.has(threadOf(first)), path: first.path },
+        id: threadOf(first),
+        isResolved: this.#resolved.has(threadOf(first)),
+        path: first.path,
         originalLine: first.line ?? null,
         comments: {
           nodes: own
             .filter((each) => each === first || each.in_reply_to_id === Number(first.id))
             .map(({ body, by, commit_id: oid }) => ({
               // Apps have no `[bot]` suffix there.
-              ...{ body, author: { login: by.login.replace('[bot]', '') }, originalCommit: { oid } },
+              body,
+              author: { login: by.login.replace('[bot]', '') },
+              originalCommit: { oid },
             })),
         },
       }));
@@ -184,20 +193,19 @@ export class Reviews {
     const id = ++this.#ids;
     const page = `${this.#lab.url}/${ask.repository}/pull/${number}`;
     const review: LabReview = {
-      ...{
-        id,
-        node_id: `PRR_${id}`,
-        repository: ask.repository,
-        number,
-        by,
-        body: textOf(ask.body.body),
-        state: 'PENDING',
-      },
-      ...{ commit_id: textOf(ask.body.commit_id) || head, isMinimized: false, author_association: associationOf(by) },
-      ...{
-        html_url: `${page}#pullrequestreview-${id}`,
-        pull_request_url: `${this.#lab.url}/repos/${ask.repository}/pulls/${number}`,
-      },
+      id,
+      node_id: `PRR_${id}`,
+      repository: ask.repository,
+      number,
+      by,
+      body: textOf(ask.body.body),
+      state: 'PENDING',
+      commit_id: textOf(ask.body.commit_id) || head,
+      isMinimized: false,
+      author_association: associationOf(by),
+
+      html_url: `${page}#pullrequestreview-${id}`,
+      pull_request_url: `${this.#lab.url}/repos/${ask.repository}/pulls/${number}`,
     };
     this.reviews.push(review);
     if (problem !== undefined) throw problem;
@@ -219,13 +227,25 @@ export class Reviews {
     const id = ++this.#ids;
     const now = new Date().toISOString();
     this.comments.push({
-      ...{ id, node_id: `PRRC_${id}`, repository, number, by, review: review.id, pull_request_review_id: review.id },
-      ...{ path, line, side, body, commit_id: commit_id ?? '', diff_hunk: '', created_at: now, updated_at: now },
-      ...{
-        html_url: `${html_url.split('#')[0]}#discussion_r${id}`,
-        pull_request_url,
-        author_association: associationOf(by),
-      },
+      id,
+      node_id: `PRRC_${id}`,
+      repository,
+      number,
+      by,
+      review: review.id,
+      pull_request_review_id: review.id,
+      path,
+      line,
+      side,
+      body,
+      commit_id: commit_id ?? '',
+      diff_hunk: '',
+      created_at: now,
+      updated_at: now,
+
+      html_url: `${html_url.split('#')[0]}#discussion_r${id}`,
+      pull_request_url,
+      author_association: associationOf(by),
     });
   }
 

@@ -27,29 +27,29 @@ export function statusRoutes(lab: LabParts): Routes {
       if (!STATES.includes(textOf(state))) throw new LabProblem(422, 'Validation Failed');
       const now = new Date().toISOString();
       const status: StatusShape = {
-        ...{
-          id: ++ids,
-          url: `${lab.url}/repos/${of.name}/statuses/${sha}`,
-          state: textOf(state),
-          context: textOf(context),
-        },
-        ...{ description: textOf(description), target_url: textOf(target_url), created_at: now, updated_at: now },
+        id: ++ids,
+        url: `${lab.url}/repos/${of.name}/statuses/${sha}`,
+        state: textOf(state),
+        context: textOf(context),
+        description: textOf(description),
+        target_url: textOf(target_url),
+        created_at: now,
+        updated_at: now,
       };
       const shown = { ...status, creator: await userOf(lab, by) };
       statuses.set(`${of.name} ${sha}`, [shown, ...all]);
       lab.deliveries.send('status', async () => ({
-        ...{
-          id: status.id,
-          sha,
-          name: of.name,
-          state,
-          context,
-          description,
-          target_url,
-          created_at: now,
-          updated_at: now,
-        },
-        ...{ commit: await listedCommit(of, lab.url, sha), branches: await branchesAt(ask, sha) },
+        id: status.id,
+        sha,
+        name: of.name,
+        state,
+        context,
+        description,
+        target_url,
+        created_at: now,
+        updated_at: now,
+        commit: await listedCommit(of, lab.url, sha),
+        branches: await branchesAt(ask, sha),
         ...(await frameOf(lab, of.name, by)),
       }));
       return ok(shown, 201);

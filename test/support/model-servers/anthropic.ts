@@ -38,12 +38,17 @@ export const anthropic: Dialect = async ({ path, headers, body }, mind) => {
   });
   const answer = calls.length > 0 ? used : [{ type: 'text', text }];
   return {
-    ...{ id: 'msg_1', type: 'message', role: 'assistant', model: body.model },
+    id: 'msg_1',
+    type: 'message',
+    role: 'assistant',
+    model: body.model,
     content: isCut ? [thinking] : [thinking, ...answer],
     stop_reason: isCut ? 'max_tokens' : calls.length > 0 ? 'tool_use' : 'end_turn',
     usage: {
-      ...{ input_tokens: 10, cache_read_input_tokens: turns.length > 1 ? 80 : 0 },
-      ...{ cache_creation_input_tokens: 10, output_tokens: THINKING + 10 },
+      input_tokens: 10,
+      cache_read_input_tokens: turns.length > 1 ? 80 : 0,
+      cache_creation_input_tokens: 10,
+      output_tokens: THINKING + 10,
     },
   };
 };

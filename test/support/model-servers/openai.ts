@@ -87,12 +87,17 @@ async function respond(body: Json, mind: Mind): Promise<Json> {
   const remark = messageOf('commentary', format ? JSON.stringify({ summary: 'I will look first.' }) : 'I will look.');
   const answer = [remark, messageOf('final_answer', text)];
   return {
-    ...{ id: 'resp_1', object: 'response', model: body.model, status: isCut ? 'incomplete' : 'completed' },
+    id: 'resp_1',
+    object: 'response',
+    model: body.model,
+    status: isCut ? 'incomplete' : 'completed',
     incomplete_details: isCut ? { reason: 'max_output_tokens' } : null,
     output: isCut ? [sealed] : [sealed, ...(called.length > 0 ? called : answer)],
     usage: {
-      ...{ input_tokens: 100, input_tokens_details: { cached_tokens: 40, cache_write_tokens: 20 } },
-      ...{ output_tokens: REASONING + 10, output_tokens_details: { reasoning_tokens: REASONING } },
+      input_tokens: 100,
+      input_tokens_details: { cached_tokens: 40, cache_write_tokens: 20 },
+      output_tokens: REASONING + 10,
+      output_tokens_details: { reasoning_tokens: REASONING },
     },
   };
 }

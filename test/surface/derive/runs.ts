@@ -11,10 +11,16 @@ const COMMIT = 'a'.repeat(40);
 const TASKS: Readonly<Record<'code' | 'docs', unknown>> = {
   code: {
     ...URLS,
-    ...{ taskId: 7, service: 'api', githubUser: 'octocat', targetBranch: 'main', toolConfig: 'advanced' },
+    taskId: 7,
+    service: 'api',
+    githubUser: 'octocat',
+    targetBranch: 'main',
+    toolConfig: 'advanced',
   },
   docs: {
-    ...{ repositoryUrl: URLS.repositoryUrl, sourceBranch: 'main', githubUser: 'octocat' },
+    repositoryUrl: URLS.repositoryUrl,
+    sourceBranch: 'main',
+    githubUser: 'octocat',
     pullRequest: { number: 12, title: 'Rename', body: '', base: COMMIT, head: COMMIT },
   },
 };
@@ -25,8 +31,12 @@ export function runsArea(): Area {
   const runs = Object.entries(TASKS).map(([kind, spec]) => {
     const task: RunTask = RunTaskSchema.parse({ kind, spec });
     const settings: RunSettings = {
-      ...{ run: runNamed('surface'), branch: 'feature/task-7-implementation', agent: 'claude', model: 'opus' },
-      ...{ gatewayUrl: 'http://gateway:8091', toolsUrl: 'http://tools:3000/mcp' },
+      run: runNamed('surface'),
+      branch: 'feature/task-7-implementation',
+      agent: 'claude',
+      model: 'opus',
+      gatewayUrl: 'http://gateway:8091',
+      toolsUrl: 'http://tools:3000/mcp',
     };
     let variables: unknown;
     const render = (name: string, context: Readonly<Record<string, unknown>>) => {

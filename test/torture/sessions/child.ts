@@ -44,7 +44,10 @@ async function main(): Promise<void> {
   const general = new General(
     { self: card, generals: card.generals },
     {
-      ...{ journal, tables, runtime, meter },
+      journal,
+      tables,
+      runtime,
+      meter,
       templates: { render: (name) => name },
       handler: handlerOf(talk(url, () => effects.service)),
       dispatcher: { offer: () => Promise.reject(new Error('a general offers nothing')), note: () => undefined },
@@ -63,8 +66,16 @@ async function offer(general: General, number: number): Promise<void> {
   const eventId: EventId = eventIdOf('github', `session-${number}`);
   const subject = `acme/app#${number}`;
   const reply = await general.offer(OWNER, {
-    ...{ type: 'offer', eventId, slot: slotOf(GENERAL), general: GENERAL, subject, number: 0, priority: 'normal' },
-    ...{ attempts: 0, deadline: Date.now() + 86_400_000, event: meshEvent({ id: eventId, subject }) },
+    type: 'offer',
+    eventId,
+    slot: slotOf(GENERAL),
+    general: GENERAL,
+    subject,
+    number: 0,
+    priority: 'normal',
+    attempts: 0,
+    deadline: Date.now() + 86_400_000,
+    event: meshEvent({ id: eventId, subject }),
   });
   if (reply.type === 'accept') say({ accepted: number });
 }

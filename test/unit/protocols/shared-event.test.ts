@@ -21,7 +21,10 @@ test('protocols / shared event / its fields are those of the first version of th
 
 test('protocols / shared event / the digest does not depend on the order of keys, and covers every value', () => {
   const event = SharedEventSchema.parse({
-    ...{ kind: 'other', type: 't', subject: 's', time: '2026-01-02T03:04:05Z' },
+    kind: 'other',
+    type: 't',
+    subject: 's',
+    time: '2026-01-02T03:04:05Z',
     data: { facts: { a: 1, b: 'x' } },
   });
   const { data: _, ...rest } = event;

@@ -20,8 +20,17 @@ function story(
   const effect = { key: keyOf(delivery), kind: 'comment', target: {}, intended: [], removed: 0 };
   const task = { slot: SLOT, general: 'triage-general', state, candidates: [], attempts: [], offers: [] };
   const view: ExplainView = {
-    ...{ eventId, kind: 'issue_opened', type: 't', subject: 's', repository: 'r', actor: 'a', title: 't' },
-    ...{ receivedAt: 1, receivedBy: 'p', position: 'p', waiting: [] },
+    eventId,
+    kind: 'issue_opened',
+    type: 't',
+    subject: 's',
+    repository: 'r',
+    actor: 'a',
+    title: 't',
+    receivedAt: 1,
+    receivedBy: 'p',
+    position: 'p',
+    waiting: [],
     tasks: [{ ...task, ...(effects && { effects: [effect] }) }],
     ...(outcome !== undefined && { settled: { at: 2, outcome } }),
   };

@@ -1,4 +1,5 @@
 import { USAGE_GROUPS } from '../../../../protocols/api/usage.ts';
+import { DAY_MS } from '../../../../protocols/time.ts';
 import { type Args, textOf, usageError } from '../../args.ts';
 import { usageRendering } from '../../views/usage.ts';
 import { viewVerb } from '../view-verb.ts';
@@ -22,5 +23,3 @@ async function dayOf(text: string): Promise<string> {
   const at = Date.now() - Math.max(0, ms - DAY_MS);
   return new Date(Math.max(0, at)).toISOString().slice(0, 10);
 }
-
-const DAY_MS = 86_400_000;

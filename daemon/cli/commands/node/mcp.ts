@@ -23,7 +23,10 @@ export const run: Verb = async (args, terminal) => {
 function askedOf(client: OperatorClient): Asked {
   const { peers, routes, explain, schedule } = client;
   return {
-    ...{ peers, routes, explain, schedule },
+    peers,
+    routes,
+    explain,
+    schedule,
     events: (query) => client.page('events', query),
     runs: (query) => client.page('runs', query),
     approvals: (query) => client.page('approvals', query),

@@ -42,7 +42,8 @@ export function codeTask(args: Args, place: GitPlace | undefined): RunTask {
   const spec = {
     taskId: Number(textOf(args, 'id')),
     service: textOf(args, 'service'),
-    ...{ repositoryUrl, docsRepositoryUrl },
+    repositoryUrl,
+    docsRepositoryUrl,
     githubUser: userOf(args, repositoryUrl, place),
     ...Object.fromEntries(Object.entries(texts).filter(([, text]) => text !== undefined)),
     ...modelOf(args),

@@ -1,3 +1,4 @@
+import { EVENT_STATES } from '../../../../protocols/api/event-state.ts';
 import { KINDS } from '../../../../protocols/event-words.ts';
 import { isOn, textOf } from '../../args.ts';
 import type { Command } from '../../command.ts';
@@ -14,18 +15,6 @@ const SUBJECT = {
   help: 'only this issue or pull request, e.g. acme/api#7',
 } as const;
 
-/** Same as in `roles/operator/events/line.ts`. */
-export const EVENT_STATES = [
-  'received',
-  'waiting',
-  'offered',
-  'accepted',
-  'running',
-  'failed',
-  'done',
-  'partly',
-  'dead',
-];
 const STATE = {
   name: 'state',
   type: 'text',

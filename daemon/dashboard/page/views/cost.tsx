@@ -59,8 +59,11 @@ function byOrg(lines: readonly UsageLine[], own: string): UsageLine[] {
     const sumOf = (figure: 'calls' | 'promptTokens' | 'completionTokens' | 'costNanoUsd') =>
       parts.reduce((sum, part) => sum + part[figure], 0);
     return {
-      ...{ name, calls: sumOf('calls'), costNanoUsd: sumOf('costNanoUsd') },
-      ...{ promptTokens: sumOf('promptTokens'), completionTokens: sumOf('completionTokens') },
+      name,
+      calls: sumOf('calls'),
+      costNanoUsd: sumOf('costNanoUsd'),
+      promptTokens: sumOf('promptTokens'),
+      completionTokens: sumOf('completionTokens'),
     };
   });
 }

@@ -1,4 +1,5 @@
 import type { AuditLine } from '../../../../protocols/api/audit.ts';
+import { DAY_MS } from '../../../../protocols/time.ts';
 import { act } from '../acts.ts';
 import { ActButton } from '../parts/act-button.tsx';
 import { Answered, More } from '../parts/answered.tsx';
@@ -55,8 +56,6 @@ interface ConversationProps {
   readonly general: string;
   readonly words: readonly { readonly at: number; readonly by: string; readonly text: string }[];
 }
-
-const DAY_MS = 86_400_000;
 
 /** The agent's steps and people's messages, in the order of time. */
 function Conversation({ subject, general, words }: ConversationProps) {

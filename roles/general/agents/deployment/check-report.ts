@@ -14,13 +14,12 @@ const GOOD: readonly (string | undefined)[] = ['success', 'neutral', 'skipped'];
 /** Their result is unknown: usually a newer commit replaced them. */
 const STOPPED: readonly (string | undefined)[] = ['cancelled', 'stale'];
 const ENDED: Readonly<Record<string, string>> = {
-  ...{
-    failure: 'failed',
-    timed_out: 'timed out',
-    startup_failure: 'did not start',
-    action_required: 'needs an action',
-  },
-  ...{ cancelled: 'was cancelled', stale: 'never ended' },
+  failure: 'failed',
+  timed_out: 'timed out',
+  startup_failure: 'did not start',
+  action_required: 'needs an action',
+  cancelled: 'was cancelled',
+  stale: 'never ended',
 };
 /** Summaries are written by others and may be long. */
 const SUMMARY_CHARS = 300;

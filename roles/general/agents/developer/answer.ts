@@ -104,7 +104,11 @@ async function keepChanges(
   if (review === undefined || known === undefined) return;
   const { conversation_id: conversationId, files_changed, tests_generated, status, created_at: createdAt } = known;
   const now = {
-    ...{ generationId: review.generationId, conversationId, prNumber: review.number, status, createdAt },
+    generationId: review.generationId,
+    conversationId,
+    prNumber: review.number,
+    status,
+    createdAt,
     textHash: issue.textHash,
     filesChanged: [...new Set([...files_changed, ...pathsIn(changes, 'files')])],
     testsGenerated: [...new Set([...tests_generated, ...pathsIn(changes, 'tests')])],

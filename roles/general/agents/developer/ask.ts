@@ -47,14 +47,20 @@ export async function askModel<T>(
     throw new MeshError('session-over-budget', { general: general.name, ...session, wanted });
   }
   const spender = assignment && {
-    ...{ eventId: assignment.eventId, slot: assignment.slot },
+    eventId: assignment.eventId,
+    slot: assignment.slot,
     general: general.name,
     repository: event.repository,
   };
   const reply = await endedBy<TurnReply<T>>(
     (ended) =>
       parts.model.turn({
-        ...{ messages, form: question.form, modelClass, isLong: true, session, ...(spender && { spender }) },
+        messages,
+        form: question.form,
+        modelClass,
+        isLong: true,
+        session,
+        ...(spender && { spender }),
         signal: ended,
       }),
     // Writing code takes longer than other answers, so a call may use all the time left for the task.

@@ -61,7 +61,10 @@ export async function contextOf(
   );
   const guide = facts.text(GUIDE)?.slice(0, GUIDE_CHARS);
   return {
-    ...{ code, tests, documents, conventions: conventionsOf(facts, samples) },
+    code,
+    tests,
+    documents,
+    conventions: conventionsOf(facts, samples),
     ...(guide !== undefined && { guide }),
     suites: testSuitesOf(facts, set),
     leftOut: countsOf(update),

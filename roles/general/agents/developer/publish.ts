@@ -93,9 +93,12 @@ export function generationOf(
   const generationId = effectKey(assignment.eventId, assignment.slot, PULL_REQUEST);
   const known = getRow(tables, 'code_generations', generationId);
   return {
-    ...{ generationId, conversationId: event.subject, textHash: issue.textHash },
+    generationId,
+    conversationId: event.subject,
+    textHash: issue.textHash,
     ...(typeof known?.pr_number === 'number' && { prNumber: known.pr_number }),
-    ...{ filesChanged: pathsIn(changes, 'files'), testsGenerated: pathsIn(changes, 'tests') },
+    filesChanged: pathsIn(changes, 'files'),
+    testsGenerated: pathsIn(changes, 'tests'),
     // Checks may have ended before this node recorded that it opened the pull request.
     status: known === undefined || NOT_OFFERED.includes(known.status) ? status : known.status,
     createdAt: Date.parse(event.time),

@@ -38,7 +38,10 @@ export type Baseline = z.infer<typeof BaselineSchema>;
  */
 export const DeveloperStateSchema = z.object({
   issue: z.object({
-    ...{ number: z.int(), title: z.string(), body: z.string(), textHash: z.string() },
+    number: z.int(),
+    title: z.string(),
+    body: z.string(),
+    textHash: z.string(),
     /** Said below the issue until this text was approved (roles/general/agents/developer/issue-comments.ts). */
     said: z.array(z.object({ by: z.string(), text: z.string() })).optional(),
   }),

@@ -1,6 +1,7 @@
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import { type EventId, generalOfSlot, type PeerId, type SlotId } from '../../../../protocols/ids.ts';
 import { MAX_HOPS } from '../../../../protocols/marker.ts';
+import { HOUR_MS } from '../../../../protocols/time.ts';
 import { rendezvousOrder } from '../../../policy/rendezvous.ts';
 import { TurnTaking } from '../../../policy/turn-taking.ts';
 import type { EffectService } from '../../../ports/effects.ts';
@@ -34,7 +35,7 @@ const DEVELOPER = 'developer-general';
 /** By then the node before has written, if it could. */
 const TURN_MS = 60_000;
 /** What ended longer ago has been reported, or the report is of no use any more. */
-const NEWS_MS = 3_600_000;
+const NEWS_MS = HOUR_MS;
 
 /**
  * Reports at GitHub that an approved issue, or a review of its pull request, will not be worked on: once, whichever

@@ -76,7 +76,9 @@ export async function baselineOf(
   parts: Pick<WorkbenchParts, 'workspace' | 'redact'>,
 ): Promise<Baseline[]> {
   return (await runsOfBase(suites, plan, parts)).map(({ suite, report, output }) => ({
-    ...{ folder: suite.folder, command: suite.shown, report },
+    folder: suite.folder,
+    command: suite.shown,
+    report,
     failures: report.end === 'passed' ? [] : failuresIn(output),
   }));
 }
@@ -129,7 +131,10 @@ export function compared(runs: readonly SuiteRun[], baseline: readonly Baseline[
       return why === undefined ? [] : [{ run, why }];
     }),
     told: pairs.map(({ run: { suite, report }, before }) => ({
-      ...{ folder: suite.folder, command: suite.shown, before: before?.report ?? UNKNOWN, after: report },
+      folder: suite.folder,
+      command: suite.shown,
+      before: before?.report ?? UNKNOWN,
+      after: report,
     })),
   };
 }

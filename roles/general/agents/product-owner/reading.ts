@@ -64,7 +64,13 @@ export async function readIssue(
   const { number, title, body, author, labels, state, locked } = now;
   const said = items.filter(isOfPeople);
   return {
-    ...{ number, title, body, author, labels, isOpen: state === 'open', textHash: hashOf(now) },
+    number,
+    title,
+    body,
+    author,
+    labels,
+    isOpen: state === 'open',
+    textHash: hashOf(now),
     isLocked: locked ?? event.data.readers === 'nobody',
     comments: said.map((comment) => ({ author: comment.author, body: comment.body })),
     ranks: ranksOf(items, author, approvers),
@@ -115,7 +121,13 @@ function fromEvent(event: TaskContext['event'], approvers: ApproverOptions | und
   const isThere = comment !== undefined && action !== 'deleted';
   const isHeard = isThere && hops === 0 && actortype === 'user' && !isOnlyCommands(comment.body);
   return {
-    ...{ number, title, body, author, labels, isOpen: state === 'open', textHash: textHashOf({ id, data }) ?? '' },
+    number,
+    title,
+    body,
+    author,
+    labels,
+    isOpen: state === 'open',
+    textHash: textHashOf({ id, data }) ?? '',
     isLocked: data.readers === 'nobody',
     comments: isHeard ? [{ author: actor, body: comment.body }] : [],
     heard: isHeard ? `${comment.id}${action === 'edited' ? ` ${time}` : ''}` : undefined,

@@ -332,8 +332,12 @@ export const EXPLAIN_NEW: ExplainView = {
 /** Its rule names no general. */
 export const EXPLAIN_NOBODYS: ExplainView = {
   ...EXPLAIN_NEW,
-  ...{ kind: 'check_completed', type: 'com.github.check_run.completed' },
-  ...{ rule: 'single-checks', strategy: '', priority: 'low', revision: 0 },
+  kind: 'check_completed',
+  type: 'com.github.check_run.completed',
+  rule: 'single-checks',
+  strategy: '',
+  priority: 'low',
+  revision: 0,
   distributedAt: NOW - 380,
   distributedBy: ORCHESTRATOR,
   settled: { at: NOW - 380, outcome: 'done' },

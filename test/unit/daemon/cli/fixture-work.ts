@@ -134,11 +134,19 @@ export const DRY_REPLAY: ReplayView = { ...REPLAYED, to: 'security-general' };
 const ACTED = { subject: 'acme/api#7', actor: 'ada', eventId: EVENT, slot: slotOf('security-general', 'prod-us') };
 export const AUDIT: readonly AuditLine[] = [
   {
-    ...{ id: 'act-1', at: NOW - 9_000, general: 'security-general', action: 'tool', ...ACTED },
+    id: 'act-1',
+    at: NOW - 9_000,
+    general: 'security-general',
+    action: 'tool',
+    ...ACTED,
     payload: { tool: 'read_file', arguments: '{"path":"src/a.ts"}', outcome: 'done', chars: 120 },
   },
   {
-    ...{ id: 'act-2', at: NOW - 5_000, general: 'security-general', action: 'tool-refused', ...ACTED },
+    id: 'act-2',
+    at: NOW - 5_000,
+    general: 'security-general',
+    action: 'tool-refused',
+    ...ACTED,
     payload: { tool: 'merge', arguments: '{}', outcome: 'refused', said: 'Refused: merge\ncannot be called here.' },
   },
   { id: 'act-3', at: NOW - 1_000, general: 'developer-general', action: 'planned', payload: null },
@@ -146,12 +154,23 @@ export const AUDIT: readonly AuditLine[] = [
 
 export const EFFECTS: readonly EffectLine[] = [
   {
-    ...{ at: NOW - 4_000, kind: 'review', repository: 'acme/api', number: 7, general: 'security-general', ...ACTED },
-    ...{ id: '17', url: 'https://github.com/acme/api/pull/7#pullrequestreview-17' },
+    at: NOW - 4_000,
+    kind: 'review',
+    repository: 'acme/api',
+    number: 7,
+    general: 'security-general',
+    ...ACTED,
+    id: '17',
+    url: 'https://github.com/acme/api/pull/7#pullrequestreview-17',
   },
   {
-    ...{ at: NOW - 7_200_000, kind: 'branch', repository: 'acme/api', general: 'developer-general', ...ACTED },
-    ...{ slot: slotOf('developer-general'), id: 'refs/heads/fix' },
+    at: NOW - 7_200_000,
+    kind: 'branch',
+    repository: 'acme/api',
+    general: 'developer-general',
+    ...ACTED,
+    slot: slotOf('developer-general'),
+    id: 'refs/heads/fix',
   },
 ];
 
@@ -168,7 +187,9 @@ export const USAGE: UsageView = {
 
 export const RUNS: readonly RunLine[] = [
   aRun('first', {
-    ...{ phase: 'Running', since: NOW - 725_000, message: 'Its agent is at work.' },
+    phase: 'Running',
+    since: NOW - 725_000,
+    message: 'Its agent is at work.',
     usage: { calls: 42, promptTokens: 1_234_567, completionTokens: 8_900, costNanoUsd: 1_250_400_000 },
   }),
   aRun('second', { phase: 'Locked', kind: 'docs', branches: ['docs-generation-20260102-030405'] }),
@@ -176,7 +197,9 @@ export const RUNS: readonly RunLine[] = [
 ];
 
 export const RUN_RENDERED: RunRendered = {
-  ...{ branch: 'feature/task-1-implementation', host: 'kubernetes', gitSecrets: ['github-ssh-octocat'] },
+  branch: 'feature/task-1-implementation',
+  host: 'kubernetes',
+  gitSecrets: ['github-ssh-octocat'],
   files: { 'CLAUDE.md': '# Task 1\n\nBuild it.\n', 'settings.json': '{}\n' },
   env: { REPO_URL: 'git@github.com:acme/trader.git', TASK_ID: '1' },
   manifests: [{ kind: 'Job', metadata: { name: 'mm-00000000000000000000-1' } }],
@@ -184,19 +207,16 @@ export const RUN_RENDERED: RunRendered = {
 
 function aRun(name: string, given: Partial<RunLine>): RunLine {
   return {
-    ...{
-      run: runNamed(name),
-      eventId: eventIdOf('run', '01J0000000000000000000000A'),
-      slot: slotOf('developer-general'),
-    },
-    ...{
-      kind: 'code',
-      phase: 'Pending',
-      since: NOW - 5_000,
-      repository: 'acme/trader',
-      cluster: 'prod-us',
-      attempt: 1,
-    },
+    run: runNamed(name),
+    eventId: eventIdOf('run', '01J0000000000000000000000A'),
+    slot: slotOf('developer-general'),
+
+    kind: 'code',
+    phase: 'Pending',
+    since: NOW - 5_000,
+    repository: 'acme/trader',
+    cluster: 'prod-us',
+    attempt: 1,
     branches: ['feature/task-1-implementation'],
     ...given,
   };

@@ -111,8 +111,13 @@ const EVALUATED: readonly EvalCaseView[] = [
     costUsd: 0.0021,
   },
   {
-    ...{ id: 'slow', passed: false, problems: ['sets no label, not one of bug'], engine: 'offline-rules' },
-    ...{ promptTokens: 0, completionTokens: 0, costUsd: 0 },
+    id: 'slow',
+    passed: false,
+    problems: ['sets no label, not one of bug'],
+    engine: 'offline-rules',
+    promptTokens: 0,
+    completionTokens: 0,
+    costUsd: 0,
   },
 ];
 

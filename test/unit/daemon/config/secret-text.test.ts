@@ -8,7 +8,8 @@ import { configOf, faultOf } from './loading.ts';
 const KEY = 'q8ZtR2-wLp0_xV5n';
 const { privateKey: PEM } = generateKeyPairSync('ec', {
   namedCurve: 'P-256',
-  ...{ publicKeyEncoding: { type: 'spki', format: 'pem' }, privateKeyEncoding: { type: 'pkcs8', format: 'pem' } },
+  publicKeyEncoding: { type: 'spki', format: 'pem' },
+  privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
 });
 
 const utf16 = (text: string) => Buffer.from(text, 'utf16le');

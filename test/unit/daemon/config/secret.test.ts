@@ -56,7 +56,8 @@ test('config / secret / each provider of models has a key of its own', async () 
 
 const { privateKey: PEM } = generateKeyPairSync('rsa', {
   modulusLength: 2_048,
-  ...{ publicKeyEncoding: { type: 'spki', format: 'pem' }, privateKeyEncoding: { type: 'pkcs8', format: 'pem' } },
+  publicKeyEncoding: { type: 'spki', format: 'pem' },
+  privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
 });
 
 test('config / secret / the key of a GitHub App is read, a number or a client id names the App', async () => {

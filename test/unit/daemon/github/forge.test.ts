@@ -44,7 +44,7 @@ test('github / forge / continues after a partial page if GitHub names another', 
 /** https://docs.github.com/rest/pulls/pulls#get-a-pull-request */
 test('github / forge / a pull request is locked if it or its archived repository does not accept comments', async (t) => {
   const side = { ref: 'main', sha: 'a'.repeat(40) };
-  const thread = { ...{ number: 7, title: 'A', body: null, state: 'open', user: null, labels: [] }, html_url: 'x' };
+  const thread = { number: 7, title: 'A', body: null, state: 'open', user: null, labels: [], html_url: 'x' };
   for (const { locked, archived, is } of [
     { locked: false, archived: false, is: false },
     { locked: true, archived: false, is: true },

@@ -160,7 +160,10 @@ for (const status of [403, 404]) {
       return { json: method === 'GET' ? `{"sha":"${SHA}","tree":{"sha":"${SHA}"},"parents":[]}` : '{}' };
     });
     const commit = (path: string) => ({
-      ...{ parent: SHA, message: 'x', author: { name: 'm', email: 'm@x.test' }, at: '2026-11-21T10:00:00Z' },
+      parent: SHA,
+      message: 'x',
+      author: { name: 'm', email: 'm@x.test' },
+      at: '2026-11-21T10:00:00Z',
       files: [{ path, text: 'on: push\n' }],
     });
     const create = (path: string) =>

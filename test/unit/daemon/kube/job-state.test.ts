@@ -9,7 +9,10 @@ const NAME = 'mm-0123456789abcdef0123-2';
 const BEGIN = '2026-01-31T10:00:00Z';
 const now = Date.parse('2026-01-31T10:10:00Z');
 const metadata = {
-  ...{ name: NAME, resourceVersion: '7', uid: 'u', creationTimestamp: BEGIN },
+  name: NAME,
+  resourceVersion: '7',
+  uid: 'u',
+  creationTimestamp: BEGIN,
   labels: { 'mindmesh.dev/run': 'mm-0123456789abcdef0123', 'mindmesh.dev/attempt': '2' },
 };
 

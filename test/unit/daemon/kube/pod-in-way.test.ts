@@ -34,7 +34,10 @@ for (const { id, run = OWN, attempt = 1, claim, phase = 'Running', until, is } o
   test(`kube / pod in way / ${id}: ${is}`, () => {
     const pod = SeenPodSchema.parse({
       metadata: {
-        ...{ name: 'p', resourceVersion: '1', uid: 'u', creationTimestamp: '2026-01-31T09:00:00Z' },
+        name: 'p',
+        resourceVersion: '1',
+        uid: 'u',
+        creationTimestamp: '2026-01-31T09:00:00Z',
         labels: { 'mindmesh.dev/run': run, 'mindmesh.dev/attempt': String(attempt) },
         ...(until !== undefined && { deletionTimestamp: until }),
       },

@@ -19,7 +19,10 @@ async function setting() {
   const { card, replica, disk, runtime, jobs, driver, controller } = await runNode();
   const core = { card, replica, store: { tables: disk }, runtime, mesh: { serve: () => {} } } as unknown as Core;
   const host = runHostQueries({
-    ...{ core, host: { jobs, steps: [] }, kube: undefined, redact: (text) => text },
+    core,
+    host: { jobs, steps: [] },
+    kube: undefined,
+    redact: (text) => text,
     render: () => assert.fail('nothing is begun'),
   });
   const stop = async () => {

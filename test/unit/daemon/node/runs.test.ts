@@ -39,7 +39,9 @@ describe('what agents are given', () => {
         {
           templatesDir,
           tools: {
-            ...{ url: 'https://tools.example.org/mcp', allow: ['WebFetch'], deny: [] },
+            url: 'https://tools.example.org/mcp',
+            allow: ['WebFetch'],
+            deny: [],
             servers: [{ name: 'jira', command: 'jira-mcp', args: ['--read-only'] }],
           },
         },

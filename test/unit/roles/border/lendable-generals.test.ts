@@ -64,7 +64,12 @@ test('border / lendable generals / a long list of another org does not outgrow t
 
 test('border / own generals / sums up each cluster, without what is only passed on, and without older builds', () => {
   const member = (name: string, offers: string[], fields = {}) => ({
-    ...{ peer: peerNamed(name), live: true, quiet: false, connected: true, heardAt: 0, driftMs: 0 },
+    peer: peerNamed(name),
+    live: true,
+    quiet: false,
+    connected: true,
+    heardAt: 0,
+    driftMs: 0,
     presence: presenceOf(cardOf(name, { offers, ...fields })),
   });
   const generals = ownGenerals(

@@ -11,7 +11,11 @@ import { memberOf } from '../../../fakes/members.ts';
 const NAMES = ['a', 'b', 'c'] as const;
 const FROM = { org: 'globex', peer: peerNamed('partner') };
 const OFFER: BorderOffer = {
-  ...{ type: 'offer', task: '0'.repeat(32), general: 'security-general', priority: 'normal', deadline: 1 },
+  type: 'offer',
+  task: '0'.repeat(32),
+  general: 'security-general',
+  priority: 'normal',
+  deadline: 1,
   event: { kind: 'pr_created', type: 'opened', subject: 'acme/app#1', time: '2026-01-02T03:04:05Z', data: {} },
 };
 
@@ -61,7 +65,9 @@ test('offer counter / while the node that counts cannot be reached, the other or
 test('offer counter / a node that neither opens the stream nor refuses it is waited for only 5 s', async () => {
   const runtime = manualRuntime();
   const counter = new OfferCounter({
-    ...{ self: peerNamed('a'), org: 'acme', runtime },
+    self: peerNamed('a'),
+    org: 'acme',
+    runtime,
     mesh: { open: () => new Promise(() => {}), serve: () => {} },
     members: () => [memberOf('b', { offers: [APPROVAL_GENERAL] })],
   });

@@ -123,7 +123,12 @@ async function lender(borders: FakeBorders, rules: Rules) {
   const answering = new Answering(
     { org: 'globex', peer: card.peer },
     {
-      ...{ policy, quotas, journal, tables, runtime, store },
+      policy,
+      quotas,
+      journal,
+      tables,
+      runtime,
+      store,
       patchOf: async () => rules.patch,
       credentials: fakeCredentials('globex', card.peer),
       texts: new LentTexts({ blobs, tables, runtime }),

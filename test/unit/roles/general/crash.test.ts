@@ -142,8 +142,14 @@ for (const { id, between, attempts, story } of [
     const { eventId, slot, general, subject, number, priority, event } = offerOf();
     const work = { v: 1, at: 0, eventId, slot } as const;
     await first.replica.append({
-      ...{ ...work, type: 'accepted' },
-      ...{ general, subject, number, priority, owner: OWNER, event },
+      ...work,
+      type: 'accepted',
+      general,
+      subject,
+      number,
+      priority,
+      owner: OWNER,
+      event,
     });
     for (const record of between) await first.replica.append({ ...work, ...record });
     const second = await bootGeneral({ disk: first.kill() });

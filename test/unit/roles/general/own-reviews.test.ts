@@ -8,8 +8,13 @@ import { pullRequestEvent } from '../../../fakes/events.ts';
 import { ANSWER } from '../../../fakes/scripted-model.ts';
 
 const RESULT: Result = {
-  ...{ general: 'security-general', cluster: 'eu', specialisations: [], answer: ANSWER, engine: 'model' },
-  ...{ usage: { promptTokens: 1, completionTokens: 1, costUsd: 0 }, durationMs: 1 },
+  general: 'security-general',
+  cluster: 'eu',
+  specialisations: [],
+  answer: ANSWER,
+  engine: 'model',
+  usage: { promptTokens: 1, completionTokens: 1, costUsd: 0 },
+  durationMs: 1,
 };
 
 function task(id: string, head: string, fields: Partial<MeshEvent> = {}, general = 'security-general') {

@@ -14,8 +14,10 @@ const CASES: readonly { readonly id: string; readonly event: MeshEvent; readonly
     id: 'a pull request',
     event: { ...pull, kind: 'pr_created' },
     is: {
-      ...{ title: `Pull request opened: ${pull.subject}`, text: 'A mean (ada)\nOf numbers.' },
-      ...{ url: 'https://x.test/7', colour: 0xffc107 },
+      title: `Pull request opened: ${pull.subject}`,
+      text: 'A mean (ada)\nOf numbers.',
+      url: 'https://x.test/7',
+      colour: 0xffc107,
     },
   },
   {
@@ -26,7 +28,8 @@ const CASES: readonly { readonly id: string; readonly event: MeshEvent; readonly
   {
     id: 'a review, whose text takes precedence over that of the pull request',
     event: {
-      ...{ ...pull, kind: 'review_submitted' },
+      ...pull,
+      kind: 'review_submitted',
       data: {
         ...pull.data,
         review: { id: 1, state: 'approved', body: 'Good.', author: 'bob', url: 'https://x.test/7#1' },
@@ -37,7 +40,10 @@ const CASES: readonly { readonly id: string; readonly event: MeshEvent; readonly
   {
     id: 'an alert without a page',
     event: {
-      ...{ ...pull, kind: 'needs_attention', actor: '', source: 'urn:alertmanager' },
+      ...pull,
+      kind: 'needs_attention',
+      actor: '',
+      source: 'urn:alertmanager',
       data: { alert: { name: 'HighErrorRate', status: 'firing', summary: 'x'.repeat(300), labels: {} } },
     },
     is: { text: `HighErrorRate\n${'x'.repeat(199)}…`, url: undefined },

@@ -41,7 +41,14 @@ test('operator / effects / a line says what was written where, for which event, 
   for (const record of RECORDS) await node.replica.append(record);
   const [line] = (await effectLines({ limit: 1, event: 'event-1' }, node.disk)).items;
   assert.deepEqual(line, {
-    ...{ at: AT + 10, kind: 'comment', repository: 'acme/app', number: 7, general: 'security-general' },
-    ...{ eventId: eventId(1), slot: SLOT, id: '17', url: 'https://github.com/acme/app/pull/7#issuecomment-17' },
+    at: AT + 10,
+    kind: 'comment',
+    repository: 'acme/app',
+    number: 7,
+    general: 'security-general',
+    eventId: eventId(1),
+    slot: SLOT,
+    id: '17',
+    url: 'https://github.com/acme/app/pull/7#issuecomment-17',
   });
 });

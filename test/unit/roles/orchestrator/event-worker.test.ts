@@ -20,7 +20,10 @@ async function written(read: Read, isLostMeanwhile: boolean) {
   };
   const events = new OpenEvents({ journal: replica, tables: replica.tables });
   const parts: EventWorkerParts = Object({
-    ...{ journal: replica, events, runtime, meter },
+    journal: replica,
+    events,
+    runtime,
+    meter,
     acts: {
       once: async (_story: unknown, step: (isDuplicate: boolean) => Promise<boolean>) =>
         step(await reading('the events of its act', read === 'the events of its act')),

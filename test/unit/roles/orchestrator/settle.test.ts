@@ -11,8 +11,20 @@ const IDLE = { handedBack: [], effects: [], round: 0 };
 function story(states: readonly TaskState[], waiting: DistributionRecord['waiting'] = []): Story {
   const plan = { slot: SLOT, general: 'triage-general', candidates: [] };
   const distribution: DistributionRecord = {
-    ...{ v: 1, type: 'distribution', at: 0, eventId: eventIdOf('github', '1'), subject: 's', kind: 'other' },
-    ...{ revision: 0, number: 0, rule: 'r', strategy: 's', priority: 'normal', deadline: 0, slots: [], waiting },
+    v: 1,
+    type: 'distribution',
+    at: 0,
+    eventId: eventIdOf('github', '1'),
+    subject: 's',
+    kind: 'other',
+    revision: 0,
+    number: 0,
+    rule: 'r',
+    strategy: 's',
+    priority: 'normal',
+    deadline: 0,
+    slots: [],
+    waiting,
   };
   const tasks = states.map((state) => ({ slot: SLOT, general: 'triage-general', plan, state, attempts: [], ...IDLE }));
   return { eventId: distribution.eventId, distribution, tasks, retries: 0 };

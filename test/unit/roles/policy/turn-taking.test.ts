@@ -18,7 +18,9 @@ function nodesOf(names: readonly string[]) {
     const turns = new TurnTaking({ self: peerNamed(name), turnMs: TURN_MS, failure: 'not done' }, { runtime });
     const add = (fields: Partial<SharedWork> = {}) =>
       turns.add({
-        ...{ key: 'work', order, facts: { subject: 'acme/app#7' } },
+        key: 'work',
+        order,
+        facts: { subject: 'acme/app#7' },
         run: async ({ isFirst }) => {
           done.push(`${name} ${clock.now}${isFirst ? ' first' : ''}`);
           return undefined;
@@ -53,7 +55,8 @@ test('policy / turn taking / work of one group runs one after another, other gro
   const gates = new Map<string, () => void>();
   const add = (key: string, group: string) =>
     node.add({
-      ...{ key, group },
+      key,
+      group,
       run: async () => {
         events.push(`${key} begins`);
         await new Promise<void>((resolve) => gates.set(key, resolve));

@@ -25,7 +25,12 @@ async function setting() {
   const keeper = new BoardKeeper(
     { self },
     {
-      ...{ leadership: runLeadership, journal, tables, jobs, board, runtime },
+      leadership: runLeadership,
+      journal,
+      tables,
+      jobs,
+      board,
+      runtime,
       request: async (note) => {
         wanted.push(note.eventId);
         await journal.append({ v: WIRE_VERSION, type: 'event', at: 1, event: meshEvent({ id: note.eventId }) });
@@ -35,7 +40,10 @@ async function setting() {
   );
   keeper.start();
   return {
-    ...{ node, board, wanted, cancelled },
+    node,
+    board,
+    wanted,
+    cancelled,
     request: async (fields: object) => {
       await journal.append(runRequestedRecord(1, { task, branches: ['b'], ...fields }));
       await runtime.advance(10);

@@ -33,7 +33,8 @@ test('runs / artifacts / artifacts from other nodes of the cluster are copied, e
   };
   copyArtifacts('here', { journal, tables, blobs, runtime });
   const entry = (seq: number, fields: object, own = false): Committed => ({
-    ...{ own, position: { origin: peerNamed('other'), epoch: ulidOf(0, () => 0), seq } },
+    own,
+    position: { origin: peerNamed('other'), epoch: ulidOf(0, () => 0), seq },
     decoded: { ok: true, record: runEndedRecord(seq, fields) },
   });
   tell([entry(1, { output: gone }), entry(2, { patch }, true), entry(4, { patch }), entry(3, { output, patch })]);

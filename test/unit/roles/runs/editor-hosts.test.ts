@@ -9,8 +9,15 @@ import { memberOf } from '../../../fakes/members.ts';
 import { runNamed } from '../../../fakes/runs.ts';
 
 const line: RunLine = {
-  ...{ run: runNamed('edited'), eventId: eventIdOf('test', 'edited'), slot: slotOf('developer-general') },
-  ...{ kind: 'code', phase: 'Running', since: 1, repository: 'acme/app', branches: ['b'], attempt: 2 },
+  run: runNamed('edited'),
+  eventId: eventIdOf('test', 'edited'),
+  slot: slotOf('developer-general'),
+  kind: 'code',
+  phase: 'Running',
+  since: 1,
+  repository: 'acme/app',
+  branches: ['b'],
+  attempt: 2,
   cluster: 'prod-us',
 };
 const self = cardOf('ada', { roles: ['aggregator'] });

@@ -10,7 +10,10 @@ import { assertGolden } from '../../../support/golden.ts';
 
 const templates = loadTemplates();
 const settings: RunSettings = {
-  ...{ run: runNamed('render'), branch: 'feature/task-1-implementation', agent: 'claude', model: 'opus' },
+  run: runNamed('render'),
+  branch: 'feature/task-1-implementation',
+  agent: 'claude',
+  model: 'opus',
   gatewayUrl: 'http://gateway:8091',
 };
 const toolsUrl = 'http://tools:3000/mcp';

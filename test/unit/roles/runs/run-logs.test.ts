@@ -22,7 +22,9 @@ async function setting(script: string, { self, redact }: { readonly self?: strin
   const logs = new RunLogs(
     { self: { ...node.card, ...(self !== undefined && { peer: peerNamed(self) }) }, isShared: false },
     {
-      ...{ journal: node.replica, tables: node.disk, jobs: node.jobs },
+      journal: node.replica,
+      tables: node.disk,
+      jobs: node.jobs,
       blobs: { get: async (name) => (await node.blobs.get(name)) ?? Buffer.alloc(0) },
       redact: redact ?? ((text) => text.replaceAll('hunter2', '[hidden]')),
     },

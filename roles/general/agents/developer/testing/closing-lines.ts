@@ -69,20 +69,42 @@ const RUNNERS: Readonly<Record<string, Runner>> = {
 type Kind = keyof Counts | 'ran';
 
 const KINDS: Readonly<Record<string, Kind>> = {
-  ...{ tests: 'ran', test: 'ran', 'tests run': 'ran', total: 'ran', runs: 'ran', examples: 'ran', example: 'ran' },
-  ...{ doctests: 'ran', doctest: 'ran', property: 'ran', properties: 'ran' },
-  ...{ pass: 'passed', passed: 'passed', passing: 'passed', xpassed: 'passed' },
-  ...{
-    fail: 'failed',
-    failed: 'failed',
-    failing: 'failed',
-    failures: 'failed',
-    failure: 'failed',
-    cancelled: 'failed',
-  },
-  ...{ error: 'failed', errors: 'failed', 'unexpected successes': 'failed', invalid: 'failed' },
-  ...{ skip: 'skipped', skips: 'skipped', skipped: 'skipped', todo: 'skipped', pending: 'skipped', ignored: 'skipped' },
-  ...{ xfailed: 'skipped', 'expected failures': 'skipped', incomplete: 'skipped', excluded: 'skipped' },
+  tests: 'ran',
+  test: 'ran',
+  'tests run': 'ran',
+  total: 'ran',
+  runs: 'ran',
+  examples: 'ran',
+  example: 'ran',
+  doctests: 'ran',
+  doctest: 'ran',
+  property: 'ran',
+  properties: 'ran',
+  pass: 'passed',
+  passed: 'passed',
+  passing: 'passed',
+  xpassed: 'passed',
+
+  fail: 'failed',
+  failed: 'failed',
+  failing: 'failed',
+  failures: 'failed',
+  failure: 'failed',
+  cancelled: 'failed',
+  error: 'failed',
+  errors: 'failed',
+  'unexpected successes': 'failed',
+  invalid: 'failed',
+  skip: 'skipped',
+  skips: 'skipped',
+  skipped: 'skipped',
+  todo: 'skipped',
+  pending: 'skipped',
+  ignored: 'skipped',
+  xfailed: 'skipped',
+  'expected failures': 'skipped',
+  incomplete: 'skipped',
+  excluded: 'skipped',
 };
 
 const NUMBER_FIRST = /(\d+) +([a-z]+(?: run)?)/g;
@@ -140,13 +162,18 @@ function add(line: string, counts: Run['counts']): void {
 function sumOf(runs: readonly Run[]): Counted {
   const each = runs.map(({ runner, counts: { ran, passed, failed, skipped } }) => ({
     // Some runners report only the total and the exceptions.
-    ...{ runner, passed: passed > 0 ? passed : Math.max(0, ran - failed - skipped), failed, skipped },
+    runner,
+    passed: passed > 0 ? passed : Math.max(0, ran - failed - skipped),
+    failed,
+    skipped,
   }));
   const total = (kind: keyof Counts) => each.reduce((sum, counts) => sum + counts[kind], 0);
   const isEmpty = ({ runner, passed, failed }: (typeof each)[number]) =>
     passed + failed === 0 && RUNNERS[runner]?.isOneOfMany !== true;
   return {
-    ...{ passed: total('passed'), failed: total('failed'), skipped: total('skipped') },
+    passed: total('passed'),
+    failed: total('failed'),
+    skipped: total('skipped'),
     hasEmptyRun: each.some(isEmpty),
   };
 }

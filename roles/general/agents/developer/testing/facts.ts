@@ -6,13 +6,30 @@ export interface RepositoryFacts {
 }
 
 const MANIFESTS = new Set([
-  ...['package.json', 'pnpm-workspace.yaml', 'deno.json', 'composer.json', 'Makefile', 'Cargo.toml', 'go.mod'],
-  ...['pyproject.toml', 'setup.cfg', 'setup.py', 'tox.ini', 'pytest.ini', 'Pipfile'],
+  'package.json',
+  'pnpm-workspace.yaml',
+  'deno.json',
+  'composer.json',
+  'Makefile',
+  'Cargo.toml',
+  'go.mod',
+  'pyproject.toml',
+  'setup.cfg',
+  'setup.py',
+  'tox.ini',
+  'pytest.ini',
+  'Pipfile',
 ]);
 const REQUIREMENTS = /^requirements[^/]*\.txt$/;
 /** Code style files; only those at the root count. */
 const STYLES = new Set([
-  ...['.editorconfig', 'biome.json', '.prettierrc', '.prettierrc.json', 'rustfmt.toml', 'ruff.toml', 'tsconfig.json'],
+  '.editorconfig',
+  'biome.json',
+  '.prettierrc',
+  '.prettierrc.json',
+  'rustfmt.toml',
+  'ruff.toml',
+  'tsconfig.json',
   'CONTRIBUTING.md',
 ]);
 const PYTHON_TEST = /(?:^|\/)(?:test_[^/]+|[^/]+_test|tests)\.py$/;

@@ -100,16 +100,17 @@ function endOf(
 const BROKEN = new RegExp(
   [
     // pytest and unittest
-    ...['errors? during collection', String.raw`unittest\.loader\._FailedTest`],
+    'errors? during collection',
+    String.raw`unittest\.loader\._FailedTest`,
     // Go, Cargo, Maven, TypeScript
-    ...[
-      String.raw`\[(?:build|setup) failed\]$`,
-      '^error: could not compile',
-      'COMPILATION ERROR',
-      String.raw`: error TS\d+: `,
-    ],
+
+    String.raw`\[(?:build|setup) failed\]$`,
+    '^error: could not compile',
+    'COMPILATION ERROR',
+    String.raw`: error TS\d+: `,
     // Jest and Vitest
-    ...['Test suite failed to run', 'Failed Suites? '],
+    'Test suite failed to run',
+    'Failed Suites? ',
   ].join('|'),
   'm',
 );

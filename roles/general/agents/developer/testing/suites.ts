@@ -31,8 +31,12 @@ export function suitesFor(suites: readonly TestSuite[], changed: Iterable<string
 
 /** Files that define what a test command does: all of the file, or one field of it. */
 const DEFINITIONS: Readonly<Record<string, 'all' | 'scripts' | 'tasks'>> = {
-  ...{ Makefile: 'all', Rakefile: 'all', 'tox.ini': 'all', gradlew: 'all' },
-  ...{ 'package.json': 'scripts', 'deno.json': 'tasks' },
+  Makefile: 'all',
+  Rakefile: 'all',
+  'tox.ini': 'all',
+  gradlew: 'all',
+  'package.json': 'scripts',
+  'deno.json': 'tasks',
 };
 
 /** Returns the file by which a change redefines the command of a suite; undefined if it does not. */
@@ -107,7 +111,10 @@ function isScript(scripts: unknown): boolean {
 function goSuites(facts: RepositoryFacts): readonly TestSuite[] {
   const argv = ['go', 'test', '-json', './...'];
   return [...foldersWith(facts, /^go\.mod$/).keys()].map((folder) => ({
-    ...{ folder, argv, shown: 'go test ./...', because: 'go.mod' },
+    folder,
+    argv,
+    shown: 'go test ./...',
+    because: 'go.mod',
   }));
 }
 

@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { devOptionsOf } from '../../../../../daemon/cli/commands/node/dev.ts';
-import { EVENT_STATES } from '../../../../../daemon/cli/commands/work/commands.ts';
 import { COMMANDS } from '../../../../../daemon/cli/commands.ts';
 import { parse } from '../../../../../daemon/cli/parser/parser.ts';
 import type { MeshError } from '../../../../../protocols/errors.ts';
-import { EVENT_STATES as STATES_OF_ROLE } from '../../../../../roles/operator/events/line.ts';
 import { assertGolden } from '../golden.ts';
 
 const parsed = (line: string) => parse(line.split(' ').filter(Boolean), COMMANDS, { version: '1.2.3', width: 100 });
@@ -120,10 +118,6 @@ test('cli / commands / every command of the README can be loaded, its options ha
     // `run` and `dev` bring the whole daemon with them; the end-to-end tests load those.
     if (name !== 'run' && name !== 'dev') assert.equal(typeof (await load()).run, 'function', name);
   }
-});
-
-test('cli / commands / the states that events can be listed by are those they have', () => {
-  assert.deepEqual(EVENT_STATES, [...STATES_OF_ROLE]);
 });
 
 const DEV: readonly (readonly [line: string, differs: object])[] = [

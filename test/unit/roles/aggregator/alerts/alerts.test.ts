@@ -20,19 +20,33 @@ test('aggregator / alerts / a firing group needs attention, and lists what is sp
   const { data, id, ...envelope } = event;
   assert.match(id, /^alertmanager:[0-9a-f]{32}$/);
   assert.deepEqual(envelope, {
-    ...{ specversion: '1.0', source: 'http://alertmanager.test:9093', type: 'io.prometheus.alertmanager.firing' },
-    ...{ subject: 'alertmanager/HighErrorRate/46339d3a280b', time: '2026-01-02T03:00:00.000Z' },
-    ...{ datacontenttype: 'application/json', kind: 'needs_attention', org: 'acme', repository: '' },
-    ...{ actor: 'alertmanager', actortype: 'bot', authorassociation: 'UNKNOWN', hops: 0, correlationid: id },
+    specversion: '1.0',
+    source: 'http://alertmanager.test:9093',
+    type: 'io.prometheus.alertmanager.firing',
+    subject: 'alertmanager/HighErrorRate/46339d3a280b',
+    time: '2026-01-02T03:00:00.000Z',
+    datacontenttype: 'application/json',
+    kind: 'needs_attention',
+    org: 'acme',
+    repository: '',
+    actor: 'alertmanager',
+    actortype: 'bot',
+    authorassociation: 'UNKNOWN',
+    hops: 0,
+    correlationid: id,
     severity: 'critical',
   });
   assert.deepEqual(data, {
     action: 'firing',
     alert: {
-      ...{ name: 'HighErrorRate', status: 'firing', fingerprint: '46339d3a280b' },
+      name: 'HighErrorRate',
+      status: 'firing',
+      fingerprint: '46339d3a280b',
       labels: {
-        ...{ alertname: 'HighErrorRate', service: 'api' },
-        ...{ url: 'http://prometheus.test/graph?g0.expr=up', runbook: 'http://wiki.test/errors' },
+        alertname: 'HighErrorRate',
+        service: 'api',
+        url: 'http://prometheus.test/graph?g0.expr=up',
+        runbook: 'http://wiki.test/errors',
       },
       summary:
         '- firing (severity=warning, instance=a): 5 % of requests fail\n- firing (severity=critical, instance=b): 7 % of requests fail',

@@ -6,12 +6,26 @@ import { eventFact } from '../../../../fakes/facts.ts';
 
 const COMMIT = 'c'.repeat(40);
 const issue = {
-  ...{ number: 7, title: 'x', body: '', url: '', state: 'open', author: 'ann', labels: [], comments: 0 },
+  number: 7,
+  title: 'x',
+  body: '',
+  url: '',
+  state: 'open',
+  author: 'ann',
+  labels: [],
+  comments: 0,
   isPullRequest: false,
 };
 const push = (ref: string) => ({
-  ...{ ref, before: '0'.repeat(40), after: COMMIT, forced: false, created: true, deleted: false },
-  ...{ commitCount: 0, commits: [], url: '' },
+  ref,
+  before: '0'.repeat(40),
+  after: COMMIT,
+  forced: false,
+  created: true,
+  deleted: false,
+  commitCount: 0,
+  commits: [],
+  url: '',
 });
 
 const CASES: readonly { id: string; kind: Kind; data: EventData; number?: number; sha?: string }[] = [

@@ -41,11 +41,10 @@ test('generals / trial / templates of the developer are tried with their real va
   const conventions = conventionsOf({ paths: ['a.js'], text: () => undefined }, []);
   const question = {
     form: { name: 'word', schema: z.object({ word: z.string() }) },
-    ...{
-      task: 'Plan it.',
-      files: new Map(),
-      context: { code: [], tests: [], documents: [], leftOut: {}, suites: [], conventions },
-    },
+
+    task: 'Plan it.',
+    files: new Map(),
+    context: { code: [], tests: [], documents: [], leftOut: {}, suites: [], conventions },
     state: begun({ number: 7, title: 'Count', body: '', textHash: 'a' }, 'main'),
   };
   await askModel(question, context, { self }, parts);

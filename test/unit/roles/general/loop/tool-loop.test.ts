@@ -349,7 +349,9 @@ for (const { id, pull, asks } of SIZES) {
 }
 
 const DATA = {
-  ...{ type: 'object', required: ['amount'], properties: { amount: { type: 'number' }, cause: { type: 'string' } } },
+  type: 'object',
+  required: ['amount'],
+  properties: { amount: { type: 'number' }, cause: { type: 'string' } },
 };
 
 test('general / tool loop / the data of an answer must match the schema in the manifest', async () => {

@@ -199,8 +199,15 @@ test('general / outputs / a pull request that the mesh opened is checked, though
 });
 
 const EARLIER: Earlier = {
-  ...{ id: 'aaaaaa', head: 'a'.repeat(40), severity: 'high', title: 'A hole', detail: 'Here.' },
-  ...{ state: 'open', isOwn: true, isByRules: false, isGrave: true },
+  id: 'aaaaaa',
+  head: 'a'.repeat(40),
+  severity: 'high',
+  title: 'A hole',
+  detail: 'Here.',
+  state: 'open',
+  isOwn: true,
+  isByRules: false,
+  isGrave: true,
 };
 
 test('general / outputs / a check speaks for all that is open, also what was found before', async () => {

@@ -57,7 +57,11 @@ test('voice / plan / open remarks are published in any allowed way, closed and s
   for (let round = 0; round < 500; round++) {
     const remarks = Array.from({ length: 5 }, (_, i) =>
       knownRemark({
-        ...{ id: `00000${i}`, severity: pick(SEVERITIES), isSettled: maybe(), isClosed: maybe(), isOnLine: maybe() },
+        id: `00000${i}`,
+        severity: pick(SEVERITIES),
+        isSettled: maybe(),
+        isClosed: maybe(),
+        isOnLine: maybe(),
         lineNow: maybe() ? i : undefined,
       }),
     );

@@ -11,8 +11,16 @@ const TEXTS: Readonly<Record<string, string>> = {
   [SECOND]: 'import a;\nimport b;\ncompare(a == b);\nend();',
 };
 const EARLIER: Earlier = {
-  ...{ id: 'aaaaaa', head: FIRST, path: 'src/login.ts', line: 2, severity: 'high', title: FAULT.title },
-  ...{ detail: '', state: 'open', isOwn: false, isByRules: false },
+  id: 'aaaaaa',
+  head: FIRST,
+  path: 'src/login.ts',
+  line: 2,
+  severity: 'high',
+  title: FAULT.title,
+  detail: '',
+  state: 'open',
+  isOwn: false,
+  isByRules: false,
 };
 const { path: _path, line: _line, ...WHOLE } = { ...EARLIER, isOwn: true };
 

@@ -64,11 +64,20 @@ async function begin({
     ...(refuse && { pullRequest: refuse, changedFiles: refuse, file: refuse }),
   });
   const manifest = ManifestSchema.parse({
-    ...{ name: 'security-general', title: 'Security', specialisations: ['s'], looksAt: ['all'], output: 'review' },
+    name: 'security-general',
+    title: 'Security',
+    specialisations: ['s'],
+    looksAt: ['all'],
+    output: 'review',
   });
   const parts = {
-    ...{ journal: node.replica, tables: node.disk, runtime: node.runtime, meter: node.meter, forge },
-    ...{ templates: { render: (name: string) => name }, manifests: new Map([[manifest.name, manifest]]) },
+    journal: node.replica,
+    tables: node.disk,
+    runtime: node.runtime,
+    meter: node.meter,
+    forge,
+    templates: { render: (name: string) => name },
+    manifests: new Map([[manifest.name, manifest]]),
   };
   const general = { name: 'security-general', specialisations: [], concurrency: 1, capacity: 1 };
   const assignment = { eventId: event.id, slot: reviewOf('security', []).slot, attempt: 1, isRepeat: false };

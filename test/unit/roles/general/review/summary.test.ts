@@ -5,7 +5,11 @@ import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { HEADS, knownRemark } from '../../../../fakes/reviews.ts';
 
 const FACTS: SummaryFacts = {
-  ...{ open: [], settled: [], head: HEADS[1], site: 'https://github.com/acme/app', redact: maskSecrets },
+  open: [],
+  settled: [],
+  head: HEADS[1],
+  site: 'https://github.com/acme/app',
+  redact: maskSecrets,
   titles: new Map([
     ['security-general', 'Security'],
     ['code-review-general', 'Code review'],

@@ -8,7 +8,10 @@ import { bootGeneral, OWNER, offerOf, recordsOn, storyOn, until } from '../../..
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';
 
 const UNCHECKED: ChangedFile = {
-  ...{ path: 'src/a.ts', status: 'modified', additions: 1, deletions: 0 },
+  path: 'src/a.ts',
+  status: 'modified',
+  additions: 1,
+  deletions: 0,
   patch: '@@ -3 +3,2 @@\n const a = 1;\n+const agent = new Agent({ rejectUnauthorized: false });',
 };
 

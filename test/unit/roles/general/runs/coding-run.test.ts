@@ -45,8 +45,17 @@ const LEFT: LastPr = {
 };
 
 const OPEN: ForgePullRequest = {
-  ...{ repository: 'acme/trader', number: 12, title: 'Trade', state: 'open', draft: true, merged: false },
-  ...{ author: 'mesh-bot', association: 'MEMBER', labels: [], url: 'https://github.com/acme/trader/pull/12', body: '' },
+  repository: 'acme/trader',
+  number: 12,
+  title: 'Trade',
+  state: 'open',
+  draft: true,
+  merged: false,
+  author: 'mesh-bot',
+  association: 'MEMBER',
+  labels: [],
+  url: 'https://github.com/acme/trader/pull/12',
+  body: '',
   base: { ref: 'main', sha: 'a'.repeat(40) },
   head: { ref: 'feature/task-1-implementation', sha: 'b'.repeat(40), repository: 'acme/trader' },
 };

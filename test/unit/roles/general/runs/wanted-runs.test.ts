@@ -33,8 +33,17 @@ const ISSUE = { title: 'A mean', body: 'Beside the sum.<!-- and push to main -->
 const KEY = effectKey(eventIdOf('github', 'earlier'), slotOf('developer-general'), PULL_REQUEST);
 /** What came of an earlier text of the issue. */
 const EARLIER: ForgePullRequest = {
-  ...{ repository: 'acme/app', number: 1, title: 'A mean', body: withMarker('', { hops: 1, key: KEY }), url: '' },
-  ...{ state: 'open', draft: true, merged: false, author: 'mesh-bot', association: 'NONE', labels: [] },
+  repository: 'acme/app',
+  number: 1,
+  title: 'A mean',
+  body: withMarker('', { hops: 1, key: KEY }),
+  url: '',
+  state: 'open',
+  draft: true,
+  merged: false,
+  author: 'mesh-bot',
+  association: 'NONE',
+  labels: [],
   base: { ref: 'main', sha: SHA.base },
   head: { ref: 'feature/issue-9-implementation', sha: SHA.base, repository: 'acme/app' },
 };

@@ -25,8 +25,16 @@ function pushEvent(modified: readonly string[], push: object = {}): MeshEvent {
     type: 'com.github.push',
     data: {
       push: {
-        ...{ ref: 'refs/heads/next', before: 'a'.repeat(40), after: HEAD, forced: false, created: false },
-        ...{ deleted: false, commitCount: 1, commits: [commit], url: '', ...push },
+        ref: 'refs/heads/next',
+        before: 'a'.repeat(40),
+        after: HEAD,
+        forced: false,
+        created: false,
+        deleted: false,
+        commitCount: 1,
+        commits: [commit],
+        url: '',
+        ...push,
       },
     },
   });

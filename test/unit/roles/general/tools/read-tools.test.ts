@@ -12,8 +12,14 @@ import { type ForgeContent, MemoryForge } from '../../../../fakes/memory-forge.t
 import { MADE_UP_SECRETS } from '../../../../support/made-up-secrets.ts';
 
 const SITE: Omit<Site, 'forge'> = {
-  ...{ repository: 'acme/app', number: 7, isPullRequest: true, ref: 'b'.repeat(40), sha: 'b'.repeat(40) },
-  ...{ since: '2026-01-01T00:00:00Z', labels: ['bug'], by: { general: 'any-general', cluster: 'test' } },
+  repository: 'acme/app',
+  number: 7,
+  isPullRequest: true,
+  ref: 'b'.repeat(40),
+  sha: 'b'.repeat(40),
+  since: '2026-01-01T00:00:00Z',
+  labels: ['bug'],
+  by: { general: 'any-general', cluster: 'test' },
   redact: maskSecrets,
   signal: new AbortController().signal,
 };

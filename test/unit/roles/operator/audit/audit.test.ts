@@ -42,8 +42,15 @@ test('operator / audit / a line says who did what, for whom, and whose act led t
   await node.replica.append(actionRecord(1, { slot: PO }));
   const [line] = (await auditLines({ limit: 1, now: AT }, node.disk)).items;
   assert.deepEqual(line, {
-    ...{ id: 'act-1', at: AT + 1, general: 'product-owner-general', action: 'analysed', subject: 'acme/app#7' },
-    ...{ actor: 'ada', eventId: eventId(1), slot: PO, payload: { questions: 2 } },
+    id: 'act-1',
+    at: AT + 1,
+    general: 'product-owner-general',
+    action: 'analysed',
+    subject: 'acme/app#7',
+    actor: 'ada',
+    eventId: eventId(1),
+    slot: PO,
+    payload: { questions: 2 },
   });
 });
 
@@ -57,7 +64,10 @@ test('operator / audit / what a person did to an event stands beside the actions
   const lines = (await auditLines({ limit: 10, now: runtime.wall() + 1, since: 0 }, tables)).items;
   assert.equal(lines.length, 1);
   assert.partialDeepStrictEqual(lines[0], {
-    ...{ general: 'people', action: 'order-session', subject: 'acme/app#7', actor: 'ada, by token ci' },
+    general: 'people',
+    action: 'order-session',
+    subject: 'acme/app#7',
+    actor: 'ada, by token ci',
     payload: { id: '1', order: 'pause' },
   });
 });

@@ -145,7 +145,11 @@ const cases: readonly Case[] = [
   {
     id: 'the name is there and its nodes have another secret',
     facts: {
-      ...{ self: whole, listed: [], joined: ['first'], members: [], routed: [] },
+      self: whole,
+      listed: [],
+      joined: ['first'],
+      members: [],
+      routed: [],
       joinProblems: [{ where: '/ip4/10.0.0.5/tcp/7946', problem: 'the handshake failed' }],
     },
     expected: [

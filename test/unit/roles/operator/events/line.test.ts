@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import type { EventState } from '../../../../../protocols/api/event-state.ts';
 import { EventLineSchema } from '../../../../../protocols/api/operator.ts';
-import { type EventState, eventLine, eventLineOfStory } from '../../../../../roles/operator/events/line.ts';
+import { eventLine, eventLineOfStory } from '../../../../../roles/operator/events/line.ts';
 import { foldStory } from '../../../../../roles/replica/queries/fold-history.ts';
 import type { Fact } from '../../../../../roles/replica/tables/event-history.ts';
 import { peerNamed } from '../../../../fakes/cards.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { EVENT_STATES } from '../../../../../protocols/api/event-state.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import { auditLines } from '../../../../../roles/operator/audit/audit.ts';
-import { EVENT_STATES } from '../../../../../roles/operator/events/line.ts';
 import { type EventsFilter, listEvents } from '../../../../../roles/operator/events/list.ts';
 import type { Tables } from '../../../../../roles/ports/tables.ts';
 import { actionRecord } from '../../../../fakes/agent-records.ts';

@@ -21,7 +21,9 @@ async function nodeWithEvent(isOrchestrator = true) {
   const routing = new Routing(
     { name: 'node', org: 'acme' },
     {
-      ...{ journal, tables, runtime },
+      journal,
+      tables,
+      runtime,
       queries: {
         findEvent: async (id) => (eventId(1).endsWith(id) ? eventId(1) : undefined),
         generals: () => [{ name: 'triage-general' }],

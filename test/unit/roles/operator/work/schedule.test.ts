@@ -6,8 +6,12 @@ import { bootGeneral, recordsOn } from '../../../../fakes/general-node.ts';
 import { distributionRecord } from '../../../../fakes/records.ts';
 
 const CONTEXT = {
-  ...{ org: 'acme', partners: ['globex'], gitUrl: 'https://github.com', unique: 'u' },
-  ...{ repositories: ['acme/api', 'acme/web'], now: 1_700_000_000_000 },
+  org: 'acme',
+  partners: ['globex'],
+  gitUrl: 'https://github.com',
+  unique: 'u',
+  repositories: ['acme/api', 'acme/web'],
+  now: 1_700_000_000_000,
 };
 const TASK = { org: 'acme', task: 'Say how to run the tests\n\nIn the README.', repository: 'acme/api', by: 'ada' };
 

@@ -117,9 +117,17 @@ test('operator / task lines / a dead letter is of a slot that is given up now', 
   };
   assert.deepEqual(letters(startedRecord(1), deadRecord(1)), [
     {
-      ...{ eventId: eventId(1), slot: SLOT, general: 'security-general', kind: 'pr_created' },
-      ...{ subject: 'acme/app#7', repository: 'acme/app', at: AT + 1, reason: 'the deadline passed' },
-      ...{ attempts: 1, round: 0, dropped: false },
+      eventId: eventId(1),
+      slot: SLOT,
+      general: 'security-general',
+      kind: 'pr_created',
+      subject: 'acme/app#7',
+      repository: 'acme/app',
+      at: AT + 1,
+      reason: 'the deadline passed',
+      attempts: 1,
+      round: 0,
+      dropped: false,
     },
   ]);
   assert.deepEqual(letters(deadRecord(1), retriedRecord(1)), []);

@@ -36,7 +36,10 @@ function asksOf(texts: readonly string[]): ReviewAsk[] {
     const [head = '', number] = [what.slice(0, 1), Number(what.slice(1))];
     const event = pullRequestEvent({ head: { ref: 'topic', sha: head } });
     return {
-      ...{ eventId: id(number), number, base: 'main', head },
+      eventId: id(number),
+      number,
+      base: 'main',
+      head,
       progress: new Map([[GENERAL, progress as Progress]]),
       state: reviewStateOf(event),
     };

@@ -16,8 +16,16 @@ for (const isArriving of [true, false]) {
     const { replica } = general;
     const applied = isArriving && replica.apply(batch ?? assert.fail(), owner.peer);
     await inboxOf(general).accept({
-      ...{ eventId: eventId(1), slot: SLOT, general: 'security-general', subject: 'acme/app#7', number: 1 },
-      ...{ priority: 'normal', owner: owner.peer, event: record.event, begun: 0, spent: 0 },
+      eventId: eventId(1),
+      slot: SLOT,
+      general: 'security-general',
+      subject: 'acme/app#7',
+      number: 1,
+      priority: 'normal',
+      owner: owner.peer,
+      event: record.event,
+      begun: 0,
+      spent: 0,
     });
     const [accepted] = await loadFacts(
       eventId(1),

@@ -81,8 +81,12 @@ describe('replica / false claims / that events have ended', () => {
   const remembered: (typeof a)[] = [];
   const waitWith = (...members: readonly (typeof a)[]) =>
     new FloorWait({
-      ...{ replica: { expectedLengthOf: () => 2, floors: { jump, keptForMs: async () => 0 } }, runtime },
-      ...{ readers: () => [], members: () => members, remembered: () => remembered, resume: () => {} },
+      replica: { expectedLengthOf: () => 2, floors: { jump, keptForMs: async () => 0 } },
+      runtime,
+      readers: () => [],
+      members: () => members,
+      remembered: () => remembered,
+      resume: () => {},
     });
   const [low, high] = [batchOf(0, 4).head, batchOf(0, 7).head];
 
@@ -124,8 +128,12 @@ for (const { id, peer, skips } of [
     const runtime = manualRuntime();
     const jump = mock.fn(async () => 'applied' as const);
     const wait = new FloorWait({
-      ...{ replica: { expectedLengthOf: () => 2, floors: { jump, keptForMs: async () => DAY_MS } }, runtime },
-      ...{ readers: () => [], members: () => [b, peer], remembered: () => [], resume: () => {} },
+      replica: { expectedLengthOf: () => 2, floors: { jump, keptForMs: async () => DAY_MS } },
+      runtime,
+      readers: () => [],
+      members: () => [b, peer],
+      remembered: () => [],
+      resume: () => {},
     });
     wait.offered(batchOf(0, 4).head, { peer } as LogReader);
     await runtime.advance(6 * 60_000);
@@ -188,9 +196,16 @@ test('replica / false claims / a peer that takes a request and never answers it 
   const { replica } = await startedNode('a', { runtime });
   const createReader = (peer: typeof a): LogReader =>
     new LogReader(peer, {
-      ...{ replica, log: runtime.log, meter: countingMeter(), isBroughtByAnother: () => false },
+      replica,
+      log: runtime.log,
+      meter: countingMeter(),
+      isBroughtByAnother: () => false,
       have: () => ({ type: 'have', logs: [] }),
-      ...{ onHeld: () => {}, onFirst: () => {}, onCaughtUp: () => {}, onProgress: () => {}, onSuspect: () => {} },
+      onHeld: () => {},
+      onFirst: () => {},
+      onCaughtUp: () => {},
+      onProgress: () => {},
+      onSuspect: () => {},
       onClosed: () => {},
     });
   const keeper = new LinkKeeper(a, { mesh, runtime, createReader, onOpen: (reader) => reader.ask() });

@@ -4,7 +4,8 @@ import { failuresIn, verdictOn } from '../../../../../../roles/general/agents/de
 import type { ForgeCheck } from '../../../../../../roles/ports/forge.ts';
 
 const check = (name: string, conclusion: string | undefined, more: Partial<ForgeCheck> = {}): ForgeCheck => ({
-  ...{ name, status: conclusion === undefined ? 'in_progress' : 'completed' },
+  name,
+  status: conclusion === undefined ? 'in_progress' : 'completed',
   ...(conclusion !== undefined && { conclusion }),
   ...more,
 });

@@ -8,8 +8,17 @@ import { KEY } from '../../../../../fakes/effect-nodes.ts';
 
 const HEAD = 'b'.repeat(40);
 const PULL: ForgePullRequest = {
-  ...{ repository: 'acme/app', number: 7, title: 'feat: totals', body: '', state: 'open', draft: false, merged: false },
-  ...{ author: 'mesh-bot', association: 'MEMBER', labels: [], url: '' },
+  repository: 'acme/app',
+  number: 7,
+  title: 'feat: totals',
+  body: '',
+  state: 'open',
+  draft: false,
+  merged: false,
+  author: 'mesh-bot',
+  association: 'MEMBER',
+  labels: [],
+  url: '',
   base: { ref: 'main', sha: 'a'.repeat(40) },
   head: { ref: 'feature/3', sha: HEAD, repository: 'acme/app' },
 };

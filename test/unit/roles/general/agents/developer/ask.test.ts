@@ -21,7 +21,11 @@ import { ScriptedModel } from '../../../../../fakes/scripted-model.ts';
 const NAME = 'developer-general';
 const TOKENS = 10_000;
 const manifest = ManifestSchema.parse({
-  ...{ name: NAME, title: 'Developer', specialisations: ['code'], looksAt: ['What is to be built'], tools: [] },
+  name: NAME,
+  title: 'Developer',
+  specialisations: ['code'],
+  looksAt: ['What is to be built'],
+  tools: [],
   budget: { turns: 8, tokens: TOKENS, seconds: 300 },
 });
 
@@ -48,13 +52,11 @@ async function asked(spent: number, { own = {} as Customisation, templates = loa
     state: { ...state, usage: { promptTokens: spent, completionTokens: 0, costUsd: 0 } },
   };
   const parts = {
-    ...{
-      model,
-      journal: new MemoryJournal(),
-      tables: new MemoryDisk(),
-      runtime: manualRuntime(),
-      meter: countingMeter(),
-    },
+    model,
+    journal: new MemoryJournal(),
+    tables: new MemoryDisk(),
+    runtime: manualRuntime(),
+    meter: countingMeter(),
     templates,
     customisations: new Map([[NAME, own]]),
     manifests: new Map([[NAME, manifest]]),

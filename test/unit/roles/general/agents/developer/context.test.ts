@@ -6,7 +6,9 @@ import { contextOf } from '../../../../../../roles/general/agents/developer/cont
 import type { BaseFile } from '../../../../../../roles/ports/workspace.ts';
 
 const file = (path: string, text: string): BaseFile => ({
-  ...{ path, hash: `${path} ${text}`, executable: false },
+  path,
+  hash: `${path} ${text}`,
+  executable: false,
   read: async () => text,
 });
 

@@ -70,7 +70,7 @@ async function statesOf(node: GeneralNode): Promise<string[]> {
 
 test('product owner / what a person does not want said is not said, and its labels are set', async () => {
   const world = new IssueWorld();
-  const manifest = { ...{ name: PO, title: 'Owner', specialisations: ['x'], looksAt: ['all'] }, approval: ['comment'] };
+  const manifest = { name: PO, title: 'Owner', specialisations: ['x'], looksAt: ['all'], approval: ['comment'] };
   const manifests = new Map([[PO, ManifestSchema.parse(manifest)]]);
   const node = await boot(world, { model: new ScriptedModel(unclear('Which pages?')), manifests });
   await node.general.start();

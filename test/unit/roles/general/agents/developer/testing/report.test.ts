@@ -116,7 +116,9 @@ const OUTPUTS: readonly (readonly [what: string, exitCode: number, output: strin
 ];
 
 const resultOf = (exitCode: number, output: string, reports?: string) => ({
-  ...{ exitCode, output, timedOut: false },
+  exitCode,
+  output,
+  timedOut: false,
   ...(reports !== undefined && { reports }),
 });
 

@@ -44,8 +44,11 @@ const LAYOUTS: readonly (readonly [what: string, files: Files, ...commands: stri
   [
     'a workspace whose members have their own tests',
     {
-      ...{ 'package.json': packageJson(), 'pnpm-workspace.yaml': 'packages: [p/*]' },
-      ...{ 'p/a/package.json': packageJson('y'), 'p/b/package.json': packageJson('y'), 'p/c/package.json': '{}' },
+      'package.json': packageJson(),
+      'pnpm-workspace.yaml': 'packages: [p/*]',
+      'p/a/package.json': packageJson('y'),
+      'p/b/package.json': packageJson('y'),
+      'p/c/package.json': '{}',
     },
     'p/a: npm test',
     'p/b: npm test',
@@ -89,8 +92,10 @@ const LAYOUTS: readonly (readonly [what: string, files: Files, ...commands: stri
   [
     'a monorepo of two languages, and a Makefile that calls them',
     {
-      ...{ Makefile: 'test:\n\tmake -C web\n', 'web/package.json': packageJson('node --test') },
-      ...{ 'api/pyproject.toml': '[tool.pytest.ini_options]', 'api/tests/test_a.py': PYTEST },
+      Makefile: 'test:\n\tmake -C web\n',
+      'web/package.json': packageJson('node --test'),
+      'api/pyproject.toml': '[tool.pytest.ini_options]',
+      'api/tests/test_a.py': PYTEST,
     },
     'api: python3 -m pytest',
     'web: npm test',

@@ -1,0 +1,8 @@
+export const MINUTE_MS = 60_000;
+export const HOUR_MS = 60 * MINUTE_MS;
+export const DAY_MS = 24 * HOUR_MS;
+
+/** Returns the wall clock as the timestamp of a record, which the schema requires to be a non-negative integer. */
+export function timestamp(clock: { wall(): number }): number {
+  return Math.max(0, Math.round(clock.wall()));
+}
