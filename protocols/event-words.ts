@@ -61,6 +61,10 @@ export const READERS = ['people', 'bot', 'nobody'] as const;
 
 export const SEVERITIES = ['info', 'low', 'medium', 'high', 'critical'] as const;
 
+export function isAtLeast(severity: (typeof SEVERITIES)[number], least: (typeof SEVERITIES)[number]): boolean {
+  return SEVERITIES.indexOf(severity) >= SEVERITIES.indexOf(least);
+}
+
 /**
  * Longest text kept per kind of field, in UTF-16 code units; truncated text ends with the mark. All fields together
  * stay below one record.

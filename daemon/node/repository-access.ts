@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { messageOf } from '../../protocols/errors.ts';
 import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
-import { CodeSearch } from '../../roles/general/tools/code-search.ts';
+import { IndexedCodeSearch } from '../../roles/general/tools/code-search.ts';
 import type { Logger, Runtime } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
@@ -48,7 +48,7 @@ export async function composeRepositoryAccess(
     { grammars, ...(embedder && { embeddings: { embedder, redact }, onDegraded }) },
   );
   const sources = new GitSources({ dir: join(config.node.dataDir, 'sources'), baseUrl }, { credentials });
-  const search = new CodeSearch({ sources, retrieval, runtime });
+  const search = new IndexedCodeSearch({ sources, retrieval, runtime });
   const sandbox = await composeSandbox(config, runtime.log);
   if (sandbox === undefined) return { search };
   const { GitWorkspaces } = await import('../workspace/git-workspaces.ts');

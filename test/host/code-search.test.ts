@@ -8,7 +8,7 @@ import { CodeRetrieval } from '../../daemon/retrieval/code-retrieval.ts';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import { GitSources } from '../../daemon/workspace/git-sources.ts';
 import { hasCode } from '../../protocols/errors.ts';
-import { CodeSearch } from '../../roles/general/tools/code-search.ts';
+import { IndexedCodeSearch } from '../../roles/general/tools/code-search.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { needTool } from './need.ts';
@@ -56,7 +56,7 @@ test('host / code search / a repository is indexed on the first search, and afte
   await withSources(async ({ bare, sourcesWith }) => {
     const runtime = manualRuntime();
     const retrieval = new CodeRetrieval({}, { grammars: new Grammars() });
-    const search = new CodeSearch({ sources: sourcesWith(), retrieval, runtime });
+    const search = new IndexedCodeSearch({ sources: sourcesWith(), retrieval, runtime });
     const ask = async (query: string) => {
       const found = await search.search({ repository: 'acme/app' }, { query, limit: 1 }, never);
       assert.ok(!('refusal' in found), JSON.stringify(found));

@@ -2,7 +2,7 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import type { CommitRange, Forge, NumberedThing } from '../../ports/forge.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
-import type { CodeSearch } from '../tools/code-search.ts';
+import type { CodeSearch } from './code-search.ts';
 
 /** What the tools of one task may read and write: the subject of the event and nothing else. */
 export interface Site {
@@ -28,7 +28,7 @@ export interface Site {
   readonly by: { readonly general: string; readonly cluster: string };
   readonly redact: Redact;
   readonly forge?: Forge | undefined;
-  readonly search?: Pick<CodeSearch, 'search'> | undefined;
+  readonly search?: CodeSearch | undefined;
   /** Patterns of files to review. Default: all files. @throws MeshError `exclusions-unknown` */
   readonly reviewedPaths?: (() => Promise<readonly string[]>) | undefined;
   readonly signal: AbortSignal;

@@ -1,8 +1,8 @@
 import type { Answer, Finding } from '../../../protocols/result.ts';
 import { maskSecrets, type Redact } from '../../text/secrets/redact.ts';
 import { titleOf } from '../prompts/prompt.ts';
-import { lackText } from '../review/gaps.ts';
 import type { Analysis } from '../workflow/analysis.ts';
+import { lackText } from './incomplete.ts';
 import { code, indented, oneLine, plain } from './outgoing.ts';
 
 export interface Signature {

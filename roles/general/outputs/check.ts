@@ -1,9 +1,9 @@
 import type { CheckBody } from '../../../protocols/effect-bodies.ts';
 import { causeText } from '../../../protocols/incomplete.ts';
 import type { StepContext } from '../context/step-context.ts';
+import { incompleteText, incompleteTitle, lackText } from '../markdown/incomplete.ts';
 import { code, oneLine } from '../markdown/outgoing.ts';
 import { BY_RULES, bodyOf, joined } from '../markdown/result-comment.ts';
-import { incompleteText, incompleteTitle, lackText } from '../review/gaps.ts';
 import type { Intent } from '../tools/tool.ts';
 import type { Analysis } from '../workflow/analysis.ts';
 import { isGrave, isWorthSaying } from './output.ts';

@@ -1,5 +1,6 @@
+import { isAtLeast } from '../../../protocols/event-words.ts';
 import type { RepositorySettings } from '../../../protocols/repository-settings.ts';
-import { isAtLeast, type Remark } from './remarks.ts';
+import type { Remark } from './remarks.ts';
 
 /** A remark with its state at the forge. */
 export interface RemarkAtForge extends Remark {

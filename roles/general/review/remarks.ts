@@ -1,5 +1,5 @@
 import type { Severity } from '../../../protocols/event.ts';
-import { SEVERITIES } from '../../../protocols/event-words.ts';
+import { isAtLeast } from '../../../protocols/event-words.ts';
 import { digestOf, type EventId, type SlotId } from '../../../protocols/ids.ts';
 import type { Answer, Finding, Incomplete, Result, ReviewNote } from '../../../protocols/result.ts';
 import { isSameProblem, normalised } from './same-problem.ts';
@@ -52,10 +52,6 @@ export interface Remark {
 
 export function hasId({ id, aliases }: Pick<Remark, 'id' | 'aliases'>, wanted: string): boolean {
   return id === wanted || aliases?.includes(wanted) === true;
-}
-
-export function isAtLeast(severity: Severity, least: Severity): boolean {
-  return SEVERITIES.indexOf(severity) >= SEVERITIES.indexOf(least);
 }
 
 /**

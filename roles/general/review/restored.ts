@@ -1,12 +1,12 @@
 import type { Severity } from '../../../protocols/event.ts';
-import { SEVERITIES } from '../../../protocols/event-words.ts';
+import { isAtLeast, SEVERITIES } from '../../../protocols/event-words.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
 import { digestOf } from '../../../protocols/ids.ts';
 import type { ReviewThread } from '../../ports/review-threads.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { oneLine } from '../markdown/outgoing.ts';
 import type { Published } from './published.ts';
-import { hasId, isAtLeast, type Remark, type Review, remarksOf } from './remarks.ts';
+import { hasId, type Remark, type Review, remarksOf } from './remarks.ts';
 import { BY_RULES } from './summary.ts';
 
 export interface RestoreOptions {

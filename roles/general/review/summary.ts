@@ -1,9 +1,9 @@
+import { isAtLeast } from '../../../protocols/event-words.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { code, indented, oneLine, plain, shortened } from '../markdown/outgoing.ts';
 import { hasCodeBlock, joined } from '../markdown/result-comment.ts';
 import type { Gap } from './gaps.ts';
 import type { Plan, RemarkAtForge } from './plan.ts';
-import { isAtLeast } from './remarks.ts';
 
 export interface SummaryFacts extends Pick<Plan, 'open' | 'settled'> {
   /** Reviewed commit. */

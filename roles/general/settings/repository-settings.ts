@@ -7,10 +7,15 @@ import {
 } from '../../../protocols/repository-settings.ts';
 import { isAway } from '../../policy/failure.ts';
 import type { Forge } from '../../ports/forge.ts';
-import type { Site } from '../context/tool-context.ts';
 
 /** Where the settings file is read; `branch` is the default branch. */
-export type SettingsSite = Pick<Site, 'repository' | 'branch' | 'forge' | 'signal'>;
+export interface SettingsSite {
+  readonly repository: string;
+  /** Default branch of the repository, if the event names it. */
+  readonly branch?: string;
+  readonly forge?: Forge | undefined;
+  readonly signal: AbortSignal;
+}
 
 /** Returns a repository's settings; defaults for everything that its file leaves out or that cannot be read. */
 export async function repositorySettings(site: SettingsSite): Promise<RepositorySettings> {

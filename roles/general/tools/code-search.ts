@@ -2,23 +2,13 @@ import { MeshError, messageOf } from '../../../protocols/errors.ts';
 import type { Hit, Retrieval } from '../../ports/retrieval.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { SourceOf, Sources } from '../../ports/sources.ts';
+import type { CodeSearch, Question, Refusal, Searched } from '../context/code-search.ts';
 import { endedBy } from '../workflow/analysis.ts';
-import type { Refusal } from './tool-result.ts';
 
 export interface CodeSearchParts {
   readonly sources: Sources;
   readonly retrieval: Retrieval;
   readonly runtime: Pick<Runtime, 'monotonic' | 'after' | 'log'>;
-}
-
-export interface Searched extends SourceOf {
-  /** Other files are not indexed, because an index may send them to a model for embeddings. Default: all files. */
-  readonly isReadable?: (path: string) => boolean;
-}
-
-export interface Question {
-  readonly query: string;
-  readonly limit: number;
 }
 
 /** Longest time that an agent waits for one search; it continues without a result. */
@@ -40,7 +30,7 @@ interface Reading {
 }
 
 /** Searches repositories on demand: the first question builds an index, later ones update it. */
-export class CodeSearch {
+export class IndexedCodeSearch implements CodeSearch {
   readonly #parts: CodeSearchParts;
   /** Latest reading per repository. */
   readonly #readings = new Map<string, Reading>();
@@ -51,10 +41,7 @@ export class CodeSearch {
     this.#parts = parts;
   }
 
-  /**
-   * Returns hits, best first, or a refusal that tells the agent why there are none.
-   * @param signal also ends the reading; an agent's signal is aborted when the node leaves
-   */
+  /** @param signal also ends the indexing; an agent's signal is aborted when the node shuts down */
   async search(of: Searched, question: Question, signal: AbortSignal): Promise<readonly Hit[] | Refusal> {
     const reading = this.#readingOf(of, signal);
     const late = Promise.withResolvers<Refusal>();

@@ -1,10 +1,11 @@
 import * as z from 'zod';
 import { compareText } from '../../../protocols/ids.ts';
 import type { Forge, ForgeCheck } from '../../ports/forge.ts';
+import type { Refusal } from '../context/code-search.ts';
 import { readableIn } from '../context/reviewed-paths.ts';
 import { numberedThing, type Site } from '../context/tool-context.ts';
 import { type Told, type Tool, toolOf } from './tool.ts';
-import { countFitting, type Refusal, toldJson, toldLines, toldList, toldText } from './tool-result.ts';
+import { countFitting, toldJson, toldLines, toldList, toldText } from './tool-result.ts';
 
 const NOTHING = z.strictObject({});
 export const PathSchema = z

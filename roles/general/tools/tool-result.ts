@@ -3,12 +3,8 @@ import { type Removed, tellRemoved } from '../../text/markdown/removed.ts';
 import { cleanJson, cleanPlain } from '../../text/markdown/untrusted.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { redactJson } from '../../text/secrets/redact.ts';
+import type { Refusal } from '../context/code-search.ts';
 import { fenced } from '../prompts/fence.ts';
-
-/** Why a call returned nothing, for the model. */
-export interface Refusal {
-  readonly refusal: string;
-}
 
 /** Maximum characters that one call returns: about 6 000 tokens. */
 const MAX_RESULT_CHARS = 24_000;

@@ -9,9 +9,9 @@ import { conversationOf } from '../../../replica/queries/conversation.ts';
 import { loadStory } from '../../../replica/queries/event-histories.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 import { permissionsOf } from '../../development/permissions.ts';
+import { understoodIn } from '../../development/ready-comment.ts';
 import { fitComments, leftOutNote } from '../../prompts/fit-comments.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
-import { understoodIn } from '../product-owner/words.ts';
 import type { DeveloperState } from './state.ts';
 
 export type Said = NonNullable<DeveloperState['issue']['said']>;

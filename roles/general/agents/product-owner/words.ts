@@ -47,18 +47,6 @@ export function readyComment(ready: Ready, by: By, signature: Signature): string
   ]);
 }
 
-/**
- * Returns the description from a comment of `readyComment` for exactly this text, else undefined. Older nodes parse
- * these comments too.
- */
-export function understoodIn(comment: string, textHash: string, code = textHash): string | undefined {
-  const [, description, hash] =
-    /\*\*Understood as\*\*\n\n([\s\S]*?)\n\nDevelopment begins [^\n]*`(?:\/mindmesh ok )?([0-9a-f]{12})`/.exec(
-      comment,
-    ) ?? [];
-  return hash !== undefined && [textHash, code].some((each) => each.startsWith(hash)) ? description : undefined;
-}
-
 function nextStep({ textHash, code = textHash, isApprovalWanted }: Ready): string {
   if (textHash === '') return 'This issue is too long for an agent to develop: shorten it to less than 32 KiB.';
   const shown = code.slice(0, CODE_DIGITS);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../../protocols/errors.ts';
-import { CodeSearch } from '../../../../../roles/general/tools/code-search.ts';
+import { IndexedCodeSearch } from '../../../../../roles/general/tools/code-search.ts';
 import type { IndexedFile, Retrieval } from '../../../../../roles/ports/retrieval.ts';
 import { manualRuntime, settled } from '../../../../fakes/manual-runtime.ts';
 
@@ -30,7 +30,7 @@ function searching() {
     readings.push(reading);
     return reading.promise;
   };
-  const search = new CodeSearch({ sources: { files }, retrieval, runtime });
+  const search = new IndexedCodeSearch({ sources: { files }, retrieval, runtime });
   const { signal } = new AbortController();
   const ask = async (query: string) => {
     const found = await search.search(REPOSITORY, { query, limit: 5 }, signal);

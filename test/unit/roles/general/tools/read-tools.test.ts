@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ToolName } from '../../../../../protocols/manifest.ts';
+import type { Searched } from '../../../../../roles/general/context/code-search.ts';
 import { placeOf, type Site } from '../../../../../roles/general/context/tool-context.ts';
 import { commentableLines, diffLines } from '../../../../../roles/general/diff/lines.ts';
-import type { Searched } from '../../../../../roles/general/tools/code-search.ts';
 import { specsOf, TOOLS } from '../../../../../roles/general/tools/tools.ts';
 import type { ChangedFile, ForgeComment } from '../../../../../roles/ports/forge.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
