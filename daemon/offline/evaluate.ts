@@ -13,6 +13,7 @@ import { EvalEventSchema, type EvalSet, EvalSetSchema } from '../../roles/genera
 import { evaluate } from '../../roles/general/eval/evaluate.ts';
 import { agentHandlers } from '../../roles/general/handlers.ts';
 import { WorkflowRunner } from '../../roles/general/workflow/runner.ts';
+import { isWait } from '../../roles/general/workflow/waits.ts';
 import { GovernedModel } from '../../roles/models/governed-model.ts';
 import type { Journal } from '../../roles/ports/journal.ts';
 import type { Model } from '../../roles/ports/model.ts';
@@ -69,10 +70,12 @@ function answering({ name, specialisations }: Manifest, parts: AnswerParts, { no
   const handlerOf = agentHandlers({ self }, own);
   const general = { name, specialisations, concurrency: 1, capacity: 1 };
   const runner = new WorkflowRunner(parts);
-  return (event: Parameters<Parameters<typeof evaluate>[1]['answer']>[0]) => {
+  return async (event: Parameters<Parameters<typeof evaluate>[1]['answer']>[0]) => {
     // Without an assignment, some generals would answer as if a client were waiting on a connection.
     const assignment = { eventId: event.id, slot: slotOf(name), attempt: 1, isRepeat: false };
-    return handlerOf(name)(runner, { general, event, assignment, signal });
+    const analysis = await handlerOf(name)(runner, { general, event, assignment, signal });
+    if (isWait(analysis)) throw new MeshError('approval-wanted', { what: `the work of ${name} on this case` });
+    return analysis;
   };
 }
 

@@ -11,9 +11,13 @@ interface Verdict {
   readonly reason?: string | undefined;
 }
 
+interface ApprovalWait {
+  readonly wait: 'approval';
+}
+
 export interface ApprovingParts<C> {
-  /** Returns the decision, or parks the task until there is one. @throws MeshError `approval-wanted` */
-  readonly ask: (question: Question, context: C) => Promise<Verdict>;
+  /** Returns the decision, or a wait until there is one. */
+  readonly ask: (question: Question, context: C) => Promise<Verdict | ApprovalWait>;
   /** Takes in an event, unless it is known. Resolves once it is on disk. */
   readonly store: (event: MeshEvent) => Promise<void>;
 }
@@ -23,12 +27,14 @@ export interface ApprovingParts<C> {
  * an approval, the general gets an event of its own.
  */
 export function approving<C extends { readonly event: MeshEvent }>({ ask, store }: ApprovingParts<C>) {
-  return async (_runner: unknown, context: C): Promise<Pick<Result, 'answer' | 'engine' | 'usage'>> => {
+  return async (_runner: unknown, context: C): Promise<Pick<Result, 'answer' | 'engine' | 'usage'> | ApprovalWait> => {
     const { event } = context;
     if (event.data.lentTo === undefined) {
       throw new MeshError('not-allowed', { who: 'an event of this org', action: 'ask for this approval' });
     }
-    const { verdict, by, reason } = await ask(questionOf(event), context);
+    const decision = await ask(questionOf(event), context);
+    if ('wait' in decision) return decision;
+    const { verdict, by, reason } = decision;
     if (verdict === 'approved') await store(approvedEventOf(event));
     const because = reason === undefined ? '' : `: ${reason}`;
     const next = verdict === 'approved' ? `. The work is the event ${approvedIdOf(event.id)}` : '';

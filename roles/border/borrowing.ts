@@ -85,6 +85,7 @@ const parseResult = compiled(BorderResultSchema);
 type Answered = Pick<Result, 'answer' | 'engine' | 'model' | 'agent' | 'usage' | 'lentBy' | 'review'>;
 type Next =
   | { readonly end: Answered }
+  | { readonly wait: 'partner' }
   | {
       readonly to: 'offer' | 'fetch';
       readonly state: Offered;
@@ -171,7 +172,7 @@ async function fetchResult(
   const reply = await border.ask(org, request, signal);
   if (reply.type === 'open' && reply.state === 'waiting' && assignment !== undefined) {
     undecided.add(assignment, { org, task: offered.task });
-    throw new MeshError('org-undecided', { org });
+    return { wait: 'partner' };
   }
   if (reply.type === 'open' || reply.type === 'accepted') {
     await pause(runtime, LEAST_POLL_MS - (runtime.monotonic() - askedAt), signal);

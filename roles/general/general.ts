@@ -104,7 +104,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
       accepted: (task, reserved) => (reserved === undefined ? this.#take(task) : this.#begin(reserved.job)),
     });
     const { tables, borrowed } = parts;
-    const isDecided = borrowed && ((task: InboxTask) => borrowed.isDecided(task));
+    const isDecided = borrowed && ((task: TaskId) => borrowed.isDecided(task));
     this.#parked = new ParkedTasks({ jobs: this.#jobs, tables, isDecided, resume: (job) => this.#resume(job) });
     this.#breaker = new Breaker(parts.runtime);
     const concurrencyOf = (general: string) => generals.find(({ name }) => name === general)?.concurrency;
@@ -379,7 +379,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     this.#cancelBeat = this.#parts.runtime.after(ms, () => {
       for (const job of [...this.#jobs.values()]) {
         job.beat();
-        this.#parked.check(job);
+        this.#parked.poll(job);
       }
       this.#beatAfter(RUNNING_INTERVAL_MS);
     });

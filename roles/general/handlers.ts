@@ -14,6 +14,7 @@ import { isLentRun, lentRun } from './runs/lent-run.ts';
 import { recentSettings } from './settings/recent-settings.ts';
 import type { Analysis } from './workflow/analysis.ts';
 import { type AgentHandler, handlerOf } from './workflow/runner.ts';
+import { isWait, type Wait } from './workflow/waits.ts';
 
 type MakeHandler = (options: AgentOptions, parts: AgentParts) => AgentHandler;
 
@@ -57,14 +58,14 @@ export function agentHandlers(options: AgentOptions, given: AgentParts): (genera
  */
 export async function workForOther(
   event: MeshEvent,
-  work: (event: MeshEvent) => Promise<Analysis>,
+  work: (event: MeshEvent) => Promise<Analysis | Wait>,
   parts: Pick<AgentParts, 'blobs' | 'tables' | 'runtime' | 'redact'>,
-): Promise<Analysis> {
+): Promise<Analysis | Wait> {
   const texts = parts.blobs && new LentTexts({ ...parts, blobs: parts.blobs });
   const opened = (await texts?.open(event)) ?? event;
   // The distance from a person only keeps older builds from acting for it. It is no fact about the event.
   const analysis = await work({ ...opened, hops: 0 });
-  return texts === undefined ? analysis : texts.sealAnswer(event, masked(analysis, parts.redact));
+  return texts === undefined || isWait(analysis) ? analysis : texts.sealAnswer(event, masked(analysis, parts.redact));
 }
 
 /** Secrets cannot be masked in an encrypted record. */

@@ -1,7 +1,9 @@
+import assert from 'node:assert/strict';
 import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
 import { agentHandlers } from '../../roles/general/handlers.ts';
 import type { Analysis } from '../../roles/general/workflow/analysis.ts';
 import { WorkflowRunner } from '../../roles/general/workflow/runner.ts';
+import { isWait } from '../../roles/general/workflow/waits.ts';
 import type { TaskContext } from '../../roles/general/workflow/workflow.ts';
 import { cardOf } from './cards.ts';
 import { MemoryJournal } from './journal.ts';
@@ -12,9 +14,11 @@ type Parts = Pick<AgentParts, 'model' | 'templates' | 'runtime'> & Partial<Agent
 /**
  * Returns a general's answer to an event that a caller on a connection waits for: without records and without effects.
  */
-export function oneAnswer(context: TaskContext, parts: Parts): Promise<Analysis> {
+export async function oneAnswer(context: TaskContext, parts: Parts): Promise<Analysis> {
   const journal = new MemoryJournal();
   const whole = { journal, tables: journal.tables, meter: countingMeter(), ...parts };
   const handler = agentHandlers({ self: cardOf('node') }, whole)(context.general.name);
-  return handler(new WorkflowRunner(parts), context);
+  const analysis = await handler(new WorkflowRunner(parts), context);
+  assert.ok(!isWait(analysis));
+  return analysis;
 }

@@ -6,6 +6,7 @@ import type { Message, ToolCall } from '../../ports/model.ts';
 import type { Site } from '../context/tool-context.ts';
 import type { Intent } from '../tools/tool.ts';
 import { TOOLS } from '../tools/tools.ts';
+import { isWait, type Wait } from '../workflow/waits.ts';
 import type { AuditedAction, TaskContext } from '../workflow/workflow.ts';
 
 /** Further calls in the same turn are refused. */
@@ -25,7 +26,7 @@ export interface ActParts {
   readonly refusal?: (
     intent: Intent,
     call: { readonly tool: ToolName; readonly name: string },
-  ) => Promise<string | undefined>;
+  ) => Promise<string | Wait | undefined>;
 }
 
 export interface Acted {
@@ -55,7 +56,7 @@ export async function act(
   calls: readonly ToolCall[],
   { turn, writes, room = Number.POSITIVE_INFINITY }: Position,
   parts: ActParts,
-): Promise<Acted> {
+): Promise<Acted | Wait> {
   const messages: Message[] = [];
   const actions: AuditedAction[] = [];
   let written = writes;
@@ -65,6 +66,7 @@ export async function act(
     const name = `tool-${turn}-${index}`;
     const isTooMuch = index >= MOST_CALLS || readChars > MOST_CHARS;
     const done = isTooMuch ? TOO_MUCH : await perform(call, { name, written }, parts);
+    if (isWait(done)) return done;
     const report =
       done.outcome === 'done' && done.wrote !== true && Buffer.byteLength(done.text) > left ? NO_ROOM : done;
     left -= Buffer.byteLength(report.text);
@@ -83,7 +85,7 @@ async function perform(
   call: ToolCall,
   { name, written }: { readonly name: string; readonly written: number },
   parts: ActParts,
-): Promise<Report> {
+): Promise<Report | Wait> {
   const tool = toolNamed(call.name);
   if (tool === undefined || !parts.allowed.includes(tool)) {
     const has = parts.allowed.join(', ') || 'none';
@@ -108,7 +110,7 @@ async function write(
   intent: Intent,
   { tool, name }: { readonly tool: ToolName; readonly name: string },
   { task, effects, site, refusal }: ActParts,
-): Promise<Report> {
+): Promise<Report | Wait> {
   const { assignment, event } = task;
   const hops = event.hops + 1;
   if (assignment === undefined || effects === undefined || !effects.serves(intent.kind)) {
@@ -116,6 +118,7 @@ async function write(
   }
   if (hops > MAX_HOPS) return { outcome: 'refused', text: 'Refused: too many steps away from a person’s action.' };
   const refused = await refusal?.(intent, { tool, name });
+  if (isWait(refused)) return refused;
   if (refused !== undefined) return { outcome: 'refused', text: `Refused: ${site.redact(refused)}` };
   const { ref } = await effects.perform({ ...assignment, ...intent, name, hops }, task.signal);
   return { outcome: 'done', wrote: true, text: `Done: ${site.redact(ref.url ?? ref.id)}` };

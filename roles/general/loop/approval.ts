@@ -5,6 +5,7 @@ import type { StepContext } from '../context/step-context.ts';
 import type { Planned } from '../outputs/output.ts';
 import type { Intent } from '../tools/tool.ts';
 import { approvalOf } from '../workflow/ask-approval.ts';
+import { isWait, type Wait } from '../workflow/waits.ts';
 import type { AuditedAction } from '../workflow/workflow.ts';
 
 /** People approve only what they see, so this holds the longest possible review. */
@@ -12,19 +13,20 @@ const SHOWN_CHARS = 60_000;
 
 /**
  * Requests a person's approval for exactly what a call would write, if the manifest requires one. Returns undefined if
- * it may be written, otherwise the refusal for the model.
- * @throws MeshError `approval-wanted` until someone has decided: the session waits and then repeats the call
+ * it may be written, the refusal for the model, or a wait until someone has decided.
  */
 export async function refusalOf(
   intent: Intent,
   { tool, name }: { readonly tool: ToolName; readonly name: string },
   { task, manifest, site, parts }: StepContext,
-): Promise<string | undefined> {
+): Promise<string | Wait | undefined> {
   if (!manifest.approval.includes(tool)) return undefined;
   const written = JSON.stringify(intent.body);
   const textHash = digestOf([intent.kind, JSON.stringify(intent.target), written]);
   const what = `${tool}: ${site.redact(written).slice(0, SHOWN_CHARS)}`;
-  const { verdict, by, reason } = await approvalOf({ name, what, textHash }, task, parts);
+  const decision = await approvalOf({ name, what, textHash }, task, parts);
+  if (isWait(decision)) return decision;
+  const { verdict, by, reason } = decision;
   return verdict === 'approved' ? undefined : `${by} does not want it${reason === undefined ? '' : `: ${reason}`}`;
 }
 
@@ -41,16 +43,17 @@ export function isAsked({ kind }: Planned, { manifest }: StepContext): boolean {
   return tool !== undefined && manifest.approval.includes(tool);
 }
 
-/**
- * Splits planned effects into those that may be performed and the records of those that were refused.
- * @throws MeshError `approval-wanted` until someone has decided on each
- */
-export async function approvedOf(plan: readonly Planned[], step: StepContext) {
+/** Splits planned effects into the approved and the records of the refused. Waits until each is decided. */
+export async function approvedOf(
+  plan: readonly Planned[],
+  step: StepContext,
+): Promise<{ readonly approved: readonly Planned[]; readonly refused: readonly AuditedAction[] } | Wait> {
   const approved: Planned[] = [];
   const refused: AuditedAction[] = [];
   for (const planned of plan) {
     const tool = WRITTEN_BY[planned.kind];
     const why = tool && (await refusalOf(planned, { tool, name: planned.name }, step));
+    if (isWait(why)) return why;
     if (why === undefined) approved.push(planned);
     else refused.push({ type: 'answer-refused', name: planned.name, payload: { kind: planned.kind, why } });
   }

@@ -12,6 +12,7 @@ import { saidBefore, unsaid } from '../outputs/repeated-findings.ts';
 import { leastOf, unremarked, wholeOf } from '../review/note.ts';
 import type { Reviewing } from '../review/reviewing.ts';
 import { type Analysis, noted } from '../workflow/analysis.ts';
+import { isWait, type Wait } from '../workflow/waits.ts';
 import type { AuditedAction } from '../workflow/workflow.ts';
 import { approvedOf, isAsked } from './approval.ts';
 
@@ -100,12 +101,13 @@ export function isToBeKept(plan: readonly Planned[]): boolean {
 /**
  * Performs each part of a plan once and in order. If the manifest requires approval, a person sees everything before
  * any of it is done.
- * @returns what that person rejected
- * @throws MeshError `approval-wanted` while nobody has decided
+ * @returns what that person rejected, or a wait, which the step must pass on
  */
-export async function perform(plan: readonly Planned[], step: StepContext): Promise<readonly AuditedAction[]> {
+export async function perform(plan: readonly Planned[], step: StepContext): Promise<readonly AuditedAction[] | Wait> {
   const { task, parts } = step;
-  const { approved, refused } = await approvedOf(plan, step);
+  const decided = await approvedOf(plan, step);
+  if (isWait(decided)) return decided;
+  const { approved, refused } = decided;
   for (const planned of approved) {
     if (task.assignment === undefined || parts.effects === undefined) return refused;
     if (planned.isTold === true) continue;

@@ -8,6 +8,7 @@ import { beginReviewing, isStillThere } from '../review/reviewing.ts';
 import { offlineAnswer } from '../rules/offline-answer.ts';
 import type { Intent } from '../tools/tool.ts';
 import { type Analysis, noted } from '../workflow/analysis.ts';
+import { isWait } from '../workflow/waits.ts';
 import type { Next, TaskContext, Workflow } from '../workflow/workflow.ts';
 import { type ActParts, act } from './act.ts';
 import { isAsked, refusalOf } from './approval.ts';
@@ -76,6 +77,7 @@ async function callTools(transcript: Transcript, initial: StepContext): Promise<
     hasUnread && isPassingCheck(intent) ? 'You have not seen the whole change.' : refusalOf(intent, of, step);
   const { effects } = parts;
   const acted = await act(calls, { turn, writes: before, room }, { task, site, allowed, effects, refusal });
+  if (isWait(acted)) return acted;
   const messages = [...transcript.messages, ...acted.messages];
   const state = { ...resumed(transcript, from), leftAt: parts.runtime.wall(), messages, writes: acted.writes };
   return { to: 'think', state, actions: acted.actions };
@@ -95,6 +97,7 @@ async function publish(transcript: Transcript, step: StepContext): Promise<Next<
   if (planned === undefined && isKept) return { to: 'publish', state: { ...transcript, planned: plan } };
   const isDue = reviewing === undefined || plan.length === 0 || (await isStillThere(reviewing, current));
   const refused = await perform(isDue ? plan : plan.filter((each) => each.isTold), current);
+  if (isWait(refused)) return refused;
   const isTold = reviewing !== undefined && !refused.some(({ name }) => name === TOLD);
   const end = isTold ? { ...analysis, ...(await reviewed(analysis, reviewing, current)) } : analysis;
   return { end, actions: refused };

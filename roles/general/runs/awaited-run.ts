@@ -8,6 +8,7 @@ import { tableKey } from '../../ports/tables.ts';
 import { getRow, type Row } from '../../replica/tables/rows.ts';
 import type { AgentParts } from '../context/agent-parts.ts';
 import { type Analysis, noted } from '../workflow/analysis.ts';
+import { isWait, type Wait } from '../workflow/waits.ts';
 import type { Next, TaskContext, Workflow } from '../workflow/workflow.ts';
 
 /** Number of the execution that requested the run; 0 before that. The records hold everything else. */
@@ -20,9 +21,9 @@ export type RequestedRun = Pick<RunRequestedRecord, 'kind' | 'repository' | 'bra
 /** Work that a general has a coding agent do. */
 export interface DelegatedWork {
   /** Returns why there is nothing to do instead, in a sentence. */
-  request(context: RunContext): Promise<RequestedRun | string>;
+  request(context: RunContext): Promise<RequestedRun | string | Wait>;
   /** Makes the answer of a run that has achieved its purpose. */
-  conclude(row: Row<'runs'>, ended: RunEndedRecord | undefined, context: RunContext): Promise<Analysis>;
+  conclude(row: Row<'runs'>, ended: RunEndedRecord | undefined, context: RunContext): Promise<Analysis | Wait>;
 }
 
 /** Requests a run, is parked until that has ended, and concludes. The home cluster executes the run (docs/runs.md). */
@@ -50,6 +51,7 @@ async function request(context: RunContext, work: DelegatedWork, parts: AgentPar
   const isOver = known?.ended !== undefined && known.ended.outcome !== 'done' && isRepeat;
   if (known === undefined || isOver) {
     const run = await work.request(context);
+    if (isWait(run)) return run;
     if (typeof run === 'string') return { end: noted(run) };
     const at = timestamp(parts.runtime);
     const about = { v: WIRE_VERSION, type: 'run-requested', at, eventId, slot } as const;
@@ -58,7 +60,7 @@ async function request(context: RunContext, work: DelegatedWork, parts: AgentPar
   return { to: 'conclude', state: attempt };
 }
 
-/** @throws MeshError `run-awaited` while the run has not ended, `run-failed` */
+/** @throws MeshError `run-failed` */
 async function conclude(
   asked: State,
   context: RunContext,
@@ -68,13 +70,14 @@ async function conclude(
   const { eventId, slot, attempt } = context.assignment;
   const run = runIdOf(eventId, slot);
   const row = getRow(parts.tables, 'runs', tableKey(eventId, slot));
-  if (row?.ended === undefined) throw new MeshError('run-awaited', { run });
+  if (row?.ended === undefined) return { wait: 'run' };
   // The run failed in an earlier execution, which this one retries.
   if (row.ended.outcome !== 'done' && asked !== attempt) return { to: 'request', state: 0 };
   const ended = await recordAt(row.ended, 'run-ended', parts);
   if (row.ended.outcome !== 'done')
     throw new MeshError('run-failed', { run, problem: ended?.message ?? 'it says no more' });
-  return { end: await work.conclude(row, ended, context) };
+  const end = await work.conclude(row, ended, context);
+  return isWait(end) ? end : { end };
 }
 
 export async function recordAt<T extends MeshRecord['type']>(

@@ -4,6 +4,7 @@ import type { Row } from '../../replica/tables/rows.ts';
 import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
 import { trustBehind } from '../development/grant.ts';
 import { noted } from '../workflow/analysis.ts';
+import { isWait, type Wait } from '../workflow/waits.ts';
 import type { Workflow } from '../workflow/workflow.ts';
 import { awaitedRun, type RequestedRun, type RunContext, recordAt } from './awaited-run.ts';
 import type { FindTask } from './coding-task.ts';
@@ -17,6 +18,7 @@ export function codingRun(findTask: FindTask, options: AgentOptions, parts: Agen
       conclude: async (row, ended, context) => {
         const { agent = 'of the run', model } = ended?.left ?? {};
         const summary = await outcomeOf(row, ended?.left, context, options, parts);
+        if (isWait(summary)) return summary;
         // The usage is recorded with each request of the agent.
         return { ...noted(summary), engine: 'model', ...(model !== undefined && { model }), agent };
       },
@@ -30,9 +32,9 @@ async function requestFor(
   context: RunContext,
   { self }: AgentOptions,
   parts: AgentParts,
-): Promise<RequestedRun | string> {
+): Promise<RequestedRun | string | Wait> {
   const task = await findTask(context);
-  if (typeof task === 'string') return task;
+  if (typeof task === 'string' || isWait(task)) return task;
   const { event } = context;
   const { repository, time } = event;
   const cluster = parts.homeOf?.(repository) ?? self.cluster;
@@ -46,7 +48,7 @@ async function outcomeOf(
   context: RunContext,
   options: AgentOptions,
   parts: AgentParts,
-): Promise<string> {
+): Promise<string | Wait> {
   const request = requested && (await recordAt(requested, 'run-requested', parts));
   const [branch] = request?.branches ?? [];
   if (left === undefined || request?.task === undefined || branch === undefined) {

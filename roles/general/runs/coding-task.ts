@@ -5,12 +5,13 @@ import { trustOf } from '../../policy/trust.ts';
 import type { ReviewParts } from '../agents/developer/begin-review.ts';
 import { isDevelopment } from '../agents/developer/handler.ts';
 import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
+import type { Wait } from '../workflow/waits.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
 import { developmentTask } from './development-task.ts';
 import { documentationTask } from './documentation-task.ts';
 
 /** Returns the task of a coding agent for an event, or the reason that there is none. */
-export type FindTask = (context: TaskContext) => Promise<RunTask | string>;
+export type FindTask = (context: TaskContext) => Promise<RunTask | string | Wait>;
 
 /** Undefined if the event is not one for coding agents: the general then processes it itself. */
 export function codingTaskOf(

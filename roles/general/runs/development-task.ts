@@ -11,6 +11,7 @@ import { type DeveloperState, isOfNewText, type Review } from '../agents/develop
 import type { AgentOptions } from '../context/agent-parts.ts';
 import type { RunTerms } from '../context/run-terms.ts';
 import { grantFor } from '../development/grant.ts';
+import type { Wait } from '../workflow/waits.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
 
 const REVIEWED =
@@ -21,15 +22,15 @@ const MOST_CHARS = 16_384;
 /**
  * Makes the task of a run from what a developer would build (docs/developer.md): the issue as it was approved, and the
  * changes that a review requests.
- * @throws MeshError `approval-wanted`
  */
 export async function developmentTask(
   terms: RunTerms,
   context: TaskContext,
   options: AgentOptions,
   parts: ReviewParts,
-): Promise<RunTask | string> {
+): Promise<RunTask | string | Wait> {
   const next = await beginDevelopment(context, options, parts);
+  if ('wait' in next) return next;
   if ('end' in next) return next.end.answer.summary;
   if (next.state === null) return 'There is nothing to build.';
   const { event } = context;

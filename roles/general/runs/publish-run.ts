@@ -6,6 +6,7 @@ import { earlierOf } from '../agents/developer/earlier.ts';
 import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
 import { code } from '../markdown/outgoing.ts';
 import { joined } from '../markdown/result-comment.ts';
+import type { Wait } from '../workflow/waits.ts';
 import { recordBuild, recordUpdate } from './generation.ts';
 import type { Given, Outcome } from './outcome.ts';
 import { branchesOf, openPullRequest } from './pull-request.ts';
@@ -20,7 +21,7 @@ export async function publishRun(
   context: Given,
   options: AgentOptions,
   parts: AgentParts,
-): Promise<string> {
+): Promise<string | Wait> {
   const { left, branch } = outcome;
   const open = await openBefore(outcome, context, parts);
   if (open !== undefined) return answerIn(open, outcome, context, options, parts);
@@ -62,7 +63,7 @@ async function answerIn(
   context: Given,
   options: AgentOptions,
   parts: AgentParts,
-): Promise<string> {
+): Promise<string | Wait> {
   const { sha, body, before = context.event.data.pullRequest?.head.sha } = outcome.left;
   const { number } = pull;
   const isNew = sha !== undefined && sha !== before;
@@ -73,7 +74,8 @@ async function answerIn(
     const text = isNew ? joined([`In ${code(sha.slice(0, 7))}:`, said]) : said || 'Nothing has to change.';
     const { agent, model = 'unknown' } = outcome.left;
     const by = { engine: 'model', model: agent === undefined ? 'of a coding agent' : `${model} (${agent})` } as const;
-    await answer({ text, number, by }, context, options, { ...parts, effects });
+    const wait = await answer({ text, number, by }, context, options, { ...parts, effects });
+    if (wait !== undefined) return wait;
   }
   return `#${number} is answered${isNew ? ` by ${sha.slice(0, 7)}` : ', and nothing changed'}.`;
 }

@@ -1,10 +1,11 @@
-import { asMeshError, type ErrorCode, MeshError } from '../../../protocols/errors.ts';
+import { asMeshError, MeshError } from '../../../protocols/errors.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
 import type { Result } from '../../../protocols/result.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { Analysis } from '../workflow/analysis.ts';
+import { isWait, type Wait } from '../workflow/waits.ts';
 import type { Breaker } from './breaker.ts';
-import type { Job, Parking } from './job.ts';
+import type { Job } from './job.ts';
 import type { TaskQueue } from './queue.ts';
 import type { TaskStats } from './stats.ts';
 
@@ -16,7 +17,7 @@ export interface ExecutionsOptions {
 export interface ExecutionsParts<J extends Job> {
   readonly queue: TaskQueue<J>;
   /** Produces the answer for a job. */
-  readonly handle: (job: J, general: OfferedGeneral, signal: AbortSignal) => Promise<Analysis>;
+  readonly handle: (job: J, general: OfferedGeneral, signal: AbortSignal) => Promise<Analysis | Wait>;
   readonly stats: TaskStats;
   readonly breaker: Breaker;
   readonly runtime: Runtime;
@@ -107,7 +108,7 @@ export class Executions<J extends Job> {
   async #mayBegin(job: J): Promise<boolean> {
     const { state, by } = job.orders();
     if (state === 'go') return job.begin();
-    if (state === 'paused') job.parked('orders');
+    if (state === 'paused') job.parked('pause');
     else await job.failed(new MeshError('session-cancelled', { by }));
     return false;
   }
@@ -121,10 +122,9 @@ export class Executions<J extends Job> {
       // Nothing was done here that the next node would have to look for.
       return this.#parts.isPassedOn?.(job.general) ? job.returned() : job.left();
     }
-    const parking = outcome.ok ? undefined : parkingOf(outcome.error);
-    if (parking !== undefined) {
+    if (isWait(outcome)) {
       this.#parts.breaker.succeeded(general.name);
-      return job.parked(parking);
+      return job.parked(outcome.wait);
     }
     const durationMs = runtime.monotonic() - began;
     stats.add(general.name, durationMs, !outcome.ok);
@@ -148,31 +148,19 @@ export class Executions<J extends Job> {
     return job.failed(error, retryAt);
   }
 
-  async #analyse(job: J, general: OfferedGeneral, began: number): Promise<Outcome> {
+  async #analyse(job: J, general: OfferedGeneral, began: number): Promise<Outcome | Wait> {
     const { handle, runtime } = this.#parts;
     try {
       const analysis = await handle(job, general, this.#leaving.signal);
+      if (isWait(analysis)) return analysis;
       const { name, specialisations } = general;
       const durationMs = Math.round(runtime.monotonic() - began);
       const { cluster } = this.#options.self;
       return { ok: true, result: { general: name, cluster, specialisations, ...analysis, durationMs } };
     } catch (caught) {
       const error = asMeshError(caught);
-      if (parkingOf(error) !== undefined) return { ok: false, error };
       runtime.log.error({ general: general.name, eventId: job.event.id, code: error.code, error }, 'execution failed');
       return { ok: false, error };
     }
   }
-}
-
-/** Errors that park a task until a person acts or a run ends. Parked tasks hold no resources. */
-const PARKING: Partial<Record<ErrorCode, Parking>> = {
-  'session-paused': 'orders',
-  'approval-wanted': 'approval',
-  'org-undecided': 'org',
-  'run-awaited': 'run',
-};
-
-function parkingOf({ code }: MeshError): Parking | undefined {
-  return PARKING[code];
 }

@@ -4,8 +4,9 @@ import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { Result } from '../../../protocols/result.ts';
 import type { Dispatcher } from '../../ports/dispatcher.ts';
 import type { Session, Sessions } from '../workflow/session.ts';
+import type { WaitKind } from '../workflow/waits.ts';
 import type { Inbox, InboxTask } from './inbox.ts';
-import type { Job, Parking } from './job.ts';
+import type { Job } from './job.ts';
 
 export interface InboxJobParts {
   readonly inbox: Inbox;
@@ -31,7 +32,7 @@ export class InboxJob implements Job {
   #session: Session | undefined;
   #owner: PeerId;
   #hasBegun = false;
-  #parkedFor: Parking | undefined;
+  #parkedFor: WaitKind | undefined;
 
   constructor(task: InboxTask, parts: InboxJobParts) {
     this.task = task;
@@ -96,7 +97,7 @@ export class InboxJob implements Job {
    * Keeps the task in the inbox with its lease renewed: it continues on this node, and its owner must not offer it to
    * others.
    */
-  parked(by: Parking): void {
+  parked(by: WaitKind): void {
     this.#parkedFor = by;
     this.beat();
   }

@@ -3,11 +3,9 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import type { Result } from '../../../protocols/result.ts';
 import type { Orders } from '../../replica/queries/session-orders.ts';
 import type { Session } from '../workflow/session.ts';
+import type { WaitKind } from '../workflow/waits.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
 import type { Queued } from './queue.ts';
-
-/** What a parked task waits for: the person who paused it, an approval here or in another org, or the end of its run. */
-export type Parking = 'orders' | 'approval' | 'org' | 'run';
 
 /** Work to execute, from the inbox or from `POST /process`. */
 export interface Job extends Queued {
@@ -17,8 +15,8 @@ export interface Job extends Queued {
   /** Orders of people for this job. */
   orders(): Orders;
   /** Set while the job is parked. It blocks no other. */
-  readonly parkedFor: Parking | undefined;
-  parked(by: Parking): void;
+  readonly parkedFor: WaitKind | undefined;
+  parked(by: WaitKind): void;
   /** Called right before the work. False: no execution is needed any more. */
   begin(): Promise<boolean>;
   done(result: Result): Promise<void>;

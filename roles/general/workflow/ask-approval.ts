@@ -25,16 +25,14 @@ export interface AskApprovalParts {
 }
 
 /**
- * Returns a person's decision about exactly this text. Until there is one, the question is asked once and the execution
- * ends: the session is parked, blocks nothing, and repeats this step after the decision. Approvals that came before the
- * question count.
- * @throws MeshError `approval-wanted`, which a step must not catch
+ * Returns a person's decision about exactly this text. Until there is one, asks once and returns a wait, which the step
+ * must pass on. Approvals that came before the question count.
  */
 export async function approvalOf(
   request: ApprovalRequest,
   context: TaskContext,
   parts: AskApprovalParts,
-): Promise<Row<'approvals'>> {
+): Promise<Row<'approvals'> | { readonly wait: 'approval' }> {
   const { assignment, event, general } = context;
   const { name, what, textHash } = request;
   const word = getRow(parts.tables, 'approvals', tableKey(event.subject, textHash));
@@ -49,5 +47,5 @@ export async function approvalOf(
     const about = { general: general.name, subject: event.subject, what, textHash };
     await parts.journal.append({ v: WIRE_VERSION, at, type: 'approval-asked', eventId, slot, key, ...about });
   }
-  throw new MeshError('approval-wanted', { what });
+  return { wait: 'approval' };
 }

@@ -1,4 +1,4 @@
-import { hasCode, MeshError } from '../../../protocols/errors.ts';
+import { MeshError } from '../../../protocols/errors.ts';
 import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { NO_ORDERS } from '../../replica/queries/session-orders.ts';
@@ -6,6 +6,7 @@ import { maskSecrets, type Redact } from '../../text/secrets/redact.ts';
 import { actionRecord } from './actions.ts';
 import type { Analysis } from './analysis.ts';
 import type { Checkpoint, Session } from './session.ts';
+import type { Wait } from './waits.ts';
 import type { AuditedAction, TaskContext, Workflow } from './workflow.ts';
 
 interface Position<S> {
@@ -20,11 +21,12 @@ export interface WorkflowRunnerParts {
   readonly redact?: Redact | undefined;
 }
 
-/** The workflow may wait for days for a person or a run, and then continues from the same step. */
-const WAITING = ['approval-wanted', 'org-undecided', 'run-awaited'] as const;
-
 /** A workflow with its state type hidden. */
-export type AgentHandler = (runner: WorkflowRunner, context: TaskContext, session?: Session) => Promise<Analysis>;
+export type AgentHandler = (
+  runner: WorkflowRunner,
+  context: TaskContext,
+  session?: Session,
+) => Promise<Analysis | Wait>;
 
 export function handlerOf<S>(workflow: Workflow<S>): AgentHandler {
   return (runner, context, session) => runner.run(workflow, context, session);
@@ -41,20 +43,20 @@ export class WorkflowRunner {
     this.#parts = parts;
   }
 
-  async run<S>(workflow: Workflow<S>, context: TaskContext, session?: Session): Promise<Analysis> {
+  async run<S>(workflow: Workflow<S>, context: TaskContext, session?: Session): Promise<Analysis | Wait> {
     let position = this.#positionOf(workflow, context, await session?.restore());
     for (;;) {
-      await this.#obey(position, context, session);
+      // Nothing is under way between steps, so a session can be paused or cancelled here.
+      const { state, by } = context.orders?.() ?? NO_ORDERS;
+      if (state === 'cancelled') throw new MeshError('session-cancelled', { by });
+      if (state === 'paused') return this.#park({ wait: 'pause' }, position, session);
       const step = workflow.steps[position.step];
       if (step === undefined) throw new MeshError('internal', { problem: `the workflow has no step ${position.step}` });
-      const next = await step(position.state, context).catch(async (error: unknown) => {
-        if (WAITING.some((code) => hasCode(error, code))) await this.#keep(position, session);
-        throw error;
-      });
+      const next = await step(position.state, context);
       const actions = this.#recordsOf(next.actions ?? [], context);
-      if ('end' in next) {
+      if (!('to' in next)) {
         await session?.note(actions);
-        return next.end;
+        return 'end' in next ? next.end : this.#park(next, position, session);
       }
       position = { step: next.to, turn: position.turn + 1, state: next.state };
       // A node that leaves begins no further step: the workflow continues from the checkpoint.
@@ -69,22 +71,11 @@ export class WorkflowRunner {
     return actions.map((action) => actionRecord(action, context, options)).filter((record) => record !== undefined);
   }
 
-  /**
-   * Obeys orders of people. Nothing is under way between steps, so a session can stop there.
-   * @throws MeshError `session-paused`, `session-cancelled`
-   */
-  async #obey(position: Checkpoint, { orders }: TaskContext, session?: Session): Promise<void> {
-    const { state, by } = orders?.() ?? NO_ORDERS;
-    if (state === 'cancelled') throw new MeshError('session-cancelled', { by });
-    if (state !== 'paused') return;
-    await this.#keep(position, session);
-    throw new MeshError('session-paused', { by });
-  }
-
   /** Saves a checkpoint even if the step before did not, so that the same execution can continue from here. */
-  async #keep(position: Checkpoint, session: Session | undefined): Promise<void> {
+  async #park({ wait }: Wait, position: Checkpoint, session: Session | undefined): Promise<Wait> {
     const { step, turn } = session?.position ?? {};
     if (step !== position.step || turn !== position.turn) await session?.save(position);
+    return { wait };
   }
 
   /**

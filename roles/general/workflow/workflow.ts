@@ -3,6 +3,7 @@ import type { EventId, SlotId } from '../../../protocols/ids.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
 import type { Orders } from '../../replica/queries/session-orders.ts';
 import type { Analysis } from './analysis.ts';
+import type { Wait } from './waits.ts';
 
 /** What stays the same throughout a workflow. */
 export interface TaskContext {
@@ -35,11 +36,12 @@ export interface AuditedAction {
   readonly payload: Readonly<Record<string, unknown>>;
 }
 
-/** Next step or end, with the actions to record for the audit. */
+/** Next step, end or wait, with the actions to record for the audit. */
 export type Next<S> = (
   | /** To another step, or the same again, with what it needs. `isCheap`: doing it again costs less than a synced record. */
   { readonly to: string; readonly state: S; readonly isCheap?: boolean }
   | { readonly end: Analysis }
+  | Wait
 ) & { readonly actions?: readonly AuditedAction[] };
 
 /**

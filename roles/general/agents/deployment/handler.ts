@@ -6,6 +6,7 @@ import { joined } from '../../markdown/result-comment.ts';
 import { releaseNotes } from '../../outputs/release/notes.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
 import { type AgentHandler, handlerOf } from '../../workflow/runner.ts';
+import { isWait } from '../../workflow/waits.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import { keeper } from './keeper.ts';
 
@@ -18,7 +19,8 @@ export function deploymentHandler(next: AgentHandler, options: AgentOptions, par
   return async (runner, context, session) => {
     if (isKept(context, parts)) return own(runner, context, session);
     await keepEnd(context, parts);
-    return withNotes(await next(runner, context, session), context, parts);
+    const analysis = await next(runner, context, session);
+    return isWait(analysis) ? analysis : withNotes(analysis, context, parts);
   };
 }
 

@@ -13,6 +13,7 @@ import type { Output } from '../../outputs/output.ts';
 import { leastOf } from '../../review/note.ts';
 import { leftOutBy } from '../../settings/review-scope.ts';
 import { type Analysis, noted } from '../../workflow/analysis.ts';
+import { isWait } from '../../workflow/waits.ts';
 import type { Next, Workflow } from '../../workflow/workflow.ts';
 import { type CheckVerdict, failuresIn, isOfMesh, verdictOn } from './check-report.ts';
 import { decideMerge } from './merge.ts';
@@ -49,6 +50,7 @@ async function look(step: StepContext): Promise<Next<null>> {
   const analysis = await remarksOn(pull, others.items, step);
   const told = toldPlan(analysis, { ...step, site: { ...step.site, number: pull.number } }, analysis.review);
   const actions = await perform([...told, ...servedOf(outputs, step)], step);
+  if (isWait(actions)) return actions;
   const { review: _, ...untold } = analysis;
   return { end: actions.some(({ name }) => name === TOLD) ? untold : analysis, actions };
 }

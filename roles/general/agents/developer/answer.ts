@@ -9,6 +9,7 @@ import { code, plain } from '../../markdown/outgoing.ts';
 import { footerOf, headOf, joined, type Signature } from '../../markdown/result-comment.ts';
 import { manifestOf } from '../../prompts/manifests.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
+import { isWait, type Wait } from '../../workflow/waits.ts';
 import { commitOf, type Made, type PublishParts, pathsIn, type Work } from './publish.ts';
 import { type DeveloperState, isOfNewText, type Review } from './state.ts';
 import { toldTests } from './testing/summary.ts';
@@ -28,24 +29,28 @@ export async function publishAnswer(
   work: Work,
   options: AgentOptions,
   parts: PublishParts,
-): Promise<string> {
+): Promise<string | Wait> {
   const { number } = state.review;
   const by: By = { engine: 'model', model: state.model };
   const notes = state.changes.at(-1)?.notes ?? '';
   const say = (...texts: readonly string[]) =>
     answer({ text: joined([...aboutOf(state), ...texts]), number, by }, work, options, parts);
   if (state.changes.length === 0) {
-    await say(`No changes were made:  ${state.feedback}`);
-    return `Nothing is changed in #${number}: ${state.gaveUp ?? state.feedback}`;
+    const wait = await say(`No changes were made:  ${state.feedback}`);
+    return wait ?? `Nothing is changed in #${number}: ${state.gaveUp ?? state.feedback}`;
   }
   const sha = made.files.size === 0 ? undefined : await pushUpdate(made, state, work, options, parts);
   await keepChanges(state, work, parts);
   if (sha === undefined) {
-    await say(notes || 'No changes are needed.');
-    return `#${number} is answered, and nothing changed.`;
+    const wait = await say(notes || 'No changes are needed.');
+    return wait ?? `#${number} is answered, and nothing changed.`;
   }
-  await say(`In ${code(sha.slice(0, 7))}:`, notes, toldTests(state.tests ?? [], state.lacking, parts.redact));
-  return `#${number} is answered by ${sha.slice(0, 7)}.`;
+  const wait = await say(
+    `In ${code(sha.slice(0, 7))}:`,
+    notes,
+    toldTests(state.tests ?? [], state.lacking, parts.redact),
+  );
+  return wait ?? `#${number} is answered by ${sha.slice(0, 7)}.`;
 }
 
 /** A reviewer knows what is being answered; a person who approved another issue text sees here which text it was. */
@@ -61,22 +66,23 @@ export interface Answer {
   readonly by: By;
 }
 
-/** Posts one comment per task. */
+/** Posts one comment per task. Returns a wait while it lacks an approval that the manifest requires. */
 export async function answer(
   { text, number, by }: Answer,
   work: Work,
   options: AgentOptions,
   parts: PublishParts,
-): Promise<void> {
+): Promise<Wait | undefined> {
   const { event, general } = work;
   const { effects, manifests, redact } = parts;
-  if (!effects.serves('comment')) return;
+  if (!effects.serves('comment')) return undefined;
   const { title } = manifestOf(general, manifests);
   const signature: Signature = { general: general.name, cluster: options.self.cluster, title, redact };
   const body = joined([headOf(signature), plain(text, redact), footerOf(by, signature)]);
   const target = { repository: event.repository, number, since: placeOf(event).since };
   const said = { name: 'answer', kind: 'comment', target, body, hops: event.hops + 1 } as const;
-  await perform([said], stepContext(work, options, parts));
+  const refused = await perform([said], stepContext(work, options, parts));
+  return isWait(refused) ? refused : undefined;
 }
 
 /** Builds on the reviewed commit; the push succeeds only while the branch still points to it. */

@@ -42,8 +42,8 @@ export async function beginReview(
   const issue = await approvedIssue(made, work, parts);
   if (issue === undefined) {
     const text = `No changes were made: the text that this pull request was built for is no longer approved, or ${made.subject} has changed since.`;
-    await answer({ text, number: pull.number, by: RULES }, work, options, parts);
-    return nothing(`nobody approves what it was made for any more, or ${made.subject} has another text by now`);
+    const wait = await answer({ text, number: pull.number, by: RULES }, work, options, parts);
+    return wait ?? nothing(`nobody approves what it was made for any more, or ${made.subject} has another text by now`);
   }
   const { generationId } = made;
   return { to: 'write', state: await begunOn({ ...pull, generationId }, { issue, remarks }, parts.forge, signal) };

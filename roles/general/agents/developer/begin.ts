@@ -1,4 +1,3 @@
-import { MeshError } from '../../../../protocols/errors.ts';
 import { MAX_HOPS } from '../../../../protocols/marker.ts';
 import { issueTextHash } from '../../../policy/text-hash.ts';
 import type { AgentOptions } from '../../context/agent-parts.ts';
@@ -12,8 +11,7 @@ import { begun, type DeveloperState } from './state.ts';
 
 /**
  * Starts with the issue as approved, or with a review of what was built for it.
- * @throws MeshError `approval-wanted` while the decision or the approval has not arrived here; it may still be on its
- * way
+ * Waits until the owner's decision and the approval have been replicated to this node.
  */
 export async function beginDevelopment(
   context: TaskContext,
@@ -26,7 +24,7 @@ export async function beginDevelopment(
     return { end: noted('The event lies too far from a person, or is about no issue.') };
   if (issue === undefined || review !== undefined) return beginReview({ ...context, assignment }, options, parts);
   const grant = await grantFor(event, parts);
-  if (grant === undefined) throw new MeshError('approval-wanted', { what: `the development of ${event.subject}` });
+  if (grant === undefined) return { wait: 'approval' };
   const { number, title, body } = await parts.forge.issue(
     { repository: event.repository, number: issue.number },
     signal,

@@ -9,6 +9,7 @@ import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { placeOf } from '../../context/tool-context.ts';
 import { code } from '../../markdown/outgoing.ts';
 import { repositorySettings } from '../../settings/repository-settings.ts';
+import { isWait } from '../../workflow/waits.ts';
 import type { Next, TaskContext, Workflow } from '../../workflow/workflow.ts';
 import { publishAnswer } from './answer.ts';
 import { askModel } from './ask.ts';
@@ -73,7 +74,7 @@ async function timed(
   if (assignment === undefined || state === null) return { to: 'begin', state: null, isCheap: true };
   const began = runtime.monotonic();
   const next = await step(state, { ...context, assignment });
-  if ('end' in next || next.state === null) return next;
+  if (!('to' in next) || next.state === null) return next;
   const workedMs = (state.workedMs ?? 0) + runtime.monotonic() - began;
   return { ...next, state: { ...next.state, workedMs } };
 }
@@ -180,6 +181,7 @@ async function publishChanges(
       review === undefined
         ? `Pull request #${await publish(made, known, context, options, parts)}: ${known.plan?.summary ?? ''}`
         : await publishAnswer(made, { ...known, review }, context, options, parts);
+    if (isWait(summary)) return summary;
     await workspace.close();
     return { end: analysisOf(known, summary.slice(0, 2_000), 0.8) };
   } catch (error) {

@@ -35,7 +35,9 @@ export async function giveUp(
     return { to: 'publish', state: { ...known, changes: [], feedback, gaveUp: why } };
   }
   const text = `There is no pull request: ${what} ${way === undefined ? 'Build' : `${way.issue}, or build`} it by hand.`;
-  await answer({ text, number: known.issue.number, by: { engine: 'model', model: known.model } }, work, options, parts);
+  const by = { engine: 'model', model: known.model } as const;
+  const wait = await answer({ text, number: known.issue.number, by }, work, options, parts);
+  if (wait !== undefined) return wait;
   await keepGeneration(generationOf(known, work, 'failed', parts), work.assignment, parts);
   return { end: analysisOf(known, `No pull request: ${why}`, 0.2) };
 }

@@ -10,6 +10,7 @@ import { stepContext } from '../../context/step-context.ts';
 import { perform } from '../../loop/publish.ts';
 import { manifestOf } from '../../prompts/manifests.ts';
 import { type Analysis, noted } from '../../workflow/analysis.ts';
+import { isWait } from '../../workflow/waits.ts';
 import type { AuditedAction, Next, TaskContext, Workflow } from '../../workflow/workflow.ts';
 import { type Asked, analyse } from './ask.ts';
 import { effectsOf, isToldReady } from './effects.ts';
@@ -160,6 +161,7 @@ async function say(
       : undefined;
   const effects = effectsOf({ ...place, verdict, asked, code }, options, parts);
   const refused = await perform(effects, stepContext(context, options, parts));
+  if (isWait(refused)) return refused;
   const { status } = verdict;
   const kept = { status, asked: verdict.asked, analysis: asked.analysis, engine: asked.by.engine, code };
   await keep(kept, place, parts);

@@ -22,6 +22,7 @@ import { recordedOf } from '../../review/recorded.ts';
 import type { Review } from '../../review/remarks.ts';
 import { noted } from '../../workflow/analysis.ts';
 import { type AgentHandler, handlerOf } from '../../workflow/runner.ts';
+import { isWait } from '../../workflow/waits.ts';
 import type { Next, TaskContext, Workflow } from '../../workflow/workflow.ts';
 
 /** Answers comments that ask why there is no review, from the records. Any general can do that. */
@@ -48,7 +49,8 @@ async function tell(step: StepContext): Promise<Next<null>> {
   const text = whyText(await reviewsOf(step), step.site.redact);
   if (at === undefined) return { end: noted(text) };
   const intent = { kind: 'comment', target: { ...at, since: step.site.since }, body: text } as const;
-  return { end: noted(text), actions: await perform(servedOf([{ name: 'why', intent }], step), step) };
+  const actions = await perform(servedOf([{ name: 'why', intent }], step), step);
+  return isWait(actions) ? actions : { end: noted(text), actions };
 }
 
 /** What one general did about a head, or what the review waits for. */

@@ -8,6 +8,7 @@ import { changedFilesOf } from '../../diff/changed-files.ts';
 import { type LeftOut, leftOutBy, type ReviewedPull } from '../../settings/review-scope.ts';
 import { type Analysis, noted } from '../../workflow/analysis.ts';
 import type { AgentHandler } from '../../workflow/runner.ts';
+import { isWait } from '../../workflow/waits.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 
 /**
@@ -21,7 +22,7 @@ export function withRepositorySettings(next: AgentHandler, options: AgentOptions
     const { settings, problems } = await parts.settings(step.site);
     const left = await leftOutOf(settings.reviews, step);
     const analysis = left === undefined ? await next(runner, context, session) : notReviewed(left);
-    return problems.length === 0 ? analysis : { ...analysis, notes: [...problems] };
+    return problems.length === 0 || isWait(analysis) ? analysis : { ...analysis, notes: [...problems] };
   };
 }
 

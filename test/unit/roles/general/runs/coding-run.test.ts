@@ -4,12 +4,13 @@ import { PullRequestBodySchema } from '../../../../../protocols/effect-bodies.ts
 import { effectKey } from '../../../../../protocols/effects.ts';
 import type { MeshEvent } from '../../../../../protocols/event.ts';
 import { slotOf } from '../../../../../protocols/ids.ts';
+import { ManifestSchema } from '../../../../../protocols/manifest.ts';
 import { withMarker } from '../../../../../protocols/marker.ts';
 import type { RunEndedRecord } from '../../../../../protocols/records/run-records.ts';
 import { type LastPr, RunTaskSchema } from '../../../../../protocols/run.ts';
 import { runEvent } from '../../../../../roles/operator/runs/run-event.ts';
 import type { ForgePullRequest } from '../../../../../roles/ports/forge.ts';
-import { sessionOrderRecord } from '../../../../fakes/agent-records.ts';
+import { approvalRecord, sessionOrderRecord } from '../../../../fakes/agent-records.ts';
 import { cardOf } from '../../../../fakes/cards.ts';
 import { OutsideWorld } from '../../../../fakes/effect-world.ts';
 import {
@@ -146,6 +147,24 @@ suite('general / coding run', () => {
     const [done] = await recorded(node, 'done');
     assert.ok(done?.type === 'done');
     assert.match(done.result.answer.summary, /#12 is answered by ccccccc/);
+  });
+
+  test('an answer that needs an approval parks the task again, and is posted once it is approved', async () => {
+    const world = new OutsideWorld();
+    const about = { name: DEVELOPER, title: 'Developer', specialisations: ['code'], looksAt: ['Issues'] };
+    const manifests = new Map([[DEVELOPER, ManifestSchema.parse({ ...about, approval: ['comment'] })]]);
+    const adapters = { 'pull-request': world.exact(), comment: world.adapter() };
+    const node = await working({ adapters, manifests, forge: new MemoryForge({ pulls: [OPEN] }) });
+    await offered(node);
+    await until('it waits', () => isWaiting(node));
+    await ended(node, { left: LEFT });
+    await until('it asks', async () => (await recorded(node, 'approval-asked')).length > 0 && isWaiting(node));
+    assert.deepEqual([world.writes, await recorded(node, 'done')], [0, []]);
+    const [asked] = await recorded(node, 'approval-asked');
+    assert.ok(asked?.type === 'approval-asked');
+    await node.replica.append(approvalRecord(0, { subject: asked.subject, textHash: asked.textHash }));
+    await until('it is done', async () => (await recorded(node, 'done')).length > 0);
+    assert.equal(world.writes, 1);
   });
 
   test('commits that were on the branch before are not reported as pushed by the agent', async () => {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MeshError } from '../../../../../protocols/errors.ts';
 import type { EventId } from '../../../../../protocols/ids.ts';
 import type { Analysis } from '../../../../../roles/general/workflow/analysis.ts';
 import { approvalOf } from '../../../../../roles/general/workflow/ask-approval.ts';
@@ -186,6 +185,7 @@ for (const verdict of ['approved', 'denied'] as const) {
             asked += 1;
             const { replica: journal, disk: tables, runtime } = node as GeneralNode;
             const word = await approvalOf(wish, context, { journal, tables, runtime });
+            if ('wait' in word) return word;
             return { end: { ...ANALYSIS, answer: { ...ANALYSIS.answer, summary: word.verdict } } };
           },
         },
@@ -234,7 +234,7 @@ for (const order of ['once it waits', 'while it ends'] as const) {
           const { disk, replica } = node as GeneralNode;
           if (disk.get('developments', tableKey(EVENT.subject, textHash)) !== undefined) return { end: ANALYSIS };
           if (order === 'while it ends') await replica.append(decision);
-          throw new MeshError('approval-wanted', { what: 'the development' });
+          return { wait: 'approval' };
         },
       },
     };
@@ -251,3 +251,24 @@ for (const order of ['once it waits', 'while it ends'] as const) {
     assert.equal(asked, 2);
   });
 }
+
+test('general / orders / a task that is cancelled during the step that begins to wait is not left parked', async () => {
+  let node: GeneralNode | undefined;
+  const workflow: Workflow<null> = {
+    begin: () => ({ step: 'ask', state: null }),
+    decode: () => null,
+    steps: {
+      ask: async () => {
+        await told(node as GeneralNode, 'cancel');
+        return { wait: 'approval' };
+      },
+    },
+  };
+  node = await bootGeneral({ handler: handlerOf(workflow) });
+  const { general, disk } = node;
+  await general.start();
+  await general.offer(OWNER, OFFER);
+  await until('it has ended', async () => (await storyOn(disk)).includes('failed'));
+  const failed = (await recordsOn(disk)).find((record) => record.type === 'failed');
+  assert.equal(failed?.code, 'session-cancelled');
+});

@@ -94,12 +94,13 @@ for (let kill = 0; kill < 5; kill++) {
     const second = await boot(first.disk.crash());
     assert.equal(second.sessions.canContinue(TASK, 1), kill > 0);
     const session = await second.sessions.open(TASK, 1);
-    const { answer } = await second.runner.run(
+    const result = await second.runner.run(
       talk(() => undefined, after),
       second.context,
       session,
     );
-    assert.equal(answer.summary, 'turn 0, turn 1, turn 2, turn 3, turn 4');
+    assert.ok('answer' in result);
+    assert.equal(result.answer.summary, 'turn 0, turn 1, turn 2, turn 3, turn 4');
     const from = kill === 4 ? 3 : kill; // What was cheap is done again.
     assert.deepEqual(after, [0, 1, 2, 3, 4].slice(from));
   });
