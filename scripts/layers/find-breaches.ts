@@ -1,5 +1,6 @@
 import { isBuiltin } from 'node:module';
 import { posix } from 'node:path';
+import { findFolderCycles } from './find-cycles.ts';
 import type { SourceFile } from './read-source.ts';
 import { type LayerRules, OWN, type Room } from './rules.ts';
 
@@ -11,6 +12,8 @@ export const BreachKind = {
   builtin: 'may not import this part of Node: it comes through roles/ports/',
   homeless: 'imports a package that has no home in scripts/layers/rules.ts',
   home: 'imports a package that has its home elsewhere',
+  cycle: 'is part of an import cycle between folders: move what both need below them',
+  forge: 'names GitHub outside its table: ask roles/policy/forges/, or test the category of the error',
   ambient: 'takes time, chance or the outside without a port of roles/ports/',
 } as const;
 
@@ -23,13 +26,23 @@ export interface Breach {
   readonly what: string;
 }
 
-/** Returns all breaches of the rules, in the order of the files. */
+/** Returns all breaches of the rules: those of single files in their order, then cycles. */
 export function findBreaches(files: readonly SourceFile[], rules: LayerRules): Breach[] {
-  return files.flatMap((source) => {
+  const breaches = files.flatMap((source): Breach[] => {
     const room = rules.rooms.find(({ path }) => startOf(path, source.file) !== undefined);
     if (room === undefined) return [{ kind: 'roomless', file: source.file, line: 1, what: source.file } as const];
-    return [...checkName(source), ...checkImports(source, room, rules), ...checkAmbient(source, room)];
+    return [
+      ...checkName(source),
+      ...checkImports(source, room, rules),
+      ...checkAmbient(source, room),
+      ...checkForgeWords(source, rules),
+    ];
   });
+  const cycles = rules.acyclic.flatMap((parent) => findFolderCycles(files, parent));
+  return [
+    ...breaches,
+    ...cycles.map(({ file, line, specifier }): Breach => ({ kind: 'cycle', file, line, what: specifier })),
+  ];
 }
 
 export function describeBreach({ kind, file, line, what }: Breach): string {
@@ -41,7 +54,15 @@ function checkName({ file }: SourceFile): Breach[] {
 }
 
 function checkAmbient({ file, ambient }: SourceFile, room: Room): Breach[] {
-  return room.pure ? ambient.map(({ name, line }) => ({ kind: 'ambient', file, line, what: name })) : [];
+  return room.pure ? ambient.map(({ text, line }) => ({ kind: 'ambient', file, line, what: text })) : [];
+}
+
+function checkForgeWords({ file, imports, literals }: SourceFile, { forgeWords }: LayerRules): Breach[] {
+  if (!file.startsWith(forgeWords.under) || isUnder(file, forgeWords.except)) return [];
+  const specifiers = new Set(imports.map(({ specifier }) => specifier));
+  return literals
+    .filter(({ text }) => forgeWords.pattern.test(text) && !specifiers.has(text))
+    .map(({ text, line }) => ({ kind: 'forge', file, line, what: text }));
 }
 
 function checkImports({ file, imports }: SourceFile, room: Room, rules: LayerRules): Breach[] {
@@ -70,7 +91,8 @@ function judgeImport(file: string, specifier: string, room: Room, rules: LayerRu
 function mayImport(file: string, target: string, room: Room): boolean {
   const own = startOf(room.path, file) ?? file;
   const allowed = room.imports.map((path) => (path === OWN ? own : path));
-  return isUnder(target, allowed) && !isUnder(target, room.except ?? []);
+  const isOwn = room.imports.includes(OWN) && target.startsWith(own);
+  return isOwn || (isUnder(target, allowed) && !isUnder(target, room.except ?? []));
 }
 
 /** Returns `@scope/name` for `@scope/name/deep`, and `name` for `name/deep`. */

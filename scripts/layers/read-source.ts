@@ -1,12 +1,14 @@
-import { readTokens, type Token } from './tokens.ts';
+import { type ESTree, parseSync, Visitor } from 'rolldown/utils';
 
-/** All dependencies of a file, in whatever syntax. */
+/** What the layers check needs to know of a file. */
 export interface SourceFile {
   /** Path from the repository's root, with `/`. */
   readonly file: string;
   readonly imports: readonly Import[];
-  /** Ambient clocks, timers and random sources that the file uses, such as `Date.now`; see `AMBIENT`. */
-  readonly ambient: readonly Use[];
+  /** Ambient clocks, timers and random sources that the file uses, such as `Date.now`. */
+  readonly ambient: readonly Snippet[];
+  /** Strings, regular expressions, and the fixed parts of templates. */
+  readonly literals: readonly Snippet[];
 }
 
 interface Import {
@@ -15,101 +17,82 @@ interface Import {
   readonly line: number;
 }
 
-interface Use {
-  readonly name: string;
+interface Snippet {
+  readonly text: string;
   readonly line: number;
 }
 
-/** Token sequences that access time, chance or the outside world without a port. */
-const AMBIENT = [
-  'Date . now',
-  'Date ( )',
-  'Math . random',
-  'performance . now',
-  'performance . timeOrigin',
-  'process . hrtime',
-  'process . nextTick',
-  'AbortSignal . timeout',
-  'setTimeout',
-  'setInterval',
-  'setImmediate',
-  'randomBytes',
-  'randomFill',
-  'randomFillSync',
-  'randomInt',
-  'randomUUID',
-  'getRandomValues',
-  'globalThis',
-].map((name) => name.split(' '));
+const AMBIENT_MEMBERS = new Set([
+  'Date.now',
+  'Math.random',
+  'performance.now',
+  'performance.timeOrigin',
+  'process.hrtime',
+  'process.nextTick',
+  'AbortSignal.timeout',
+]);
+/** Not ambient as members: a port may have a `setTimeout`. */
+const AMBIENT_GLOBALS = new Set(['setTimeout', 'setInterval', 'setImmediate', 'globalThis']);
+/** Functions of node:crypto, imported or as members. */
+const RANDOM_SOURCE = /^(random(Bytes|Fill|FillSync|Int|UUID)|getRandomValues)$/;
 
-/** Also ambient as members of node:crypto, after a dot. A port's `clock.setTimeout` is not. */
-const AMBIENT_MEMBERS = /^(random|getRandom)/;
-
-/** Functions whose first argument names a module. */
-const LOADERS = new Set(['import', 'require', 'getBuiltinModule']);
-
-/** @throws Error if the text cannot be split into tokens */
+/** @throws Error on a syntax error */
 export function readSource(file: string, text: string): SourceFile {
-  const tokens = readTokens(text);
-  const at = tokens.map((_, index) => index);
-  return {
-    file,
-    imports: at.flatMap((index) => importAt(tokens, index) ?? []),
-    ambient: at.flatMap((index) => ambientAt(tokens, index) ?? []),
+  const { program, errors } = parseSync(file, text);
+  if (errors[0] !== undefined) throw new Error(`${file}: ${errors[0].message}`);
+  const lineStarts = [...text.matchAll(/^/gm)].map(({ index }) => index);
+  const lineOf = ({ start }: ESTree.Node) => lineStarts.findLastIndex((index) => index <= start) + 1;
+  const imports: Import[] = [];
+  const literals: Snippet[] = [];
+  // By offset, because `import { a }` has two nodes for one name.
+  const ambient = new Map<number, Snippet>();
+  const members = new Set<ESTree.Node>();
+
+  const addImport = (node: ESTree.Node, source: ESTree.Node | null | undefined) => {
+    if (source) imports.push({ specifier: readConstant(source), line: lineOf(node) });
   };
+  const addAmbient = (node: ESTree.Node, name: string) => ambient.set(node.start, { text: name, line: lineOf(node) });
+  const visitImport = (node: ESTree.Node & { readonly source: ESTree.Node | null }) => addImport(node, node.source);
+  const visitCall = (node: ESTree.CallExpression | ESTree.NewExpression) => {
+    const callee = readName(node.callee);
+    if (callee === 'require' || callee.endsWith('getBuiltinModule')) addImport(node, node.arguments[0]);
+    if (callee === 'Date' && node.arguments.length === 0) addAmbient(node, 'Date()');
+  };
+
+  new Visitor({
+    ImportDeclaration: visitImport,
+    ImportExpression: visitImport,
+    TSImportType: visitImport,
+    ExportNamedDeclaration: visitImport,
+    ExportAllDeclaration: visitImport,
+    TSExternalModuleReference: (node) => addImport(node, node.expression),
+    CallExpression: visitCall,
+    NewExpression: visitCall,
+    MemberExpression(node) {
+      if (!node.computed) members.add(node.property);
+      if (AMBIENT_MEMBERS.has(readName(node))) addAmbient(node, readName(node));
+    },
+    Identifier(node) {
+      const { name } = node;
+      if (RANDOM_SOURCE.test(name) || (AMBIENT_GLOBALS.has(name) && !members.has(node))) addAmbient(node, name);
+    },
+    Literal(node) {
+      const literal = 'regex' in node ? node.regex.pattern : node.value;
+      if (typeof literal === 'string') literals.push({ text: literal, line: lineOf(node) });
+    },
+    TemplateElement: (node) => void literals.push({ text: node.value.raw, line: lineOf(node) }),
+  }).visit(program);
+  return { file, imports, ambient: [...ambient.values()], literals };
 }
 
-function importAt(tokens: readonly Token[], index: number): Import | undefined {
-  const token = tokens[index];
-  if (token?.kind !== 'word') return undefined;
-  const next = tokens[index + 1];
-  const isMember = isDot(tokens[index - 1]);
-  if (LOADERS.has(token.text) && next?.text === '(' && !(isMember && token.text !== 'getBuiltinModule')) {
-    return loaderAt(tokens, index);
-  }
-  if (isMember) return undefined;
-  if (token.text === 'import' && next?.kind === 'string') return { specifier: next.text, line: token.line };
-  if (token.text === 'import' || token.text === 'export') return clauseAt(tokens, index);
-  return undefined;
+/** Returns the value of a string, or of a template without placeholders. */
+function readConstant(node: ESTree.Node): string | undefined {
+  if (node.type === 'TemplateLiteral' && node.expressions.length === 0) return node.quasis[0]?.value.raw;
+  return node.type === 'Literal' && typeof node.value === 'string' ? node.value : undefined;
 }
 
-/** Matches `import(…)`, as a value or a type, and `require(…)`, but not declarations such as `require(id: string)`. */
-function loaderAt(tokens: readonly Token[], index: number): Import | undefined {
-  const [argument, after] = [tokens[index + 2], tokens[index + 3]];
-  const line = tokens[index]?.line ?? 0;
-  if (argument?.kind === 'string' && [')', ','].includes(after?.text ?? '')) return { specifier: argument.text, line };
-  const declares = argument?.text === ')' || (argument?.kind === 'word' && [':', '?'].includes(after?.text ?? ''));
-  return declares ? undefined : { specifier: undefined, line };
-}
-
-/**
- * Matches `import x, { y as z } from 'm'`, `import * as x from 'm'`, `export { x } from 'm'`, `export * from 'm'`, with
- * or without `type`.
- */
-function clauseAt(tokens: readonly Token[], index: number): Import | undefined {
-  const start = tokens[index + 1]?.text === 'type' ? index + 2 : index + 1;
-  if (tokens[index]?.text === 'export' && !['{', '*'].includes(tokens[start]?.text ?? '')) return undefined;
-  for (let end = start; end < tokens.length; end += 1) {
-    const [token, next] = [tokens[end], tokens[end + 1]];
-    if (token?.text === 'from' && next?.kind === 'string') {
-      return { specifier: next.text, line: tokens[index]?.line ?? 0 };
-    }
-    if (!isClausePart(token) || (token?.text === '}' && next?.text !== 'from')) return undefined;
-  }
-  return undefined;
-}
-
-function isClausePart(token: Token | undefined): boolean {
-  return token?.kind === 'word' || token?.kind === 'string' || ['{', '}', ',', '*'].includes(token?.text ?? '');
-}
-
-function ambientAt(tokens: readonly Token[], index: number): Use | undefined {
-  const isOwnMember = isDot(tokens[index - 1]) && !AMBIENT_MEMBERS.test(tokens[index]?.text ?? '');
-  if (isOwnMember || tokens[index]?.kind !== 'word') return undefined;
-  const found = AMBIENT.find((name) => name.every((part, offset) => tokens[index + offset]?.text === part));
-  return found && { name: found.join(''), line: tokens[index]?.line ?? 0 };
-}
-
-function isDot(token: Token | undefined): boolean {
-  return token?.text === '.' || token?.text === '?.';
+/** Returns `a` or `a.b`; empty for any other expression. */
+function readName(node: ESTree.Node): string {
+  if (node.type === 'Identifier') return node.name;
+  return node.type === 'MemberExpression' ? `${readName(node.object)}.${readName(node.property)}` : '';
 }

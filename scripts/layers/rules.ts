@@ -4,7 +4,7 @@ export interface Room {
   readonly path: string;
   /** Prefixes of the paths that the room's files may import; `OWN` is the room itself, with `*` filled in. */
   readonly imports: readonly string[];
-  /** Exceptions from `imports`. */
+  /** Exceptions from `imports`, other than from `OWN`. */
   readonly except?: readonly string[];
   /** Pure rooms access time, chance and the outside world through roles/ports/, and may import only `PURE_BUILTINS`. */
   readonly pure: boolean;
@@ -19,6 +19,10 @@ export interface LayerRules {
   readonly computed: readonly string[];
   /** Rooms whose files may import any package in package.json. */
   readonly anyPackage: readonly string[];
+  /** Folders whose sub-folders must not import each other, directly or through others. */
+  readonly acyclic: readonly string[];
+  /** Literals that only the adapter and the table of a forge may contain. */
+  readonly forgeWords: { readonly pattern: RegExp; readonly under: string; readonly except: readonly string[] };
 }
 
 export const OWN = '.';
@@ -60,6 +64,13 @@ export const LAYER_RULES: LayerRules = {
     { path: 'roles/text/', imports: [OWN, 'protocols/'], pure: true },
     { path: 'roles/policy/', imports: [OWN, 'protocols/', 'roles/text/'], pure: true },
     { path: 'roles/replica/', imports: [OWN, ...RULES_AND_PORTS], pure: true },
+    // Agents use the runtime of roles/general/, and never each other.
+    {
+      path: 'roles/general/agents/*/',
+      imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/', 'roles/general/'],
+      except: ['roles/general/agents/'],
+      pure: true,
+    },
     { path: 'roles/*/', imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/', 'roles/role.ts'], pure: true },
     { path: 'daemon/config/', imports: [OWN, 'protocols/'], pure: false },
     { path: 'daemon/node/', ...COMPOSITION },
@@ -166,4 +177,11 @@ export const LAYER_RULES: LayerRules = {
   // Custom modules of generals, and the bundle.
   computed: ['daemon/templates/own-module.ts', 'scripts/mindmesh.ts', 'scripts/bundle/loader.ts'],
   anyPackage: ['bench/', 'scripts/'],
+  acyclic: ['roles/general/', 'roles/replica/'],
+  forgeWords: {
+    // Event types, error codes, ids of people and events, web addresses; the dot may be escaped in a pattern.
+    pattern: /\bcom\\*\.github|\bgithub(-|:|\\*\.com)/,
+    under: 'roles/',
+    except: ['roles/aggregator/github/', 'roles/policy/forges/'],
+  },
 };

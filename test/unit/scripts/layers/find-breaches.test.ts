@@ -8,13 +8,15 @@ interface Case {
   readonly file: string;
   readonly imports?: readonly (string | undefined)[];
   readonly ambient?: readonly string[];
+  readonly literals?: readonly string[];
 }
 
-function source({ file, imports = [], ambient = [] }: Case): SourceFile {
+function source({ file, imports = [], ambient = [], literals = [] }: Case): SourceFile {
   return {
     file,
     imports: imports.map((specifier) => ({ specifier, line: 7 })),
-    ambient: ambient.map((name) => ({ name, line: 9 })),
+    ambient: ambient.map((text) => ({ text, line: 9 })),
+    literals: literals.map((text) => ({ text, line: 11 })),
   };
 }
 
@@ -49,15 +51,24 @@ const allowed: readonly Case[] = [
   },
   { file: 'daemon/node/lifecycle.ts', imports: ['./core.ts'] },
   {
-    file: 'daemon/cli/run.ts',
-    imports: ['../node/node.ts', '../config/load.ts', './table.ts', 'yargs-parser', 'yaml'],
+    file: 'daemon/cli/commands/node/run.ts',
+    imports: ['../../../node/node.ts', '../../../config/load.ts', './table.ts', 'yaml'],
   },
-  { file: 'daemon/cli/dev.ts', imports: ['../node/node.ts', '../dev/dev.ts', '../node/lifecycle.ts'] },
-  { file: 'daemon/cli/keygen.ts', imports: ['../mesh/identity.ts', './table.ts'] },
-  { file: 'daemon/cli/check.ts', imports: ['../offline/check.ts'] },
+  {
+    file: 'daemon/cli/commands/node/dev.ts',
+    imports: ['../../../node/node.ts', '../../../dev/dev.ts', '../../../node/lifecycle.ts'],
+  },
+  { file: 'daemon/cli/commands/upkeep/keygen.ts', imports: ['../../../mesh/identity.ts', './table.ts'] },
+  { file: 'daemon/cli/commands/upkeep/check.ts', imports: ['../../../offline/check.ts'] },
   {
     file: 'daemon/dev/mesh.ts',
-    imports: ['./child.ts', '../cli/client.ts', '../mesh/identity.ts', '../config/load.ts', '../node/lifecycle.ts'],
+    imports: [
+      './child.ts',
+      '../cli/client/client.ts',
+      '../mesh/identity.ts',
+      '../config/load.ts',
+      '../node/lifecycle.ts',
+    ],
   },
   { file: 'daemon/main.ts', imports: ['./cli/commands.ts'] },
   { file: 'bench/main.ts', imports: ['fastify', 'probot', '../daemon/node/node.ts'] },
@@ -85,9 +96,9 @@ const refused: readonly (Case & { readonly kind: keyof typeof BreachKind })[] = 
   { kind: 'direction', file: 'daemon/http/server.ts', imports: ['../node/node.ts'] },
   { kind: 'direction', file: 'daemon/log.ts', imports: ['./mesh/node.ts'] },
   { kind: 'direction', file: 'daemon/node/node.ts', imports: ['../cli/run.ts'] },
-  { kind: 'direction', file: 'daemon/cli/status.ts', imports: ['../node/node.ts'] },
-  { kind: 'direction', file: 'daemon/cli/status.ts', imports: ['../dev/pointer.ts'] },
-  { kind: 'direction', file: 'daemon/cli/keygen.ts', imports: ['../mesh/node.ts'] },
+  { kind: 'direction', file: 'daemon/cli/commands/node/status.ts', imports: ['../../../node/node.ts'] },
+  { kind: 'direction', file: 'daemon/cli/commands/node/status.ts', imports: ['../../../dev/pointer.ts'] },
+  { kind: 'direction', file: 'daemon/cli/commands/upkeep/keygen.ts', imports: ['../../../mesh/node.ts'] },
   { kind: 'direction', file: 'daemon/dev/dev.ts', imports: ['../node/node.ts'] },
   { kind: 'direction', file: 'daemon/dev/dev.ts', imports: ['../cli/commands.ts'] },
   { kind: 'direction', file: 'daemon/node/node.ts', imports: ['../dev/dev.ts'] },
@@ -111,12 +122,13 @@ const refused: readonly (Case & { readonly kind: keyof typeof BreachKind })[] = 
   { kind: 'computed', file: 'daemon/cli/commands.ts', imports: [undefined] },
   { kind: 'ambient', file: 'roles/general/general.ts', ambient: ['Date.now'] },
   { kind: 'ambient', file: 'protocols/event.ts', ambient: ['Math.random'] },
+  { kind: 'forge', file: 'roles/policy/trust.ts', literals: ['com.github.push'] },
   { kind: 'roomless', file: 'utils/strings.ts' },
   { kind: 'roomless', file: 'roles/helpers.ts' },
 ];
 
 for (const { kind, ...item } of refused) {
-  const what = item.imports?.join(' ') ?? item.ambient?.join(' ') ?? 'nothing';
+  const what = item.imports?.join(' ') ?? item.ambient?.join(' ') ?? item.literals?.join(' ') ?? 'nothing';
   test(`layers / breaches / ${item.file} with ${what} is a breach: ${kind}`, () => {
     const breaches = findBreaches([source(item)], LAYER_RULES);
     assert.deepEqual(
@@ -126,8 +138,8 @@ for (const { kind, ...item } of refused) {
   });
 }
 
-test('layers / breaches / every kind of breach is shown above', () => {
-  const kinds: Record<keyof typeof BreachKind, true> = {
+test('layers / breaches / every kind of breach in a single file is shown above', () => {
+  const kinds: Record<Exclude<keyof typeof BreachKind, 'cycle'>, true> = {
     roomless: true,
     index: true,
     computed: true,
@@ -136,6 +148,7 @@ test('layers / breaches / every kind of breach is shown above', () => {
     homeless: true,
     home: true,
     ambient: true,
+    forge: true,
   };
   assert.deepEqual([...new Set(refused.map(({ kind }) => kind))].sort(), Object.keys(kinds).sort());
 });
@@ -146,4 +159,43 @@ test('layers / breaches / a breach names file, line and what is wrong', () => {
     breach && describeBreach(breach),
     'daemon/mesh/node.ts:7 imports a package that has its home elsewhere: level',
   );
+});
+
+const kindsOf = (...cases: readonly Case[]) => findBreaches(cases.map(source), LAYER_RULES).map(({ kind }) => kind);
+
+for (const literal of ['com.github.push', '^com\\.github\\.', 'github-not-found', 'github:', 'https://github.com/']) {
+  test(`layers / forge / ${literal} stands only in GitHub's table and normaliser`, () => {
+    const literals = [literal];
+    assert.deepEqual(kindsOf({ file: 'roles/general/review/plan.ts', literals }), ['forge']);
+    assert.deepEqual(kindsOf({ file: 'roles/aggregator/senders.ts', literals }), ['forge']);
+    for (const file of [
+      'roles/policy/forges/github.ts',
+      'roles/aggregator/github/push.ts',
+      'daemon/github/client.ts',
+    ]) {
+      assert.deepEqual(kindsOf({ file, literals }), []);
+    }
+  });
+}
+
+for (const parent of ['roles/general', 'roles/replica']) {
+  const importing = (from: string, to: string) => ({ file: `${parent}/${from}/x.ts`, imports: [`../${to}/y.ts`] });
+
+  test(`layers / cycles / sub-folders of ${parent} import one way only`, () => {
+    assert.deepEqual(kindsOf(importing('a', 'b'), importing('b', 'c'), importing('a', 'c')), []);
+    assert.deepEqual(kindsOf(importing('a', 'b'), importing('b', 'a')), ['cycle', 'cycle']);
+  });
+
+  test(`layers / cycles / in ${parent}, a cycle through a third folder or the parent's own files counts`, () => {
+    const ring = [importing('a', 'b'), importing('b', 'c'), importing('c', 'a')];
+    assert.deepEqual(kindsOf(...ring, importing('d', 'a')), ['cycle', 'cycle', 'cycle']);
+    const top = { file: `${parent}/top.ts`, imports: ['./a/x.ts'] };
+    assert.deepEqual(kindsOf(top, { file: `${parent}/a/x.ts`, imports: ['../other.ts'] }), ['cycle', 'cycle']);
+  });
+}
+
+test('layers / agents / an agent imports the runtime and its own files, but no other agent', () => {
+  const file = 'roles/general/agents/developer/begin.ts';
+  assert.deepEqual(kindsOf({ file, imports: ['./testing/suite.ts', '../../workflow/runner.ts'] }), []);
+  assert.deepEqual(kindsOf({ file, imports: ['../product-owner/form.ts'] }), ['direction']);
 });

@@ -76,7 +76,7 @@ const ambientCases = [
 for (const { text, found } of ambientCases) {
   test(`scripts / layers / read source / ${JSON.stringify(text)} uses ${found.join() || 'no ambient thing'}`, () => {
     assert.deepEqual(
-      readSource('a.ts', text).ambient.map(({ name }) => name),
+      readSource('a.ts', text).ambient.map(({ text }) => text),
       found,
     );
   });
@@ -88,4 +88,16 @@ test('scripts / layers / read source / each import has its line', () => {
     { specifier: 'x', line: 1 },
     { specifier: 'y', line: 3 },
   ]);
+});
+
+test('scripts / layers / read source / literals are strings, patterns and parts of templates, not comments', () => {
+  const { literals } = readSource('a.ts', "// 'no'\nconst a = ['é', /b\\./, `c${1}d`, 2];\ntype E = 'e';");
+  assert.deepEqual(
+    literals.map(({ text, line }) => `${line} ${text}`),
+    ['2 é', '2 b\\.', '2 c', '2 d', '3 e'],
+  );
+});
+
+test('scripts / layers / read source / a syntax error names its file', () => {
+  assert.throws(() => readSource('a.ts', "const a = 'b;"), /^Error: a\.ts: /);
 });

@@ -1,0 +1,40 @@
+import { posix } from 'node:path';
+import type { SourceFile } from './read-source.ts';
+
+/** An import from one sub-folder into another. */
+export interface Edge {
+  readonly from: string;
+  readonly to: string;
+  readonly file: string;
+  readonly line: number;
+  readonly specifier: string;
+}
+
+/**
+ * Returns the imports that are part of a cycle between the sub-folders of `parent`, type imports included. The files
+ * directly in `parent` count as one more folder.
+ */
+export function findFolderCycles(files: readonly SourceFile[], parent: string): Edge[] {
+  const edges = files.flatMap((source) => listEdges(source, parent));
+  const targets = Map.groupBy(edges, ({ from }) => from);
+  const reaches = (start: string, goal: string): boolean => {
+    const seen = new Set([start]);
+    for (const folder of seen) for (const { to } of targets.get(folder) ?? []) seen.add(to);
+    return seen.has(goal);
+  };
+  return edges.filter(({ from, to }) => reaches(to, from));
+}
+
+function listEdges({ file, imports }: SourceFile, parent: string): Edge[] {
+  const from = findSubFolder(file, parent);
+  if (from === undefined) return [];
+  return imports.flatMap(({ specifier = '', line }) => {
+    const to = specifier.startsWith('.') ? findSubFolder(posix.join(file, '..', specifier), parent) : undefined;
+    return to === undefined || to === from ? [] : [{ from, to, file, line, specifier }];
+  });
+}
+
+/** Empty for a file directly in `parent`, undefined for one outside. */
+function findSubFolder(path: string, parent: string): string | undefined {
+  return path.startsWith(parent) ? path.slice(parent.length, path.indexOf('/', parent.length) + 1 || 0) : undefined;
+}
