@@ -8,7 +8,8 @@ import { actHash } from './github/act-hash.ts';
 import { payloadOfForm } from './github/form-payload.ts';
 import { isObject, type JsonObject } from './json.ts';
 import { NORMALIZERS } from './normalize.ts';
-import { type Identity, SENDERS } from './senders.ts';
+import type { Identity } from './sender.ts';
+import { SENDERS } from './senders.ts';
 
 type EventDelivery = Extract<Delivery, { status: 'event' }>;
 

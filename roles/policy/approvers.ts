@@ -1,6 +1,7 @@
 import type { Association, MeshEvent, Trust } from '../../protocols/event.ts';
 import { hopsIn } from '../../protocols/marker.ts';
 import type { Permission } from '../../protocols/permission.ts';
+import { isFromForge } from './forges/forges.ts';
 import { trustOf } from './trust.ts';
 
 /** Who may approve. */
@@ -31,8 +32,8 @@ export function mayApprove(
 
 /** Whether a verified delivery reports what a person wrote, not an agent, a bot or somebody acting for another. */
 export function isPersons(event: MeshEvent, { author }: { readonly author: string }): boolean {
-  const { id, actor, actortype, hops } = event;
-  return id.startsWith('github:') && actortype === 'user' && hops === 0 && author === actor;
+  const { actor, actortype, hops } = event;
+  return isFromForge(event) && actortype === 'user' && hops === 0 && author === actor;
 }
 
 /** Like `mayApprove()`, for a comment read from the forge instead of an event. */

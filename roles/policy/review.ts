@@ -3,6 +3,7 @@ import type { Permission } from '../../protocols/permission.ts';
 import type { Result } from '../../protocols/result.ts';
 import { type ApproverOptions, mayApprove } from './approvers.ts';
 import { commandsIn } from './commands.ts';
+import { isNewBase, isNewHead, isPullRequestResumed } from './forges/forges.ts';
 
 /** What a review covers: a general reviews it once, whatever requested the review. */
 export interface ReviewedHead {
@@ -14,15 +15,6 @@ export interface ReviewedHead {
 
 /** Kinds of events whose own routes name reviewers. */
 const ASKING: ReadonlySet<Kind> = new Set(['pr_created', 'review_started', 'review_submitted']);
-/**
- * Events after which there may be something new to review. GitHub sends no event for a push to a closed pull request,
- * so its reopening counts.
- */
-const CHANGING: ReadonlySet<string> = new Set([
-  'com.github.pull_request.synchronize',
-  'com.github.pull_request.reopened',
-  'com.github.pull_request.ready_for_review',
-]);
 
 /**
  * Returns the head that an event asks to have reviewed. Undefined for every other event, and if somebody asked for this
@@ -61,9 +53,9 @@ export function isReviewOf(head: string, { leftOut, review }: Pick<Result, 'left
 }
 
 /** Whether the event goes to the reviewers of newly opened pull requests. */
-export function bringsChange({ type, data }: Pick<MeshEvent, 'type' | 'data'>): boolean {
-  if (data.pullRequest?.state !== 'open') return false;
-  return CHANGING.has(type) || (type === 'com.github.pull_request.edited' && data.facts?.oldBase !== undefined);
+export function bringsChange(event: Pick<MeshEvent, 'type' | 'data'>): boolean {
+  if (event.data.pullRequest?.state !== 'open') return false;
+  return isNewHead(event) || isPullRequestResumed(event) || isNewBase(event);
 }
 
 export type ReviewCommand = { readonly name: 'review'; readonly isFull: boolean } | { readonly name: 'why' };

@@ -1,4 +1,5 @@
 import type { MeshEvent, Trust } from '../../protocols/event.ts';
+import { isNewHead } from './forges/forges.ts';
 import { type ReviewedHead, reviewIn } from './review.ts';
 import { trustOf } from './trust.ts';
 
@@ -19,7 +20,7 @@ export interface HeadState {
  * also those if somebody asked for this very event (a replay, or a caller that chose the generals).
  */
 export function headStateOf(event: MeshEvent): HeadState | undefined {
-  const isNews = event.type === 'com.github.pull_request.synchronize' && reviewIn(event) !== undefined;
+  const isNews = isNewHead(event) && reviewIn(event) !== undefined;
   return isNews ? stateOf(event) : undefined;
 }
 

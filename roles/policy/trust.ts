@@ -1,4 +1,5 @@
 import type { Association, MeshEvent, Trust } from '../../protocols/event.ts';
+import { requiresWriteAccess } from './forges/forges.ts';
 
 /**
  * Returns how far the repository's org trusts the person who caused an event (T6). A missing or unknown association
@@ -6,15 +7,12 @@ import type { Association, MeshEvent, Trust } from '../../protocols/event.ts';
  */
 export function trustOf({ authorassociation, actortype, type = '' }: Actor): Trust {
   if (actortype === 'bot') return 'bot';
-  // GitHub allows these only to people with write access, and its payloads do not name their association.
-  if (authorassociation === 'UNKNOWN' && WRITERS.test(type)) return 'collaborator';
+  // The payloads of such events do not name the association.
+  if (authorassociation === 'UNKNOWN' && requiresWriteAccess({ type })) return 'collaborator';
   return BY_ASSOCIATION[authorassociation];
 }
 
 type Actor = Pick<MeshEvent, 'authorassociation' | 'actortype'> & Partial<Pick<MeshEvent, 'type'>>;
-
-/** For a fork, these events reach the fork's own hooks. */
-const WRITERS = /^com\.github\.(?:push|deployment|deployment_status|release)(?:\.|$)/;
 
 const BY_ASSOCIATION: Readonly<Record<Association, Trust>> = {
   OWNER: 'owner',

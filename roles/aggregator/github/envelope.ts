@@ -1,9 +1,10 @@
 import type { Association, MeshEvent } from '../../../protocols/event.ts';
 import { ASSOCIATIONS } from '../../../protocols/event-words.ts';
+import { GITHUB } from '../../policy/forges/github.ts';
 import { isObject, type JsonObject, objectAt, textAt } from '../json.ts';
 import { toRfc3339 } from '../rfc3339.ts';
 
-const HOME = 'https://github.com';
+const HOME = GITHUB.publicUrl;
 /** URL of GitHub's API, on github.com or on an own server. */
 const API = /^(https?:\/\/)(?:api\.)?([^/]+)\//;
 

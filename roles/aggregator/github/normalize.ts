@@ -1,6 +1,7 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import type { Kind, MeshEvent, Severity } from '../../../protocols/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
+import { GITHUB } from '../../policy/forges/github.ts';
 import { Clip } from '../../text/clip.ts';
 import { readHops } from '../hops.ts';
 import { isObject, type JsonObject, objectAt, objectsAt, textAt } from '../json.ts';
@@ -29,7 +30,7 @@ export function normalizeGithub(
   if (kind === 'not-ours') return { status: 'not-ours', event: action === '' ? event : `${event}.${action}` };
   if (isLacking && !options.isDelivery) throw invalid(event, `it has no ${rule.needs}`);
   const repeats = rule.repeats !== undefined && Object.hasOwn(payload, rule.repeats);
-  const type = `com.github.${event}${action === '' ? '' : `.${action}`}`;
+  const type = `${GITHUB.typePrefix}${event}${action === '' ? '' : `.${action}`}`;
   return { status: 'event', event: buildEvent({ event, id, payload, kind, type }, options), repeats };
 }
 

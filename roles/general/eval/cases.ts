@@ -7,6 +7,7 @@ import {
   MeshEventSchema,
   SeveritySchema,
 } from '../../../protocols/event.ts';
+import { DEFAULT_FORGE } from '../../policy/forges/forges.ts';
 
 /** Facts of an event as a test case states them; everything left out gets a neutral default. */
 export const EvalEventSchema = z.strictObject({
@@ -61,8 +62,8 @@ export function eventOf(facts: z.input<typeof EvalEventSchema>, number: number):
   return MeshEventSchema.parse({
     specversion: '1.0',
     id,
-    source: `https://github.com/${repository}`,
-    type: `com.github.${kind}`,
+    source: `${DEFAULT_FORGE.publicUrl}/${repository}`,
+    type: `${DEFAULT_FORGE.typePrefix}${kind}`,
     subject: `${repository}#${NUMBER}`,
     time: '2026-01-02T03:04:05Z',
     datacontenttype: 'application/json',
@@ -77,7 +78,7 @@ export function eventOf(facts: z.input<typeof EvalEventSchema>, number: number):
 
 /** Fills in the required fields that a case leaves out. */
 function completed(data: Readonly<Record<string, unknown>>, repository: string): Record<string, unknown> {
-  const url = `https://github.com/${repository}`;
+  const url = `${DEFAULT_FORGE.publicUrl}/${repository}`;
   const defaults: Readonly<Record<string, object>> = {
     pullRequest: {
       number: NUMBER,

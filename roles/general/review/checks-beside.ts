@@ -1,3 +1,4 @@
+import { mayFinishChecks } from '../../policy/forges/forges.ts';
 import { loadStory, type StoryParts } from '../../replica/queries/event-histories.ts';
 import { decidedEventsOf } from '../../replica/queries/subject-events.ts';
 import type { Story } from '../../replica/tables/event-history.ts';
@@ -7,9 +8,6 @@ import { getRow, type Row } from '../../replica/tables/rows.ts';
 
 /** Each event has the state of all checks, so the last few are enough. */
 const MOST = 10;
-
-/** Events after which the deployment general looks at checks. */
-const ENDS: ReadonlySet<string> = new Set(['com.github.check_suite.completed', 'com.github.status']);
 
 /**
  * Returns results of a pull request's checks, oldest first, whose events name only its branch or its commit. GitHub
@@ -37,6 +35,6 @@ export async function pullOfChecks(line: Row<'events'>, parts: StoryParts): Prom
   return tasks.flatMap(({ done }) => done?.result.review?.subject ?? [])[0];
 }
 
-function isWorked({ type, eventId }: Row<'events'>, { tables }: StoryParts): boolean {
-  return ENDS.has(type) && placesOf(eventId, tables, { types: ['done'] }).length > 0;
+function isWorked(line: Row<'events'>, { tables }: StoryParts): boolean {
+  return mayFinishChecks(line) && placesOf(line.eventId, tables, { types: ['done'] }).length > 0;
 }

@@ -1,4 +1,5 @@
 import { DAY_MS } from '../../../protocols/time.ts';
+import { isIssueOnly, isThreadChange } from '../../policy/forges/forges.ts';
 import { pause } from '../../ports/pause.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
@@ -21,10 +22,6 @@ const NEWS_MS = DAY_MS;
  * a node for seconds.
  */
 const SLICE = { events: 64, pauseMs: 10 } as const;
-/** People resolved a thread, or opened it again. */
-const THREAD_CHANGED = 'com.github.pull_request_review_thread.';
-/** Of the events of issues, GitHub sends only those about milestones for pull requests too. */
-const OF_ISSUE = /^com\.github\.issues\.(?!(de)?milestoned)/;
 
 /** Yields the pull requests of the last day whose summary may lack a review, the most recent first. */
 export async function* outdatedSubjects(parts: OutdatedParts, signal: AbortSignal): AsyncGenerator<string> {
@@ -34,7 +31,7 @@ export async function* outdatedSubjects(parts: OutdatedParts, signal: AbortSigna
   for await (const line of newestEvents(parts.tables)) {
     if (++count % SLICE.events === 0) await pause(parts.runtime, SLICE.pauseMs, signal);
     if (line.at < since || signal.aborted) return;
-    if (seen.has(line.subject) || OF_ISSUE.test(line.type)) continue;
+    if (seen.has(line.subject) || isIssueOnly(line)) continue;
     const subject = concernedBy(line, parts.tables) ?? (await pullOfChecks(line, parts));
     if (subject === undefined || seen.has(subject)) continue;
     seen.add(subject);
@@ -46,5 +43,5 @@ export async function* outdatedSubjects(parts: OutdatedParts, signal: AbortSigna
 export function concernedBy(line: Row<'events'> | undefined, tables: Tables): string | undefined {
   if (line === undefined || !/#\d+$/.test(line.subject)) return undefined;
   const isProcessed = placesOf(line.eventId, tables, { types: ['done', 'dead'] }).length > 0;
-  return isProcessed || line.type.startsWith(THREAD_CHANGED) ? line.subject : undefined;
+  return isProcessed || isThreadChange(line) ? line.subject : undefined;
 }

@@ -1,6 +1,7 @@
 import type { CheckBody } from '../../../protocols/effect-bodies.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repository-settings.ts';
+import { isNewHead, isPullRequestProposed } from '../../policy/forges/forges.ts';
 import { reviewIn } from '../../policy/review.ts';
 import { oneLine } from '../markdown/outgoing.ts';
 import type { SettingsFile } from './repository-settings.ts';
@@ -22,8 +23,7 @@ export function settingsCommitIn(event: MeshEvent): SettingsCommit | undefined {
     return isBranch && push.commits.some(isAboutSettings) ? { sha: push.after } : undefined;
   }
   const reviewed = reviewIn(event);
-  const { type, data } = event;
-  const isNew = /^com\.github\.pull_request\.(?:opened|reopened|synchronize)$/.test(type) || data.facts?.oldBase;
+  const isNew = isPullRequestProposed(event) || isNewHead(event) || event.data.facts?.oldBase;
   return isNew && reviewed && pullRequest ? { sha: reviewed.head, number: pullRequest.number } : undefined;
 }
 

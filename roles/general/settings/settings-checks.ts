@@ -3,6 +3,7 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import { type PeerId, slotOf } from '../../../protocols/ids.ts';
 import { MAX_HOPS } from '../../../protocols/marker.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
+import { isPullRequestChange, isPush } from '../../policy/forges/forges.ts';
 import { TurnTaking } from '../../policy/turn-taking.ts';
 import { writingOrder } from '../../policy/writing-order.ts';
 import type { EffectService } from '../../ports/effects.ts';
@@ -32,8 +33,6 @@ const TURN_MS = 20_000;
 const NEWS_MS = HOUR_MS;
 /** Newest events that a node looks through when it starts. */
 const LOOKED_THROUGH = 500;
-/** Events that can bring new commits. */
-const COMMITS = /^com\.github\.(?:push|pull_request\.)/;
 
 /**
  * Writes a check beside each commit that changes a repository's settings: whether they are valid. One live node writes
@@ -61,10 +60,11 @@ export class SettingsChecks {
   /** Catches up with events that came while this node was away. */
   async start(): Promise<void> {
     const since = this.#parts.runtime.wall() - NEWS_MS;
-    for (const [, { eventId, at, type }] of await rangeRows(this.#parts.tables, 'events', { limit: LOOKED_THROUGH })) {
-      if (at < since) return;
-      const { event } = COMMITS.test(type) ? await loadStory(eventId, this.#parts) : {};
-      if (event !== undefined) this.#check(event, at);
+    for (const [, line] of await rangeRows(this.#parts.tables, 'events', { limit: LOOKED_THROUGH })) {
+      if (line.at < since) return;
+      if (!isPush(line) && !isPullRequestChange(line)) continue;
+      const { event } = await loadStory(line.eventId, this.#parts);
+      if (event !== undefined) this.#check(event, line.at);
     }
   }
 

@@ -1,4 +1,5 @@
 import type { EventId } from '../../../protocols/ids.ts';
+import { isNewHead } from '../../policy/forges/forges.ts';
 import { loadStory, type StoryParts } from '../../replica/queries/event-histories.ts';
 import { decidedEventsOf } from '../../replica/queries/subject-events.ts';
 import type { Story, Task } from '../../replica/tables/event-history.ts';
@@ -37,7 +38,7 @@ export async function returnedHeadOf(subject: string, parts: StoryParts): Promis
 /** Pushes there and back within one second do not tell their order, so that of their arrival counts. */
 async function lastPushOf(subject: string, parts: StoryParts) {
   const lines = await decidedEventsOf(subject, parts.tables);
-  const last = lines.find(({ type }) => type === 'com.github.pull_request.synchronize');
+  const last = lines.find(isNewHead);
   const head = last && (await loadStory(last.eventId, parts)).event?.data.pullRequest?.head.sha;
   return last && head !== undefined ? { eventId: last.eventId, head } : undefined;
 }

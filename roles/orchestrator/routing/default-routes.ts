@@ -1,60 +1,5 @@
+import { routeTypesOf } from '../../policy/forges/forges.ts';
 import type { Rule } from './rule.ts';
-
-/** Events sent by GitHub. Custom events may share their kinds, but are never housekeeping. */
-const GITHUB = 'com.github.*';
-
-/**
- * Actions that change who looks after an issue or where it stands, but not its content. `milestoned` is not among them:
- * a planned issue should be understood, and the product owner asks no model if nothing new was written.
- */
-const ISSUE_HOUSEKEEPING = [
-  'assigned',
-  'unassigned',
-  'demilestoned',
-  'typed',
-  'untyped',
-  'pinned',
-  'unpinned',
-  'locked',
-  'unlocked',
-  'deleted',
-  'transferred',
-  'field_added',
-  'field_removed',
-].map((action) => `com.github.issues.${action}`);
-const ISSUE_RELATIONS = ['com.github.sub_issues.*', 'com.github.issue_dependencies.*', 'com.github.issue_relates_to.*'];
-
-/** Changes that may give people more access, or that remove a protection. */
-const OPENED_UP = [
-  'com.github.public',
-  'com.github.repository.publicized',
-  'com.github.repository.transferred',
-  'com.github.branch_protection_configuration.disabled',
-  'com.github.branch_protection_rule.deleted',
-  'com.github.branch_protection_rule.edited',
-  'com.github.repository_ruleset.deleted',
-  'com.github.repository_ruleset.edited',
-  'com.github.deploy_key.created',
-  'com.github.member.added',
-  'com.github.member.edited',
-  'com.github.personal_access_token_request.created',
-  'com.github.security_and_analysis',
-];
-
-/** Closed alerts, and alerts that another event reports as well or that concern no repository of ours. */
-const REPORTED_ELSEWHERE = [
-  'com.github.*.fixed',
-  'com.github.*.resolved',
-  'com.github.*.auto_dismissed',
-  'com.github.*.assignees_changed',
-  'com.github.*.updated_assignment',
-  'com.github.*.assigned',
-  'com.github.*.unassigned',
-  'com.github.*.validated',
-  'com.github.repository_vulnerability_alert.*',
-  'com.github.secret_scanning_alert_location.*',
-  'com.github.security_advisory.*',
-];
 
 /**
  * The built-in routes. Several may match one event. Broadcast picks the named generals in every cluster, the other
@@ -164,7 +109,7 @@ export const DEFAULT_ROUTES: readonly Rule[] = [
   // code.
   {
     name: 'pull-request-updated',
-    match: { kind: ['pr_updated', 'pr_labeled'], type: GITHUB },
+    match: { kind: ['pr_updated', 'pr_labeled'], type: routeTypesOf('all') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',
@@ -187,7 +132,7 @@ export const DEFAULT_ROUTES: readonly Rule[] = [
   // A suite reports the end of all its runs; a CI system without suites sends a status.
   {
     name: 'checks-completed',
-    match: { kind: 'check_completed', type: ['com.github.check_suite.*', 'com.github.status'] },
+    match: { kind: 'check_completed', type: routeTypesOf('pipelines') },
     generals: ['deployment-general'],
     strategy: 'round_robin',
     priority: 'normal',
@@ -196,7 +141,7 @@ export const DEFAULT_ROUTES: readonly Rule[] = [
   // money.
   {
     name: 'single-checks',
-    match: { kind: 'check_completed', type: 'com.github.check_run.*' },
+    match: { kind: 'check_completed', type: routeTypesOf('singleChecks') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',
@@ -210,7 +155,7 @@ export const DEFAULT_ROUTES: readonly Rule[] = [
   },
   {
     name: 'deployed',
-    match: { kind: 'deployment_status', type: 'com.github.deployment_status.*' },
+    match: { kind: 'deployment_status', type: routeTypesOf('deploymentStatuses') },
     generals: ['deployment-general'],
     strategy: 'round_robin',
     priority: 'normal',
@@ -218,7 +163,7 @@ export const DEFAULT_ROUTES: readonly Rule[] = [
   // The deployment status reports the outcome; page builds, reviews and protection rules are only steps on the way.
   {
     name: 'deployment-under-way',
-    match: { kind: ['deployment_created', 'deployment_status'], type: GITHUB },
+    match: { kind: ['deployment_created', 'deployment_status'], type: routeTypesOf('all') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',
@@ -226,7 +171,7 @@ export const DEFAULT_ROUTES: readonly Rule[] = [
   // In addition to the generals that handle everything that needs attention.
   {
     name: 'deployment-broken',
-    match: { kind: 'needs_attention', type: 'com.github.deployment_status.*' },
+    match: { kind: 'needs_attention', type: routeTypesOf('deploymentStatuses') },
     generals: ['deployment-general'],
     strategy: 'round_robin',
     priority: 'critical',
@@ -289,7 +234,7 @@ export const DEFAULT_ROUTES: readonly Rule[] = [
   {
     name: 'issue-updated',
     match: { kind: ['issue_updated', 'issue_closed'], readers: 'people' },
-    except: [{ type: [...ISSUE_HOUSEKEEPING, ...ISSUE_RELATIONS] }, { kind: 'issue_updated', trust: 'bot' }],
+    except: [{ type: routeTypesOf('issueHousekeeping') }, { kind: 'issue_updated', trust: 'bot' }],
     generals: ['product-owner-general'],
     strategy: 'round_robin',
     priority: 'normal',
@@ -307,7 +252,7 @@ export const DEFAULT_ROUTES: readonly Rule[] = [
   },
   {
     name: 'issue-housekeeping',
-    match: { kind: ['issue_updated', 'issue_closed'], type: GITHUB },
+    match: { kind: ['issue_updated', 'issue_closed'], type: routeTypesOf('all') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',
@@ -354,14 +299,14 @@ export const DEFAULT_ROUTES: readonly Rule[] = [
   // The security general looks at changes that widen access.
   {
     name: 'access-opened',
-    match: { kind: 'access_changed', type: OPENED_UP },
+    match: { kind: 'access_changed', type: routeTypesOf('accessWidened') },
     generals: ['security-general'],
     strategy: 'round_robin',
     priority: 'normal',
   },
   {
     name: 'access-changed',
-    match: { kind: 'access_changed', type: GITHUB },
+    match: { kind: 'access_changed', type: routeTypesOf('all') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',
@@ -369,15 +314,15 @@ export const DEFAULT_ROUTES: readonly Rule[] = [
   // New severe alerts have the kind `needs_attention` instead.
   {
     name: 'security-alert',
-    match: { kind: 'security_alert', type: GITHUB },
-    except: [{ type: REPORTED_ELSEWHERE }],
+    match: { kind: 'security_alert', type: routeTypesOf('all') },
+    except: [{ type: routeTypesOf('redundantAlerts') }],
     generals: ['security-general'],
     strategy: 'round_robin',
     priority: 'normal',
   },
   {
     name: 'security-alert-told',
-    match: { kind: 'security_alert', type: REPORTED_ELSEWHERE },
+    match: { kind: 'security_alert', type: routeTypesOf('redundantAlerts') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',
@@ -385,7 +330,7 @@ export const DEFAULT_ROUTES: readonly Rule[] = [
   // People talk to one another there, and the mesh cannot write replies.
   {
     name: 'talk',
-    match: { kind: ['commit_commented', 'discussion'], type: GITHUB },
+    match: { kind: ['commit_commented', 'discussion'], type: routeTypesOf('all') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',
@@ -394,7 +339,7 @@ export const DEFAULT_ROUTES: readonly Rule[] = [
   // contains.
   {
     name: 'repository-changed',
-    match: { kind: ['repository_changed', 'release_published', 'release_changed'], type: GITHUB },
+    match: { kind: ['repository_changed', 'release_published', 'release_changed'], type: routeTypesOf('all') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',
@@ -402,7 +347,7 @@ export const DEFAULT_ROUTES: readonly Rule[] = [
   // Labels, milestones and boards are people's plans.
   {
     name: 'project-changed',
-    match: { kind: 'project_changed', type: GITHUB },
+    match: { kind: 'project_changed', type: routeTypesOf('all') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',

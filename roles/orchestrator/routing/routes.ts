@@ -1,6 +1,7 @@
 import { type Priority, PrioritySchema, type Strategy, StrategySchema } from '../../../protocols/dispatch.ts';
 import type { Kind, MeshEvent, PullRequest, Trust } from '../../../protocols/event.ts';
 import { generalName, isShippedReviewer } from '../../../protocols/generals.ts';
+import { openedTypeOf } from '../../policy/forges/forges.ts';
 import { mostUrgent } from '../../policy/priority.ts';
 import { trustOf } from '../../policy/trust.ts';
 import { DEFAULT_ROUTES } from './default-routes.ts';
@@ -148,7 +149,7 @@ function openingRules(
   const opening: MeshEvent = {
     ...event,
     kind: 'pr_created',
-    type: 'com.github.pull_request.opened',
+    type: openedTypeOf(event),
     data: { ...data, action: 'opened', ...(pullRequest && { pullRequest }) },
   };
   return rules.flatMap((rule) => {

@@ -1,5 +1,6 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { partOf } from '../../../protocols/subject-name.ts';
+import { isRepositoryRenamed } from '../../policy/forges/forges.ts';
 import type { Tables } from '../../ports/tables.ts';
 import { getRow } from './rows.ts';
 
@@ -48,7 +49,7 @@ function nameInSubjects(event: MeshEvent, tables: Reader): string {
  * event.
  */
 function formerName({ type, repository, data: { facts = {} } }: MeshEvent): string {
-  if (!/^com\.github\.repository\.(?:renamed|transferred)$/.test(type)) return repository;
+  if (!isRepositoryRenamed({ type })) return repository;
   const [owner = '', name = ''] = repository.split('/');
   return `${facts.oldOwner ?? facts.oldOrganization ?? owner}/${facts.oldName ?? name}`;
 }

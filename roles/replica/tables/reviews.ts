@@ -1,4 +1,5 @@
 import { compareText } from '../../../protocols/ids.ts';
+import { isPullRequestChange } from '../../policy/forges/forges.ts';
 import type { TableOp } from '../../ports/tables.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
 import type { Row } from './rows.ts';
@@ -51,7 +52,7 @@ function noteHead({ record: { event } }: EntryOf<'event'>, rows: RowReader): rea
   const { pullRequest, facts } = event.data;
   const at = Date.parse(event.time);
   // Other events only mention the head, and their time is not that of the head.
-  if (pullRequest === undefined || !event.type.startsWith('com.github.pull_request.') || !(at >= 0)) return [];
+  if (pullRequest === undefined || !isPullRequestChange(event) || !(at >= 0)) return [];
   const known = rows.get('pull_heads', event.subject);
   if (known !== undefined && known.at > at) return [];
   const before = typeof facts?.before === 'string' && { before: facts.before };

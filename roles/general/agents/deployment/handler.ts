@@ -1,4 +1,5 @@
 import type { MeshEvent } from '../../../../protocols/event.ts';
+import { areChecksFinished } from '../../../policy/forges/forges.ts';
 import { type Developed, developedBy, pullOf } from '../../../replica/tables/developed.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { keepGeneration, movedOn } from '../../development/generations.ts';
@@ -39,15 +40,11 @@ function withNotes(analysis: Analysis, { event, assignment }: TaskContext, { red
 /** Returns whether the checks of a pull request have ended, or somebody has approved one of a developer. */
 function isKept({ event, assignment }: TaskContext, parts: AgentParts): boolean {
   if (assignment === undefined || event.repository === '') return false;
-  if (event.type === 'com.github.check_suite.completed' || isFinishedStatus(event)) return true;
+  // Each finished status triggers the general, but one comment reports them all.
+  if (areChecksFinished(event)) return true;
   return (
     event.kind === 'review_submitted' && event.data.review?.state === 'approved' && madeIt(event, parts) !== undefined
   );
-}
-
-/** For CI without check runs. Each status triggers the general, but one comment reports them all. */
-function isFinishedStatus({ type, data }: MeshEvent): boolean {
-  return type === 'com.github.status' && data.check?.status === 'completed';
 }
 
 function madeIt(event: MeshEvent, { tables }: AgentParts): Developed | undefined {

@@ -1,4 +1,5 @@
 import { REPOSITORY_SETTINGS_FILE } from '../../../../protocols/repository-settings.ts';
+import { isNewHead } from '../../../policy/forges/forges.ts';
 import { reviewCommandIn } from '../../../policy/review.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { atHead, type StepContext, stepContext } from '../../context/step-context.ts';
@@ -55,15 +56,14 @@ function isAskedFor({ event }: TaskContext): boolean {
 
 /** Reads the pull request of a comment at the forge, because the event says little about it. */
 async function pullOf({ task, site }: StepContext): Promise<ReviewedPull> {
-  const { type, data } = task.event;
+  const { data } = task.event;
   const at = numberedThing(site);
   if (data.pullRequest === undefined && at !== undefined && site.forge !== undefined) {
     const pull = await site.forge.pullRequest(at, site.signal);
     return { ...pull, base: pull.base.ref };
   }
   const { draft = false, base, author = '', labels = [], commits } = data.pullRequest ?? {};
-  const isPush = type === 'com.github.pull_request.synchronize';
-  return { draft, base: base?.ref ?? '', author, labels, ...(isPush && { commits }) };
+  return { draft, base: base?.ref ?? '', author, labels, ...(isNewHead(task.event) && { commits }) };
 }
 
 function notReviewed({ setting, because }: LeftOut): Analysis {

@@ -1,4 +1,5 @@
 import type { MeshEvent } from '../../../../protocols/event.ts';
+import { shortTypeOf } from '../../../policy/forges/forges.ts';
 import { maskSecrets } from '../../../text/secrets/redact.ts';
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
@@ -19,7 +20,7 @@ const MOST_FACTS = 8;
 function judge({ event, about }: EventSignals): Judgement {
   const facts = Object.entries(event.data.facts ?? {}).slice(0, MOST_FACTS);
   const told = facts.map(([name, value]) => `${name} ${maskSecrets(String(value)).slice(0, 80)}`).join(', ');
-  const notable = about === 'other' && NOTABLE.test(event.type.replace(/^com\.github\./, ''));
+  const notable = about === 'other' && NOTABLE.test(shortTypeOf(event));
   return {
     headline: `${headline(event)}${told === '' ? '' : ` Known facts: ${told}.`}`,
     ...(notable && {

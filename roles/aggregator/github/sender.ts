@@ -1,0 +1,15 @@
+import { isEventId } from '../../../protocols/event-id.ts';
+import type { Sender } from '../sender.ts';
+import { verifySignature } from '../verify.ts';
+
+const EVENT_NAME = /^[a-z][a-z0-9_]{0,63}$/;
+
+export const GITHUB_SENDER: Sender = {
+  verify: ({ body, headers }, secrets) => verifySignature(body, headers['x-hub-signature-256'], secrets),
+  identify: ({ headers }) => {
+    const event = headers['x-github-event'] ?? '';
+    const id = `github:${headers['x-github-delivery'] ?? ''}`;
+    if (!EVENT_NAME.test(event)) return 'x-github-event';
+    return isEventId(id) ? { event, id } : 'x-github-delivery';
+  },
+};
