@@ -1,7 +1,7 @@
 import { CONFIGURATION_ERRORS } from './errors/configuration.ts';
 import { CREDENTIAL_ERRORS } from './errors/credentials.ts';
 import { DISCORD_ERRORS } from './errors/discord.ts';
-import type { ErrorEntry } from './errors/entry.ts';
+import type { ErrorCategory, ErrorEntry, ForgeErrorEntry } from './errors/entry.ts';
 import { GITHUB_ERRORS } from './errors/github.ts';
 import { INGEST_ERRORS } from './errors/ingest.ts';
 import { KUBERNETES_ERRORS } from './errors/kubernetes.ts';
@@ -94,6 +94,18 @@ export function errorOf(code: ErrorCode, facts: Readonly<Record<string, string |
 
 export function hasCode<C extends ErrorCode>(error: unknown, code: C): error is MeshError<C> {
   return error instanceof MeshError && error.code === code;
+}
+
+/** Returns which forge reported an error, and its category; undefined for all other errors. */
+export function forgeErrorOf(error: unknown): Pick<ForgeErrorEntry, 'forge' | 'category'> | undefined {
+  if (!(error instanceof MeshError)) return undefined;
+  const { code }: MeshError = error;
+  const entry = ERRORS[code];
+  return 'category' in entry ? entry : undefined;
+}
+
+export function hasCategory(error: unknown, category: ErrorCategory): boolean {
+  return forgeErrorOf(error)?.category === category;
 }
 
 export function messageOf(error: unknown): string {

@@ -1,3 +1,19 @@
+import type { Source } from '../names.ts';
+
+/** What an error of a forge means, whichever forge reports it. Roles test the category, never such a code. */
+export type ErrorCategory =
+  | 'unauthorized'
+  | 'forbidden'
+  /** Also what the forge hides from these credentials. */
+  | 'not-found'
+  /** The commit is no longer part of its pull request. */
+  | 'head-gone'
+  /** The request itself is invalid. */
+  | 'refused'
+  | 'rate-limited'
+  | 'unavailable'
+  | 'invalid-response';
+
 export interface ErrorEntry {
   /** Can the same call succeed later without anybody changing anything? */
   readonly retryable: boolean;
@@ -7,4 +23,9 @@ export interface ErrorEntry {
   readonly text: string;
   /** What the reader can do about it. */
   readonly fix: string;
+}
+
+export interface ForgeErrorEntry extends ErrorEntry {
+  readonly forge: Source;
+  readonly category: ErrorCategory;
 }

@@ -1,16 +1,18 @@
-import { type ErrorCode, hasCode, MeshError } from '../../protocols/errors.ts';
+import { type ErrorCode, forgeErrorOf, hasCategory, hasCode, MeshError } from '../../protocols/errors.ts';
+import type { Source } from '../../protocols/names.ts';
 import type { Failure } from '../../protocols/records/record.ts';
 import { DAY_MS } from '../../protocols/time.ts';
+import { FORGES } from './forges/forges.ts';
 
 /**
  * Failures have three kinds (W4). Away: a service is unreachable or rate-limits; the task waits for the service, which
  * does not count as an attempt. Failed: counts as an attempt; another may succeed. Final: no retry can help until a
  * person changes something.
  */
-type Service = 'github' | 'git' | 'model' | 'cluster' | 'discord' | 'org';
+type Service = Source | 'git' | 'model' | 'cluster' | 'discord' | 'org';
 
-const SERVICE_NAMES: Readonly<Record<Service, string>> = {
-  github: 'GitHub',
+const SERVICE_NAMES: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(FORGES.map(({ source, name }) => [source, name])),
   git: 'the git server',
   model: 'the model',
   cluster: 'Kubernetes',
@@ -20,7 +22,7 @@ const SERVICE_NAMES: Readonly<Record<Service, string>> = {
 
 /** Names for messages. Another build may know more services. */
 export function serviceName(service: string): string {
-  return Object.hasOwn(SERVICE_NAMES, service) ? SERVICE_NAMES[service as Service] : service;
+  return (Object.hasOwn(SERVICE_NAMES, service) ? SERVICE_NAMES[service] : undefined) ?? service;
 }
 
 export interface Away {
@@ -30,8 +32,6 @@ export interface Away {
 }
 
 const AWAY: Partial<Record<ErrorCode, Service>> = {
-  'github-rate-limited': 'github',
-  'github-unavailable': 'github',
   'model-unavailable': 'model',
   'cluster-unavailable': 'cluster',
   'discord-unavailable': 'discord',
@@ -58,7 +58,8 @@ export function awayOf(error: unknown): Away | undefined {
   if (!(error instanceof MeshError) || isTooSlow(error)) return undefined;
   const { code, retryAt, facts }: MeshError = error;
   const isGit = code === 'git-failed' && (retryAt !== undefined || GIT_UNREACHED.test(String(facts.problem)));
-  const service = isGit ? 'git' : AWAY[code];
+  const isForge = hasCategory(error, 'rate-limited') || hasCategory(error, 'unavailable');
+  const service = isForge ? forgeErrorOf(error)?.forge : isGit ? 'git' : AWAY[code];
   return service && { service, ...(retryAt !== undefined && { until: retryAt }) };
 }
 
@@ -75,9 +76,7 @@ const GIT_HIDDEN = /repository .*not found|does not appear to be a git repositor
 
 /** Whether the access to a repository was refused. That may hold for this repository alone, or for all. */
 export function isAccessRefused(error: MeshError): boolean {
-  return (['github-forbidden', 'github-permission-missing', 'git-failed'] as const).some((code) =>
-    hasCode(error, code),
-  );
+  return hasCategory(error, 'forbidden') || hasCode(error, 'git-failed');
 }
 
 /**
@@ -85,7 +84,7 @@ export function isAccessRefused(error: MeshError): boolean {
  * repository that is gone or hidden: an App may be installed for only some of those that send webhooks.
  */
 export function countsAgainstGeneral(error: MeshError): boolean {
-  if (hasCode(error, 'github-not-found')) return false;
+  if (hasCategory(error, 'not-found')) return false;
   if (hasCode(error, 'git-failed') && GIT_HIDDEN.test(error.message)) return false;
   return !hasCode(error, 'session-cancelled') && !isTooSlow(error) && !FINAL.some((code) => hasCode(error, code));
 }

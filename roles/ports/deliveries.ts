@@ -19,7 +19,7 @@ export interface DeliveryPage {
   readonly cursor?: string;
 }
 
-/** GitHub's list of deliveries to one webhook. Every method may throw the errors of the GitHub client (`github-…`). */
+/** GitHub's list of deliveries to one webhook. Every method may throw a `MeshError` with a category. */
 export interface Deliveries {
   /** `owner/repository#hook`, `org#hook` or `app`. */
   readonly hook: string;

@@ -2,7 +2,7 @@ import type { Permission } from '../../protocols/permission.ts';
 
 /**
  * Read access to the place where code, issues and pull requests live. Everything written there is an effect
- * (roles/ports/effects.ts). All texts are untrusted. Methods throw `MeshError` `github-*`.
+ * (roles/ports/effects.ts). All texts are untrusted. Methods throw a `MeshError` with a category.
  */
 export interface Forge {
   pullRequest(at: NumberedThing, signal: AbortSignal): Promise<ForgePullRequest>;

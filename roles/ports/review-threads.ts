@@ -19,13 +19,13 @@ export interface ReviewThread {
 
 /** Reads back what our own account wrote at a pull request. Resolving a thread is an effect. */
 export interface ReviewThreads {
-  /** Returns the threads that our own account started, oldest first. @throws MeshError `github-*` */
+  /** Returns the threads that our own account started, oldest first. @throws MeshError with a category */
   ours(at: NumberedThing, signal: AbortSignal): Promise<readonly ReviewThread[]>;
   /**
    * Returns the text of our comment with this key; without one, that of our last review that is a summary.
-   * @throws MeshError `github-*`
+   * @throws MeshError with a category
    */
   summary(at: NumberedThing, key: EffectKey, signal: AbortSignal): Promise<string | undefined>;
-  /** Returns the ids of our reviews that request changes. @throws MeshError `github-*` */
+  /** Returns the ids of our reviews that request changes. @throws MeshError with a category */
   requestsForChanges(at: NumberedThing, signal: AbortSignal): Promise<readonly string[]>;
 }

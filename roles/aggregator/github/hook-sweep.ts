@@ -1,4 +1,4 @@
-import { hasCode, messageOf } from '../../../protocols/errors.ts';
+import { hasCategory, messageOf } from '../../../protocols/errors.ts';
 import { eventIdOf } from '../../../protocols/ids.ts';
 import type { Deliveries, HookDelivery } from '../../ports/deliveries.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
@@ -96,9 +96,9 @@ export class HookSweep {
       return undefined;
     } catch (error) {
       meter.count('mindmesh_sweep_redeliveries_total', { outcome: 'refused' });
-      if (hasCode(error, 'github-unavailable')) return error;
+      if (hasCategory(error, 'unavailable')) return error;
       // GitHub no longer has this delivery, but may still have the others.
-      if (!hasCode(error, 'github-not-found') && !hasCode(error, 'github-refused')) throw error;
+      if (!hasCategory(error, 'not-found') && !hasCategory(error, 'refused')) throw error;
       runtime.log.warn({ ...facts, problem: messageOf(error) }, 'cannot request missing delivery');
       return undefined;
     }

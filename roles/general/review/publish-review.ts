@@ -1,6 +1,6 @@
 import type { CheckBody, ReviewBody } from '../../../protocols/effect-bodies.ts';
 import { type EffectKey, sharedKey } from '../../../protocols/effects.ts';
-import { hasCode } from '../../../protocols/errors.ts';
+import { hasCategory, hasCode } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
 import { digestOf } from '../../../protocols/ids.ts';
@@ -240,7 +240,7 @@ async function unlessReplaced(effect: Promise<Performed>): Promise<boolean> {
     await effect;
     return true;
   } catch (error) {
-    if (hasCode(error, 'github-head-gone')) return false;
+    if (hasCategory(error, 'head-gone')) return false;
     throw error;
   }
 }
@@ -253,6 +253,6 @@ async function unlessForbidden(effect: Promise<Performed>): Promise<void> {
   try {
     await effect;
   } catch (error) {
-    if (!hasCode(error, 'github-forbidden') && !hasCode(error, 'effect-unserved')) throw error;
+    if (!hasCategory(error, 'forbidden') && !hasCode(error, 'effect-unserved')) throw error;
   }
 }
