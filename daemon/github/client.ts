@@ -2,6 +2,7 @@ import { createPrivateKey } from 'node:crypto';
 import type { Octokit } from '@octokit/core';
 import * as z from 'zod';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
+import type { GitAccess } from '../../roles/ports/platform.ts';
 import type { KeyState } from '../config/secret.ts';
 import { ConditionalFetch } from './conditional-fetch.ts';
 import type { GitHubOptions } from './github-options.ts';
@@ -39,29 +40,6 @@ export interface GitHub {
   request(route: string, parameters?: GitHubParameters, signal?: AbortSignal): Promise<GitHubReply>;
 }
 
-/**
- * write includes read · workflows includes write and files below `.github/workflows`, for which GitHub has a separate
- * permission.
- */
-export type GitAccess = 'read' | 'write' | 'workflows';
-
-/** Provides git with credentials for GitHub. */
-export interface GitTokens {
-  /**
-   * Returns a token for git. The token of an App opens only the contents of this repository and is valid for at least
-   * half an hour (T7). A configured token is returned unchanged, because it cannot be restricted.
-   * @param repository `owner/name`
-   * @param access default: write
-   * @throws MeshError as `request`, and `github-permission-missing`
-   */
-  gitToken(repository: string, access?: GitAccess): Promise<string>;
-}
-
-/** Creates the configured client. Returns undefined if neither a token nor an App is configured. */
-export function createGitHub(options: GitHubOptions, parts: GitHubParts): (GitHub & GitTokens) | undefined {
-  return options.token === undefined && options.app === undefined ? undefined : new GitHubClient(options, parts);
-}
-
 const GRAPHQL = 'POST /graphql';
 const ACCESS_TOKENS = 'POST /app/installations/{installation_id}/access_tokens';
 const PERMISSIONS: Readonly<Record<GitAccess, Readonly<Record<string, string>>>> = {
@@ -92,7 +70,7 @@ const CLOCK: OctokitParts['clock'] = {
   },
 };
 
-export class GitHubClient implements GitHub, GitTokens {
+export class GitHubClient implements GitHub {
   readonly #options: GitHubOptions;
   readonly #parts: OctokitParts;
   /** Owner of repositories → the App's installation for that owner. */
@@ -118,6 +96,12 @@ export class GitHubClient implements GitHub, GitTokens {
     });
   }
 
+  /**
+   * Returns a token for git. The token of an App opens only the contents of this repository and is valid for at least
+   * half an hour (T7). A configured token is returned unchanged, because it cannot be restricted.
+   * @param repository `owner/name`
+   * @throws MeshError as `request`, and `github-permission-missing`
+   */
   async gitToken(repository: string, access: GitAccess = 'write'): Promise<string> {
     const { app, token } = this.#options;
     if (app === undefined) return token?.reveal() ?? '';

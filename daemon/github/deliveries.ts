@@ -39,11 +39,6 @@ export function createDeliveries(hook: SweptHook, github: GitHub): Deliveries {
   };
 }
 
-/** Returns the name of a webhook for `status` and the log. */
-export function hookName(hook: SweptHook): string {
-  return routesOf(hook).hook;
-}
-
 /**
  * https://docs.github.com/rest/repos/webhooks · https://docs.github.com/rest/orgs/webhooks · https://docs.github.com/rest/apps/webhooks
  */

@@ -9,10 +9,10 @@ import type { Core } from './core.ts';
 import type { Step } from './lifecycle.ts';
 
 /** Reads from the configuration who may approve in comments, and where an approval is required. */
-export function approvalPolicy({ approvals, github }: Config, core: Core): PeopleOptions {
+export function approvalPolicy({ approvals }: Config, core: Core): PeopleOptions {
   const own = new Set(approvals.never.map((login) => login.toLowerCase()));
   const always = new Set(approvals.always.map((login) => login.toLowerCase()));
-  if (core.github !== undefined) void learnOwnLogin(own, github.app === undefined ? 'token' : 'app', core);
+  void learnOwnLogin(own, core);
   return {
     isWanted: approvalWanted({ approvals }),
     isMergeWanted: isNamedBy(approvals.autoMerge),
@@ -37,9 +37,10 @@ export function codeKeyOf({ card, roster, store }: Core): () => Promise<string |
   };
 }
 
-/** Asks GitHub who may approve; undefined if this node has no access to GitHub. */
+/** Asks the forge who may approve; undefined if this node has no access to it. */
 export function composePermissions(approvers: ApproverOptions, core: Core): Step | undefined {
-  const { card, replica: journal, store, roster, runtime, forge } = core;
+  const { card, replica: journal, store, roster, runtime, platform } = core;
+  const forge = platform.client?.forge;
   if (forge === undefined) return undefined;
   const permissions = new Permissions(
     { self: card.peer, org: card.org, approvers },
@@ -61,13 +62,14 @@ function isNamedBy(patterns: readonly string[]): (repository: string) => boolean
  * Excludes the mesh's own account from approvers. Comments that the mesh writes carry a marker and never count; this
  * covers those that people write with the same account.
  */
-async function learnOwnLogin(own: Set<string>, as: 'token' | 'app', { github, runtime }: Core): Promise<void> {
-  if (github === undefined) return;
+async function learnOwnLogin(own: Set<string>, { platform, runtime }: Core): Promise<void> {
   try {
-    const { ownLogin } = await import('../github/own-login.ts');
-    const login = await ownLogin({ as }, { github })();
+    const login = await platform.client?.ownLogin();
     if (login !== undefined) own.add(login.toLowerCase());
   } catch (error) {
-    runtime.log.warn({ problem: messageOf(error) }, 'cannot read own login at GitHub: add it to approvals.never');
+    runtime.log.warn(
+      { problem: messageOf(error) },
+      `cannot read own login at ${platform.name}: add it to approvals.never`,
+    );
   }
 }

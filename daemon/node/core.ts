@@ -10,7 +10,7 @@ import { MeshRoster } from '../../roles/membership/roster.ts';
 import { isNeeded, PressureWatch } from '../../roles/operator/pressure-watch.ts';
 import type { Blobs } from '../../roles/ports/blobs.ts';
 import type { DispatchHandler } from '../../roles/ports/dispatcher.ts';
-import type { Forge } from '../../roles/ports/forge.ts';
+import type { Platform } from '../../roles/ports/platform.ts';
 import type { Identity, Runtime } from '../../roles/ports/runtime.ts';
 import { copyKeys } from '../../roles/replica/queries/lent-texts.ts';
 import { OpenCount } from '../../roles/replica/queries/open-count.ts';
@@ -28,7 +28,6 @@ import type { Config } from '../config/config.ts';
 import { OrgMembers } from '../credentials/org-members.ts';
 import { OrgPeers } from '../credentials/org-peers.ts';
 import { RevokedNodes } from '../credentials/revoked-nodes.ts';
-import type { GitHub, GitTokens } from '../github/client.ts';
 import { createLog } from '../log.ts';
 import { createStaticDiscovery } from '../mesh/discovery/static.ts';
 import { createDispatcher, type MeshDispatcher } from '../mesh/dispatch/dispatcher.ts';
@@ -41,12 +40,12 @@ import { createRuntime } from '../runtime.ts';
 import { Ballast } from '../store/ballast.ts';
 import { openStore, type Store } from '../store/level.ts';
 import { roomOf } from '../store/room.ts';
-import { composeForge, composeGitHub } from './github.ts';
 import { introduction } from './introduction.ts';
 import type { Step } from './lifecycle.ts';
 import { composeMembership, loggedCredentials, type OrgMembership } from './membership.ts';
 import { composeOverlay } from './overlay.ts';
-import { registeringTokens, secretsOf } from './secrets.ts';
+import { composePlatform } from './platform.ts';
+import { secretsOf } from './secrets.ts';
 import { withSweeps } from './swept-hooks.ts';
 
 /** Folder of the store inside the data directory. */
@@ -72,10 +71,7 @@ export interface Core extends OrgMembership {
   readonly logSync: LogSync;
   readonly retention: Retention;
   readonly blobs: Blobs;
-  /** Absent without a token or an App for GitHub's API. */
-  readonly github?: GitHub & GitTokens;
-  /** Present with `github`. */
-  readonly forge?: Forge;
+  readonly platform: Platform;
   /** What other orgs get, and what they may ask for. */
   readonly orgPolicy: FilePolicy;
   readonly overlay: Overlay;
@@ -107,13 +103,12 @@ export async function composeCore(config: Config, version: string): Promise<Core
   const orgPolicy = await FilePolicy.open(policyOptions, { runtime, redact });
   const { identity, privateKey } = await loadIdentity(config.node.keyFile);
   secrets.add(await readFile(config.node.keyFile, 'utf8'));
-  const configured = await cardOf(config, identity, version);
-  const client = await composeGitHub(config, { log, version });
-  const github = client && registeringTokens(client, secrets.learn);
+  const platform = await composePlatform(config, { runtime, version, learnSecret: secrets.learn });
+  const configured = await cardOf(config, identity, platform, version);
   const { ballast, dir } = await prepareRoom(config, runtime);
   const opened = await openStore({ dir }, { runtime });
   const { disk } = opened;
-  const card = withSweeps(configured, config, { tables: opened.tables, now: runtime.wall() });
+  const card = withSweeps(configured, config, { platform, tables: opened.tables, now: runtime.wall() });
   const known = (org: string) => orgPolicy.orgs().find(({ name }) => name === org);
   const keysOf = (org: string) => known(org)?.keys ?? [];
   const networkOf = (org: string) => known(org)?.network;
@@ -238,7 +233,7 @@ export async function composeCore(config: Config, version: string): Promise<Core
     logSync,
     retention,
     blobs,
-    ...(github && { github, forge: composeForge(config, github, runtime) }),
+    platform,
     orgPolicy,
     overlay,
     secrets,
@@ -319,14 +314,14 @@ async function handOn({ logSync, mesh, runtime }: Core): Promise<void> {
   runtime.log.warn({ waitedMs: HAND_ON_MS }, 'stopping with records that no other node has: keep the data directory');
 }
 
-async function cardOf(config: Config, { peer }: Identity, version: string): Promise<NodeCard> {
-  const { node, generals, github } = config;
+async function cardOf(config: Config, { peer }: Identity, { client }: Platform, version: string): Promise<NodeCard> {
+  const { node, generals } = config;
   const offers = node.roles.includes('general') ? generals : [];
   const names = offers.map(({ name }) => name);
   // Only nodes with generals need templates.
   const templates = names.length > 0 ? await import('../templates/generals.ts') : undefined;
   const reviewers = templates?.ownReviewers(names, { own: node.generalsDir });
-  const writes = node.roles.includes('general') ? writesOf(config) : [];
+  const writes = client && node.roles.includes('general') ? writesOf(config) : [];
   return {
     peer,
     name: node.name,
@@ -342,7 +337,7 @@ async function cardOf(config: Config, { peer }: Identity, version: string): Prom
       ...(isAmbiguousName(name) && { own: true as const }),
       ...(reviewers?.has(name) && { reviews: true as const }),
     })),
-    ...((github.app ?? github.token) !== undefined && { asksGitHub: true as const }),
+    ...(client && { asksGitHub: true as const }),
     ...(writes.length > 0 && { writes }),
     knowsCodes: true,
     opensTexts: true,
@@ -352,8 +347,7 @@ async function cardOf(config: Config, { peer }: Identity, version: string): Prom
 }
 
 /** Kinds of effects that this node may write at a pull request. */
-function writesOf({ effects, github }: Config): string[] {
-  if (github.token === undefined && github.app === undefined) return [];
+function writesOf({ effects }: Config): string[] {
   return [
     ...(effects.comments === 'on' ? ['comment'] : []),
     ...(effects.reviews === 'off' ? [] : ['review']),

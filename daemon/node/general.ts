@@ -9,7 +9,7 @@ import type { Config } from '../config/config.ts';
 import { loadGenerals } from '../templates/generals.ts';
 import { codeKeyOf } from './approvers.ts';
 import type { Core } from './core.ts';
-import { type ComposedEffects, composeEffects, composeReviewThreads } from './effects.ts';
+import { type ComposedEffects, composeEffects } from './effects.ts';
 import { configuredProviders, modelNames } from './model-plan.ts';
 import { composeRepositoryAccess } from './repository-access.ts';
 import { composeHomeClusters, composeRunTerms } from './run-terms.ts';
@@ -37,13 +37,14 @@ export async function composeGeneral(
   { accounts, approvals, borrowed }: GeneralNeeds,
 ): Promise<ComposedGeneral> {
   const { card, replica, store, dispatcher, runtime, metrics, late, announcer, pressure, blobs, redact } = core;
+  const { platform } = core;
   const logs = { journal: replica, tables: store.tables, blobs, runtime };
   // Loaded on demand: the client of models is a seventh of a node's code.
   const hasModel = configuredProviders(config.model).length > 0;
   const governed = hasModel ? (await import('./model.ts')).composeModel(config.model, core, accounts) : undefined;
   const model = governed && new MaskingModel({ model: governed, redact });
   const { isWanted, isMergeWanted, ...approvers } = approvals;
-  const effects = composeEffects(config, core, approvers);
+  const effects = await composeEffects(config, core, approvers);
   const folders = await loadGenerals({ own: config.node.generalsDir });
   const general = new General(
     { self: card, generals: card.generals },
@@ -58,16 +59,16 @@ export async function composeGeneral(
       model,
       offline: config.effects.offline,
       effects: effects?.service,
-      forge: core.forge,
-      threads: core.github && composeReviewThreads(config, core.github),
-      ...(await composeRepositoryAccess(config, { github: core.github, runtime, redact })),
+      forge: platform.client?.forge,
+      threads: await platform.client?.loadThreads(),
+      ...(await composeRepositoryAccess(config, { platform, runtime, redact })),
       redact,
       isApprovalWanted: isWanted,
       isMergeWanted,
       approvers,
       codeKey: codeKeyOf(core),
       homeOf: composeHomeClusters(config, core),
-      runTerms: composeRunTerms(config),
+      runTerms: composeRunTerms(config, platform.addresses),
     },
   );
   copyCheckpoints(card.peer, logs);

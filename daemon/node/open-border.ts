@@ -34,7 +34,7 @@ export async function openBorder(
     policy,
     credentials,
     border,
-    repository: (name) => readableRepository(name, config, core.github),
+    repository: (name) => readableRepository(name, core.platform),
   });
   return { ...work, partners: () => border.partners() };
 }

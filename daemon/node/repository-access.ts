@@ -2,11 +2,10 @@ import { join } from 'node:path';
 import { messageOf } from '../../protocols/errors.ts';
 import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
 import { IndexedCodeSearch } from '../../roles/general/tools/code-search.ts';
+import type { Platform } from '../../roles/ports/platform.ts';
 import type { Logger, Runtime } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
-import type { GitTokens } from '../github/client.ts';
-import { gitUrlOf } from '../github/git-url.ts';
 import type { Embedder } from '../retrieval/embeddings.ts';
 import type { Credentials } from '../workspace/git-workspaces.ts';
 import type { Sandbox } from '../workspace/sandbox.ts';
@@ -17,28 +16,25 @@ const PACKAGES = { on: 'all', npm: 'npm', off: 'none' } as const;
 export type RepositoryAccess = Pick<AgentParts, 'search' | 'retrieval' | 'workspaces' | 'syntax'>;
 
 interface RepositoryAccessParts {
-  readonly github: GitTokens | undefined;
+  readonly platform: Platform;
   readonly runtime: Runtime;
   readonly redact: Redact;
 }
 
 /**
- * Gives generals access to a repository's code, and developers a workspace to build in. Empty without access to GitHub.
+ * Gives generals access to a repository's code, and developers a workspace to build in. Empty without credentials.
  * Modules are loaded only where they are used.
  */
 export async function composeRepositoryAccess(
   config: Config,
-  { github, runtime, redact }: RepositoryAccessParts,
+  { platform: { addresses, client }, runtime, redact }: RepositoryAccessParts,
 ): Promise<RepositoryAccess> {
-  if (github === undefined) return {};
+  if (client === undefined) return {};
   const { CodeRetrieval } = await import('../retrieval/code-retrieval.ts');
   const { Grammars } = await import('../retrieval/grammars.ts');
   const { GitSources } = await import('../workspace/git-sources.ts');
-  const baseUrl = gitUrlOf(config.github.baseUrl);
-  // GitHub accepts any user name with a token.
-  const credentials: Credentials = async (repository) => {
-    return { username: 'x-access-token', password: await github.gitToken(repository) };
-  };
+  const baseUrl = addresses.siteUrl;
+  const credentials: Credentials = (repository) => client.git.credentials(repository, 'write');
   const grammars = new Grammars();
   const embedder = await composeEmbedder(config);
   const onDegraded = (problem: string) =>

@@ -1,13 +1,13 @@
 import type { RunSource } from '../../protocols/run.ts';
 import { type RunTerms, runTermsFor } from '../../roles/general/context/run-terms.ts';
+import type { ForgeAddresses } from '../../roles/ports/platform.ts';
 import { homeCluster } from '../../roles/runs/home-cluster.ts';
 import type { Config } from '../config/config.ts';
-import { gitUrlOf } from '../github/git-url.ts';
 import type { Core } from './core.ts';
 
 /** Tells generals which work of a repository goes to coding agents, and under which terms. */
-export function composeRunTerms({ runs, github }: Pick<Config, 'runs' | 'github'>) {
-  const site = { rules: runs, gitUrl: gitUrlOf(github.baseUrl) };
+export function composeRunTerms({ runs }: Pick<Config, 'runs'>, { siteUrl }: ForgeAddresses) {
+  const site = { rules: runs, gitUrl: siteUrl };
   return (repository: string, source: RunSource): RunTerms | undefined => runTermsFor(repository, source, site);
 }
 

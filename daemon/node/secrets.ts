@@ -1,7 +1,6 @@
 import { SOURCES } from '../../protocols/names.ts';
 import type { Config } from '../config/config.ts';
 import type { Secret } from '../config/secret.ts';
-import type { GitHub, GitTokens } from '../github/client.ts';
 import { processNetwork, proxySecrets } from '../network/settings.ts';
 
 /** Returns every secret of the configuration and the environment: none may appear in what agents read or write. */
@@ -25,12 +24,4 @@ export function changingSecrets(config: Config): readonly Secret[] {
     ...SOURCES.flatMap((source) => ingest[source].secrets),
   ];
   return secrets.filter((secret) => secret !== undefined);
-}
-
-/** Registers each token for git as a secret of this node, for the hour that it is valid. */
-export function registeringTokens(github: GitHub & GitTokens, learn: (secret: string) => string): GitHub & GitTokens {
-  return {
-    request: (route, parameters, signal) => github.request(route, parameters, signal),
-    gitToken: async (repository, access) => learn(await github.gitToken(repository, access)),
-  };
 }

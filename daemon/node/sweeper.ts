@@ -1,20 +1,19 @@
 import { Sweeper } from '../../roles/aggregator/github/sweeper.ts';
 import type { Config } from '../config/config.ts';
-import { createDeliveries } from '../github/deliveries.ts';
 import type { Core } from './core.ts';
-import { sweptHooks, sweptSince } from './swept-hooks.ts';
+import { sweptSince } from './swept-hooks.ts';
 
 /** Looks for missed deliveries; undefined if there is no webhook to sweep. */
 export function composeSweeper(config: Config, core: Core): Sweeper | undefined {
   const { every, horizon } = config.ingest.github.sweep;
-  const { card, store, roster, runtime, metrics, github, isReady } = core;
-  const hooks = sweptHooks(config);
-  if (hooks.length === 0 || github === undefined) return undefined;
+  const { card, store, roster, runtime, metrics, platform, isReady } = core;
+  const hooks = platform.client?.webhooks ?? [];
+  if (hooks.length === 0) return undefined;
   const sweeper = new Sweeper(
     // An event beyond the retention would look missing, and be handled twice.
     { self: card.peer, org: card.org, everyMs: every, horizonMs: Math.min(horizon, config.node.retention) },
     {
-      hooks: hooks.map((hook) => createDeliveries(hook, github)),
+      hooks,
       notBefore: () => sweptSince(card, store.tables),
       tables: store.tables,
       roster,

@@ -1,10 +1,10 @@
 import type { NodeCard } from '../../protocols/presence.ts';
 import { hookMark } from '../../roles/aggregator/github/sweeper.ts';
+import type { Platform } from '../../roles/ports/platform.ts';
 import type { Tables } from '../../roles/ports/tables.ts';
 import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
 import type { Config } from '../config/config.ts';
 import type { SweptHook } from '../config/sections/sweep.ts';
-import { hookName } from '../github/deliveries.ts';
 
 export function servesGitHub({ node, ingest }: Config): boolean {
   return node.roles.includes('aggregator') && ingest.github.secrets.length > 0;
@@ -19,9 +19,15 @@ export function sweptHooks(config: Config): readonly SweptHook[] {
   return config.node.roles.includes('aggregator') ? (config.ingest.github.sweep.hooks ?? []) : [];
 }
 
+interface SweepParts {
+  readonly platform: Platform;
+  readonly tables: Tables;
+  readonly now: number;
+}
+
 /** Adds what the node sweeps. The default sweep keeps the beginning that the node's last card has. */
-export function withSweeps(card: NodeCard, config: Config, { tables, now }: { tables: Tables; now: number }): NodeCard {
-  const sweeps = sweptHooks(config).map((hook) => hookMark(hookName(hook)));
+export function withSweeps(card: NodeCard, config: Config, { platform, tables, now }: SweepParts): NodeCard {
+  const sweeps = platform.client?.webhooks.map(({ hook }) => hookMark(hook)) ?? [];
   if (sweeps.length === 0) return card;
   if (!isSweptByDefault(config)) return { ...card, sweeps };
   return { ...card, sweeps, sweepsSince: getRow(tables, 'cards', card.peer)?.card.sweepsSince ?? Math.round(now) };

@@ -12,6 +12,8 @@ export interface RunSettings extends ToolSettings {
   readonly run: RunId;
   /** `branchOfRun` of the request: every attempt writes to the same branch. */
   readonly branch: string;
+  /** Author address of the run's commits. */
+  readonly commitEmail: string;
   /** `claude`, `pi`, `codex`, `opencode`, `qwen`, or a command that reads its prompt from standard input. */
   readonly agent: string;
   /** Model for tasks that name none. */
@@ -58,6 +60,7 @@ export function renderRun(task: RunTask, settings: RunSettings, parts: { readonl
     ...(settings.answerTokens !== undefined && { ANSWER_TOKENS: String(settings.answerTokens) }),
     REPO_URL: spec.repositoryUrl,
     GITHUB_USER: spec.githubUser.toLowerCase(),
+    COMMIT_EMAIL: settings.commitEmail,
     WORK_DIR: spec.workingDirectory,
     ...(kind === 'code' ? codeVariables(spec) : docsVariables(spec)),
   };

@@ -1,14 +1,12 @@
 import { MeshError } from '../../protocols/errors.ts';
 import type { RunTask } from '../../protocols/run.ts';
 import { repositoryOfUrl } from '../policy/run-branch.ts';
-
-/** workflows: write access that includes `.github/workflows`, which GitHub guards with a permission of its own. */
-type GrantedAccess = 'read' | 'write' | 'workflows';
+import type { GitAccess } from '../ports/platform.ts';
 
 /** A repository that a run may open with its token. */
 export interface RepositoryGrant {
   readonly url: string;
-  readonly access: GrantedAccess;
+  readonly access: GitAccess;
 }
 
 /**

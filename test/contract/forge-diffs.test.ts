@@ -5,13 +5,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { GitHubForge } from '../../daemon/github/forge.ts';
-import { composeForge } from '../../daemon/node/github.ts';
 import { GitDiffs, type GitDiffsOptions } from '../../daemon/workspace/diffs/git-diffs.ts';
 import { isAway } from '../../roles/policy/failure.ts';
 import type { ChangedFile } from '../../roles/ports/forge.ts';
 import { liteRuntime } from '../fakes/runtime-lite.ts';
+import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import type { Files } from '../support/github-lab/bare-repository.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
+import { createPlatform } from '../support/platform.ts';
 import { configOf } from '../unit/daemon/config/loading.ts';
 
 const SIGNAL = new AbortController().signal;
@@ -249,8 +250,9 @@ describe('forge / diffs', () => {
   test('forge / diffs / a node finds git beside the configured API', async () => {
     const at = await opened({ 'wired.ts': '1\n' });
     lab.diffs.patches.set('wired.ts', 'omitted');
-    const { config } = await configOf({ yaml: `node: {dataDir: ${dir}}\ngithub: {baseUrl: "${lab.url}"}\n` });
-    const forge = composeForge(config, lab.client('mesh-bot'), liteRuntime());
+    const yaml = `node: {dataDir: ${dir}}\ngithub: {baseUrl: "${lab.url}"}\n`;
+    const { config } = await configOf({ yaml, env: { GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token } });
+    const { forge } = (await createPlatform(config)).client ?? assert.fail('no client');
     assert.deepEqual(sourcesOf((await forge.changedFiles(at, SIGNAL)).items), { 'wired.ts': 'git' });
   });
 

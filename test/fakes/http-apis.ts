@@ -26,6 +26,7 @@ import { foldStory } from '../../roles/replica/queries/fold-history.ts';
 import { cardOf, peerNamed } from './cards.ts';
 import { AT, candidateOf, distributionOf, EVENT_ID, eventFact, factOf, planOf, RESULT } from './facts.ts';
 import { memberOf } from './members.ts';
+import { ADDRESSES } from './platform.ts';
 import { knownRun } from './runs.ts';
 
 /** Small working answers for the routes: real views of a mesh with two nodes and one event. */
@@ -71,7 +72,7 @@ export function orchestratorApi(): OrchestratorApi {
   const distributions = { total: 1, recent: [distributionLine(row, nameOf)] };
   return {
     distribute: async (request) => {
-      const event = eventOfDistribute(request, { org: 'acme', now: AT, unique: 'u' });
+      const event = eventOfDistribute(request, { org: 'acme', now: AT, unique: 'u', addresses: ADDRESSES });
       return { ...distributeResult(distributionOf([plan]), nameOf), event_id: event.id };
     },
     status: async () => mindosStatus(views(), distributions),

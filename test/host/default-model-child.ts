@@ -70,7 +70,15 @@ const spec = { repositoryUrl: `${git.url}/acme/app`, sourceBranch: 'main', githu
 const gatewayUrl = gateway.gateway.url ?? '';
 const rendered = renderRun(
   RunTaskSchema.parse({ kind: 'docs', spec }),
-  { run: runNamed(agent), branch: BRANCH, agent, model: MODEL, gatewayUrl, protocol: 'responses' },
+  {
+    run: runNamed(agent),
+    branch: BRANCH,
+    commitEmail: 'octocat@users.noreply.github.com',
+    agent,
+    model: MODEL,
+    gatewayUrl,
+    protocol: 'responses',
+  },
   { templates: loadTemplates() },
 );
 const job = startJob(rendered, { dir, programs: [folder], secrets: modelSecrets(runTokenOf(agent)) });

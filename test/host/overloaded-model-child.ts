@@ -65,6 +65,7 @@ async function run(agent: string, { url }: GitServer): Promise<OverloadedEnd> {
   const settings = {
     run: runNamed(agent),
     branch: 'docs/tasks',
+    commitEmail: 'octocat@users.noreply.github.com',
     agent,
     model: `model-of-${agent}`,
     gatewayUrl: gateway.gateway.url ?? '',

@@ -60,7 +60,14 @@ describe('published coding agents', { timeout }, () => {
   function run(spec: object, settings: object = {}, workspace?: string): Promise<EndedJob> {
     const kind = 'taskId' in spec ? 'code' : 'docs';
     const task = RunTaskSchema.parse({ kind, spec: { githubUser: 'octocat', ...spec } });
-    const own = { run: runNamed(kind), branch: BRANCH, agent: 'claude', model: 'opus', gatewayUrl: model.url };
+    const own = {
+      run: runNamed(kind),
+      branch: BRANCH,
+      commitEmail: 'octocat@users.noreply.github.com',
+      agent: 'claude',
+      model: 'opus',
+      gatewayUrl: model.url,
+    };
     const rendered = renderRun(task, { ...own, toolsUrl: `${model.url}/mcp`, ...settings }, { templates });
     const around = { dir, programs: [join(agents, 'node_modules/.bin')], secrets: modelSecrets('run-token') };
     return startJob(rendered, { ...around, ...(workspace !== undefined && { workspace }) }).ended;

@@ -55,6 +55,7 @@ describe('what a run does around its agent', { timeout }, () => {
       const settings = {
         run: runNamed(name),
         branch: BRANCH,
+        commitEmail: 'octocat@users.noreply.github.com',
         agent: 'agent --fast',
         model: 'm',
         gatewayUrl: 'http://[::1]',

@@ -1,4 +1,3 @@
-import type { Config } from '../../daemon/config/config.ts';
 import { Secret } from '../../daemon/config/secret.ts';
 import { ModelGateway, type ModelGatewayOptions } from '../../daemon/http/gateway/model-gateway.ts';
 import { ProviderWire, type WireProvider } from '../../daemon/model/provider-wire.ts';
@@ -13,6 +12,7 @@ import { runToken, tokenHashOf } from '../../roles/policy/run-token.ts';
 import { tableKey } from '../../roles/ports/tables.ts';
 import { rangeRows } from '../../roles/replica/tables/rows.ts';
 import { NO_BUDGETS } from '../fakes/governed.ts';
+import { PLATFORM as GITHUB } from '../fakes/platform.ts';
 import { runAdmittedRecord, runBegunRecord, runRequestedRecord } from '../fakes/records.ts';
 import { startedNode } from '../fakes/replica-node.ts';
 import { runNamed } from '../fakes/runs.ts';
@@ -54,10 +54,9 @@ export async function startRunGateway({ tokens, providers, models, budgets = {},
   const core = {
     store: { tables },
     replica: journal,
-    github: { gitToken: async (...asked: string[]) => asked.join() },
+    platform: { ...GITHUB, client: { git: { issueToken: async (...asked: string[]) => asked.join() } } },
   };
-  const github = { baseUrl: 'https://api.github.com', app: { id: 1, privateKey: apiKeyOf('app') } };
-  const gitToken = composeGitTokens({ github } as unknown as Config, core as unknown as Core);
+  const gitToken = composeGitTokens(core as unknown as Core);
   const governed = new GovernedRunModels({ models }, { accounts, wire: new ProviderWire(providers), tables, meter });
   const gateway = new ModelGateway(
     { host: '127.0.0.1', port: 0, ...(bodies && { bodies }) },

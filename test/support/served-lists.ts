@@ -14,6 +14,7 @@ import { RunService } from '../../roles/operator/runs/runs.ts';
 import { Routing } from '../../roles/operator/work/routing.ts';
 import { workApi } from '../../roles/operator/work/work.ts';
 import { operatorApi } from '../fakes/http-apis.ts';
+import { ADDRESSES } from '../fakes/platform.ts';
 import { AT } from '../fakes/records.ts';
 import type { ReplicaNode } from '../fakes/replica-node.ts';
 import { fakeTerminal } from '../unit/daemon/cli/fake-terminal.ts';
@@ -30,7 +31,7 @@ export function listsOf({ replica: journal, disk: tables, runtime, peer, card }:
   return {
     ...operatorApi(),
     ...workApi({ ...logs, queries, routing }),
-    ...peopleApi({ ...logs, queries, org: 'acme', isWanted: () => true }),
+    ...peopleApi({ ...logs, queries, org: 'acme', isWanted: () => true, addresses: ADDRESSES }),
     events: (filter) => queries.events(filter),
     runs: (filter) => runs.list(filter),
     audit: (query) => auditLines({ ...query, now: AT }, tables),

@@ -1,14 +1,14 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Ailment } from '../../../roles/operator/doctor.ts';
+import type { Platform } from '../../../roles/ports/platform.ts';
 import type { Config } from '../../config/config.ts';
-import { gitUrlOf } from '../../github/git-url.ts';
 import { urlOf } from '../../model/addresses.ts';
 import { proxyFor } from '../../network/process-wide.ts';
 import { credentialsOf, type NetworkProblem, PROXY_VARIABLES, processNetwork } from '../../network/settings.ts';
 
 /** Names the proxies, and which of the configured servers are reached through one. */
-export async function proxy(config: Config): Promise<string> {
+export async function proxy(config: Config, platform: Platform): Promise<string> {
   refuseUnusable('proxy');
   const { proxies } = processNetwork();
   const given = (['https:', 'http:'] as const).flatMap((protocol) => {
@@ -17,7 +17,9 @@ export async function proxy(config: Config): Promise<string> {
     return [`${PROXY_VARIABLES[protocol]} ${url.origin}${credentialsOf(url) === undefined ? '' : ' with a password'}`];
   });
   if (given.length === 0) return 'none: HTTPS_PROXY and HTTP_PROXY are not set';
-  const servers = await Promise.all(serversOf(config).map(async (url) => ({ url, via: await proxyFor(url) })));
+  const servers = await Promise.all(
+    serversOf(config, platform).map(async (url) => ({ url, via: await proxyFor(url) })),
+  );
   const list = (how: string, isProxied: boolean) => {
     const hosts = servers.filter(({ via }) => (via !== undefined) === isProxied).map(({ url }) => url.host);
     return hosts.length === 0 ? [] : [`${how}: ${[...new Set(hosts)].join(', ')}`];
@@ -37,9 +39,9 @@ export function authorities(): string {
 const GIT_MS = 15_000;
 
 /** git has its own TLS and proxy code, and may ask another host than the API. Any answer of that host will do. */
-export async function git({ github, node }: Config): Promise<string> {
+export async function git({ node }: Config, { addresses }: Platform): Promise<string> {
   const { Git } = await import('../../workspace/git.ts');
-  const url = new URL(`${gitUrlOf(github.baseUrl)}/`);
+  const url = new URL(`${addresses.siteUrl}/`);
   const home = await mkdtemp(join(node.dataDir, 'doctor-'));
   const signal = AbortSignal.timeout(GIT_MS);
   const fix = `Let git reach ${url.host} as the API is reached: without it, code can be neither searched nor changed.`;
@@ -64,10 +66,10 @@ function refuseUnusable(topic: NetworkProblem['topic']): void {
   throw new Ailment(all('problem', '; '), `${all('fix', ' ')} Then restart the node.`, { isMild: true });
 }
 
-function serversOf({ github, model, embeddings, discord, overlay }: Config): readonly URL[] {
+function serversOf({ model, embeddings, discord, overlay }: Config, { addresses, client }: Platform): readonly URL[] {
   const providers = [...((model.apiKey ?? model.baseUrl) ? [model] : []), ...model.providers];
   const urls = [
-    ...((github.app ?? github.token) ? [github.baseUrl, gitUrlOf(github.baseUrl)] : []),
+    ...(client ? [addresses.apiUrl, addresses.siteUrl] : []),
     ...providers.map((provider) => urlOf(provider, '').href),
     embeddings.enabled === 'on' ? embeddings.baseUrl : undefined,
     discord.token && discord.baseUrl,

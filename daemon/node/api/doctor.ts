@@ -6,13 +6,13 @@ import { messageOf } from '../../../protocols/errors.ts';
 import { overdueRenewal } from '../../../roles/operator/concerns/credential.ts';
 import { DAMAGE_FIX } from '../../../roles/operator/concerns/store.ts';
 import { Ailment, type Check, examine } from '../../../roles/operator/doctor.ts';
+import type { Platform } from '../../../roles/ports/platform.ts';
 import type { Config } from '../../config/config.ts';
 import { modelsOf } from '../../model/try-provider.ts';
 import { encryptionOf } from '../../store/encryption.ts';
 import type { Core } from '../core.ts';
 import { healthOfOrg } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
-import { probeRouteOf } from '../health/service-keys.ts';
 import { ownCredentialGap, partnerCredentialGap } from '../org-nodes.ts';
 import { ownRevocation } from '../retirement.ts';
 import { clusterChecks, type DoctorParts } from './doctor-cluster.ts';
@@ -22,6 +22,7 @@ import { assertPartnerClocks, partnerChecks } from './doctor-partners.ts';
 export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOINTS> {
   const { core, roles } = parts;
   const { config } = parts.loaded;
+  const { platform } = core;
   const checks = [
     ...overlayChecks(core),
     { name: 'peers', look: () => peers(core) },
@@ -30,12 +31,14 @@ export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOI
     { name: 'policy', look: async () => policy(core) },
     { name: 'store', look: () => store(config, core) },
     { name: 'encryption', look: () => encryption(config) },
-    { name: 'proxy', look: () => proxy(config) },
+    { name: 'proxy', look: () => proxy(config, platform) },
     { name: 'authorities', look: async () => authorities() },
     ...clusterChecks(parts),
     ...(roles.model === undefined ? [] : modelChecks(config)),
-    ...(core.github === undefined ? [] : [{ name: 'GitHub', look: () => github(config, core) }]),
-    ...(core.github && config.node.roles.includes('general') ? [{ name: 'git', look: () => git(config) }] : []),
+    ...(platform.client ? [{ name: platform.name, look: () => probeForge(platform) }] : []),
+    ...(platform.client && config.node.roles.includes('general')
+      ? [{ name: 'git', look: () => git(config, platform) }]
+      : []),
     { name: 'health', look: () => health(parts) },
   ];
   const partners = () => partnerChecks(roles.others?.partners(), core.roster.members());
@@ -168,7 +171,7 @@ function modelChecks({ model }: Config): readonly Check[] {
   }));
 }
 
-async function github(config: Config, { github: client }: Core): Promise<string> {
-  await client?.request(probeRouteOf(config));
+async function probeForge({ client }: Platform): Promise<string> {
+  await client?.probe();
   return 'it accepts the credentials of this node';
 }

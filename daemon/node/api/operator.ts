@@ -14,9 +14,7 @@ import { schedule } from '../../../roles/operator/work/schedule.ts';
 import { workApi } from '../../../roles/operator/work/work.ts';
 import type { Route } from '../../../roles/orchestrator/routing/routes.ts';
 import { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
-import type { Config } from '../../config/config.ts';
 import { configRows } from '../../config/view.ts';
-import { gitUrlOf } from '../../github/git-url.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';
 import { approvalWanted } from '../approvers.ts';
 import type { Core } from '../core.ts';
@@ -40,7 +38,8 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
   const logs = { journal, tables, runtime };
   const findEvent = (id: string) => queries.findEvent(id);
   const { orchestrator } = roles;
-  const people = peopleApi({ ...logs, queries, org: card.org, isWanted: approvalWanted(config) });
+  const { addresses } = core.platform;
+  const people = peopleApi({ ...logs, queries, addresses, org: card.org, isWanted: approvalWanted(config) });
   const onEvent = (listener: (line: EventLine) => void) => queries.onEvent(listener);
   const live = new LiveFeed(
     {},
@@ -60,11 +59,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     onEvent,
     schedule: async (request) => {
       core.store.damage.assertNone();
-      return schedule(
-        request,
-        { ...scheduleContext(config, core), obstacle: roles.runObstacle?.() },
-        { ...logs, onEvent },
-      );
+      return schedule(request, { ...scheduleContext(core), obstacle: roles.runObstacle?.() }, { ...logs, onEvent });
     },
     follow: (after, listener) => live.follow(after, listener),
     explain: (id) => queries.explain(id),
@@ -86,9 +81,9 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
   };
 }
 
-function scheduleContext({ github }: Config, { card, runtime, orgPolicy }: Core) {
+function scheduleContext({ card, runtime, orgPolicy, platform }: Core) {
   const partners = orgPolicy.orgs().map(({ name }) => name);
-  return { org: card.org, partners, gitUrl: gitUrlOf(github.baseUrl), unique: runtime.ulid() };
+  return { org: card.org, partners, gitUrl: platform.addresses.siteUrl, unique: runtime.ulid() };
 }
 
 async function status(parts: OperatorParts): Promise<StatusView> {

@@ -87,6 +87,6 @@ export function composeGeneralApi(core: Core, general: General): GeneralApi {
   };
 }
 
-function contextOf({ card, runtime }: Core): GivenContext {
-  return { org: card.org, now: runtime.wall(), unique: randomUUID() };
+function contextOf({ card, runtime, platform }: Core): GivenContext {
+  return { org: card.org, now: runtime.wall(), unique: randomUUID(), addresses: platform.addresses };
 }

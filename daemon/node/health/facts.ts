@@ -53,7 +53,7 @@ export async function nodeFacts(parts: HealthParts): Promise<ConcernFacts> {
     refusedHooks: webhooks?.refused(),
     servesGitHub: servesGitHub(config),
     lacksSweep: servesGitHub(config) && card.sweeps === undefined && config.ingest.github.sweep.hooks === undefined,
-    effects: core.github && writesOf(config.effects),
+    effects: core.platform.client && writesOf(config.effects),
     forwards: config.ingest.forwardTo !== undefined,
     webhookSecrets: SOURCES.flatMap((source) => config.ingest[source].secrets).length,
     damage: core.store.damage.problem,

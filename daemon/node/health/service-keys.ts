@@ -25,7 +25,7 @@ export class ServiceKeys {
   readonly #now: () => number;
   readonly #probedAt = new WeakMap<KeyState, number>();
 
-  constructor(config: Config, core: Pick<Core, 'github' | 'runtime'>) {
+  constructor(config: Config, core: Pick<Core, 'platform' | 'runtime'>) {
     this.#keys = [...modelKeys(config), ...gitHubKeys(config, core)];
     this.#now = core.runtime.monotonic;
   }
@@ -58,15 +58,10 @@ function modelKeys({ model, node, runs }: Config): ServiceKey[] {
   });
 }
 
-function gitHubKeys(config: Config, { github }: Pick<Core, 'github'>): ServiceKey[] {
+function gitHubKeys(config: Config, { platform: { name, client } }: Pick<Core, 'platform'>): ServiceKey[] {
   const secret = config.github.app?.privateKey ?? config.github.token;
-  if (secret === undefined || github === undefined) return [];
-  const probe = () => github.request(probeRouteOf(config));
+  if (secret === undefined || client === undefined) return [];
+  const probe = () => client.probe();
   const everyMs = ({ refusal }: KeyState) => (refusal === undefined ? HOUR_MS : REFUSED_EVERY_MS);
-  return [{ about: 'github', service: 'GitHub', secret, probe, everyMs }];
-}
-
-/** An App is asked who it is: https://docs.github.com/rest/apps/apps#get-the-authenticated-app */
-export function probeRouteOf({ github }: Config): string {
-  return github.app === undefined ? 'GET /rate_limit' : 'GET /app';
+  return [{ about: 'github', service: name, secret, probe, everyMs }];
 }

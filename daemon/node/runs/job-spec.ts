@@ -7,12 +7,12 @@ import { runIdOf } from '../../../protocols/run.ts';
 import { modelForRun } from '../../../roles/models/model-for-run.ts';
 import { repositoryOfUrl } from '../../../roles/policy/run-branch.ts';
 import type { Spender } from '../../../roles/ports/model.ts';
+import type { Platform } from '../../../roles/ports/platform.ts';
 import type { PreparedJob } from '../../../roles/runs/begin-job.ts';
 import { chooseAgent } from '../../../roles/runs/choose-agent.ts';
 import type { RunSettings } from '../../../roles/runs/render.ts';
 import type { ToolSettings } from '../../../roles/runs/tools.ts';
 import type { Config } from '../../config/config.ts';
-import type { GitTokens } from '../../github/client.ts';
 import { proxyFor } from '../../network/process-wide.ts';
 import { processNetwork } from '../../network/settings.ts';
 import type { CurrentTemplates } from '../../templates/runs.ts';
@@ -22,14 +22,14 @@ import { usesKubernetes } from './kube.ts';
 import type { LentRuns } from './lent-runs.ts';
 
 interface JobSpecParts {
-  readonly github: GitTokens | undefined;
+  readonly platform: Platform;
   readonly gatewayUrl: () => string;
   readonly lent: Pick<LentRuns, 'taskOf'>;
 }
 
 /** Prepares the job of a run: what `composeRunRenderer` makes, with the tokens that the job signs in with. */
-export function composeJobSpecs(config: Config, { github, gatewayUrl, lent }: JobSpecParts) {
-  const render = composeRunRenderer(config, { gatewayUrl });
+export function composeJobSpecs(config: Config, { platform, gatewayUrl, lent }: JobSpecParts) {
+  const render = composeRunRenderer(config, { platform, gatewayUrl });
   return async (requested: RunRequestedRecord, token: string): Promise<PreparedJob> => {
     const { modelSecrets } = await import('../../../roles/runs/model-access.ts');
     const signedIn = (job: PreparedJob, git: string | undefined) => ({
@@ -41,7 +41,7 @@ export function composeJobSpecs(config: Config, { github, gatewayUrl, lent }: Jo
       return signedIn(withoutOwnAccess(await render({ ...requested, task }, token)), git);
     }
     const rendered = await render(requested, token);
-    return signedIn(rendered, requested.task && (await firstGitToken(requested.task, config, github)));
+    return signedIn(rendered, requested.task && (await firstGitToken(requested.task, platform)));
   };
 }
 
@@ -56,7 +56,7 @@ type RunRequest = Pick<RunRequestedRecord, 'task' | 'branches' | 'eventId' | 'sl
  * Renders the files and variables of a run's job, without a request to any server. The first call
  * loads the templates.
  */
-export function composeRunRenderer(config: Config, { gatewayUrl }: Pick<JobSpecParts, 'gatewayUrl'>) {
+export function composeRunRenderer(config: Config, { platform, gatewayUrl }: Omit<JobSpecParts, 'lent'>) {
   const { agent, model: defaultModel = config.model.name } = chooseAgent(
     config.jobs,
     configuredProviders(config.model),
@@ -81,6 +81,7 @@ export function composeRunRenderer(config: Config, { gatewayUrl }: Pick<JobSpecP
       ...toolSettingsOf(config),
       run,
       branch,
+      commitEmail: platform.addresses.commitEmail(task.spec.githubUser.toLowerCase()),
       agent,
       model,
       gatewayUrl: gatewayUrl(),

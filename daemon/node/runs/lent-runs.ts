@@ -7,8 +7,6 @@ import type { LentCode, LentCodes } from '../../../roles/border/lent-codes.ts';
 import { loadStory } from '../../../roles/replica/queries/event-histories.ts';
 import { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
 import { isHostedAt, isSameRepository } from '../../../roles/runs/repository-grants.ts';
-import type { Config } from '../../config/config.ts';
-import { gitUrlOf } from '../../github/git-url.ts';
 import type { Core } from '../core.ts';
 
 /** What runs for other orgs need. Their text and their code are in no record of a run. */
@@ -21,12 +19,17 @@ export interface LentRuns {
 }
 
 export function composeLentRuns(
-  { github }: Pick<Config, 'github'>,
-  { replica: journal, store: { tables }, blobs, runtime }: Pick<Core, 'replica' | 'store' | 'blobs' | 'runtime'>,
+  {
+    replica: journal,
+    store: { tables },
+    blobs,
+    runtime,
+    platform,
+  }: Pick<Core, 'replica' | 'store' | 'blobs' | 'runtime' | 'platform'>,
   codes: Pick<LentCodes, 'codeOf'>,
 ): LentRuns {
   const texts = new LentTexts({ blobs, tables, runtime });
-  const gitUrl = gitUrlOf(github.baseUrl);
+  const gitUrl = platform.addresses.siteUrl;
   const eventOf = async (id: EventId) => {
     const { event } = await loadStory(id, { journal, tables });
     if (event === undefined) throw new MeshError('not-found', { what: 'event', id });

@@ -36,7 +36,7 @@ export async function composeModelGateway(
   // Pods cannot reach loopback of this node.
   const isRemote = usesKubernetes(config.jobs);
   const { port, url } = config.jobs.gateway;
-  const gitToken = composeGitTokens(config, core, lent);
+  const gitToken = composeGitTokens(core, lent);
   const relay = await composeRelay(isRemote, core);
   const server = new ModelGateway(
     { host: isRemote ? '0.0.0.0' : '127.0.0.1', port },

@@ -34,7 +34,7 @@ export async function composeRuns(
   const { card: self, replica: journal, store, roster, runtime, isReady, blobs, redact, secrets } = core;
   const { tables } = store;
   const kube = await composeKube(config, core);
-  const lent = composeLentRuns(config, core, codes);
+  const lent = composeLentRuns(core, codes);
   const gateway = await composeModelGateway(config, core, accounts, lent);
   const host = await composeJobHost(config, { core, kube, hasModels: gateway !== undefined });
   const gatewayUrl = () => gateway?.url ?? '';
@@ -52,13 +52,13 @@ export async function composeRuns(
       jobs: host.jobs,
       redact,
       seal: lent.seal,
-      prepare: composeJobSpecs(config, { github: core.github, gatewayUrl, lent }),
+      prepare: composeJobSpecs(config, { platform: core.platform, gatewayUrl, lent }),
       secret: () => secrets.learn(randomBytes(32).toString('base64url')),
     },
   );
   copyArtifacts(self.cluster, { journal, tables, blobs, runtime });
   const board = kube && composeBoardKeeper(kube, core, runLeadership);
-  const render = composeRunRenderer(config, { gatewayUrl });
+  const render = composeRunRenderer(config, { platform: core.platform, gatewayUrl });
   const queries = runHostQueries({ core, host, redact, kube, render });
   const steps = [
     ...(gateway ? [{ name: 'model gateway', start: () => gateway.start(), stop: () => gateway.stop() }] : []),

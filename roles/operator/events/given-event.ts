@@ -2,6 +2,7 @@ import type { DistributeRequest, GivenEvent, SourceEvent } from '../../../protoc
 import type { EventData, MeshEvent, Severity } from '../../../protocols/event.ts';
 import { digestOf, type EventId, eventIdOf } from '../../../protocols/ids.ts';
 import { severityIn } from '../../policy/severity-words.ts';
+import type { ForgeAddresses } from '../../ports/platform.ts';
 import { Clip } from '../../text/clip.ts';
 import { wholeCharacters } from '../../text/markdown/cut-text.ts';
 
@@ -12,6 +13,8 @@ export interface GivenContext {
   readonly now: number;
   /** Makes the id of an event without a time unique. */
   readonly unique: string;
+  /** Scripts name a repository, but no server. */
+  readonly addresses: ForgeAddresses;
 }
 
 /** The aggregator's normaliser for GitHub. */
@@ -29,7 +32,7 @@ export type NormalizePayload = (
 export function eventOfPayload(
   name: string,
   payload: Readonly<Record<string, unknown>>,
-  { org, now, unique }: GivenContext,
+  { org, now, unique }: Omit<GivenContext, 'addresses'>,
   normalize: NormalizePayload,
 ): MeshEvent | undefined {
   const normalized = normalize(name, eventIdOf('api', unique), payload, { org, receivedAt: now });
@@ -67,7 +70,7 @@ export function eventOfSource(given: SourceEvent, context: GivenContext): MeshEv
   return {
     specversion: '1.0',
     id,
-    source: `https://github.com/${repository}`,
+    source: context.addresses.repositoryUrl(repository),
     type: `com.gitlens.${kind}`,
     subject: number === undefined ? repository : `${repository}#${number}`,
     time: timestamp ?? new Date(context.now).toISOString(),
@@ -81,7 +84,7 @@ export function eventOfSource(given: SourceEvent, context: GivenContext): MeshEv
     hops: 0,
     correlationid: id,
     ...(severity && { severity }),
-    data: dataOf(given),
+    data: dataOf(given, context.addresses),
   };
 }
 
@@ -91,7 +94,7 @@ function severityOf({ type, metadata, severity = metadata.severity }: SourceEven
   return said ?? (type === 'needs_attention' ? 'high' : undefined);
 }
 
-function dataOf(given: SourceEvent): EventData {
+function dataOf(given: SourceEvent, addresses: ForgeAddresses): EventData {
   const { pr_number: number, title = '', description = '', ...others } = given.metadata;
   const clip = new Clip();
   const texts = {
@@ -107,7 +110,7 @@ function dataOf(given: SourceEvent): EventData {
     pullRequest: {
       number,
       ...texts,
-      url: `https://github.com/${given.repository}/pull/${number}`,
+      url: addresses.pullRequestUrl({ repository: given.repository, number }),
       state: merged || given.type === 'pr_closed' ? 'closed' : 'open',
       draft: false,
       merged,

@@ -5,6 +5,8 @@ import type { Row } from '../../replica/tables/rows.ts';
 
 export interface ApprovalEventOptions {
   readonly conversation: Row<'conversations'>;
+  /** Web address of the conversation's repository. */
+  readonly source: string;
   /** Hash of the approved text. */
   readonly textHash: string;
   readonly by: string;
@@ -18,16 +20,17 @@ export interface ApprovalEventOptions {
 }
 
 /**
- * Returns an event for an approval that was given outside of GitHub, so that the approval has its place among the
+ * Returns an event for an approval that was given outside of the forge, so that the approval has its place among the
  * events of the issue and development can start from it. The event carries the approved hash, and the label that
  * matches the conversation's state.
  */
-export function approvalEvent({ conversation, textHash, by, at, org, unique, last }: ApprovalEventOptions): MeshEvent {
+export function approvalEvent(options: ApprovalEventOptions): MeshEvent {
+  const { conversation, source, textHash, by, at, org, unique, last } = options;
   const id = eventIdOf(APPROVAL_SOURCE, unique);
   return {
     specversion: '1.0',
     id,
-    source: `https://github.com/${conversation.repo_full_name}`,
+    source,
     type: 'dev.mindmesh.approval',
     subject: conversation.id,
     time: new Date(at).toISOString(),

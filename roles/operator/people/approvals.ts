@@ -6,6 +6,7 @@ import { timestamp } from '../../../protocols/time.ts';
 import { CODE_DIGITS } from '../../policy/approval-code.ts';
 import { isHashPrefix, issueTextHash, SHORT_HASH } from '../../policy/text-hash.ts';
 import type { Journal } from '../../ports/journal.ts';
+import type { ForgeAddresses } from '../../ports/platform.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../ports/tables.ts';
 import { conversationOf, type TalkedAbout } from '../../replica/queries/conversation.ts';
@@ -20,6 +21,7 @@ export interface ApprovalsParts {
   readonly tables: Tables;
   readonly runtime: Pick<Runtime, 'wall' | 'ulid'>;
   readonly org: string;
+  readonly addresses: ForgeAddresses;
   /** Returns true if development in the repository requires approval. */
   readonly isWanted: (repository: string) => boolean;
 }
@@ -80,10 +82,11 @@ export class Approvals {
 
   /** Informs the owner of the issue by an event, like about everything else. The event may start development. */
   async #tell(conversation: TalkedAbout, by: string, at: number): Promise<void> {
-    const { journal, runtime, org } = this.#parts;
+    const { journal, runtime, org, addresses } = this.#parts;
     const { textHash } = conversation;
     const { event: last } = await loadStory(conversation.eventId, this.#parts);
-    const event = approvalEvent({ conversation, textHash, by, at, org, unique: runtime.ulid(), last });
+    const source = addresses.repositoryUrl(conversation.repo_full_name);
+    const event = approvalEvent({ conversation, source, textHash, by, at, org, unique: runtime.ulid(), last });
     await journal.append({ v: WIRE_VERSION, type: 'event', at, event });
   }
 

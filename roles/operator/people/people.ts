@@ -9,7 +9,7 @@ import { Approvals, type ApprovalsParts } from './approvals.ts';
 import { Conversations } from './conversations.ts';
 import { SessionService } from './sessions.ts';
 
-export interface PeopleParts extends Pick<ApprovalsParts, 'org' | 'isWanted'> {
+export interface PeopleParts extends Pick<ApprovalsParts, 'org' | 'addresses' | 'isWanted'> {
   readonly journal: Journal;
   readonly tables: Tables;
   readonly runtime: Runtime;
@@ -22,9 +22,9 @@ export interface PeopleApi extends Handlers<typeof PEOPLE_ENDPOINTS> {
 }
 
 /** How people watch agents, answer them and stop them. */
-export function peopleApi({ queries, org, isWanted, ...logs }: PeopleParts): PeopleApi {
+export function peopleApi({ queries, org, addresses, isWanted, ...logs }: PeopleParts): PeopleApi {
   const sessions = new SessionService({ ...logs, findEvent: (id) => queries.findEvent(id) });
-  const approvals = new Approvals({ ...logs, org, isWanted });
+  const approvals = new Approvals({ ...logs, org, addresses, isWanted });
   const conversations = new Conversations(logs);
   return {
     sessions: async (filter) => mapPage(await sessions.list(filter), queries.withNodeName),

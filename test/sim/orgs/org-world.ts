@@ -8,6 +8,7 @@ import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { dayOf } from '../../../roles/replica/tables/usage.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 import { MemoryBlobs } from '../../fakes/memory-blobs.ts';
+import { ADDRESSES } from '../../fakes/platform.ts';
 import { type Chance, chanceOf } from '../whole/chance.ts';
 import type { SimClock } from '../whole/clock.ts';
 import { SimDisk } from '../whole/disk.ts';
@@ -420,7 +421,14 @@ export class OrgWorld {
     const node = this.hostsOf(org).find(({ node: running }) => running?.orchestrator !== undefined)?.node;
     if (node === undefined) return;
     const { replica, runtime } = node;
-    const parts = { journal: replica, tables: replica.tables, runtime, org, isWanted: () => true };
+    const parts = {
+      journal: replica,
+      tables: replica.tables,
+      runtime,
+      org,
+      isWanted: () => true,
+      addresses: ADDRESSES,
+    };
     const approvals = new Approvals(parts);
     for (const { subject, textHash } of (await approvals.list({ limit: 20 })).items) {
       const verdict = this.#chance.percent(80) ? 'approved' : 'denied';

@@ -33,6 +33,7 @@ export function runsArea(): Area {
     const settings: RunSettings = {
       run: runNamed('surface'),
       branch: 'feature/task-7-implementation',
+      commitEmail: 'octocat@users.noreply.github.com',
       agent: 'claude',
       model: 'opus',
       gatewayUrl: 'http://gateway:8091',

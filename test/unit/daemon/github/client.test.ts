@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync, verify } from 'node:crypto';
 import { type TestContext, test } from 'node:test';
 import { Secret } from '../../../../daemon/config/secret.ts';
-import { createGitHub, type GitHub, GitHubClient } from '../../../../daemon/github/client.ts';
+import { type GitHub, GitHubClient } from '../../../../daemon/github/client.ts';
 import type { GitHubOptions } from '../../../../daemon/github/github-options.ts';
 import { type ErrorCode, MeshError } from '../../../../protocols/errors.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
@@ -343,10 +343,6 @@ test('github / client / requests the permission for workflows when a push needs 
     return true;
   });
   assert.equal(await github.gitToken('one/b'), 'ghs_11');
-});
-
-test('github / client / is undefined without a token and an App', () => {
-  assert.equal(createGitHub({ baseUrl: 'http://127.0.0.1:9' }, { log, version: '1' }), undefined);
 });
 
 test('github / client / names the version of the API', async (t) => {

@@ -16,6 +16,7 @@ import { RunTaskSchema } from '../../../../protocols/run.ts';
 import { orderOf } from '../../../contract/jobs.suite.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 import { memberOf } from '../../../fakes/members.ts';
+import { PLATFORM } from '../../../fakes/platform.ts';
 import { runRequestedRecord } from '../../../fakes/records.ts';
 
 const settings = SettingsSchema.parse({});
@@ -46,7 +47,7 @@ describe('what agents are given', () => {
           },
         },
       ),
-      { gatewayUrl: () => 'http://[::1]' },
+      { platform: PLATFORM, gatewayUrl: () => 'http://[::1]' },
     );
     const { spec } = code('https://github.com/acme/app');
     const task = RunTaskSchema.parse({ kind: 'code', spec: { ...spec, localTools: ['jira_get_issue'] } });
@@ -76,7 +77,7 @@ test('node / runs / a job for another org gets its text, a token of its owner, a
   const tools = { url: 'https://tools.example.org/mcp', allow: [], deny: [], servers };
   const lent = { taskOf: async () => ({ task, token: 'one-hour' }) };
   const prepare = composeJobSpecs(configOf({}, { tools }), {
-    github: undefined,
+    platform: PLATFORM,
     gatewayUrl: () => 'http://[::1]',
     lent,
   });
@@ -87,6 +88,7 @@ test('node / runs / a job for another org gets its text, a token of its owner, a
   );
   assert.deepEqual([job.gitSecrets, job.envFromSecrets, job.workspace], [[], [], undefined]);
   assert.deepEqual([job.secrets.GIT_TOKEN, job.env.PATCH_ONLY, job.env.REPO_URL], ['one-hour', 'true', repositoryUrl]);
+  assert.equal(job.env.COMMIT_EMAIL, 'mindmesh@users.noreply.github.com');
   assert.equal(job.files['issue.md'], '# A mean\n\nBeside the sum.\n');
   assert.deepEqual(JSON.parse(job.files['mcp.json'] ?? ''), { mcpServers: {} });
 });

@@ -6,6 +6,7 @@ import type { NodeCard } from '../../../../protocols/presence.ts';
 import { hookMark } from '../../../../roles/aggregator/github/sweeper.ts';
 import { cardOf, epochNumber } from '../../../fakes/cards.ts';
 import { MemoryTables } from '../../../fakes/journal.ts';
+import { createPlatform } from '../../../support/platform.ts';
 import { configOf } from '../config/loading.ts';
 
 const KEY = String(generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }));
@@ -13,7 +14,7 @@ const APP = 'github: {app: {id: 1, privateKey: {env: KEY}}}';
 
 async function started(name: string, yaml: string, now: number, tables = new MemoryTables()): Promise<NodeCard> {
   const { config } = await configOf({ yaml, env: { KEY, GITHUB_WEBHOOK_SECRET: 'a secret' } });
-  const card = withSweeps(cardOf(name), config, { tables, now });
+  const card = withSweeps(cardOf(name), config, { platform: await createPlatform(config), tables, now });
   tables.project({ origin: card.peer, epoch: epochNumber(now), seq: 0 }, { v: 1, type: 'card', at: now, card });
   return card;
 }

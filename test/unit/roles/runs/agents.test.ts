@@ -17,7 +17,14 @@ const task = RunTaskSchema.parse({ kind: 'docs', spec });
 function commandsOf(agent: string): string[] {
   const dir = mkdtempSync(join(tmpdir(), 'mindmesh-agent-'));
   try {
-    const settings = { run: runNamed('x'), branch: 'b', agent, model: 'big one', gatewayUrl: 'http://gateway' };
+    const settings = {
+      run: runNamed('x'),
+      branch: 'b',
+      commitEmail: 'octocat@users.noreply.github.com',
+      agent,
+      model: 'big one',
+      gatewayUrl: 'http://gateway',
+    };
     const { files, env } = renderRun(task, settings, { templates });
     for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, name), text);
     const script = 'source "$CONFIG_DIR/agent.sh"; for i in 1 2; do choose_agent; echo "${command[@]}"; done';

@@ -12,6 +12,7 @@ const templates = loadTemplates();
 const settings: RunSettings = {
   run: runNamed('render'),
   branch: 'feature/task-1-implementation',
+  commitEmail: 'octocat@users.noreply.github.com',
   agent: 'claude',
   model: 'opus',
   gatewayUrl: 'http://gateway:8091',

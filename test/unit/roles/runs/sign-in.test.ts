@@ -24,7 +24,14 @@ async function signedIn(
     for (const file of ['sign-in.sh', 'git-token.mjs']) {
       writeFileSync(join(dir, file), templates.render(`run/${file}`, {}));
     }
-    const places = { HOME: dir, GIT_SECRETS_DIR: dir, CONFIG_DIR: dir, GITHUB_USER: 'octocat', ADDRESS: address };
+    const places = {
+      HOME: dir,
+      GIT_SECRETS_DIR: dir,
+      CONFIG_DIR: dir,
+      GITHUB_USER: 'octocat',
+      COMMIT_EMAIL: 'octocat@example.org',
+      ADDRESS: address,
+    };
     const text = `fail() { echo "$*"; exit 1; }; source "$HOME/sign-in.sh"; sign_in "$ADDRESS"; ${command}`;
     const env = { PATH: process.env.PATH, GIT_ASKPASS: 'false', ...places, ...variables };
     const { stdout } = await run('bash', ['-euo', 'pipefail', '-c', text], { env }).catch((error) => error);

@@ -4,8 +4,9 @@ import { DistributeRequestSchema, SourceEventSchema } from '../../../../../proto
 import { MeshEventSchema } from '../../../../../protocols/event.ts';
 import { eventOfDistribute, eventOfSource } from '../../../../../roles/operator/events/given-event.ts';
 import { EVENT_ID, eventFact } from '../../../../fakes/facts.ts';
+import { ADDRESSES } from '../../../../fakes/platform.ts';
 
-const context = { org: 'acme', now: 1_700_000_000_000, unique: 'u1' };
+const context = { org: 'acme', now: 1_700_000_000_000, unique: 'u1', addresses: ADDRESSES };
 /** The form that `POST /distribute` and `POST /events` take. */
 const EXAMPLE = {
   type: 'pr_created',

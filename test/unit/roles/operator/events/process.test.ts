@@ -7,8 +7,9 @@ import { agentCard } from '../../../../../roles/operator/agent-card.ts';
 import { chooseGeneral, eventOfProcess, processReply } from '../../../../../roles/operator/events/process.ts';
 import { cardOf, peerNamed } from '../../../../fakes/cards.ts';
 import { EVENT_ID, eventFact, RESULT } from '../../../../fakes/facts.ts';
+import { ADDRESSES } from '../../../../fakes/platform.ts';
 
-const context = { org: 'acme', now: 1_700_000_000_000, unique: 'u1' };
+const context = { org: 'acme', now: 1_700_000_000_000, unique: 'u1', addresses: ADDRESSES };
 const request = (fields: object) => ProcessRequestSchema.parse({ event_type: 'pr_created', ...fields });
 const never = () => assert.fail('nothing to normalise');
 

@@ -8,6 +8,7 @@ import { SessionService } from '../../../../../roles/operator/people/sessions.ts
 import type { Journal } from '../../../../../roles/ports/journal.ts';
 import type { Tables } from '../../../../../roles/ports/tables.ts';
 import { approvalAskedRecord, approvalRecord, conversationRecord } from '../../../../fakes/agent-records.ts';
+import { ADDRESSES } from '../../../../fakes/platform.ts';
 import {
   AT,
   acceptedRecord,
@@ -88,7 +89,7 @@ async function approvals(...records: readonly MeshRecord[]) {
   const node = await nodeWith(...records);
   const { replica: journal, disk: tables, runtime } = node;
   const isWanted = (repository: string) => repository === 'acme/app';
-  return { node, desk: new Approvals({ journal, tables, runtime, isWanted, org: 'acme' }) };
+  return { node, desk: new Approvals({ journal, tables, runtime, isWanted, org: 'acme', addresses: ADDRESSES }) };
 }
 
 test('operator / approvals / an issue that is ready waits, and what an agent asked for as long as its event is open', async () => {
@@ -124,7 +125,7 @@ test('operator / approvals / a text that is analysed from this moment on is not 
       return rows;
     },
   };
-  const desk = new Approvals({ journal, tables, runtime, isWanted: () => true, org: 'acme' });
+  const desk = new Approvals({ journal, tables, runtime, isWanted: () => true, org: 'acme', addresses: ADDRESSES });
   assert.deepEqual((await desk.list({ limit: 10 })).items, []);
 });
 
@@ -143,7 +144,7 @@ test('operator / approvals / an approval begins the development also where a com
       return replica.append(record);
     },
   };
-  const desk = new Approvals({ journal, tables, runtime, isWanted: () => true, org: 'acme' });
+  const desk = new Approvals({ journal, tables, runtime, isWanted: () => true, org: 'acme', addresses: ADDRESSES });
   await desk.say({ subject: ISSUE, verdict: 'approved' });
   const told = written.find((record) => record.type === 'event');
   assert.deepEqual(told?.event.data.issue?.labels, ['ready-for-dev']);
@@ -156,7 +157,7 @@ test('operator / approvals / a request shows its text after its event is forgott
     disk: tables,
     runtime,
   } = await nodeWith(conversationRecord(1, { ...ready, text: 'Discount' }));
-  const desk = new Approvals({ journal, tables, runtime, isWanted: () => true, org: 'acme' });
+  const desk = new Approvals({ journal, tables, runtime, isWanted: () => true, org: 'acme', addresses: ADDRESSES });
   const [line] = (await desk.list({ limit: 10 })).items;
   assert.equal(line?.text, 'Discount\n\nIt was understood as: A tenth off.');
 });

@@ -1,0 +1,62 @@
+import type { Diffs } from '../../roles/ports/diffs.ts';
+import type { GitAccess, GitAuth, PlatformClient } from '../../roles/ports/platform.ts';
+import type { Runtime } from '../../roles/ports/runtime.ts';
+import type { Config } from '../config/config.ts';
+import type { SweptHook } from '../config/sections/sweep.ts';
+import { siteUrlOf } from './addresses.ts';
+import { GitHubClient } from './client.ts';
+import { createDeliveries } from './deliveries.ts';
+import { GitHubForge } from './forge.ts';
+import { ownLogin } from './own-login.ts';
+
+export interface PlatformOptions extends Pick<Config, 'github' | 'effects'> {
+  readonly sweptHooks: readonly SweptHook[];
+}
+
+export interface PlatformParts {
+  readonly runtime: Pick<Runtime, 'monotonic' | 'log'>;
+  /** Version of this build, for the user agent. */
+  readonly version: string;
+  /** Registers a token as a secret of this node, so that it is masked. Returns the token. */
+  readonly learnSecret: (secret: string) => string;
+  /** Creates what reads the diffs that the API omits. */
+  readonly createDiffs: (siteUrl: string, git: GitAuth) => Diffs;
+}
+
+/** A process has only one, so that rate limits are shared and a diff is fetched once. */
+export function createPlatformClient(
+  options: PlatformOptions,
+  { runtime, version, learnSecret, createDiffs }: PlatformParts,
+): PlatformClient {
+  const github = new GitHubClient(options.github, { log: runtime.log, version });
+  const isApp = options.github.app !== undefined;
+  const self = ownLogin({ as: isApp ? 'app' : 'token' }, { github });
+  const fetchToken = async (repository: string, access: GitAccess) =>
+    learnSecret(await github.gitToken(repository, access));
+  const git: GitAuth = {
+    // GitHub accepts any user name with a token.
+    credentials: async (repository, access) => {
+      return { username: 'x-access-token', password: await fetchToken(repository, access) };
+    },
+    issueToken: async (repository, access) => (isApp ? fetchToken(repository, access) : undefined),
+  };
+  const diffs = createDiffs(siteUrlOf(options.github.baseUrl), git);
+  return {
+    forge: new GitHubForge({ github, git: { diffs, runtime } }),
+    git,
+    webhooks: options.sweptHooks.map((hook) => createDeliveries(hook, github)),
+    ownLogin: self,
+    probe: async () => {
+      // https://docs.github.com/rest/apps/apps#get-the-authenticated-app
+      await github.request(isApp ? 'GET /app' : 'GET /rate_limit');
+    },
+    loadThreads: async () => {
+      const { GitHubReviewThreads } = await import('./review-threads.ts');
+      return new GitHubReviewThreads({ github, self });
+    },
+    loadEffects: async () => {
+      const { githubEffects } = await import('./effects/adapters.ts');
+      return githubEffects(options, { github, self });
+    },
+  };
+}
