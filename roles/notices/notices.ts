@@ -1,6 +1,5 @@
-import type { EffectTarget } from '../../protocols/effects.ts';
 import { asMeshError } from '../../protocols/errors.ts';
-import type { Kind, MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/event.ts';
 import { type EventId, type PeerId, slotOf } from '../../protocols/ids.ts';
 import { askingOrgOf } from '../../protocols/lent-work.ts';
 import { HOUR_MS } from '../../protocols/time.ts';
@@ -8,6 +7,7 @@ import { backoffMs } from '../policy/backoff.ts';
 import { SAME_ACT_RULE } from '../policy/same-act.ts';
 import type { EffectService } from '../ports/effects.ts';
 import type { Journal } from '../ports/journal.ts';
+import type { NoticeChannel, NoticeProblem } from '../ports/notice-channel.ts';
 import { pause } from '../ports/pause.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
@@ -17,10 +17,7 @@ import { noticeOf } from './event-notice.ts';
 
 export interface NoticesOptions {
   readonly self: PeerId;
-  /** Kinds of event for which notices are sent. */
-  readonly kinds: readonly Kind[];
-  /** Where notices go; the adapter decodes it. */
-  readonly target: EffectTarget;
+  readonly channel: Omit<NoticeChannel, 'adapter'>;
 }
 
 export interface NoticesParts {
@@ -43,7 +40,7 @@ const LOOK_AGAIN_MS = 100;
 const SLOT = slotOf('notice');
 
 /**
- * Sends notices about events to people's chat. Each node does so for the events that it received, one after the other.
+ * Sends notices about events to one channel. Each node does so for the events that it received, one after the other.
  * The records of effects ensure that each notice is sent once (E2).
  */
 export class Notices {
@@ -53,7 +50,7 @@ export class Notices {
   /** Oldest first. */
   readonly #queue = new Set<EventId>();
   #working: Promise<void> | undefined;
-  #problem: { readonly text: string; readonly fix: string } | undefined;
+  #problem: NoticeProblem | undefined;
 
   constructor(options: NoticesOptions, parts: NoticesParts) {
     this.#options = options;
@@ -66,7 +63,7 @@ export class Notices {
   }
 
   /** Why the last notice could not be sent; undefined if it was. */
-  get problem(): { readonly text: string; readonly fix: string } | undefined {
+  get problem(): NoticeProblem | undefined {
     return this.#problem;
   }
 
@@ -86,7 +83,7 @@ export class Notices {
 
   #add({ id, kind }: Pick<MeshEvent, 'id' | 'kind'>): void {
     // What another org sent is not shown outside.
-    if (!this.#options.kinds.includes(kind) || askingOrgOf(id) !== undefined) return;
+    if (!this.#options.channel.kinds.includes(kind) || askingOrgOf(id) !== undefined) return;
     this.#queue.add(id);
     if (this.#working === undefined) this.#begin();
   }
@@ -121,7 +118,8 @@ export class Notices {
     if (distribution?.rule === SAME_ACT_RULE) return undefined;
     const isUndecided = act !== undefined && distribution === undefined;
     if (isUndecided && runtime.wall() < receivedAt + DECIDED_MS) return LOOK_AGAIN_MS;
-    const what = { eventId, slot: SLOT, name: 'notice', kind: 'notice', target: this.#options.target } as const;
+    const { effect: kind, target } = this.#options.channel;
+    const what = { eventId, slot: SLOT, name: kind, kind, target };
     try {
       const effect = { ...what, body: noticeOf(event), hops: event.hops + 1, isRepeat: false };
       await service.perform(effect, this.#leaving.signal);

@@ -5,7 +5,7 @@ import { MeshError } from '../../../../protocols/errors.ts';
 import type { Kind } from '../../../../protocols/event.ts';
 import { lentEventId } from '../../../../protocols/lent-work.ts';
 import { Notices } from '../../../../roles/notices/notices.ts';
-import type { Effect, EffectService, Performed } from '../../../../roles/ports/effects.ts';
+import type { Effect, EffectKind, EffectService, Performed } from '../../../../roles/ports/effects.ts';
 import { settled } from '../../../fakes/manual-runtime.ts';
 import { distributionRecord, eventId, eventRecord } from '../../../fakes/records.ts';
 import { type ReplicaNode, startedNode } from '../../../fakes/replica-node.ts';
@@ -16,22 +16,24 @@ const REFUSED = () => new MeshError('discord-refused', { request: 'POST', proble
 /** Records the notices it performs, or fails with `problem`. */
 class RecordingService implements EffectService {
   readonly sent: string[] = [];
+  readonly effects: string[] = [];
   problem: (() => MeshError) | undefined;
 
   serves(): boolean {
     return true;
   }
 
-  async perform({ eventId: id, slot, name }: Effect): Promise<Performed> {
+  async perform({ eventId: id, slot, name, kind }: Effect): Promise<Performed> {
     if (this.problem !== undefined) throw this.problem();
     this.sent.push(id);
+    this.effects.push(`${slot} ${name} ${kind}`);
     return { key: effectKey(id, slot, name), ref: { id }, outcome: 'performed' };
   }
 }
 
-async function startNotices(node: ReplicaNode, service = new RecordingService()) {
+async function startNotices(node: ReplicaNode, service = new RecordingService(), effect: EffectKind = 'notice') {
   const { peer, replica, disk, runtime } = node;
-  const options = { self: peer, kinds: ['pr_created'] as Kind[], target: { channel: '#prs' } };
+  const options = { self: peer, channel: { effect, kinds: ['pr_created'] as Kind[], target: { channel: '#prs' } } };
   const notices = new Notices(options, { journal: replica, tables: disk, service, runtime });
   await notices.start();
   return { service, notices };
@@ -50,6 +52,23 @@ test('aggregator / notices / a node sends notices for its own events of the conf
   await take(node, 3);
   await settled();
   assert.deepEqual(service.sent, [eventId(1), eventId(3)]);
+});
+
+test('aggregator / notices / each channel has its own effects, and does not wait for another', async () => {
+  const node = await startedNode('ingest');
+  const first = await startNotices(node);
+  const second = await startNotices(node, new RecordingService(), 'comment');
+  await take(node, 1);
+  await settled();
+  assert.deepEqual(
+    [first.service.effects, second.service.effects],
+    [['notice notice notice'], ['notice comment comment']],
+  );
+  first.service.problem = AWAY;
+  await take(node, 2);
+  await take(node, 3);
+  await settled();
+  assert.deepEqual([first.service.sent.length, second.service.sent.length], [1, 3]);
 });
 
 test('aggregator / notices / what another org sent is shown nowhere', async () => {
