@@ -54,7 +54,7 @@ export const GITHUB_ERRORS = {
     category: 'rate-limited',
     retryable: true,
     http: 503,
-    text: 'GitHub’s rate limit is exceeded and resets in {seconds} s ({request})',
+    text: 'GitHub’s rate limit blocks requests for {seconds} s ({request})',
     fix: 'Wait: the request is retried when the limit resets. An App has a higher limit than a token.',
   },
   'github-unavailable': {

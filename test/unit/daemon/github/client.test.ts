@@ -93,7 +93,7 @@ const FAILURES: readonly {
     id: '404',
     answer: { status: 404, json: '{"message":"Not Found"}' },
     code: 'github-not-found',
-    says: /nothing at GET \/repos\/o\/r,/,
+    says: /404 to GET \/repos\/o\/r:/,
   },
   {
     id: '422',
