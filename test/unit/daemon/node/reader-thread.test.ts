@@ -9,6 +9,6 @@ const READER = resolve(import.meta.dirname, '../../../../daemon/node/reader-thre
 
 test('reader thread / loads no packages: schemas would double its memory and its start', async () => {
   const { stderr } = await promisify(execFile)(process.execPath, ['--import', TELL_IMPORTS, READER]);
-  assert.match(stderr, /roles\/aggregator\/normalize-github\.ts/);
+  assert.match(stderr, /roles\/aggregator\/github\/normalize\.ts/);
   assert.deepEqual([...packagesOf(stderr)], []);
 });
