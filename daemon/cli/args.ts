@@ -1,5 +1,8 @@
 import { MeshError } from '../../protocols/errors.ts';
 
+/** As first word, asks for completions of the rest. yargs defines it; saved shell scripts call it. */
+export const COMPLETION_FLAG = '--get-yargs-completions';
+
 /** Values of the command line, by name of the option or operand. */
 export type Args = Readonly<Record<string, unknown>>;
 

@@ -1,10 +1,9 @@
 import packageJson from '../../package.json' with { type: 'json' };
-import { textOf } from './args.ts';
-import { COMMANDS } from './commands.ts';
+import { COMPLETION_FLAG, textOf } from './args.ts';
 import { EXIT } from './exit-codes.ts';
 import { reportFault } from './fault.ts';
 import { parse } from './parser/parser.ts';
-import type { Terminal } from './terminal.ts';
+import type { Output, Terminal } from './terminal.ts';
 
 /** Longer lines of help are hard to read. */
 const WIDTH = 100;
@@ -14,8 +13,13 @@ export async function runCli(argv: readonly string[], terminal: Terminal): Promi
   let json = wantsJson(argv);
   let listedBy: string | undefined;
   try {
+    if (argv[0] === COMPLETION_FLAG) {
+      const { complete } = await import('./parser/completion.ts');
+      terminal.stdout.write(await complete(argv.slice(1), (line) => captureOutput(line, terminal)));
+      return EXIT.ok;
+    }
     const width = Math.min(WIDTH, terminal.stdout.columns ?? WIDTH);
-    const parsed = await parse(argv, COMMANDS, { version: packageJson.version, width });
+    const parsed = await parse(argv, { version: packageJson.version, width });
     if ('text' in parsed) {
       terminal.stdout.write(parsed.text);
       return EXIT.ok;
@@ -23,10 +27,18 @@ export async function runCli(argv: readonly string[], terminal: Terminal): Promi
     json = textOf(parsed.args, 'output') === 'json';
     listedBy = parsed.command.listedBy;
     const { run } = await parsed.command.load();
-    return await run(parsed.args, terminal, COMMANDS);
+    return await run(parsed.args, terminal);
   } catch (error) {
     return reportFault(error, { json, listedBy }, terminal);
   }
+}
+
+/** Runs a command line and returns its standard output. Errors are dropped: they would garble the shell's prompt. */
+async function captureOutput(argv: readonly string[], terminal: Terminal): Promise<string> {
+  const chunks: (string | Uint8Array)[] = [];
+  const stdout: Output = { isTTY: false, columns: undefined, write: (text) => chunks.push(text) };
+  await runCli(argv, { ...terminal, stdout, stderr: { ...stdout, write: () => undefined } });
+  return chunks.join('');
 }
 
 /** Finds `-o json` in arguments that could not be parsed. */

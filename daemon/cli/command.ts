@@ -1,11 +1,8 @@
 import type { Args } from './args.ts';
 import type { Terminal } from './terminal.ts';
 
-/**
- * Runs a command and resolves with the exit code. Throws MeshError.
- * @param commands the whole table, for commands that describe it
- */
-export type Verb = (args: Args, terminal: Terminal, commands: readonly Command[]) => Promise<number>;
+/** Runs a command and resolves with the exit code. Throws MeshError. */
+export type Verb = (args: Args, terminal: Terminal) => Promise<number>;
 
 export interface Option {
   readonly name: string;
@@ -43,8 +40,24 @@ export interface Command {
   readonly options?: readonly Option[];
   /** Also takes the flags of the configuration. */
   readonly takesConfig?: true;
+  /** Prints a list, so `NAME ls` and `NAME list` call it too. Not needed if its name ends in one of them. */
+  readonly isList?: true;
   /** The command that lists valid operands: an error for an unknown one refers to it. */
   readonly listedBy?: string;
   readonly examples?: readonly (readonly [line: string, what: string])[];
   load(): Promise<{ readonly run: Verb }>;
+}
+
+/** A word that only has subcommands, like `config`. */
+export interface CommandGroup {
+  readonly name: string;
+  readonly summary: string;
+}
+
+export type CommandTable = readonly (Command | CommandGroup)[];
+
+/** One section of `mindmesh --help`. */
+export interface Topic {
+  readonly title: string;
+  readonly table: CommandTable;
 }

@@ -171,7 +171,7 @@ export const LAYER_RULES: LayerRules = {
     'web-tree-sitter': ['daemon/retrieval/'],
     ws: ['daemon/http/'],
     yaml: ['protocols/settings/', 'daemon/cli/', 'daemon/config/joined.ts', 'daemon/orgs/', 'daemon/workspace/'],
-    'yargs-parser': ['daemon/cli/'],
+    yargs: ['daemon/cli/'],
     zod: ['protocols/', 'roles/', 'daemon/'],
   },
   // Custom modules of generals, and the bundle.

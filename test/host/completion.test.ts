@@ -4,30 +4,32 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
-import { COMMANDS } from '../../daemon/cli/commands.ts';
-import { completedCommands, SHELLS } from '../../daemon/cli/parser/completion.ts';
+import { SCRIPTS } from '../../daemon/cli/commands/upkeep/completion.ts';
 import { needTool } from './need.ts';
 
-type Shell = keyof typeof SHELLS;
+type Shell = 'bash' | 'zsh' | 'fish';
 
-const commands = completedCommands(COMMANDS);
 const home = mkdtempSync(join(tmpdir(), 'mindmesh-completion-'));
 after(() => rmSync(home, { recursive: true }));
 
-// Lists what the scripts ask for, as the program would.
+const LISTS = {
+  'events -o name': 'github:72d3162e\ngithub:9f01aa00\n',
+  'dlq ls -o name': 'github:0badcafe reviews\n',
+  'generals -o name': 'prod/security-general\n',
+};
+
+// Completes as the program does, with these lists instead of a daemon.
 mkdirSync(join(home, 'bin'));
 writeFileSync(
   join(home, 'bin/mindmesh'),
-  `#!/bin/sh
-case "$*" in
-  'events -o name') printf 'github:72d3162e\\ngithub:9f01aa00\\n' ;;
-  'dlq ls -o name') printf 'github:0badcafe reviews\\n' ;;
-  'generals -o name') printf 'prod/security-general\\n' ;;
-  *) exit 1 ;;
-esac
+  `#!${process.execPath}
+import('${import.meta.resolve('../../daemon/cli/parser/completion.ts')}')
+  .then(({ complete }) => complete(process.argv.slice(3), async (argv) => (${JSON.stringify(LISTS)})[argv.join(' ')] ?? ''))
+  .then((text) => process.stdout.write(text));
 `,
   { mode: 0o755 },
 );
+writeFileSync(join(home, 'payload.json'), '{}');
 
 /** Isolates the shell from the files of the user who runs the tests. */
 function run(shell: Shell, args: readonly string[], input = ''): string {
@@ -47,7 +49,7 @@ function run(shell: Shell, args: readonly string[], input = ''): string {
 /** Returns the script as a file, and the line as typed: its last word is incomplete. */
 function prepared(shell: Shell, words: readonly string[]): { readonly script: string; readonly line: string } {
   const script = join(home, `completion.${shell}`);
-  writeFileSync(script, SHELLS[shell](commands));
+  writeFileSync(script, SCRIPTS[shell] ?? '');
   return { script, line: ['mindmesh', ...words].join(' ') };
 }
 
@@ -114,13 +116,12 @@ const CASES: readonly Case[] = [
   { words: ['events', '--'], includes: ['--limit', '--kind'] },
   { words: ['events', 'tail', '--'], includes: ['--kind', '--socket'], not: ['--limit', 'tail'] },
   { words: ['config', ''], includes: ['view', 'validate', 'explain', 'docs'] },
-  // The script for zsh has no short options.
-  {
-    words: ['status', '-o', ''],
-    includes: ['table', 'wide', 'json', 'yaml', 'name'],
-    not: ['--watch'],
-    shells: ['bash', 'fish'],
-  },
+  { words: ['status', '-o', ''], includes: ['table', 'wide', 'json', 'yaml', 'name'], not: ['--watch'] },
+  { words: ['run'], includes: ['run', 'runs'] },
+  { words: ['status', '--output=y'], includes: ['--output=yaml'], shells: ['zsh', 'fish'] },
+  { words: ['status', '--output', '=', 'y'], includes: ['yaml'], shells: ['bash'] },
+  // bash offers files by itself, after the function has returned nothing.
+  { words: ['emit', 'pay'], includes: ['payload.json'], shells: ['zsh', 'fish'] },
   { words: ['status', '--output', ''], includes: ['table', 'wide', 'json', 'yaml', 'name'], not: ['--watch'] },
   { words: ['status', '--output', 'y'], includes: ['yaml'], not: ['json'] },
   { words: ['routes', 'test', '--trust', ''], includes: ['owner', 'stranger'] },
@@ -130,7 +131,7 @@ const CASES: readonly Case[] = [
   { words: ['dlq', 'retry', 'github:0'], includes: ['github:0badcafe'], not: ['reviews'], shells: ['zsh', 'fish'] },
   // bash hands over a word with a colon in parts, and replaces the last one.
   { words: ['explain', 'github', ':', '7'], includes: ['72d3162e'], not: ['9f01aa00'], shells: ['bash'] },
-  { words: ['replay', 'github:1', '--to', ''], includes: ['security-general'], shells: ['bash', 'fish'] },
+  { words: ['replay', 'github:1', '--to', ''], includes: ['security-general'] },
 ];
 
 for (const shell of ['bash', 'zsh', 'fish'] as const) {

@@ -16,18 +16,18 @@ export const OUTPUT: readonly Option[] = [
 ];
 
 const WATCH: readonly Option[] = [
-  { name: 'watch', short: 'w', type: 'switch', help: 'print again after every change, until ctrl-C' },
-  { name: 'interval', type: 'text', value: 'TIME', help: 'time between checks while watching', fallback: '2s' },
+  { name: 'watch', short: 'w', type: 'switch', help: 'watch for changes until Ctrl-C' },
+  { name: 'interval', type: 'text', value: 'TIME', help: 'polling interval for --watch', fallback: '2s' },
 ];
 
 export const DAEMON: readonly Option[] = [
-  { name: 'socket', type: 'text', value: 'PATH', help: 'unix socket of the daemon' },
-  { name: 'node', type: 'text', value: 'NAME', help: 'a node of the running `mindmesh dev`', fallback: 'orchestrator' },
+  { name: 'socket', type: 'text', value: 'PATH', help: 'Unix socket of the daemon' },
+  { name: 'node', type: 'text', value: 'NAME', help: 'node of the running `mindmesh dev`', fallback: 'orchestrator' },
   {
     name: 'api-url',
     type: 'text',
     value: 'URL',
-    help: 'address of a remote daemon',
+    help: 'URL of a remote daemon',
     fallback: '$ORCHESTRATOR_API_URL',
   },
   CONFIG_FILE,
@@ -49,14 +49,14 @@ export const CURSOR: Option = {
   name: 'cursor',
   type: 'text',
   value: 'CURSOR',
-  help: 'continue a list that was cut, with the cursor that it printed',
+  help: 'fetch the next page, using the cursor of the previous one',
 };
 
 export const GENERAL: Option = {
   name: 'general',
   type: 'text',
   value: 'NAME',
-  help: 'only this general',
+  help: 'filter by general',
   listedBy: 'generals',
 };
 
@@ -64,19 +64,19 @@ export const REPOSITORY = {
   name: 'repository',
   type: 'text',
   value: 'OWNER/NAME',
-  help: 'only this repository',
+  help: 'filter by repository',
 } as const;
 
 export const BY = {
   name: 'by',
   type: 'text',
   value: 'NAME',
-  help: 'your name, for the record',
+  help: 'name to record as the actor',
   fallback: '$USER',
 } as const;
 
 /** Opens an encrypted backup. */
 export const UNLOCK: readonly Option[] = [
-  { name: 'identity', type: 'text', value: 'FILE', help: 'private key of age, for an encrypted backup' },
-  { name: 'passphrase-file', type: 'text', value: 'FILE', help: 'file with the passphrase of an encrypted backup' },
+  { name: 'identity', type: 'text', value: 'FILE', help: 'age private key file to decrypt the backup' },
+  { name: 'passphrase-file', type: 'text', value: 'FILE', help: 'passphrase file to decrypt the backup' },
 ];

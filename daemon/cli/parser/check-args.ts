@@ -1,25 +1,15 @@
 import { type Args, listOf, textOf, usageError } from '../args.ts';
 import type { Command, Option } from '../command.ts';
 
-/** Checks the values against the command table. @throws MeshError `usage` that says what is valid */
+/** Checks what yargs cannot: required operands, which may follow `--`, and the form of values. @throws MeshError `usage` */
 export function checkArgs({ name, operands = [] }: Command, options: readonly Option[], args: Args): void {
-  for (const operand of operands) {
-    const value = textOf(args, operand.name);
-    const called = operand.name.toUpperCase();
-    if (value === undefined && operand.required) throw usageError(`${name} requires ${called}: ${operand.help}`);
-    if (value !== undefined) checkChoice(called, value, operand.choices);
-  }
+  const missing = operands.find((operand) => operand.required && textOf(args, operand.name) === undefined);
+  if (missing !== undefined) throw usageError(`${name} requires ${missing.name.toUpperCase()}: ${missing.help}`);
   for (const option of options) {
-    for (const value of option.type === 'switch' ? [] : listOf(args, option.name)) {
-      checkChoice(`--${option.name}`, value, option.choices);
+    for (const value of listOf(args, option.name)) {
       if (value === '') throw usageError(`--${option.name} requires a value`);
       if (option.type === 'number' && !/^\d+$/.test(value))
         throw usageError(`--${option.name} takes a number, not ${value}`);
     }
   }
-}
-
-function checkChoice(called: string, value: string, choices?: readonly string[]): void {
-  if (choices === undefined || choices.includes(value)) return;
-  throw usageError(`${called} takes ${choices.join(', ')}; not ${value}`);
 }

@@ -1,114 +1,62 @@
-import type { Command, Operand, Option } from '../command.ts';
-import { wrap } from '../output/wrap.ts';
+import type { Argv } from 'yargs';
+import type { Option } from '../command.ts';
+import { FIRST_COMMANDS, TOPICS } from '../commands.ts';
+import { type CommandNode, findNode, optionsOf, ROOT } from './command-tree.ts';
+import { createYargs, HELP_OPTION } from './grammar.ts';
 
-export const HELP_OPTION: Option = { name: 'help', short: 'h', type: 'switch', help: 'show this help' };
-
-/** Renders the help of the program. */
-export function renderOverview(commands: readonly Command[], width: number): string {
-  const rows = commands.map((command) => [callOf(command), command.summary] as const);
-  return parts([
-    'mindmesh COMMAND',
-    'A peer-to-peer agent mesh daemon: webhooks in, generals at work, no hub.',
-    section('Commands', rows, width),
-    '`mindmesh COMMAND --help` shows the options of a command. Options follow the command.',
-    EXIT_CODES,
-  ]);
+/** Renders the help with a yargs of its own, in which an option's name includes its placeholder: `--config FILE`. */
+export async function renderHelp(node: CommandNode, width: number): Promise<string> {
+  const help = createYargs().wrap(width).updateStrings({ 'Positionals:': 'Arguments:' });
+  if (node === ROOT) describeProgram(help);
+  else describeCommand(help, node, await optionsOf(node.command));
+  return `${await help.getHelp()}\n`;
 }
 
-/** Renders the help of one command. @param options all options, including the flags of the configuration */
-export function renderHelp(
-  command: Command,
-  options: readonly Option[],
-  below: readonly Command[],
-  width: number,
-): string {
-  const operands = command.operands ?? [];
-  return parts([
-    `mindmesh ${[callOf(command), ...(options.length > 0 ? ['[OPTIONS]'] : [])].join(' ')}`,
-    [`${sentence(command.summary)}`, ...(command.about === undefined ? [] : [command.about])]
-      .flatMap((text) => wrap(text, width))
-      .join('\n'),
-    section(
-      'Operands',
-      operands.map((operand) => [operand.name.toUpperCase(), aboutOperand(operand)] as const),
-      width,
-    ),
-    section(
-      'Commands',
-      below.map((each) => [callOf(each), each.summary] as const),
-      width,
-    ),
-    section(
-      'Options',
-      [...options, HELP_OPTION].map((option) => [optionCall(option), aboutOption(option)] as const),
-      width,
-    ),
-    section(
-      'Examples',
-      (command.examples ?? []).map(([line, what]) => [line, what] as const),
-      width,
-    ),
-  ]);
+/** yargs cannot group commands, so the topics are an epilogue, where a tab separates columns. */
+function describeProgram(help: Argv): void {
+  const topics = TOPICS.map(({ title, table }) => ({
+    title,
+    names: table.map(({ name }) => name).filter((name) => !name.includes(' ') && !FIRST_COMMANDS.includes(name)),
+  }));
+  help.usage(`Usage: $0 COMMAND [OPTIONS]\n\n${ROOT.summary}.`);
+  for (const { title, names } of [{ title: 'Getting started', names: FIRST_COMMANDS }, ...topics]) {
+    const rows = names.map((name) => `  ${name}  \t${findNode([name]).summary}`);
+    help.epilogue([`${title}:`, ...rows, ''].join('\n'));
+  }
+  help.epilogue('Run `$0 COMMAND --help` for subcommands, options and examples.');
+  help.epilogue('Exit codes: 0 ok, 1 failed, 2 usage, 3 not found, 4 not allowed, 5 daemon down.');
 }
 
-/** Renders the help of a word that is no command itself, like `config`. */
-export function renderGroup(word: string, below: readonly Command[], width: number): string {
-  return parts([
-    `mindmesh ${word} COMMAND`,
-    section(
-      'Commands',
-      below.map((each) => [callOf(each), each.summary] as const),
-      width,
-    ),
-  ]);
+function describeCommand(help: Argv, node: CommandNode, options: readonly Option[]): void {
+  const { path, summary, command, children } = node;
+  const usage = ['Usage: $0', ...listPlaceholders(node), ...(options.length > 0 ? ['[OPTIONS]'] : [])].join(' ');
+  help.scriptName(`mindmesh ${path}`).usage([usage, `${summary}.`, command?.about ?? []].flat().join('\n\n'));
+  for (const child of children) {
+    help.command([child.names.join('|'), ...listPlaceholders(child)].join(' '), child.summary);
+  }
+  for (const { name, help: text, choices } of command?.operands ?? []) {
+    help.positional(name.toUpperCase(), { describe: addNotes(text, [choices?.join(', ')]) });
+  }
+  for (const option of [...options, HELP_OPTION]) describeOption(help, option);
+  // A column for the description would break long command lines.
+  for (const [line, what] of command?.examples ?? []) help.example(`# ${what}`, '').example(line, '');
 }
 
-const EXIT_CODES = 'Exit codes: 0 ok, 1 failed, 2 usage, 3 not found, 4 not allowed, 5 daemon down.';
-
-function parts(texts: readonly string[]): string {
-  return `${texts.filter((text) => text !== '').join('\n\n')}\n`;
+function describeOption(help: Argv, { name, short, type, value, help: text, choices, fallback }: Option): void {
+  const notes = [choices?.join(', '), type === 'list' ? 'repeatable' : undefined, fallback && `default: ${fallback}`];
+  const key = type === 'switch' ? name : `${name} ${value ?? name.toUpperCase()}`;
+  help.option(key, { alias: short, describe: addNotes(text, notes) });
 }
 
-function callOf({ name, operands = [] }: Command): string {
-  return [
-    name,
-    ...operands.map(({ name, required, many }) => {
-      const called = `${name.toUpperCase()}${many ? '…' : ''}`;
-      return required ? called : `[${called}]`;
-    }),
-  ].join(' ');
+function listPlaceholders({ command }: CommandNode): string[] {
+  if (command === undefined) return ['COMMAND'];
+  return (command.operands ?? []).map(({ name, required, many }) => {
+    const placeholder = `${name.toUpperCase()}${many ? '…' : ''}`;
+    return required ? placeholder : `[${placeholder}]`;
+  });
 }
 
-function optionCall({ name, short, type, value, choices }: Option): string {
-  const long = short === undefined ? `    --${name}` : `-${short}, --${name}`;
-  return type === 'switch' ? long : `${long} ${value ?? (choices ? name.toUpperCase() : 'VALUE')}`;
-}
-
-function aboutOption({ help, choices, fallback, type }: Option): string {
-  const notes = [
-    ...(choices ? [choices.join(', ')] : []),
-    ...(type === 'list' ? ['may be repeated'] : []),
-    ...(fallback === undefined ? [] : [`default: ${fallback}`]),
-  ];
-  return notes.length === 0 ? help : `${help} (${notes.join('; ')})`;
-}
-
-function aboutOperand({ help, choices }: Operand): string {
-  return choices === undefined ? help : `${help} (${choices.join(', ')})`;
-}
-
-/** Renders two columns; long texts continue below themselves. */
-function section(title: string, rows: readonly (readonly [left: string, right: string])[], width: number): string {
-  if (rows.length === 0) return '';
-  const left = Math.max(...rows.map(([text]) => text.length));
-  const lines = rows.flatMap(([text, about]) =>
-    wrap(about, Math.max(30, width - left - 4)).map((line, i) =>
-      `  ${(i === 0 ? text : '').padEnd(left)}  ${line}`.trimEnd(),
-    ),
-  );
-  return [`${title}:`, ...lines].join('\n');
-}
-
-function sentence(summary: string): string {
-  return `${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`;
+function addNotes(text: string, notes: readonly (string | undefined)[]): string {
+  const given = notes.filter((note) => note !== undefined);
+  return given.length === 0 ? text : `${text} (${given.join('; ')})`;
 }

@@ -1,10 +1,10 @@
-import { type Args, usageError } from '../args.ts';
-import type { Command } from '../command.ts';
+import { MeshError, messageOf } from '../../../protocols/errors.ts';
+import { type Args, listOf, usageError } from '../args.ts';
+import type { Command, Operand } from '../command.ts';
 import { checkArgs } from './check-args.ts';
-import { asksForHelp, helpOf, leadingWords, optionsOf } from './help-request.ts';
-import { withOwnListWord } from './list-words.ts';
-import { misspelt, unknownOption } from './misspelt.ts';
-import { readArgs } from './read-args.ts';
+import { findNode, optionsOf } from './command-tree.ts';
+import { createParser, OPTIONS_FIRST } from './grammar.ts';
+import { describeFailure, describeMissingCommand } from './messages.ts';
 
 /** A command to run, or a text to print. */
 export type Parsed = { readonly command: Command; readonly args: Args } | { readonly text: string };
@@ -15,37 +15,41 @@ export interface ParserOptions {
   readonly width: number;
 }
 
-const OPTIONS_FIRST = 'options follow the command, like `mindmesh status -o json`';
-
 /** @throws MeshError `usage` */
-export async function parse(
-  given: readonly string[],
-  commands: readonly Command[],
-  options: ParserOptions,
-): Promise<Parsed> {
-  const argv = withOwnListWord(given, commands);
-  const words = leadingWords(argv[0] === 'help' ? argv.slice(1) : argv, commands);
-  const path = words.join(' ');
-  if (asksForHelp(argv)) return { text: await helpOf(path, commands, options.width) };
-  if (['--version', '-v', '-V'].includes(argv[0] ?? '')) return { text: `${options.version}\n` };
-  if (argv[0]?.startsWith('-')) throw usageError(OPTIONS_FIRST);
-  const command = commands.find(({ name }) => name === path);
-  const all = command === undefined ? [] : await optionsOf(command);
-  const { args, unknown, surplus } = readArgs(argv.slice(words.length), all, command?.operands);
-  // `events -n 5 tail`
-  if (leadingWords([...words, ...surplus], commands).length > words.length) throw usageError(OPTIONS_FIRST);
-  // Options mean nothing until the command is known.
-  const [option] = command === undefined ? [] : unknown;
-  if (option !== undefined) throw usageError(unknownOption(option, path, all));
-  const [wrong] = surplus;
-  if (wrong !== undefined) throw usageError(misspelt(wrong.trim() ? wrong : `"${wrong}"`, path, commands, all));
-  if (command === undefined) throw usageError(`name ${choiceBelow(path, commands)}`);
-  checkArgs(command, all, args);
+export async function parse(argv: readonly string[], { version, width }: ParserOptions): Promise<Parsed> {
+  const [first = '', ...rest] = argv;
+  const node = findNode(first === 'help' ? rest : argv);
+  if (asksForHelp(argv)) return { text: await (await import('./help.ts')).renderHelp(node, width) };
+  if (['--version', '-v', '-V'].includes(first)) return { text: `${version}\n` };
+  if (first.startsWith('-')) throw usageError(OPTIONS_FIRST);
+  const { command } = node;
+  const options = await optionsOf(command);
+  const parser = createParser(node, options).middleware((args) => takeLiterals(args, command?.operands), true);
+  let args: Args;
+  try {
+    args = parser.parseSync(argv);
+  } catch (error) {
+    if (error instanceof MeshError) throw error;
+    throw usageError(describeFailure(messageOf(error), node, options), { cause: error });
+  }
+  if (command === undefined) throw usageError(describeMissingCommand(node));
+  checkArgs(command, options, args);
   return { command, args };
 }
 
-function choiceBelow(path: string, commands: readonly Command[]): string {
-  if (path === '') return 'a command: `mindmesh --help` lists them';
-  const below = commands.filter(({ name }) => name.startsWith(`${path} `));
-  return `one of ${below.map(({ name }) => name).join(', ')}`;
+function asksForHelp(argv: readonly string[]): boolean {
+  const end = argv.indexOf('--');
+  if (argv[0] === 'help') return true;
+  return (end === -1 ? argv : argv.slice(0, end)).some((word) => word === '--help' || word === '-h');
+}
+
+/** Words after `--` are operands whatever they begin with. For compatibility, surplus ones are ignored. */
+function takeLiterals(args: Record<string, unknown>, operands: readonly Operand[] = []): void {
+  const literals = listOf(args, '--');
+  args['--'] = [];
+  for (const { name, many } of operands) {
+    if (literals.length === 0) return;
+    if (many) args[name] = [...listOf(args, name), ...literals.splice(0)];
+    else args[name] ??= literals.shift();
+  }
 }

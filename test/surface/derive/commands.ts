@@ -1,6 +1,6 @@
 import type { Command, Operand, Option } from '../../../daemon/cli/command.ts';
 import { COMMANDS } from '../../../daemon/cli/commands.ts';
-import { optionsOf } from '../../../daemon/cli/parser/help-request.ts';
+import { optionsOf } from '../../../daemon/cli/parser/command-tree.ts';
 import type { Area } from '../area.ts';
 import type { Shape } from '../shape.ts';
 

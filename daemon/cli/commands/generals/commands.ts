@@ -1,6 +1,6 @@
 import { USAGE_GROUPS } from '../../../../protocols/api/usage.ts';
 import { isOn, textOf } from '../../args.ts';
-import type { Command } from '../../command.ts';
+import type { CommandTable } from '../../command.ts';
 import {
   ASKS_DAEMON,
   CONFIG_FILE,
@@ -22,46 +22,95 @@ const loadAudit = list(
 );
 
 /** What agents did and cost, and the generals themselves. */
-export const AGENTS_COMMANDS: readonly Command[] = [
+export const AGENTS_COMMANDS: CommandTable = [
+  {
+    name: 'generals',
+    summary: 'List the generals of all clusters and their load',
+    isList: true,
+    options: WATCHES_DAEMON,
+    load: view(
+      (client) => client.generals(),
+      async () => (await import('../../views/generals.ts')).generalsRendering,
+    ),
+  },
+  {
+    name: 'generals new',
+    summary: 'Scaffold a ready-to-run custom general',
+    operands: [
+      {
+        name: 'called',
+        help: 'name of the general: lowercase letters, digits and hyphens, e.g. billing-general',
+        required: true,
+      },
+    ],
+    options: [
+      {
+        name: 'dir',
+        type: 'text',
+        value: 'DIR',
+        help: 'directory of custom generals (default: from the configuration)',
+      },
+      ...OUTPUT,
+      CONFIG_FILE,
+    ],
+    examples: [['mindmesh generals new billing-general --dir generals', 'Create generals/billing-general']],
+    load: () => import('./new.ts'),
+  },
+  {
+    name: 'generals eval',
+    summary: 'Evaluate generals against their labelled cases',
+    about:
+      "Reads the cases from each general's directory. Uses the configured model, or the rules if there is none. Needs no daemon and publishes nothing. Exits with 1 if a general scores below the threshold in its eval.json.",
+    operands: [{ name: 'which', help: 'generals to evaluate (default: all that have cases)', many: true }],
+    options: [
+      { name: 'rules', type: 'switch', help: 'use the rules even if a model is configured' },
+      ...OUTPUT,
+      CONFIG_FILE,
+    ],
+    takesConfig: true,
+    listedBy: 'generals',
+    load: () => import('./eval.ts'),
+  },
   {
     name: 'usage',
-    summary: 'show model usage: calls, tokens and cost',
+    summary: 'Show model usage: calls, tokens and cost',
     about:
-      'Covers the whole organisation. Tokens are counted by the providers; the cost follows the prices in the configuration. See docs/models.md.',
+      'Covers the whole organisation. Token counts come from the providers; cost is calculated from the configured prices. See docs/models.md.',
     options: [
       { name: 'by', type: 'text', choices: USAGE_GROUPS, value: 'WHAT', help: 'group by', fallback: 'general' },
-      { name: 'since', type: 'text', value: 'DAY', help: 'first day (UTC), or how far back to look', fallback: '30d' },
+      { name: 'since', type: 'text', value: 'DAY', help: 'start date (UTC), or a duration', fallback: '30d' },
       ...WATCHES_DAEMON,
     ],
     examples: [
-      ['mindmesh usage', 'per general, over the last thirty days'],
-      ['mindmesh usage --by day --since 7d', 'each of the last seven days'],
+      ['mindmesh usage', 'Show usage per general for the last 30 days'],
+      ['mindmesh usage --by day --since 7d', 'Show daily usage for the last 7 days'],
     ],
     load: () => import('./usage.ts'),
   },
   {
     name: 'audit',
-    summary: 'list what agents did and decided',
+    summary: 'List the actions and decisions of agents',
     about:
-      'Shows tool calls, refused tools, plans and trials of the whole organisation, newest last, without secrets. -o json shows the full input and output.',
-    operands: [{ name: 'subject', help: 'issue or pull request, e.g. acme/api#7; default: all' }],
+      'Shows tool calls, denied tools, plans and trials across the organisation, newest last, with secrets redacted. -o json includes the full input and output.',
+    isList: true,
+    operands: [{ name: 'subject', help: 'issue or pull request, e.g. acme/api#7 (default: all)' }],
     options: [
       GENERAL,
-      { name: 'since', type: 'text', value: 'TIME', help: 'how far back to look', fallback: '24h' },
+      { name: 'since', type: 'text', value: 'TIME', help: 'maximum age, e.g. 2h or 7d', fallback: '24h' },
       LIMIT,
       CURSOR,
-      { name: 'follow', type: 'switch', help: 'write each action as a line of JSON, until ctrl-C' },
+      { name: 'follow', type: 'switch', help: 'stream actions as JSON lines until Ctrl-C' },
       {
         name: 'cursor-file',
         type: 'text',
         value: 'FILE',
-        help: 'with --follow: keep the position here, and resume from it',
+        help: 'file in which --follow saves its position to resume from',
       },
       ...WATCHES_DAEMON,
     ],
     examples: [
-      ['mindmesh audit acme/api#7', 'what agents did about the pull request since yesterday'],
-      ['mindmesh audit --follow --cursor-file audit.cursor >> audit.jsonl', 'every action, for a log store'],
+      ['mindmesh audit acme/api#7', 'List the last 24 hours of actions on a pull request'],
+      ['mindmesh audit --follow --cursor-file audit.cursor >> audit.jsonl', 'Export all actions to a log store'],
     ],
     load: async () => ({
       run: async (args, ...rest) => {
@@ -72,87 +121,47 @@ export const AGENTS_COMMANDS: readonly Command[] = [
   },
   {
     name: 'audit verify',
-    summary: 'check the signatures of what a node has stored',
+    summary: 'Verify the signatures of stored records',
     about:
-      'Checks each record against the signed log of its node, and the answers and requests of other organisations against their keys in orgs.yaml. Exits with 1 unless every part is verified. --data-dir and --backup need no daemon.',
-    operands: [{ name: 'event', help: 'event, or the beginning or end of its id; default: all since --since' }],
+      "Verifies each record against its node's signed log, and the requests and responses of other organisations against their keys in orgs.yaml. Exits with 1 unless everything is verified. --data-dir and --backup need no daemon.",
+    operands: [{ name: 'event', help: 'event id, or a unique prefix or suffix (default: all events within --since)' }],
     options: [
-      { name: 'since', type: 'text', value: 'TIME', help: 'how far back to look', fallback: '24h' },
-      { name: 'data-dir', type: 'text', value: 'DIR', help: 'check the data directory of a stopped node' },
-      { name: 'backup', type: 'text', value: 'FILE', help: 'check a backup' },
+      { name: 'since', type: 'text', value: 'TIME', help: 'maximum age, e.g. 2h or 7d', fallback: '24h' },
+      { name: 'data-dir', type: 'text', value: 'DIR', help: 'verify the data directory of a stopped node' },
+      { name: 'backup', type: 'text', value: 'FILE', help: 'verify a backup' },
       ...UNLOCK,
       ...ASKS_DAEMON,
     ],
     examples: [
-      ['mindmesh audit verify 72d3162e', 'who signed each part of the story of one event'],
-      ['mindmesh audit verify --since 7d --backup mindmesh.gz', 'a week in a backup'],
+      ['mindmesh audit verify 72d3162e', 'Show who signed each record of an event'],
+      ['mindmesh audit verify --since 7d --backup mindmesh.gz', 'Verify the last 7 days in a backup'],
     ],
     listedBy: 'events',
     load: () => import('./audit-verify.ts'),
   },
   {
     name: 'effects',
-    summary: 'list what the mesh wrote outside, newest first',
+    summary: 'List writes to external systems, newest first',
     about:
-      'Shows comments, reviews, labels, check runs, pull requests, merges and the like of the whole organisation, each with its link.',
+      'Shows comments, reviews, labels, check runs, pull requests, merges and other writes across the organisation, each with its link.',
+    isList: true,
     options: [
       REPOSITORY,
-      { name: 'event', type: 'text', value: 'ID', help: 'only for this event: its id, or the beginning or end of it' },
+      { name: 'event', type: 'text', value: 'ID', help: 'filter by event id, or a unique prefix or suffix' },
       GENERAL,
-      { name: 'since', type: 'text', value: 'TIME', help: 'how far back to look', fallback: 'as far as is known' },
+      { name: 'since', type: 'text', value: 'TIME', help: 'maximum age, e.g. 2h or 7d', fallback: 'no limit' },
       LIMIT,
       CURSOR,
       ...WATCHES_DAEMON,
     ],
     examples: [
-      ['mindmesh effects --repository acme/api --since 1d', 'what one repository got since yesterday'],
-      ['mindmesh effects --event 72d3162e -o name', 'links to what came of one event'],
+      ['mindmesh effects --repository acme/api --since 1d', "List the last day's writes to a repository"],
+      ['mindmesh effects --event 72d3162e -o name', 'Print links to the effects of an event'],
     ],
     load: list(
       'effects',
       async (args) => ({ ...given(args, 'repository', 'event'), ...generalOf(args), ...(await sinceOf(args)) }),
       async () => (await import('../../views/effects.ts')).effectsRendering,
     ),
-  },
-  {
-    name: 'generals',
-    summary: 'list the generals of every cluster, and how busy they are',
-    options: WATCHES_DAEMON,
-    load: view(
-      (client) => client.generals(),
-      async () => (await import('../../views/generals.ts')).generalsRendering,
-    ),
-  },
-  {
-    name: 'generals new',
-    summary: 'create the folder of a custom general, which works at once',
-    operands: [{ name: 'called', help: 'name: small letters, digits and -, e.g. billing-general', required: true }],
-    options: [
-      {
-        name: 'dir',
-        type: 'text',
-        value: 'DIR',
-        help: 'folder of your custom generals; default: the configured one',
-      },
-      ...OUTPUT,
-      CONFIG_FILE,
-    ],
-    examples: [['mindmesh generals new billing-general --dir generals', 'writes generals/billing-general']],
-    load: () => import('./new.ts'),
-  },
-  {
-    name: 'generals eval',
-    summary: 'evaluate generals on the labelled cases in their folders',
-    about:
-      'Uses the configured model, or the rules if there is none. No daemon is needed and nothing is published. Exits with 1 if a general misses the pass mark in its eval.json.',
-    operands: [{ name: 'which', help: 'generals; default: all that have cases', many: true }],
-    options: [
-      { name: 'rules', type: 'switch', help: 'use the rules even if a model is configured' },
-      ...OUTPUT,
-      CONFIG_FILE,
-    ],
-    takesConfig: true,
-    listedBy: 'generals',
-    load: () => import('./eval.ts'),
   },
 ];

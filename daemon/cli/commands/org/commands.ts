@@ -1,13 +1,14 @@
 import { ROLES_OF_NODES } from '../../../../protocols/credential.ts';
-import type { Command, Option } from '../../command.ts';
+import type { CommandTable, Option } from '../../command.ts';
 import { ASKS_DAEMON, CONFIG_FILE, OUTPUT } from '../options.ts';
+import { POLICY_COMMANDS } from '../policy/commands.ts';
 import { view } from '../view-command.ts';
 
 const DIR: Option = {
   name: 'dir',
   type: 'text',
   value: 'DIR',
-  help: 'folder of the org’s keys; default: org.dir of the configuration',
+  help: "directory of the organisation's keys (default: org.dir)",
 };
 
 const GRANT: readonly Option[] = [
@@ -15,112 +16,115 @@ const GRANT: readonly Option[] = [
     name: 'roles',
     type: 'list',
     value: 'ROLES',
-    help: `what the node may do, separated by commas: ${ROLES_OF_NODES.join(', ')}`,
+    help: `comma-separated roles of the node: ${ROLES_OF_NODES.join(', ')}`,
   },
   { name: 'cluster', type: 'text', value: 'NAME', help: 'cluster of the node', fallback: 'local' },
   {
     name: 'generals',
     type: 'list',
     value: 'NAMES',
-    help: 'generals whose results count, separated by commas',
+    help: 'comma-separated generals whose results are accepted',
     fallback: 'all',
   },
 ];
 
 /** Keys and credentials of this node's org. Only `org nodes`, and names in `org revoke`, need a running node. */
-export const ORG_COMMANDS: readonly Command[] = [
+export const ORG_COMMANDS: CommandTable = [
+  { name: 'org', summary: 'Manage keys, credentials and invites' },
   {
     name: 'org init',
-    summary: "create the org's root key and its first issuing key",
+    summary: "Create the organisation's root key and first issuing key",
     about:
-      'Partners list the public root key in their orgs.yaml. The root key itself stays in this folder, best on a machine that is not part of the mesh; nodes that issue credentials get only the issuing key. A running node uses a new one within seconds. No file is ever replaced, and an org that has a root key gets another only with --new-root.',
-    operands: [{ name: 'org', help: 'name of the org, as partners know it', required: true }],
+      'Partners add the public root key to their orgs.yaml. The root key stays in this directory, ideally on a machine outside the mesh; nodes that issue credentials get only the issuing key. A running node picks up a new one within seconds. Never overwrites a file. If the organisation already has a root key, creating another requires --new-root.',
+    operands: [{ name: 'org', help: 'organisation name, as known to partners', required: true }],
     options: [
       DIR,
       {
         name: 'network',
         type: 'text',
         value: 'NAME',
-        help: 'network that the credentials are for; default: mesh.network',
+        help: 'network in which the credentials are valid (default: mesh.network)',
       },
       {
         name: 'folder',
         type: 'text',
         value: 'FOLDER',
-        help: 'also write a folder for your configuration, policy, generals and manifests, with the keys in it',
+        help: 'also create a folder with configuration, policy, generals and manifests, and put the keys in it',
       },
-      { name: 'new-root', type: 'switch', help: 'replace a lost root key: see docs/organisations.md' },
+      { name: 'new-root', type: 'switch', help: 'replace a lost root key; see docs/organisations.md' },
       ...OUTPUT,
       CONFIG_FILE,
     ],
-    examples: [['mindmesh org init acme --dir ~/acme', 'on the machine that keeps the root key']],
+    examples: [['mindmesh org init acme --dir ~/acme', 'Run on the machine that will hold the root key']],
     load: () => import('./init.ts'),
   },
   {
     name: 'org upgrade',
-    summary: "bring the org's folder up to date with this version of mindmesh",
-    about: 'Your changes are kept. Ends with 1 if you have to solve conflicts.',
+    summary: "Upgrade the organisation's folder to this version of mindmesh",
+    about: 'Keeps your changes. Exits with 1 if there are conflicts to resolve.',
     options: [
-      { name: 'folder', type: 'text', value: 'FOLDER', help: 'folder that `org init --folder` made', fallback: '.' },
+      { name: 'folder', type: 'text', value: 'FOLDER', help: 'folder created by `org init --folder`', fallback: '.' },
       ...OUTPUT,
     ],
     load: () => import('./upgrade.ts'),
   },
   {
     name: 'org issuer',
-    summary: 'create a new issuing key before the old one expires',
+    summary: 'Rotate the issuing key before it expires',
     about:
-      'An issuing key is valid for 90 days. Copy the new one over the old one on each issuer: running nodes read it without a restart, and credentials of the old key stay valid until they expire.',
+      'An issuing key is valid for 90 days. Copy the new key over the old one on each issuer. Running nodes reload it without a restart, and credentials signed by the old key stay valid until they expire.',
     options: [DIR, ...OUTPUT, CONFIG_FILE],
     load: () => import('./issuer.ts'),
   },
   {
     name: 'org issue',
-    summary: 'issue a credential for one node by hand',
-    about: 'It is valid for 24 hours. A node that joins with an invite renews its credential automatically.',
-    operands: [{ name: 'peer', help: 'peer id of the node: `mindmesh keygen` prints it', required: true }],
+    summary: 'Issue a node credential manually',
+    about:
+      'The credential is valid for 24 hours. A node that joins with an invite renews its credential automatically.',
+    operands: [{ name: 'peer', help: 'peer id of the node, as printed by `mindmesh keygen`', required: true }],
     options: [
       ...GRANT,
       {
         name: 'url',
         type: 'text',
         value: 'URL',
-        help: 'address of an issuer that renews it, e.g. http://10.0.0.5:8090/enrol',
+        help: 'issuer URL for renewals, e.g. http://10.0.0.5:8090/enrol',
       },
-      { name: 'file', type: 'text', value: 'FILE', help: 'file to write; default: PEER.json in the folder' },
+      { name: 'file', type: 'text', value: 'FILE', help: 'output file (default: PEER.json in the key directory)' },
       DIR,
       ...OUTPUT,
       CONFIG_FILE,
     ],
-    examples: [['mindmesh org issue 12D3KooW… --roles orchestrator', 'for a node at the border']],
+    examples: [['mindmesh org issue 12D3KooW… --roles orchestrator', 'Issue a credential for a border node']],
     load: () => import('./issue.ts'),
   },
   {
     name: 'org invite',
-    summary: 'invite one new node into the org',
+    summary: 'Create an invite for one new node',
     about:
-      'Run it on a node that has the issuing key and the role orchestrator. If the mesh has a secret, the new node gets it, encrypted with the invite.',
+      'Run this on a node that has the issuing key and the orchestrator role. If the mesh has a secret, the new node receives it, encrypted with the invite.',
     options: [
       ...GRANT,
-      { name: 'ttl', type: 'text', value: 'TIME', help: 'how long the invite is valid', fallback: '1h' },
+      { name: 'ttl', type: 'text', value: 'TIME', help: 'lifetime of the invite', fallback: '1h' },
       {
         name: 'url',
         type: 'text',
         value: 'URL',
-        help: 'address of the issuer as the new node reaches it; default: an address of this machine',
+        help: 'issuer URL, reachable from the new node (default: an address of this machine)',
       },
       DIR,
       ...OUTPUT,
       CONFIG_FILE,
     ],
-    examples: [['mindmesh org invite --roles general --cluster eu', 'prints the line to run on the new node']],
+    examples: [['mindmesh org invite --roles general --cluster eu', 'Print the command to run on the new node']],
     load: () => import('./invite.ts'),
   },
   {
     name: 'org nodes',
-    summary: 'list the nodes, and how to get missing credentials',
+    summary: 'List nodes, and how to obtain missing credentials',
     about:
-      'Once every node has a credential that fits its roles and generals, the org can require them: set org.requireCredentials on an issuer.',
+      'Once every node has a credential that matches its roles and generals, you can enforce credentials: set org.requireCredentials on an issuer.',
+    isList: true,
     options: ASKS_DAEMON,
     load: view(
       (client) => client.peers({ all: true }),
@@ -129,13 +133,13 @@ export const ORG_COMMANDS: readonly Command[] = [
   },
   {
     name: 'org revoke',
-    summary: 'revoke nodes, single credentials or issuing keys',
+    summary: 'Revoke nodes, credentials or issuing keys',
     about:
-      'Adds them to the list that the org signs. Run it where the root key or the issuing key is; only the root key revokes issuing keys. A node with this folder passes the list on within seconds, to your own nodes and to other orgs. Without one, copy the file to a node. Names and short ids need a running node. Revokes nothing if one ID matches nothing or several nodes. Nodes whose credential comes from a revoked issuing key need a new invite.',
+      "Adds them to the organisation's signed revocation list. Run this where the root key or the issuing key is; only the root key can revoke issuing keys. A node that uses this directory distributes the list within seconds, to your own nodes and to other organisations. Otherwise, copy the file to a node. Names and short ids require a running node. Revokes nothing if any ID is unknown or ambiguous. Nodes whose credential was signed by a revoked issuing key need a new invite.",
     operands: [
       {
         name: 'id',
-        help: 'name of a node, its peer id or the last 8 characters of that, id of a credential or of an issuing key',
+        help: 'node name, peer id or its last 8 characters, credential id, or issuing key id',
         required: true,
         many: true,
       },
@@ -144,26 +148,27 @@ export const ORG_COMMANDS: readonly Command[] = [
       {
         name: 'force',
         type: 'switch',
-        help: 'also take peer ids and ids of credentials that the running node does not know',
+        help: 'accept peer ids and credential ids unknown to the running node',
       },
       DIR,
       ...OUTPUT,
       CONFIG_FILE,
     ],
-    examples: [['mindmesh org revoke worker-2', 'on a node with the issuing key']],
+    examples: [['mindmesh org revoke worker-2', 'Revoke a node; run on a node that has the issuing key']],
     load: () => import('./revoke.ts'),
   },
   {
     name: 'join',
-    summary: 'join an org with an invite',
+    summary: 'Join an organisation with an invite',
     about:
-      'Writes the credential, and what the issuer knows about the mesh, into the data directory. Afterwards `mindmesh run` needs no configuration, and the node renews its credential automatically.',
-    operands: [{ name: 'invite', help: 'what `mindmesh org invite` printed', required: true }],
+      "Writes the credential and the issuer's mesh settings to the data directory. After that, `mindmesh run` needs no configuration, and the node renews its credential automatically.",
+    operands: [{ name: 'invite', help: 'invite printed by `mindmesh org invite`', required: true }],
     options: [
-      { name: 'data-dir', type: 'text', value: 'DIR', help: 'folder for the state of the node' },
+      { name: 'data-dir', type: 'text', value: 'DIR', help: 'data directory of the node' },
       ...OUTPUT,
       CONFIG_FILE,
     ],
     load: () => import('./join.ts'),
   },
+  ...POLICY_COMMANDS,
 ];

@@ -1,36 +1,40 @@
-import { textOf } from '../../args.ts';
-import type { Command } from '../../command.ts';
+import { ACCESS_ROLES } from '../../../../protocols/api/access.ts';
+import { type Args, textOf, usageError } from '../../args.ts';
+import type { Command, CommandTable } from '../../command.ts';
 import { ASKS_DAEMON, BY, CURSOR, GENERAL, LIMIT, WATCHES_DAEMON } from '../options.ts';
 import { generalOf, given, slotOf, speakerOf } from '../requests.ts';
 import { list, view } from '../view-command.ts';
 
 const SESSION = {
   name: 'event',
-  help: 'id of the event, or its end, or the id of the session',
+  help: 'event id or a unique suffix, or session id',
   required: true,
 } as const;
 
-const SESSION_SLOT = { name: 'slot', help: 'one slot of the event; default: all active ones' } as const;
+const SESSION_SLOT = { name: 'slot', help: 'slot of the event (default: all active slots)' } as const;
 
 const SUBJECT = { name: 'subject', help: 'issue or pull request, e.g. acme/api#7', required: true } as const;
 
 const HASH = {
   name: 'hash',
-  help: 'code of the text, as `approvals ls` shows it, or the first 7 or more digits of its hash',
+  help: "code shown by `approvals ls`, or at least 7 leading digits of the text's hash",
 } as const;
 
-/** Guide agents and answer their requests. */
-export const PEOPLE_COMMANDS: readonly Command[] = [
+const NAME = { name: 'name', help: 'token name, identifying the person or program', required: true } as const;
+
+/** Guide agents, answer their requests, and give people and programs access over HTTP. */
+export const PEOPLE_COMMANDS: CommandTable = [
+  { name: 'sessions', summary: 'Inspect, steer, pause and cancel agent sessions' },
   {
     name: 'sessions ls',
-    summary: 'list the work that generals have in progress',
+    summary: 'List the active sessions of generals',
     options: [LIMIT, CURSOR, GENERAL, ...WATCHES_DAEMON],
     load: list('sessions', generalOf, async () => (await import('../../views/sessions.ts')).sessionsRendering),
   },
   {
     name: 'sessions show',
-    summary: 'show one session: its progress, and the messages it got',
-    operands: [SESSION, { name: 'slot', help: 'one slot of the event, if several are active' }],
+    summary: "Show a session's progress and received messages",
+    operands: [SESSION, { name: 'slot', help: 'slot of the event, if several are active' }],
     options: WATCHES_DAEMON,
     listedBy: 'sessions ls',
     load: view(
@@ -40,7 +44,7 @@ export const PEOPLE_COMMANDS: readonly Command[] = [
   },
   {
     name: 'sessions pause',
-    summary: 'pause a session after its current step',
+    summary: 'Pause a session after its current step',
     about: 'Other work on the same subject continues.',
     operands: [SESSION, SESSION_SLOT],
     options: [BY, ...ASKS_DAEMON],
@@ -49,7 +53,7 @@ export const PEOPLE_COMMANDS: readonly Command[] = [
   },
   {
     name: 'sessions resume',
-    summary: 'continue a paused session where it stopped',
+    summary: 'Resume a paused session',
     operands: [SESSION, SESSION_SLOT],
     options: [BY, ...ASKS_DAEMON],
     listedBy: 'sessions ls',
@@ -57,7 +61,7 @@ export const PEOPLE_COMMANDS: readonly Command[] = [
   },
   {
     name: 'sessions cancel',
-    summary: 'end a session for good; what it wrote outside stays',
+    summary: 'Cancel a session permanently; its effects remain',
     operands: [SESSION, SESSION_SLOT],
     options: [BY, ...ASKS_DAEMON],
     listedBy: 'sessions ls',
@@ -65,21 +69,29 @@ export const PEOPLE_COMMANDS: readonly Command[] = [
   },
   {
     name: 'sessions steer',
-    summary: 'send the agent a message, which it reads at its next turn',
-    operands: [SESSION, { name: 'text', help: 'the message', required: true }],
+    summary: "Send a message for the agent's next turn",
+    operands: [SESSION, { name: 'text', help: 'message to send', required: true }],
     options: [
-      { name: 'slot', type: 'text', value: 'SLOT', help: 'only to this slot of the event' },
+      { name: 'slot', type: 'text', value: 'SLOT', help: 'send only to this slot of the event' },
       BY,
       ...ASKS_DAEMON,
     ],
-    examples: [['mindmesh sessions steer 72d3162e "keep the public API as it is"', 'while the agent works']],
+    examples: [
+      ['mindmesh sessions steer 72d3162e "keep the public API as it is"', 'Give a running agent an instruction'],
+    ],
     listedBy: 'sessions ls',
     load: order('steer'),
   },
+  { name: 'approvals', summary: 'List, approve and deny approval requests' },
   {
     name: 'approvals ls',
-    summary: 'list what waits for approval',
-    options: [{ name: 'all', type: 'switch', help: 'include answered requests' }, LIMIT, CURSOR, ...WATCHES_DAEMON],
+    summary: 'List pending approval requests',
+    options: [
+      { name: 'all', type: 'switch', help: 'include approved and denied requests' },
+      LIMIT,
+      CURSOR,
+      ...WATCHES_DAEMON,
+    ],
     load: list(
       'approvals',
       (args) => given(args, 'all'),
@@ -88,21 +100,64 @@ export const PEOPLE_COMMANDS: readonly Command[] = [
   },
   {
     name: 'approvals approve',
-    summary: 'approve a request: exactly the text that was asked about',
-    about: 'Same as the comment `/mindmesh ok CODE` by a person who may approve on the issue or pull request.',
+    summary: 'Approve the exact text of a request',
+    about: 'Equivalent to a `/mindmesh ok CODE` comment by an approver on the issue or pull request.',
     operands: [SUBJECT, HASH],
     options: [BY, ...ASKS_DAEMON],
-    examples: [['mindmesh approvals approve acme/api#7 1f0c9a2', 'the text with this code']],
+    examples: [['mindmesh approvals approve acme/api#7 1f0c9a2', 'Approve the request with this code']],
     listedBy: 'approvals ls',
     load: answer('approved'),
   },
   {
     name: 'approvals deny',
-    summary: 'deny a request, or withdraw an approval',
+    summary: 'Deny a request, or withdraw an approval',
     operands: [SUBJECT, HASH],
-    options: [{ name: 'reason', type: 'text', value: 'TEXT', help: 'reason, for the record' }, BY, ...ASKS_DAEMON],
+    options: [{ name: 'reason', type: 'text', value: 'TEXT', help: 'reason to record' }, BY, ...ASKS_DAEMON],
     listedBy: 'approvals ls',
     load: answer('denied'),
+  },
+  { name: 'token', summary: 'Manage API tokens' },
+  {
+    name: 'token create',
+    summary: 'Create a bearer token and print it once',
+    about:
+      'A viewer has read-only access. An operator can also act on approvals, sessions, runs, retries, replays and events. An admin can also manage tokens. The token is valid on this node only.',
+    operands: [NAME],
+    options: [
+      { name: 'role', type: 'text', choices: ACCESS_ROLES, help: 'role of the token', fallback: 'viewer' },
+      { name: 'expires', type: 'text', value: 'TIME', help: 'lifetime of the token, e.g. 90d', fallback: 'never' },
+      ...ASKS_DAEMON,
+    ],
+    examples: [
+      ['mindmesh token create ci --role operator --expires 90d', 'Create a token for a pipeline that replays events'],
+    ],
+    load: view(
+      async (client, args) => {
+        const role = ACCESS_ROLES.find((each) => each === textOf(args, 'role')) ?? 'viewer';
+        return client.createToken({ name: textOf(args, 'name') ?? '', role, ...(await expiryOf(args)) });
+      },
+      async () => (await import('../../views/tokens.ts')).newTokenRendering,
+    ),
+  },
+  {
+    name: 'token list',
+    summary: "List a node's tokens with their roles and last use",
+    options: ASKS_DAEMON,
+    load: view(
+      (client) => client.tokens(),
+      async () => (await import('../../views/tokens.ts')).tokensRendering,
+    ),
+  },
+  {
+    name: 'token revoke',
+    summary: 'Revoke a token immediately',
+    operands: [NAME],
+    options: ASKS_DAEMON,
+    listedBy: 'token list',
+    load: view(
+      (client, args) => client.revokeToken(textOf(args, 'name') ?? ''),
+      async () => (await import('../../views/tokens.ts')).revokedRendering,
+    ),
   },
 ];
 
@@ -122,4 +177,15 @@ function answer(verdict: 'approved' | 'denied'): Command['load'] {
     },
     async () => (await import('../../views/approvals.ts')).approvalRendering,
   );
+}
+
+/** `--expires 90d` as milliseconds. @throws MeshError `usage` */
+async function expiryOf(args: Args): Promise<{ readonly expiresIn?: number }> {
+  const text = textOf(args, 'expires');
+  if (text === undefined) return {};
+  // Loaded only here, because few commands need it.
+  const { parseDuration } = await import('../../../config/units.ts');
+  const expiresIn = parseDuration(text);
+  if (expiresIn) return { expiresIn };
+  throw usageError(`--expires takes a time like 12h or 90d, not ${text}`);
 }

@@ -1,41 +1,45 @@
 import { KINDS, SEVERITIES } from '../../../../protocols/event-words.ts';
-import type { Command } from '../../command.ts';
+import type { CommandTable } from '../../command.ts';
 import { CONFIG_FILE, OUTPUT } from '../options.ts';
 
-const FILE_HELP = 'policy to check; default: org.policyFile of the configuration';
+const FILE_HELP = 'policy file (default: org.policyFile)';
 
 /** Check what other organisations get and may ask for. These commands need no running node. */
-export const POLICY_COMMANDS: readonly Command[] = [
+export const POLICY_COMMANDS: CommandTable = [
+  { name: 'policy', summary: 'Test and explain the policy for partner organisations' },
   {
     name: 'policy test',
-    summary: 'check the policy for other organisations, and run its tests',
-    about: 'Exits with 1 and lists every problem if the file is invalid or a test fails. A node refuses such a file.',
+    summary: 'Validate the partner policy and run its tests',
+    about: 'Lists every problem and exits with 1 if the file is invalid or a test fails. A node rejects such a file.',
     operands: [{ name: 'file', help: FILE_HELP }],
     options: [...OUTPUT, CONFIG_FILE],
-    examples: [['mindmesh policy test orgs.yaml', 'before the file is merged or deployed']],
+    examples: [['mindmesh policy test orgs.yaml', 'Test a policy before merging or deploying it']],
     load: () => import('./test.ts'),
   },
   {
     name: 'policy explain',
-    summary: 'show whether an event may leave or an offer may come in, and why',
+    summary: 'Explain whether an event is shared or an offer accepted',
     about:
-      'share: an event of this organisation goes to a general of another. accept: another organisation asks a general of this one. Shows the rule that decides, and exactly what would leave.',
-    operands: [{ name: 'direction', help: 'share or accept', required: true, choices: ['share', 'accept'] }],
+      "share: an event of this organisation is sent to a partner's general. accept: a partner requests a general of this organisation. Shows the deciding rule and the exact data that would be sent.",
+    operands: [{ name: 'direction', help: 'direction to check', required: true, choices: ['share', 'accept'] }],
     options: [
-      { name: 'org', type: 'text', value: 'NAME', help: 'the other organisation; required' },
-      { name: 'general', type: 'text', value: 'NAME', help: 'general that would get the event; required' },
-      { name: 'kind', type: 'text', choices: KINDS, value: 'KIND', help: 'kind of the event', fallback: 'pr_created' },
+      { name: 'org', type: 'text', value: 'NAME', help: 'partner organisation (required)' },
+      { name: 'general', type: 'text', value: 'NAME', help: 'general that would receive the event (required)' },
+      { name: 'kind', type: 'text', choices: KINDS, value: 'KIND', help: 'event kind', fallback: 'pr_created' },
       { name: 'repository', type: 'text', value: 'OWNER/NAME', help: 'repository of the event' },
-      { name: 'private', type: 'switch', help: 'the repository is private' },
-      { name: 'label', type: 'list', value: 'LABEL', help: 'label of the pull request or issue' },
-      { name: 'severity', type: 'text', choices: SEVERITIES, help: 'severity of the event' },
+      { name: 'private', type: 'switch', help: 'treat the repository as private' },
+      { name: 'label', type: 'list', value: 'LABEL', help: 'pull request or issue label' },
+      { name: 'severity', type: 'text', choices: SEVERITIES, help: 'event severity' },
       { name: 'file', type: 'text', value: 'FILE', help: FILE_HELP },
       ...OUTPUT,
       CONFIG_FILE,
     ],
     examples: [
-      ['mindmesh policy explain share --org globex --general security --repository acme/app', 'an event'],
-      ['mindmesh policy explain accept --org globex --general triage', 'an offer'],
+      [
+        'mindmesh policy explain share --org globex --general security --repository acme/app',
+        'Check an outgoing event',
+      ],
+      ['mindmesh policy explain accept --org globex --general triage', 'Check an incoming offer'],
     ],
     load: () => import('./explain.ts'),
   },

@@ -1,5 +1,5 @@
-import type { Command } from '../../command.ts';
-import { ASKS_DAEMON, BY, CURSOR, DAEMON, LIMIT, WATCHES_DAEMON } from '../options.ts';
+import type { Command, CommandTable } from '../../command.ts';
+import { ASKS_DAEMON, BY, CURSOR, DAEMON, LIMIT, REPOSITORY, WATCHES_DAEMON } from '../options.ts';
 import { given } from '../requests.ts';
 import { list, view } from '../view-command.ts';
 
@@ -7,31 +7,32 @@ const RUN_USER = {
   name: 'github-user',
   type: 'text',
   value: 'LOGIN',
-  help: 'user whose Secret gives access to the repository',
-  fallback: 'github.user of git, else the owner of the repository',
+  help: 'GitHub user whose Secret grants access to the repository',
+  fallback: 'git config github.user, else the repository owner',
 } as const;
 
-const RUN = { name: 'run', help: 'name of the run, or its beginning or end', required: true } as const;
+const RUN = { name: 'run', help: 'run name, or a unique prefix or suffix', required: true } as const;
 
 const LOGS = [
-  { name: 'follow', short: 'f', type: 'switch', help: 'continue until the run has ended, or ctrl-C' },
-  { name: 'raw', type: 'switch', help: 'print every line as the job wrote it' },
+  { name: 'follow', short: 'f', type: 'switch', help: 'stream the log until the run ends or Ctrl-C' },
+  { name: 'raw', type: 'switch', help: "print the job's output unformatted" },
   ...DAEMON,
 ] as const;
 
 const DRY_RUN = {
   name: 'dry-run',
   type: 'switch',
-  help: 'show all files and objects that the agent would get; nothing is started',
+  help: "print the agent's files and objects without starting it",
 } as const;
 
 /** Start coding agents, and watch and control their runs. */
-export const RUNS_COMMANDS: readonly Command[] = [
+export const RUNS_COMMANDS: CommandTable = [
+  { name: 'task', summary: 'Start a coding agent on a task' },
   {
     name: 'task docs',
-    summary: 'let a coding agent document the tasks of a repository',
+    summary: "Start a coding agent to document a repository's tasks",
     about:
-      'The repository must contain .taskmaster/tasks/tasks.json. The documentation arrives as a pull request to the source branch. Options that are not given are taken from the checkout.',
+      'The repository must contain .taskmaster/tasks/tasks.json. The agent opens a pull request against the source branch. Omitted options are read from the current checkout.',
     options: [
       {
         name: 'working-directory',
@@ -40,8 +41,8 @@ export const RUNS_COMMANDS: readonly Command[] = [
         help: 'directory that contains .taskmaster',
         fallback: '.',
       },
-      { name: 'model', type: 'text', value: 'NAME', help: 'model of the agent' },
-      { name: 'repository-url', type: 'text', value: 'URL', help: 'address of the repository', fallback: 'origin' },
+      { name: 'model', type: 'text', value: 'NAME', help: 'model for the agent' },
+      { name: 'repository-url', type: 'text', value: 'URL', help: 'repository URL', fallback: 'origin' },
       {
         name: 'source-branch',
         type: 'text',
@@ -54,27 +55,33 @@ export const RUNS_COMMANDS: readonly Command[] = [
       BY,
       ...ASKS_DAEMON,
     ],
-    examples: [['mindmesh task docs --working-directory _projects/trader --model opus', 'from a checkout']],
+    examples: [['mindmesh task docs --working-directory _projects/trader --model opus', 'Run from a checkout']],
     load: () => import('./task-docs.ts'),
   },
   {
     name: 'task code',
-    summary: 'let a coding agent implement one task, on a branch of its own',
+    summary: 'Start a coding agent to implement a task on its own branch',
     about:
-      'The task is described in .taskmaster/docs/task-ID/ of the platform repository. The branch is feature/task-ID-implementation; a later run continues there.',
-    operands: [{ name: 'id', help: 'number of the task', required: true }],
+      'The task is described in .taskmaster/docs/task-ID/ of the platform repository. The branch is feature/task-ID-implementation; later runs continue on it.',
+    operands: [{ name: 'id', help: 'task number', required: true }],
     options: [
       { name: 'service', type: 'text', value: 'NAME', help: 'service to work on' },
       { name: 'repo', type: 'text', value: 'URL', help: 'platform repository, which describes the task' },
-      { name: 'docs-repository-url', type: 'text', value: 'URL', help: 'same as --repo' },
-      { name: 'repository-url', type: 'text', value: 'URL', help: 'repository for the code', fallback: '--repo' },
+      { name: 'docs-repository-url', type: 'text', value: 'URL', help: 'alias for --repo' },
+      {
+        name: 'repository-url',
+        type: 'text',
+        value: 'URL',
+        help: 'target repository for the code',
+        fallback: '--repo',
+      },
       RUN_USER,
-      { name: 'model', type: 'text', value: 'NAME', help: 'model of the agent' },
+      { name: 'model', type: 'text', value: 'NAME', help: 'model for the agent' },
       {
         name: 'working-directory',
         type: 'text',
         value: 'DIR',
-        help: 'directory the agent works in',
+        help: 'working directory of the agent',
         fallback: '.',
       },
       {
@@ -95,22 +102,22 @@ export const RUNS_COMMANDS: readonly Command[] = [
         name: 'target-branch',
         type: 'text',
         value: 'BRANCH',
-        help: 'branch to start from, and to open the pull request against',
+        help: 'base branch of the work and of the pull request',
         fallback: 'the default branch of the repository',
       },
-      { name: 'tool-config', type: 'text', choices: ['minimal', 'default', 'advanced'], help: 'set of MCP tools' },
-      { name: 'local-tools', type: 'list', value: 'A,B', help: 'additional MCP tools that run beside the agent' },
-      { name: 'remote-tools', type: 'list', value: 'A,B', help: 'additional MCP tools that are served elsewhere' },
+      { name: 'tool-config', type: 'text', choices: ['minimal', 'default', 'advanced'], help: 'MCP tool preset' },
+      { name: 'local-tools', type: 'list', value: 'A,B', help: 'additional local MCP tools' },
+      { name: 'remote-tools', type: 'list', value: 'A,B', help: 'additional remote MCP tools' },
       {
         name: 'context-version',
         type: 'number',
         value: 'N',
-        help: 'version of the task description; increase it when the description changes',
+        help: 'version of the task description; increment it after each change',
       },
       { name: 'prompt-modification', type: 'text', value: 'TEXT', help: 'additional instructions for the agent' },
       { name: 'continue-session', type: 'switch', help: 'continue the conversation of the previous run' },
       { name: 'overwrite-memory', type: 'switch', help: 'overwrite CLAUDE.md' },
-      { name: 'env', type: 'list', value: 'K=V,…', help: 'additional environment variables of the agent' },
+      { name: 'env', type: 'list', value: 'K=V,…', help: 'additional environment variables for the agent' },
       {
         name: 'env-from-secrets',
         type: 'list',
@@ -121,13 +128,19 @@ export const RUNS_COMMANDS: readonly Command[] = [
       BY,
       ...ASKS_DAEMON,
     ],
-    examples: [['mindmesh task code 1 --service api --repo https://github.com/acme/specs', 'opens a pull request']],
+    examples: [
+      [
+        'mindmesh task code 1 --service api --repo https://github.com/acme/specs',
+        'Implement task 1 and open a pull request',
+      ],
+    ],
     load: () => import('./task-code.ts'),
   },
   {
     name: 'runs',
-    summary: 'list coding agents at work, and their progress',
-    options: [{ name: 'all', type: 'switch', help: 'include runs that have ended' }, LIMIT, CURSOR, ...WATCHES_DAEMON],
+    summary: 'List active coding agent runs and their progress',
+    isList: true,
+    options: [{ name: 'all', type: 'switch', help: 'include finished runs' }, LIMIT, CURSOR, ...WATCHES_DAEMON],
     load: list(
       'runs',
       (args) => given(args, 'all'),
@@ -136,50 +149,45 @@ export const RUNS_COMMANDS: readonly Command[] = [
   },
   {
     name: 'runs logs',
-    summary: 'print what the agent of a run says and does',
+    summary: 'Print the agent log of a run',
     about:
-      'Shows messages, tool calls and usage. Only orchestrators of the run’s cluster have the log. `jobs logs` is the same command.',
+      "Shows messages, tool calls and usage. Only orchestrators in the run's cluster have the log. Alias: `jobs logs`.",
     operands: [RUN],
     options: LOGS,
-    examples: [['mindmesh runs logs -f 3f2a', 'until the run has ended, through all its attempts']],
-    listedBy: 'runs --all',
-    load: () => import('./logs.ts'),
-  },
-  {
-    name: 'jobs logs',
-    summary: 'same as `runs logs`',
-    operands: [RUN],
-    options: LOGS,
+    examples: [['mindmesh runs logs -f 3f2a', 'Follow a run across all attempts until it ends']],
     listedBy: 'runs --all',
     load: () => import('./logs.ts'),
   },
   {
     name: 'runs output',
-    summary: 'print the end of a run’s output, all of it, or its changes',
+    summary: "Print a run's last output, transcript or patch",
     operands: [RUN],
     options: [
-      { name: 'transcript', type: 'switch', help: 'all output of the job, the newest 4 MiB' },
-      { name: 'patch', type: 'switch', help: 'changes of the run’s branch against the branch it started from' },
+      { name: 'transcript', type: 'switch', help: "print the job's full output, up to the last 4 MiB" },
+      { name: 'patch', type: 'switch', help: "print the diff of the run's branch against its base branch" },
       ...DAEMON,
     ],
-    examples: [['mindmesh runs output --patch 3f2a | git apply', 'apply the changes to this checkout']],
+    examples: [['mindmesh runs output --patch 3f2a | git apply', 'Apply the changes to the current checkout']],
     listedBy: 'runs --all',
     load: () => import('./output.ts'),
   },
   {
     name: 'runs editor',
-    summary: 'open an editor where the agent of a run works',
+    summary: "Open an editor in a run's workspace",
     about:
-      'Prints a local address and a password, and serves the editor until ctrl-C. The run needs jobs.editor.enabled when it starts. The agent commits your changes together with its own.',
+      'Prints a local URL and a password, and serves the editor until Ctrl-C. The run must have started with jobs.editor.enabled. The agent commits your changes along with its own.',
     operands: [RUN],
-    options: [{ name: 'port', type: 'number', value: 'N', help: 'local port', fallback: 'a free one' }, ...ASKS_DAEMON],
-    examples: [['mindmesh runs editor 3f2a --port 8443', 'then open http://127.0.0.1:8443/']],
+    options: [
+      { name: 'port', type: 'number', value: 'N', help: 'local port', fallback: 'any free port' },
+      ...ASKS_DAEMON,
+    ],
+    examples: [['mindmesh runs editor 3f2a --port 8443', 'Serve the editor at http://127.0.0.1:8443/']],
     listedBy: 'runs',
     load: () => import('./editor.ts'),
   },
   {
     name: 'runs suspend',
-    summary: 'suspend a run; it keeps its branch and commits',
+    summary: 'Suspend a run, keeping its branch and commits',
     operands: [RUN],
     options: [BY, ...ASKS_DAEMON],
     listedBy: 'runs',
@@ -187,7 +195,7 @@ export const RUNS_COMMANDS: readonly Command[] = [
   },
   {
     name: 'runs resume',
-    summary: 'continue a suspended run from the state of its branch',
+    summary: 'Resume a suspended run from its branch',
     operands: [RUN],
     options: [BY, ...ASKS_DAEMON],
     listedBy: 'runs',
@@ -195,11 +203,31 @@ export const RUNS_COMMANDS: readonly Command[] = [
   },
   {
     name: 'runs cancel',
-    summary: 'end a run for good; pushed commits stay',
+    summary: 'Cancel a run permanently; pushed commits remain',
     operands: [RUN],
     options: [BY, ...ASKS_DAEMON],
     listedBy: 'runs',
     load: orderRun('cancel'),
+  },
+  { name: 'jobs', summary: 'Print the log of a run (alias for `runs logs`)' },
+  {
+    name: 'jobs logs',
+    summary: 'Alias for `runs logs`',
+    operands: [RUN],
+    options: LOGS,
+    listedBy: 'runs --all',
+    load: () => import('./logs.ts'),
+  },
+  {
+    name: 'locks',
+    summary: 'List branch locks and the runs waiting for them',
+    about: "A run acquires all its branches at once, oldest run first. The repository's home cluster grants the locks.",
+    isList: true,
+    options: [REPOSITORY, ...WATCHES_DAEMON],
+    load: view(
+      (client, args) => client.locks(given(args, 'repository')),
+      async () => (await import('../../views/locks.ts')).locksRendering,
+    ),
   },
 ];
 

@@ -8,10 +8,10 @@ import { viewVerb } from '../view-verb.ts';
 
 /** Requests a run and says how to follow it; with `--dry-run` only shows what the run would be given. */
 export function wantRun(task: RunTask): Verb {
-  return (args, terminal, more) => {
+  return (args, terminal) => {
     const verb = isOn(args, 'dry-run')
       ? viewVerb((client) => client.renderRun(task), runRenderedRendering)
       : viewVerb((client) => client.wantRun({ task, ...speakerOf(args, terminal) }), runWantedRendering);
-    return verb(args, terminal, more);
+    return verb(args, terminal);
   };
 }

@@ -3,5 +3,5 @@ import { gitPlace } from './git-checkout.ts';
 import { codeTask } from './request.ts';
 import { wantRun } from './request-run.ts';
 
-export const run: Verb = async (args, terminal, commands) =>
-  wantRun(codeTask(args, await gitPlace(terminal.cwd)))(args, terminal, commands);
+export const run: Verb = async (args, terminal) =>
+  wantRun(codeTask(args, await gitPlace(terminal.cwd)))(args, terminal);

@@ -8,7 +8,7 @@ import { wantRun } from './request-run.ts';
 
 const TASKS = '.taskmaster/tasks/tasks.json';
 
-export const run: Verb = async (args, terminal, commands) => {
+export const run: Verb = async (args, terminal) => {
   const place = await gitPlace(terminal.cwd);
   // In a checkout, the mistake shows before an agent has cost money.
   if (place !== undefined && textOf(args, 'repository-url') === undefined) {
@@ -18,5 +18,5 @@ export const run: Verb = async (args, terminal, commands) => {
       throw usageError(problem, { cause: error });
     });
   }
-  return wantRun(docsTask(args, place))(args, terminal, commands);
+  return wantRun(docsTask(args, place))(args, terminal);
 };

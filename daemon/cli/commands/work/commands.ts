@@ -1,18 +1,18 @@
 import { EVENT_STATES } from '../../../../protocols/api/event-state.ts';
-import { KINDS } from '../../../../protocols/event-words.ts';
+import { KINDS, SEVERITIES, TRUST_LEVELS } from '../../../../protocols/event-words.ts';
 import { isOn, textOf } from '../../args.ts';
-import type { Command } from '../../command.ts';
-import { ASKS_DAEMON, CURSOR, GENERAL, LIMIT, REPOSITORY, WATCHES_DAEMON } from '../options.ts';
+import type { CommandTable } from '../../command.ts';
+import { ASKS_DAEMON, CONFIG_FILE, CURSOR, GENERAL, LIMIT, OUTPUT, REPOSITORY, WATCHES_DAEMON } from '../options.ts';
 import { eventsQuery, generalOf, given, selectionOf } from '../requests.ts';
 import { list, view } from '../view-command.ts';
 
-const KIND = { name: 'kind', type: 'text', choices: KINDS, value: 'KIND', help: 'only events of this kind' } as const;
+const KIND = { name: 'kind', type: 'text', choices: KINDS, value: 'KIND', help: 'filter by event kind' } as const;
 
 const SUBJECT = {
   name: 'subject',
   type: 'text',
   value: 'SUBJECT',
-  help: 'only this issue or pull request, e.g. acme/api#7',
+  help: 'filter by issue or pull request, e.g. acme/api#7',
 } as const;
 
 const STATE = {
@@ -20,33 +20,33 @@ const STATE = {
   type: 'text',
   choices: EVENT_STATES,
   value: 'STATE',
-  help: 'only events in this state',
+  help: 'filter by event state',
 } as const;
 
 /** Same as in `roles/operator/work/task-lines.ts`. */
 const TASK_STATES = ['waiting', 'offered', 'accepted', 'running', 'failed', 'done', 'superseded', 'dead'];
 
-const EVENT = { name: 'event', help: 'id of the event, or its beginning or end', required: true } as const;
+const EVENT = { name: 'event', help: 'event id, or a unique prefix or suffix', required: true } as const;
 
-const SLOT = { name: 'slot', help: 'one slot of the event; default: all that were given up' } as const;
+const SLOT = { name: 'slot', help: 'slot of the event (default: all dead-lettered slots)' } as const;
 
-const CAUSE = { name: 'cause', type: 'text', value: 'ID', help: 'only this cause, as `dlq ls` names it' } as const;
+const CAUSE = { name: 'cause', type: 'text', value: 'ID', help: 'filter by cause id, as shown by `dlq ls`' } as const;
 
 /** Either one event, or many dead letters. */
 const DEAD_LETTERS = {
   operands: [{ name: EVENT.name, help: `${EVENT.help}; or use --cause, --general or --all` }, SLOT],
-  options: [CAUSE, GENERAL, { name: 'all', type: 'switch', help: 'all dead letters' }, ...ASKS_DAEMON],
+  options: [CAUSE, GENERAL, { name: 'all', type: 'switch', help: 'select all dead letters' }, ...ASKS_DAEMON],
   listedBy: 'dlq ls',
 } as const;
 
 /** Follow events and their tasks, and retry or replay them. */
-export const WORK_COMMANDS: readonly Command[] = [
+export const WORK_COMMANDS: CommandTable = [
   {
     name: 'explain',
-    summary: 'show where an event went, why, and what came of it',
+    summary: 'Show how an event was routed, and its results',
     operands: [EVENT],
     options: WATCHES_DAEMON,
-    examples: [['mindmesh explain github:72d3162e-cc78-11e3-81ab-4c9367dc0958', 'the whole story of one event']],
+    examples: [['mindmesh explain github:72d3162e-cc78-11e3-81ab-4c9367dc0958', 'Show the full history of an event']],
     listedBy: 'events',
     load: async () => {
       const { explaining } = await import('../../views/explain-text.ts');
@@ -59,48 +59,116 @@ export const WORK_COMMANDS: readonly Command[] = [
   },
   {
     name: 'events',
-    summary: 'list the newest events',
+    summary: 'List recent events',
+    isList: true,
     options: [{ ...LIMIT, fallback: '50' }, CURSOR, KIND, REPOSITORY, SUBJECT, STATE, ...WATCHES_DAEMON],
     load: list('events', eventsQuery, async () => (await import('../../views/events.ts')).eventsRendering),
   },
   {
     name: 'events tail',
-    summary: 'follow events as they arrive and change, until ctrl-C',
+    summary: 'Stream new and updated events until Ctrl-C',
     options: [KIND, REPOSITORY, SUBJECT, STATE, ...ASKS_DAEMON],
     load: () => import('./events-tail.ts'),
   },
   {
     name: 'events body',
-    summary: 'print the body of an event as its sender posted it',
+    summary: 'Print the original request body of an event',
     about:
-      'Only events too long for a record have one: `explain` names the fields that were cut. Any node of the org may hold the body.',
+      'Only events too large for a record have a stored body; `explain` lists the truncated fields. The body may be stored on any node of the organisation.',
     operands: [EVENT],
     options: ASKS_DAEMON,
-    examples: [['mindmesh events body github:72d3162e > payload.json', 'the payload as GitHub sent it']],
+    examples: [['mindmesh events body github:72d3162e > payload.json', 'Save the original GitHub payload']],
     listedBy: 'events',
     load: () => import('./events-body.ts'),
   },
   {
+    name: 'emit',
+    summary: 'Sign a payload and send it as a GitHub webhook',
+    about:
+      'Without --url, sends to the same node as other commands: the configured one (mindmesh.yaml in the current directory), else the running `mindmesh dev`, else the local service. Standard input also accepts {"id", "name", "payload"}, the format of @octokit/webhooks.',
+    operands: [{ name: 'payload', help: 'payload file, or - for standard input' }],
+    options: [
+      { name: 'event', short: 'e', type: 'text', value: 'NAME', help: 'GitHub event name, e.g. pull_request' },
+      { name: 'delivery', type: 'text', value: 'ID', help: 'delivery id', fallback: 'a random id' },
+      { name: 'url', type: 'text', value: 'URL', help: 'webhook URL' },
+      {
+        name: 'node',
+        type: 'text',
+        value: 'NAME',
+        help: 'send to the running `mindmesh dev`, ignoring the configuration',
+      },
+      { name: 'secret-file', type: 'text', value: 'FILE', help: 'file containing the webhook secret' },
+      { name: 'secret-env', type: 'text', value: 'NAME', help: 'environment variable containing the webhook secret' },
+      ...OUTPUT,
+      CONFIG_FILE,
+    ],
+    examples: [
+      [
+        'mindmesh emit --event pull_request payload.json',
+        'Send to the node configured in this directory, or to the dev mesh',
+      ],
+    ],
+    load: () => import('./emit.ts'),
+  },
+  {
+    name: 'routes',
+    summary: 'List the rules that route events to generals',
+    isList: true,
+    options: WATCHES_DAEMON,
+    load: view(
+      (client) => client.routes(),
+      async () => (await import('../../views/routes.ts')).routesRendering,
+    ),
+  },
+  {
+    name: 'routes test',
+    summary: 'Show how an event would be routed, without sending it',
+    operands: [{ name: 'event', help: 'id of an existing event, or a unique prefix or suffix' }],
+    options: [
+      { name: 'kind', type: 'text', choices: KINDS, value: 'KIND', help: 'event kind' },
+      { name: 'repository', type: 'text', value: 'OWNER/NAME', help: 'repository of the event' },
+      { name: 'label', type: 'list', value: 'LABEL', help: 'pull request or issue label' },
+      { name: 'branch', type: 'text', value: 'BRANCH', help: 'branch of the event', fallback: 'main' },
+      { name: 'trust', type: 'text', choices: TRUST_LEVELS, help: 'trust level of the actor', fallback: 'member' },
+      { name: 'severity', type: 'text', choices: SEVERITIES, help: 'alert severity' },
+      {
+        name: 'payload',
+        type: 'text',
+        value: 'FILE',
+        help: 'GitHub payload file; use with --github-event',
+      },
+      { name: 'github-event', type: 'text', value: 'NAME', help: 'GitHub event of the payload, e.g. pull_request' },
+      ...ASKS_DAEMON,
+    ],
+    examples: [
+      ['mindmesh routes test --kind pr_created --repository acme/api', 'Test the routing of a new pull request'],
+    ],
+    listedBy: 'events',
+    load: () => import('./routes-test.ts'),
+  },
+  {
     name: 'tasks',
-    summary: 'list the work that is still to do, and who does it',
-    about: 'Lists the tasks of every unsettled event of the org; without --state only those that have not ended.',
+    summary: 'List unfinished tasks and their assignees',
+    about: 'Covers every unsettled event of the organisation. Finished tasks are shown only with --state.',
+    isList: true,
     options: [
       LIMIT,
       CURSOR,
-      { name: 'state', type: 'text', choices: TASK_STATES, value: 'STATE', help: 'only tasks in this state' },
+      { name: 'state', type: 'text', choices: TASK_STATES, value: 'STATE', help: 'filter by task state' },
       GENERAL,
       ...WATCHES_DAEMON,
     ],
-    examples: [['mindmesh tasks --state waiting', 'work that no node offers to do']],
+    examples: [['mindmesh tasks --state waiting', 'List tasks for which no node has made an offer']],
     load: list(
       'tasks',
       (args) => ({ ...given(args, 'state'), ...generalOf(args) }),
       async () => (await import('../../views/tasks.ts')).tasksRendering,
     ),
   },
+  { name: 'dlq', summary: 'List, retry and drop dead letters' },
   {
     name: 'dlq ls',
-    summary: 'list the work that was given up, by cause',
+    summary: 'List dead letters, grouped by cause',
     options: [LIMIT, CURSOR, CAUSE, GENERAL, ...WATCHES_DAEMON],
     load: list(
       'deadLetters',
@@ -110,7 +178,7 @@ export const WORK_COMMANDS: readonly Command[] = [
   },
   {
     name: 'dlq show',
-    summary: 'show what was given up for an event, and why',
+    summary: "Show an event's dead letters and their causes",
     operands: [EVENT, SLOT],
     options: ASKS_DAEMON,
     listedBy: 'dlq ls',
@@ -118,36 +186,36 @@ export const WORK_COMMANDS: readonly Command[] = [
   },
   {
     name: 'dlq retry',
-    summary: 'retry work that was given up',
+    summary: 'Retry dead letters',
     about:
-      'The event and its slots stay the same; all attempts and the full deadline are available again. Work that is postponed until a budget is free resumes at once.',
+      'Keeps the event and its slots, and resets the attempt count and the deadline. Tasks postponed by an exhausted budget resume immediately.',
     ...DEAD_LETTERS,
     examples: [
-      ['mindmesh dlq retry --cause 5f0c1a9e', 'everything that failed for one reason'],
-      ['mindmesh dlq retry --all', 'everything that was given up'],
+      ['mindmesh dlq retry --cause 5f0c1a9e', 'Retry all dead letters with the same cause'],
+      ['mindmesh dlq retry --all', 'Retry all dead letters'],
     ],
     load: async () => ({ run: (await import('./dlq-order.ts')).orderVerb('retry') }),
   },
   {
     name: 'dlq drop',
-    summary: 'remove given-up work from the list; the log keeps it',
+    summary: 'Drop dead letters; they remain in the log',
     ...DEAD_LETTERS,
     load: async () => ({ run: (await import('./dlq-order.ts')).orderVerb('drop') }),
   },
   {
     name: 'replay',
-    summary: 'replay an event',
-    about: 'Creates a new event with its own id, which names the old one as its cause. All effects happen again.',
+    summary: 'Replay an event',
+    about: 'Creates a new event with its own id and the original as its cause. All effects are repeated.',
     operands: [EVENT],
     options: [
       {
         name: 'to',
         type: 'text',
         value: 'GENERAL',
-        help: 'only to this general, whatever the routes say',
+        help: 'send only to this general, ignoring the routes',
         listedBy: 'generals',
       },
-      { name: 'dry-run', type: 'switch', help: 'only show where the event would go' },
+      { name: 'dry-run', type: 'switch', help: 'show the routing without replaying' },
       ...ASKS_DAEMON,
     ],
     listedBy: 'events',
@@ -157,16 +225,6 @@ export const WORK_COMMANDS: readonly Command[] = [
         return client.replay({ id: textOf(args, 'event') ?? '', ...given(args, 'to'), ...(dryRun && { dryRun }) });
       },
       async () => (await import('../../views/replayed.ts')).replayedRendering,
-    ),
-  },
-  {
-    name: 'locks',
-    summary: 'list the branches that runs write to, and who waits for them',
-    about: 'A run gets all its branches at once, the oldest run first. The home cluster of the repository decides.',
-    options: [REPOSITORY, ...WATCHES_DAEMON],
-    load: view(
-      (client, args) => client.locks(given(args, 'repository')),
-      async () => (await import('../../views/locks.ts')).locksRendering,
     ),
   },
 ];

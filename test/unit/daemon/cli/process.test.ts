@@ -52,7 +52,7 @@ test('cli / process / status loads neither the mesh, nor the store, nor a web se
   const { code, err } = await ended(mindmesh(t, ['status', '--socket', socket], ['--import', TELL_IMPORTS]));
   assert.equal(code, 0);
   const packages = packagesOf(err);
-  assert.ok(packages.has('yargs-parser') && packages.has('zod'), 'the imports were seen');
+  assert.ok(packages.has('yargs') && packages.has('zod'), 'the imports were seen');
   for (const name of ['libp2p', 'fastify', 'level', 'pino', 'openai', 'handlebars', 'prom-client', 'yaml']) {
     assert.ok(!packages.has(name), name);
   }
@@ -69,6 +69,15 @@ test('cli / process / status of the released bundle does not load node:crypto', 
   assert.equal(code, 0);
   assert.match(err, /^NativeModule net$/m);
   assert.doesNotMatch(err, /^NativeModule crypto$/m);
+});
+
+test('cli / process / the released bundle explains itself in English in any locale', async () => {
+  const { command, args } = await releasedDaemon();
+  const options = { cwd: '/', env: { PATH: process.env.PATH, LC_ALL: 'de_DE.UTF-8' } };
+  const call = (...argv: string[]) => ended(spawn(command, [...args, ...argv], options));
+  const [help, wrong] = await Promise.all([call('explain', '--help'), call('status', '--ouput', 'json')]);
+  assert.match(help.out, /^Options:$/m);
+  assert.match(wrong.err, /^error: there is no option --ouput; did you mean --output\?\nfix: /);
 });
 
 test('cli / process / ctrl-C ends a watch with 0', async (t) => {

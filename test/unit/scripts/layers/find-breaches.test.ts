@@ -52,7 +52,7 @@ const allowed: readonly Case[] = [
   { file: 'daemon/node/lifecycle.ts', imports: ['./core.ts'] },
   {
     file: 'daemon/cli/commands/node/run.ts',
-    imports: ['../../../node/node.ts', '../../../config/load.ts', './table.ts', 'yaml'],
+    imports: ['../../../node/node.ts', '../../../config/load.ts', './table.ts', 'yargs', 'yaml'],
   },
   {
     file: 'daemon/cli/commands/node/dev.ts',

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { devOptionsOf } from '../../../../../daemon/cli/commands/node/dev.ts';
-import { COMMANDS } from '../../../../../daemon/cli/commands.ts';
+import { COMMANDS, FIRST_COMMANDS } from '../../../../../daemon/cli/commands.ts';
 import { parse } from '../../../../../daemon/cli/parser/parser.ts';
 import type { MeshError } from '../../../../../protocols/errors.ts';
 import { assertGolden } from '../golden.ts';
 
-const parsed = (line: string) => parse(line.split(' ').filter(Boolean), COMMANDS, { version: '1.2.3', width: 100 });
+const parsed = (line: string) => parse(line.split(' ').filter(Boolean), { version: '1.2.3', width: 100 });
+
+const TOP_LEVEL = [...new Set(COMMANDS.map(({ name }) => name.replace(/ .*/, '')))];
 
 const TAKEN: readonly {
   readonly line: string;
@@ -40,8 +42,11 @@ const TAKEN: readonly {
   { line: 'explain --event a -- b', command: 'explain', args: { event: 'a' } },
   { line: 'status -- -o json', command: 'status', args: { output: undefined } },
   { line: 'dev --no-sample --json', command: 'dev', args: { 'no-sample': true, json: true } },
-  { line: 'dlq list', command: 'dlq ls', args: {} },
-  { line: 'token ls', command: 'token list', args: {} },
+  { line: 'sessions steer 1e3 help', command: 'sessions steer', args: { event: '1e3', text: 'help' } },
+  { line: 'sessions steer 0x10 -5', command: 'sessions steer', args: { event: '0x10', text: '-5' } },
+  { line: 'audit verify a', command: 'audit verify', args: { event: 'a', subject: undefined } },
+  { line: 'audit -- verify', command: 'audit', args: { subject: 'verify' } },
+  { line: 'audit ls acme/api#7', command: 'audit', args: { subject: 'acme/api#7' } },
   { line: 'runs ls --all', command: 'runs', args: { all: true } },
   { line: 'config explain mesh.port', command: 'config explain', args: { key: 'mesh.port' } },
 ];
@@ -68,13 +73,20 @@ const REFUSED: readonly (readonly [line: string, problem: RegExp])[] = [
   ['config vew', /did you mean config view\?/],
   ['status --ouput json', /there is no option --ouput; did you mean --output\?/],
   ['status --role general', /does not take --role/],
-  ['status -x', /(does not take|no option) -x/],
+  ['status -x', /status does not take -x/],
+  ['dlq show a --all', /dlq show does not take --all/],
+  ['events --since 1h', /events does not take --since/],
+  ['status --no-watch', /does not take --no-watch/],
+  ['status --socket=', /--socket requires a value/],
+  ['status --socket.a b', /no option --socket.a/],
+  ['explain --ouput json', /did you mean --output\?/],
+  ['policy explain -- both', /DIRECTION takes share, accept; not both/],
   ['status ls', /status does not take ls/],
   ['status -o xml', /--output takes table, wide, json, yaml, name; not xml/],
-  ['status -o', /--(o|output) requires a value/],
+  ['status -o', /--output requires a value/],
   ['events -n many', /--limit takes a number, not many/],
   ['events --kind pr', /--kind takes review_started, .*; not pr/],
-  ['explain', /explain requires EVENT: id of the event/],
+  ['explain', /explain requires EVENT: event id/],
   ['explain a b', /explain does not take b/],
   ['explain a b -- c', /explain does not take b/],
   ['completion tcsh', /SHELL takes bash, zsh, fish; not tcsh/],
@@ -93,7 +105,8 @@ for (const [line, problem] of REFUSED) {
 }
 
 test('cli / parser / the help of the program and of every command is as it was agreed', async () => {
-  const lines = ['--help', 'config --help', ...COMMANDS.map(({ name }) => `${name} --help`)];
+  const names = new Set([...TOP_LEVEL, ...COMMANDS.map(({ name }) => name)]);
+  const lines = ['--help', ...[...names].map((name) => `${name} --help`)];
   const texts = [];
   for (const line of lines) {
     const result = await parsed(line);
@@ -104,10 +117,32 @@ test('cli / parser / the help of the program and of every command is as it was a
   assertGolden('help.txt', texts.join('\n'));
 });
 
+test('cli / parser / the overview has one line for each top-level command, also in 80 columns', async () => {
+  const result = await parse(['--help'], { version: '1.2.3', width: 80 });
+  assert.ok('text' in result);
+  const rows = result.text.split('\n').filter((line) => line.startsWith(' '));
+  const names = rows.map((row) => row.split(' ')[2]);
+  assert.deepEqual(names.slice(0, 5), FIRST_COMMANDS);
+  assert.deepEqual(names.toSorted(), TOP_LEVEL.toSorted());
+});
+
+test('cli / parser / ls and list call every command that lists', async () => {
+  const lists = COMMANDS.filter(({ summary }) => summary.startsWith('List '));
+  assert.ok(lists.length >= 14);
+  for (const command of lists) {
+    for (const word of ['ls', 'list']) {
+      const line = `${command.name.replace(/ (ls|list)$/, '')} ${word} -o name`;
+      const result = await parsed(line);
+      assert.ok('command' in result, line);
+      assert.deepEqual([result.command, result.args.output, result.args.subject], [command, 'name', undefined], line);
+    }
+  }
+});
+
 test('cli / parser / help is also a command, and needs no operands', async () => {
   assert.deepEqual(await parsed('help explain'), await parsed('explain -h'));
   assert.deepEqual(await parsed('help'), await parsed('--help'));
-  for (const line of ['--version', '-v']) assert.deepEqual(await parsed(line), { text: '1.2.3\n' });
+  for (const line of ['--version', '-v', '-V']) assert.deepEqual(await parsed(line), { text: '1.2.3\n' });
 });
 
 test('cli / commands / every command of the README can be loaded, its options have one meaning each', async () => {

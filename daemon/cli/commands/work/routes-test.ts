@@ -13,12 +13,8 @@ import { imaginedEvent } from './imagined-event.ts';
 const DESCRIBES = ['kind', 'repository', 'label', 'branch', 'trust', 'severity'];
 
 /** Shows where an existing event, an event described by options, or a payload would go. Nothing is sent. */
-export const run: Verb = (args, terminal, commands) =>
-  viewVerb(async (client) => client.routeTest(await requestOf(args, terminal)), routeTestRendering)(
-    args,
-    terminal,
-    commands,
-  );
+export const run: Verb = (args, terminal) =>
+  viewVerb(async (client) => client.routeTest(await requestOf(args, terminal)), routeTestRendering)(args, terminal);
 
 async function requestOf(args: Args, { cwd }: Pick<Terminal, 'cwd'>): Promise<RouteTestRequest> {
   const eventId = textOf(args, 'event');

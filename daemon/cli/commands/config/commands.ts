@@ -1,0 +1,34 @@
+import type { CommandTable } from '../../command.ts';
+import { ASKS_DAEMON, CONFIG_FILE, OUTPUT } from '../options.ts';
+
+export const CONFIG_COMMANDS: CommandTable = [
+  { name: 'config', summary: 'View, validate and explain the configuration' },
+  {
+    name: 'config view',
+    summary: 'Show all configuration values and their sources',
+    options: [
+      { name: 'changed', type: 'switch', help: 'show only non-default values' },
+      { name: 'running', type: 'switch', help: 'show the values of the running daemon' },
+      ...ASKS_DAEMON,
+    ],
+    load: () => import('./view.ts'),
+  },
+  {
+    name: 'config validate',
+    summary: 'Validate the file, variables and secrets without starting a node',
+    options: [...OUTPUT, CONFIG_FILE],
+    load: () => import('./validate.ts'),
+  },
+  {
+    name: 'config explain',
+    summary: 'Describe a key, its valid values and the source of its value',
+    operands: [{ name: 'key', help: 'dotted key, e.g. mesh.port', required: true }],
+    options: [...OUTPUT, CONFIG_FILE],
+    load: () => import('./explain.ts'),
+  },
+  {
+    name: 'config docs',
+    summary: 'Print the configuration reference as Markdown',
+    load: () => import('./docs.ts'),
+  },
+];

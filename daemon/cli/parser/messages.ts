@@ -1,0 +1,55 @@
+import { nearest } from '../../../protocols/settings/nearest.ts';
+import type { Option } from '../command.ts';
+import type { CommandNode } from './command-tree.ts';
+
+/** Rewrites a message of yargs, which drops the dashes of options and suggests nothing, as one line. */
+export function describeFailure(message: string, node: CommandNode, options: readonly Option[]): string {
+  const [, word] = /^Unknown commands?: (.*?)(?:, |$)/s.exec(message) ?? [];
+  if (word !== undefined) return describeUnknownWord(word.trim() ? word : `"${word}"`, node, options);
+  const [, unknown] = /^Unknown arguments?: (.*?)(?:, |$)/s.exec(message) ?? [];
+  if (unknown !== undefined) return describeUnknownOption(unknown, node, options);
+  const [, empty] = /^Not enough arguments following: (.+)/.exec(message) ?? [];
+  if (empty !== undefined) return `${labelOf(empty, options)} requires a value`;
+  const [, name, given, choices] = /Argument: (\S+), Given: (.*), Choices: (.*)/.exec(message) ?? [];
+  if (name === undefined) return message;
+  if (given === '""') return `${labelOf(name, options)} requires a value`;
+  return `${labelOf(name, options)} takes ${choices}; not ${given}`.replaceAll('"', '');
+}
+
+export function describeMissingCommand({ path, children }: CommandNode): string {
+  if (path === '') return 'name a command: `mindmesh --help` lists them';
+  return `name one of ${children.map((child) => child.path).join(', ')}`;
+}
+
+function describeUnknownWord(word: string, node: CommandNode, options: readonly Option[]): string {
+  const { path, children } = node;
+  const option = nearestOption(word, options);
+  if (option !== undefined) return `${path} does not take ${word}; did you mean --${option}?`;
+  const prefix = path === '' ? '' : `${path} `;
+  const words = children.flatMap(({ names }) => names);
+  const guess = nearest(word, words);
+  if (guess !== undefined) return `there is no command ${prefix}${word}; did you mean ${prefix}${guess}?`;
+  return path === '' ? `there is no command ${word}: \`mindmesh --help\` lists them` : notTaken(word, path);
+}
+
+function describeUnknownOption(name: string, node: CommandNode, options: readonly Option[]): string {
+  if (node.command === undefined) return describeMissingCommand(node);
+  const written = `${name.length === 1 ? '-' : '--'}${name}`;
+  const meant = nearestOption(name, options);
+  return meant === undefined ? notTaken(written, node.path) : `there is no option ${written}; did you mean --${meant}?`;
+}
+
+/** Returns an option or operand as the help shows it. */
+function labelOf(key: string, options: readonly Option[]): string {
+  const option = options.find(({ name, short }) => name === key || short === key);
+  return option === undefined ? key.toUpperCase() : `--${option.name}`;
+}
+
+function nearestOption(word: string, options: readonly Option[]): string | undefined {
+  const names = options.map(({ name }) => name);
+  return nearest(word, names);
+}
+
+function notTaken(word: string, path: string): string {
+  return `${path} does not take ${word}: \`mindmesh ${path} --help\` shows what it takes`;
+}
