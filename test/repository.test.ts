@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { globSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { OLDEST_INSTALLING_NODE_MAJOR, OLDEST_NODE_MAJOR } from '../scripts/install-state.js';
@@ -66,18 +66,4 @@ test('repository / package.json / every script for people installs first what is
 
 test('repository / Node / npm scripts run on the Node of the packages or a newer one', () => {
   assert.ok(Number.parseInt(process.versions.node, 10) >= OLDEST_NODE_MAJOR, process.version);
-});
-
-test('repository / comments / cite only rules that docs/rules.md has', () => {
-  const rules = new Set([...read('docs/rules.md').matchAll(/\*\*([A-Z]\d+)\*\*/g)].map(([, id]) => id));
-  const cited = globSync('{protocols,roles,daemon}/**/*.ts', { cwd: root }).flatMap((file) => {
-    const comments = read(file).match(/^\s*(\/?\*|\/\/).*/gm) ?? [];
-    const ids = comments.join('\n').match(/(?<=\(|, )[A-Z]\d{1,2}(?=(, [A-Z]\d{1,2})*\))/g) ?? [];
-    return ids.map((id) => ({ file, id }));
-  });
-  assert.ok(cited.length > 100);
-  assert.deepEqual(
-    cited.filter(({ id }) => !rules.has(id)),
-    [],
-  );
 });

@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { globSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { test } from 'node:test';
+import { createApp, type Routes } from '../../../daemon/http/app.ts';
+import { SignIns } from '../../../daemon/http/auth/sign-ins.ts';
+import { enrolmentRoutes } from '../../../daemon/http/routes/enrolment.ts';
+import { mcpRoutes } from '../../../daemon/http/routes/mcp.ts';
+import { opsRoutes } from '../../../daemon/http/routes/ops.ts';
+import { pageRoutes } from '../../../daemon/http/routes/page.ts';
+import { signInRoutes } from '../../../daemon/http/routes/sign-in.ts';
+import { describeWebhook } from '../../../daemon/http/webhooks/description.ts';
+import { Metrics } from '../../../daemon/metrics.ts';
+import { SOURCES } from '../../../protocols/names.ts';
+import { loggedRuntime } from '../../support/http.ts';
+import { ROOT, read } from './pages.ts';
+
+const fail = (): never => assert.fail('no request is sent');
+const { runtime } = loggedRuntime();
+const meter = new Metrics();
+const signIns = new SignIns({ create: fail, find: fail, list: fail, revoke: fail }, runtime);
+
+/** By the file that declares them. */
+const GROUPS: Readonly<Record<string, Routes>> = {
+  'daemon/http/routes/enrolment.ts': enrolmentRoutes(fail),
+  'daemon/http/routes/mcp.ts': mcpRoutes({ mcp: fail }),
+  'daemon/http/routes/ops.ts': opsRoutes('general', { version: '1', uptimeMs: fail, checks: fail, metrics: meter }),
+  'daemon/http/routes/page.ts': pageRoutes('unread'),
+  'daemon/http/routes/sign-in.ts': signInRoutes({ cookie: 'unread', signIns, whoHas: fail, page: fail }),
+  'daemon/http/webhooks/description.ts': (app) => {
+    for (const source of SOURCES) describeWebhook(app, `/webhook/${source}`, source);
+    describeWebhook(app, '/api/webhooks', 'github');
+  },
+};
+
+async function listOpenRoutes(): Promise<string[]> {
+  const parts = { routes: Object.values(GROUPS), authenticate: fail, log: runtime.log, meter, createServer };
+  const app = createApp({ surface: 'test', version: '1' }, parts);
+  const routes = new Set<string>();
+  app.addHook('onRoute', ({ method, url, config }) => {
+    if (config?.open !== true) return;
+    for (const each of [method].flat()) if (each !== 'HEAD') routes.add(`${each} ${url}`);
+  });
+  await app.ready();
+  await app.close();
+  return [...routes];
+}
+
+test('docs / open routes / this test knows every file that declares one', () => {
+  const files = globSync('daemon/**/*.ts', { cwd: ROOT }).filter((file) => /\bopen: true\b/.test(read(file)));
+  assert.deepEqual(files.map((file) => file.replaceAll('\\', '/')).sort(), Object.keys(GROUPS));
+});
+
+test('docs / open routes / the page on security lists them, and no other', async () => {
+  const [table = ''] = /(?<=## Routes without a token\n.*?)^\|.*?\n\n/ms.exec(read('docs/security.md')) ?? [];
+  const listed = table.match(/(?<=`)[A-Z]+ \/\S*(?=`)/g) ?? [];
+  assert.deepEqual(listed.toSorted(), (await listOpenRoutes()).sort());
+});
