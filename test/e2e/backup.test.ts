@@ -6,6 +6,7 @@ import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { gunzipSync } from 'node:zlib';
 import type { Launcher } from '../../daemon/dev/child.ts';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import { filesOf } from '../../daemon/dev/plan.ts';
@@ -112,9 +113,8 @@ describe('mindmesh backup and restore, on real processes', () => {
 
   it('e2e / restore / a truncated or changed file is refused, and no directory is created', () => {
     const whole = readFileSync(backup);
-    const changed = Buffer.from(whole);
     const middle = Math.floor(whole.length / 2);
-    changed.writeUInt8(changed.readUInt8(middle) ^ 1, middle);
+    const changed = corrupt(whole, middle);
     for (const [name, bytes] of [
       ['cut', whole.subarray(0, middle)],
       ['changed', changed],
@@ -209,3 +209,15 @@ describe('mindmesh backup and restore, on real processes', () => {
     assert.equal(story.settled?.outcome, 'done');
   });
 });
+
+/** Flips a bit at `offset` or later. Some flips only point a back-reference at equal bytes, and change no content. */
+function corrupt(gzipped: Buffer, offset: number): Buffer {
+  const changed = Buffer.from(gzipped);
+  changed.writeUInt8(changed.readUInt8(offset) ^ 1, offset);
+  try {
+    gunzipSync(changed);
+  } catch {
+    return changed;
+  }
+  return corrupt(gzipped, offset + 1);
+}
