@@ -60,6 +60,7 @@ export async function composeGeneral(
       offline: config.effects.offline,
       effects: effects?.service,
       forge: platform.client?.forge,
+      addresses: platform.addresses,
       threads: await platform.client?.loadThreads(),
       ...(await composeRepositoryAccess(config, { platform, runtime, redact })),
       redact,

@@ -1,3 +1,5 @@
+import { ERRORS } from '../../protocols/errors.ts';
+
 /** Which files may import which. A file belongs to the first room that matches, so more specific rooms come first. */
 export interface Room {
   /** Prefix of a path; `*` stands for one name. */
@@ -54,6 +56,8 @@ const DEV = [
   // Keys and credentials of two organisations.
   'daemon/credentials/',
 ];
+
+const GITHUB_CODES = Object.keys(ERRORS).filter((code) => code.startsWith('github-'));
 
 export const LAYER_RULES: LayerRules = {
   rooms: [
@@ -179,8 +183,8 @@ export const LAYER_RULES: LayerRules = {
   anyPackage: ['bench/', 'scripts/'],
   acyclic: ['roles/general/', 'roles/replica/'],
   forgeWords: {
-    // Event types, error codes, ids of people and events, web addresses; the dot may be escaped in a pattern.
-    pattern: /\bcom\\*\.github|\bgithub(-|:|\\*\.com)/,
+    // Event types, id prefixes, web addresses and error codes. In a regular expression the dot is escaped.
+    pattern: new RegExp([/\bcom\\*\.github|\bgithub(:|\\*\.com)/.source, ...GITHUB_CODES].join('|')),
     under: 'roles/',
     except: ['roles/aggregator/github/', 'roles/policy/forges/'],
   },

@@ -6,6 +6,7 @@ import type { EffectService } from '../../ports/effects.ts';
 import type { Forge } from '../../ports/forge.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Model } from '../../ports/model.ts';
+import type { ForgeAddresses } from '../../ports/platform.ts';
 import type { Retrieval } from '../../ports/retrieval.ts';
 import type { ReviewThreads } from '../../ports/review-threads.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
@@ -39,6 +40,8 @@ export interface AgentParts {
   readonly effects?: EffectService | undefined;
   /** Absent: a general sees nothing but the event. */
   readonly forge?: Forge | undefined;
+  /** Absent: commits get an author address that belongs to no account. */
+  readonly addresses?: Pick<ForgeAddresses, 'commitEmail'> | undefined;
   /** Reads review threads at pull requests. Absent: only the records show what became of remarks. */
   readonly threads?: ReviewThreads | undefined;
   /** Absent: this node cannot read repositories. */

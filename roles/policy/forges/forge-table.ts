@@ -28,6 +28,7 @@ export type EventMeaning =
   | 'push'
   | 'checkSuiteFinished'
   | 'commitStatus'
+  | 'deploymentStatus'
   | 'threadChanged'
   | 'issueOnly'
   | 'repositoryRenamed'

@@ -56,6 +56,11 @@ export function mayFinishChecks(event: TypedEvent): boolean {
   return hasMeaning(event, 'checkSuiteFinished') || hasMeaning(event, 'commitStatus');
 }
 
+/** Whether a deployment reports its state. */
+export function isDeploymentStatus(event: TypedEvent): boolean {
+  return hasMeaning(event, 'deploymentStatus');
+}
+
 /** Whether a review thread was resolved or reopened. */
 export function isThreadChange(event: TypedEvent): boolean {
   return hasMeaning(event, 'threadChanged');

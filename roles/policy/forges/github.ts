@@ -35,6 +35,7 @@ export const GITHUB: ForgeTable = {
     push: /^push(?:\.|$)/,
     checkSuiteFinished: /^check_suite\.completed$/,
     commitStatus: /^status$/,
+    deploymentStatus: /^deployment_status(?:\.|$)/,
     threadChanged: /^pull_request_review_thread\./,
     // Milestones of pull requests are reported as those of issues.
     issueOnly: /^issues\.(?!(?:de)?milestoned)/,

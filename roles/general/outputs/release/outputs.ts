@@ -55,7 +55,7 @@ async function revertOutputs(deployment: Deployment, pulls: readonly ForgePullRe
   if ('leave' in decision) return [];
   const parent = await forge.tip({ repository: site.repository, branch: decision.revert.base.ref }, site.signal);
   if (parent === undefined) return [];
-  const author = { name: 'mindmesh', email: 'mindmesh@users.noreply.github.com' };
+  const author = { name: 'mindmesh', email: parts.addresses?.commitEmail('mindmesh') ?? 'mindmesh@mindmesh.invalid' };
   const planned = revertEffects({ decision, deployment, parent, at: task.event.time, author });
   return planned.map(({ name, ...intent }): Output => ({ name, intent }));
 }

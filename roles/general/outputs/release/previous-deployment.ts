@@ -1,4 +1,5 @@
 import type { MeshEvent } from '../../../../protocols/event.ts';
+import { isDeploymentStatus } from '../../../policy/forges/forges.ts';
 import type { Journal } from '../../../ports/journal.ts';
 import type { Tables } from '../../../ports/tables.ts';
 import { newestEvents } from '../../../replica/queries/subject-events.ts';
@@ -16,8 +17,7 @@ export async function endingBefore(event: MeshEvent, parts: BeforeParts): Promis
   const { deployment } = event.data;
   if (deployment === undefined) return undefined;
   for await (const line of newestEvents(parts.tables)) {
-    if (!isOfRepository(line, event.repository, parts.tables) || !line.type.startsWith('com.github.deployment_status'))
-      continue;
+    if (!isOfRepository(line, event.repository, parts.tables) || !isDeploymentStatus(line)) continue;
     const other = line.eventId === event.id ? undefined : await eventAt(line.eventId, parts);
     const ended = other?.data.deployment;
     if (ended === undefined || ended.environment !== deployment.environment || ended.sha === deployment.sha) continue;

@@ -109,7 +109,7 @@ const refused: readonly (Case & { readonly kind: keyof typeof BreachKind })[] = 
   { kind: 'home', file: 'roles/general/general.ts', imports: ['@libp2p/interface'] },
   { kind: 'home', file: 'daemon/mesh/node.ts', imports: ['level'] },
   { kind: 'home', file: 'daemon/mesh/node.ts', imports: ['fastify/types/reply.js'] },
-  { kind: 'home', file: 'daemon/mesh/node.ts', imports: ['yargs-parser/browser'] },
+  { kind: 'home', file: 'daemon/mesh/node.ts', imports: ['yargs/helpers'] },
   { kind: 'homeless', file: 'daemon/mesh/node.ts', imports: ['left-pad'] },
   { kind: 'homeless', file: 'daemon/mesh/node.ts', imports: ['esbuild'] },
   { kind: 'homeless', file: 'daemon/http/server.ts', imports: ['axios'] },
