@@ -18,12 +18,12 @@ const schema = z
     by: listOf(z.enum(['owner', 'member', 'collaborator']))
       .default(['owner', 'member'])
       .describe(
-        'Whose `/mindmesh …` comments and reviews count. A node with `github.token` or `github.app` asks GitHub: anyone with write access counts, or only administrators if just `owner` is listed. If GitHub cannot be asked, the association in the event decides, which hides private memberships. Bots never count.',
+        'Roles whose `/mindmesh …` comments and reviews are accepted. A node with `github.token` or `github.app` asks GitHub: anyone with write access is authorised, or only administrators if just `owner` is listed. If GitHub cannot be queried, the author association in the event is used, which omits private memberships. Bots are never authorised.',
       ),
     always: listOf(login)
       .default([])
       .describe(
-        'Logins that always count, whatever GitHub reports: members with private membership where no node can ask GitHub, or people who approve without write access.',
+        'Logins that are always authorised, whatever GitHub reports: members with private membership where no node can ask GitHub, or people who approve without write access.',
       ),
     never: listOf(login)
       .default([])

@@ -15,7 +15,7 @@ const schema = z
       ),
     networks: listOf(cidr)
       .exactOptional()
-      .describe('Address blocks from which other orgs may call. Default: those of `mesh.networks`.'),
+      .describe('CIDR ranges from which other orgs may connect. Default: those of `mesh.networks`.'),
   })
   .prefault({});
 

@@ -29,7 +29,7 @@ const schema = z
       .enum(['off', 'findings', 'all'])
       .default('findings')
       .describe(
-        'What offline-rules publish when no model answers. findings: only facts about changed lines, like a secret or a workflow that runs the code of strangers, and nothing if there are none. all: everything that the rules observe about the event. The product owner asks its questions either way.',
+        'What offline-rules publish when no model is available. findings: only facts about changed lines, like a secret or a workflow that runs untrusted code, and nothing if there are none. all: everything that the rules observe about the event. The product owner asks its questions either way.',
       ),
   })
   .prefault({});
@@ -42,7 +42,7 @@ export function writesOf({ offline: _, ...switches }: z.infer<typeof schema>): s
 export const effectsSection = {
   name: 'effects',
   about:
-    'What the generals of this node write outside the mesh. Each effect happens once, whatever crashes; docs/delivery.md explains how.',
+    'What the generals of this node write outside the mesh. Each effect happens once, even after a crash; docs/delivery.md explains how.',
   schema,
   variables: [],
   flags: [],

@@ -8,7 +8,7 @@ const schema = z
     enabled: z
       .enum(['off', 'on'])
       .default('off')
-      .describe('on also finds code by meaning. The beginning of each file is sent to the server; off sends nothing.'),
+      .describe('on adds semantic code search. The beginning of each file is sent to the server; off sends nothing.'),
     baseUrl: webUrl
       .exactOptional()
       .describe(
@@ -16,14 +16,14 @@ const schema = z
       ),
     apiKey: SecretRefSchema.exactOptional().describe('API key. A local server may not need one.'),
     name: z.string().min(1).default('text-embedding-3-small').describe('Name of the model.'),
-    timeout: duration('30s').describe('Longest wait for one answer. After that, only words are searched.'),
+    timeout: duration('30s').describe('Timeout of one request. After a timeout, search falls back to keywords.'),
   })
   .prefault({});
 
 export const embeddingsSection = {
   name: 'embeddings',
   about:
-    'A model that helps generals find code by meaning, in addition to words (docs/generals.md). Its cost counts towards no budget and is not in `mindmesh usage`.',
+    'Embedding model for semantic code search, in addition to keyword search (docs/generals.md). Its cost does not count towards any budget and is not in `mindmesh usage`.',
   schema,
   variables: [
     { name: 'EMBEDDINGS_API_KEY', key: 'embeddings.apiKey', parse: secretIn('EMBEDDINGS_API_KEY') },

@@ -24,13 +24,13 @@ const OfferSchema = z.preprocess(
         .positive()
         .default(DEFAULT_CAPACITY)
         .describe(
-          'Most tasks it holds, running and queued together. A larger value means longer waits behind one node.',
+          'Maximum number of tasks, running and queued together. A larger value means longer waits behind one node.',
         ),
       concurrency: z
         .int()
         .positive()
         .default(DEFAULT_CONCURRENCY)
-        .describe('Most tasks it runs at once; at most its capacity.'),
+        .describe('Maximum number of concurrent tasks; at most its capacity.'),
     })
     .superRefine(({ name, specialisations, capacity, concurrency }, ctx) => {
       if (generalKind(generalName(name)) === undefined && specialisations === undefined) {

@@ -14,7 +14,9 @@ const app = z.strictObject({
     .int()
     .positive()
     .exactOptional()
-    .describe('Number of the installation to use. Default: the one of the repository or organisation at hand.'),
+    .describe(
+      'Id of the installation to use. Default: the installation for the repository or organisation of each request.',
+    ),
 });
 
 const schema = z
@@ -28,7 +30,7 @@ const schema = z
       .boolean()
       .default(true)
       .describe(
-        'Keep to the pace that github.com asks for: one write a second, 500 new comments an hour, a few hundred reads a minute. A GitHub Enterprise Server has no such limits unless its owner set some. Rate limits that GitHub reports are always respected.',
+        'Throttle requests to the rates that github.com recommends: one write a second, 500 new comments an hour, a few hundred reads a minute. A GitHub Enterprise Server has no such limits unless its owner set some. Rate limits that GitHub reports are always respected.',
       ),
   })
   .prefault({});

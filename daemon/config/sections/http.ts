@@ -12,25 +12,25 @@ const schema = z
     host: host.default('0.0.0.0').describe('Address on which the HTTP servers of all roles listen.'),
     port: portNumber
       .exactOptional()
-      .describe("Port of the node's only role without a port of its own. A role's own port takes precedence."),
+      .describe('Fallback port, used if exactly one role of the node has no port of its own.'),
     aggregator: surface('aggregator'),
     orchestrator: surface('orchestrator'),
     general: surface('general'),
     dashboard: z
       .strictObject({
         port: port(PORTS.dashboard).describe(
-          'Further port of an orchestrator, for browsers; 0 picks a free one. If another program has it, the dashboard is still at the port of the orchestrator.',
+          'Dashboard port of an orchestrator; 0 picks a free one. If the port is taken, the dashboard stays available on the API port.',
         ),
         certFile: z
           .string()
           .min(1)
           .exactOptional()
-          .describe('Certificate (PEM) with which this port speaks HTTPS. A new one is used within a minute.'),
+          .describe('Certificate (PEM) for HTTPS on this port. Changes are reloaded within a minute.'),
         keyFile: z.string().min(1).exactOptional().describe('Private key (PEM) of the certificate.'),
         selfSigned: z
           .boolean()
           .default(false)
-          .describe('Speak HTTPS with a certificate that the node makes itself. For development: browsers warn.'),
+          .describe('Serve HTTPS with a self-signed certificate. For development: browsers warn.'),
       })
       .prefault({}),
     auth: z
@@ -40,17 +40,17 @@ const schema = z
           .min(1)
           .default('token')
           .describe(
-            'The first bearer token, which has all rights. Created at the first start, mode 0600. Relative to node.dataDir. People and programs get their own with `mindmesh token create`.',
+            'File with the initial bearer token, which has all permissions. Created at the first start, mode 0600. Relative to node.dataDir. People and programs get their own with `mindmesh token create`.',
           ),
         openLoopbackReads: z
           .boolean()
           .default(false)
-          .describe('Answer reads from loopback without a token. `mindmesh dev` sets this.'),
+          .describe('Allow read requests from loopback without a token. `mindmesh dev` sets this.'),
         people: z
           .record(z.string().min(1), AccessRoleSchema)
           .default({})
           .describe(
-            'People of the tailnet who need no token: login as in `tailscale whois` → role. They call this node directly, at its address or name on the tailnet. Requires `overlay.tailscaled`.',
+            'Tailnet users who need no token: login as in `tailscale whois` → role. They must connect to this node directly, at its address or name on the tailnet. Requires `overlay.tailscaled`.',
           ),
       })
       .prefault({}),

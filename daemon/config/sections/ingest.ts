@@ -54,31 +54,31 @@ const schema = z
     alertmanager: senderSchema('Alertmanager', '/webhook/alertmanager'),
     grafana: senderSchema('Grafana', '/webhook/grafana'),
     gitlens: senderSchema('scripts that report events in the GitLens format', '/webhook/gitlens'),
-    maxBodyBytes: size('25MiB').describe('Largest body, counted while it is read. GitHub sends at most 25 MB.'),
-    readDeadline: duration('10s').describe('Longest time that a sender may take to send its body.'),
+    maxBodyBytes: size('25MiB').describe('Maximum body size, enforced while reading. GitHub sends at most 25 MB.'),
+    readDeadline: duration('10s').describe('Timeout for reading the request body.'),
     rate: z
       .strictObject({
         perSource: z
           .number()
           .positive()
           .default(100)
-          .describe('Average number of requests a second from one source address.'),
+          .describe('Rate limit per source address, in requests per second on average.'),
         burst: z
           .int()
           .positive()
           .default(1_000)
           .describe(
-            'Requests that a source may send at once after a pause. A larger value lets one sender use more capacity.',
+            'Burst size: requests that an idle source may send at once. A larger value lets one sender use more capacity.',
           ),
       })
       .prefault({}),
     proxies: listOf(cidr)
       .default([])
       .describe(
-        'Address blocks of proxies in front of this node, like an Ingress. The source address is then taken from their X-Forwarded-For. Otherwise, everything that comes through a proxy counts as one source.',
+        'CIDR ranges of proxies in front of this node, like an Ingress. The source address is then taken from their X-Forwarded-For. Otherwise, everything that comes through a proxy counts as one source.',
       ),
     minFreeBytes: size('1GiB').describe(
-      'Webhooks get 503 while less disk space than this is free; accepted work continues. Slightly earlier, on any node, generals answer busy (below 1.1 times this value) and orchestrators make no new offers (below 1.2 times).',
+      'Webhooks get 503 while less disk space than this is free; accepted work continues. Slightly earlier, on any node, generals reject new tasks as busy (below 1.1 times this value) and orchestrators stop dispatching (below 1.2 times).',
     ),
     minFreeShare: z
       .number()
@@ -86,7 +86,7 @@ const schema = z
       .max(0.9)
       .default(0.1)
       .describe(
-        'The same limit as a share of the disk, 0.1 for 10 %. The larger of the two counts; with 0, only minFreeBytes does.',
+        'The same limit as a share of the disk, 0.1 for 10 %. The larger of the two applies; with 0, only minFreeBytes does.',
       ),
     maxStoreBytes: size('16GiB').describe(
       'Webhooks get 503 while the store is larger than this, until retention has made it smaller.',

@@ -23,20 +23,22 @@ const schema = z
       .enum(['auto', 'kubernetes', 'node', 'off'])
       .default('auto')
       .describe(
-        'Where coding agents run: in Jobs of Kubernetes, in processes of this node (in bubblewrap; without it they run only tasks given to this node with `mindmesh task`), or nowhere. auto: Kubernetes if this node is a Pod with a service account, else this node. kubernetes: also from outside, in the cluster that kubectl talks to.',
+        'Where coding agents run: in Kubernetes Jobs, in processes of this node (in bubblewrap; without it they run only tasks given to this node with `mindmesh task`), or nowhere. auto: Kubernetes if this node is a Pod with a service account, else this node. kubernetes: also from outside, in the cluster that kubectl talks to.',
       ),
     agent: z
       .string()
       .min(1)
       .exactOptional()
       .describe(
-        'claude, pi, codex, opencode, qwen, or a command that reads its prompt from standard input. Default: claude if a provider of `model` speaks the Anthropic API, else pi. For processes of this node, the agent must be installed.',
+        'claude, pi, codex, opencode, qwen, or a command that reads its prompt from standard input. Default: claude if a provider of `model` uses the Anthropic API, else pi. For processes of this node, the agent must be installed.',
       ),
     model: z
       .string()
       .min(1)
       .exactOptional()
-      .describe('Model of runs that name none; one of `model`. Default: the first that the agent can talk to.'),
+      .describe(
+        'Model for runs that do not specify one; must be configured in `model`. Default: the first that the agent supports.',
+      ),
     templatesDir: z
       .string()
       .min(1)
@@ -72,9 +74,7 @@ const schema = z
         port: port(0).describe('Port of the model gateway, the only one that agents must reach; 0 picks a free one.'),
         url: webUrl
           .exactOptional()
-          .describe(
-            'Address of the gateway for Jobs of Kubernetes, without /v1: that of a Service. Default: this node.',
-          ),
+          .describe('Address of the gateway for Kubernetes Jobs, without /v1: that of a Service. Default: this node.'),
       })
       .prefault({}),
     clusters: listOf(slug('a cluster'))
@@ -89,14 +89,14 @@ const schema = z
       }),
     )
       .default([])
-      .describe('Home clusters of particular repositories: {repository, cluster}. The first match counts.'),
-    atOnce: z.int().positive().default(2).describe('Most agents that run at once in processes of this node.'),
+      .describe('Home clusters of particular repositories: {repository, cluster}. The first match wins.'),
+    atOnce: z.int().positive().default(2).describe('Maximum number of concurrent agents in processes of this node.'),
     secretsDir: z
       .string()
       .min(1)
       .exactOptional()
       .describe(
-        'Replaces the Secrets of Kubernetes for processes of this node: a folder for each Secret, like github-pat-LOGIN, with a file for each key, like token. Relative to the configuration file.',
+        'Replaces Kubernetes Secrets for processes of this node: a folder for each Secret, like github-pat-LOGIN, with a file for each key, like token. Relative to the configuration file.',
       ),
     namespace: z
       .string()

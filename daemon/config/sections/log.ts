@@ -11,7 +11,7 @@ const schema = z
     format: z
       .enum(LOG_FORMATS)
       .default('auto')
-      .describe('auto: lines for people on a terminal, JSON elsewhere; or always json or text.'),
+      .describe('auto: human-readable text on a terminal, JSON elsewhere; or always json or text.'),
   })
   .prefault({});
 
@@ -26,7 +26,7 @@ export const logSection = {
       name: 'RUST_LOG',
       key: 'log.level',
       parse: rustLevel,
-      help: 'In `info,mindmesh=debug`, the part for mindmesh counts, else the one without a name.',
+      help: 'In `info,mindmesh=debug`, the directive for mindmesh applies, else the one without a name.',
     },
   ],
   flags: [

@@ -25,9 +25,9 @@ const PeerSchema = z.preprocess(
     addresses: listOf(multiaddr)
       .default([])
       .describe(
-        'Addresses of the peer, e.g. /ip4/10.0.0.5/tcp/7946. Without any, the peer calls this node, or is called at the addresses that it announces.',
+        'Addresses of the peer, e.g. /ip4/10.0.0.5/tcp/7946. Without any, the peer connects to this node, or is dialled at the addresses that it announces.',
       ),
-    name: z.string().exactOptional().describe('Name for people, until the peer reports its own.'),
+    name: z.string().exactOptional().describe('Display name, until the peer reports its own.'),
   }),
 );
 
@@ -52,11 +52,11 @@ const schema = z
     join: listOf(place(PORTS.peers))
       .default([])
       .describe(
-        'DNS names that resolve to peers, as NAME or NAME:PORT. One running node is enough: the others are learnt from it. Requires `secret`.',
+        'DNS names that resolve to peers, as NAME or NAME:PORT. One running node is enough: the others are discovered through it. Requires `secret`.',
       ),
     networks: listOf(cidr)
       .default(OWN_NETWORKS)
-      .describe('Address blocks from which peers may connect, and in which they may be called.'),
+      .describe('CIDR ranges allowed for inbound and outbound peer connections.'),
   })
   .prefault({});
 

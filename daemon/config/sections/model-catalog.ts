@@ -39,5 +39,5 @@ export const catalogSchema = listOf(
 )
   .default([])
   .describe(
-    'Facts about models that the built-in table lacks or has differently; `*` in a name matches anything. docs/models.md has the table.',
+    'Additions to and overrides of the built-in table of models; `*` in a name matches anything. docs/models.md has the table.',
   );

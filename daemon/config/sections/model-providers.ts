@@ -11,7 +11,7 @@ export const PROVIDER_KEYS = {
     .enum(['openai', 'anthropic'])
     .default('openai')
     .describe(
-      'API whose address is the default for baseUrl. Anything that speaks the OpenAI protocol works with openai and a baseUrl.',
+      'API whose address is the default for baseUrl. Any OpenAI-compatible server works with openai and a baseUrl.',
     ),
   baseUrl: webUrl.exactOptional().describe("Address of the OpenAI-compatible server. Default: the provider's."),
   protocol: z
@@ -22,13 +22,13 @@ export const PROVIDER_KEYS = {
     ),
   apiKey: SecretRefSchema.exactOptional().describe('API key. A local server may not need one.'),
   timeout: duration('15m').describe(
-    'Longest silence of the server within an answer; ten times as long for code. Some send nothing while the model reasons.',
+    'Idle timeout while waiting for a response; ten times as long for code. Some servers send nothing while the model reasons.',
   ),
   requestsPerMinute: z
     .int()
     .positive()
     .exactOptional()
-    .describe('Most requests a minute from this node; further ones wait their turn. Default: no limit.'),
+    .describe('Rate limit of this node, in requests per minute; further requests are queued. Default: no limit.'),
 };
 
 export const MODEL_KEYS = {
@@ -43,12 +43,12 @@ export const MODEL_KEYS = {
     .positive()
     .exactOptional()
     .describe(
-      'Most tokens in one answer, reasoning included. Default: 2048, or 16384 for code, plus up to 30720 for models that may reason; more after an answer was cut off.',
+      'Maximum tokens in one answer, reasoning included. Default: 2048, or 16384 for code, plus up to 30720 for models that may reason; more after an answer was cut off.',
     ),
   effort: z
     .enum(['low', 'medium', 'high'])
     .exactOptional()
-    .describe('How much a reasoning model reasons. Default: that of the provider.'),
+    .describe('Reasoning effort of a reasoning model. Default: that of the provider.'),
   prices: pricesSchema.prefault({}),
 };
 
@@ -77,21 +77,19 @@ export const classesSchema = z
     small: chain
       .exactOptional()
       .describe(
-        'Models to ask in order, each if the one before is unavailable: a list of `PROVIDER/MODEL`. Default: the model of this section, then the first of each provider.',
+        'Models in fallback order, each used if the previous one is unavailable: a list of `PROVIDER/MODEL`. Default: the model of this section, then the first of each provider.',
       ),
     large: chain
       .exactOptional()
       .describe(
-        'Models for large tasks, and for answers of which a small model is not sure. Default: the same as small.',
+        'Models for large tasks, and for escalation when a small model has low confidence. Default: the same as small.',
       ),
     escalateBelow: z
       .number()
       .min(0)
       .max(1)
       .default(0.5)
-      .describe(
-        'An answer of a small model with less confidence than this is asked of a large one instead. 0 turns this off.',
-      ),
+      .describe('Escalate to a large model if the confidence of a small one is below this value. 0 turns this off.'),
   })
   .prefault({});
 

@@ -47,7 +47,7 @@ const schema = z
 export const modelSection = {
   name: 'model',
   about:
-    'The language models that generals use. Without one, generals work by rules and say so. A single model needs only the first keys; for several models and budgets see docs/models.md.',
+    'The language models that generals use. Without one, generals fall back to offline-rules and say so. A single model needs only the first keys; for several models and budgets see docs/models.md.',
   schema,
   variables: [
     { name: 'OPENAI_API_KEY', key: 'model.apiKey', parse: secretIn('OPENAI_API_KEY') },

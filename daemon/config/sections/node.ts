@@ -13,7 +13,7 @@ const schema = z
         'is not a valid name of a node: use letters, digits, . _ -, at most 63',
       )
       .exactOptional()
-      .describe('Name of this node for people. Default: the host name.'),
+      .describe('Display name of this node. Default: the host name.'),
     org: slug('an org').default('local').describe('Organisation that this node belongs to.'),
     cluster: slug('a cluster')
       .default('local')
@@ -62,7 +62,7 @@ const schema = z
 
 export const nodeSection = {
   name: 'node',
-  about: 'Identity and place of this node.',
+  about: 'Identity and location of this node.',
   schema,
   variables: [
     { name: 'MINDMESH_NAME', key: 'node.name', parse: asText },

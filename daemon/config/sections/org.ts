@@ -11,21 +11,21 @@ const schema = z
       .min(1)
       .default('orgs.yaml')
       .describe(
-        'File that names other organisations, what they may get and what they may ask for. Without this file, nothing is shared and nothing accepted. A change applies without a restart.',
+        'Policy file: lists other organisations, what is shared with them and what they may request. Without this file, nothing is shared and nothing accepted. A change applies without a restart.',
       ),
     dir: z
       .string()
       .min(1)
       .default('org')
       .describe(
-        'Folder with the credential of this node (`credential.json`), which `mindmesh join` writes and the node renews, and with lists of what the org revoked (`revoked-*.json`). Changes are read within a minute. Relative to node.dataDir.',
+        'Folder with the credential of this node (`credential.json`), which `mindmesh join` writes and the node renews, and with the revocation lists of the org (`revoked-*.json`). Changes are read within a minute. Relative to node.dataDir.',
       ),
     issuerFile: z
       .string()
       .min(1)
       .exactOptional()
       .describe(
-        'Issuing key of the org, made by `mindmesh org init`. A node that has one gives credentials to the others. Relative to node.dataDir; default: `issuer.json` in org.dir.',
+        'Issuing key of the org, created by `mindmesh org init`. A node that has one issues credentials to the others. Relative to node.dataDir; default: `issuer.json` in org.dir.',
       ),
     keys: listOf(KeyIdSchema)
       .default([])
@@ -41,7 +41,7 @@ const schema = z
       .boolean()
       .default(false)
       .describe(
-        'On an issuer: from the moment when every node has a credential, the org requires them. Nodes without one are refused, and records count only if the credential of their writer allows them. This lasts after the setting is removed (docs/organisations.md).',
+        'On an issuer: once every node has a credential, the org requires them. Nodes without one are rejected, and records are ignored unless the credential of their writer allows them. This persists after the setting is removed (docs/organisations.md).',
       ),
     pods: listOf(
       z.strictObject({
@@ -49,8 +49,8 @@ const schema = z
           .string()
           .regex(/^[a-z0-9.-]+\/[a-z0-9.-]+$/, 'is not a service account like agents/mindmesh')
           .describe('NAMESPACE/NAME of the service account.'),
-        roles: listOf(z.enum(ROLES_OF_NODES)).describe('What its Pods may do.'),
-        generals: listOf(z.string()).default(['*']).describe('Generals whose results count; `*` for all.'),
+        roles: listOf(z.enum(ROLES_OF_NODES)).describe('Roles granted to its Pods.'),
+        generals: listOf(z.string()).default(['*']).describe('Generals whose results are accepted; `*` for all.'),
       }),
     )
       .default([])

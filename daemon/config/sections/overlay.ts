@@ -18,12 +18,12 @@ const schema = z
       ),
     headscale: webUrl
       .exactOptional()
-      .describe('Address of a Headscale server that is asked for the machines, if this node cannot reach tailscaled.'),
+      .describe('Address of a Headscale server that is queried for machines if this node cannot reach tailscaled.'),
     apiKey: SecretRefSchema.exactOptional().describe('API key of the Headscale server: `headscale apikeys create`.'),
     tags: listOf(z.string().regex(TAG, 'is not a tag like tag:mindmesh-general'))
       .default(ROLES.map((role) => `tag:mindmesh-${role}`))
       .describe(
-        'Machines with one of these tags are called, at the port `mesh.port`. Those with a tag like tag:org-acme are called only by nodes of that org, and by partners at the port `border.port` if they are tagged tag:mindmesh-orchestrator.',
+        'Machines with one of these tags are dialled at `mesh.port`. Those with a tag like tag:org-acme are dialled only by nodes of that org, and by partners at the port `border.port` if they are tagged tag:mindmesh-orchestrator.',
       ),
   })
   .prefault({});
@@ -31,7 +31,7 @@ const schema = z
 export const overlaySection = {
   name: 'overlay',
   about:
-    'How nodes find each other on a Tailscale or Headscale network, without a list. Requires `mesh.secret`: the network admits nobody to the mesh.',
+    'How nodes find each other on a Tailscale or Headscale network, without a peer list. Requires `mesh.secret`: being on the network does not grant access to the mesh.',
   schema,
   variables: [
     { name: 'MINDMESH_TAILSCALED', key: 'overlay.tailscaled', parse: asPath },

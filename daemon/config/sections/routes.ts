@@ -89,7 +89,7 @@ export const routesSection = {
 
 const routingSchema = z
   .strictObject({
-    defaults: z.boolean().default(true).describe('Keep the built-in routes. With false, only `routes` count.'),
+    defaults: z.boolean().default(true).describe('Keep the built-in routes. With false, only `routes` apply.'),
     unrouted: generalNameSchema
       .prefault(UNROUTED_GENERAL)
       .describe('General for events that no route matches, round robin.'),
@@ -97,7 +97,7 @@ const routingSchema = z
       .boolean()
       .default(false)
       .describe(
-        "Ask nodes in the orchestrator's own region (`node.region`) first, and others only while those are full or away. By default, `load_balanced` prefers the own region only among equally loaded nodes.",
+        "Prefer nodes in the orchestrator's own region (`node.region`); use others only while those are full or offline. By default, `load_balanced` prefers the own region only among equally loaded nodes.",
       ),
     deadline: duration('24h').describe('How long a task is retried before it becomes a dead letter.'),
     waitingDeadline: duration('7d').describe('The same limit while no node offers the general.'),

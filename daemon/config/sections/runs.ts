@@ -9,13 +9,13 @@ const RuleSchema = z.strictObject({
   from: listOf(z.enum(RUN_SOURCES))
     .default(['issues'])
     .describe(
-      'issues: one that the developer may build is built by a code run, and so are the answers to its reviews. merges: the documentation is brought up to date by a docs run after each merged pull request.',
+      'issues: a code run implements each issue that is ready for the developer, and addresses its reviews. merges: a docs run updates the documentation after each merged pull request.',
     ),
   githubUser: z
     .string()
     .regex(/^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?$/, 'is not a GitHub login')
     .describe(
-      'Login that the commits are by. Without a GitHub App its Secret opens the repository: github-pat-LOGIN, or github-ssh-LOGIN.',
+      'Login of the commit author. Without a GitHub App, its Secret gives access to the repository: github-pat-LOGIN, or github-ssh-LOGIN.',
     ),
   signIn: z
     .enum(['token', 'key'])
@@ -27,8 +27,8 @@ const RuleSchema = z.strictObject({
 export const runsSection = {
   name: 'runs',
   about:
-    'Where coding agents take on what generals would do themselves (docs/runs.md). Used by nodes with the role general. Default: nowhere.',
-  schema: listOf(RuleSchema).default([]).describe('Rules for repositories; the first match counts.'),
+    'Repositories in which generals delegate their work to coding agents (docs/runs.md). Used by nodes with the role general. Default: none.',
+  schema: listOf(RuleSchema).default([]).describe('Rules for repositories; the first match wins.'),
   variables: [],
   flags: [],
 } as const satisfies Section;

@@ -16,12 +16,12 @@ const schema = z
       .describe(
         'on installs the npm, Python and Go packages that the branch names before its tests run, without running their scripts. npm installs only those of `package.json`. off installs nothing, so only tests without packages can pass.',
       ),
-    time: duration('10m').describe('Time limit for one command.'),
+    time: duration('10m').describe('Timeout of one command.'),
     memory: size('2GiB').describe('Memory limit for all processes of one command together.'),
     disk: size('512MiB').describe(
-      'Most data that a command may write beside its copy of the repository, and the same amount in /tmp. It is kept in memory.',
+      'Maximum amount of data that a command may write on top of its copy of the repository, and the same amount in /tmp. It is kept in memory.',
     ),
-    processes: z.int().positive().default(256).describe('Most processes that one command may have at once.'),
+    processes: z.int().positive().default(256).describe('Maximum number of concurrent processes of one command.'),
   })
   .prefault({});
 

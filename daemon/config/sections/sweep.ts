@@ -28,10 +28,10 @@ export const sweepSchema = z
     hooks: listOf(hookSchema)
       .exactOptional()
       .describe(
-        'Webhooks whose missed deliveries are recovered: {repository: OWNER/NAME, hook: NUMBER}, {org: NAME, hook: NUMBER} or {app: true}. GitHub never repeats a delivery automatically; this node asks for those that did not arrive. The number is in the address of the webhook’s page. List the webhooks on every aggregator: one of them at a time does the sweep. Without this key, an aggregator with github.app sweeps the webhook of the App, back to when it first did so; [] switches that off.',
+        'Webhooks whose missed deliveries are recovered: {repository: OWNER/NAME, hook: NUMBER}, {org: NAME, hook: NUMBER} or {app: true}. GitHub never retries a delivery automatically; this node requests those that did not arrive. The number is in the URL of the webhook’s page. List the webhooks on every aggregator: one of them at a time does the sweep. Without this key, an aggregator with github.app sweeps the webhook of the App, back to when it first did so; [] switches that off.',
       ),
     every: duration('5m').describe(
-      'Time between two sweeps. A shorter time finds missed deliveries sooner, but sends GitHub more requests.',
+      'Interval between sweeps. A shorter one finds missed deliveries sooner, but sends GitHub more requests.',
     ),
     horizon: duration('3d')
       .refine((ms) => ms <= KEPT_MS, 'is longer than the 3d for which GitHub keeps deliveries')
