@@ -28,7 +28,8 @@ export function incompleteStateOf(results: readonly Pick<Result, 'incomplete'>[]
 }
 
 /** Returns the state of a task or an event for people: `done` only if its results are complete. */
-export function shownState(state: string, incomplete: Incomplete['state'] | undefined): string {
+export function shownState(state: string, incomplete?: Incomplete['state']): string {
+  if (state === 'partly') return 'partly failed';
   if (state !== 'done' || incomplete === undefined) return state;
   return incomplete === 'partial' ? 'partial' : 'not done';
 }

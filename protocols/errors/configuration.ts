@@ -11,7 +11,7 @@ export const CONFIGURATION_ERRORS = {
     retryable: false,
     http: 400,
     text: 'the configuration {file} cannot be read: {problem}',
-    fix: 'Check that the file exists and is readable by this user, or name another with --config.',
+    fix: 'Check that the file exists and is readable by this user, or pass another with --config.',
   },
   'exclusions-unknown': {
     retryable: false,
@@ -23,13 +23,13 @@ export const CONFIGURATION_ERRORS = {
     retryable: false,
     http: 400,
     text: 'the policy for other organisations {file} is invalid: {problem}',
-    fix: 'Correct the file, or the test that fails. `mindmesh policy test FILE` checks both without a node.',
+    fix: 'Fix the file or the failing test. `mindmesh policy test FILE` checks both without a node.',
   },
   'secret-exposed': {
     retryable: false,
     http: 500,
     text: 'the secret file {file} is readable by others (mode {mode})',
-    fix: 'Run `chmod 600` on the file, or make its group one that only this process has.',
+    fix: 'Run `chmod 600` on the file, or assign it a group that only this process belongs to.',
   },
   'secret-unreadable': {
     retryable: false,
@@ -46,7 +46,7 @@ export const CONFIGURATION_ERRORS = {
   'daemon-down': {
     retryable: true,
     http: 503,
-    text: 'no daemon answers at {socket}',
+    text: 'cannot connect to the daemon at {socket}',
     fix: 'Start one with `mindmesh run` (or `mindmesh dev`), or pass its socket with --socket PATH.',
   },
   'daemon-refused': {
@@ -58,8 +58,8 @@ export const CONFIGURATION_ERRORS = {
   'api-unreachable': {
     retryable: true,
     http: 503,
-    text: 'no orchestrator answers at {url}: {problem}',
-    fix: 'Check the address (ORCHESTRATOR_API_URL, --api-url) and the network; `kubectl port-forward` opens a path into a cluster.',
+    text: 'cannot connect to the orchestrator at {url}: {problem}',
+    fix: 'Check the address (ORCHESTRATOR_API_URL, --api-url) and the network; for a node in a cluster, use `kubectl port-forward`.',
   },
   'api-unknown': {
     retryable: false,
@@ -71,7 +71,7 @@ export const CONFIGURATION_ERRORS = {
     retryable: false,
     http: 401,
     text: 'the orchestrator at {url} requires {token}',
-    fix: 'Set MINDMESH_TOKEN to a valid token. An admin of the node creates one: `mindmesh token create NAME`.',
+    fix: 'Set MINDMESH_TOKEN to a valid token. An admin of the node can create one: `mindmesh token create NAME`.',
   },
   'socket-only': {
     retryable: false,
@@ -83,13 +83,13 @@ export const CONFIGURATION_ERRORS = {
     retryable: true,
     http: 503,
     text: 'the webhook {url} cannot be reached: {problem}',
-    fix: 'Start an aggregator there (`mindmesh dev`), or name another with --url.',
+    fix: 'Start an aggregator there (`mindmesh dev`), or pass another address with --url.',
   },
   'not-found': {
     retryable: false,
     http: 404,
     text: 'there is no {what} {id}',
-    fix: 'List what exists with `mindmesh events`, `mindmesh generals` or `mindmesh peers`.',
+    fix: 'Check the name or id. `mindmesh events`, `mindmesh generals` and `mindmesh peers` list the known ones.',
   },
   'not-allowed': {
     retryable: false,
@@ -101,12 +101,12 @@ export const CONFIGURATION_ERRORS = {
     retryable: false,
     http: 401,
     text: 'this route requires a bearer token',
-    fix: 'Send `Authorization: Bearer TOKEN` with a valid token: `mindmesh token create NAME` makes one; the first is in the file `token` of the data directory.',
+    fix: 'Send `Authorization: Bearer TOKEN` with a valid token: `mindmesh token create NAME` creates one; the initial token is in the file `token` in the data directory.',
   },
   'sign-in-refused': {
     retryable: false,
     http: 401,
-    text: 'this {what} signs nobody in',
+    text: 'this sign-in {what} is invalid, used or expired',
     fix: 'Get a new link with `mindmesh ui`: it works once, within 5 minutes. For a token: `mindmesh token create NAME`.',
   },
   'page-missing': {
@@ -125,7 +125,7 @@ export const CONFIGURATION_ERRORS = {
     retryable: false,
     http: 500,
     text: 'cannot listen on {host}:{port} ({surface}): {problem}',
-    fix: 'Use an address of this machine, or 0.0.0.0 for all of them, and a port that this user may open.',
+    fix: 'Use an address of this machine, or 0.0.0.0 for all of them, and a port that this user is allowed to bind.',
   },
   'socket-unusable': {
     retryable: false,

@@ -4,7 +4,7 @@ export const INGEST_ERRORS = {
   'signature-missing': {
     retryable: false,
     http: 403,
-    text: 'the webhook has no signature or token that proves its sender',
+    text: 'the webhook has no signature or token',
     fix: 'Set the same secret at the sender and in ingest.github.secrets, ingest.alertmanager.secrets or the secrets of another source: docs/sources.md.',
   },
   'signature-wrong': {
@@ -40,7 +40,7 @@ export const INGEST_ERRORS = {
   'body-too-slow': {
     retryable: true,
     http: 408,
-    text: 'the body did not arrive within {ms} ms',
+    text: 'timed out reading the body after {ms} ms',
     fix: 'Send it again over a faster connection.',
   },
   'payload-invalid': {
@@ -53,18 +53,18 @@ export const INGEST_ERRORS = {
     retryable: true,
     http: 429,
     text: 'too many requests from {source}',
-    fix: 'Wait {seconds} s, as Retry-After says.',
+    fix: 'Retry in {seconds} s (see Retry-After).',
   },
   'copy-missing': {
     retryable: true,
     http: 503,
     text: 'the event is stored here, but no other node stored a copy within {ms} ms',
-    fix: 'Send it again after Retry-After: the answer is 200 once another node has a copy. `mindmesh peers` shows which nodes are away.',
+    fix: 'Send it again after Retry-After: the answer is 200 once another node has a copy. `mindmesh peers` shows which nodes are offline.',
   },
   overloaded: {
     retryable: true,
     http: 503,
-    text: 'this node accepts nothing right now: {reason}',
+    text: 'this node is temporarily unavailable: {reason}',
     fix: 'Retry after the seconds in Retry-After. Acknowledged events are safe.',
   },
 } as const satisfies Record<string, ErrorEntry>;

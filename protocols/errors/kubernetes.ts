@@ -11,7 +11,7 @@ export const KUBERNETES_ERRORS = {
     retryable: true,
     http: 503,
     text: 'Kubernetes is unavailable ({request}): {problem}',
-    fix: 'The request is retried, and running Jobs continue. If this lasts, check the API server.',
+    fix: 'The request is retried, and running Jobs continue. If this persists, check the API server.',
   },
   'cluster-refused': {
     retryable: false,

@@ -5,32 +5,32 @@ export const ORG_ERRORS = {
   'org-unknown': {
     retryable: false,
     http: 404,
-    text: 'the policy names no org {org}',
+    text: 'the org {org} is not in the policy',
     fix: 'Add it to `orgs.yaml` with its root key.',
   },
   'org-unreachable': {
     retryable: true,
     http: 503,
     text: 'no node of the org {org} can be reached: {problem}',
-    fix: 'It is called again automatically. Check its addresses in `orgs.yaml`, and that its port for other orgs is open.',
+    fix: 'The connection is retried automatically. Check its addresses in `orgs.yaml`, and that its port for other orgs is open.',
   },
   'org-busy': {
     retryable: true,
     http: 503,
-    text: 'the org {org} takes no more work now: {reason}',
+    text: 'the org {org} is not accepting more work right now: {reason}',
     fix: 'The task is offered again automatically.',
   },
   'org-undecided': {
     retryable: true,
     http: 409,
-    text: 'a person of the org {org} must approve this task first',
+    text: 'this task is waiting for approval by the org {org}',
     fix: 'Ask them to run `mindmesh approvals ls`. The task continues automatically after their decision.',
   },
   'org-unshared': {
     retryable: false,
     http: 403,
     text: 'the policy does not share this event with {org}: {reason}',
-    fix: '`mindmesh policy explain` shows the rules that decide. After a change, `mindmesh dlq retry EVENT` tries again.',
+    fix: '`mindmesh policy explain` shows which rules apply. After a change, `mindmesh dlq retry EVENT` tries again.',
   },
   'org-refused': {
     retryable: false,
@@ -41,8 +41,8 @@ export const ORG_ERRORS = {
   'org-text-deleted': {
     retryable: false,
     http: 410,
-    text: 'the text and the answer for {org} are deleted',
-    fix: 'Ask that org. `keepDays` in orgs.yaml says how long they are kept after the end of a task.',
+    text: 'the text and the answer for {org} have been deleted',
+    fix: 'Ask that org. `keepDays` in orgs.yaml sets how long they are kept after a task ends.',
   },
   'org-result-invalid': {
     retryable: false,

@@ -17,14 +17,14 @@ export const REPOSITORY_ERRORS = {
     retryable: false,
     http: 409,
     text: 'cannot create the {kind} {key}: {problem}',
-    fix: 'Something else exists in its place. Remove it, or leave it as it is.',
+    fix: 'A conflicting object already exists. Remove it, or keep it instead.',
   },
   // repositories, and the commands run in them
   'embeddings-unavailable': {
     retryable: true,
     http: 503,
     text: 'cannot get embeddings from {model}: {problem}',
-    fix: 'Retrieval continues with words alone. Check the address and the name of the model.',
+    fix: 'Code search falls back to keywords. Check the address and the name of the model.',
   },
   'git-failed': {
     retryable: true,
@@ -48,7 +48,7 @@ export const REPOSITORY_ERRORS = {
     retryable: false,
     http: 413,
     text: 'the workspace of {repository} is over its limit: {problem}',
-    fix: 'Change less at once, or work on this repository outside the mesh.',
+    fix: 'Make a smaller change, or work on this repository outside the mesh.',
   },
   'job-refused': {
     retryable: false,
@@ -65,8 +65,8 @@ export const REPOSITORY_ERRORS = {
   'developer-unequipped': {
     retryable: true,
     http: 501,
-    text: 'this node cannot build {subject}; it lacks: {missing}',
-    fix: 'Another node is tried. If none can, equip one that offers developer-general: a model, github.app or github.token, effects.pullRequests: on, and bubblewrap (docs/developer.md). Then run `mindmesh dlq retry EVENT`.',
+    text: 'this node is not configured to develop {subject}: it needs {missing}',
+    fix: 'The task is retried on another node. At least one node that offers developer-general needs a model, github.app or github.token, effects.pullRequests: on, and bubblewrap (docs/developer.md). Then run `mindmesh dlq retry EVENT`.',
   },
   'edit-refused': {
     retryable: false,

@@ -22,7 +22,7 @@ export const REQUEST_ERRORS = {
   'token-exists': {
     retryable: false,
     http: 409,
-    text: 'there already is a token {name}',
+    text: 'the token {name} already exists',
     fix: 'Choose another name, or revoke the old one first: `mindmesh token revoke {name}`.',
   },
   internal: {

@@ -48,25 +48,25 @@ export const STORE_ERRORS = {
     retryable: false,
     http: 500,
     text: 'the backup {file} is damaged: {problem}',
-    fix: 'Use another copy, or an older backup. Nothing of this one was restored.',
+    fix: 'Use another copy, or an older backup. Nothing was restored.',
   },
   'backup-encrypted': {
     retryable: false,
     http: 500,
     text: 'the backup {file} is encrypted: {problem}',
-    fix: 'Name the file with the private key of age (--identity), or that with the passphrase (--passphrase-file).',
+    fix: 'Pass the age private key with --identity, or the passphrase with --passphrase-file.',
   },
   'backup-newer': {
     retryable: false,
     http: 500,
     text: 'the backup {file} has format {found}, this build supports up to {known}',
-    fix: 'Run a build at least as new as the one that made it.',
+    fix: 'Run a build at least as new as the one that created it.',
   },
   'file-exists': {
     retryable: false,
     http: 409,
     text: '{file} already exists',
-    fix: 'Name another file, or replace this one with --force.',
+    fix: 'Choose another file name, or overwrite this file with --force.',
   },
   'file-unusable': {
     retryable: false,
@@ -77,13 +77,13 @@ export const STORE_ERRORS = {
   'data-dir-not-empty': {
     retryable: false,
     http: 409,
-    text: 'the data directory {dir} is not empty: it has {found}',
-    fix: 'Name a new or an empty directory: existing files are never overwritten.',
+    text: 'the data directory {dir} is not empty: it contains {found}',
+    fix: 'Use a new or empty directory: existing files are never overwritten.',
   },
   interrupted: {
     retryable: true,
     http: 503,
     text: '{what} was interrupted',
-    fix: 'Nothing partial was left behind; run it again.',
+    fix: 'No partial output was left behind; run it again.',
   },
 } as const satisfies Record<string, ErrorEntry>;

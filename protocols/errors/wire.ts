@@ -5,7 +5,7 @@ export const WIRE_ERRORS = {
     retryable: false,
     http: 400,
     text: 'a frame from {peer} is malformed: {problem}',
-    fix: 'The peer runs another program or a broken build; its stream is closed.',
+    fix: 'The peer runs different software or a broken build; its stream is closed.',
   },
   'version-unknown': {
     retryable: false,
@@ -23,13 +23,13 @@ export const WIRE_ERRORS = {
     retryable: false,
     http: 413,
     text: 'a body of {bytes} bytes exceeds the limit of {limit}',
-    fix: 'Send it in parts, or leave out what nobody reads.',
+    fix: 'Send it in parts, or omit unneeded content.',
   },
   'blob-missing': {
     retryable: true,
     http: 404,
     text: 'no reachable node has the blob {blob}',
-    fix: 'Wait until the node that received it is back: `mindmesh peers` shows which nodes are away.',
+    fix: 'Wait until the node that received it is back: `mindmesh peers` shows which nodes are offline.',
   },
   'record-invalid': {
     retryable: false,
@@ -59,12 +59,12 @@ export const WIRE_ERRORS = {
     retryable: true,
     http: 503,
     text: 'the peer {peer} cannot be reached: {problem}',
-    fix: 'The peer is dialled again automatically; `mindmesh peers` shows since when it has been away.',
+    fix: 'The connection is retried automatically; `mindmesh peers` shows when the peer was last seen.',
   },
   'peer-refused': {
     retryable: false,
     http: 403,
-    text: 'the peer {peer} is not in the list of this node',
+    text: 'the peer {peer} is not in the peer list of this node',
     fix: 'Add its address with its peer id to mesh.peers on both sides.',
   },
   'border-refused': {
@@ -77,12 +77,12 @@ export const WIRE_ERRORS = {
     retryable: false,
     http: 403,
     text: 'the peer {peer} belongs to {org}, and this node does not',
-    fix: 'Organisations meet at the border: docs/organisations.md. Nodes of one organisation need the same `node.org`.',
+    fix: 'Different organisations connect through border.port: docs/organisations.md. Nodes of one organisation need the same `node.org`.',
   },
   'request-timeout': {
     retryable: true,
     http: 504,
-    text: 'the peer {peer} did not answer within {ms} ms',
+    text: 'the request to the peer {peer} timed out after {ms} ms',
     fix: 'The request is retried with backoff.',
   },
 } as const satisfies Record<string, ErrorEntry>;

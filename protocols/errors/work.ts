@@ -28,7 +28,7 @@ export const WORK_ERRORS = {
   'approval-wanted': {
     retryable: true,
     http: 409,
-    text: 'a person must approve first: {what}',
+    text: 'waiting for approval: {what}',
     fix: '`mindmesh approvals ls` shows the text and its code. Approve it there, or with a comment `/mindmesh ok CODE`.',
   },
   'run-awaited': {
@@ -71,13 +71,13 @@ export const WORK_ERRORS = {
     retryable: false,
     http: 500,
     text: 'the template {template} cannot be rendered: {problem}',
-    fix: 'Every name that a template uses must be in its context.',
+    fix: 'Use only variables that are defined in the context of the template.',
   },
   'tool-unknown': {
     retryable: false,
     http: 400,
     text: 'there is no local tool {tool}; available servers: {known}',
-    fix: 'Name a server, or one of its tools as SERVER_TOOL. Add other servers in the configuration of runs.',
+    fix: 'Specify a server, or one of its tools as SERVER_TOOL. Add other servers in the configuration of runs.',
   },
   'general-invalid': {
     retryable: false,

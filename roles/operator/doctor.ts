@@ -36,7 +36,7 @@ async function resultOf({ name, look, isMild }: Check, runtime: Pick<Runtime, 'a
   const { promise: late, reject } = Promise.withResolvers<never>();
   const cancel = runtime.after(CHECK_MS, () => {
     const fix = 'Check the network between this node and the service.';
-    reject(new Ailment(`no answer within ${CHECK_MS / 1_000} s`, fix));
+    reject(new Ailment(`timed out after ${CHECK_MS / 1_000} s`, fix));
   });
   try {
     return { name, state: 'ok', about: await Promise.race([look(), late]) };

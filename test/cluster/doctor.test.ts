@@ -115,7 +115,7 @@ describe('doctor in a Pod', { timeout: LONG_MS }, () => {
     await startOrchestrator({ jobs: { image: '127.0.0.1:1/gone:1', storageClass: 'gone' } }, { emptyDir: {} });
     const found = await settledDoctor();
     assert.match(found.Jobs, /^warning: .*gone:1 cannot be had.* → .*npm run image -- --push.*jobs\.host: off/s);
-    assert.match(found.NetworkPolicies, /^warning: not tested: the Job .* did not run/);
+    assert.match(found.NetworkPolicies, /^warning: not tested: the probe Job did not run/);
     assert.match(
       found.volumes,
       /^warning: .*emptyDir.*no StorageClass gone.* → .*#move-to-volumes.*jobs\.storageClass/,
@@ -141,8 +141,8 @@ describe('doctor in a Pod', { timeout: LONG_MS }, () => {
     );
     const found = await settledDoctor();
     assert.match(found.Jobs, /^ok: .*reached the model gateway at http:\/\/mindos-orchestrator\./);
-    assert.match(found.NetworkPolicies, /^ok: enforced: .*8091.*not to port 8090/);
-    assert.match(found.volumes, /^ok: .*PersistentVolumeClaim store; code runs have the StorageClass/);
+    assert.match(found.NetworkPolicies, /^ok: enforced: .*8091.*but not port 8090/);
+    assert.match(found.volumes, /^ok: .*PersistentVolumeClaim store; code runs use the StorageClass/);
     assert.match(found.metrics, /^ok: .*no autoscaler/);
   });
 

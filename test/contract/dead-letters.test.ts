@@ -32,6 +32,11 @@ test('dead letters / a cause is the same whatever issue, commit or amount a reas
   assert.equal(causeOf(spent('$1', '$2'), 'acme/a'), causeOf(spent('$1', '$2'), 'acme/b'));
 });
 
+test('dead letters / a cause is the same in the wording of an older build', () => {
+  const failure = 'run-failed: the run mm-1 failed: no tasks';
+  assert.equal(causeOf(`no repeat can mend it: ${failure}`, 'acme/a'), causeOf(`not retryable: ${failure}`, 'acme/a'));
+});
+
 test('dead letters / another error, status or unreadable repository is another cause', () => {
   const causes = [hidden('acme/1'), refused(409), refused(422), spent('$1', '$2'), 'the deadline passed'].map(
     (reason) => causeOf(reason, 'acme/1'),
@@ -99,5 +104,5 @@ test('dead letters / all are meant only if the command says so, and it says when
   ]);
   assert.equal((await json('dlq', 'drop', '--all')).length, 121);
   assert.deepEqual(await letters(), []);
-  assert.equal((await cli('dlq', 'retry', '--all')).out, 'No dead letter fits: nothing was retried.\n');
+  assert.equal((await cli('dlq', 'retry', '--all')).out, 'No matching dead letters: nothing was retried.\n');
 });

@@ -129,7 +129,10 @@ describe('the model gateway', () => {
       assert.deepEqual(await workflows('platform'), [200, 'acme/platform,read']);
       const [status, said] = await ask(FIRST, 'https://github.com/acme/1.git');
       assert.equal(status, 403);
-      assert.match(said, /no token for the repository \S+acme\/1.git: it works with \S+acme\/0 and \S+acme\/platform/);
+      assert.match(
+        said,
+        /no token for the repository \S+acme\/1.git: it only has access to \S+acme\/0 and \S+acme\/platform/,
+      );
       assert.equal((await ask(FIRST, ''))[0], 403);
       await open.journal.append(runEndedRecord(0));
       assert.equal((await ask(FIRST, 'https://github.com/acme/0.git'))[0], 401);

@@ -94,7 +94,7 @@ describe('mindmesh check, on the store of a daemon that ran', () => {
     assert.equal(table.status, 0);
     assert.match(
       table.stdout,
-      new RegExp(`: 3 logs, ${report.records} records, ${report.heads} signed heads: sound\n`),
+      new RegExp(`: 3 logs, ${report.records} records, ${report.heads} signed heads: intact\n`),
     );
   });
 

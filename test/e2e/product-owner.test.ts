@@ -85,7 +85,7 @@ describe('a product owner at GitHub, without a model', () => {
     return stories();
   };
   const isUnequipped = ({ attempts }: ExplainView['tasks'][number]) =>
-    attempts.some(({ error = '' }) => /lacks: a model, effects\.pullRequests: on/.test(error));
+    attempts.some(({ error = '' }) => /needs a model, effects\.pullRequests: on/.test(error));
   /** Returns the events that started a development. */
   const developed = async (number: number): Promise<string[]> =>
     (await settled(number)).flatMap(({ kind, tasks }) =>

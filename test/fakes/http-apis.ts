@@ -285,7 +285,7 @@ export function operatorApi(): FakeOperator {
         { concerns: [] },
       ),
     peers: async () => peerViews(members, card.peer, 0),
-    doctor: async () => [{ name: 'clock', state: 'ok', about: 'agrees with the other nodes' }],
+    doctor: async () => [{ name: 'clock', state: 'ok', about: 'in sync with the other nodes' }],
     ping: async (peer) => {
       if (peer !== 'boss') throw new MeshError('not-found', { what: 'peer', id: peer });
       return { peer: peerNamed('boss'), name: 'boss', rttMs: 1 };

@@ -142,10 +142,10 @@ describe('a released mesh behind the proxy of a company', { timeout: 9 * LONG_MS
     assert.match(well.proxy ?? '', /^ok: HTTPS_PROXY http:\/\/127\.0\.0\.1:\d+ with a password; /);
     assert.match(
       well.proxy ?? '',
-      /through it: api\.github\.company\.test, github\.company\.test, models\.company\.test$/,
+      /proxied: api\.github\.company\.test, github\.company\.test, models\.company\.test$/,
     );
-    assert.equal(well.authorities, `ok: those of Node and of the system, and 1 in ${network.caFile} (SSL_CERT_FILE)`);
-    assert.equal(well.git, 'ok: it reaches github.company.test');
+    assert.equal(well.authorities, `ok: the CAs of Node and of the system, and 1 in ${network.caFile} (SSL_CERT_FILE)`);
+    assert.equal(well.git, 'ok: github.company.test is reachable');
     network.reachable.delete('github.company.test:443');
     const ill = await doctor();
     assert.match(ill.GitHub ?? '', /^ok/);

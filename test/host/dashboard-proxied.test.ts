@@ -54,7 +54,7 @@ test('host / dashboard / behind nginx', async (t) => {
       assert.deepEqual([cookie?.path, cookie?.secure], [prefix || '/', isTls]);
 
       await page
-        .getByText(at === 0 ? 'Nothing has come in yet.' : 'acme/site0')
+        .getByText(at === 0 ? 'No events yet.' : 'acme/site0')
         .first()
         .waitFor();
       const spec = { repositoryUrl: `http://127.0.0.1:1/acme/site${at}`, sourceBranch: 'main', githubUser: 'ada' };
@@ -64,7 +64,7 @@ test('host / dashboard / behind nginx', async (t) => {
         .filter({ hasText: `acme/site${at}` })
         .first()
         .click();
-      assert.equal(await page.getByText('The node does not answer').count(), 0);
+      assert.equal(await page.getByText('The node is unreachable').count(), 0);
       assert.ok(page.url().startsWith(`${root}/ui/events/`), page.url());
       await page.reload();
       await page.getByRole('button', { name: 'Replay' }).waitFor();

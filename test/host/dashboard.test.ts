@@ -72,7 +72,7 @@ describe('the dashboard', () => {
     const stranger = await DashboardPage.open(browser, url);
     await stranger.page.getByLabel('Token').fill('nonsense');
     await stranger.press('Sign in');
-    await stranger.page.getByText('this token signs nobody in').waitFor();
+    await stranger.page.getByText('this sign-in token is invalid, used or expired').waitFor();
     await stranger.checkAccess();
     await stranger.page.getByLabel('Token').fill(story.mesh.token);
     await stranger.press('Sign in');
@@ -86,7 +86,7 @@ describe('the dashboard', () => {
 
     const link = await linkTo();
     view = await DashboardPage.open(browser, link);
-    await view.page.getByText('Nothing has come in yet.').waitFor();
+    await view.page.getByText('No events yet.').waitFor();
     assert.doesNotMatch(view.page.url(), /code/);
     const sizes = `performance.getEntriesByType('resource').filter(({ name }) => name.includes('/ui/assets/'))
       .reduce((sum, { encodedBodySize }) => sum + encodedBodySize, 0)`;
@@ -94,7 +94,7 @@ describe('the dashboard', () => {
     assert.ok(bytes > 10_000 && bytes <= 150_000, `the page takes ${bytes} bytes`);
     view.checkProblems();
     const late = await DashboardPage.open(browser, link);
-    await late.page.getByText('this link signs nobody in').waitFor();
+    await late.page.getByText('this sign-in link is invalid, used or expired').waitFor();
     await late.context.close();
   });
 
@@ -113,7 +113,7 @@ describe('the dashboard', () => {
     await view.said('Approved: development of issue');
 
     await view.show('Work');
-    await view.page.getByRole('link', { name: 'Agents at work' }).click();
+    await view.page.getByRole('link', { name: 'Agent sessions' }).click();
     await view.page.getByRole('link', { name: 'developer-general' }).click();
     await view.press('Steer');
     await view.confirm('Steer', 'Mind the rounding.');
@@ -133,7 +133,7 @@ describe('the dashboard', () => {
     await view.show('Work');
     await view.card('Last pull request').getByRole('link', { name: 'acme/shop#' }).waitFor({ timeout: LONG_MS });
     await view.show('Events');
-    await view.page.getByRole('link', { name: 'pr created' }).click();
+    await view.page.getByRole('link', { name: 'PR created' }).click();
     await view.page.getByText('A small change.').first().waitFor();
     await view.picture('event');
     await view.show('Events');
@@ -165,7 +165,7 @@ describe('the dashboard', () => {
     const letter = view.card('auditor');
     await letter.waitFor();
     await view.press('Retry', letter);
-    await view.said('auditor is tried again.');
+    await view.said('Retrying auditor.');
     await letter.waitFor({ state: 'detached' });
     await letter.waitFor();
     await view.press('Drop', letter);
@@ -176,8 +176,10 @@ describe('the dashboard', () => {
       const payload = { ...Object(release.payload), release: { ...Object(release.payload).release, id } };
       await postWebhook(story.mesh.url('aggregator'), story.mesh.secret, { event: 'release', payload });
     }
-    const both = view.card('2 tasks with one cause');
-    await both.getByText('Each of them').click();
+    const both = view.card('2 tasks with the same cause');
+    await view.show('Health');
+    await view.card('in the dead-letter queue').getByRole('link', { name: 'mindmesh dlq ls' }).click();
+    await both.getByText('Show tasks').click();
     await view.checkAccess();
     await view.press('Retry all', both);
     await view.said('Retried: 2 tasks.');
@@ -208,23 +210,23 @@ describe('the dashboard', () => {
     await view.page.keyboard.press('j');
     await view.page.keyboard.press('Enter');
     await view.page.getByRole('heading', { name: '<img src=x' }).waitFor();
-    await view.page.getByText('Why these nodes').first().click();
-    await view.page.getByRole('columnheader', { name: 'Asked as' }).first().waitFor();
+    await view.page.getByText('Node selection').first().click();
+    await view.page.getByRole('columnheader', { name: 'Rank' }).first().waitFor();
     await view.press('Replay');
     await view.confirm('Replay');
     await view.page.waitForURL(/replay/);
     view.checkProblems();
   });
 
-  it('host / dashboard / a general is switched off and on, a task is scheduled, everything is tried', {
+  it('host / dashboard / a general is disabled and enabled, a task is scheduled, diagnostics run', {
     timeout: LONG_MS,
   }, async () => {
     await view.show('Mesh');
     const general = view.page.getByRole('row', { name: 'metrics-general' });
-    await view.press('Switch off', general);
-    await view.confirm('Switch off');
+    await view.press('Disable', general);
+    await view.confirm('Disable');
     await general.getByText('inactive').waitFor();
-    await view.press('Switch on', general);
+    await view.press('Enable', general);
     await general.getByText('active', { exact: true }).waitFor();
     const [, act] = (await client().audit({ general: 'people' })).slice(-2);
     assert.deepEqual([act?.action, act?.subject], ['set-general-status', 'metrics-general@test']);
@@ -250,12 +252,14 @@ describe('the dashboard', () => {
     await view.said('pauses after its current step');
     await view.press('Cancel', task);
     await view.confirm('Cancel');
-    await task.getByText('Given up').waitFor();
+    await task.getByText('Dead letter:').waitFor();
 
     await view.show('Health');
-    await view.press('Try everything');
-    await view.said('Everything was tried.');
+    await view.press('Run diagnostics');
+    await view.said('Diagnostics finished.');
     await view.page.getByText('clock').waitFor();
+    const failed = view.page.getByRole('listitem').filter({ has: view.page.locator('.state:not(.good)') });
+    for (const text of await failed.allInnerTexts()) assert.match(text, /\nFix: \S/, 'the remedy has its own line');
     view.checkProblems();
   });
 
@@ -284,7 +288,7 @@ describe('the dashboard', () => {
   it('host / dashboard / viewers read and change nothing', { timeout: LONG_MS }, async () => {
     const viewer = await DashboardPage.open(browser, await linkTo('viewer'));
     await viewer.show('Mesh');
-    const button = viewer.page.getByRole('button', { name: 'Switch off' }).first();
+    const button = viewer.page.getByRole('button', { name: 'Disable' }).first();
     await button.waitFor();
     assert.ok(await button.isDisabled());
     await viewer.page.getByRole('link', { name: 'API' }).click();
@@ -305,7 +309,7 @@ describe('the dashboard', () => {
     child?.signal('SIGTERM');
     await child?.exited;
     // A view that was loading at that moment says the same.
-    await Promise.all(tabs.map((tab) => tab.getByRole('status').getByText('The node does not answer').waitFor()));
+    await Promise.all(tabs.map((tab) => tab.getByRole('status').getByText('The node is unreachable').waitFor()));
     story.mesh.start('orchestrator');
     await story.mesh.ready();
     const issue = await story.lab.as('alice').openIssue({ title: 'After the restart' });

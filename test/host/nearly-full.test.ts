@@ -107,7 +107,7 @@ describe('a disk that fills while a mesh works', () => {
 
       await crowd.fillTo(RESERVE * 1.15);
       await waitFor('the orchestrator to hold back', async () =>
-        /makes no new offers$/m.test(await crowd.concerns('orchestrator')),
+        /dispatches no new tasks$/m.test(await crowd.concerns('orchestrator')),
       );
       const waiting = randomUUID();
       assert.equal((await crowd.post(waiting)).status, 202, 'ingest goes on');

@@ -62,6 +62,9 @@ test('host / runs / the tokens of an App give a run access only to the repositor
   assert.equal(phase, 'Succeeded', `${message}\n${said}`);
   assert.equal(await lab.bare('acme/api').text(['show', `${branch}:done.md`]), TASK.trim());
   assert.match(said, /^platform: .*403/m);
-  assert.match(said, /^payroll: this run has no token for the repository \S+acme\/payroll\.git: it works with/m);
+  assert.match(
+    said,
+    /^payroll: this run has no token for the repository \S+acme\/payroll\.git: it only has access to/m,
+  );
   assert.deepEqual([...(await lab.bare('acme/platform').refs()).keys()], ['refs/heads/main']);
 });

@@ -209,7 +209,7 @@ test('tasks / dead letters / a task that no retry can fix becomes one after a si
   const [letter] = (await operatorOn(mesh, 'agg').letters.list({ limit: 10 })).items;
   assert.deepEqual(
     [letter?.reason, letter?.fix],
-    ['no repeat can mend it: budget-exceeded: all is spent', 'Raise model.budgets.day.'],
+    ['not retryable: budget-exceeded: all is spent', 'Raise model.budgets.day.'],
   );
 });
 

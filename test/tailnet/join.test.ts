@@ -145,7 +145,7 @@ describe('tailnet / join', { timeout: 1_200_000 }, () => {
       /copy from another orchestrator.*routes.*orgs\.yaml/s,
     );
     await start(second);
-    await waitFor('the warning', () => hasConcern(issuer, /differ in routes: issuer against second/), DEADLINE_MS);
+    await waitFor('the warning', () => hasConcern(issuer, /differ in routes: issuer vs\. second/), DEADLINE_MS);
     await stop(second);
     configure(second, { name: 'second' }, { routes: ROUTES });
     await start(second);
@@ -163,7 +163,7 @@ describe('tailnet / join', { timeout: 1_200_000 }, () => {
     configure(partner, { name: 'partner' });
     const ping = () => tailnet.tailscale(partner, 'ping', '--tsmp', '--c=1', addressOf(issuer));
     await waitFor('the tunnel', ping, DEADLINE_MS);
-    assert.throws(() => mindmesh(partner, 'join', invite('general')), /no issuer answers.*policy/s);
+    assert.throws(() => mindmesh(partner, 'join', invite('general')), /cannot connect to the issuer.*policy/s);
     tailnet.headscale('policy', 'check', '--file', POLICY);
   });
 

@@ -64,7 +64,7 @@ export const restoreRendering: Rendering<RestoreView> = {
         .map(({ name, path }): Row => {
           return [
             'not restored',
-            path === undefined ? `${name}: it needs a newer build` : `${path}: another file is there`,
+            path === undefined ? `${name}: it needs a newer build` : `${path}: a different file already exists`,
           ];
         }),
       ...leftOutRows(view),
@@ -79,9 +79,9 @@ function isRestored({ path, isKept }: NonNullable<RestoreView['files']>[number])
 
 function aboutRows({ node, peer, org, version, madeAt, logs, records }: AboutBackup): Row[] {
   return [
-    ['of', `${node} (${org}), ${peer}`],
-    ['made', `${new Date(madeAt).toISOString()} by ${version}`],
-    ['holds', `${plural(records, 'record')} of ${plural(logs, 'log')}`],
+    ['node', `${node} (${org}), ${peer}`],
+    ['created', `${new Date(madeAt).toISOString()} by ${version}`],
+    ['contains', `${plural(records, 'record')} of ${plural(logs, 'log')}`],
   ];
 }
 
@@ -93,7 +93,7 @@ function keyWords({ key, encrypted }: BackupView): string {
 function leftOutRows({ files, leftOut = [] }: AboutBackup): Row[] {
   const always: Row = ['left out', 'the configuration with its secrets, orgs.yaml, open invites'];
   if (files === undefined) {
-    return [['left out', 'root key, issuing key, credential, revocations, tokens: an older build made it'], always];
+    return [['left out', 'root key, issuing key, credential, revocations, tokens: created by an older build'], always];
   }
   const has = (...kinds: string[]) => [...files, ...leftOut].some(({ kind }) => kinds.includes(kind));
   const isRootElsewhere = has('issuing-key', 'credential') && !has('root-key');
@@ -104,7 +104,7 @@ function leftOutRows({ files, leftOut = [] }: AboutBackup): Row[] {
       leftOut.filter(({ problem }) => !problem),
       ': only in a backup --with-keys',
     ),
-    ...(isRootElsewhere ? [['left out', 'root key: it is not on this node, so keep a copy of its own'] as const] : []),
+    ...(isRootElsewhere ? [['left out', 'root key: it is not on this node, so back it up separately'] as const] : []),
     always,
   ];
 }
@@ -119,7 +119,7 @@ function next({ keyFile, files = [], leftOut = [] }: RestoreView, { paint }: Dis
   const steps = [
     keyFile === undefined
       ? 'start the node, and add its peer id (`mindmesh keygen`) to the other nodes.'
-      : 'start the node. The original node must never run again beside it.',
+      : 'start the node. Never run the original node again alongside it.',
     'It begins a new epoch, rebuilds its tables, and fetches newer records from its peers.',
     leftOut.some(({ kind }) => kind === 'credential') && 'It needs a new credential: an invite, or the issuing key.',
     files.some(({ kind }) => kind === 'tokens') &&

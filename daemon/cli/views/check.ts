@@ -20,7 +20,7 @@ export interface CheckView {
 export const checkRendering: Rendering<CheckView> = {
   names: ({ problems }) => problems.map(({ log }) => log),
   table: ({ dataDir, logs, records, heads, problems, behind, rebuilt, repaired }, { paint }) => {
-    const verdict = problems.length === 0 ? paint.green('sound') : paint.red(countOf(problems));
+    const verdict = problems.length === 0 ? paint.green('intact') : paint.red(countOf(problems));
     const lines = [
       ...(rebuilt === undefined ? [] : [`every table rebuilt from ${plural(rebuilt, 'record')}`]),
       `${clean(dataDir)}: ${plural(logs, 'log')}, ${plural(records, 'record')}, ${plural(heads, 'signed head')}: ${verdict}`,
@@ -28,11 +28,11 @@ export const checkRendering: Rendering<CheckView> = {
       ...(problems.length === 0
         ? []
         : [
-            '  fix: run `mindmesh check --repair`, which keeps what is sound. Or move the store away and start the node, which fetches the logs of its org from its peers.',
+            '  fix: run `mindmesh check --repair`, which keeps the intact records. Or move the store away and start the node, which fetches the logs of its org from its peers.',
           ]),
       ...(behind.length === 0
         ? []
-        : [`The tables do not cover ${plural(behind.length, 'log')} to the end yet: the next start catches up.`]),
+        : [`The tables lag behind ${plural(behind.length, 'log')}: they catch up at the next start.`]),
       ...(repaired === undefined ? [] : repairLines(repaired)),
     ];
     return lines.map((line) => `${line}\n`).join('');
@@ -52,7 +52,7 @@ function repairLines(repaired: NonNullable<CheckView['repaired']>): readonly str
   const after = repaired.leftOut === 0 ? '' : `, and ${plural(repaired.leftOut, 'record')} after them in their logs`;
   return [
     `Repaired. Left out: records that were in damaged or missing files, if any${after}.`,
-    'Start the node: it fetches them from its peers. What no peer has is in a backup, or lost.',
+    'Start the node: it fetches them from its peers. Records that no peer has can only be restored from a backup.',
     `The damaged store is in ${clean(repaired.movedTo)}: delete it once the node works.`,
   ];
 }

@@ -51,7 +51,7 @@ export const keyRendering: Rendering<KeyView> = {
       ['value', view.value === undefined ? '-' : formatValue(view.value)],
       ['from', view.source],
       ['default', view.default === undefined ? '-' : formatValue(view.default)],
-      ['takes', view.takes],
+      ['accepts', view.takes],
       ...view.flags.map((flag): [string, string] => ['flag', flag]),
       ...view.variables.map((name): [string, string] => ['variable', name]),
       ['file', `${view.key} in mindmesh.yaml`],

@@ -71,6 +71,7 @@ export function changesRendering(what: string): Rendering<readonly DeadLetterCha
   return {
     names: (changes) => changes.flatMap((change) => one.names(change)),
     table: (changes, display) =>
-      changes.map((change) => one.table(change, display)).join('') || `No dead letter fits: nothing was ${what}.\n`,
+      changes.map((change) => one.table(change, display)).join('') ||
+      `No matching dead letters: nothing was ${what}.\n`,
   };
 }

@@ -44,5 +44,5 @@ function stateOf({ state, incomplete }: EventLine): string {
 
 function paintState(state: string, paint: Paint): (text: string) => string {
   if (state === 'done') return paint.green;
-  return state === 'dead' || state === 'partly' || state === 'not done' ? paint.red : paint.yellow;
+  return state === 'dead' || state === 'partly failed' || state === 'not done' ? paint.red : paint.yellow;
 }

@@ -45,7 +45,7 @@ function eventPart(view: ExplainedView, display: Display): string {
       'received',
       `${clock(view.receivedAt)} by ${nodeName(view.receivedBy, view.names ?? {})}, ${shortDuration(Math.max(0, display.now - view.receivedAt))} ago`,
     ],
-    ...optional('cut', cutOf(view)),
+    ...optional('truncated', cutOf(view)),
     ...(display.wide ? [['record', view.position] as [string, string]] : []),
   ];
   return `${display.paint.bold(clean(view.subject))}${title}\n${facts(rows, display)}`;
@@ -53,7 +53,7 @@ function eventPart(view: ExplainedView, display: Display): string {
 
 function decisionPart(view: ExplainView, display: Display): string {
   if (view.distributedAt === undefined) {
-    return `Not distributed yet${view.owner === undefined ? ': no orchestrator has taken it' : `: ${nodeName(view.owner, view.names ?? {})} decides`}.\n`;
+    return `Not distributed yet${view.owner === undefined ? ': no orchestrator has claimed it' : `: waiting for ${nodeName(view.owner, view.names ?? {})}`}.\n`;
   }
   const names = view.names ?? {};
   const after = took(Math.max(0, view.distributedAt - view.receivedAt));
@@ -93,7 +93,7 @@ function askedBy({ askedBy: asked }: ExplainView): string | undefined {
 
 function cutOf({ truncated, eventId }: ExplainView): string | undefined {
   // Only the bodies of webhooks are kept.
-  const whole = eventId.startsWith('api:') ? '' : `; whole body: mindmesh events body ${eventId}`;
+  const whole = eventId.startsWith('api:') ? '' : `; full body: mindmesh events body ${eventId}`;
   return truncated && `${truncated.join(', ')}${whole}`;
 }
 

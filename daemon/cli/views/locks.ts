@@ -8,7 +8,7 @@ const COLUMNS: readonly Column<LockLine>[] = [
   { head: 'BRANCH', cell: ({ branch }) => branch },
   {
     head: 'PLACE',
-    cell: ({ state, place }) => (state === 'holds' ? 'holds it' : `waits, ${ordinal(place)}`),
+    cell: ({ state, place }) => (state === 'holds' ? 'holder' : `waiting, ${ordinal(place)}`),
     paint: ({ state }, paint) => (state === 'holds' ? paint.green : paint.yellow),
   },
   { head: 'FOR', right: true, cell: ({ since }, { now }) => ago(since, now) },

@@ -12,7 +12,7 @@ const COLUMNS: readonly Column<PeerView>[] = [
   { head: 'PEER', cell: ({ peer }) => peer, wide: true },
 ];
 
-const NO_KEYS = '\nThis node knows no keys of its org. Create them on an orchestrator: mindmesh org init ORG\n';
+const NO_KEYS = '\nThis node has no keys for its org. Create them on an orchestrator: mindmesh org init ORG\n';
 
 /** Shows which nodes of the org lack a credential that fits, and how to get one. */
 export const orgNodesRendering: Rendering<readonly PeerView[]> = {
@@ -24,7 +24,7 @@ export const orgNodesRendering: Rendering<readonly PeerView[]> = {
     );
     const hasKeys = nodes.some(({ credential }) => credential !== undefined);
     const missing = nodes.filter(({ missesRevocations }) => missesRevocations).map(({ name }) => clean(name));
-    const unenforced = `\nRevocations do not act on ${missing.join(', ')}: \`mindmesh status\` says what to do.\n`;
+    const unenforced = `\nRevocations are not enforced on ${missing.join(', ')}: \`mindmesh status\` shows the fix.\n`;
     return [
       table(nodes, COLUMNS, display),
       hasKeys ? lacking.map(howTo).join('') : NO_KEYS,
@@ -44,5 +44,5 @@ function paintState({ credential }: PeerView, paint: Paint): (text: string) => s
 
 function howTo({ name, roles, cluster }: PeerView): string {
   const invite = `mindmesh org invite --roles ${roles.join(',')} --cluster ${cluster || 'local'}`;
-  return `\n${clean(name)}: run this on an issuer, and the line that it prints on the node:\n  ${clean(invite)}\n`;
+  return `\n${clean(name)}: run this on an issuer, then run the command that it prints on the node:\n  ${clean(invite)}\n`;
 }

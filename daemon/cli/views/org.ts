@@ -34,7 +34,7 @@ export const orgKeysRendering: Rendering<OrgKeysView> = {
         '',
       ),
       isOnNode
-        ? '\nwarning: the root key is in the data directory of a node, and would be lost or stolen with it. Move it to another machine, and name its folder there with --dir.\n'
+        ? '\nwarning: the root key is in the data directory of a node, and would be lost or stolen with it. Move it to another machine, and pass its folder there with --dir.\n'
         : '',
       '\nPartners add to their orgs.yaml:\n',
       `  orgs:\n    ${clean(org)}:\n      keys: [${clean(key)}]\n      network: ${clean(network)}\n      addresses: [HOST:${BORDER_PORT}]\n`,
@@ -149,7 +149,7 @@ export interface JoinedView {
 }
 
 const ORCHESTRATOR_NOTE = `
-This node will decide about events, and an invite carries no rules. Before you start it, copy from another orchestrator:
+This node will route events, but an invite does not include the routing rules. Before you start it, copy from another orchestrator:
   - routes, routing and approvals in mindmesh.yaml
   - orgs.yaml, if you have partners; on a tailnet, set overlay to find them
 \`mindmesh status\` warns while the rules of orchestrators differ.

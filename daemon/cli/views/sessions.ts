@@ -55,7 +55,7 @@ export const orderedRendering: Rendering<SessionOrdered> = {
 const TOLD: Readonly<Record<SessionOrdered['order'], string>> = {
   pause: 'pauses after its current step',
   resume: 'continues',
-  cancel: 'ends for good',
+  cancel: 'is cancelled permanently',
   steer: 'reads the message at its next turn',
 };
 

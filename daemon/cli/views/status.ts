@@ -72,7 +72,7 @@ function generals(view: StatusView, display: Display): string {
 
 function health({ concerns, unreported }: StatusView, display: Display): string {
   if (unreported === undefined) return concernList(concerns, display);
-  const unknown = `Not known: the health of ${clean(namesOf(unreported, display))}. Older builds report it only in their own \`mindmesh status\`.\n`;
+  const unknown = `Health unknown for ${clean(namesOf(unreported, display))}. Older builds report it only in their own \`mindmesh status\`.\n`;
   return `${concerns.length === 0 ? 'No problem is reported.\n' : concernList(concerns, display)}${unknown}`;
 }
 

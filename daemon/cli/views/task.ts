@@ -29,8 +29,8 @@ export function taskPart(task: TaskView, names: Names, display: Display): string
     ...(task.round === undefined
       ? []
       : [`retried ${task.round === 1 ? 'once' : `${task.round} times`} by an operator`]),
-    ...(task.supersededBy === undefined ? [] : [`obsolete: ${clean(task.supersededBy)} brought a newer state`]),
-    ...(task.dead === undefined ? [] : [`${display.paint.red('given up')}: ${clean(task.dead)}`]),
+    ...(task.supersededBy === undefined ? [] : [`superseded by the newer event ${clean(task.supersededBy)}`]),
+    ...(task.dead === undefined ? [] : [`${display.paint.red('dead letter')}: ${clean(task.dead)}`]),
     ...awaitsLines(task, display.paint),
     ...outlookLines(task, display),
     ...(task.result === undefined ? [] : resultLines(task.result, display)),
@@ -60,23 +60,23 @@ function attemptLine({ number, by, error }: TaskView['attempts'][number], names:
 function runLine({ run, phase, branches, cluster, attempt, since }: RunLine, { now, paint }: Display): string {
   const place = `in ${clean(cluster)} on ${clean(branches.join(', '))}`;
   const again = attempt === 1 ? '' : `, attempt ${attempt}`;
-  return `coding agent ${run} ${paint.bold(phase)} ${place}, since ${shortDuration(Math.max(0, now - since))}${again}`;
+  return `coding agent ${run} ${paint.bold(phase)} ${place}, for ${shortDuration(Math.max(0, now - since))}${again}`;
 }
 
 function awaitsLines({ awaits }: TaskView, { yellow }: Paint): string[] {
   if (awaits === undefined) return [];
   const { org, subject = '', textHash = '' } = awaits;
-  const whom = org === undefined ? 'an approval' : `a person of ${org}`;
+  const whom = org === undefined ? 'an approval' : `approval by ${org}`;
   const how = org === undefined ? `: \`mindmesh approvals approve ${subject} ${textHash.slice(0, 12)}\`` : '';
-  return [`${yellow('waits')} for ${clean(`${whom}${how}`)}`];
+  return [`${yellow('waiting')} for ${clean(`${whom}${how}`)}`];
 }
 
 /** When the task continues, and what a person can do before. */
 function outlookLines({ putOffUntil = 0, waitsFor, fix }: TaskView, { now, paint, width = WIDTH }: Display): string[] {
   const until = `until ${clock(putOffUntil)}; \`mindmesh dlq retry\` resumes it at once`;
   const putOff = putOffUntil > now ? [`${paint.yellow('postponed')} ${until}`] : [];
-  const cause = waitsFor?.service === undefined ? 'until its general works again' : `for ${waitsFor.service}`;
-  const waits = waitsFor && `${paint.yellow('waits')} ${clean(cause)}, retried at ${clock(waitsFor.until)}`;
+  const cause = waitsFor?.service === undefined ? 'for its general to recover' : `for ${waitsFor.service}`;
+  const waits = waitsFor && `${paint.yellow('waiting')} ${clean(cause)}, next retry at ${clock(waitsFor.until)}`;
   const rest = waits === undefined ? putOff : [...putOff, waits];
   return fix === undefined ? rest : [...rest, ...hanging('fix: ', 5, clean(fix), Math.max(40, width - 2))];
 }
@@ -135,14 +135,17 @@ function resultLines(result: Result, display: Display): string[] {
 
 /** What a result lacks and why, and which files needed no reading. */
 function incompleteLines({ incomplete, skipped, review }: Result, width: number): string[] {
-  const left = skipped === undefined ? [] : [`left out as generated, vendored or binary: ${skipped.join(', ')}`];
+  const left = skipped === undefined ? [] : [`skipped as generated, vendored or binary: ${skipped.join(', ')}`];
   if (incomplete === undefined) return left.flatMap((line) => hanging('', 2, clean(line), width));
   const { state, problem, retryAt } = incomplete;
   const unread = unreadText(incomplete);
-  const givenUp = review === undefined ? [] : ['given up: `/mindmesh review` at the pull request asks again'];
+  const givenUp =
+    review === undefined
+      ? []
+      : ['no more retries: comment `/mindmesh review` on the pull request to request another review'];
   return [
     `${shownState('done', state)}, because ${causeText(incomplete)}${problem === undefined ? '' : ` (${problem})`}`,
-    ...(unread === '' ? [] : [`not read whole: ${unread}`]),
+    ...(unread === '' ? [] : [`not fully read: ${unread}`]),
     ...(retryAt === undefined ? givenUp : [`retry by ${clock(retryAt)}, unless a newer commit replaces it`]),
     ...left,
   ].flatMap((line) => hanging('', 2, clean(line), width));

@@ -3,24 +3,24 @@ import type { Display, Rendering } from '../output/rendering.ts';
 import { type Column, table } from '../output/table.ts';
 import { clock, plural, shortPeer } from '../output/words.ts';
 
-const DROPPED = 'can no longer be checked: dropped after its retention';
+const DROPPED = 'can no longer be checked: deleted by retention';
 
 /** What people call a record of each type. */
 const WORDS: Readonly<Record<string, string>> = {
   event: 'event received',
-  distribution: 'decision who does it',
+  distribution: 'routing decision',
   accepted: 'task accepted',
   started: 'execution started',
   done: 'result',
   failed: 'failure',
   'handed-back': 'task handed back',
-  superseded: 'task obsolete',
-  dead: 'task given up',
+  superseded: 'task superseded',
+  dead: 'task dead-lettered',
   retried: 'retry by an operator',
   dropped: 'dead letter dropped',
   intended: 'effect planned',
   effect: 'effect done',
-  settled: 'end of the event',
+  settled: 'event settled',
 };
 
 const COLUMNS: readonly Column<VerifiedPart>[] = [
@@ -31,7 +31,7 @@ const COLUMNS: readonly Column<VerifiedPart>[] = [
   {
     head: 'CHECKED',
     cell: ({ state, reason }) =>
-      state === 'verified' ? 'yes' : state === 'dropped' ? DROPPED : `NO: ${reason ?? 'the signature is wrong'}`,
+      state === 'verified' ? 'yes' : state === 'dropped' ? DROPPED : `NO: ${reason ?? 'the signature is invalid'}`,
     paint: ({ state }, { green, yellow, red }) => (state === 'verified' ? green : state === 'dropped' ? yellow : red),
   },
   { head: 'EVENT', wide: true, cell: ({ eventId }) => eventId ?? '' },
@@ -65,7 +65,7 @@ function verdictOf({ events, parts, since }: VerifyView, { green, yellow, red }:
     parts.filter((part) => part.state === state).reduce((sum, part) => sum + (part.count ?? 1), 0);
   const about = since === undefined ? '' : ` of ${plural(events, 'event')} since ${clock(since)}`;
   const [verified, dropped, failed] = [count('verified'), count('dropped'), count('failed')];
-  const sound = `${plural(verified, 'part')}${about} ${verified === 1 ? 'is' : 'are'} as signed`;
+  const sound = `${plural(verified, 'part')}${about} ${verified === 1 ? 'has a valid signature' : 'have valid signatures'}`;
   if (failed > 0) return `${red('not verified')}: ${plural(failed, 'part')} failed, ${sound}`;
   if (dropped > 0) return `${yellow('incomplete')}: ${sound}, ${dropped} can no longer be checked`;
   return `${green('verified')}: ${sound}`;

@@ -12,9 +12,9 @@ export function waitingLines(waiting: ExplainView['waiting'], { paint }: Display
         `${paint.yellow('waiting')} ${clean(what)}: ${clean(reason)}${rule === undefined ? '' : ` (rule ${clean(rule)})`}`,
         ...absentOrgs.map(
           (org) =>
-            `  fix: \`mindmesh status\` says why ${clean(org)} is not connected. If it is, orgs.yaml must share ${clean(general)} here, and accept it at ${clean(org)}.`,
+            `  fix: \`mindmesh status\` shows why ${clean(org)} is not connected. If it is, orgs.yaml must share ${clean(general)} here, and accept it at ${clean(org)}.`,
         ),
-        `  ${absentOrgs.length > 0 ? 'or, if the route has self in its orgs' : 'fix'}: start a node ${clean(where)} that offers it (\`mindmesh run --role general --general ${clean(general)}\`) or make it active; it is then asked automatically.`,
+        `  ${absentOrgs.length > 0 ? 'or, if the route has self in its orgs' : 'fix'}: start a node ${clean(where)} that offers it (\`mindmesh run --role general --general ${clean(general)}\`) or set it to active; the task is then dispatched automatically.`,
       ].join('\n');
     })
     .map((lines) => `${lines}\n`)

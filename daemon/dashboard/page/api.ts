@@ -47,7 +47,7 @@ export class Refusal extends Error {
   readonly fix: string;
 
   constructor(status: number, { detail = '', fix = '' }: { readonly detail?: string; readonly fix?: string }) {
-    super(detail || `the node answered ${status}`);
+    super(detail || `the node returned HTTP ${status}`);
     this.status = status;
     this.fix = fix;
   }
@@ -78,14 +78,10 @@ export async function read<N extends EndpointName>(
   const [answer, next] = [await response.json(), response.headers.get(NEXT)];
   if (next === null) return { answer };
   if (pages <= 1) return { answer, next };
-  const rest = await read(
-    name,
-    { ...Object(request), cursor: next },
-    {
-      pages: pages - 1,
-      ...(signal && { signal }),
-    },
-  );
+  const rest = await read(name, Object.assign({}, request, { cursor: next }), {
+    pages: pages - 1,
+    ...(signal && { signal }),
+  });
   return { ...rest, answer: answer.concat(rest.answer) };
 }
 
@@ -109,7 +105,7 @@ export async function open(path: string, init: RequestInit): Promise<Response> {
   headers.set(PAGE_HEADER, '1');
   const response = await fetch(`${ROOT}${path}`, { ...init, headers }).catch((error: unknown) => {
     if (init.signal?.aborted) throw error;
-    throw new Refusal(0, { detail: 'the node does not answer', fix: 'The page tries again on its own.' });
+    throw new Refusal(0, { detail: 'the node is unreachable', fix: 'The page retries automatically.' });
   });
   if (response.ok) return response;
   throw new Refusal(response.status, await response.json().catch(() => ({})));

@@ -16,7 +16,7 @@ export function Help() {
     isHelpOpen.value = false;
   };
   return (
-    <Dialog title="Keys" close={close}>
+    <Dialog title="Keyboard shortcuts" close={close}>
       <Facts rows={KEYS} />
     </Dialog>
   );

@@ -49,9 +49,7 @@ function Page() {
   const Thing = id === '' ? undefined : THINGS[view];
   const List = LISTS[view];
   return (
-    <Shell>
-      {Thing ? <Thing key={id} id={id} /> : List ? <List /> : <Empty title={`There is no view ${view}.`} />}
-    </Shell>
+    <Shell>{Thing ? <Thing key={id} id={id} /> : List ? <List /> : <Empty title={`Page not found: ${view}`} />}</Shell>
   );
 }
 

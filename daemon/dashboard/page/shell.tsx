@@ -32,7 +32,7 @@ export function Shell({ children }: { readonly children: ComponentChildren }) {
   return (
     <div class="shell">
       <a class="skip" href="#content">
-        Skip the menu
+        Skip to content
       </a>
       <header class="menu">
         <a class="brand" href={hrefOf('events')}>
@@ -54,7 +54,7 @@ export function Shell({ children }: { readonly children: ComponentChildren }) {
               isHelpOpen.value = true;
             }}
           >
-            Keys
+            Keyboard shortcuts
           </button>
           <a href={`${ROOT}/docs`}>API</a>
         </div>
@@ -62,7 +62,7 @@ export function Shell({ children }: { readonly children: ComponentChildren }) {
       <main id="content" tabIndex={-1}>
         {isConnected.value === false && (
           <p class="banner" role="status">
-            The node does not answer. This page goes on by itself when it is back.
+            The node is unreachable. Reconnecting …
           </p>
         )}
         {children}

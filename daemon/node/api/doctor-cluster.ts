@@ -42,7 +42,7 @@ async function connect(namespace: string): Promise<KubeClient> {
 async function kubernetes({ jobs }: Config): Promise<string> {
   const client = await connect(jobs.namespace);
   for (const resource of ['jobs', 'pods', 'docsruns'] as const) await client.read({ resource, query: { limit: '1' } });
-  return `answers for the namespace ${jobs.namespace}`;
+  return `reachable, with access to the namespace ${jobs.namespace}`;
 }
 
 function probeChecks(parts: DoctorParts): readonly Check[] {
@@ -79,7 +79,7 @@ function findTargets({ loaded: { config }, roles, servers }: DoctorParts): Probe
 
 async function untestedPolicies(): Promise<string> {
   throw new Ailment(
-    'not tested: a Job measures it, and jobs.host lets this node start none',
+    'not tested: the test needs a Job, and jobs.host disables Jobs on this node',
     'Make sure that the network plugin enforces them: Flannel of Talos with kubeNetworkPoliciesEnabled, Cilium or Calico.',
   );
 }

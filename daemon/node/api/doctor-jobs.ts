@@ -8,8 +8,8 @@ import { remedyFor } from '../../kube/refusals.ts';
 
 type Settings = Pick<Config['jobs'], 'image' | 'namespace'>;
 
-const AGAIN = 'Call `mindmesh doctor` again: it continues with the same Job.';
-const JOBS_FIRST = 'Fix the check Jobs first.';
+const AGAIN = 'Run `mindmesh doctor` again: it reuses the same Job.';
+const JOBS_FIRST = 'Fix the Jobs check first.';
 const OR_OFF = 'If you need no coding agents, set jobs.host: off.';
 
 /** Judges by the probe Job whether runs can start. */
@@ -32,7 +32,7 @@ export function checkJobs(result: ProbeResult, { gatewayUrl }: ProbeTargets, { i
   if (gateway === 'ok') return `${ran} and reached the model gateway at ${gatewayUrl}`;
   throw new Ailment(
     `${ran}, but did not reach the model gateway at ${gatewayUrl}: ${gateway}`,
-    'Set jobs.gateway.url to a Service that leads to jobs.gateway.port of the orchestrators, and allow that port and DNS in the NetworkPolicy `runs`.',
+    'Set jobs.gateway.url to a Service that targets jobs.gateway.port of the orchestrators, and allow that port and DNS in the NetworkPolicy `runs`.',
   );
 }
 
@@ -57,12 +57,12 @@ export async function checkNetworkPolicies(
   });
   if (pod === undefined) {
     throw new Ailment(
-      'not tested: this orchestrator has no ports in a Pod that a Job could try',
-      'Ask an orchestrator in a Pod with an IPv4 address, the default http.host and a fixed jobs.gateway.port.',
+      'not tested: this orchestrator has no Pod ports that a Job could probe',
+      'Run it on an orchestrator in a Pod with an IPv4 address, the default http.host and a fixed jobs.gateway.port.',
     );
   }
-  if (result.state === 'starting') throw new Ailment('not tested: the Job that measures it is still starting', AGAIN);
-  if (result.state === 'failed') throw new Ailment('not tested: the Job that measures it did not run', JOBS_FIRST);
+  if (result.state === 'starting') throw new Ailment('not tested: the probe Job is still starting', AGAIN);
+  if (result.state === 'failed') throw new Ailment('not tested: the probe Job did not run', JOBS_FIRST);
   const { allowed, denied } = result.report;
   if (denied === 'ok') {
     throw new Ailment(
@@ -72,10 +72,10 @@ export async function checkNetworkPolicies(
   }
   // Without a model nothing listens on the gateway's port, but its reset shows as well that packets arrive.
   if (allowed === 'ok' || (allowed === 'ECONNREFUSED' && denied === 'timeout')) {
-    return `enforced: a Job gets through to port ${pod.allowed} of this orchestrator, but not to port ${pod.denied}`;
+    return `enforced: a Job can reach port ${pod.allowed} of this orchestrator, but not port ${pod.denied}`;
   }
   throw new Ailment(
-    `not tested: a Job does not reach even the model gateway's port ${pod.allowed} of this orchestrator (${allowed})`,
+    `not tested: a Job cannot even reach the model gateway's port ${pod.allowed} of this orchestrator (${allowed})`,
     'Configure a model, and allow that port in the NetworkPolicy `runs`.',
   );
 }

@@ -24,7 +24,7 @@ export async function proxy(config: Config, platform: Platform): Promise<string>
     const hosts = servers.filter(({ via }) => (via !== undefined) === isProxied).map(({ url }) => url.host);
     return hosts.length === 0 ? [] : [`${how}: ${[...new Set(hosts)].join(', ')}`];
   };
-  return [...given, ...list('through it', true), ...list('direct', false)].join('; ');
+  return [...given, ...list('proxied', true), ...list('direct', false)].join('; ');
 }
 
 export function authorities(): string {
@@ -32,7 +32,7 @@ export function authorities(): string {
   const given = processNetwork().caFiles.map(
     ({ variable, path, certificates }) => `, and ${certificates.length} in ${path} (${variable})`,
   );
-  return `those of Node and of the system${given.join('')}`;
+  return `the CAs of Node and of the system${given.join('')}`;
 }
 
 /** Shorter than the limit of a check, so that git has ended by then. */
@@ -44,15 +44,15 @@ export async function git({ node }: Config, { addresses }: Platform): Promise<st
   const url = new URL(`${addresses.siteUrl}/`);
   const home = await mkdtemp(join(node.dataDir, 'doctor-'));
   const signal = AbortSignal.timeout(GIT_MS);
-  const fix = `Let git reach ${url.host} as the API is reached: without it, code can be neither searched nor changed.`;
+  const fix = `Give git the same access to ${url.host} as the API client (proxy, CAs): code search and changes need it.`;
   try {
     const protocol = url.protocol === 'http:' ? 'http' : 'https';
     const program = new Git({ home, gitDir: join(home, 'git'), workTree: home, protocol });
     const { isUnreached, problem } = await program.attempt(['ls-remote', url.href], { signal });
     if (isUnreached) throw new Ailment(problem, fix);
-    return `it reaches ${url.host}`;
+    return `${url.host} is reachable`;
   } catch (error) {
-    throw signal.aborted ? new Ailment(`${url.host} does not answer within ${GIT_MS / 1_000} s`, fix) : error;
+    throw signal.aborted ? new Ailment(`${url.host} timed out after ${GIT_MS / 1_000} s`, fix) : error;
   } finally {
     await rm(home, { recursive: true, force: true });
   }

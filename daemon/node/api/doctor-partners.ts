@@ -10,7 +10,7 @@ export function partnerChecks(facts: PartnerFacts | undefined, members: readonly
     name: `partner ${state.name}`,
     look: async () => {
       if (state.connections > 0) return 'connected';
-      if (callsAnother(state, members)) return 'not connected here, and left to another orchestrator';
+      if (callsAnother(state, members)) return 'not connected to this node; another orchestrator handles it';
       const { problem, fix } = absenceOf(state, facts.own);
       throw new Ailment(problem, fix, { isMild: state.obstacles.length === 0 });
     },
@@ -26,5 +26,5 @@ export function assertPartnerClocks(facts: PartnerFacts | undefined): void {
   const fix = 'Synchronize the nodes of both orgs with a time server.';
   if (having('differ') !== '') throw new Ailment(`is behind that of ${having('differ')}`, fix);
   if (having('unknown') === '') return;
-  throw new Ailment(`may differ from that of ${having('unknown')}: a credential is refused`, fix, { isMild: true });
+  throw new Ailment(`may differ from that of ${having('unknown')}: a credential was rejected`, fix, { isMild: true });
 }

@@ -48,7 +48,7 @@ export function checkStoreVolume(pod: unknown, dataDir: string): string {
   if (claim !== undefined) return `the store is on the PersistentVolumeClaim ${claim}`;
   const type = Object.keys(volume ?? {}).find((key) => key !== 'name');
   const fix = 'Move the store to a PersistentVolumeClaim (docs/kubernetes.md#move-to-volumes).';
-  if (type === undefined) throw new Ailment('the store is on no volume, so a restart erases it', fix);
+  if (type === undefined) throw new Ailment('the store is not on a volume, so a restart erases it', fix);
   if (type === 'emptyDir' || type === 'ephemeral') {
     throw new Ailment(`the store is on an ${type} volume, which a drain erases`, fix);
   }
@@ -63,7 +63,7 @@ export async function checkStorageClass(client: KubeClient, wanted: string | und
   const found = classes.find(({ name, annotations }) =>
     wanted === undefined ? DEFAULT_CLASS.some((key) => annotations[key] === 'true') : name === wanted,
   );
-  if (found !== undefined) return `code runs have the StorageClass ${found.name}`;
+  if (found !== undefined) return `code runs use the StorageClass ${found.name}`;
   throw new Ailment(
     `there is no ${wanted === undefined ? 'default StorageClass' : `StorageClass ${wanted}`} for the workspaces of code runs`,
     classes.length === 0

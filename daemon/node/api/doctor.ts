@@ -59,11 +59,12 @@ function overlayChecks({ overlay }: Core): readonly Check[] {
     name,
     look: async () => {
       const found = await addresses().catch((error: unknown) => {
-        throw new Ailment(messageOf(error), 'Check the section overlay of the configuration, and `tailscale status`.');
+        throw new Ailment(messageOf(error), 'Check the overlay section of the configuration, and `tailscale status`.');
       });
-      if (found.length > 0) return `knows ${found.length} machines with nodes of this org`;
-      const fix = 'Give the other machines one of the tags in overlay.tags, and let the access rules show them.';
-      throw new Ailment('it knows no machine with a node of this org', fix);
+      if (found.length > 0) return `found ${found.length} machines with nodes of this org`;
+      const fix =
+        'Give the other machines one of the tags in overlay.tags, and make them visible to this one in the ACLs.';
+      throw new Ailment('found no machine with a node of this org', fix);
     },
   }));
 }
@@ -77,10 +78,10 @@ async function peers({ roster, mesh, card }: Core): Promise<string> {
   const times = await Promise.allSettled(called.map(({ peer }) => mesh.ping(peer)));
   const silent = called.filter((_, i) => times[i]?.status === 'rejected').map(({ presence }) => presence.card.name);
   if (silent.length > 0) {
-    throw new Ailment(`${silent.join(', ')} did not answer`, 'Check the network between the nodes, and their logs.');
+    throw new Ailment(`${silent.join(', ')} did not respond`, 'Check the network between the nodes, and their logs.');
   }
   const slowest = Math.max(0, ...times.flatMap((time) => (time.status === 'fulfilled' ? [time.value] : [])));
-  const answers = called.length === 0 ? '' : `, ${called.length} answered within ${Math.ceil(slowest)} ms`;
+  const answers = called.length === 0 ? '' : `, ${called.length} responded within ${Math.ceil(slowest)} ms`;
   return `${others.length} live${answers}`;
 }
 
@@ -95,7 +96,7 @@ function clock({ roster, card }: Core, { others }: HealthParts['roles']): string
   const [worst] = drifts.sort((a, b) => Math.abs(b.driftMs) - Math.abs(a.driftMs));
   if (worst === undefined || Math.abs(worst.driftMs) < DRIFT_MS) {
     assertPartnerClocks(others?.partners());
-    return worst === undefined ? 'there is no other node to compare it with' : 'agrees with the other nodes';
+    return worst === undefined ? 'there is no other node to compare it with' : 'in sync with the other nodes';
   }
   const seconds = Math.round(Math.abs(worst.driftMs) / 1_000);
   throw new Ailment(`differs from that of ${worst.name} by ${seconds} s`, 'Synchronize both with a time server.');
@@ -105,10 +106,12 @@ function credential(core: Core): string {
   const gap = ownRevocation(core) ?? ownCredentialGap(core) ?? partnerCredentialGap(core);
   if (gap !== undefined) throw new Ailment(gap.message, gap.fix);
   const facts = core.membership.facts();
-  const fix = 'See `mindmesh org nodes`: it says how to get one.';
+  const fix = '`mindmesh org nodes` shows how to get one.';
   if (facts?.problem !== undefined) throw new Ailment(facts.problem, fix);
   if (facts?.endsAt === undefined) {
-    return core.orgPolicy.orgs().length === 0 ? 'this org needs none' : 'none: only orchestrators meet partners';
+    return core.orgPolicy.orgs().length === 0
+      ? 'not required in this org'
+      : 'not required: only orchestrators connect to partners';
   }
   const end = new Date(facts.endsAt).toISOString();
   if (facts.endsAt <= core.runtime.wall()) throw new Ailment(`it expired at ${end}`, fix);
@@ -118,9 +121,10 @@ function credential(core: Core): string {
 }
 
 function policy({ orgPolicy }: Core): string {
-  if (orgPolicy.problem !== undefined) throw new Ailment(orgPolicy.problem, 'Correct it: `mindmesh policy test`.');
+  if (orgPolicy.problem !== undefined)
+    throw new Ailment(orgPolicy.problem, 'Fix the file, and check it with `mindmesh policy test`.');
   const orgs = orgPolicy.orgs();
-  return orgs.length === 0 ? 'names no other org' : `names ${orgs.map(({ name }) => name).join(', ')}`;
+  return orgs.length === 0 ? 'no partner orgs' : `partner orgs: ${orgs.map(({ name }) => name).join(', ')}`;
 }
 
 /** A disk that needs longer for each write slows down every acknowledgement. */
@@ -143,15 +147,15 @@ async function store({ node }: Config, { store: { damage } }: Core): Promise<str
   const took = Math.ceil(performance.now() - startedAt);
   if (took < SLOW_SYNC_MS) return `writes and syncs in ${took} ms`;
   const fix = 'Put node.dataDir on a local SSD: each acknowledgement waits for the disk.';
-  throw new Ailment(`needs ${took} ms to write and sync`, fix, { isMild: true });
+  throw new Ailment(`takes ${took} ms to write and sync`, fix, { isMild: true });
 }
 
 async function encryption({ node }: Config): Promise<string> {
   const found = await encryptionOf(node.dataDir);
   if (found === 'encrypted') return 'the disk is encrypted';
   const problem =
-    found === 'plain' ? 'the kernel does not encrypt the disk' : 'this node cannot tell whether its disk is encrypted';
-  const fix = `Put ${node.dataDir} on an encrypted volume, such as LUKS. Ignore this if the disk encrypts itself.`;
+    found === 'plain' ? 'the disk is not encrypted by the OS' : 'cannot determine whether the disk is encrypted';
+  const fix = `Put ${node.dataDir} on an encrypted volume, such as LUKS. Ignore this if the hardware or the provider encrypts it.`;
   throw new Ailment(problem, fix, { isMild: true });
 }
 
@@ -164,14 +168,14 @@ function modelChecks({ model }: Config): readonly Check[] {
       const wanted = provider.models.map(({ name }) => name);
       const offered = await modelsOf(provider, wanted.join(', '));
       const missing = offered === undefined ? [] : wanted.filter((name) => !offered.includes(name));
-      if (missing.length === 0) return offered === undefined ? 'it answers' : `it offers ${wanted.join(', ')}`;
-      const fix = 'Name models that it offers, or ask your provider for access.';
-      throw new Ailment(`it does not list ${missing.join(', ')}`, fix, { isMild: true });
+      if (missing.length === 0) return offered === undefined ? 'reachable' : `available: ${wanted.join(', ')}`;
+      const fix = 'Configure models that it offers, or ask your provider for access.';
+      throw new Ailment(`the provider does not list ${missing.join(', ')}`, fix, { isMild: true });
     },
   }));
 }
 
 async function probeForge({ client }: Platform): Promise<string> {
   await client?.probe();
-  return 'it accepts the credentials of this node';
+  return 'authenticated';
 }

@@ -20,19 +20,23 @@ export function credentialTrouble({ self, credential, refusal }: ConcernFacts): 
     ...(org === self.org
       ? []
       : [
-          warning('org', `the credential is of the org ${org}, but node.org is ${self.org}`, `Set node.org to ${org}.`),
+          warning(
+            'org',
+            `the credential belongs to the org ${org}, but node.org is ${self.org}`,
+            `Set node.org to ${org}.`,
+          ),
         ]),
-    ...(credential.leftMs === undefined ? [warning('org', `this node gets no credential${why}`, RENEW)] : []),
-    ...(leftMs <= 0 ? [error('org', `the credential has expired, so other orgs refuse this node${why}`, RENEW)] : []),
+    ...(credential.leftMs === undefined ? [warning('org', `this node cannot get a credential${why}`, RENEW)] : []),
+    ...(leftMs <= 0 ? [error('org', `the credential has expired, so other orgs reject this node${why}`, RENEW)] : []),
     ...overdueRenewal(leftMs, why),
     ...(issuerLeftMs < ISSUER_SHORT_MS
       ? [
           warning(
             'org',
             issuerLeftMs > 0
-              ? `the issuing key ends in ${countOf(issuerLeftMs, DAY_MS, 'day')}`
-              : 'the issuing key has expired: no node gets or renews a credential here',
-            'Create a new one where the root key is (`mindmesh org issuer`), and copy it to each issuer.',
+              ? `the issuing key expires in ${countOf(issuerLeftMs, DAY_MS, 'day')}`
+              : 'the issuing key has expired: this node cannot issue or renew credentials',
+            'Create a new one on the machine with the root key (`mindmesh org issuer`), and copy it to each issuer.',
           ),
         ]
       : []),
@@ -41,8 +45,8 @@ export function credentialTrouble({ self, credential, refusal }: ConcernFacts): 
 
 export function overdueRenewal(leftMs: number, why = ''): Concern[] {
   if (leftMs <= 0 || leftMs >= SHORT_MS) return [];
-  const problem = `the credential ends in ${countOf(leftMs, HOUR_MS, 'hour')}, and is not renewed${why}`;
-  return [warning('org', `${problem}; other orgs refuse this node from then on`, RENEW)];
+  const problem = `the credential expires in ${countOf(leftMs, HOUR_MS, 'hour')}, and has not been renewed${why}`;
+  return [warning('org', `${problem}; other orgs will then reject this node`, RENEW)];
 }
 
 function countOf(ms: number, unit: number, name: string): string {

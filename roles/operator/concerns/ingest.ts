@@ -30,7 +30,7 @@ export function refusedDeliveries({ refusedHooks = [] }: ConcernFacts): Concern[
   return refusedHooks.map(({ hook, count, problem, fix }) => {
     const which = count === 1 ? 'the last delivery' : `the last ${count} deliveries`;
     const refused = `${which} of the webhook ${hook} ${count === 1 ? 'was' : 'were'} refused: ${problem}`;
-    return error('ingest', refused, `${fix} Then have the sender deliver again.`);
+    return error('ingest', refused, `${fix} Then redeliver from the sender.`);
   });
 }
 
@@ -38,9 +38,9 @@ export function missingSweep({ self, members, lacksSweep, uptimeMs }: ConcernFac
   const others = members.filter(({ peer, live, presence }) => live && peer !== self.peer && !presence.draining);
   const isSwept = others.some(({ presence: { card } }) => card.org === self.org && card.sweeps !== undefined);
   if (!lacksSweep || isSwept || (others.length === 0 && uptimeMs < SETTLING_MS)) return [];
-  const problem = 'the sweep for missed webhooks is off: what GitHub sends while no aggregator answers is lost';
+  const problem = 'the sweep for missed webhooks is off: GitHub deliveries are lost while no aggregator is reachable';
   const fix =
-    'Set github.app on the aggregators, or list the webhooks in ingest.github.sweep.hooks: docs/github.md. To do without, set that key to [].';
+    'Set github.app on the aggregators, or list the webhooks in ingest.github.sweep.hooks: docs/github.md. To silence this warning, set that key to [].';
   return [warning('ingest', problem, fix)];
 }
 
@@ -49,13 +49,13 @@ export function missingAggregator({ self, members }: ConcernFacts): Concern[] {
   const known = members.filter(({ presence: { card } }) => card.org === self.org && card.roles.includes('aggregator'));
   const isLive = known.some(({ live, presence }) => live && !presence.draining);
   if (known.length === 0 || isLive || self.roles.includes('aggregator')) return [];
-  const problem = `no aggregator of ${self.org} is live: webhooks are not answered`;
+  const problem = `no aggregator of ${self.org} is live: webhooks cannot be received`;
   return [error('ingest', problem, 'Start one, or fix the connection to it.')];
 }
 
 export function sweepTrouble({ sweeps = [] }: ConcernFacts): Concern[] {
   return sweeps.map(({ hook, problem, fix }) =>
-    warning('ingest', `cannot look for missed deliveries of the webhook ${hook}: ${problem}`, fix),
+    warning('ingest', `cannot check for missed deliveries of the webhook ${hook}: ${problem}`, fix),
   );
 }
 
@@ -63,7 +63,7 @@ export function missingCopies({ self, members, copiesWanted, uptimeMs }: Concern
   if (uptimeMs < SETTLING_MS) return [];
   const others = members.filter(({ peer, presence: { card } }) => peer !== self.peer && card.org === self.org);
   if (!copiesWanted || others.some(({ connected }) => connected)) return [];
-  const problem = `ingest.ack is peer, but no other node of ${self.org} is connected: events are stored and answered 503`;
+  const problem = `ingest.ack is peer, but no other node of ${self.org} is connected: events are stored, but senders get 503`;
   return [error('ingest', problem, 'Start another node, fix the connection to it, or set ingest.ack to disk.')];
 }
 

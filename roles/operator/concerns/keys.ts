@@ -9,7 +9,7 @@ export const KEY_NOTICE_MS = 14 * DAY_MS;
 
 export function refusedKeys({ refusedKeys = [] }: ConcernFacts): Concern[] {
   return refusedKeys.map(({ about, service, origin, refusal }) =>
-    error(about, `${service} refuses the key in ${origin}: ${refusal}`, replaceKeyFix(origin)),
+    error(about, `${service} rejects the key in ${origin}: ${refusal}`, replaceKeyFix(origin)),
   );
 }
 
@@ -40,7 +40,7 @@ export function missingGitHubCredential({ self, members, servesGitHub }: Concern
     .filter(({ org, asksGitHub, generals }) => org === self.org && !asksGitHub && generals.some(needsGitHub));
   if (blind.length === 0) return [];
   const names = blind.map(({ name }) => name).sort();
-  const problem = `there is no GitHub credential on ${names.join(', ')}: generals there read no diff and write nothing`;
+  const problem = `there is no GitHub credential on ${names.join(', ')}: generals there cannot read diffs or write to GitHub`;
   return [warning('github', problem, 'Set github.app or github.token there, and restart: docs/github.md.')];
 }
 

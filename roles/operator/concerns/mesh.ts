@@ -21,17 +21,17 @@ export function lonelyNode({ self, listed, joined, joinProblems = [], members, u
     if (uptimeMs < SETTLING_MS || members.some(({ peer, live }) => live && peer !== self.peer)) return [];
     const tried = joinProblems.map(({ where, problem }) => `${where}: ${problem}`).join('; ');
     const fix = 'Check that the name resolves to running nodes, and that all nodes have the same mesh.secret.';
-    return [warning('mesh', `no peer was found behind ${joined.join(', ')}${tried && ` (${tried})`}`, fix)];
+    return [warning('mesh', `no peer was found at ${joined.join(', ')}${tried && ` (${tried})`}`, fix)];
   }
   if (listed.length > 0) return [];
   const missing = ROLES.filter((role) => !self.roles.includes(role));
   if (missing.length === 0) return [];
-  const problem = `this node knows no peers, and has no role ${missing.join(' or ')} itself`;
+  const problem = `this node has no peers, and lacks the ${missing.length === 1 ? 'role' : 'roles'} ${missing.join(' and ')}`;
   return [
     error(
       'mesh',
       problem,
-      'List the nodes in mesh.peers of each other, addresses with peer ids, or set mesh.join and mesh.secret.',
+      'List the other nodes in mesh.peers of each node, with address and peer id, or set mesh.join and mesh.secret.',
     ),
   ];
 }
@@ -39,9 +39,9 @@ export function lonelyNode({ self, listed, joined, joinProblems = [], members, u
 /** Known peers stay connected, so nothing else would reveal an expired API key. */
 export function staleOverlay({ overlayProblems = [], uptimeMs }: ConcernFacts): Concern[] {
   if (uptimeMs < SETTLING_MS) return [];
-  const fix = 'Check the section overlay of the configuration, and `tailscale status`.';
+  const fix = 'Check the overlay section of the configuration, and `tailscale status`.';
   return overlayProblems.map(({ where, problem }) =>
-    warning('mesh', `new machines of the tailnet are not found (${where}: ${problem})`, fix),
+    warning('mesh', `cannot discover new machines on the tailnet (${where}: ${problem})`, fix),
   );
 }
 
@@ -73,7 +73,7 @@ export function unlistedNodes({ self, unlisted = [] }: ConcernFacts): Concern[] 
     .map(({ name, peer }) =>
       error(
         'mesh',
-        `${name} is in the mesh but not in the list of this node: no work passes between them`,
+        `${name} is in the mesh but not in the peer list of this node: they cannot exchange work`,
         `Add ${peer} to mesh.peers here and this node there, or set the same mesh.secret on all nodes.`,
       ),
     );
@@ -89,7 +89,7 @@ export function absentPeers({ listed, members, now, uptimeMs }: ConcernFacts): C
         warning(
           'mesh',
           `${who} has not been heard from since this node started`,
-          'Check that it runs, that mesh.peers has the right address and peer id, and that it lists this node.',
+          'Check that it is running, that mesh.peers has the right address and peer id, and that it lists this node.',
         ),
       ];
     }
@@ -99,7 +99,7 @@ export function absentPeers({ listed, members, now, uptimeMs }: ConcernFacts): C
       warning(
         'mesh',
         `${who} has not been heard from for ${seconds} s`,
-        'Check that it runs and is reachable. It is dialled again automatically.',
+        'Check that it is running and reachable. The connection is retried automatically.',
       ),
     ];
   });
@@ -119,8 +119,8 @@ export function twinNodes({ twins = [] }: ConcernFacts): Concern[] {
   return twins.map(({ peer, processes }) =>
     error(
       'mesh',
-      `the key ${peer} runs twice, so work gets stuck: ${processes.join(' and ')}`,
-      'Stop the copy. To run it as a node of its own, start it with an empty data directory.',
+      `two processes use the node key ${peer}, so work gets stuck: ${processes.join(' and ')}`,
+      'Stop the copy. To run it as a separate node, start it with an empty data directory.',
     ),
   );
 }
@@ -145,6 +145,6 @@ export function differingOrchestrators({ self, members }: ConcernFacts): Concern
       .sort();
     const restart = setting === 'orgs.yaml' ? 'No restart is needed.' : 'Restart those that you change.';
     const fix = `Give every orchestrator the same ${setting}. ${restart}`;
-    return [warning('settings', `the orchestrators differ in ${setting}: ${sides.join(' against ')}`, fix)];
+    return [warning('settings', `the orchestrators differ in ${setting}: ${sides.join(' vs. ')}`, fix)];
   });
 }

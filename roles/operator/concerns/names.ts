@@ -12,7 +12,7 @@ export function takenNames({ members, partners }: Pick<ConcernFacts, 'partners' 
   return [...new Set(taken.map(({ name }) => name))].map((name) =>
     warning(
       'work',
-      `the custom general ${name} has a name that ${isReservedName(name) ? 'the mesh uses itself' : 'stands for the general of a partner'}, so their work is mixed up`,
+      `the custom general ${name} has a name that ${isReservedName(name) ? 'is reserved by the mesh' : 'is reserved for a partner’s general'}, so their tasks collide`,
       'Rename it in its folder, in `generals` and in the routes.',
     ),
   );

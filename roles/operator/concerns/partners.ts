@@ -58,8 +58,8 @@ export function absenceOf({ name, obstacles, hasAddresses }: PartnerState, own: 
 
 function silent(org: string): Absence {
   return {
-    problem: 'it has not called',
-    fix: `Ask ${org} what its \`mindmesh status\` says: it needs the address of this node's border.port in its orgs.yaml. Or add its addresses to orgs.yaml here.`,
+    problem: 'no inbound connection from it',
+    fix: `Ask ${org} to check \`mindmesh status\`: it needs the address of this node's border.port in its orgs.yaml. Or add its addresses to orgs.yaml here.`,
   };
 }
 
@@ -67,28 +67,31 @@ function explain(org: string, { cause, detail }: Obstacle, own: PartnerFacts['ow
   switch (cause) {
     case 'no-credential':
       return {
-        problem: 'this node has no credential, so its border is closed',
-        fix: 'Create the keys of your org with `mindmesh org init`. If it has some, `mindmesh org nodes` on an issuer says how this node gets a credential.',
+        problem: 'this node has no credential, so its border port is closed',
+        fix: 'Create the keys of your org with `mindmesh org init`. If they already exist, `mindmesh org nodes` on an issuer shows how this node gets a credential.',
       };
     case 'closed':
-      return { problem: `the border cannot open: ${detail}`, fix: 'Correct border.host or border.port, and restart.' };
+      return {
+        problem: `cannot open the border port: ${detail}`,
+        fix: 'Correct border.host or border.port, and restart.',
+      };
     case 'credential':
-      return { problem: `its credential is refused here: ${detail}`, ...remedyOf(org, detail) };
+      return { problem: `this node rejects its credential: ${detail}`, ...remedyOf(org, detail) };
     case 'refused':
       return {
         problem: `it does not accept the credential of this node (${detail})`,
-        fix: `\`mindmesh status\` at ${org} says why. Its orgs.yaml needs ${own.org} with network: ${own.network} and the \`keys\` in DATA_DIR/org/credential.json of this node, and both clocks must agree.`,
+        fix: `\`mindmesh status\` at ${org} shows why. Its orgs.yaml needs ${own.org} with network: ${own.network} and the \`keys\` in DATA_DIR/org/credential.json of this node, and both clocks must agree.`,
         clocks: 'unknown',
       };
     case 'outside':
       return {
-        problem: `it has not called, but a call from ${detail} was refused as outside border.networks`,
+        problem: `no inbound connection from it, but one from ${detail} was refused as outside border.networks`,
         fix: `If that address belongs to ${org}, add it to border.networks and restart this node.`,
       };
     case 'unanswered':
       return {
         problem: detail,
-        fix: `Ask ${org} to add the address of this node to its border.networks, and check that its addresses in orgs.yaml lead to its border.port.`,
+        fix: `Ask ${org} to add the address of this node to its border.networks, and check that its addresses in orgs.yaml point to its border.port.`,
       };
     case 'unreachable':
       return {
@@ -105,9 +108,9 @@ function remedyOf(org: string, problem: string): Omit<Absence, 'problem'> {
   if (/ is not valid before /.test(problem)) {
     return { fix: `Synchronize this node and those of ${org} with a time server.`, clocks: 'differ' };
   }
-  const renew = `${org} must give its orchestrator a new credential: \`mindmesh status\` there says how.`;
+  const renew = `${org} must give its orchestrator a new credential: \`mindmesh status\` there shows how.`;
   if (/ expired at /.test(problem)) {
-    return { fix: `${renew} If that time has not come yet, correct the clock of this node.`, clocks: 'unknown' };
+    return { fix: `${renew} If that time is still in the future, correct the clock of this node.`, clocks: 'unknown' };
   }
   if (/ is revoked$|^it does not have the role /.test(problem)) return { fix: renew };
   // Nothing is proven about such a caller, so its key is never suggested.

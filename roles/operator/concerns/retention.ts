@@ -11,7 +11,7 @@ export function heldRetention({ retentionHolds = [], members }: ConcernFacts): C
   return [...Map.groupBy(retentionHolds, ({ by }) => by).values()].flatMap(([hold]) => {
     if (hold === undefined) return [];
     const [cause, fix] = causeOf(hold, namesOf);
-    return [warning('log', `retention is held back, so the store grows: ${cause}`, fix)];
+    return [warning('log', `retention is blocked, so the store keeps growing: ${cause}`, fix)];
   });
 }
 
@@ -20,20 +20,23 @@ function causeOf(hold: Hold, namesOf: (peers?: readonly PeerId[]) => string): re
     const names = namesOf(hold.peers);
     return [
       `old records have not reached ${names}`,
-      `Start ${names}, or fix the connection. A node that takes no records for a day is not waited for.`,
+      `Start ${names}, or fix the connection. A node that has not replicated for a day no longer blocks retention.`,
     ];
   }
   const [item, end] = describe(hold.item);
   if (hold.by === 'refusal') {
-    return [`${item} waits, and this node cannot copy its records: ${hold.problem}`, `To free the log, ${end}.`];
+    return [
+      `${item} is pending, and this node cannot copy its records: ${hold.problem}`,
+      `To unblock retention, ${end}.`,
+    ];
   }
   if (hold.by === 'cut-off') {
     const fix = `Start an orchestrator, or fix the connection to the other nodes, or ${end}.`;
-    return [`${item} waits, and this node is cut off from its peers or from every orchestrator`, fix];
+    return [`${item} is pending, and this node is cut off from its peers or from every orchestrator`, fix];
   }
   const names = namesOf(hold.peers);
   return [
-    `${item} waits, and the build of ${names} cannot keep it beyond the retention`,
+    `${item} is pending, and the build of ${names} cannot keep it beyond the retention period`,
     `Upgrade ${names}, or ${end}.`,
   ];
 }
@@ -42,7 +45,10 @@ function causeOf(hold: Hold, namesOf: (peers?: readonly PeerId[]) => string): re
 function describe(item: WaitingItem): readonly [name: string, end: string] {
   switch (item.kind) {
     case 'open-event':
-      return [`event ${item.eventId}`, `end the event: \`mindmesh explain ${item.eventId}\` shows what it waits for`];
+      return [
+        `event ${item.eventId}`,
+        `resolve the event: \`mindmesh explain ${item.eventId}\` shows what it waits for`,
+      ];
     case 'dead-letter':
       return [
         `the dead letter of ${item.eventId}`,

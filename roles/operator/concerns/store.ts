@@ -4,11 +4,11 @@ import { type ConcernFacts, error, SETTLING_MS, warning } from './concern.ts';
 const MAKE_ROOM = 'Free space or enlarge the volume; the node then resumes automatically.';
 
 export const DAMAGE_FIX =
-  'Stop the node, run `mindmesh check --repair` there, and start it: it fetches what is missing from its peers. In Kubernetes, if peers have its events, delete the Pod and any PersistentVolumeClaim of it instead. Have the disk tested.';
+  'Stop the node, run `mindmesh check --repair` there, and start it: it fetches what is missing from its peers. In Kubernetes, if peers have its events, delete the Pod and any PersistentVolumeClaim of it instead. Check the disk for hardware errors.';
 
 export function damagedStore({ damage }: ConcernFacts): Concern[] {
   if (damage === undefined) return [];
-  return [error('store', `the store is damaged, so this node takes no events and no work: ${damage}`, DAMAGE_FIX)];
+  return [error('store', `the store is damaged, so this node accepts no events or tasks: ${damage}`, DAMAGE_FIX)];
 }
 
 export function diskTrouble({ room }: ConcernFacts): Concern[] {
@@ -22,9 +22,9 @@ export function diskTrouble({ room }: ConcernFacts): Concern[] {
     case 'calm':
       return [];
     case 'hold':
-      return [warning('disk', `${left}: this node makes no new offers`, MAKE_ROOM)];
+      return [warning('disk', `${left}: this node dispatches no new tasks`, MAKE_ROOM)];
     case 'busy':
-      return [warning('disk', `${left}: this node makes no new offers and accepts no new work`, MAKE_ROOM)];
+      return [warning('disk', `${left}: this node neither dispatches nor accepts new tasks`, MAKE_ROOM)];
     case 'closed':
       return [
         error('disk', `${left}, less than the reserve of ${toMib(reserveBytes)} MiB: webhooks get 503`, MAKE_ROOM),
@@ -60,8 +60,8 @@ export function logTrouble({ unreadable, refused = 0, quarantined }: ConcernFact
       : [
           warning(
             'log',
-            `${refused} records do not count, because the credentials of their writers do not allow them`,
-            'Find their writers with `mindmesh org nodes`. Give them credentials that fit, or revoke them.',
+            `${refused} records are ignored, because the credentials of their writers do not allow them`,
+            'Find their writers with `mindmesh org nodes`. Give them credentials with the required roles, or revoke them.',
           ),
         ]),
     ...quarantined.map((log) =>
@@ -81,8 +81,8 @@ export function notReady({ awaited, draining, uptimeMs }: ConcernFacts): Concern
     logs === 0 ? 'records of its peers' : `records of ${logs} ${logs === 1 ? 'log' : 'logs'} that its peers announced`;
   const fix =
     links === 0
-      ? 'No peer is connected to copy them from. Start one, or fix the connection.'
-      : 'They are being copied. If this lasts, check the log of this node and the peers listed above.';
+      ? 'No peer is connected to replicate them from. Start one, or fix the connection.'
+      : 'They are being replicated. If this persists, check the log of this node and the peers listed above.';
   return [warning('log', `this node is not ready: it is waiting for ${what}`, fix)];
 }
 

@@ -12,7 +12,7 @@ export function missingOrchestrator(facts: ConcernFacts): Concern[] {
   return [
     error(
       'work',
-      `no orchestrator of ${facts.self.org} is live: events are stored and wait`,
+      `no orchestrator of ${facts.self.org} is live: events are stored, but not processed`,
       'Start one, or fix the connection to it.',
     ),
   ];
@@ -53,8 +53,8 @@ export function contestedBranches({ contested = [] }: ConcernFacts): Concern[] {
   return contested.map((branch) =>
     warning(
       'work',
-      `two runs hold ${branch}`,
-      'Git refuses the second push, and that run starts again. List both: mindmesh locks',
+      `two runs hold the lock on ${branch}`,
+      'Git rejects the second push, and that run restarts. `mindmesh locks` lists both.',
     ),
   );
 }
@@ -87,11 +87,11 @@ export function awayServices(facts: ConcernFacts): Concern[] {
   return [...Map.groupBy(away, ({ service = '' }) => service)].map(([service, resting]) => {
     const name = serviceName(service);
     const since = timeOf(Math.min(...resting.map((each) => each.since)));
-    const problem = `${name} has been away since ${since} for ${placesOf(resting)}: ${waitingFor(resting, facts)}`;
+    const problem = `${name} has been unavailable since ${since} for ${placesOf(resting)}: ${waitingFor(resting, facts)}`;
     return warning(
       service,
       problem,
-      'Work resumes automatically. If this lasts, check the address, the key and its limits.',
+      'Work resumes automatically. If this persists, check the address, the key and its rate limits.',
     );
   });
 }
@@ -105,7 +105,7 @@ export function failingGenerals(facts: ConcernFacts): Concern[] {
     return warning(
       'work',
       problem,
-      'One task a minute is tried until one succeeds. For the reasons, run mindmesh tasks',
+      'One task per minute is retried until one succeeds. `mindmesh tasks` shows the errors.',
     );
   });
 }
@@ -114,7 +114,7 @@ function waitingFor(resting: readonly Resting[], { waiting }: ConcernFacts): str
   const generals = new Set(resting.map(({ general }) => general));
   const count = [...generals].reduce((sum, general) => sum + (waiting?.get(general) ?? 0), 0);
   const next = timeOf(Math.min(...resting.map(({ retryAt }) => retryAt)));
-  return `${count} ${count === 1 ? 'task waits' : 'tasks wait'}, next try at ${next}`;
+  return `${count} ${count === 1 ? 'task' : 'tasks'} waiting, next retry at ${next}`;
 }
 
 function placesOf(resting: readonly Resting[]): string {
@@ -128,12 +128,12 @@ function timeOf(wall: number): string {
 
 export function deadLetters({ deadLetters: count = 0 }: ConcernFacts): Concern[] {
   if (count === 0) return [];
-  const problem = `${count} ${count === 1 ? 'task was' : 'tasks were'} given up`;
+  const problem = `${count} ${count === 1 ? 'task is' : 'tasks are'} in the dead-letter queue`;
   return [
     warning(
       'work',
       problem,
-      'List them by cause: mindmesh dlq ls. Once a cause is mended: mindmesh dlq retry --cause ID',
+      '`mindmesh dlq ls` lists them by cause. Fix the cause, then run `mindmesh dlq retry --cause ID`.',
     ),
   ];
 }
@@ -145,7 +145,7 @@ export function longWaiting({ oldestOpen }: ConcernFacts): Concern[] {
     warning(
       'work',
       `${oldestOpen.eventId} has been open for ${minutes} min`,
-      `For the reason, run mindmesh explain ${oldestOpen.eventId}`,
+      `\`mindmesh explain ${oldestOpen.eventId}\` shows why.`,
     ),
   ];
 }

@@ -62,7 +62,7 @@ function scored(offering: Offering, pool: readonly Offering[], score: Score, con
   const notes = [
     result.reason,
     ...(isFar ? [`in ${offering.region}: asked after the nodes in ${context.region}`] : []),
-    ...(hasRoom(offering) ? [] : [`${fullness(offering)}: asked when it has room`]),
+    ...(hasRoom(offering) ? [] : [`${fullness(offering)}, queued until it accepts tasks`]),
     ...(offering.status === 'busy' ? ['set busy by a person: asked last'] : []),
   ];
   const value = result.score - (offering.status === 'busy' ? SET_BUSY_PENALTY : 0) - (isFar ? FAR_PENALTY : 0);
@@ -78,8 +78,8 @@ function candidateOf({ peer, cluster }: Offering, score: number, reason: string)
   return { peer, cluster, score, reason };
 }
 
-function fullness({ load, capacity }: Offering): string {
-  return `full: ${load}/${capacity}`;
+function fullness({ load, capacity, isResting }: Offering): string {
+  return isResting === true ? 'backing off after failures' : `full: ${load}/${capacity}`;
 }
 
 function shortened(candidates: readonly Candidate[]): readonly Candidate[] {

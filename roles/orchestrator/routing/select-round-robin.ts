@@ -4,5 +4,8 @@ import type { Score } from './rank.ts';
 export const scoreByTurn: Score = (offering, pool, { cursor }) => {
   const place = pool.indexOf(offering);
   const turn = (place - (cursor % pool.length) + pool.length) % pool.length;
-  return { score: 1 - turn / pool.length, reason: turn === 0 ? 'its turn' : `${turn} after the one whose turn it is` };
+  return {
+    score: 1 - turn / pool.length,
+    reason: turn === 0 ? 'next in rotation' : `position ${turn + 1} in rotation`,
+  };
 };

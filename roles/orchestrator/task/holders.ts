@@ -113,7 +113,7 @@ function afterFailure(state: TaskState, task: Task, moment: Moment): Step {
   const why = `${last?.code}: ${last?.message}`;
   if (last?.away !== undefined) return stay(waitingFor(task, why, state));
   // While another node still runs the task, it may yet succeed.
-  if (last?.final === true && task.state === 'failed') return bury(state, `no repeat can mend it: ${why}`);
+  if (last?.final === true && task.state === 'failed') return bury(state, `not retryable: ${why}`);
   if (spent >= MAX_ATTEMPTS) return bury(state, `${spent} executions failed, the last with ${why}`);
   const { now, wall, chance } = moment;
   const offMs = (last?.notBefore ?? 0) - wall;

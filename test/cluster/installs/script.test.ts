@@ -133,7 +133,7 @@ describe('cluster / installs / script / by the manual, beside a foreign ops', SU
     );
     edit('generals/general-purpose-general/context.hbs', () => 'Amounts are in cents.');
     const output = await type(manual('org.sh acme\n'));
-    assert.match(output, /ok +GitHub: it accepts.*ok +Jobs: .*signed webhook, with claude.*acme works/s);
+    assert.match(output, /ok +GitHub: authenticated.*ok +Jobs: .*signed webhook, with claude.*acme works/s);
     assert.match(company.prompts(), /Amounts are in cents/);
     assert.match(await mindmesh('mindmesh', 'generals'), /billing-general/);
   });

@@ -8,7 +8,7 @@ testFaults(
     {
       title: 'retention that waits for an absent node',
       seenOn: 'aggregator',
-      problem: /retention is held back, so the store grows: old records have not reached general/,
+      problem: /retention is blocked, so the store keeps growing: old records have not reached general/,
       fix: /Start general/,
       cause: async (org) => {
         await org.stop('general');

@@ -26,7 +26,7 @@ testFaults('faults of keys and webhooks', [
   {
     title: 'a model key that is refused',
     seenOn: 'orchestrator',
-    problem: /the model provider openai refuses the key in \S+model: it answered 401/,
+    problem: /the model provider openai rejects the key in \S+model: it answered 401/,
     fix: /Write a valid key into \S+model\. No restart/,
     cause: ({ keys }) => writeFile(keys.model, 'a-key-that-was-revoked'),
     mend: ({ keys }) => writeFile(keys.model, MODEL_KEY),
@@ -34,7 +34,7 @@ testFaults('faults of keys and webhooks', [
   {
     title: 'a key of the App that GitHub refuses',
     seenOn: 'orchestrator',
-    problem: /GitHub refuses the key in \S+other\.pem/,
+    problem: /GitHub rejects the key in \S+other\.pem/,
     fix: /Write a valid key into \S+other\.pem/,
     cause: async (org) => {
       const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
@@ -56,7 +56,7 @@ testFaults('faults of keys and webhooks', [
     title: 'a webhook with a wrong secret',
     seenOn: 'general',
     problem: /the last 2 deliveries of the webhook github were refused: .*signature/,
-    fix: /secret.*deliver again/,
+    fix: /secret.*redeliver/,
     cause: (org) => Promise.all([1, 2].map(() => deliver(org, 403, { secret: 'a typing error' }))),
     mend: (org) => deliver(org, 204),
   },

@@ -74,19 +74,19 @@ const CASES: readonly Case[] = [
     id: 'border.networks',
     networks: ['10.0.0.0/8'],
     caller: /Ask globex to add the address of this node to its border\.networks/,
-    callee: /a call from 127\.0\.0\.1 was refused as outside border\.networks/,
+    callee: /but one from 127\.0\.0\.1 was refused as outside border\.networks/,
   },
   {
     id: 'no credential',
     spoil: async (caller) => (caller.own = undefined),
     caller: /this node has no credential/,
-    callee: /it has not called \|/,
+    callee: /no inbound connection from it \|/,
   },
   {
     id: 'nothing listens',
     spoil: (_, callee) => callee.border.stop(),
     caller: /127\.0\.0\.1:\d+: connection refused.*Correct the addresses of globex/,
-    callee: /it has not called \|/,
+    callee: /no inbound connection from it \|/,
   },
 ];
 

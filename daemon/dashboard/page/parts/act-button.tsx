@@ -38,7 +38,7 @@ export function ActButton(props: ActButtonProps) {
         type="button"
         class={isMain ? 'main' : ''}
         disabled={!isAllowed || isBusy}
-        title={isAllowed ? undefined : `needs the role ${role}`}
+        title={isAllowed ? undefined : `Requires the ${role} role`}
         onClick={() => (isDirect ? press('') : setOpen(true))}
       >
         {children}
@@ -70,7 +70,7 @@ function Confirmation({ children, confirm, asks, isOptional = false, shown, pres
         )}
         <footer>
           <button type="button" onClick={close}>
-            Leave it
+            Back
           </button>
           <button type="submit" class="main">
             {children}

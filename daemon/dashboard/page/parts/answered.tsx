@@ -30,7 +30,7 @@ export function More({ load }: { readonly load: (() => void) | undefined }) {
   if (load === undefined) return null;
   return (
     <p class="quiet">
-      There are more.{' '}
+      More results are available.{' '}
       <button type="button" onClick={load}>
         Show more
       </button>

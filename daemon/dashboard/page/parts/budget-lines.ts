@@ -1,3 +1,5 @@
+import { readFields } from './fields.ts';
+
 interface Setting {
   readonly key: string;
   readonly value?: unknown;
@@ -5,7 +7,7 @@ interface Setting {
 
 /** Returns one sentence for each budget among the settings of a node. */
 export function budgetLines(settings: readonly Setting[]): string[] {
-  const valueAt = (name: string) => Object(settings.find(({ key }) => key === `model.budgets.${name}`)?.value);
+  const valueAt = (name: string) => readFields(settings.find(({ key }) => key === `model.budgets.${name}`)?.value);
   const named = (name: string) => Object.entries(valueAt(name)).flatMap(([who, limit]) => linesOf(who, limit));
   return [
     ...linesOf('The organisation', valueAt('month'), 'month'),
@@ -18,7 +20,7 @@ export function budgetLines(settings: readonly Setting[]): string[] {
 }
 
 function linesOf(who: string, limit: unknown, period = 'day'): string[] {
-  const { usd, tokens } = Object(limit);
+  const { usd, tokens } = readFields(limit);
   const amounts = [
     ...(typeof usd === 'number' ? [`$${usd.toLocaleString('en', { maximumFractionDigits: 9 })}`] : []),
     ...(typeof tokens === 'number' ? [`${tokens.toLocaleString('en')} tokens`] : []),

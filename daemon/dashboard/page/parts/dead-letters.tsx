@@ -2,6 +2,7 @@ import type { DeadLetter, DeadLetterChange } from '../../../../protocols/api/wor
 import { act } from '../acts.ts';
 import { hrefOf } from '../place.ts';
 import { ActButton } from './act-button.tsx';
+import { Fix } from './fix.tsx';
 import { Text } from './text.tsx';
 import { Ago } from './time.tsx';
 import { count } from './words.ts';
@@ -31,14 +32,14 @@ function Cause({ letters }: LettersProps) {
   return (
     <section class="card">
       <h3>
-        <Text>{isMany ? `${count(cause.count, 'task')} with one cause` : `${slot} · ${subject}`}</Text>
+        <Text>{isMany ? `${count(cause.count, 'task')} with the same cause` : `${slot} · ${subject}`}</Text>
       </h3>
       <p>
         <Text>{reason}</Text>
       </p>
       {fix && (
         <p>
-          To repair it: <Text>{fix}</Text>
+          <Fix>{fix}</Fix>
         </p>
       )}
       {isMany ? <Together cause={cause} letters={letters} /> : <Letter letter={newest} isMain />}
@@ -57,14 +58,14 @@ function Together({ cause, letters }: LettersProps & { readonly cause: NonNullab
           Retry all
         </ActButton>
         <ActButton
-          confirm={`All ${count(cause.count, 'task')} disappear from this list. The log keeps them.`}
+          confirm={`Removes all ${count(cause.count, 'task')} from the dead-letter queue. They stay in the log.`}
           run={() => act('dropAll', of, confirmation('Dropped'))}
         >
           Drop all
         </ActButton>
       </div>
       <details>
-        <summary>{letters.length < cause.count ? `The newest ${letters.length}` : 'Each of them'}</summary>
+        <summary>{letters.length < cause.count ? `Show the newest ${letters.length}` : 'Show tasks'}</summary>
         {letters.map((letter) => (
           <div key={`${letter.eventId} ${letter.slot}`}>
             <h4>
@@ -84,15 +85,15 @@ function Letter({ letter, isMain }: { readonly letter: DeadLetter; readonly isMa
   return (
     <>
       <p class="quiet">
-        after {count(attempts, 'attempt')}, <Ago at={at} /> · <a href={hrefOf('events', eventId)}>the event</a>
+        after {count(attempts, 'attempt')}, <Ago at={at} /> · <a href={hrefOf('events', eventId)}>view event</a>
       </p>
       <div class="acts">
-        <ActButton isMain={isMain} run={() => act('retry', of, `${slot} is tried again.`)}>
+        <ActButton isMain={isMain} run={() => act('retry', of, `Retrying ${slot}.`)}>
           Retry
         </ActButton>
         <ActButton
-          confirm="It disappears from this list. The log keeps it."
-          run={() => act('drop', of, `${slot} is off the list.`)}
+          confirm="Removes the task from the dead-letter queue. It stays in the log."
+          run={() => act('drop', of, `Dropped ${slot}.`)}
         >
           Drop
         </ActButton>

@@ -23,9 +23,10 @@ interface ChoiceProps {
   readonly label: string;
   readonly name: string;
   readonly choices: readonly string[];
+  readonly format: (choice: string) => string;
 }
 
-export function Choice({ label, name, choices }: ChoiceProps) {
+export function Choice({ label, name, choices, format }: ChoiceProps) {
   return (
     <select
       aria-label={label}
@@ -35,7 +36,7 @@ export function Choice({ label, name, choices }: ChoiceProps) {
       <option value="">{label}</option>
       {choices.map((choice) => (
         <option key={choice} value={choice}>
-          {choice.replaceAll('_', ' ')}
+          {format(choice)}
         </option>
       ))}
     </select>

@@ -3,7 +3,7 @@ const TONES: Readonly<Record<string, string>> = {
   ...toneOf('busy', 'running', 'Running', 'joining', 'busy', 'analyzing', 'in_development'),
   ...toneOf(
     'warn',
-    'partly',
+    'partly failed',
     'partial',
     'waiting',
     'paused',

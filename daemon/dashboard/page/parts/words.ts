@@ -23,9 +23,9 @@ export function dollars(nanoUsd: number): string {
   return `$${usd.toFixed(usd > 0 && usd < 1 ? 4 : 2)}`;
 }
 
-/** `pr_created` → `pr created`. */
+/** Label of a kind of event: `pr_created` → `PR created`. */
 export function kindWords(kind: string): string {
-  return kind.replaceAll('_', ' ');
+  return kind === 'commit_graph' ? 'push' : kind.replace(/^pr_/, 'PR ').replaceAll('_', ' ');
 }
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the characters to find

@@ -76,8 +76,8 @@ interface UsageProps {
 function Usage({ by, usage: { since, lines, total } }: UsageProps) {
   if (lines.length === 0) {
     return (
-      <Empty title="No model has been called.">
-        Without a model, generals answer by rules. <code>mindmesh config explain model.apiKey</code> says how to set
+      <Empty title="No model calls yet.">
+        Without a model, generals use offline rules. <code>mindmesh config explain model.apiKey</code> shows how to set
         one.
       </Empty>
     );
@@ -141,8 +141,8 @@ function BudgetList({ lines }: { readonly lines: readonly string[] }) {
   if (lines.length === 0) {
     return (
       <Empty title="This node has no budget.">
-        Set <code>model.budgets.day.usd</code> or <code>model.budgets.month.usd</code> on every node, so that no mistake
-        can cost more.
+        Set <code>model.budgets.day.usd</code> or <code>model.budgets.month.usd</code> on every node to cap the
+        spending.
       </Empty>
     );
   }

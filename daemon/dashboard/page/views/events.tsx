@@ -23,9 +23,9 @@ export function Events() {
     <>
       <h1>Events</h1>
       <div class="filters">
-        <Search label="Search title, subject, person" />
-        <Choice label="Any kind" name="kind" choices={KINDS} />
-        <Choice label="Any state" name="state" choices={STATES} />
+        <Search label="Search title, subject, actor" />
+        <Choice label="Any kind" name="kind" choices={KINDS} format={kindWords} />
+        <Choice label="Any state" name="state" choices={STATES} format={shownState} />
         <Search label="Repository" name="repository" />
       </div>
       <Answered asked={{ ...(found && { answer: found }), ...(problem && { problem }), ...(more && { more }) }}>
@@ -73,11 +73,11 @@ function eventRow({ eventId, title = '', subject, kind, actor, state, incomplete
 
 /** @param among how many events were searched, if there are older ones */
 function NoEvents({ isFiltered, among }: { readonly isFiltered: boolean; readonly among: number | undefined }) {
-  if (among !== undefined) return <Empty title={`None of the newest ${count(among, 'event')} fits.`} />;
-  if (isFiltered) return <Empty title="No event fits.">Change or clear the filters above.</Empty>;
+  if (among !== undefined) return <Empty title={`No matches in the newest ${count(among, 'event')}.`} />;
+  if (isFiltered) return <Empty title="No matching events.">Change or clear the filters above.</Empty>;
   return (
-    <Empty title="Nothing has come in yet.">
-      Point a webhook of GitHub at the aggregator, or send a sample: <code>mindmesh emit</code>
+    <Empty title="No events yet.">
+      Point a GitHub webhook at the aggregator, or send a sample: <code>mindmesh emit</code>
     </Empty>
   );
 }

@@ -5,6 +5,7 @@ import { act } from '../acts.ts';
 import { ActButton } from '../parts/act-button.tsx';
 import { Answered, Empty } from '../parts/answered.tsx';
 import { Facts } from '../parts/facts.tsx';
+import { Fix } from '../parts/fix.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { count, duration } from '../parts/words.ts';
@@ -32,15 +33,15 @@ export function Health() {
                     <Text>{problem}</Text>
                   </p>
                   <p>
-                    To repair it: <Text>{fix}</Text>
+                    <Fix>{fix}</Fix>
                   </p>
                 </section>
               ))
             )}
             {status.unreported && (
               <p>
-                Not known: the health of <Text>{status.unreported.join(', ')}</Text>. Older builds report it only in
-                their own status.
+                Health unknown for <Text>{status.unreported.join(', ')}</Text>. Older builds report it only in their own
+                status.
               </p>
             )}
             <Doctor />
@@ -59,8 +60,8 @@ function Doctor() {
   return (
     <>
       <div class="acts">
-        <ActButton run={async () => setChecks((await act('doctor', {}, 'Everything was tried.')) ?? [])}>
-          Try everything
+        <ActButton run={async () => setChecks((await act('doctor', {}, 'Diagnostics finished.')) ?? [])}>
+          Run diagnostics
         </ActButton>
       </div>
       {checks.length > 0 && (
@@ -70,7 +71,7 @@ function Doctor() {
               <State is={state} /> <strong>{name}</strong>: <Text>{about}</Text>
               {fix && (
                 <div class="quiet">
-                  <Text>{fix}</Text>
+                  <Fix>{fix}</Fix>
                 </div>
               )}
             </li>
@@ -87,7 +88,7 @@ function Node({ status }: { readonly status: StatusView }) {
     <Facts
       rows={[
         ['Name', `${name}, ${roles.join(', ')}`],
-        ['Place', `${org}, cluster ${cluster}, region ${region}`],
+        ['Location', `${org}, cluster ${cluster}, region ${region}`],
         ['Events', `${events.total.toLocaleString('en')} received, ${events.open} open`],
         ['Log', `${count(log.records, 'record')} in ${count(log.logs, 'log')}`],
         ['Model', model],

@@ -124,8 +124,8 @@ function Node({ node }: { readonly node: PeerView }) {
 
 /** How this node reaches another one. */
 function linkOf({ connected, way, relay, rttMs, heardAgoMs }: PeerView): string {
-  if (!connected) return `not connected, heard ${duration(heardAgoMs)} ago`;
-  const path = way === 'relay' ? `by the relay ${relay ?? ''}` : (way ?? 'connected');
+  if (!connected) return `not connected, last seen ${duration(heardAgoMs)} ago`;
+  const path = way === 'relay' ? `via relay ${relay ?? ''}` : (way ?? 'connected');
   return rttMs === undefined ? path : `${path}, ${rttMs.toFixed(rttMs < 10 ? 1 : 0)} ms`;
 }
 
@@ -140,7 +140,7 @@ function Generals({ generals }: { readonly generals: readonly GeneralView[] }) {
           <th>Load</th>
           <th>Nodes</th>
           <th>
-            <span class="hidden">Switch</span>
+            <span class="hidden">Actions</span>
           </th>
         </tr>
       </thead>
@@ -161,7 +161,7 @@ function General({ general }: { readonly general: GeneralView }) {
     const path = `/generals/${encodeURIComponent(cluster)}/${encodeURIComponent(name)}/status`;
     try {
       await send('PUT', path, { status: isOff ? 'active' : 'inactive' });
-      say(isOff ? `${name} is switched on.` : `${name} takes no new work.`);
+      say(isOff ? `${name} is enabled.` : `${name} is disabled: it gets no new tasks.`);
     } catch (error) {
       say((error as Error).message, true);
     }
@@ -183,9 +183,9 @@ function General({ general }: { readonly general: GeneralView }) {
         ) : (
           <ActButton
             run={change}
-            {...(!isOff && { confirm: `${name} in ${cluster} gets no new work until you switch it on.` })}
+            {...(!isOff && { confirm: `${name} in ${cluster} gets no new tasks until you enable it again.` })}
           >
-            {isOff ? 'Switch on' : 'Switch off'}
+            {isOff ? 'Enable' : 'Disable'}
           </ActButton>
         )}
       </td>

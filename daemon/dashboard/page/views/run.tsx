@@ -24,7 +24,7 @@ export function Run({ id }: { readonly id: string }) {
       {(runs) => {
         const run = runs.find((each) => each.run === id);
         if (run === undefined)
-          return <Empty title={`There is no run ${id}.`}>It may be older than what is kept.</Empty>;
+          return <Empty title={`Run ${id} not found.`}>It may be past the retention period.</Empty>;
         return <Shown run={run} />;
       }}
     </Answered>
@@ -54,12 +54,12 @@ function Shown({ run: line }: { readonly run: RunLine }) {
               {cluster}, attempt {attempt}, since <Ago at={since} />
             </span>,
           ],
-          ['Because', message && <Text key="because">{message}</Text>],
+          ['Reason', message && <Text key="because">{message}</Text>],
           ['Cost', usage && `${dollars(usage.costNanoUsd)}, ${count(usage.calls, 'call')}`],
           [
             'Event',
             <a key="event" href={hrefOf('events', eventId)}>
-              why it runs
+              view event
             </a>,
           ],
           ['Editor', !isOver && <code key="editor">mindmesh runs editor {run}</code>],
@@ -67,9 +67,12 @@ function Shown({ run: line }: { readonly run: RunLine }) {
       />
       {!isOver && (
         <div class="acts">
-          <ActButton run={order('pause', 'It is suspended. Branch and commits stay.')}>Suspend</ActButton>
-          <ActButton run={order('resume', 'It continues from its branch.')}>Resume</ActButton>
-          <ActButton confirm="It ends for good. Commits that it pushed stay." run={order('cancel', 'It ends.')}>
+          <ActButton run={order('pause', 'Run suspended. Its branch and commits are kept.')}>Suspend</ActButton>
+          <ActButton run={order('resume', 'Run resumed from its branch.')}>Resume</ActButton>
+          <ActButton
+            confirm="A cancelled run cannot be resumed. Commits that it pushed are kept."
+            run={order('cancel', 'Run cancelled.')}
+          >
             Cancel
           </ActButton>
         </div>
@@ -118,7 +121,7 @@ function Output({ path, isPatch = false }: { readonly path: string; readonly isP
     if (!isPatch) box.current?.scrollTo(0, box.current.scrollHeight);
   }, [text, isPatch]);
   if (problem !== '') return <p class="quiet">{problem}</p>;
-  if (text === '') return <p class="quiet">Nothing yet.</p>;
+  if (text === '') return <p class="quiet">No output yet.</p>;
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: without it, nobody could scroll by keyboard
     <pre ref={box} tabIndex={0}>

@@ -29,7 +29,7 @@ function TaskForm({ orgs }: { readonly orgs: readonly string[] }) {
         ...(repository !== '' && { repository }),
         ...(labels !== '' && { labels: labels.split(/[\s,]+/) }),
       },
-      'The task is recorded.',
+      'Task scheduled.',
     );
     if (scheduled !== undefined) go(hrefOf('events', scheduled.eventId));
   };
@@ -42,7 +42,7 @@ function TaskForm({ orgs }: { readonly orgs: readonly string[] }) {
       }}
     >
       <label>
-        Organisation that does the work
+        Organisation to run it in
         <select name="org">
           {orgs.map((org) => (
             <option key={org}>{org}</option>
@@ -54,19 +54,19 @@ function TaskForm({ orgs }: { readonly orgs: readonly string[] }) {
         <input name="repository" placeholder="owner/name" pattern="[\w.\-]+/[\w.\-]+" required />
       </label>
       <label>
-        Task. The first line is its title
+        Task (the first line is the title)
         <textarea name="task" rows={8} required />
       </label>
       {orgs.length > 1 && (
         <label>
-          Labels, by which the policy decides what another organisation may see
+          Labels (the policy uses them to decide what is shared with another organisation)
           <input name="labels" />
         </label>
       )}
       <button type="submit" class="main" disabled={!may('operator')}>
         Schedule
       </button>
-      {!may('operator') && <p class="quiet">This needs the role operator.</p>}
+      {!may('operator') && <p class="quiet">Requires the operator role.</p>}
     </form>
   );
 }

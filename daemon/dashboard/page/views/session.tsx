@@ -22,7 +22,7 @@ export function Session({ id: named }: { readonly id: string }) {
       {({ subject, state, since, words, nodeName, step }) => (
         <article>
           <p class="quiet">
-            <a href={hrefOf('work', '', { tab: 'sessions' })}>Agents at work</a> / {slot}
+            <a href={hrefOf('work', '', { tab: 'sessions' })}>Agent sessions</a> / {slot}
           </p>
           <h1>
             <Text>{subject}</Text> <State is={state} />
@@ -30,7 +30,7 @@ export function Session({ id: named }: { readonly id: string }) {
           <p class="quiet">
             since <Ago at={since} />
             {nodeName && ` on ${nodeName}`}
-            {step && `, next: ${step}`} · <a href={hrefOf('events', id)}>the event</a>
+            {step && `, next: ${step}`} · <a href={hrefOf('events', id)}>view event</a>
           </p>
           <div class="acts">
             <ActButton
@@ -69,7 +69,7 @@ function Conversation({ subject, general, words }: ConversationProps) {
     ...answer.map(({ id, at, action, payload }) => ({ id, at, who: action, text: textOf(payload) })),
     ...words.map(({ at, by, text }) => ({ id: `${at} ${by}`, at, who: by, text })),
   ].sort((a, b) => a.at - b.at);
-  if (lines.length === 0) return <p class="quiet">Nothing was said or done yet.</p>;
+  if (lines.length === 0) return <p class="quiet">No activity yet.</p>;
   return (
     <>
       <More load={more} />

@@ -8,7 +8,7 @@ export function SignIn({ problem: first }: { readonly problem: string | undefine
     <main class="sign-in">
       <h1>mindmesh</h1>
       <p>
-        Call <code>mindmesh ui</code> on this node and follow its link, or enter a token.
+        Run <code>mindmesh ui</code> on this node and follow its link, or enter a token.
       </p>
       <form
         onSubmit={async (event) => {

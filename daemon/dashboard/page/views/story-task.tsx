@@ -4,6 +4,7 @@ import type { Finding, Result } from '../../../../protocols/result.ts';
 import { act } from '../acts.ts';
 import { ActButton } from '../parts/act-button.tsx';
 import { Effects } from '../parts/effects.tsx';
+import { Fix } from '../parts/fix.tsx';
 import { State } from '../parts/state.tsx';
 import { Table } from '../parts/table.tsx';
 import { Prose, Text } from '../parts/text.tsx';
@@ -29,7 +30,7 @@ export function StoryTask({ eventId, task, names }: StoryTaskProps) {
       </h3>
       {rule && (
         <p class="quiet">
-          by the rule <Text>{rule}</Text>
+          Rule: <Text>{rule}</Text>
         </p>
       )}
       <ul class="plain">
@@ -50,34 +51,34 @@ export function StoryTask({ eventId, task, names }: StoryTaskProps) {
             Coding agent <a href={hrefOf('runs', run.run)}>{run.run}</a> <State is={run.phase} />
           </li>
         )}
-        {waitsFor && <li>Waits for {waitsFor.service ?? 'its general to work again'}</li>}
+        {waitsFor && <li>Waiting for {waitsFor.service ?? 'its general to recover'}</li>}
         {awaits && (
           <li>
-            Waits for a person: <a href={hrefOf('waiting')}>approve it</a>
+            Waiting for approval: <a href={hrefOf('waiting')}>review it</a>
           </li>
         )}
         {dead && (
           <li>
-            Given up: <Text>{dead}</Text>
+            Dead letter: <Text>{dead}</Text>
           </li>
         )}
         {fix && (
           <li>
-            To repair it: <Text>{fix}</Text>
+            <Fix>{fix}</Fix>
           </li>
         )}
       </ul>
       {result && <Answer result={result} />}
       {effects && <Effects effects={effects} />}
       <details>
-        <summary>Why these nodes: {count(task.candidates.length, 'candidate')}</summary>
+        <summary>Node selection: {count(task.candidates.length, 'candidate')}</summary>
         <Table>
           <thead>
             <tr>
               <th>Node</th>
               <th>Cluster</th>
-              <th>Asked as</th>
-              <th>Why</th>
+              <th>Rank</th>
+              <th>Reason</th>
             </tr>
           </thead>
           <tbody>
@@ -85,7 +86,7 @@ export function StoryTask({ eventId, task, names }: StoryTaskProps) {
               <tr key={peer}>
                 <td>{nodeOf(peer)}</td>
                 <td>{cluster}</td>
-                <td>{rank === undefined ? 'not asked' : `number ${rank + 1}`}</td>
+                <td>{rank === undefined ? 'skipped' : rank + 1}</td>
                 <td>{reason}</td>
               </tr>
             ))}
@@ -99,13 +100,13 @@ export function StoryTask({ eventId, task, names }: StoryTaskProps) {
 
 function Answer({ result }: { readonly result: Result }) {
   const { answer, engine, model, agent, durationMs, degraded, lentBy, incomplete } = result;
-  const who = agent ?? model ?? (engine === 'model' ? 'a model' : 'rules, without a model');
+  const who = agent ?? model ?? (engine === 'model' ? 'a model' : 'offline rules');
   return (
     <div class="answer">
       {incomplete && (
         <p>
           <strong>Incomplete</strong>, because {causeText(incomplete)}.{' '}
-          {unreadText(incomplete) !== '' && <Text>{`Not read whole: ${unreadText(incomplete)}.`}</Text>}
+          {unreadText(incomplete) !== '' && <Text>{`Not fully read: ${unreadText(incomplete)}.`}</Text>}
         </p>
       )}
       <Prose>{answer.summary}</Prose>
@@ -151,12 +152,12 @@ function TaskActs({ eventId, task: { slot, state } }: Pick<StoryTaskProps, 'even
   if (state === 'dead') {
     return (
       <div class="acts">
-        <ActButton isMain run={() => act('retry', of, `${slot} is tried again.`)}>
+        <ActButton isMain run={() => act('retry', of, `Retrying ${slot}.`)}>
           Retry
         </ActButton>
         <ActButton
-          confirm="It disappears from the list of given-up work. The log keeps it."
-          run={() => act('drop', of, `${slot} is off the list.`)}
+          confirm="Removes the task from the dead-letter queue. It stays in the log."
+          run={() => act('drop', of, `Dropped ${slot}.`)}
         >
           Drop
         </ActButton>
@@ -176,7 +177,10 @@ function TaskActs({ eventId, task: { slot, state } }: Pick<StoryTaskProps, 'even
       </ActButton>
       <ActButton run={order('pause', 'pauses after its current step')}>Pause</ActButton>
       <ActButton run={order('resume', 'continues')}>Resume</ActButton>
-      <ActButton confirm="It ends for good. What it wrote outside stays." run={order('cancel', 'ends')}>
+      <ActButton
+        confirm="A cancelled task cannot be resumed. What it has already published is kept."
+        run={order('cancel', 'is cancelled')}
+      >
         Cancel
       </ActButton>
     </div>

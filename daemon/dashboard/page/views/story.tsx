@@ -61,7 +61,7 @@ function Told({ story }: { readonly story: ExplainView }) {
       />
       <div class="acts">
         <ActButton
-          confirm="A new event with the same content is distributed. What the first one wrote stays."
+          confirm="Creates a new event with the same content. What was published for the original is kept."
           run={async () => {
             const replayed = await act('replay', { id: eventId }, 'Replayed as a new event.');
             if (replayed?.eventId !== undefined) go(hrefOf('events', replayed.eventId));
@@ -87,7 +87,7 @@ function Told({ story }: { readonly story: ExplainView }) {
       ))}
       {story.effects && (
         <section class="card">
-          <h3>Written for all tasks</h3>
+          <h3>Published for all tasks</h3>
           <Effects effects={story.effects} />
         </section>
       )}
@@ -113,7 +113,8 @@ function What({ story: { kind, type, actor, trust } }: { readonly story: Explain
 function About({ subject, repository }: Pick<ExplainView, 'subject' | 'repository'>) {
   return (
     <>
-      <Text>{subject}</Text> {repository && <a href={hrefOf('events', '', { repository })}>all of this repository</a>}
+      <Text>{subject}</Text>{' '}
+      {repository && <a href={hrefOf('events', '', { repository })}>all events of this repository</a>}
     </>
   );
 }
@@ -130,7 +131,7 @@ function decisionOf(story: ExplainView): readonly (readonly [string, ComponentCh
     owner = '',
     reviewedFor = [],
   } = story;
-  if (distributedAt === undefined) return [['Decided', owner && `not yet: ${names[owner] ?? owner} decides`]];
+  if (distributedAt === undefined) return [['Decided', owner && `not yet: waiting for ${names[owner] ?? owner}`]];
   const isNobodys = story.tasks.length === 0 && story.waiting.length === 0;
   return [
     [

@@ -3,6 +3,7 @@ import { act } from '../acts.ts';
 import { ActButton } from '../parts/act-button.tsx';
 import { Answered, Empty } from '../parts/answered.tsx';
 import { DeadLetters } from '../parts/dead-letters.tsx';
+import { readFields } from '../parts/fields.ts';
 import { Prose, Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
 import { hrefOf } from '../place.ts';
@@ -17,23 +18,21 @@ export function Waiting() {
       <Answered asked={useAnswer('approvals', { limit: 200 })}>
         {(approvals) =>
           approvals.length === 0 ? (
-            <Empty title="No text waits for an approval." />
+            <Empty title="No pending approvals." />
           ) : (
             approvals.map((line) => <Approval key={`${line.subject} ${line.textHash}`} line={line} />)
           )
         }
       </Answered>
-      <h2>Given up</h2>
+      <h2>Dead letters</h2>
       <Answered asked={useAnswer('deadLetters', { limit: 200 })}>
-        {(letters) =>
-          letters.length === 0 ? <Empty title="Nothing was given up." /> : <DeadLetters letters={letters} />
-        }
+        {(letters) => (letters.length === 0 ? <Empty title="No dead letters." /> : <DeadLetters letters={letters} />)}
       </Answered>
       <h2>Questions</h2>
       <Answered asked={useAnswer('conversations', { limit: 200, status: 'needs_clarification' })}>
         {(talks) =>
           talks.length === 0 ? (
-            <Empty title="No agent has asked anything." />
+            <Empty title="No open questions." />
           ) : (
             talks.map((talk) => <Questions key={talk.id} talk={talk} />)
           )
@@ -53,24 +52,24 @@ function Approval({ line }: { readonly line: ApprovalLine }) {
       </h3>
       <p class="quiet">
         <Text>{subject}</Text>
-        {general && `, asked by ${general}`}, <Ago at={at} />
+        {general && `, requested by ${general}`}, <Ago at={at} />
         {eventId && (
           <>
             {' · '}
-            <a href={hrefOf('events', eventId)}>the event</a>
+            <a href={hrefOf('events', eventId)}>view event</a>
           </>
         )}
       </p>
       {shown}
       <p class="quiet">
-        The approval holds for exactly this text: <code>{code.slice(0, 12)}</code>
+        The approval applies to exactly this text: <code>{code.slice(0, 12)}</code>
       </p>
       <div class="acts">
         <ActButton isMain run={() => act('approve', { subject, hash, verdict: 'approved' }, `Approved: ${what}.`)}>
           Approve
         </ActButton>
         <ActButton
-          asks="Reason, for whoever wrote it"
+          asks="Reason (shown to the author)"
           isOptional
           run={(reason) =>
             act('approve', { subject, hash, verdict: 'denied', ...(reason !== '' && { reason }) }, `Denied: ${what}.`)
@@ -98,7 +97,7 @@ function Questions({ talk }: { readonly talk: ConversationLine }) {
         ))}
       </ul>
       <p class="quiet">
-        <Ago at={updatedAt} /> · Answer below the issue · <a href={hrefOf('events', eventId)}>the event</a>
+        <Ago at={updatedAt} /> · Reply in a comment on the issue · <a href={hrefOf('events', eventId)}>view event</a>
       </p>
     </section>
   );
@@ -106,7 +105,7 @@ function Questions({ talk }: { readonly talk: ConversationLine }) {
 
 /** The analysis is an agent's own, so its form is not certain. */
 function questionsIn(analysis: unknown): string[] {
-  const { questions } = Object(analysis);
+  const { questions } = readFields(analysis);
   return Array.isArray(questions)
     ? questions.map((each) => (typeof each === 'string' ? each : JSON.stringify(each)))
     : [];

@@ -12,7 +12,7 @@ import { count, dollars } from '../parts/words.ts';
 import { hrefOf, place } from '../place.ts';
 import { useAnswer } from '../use-answer.ts';
 
-const TABS = { tasks: 'Tasks', sessions: 'Agents at work', runs: 'Coding agents' } as const;
+const TABS = { tasks: 'Tasks', sessions: 'Agent sessions', runs: 'Coding agents' } as const;
 
 /** What is under way, and the last thing that came of it. */
 export function Work() {
@@ -53,7 +53,7 @@ function PullRequestCard({ effect }: { readonly effect: EffectLine }) {
         <Link to={url}>{`${repository}#${id}`}</Link> {answer && <Text>{answer.title}</Text>}
       </p>
       <p class="quiet">
-        by {general}, <Ago at={at} /> · <a href={hrefOf('events', eventId)}>how it came about</a>
+        by {general}, <Ago at={at} /> · <a href={hrefOf('events', eventId)}>view event</a>
       </p>
     </section>
   );
@@ -64,10 +64,10 @@ function Tasks() {
     <Answered asked={useAnswer('tasks', { limit: 1_000 })}>
       {(tasks) =>
         tasks.length === 0 ? (
-          <Empty title="Nothing is to be done.">New work begins with the next event.</Empty>
+          <Empty title="No open tasks.">Tasks are created when events arrive.</Empty>
         ) : (
           <>
-            <p class="quiet">{count(tasks.length, 'open task')}, those of the oldest event first</p>
+            <p class="quiet">{count(tasks.length, 'open task')}, oldest event first</p>
             <LongList items={tasks} keyOf={({ eventId, slot }) => `${eventId} ${slot}`} row={taskRow} />
           </>
         )
@@ -84,7 +84,7 @@ function taskRow({ eventId, slot, subject, state, since, nodeName, note }: TaskL
       </span>
       <State is={state} />
       <span class="about">
-        <Text>{note ?? (nodeName ? `on ${nodeName}` : 'nobody has it yet')}</Text>
+        <Text>{note ?? (nodeName ? `on ${nodeName}` : 'unassigned')}</Text>
       </span>
       <Ago at={since} />
     </a>
@@ -96,7 +96,7 @@ function Sessions() {
     <Answered asked={useAnswer('sessions', { limit: 1_000 })}>
       {(sessions) =>
         sessions.length === 0 ? (
-          <Empty title="No agent is at work.">They begin when an event reaches a general.</Empty>
+          <Empty title="No active sessions.">A session starts when an event reaches a general.</Empty>
         ) : (
           <LongList items={sessions} keyOf={({ eventId, slot }) => `${eventId} ${slot}`} row={sessionRow} />
         )
@@ -106,7 +106,7 @@ function Sessions() {
 }
 
 function sessionRow({ eventId, slot, subject, state, since, step, turn, nodeName }: SessionLine) {
-  const progress = step === undefined ? 'has just begun' : `${count(turn ?? 0, 'step')} done, next: ${step}`;
+  const progress = step === undefined ? 'just started' : `${count(turn ?? 0, 'step')} done, next: ${step}`;
   return (
     <a class="row" href={hrefOf('sessions', `${eventId} ${slot}`)}>
       <span class="title">

@@ -106,6 +106,8 @@ async function read(context: TaskContext, parts: AgentParts): Promise<Next<Owner
   if (plan.do === 'analyse') return { to: 'analyse', state: { reading, known } };
   const status = plan.do === 'become' ? plan.status : known?.status;
   if (status === undefined) return { end: noted(`No conversation; ${plan.why}.`) };
+  // A result never changes, so it must not claim a state that the developer's task may have left.
+  if (status === 'in_development') return { end: noted('Handed over to the developer: see its task for the outcome.') };
   const asked =
     status === 'needs_clarification' ? `. ${known?.asked.length ?? 0} asked before, 0 of them asked now` : '';
   return { end: noted(`State: ${status}${asked}; ${plan.why}.`) };

@@ -38,8 +38,10 @@ const CONTRACTS: readonly PathKind[] = ['schema', 'manifest', 'infra'];
 
 function judge({ paths, about, size }: EventSignals): Judgement {
   if (paths.length === 0) {
-    const files = size.files === undefined ? '' : ` although it counts ${size.files}`;
-    return about === 'change' ? { headline: `The event names no files${files}, so its reach is unknown.` } : {};
+    const files = size.files === undefined ? '' : ` (${size.files} in total)`;
+    return about === 'change'
+      ? { headline: `The event does not list the changed files${files}, so the scope of the change is unknown.` }
+      : {};
   }
   const folders = [...topFolders(paths).keys()];
   const contracts = paths.filter(({ kinds }) => CONTRACTS.some((kind) => kinds.has(kind))).map(({ path }) => path);

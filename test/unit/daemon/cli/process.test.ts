@@ -43,7 +43,7 @@ test('cli / process / the exit code and both streams are those of the command', 
   assert.match(well.out, /^reviewers is ready/);
   assert.equal(well.err, '');
   assert.deepEqual([down.code, down.out], [5, '']);
-  assert.match(down.err, /^error: no daemon answers/);
+  assert.match(down.err, /^error: cannot connect to the daemon/);
   assert.equal(wrong.code, 2);
 });
 

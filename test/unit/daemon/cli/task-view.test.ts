@@ -58,10 +58,10 @@ test('cli / explain / work for another org names the org and the rule that accep
 });
 
 const AWAITED = [
-  { awaits: { org: 'globex' }, said: /waits for a person of globex\n/ },
+  { awaits: { org: 'globex' }, said: /waiting for approval by globex\n/ },
   {
     awaits: { subject: 'org/acme/x', textHash: 'f'.repeat(64) },
-    said: /waits for an approval: `mindmesh approvals approve org\/acme\/x f{12}`\n/,
+    said: /waiting for an approval: `mindmesh approvals approve org\/acme\/x f{12}`\n/,
   },
 ] as const;
 for (const { awaits, said } of AWAITED) {

@@ -26,7 +26,10 @@ test('cli / status / without a daemon it ends with 5 and says how to mend that',
   const terminal = fakeTerminal();
   assert.equal(await runCli(['status'], terminal), 5);
   assert.equal(terminal.out(), '');
-  assert.match(terminal.err(), /^error: no daemon answers at \/nowhere\/\.mindmesh\/mindmesh\.sock\nfix: Start one/);
+  assert.match(
+    terminal.err(),
+    /^error: cannot connect to the daemon at \/nowhere\/\.mindmesh\/mindmesh\.sock\nfix: Start one/,
+  );
 });
 
 test('cli / faults / -o json tells a program, on standard error', async () => {
@@ -171,7 +174,7 @@ test('cli / watch / on a terminal the view is drawn anew, and a daemon that goes
     },
   });
   assert.equal(await runCli(['status', '-w', '--interval', '100ms', '--socket', socket], terminal), 0);
-  assert.match(terminal.err(), /no daemon answers/);
+  assert.match(terminal.err(), /cannot connect to the daemon/);
   assert.equal(asked >= 3, true);
 });
 
@@ -221,9 +224,9 @@ test('cli / config / view, validate and explain say where a value came from', as
     { key: 'log.level', value: 'debug', source: '$LOG_LEVEL' },
   ]);
   assert.match((await call('config explain node.org')).out, /from {6}mindmesh\.yaml:2/);
-  assert.match((await call('config explain routes[].strategy')).out, /takes {4}broadcast \| round_robin/);
-  assert.match((await call('config explain sandbox.memory')).out, /takes {4}size/);
-  assert.match((await call('config explain embeddings.enabled')).out, /takes {4}off \| on/);
+  assert.match((await call('config explain routes[].strategy')).out, /accepts {2}broadcast \| round_robin/);
+  assert.match((await call('config explain sandbox.memory')).out, /accepts {2}size/);
+  assert.match((await call('config explain embeddings.enabled')).out, /accepts {2}off \| on/);
   const wrong = await call('config explain node.orgg');
   assert.equal(wrong.code, 2);
   assert.match(wrong.err, /did you mean node\.org\?/);
@@ -468,7 +471,7 @@ test('cli / dlq show / tells only what was given up', async (t) => {
   const { socket } = await operatorServer(t, { '/v1/explain': json(EXPLAIN) });
   const terminal = fakeTerminal();
   assert.equal(await runCli(['dlq', 'show', EVENT, '--socket', socket], terminal), 0);
-  assert.match(terminal.out(), /given up: the deadline of 24h is over/);
+  assert.match(terminal.out(), /dead letter: the deadline of 24h is over/);
   assert.doesNotMatch(terminal.out(), /code-review-general/);
   const other = ['dlq', 'show', EVENT, 'security-general@prod-us', '--socket', socket];
   assert.equal(await runCli(other, fakeTerminal()), 3);

@@ -36,5 +36,5 @@ test('doctor / volumes / the innermost mount of the data directory counts', () =
   const pod = { spec: { containers: [{}, { volumeMounts }], volumes } };
   assert.match(checkStoreVolume(pod, '/data/tmp2'), /PersistentVolumeClaim data-0/);
   assert.throws(() => checkStoreVolume(pod, '/data/tmp/node'), /emptyDir/);
-  assert.throws(() => checkStoreVolume(pod, '/database'), /no volume/);
+  assert.throws(() => checkStoreVolume(pod, '/database'), /not on a volume/);
 });

@@ -188,7 +188,7 @@ describe('store / damage / what a crash leaves is none', () => {
       const dir = await copy();
       await crash(dir);
       assert.equal(await problemAtOpen(dir), undefined);
-      assert.match((await cli(dir, 'check', '--repair')).text, /sound\n.*Nothing to repair/s);
+      assert.match((await cli(dir, 'check', '--repair')).text, /intact\n.*Nothing to repair/s);
     });
   }
 });

@@ -29,6 +29,6 @@ test('operator / doctor / each check gives its result, and one that never answer
     ['well ok', 'mild warning', 'coded error', 'unknown error', 'silent error'],
   );
   assert.deepEqual(checks[1], { name: 'mild', state: 'warning', about: 'slow disk', fix: 'buy another' });
-  assert.equal(checks[4]?.about, 'no answer within 20 s');
+  assert.equal(checks[4]?.about, 'timed out after 20 s');
   for (const { state, fix } of checks) assert.equal(fix === undefined, state === 'ok');
 });

@@ -55,7 +55,7 @@ test('cli / socket / a node of this folder that is down is named, and the dev me
   await writeFile(join(cwd, 'mindmesh.yaml'), 'node: { dataDir: state }\n');
   const terminal = fakeTerminal({ cwd, env });
   assert.equal(await runCli(['status'], terminal), 5);
-  assert.match(terminal.err(), /no daemon answers at .*state\/mindmesh\.sock\nfix: .*--node orchestrator/);
+  assert.match(terminal.err(), /cannot connect to the daemon at .*state\/mindmesh\.sock\nfix: .*--node orchestrator/);
 });
 
 test('cli / socket / --node of a mesh that does not run, or has no such node, is told apart', async (t) => {

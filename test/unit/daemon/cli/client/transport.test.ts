@@ -61,7 +61,12 @@ test('cli / ways / what goes wrong is told with what to do about it', async (t) 
   const cases = [
     { line: 'status', url, token: '', exit: 4, says: / requires a token\nfix: Set MINDMESH_TOKEN / },
     { line: 'status', url, token: 'wrong', exit: 4, says: / requires another token\n/ },
-    { line: 'status', url: url.replace('http:', 'https:'), exit: 5, says: /^error: no orchestrator answers at https:/ },
+    {
+      line: 'status',
+      url: url.replace('http:', 'https:'),
+      exit: 5,
+      says: /^error: cannot connect to the orchestrator at https:/,
+    },
     { line: 'status', url: await startStranger(t, 200), exit: 1, says: / is not an orchestrator: / },
     { line: 'status', url: await startStranger(t, 404), exit: 1, says: / is not an orchestrator: it answers 404 / },
     { line: 'status', url: 'mindos:8090', exit: 2, says: /take an address like http:/ },
@@ -78,7 +83,7 @@ test('cli / ways / what goes wrong is told with what to do about it', async (t) 
   await server.stop();
   const { exit, err } = await call('status', url);
   assert.equal(exit, 5);
-  assert.match(err, /^error: no orchestrator answers at http:/);
+  assert.match(err, /^error: cannot connect to the orchestrator at http:/);
 });
 
 test('cli / ways / a flag that names a daemon beats the address of the environment', () => {

@@ -66,7 +66,7 @@ const cases: readonly Case[] = [
         { by: 'older-builds', peers: [peerNamed('gen')], item: { kind: 'conversation', subject: 'acme/app#7' } },
       ],
     },
-    expected: [['warning', 'log', /retention is held back.*dead letter of github:old waits, and the build of gen/]],
+    expected: [['warning', 'log', /retention is blocked.*dead letter of github:old is pending, and the build of gen/]],
   },
   {
     id: 'retention is held back for two causes',
@@ -77,38 +77,42 @@ const cases: readonly Case[] = [
       ],
     },
     expected: [
-      ['warning', 'log', /event github:old waits, and this node is cut off from its peers or from every orchestrator/],
-      ['warning', 'log', /conversation on acme\/app#7 waits, and this node cannot copy its records: too large/],
+      [
+        'warning',
+        'log',
+        /event github:old is pending, and this node is cut off from its peers or from every orchestrator/,
+      ],
+      ['warning', 'log', /conversation on acme\/app#7 is pending, and this node cannot copy its records: too large/],
     ],
   },
   {
     id: 'a renewal is two hours late',
     facts: { credential: { org: 'acme', leftMs: 10 * HOUR } },
-    expected: [['warning', 'org', /ends in 10 hours.*other orgs refuse this node from then on/]],
+    expected: [['warning', 'org', /expires in 10 hours.*other orgs will then reject this node/]],
   },
   { id: 'a credential is renewed in time', facts: { credential: { org: 'acme', leftMs: 11 * HOUR } }, expected: [] },
   {
     id: 'a credential ends soon',
     facts: { credential: { org: 'acme', leftMs: 5.5 * HOUR, problem: 'no issuer answers' } },
-    expected: [['warning', 'org', /ends in 6 hours, and is not renewed: no issuer answers/]],
+    expected: [['warning', 'org', /expires in 6 hours, and has not been renewed: no issuer answers/]],
   },
   {
     id: 'a credential has ended, and is of another org',
     facts: { credential: { org: 'globex', leftMs: -1 } },
     expected: [
       ['error', 'org', /has expired/],
-      ['warning', 'org', /of the org globex, but node.org is acme/],
+      ['warning', 'org', /belongs to the org globex, but node.org is acme/],
     ],
   },
   {
     id: 'a Pod gets no credential',
     facts: { credential: { org: 'acme', problem: 'no issuer answers' } },
-    expected: [['warning', 'org', /gets no credential: no issuer answers/]],
+    expected: [['warning', 'org', /cannot get a credential: no issuer answers/]],
   },
   {
     id: 'an issuing key ends soon',
     facts: { credential: { org: 'acme', leftMs: 24 * HOUR, issuerLeftMs: 13 * 24 * HOUR } },
-    expected: [['warning', 'org', /issuing key ends in 13 days/]],
+    expected: [['warning', 'org', /issuing key expires in 13 days/]],
   },
   {
     id: 'a model is shut down soon',
@@ -135,12 +139,12 @@ const cases: readonly Case[] = [
   {
     id: 'no peers are listed',
     facts: { listed: [] },
-    expected: [['error', 'mesh', /no peers, .* no role orchestrator or general/]],
+    expected: [['error', 'mesh', /no peers, .* lacks the roles orchestrator and general/]],
   },
   {
     id: 'nobody is behind the name that has the peers',
     facts: { self: whole, listed: [], joined: ['mindmesh-peers'], members: [], routed: [] },
-    expected: [['warning', 'mesh', /no peer was found behind mindmesh-peers/]],
+    expected: [['warning', 'mesh', /no peer was found at mindmesh-peers/]],
   },
   {
     id: 'the name is there and its nodes have another secret',
@@ -153,7 +157,7 @@ const cases: readonly Case[] = [
       joinProblems: [{ where: '/ip4/10.0.0.5/tcp/7946', problem: 'the handshake failed' }],
     },
     expected: [
-      ['warning', 'mesh', /no peer was found behind first \(\/ip4\/10\.0\.0\.5\/tcp\/7946: the handshake failed\)/],
+      ['warning', 'mesh', /no peer was found at first \(\/ip4\/10\.0\.0\.5\/tcp\/7946: the handshake failed\)/],
     ],
   },
   {
@@ -183,7 +187,7 @@ const cases: readonly Case[] = [
   {
     id: 'the list lacks an orchestrator, which a general needs',
     facts: { self: generalCard, unlisted: [cardOf('boss-2', { roles: ['orchestrator'] })] },
-    expected: [['error', 'mesh', /boss-2 is in the mesh but not in the list/]],
+    expected: [['error', 'mesh', /boss-2 is in the mesh but not in the peer list/]],
   },
   {
     id: 'the list lacks those that it needs no way to',
@@ -200,7 +204,7 @@ const cases: readonly Case[] = [
   {
     id: 'two runs hold one branch',
     facts: { contested: ['main of acme/app'] },
-    expected: [['warning', 'work', /two runs hold main of acme\/app/]],
+    expected: [['warning', 'work', /two runs hold the lock on main of acme\/app/]],
   },
   {
     id: 'GitHub cannot be asked about a webhook',
@@ -322,12 +326,12 @@ const cases: readonly Case[] = [
   {
     id: 'room goes: no new offers',
     facts: { room: { ...HEALTHY.room, stage: 'hold' } },
-    expected: [['warning', 'disk', /makes no new offers$/]],
+    expected: [['warning', 'disk', /dispatches no new tasks$/]],
   },
   {
     id: 'room goes further: no new work either',
     facts: { room: { ...HEALTHY.room, stage: 'busy' } },
-    expected: [['warning', 'disk', /no new offers and accepts no new work/]],
+    expected: [['warning', 'disk', /neither dispatches nor accepts new tasks/]],
   },
   {
     id: 'the disk cannot be read',
@@ -360,7 +364,7 @@ const cases: readonly Case[] = [
     facts: { refusal: { message: 'it refuses this one', fix: 'Join the org with an invite.' } },
     expected: [['error', 'org', /refuses this one/]],
   },
-  { id: 'records do not count', facts: { refused: 2 }, expected: [['warning', 'log', /2 records do not count/]] },
+  { id: 'records do not count', facts: { refused: 2 }, expected: [['warning', 'log', /2 records are ignored/]] },
   { id: 'a log has two heads', facts: { quarantined: ['peer/epoch'] }, expected: [['error', 'log', /peer\/epoch/]] },
   {
     id: 'peers spoke of records that are not here',
@@ -385,7 +389,7 @@ const cases: readonly Case[] = [
       [
         'warning',
         'github',
-        /^GitHub has been away since 2026-12-01 12:00:00 UTC for security-general on gen, security-general on gen2: 12 tasks wait, next try at 2026-12-01 12:50:00 UTC$/,
+        /^GitHub has been unavailable since 2026-12-01 12:00:00 UTC for security-general on gen, security-general on gen2: 12 tasks waiting, next retry at 2026-12-01 12:50:00 UTC$/,
       ],
     ],
   },
@@ -393,13 +397,13 @@ const cases: readonly Case[] = [
     id: 'a general keeps failing',
     facts: { members: [orchestrator, restingOn('gen')], waiting: WAITING },
     expected: [
-      ['warning', 'work', /^security-general has failed several times in a row on gen since .*: 12 tasks wait/],
+      ['warning', 'work', /^security-general has failed several times in a row on gen since .*: 12 tasks waiting/],
     ],
   },
   {
     id: 'tasks were given up',
     facts: { deadLetters: 3 },
-    expected: [['warning', 'work', /^3 tasks were given up$/]],
+    expected: [['warning', 'work', /^3 tasks are in the dead-letter queue$/]],
   },
   {
     id: 'several things are wrong',

@@ -132,6 +132,6 @@ test('operator / explain / says that a command was ignored, and calls no operato
     return nobodyBecause(explainView({ ...story, event: said }, { names, offers: [] }) ?? assert.fail('no view'));
   };
   assert.match(because('/mindmesh review'), /^its command is ignored/);
-  assert.equal(because('Thanks!'), 'its rule names no general');
+  assert.equal(because('Thanks!'), 'the matching rule lists no generals');
   assert.equal(shownTrust({ type: 'dev.mindmesh.approval', trust: 'stranger' }), 'operator');
 });

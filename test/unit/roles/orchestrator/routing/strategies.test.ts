@@ -49,7 +49,13 @@ for (const strategy of STRATEGIES) {
       part?.candidates.map(({ rank }) => rank),
       [0, 1],
     );
-    for (const { reason } of part?.candidates ?? []) assert.match(reason, /full: 1[02]\/10: asked when it has room/);
+    for (const { reason } of part?.candidates ?? [])
+      assert.match(reason, /full: 1[02]\/10, queued until it accepts tasks/);
+  });
+
+  test(`orchestrator / ${strategy} / an idle node that backs off is not called full`, () => {
+    const [part] = select(strategy, [offeringOf('a', { isResting: true })]);
+    assert.match(part?.candidates[0]?.reason ?? '', /backing off after failures, queued until it accepts tasks$/);
   });
 
   test(`orchestrator / ${strategy} / a node that a person set to busy is asked last`, () => {

@@ -456,7 +456,7 @@ const CASES: readonly Case[] = [
     id: 'a failure that no retry can fix ends the task at once',
     facts: [...held, failedWith({ final: true })],
     phase: 'dying',
-    effects: [{ type: 'bury', reason: 'no repeat can mend it: budget-exceeded: all is spent' }],
+    effects: [{ type: 'bury', reason: 'not retryable: budget-exceeded: all is spent' }],
   },
   {
     id: 'but not while another node still works on it',

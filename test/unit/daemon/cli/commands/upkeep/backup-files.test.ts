@@ -133,7 +133,7 @@ test('cli / restore / no file is replaced, and no backup chooses a path', async 
   const config = { node: { dataDir: 'new' }, org: { issuerFile: join(node.cwd, 'issuer.json') } };
   await node.write('mindmesh.yaml', JSON.stringify(config));
   const { text } = await node.call('restore', 'b');
-  assert.match(text, /^not restored +\S+issuer\.json: another file is there$/m);
+  assert.match(text, /^not restored +\S+issuer\.json: a different file already exists$/m);
   assert.match(text, /later\.json: it needs a newer build/);
   assert.equal(await readFile(join(node.cwd, 'issuer.json'), 'utf8'), 'a newer one');
   assert.deepEqual(await node.restored(), ['node.key']);

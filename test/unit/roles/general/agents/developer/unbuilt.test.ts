@@ -24,7 +24,7 @@ async function failedDevelopment(code = 'developer-unequipped', kind = 'issue_la
   const parts = { journal, tables, roster: { members: () => members, onChange: () => {} }, service: effects, runtime };
   const unbuilt = new UnbuiltNotices({ self: peer, cluster: 'prod' }, { ...parts, redact: maskSecrets });
   const event = issueEvent({ number: 7 }, { id: EVENT_ID, kind } as never);
-  const message = code === 'developer-unequipped' ? 'this node cannot build; it lacks: a model' : 'at /srv/secret';
+  const message = code === 'developer-unequipped' ? 'this node is not configured: it needs a model' : 'at /srv/secret';
   await journal.append({ ...records.eventRecord(1), event });
   const { slots, ...distribution } = records.distributionRecord(1, [peer]);
   const developers = slots.map((each) => ({ ...each, slot, general: 'developer-general' }));

@@ -1,0 +1,28 @@
+import { hrefOf } from '../place.ts';
+import { Text } from './text.tsx';
+
+/** Commands whose output a view shows too. */
+const VIEWS: ReadonlyMap<string, string> = new Map([
+  ['mindmesh approvals ls', 'waiting'],
+  ['mindmesh dlq ls', 'waiting'],
+  ['mindmesh peers', 'mesh'],
+  ['mindmesh tasks', 'work'],
+]);
+
+/** The remedy for a problem. Its commands are shown as code, and link to the view with the same content. */
+export function Fix({ children }: { readonly children: string }) {
+  const parts = children.split(/`([^`]+)`/);
+  return (
+    <>Fix: {parts.map((part, at) => (at % 2 === 0 ? <Text key={at}>{part}</Text> : <Code key={at} text={part} />))}</>
+  );
+}
+
+function Code({ text }: { readonly text: string }) {
+  const view = VIEWS.get(text);
+  const code = (
+    <code>
+      <Text>{text}</Text>
+    </code>
+  );
+  return view === undefined ? code : <a href={hrefOf(view)}>{code}</a>;
+}

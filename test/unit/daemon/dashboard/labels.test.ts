@@ -1,0 +1,18 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { kindWords } from '../../../../daemon/dashboard/page/parts/words.ts';
+import { shownState } from '../../../../protocols/incomplete.ts';
+
+test('dashboard / labels / kinds of event have the names that people know from GitHub', () => {
+  assert.deepEqual(['commit_graph', 'pr_created', 'issue_opened'].map(kindWords), [
+    'push',
+    'PR created',
+    'issue opened',
+  ]);
+});
+
+test('dashboard / labels / an event with both results and dead letters has partly failed', () => {
+  assert.equal(shownState('partly'), 'partly failed');
+  assert.equal(shownState('partly', 'partial'), 'partly failed');
+  assert.equal(shownState('dead'), 'dead');
+});
