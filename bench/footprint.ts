@@ -6,7 +6,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { DevMesh } from '../daemon/dev/mesh.ts';
-import { DEV_NODES, filesOf } from '../daemon/dev/plan.ts';
+import { DEV_NODES, nodeFilePaths } from '../daemon/dev/plan.ts';
 import { releasedDaemon } from '../scripts/released-daemon.ts';
 import { median } from './median.ts';
 import { ThreadCpu } from './thread-cpu.ts';
@@ -39,7 +39,7 @@ export async function runFootprint({ runs = 10 } = {}): Promise<FootprintReport>
   try {
     const started = performance.now();
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     const meshReadyMs = Math.round(performance.now() - started);
     const rejoinMs: Record<string, number> = {};
     for (const { name } of mesh.nodes) rejoinMs[name] = await timeRejoin(mesh, name);
@@ -75,7 +75,7 @@ async function timeStatus(
   mesh: DevMesh,
   { command, args }: { command: string; args: readonly string[] },
 ): Promise<number> {
-  const socket = filesOf(mesh.node('orchestrator').dir).socket;
+  const socket = nodeFilePaths(mesh.node('orchestrator').dir).socket;
   const started = performance.now();
   await promisify(execFile)(command, [...args, 'status', '--socket', socket]);
   return performance.now() - started;

@@ -2,8 +2,8 @@ import type { Stream } from '@libp2p/interface';
 import { noise } from '@libp2p/noise';
 import { tcp } from '@libp2p/tcp';
 import { createLibp2p, type Libp2p } from 'libp2p';
-import { gatherWrites } from '../daemon/mesh/gathered-writes.ts';
-import { guardedYamux } from '../daemon/mesh/guarded-yamux.ts';
+import { coalesceEncrypterWrites } from '../daemon/mesh/gathered-writes.ts';
+import { createGuardedYamux } from '../daemon/mesh/guarded-yamux.ts';
 
 const SOCKET = { noDelay: true };
 const SILENT = { debug: () => {} };
@@ -19,8 +19,8 @@ export function startPeer(listen: readonly string[] = []): Promise<Libp2p> {
   return createLibp2p({
     addresses: { listen: [...listen] },
     transports: [tcp({ dialOpts: SOCKET, listenOpts: SOCKET })],
-    connectionEncrypters: [gatherWrites(noise())],
-    streamMuxers: [guardedYamux(SILENT)],
+    connectionEncrypters: [coalesceEncrypterWrites(noise())],
+    streamMuxers: [createGuardedYamux(SILENT)],
   });
 }
 

@@ -6,16 +6,16 @@ export const clock: Pick<Runtime, 'monotonic' | 'wall' | 'after'> = {
   monotonic: () => performance.now(),
   wall: () => Date.now(),
   after: (ms, run, kind) => {
-    const timer = setTimeout(run, kind === 'poll' ? untilMultiple(ms, performance.now()) : ms);
+    const timer = setTimeout(run, kind === 'poll' ? msUntilNextMultiple(ms, performance.now()) : ms);
     timer.unref();
     return () => clearTimeout(timer);
   },
 };
 
-/** A timer may fire a little early, and must not be followed by another one for the same moment. */
-const EARLY_MS = 20;
+/** A timer may fire slightly early; the next one must not be scheduled for the same tick. */
+const EARLY_TOLERANCE_MS = 20;
 
-/** Returns the milliseconds until the clock next shows a multiple of the period. */
-export function untilMultiple(periodMs: number, now: number): number {
-  return Math.ceil(periodMs - ((now + EARLY_MS) % periodMs) + EARLY_MS);
+/** Returns the milliseconds until the next multiple of the period. */
+export function msUntilNextMultiple(periodMs: number, now: number): number {
+  return Math.ceil(periodMs - ((now + EARLY_TOLERANCE_MS) % periodMs) + EARLY_TOLERANCE_MS);
 }

@@ -4,7 +4,7 @@ import { MeshError } from '../protocols/errors.ts';
 import type { Logger } from '../roles/ports/runtime.ts';
 import { isSecretName, maskSecrets, type Redact } from '../roles/text/secrets/redact.ts';
 import type { LOG_FORMATS } from './config/sections/log.ts';
-import { lineForPeople } from './log-line.ts';
+import { formatPrettyLine } from './log-line.ts';
 
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'silent'] as const;
 
@@ -27,19 +27,20 @@ export interface LogParts {
   readonly redact?: Redact;
 }
 
-/** Whether the log on standard error is for people. */
-export function isForPeople(format: LogFormat = 'auto'): boolean {
+/** Whether the log on standard error is pretty-printed rather than JSON. */
+export function isPrettyFormat(format: LogFormat = 'auto'): boolean {
   return format === 'text' || (format === 'auto' && isatty(2));
 }
 
 /**
- * Creates a logger that writes each message as one line, synchronously, so that nothing is lost when the
- * process is killed. Secrets are removed from the finished line, so it does not matter how deep or in which text they
- * occur.
+ * Creates a logger that writes each message as one line, synchronously, so that nothing is lost when the process is
+ * killed. Secrets are redacted from the serialised line, so they are found at any depth and in any string.
  */
-export function createLog(options: LogOptions = {}, { stream, redact: hide }: LogParts = {}): Logger {
-  const isText = stream === undefined && options.fd !== 1 && isForPeople(options.format);
-  const finish = isText ? (line: string) => lineForPeople(redact(line, hide)) : (line: string) => redact(line, hide);
+export function createLog(options: LogOptions = {}, { stream, redact: mask }: LogParts = {}): Logger {
+  const isText = stream === undefined && options.fd !== 1 && isPrettyFormat(options.format);
+  const finish = isText
+    ? (line: string) => formatPrettyLine(redactLine(line, mask))
+    : (line: string) => redactLine(line, mask);
   return pino(
     {
       level: options.level ?? 'info',
@@ -56,31 +57,31 @@ export function createLog(options: LogOptions = {}, { stream, redact: hide }: Lo
 const REDACTED = '[redacted]';
 
 /** Returns a log line without its secrets. The texts are unescaped first, because JSON escaping can hide a secret. */
-function redact(line: string, hide: Redact = maskSecrets): string {
+function redactLine(line: string, mask: Redact = maskSecrets): string {
   try {
-    return `${JSON.stringify(clean(JSON.parse(line), hide))}${line.endsWith('\n') ? '\n' : ''}`;
+    return `${JSON.stringify(redactValue(JSON.parse(line), mask))}${line.endsWith('\n') ? '\n' : ''}`;
   } catch {
-    return cleanText(line, hide);
+    return redactText(line, mask);
   }
 }
 
-function clean(value: unknown, hide: Redact): unknown {
-  if (typeof value === 'string') return cleanText(value, hide);
-  if (Array.isArray(value)) return value.map((each) => clean(each, hide));
+function redactValue(value: unknown, mask: Redact): unknown {
+  if (typeof value === 'string') return redactText(value, mask);
+  if (Array.isArray(value)) return value.map((each) => redactValue(each, mask));
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
     Object.entries(value).map(([name, each]) => [
-      cleanText(name, hide),
-      isSecretField(name) && isText(each) ? REDACTED : clean(each, hide),
+      redactText(name, mask),
+      isSecretField(name) && isText(each) ? REDACTED : redactValue(each, mask),
     ]),
   );
 }
 
 /** Names that only logs contain: request headers and request signatures. */
-const LOGGED_NAME = /^(?:(?:set-)?cookie|tokens|secrets|passwords|signature|x-hub-signature(?:-256)?|mac)$/i;
+const LOG_SECRET_FIELD = /^(?:(?:set-)?cookie|tokens|secrets|passwords|signature|x-hub-signature(?:-256)?|mac)$/i;
 
 function isSecretField(name: string): boolean {
-  return LOGGED_NAME.test(name) || isSecretName(name);
+  return LOG_SECRET_FIELD.test(name) || isSecretName(name);
 }
 
 /** True for a text or a list with texts. Token counts are numbers and therefore stay. */
@@ -89,10 +90,10 @@ function isText(value: unknown): boolean {
 }
 
 /** Short credentials and request signatures. Outside logs, such texts are ordinary words and digests. */
-const LOGGED_TEXT = /\b(Bearer +|Basic +|sha1=(?=[0-9a-f]{40})|sha256=(?=[0-9a-f]{64}))[\w.~+/=-]{1,2000}/g;
+const LOG_SECRET_PATTERN = /\b(Bearer +|Basic +|sha1=(?=[0-9a-f]{40})|sha256=(?=[0-9a-f]{64}))[\w.~+/=-]{1,2000}/g;
 
-function cleanText(text: string, hide: Redact): string {
-  return hide(text).replace(LOGGED_TEXT, `$1${REDACTED}`);
+function redactText(text: string, mask: Redact): string {
+  return mask(text).replace(LOG_SECRET_PATTERN, `$1${REDACTED}`);
 }
 
 function describeError(error: unknown): unknown {

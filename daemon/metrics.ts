@@ -3,16 +3,16 @@ import {
   type CounterName,
   type GaugeName,
   type HistogramName,
-  type LabelsOf,
   METRICS,
   type MetricEntry,
+  type MetricLabels,
 } from '../roles/ports/metrics.ts';
 import { clock } from './clock.ts';
 import { EventLoopLag } from './event-loop-lag.ts';
 
 /** One value of a gauge with labels. */
 interface Sample<N extends GaugeName> {
-  readonly labels: LabelsOf<N>;
+  readonly labels: MetricLabels<N>;
   readonly value: number;
 }
 
@@ -34,16 +34,16 @@ export class Metrics {
   constructor() {
     this.#registry.setContentType(this.contentType);
     for (const [name, entry] of Object.entries<MetricEntry>(METRICS)) this.#register(name, entry);
-    this.#readProcess();
+    this.#registerProcessGauges();
   }
 
-  count<N extends CounterName>(name: N, labels?: LabelsOf<N>, by = 1): void {
+  count<N extends CounterName>(name: N, labels?: MetricLabels<N>, by = 1): void {
     const counter = this.#counters.get(name);
     if (labels === undefined) counter?.inc(by);
     else counter?.inc(labels, by);
   }
 
-  observe<N extends HistogramName>(name: N, value: number, labels?: LabelsOf<N>): void {
+  observe<N extends HistogramName>(name: N, value: number, labels?: MetricLabels<N>): void {
     const histogram = this.#histograms.get(name);
     if (labels === undefined) histogram?.observe(value);
     else histogram?.observe(labels, value);
@@ -83,7 +83,7 @@ export class Metrics {
     }
   }
 
-  #readProcess(): void {
+  #registerProcessGauges(): void {
     const lag = new EventLoopLag(clock);
     this.gauge('nodejs_eventloop_lag_seconds', () => {
       const { median, p99 } = lag.take();

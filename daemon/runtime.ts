@@ -1,5 +1,5 @@
 import { ulid } from 'ulid';
-import { epochOf } from '../protocols/ids.ts';
+import { parseEpoch } from '../protocols/ids.ts';
 import type { Logger, Runtime } from '../roles/ports/runtime.ts';
 import { clock } from './clock.ts';
 
@@ -8,7 +8,7 @@ export function createRuntime(log: Logger): Runtime {
   return {
     ...clock,
     random: () => Math.random(),
-    ulid: () => epochOf(ulid()),
+    ulid: () => parseEpoch(ulid()),
     soon: (run) => {
       setImmediate(run);
     },

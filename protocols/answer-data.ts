@@ -1,13 +1,13 @@
 import * as z from 'zod';
 
-/** JSON schema of an object: the part of an answer that is for programs, as defined by an organisation. */
+/** JSON schema of the machine-readable part of an answer, as defined by an organisation. */
 export type DataSchema = Readonly<Record<string, unknown>>;
 
 /**
  * Returns a schema that allows no undeclared properties, because model servers require strict schemas.
- * @throws Error if the JSON schema cannot be checked
+ * @throws Error if the JSON schema is not supported
  */
-export function dataFormOf(schema: DataSchema): z.ZodType {
+export function compileDataSchema(schema: DataSchema): z.ZodType {
   const closed: unknown = JSON.parse(JSON.stringify(schema), (_key, value: unknown) =>
     isOpenObject(value) ? { ...value, additionalProperties: false } : value,
   );

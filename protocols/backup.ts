@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
 import { BlobKindSchema, BlobNameSchema } from './blob.ts';
-import { MeshError, messageOf } from './errors.ts';
+import { errorMessage, MeshError } from './errors.ts';
 import { EventIdSchema, PeerIdSchema } from './ids.ts';
 import { LIMITS } from './names.ts';
 import { decodeFrame, encodeFrame, type Frame } from './wire/frames.ts';
@@ -14,7 +14,10 @@ import { decodeFrame, encodeFrame, type Frame } from './wire/frames.ts';
  */
 export const BACKUP_FORMAT = 1;
 
-/** The files of a node beside its store and its key. Those that are secret, or useless without the key, need keys. */
+/**
+ * A node's files other than its store and its key. Those that are secret, or useless without the key, are only in a
+ * backup with keys.
+ */
 export const BACKUP_FILES = {
   'root-key': { what: 'root key', needsKeys: true },
   'issuing-key': { what: 'issuing key', needsKeys: true },
@@ -31,14 +34,14 @@ export const BACKUP_FILES = {
 export type BackupFileKind = keyof typeof BACKUP_FILES;
 
 /** A later build may have more kinds. */
-const FileInBackupSchema = z.object({ kind: z.string(), name: z.string() });
-export type FileInBackup = z.infer<typeof FileInBackupSchema>;
+const BackupFileRefSchema = z.object({ kind: z.string(), name: z.string() });
+export type BackupFileRef = z.infer<typeof BackupFileRefSchema>;
 
-/** Without a problem, it is a file that needs a backup with keys. */
-const LeftOutSchema = FileInBackupSchema.extend({ problem: z.string().optional() });
-export type LeftOut = z.infer<typeof LeftOutSchema>;
+/** Without `problem`, the file was omitted because it needs a backup with keys. */
+const OmittedFileSchema = BackupFileRefSchema.extend({ problem: z.string().optional() });
+export type OmittedFile = z.infer<typeof OmittedFileSchema>;
 
-export interface BackupFile extends FileInBackup {
+export interface BackupFile extends BackupFileRef {
   readonly bytes: Uint8Array;
 }
 
@@ -57,16 +60,16 @@ export const BackupHeaderSchema = z.object({
   records: z.int().nonnegative(),
   /** True if the backup includes the node's private key. */
   key: z.boolean(),
-  /** The other files that it includes, and those of the node that it lacks. Older builds include none, and skip them. */
-  files: z.array(FileInBackupSchema).optional(),
-  leftOut: z.array(LeftOutSchema).optional(),
+  /** The other files that it includes, and those that it omits. Older builds include none, and skip them. */
+  files: z.array(BackupFileRefSchema).optional(),
+  leftOut: z.array(OmittedFileSchema).optional(),
 });
 export type BackupHeader = z.infer<typeof BackupHeaderSchema>;
 
 /** Part: the bytes of the node's key file. */
 export const BackupKeySchema = z.object({ type: z.literal('key') });
 /** Part: the bytes of the file. */
-export const BackupFileSchema = FileInBackupSchema.extend({ type: z.literal('file') });
+export const BackupFileSchema = BackupFileRefSchema.extend({ type: z.literal('file') });
 /** Part of a blob, `index` of `count`. */
 export const BackupBlobSchema = z.object({
   type: z.literal('blob'),
@@ -79,114 +82,122 @@ export const BackupBlobSchema = z.object({
   count: z.int().positive(),
 });
 export type BackupBlob = z.infer<typeof BackupBlobSchema>;
-/** Part: the sum. It does not cover this frame, so the frame holds nothing else. */
+/** Part: the checksum. It does not cover this frame, so the frame holds nothing else. */
 const BackupEndSchema = z.strictObject({ type: z.literal('end') });
 
 export const BackupQuerySchema = z.object({ key: z.enum(['true', 'false']).default('false') });
 
-/** Makes the bytes of a backup, frame by frame. */
+/** Serialises a backup, frame by frame. */
 export class BackupWriter {
-  readonly #sum = createHash('sha256');
+  readonly #checksum = createHash('sha256');
 
-  /** @param frame as `encodeFrame` makes it */
+  /** @param frame as returned by `encodeFrame` */
   add(frame: Uint8Array): Uint8Array {
-    const bytes = prefixed(frame);
-    this.#sum.update(bytes);
+    const bytes = prefixLength(frame);
+    this.#checksum.update(bytes);
     return bytes;
   }
 
   end(): Uint8Array {
-    return prefixed(encodeFrame({ type: 'end' }, [this.#sum.digest()]));
+    return prefixLength(encodeFrame({ type: 'end' }, [this.#checksum.digest()]));
   }
 }
 
 export interface BackupFrame extends Frame {
   readonly type: string;
-  /** The frame as it was encoded, without its length. */
+  /** The encoded frame, without its length prefix. */
   readonly bytes: Uint8Array;
-  /** The frame as it is in the backup. */
+  /** The frame with its length prefix. */
   readonly raw: Uint8Array;
 }
 
 /**
- * Yields the frames of a backup, from the header to the end. The generator only completes if the sum is right: until
- * then, nothing that was read can be trusted.
+ * Yields the frames of a backup, from the header to the end. The generator only completes if the checksum matches:
+ * until then, nothing that was read can be trusted.
  * @param file name of the file, for errors
  * @throws MeshError `backup-damaged`, `backup-newer`
  */
 export async function* readBackup(chunks: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<BackupFrame> {
-  const damaged = (problem: string, cause?: unknown) => new MeshError('backup-damaged', { file, problem }, { cause });
-  const sum = createHash('sha256');
+  const damageError = (problem: string, cause?: unknown) =>
+    new MeshError('backup-damaged', { file, problem }, { cause });
+  const checksum = createHash('sha256');
   let state: 'begin' | 'middle' | 'sealed' = 'begin';
-  for await (const raw of splitFrames(chunks, damaged)) {
-    if (state === 'sealed') throw damaged('something follows its end');
-    const frame = readFrame(raw, damaged);
-    if (state === 'begin') checkHeader(frame, file, damaged);
+  for await (const raw of splitFrames(chunks, damageError)) {
+    if (state === 'sealed') throw damageError('there is data after its end frame');
+    const frame = readFrame(raw, damageError);
+    if (state === 'begin') checkHeader(frame, file, damageError);
     state = BackupEndSchema.safeParse(frame.header).success ? 'sealed' : 'middle';
-    if (state === 'sealed') checkSum(frame, sum.digest(), damaged);
-    else sum.update(raw);
+    if (state === 'sealed') verifyChecksum(frame, checksum.digest(), damageError);
+    else checksum.update(raw);
     yield frame;
   }
-  if (state !== 'sealed') throw damaged('it is cut: its end is missing');
+  if (state !== 'sealed') throw damageError('it is truncated: its end frame is missing');
 }
 
-type Damaged = (problem: string, cause?: unknown) => MeshError;
+type DamageErrorFactory = (problem: string, cause?: unknown) => MeshError;
 
 const LENGTH_BYTES = 4;
 
-function prefixed(frame: Uint8Array): Uint8Array {
+function prefixLength(frame: Uint8Array): Uint8Array {
   const length = Buffer.alloc(LENGTH_BYTES);
   length.writeUInt32BE(frame.length);
   return Buffer.concat([length, frame]);
 }
 
-/** Yields frames with their lengths. */
-async function* splitFrames(chunks: AsyncIterable<Uint8Array>, damaged: Damaged): AsyncGenerator<Uint8Array> {
-  let waiting: Uint8Array[] = [];
-  let have = 0;
-  let wanted = LENGTH_BYTES;
+/** Yields frames with their length prefixes. */
+async function* splitFrames(
+  chunks: AsyncIterable<Uint8Array>,
+  damageError: DamageErrorFactory,
+): AsyncGenerator<Uint8Array> {
+  let pending: Uint8Array[] = [];
+  let bufferedBytes = 0;
+  let neededBytes = LENGTH_BYTES;
   for await (const chunk of chunks) {
-    waiting.push(chunk);
-    have += chunk.length;
-    if (have < wanted) continue;
-    let rest = Buffer.concat(waiting);
-    for (wanted = endOf(rest, damaged); rest.length >= wanted; wanted = endOf(rest, damaged)) {
-      yield rest.subarray(0, wanted);
-      rest = rest.subarray(wanted);
+    pending.push(chunk);
+    bufferedBytes += chunk.length;
+    if (bufferedBytes < neededBytes) continue;
+    let remaining = Buffer.concat(pending);
+    for (
+      neededBytes = findFrameEnd(remaining, damageError);
+      remaining.length >= neededBytes;
+      neededBytes = findFrameEnd(remaining, damageError)
+    ) {
+      yield remaining.subarray(0, neededBytes);
+      remaining = remaining.subarray(neededBytes);
     }
-    waiting = [rest];
-    have = rest.length;
+    pending = [remaining];
+    bufferedBytes = remaining.length;
   }
-  if (have > 0) throw damaged('it is cut in the middle of a frame');
+  if (bufferedBytes > 0) throw damageError('it is truncated in the middle of a frame');
 }
 
-/** Returns where the first frame ends, or how many bytes are needed to tell. */
-function endOf(bytes: Buffer, damaged: Damaged): number {
+/** Returns where the first frame ends, or how many bytes are needed to know. */
+function findFrameEnd(bytes: Buffer, damageError: DamageErrorFactory): number {
   if (bytes.length < LENGTH_BYTES) return LENGTH_BYTES;
   const length = bytes.readUInt32BE();
-  if (length === 0 || length > LIMITS.frameBytes) throw damaged('it is no backup, or a length in it is wrong');
+  if (length === 0 || length > LIMITS.frameBytes) throw damageError('it is not a backup, or a frame length is invalid');
   return LENGTH_BYTES + length;
 }
 
 const TypeSchema = z.object({ type: z.string() });
 
-function readFrame(raw: Uint8Array, damaged: Damaged): BackupFrame {
+function readFrame(raw: Uint8Array, damageError: DamageErrorFactory): BackupFrame {
   const bytes = raw.subarray(LENGTH_BYTES);
   try {
     const frame = decodeFrame(bytes, 'the backup');
     return { ...frame, type: TypeSchema.parse(frame.header).type, bytes, raw };
   } catch (error) {
-    throw damaged(messageOf(error), error);
+    throw damageError(errorMessage(error), error);
   }
 }
 
-function checkSum({ parts }: BackupFrame, sum: Uint8Array, damaged: Damaged): void {
-  if (Buffer.compare(parts[0] ?? Buffer.alloc(0), sum) !== 0) throw damaged('its sum is wrong');
+function verifyChecksum({ parts }: BackupFrame, checksum: Uint8Array, damageError: DamageErrorFactory): void {
+  if (Buffer.compare(parts[0] ?? Buffer.alloc(0), checksum) !== 0) throw damageError('its checksum does not match');
 }
 
-function checkHeader({ header }: BackupFrame, file: string, damaged: Damaged): void {
+function checkHeader({ header }: BackupFrame, file: string, damageError: DamageErrorFactory): void {
   const parsed = BackupHeaderSchema.safeParse(header);
-  if (!parsed.success) throw damaged('it does not begin as a backup does');
+  if (!parsed.success) throw damageError('it does not start with a backup header');
   const { format } = parsed.data;
   if (format > BACKUP_FORMAT) throw new MeshError('backup-newer', { file, found: format, known: BACKUP_FORMAT });
 }

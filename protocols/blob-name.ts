@@ -2,6 +2,6 @@ import { hash } from 'node:crypto';
 import type { BlobName } from './blob.ts';
 
 /** Returns the sha256 of the bytes. */
-export function blobNameOf(bytes: Uint8Array): BlobName {
+export function computeBlobName(bytes: Uint8Array): BlobName {
   return hash('sha256', bytes) as BlobName;
 }

@@ -11,8 +11,8 @@ export const BlobNameSchema = z
 export type BlobName = z.infer<typeof BlobNameSchema>;
 
 /**
- * body: whole body of an event that was cut, removed together with the event · checkpoint: state that a session needs
- * to continue, removed once no open session refers to it
+ * body: full body of a truncated event, removed together with the event · checkpoint: state that a session needs to
+ * resume, removed once no open session refers to it
  */
 const BLOB_KINDS = ['body', 'checkpoint'] as const;
 export const BlobKindSchema = z.enum(BLOB_KINDS);
@@ -24,8 +24,8 @@ export const MAX_BLOB_BYTES = 32 * 1024 * 1024;
 export const BLOB_PART_BYTES = 256 * 1024;
 
 /**
- * Frames on `/mindmesh/blob/1`. The requester names a blob; the other side sends its parts in order, or says that it
- * has none.
+ * Frames on `/mindmesh/blob/1`. The requester names a blob; the other side sends its parts in order, or replies that it
+ * does not have it.
  */
 const WantBlobSchema = z.object({ type: z.literal('want'), name: BlobNameSchema });
 /** Accompanied by one binary part. */
@@ -43,7 +43,7 @@ export const BlobFrameSchema = z.discriminatedUnion('type', [WantBlobSchema, Blo
 export type BlobFrame = z.infer<typeof BlobFrameSchema>;
 
 /** Splits a body into parts. An empty body has one empty part. */
-export function partsOf(bytes: Uint8Array): readonly Uint8Array[] {
+export function splitBlob(bytes: Uint8Array): readonly Uint8Array[] {
   const count = Math.max(1, Math.ceil(bytes.length / BLOB_PART_BYTES));
   return Array.from({ length: count }, (_, i) => bytes.subarray(i * BLOB_PART_BYTES, (i + 1) * BLOB_PART_BYTES));
 }

@@ -3,13 +3,13 @@ import { BlobNameSchema } from './blob.ts';
 import { CredentialSchema } from './credential.ts';
 import { PrioritySchema } from './dispatch.ts';
 import { EventDataSchema, KindSchema, SeveritySchema } from './event.ts';
-import { compareText, digestOf, PeerIdSchema } from './ids.ts';
+import { compareText, computeDigest, PeerIdSchema } from './ids.ts';
 import { ProofSchema } from './proof.ts';
 import { AnswerSchema, UsageSchema } from './result.ts';
 
 /**
- * Messages between two orgs (T1, W7). The node that connects shows its credential first and learns nothing before. After
- * that, each side answers the requests of the other.
+ * Messages between two orgs (T1, W7). The dialling node presents its credential first and learns nothing before that.
+ * Afterwards each side serves the requests of the other.
  */
 export const BORDER_PROTOCOL = '/mindmesh/border/1';
 export const BORDER_PORT = 7947;
@@ -17,33 +17,36 @@ export const BORDER_PORT = 7947;
 export const BORDER_LIMITS = {
   /** One frame, such as an offer with the text of its event. */
   frameBytes: 512 * 1024,
-  /** The first frame, before anybody is known. */
+  /** The first frame, before the peer is authenticated. */
   helloBytes: 16 * 1024,
-  /** Requests of one connection that are answered at the same time. */
+  /** Concurrent requests per connection. */
   requests: 32,
-  /** How long the answer to `result` may wait for the end of a task. */
+  /** Long-poll timeout of a `result` request. */
   waitMs: 30_000,
-  /** The patch of a coding agent, which arrives beside the signed result. */
+  /** The patch of a coding agent, which is sent alongside the signed result. */
   patchBytes: 256 * 1024,
 } as const;
 
-/** First frame of each side: the caller's, then, if that is valid, the answer of the other. */
+/** First frame of each side: the caller's and, if that is valid, the other side's reply. */
 export const HelloSchema = z.object({ type: z.literal('hello'), credential: CredentialSchema });
 
-const short = z.string().max(256);
+const shortText = z.string().max(256);
 const sha256 = z.string().regex(/^[0-9a-f]{64}$/);
 
 /**
- * What the policy of its org shares of an event. Ids, links and names are the sender's own; the receiver gives the event
- * an id, a subject and a trust of its own.
+ * The part of an event that its org's policy shares. Ids, links and names are the sender's own; the receiver assigns
+ * its own id, subject and trust level.
  */
 export const SharedEventSchema = z.object({
   kind: KindSchema,
-  type: short,
-  subject: short,
+  type: shortText,
+  subject: shortText,
   time: z.iso.datetime({ offset: true }),
   severity: SeveritySchema.optional(),
-  /** Never `run`, `asked` or `repositoryId`: an offer carries no run, and no choice that its sender may make at home. */
+  /**
+   * Never `run`, `asked` or `repositoryId`: an offer carries no run, and no routing choice that only applies in the
+   * sender's org.
+   */
   data: EventDataSchema.omit({ run: true, asked: true, lentTo: true, repositoryId: true, knownAs: true }),
 });
 export type SharedEvent = z.infer<typeof SharedEventSchema>;
@@ -52,17 +55,17 @@ export type SharedEvent = z.infer<typeof SharedEventSchema>;
  * Returns the digest of a shared event, which both sides compute. It covers every field, so a new field in
  * `SharedEventSchema` requires a new version of the protocol.
  */
-export function digestOfShared(event: SharedEvent): string {
-  return digestOf([JSON.stringify(event, inOrder)]);
+export function digestSharedEvent(event: SharedEvent): string {
+  return computeDigest([JSON.stringify(event, sortKeys)]);
 }
 
 /** Sorts the keys of objects, because a parser may return them in another order. */
-function inOrder(_key: string, value: unknown): unknown {
+function sortKeys(_key: string, value: unknown): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   return Object.fromEntries(Object.entries(value).sort(([a], [b]) => compareText(a, b)));
 }
 
-/** Names a task between two orgs. A repeated offer with the same name is the same task. */
+/** Identifies a task between two orgs. A repeated offer with the same id is the same task. */
 const task = z.string().regex(/^[0-9a-f]{32}$/, 'is not the name of a task');
 
 export const BorderRequestSchema = z.discriminatedUnion('type', [
@@ -70,18 +73,20 @@ export const BorderRequestSchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('offer'),
     task,
-    general: short,
+    general: shortText,
     priority: PrioritySchema,
     /** Wall-clock milliseconds after which the result is of no use. */
     deadline: z.int().nonnegative(),
     event: SharedEventSchema,
-    /** A JWS of type `mesh-offer+jwt` with the claims below. Absent: the node is known by its connection alone. */
+    /**
+     * A JWS of type `mesh-offer+jwt` with the claims below. Absent: the node is authenticated by its connection alone.
+     */
     proof: ProofSchema.extend({ signed: z.string().max(4_096) }).exactOptional(),
   }),
   /** Answered as soon as the task has ended, or after `BORDER_LIMITS.waitMs`. */
   z.object({ type: z.literal('result'), task }),
   z.object({ type: z.literal('cancel'), task }),
-  /** Asked by the org that works on the task, when its coding agent needs the code. */
+  /** Sent by the org that works on the task, when its coding agent needs the code. */
   z.object({ type: z.literal('code'), task }),
 ]);
 export type BorderRequest = z.infer<typeof BorderRequestSchema>;
@@ -90,7 +95,9 @@ export type BorderOffer = Extract<BorderRequest, { type: 'offer' }>;
 export const BorderReplySchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('generals'),
-    generals: z.array(z.object({ name: short, cluster: short, capacity: z.int().positive(), load: z.int().min(0) })),
+    generals: z.array(
+      z.object({ name: shortText, cluster: shortText, capacity: z.int().positive(), load: z.int().min(0) }),
+    ),
   }),
   z.object({ type: z.literal('accepted') }),
   z.object({
@@ -117,7 +124,9 @@ export const BorderReplySchema = z.discriminatedUnion('type', [
       .exactOptional(),
   }),
   z.object({ type: z.literal('failed'), reason: z.string().max(1_000) }),
-  /** One repository, and a token that only reads it, for at most an hour. Without a token, anyone can read it. */
+  /**
+   * One repository and a read-only token for it, valid for at most an hour. Without a token, the repository is public.
+   */
   z.object({ type: z.literal('code'), url: z.url().max(512), token: z.string().max(4_096).exactOptional() }),
 ]);
 export type BorderReply = z.infer<typeof BorderReplySchema>;
@@ -125,14 +134,14 @@ export type BorderReply = z.infer<typeof BorderReplySchema>;
 export const OFFER_TYPE = 'mesh-offer+jwt';
 export const RESULT_TYPE = 'mesh-result+jwt';
 
-/** What the org that asks signs, so that the other one can prove later who asked for what. */
+/** What the requesting org signs, so that the other one can later prove who requested what. */
 export const OfferClaimsSchema = z.object({
   iss: z.string(),
-  /** The org that is asked. */
+  /** The receiving org. */
   aud: z.string(),
   task,
-  general: short,
-  /** `digestOfShared` of the event. */
+  general: shortText,
+  /** `digestSharedEvent` of the event. */
   event: sha256,
   iat: z.int().nonnegative(),
 });
@@ -141,20 +150,20 @@ export type OfferClaims = z.infer<typeof OfferClaimsSchema>;
 /** The signed result of a task for another org, with what it cost there. */
 export const BorderResultSchema = z.object({
   iss: z.string(),
-  /** The org that asked. */
+  /** The requesting org. */
   aud: z.string(),
   task,
-  /** `digestOfShared` of the event, so that nobody can pass off the answer as one to another question. */
+  /** `digestSharedEvent` of the event, so that the answer cannot be replayed for another event. */
   event: sha256,
-  general: short,
-  cluster: short,
+  general: shortText,
+  cluster: shortText,
   answer: AnswerSchema,
-  /** Names the patch by its bytes, so that the signature covers it. */
+  /** Content hash of the patch, so that the signature covers it. */
   patch: BlobNameSchema.exactOptional(),
   engine: z.enum(['model', 'offline-rules']),
-  model: short.optional(),
+  model: shortText.optional(),
   /** Name of the coding agent. */
-  agent: short.exactOptional(),
+  agent: shortText.exactOptional(),
   usage: UsageSchema,
   durationMs: z.number().nonnegative(),
   iat: z.int().nonnegative(),

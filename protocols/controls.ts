@@ -1,9 +1,12 @@
-/** Control characters but tabs and line ends, and those that reorder text. The marks of right-to-left prose do not. */
-const CONTROLS = /(?![\t\n\r])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
+/**
+ * Control characters other than tabs and line breaks, and bidi controls that reorder text. Plain right-to-left marks do
+ * not.
+ */
+const CONTROL_CHARACTERS = /(?![\t\n\r])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
 
-/** Writes such characters as escapes, so that people read what is there, in its order. */
-export function withVisibleControls(text: string): string {
-  return text.replace(CONTROLS, unicodeEscape);
+/** Escapes these characters, so that people see the actual text in its actual order. */
+export function escapeControls(text: string): string {
+  return text.replace(CONTROL_CHARACTERS, unicodeEscape);
 }
 
 /** @param character one UTF-16 code unit */

@@ -3,8 +3,8 @@ import * as z from 'zod';
 import { PeerIdSchema } from './ids.ts';
 
 /**
- * What a node shows of its org: JSON Web Signatures (RFC 7515) with Ed25519 (RFC 8037). The org's root key, which stays
- * offline, signs certificates of issuers, and an issuer signs credentials of nodes and lists of what was revoked.
+ * How a node proves its org membership: JSON Web Signatures (RFC 7515) with Ed25519 (RFC 8037). The org's root key,
+ * which stays offline, signs issuer certificates, and an issuer signs node credentials and revocation lists.
  */
 export const CREDENTIAL_TYPES = {
   issuer: 'mesh-issuer+jwt',
@@ -14,13 +14,16 @@ export const CREDENTIAL_TYPES = {
 
 /** In seconds. */
 export const CREDENTIAL_TIMES = {
-  /** Longest life of an issuer's certificate. */
+  /** Maximum lifetime of an issuer certificate. */
   issuer: 90 * 24 * 60 * 60,
-  /** Longest life of a node's credential. */
+  /** Maximum lifetime of a node credential. */
   node: 24 * 60 * 60,
-  /** How long a node stays in its own org after the end of its credential, while no issuer is there to renew it. */
+  /**
+   * Grace period in which a node with an expired credential stays in its own org, while no issuer is available to renew
+   * it.
+   */
   late: 7 * 24 * 60 * 60,
-  /** How far the clocks of two honest nodes may differ. */
+  /** Tolerated clock skew between nodes. */
   tolerance: 60,
 } as const;
 
@@ -29,15 +32,15 @@ export const OrgNameSchema = z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, 'is n
 export const KeyIdSchema = z.string().regex(/^[A-Za-z0-9_-]{43}$/, 'is not a key id');
 
 /** Returns the id of a public key, which is 32 bytes in base64url. */
-export function keyIdOf(key: string): string {
+export function computeKeyId(key: string): string {
   return hash('sha256', `{"crv":"Ed25519","kty":"OKP","x":"${key}"}`, 'base64url');
 }
 
 /** Seconds since 1970 (RFC 7519). */
 const seconds = z.int().nonnegative();
 
-export const ROLES_OF_NODES = ['aggregator', 'orchestrator', 'general', 'issuer'] as const;
-export type RoleOfNode = (typeof ROLES_OF_NODES)[number];
+export const CREDENTIAL_ROLES = ['aggregator', 'orchestrator', 'general', 'issuer'] as const;
+export type CredentialRole = (typeof CREDENTIAL_ROLES)[number];
 
 /** Signed by the root. It is valid for 90 days at most. */
 export const IssuerClaimsSchema = z.object({
@@ -55,11 +58,11 @@ export const NodeClaimsSchema = z.object({
   iss: OrgNameSchema,
   /** The connection proves that its holder has the key of this peer. */
   sub: PeerIdSchema,
-  /** Names the credential in a list of revocations. */
+  /** Identifies the credential in a revocation list. */
   jti: z.string().min(1).max(64),
-  /** `mesh.network` of the org: a credential for a test mesh opens no other one. */
+  /** `mesh.network` of the org: a credential for a test mesh is valid in no other. */
   aud: z.string().min(1).max(64),
-  roles: z.array(z.enum(ROLES_OF_NODES)),
+  roles: z.array(z.enum(CREDENTIAL_ROLES)),
   cluster: z.string().max(253),
   /** Generals whose results count; `*` for all. */
   generals: z.array(z.string().max(64)).max(64),
@@ -70,16 +73,16 @@ export const NodeClaimsSchema = z.object({
 export type NodeClaims = z.infer<typeof NodeClaimsSchema>;
 
 /**
- * Signed by the root or an issuer. The newest list of each signer counts, and going back is refused. So an issuer that
- * was taken over cannot withdraw what others revoked.
+ * Signed by the root or an issuer. The newest list of each signer counts, and rollbacks are rejected. So a compromised
+ * issuer cannot undo what others revoked.
  */
 export const RevocationClaimsSchema = z.object({
   iss: OrgNameSchema,
   seq: z.int().positive(),
   iat: seconds,
-  /** Peers of which no credential is accepted. */
+  /** Peers whose credentials are all rejected. */
   peers: z.array(PeerIdSchema).max(4_096),
-  /** Names of single credentials. */
+  /** Ids of individual credentials. */
   credentials: z.array(z.string().max(64)).max(4_096),
   /** Key ids of issuers. They count only in a list that the root signed. */
   issuers: z.array(KeyIdSchema).max(64),
@@ -88,14 +91,14 @@ export type RevocationClaims = z.infer<typeof RevocationClaimsSchema>;
 
 const certificate = z.string().max(2_048);
 
-/** A list of revocations, and the certificate of the issuer that signed it; without one, the root did. */
+/** A revocation list and the certificate of the issuer that signed it; without a certificate, the root signed it. */
 export const SignedRevocationsSchema = z.object({
   list: z.string().max(512 * 1_024),
   issuer: certificate.exactOptional(),
 });
 export type SignedRevocations = z.infer<typeof SignedRevocationsSchema>;
 
-/** A node's credential and the certificate of its issuer, as the node shows them. */
+/** A node's credential and the certificate of its issuer, as the node presents them. */
 export const CredentialSchema = z.object({
   node: z.string().max(4_096),
   issuer: certificate,

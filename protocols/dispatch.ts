@@ -3,7 +3,7 @@ import { MeshEventSchema } from './event.ts';
 import { EventIdSchema, SlotIdSchema } from './ids.ts';
 
 /** Headers of frames on `/mindmesh/dispatch/1` (W3). `id` pairs a reply with its request on the long-lived stream. */
-const task = { eventId: EventIdSchema, slot: SlotIdSchema };
+const taskFields = { eventId: EventIdSchema, slot: SlotIdSchema };
 
 export const PRIORITIES = ['blocker', 'critical', 'high', 'normal', 'low', 'background'] as const;
 export const PrioritySchema = z.enum(PRIORITIES);
@@ -31,7 +31,7 @@ export const ReviewStepSchema = z.enum(['changed', 'asked', 'why', 'over', 'repl
 export type ReviewStep = z.infer<typeof ReviewStepSchema>;
 
 export const OfferSchema = z.object({
-  ...task,
+  ...taskFields,
   type: z.literal('offer'),
   general: z.string(),
   subject: z.string(),
@@ -58,25 +58,25 @@ export const OfferReplySchema = z.discriminatedUnion('type', [
 export type OfferReply = z.infer<typeof OfferReplySchema>;
 
 /** Renews the 90 s lease (W3). */
-export const RunningSchema = z.object({
-  ...task,
+export const RunningNoteSchema = z.object({
+  ...taskFields,
   type: z.literal('running'),
   attempt: z.int().positive(),
-  /** The task waits for a person or for a run. Other tasks may use its place in the meantime. */
+  /** The task waits for a person or for a run. Other tasks may use its capacity in the meantime. */
   isParked: z.literal(true).optional(),
 });
 /** Hints that the sender's log has a `done` or `failed` record. Only that record decides. */
-export const ResultHintSchema = z.object({ ...task, type: z.literal('result'), ok: z.boolean() });
+export const ResultHintSchema = z.object({ ...taskFields, type: z.literal('result'), ok: z.boolean() });
 
-const NoteSchema = z.discriminatedUnion('type', [RunningSchema, ResultHintSchema]);
+const NoteSchema = z.discriminatedUnion('type', [RunningNoteSchema, ResultHintSchema]);
 export type Note = z.infer<typeof NoteSchema>;
 
-export const DispatchRequestSchema = z.discriminatedUnion('type', [OfferSchema, RunningSchema, ResultHintSchema]);
+export const DispatchRequestSchema = z.discriminatedUnion('type', [OfferSchema, RunningNoteSchema, ResultHintSchema]);
 
 export const RUNNING_INTERVAL_MS = 30_000;
 /** After three missed `running` notes, the executor is considered gone. */
 export const LEASE_MS = 90_000;
-/** How long an owner waits for the reply to an offer. Accepting takes one synced write, which a slow disk may delay. */
+/** Timeout for the reply to an offer. Accepting takes one synced write, which a slow disk may delay. */
 export const OFFER_DEADLINE_MS = 10_000;
 /** Maximum number of executions of one slot, on all nodes together (W4). */
 export const MAX_ATTEMPTS = 8;

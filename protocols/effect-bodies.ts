@@ -4,10 +4,10 @@ import * as z from 'zod';
  * Contents of effects, by kind: `target` says where the effect goes, `body` what is written. Roles build them, adapters
  * decode them. The body of a comment is its text.
  */
-const Repository = z.string().regex(/^[^/]+\/[^/]+$/, 'is not owner/name');
-const Sha = z.string().regex(/^[0-9a-f]{40}$/, 'is not a full sha');
+const RepositorySchema = z.string().regex(/^[^/]+\/[^/]+$/, 'is not owner/name');
+const ShaSchema = z.string().regex(/^[0-9a-f]{40}$/, 'is not a full sha');
 /** Name of a branch, without `refs/heads/`. https://git-scm.com/docs/git-check-ref-format */
-const Branch = z
+const BranchSchema = z
   .string()
   .min(1)
   .max(200)
@@ -19,20 +19,20 @@ const Branch = z
 
 /** An issue or a pull request. `since`: RFC 3339 time before which the effect cannot have happened. */
 export const ThreadTargetSchema = z.object({
-  repository: Repository,
+  repository: RepositorySchema,
   number: z.int().positive(),
   since: z.string().optional(),
 });
 
 /** A comment on an issue or pull request (`thread`), or on a line of a diff (`line`). */
 export const ReactionTargetSchema = z.object({
-  repository: Repository,
+  repository: RepositorySchema,
   comment: z.int().positive(),
   on: z.enum(['thread', 'line']),
 });
 export const ReactionBodySchema = z.object({ content: z.enum(['+1', 'eyes']) });
 
-/** Labels to add and to remove. Labels that are already right are not touched. */
+/** Labels to add and to remove. Labels already in the desired state are not touched. */
 export const LabelBodySchema = z.object({
   add: z.array(z.string().min(1).max(50)).default([]),
   remove: z.array(z.string().min(1).max(50)).default([]),
@@ -57,7 +57,7 @@ const LineCommentSchema = z.object({
 
 /** A review of one commit of a pull request. `sha`: the reviewed head. */
 export const ReviewBodySchema = z.object({
-  sha: Sha,
+  sha: ShaSchema,
   verdict: z.enum(['comment', 'approve', 'request-changes']).default('comment'),
   text: z.string().min(1),
   comments: z.array(LineCommentSchema).default([]),
@@ -70,7 +70,7 @@ export const ThreadBodySchema = z.object({ thread: z.string().min(1) });
 /** A submitted review that requested changes, by its id. `message`: why they are no longer needed. */
 export const DismissalBodySchema = z.object({ review: z.string().min(1), message: z.string().min(1) });
 
-export const CommitTargetSchema = z.object({ repository: Repository, sha: Sha });
+export const CommitTargetSchema = z.object({ repository: RepositorySchema, sha: ShaSchema });
 
 /**
  * A result about a commit. An App writes it as a check run; with a token it becomes a status, because GitHub allows
@@ -85,8 +85,8 @@ export const CheckBodySchema = z.object({
   summary: z.string(),
   url: z.url().optional(),
   /**
-   * The work behind the check is still owed (in progress; as a status `pending`) or was given up (as a status `error`).
-   * `conclusion` is then `neutral`.
+   * The work behind the check is still pending (in progress; as a status `pending`) or was abandoned (as a status
+   * `error`). `conclusion` is then `neutral`.
    */
   unfinished: z.enum(['pending', 'given-up']).optional(),
 });
@@ -99,7 +99,7 @@ export const StatusBodySchema = z.object({
   url: z.url().optional(),
 });
 
-export const BranchTargetSchema = z.object({ repository: Repository, branch: Branch });
+export const BranchTargetSchema = z.object({ repository: RepositorySchema, branch: BranchSchema });
 
 /** A file of a commit: its text, or null to delete it. */
 const CommittedFileSchema = z.object({
@@ -109,34 +109,38 @@ const CommittedFileSchema = z.object({
 });
 export type CommittedFile = z.input<typeof CommittedFileSchema>;
 
-/** One commit on a parent. Author and date are given, so that a repeat creates the same commit. `at`: RFC 3339. */
-const Commit = z.object({
-  parent: Sha,
+/** One commit on a parent. Author and date are explicit, so that a retry creates the same commit. `at`: RFC 3339. */
+const CommitBodySchema = z.object({
+  parent: ShaSchema,
   message: z.string().min(1),
   author: z.object({ name: z.string().min(1), email: z.string().min(1) }),
   at: z.iso.datetime({ offset: true }),
   files: z.array(CommittedFileSchema).min(1),
 });
-export type CommitBody = z.input<typeof Commit>;
+export type CommitBody = z.input<typeof CommitBodySchema>;
 
 /** A commit that reverts another one, file by file. Refused if a file has changed since. */
-const Revert = Commit.omit({ files: true }).extend({ commit: Sha });
+const RevertSchema = CommitBodySchema.omit({ files: true }).extend({ commit: ShaSchema });
 
 /**
  * Sets a branch to an existing commit (`sha`), to a new one (`commit`), or to one that reverts another (`revert`).
  * `expected`: the branch's current tip; null if there is no such branch. The new tip must descend from it.
  */
 export const BranchBodySchema = z.union([
-  z.object({ expected: Sha.nullable(), sha: Sha }),
-  z.object({ expected: Sha.nullable(), commit: Commit }),
-  z.object({ expected: Sha.nullable(), revert: Revert }),
+  z.object({ expected: ShaSchema.nullable(), sha: ShaSchema }),
+  z.object({ expected: ShaSchema.nullable(), commit: CommitBodySchema }),
+  z.object({ expected: ShaSchema.nullable(), revert: RevertSchema }),
 ]);
 export type BranchBody = z.input<typeof BranchBodySchema>;
 
 /** Both branches belong to the repository itself. */
-export const PullRequestTargetSchema = z.object({ repository: Repository, head: Branch, base: Branch });
+export const PullRequestTargetSchema = z.object({
+  repository: RepositorySchema,
+  head: BranchSchema,
+  base: BranchSchema,
+});
 export const PullRequestBodySchema = z.object({
-  /** Cut if it is longer than the forge allows. */
+  /** Truncated to the forge's limit. */
   title: z.string().min(1),
   text: z.string(),
   draft: z.boolean().default(false),
@@ -144,9 +148,9 @@ export const PullRequestBodySchema = z.object({
 export type PullRequestBody = z.input<typeof PullRequestBodySchema>;
 
 export const MERGE_METHODS = ['merge', 'squash', 'rebase'] as const;
-/** `sha`: the approved head; no other commit is merged. `method`: default the first that the repository allows. */
+/** `sha`: the approved head; no other commit is merged. `method`: defaults to the first that the repository allows. */
 export const MergeBodySchema = z.object({
-  sha: Sha,
+  sha: ShaSchema,
   method: z.enum(MERGE_METHODS).optional(),
   title: z.string().optional(),
 });

@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { digestOf, type EventId, type SlotId } from './ids.ts';
+import { computeDigest, type EventId, type SlotId } from './ids.ts';
 
 /**
- * Names an effect, which is visible outside the mesh. Every node that processes the same event and slot derives the
- * same key, so that it finds an existing effect instead of repeating it (E1, E2).
+ * Idempotency key of an effect, which is visible outside the mesh. Every node that processes the same event and slot
+ * derives the same key, so that it finds an existing effect instead of repeating it (E1, E2).
  */
 export const EffectKeySchema = z
   .string()
@@ -17,12 +17,12 @@ export type EffectKey = z.infer<typeof EffectKeySchema>;
  */
 export function effectKey(eventId: EventId, slot: SlotId, name?: string): EffectKey {
   const parts = name === undefined ? [eventId, slot] : [eventId, slot, name];
-  return EffectKeySchema.parse(`mm-${digestOf(parts, 20)}`);
+  return EffectKeySchema.parse(`mm-${computeDigest(parts, 20)}`);
 }
 
 /** Returns the key of an effect that several events share. A target has one effect of each name. */
 export function standingKey({ repository = '', number = '' }: EffectTarget, name: string): EffectKey {
-  return EffectKeySchema.parse(`mm-${digestOf([String(repository), String(number), name], 20)}`);
+  return EffectKeySchema.parse(`mm-${computeDigest([String(repository), String(number), name], 20)}`);
 }
 
 /**
@@ -30,7 +30,7 @@ export function standingKey({ repository = '', number = '' }: EffectTarget, name
  * repository.
  */
 export function sharedKey(subject: string, name: string): EffectKey {
-  return EffectKeySchema.parse(`mm-${digestOf(['shared', subject, name], 20)}`);
+  return EffectKeySchema.parse(`mm-${computeDigest(['shared', subject, name], 20)}`);
 }
 
 /**
@@ -40,6 +40,6 @@ export function sharedKey(subject: string, name: string): EffectKey {
 export const EffectTargetSchema = z.record(z.string(), z.union([z.string(), z.number()]));
 export type EffectTarget = z.infer<typeof EffectTargetSchema>;
 
-/** An existing effect: its id in the outside system, and its address for people. */
+/** An existing effect: its id in the external system, and its web URL. */
 export const EffectRefSchema = z.object({ id: z.string(), url: z.string().optional() });
 export type EffectRef = z.infer<typeof EffectRefSchema>;

@@ -2,13 +2,13 @@ import * as z from 'zod';
 import { CredentialSchema, KeyIdSchema, OrgNameSchema, SignedRevocationsSchema } from './credential.ts';
 import { PeerIdSchema } from './ids.ts';
 
-/** Where an issuer gives credentials to nodes of its org. */
+/** Path at which an issuer issues credentials to nodes of its org. */
 export const ENROLMENT_PATH = '/enrol';
 export const ENROLMENT_TYPE = 'mesh-enrol+jwt';
 
 export const EnrolmentRequestSchema = z.object({
   peer: PeerIdSchema,
-  /** A JWS of `ENROLMENT_TYPE` with the claims below, signed by the node. A repeated one helps nobody but that node. */
+  /** A JWS of `ENROLMENT_TYPE` with the claims below, signed by the node. Replaying it benefits only that node. */
   signed: z.string().max(64 * 1_024),
 });
 export type EnrolmentRequest = z.infer<typeof EnrolmentRequestSchema>;
@@ -17,9 +17,9 @@ export type EnrolmentRequest = z.infer<typeof EnrolmentRequestSchema>;
 export const EnrolmentClaimsSchema = z.object({
   invite: z
     .object({
-      /** Names the invite. */
+      /** Identifies the invite. */
       id: z.string().regex(/^[0-9a-f]{32}$/),
-      /** HMAC of the peer id. It proves that the node has the token, which never travels. */
+      /** HMAC of the peer id. It proves that the node has the token, which is never transmitted. */
       proof: KeyIdSchema,
     })
     .exactOptional(),
@@ -37,10 +37,10 @@ export const MembershipSchema = z.object({
 });
 
 export const EnrolmentReplySchema = z.object({
-  /** Absent until half of the shown credential's life is over. */
+  /** Absent until the presented credential is past half of its lifetime. */
   membership: MembershipSchema.exactOptional(),
   revocations: z.array(SignedRevocationsSchema),
-  /** Only for an invite: `WelcomeSchema` as a JWE (RFC 7516) that only the token of the invite opens. */
+  /** Only for an invite: `WelcomeSchema` as a JWE (RFC 7516) that only the invite's token can decrypt. */
   welcome: z.string().exactOptional(),
 });
 export type EnrolmentReply = z.infer<typeof EnrolmentReplySchema>;

@@ -36,7 +36,7 @@ export const ERRORS = {
 
 export type ErrorCode = keyof typeof ERRORS;
 
-/** Names between braces in a text. */
+/** The names of the `{placeholders}` in a text. */
 type FactNames<T extends string> = T extends `${string}{${infer Name}}${infer Rest}` ? Name | FactNames<Rest> : never;
 
 /** The facts that a code requires: each name in its text or fix. */
@@ -46,9 +46,9 @@ export type Facts<C extends ErrorCode> = {
 
 export interface MeshErrorOptions {
   readonly cause?: unknown;
-  /** Wall time in milliseconds from which the failed service accepts requests again, if it said so. */
+  /** Wall-clock milliseconds at which the failed service accepts requests again, if it reported that. */
   readonly retryAt?: number | undefined;
-  /** A fix for this very case, where it can be more specific than the table. */
+  /** Overrides the table's fix with a more specific one. */
   readonly fix?: string | undefined;
 }
 
@@ -59,7 +59,7 @@ export class MeshError<C extends ErrorCode = ErrorCode> extends Error {
   readonly #fix: string | undefined;
 
   constructor(code: C, facts: Facts<C>, options: MeshErrorOptions = {}) {
-    super(fill(ERRORS[code].text, facts), 'cause' in options ? { cause: options.cause } : undefined);
+    super(interpolate(ERRORS[code].text, facts), 'cause' in options ? { cause: options.cause } : undefined);
     this.name = 'MeshError';
     this.code = code;
     this.facts = facts;
@@ -69,7 +69,7 @@ export class MeshError<C extends ErrorCode = ErrorCode> extends Error {
 
   /** What the reader can do. */
   get fix(): string {
-    return this.#fix ?? fill(ERRORS[this.code].fix, this.facts);
+    return this.#fix ?? interpolate(ERRORS[this.code].fix, this.facts);
   }
 
   get retryable(): boolean {
@@ -81,14 +81,16 @@ export class MeshError<C extends ErrorCode = ErrorCode> extends Error {
   }
 }
 
-/** Returns any thrown value as a `MeshError`. Foreign errors become `internal` and stay its cause. */
+/**
+ * Returns any thrown value as a `MeshError`. Other errors are wrapped as `internal`, with the original as the cause.
+ */
 export function asMeshError(error: unknown): MeshError {
   if (error instanceof MeshError) return error;
-  return new MeshError('internal', { problem: messageOf(error) }, { cause: error });
+  return new MeshError('internal', { problem: errorMessage(error) }, { cause: error });
 }
 
 /** Restores an error that arrived as plain data, from another thread or a record. */
-export function errorOf(code: ErrorCode, facts: Readonly<Record<string, string | number>>): MeshError {
+export function restoreError(code: ErrorCode, facts: Readonly<Record<string, string | number>>): MeshError {
   return new MeshError(code, facts as Facts<ErrorCode>);
 }
 
@@ -108,10 +110,10 @@ export function hasCategory(error: unknown, category: ErrorCategory): boolean {
   return forgeErrorOf(error)?.category === category;
 }
 
-export function messageOf(error: unknown): string {
+export function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-function fill(text: string, facts: Readonly<Record<string, string | number>>): string {
-  return text.replace(/\{(\w+)\}/g, (whole, name: string) => String(facts[name] ?? whole));
+function interpolate(text: string, facts: Readonly<Record<string, string | number>>): string {
+  return text.replace(/\{(\w+)\}/g, (placeholder, name: string) => String(facts[name] ?? placeholder));
 }

@@ -1,6 +1,6 @@
 /**
- * Words and limits of events, separate from their schemas: a thread that only creates events saves the 8 MB that those
- * take.
+ * Enums and limits of events, separate from their schemas: a thread that only creates events saves the 8 MB that the
+ * schemas take.
  */
 
 /** Short names for what happened, which routes match on. */
@@ -61,13 +61,13 @@ export const READERS = ['people', 'bot', 'nobody'] as const;
 
 export const SEVERITIES = ['info', 'low', 'medium', 'high', 'critical'] as const;
 
-export function isAtLeast(severity: (typeof SEVERITIES)[number], least: (typeof SEVERITIES)[number]): boolean {
-  return SEVERITIES.indexOf(severity) >= SEVERITIES.indexOf(least);
+export function isAtLeast(severity: (typeof SEVERITIES)[number], min: (typeof SEVERITIES)[number]): boolean {
+  return SEVERITIES.indexOf(severity) >= SEVERITIES.indexOf(min);
 }
 
 /**
- * Longest text kept per kind of field, in UTF-16 code units; truncated text ends with the mark. All fields together
- * stay below one record.
+ * Maximum text length per kind of field, in UTF-16 code units; truncated text ends with a marker. All fields together
+ * fit into one record.
  */
 export const TEXT_LIMITS = { title: 1_024, name: 512, body: 32_768, message: 2_048, url: 2_048 } as const;
 export const LIST_LIMITS = { labels: 100, commits: 50, paths: 100 } as const;

@@ -153,7 +153,7 @@ export const EventDataSchema = z.object({
     .optional(),
   /** Set for events of another org, on which a general of this one works. Never set by a webhook. */
   lentTo: LentToSchema.optional(),
-  /** Names of the fields that were cut to their limit, because nothing is cut silently. */
+  /** Names of the fields that were truncated, because nothing is truncated silently. */
   truncated: z.array(text).optional(),
 });
 export type EventData = z.infer<typeof EventDataSchema>;
@@ -161,7 +161,7 @@ export type EventData = z.infer<typeof EventDataSchema>;
 export const MeshEventSchema = z.object({
   specversion: z.literal('1.0'),
   id: EventIdSchema,
-  /** URI of the place where the event happened, e.g. `https://github.com/owner/name`. */
+  /** URI of where the event happened, e.g. `https://github.com/owner/name`. */
   source: text,
   /** `com.github.<event>` or `com.github.<event>.<action>`. */
   type: text,
@@ -193,7 +193,8 @@ export const MeshEventSchema = z.object({
   causationid: text.optional(),
   severity: SeveritySchema.optional(),
   /**
-   * Blob with the whole body as its sender signed it, if fields of `data` were cut (CloudEvents extension `dataref`).
+   * Blob with the full body as its sender signed it, if fields of `data` were truncated (CloudEvents extension
+   * `dataref`).
    */
   dataref: BlobNameSchema.optional(),
   data: EventDataSchema,

@@ -1,7 +1,7 @@
 /** One of the thirteen shipped generals. Its prompts are in `templates/generals/<name>/`. */
 export interface GeneralKind {
   readonly name: string;
-  /** For people. */
+  /** Display name. */
   readonly title: string;
   /** Capabilities, which the capability strategy compares. */
   readonly specialisations: readonly string[];
@@ -18,19 +18,19 @@ const REVIEWERS: ReadonlySet<string> = new Set([
 ]);
 
 export const GENERALS: readonly GeneralKind[] = [
-  kind('code-review-general', 'Code review', 2, 'code_review', 'quality', 'best_practices'),
-  kind('architecture-general', 'Architecture', 2, 'design', 'architecture', 'patterns'),
-  kind('security-general', 'Security', 2, 'security', 'vulnerabilities', 'compliance'),
-  kind('deployment-general', 'Deployment', 1, 'deployment', 'release', 'cicd'),
-  kind('quality-assurance-general', 'Quality assurance', 1, 'testing', 'qa', 'validation'),
-  kind('analytics-general', 'Analytics', 1, 'metrics', 'analysis', 'insights'),
-  kind('documentation-general', 'Documentation', 1, 'docs', 'readme', 'guides'),
-  kind('metrics-general', 'Metrics', 1, 'performance', 'monitoring', 'observability'),
-  kind('triage-general', 'Triage', 1, 'prioritization', 'triage', 'routing'),
-  kind('priority-general', 'Priority', 1, 'urgency', 'severity', 'escalation'),
-  kind('general-purpose-general', 'General purpose', 3, 'general', 'multipurpose'),
-  kind('product-owner-general', 'Product owner', 1, 'requirements', 'clarification', 'acceptance_criteria'),
-  kind('developer-general', 'Developer', 1, 'code_generation', 'implementation', 'tests'),
+  defineGeneral('code-review-general', 'Code review', 2, 'code_review', 'quality', 'best_practices'),
+  defineGeneral('architecture-general', 'Architecture', 2, 'design', 'architecture', 'patterns'),
+  defineGeneral('security-general', 'Security', 2, 'security', 'vulnerabilities', 'compliance'),
+  defineGeneral('deployment-general', 'Deployment', 1, 'deployment', 'release', 'cicd'),
+  defineGeneral('quality-assurance-general', 'Quality assurance', 1, 'testing', 'qa', 'validation'),
+  defineGeneral('analytics-general', 'Analytics', 1, 'metrics', 'analysis', 'insights'),
+  defineGeneral('documentation-general', 'Documentation', 1, 'docs', 'readme', 'guides'),
+  defineGeneral('metrics-general', 'Metrics', 1, 'performance', 'monitoring', 'observability'),
+  defineGeneral('triage-general', 'Triage', 1, 'prioritization', 'triage', 'routing'),
+  defineGeneral('priority-general', 'Priority', 1, 'urgency', 'severity', 'escalation'),
+  defineGeneral('general-purpose-general', 'General purpose', 3, 'general', 'multipurpose'),
+  defineGeneral('product-owner-general', 'Product owner', 1, 'requirements', 'clarification', 'acceptance_criteria'),
+  defineGeneral('developer-general', 'Developer', 1, 'code_generation', 'implementation', 'tests'),
 ];
 
 /** Receives every event that no route matches. */
@@ -49,21 +49,21 @@ const ALIASES: Readonly<Record<string, string>> = {
  * Returns the full name of a general: `code-review` and `code-review-general` are the same. An unknown name is returned
  * unchanged.
  */
-export function generalName(text: string): string {
+export function resolveGeneralName(text: string): string {
   const name = ALIASES[text] ?? text;
-  if (generalKind(name) !== undefined) return name;
+  if (findGeneralKind(name) !== undefined) return name;
   const long = `${name}-general`;
-  return generalKind(long) === undefined ? name : long;
+  return findGeneralKind(long) === undefined ? name : long;
 }
 
 export function isShippedReviewer(name: string): boolean {
   return REVIEWERS.has(name);
 }
 
-export function generalKind(name: string): GeneralKind | undefined {
+export function findGeneralKind(name: string): GeneralKind | undefined {
   return GENERALS.find((general) => general.name === name);
 }
 
-function kind(name: string, title: string, replicas: number, ...specialisations: string[]): GeneralKind {
+function defineGeneral(name: string, title: string, replicas: number, ...specialisations: string[]): GeneralKind {
   return { name, title, specialisations, replicas };
 }

@@ -34,20 +34,20 @@ export const SlotIdSchema = z
   .brand<'SlotId'>();
 export type SlotId = z.infer<typeof SlotIdSchema>;
 
-export function peerIdOf(text: string): PeerId {
-  // Called for every frame and presence, so the schema only words the error.
+export function parsePeerId(text: string): PeerId {
+  // Hot path (every frame and presence), so the schema is only used to produce the error.
   return PEER_ID.test(text) ? (text as PeerId) : PeerIdSchema.parse(text);
 }
 
-export function epochOf(text: string): Epoch {
+export function parseEpoch(text: string): Epoch {
   return EpochSchema.parse(text);
 }
 
-export function eventIdOf(source: string, delivery: string): EventId {
+export function buildEventId(source: string, delivery: string): EventId {
   return EventIdSchema.parse(`${source}:${delivery}`);
 }
 
-export function slotOf(general: string, cluster?: string): SlotId {
+export function buildSlotId(general: string, cluster?: string): SlotId {
   return SlotIdSchema.parse(cluster === undefined ? general : `${general}@${cluster}`);
 }
 
@@ -84,19 +84,19 @@ export function compareText(a: string, b: string): number {
 }
 
 /**
- * Returns the first `length` hex digits of the sha256 of the parts, each ended by a newline so that parts cannot run
- * together.
+ * Returns the first `length` hex digits of the sha256 of the parts, each terminated by a newline so that parts cannot
+ * run together.
  */
-export function digestOf(parts: readonly string[], length = 64): string {
+export function computeDigest(parts: readonly string[], length = 64): string {
   return hash('sha256', parts.map((part) => `${part}\n`).join(''), 'hex').slice(0, length);
 }
 
 /**
- * Returns whether `given` abbreviates an id: as its beginning, with or without the prefix up to the first `:` or `-`,
- * or as its end.
+ * Returns whether `shortId` abbreviates an id: as a prefix, with or without the part up to the first `:` or `-`, or as
+ * a suffix.
  */
-export function isShortFor(id: string, given: string): boolean {
-  if (given === '') return false;
-  const own = id.slice(id.search(/[:-]/) + 1);
-  return id.startsWith(given) || own.startsWith(given) || id.endsWith(given);
+export function abbreviatesId(id: string, shortId: string): boolean {
+  if (shortId === '') return false;
+  const unprefixed = id.slice(id.search(/[:-]/) + 1);
+  return id.startsWith(shortId) || unprefixed.startsWith(shortId) || id.endsWith(shortId);
 }

@@ -1,9 +1,9 @@
 import type { Incomplete, Result } from './result.ts';
 
-/** A review that is not whole is tried again this often (W10). */
+/** Maximum number of retries of an incomplete review (W10). */
 export const MAX_REVIEW_RETRIES = 3;
 
-/** Why work is not whole, in words for the public: without costs or the messages of services. */
+/** Why work is incomplete, worded for the public: without costs or the error messages of services. */
 const CAUSES = {
   model: 'the model was not available',
   answer: 'the model gave no usable answer',
@@ -17,25 +17,30 @@ const CAUSES = {
 export type IncompleteCause = keyof typeof CAUSES;
 
 /** Continues a sentence after "because". A later build may know more causes. */
-export function causeText({ cause }: Pick<Incomplete, 'cause'>): string {
+export function formatCause({ cause }: Pick<Incomplete, 'cause'>): string {
   return Object.hasOwn(CAUSES, cause) ? CAUSES[cause as IncompleteCause] : 'of an error';
 }
 
-/** Returns what the results of an event amount to; undefined if all are complete. */
-export function incompleteStateOf(results: readonly Pick<Result, 'incomplete'>[]): Incomplete['state'] | undefined {
+/** Returns the combined state of an event's results; undefined if all are complete. */
+export function combineIncompleteStates(
+  results: readonly Pick<Result, 'incomplete'>[],
+): Incomplete['state'] | undefined {
   if (results.every(({ incomplete }) => incomplete === undefined)) return undefined;
   return results.every(({ incomplete }) => incomplete?.state === 'not-done') ? 'not-done' : 'partial';
 }
 
-/** Returns the state of a task or an event for people: `done` only if its results are complete. */
-export function shownState(state: string, incomplete?: Incomplete['state']): string {
+/** Returns the display state of a task or an event: `done` only if its results are complete. */
+export function toDisplayState(state: string, incomplete?: Incomplete['state']): string {
   if (state === 'partly') return 'partly failed';
   if (state !== 'done' || incomplete === undefined) return state;
   return incomplete === 'partial' ? 'partial' : 'not done';
 }
 
 /** Returns `3 of 12 files: a, b, and 1 more`; empty if no file is known to be unread. */
-export function unreadText({ unread }: Pick<Incomplete, 'unread'>, quote: (path: string) => string = String): string {
+export function formatUnreadFiles(
+  { unread }: Pick<Incomplete, 'unread'>,
+  quote: (path: string) => string = String,
+): string {
   if (unread === undefined || unread.files === 0) return '';
   const { files, of, paths } = unread;
   const more = files > paths.length ? [`and ${files - paths.length} more`] : [];

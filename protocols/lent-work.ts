@@ -1,15 +1,15 @@
 import * as z from 'zod';
 import { BlobNameSchema } from './blob.ts';
-import { digestOf, type EventId, EventIdSchema, eventIdOf, PeerIdSchema, type SlotId } from './ids.ts';
+import { buildEventId, computeDigest, type EventId, EventIdSchema, PeerIdSchema, type SlotId } from './ids.ts';
 import { ProofSchema } from './proof.ts';
 
 /** Work that a general of this org does for another org (W7). */
 export const LentToSchema = z.object({
-  /** The org that asked. */
+  /** The requesting org. */
   org: z.string(),
-  /** Name of the task between the two orgs. */
+  /** Id of the task between the two orgs. */
   task: z.string(),
-  /** The general that the other org asked for. */
+  /** The general that the other org requested. */
   general: z.string(),
   /** Rule of the policy that accepted it. */
   rule: z.string(),
@@ -17,7 +17,7 @@ export const LentToSchema = z.object({
   runs: z.literal(true).optional(),
   /** Digest of the event as the other org sent it, for the signed result. */
   event: z.string(),
-  /** Node of that org that asked. */
+  /** The node of that org that sent the request. */
   peer: PeerIdSchema.optional(),
   /** Its signed request. */
   proof: ProofSchema.optional(),
@@ -25,42 +25,42 @@ export const LentToSchema = z.object({
   sealed: z.object({ key: BlobNameSchema, text: z.string() }).optional(),
 });
 
-/** Returns the name of a task between two orgs, so that a repeated offer is the same task. */
-export function lentTaskOf({ eventId, slot }: { eventId: EventId; slot: SlotId }, shared: string): string {
-  return digestOf([eventId, slot, shared], 32);
+/** Derives the id of a task between two orgs, so that repeated offers are idempotent. */
+export function deriveLentTaskId({ eventId, slot }: { eventId: EventId; slot: SlotId }, shared: string): string {
+  return computeDigest([eventId, slot, shared], 32);
 }
 
-const ASKING_ORG = /^org-([a-z0-9][a-z0-9-]*):/;
+const REQUESTING_ORG = /^org-([a-z0-9][a-z0-9-]*):/;
 
 /** Returns the id of the event that a task of another org becomes here. */
 export function lentEventId(org: string, task: string): EventId {
-  return eventIdOf(`org-${org}`, task);
+  return buildEventId(`org-${org}`, task);
 }
 
-const APPROVED = '.approved';
+const APPROVED_SUFFIX = '.approved';
 
 /** Returns the id of the event that follows once a person has approved a task of another org. */
-export function approvedIdOf(id: string): EventId {
-  return EventIdSchema.parse(`${id}${APPROVED}`);
+export function toApprovedEventId(id: string): EventId {
+  return EventIdSchema.parse(`${id}${APPROVED_SUFFIX}`);
 }
 
-/** Returns the id of the event with which another org asked, for that event and the one that followed an approval. */
-export function askedIdOf(id: EventId): EventId {
-  return id.endsWith(APPROVED) ? EventIdSchema.parse(id.slice(0, -APPROVED.length)) : id;
+/** Returns the id of the event of another org's request, given that event or the one that followed its approval. */
+export function toRequestEventId(id: EventId): EventId {
+  return id.endsWith(APPROVED_SUFFIX) ? EventIdSchema.parse(id.slice(0, -APPROVED_SUFFIX.length)) : id;
 }
 
-/** Returns the org that asked for the work on an event; undefined for events of this org. */
-export function askingOrgOf(eventId: string): string | undefined {
-  return ASKING_ORG.exec(eventId)?.[1];
+/** Returns the org that requested the work on an event; undefined for events of this org. */
+export function parseRequestingOrg(eventId: string): string | undefined {
+  return REQUESTING_ORG.exec(eventId)?.[1];
 }
 
-/** Returns the name under which the usage of models for another org is recorded, instead of a repository. */
-export function accountOf(org: string): string {
+/** Returns the name under which model usage for another org is recorded, instead of a repository. */
+export function orgUsageAccount(org: string): string {
   return `org/${org}`;
 }
 
-/** Whether a slot is that of this general, or of a partner's general in its place. */
-export function standsFor(
+/** Whether a slot belongs to this general, or to a partner's general that stands in for it. */
+export function isSlotOfGeneral(
   slot: { readonly general: string; readonly own?: true | undefined },
   general: string,
 ): boolean {

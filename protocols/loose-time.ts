@@ -5,8 +5,8 @@ const RFC_2822 = /^(?:\w{3}, )?\d\d? \w{3} \d{4} \d\d:\d\d:\d\d (?:GMT|UTC|[+-]\
 const MIN_MILLISECONDS = 1e11;
 
 /**
- * Rewrites a time as scripts and databases print it to RFC 3339: with a space for the `T`, without seconds, with an
- * offset like `+0000` or none (UTC), in the form of mail headers, or as Unix time. Anything else is returned as it is.
+ * Converts the time formats of scripts and databases to RFC 3339: a space for the `T`, no seconds, an offset like
+ * `+0000` or none (UTC), RFC 2822, or Unix time. Anything else is returned unchanged.
  */
 export function asRfc3339(time: unknown): unknown {
   if (typeof time === 'number') return new Date(time < MIN_MILLISECONDS ? time * 1_000 : time).toJSON() ?? time;

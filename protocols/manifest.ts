@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { type DataSchema, dataFormOf } from './answer-data.ts';
+import { compileDataSchema, type DataSchema } from './answer-data.ts';
 import { TrustSchema } from './event.ts';
 import { TRUST_LEVELS } from './event-words.ts';
 import { ModelClassSchema } from './records/agent-records.ts';
@@ -22,7 +22,7 @@ const ToolNameSchema = z.enum(TOOL_NAMES);
 export type ToolName = z.infer<typeof ToolNameSchema>;
 
 /** Tools with effects that people see. */
-const WRITING: readonly ToolName[] = ['comment', 'review', 'label', 'check_run'];
+const WRITE_TOOLS: readonly ToolName[] = ['comment', 'review', 'label', 'check_run'];
 
 /** How a general publishes its findings. */
 export const OUTPUT_KINDS = ['review', 'check-run', 'label', 'comment', 'report', 'release-note'] as const;
@@ -50,7 +50,7 @@ export const GENERAL_NAME = /^[a-z0-9][a-z0-9-]{0,62}$/;
 /** `manifest.json` in a general's folder: everything about the general except its prompts. */
 export const ManifestSchema = z
   .strictObject({
-    name: z.string().regex(GENERAL_NAME, 'is not a name of a general: small letters, digits and -'),
+    name: z.string().regex(GENERAL_NAME, 'is not a valid general name: lower-case letters, digits and -'),
     title: z.string().min(1),
     /** Capabilities of the general. The capability strategy compares those that the configuration of a node states. */
     specialisations: z.array(z.string().min(1)).min(1),
@@ -79,24 +79,25 @@ export const ManifestSchema = z
   })
   .superRefine(({ output, tools, approval, labels, data }, ctx) => {
     const issue = (path: string, message: string) => ctx.addIssue({ code: 'custom', path: [path], message });
-    const reading = approval.find((tool) => !WRITING.includes(tool));
-    if (reading !== undefined) issue('approval', `${reading} writes nothing, unlike ${WRITING.join(', ')}`);
+    const readOnlyTool = approval.find((tool) => !WRITE_TOOLS.includes(tool));
+    if (readOnlyTool !== undefined)
+      issue('approval', `${readOnlyTool} writes nothing, unlike ${WRITE_TOOLS.join(', ')}`);
     if ((output === 'label' || tools.includes('label')) && labels.length === 0) {
       issue('labels', 'must name at least one label, because this general sets labels');
     }
-    const wrong = data && problemOf(data);
-    if (wrong !== undefined) issue('data', wrong);
+    const problem = data && checkDataSchema(data);
+    if (problem !== undefined) issue('data', problem);
     const reserved = labels.find((label) => RESERVED_LABELS.includes(label));
     if (reserved !== undefined) issue('labels', `${reserved} starts other work, so this general must not set it`);
   });
 export type Manifest = z.infer<typeof ManifestSchema>;
 
-function problemOf(data: DataSchema): string | undefined {
+function checkDataSchema(data: DataSchema): string | undefined {
   if (data.type !== 'object') return 'is not a JSON schema of an object';
   try {
-    dataFormOf(data);
+    compileDataSchema(data);
     return undefined;
   } catch (error) {
-    return `is not a JSON schema that can be checked: ${error instanceof Error ? error.message : error}`;
+    return `is not a supported JSON schema: ${error instanceof Error ? error.message : error}`;
   }
 }

@@ -30,23 +30,23 @@ const LAST_LINE = /(?:^|\n)<!-- mindmesh:hops=\d{1,3} key=(mm-[0-9a-f]{20})(?: [
  * written them.
  */
 export function withMarker(text: string, { hops, key }: Marker): string {
-  return `${withoutMarkers(text).trimEnd()}\n\n<!-- mindmesh:hops=${hops} key=${key} -->`;
+  return `${escapeMarkers(text).trimEnd()}\n\n<!-- mindmesh:hops=${hops} key=${key} -->`;
 }
 
 /** Returns the text with a marker that also has the id of the remark in the text. */
-export function withRemark(text: string, marker: Marker, remark: string): string {
+export function withRemarkMarker(text: string, marker: Marker, remark: string): string {
   return withMarker(text, marker).replace(/ -->$/, ` remark=${remark} -->`);
 }
 
-/** Returns the id of the remark from the last line, where only `withRemark` writes one. */
-export function remarkIn(text: string): string | undefined {
+/** Returns the id of the remark from the last line, where only `withRemarkMarker` writes one. */
+export function parseRemarkId(text: string): string | undefined {
   const [line] = LAST_LINE.exec(text.slice(-600)) ?? [];
   return line === undefined ? undefined : / remark=([0-9a-f]{6}) /.exec(line)?.[1];
 }
 
 /** Returns a commit message with the marker as its last trailer. https://git-scm.com/docs/git-interpret-trailers */
 export function withTrailer(message: string, { hops, key }: Marker): string {
-  const text = withoutMarkers(withoutComments(message))
+  const text = escapeMarkers(stripHtmlComments(message))
     .replaceAll(/^(?=Mindmesh: )/gm, ' ')
     .trimEnd();
   const paragraphs = text.split(/\n{2,}/);
@@ -55,7 +55,7 @@ export function withTrailer(message: string, { hops, key }: Marker): string {
 }
 
 /** Returns the key from the last line, where only `withMarker` and `withTrailer` write one. */
-export function keyIn(text: string): EffectKey | undefined {
+export function parseEffectKey(text: string): EffectKey | undefined {
   const end = text.slice(-600);
   // Both expressions capture only valid keys.
   return (LAST_LINE.exec(end) ?? LAST_TRAILER.exec(end))?.[1] as EffectKey | undefined;
@@ -65,7 +65,7 @@ export function keyIn(text: string): EffectKey | undefined {
  * Returns the highest `hops` of any marker in a text, or 0. The text is not trusted, but it can only raise the number,
  * and a high one stops work.
  */
-export function hopsIn(text: string): number {
+export function parseHops(text: string): number {
   // Hardly any text has a marker, and searching for a plain string is much cheaper than matching.
   let hops = 0;
   if (text.includes(MARKER_START)) for (const match of text.matchAll(MARKER)) hops = Math.max(hops, Number(match[1]));
@@ -74,16 +74,16 @@ export function hopsIn(text: string): number {
 }
 
 /** Removes HTML comments, which a commit message would show. A text that has nothing else is returned unchanged. */
-export function withoutComments(text: string): string {
+export function stripHtmlComments(text: string): string {
   const [first = '', ...others] = text.split('<!--');
-  const rest = others.map((part) => {
+  const remaining = others.map((part) => {
     const end = part.indexOf('-->');
     return end < 0 ? `<!--${part}` : part.slice(end + 3);
   });
-  const shown = [first, ...rest].join('');
-  return shown.trim() === '' ? text : shown;
+  const stripped = [first, ...remaining].join('');
+  return stripped.trim() === '' ? text : stripped;
 }
 
-function withoutMarkers(text: string): string {
+function escapeMarkers(text: string): string {
   return text.replaceAll(/<!--(?=\s*mindmesh:)/g, '&lt;!--');
 }

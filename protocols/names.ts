@@ -36,7 +36,7 @@ export const LIMITS = {
   /** One frame on a stream: a full batch, its lengths and its head. */
   frameBytes: 1024 * 1024 + 256 * 1024 + 64 * 1024,
   /**
-   * One gossip message. A larger one would end the receiver's stream (js-libp2p), so it is refused before it is
+   * One gossip message. A larger one would close the receiver's stream (js-libp2p), so it is rejected before it is
    * published.
    */
   gossipBytes: 48 * 1024,

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-/** A message about an event to people in a chat. The adapter of the chat shortens and escapes it. */
+/** A chat notification about an event. The chat adapter truncates and escapes it. */
 export const NoticeSchema = z.object({
   title: z.string(),
   text: z.string(),

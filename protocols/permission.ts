@@ -4,14 +4,14 @@ import * as z from 'zod';
 export const PERMISSIONS = ['admin', 'write', 'read', 'none'] as const;
 export type Permission = (typeof PERMISSIONS)[number];
 
-/** Type of the actions that record GitHub's answers. */
+/** Type of the actions that record permission lookups. */
 export const PERMISSION_ASKED = 'permission-asked';
 
-/** GitHub's answer about the permission of the account that caused an event. */
-export const PermissionAnswerSchema = z.object({
+/** Result of looking up the GitHub permission of the account that caused an event. */
+export const PermissionLookupSchema = z.object({
   login: z.string(),
   repository: z.string(),
-  /** Absent: no node could get an answer, so only the event's own information about the account counts. */
+  /** Absent: the lookup failed on every node, so only the event's own information about the account counts. */
   permission: z.enum(PERMISSIONS).optional(),
 });
-export type PermissionAnswer = z.infer<typeof PermissionAnswerSchema>;
+export type PermissionLookup = z.infer<typeof PermissionLookupSchema>;

@@ -5,7 +5,7 @@ import { ROLES } from './names.ts';
 const OfferedGeneralSchema = z.object({
   name: z.string(),
   specialisations: z.array(z.string()),
-  /** Number of tasks that run at the same time. */
+  /** Number of tasks that run concurrently. */
   concurrency: z.int().positive(),
   /** Number of tasks that the general accepts, running and queued together. */
   capacity: z.int().positive(),
@@ -16,7 +16,7 @@ const OfferedGeneralSchema = z.object({
 });
 export type OfferedGeneral = z.infer<typeof OfferedGeneralSchema>;
 
-/** Describes a node by what changes only with its configuration. */
+/** Static description of a node: it changes only with the configuration. */
 export const NodeCardSchema = z.object({
   peer: PeerIdSchema,
   name: z.string(),
@@ -27,7 +27,7 @@ export const NodeCardSchema = z.object({
   generals: z.array(OfferedGeneralSchema),
   /** Webhooks whose deliveries this aggregator can list, each as 8 hex digits of the sha256 of its name (I3). */
   sweeps: z.array(z.string()).optional(),
-  /** Since when it sweeps by default, in wall-clock milliseconds. Nobody asked for what was missed before (I3). */
+  /** Start of its default sweep, in wall-clock milliseconds. Earlier missed deliveries are not backfilled (I3). */
   sweepsSince: z.int().optional(),
   /**
    * The node can query GitHub for others, e.g. a person's permission in a repository. Absent: it cannot, or it runs an
@@ -51,19 +51,19 @@ export const NodeCardSchema = z.object({
 export type NodeCard = z.infer<typeof NodeCardSchema>;
 
 /**
- * Why a general accepts no tasks for now: a service that it needs is unavailable, or several tasks in a row have
- * failed. Times are wall-clock milliseconds of its node.
+ * An open circuit breaker. The general accepts no tasks for now, because a service that it needs is unavailable or
+ * several tasks in a row have failed. Times are wall-clock milliseconds of its node.
  */
-const GeneralRestSchema = z.object({
+const CircuitStatusSchema = z.object({
   since: z.int(),
   /** When the next task is tried. */
   retryAt: z.int(),
   /** The unavailable service. */
   service: z.string().optional(),
-  /** The general accepts one task, to test whether it works again. */
+  /** Half-open: the general accepts one trial task. */
   trial: z.literal(true).optional(),
 });
-export type GeneralRest = z.infer<typeof GeneralRestSchema>;
+export type CircuitStatus = z.infer<typeof CircuitStatusSchema>;
 
 export const GeneralLoadSchema = z.object({
   name: z.string(),
@@ -74,15 +74,15 @@ export const GeneralLoadSchema = z.object({
   latencyMs: z.number().nonnegative().optional(),
   /** Share of failed tasks among the last ones, 0–1. */
   failureRate: z.number().min(0).max(1),
-  rest: GeneralRestSchema.optional(),
+  rest: CircuitStatusSchema.optional(),
 });
 export type GeneralLoad = z.infer<typeof GeneralLoadSchema>;
 
-/** What a node tells the others of its own problems (W1). */
+/** The problems that a node reports to its peers (W1). */
 const HealthSchema = z.object({
-  /** Random for each process, so that two with one key can be told apart. */
+  /** Random for each process, to distinguish two processes with the same key. */
   boot: z.string(),
-  /** The gravest first. `level` is any text, so that a later build may add one. */
+  /** Most severe first. `level` is any string, so that a later build may add one. */
   concerns: z.array(z.object({ level: z.string(), about: z.string(), problem: z.string(), fix: z.string() })),
   /** Number of concerns that did not fit. */
   omitted: z.int().positive().optional(),
@@ -93,7 +93,7 @@ export type Health = z.infer<typeof HealthSchema>;
 
 /**
  * Gossiped at every presence interval and when something changes (W1). Ordered by (epoch, counter): older messages are
- * ignored, so that a replayed one keeps no node alive.
+ * ignored, so that a replay cannot keep a node alive.
  */
 export const PresenceSchema = z.object({
   v: z.int().positive(),
@@ -114,7 +114,7 @@ export const PresenceSchema = z.object({
   addresses: z.array(z.string()).optional(),
   /** Peers for which the node has work but which it cannot reach. They are asked to connect to it. */
   seeks: z.array(PeerIdSchema).optional(),
-  /** Digest of the node and the peers to which it sends this itself. Absent: the presence is always forwarded. */
+  /** Digest of the node and the peers to which it sends this directly. Absent: the presence is always forwarded. */
   reach: z.string().optional(),
   /** Absent: the node is starting, or runs an older build. */
   health: HealthSchema.optional(),

@@ -5,6 +5,6 @@ import { type Credential, CredentialSchema } from './credential.ts';
 export const ProofSchema = z.object({ signed: z.string(), credential: CredentialSchema });
 export type Proof = z.infer<typeof ProofSchema>;
 
-export function proofOf(signed: string, { node, issuer }: Credential): Proof {
+export function createProof(signed: string, { node, issuer }: Credential): Proof {
   return { signed, credential: { node, issuer } };
 }

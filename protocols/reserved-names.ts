@@ -1,6 +1,6 @@
 import { isBorrowedName } from './lent-work.ts';
 
-/** The general that asks people about offers of other orgs. */
+/** The general that requests approval for offers of other orgs. */
 export const APPROVAL_GENERAL = 'approval-general';
 
 /** Slots of work that belongs to no general, such as notices and replies to commands. */
@@ -13,7 +13,7 @@ export const SHARED_SLOTS: ReadonlySet<string> = new Set([
   'settings',
 ]);
 
-/** Whether the mesh itself works under this name. */
+/** Whether the mesh itself uses this name. */
 export function isReservedName(general: string): boolean {
   return general === APPROVAL_GENERAL || SHARED_SLOTS.has(general);
 }

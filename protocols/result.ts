@@ -30,7 +30,7 @@ export const AnswerSchema = z.object({
   data: z.unknown().optional(),
   /** Ids of earlier remarks on a pull request that its new commits have resolved. */
   settled: z.array(z.string()).optional(),
-  /** Number of less severe findings that the record had no room for. Set by the node, never by a model. */
+  /** Number of less severe findings that did not fit into the record. Set by the node, never by a model. */
   omitted: z.int().positive().optional(),
 });
 export type Answer = z.infer<typeof AnswerSchema>;
@@ -51,16 +51,16 @@ export const IncompleteSchema = z.object({
   cause: z.string(),
   /** The error behind it. For operators of the mesh, not for the public. */
   problem: z.string().optional(),
-  /** Number of files that were not read whole, of how many, and the most relevant of them. */
+  /** Number of files that were not read in full, the total, and the most relevant of them. */
   unread: z.object({ files: z.int().nonnegative(), of: z.int().nonnegative(), paths: z.array(z.string()) }).optional(),
-  /** Wall-clock milliseconds by which the review is tried again (W10). Absent: it is given up. */
+  /** Wall-clock milliseconds by which the review is retried (W10). Absent: no further retry. */
   retryAt: z.int().nonnegative().optional(),
 });
 export type Incomplete = z.infer<typeof IncompleteSchema>;
 
-/** What the node that writes on a pull request for all generals must know about a review, besides its answer. */
+/** What the node that publishes on a pull request for all generals needs to know about a review, besides its answer. */
 const ReviewNoteSchema = z.object({
-  /** Name of the general, for people. */
+  /** Display name of the general. */
   title: z.string(),
   /** Sha of the reviewed commit. */
   head: z.string(),
@@ -72,9 +72,12 @@ const ReviewNoteSchema = z.object({
   least: z.enum(SEVERITIES),
   /** Whether findings may be attached to lines. They may not if a stranger wrote what was read. */
   onLines: z.boolean(),
-  /** Index in the answer → id of the finding's remark, earlier or new. Without one, the id follows from its place. */
+  /**
+   * Index in the answer → id of the finding's remark, earlier or new. Without an entry, the id is derived from the
+   * finding's location.
+   */
   repeats: z.record(z.string(), z.string()).optional(),
-  /** Tells people what was not read, in one sentence: all that older nodes know of `incomplete`. */
+  /** One sentence on what was not read: all that older nodes know of `incomplete`. */
   unread: z.string().optional(),
   /** The review is about the results of other checks on that commit. Checks that it no longer names have passed. */
   ofChecks: z.literal(true).optional(),
@@ -89,15 +92,15 @@ const LentBySchema = z.object({
   cluster: z.string(),
   /** Node that signed the answer. */
   peer: PeerIdSchema,
-  /** Name of the task between the two orgs. */
+  /** Id of the task between the two orgs. */
   task: z.string(),
   /** Rule of the policy that shared the event. */
   rule: z.string(),
   /** What the answer cost the other org. */
   usage: UsageSchema,
-  /** Name under which the patch of its coding agent is kept here, like that of a run. */
+  /** Id under which the patch of its coding agent is stored here, like that of a run. */
   run: RunIdSchema.optional(),
-  /** The signed answer and the credential of its signer. Absent if the record has no room for them. */
+  /** The signed answer and the credential of its signer. Absent if they do not fit into the record. */
   proof: ProofSchema.optional(),
 });
 export type LentBy = z.infer<typeof LentBySchema>;
@@ -133,7 +136,7 @@ export const ResultSchema = z.object({
    * Set for a review that is not yet published on its pull request. Older nodes write their own comments and omit it.
    */
   review: ReviewNoteSchema.optional(),
-  /** The answer to another org, encrypted with the key of its event. `answer` then only says so. */
+  /** The answer to another org, encrypted with the key of its event. `answer` is then a placeholder. */
   sealed: z.string().optional(),
   /** Name of the key for `sealed`. Two nodes may have accepted the task at once, each with a key of its own. */
   sealedWith: BlobNameSchema.optional(),

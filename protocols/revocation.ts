@@ -1,8 +1,8 @@
 /**
- * Returns what to say of nodes on which revocations do not act (T2).
- * @param keys public root keys of the org. Concerns have none: they would be masked like any random token.
+ * Describes nodes that do not enforce revocations (T2).
+ * @param keys public root keys of the org. Concerns omit them: they would be masked like any random token.
  */
-export function unenforced(names: readonly string[], keys?: readonly string[]) {
+export function describeUnenforcedRevocations(names: readonly string[], keys?: readonly string[]) {
   const setting = keys
     ? `org.keys: [${keys.join(', ')}]`
     : 'org.keys to the `keys` in DATA_DIR/org/credential.json of an issuer';

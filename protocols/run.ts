@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { digestOf, type EventId, type SlotId } from './ids.ts';
+import { computeDigest, type EventId, type SlotId } from './ids.ts';
 
 /**
  * A run is a coding agent that works on a git repository, in a Kubernetes Job or a process of a node. A `RunTask` says
@@ -17,8 +17,8 @@ export const RunIdSchema = z
   .brand<'RunId'>();
 export type RunId = z.infer<typeof RunIdSchema>;
 
-export function runIdOf(eventId: EventId, slot: SlotId): RunId {
-  return RunIdSchema.parse(`mm-${digestOf([eventId, slot], 20)}`);
+export function deriveRunId(eventId: EventId, slot: SlotId): RunId {
+  return RunIdSchema.parse(`mm-${computeDigest([eventId, slot], 20)}`);
 }
 
 export const RUN_KINDS = ['docs', 'code'] as const;
@@ -35,7 +35,10 @@ export type RunSource = (typeof RUN_SOURCES)[number];
 export const RUN_OUTCOMES = ['done', 'failed', 'cancelled'] as const;
 export type RunOutcome = (typeof RUN_OUTCOMES)[number];
 
-/** `git@host:owner/name.git`, `ssh://…` or `https://…`, without credentials. The form decides how the run signs in. */
+/**
+ * `git@host:owner/name.git`, `ssh://…` or `https://…`, without credentials. The scheme decides how the run
+ * authenticates.
+ */
 const gitUrl = z
   .string()
   .max(512)
@@ -44,13 +47,12 @@ const gitUrl = z
     'is not the address of a git repository like git@github.com:acme/api.git or https://github.com/acme/api.git',
   );
 /**
- * Folder below the repository's root, never above it. Kubernetes checks the patterns in this file too. Its regular
+ * Folder below the repository's root, never above it. Kubernetes validates the patterns in this file too. Its regular
  * expressions (RE2) have no lookahead, so a pattern lists the allowed characters, and it requires a maximum length for
- * texts that it compares.
- *
- * `folder` and `branch` are functions because their patterns take milliseconds to build.
+ * strings that it compares. `folderSchema` and `branchSchema` are functions because their patterns take milliseconds to
+ * build.
  */
-const folder = () =>
+const folderSchema = () =>
   z
     .string()
     .max(512)
@@ -59,7 +61,7 @@ const folder = () =>
       'is not a folder below the root of the repository',
     );
 /** Stricter than git (git-check-ref-format): no name with another meaning in a shell or at a forge. */
-const branch = () =>
+const branchSchema = () =>
   z
     .string()
     .max(200)
@@ -72,7 +74,7 @@ const model = z.string().min(1).max(200);
 const githubUser = z
   .string()
   .max(63)
-  .regex(/^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?$/, 'is not a login of GitHub');
+  .regex(/^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?$/, 'is not a GitHub login');
 const toolName = z
   .string()
   .max(128)
@@ -84,7 +86,7 @@ const variable = z
 const objectName = z
   .string()
   .max(253)
-  .regex(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, 'is not a name in Kubernetes');
+  .regex(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, 'is not a valid Kubernetes name');
 const MAX_VARIABLES = 100;
 const variables = z
   .record(variable, z.string().max(4_096))
@@ -92,7 +94,7 @@ const variables = z
   .meta({ maxProperties: MAX_VARIABLES });
 
 /** Text from the forge, copied so that it cannot change while the agent works. The limits are GitHub's. */
-const written = { title: z.string().max(1_024), body: z.string().max(65_536).default('') };
+const titleAndBodyFields = { title: z.string().max(1_024), body: z.string().max(65_536).default('') };
 const commit = z
   .string()
   .max(64)
@@ -101,8 +103,8 @@ const commit = z
 /** DocsRun.spec: documents the tasks of a repository, in a pull request to the branch from which the run started. */
 export const DocsRunSpecSchema = z.strictObject({
   repositoryUrl: gitUrl.describe('Repository with .taskmaster/tasks/tasks.json, which receives the documentation.'),
-  workingDirectory: folder().default('.').describe('Folder in the repository that contains .taskmaster.'),
-  sourceBranch: branch().describe('Branch from which the run starts and to which its pull request goes.'),
+  workingDirectory: folderSchema().default('.').describe('Folder in the repository that contains .taskmaster.'),
+  sourceBranch: branchSchema().describe('Branch from which the run starts and to which its pull request goes.'),
   model: model.optional().describe('Model of the agent. Default: the one of the configuration.'),
   githubUser: githubUser.describe(
     'GitHub user whose Secret (github-ssh-<user> or github-pat-<user>) gives access to the repository.',
@@ -110,7 +112,7 @@ export const DocsRunSpecSchema = z.strictObject({
   pullRequest: z
     .strictObject({
       number: z.int().positive().max(1_000_000_000),
-      ...written,
+      ...titleAndBodyFields,
       base: commit.describe('Commit of the base branch.'),
       head: commit.describe('Newest commit of the pull request.'),
     })
@@ -132,7 +134,7 @@ export const CodeRunSpecSchema = z.strictObject({
     .max(1_000_000)
     .describe('Number of the task, which .taskmaster/docs/task-<id>/ describes.'),
   issue: z
-    .strictObject(written)
+    .strictObject(titleAndBodyFields)
     .optional()
     .describe('Issue <taskId> of the repository, which is implemented instead of a task of the platform repository.'),
   service: z
@@ -142,12 +144,14 @@ export const CodeRunSpecSchema = z.strictObject({
     .describe('Name of the service. Later runs for it continue in the same workspace.'),
   repositoryUrl: gitUrl.describe('Repository that receives the code.'),
   docsRepositoryUrl: gitUrl.describe('Platform repository with the description of the task.'),
-  docsProjectDirectory: folder().default('.').describe('Folder in the platform repository that contains .taskmaster.'),
-  docsBranch: branch().default('main').describe('Branch of the platform repository.'),
-  targetBranch: branch()
+  docsProjectDirectory: folderSchema()
+    .default('.')
+    .describe('Folder in the platform repository that contains .taskmaster.'),
+  docsBranch: branchSchema().default('main').describe('Branch of the platform repository.'),
+  targetBranch: branchSchema()
     .optional()
     .describe('Branch from which the run starts and to which its pull request goes. Default: that of the repository.'),
-  workingDirectory: folder().default('.').describe('Folder in the repository where the agent works.'),
+  workingDirectory: folderSchema().default('.').describe('Folder in the repository where the agent works.'),
   model: model.optional().describe('Model of the agent. Default: the one of the configuration.'),
   githubUser: githubUser.describe(
     'GitHub user whose Secrets (github-ssh-<user> or github-pat-<user>) give access to the repositories.',
@@ -187,16 +191,18 @@ export const RUN_PHASES = ['Pending', 'Locked', 'Running', 'Suspended', 'Succeed
 export type RunPhase = (typeof RUN_PHASES)[number];
 
 /** Phase of a run that has ended. */
-export const PHASE_OF = { done: 'Succeeded', failed: 'Failed', cancelled: 'Cancelled' } as const satisfies Readonly<
-  Record<RunOutcome, RunPhase>
->;
+export const PHASE_BY_OUTCOME = {
+  done: 'Succeeded',
+  failed: 'Failed',
+  cancelled: 'Cancelled',
+} as const satisfies Readonly<Record<RunOutcome, RunPhase>>;
 
 export const RUN_CONDITIONS = ['Ready', 'Locked', 'Rendered', 'JobCreated', 'Succeeded'] as const;
 export type RunCondition = (typeof RUN_CONDITIONS)[number];
 
 /**
- * What an agent leaves in `/state/last_pr.json` when it ends. The daemon opens the pull request from it. The file comes
- * from where a model worked, so nothing in it is trusted.
+ * What an agent writes to `/state/last_pr.json` when it ends. The daemon opens the pull request from it. A model could
+ * have written the file, so nothing in it is trusted.
  */
 export const LastPrSchema = z.object({
   branch: z.string().max(200),

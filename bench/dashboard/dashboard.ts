@@ -50,7 +50,7 @@ export async function runDashboard({ events }: { readonly events: number }): Pro
   const browser = await openBrowser();
   try {
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     await fill(mesh, events);
     const memoryBefore = await memoryOf(mesh);
     const page = await browser.newPage({ viewport: { width: 1_600, height: 900 } });

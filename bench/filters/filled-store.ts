@@ -1,7 +1,7 @@
 import { openStore } from '../../daemon/store/level.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
-import type { StoryParts } from '../../roles/replica/queries/event-histories.ts';
+import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
 import { Replica } from '../../roles/replica/replica.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { actionRecord } from '../../test/fakes/agent-records.ts';
@@ -23,7 +23,7 @@ export const SUBJECT = 'acme/app#0';
 const AT_ONCE = 200;
 
 /** Returns a store in LevelDB with so many events, each with one task and one action. */
-export async function filledStore(dir: string, events: number): Promise<StoryParts & AsyncDisposable> {
+export async function filledStore(dir: string, events: number): Promise<EventHistoryParts & AsyncDisposable> {
   const [runtime, card] = [manualRuntime(), cardOf('bench')];
   const store = await openStore({ dir }, { runtime });
   const parts = { runtime, identity: fakeIdentity(card.peer), projections: PROJECTIONS, meter: countingMeter() };

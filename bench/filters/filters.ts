@@ -2,9 +2,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from '../../protocols/api/page.ts';
-import { auditLines } from '../../roles/operator/audit/audit.ts';
+import { listAuditLines } from '../../roles/operator/audit/audit.ts';
 import { listEvents } from '../../roles/operator/events/list.ts';
-import type { StoryParts } from '../../roles/replica/queries/event-histories.ts';
+import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
 import { AT } from '../../test/fakes/records.ts';
 import { median } from '../median.ts';
 import type { BenchOptions } from '../options.ts';
@@ -30,7 +30,7 @@ const TIMES = 10;
 const ROUND_MS = 100;
 const limit = 50;
 
-type Query = (parts: StoryParts) => Promise<Page<unknown>>;
+type Query = (parts: EventHistoryParts) => Promise<Page<unknown>>;
 
 const QUERIES: Readonly<Record<string, Query>> = {
   events: (parts) => listEvents({ limit }, parts),
@@ -38,7 +38,7 @@ const QUERIES: Readonly<Record<string, Query>> = {
   'events --state running': (parts) => listEvents({ limit, state: 'running' }, parts),
   'events --state partly': (parts) => listEvents({ limit, state: 'partly' }, parts),
   'events --subject': (parts) => listEvents({ limit, subject: SUBJECT }, parts),
-  'audit SUBJECT': ({ tables }) => auditLines({ limit, subject: SUBJECT, now: AT }, tables),
+  'audit SUBJECT': ({ tables }) => listAuditLines({ limit, subject: SUBJECT, now: AT }, tables),
   'events --repository': (parts) => listEvents({ limit, repository: 'acme/other' }, parts),
 };
 
@@ -67,7 +67,7 @@ export async function runFilters({ events, rounds, tell }: BenchOptions): Promis
   }
 }
 
-async function cpuMs(query: Query, parts: StoryParts): Promise<number> {
+async function cpuMs(query: Query, parts: EventHistoryParts): Promise<number> {
   const before = process.cpuUsage();
   for (let calls = 1; ; calls++) {
     await query(parts);

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
-import { DEV_NODES, filesOf } from '../../daemon/dev/plan.ts';
+import { DEV_NODES, nodeFilePaths } from '../../daemon/dev/plan.ts';
 import { STORE_FOLDER } from '../../daemon/node/core.ts';
 import { openStore } from '../../daemon/store/level.ts';
 import { catchUpProjections } from '../../roles/replica/log/rebuild.ts';
@@ -47,7 +47,7 @@ export async function startOurs(variant: Variant): Promise<Target> {
     overrides: { ingest: { rate: { perSource: 1_000_000, burst: 1_000_000 } }, log: { level: 'warn' } },
   });
   mesh.startAll();
-  await mesh.ready();
+  await mesh.waitUntilReady();
   const allPids = Object.values(mesh.pids);
   return {
     name: 'ours',
@@ -95,7 +95,10 @@ async function catchUp(mesh: DevMesh, count: number): Promise<Record<string, num
 /** Opens the store of a killed node, as its next start would. */
 async function countMissing(mesh: DevMesh, name: string, acknowledged: readonly string[]): Promise<number> {
   const log = { debug() {}, info() {}, warn() {}, error() {}, child: () => log };
-  const store = await openStore({ dir: join(filesOf(mesh.node(name).dir).data, STORE_FOLDER) }, { runtime: { log } });
+  const store = await openStore(
+    { dir: join(nodeFilePaths(mesh.node(name).dir).data, STORE_FOLDER) },
+    { runtime: { log } },
+  );
   try {
     const projector = new Projector({ self: mesh.node(name).peer, projections: PROJECTIONS, onFault: () => {} });
     await catchUpProjections({ ...store, projector });

@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module';
-import { ruleOfEvent } from '../../roles/aggregator/github/events.ts';
+import { findEventRule } from '../../roles/aggregator/github/events.ts';
 
 /** A real payload: the name of its event and its JSON. */
 export interface Payload {
@@ -40,7 +40,7 @@ interface Definition {
 function examples(): Payload[] {
   const definitions: readonly Definition[] = createRequire(import.meta.url)('@octokit/webhooks-examples');
   return definitions
-    .filter(({ name }) => name !== 'ping' && ruleOfEvent(name).otherwise !== 'not-ours')
+    .filter(({ name }) => name !== 'ping' && findEventRule(name).otherwise !== 'not-ours')
     .flatMap(({ name, examples }) => examples.map((example) => ({ event: name, json: JSON.stringify(example) })))
     .filter(({ json }) => json.length >= MIN_BYTES && json.length <= MAX_BYTES);
 }

@@ -1,5 +1,5 @@
 import type { MeshEvent } from '../../protocols/event.ts';
-import { type EventId, eventIdOf } from '../../protocols/ids.ts';
+import { buildEventId, type EventId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
@@ -22,7 +22,7 @@ export function benchEvent({ name, bytes }: BenchEventOptions): EventRecord {
 }
 
 export function benchEventId(name: string): EventId {
-  return eventIdOf('bench', name);
+  return buildEventId('bench', name);
 }
 
 /** Padding by length of the name, so that creating an event costs little compared to what is measured. */

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { OperatorClient } from '../../daemon/cli/client/client.ts';
 import { ALLOCATOR } from '../../daemon/dev/allocator.ts';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
-import { type DevNode, filesOf } from '../../daemon/dev/plan.ts';
+import { type DevNode, nodeFilePaths } from '../../daemon/dev/plan.ts';
 import type { StatusView } from '../../protocols/api/operator.ts';
 import { ServerProcess } from '../server-process.ts';
 import { ThreadCpu } from '../thread-cpu.ts';
@@ -70,7 +70,7 @@ export class BenchMesh {
     const { profileDir, exposeGc } = this.#options;
     const process = await ServerProcess.start(await benchDaemon(), {
       // The first argument names the file of compiled code, which all nodes share.
-      args: ['run', filesOf(this.#files.node(name).dir).config],
+      args: ['run', nodeFilePaths(this.#files.node(name).dir).config],
       env: { ...ALLOCATOR, OPENAI_API_KEY: '', OPENAI_BASE_URL: '' },
       execArgv: [
         ...(profileDir === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profileDir}`]),
@@ -106,7 +106,7 @@ export class BenchMesh {
   }
 
   dataDir(name: string): string {
-    return filesOf(this.#files.node(name).dir).data;
+    return nodeFilePaths(this.#files.node(name).dir).data;
   }
 
   client(name: string): OperatorClient {

@@ -1,5 +1,5 @@
-import type { Committed, Journal } from '../../roles/ports/journal.ts';
-import { eventIdOfRecord } from '../../roles/replica/tables/event-history.ts';
+import type { CommittedRecord, Journal } from '../../roles/ports/journal.ts';
+import { getRecordEventId } from '../../roles/replica/tables/event-history.ts';
 import { monotonicMs } from '../monotonic.ts';
 import type { Traced } from './messages.ts';
 
@@ -22,12 +22,12 @@ export class CommitTrace {
     return { events: this.#events };
   }
 
-  #note(entries: readonly Committed[]): void {
+  #note(entries: readonly CommittedRecord[]): void {
     if (this.#types === undefined) return;
     const now = monotonicMs();
     for (const { decoded } of entries) {
       if (!decoded.ok || !this.#types.has(decoded.record.type)) continue;
-      const id = eventIdOfRecord(decoded.record);
+      const id = getRecordEventId(decoded.record);
       if (id === undefined) continue;
       const times = this.#events.get(id) ?? {};
       times[decoded.record.type] ??= now;

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { EventId } from '../../protocols/ids.ts';
-import type { Committed } from '../../roles/ports/journal.ts';
+import type { CommittedRecord } from '../../roles/ports/journal.ts';
 import type { Replica } from '../../roles/replica/replica.ts';
 import { monotonicMs } from '../monotonic.ts';
 import { benchEvent } from './bench-event.ts';
@@ -62,7 +62,7 @@ export class Driver {
     return { ...journey, settledAt: await promise, inLogAt: journey.inLogAt, doneAt: journey.doneAt, id };
   }
 
-  #follow(entries: readonly Committed[]): void {
+  #follow(entries: readonly CommittedRecord[]): void {
     if (this.#journeys.size === 0) return;
     const now = monotonicMs();
     for (const { decoded } of entries) {

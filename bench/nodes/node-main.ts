@@ -1,7 +1,7 @@
 // Runs a real node, composed like `mindmesh run`, that answers messages of the bench: node-main.ts run CONFIG
 import { VERSION } from '../../daemon/cli/commands/upkeep/version.ts';
 import { loadConfig } from '../../daemon/config/load.ts';
-import { endOnUncaught } from '../../daemon/node/lifecycle.ts';
+import { exitOnUncaught } from '../../daemon/node/lifecycle.ts';
 import { composeNode, type Daemon } from '../../daemon/node/node.ts';
 import { appendEvents } from './append.ts';
 import { CommitTrace } from './commit-trace.ts';
@@ -19,7 +19,7 @@ void main(process.argv[3] ?? '');
 
 async function main(file: string): Promise<void> {
   const daemon = await composeNode(await loadConfig({ file, env: process.env, cwd: process.cwd() }), VERSION);
-  endOnUncaught(daemon.log);
+  exitOnUncaught(daemon.log);
   const work = workOf(daemon);
   process.on('message', async (message: { readonly job: JobName }) => {
     const perform: (ask: never) => object | Promise<object> = work[message.job];

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Core } from '../../daemon/node/core.ts';
-import { epochOf, peerIdOf } from '../../protocols/ids.ts';
+import { parseEpoch, parsePeerId } from '../../protocols/ids.ts';
 import { monotonicMs } from '../monotonic.ts';
 import type { Reached, ReachJob } from './messages.ts';
 
@@ -20,7 +20,7 @@ export class ReachWatch {
   }
 
   async reach({ origin, epoch, length, lastEventId }: ReachJob): Promise<Reached> {
-    const log = { origin: peerIdOf(origin), epoch: epochOf(epoch) };
+    const log = { origin: parsePeerId(origin), epoch: parseEpoch(epoch) };
     const connectedAt = await this.#contact.promise;
     const syncedAt = await when(() => this.#parts.replica.lengthOf(log) >= length);
     const projectedAt = await when(() => this.#parts.store.tables.get('ids', lastEventId) !== undefined);

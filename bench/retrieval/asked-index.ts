@@ -1,5 +1,5 @@
 import { CodeRetrieval } from '../../daemon/retrieval/code-retrieval.ts';
-import { kindOf, leftOutByName } from '../../daemon/retrieval/file-kinds.ts';
+import { classifyFile, findExclusionByName } from '../../daemon/retrieval/file-kinds.ts';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import type { FileKind, IndexedFile } from '../../roles/ports/retrieval.ts';
 import type { Commit } from './git-history.ts';
@@ -50,7 +50,7 @@ export class AskedIndex {
 
   /** Returns the recall, or nothing if the commit is not a usable query for these kinds of files. */
   async ask({ subject, changed }: Commit, among: readonly FileKind[]): Promise<readonly number[]> {
-    const isWanted = (path: string) => leftOutByName(path) === undefined && among.includes(kindOf(path));
+    const isWanted = (path: string) => findExclusionByName(path) === undefined && among.includes(classifyFile(path));
     const wanted = changed.filter((path) => isWanted(path) && this.#paths.has(path));
     if (!isQuestion(subject) || wanted.length === 0 || wanted.length > MOST_CHANGED) return [];
     const began = performance.now();

@@ -1,4 +1,4 @@
-import { masksIn } from '../../roles/text/secrets/redact.ts';
+import { findMasks } from '../../roles/text/secrets/redact.ts';
 import type { ChangedLine, FileChange } from './changed-lines.ts';
 
 export interface Coverage {
@@ -71,7 +71,7 @@ function take(file: ShownFile | undefined, { sign, number }: ChangedLine, matche
 
 /** Whether `shown` is the original with placeholders in the place of some parts. */
 function isMaskOf(shown: string, original: string): boolean {
-  const masks = masksIn(shown);
+  const masks = findMasks(shown);
   if (masks.length === 0) return false;
   const parts = visible(shown).split(new RegExp(masks.map(RegExp.escape).join('|')));
   return new RegExp(`^${parts.map(RegExp.escape).join('.*')}$`, 's').test(visible(original));

@@ -89,7 +89,7 @@ export async function runReviews(options: Options): Promise<ReviewsReport> {
   const mesh = await prepareReviewNode({ dir, modelUrl: recorder.url, modelName, contextTokens, generals }, lab);
   stack.defer(() => mesh.stop());
   mesh.startAll();
-  await mesh.ready();
+  await mesh.waitUntilReady();
   lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
 
   const parts = { lab, client: mesh.client(NODE), recorder, requestedAt: () => requestedAt };

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RunLine, RunWanted } from '../../protocols/api/run.ts';
+import type { RunLine, RunRequestResult } from '../../protocols/api/run.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { RunTaskSchema } from '../../protocols/run.ts';
 import { monotonicMs } from '../monotonic.ts';
@@ -68,7 +68,7 @@ async function followRuns({ runs, isBurst }: RoundOptions, { mesh, gathering }: 
   const [before, calls] = [await heap(), await callsSoFar()];
   await node.ask('trace', { types: ['event', ...STAGES, 'run-ended'] });
   const want = (number: number) => client.wantRun({ task: taskOf(number) });
-  const wanted: RunWanted[] = isBurst ? await Promise.all(Array.from({ length: runs }, (_, i) => want(i))) : [];
+  const wanted: RunRequestResult[] = isBurst ? await Promise.all(Array.from({ length: runs }, (_, i) => want(i))) : [];
   while (wanted.length < runs) {
     wanted.push(await want(wanted.length));
     await gathering.gather(wanted.length);

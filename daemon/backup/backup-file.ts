@@ -5,33 +5,33 @@ import { dirname } from 'node:path';
 import { Transform, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
-import type { Encrypt } from './age.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
+import type { EncryptStream } from './age.ts';
 import { syncFolder } from './sync-folder.ts';
 
-export interface Written {
+export interface BackupFileInfo {
   readonly bytes: number;
-  /** Of the file, as `sha256sum` prints it. */
+  /** Hash of the file, as `sha256sum` prints it. */
   readonly sha256: string;
 }
 
 export interface WriteOptions {
   readonly signal: AbortSignal;
-  readonly encrypt?: Encrypt | undefined;
+  readonly encrypt?: EncryptStream | undefined;
 }
 
 /** Level 1: records are text, which compresses well at any level, and a backup must not slow down the machine. */
 const GZIP = { level: 1 };
 
 /**
- * Compresses into FILE.part, mode 0600, and renames it to FILE once it is synced: there is a complete file or none.
- * @throws MeshError `file-unusable`, and errors of the chunks
+ * Writes atomically: compresses into FILE.part (mode 0600), syncs it, then renames it to FILE.
+ * @throws MeshError `file-unusable`, and errors of the input stream
  */
 export async function writeBackup(
   file: string,
   chunks: AsyncIterable<Uint8Array>,
   options: WriteOptions,
-): Promise<Written> {
+): Promise<BackupFileInfo> {
   const part = `${file}.part`;
   try {
     // A killed backup may have left one, with another mode.
@@ -42,16 +42,16 @@ export async function writeBackup(
     return written;
   } catch (error) {
     await rm(part, { force: true });
-    throw describe(error, file);
+    throw toFileError(error, file);
   }
 }
 
 /** Writes a backup to standard output, which stays open. */
-export async function sendBackup(chunks: AsyncIterable<Uint8Array>, options: WriteOptions): Promise<Written> {
+export async function sendBackup(chunks: AsyncIterable<Uint8Array>, options: WriteOptions): Promise<BackupFileInfo> {
   try {
     return await compress(chunks, process.stdout, options);
   } catch (error) {
-    throw describe(error, 'standard output');
+    throw toFileError(error, 'standard output');
   }
 }
 
@@ -63,17 +63,17 @@ export async function assertNew(file: string): Promise<void> {
 
 async function compress(
   chunks: AsyncIterable<Uint8Array>,
-  to: Writable,
+  destination: Writable,
   { signal, encrypt = (plain) => plain }: WriteOptions,
-): Promise<Written> {
+): Promise<BackupFileInfo> {
   const hash = createHash('sha256');
-  const meter = metered(hash);
-  const end = to !== process.stdout;
-  await pipeline(chunks, createGzip(GZIP), encrypt, meter, to, { signal, end });
+  const meter = createMeter(hash);
+  const end = destination !== process.stdout;
+  await pipeline(chunks, createGzip(GZIP), encrypt, meter, destination, { signal, end });
   return { bytes: meter.bytes(), sha256: hash.digest('hex') };
 }
 
-function metered(hash: Hash): Transform & { bytes(): number } {
+function createMeter(hash: Hash): Transform & { bytes(): number } {
   let bytes = 0;
   const transform = new Transform({
     transform: (chunk: Uint8Array, _, done) => {
@@ -85,7 +85,7 @@ function metered(hash: Hash): Transform & { bytes(): number } {
   return Object.assign(transform, { bytes: () => bytes });
 }
 
-function describe(error: unknown, file: string): MeshError {
+function toFileError(error: unknown, file: string): MeshError {
   if (error instanceof MeshError) return error;
-  return new MeshError('file-unusable', { file, problem: messageOf(error) }, { cause: error });
+  return new MeshError('file-unusable', { file, problem: errorMessage(error) }, { cause: error });
 }

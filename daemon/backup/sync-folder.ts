@@ -1,8 +1,6 @@
 import { open } from 'node:fs/promises';
 
-/**
- * Syncs a folder, without which a power cut can lose the name of a new file. Windows has no such call and needs none.
- */
+/** Fsyncs a directory; otherwise a power cut can lose a new file's entry. Windows has no such call and needs none. */
 export async function syncFolder(dir: string): Promise<void> {
   if (process.platform === 'win32') return;
   const handle = await open(dir, 'r');

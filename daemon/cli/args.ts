@@ -3,12 +3,12 @@ import { MeshError } from '../../protocols/errors.ts';
 /** As first word, asks for completions of the rest. yargs defines it; saved shell scripts call it. */
 export const COMPLETION_FLAG = '--get-yargs-completions';
 
-/** Values of the command line, by name of the option or operand. */
+/** Parsed command-line values, by option or operand name. */
 export type Args = Readonly<Record<string, unknown>>;
 
-export function textOf(args: Args, name: string): string | undefined {
+export function getString(args: Args, name: string): string | undefined {
   const value = args[name];
-  // If an option is given twice, the last one counts, as for flags of the configuration.
+  // If an option is given twice, the last one wins, as for configuration flags.
   const last: unknown = Array.isArray(value) ? value.at(-1) : value;
   return last === undefined || last === null ? undefined : String(last);
 }
@@ -17,7 +17,7 @@ export function isOn(args: Args, name: string): boolean {
   return args[name] === true;
 }
 
-export function listOf(args: Args, name: string): string[] {
+export function getList(args: Args, name: string): string[] {
   const value = args[name];
   if (value === undefined) return [];
   return (Array.isArray(value) ? value : [value]).map(String);

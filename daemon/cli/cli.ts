@@ -1,12 +1,12 @@
 import packageJson from '../../package.json' with { type: 'json' };
-import { COMPLETION_FLAG, textOf } from './args.ts';
+import { COMPLETION_FLAG, getString } from './args.ts';
 import { EXIT } from './exit-codes.ts';
-import { reportFault } from './fault.ts';
+import { reportError } from './fault.ts';
 import { parse } from './parser/parser.ts';
 import type { Output, Terminal } from './terminal.ts';
 
 /** Longer lines of help are hard to read. */
-const WIDTH = 100;
+const MAX_HELP_WIDTH = 100;
 
 /** Runs one command line; resolves with the exit code. */
 export async function runCli(argv: readonly string[], terminal: Terminal): Promise<number> {
@@ -18,18 +18,18 @@ export async function runCli(argv: readonly string[], terminal: Terminal): Promi
       terminal.stdout.write(await complete(argv.slice(1), (line) => captureOutput(line, terminal)));
       return EXIT.ok;
     }
-    const width = Math.min(WIDTH, terminal.stdout.columns ?? WIDTH);
+    const width = Math.min(MAX_HELP_WIDTH, terminal.stdout.columns ?? MAX_HELP_WIDTH);
     const parsed = await parse(argv, { version: packageJson.version, width });
     if ('text' in parsed) {
       terminal.stdout.write(parsed.text);
       return EXIT.ok;
     }
-    json = textOf(parsed.args, 'output') === 'json';
+    json = getString(parsed.args, 'output') === 'json';
     listedBy = parsed.command.listedBy;
     const { run } = await parsed.command.load();
     return await run(parsed.args, terminal);
   } catch (error) {
-    return reportFault(error, { json, listedBy }, terminal);
+    return reportError(error, { json, listedBy }, terminal);
   }
 }
 

@@ -2,7 +2,7 @@ import type { Args } from './args.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Runs a command and resolves with the exit code. Throws MeshError. */
-export type Verb = (args: Args, terminal: Terminal) => Promise<number>;
+export type CommandHandler = (args: Args, terminal: Terminal) => Promise<number>;
 
 export interface Option {
   readonly name: string;
@@ -45,7 +45,7 @@ export interface Command {
   /** The command that lists valid operands: an error for an unknown one refers to it. */
   readonly listedBy?: string;
   readonly examples?: readonly (readonly [line: string, what: string])[];
-  load(): Promise<{ readonly run: Verb }>;
+  load(): Promise<{ readonly run: CommandHandler }>;
 }
 
 /** A word that only has subcommands, like `config`. */

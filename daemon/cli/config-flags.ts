@@ -1,6 +1,6 @@
-import { FLAGS, type GivenFlags } from '../config/flags.ts';
+import { FLAGS, type FlagValues } from '../config/flags.ts';
 import { type LoadOptions, loadConfig, loadSettings } from '../config/load.ts';
-import { type Args, listOf, textOf } from './args.ts';
+import { type Args, getList, getString } from './args.ts';
 import type { Option } from './command.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -12,17 +12,18 @@ export const CONFIG_OPTIONS: readonly Option[] = FLAGS.map(({ name, value, help,
   type: many ? 'list' : 'text',
 }));
 
-type Place = Pick<Terminal, 'env' | 'cwd'>;
+type CliEnvironment = Pick<Terminal, 'env' | 'cwd'>;
 
-export const settingsOf = (args: Args, place: Place) => loadSettings(loadOptions(args, place));
-export const configOf = (args: Args, place: Place) => loadConfig(loadOptions(args, place));
+export const loadCliSettings = (args: Args, environment: CliEnvironment) =>
+  loadSettings(toLoadOptions(args, environment));
+export const loadCliConfig = (args: Args, environment: CliEnvironment) => loadConfig(toLoadOptions(args, environment));
 
-function loadOptions(args: Args, { env, cwd }: Place): LoadOptions {
-  const given = FLAGS.flatMap(({ name, many }): [string, string | string[]][] => {
-    const text = textOf(args, name);
-    return text === undefined ? [] : [[name, many ? listOf(args, name) : text]];
+function toLoadOptions(args: Args, { env, cwd }: CliEnvironment): LoadOptions {
+  const entries = FLAGS.flatMap(({ name, many }): [string, string | string[]][] => {
+    const text = getString(args, name);
+    return text === undefined ? [] : [[name, many ? getList(args, name) : text]];
   });
-  const flags: GivenFlags = Object.fromEntries(given);
-  const file = textOf(args, 'config');
+  const flags: FlagValues = Object.fromEntries(entries);
+  const file = getString(args, 'config');
   return { env, cwd, flags, ...(file !== undefined && { file }) };
 }

@@ -1,41 +1,43 @@
 import { asMeshError } from '../../protocols/errors.ts';
-import { exitCodeOf } from './exit-codes.ts';
-import { clean } from './output/clean.ts';
-import { paintFor } from './output/paint.ts';
+import { toExitCode } from './exit-codes.ts';
+import { sanitize } from './output/clean.ts';
+import { selectPaint } from './output/paint.ts';
 import type { Terminal } from './terminal.ts';
 
 /** An error as a command reports it. */
-interface Fault {
+interface ErrorReport {
   readonly code: string;
   readonly detail: string;
   readonly fix: string;
   readonly exit: number;
 }
 
-export interface FaultOptions {
+export interface ReportErrorOptions {
   readonly json: boolean;
   /** The command that lists valid operands. */
   readonly listedBy?: string | undefined;
 }
 
 /** Prints the error and its fix, for `-o json` as JSON. Returns the exit code. */
-export function reportFault(error: unknown, { json, listedBy }: FaultOptions, terminal: Terminal): number {
-  const found = faultOf(error);
-  const isUnlisted = found.code === 'not-found' && listedBy !== undefined;
-  const fault = isUnlisted ? { ...found, fix: `List what there is with \`mindmesh ${listedBy}\`.` } : found;
+export function reportError(error: unknown, { json, listedBy }: ReportErrorOptions, terminal: Terminal): number {
+  const original = toErrorReport(error);
+  const isUnlisted = original.code === 'not-found' && listedBy !== undefined;
+  const report = isUnlisted ? { ...original, fix: `List what there is with \`mindmesh ${listedBy}\`.` } : original;
   const { stderr } = terminal;
   if (json) {
-    const { code, detail, fix } = fault;
+    const { code, detail, fix } = report;
     stderr.write(`${JSON.stringify({ type: `urn:mindmesh:problem:${code}`, code, detail, fix })}\n`);
   } else {
-    const paint = paintFor(stderr, terminal.env);
-    stderr.write(`${paint.red('error:')} ${clean(fault.detail, '\n')}\n${paint.bold('fix:')} ${clean(fault.fix)}\n`);
+    const paint = selectPaint(stderr, terminal.env);
+    stderr.write(
+      `${paint.red('error:')} ${sanitize(report.detail, '\n')}\n${paint.bold('fix:')} ${sanitize(report.fix)}\n`,
+    );
   }
-  return fault.exit;
+  return report.exit;
 }
 
 /** Treats an error of the daemon as if it had happened here. */
-function faultOf(thrown: unknown): Fault {
+function toErrorReport(thrown: unknown): ErrorReport {
   const error = asMeshError(thrown);
   const { code, detail, status } = error.facts;
   if (error.code === 'daemon-refused') {
@@ -43,8 +45,8 @@ function faultOf(thrown: unknown): Fault {
       code: String(code),
       detail: String(detail),
       fix: error.fix,
-      exit: exitCodeOf(String(code), Number(status)),
+      exit: toExitCode(String(code), Number(status)),
     };
   }
-  return { code: error.code, detail: error.message, fix: error.fix, exit: exitCodeOf(error.code) };
+  return { code: error.code, detail: error.message, fix: error.fix, exit: toExitCode(error.code) };
 }

@@ -13,10 +13,10 @@ export interface Terminal {
   interrupted(): AbortSignal;
 }
 
-/** What the systemd unit of the package says. */
+/** Paths and user of the package's systemd unit. */
 export interface Service {
   readonly config: string;
-  /** File with its variables. */
+  /** Its environment file. */
   readonly environment: string;
   readonly user: string;
   readonly home: string;
@@ -39,12 +39,12 @@ export interface Output {
   readonly isTTY: boolean;
   /** Width of the window; undefined if there is none. */
   readonly columns: number | undefined;
-  /** @param written called once the system has all of it; never if it fails */
-  write(text: string | Uint8Array, written?: () => void): void;
+  /** @param onFlushed called once the text is flushed to the operating system; not called on failure */
+  write(text: string | Uint8Array, onFlushed?: () => void): void;
 }
 
 export function processTerminal(): Terminal {
-  // A reader that closes the pipe early (`| head`) is no error.
+  // A reader that closes the pipe early (`| head`) is not an error.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     process.exit(error.code === 'EPIPE' ? 0 : 1);
   });
@@ -59,8 +59,8 @@ export function processTerminal(): Terminal {
       },
       read: readStdin,
     },
-    stdout: outputOf(process.stdout),
-    stderr: outputOf(process.stderr),
+    stdout: wrapStream(process.stdout),
+    stderr: wrapStream(process.stderr),
     now: () => Date.now(),
     interrupted: () => {
       const controller = new AbortController();
@@ -70,15 +70,15 @@ export function processTerminal(): Terminal {
   };
 }
 
-function outputOf(stream: NodeJS.WriteStream): Output {
+function wrapStream(stream: NodeJS.WriteStream): Output {
   return {
     isTTY: stream.isTTY === true,
     get columns() {
       return stream.isTTY ? stream.columns : undefined;
     },
-    write: (text, written) => {
+    write: (text, onFlushed) => {
       stream.write(text, (error) => {
-        if (!error) written?.();
+        if (!error) onFlushed?.();
       });
     },
   };

@@ -1,40 +1,44 @@
 import type { Concern } from '../../protocols/api/operator.ts';
-import { GENERALS, generalName } from '../../protocols/generals.ts';
+import { GENERALS, resolveGeneralName } from '../../protocols/generals.ts';
 import { isOwnerAndName, readRepositoryPattern } from '../../protocols/repository-pattern.ts';
-import { nearest } from '../../protocols/settings/nearest.ts';
+import { findNearest } from '../../protocols/settings/nearest.ts';
 import type { Settings } from './config.ts';
-import { pathsWithVariables } from './path-variables.ts';
+import { findPathsWithVariables } from './path-variables.ts';
 
 /**
- * Returns a warning for each setting that does not do what its author meant. Nodes have started with them, so they are
- * not refused.
+ * Returns a warning for each setting that does not do what its author meant. Existing nodes run with such settings, so
+ * they are not rejected.
  * @param offered generals of other nodes, as far as they are known
  */
-export function settingsConcerns(settings: Settings, offered: readonly string[] = []): Concern[] {
-  return [...unknownGenerals(settings, offered), ...unknownRepositories(settings), ...unexpandedPaths(settings)];
+export function findSettingsConcerns(settings: Settings, offered: readonly string[] = []): Concern[] {
+  return [
+    ...checkBudgetGenerals(settings, offered),
+    ...checkBudgetRepositories(settings),
+    ...checkUnexpandedPaths(settings),
+  ];
 }
 
-function unknownGenerals({ model, generals, routes }: Settings, offered: readonly string[]): Concern[] {
+function checkBudgetGenerals({ model, generals, routes }: Settings, offered: readonly string[]): Concern[] {
   const routed = routes.flatMap((route) => route.generals);
   const known = [...[...GENERALS, ...generals].map(({ name }) => name), ...routed, ...offered];
   return Object.keys(model.budgets.generals)
-    .filter((name) => !known.includes(generalName(name.toLowerCase())))
+    .filter((name) => !known.includes(resolveGeneralName(name.toLowerCase())))
     .map((name) => {
-      const guess = nearest(name, known) ?? nearest(`${name}-general`, known);
+      const guess = findNearest(name, known) ?? findNearest(`${name}-general`, known);
       const fix = guess === undefined ? 'Use a name that `mindmesh generals` lists.' : `Did you mean ${guess}?`;
       return warning(`model.budgets.generals.${name} limits nothing: no such general is known here`, fix);
     });
 }
 
-function unknownRepositories({ model }: Settings): Concern[] {
+function checkBudgetRepositories({ model }: Settings): Concern[] {
   const fix = 'Write owner/name, or owner/* for each repository of an owner.';
   return Object.keys(model.budgets.repositories)
     .filter((name) => !isOwnerAndName(readRepositoryPattern(name)))
     .map((name) => warning(`model.budgets.repositories.${name} limits no repository at GitHub`, fix));
 }
 
-function unexpandedPaths(settings: Settings): Concern[] {
-  return pathsWithVariables(settings).map(({ key, path, variable }) =>
+function checkUnexpandedPaths(settings: Settings): Concern[] {
+  return findPathsWithVariables(settings).map(({ key, path, variable }) =>
     warning(
       `${key} is ${path}: ${variable} is the name of a folder there, not a variable`,
       'Stop the node, move what is in that folder to where it belongs, remove the folder, and write the path in full or with ~.',

@@ -72,17 +72,17 @@ export const SettingsSchema = z.strictObject({
 });
 
 /** The merged and validated layers; secrets are still references. */
-export type Checked = z.output<typeof SettingsSchema>;
+export type ValidatedSettings = z.output<typeof SettingsSchema>;
 
 /**
  * The configuration before secrets are read, for commands that do not start a daemon. Durations are milliseconds,
  * sizes bytes and paths absolute. `http.port` has become the port of a role.
  */
-export interface Settings extends Omit<Checked, 'node' | 'org' | 'http' | 'model'> {
-  readonly node: Checked['node'] & { readonly name: string };
-  readonly org: Checked['org'] & { readonly issuerFile: string };
-  readonly model: Checked['model'] & { readonly name: string };
-  readonly http: Omit<Checked['http'], 'port'>;
+export interface Settings extends Omit<ValidatedSettings, 'node' | 'org' | 'http' | 'model'> {
+  readonly node: ValidatedSettings['node'] & { readonly name: string };
+  readonly org: ValidatedSettings['org'] & { readonly issuerFile: string };
+  readonly model: ValidatedSettings['model'] & { readonly name: string };
+  readonly http: Omit<ValidatedSettings['http'], 'port'>;
 }
 
 /** The configuration of a daemon: the settings with all secrets read. */

@@ -1,19 +1,19 @@
 import { type RoleName, SOURCES, type Source } from '../../protocols/names.ts';
 import type { Settings } from './config.ts';
-import { writesOf } from './sections/effects.ts';
+import { listEnabledWrites } from './sections/effects.ts';
 
-/** A problem between keys that are each valid on their own. */
-export interface Finding {
+/** A conflict between keys that are each valid on their own. */
+export interface ConfigConflict {
   readonly key: string;
   readonly text: string;
 }
 
 /** sun_path has 104 bytes on macOS and 108 on Linux, including the terminating zero. */
-const SOCKET_PATH_BYTES = 100;
+const MAX_SOCKET_PATH_BYTES = 100;
 
-/** @param sharers the roles that `http.port` would serve; only one is valid */
-export function crossCheck(settings: Settings, sharers: readonly RoleName[]): Finding[] {
-  const ports = sharers.length > 1 ? [refuseSharing(sharers)] : checkPorts(settings);
+/** @param sharingRoles the roles that `http.port` would serve; only one is valid */
+export function crossCheck(settings: Settings, sharingRoles: readonly RoleName[]): ConfigConflict[] {
+  const ports = sharingRoles.length > 1 ? [sharedPortConflict(sharingRoles)] : checkPorts(settings);
   return [
     ...ports,
     ...checkSocket(settings),
@@ -34,12 +34,12 @@ export function crossCheck(settings: Settings, sharers: readonly RoleName[]): Fi
   ];
 }
 
-function refuseSharing(roles: readonly RoleName[]): Finding {
+function sharedPortConflict(roles: readonly RoleName[]): ConfigConflict {
   const own = roles.map((role) => `http.${role}.port`).join(' and ');
   return { key: 'http.port', text: `cannot serve ${roles.join(' and ')} at once; set ${own} instead` };
 }
 
-function checkPorts({ node, http, mesh }: Settings): Finding[] {
+function checkPorts({ node, http, mesh }: Settings): ConfigConflict[] {
   const taken = new Map<number, string>([[mesh.port, 'mesh.port']]);
   return node.roles.flatMap((role) => {
     const { port } = http[role];
@@ -50,88 +50,88 @@ function checkPorts({ node, http, mesh }: Settings): Finding[] {
   });
 }
 
-function checkPeople({ http, overlay }: Settings): Finding[] {
+function checkPeople({ http, overlay }: Settings): ConfigConflict[] {
   if (Object.keys(http.auth.people).length === 0 || overlay.tailscaled !== undefined) return [];
-  return [{ key: 'http.auth.people', text: 'needs overlay.tailscaled, which knows who somebody on the tailnet is' }];
+  return [{ key: 'http.auth.people', text: 'needs overlay.tailscaled, which identifies users of the tailnet' }];
 }
 
-function checkDashboard({ http }: Settings): Finding[] {
+function checkDashboard({ http }: Settings): ConfigConflict[] {
   const { certFile, keyFile, selfSigned } = http.dashboard;
   if ((certFile === undefined) !== (keyFile === undefined)) {
     return [{ key: 'http.dashboard', text: 'needs certFile and keyFile, or neither' }];
   }
   return selfSigned && certFile !== undefined
-    ? [{ key: 'http.dashboard.selfSigned', text: 'has no use beside http.dashboard.certFile' }]
+    ? [{ key: 'http.dashboard.selfSigned', text: 'cannot be combined with http.dashboard.certFile' }]
     : [];
 }
 
-function checkSocket({ node }: Settings): Finding[] {
+function checkSocket({ node }: Settings): ConfigConflict[] {
   const bytes = Buffer.byteLength(node.socket);
-  if (bytes <= SOCKET_PATH_BYTES || process.platform === 'win32') return [];
-  const text = `${node.socket} has ${bytes} bytes, but a unix socket allows ${SOCKET_PATH_BYTES}; choose a shorter path`;
+  if (bytes <= MAX_SOCKET_PATH_BYTES || process.platform === 'win32') return [];
+  const text = `${node.socket} has ${bytes} bytes, but a unix socket allows ${MAX_SOCKET_PATH_BYTES}; choose a shorter path`;
   return [{ key: 'node.socket', text }];
 }
 
-function checkPeers({ mesh }: Settings): Finding[] {
+function checkPeers({ mesh }: Settings): ConfigConflict[] {
   const seen = new Set<string>();
   return mesh.peers.flatMap(({ peer, addresses }) => {
-    const findings: Finding[] = [];
-    if (seen.has(peer)) findings.push({ key: 'mesh.peers', text: `lists ${peer} twice` });
+    const conflicts: ConfigConflict[] = [];
+    if (seen.has(peer)) conflicts.push({ key: 'mesh.peers', text: `lists ${peer} twice` });
     seen.add(peer);
     for (const address of addresses) {
       const named = address.split('/p2p/')[1];
       if (named !== undefined && named !== peer) {
-        findings.push({ key: 'mesh.peers', text: `the address ${address} of ${peer} names another peer` });
+        conflicts.push({ key: 'mesh.peers', text: `the address ${address} of ${peer} names another peer` });
       }
     }
-    return findings;
+    return conflicts;
   });
 }
 
-/** Peers found by name are unknown beforehand: only the secret can admit them. */
-function checkJoin({ mesh }: Settings): Finding[] {
+/** Peers discovered by DNS are not known in advance: only the secret can admit them. */
+function checkJoin({ mesh }: Settings): ConfigConflict[] {
   if (mesh.join.length === 0 || mesh.secret !== undefined) return [];
   return [
     { key: 'mesh.join', text: 'requires mesh.secret, the same on all nodes; or list the peers in mesh.peers instead' },
   ];
 }
 
-function checkOverlay({ overlay, mesh }: Settings): Finding[] {
+function checkOverlay({ overlay, mesh }: Settings): ConfigConflict[] {
   const key = overlay.tailscaled === undefined ? 'overlay.headscale' : 'overlay.tailscaled';
   const isUsed = overlay.tailscaled !== undefined || overlay.headscale !== undefined;
-  const findings: Finding[] = [];
-  if (isUsed && mesh.secret === undefined) findings.push({ key, text: 'requires mesh.secret, the same on all nodes' });
+  const conflicts: ConfigConflict[] = [];
+  if (isUsed && mesh.secret === undefined) conflicts.push({ key, text: 'requires mesh.secret, the same on all nodes' });
   if ((overlay.headscale === undefined) !== (overlay.apiKey === undefined)) {
-    findings.push({ key: 'overlay.headscale', text: 'and overlay.apiKey require each other' });
+    conflicts.push({ key: 'overlay.headscale', text: 'and overlay.apiKey require each other' });
   }
-  return findings;
+  return conflicts;
 }
 
-/** A Pod must recognise its issuer, and its token must not travel in clear. */
-function checkOrg({ org, mesh }: Settings): Finding[] {
+/** A Pod must be able to authenticate its issuer, and its token must not be sent in cleartext. */
+function checkOrg({ org, mesh }: Settings): ConfigConflict[] {
   if (mesh.secret === undefined && org.pods.length > 0) return [{ key: 'org.pods', text: 'requires mesh.secret' }];
   if (org.issuerUrl === undefined || (org.keys.length > 0 && mesh.secret !== undefined)) return [];
   return [{ key: 'org.issuerUrl', text: 'requires org.keys and mesh.secret' }];
 }
 
-function checkModel({ model }: Settings): Finding[] {
+function checkModel({ model }: Settings): ConfigConflict[] {
   const { provider, name, providers } = model;
-  const isOfOther = provider === 'anthropic' && name.startsWith('gpt-');
+  const isWrongProvider = provider === 'anthropic' && name.startsWith('gpt-');
   const text = `is ${name}, which anthropic does not offer; name one of its models`;
-  const isAsked = model.apiKey !== undefined || model.baseUrl !== undefined;
-  const names = [...(isAsked ? [provider] : []), ...providers.map((each) => each.name)];
-  const twice = names.find((each, at) => names.indexOf(each) < at);
+  const isConfigured = model.apiKey !== undefined || model.baseUrl !== undefined;
+  const names = [...(isConfigured ? [provider] : []), ...providers.map((each) => each.name)];
+  const duplicate = names.find((each, index) => names.indexOf(each) < index);
   return [
-    ...(isOfOther ? [{ key: 'model.name', text }] : []),
-    ...(twice === undefined
+    ...(isWrongProvider ? [{ key: 'model.name', text }] : []),
+    ...(duplicate === undefined
       ? []
-      : [{ key: 'model.providers', text: `has ${twice} twice; the provider of model itself counts too` }]),
+      : [{ key: 'model.providers', text: `has ${duplicate} twice; the provider of model itself counts too` }]),
     ...checkClasses(model),
   ];
 }
 
 /** The provider of the section itself may use any of its models; the others only those that they list. */
-function checkClasses({ provider, name, providers, classes }: Settings['model']): Finding[] {
+function checkClasses({ provider, name, providers, classes }: Settings['model']): ConfigConflict[] {
   const known = providers.flatMap((each) => each.models.map((model) => `${each.name}/${model.name}`));
   const all = [`${provider}/${name}`, ...known];
   return (['small', 'large'] as const).flatMap((modelClass) => {
@@ -143,14 +143,15 @@ function checkClasses({ provider, name, providers, classes }: Settings['model'])
 }
 
 /** Without another node, no event would ever be acknowledged. */
-function checkAck({ ingest, mesh, overlay, node }: Settings): Finding[] {
-  const mayFindPeers = mesh.join.length > 0 || overlay.tailscaled !== undefined || overlay.headscale !== undefined;
-  if (ingest.ack === 'disk' || !node.roles.includes('aggregator') || mesh.peers.length > 0 || mayFindPeers) return [];
+function checkAck({ ingest, mesh, overlay, node }: Settings): ConfigConflict[] {
+  const canDiscoverPeers = mesh.join.length > 0 || overlay.tailscaled !== undefined || overlay.headscale !== undefined;
+  if (ingest.ack === 'disk' || !node.roles.includes('aggregator') || mesh.peers.length > 0 || canDiscoverPeers)
+    return [];
   return [{ key: 'ingest.ack', text: 'is peer, but mesh.peers names no other node; add one, or set disk' }];
 }
 
 /** One of two sources with the same path would never receive its webhooks. */
-function checkWebhookPaths({ ingest }: Settings): Finding[] {
+function checkWebhookPaths({ ingest }: Settings): ConfigConflict[] {
   const taken = new Map<string, Source>();
   return SOURCES.flatMap((source) => {
     const { path } = ingest[source];
@@ -163,7 +164,7 @@ function checkWebhookPaths({ ingest }: Settings): Finding[] {
 }
 
 /** Events must outlive the retries of their tasks. */
-function checkRetention({ node, routing }: Settings): Finding[] {
+function checkRetention({ node, routing }: Settings): ConfigConflict[] {
   const longest = Math.max(routing.deadline, routing.waitingDeadline);
   if (node.retention >= longest) return [];
   const text =
@@ -172,32 +173,34 @@ function checkRetention({ node, routing }: Settings): Finding[] {
 }
 
 /** Effects need credentials. */
-function checkEffects({ effects, github, node }: Settings): Finding[] {
-  const mayWrite = github.token !== undefined || github.app !== undefined;
-  if (mayWrite || !node.roles.includes('general')) return [];
-  return writesOf(effects).map((name) => {
+function checkEffects({ effects, github, node }: Settings): ConfigConflict[] {
+  const hasCredentials = github.token !== undefined || github.app !== undefined;
+  if (hasCredentials || !node.roles.includes('general')) return [];
+  return listEnabledWrites(effects).map((name) => {
     return { key: `effects.${name}`, text: 'is on, but requires github.token or github.app' };
   });
 }
 
 /** Without pull requests, nobody would notice the branches that agents push. */
-function checkRuns({ runs, effects, node }: Settings): Finding[] {
+function checkRuns({ runs, effects, node }: Settings): ConfigConflict[] {
   if (runs.length === 0 || effects.pullRequests === 'on' || !node.roles.includes('general')) return [];
   return [{ key: 'runs', text: 'requires effects.pullRequests: on, to open pull requests for what agents push' }];
 }
 
 /** A sweep needs credentials to list deliveries. */
-function checkSweep({ ingest, github }: Settings): Finding[] {
+function checkSweep({ ingest, github }: Settings): ConfigConflict[] {
   const { hooks = [] } = ingest.github.sweep;
   const key = 'ingest.github.sweep.hooks';
   const lacksApp = hooks.some((hook) => 'app' in hook) && github.app === undefined;
   if (lacksApp) return [{ key, text: 'names the webhook of the App, but github.app is not set' }];
-  const mayAsk = github.token !== undefined || github.app !== undefined;
-  return hooks.length === 0 || mayAsk ? [] : [{ key, text: 'requires github.token or github.app, to list deliveries' }];
+  const hasCredentials = github.token !== undefined || github.app !== undefined;
+  return hooks.length === 0 || hasCredentials
+    ? []
+    : [{ key, text: 'requires github.token or github.app, to list deliveries' }];
 }
 
 /** The key of another provider must not go to OpenAI's address. */
-function checkEmbeddings({ embeddings, model }: Settings): Finding[] {
+function checkEmbeddings({ embeddings, model }: Settings): ConfigConflict[] {
   const has = ({ baseUrl, apiKey }: Pick<Settings['embeddings'], 'baseUrl' | 'apiKey'>) => baseUrl ?? apiKey;
   const isReachable = has(embeddings) ?? (model.provider === 'openai' ? has(model) : undefined);
   if (embeddings.enabled === 'off' || isReachable !== undefined) return [];

@@ -1,7 +1,7 @@
 import type { Problem } from '../../protocols/settings/problem.ts';
 import { SECTIONS } from './config.ts';
 import type { Setting } from './merge.ts';
-import type { Surroundings, Variable } from './section.ts';
+import type { ProcessContext, Variable } from './section.ts';
 
 /** Variables that set no key: they choose the file that is loaded and the node that commands talk to. */
 export const OTHER_VARIABLES = [
@@ -20,19 +20,19 @@ export const OTHER_VARIABLES = [
 export const ENVIRONMENT: readonly Variable[] = SECTIONS.flatMap(({ variables }) => variables);
 
 /** Empty variables count as unset: compose files pass `NAME=` for values that nobody gave. */
-export function readEnvironment(around: Surroundings): { settings: Setting[]; problems: Problem[] } {
+export function readEnvironment(context: ProcessContext): { settings: Setting[]; problems: Problem[] } {
   const settings = new Map<string, Setting>();
   const problems: Problem[] = [];
   for (const variable of ENVIRONMENT) {
-    const text = plain(around.env[variable.name] ?? '');
+    const text = unquote(context.env[variable.name] ?? '');
     if (text === '') continue;
     const source = { from: 'environment', name: variable.name } as const;
-    if (variable.requires !== undefined && !around.env[variable.requires]) {
+    if (variable.requires !== undefined && !context.env[variable.requires]) {
       problems.push({ source, key: variable.key, text: `has no effect without ${variable.requires}` });
     }
-    const value = variable.parse(text, around);
+    const value = variable.parse(text, context);
     if (value === undefined || settings.has(variable.key)) continue;
-    settings.set(variable.key, { key: variable.key, value, source, ...hintOf(text) });
+    settings.set(variable.key, { key: variable.key, value, source, ...serviceLinkHint(text) });
   }
   return { settings: [...settings.values()], problems };
 }
@@ -41,12 +41,12 @@ export function readEnvironment(around: Surroundings): { settings: Setting[]; pr
  * Env files may have Windows line endings, and their readers may keep the quotes. A command with spaces keeps its own
  * quotes.
  */
-function plain(text: string): string {
+function unquote(text: string): string {
   const trimmed = text.trim();
   return /^(["'])([^\s"']*)\1$/.exec(trimmed)?.[2] ?? trimmed;
 }
 
-function hintOf(text: string): { hint?: string } {
+function serviceLinkHint(text: string): { hint?: string } {
   if (!/^(tcp|udp):\/\//.test(text)) return {};
   return {
     hint: 'it looks like the variable that Kubernetes sets for a Service of that name; enableServiceLinks: false prevents that',

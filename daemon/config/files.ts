@@ -1,20 +1,20 @@
 import { readFile, stat } from 'node:fs/promises';
-import { stampOf } from './file-stamp.ts';
+import { computeFileStamp } from './file-stamp.ts';
 
 /** The part of the file system that loading needs. */
-export interface Files {
+export interface ConfigFileSystem {
   /** Returns undefined if the file does not exist. Throws other errors. */
   read(path: string): Promise<Uint8Array | undefined>;
   /** Follows symbolic links. */
   owner(path: string): Promise<{ readonly mode: number; readonly gid: number }>;
   /** Groups of this process; undefined on systems whose files have no groups (Windows). */
   groups(): readonly number[] | undefined;
-  /** See `stampOf`. Default: a file may have changed at any time. */
+  /** See `computeFileStamp`. Default: a file may have changed at any time. */
   stamp?(path: string): string | undefined;
 }
 
-export const FILES: Files = {
-  stamp: (path) => stampOf([path]),
+export const REAL_FILE_SYSTEM: ConfigFileSystem = {
+  stamp: (path) => computeFileStamp([path]),
   read: async (path) => {
     try {
       return await readFile(path);

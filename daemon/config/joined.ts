@@ -7,12 +7,12 @@ export const JOINED_FILE = 'joined.yaml';
 /** File in `org.dir` with `mesh.secret`. */
 export const JOINED_SECRET_FILE = 'mesh-secret';
 
-/** Returns the text of a joined file whose folder has moved: it names the secret by an absolute path. */
+/** Rewrites a joined file whose folder has moved: it refers to the secret by an absolute path. */
 export function withSecretFile(text: string, file: string): string {
   const document = parseDocument(text);
   const key = ['mesh', 'secret', 'file'];
-  const named = document.errors.length === 0 ? document.getIn(key) : undefined;
-  if (typeof named !== 'string' || named === file || basename(named) !== JOINED_SECRET_FILE) return text;
+  const current = document.errors.length === 0 ? document.getIn(key) : undefined;
+  if (typeof current !== 'string' || current === file || basename(current) !== JOINED_SECRET_FILE) return text;
   document.setIn(key, file);
   return document.toString();
 }

@@ -1,5 +1,11 @@
 import * as z from 'zod';
-import { coreOf, itemOf, keysBelow, layersOf, takesOf } from '../../protocols/settings/shapes.ts';
+import {
+  getItemSchema,
+  getTypeHint,
+  listLayers,
+  listSchemaKeys,
+  unwrapSchema,
+} from '../../protocols/settings/shapes.ts';
 import { SECTIONS } from './config.ts';
 import type { Flag, Variable } from './section.ts';
 
@@ -17,21 +23,23 @@ export interface KeyInfo {
 }
 
 /** Returns every key that can be set on its own, in the order of the documentation. */
-export function settableKeys(): readonly KeyInfo[] {
-  return allKeys().filter(({ key }) => !key.includes('[]'));
+export function listSettableKeys(): readonly KeyInfo[] {
+  return listAllKeys().filter(({ key }) => !key.includes('[]'));
 }
 
-/** Returns those and the keys inside list items. */
-export function allKeys(): readonly KeyInfo[] {
-  return SECTIONS.flatMap(({ name, schema }) => keysBelow(name, schema)).map(({ key, schema }) => infoOf(key, schema));
+/** Returns the settable keys and the keys inside list items. */
+export function listAllKeys(): readonly KeyInfo[] {
+  return SECTIONS.flatMap(({ name, schema }) => listSchemaKeys(name, schema)).map(({ key, schema }) =>
+    buildKeyInfo(key, schema),
+  );
 }
 
-function infoOf(key: string, schema: z.ZodType): KeyInfo {
+function buildKeyInfo(key: string, schema: z.ZodType): KeyInfo {
   return {
     key,
-    help: layersOf(schema).find((layer) => layer.description !== undefined)?.description ?? '',
+    help: listLayers(schema).find((layer) => layer.description !== undefined)?.description ?? '',
     takes: describeTakes(schema),
-    fallback: layersOf(schema)
+    fallback: listLayers(schema)
       .map((layer) =>
         layer instanceof z.ZodDefault || layer instanceof z.ZodPrefault ? layer.def.defaultValue : undefined,
       )
@@ -42,11 +50,11 @@ function infoOf(key: string, schema: z.ZodType): KeyInfo {
 }
 
 function describeTakes(schema: z.ZodType): string {
-  const own = takesOf(schema);
+  const own = getTypeHint(schema);
   if (own !== undefined) return own;
-  const core = coreOf(schema);
+  const core = unwrapSchema(schema);
   if (core instanceof z.ZodEnum) return core.options.join(' | ');
-  if (core instanceof z.ZodArray) return `list of ${describeTakes(itemOf(core) ?? core)}`;
+  if (core instanceof z.ZodArray) return `list of ${describeTakes(getItemSchema(core) ?? core)}`;
   if (core instanceof z.ZodBoolean) return 'true | false';
   if (core instanceof z.ZodNumber) return 'number';
   return core instanceof z.ZodObject ? 'mapping' : 'text';

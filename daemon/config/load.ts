@@ -1,32 +1,32 @@
 import { hostname } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { Source } from '../../protocols/names.ts';
 import type { SettingsDocument } from '../../protocols/settings/document.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
 import type { Config, Settings } from './config.ts';
-import { parseConfig, restrict } from './document.ts';
+import { parseConfig, restrictDocument } from './document.ts';
 import { readEnvironment } from './environment.ts';
-import { FILES, type Files } from './files.ts';
-import { type GivenFlags, readFlags } from './flags.ts';
-import { invalidConfig } from './invalid-config.ts';
+import { type ConfigFileSystem, REAL_FILE_SYSTEM } from './files.ts';
+import { type FlagValues, readFlags } from './flags.ts';
+import { invalidConfigError } from './invalid-config.ts';
 import { JOINED_FILE } from './joined.ts';
-import { findLeftBehind, usesLiteralHome } from './left-behind.ts';
+import { findStrandedState, usesLiteralHome } from './left-behind.ts';
 import { mergeLayers, type Sources } from './merge.ts';
-import { homeOf, pathFrom } from './paths.ts';
+import { getHomeDir, resolveUserPath } from './paths.ts';
 import { readSecret } from './read-secret.ts';
 import type { Secret, SecretRef } from './secret.ts';
 import type { SecretForm } from './secret-text.ts';
-import type { Surroundings } from './section.ts';
-import { settle, withSources } from './settle.ts';
+import type { ProcessContext } from './section.ts';
+import { resolveSettings, withSources } from './settle.ts';
 
-export interface LoadOptions extends Surroundings {
+export interface LoadOptions extends ProcessContext {
   /** Flags that set keys, by name. */
-  readonly flags?: GivenFlags;
+  readonly flags?: FlagValues;
   /** Value of `--config`. Default: `MINDMESH_CONFIG`, then `mindmesh.yaml` in the working directory if it exists. */
   readonly file?: string;
   /** Default: the real file system. */
-  readonly files?: Files;
+  readonly files?: ConfigFileSystem;
   /** Default name of the node. Default: the host name. */
   readonly hostname?: string;
 }
@@ -58,29 +58,29 @@ export async function loadConfig(options: LoadOptions): Promise<LoadedConfig> {
 
 /** Loads the configuration without its secrets, for commands that do not start a daemon. */
 export async function loadSettings(options: LoadOptions): Promise<LoadedSettings> {
-  const { files = FILES } = options;
+  const { files = REAL_FILE_SYSTEM } = options;
   const main = await readMain(options, files);
   const folder = main === undefined ? options.cwd : dirname(main.path);
   const discovery = await readDiscovery(join(folder, DISCOVERY_FILE), options.cwd, files);
   const documents = [main?.document, discovery].filter((document) => document !== undefined);
-  const settleAt = mergedLayers(documents, options, main?.path);
-  const expandsHome = !(await usesLiteralHome(settleAt(false).settings, files));
-  const alone = settleAt(expandsHome);
-  const joined = await readJoined(alone.settings, options.cwd, files);
+  const resolveWith = prepareResolver(documents, options, main?.path);
+  const expandsHome = !(await usesLiteralHome(resolveWith(false).settings, files));
+  const withoutJoined = resolveWith(expandsHome);
+  const joined = await readJoined(withoutJoined.settings, options.cwd, files);
   const {
     settings,
     sources,
     problems: conflicts,
-  } = joined === undefined ? alone : mergedLayers([...documents, joined], options, main?.path)(expandsHome);
-  if (conflicts.length > 0) throw invalidConfig(conflicts);
-  const places = { bases: [folder, options.cwd, settings.node.dataDir], home: homeOf(options.env) };
-  const leftBehind = await findLeftBehind(settings, places, files);
-  if (leftBehind.length > 0) throw invalidConfig(withSources(leftBehind, sources));
+  } = joined === undefined ? withoutJoined : prepareResolver([...documents, joined], options, main?.path)(expandsHome);
+  if (conflicts.length > 0) throw invalidConfigError(conflicts);
+  const roots = { bases: [folder, options.cwd, settings.node.dataDir], home: getHomeDir(options.env) };
+  const stranded = await findStrandedState(settings, roots, files);
+  if (stranded.length > 0) throw invalidConfigError(withSources(stranded, sources));
   return { settings, sources, ...(main && { file: main.path }) };
 }
 
-/** Returns a function that settles the merged layers. */
-function mergedLayers(documents: readonly SettingsDocument[], options: LoadOptions, file: string | undefined) {
+/** Merges the layers, and returns a function that resolves them to settings. */
+function prepareResolver(documents: readonly SettingsDocument[], options: LoadOptions, file: string | undefined) {
   const environment = readEnvironment(options);
   const merged = mergeLayers({
     flags: readFlags(options.flags ?? {}, options),
@@ -88,53 +88,63 @@ function mergedLayers(documents: readonly SettingsDocument[], options: LoadOptio
     files: documents,
   });
   const problems = [...(merged.ok ? [] : merged.problems), ...environment.problems];
-  if (!merged.ok || problems.length > 0) throw invalidConfig(problems);
+  if (!merged.ok || problems.length > 0) throw invalidConfigError(problems);
   return (expandsHome: boolean) =>
-    settle(merged.value, merged.sources, {
+    resolveSettings(merged.value, merged.sources, {
       expandsHome,
       ...(file !== undefined && { file }),
       cwd: options.cwd,
       hostname: options.hostname ?? hostname(),
-      home: homeOf(options.env),
+      home: getHomeDir(options.env),
     });
 }
 
-/** Reads what `mindmesh join` wrote. The other layers say where it lies. */
-async function readJoined({ org }: Settings, cwd: string, files: Files): Promise<SettingsDocument | undefined> {
+/** Reads what `mindmesh join` wrote. Its location comes from the other layers. */
+async function readJoined(
+  { org }: Settings,
+  cwd: string,
+  files: ConfigFileSystem,
+): Promise<SettingsDocument | undefined> {
   const path = join(org.dir, JOINED_FILE);
   const text = await readText(path, files);
-  return text === undefined ? undefined : parseConfig(text, shortName(path, cwd));
+  return text === undefined ? undefined : parseConfig(text, toDisplayPath(path, cwd));
 }
 
 async function readMain(
   { file, env, cwd }: LoadOptions,
-  files: Files,
+  files: ConfigFileSystem,
 ): Promise<{ path: string; document: SettingsDocument } | undefined> {
-  const named = file ?? (env.MINDMESH_CONFIG || undefined);
-  const path = pathFrom(cwd, named ?? CONFIG_FILE, homeOf(env));
+  const explicit = file ?? (env.MINDMESH_CONFIG || undefined);
+  const path = resolveUserPath(cwd, explicit ?? CONFIG_FILE, getHomeDir(env));
   const text = await readText(path, files);
-  if (text !== undefined) return { path, document: parseConfig(text, shortName(path, cwd)) };
-  if (named === undefined) return undefined;
+  if (text !== undefined) return { path, document: parseConfig(text, toDisplayPath(path, cwd)) };
+  if (explicit === undefined) return undefined;
   throw new MeshError('config-unreadable', { file: path, problem: 'there is no such file' });
 }
 
-async function readDiscovery(path: string, cwd: string, files: Files): Promise<SettingsDocument | undefined> {
+async function readDiscovery(
+  path: string,
+  cwd: string,
+  files: ConfigFileSystem,
+): Promise<SettingsDocument | undefined> {
   const text = await readText(path, files);
-  return text === undefined ? undefined : restrict(parseConfig(text, shortName(path, cwd)), ['git', 'gitlens']);
+  return text === undefined
+    ? undefined
+    : restrictDocument(parseConfig(text, toDisplayPath(path, cwd)), ['git', 'gitlens']);
 }
 
-async function readText(path: string, files: Files): Promise<string | undefined> {
+async function readText(path: string, files: ConfigFileSystem): Promise<string | undefined> {
   try {
     const bytes = await files.read(path);
     return bytes && decodeText(bytes);
   } catch (error) {
-    throw new MeshError('config-unreadable', { file: path, problem: messageOf(error) }, { cause: error });
+    throw new MeshError('config-unreadable', { file: path, problem: errorMessage(error) }, { cause: error });
   }
 }
 
 async function readSecrets(settings: Settings, options: LoadOptions): Promise<Config> {
-  const { files = FILES } = options;
-  const read: Read = (name, ref, form) => readSecret(name, ref, options, { files, ...(form && { form }) });
+  const { files = REAL_FILE_SYSTEM } = options;
+  const read: SecretReader = (name, ref, form) => readSecret(name, ref, options, { files, ...(form && { form }) });
   const { mesh, overlay, ingest, model, embeddings, discord, github } = settings;
   const { apiKey: overlayKey, ...overlayRest } = overlay;
   const { apiKey, ...embeddingsRest } = embeddings;
@@ -151,9 +161,9 @@ async function readSecrets(settings: Settings, options: LoadOptions): Promise<Co
   };
 }
 
-type Read = (name: string, ref: SecretRef, form?: SecretForm) => Promise<Secret>;
+type SecretReader = (name: string, ref: SecretRef, form?: SecretForm) => Promise<Secret>;
 
-async function readIngest(ingest: Settings['ingest'], read: Read): Promise<Config['ingest']> {
+async function readIngest(ingest: Settings['ingest'], read: SecretReader): Promise<Config['ingest']> {
   const readSender = async <S extends Source>(source: S) => ({
     ...ingest[source],
     secrets: await Promise.all(ingest[source].secrets.map((ref) => read(`ingest.${source}.secrets`, ref))),
@@ -167,10 +177,10 @@ async function readIngest(ingest: Settings['ingest'], read: Read): Promise<Confi
   };
 }
 
-/** A handshake reveals a hash of the secret, so an eavesdropper could guess short ones. */
+/** A handshake reveals a hash of the secret, so an eavesdropper could brute-force short ones. */
 const MIN_SECRET_CHARACTERS = 32;
 
-async function readMesh({ secret: ref, ...rest }: Settings['mesh'], read: Read): Promise<Config['mesh']> {
+async function readMesh({ secret: ref, ...rest }: Settings['mesh'], read: SecretReader): Promise<Config['mesh']> {
   if (ref === undefined) return rest;
   const secret = await read('mesh.secret', ref);
   const { length } = secret.reveal();
@@ -179,9 +189,12 @@ async function readMesh({ secret: ref, ...rest }: Settings['mesh'], read: Read):
   throw new MeshError('secret-unreadable', { name: 'mesh.secret', file: secret.origin, problem });
 }
 
-async function readModel({ apiKey, providers, ...rest }: Settings['model'], read: Read): Promise<Config['model']> {
-  const withKeys = providers.map(async ({ apiKey: own, ...provider }, at) => {
-    return { ...provider, ...(own && { apiKey: await read(`model.providers[${at}].apiKey`, own, 'token') }) };
+async function readModel(
+  { apiKey, providers, ...rest }: Settings['model'],
+  read: SecretReader,
+): Promise<Config['model']> {
+  const withKeys = providers.map(async ({ apiKey: own, ...provider }, index) => {
+    return { ...provider, ...(own && { apiKey: await read(`model.providers[${index}].apiKey`, own, 'token') }) };
   });
   return {
     ...rest,
@@ -190,7 +203,7 @@ async function readModel({ apiKey, providers, ...rest }: Settings['model'], read
   };
 }
 
-async function readGithub({ token, app, ...rest }: Settings['github'], read: Read): Promise<Config['github']> {
+async function readGithub({ token, app, ...rest }: Settings['github'], read: SecretReader): Promise<Config['github']> {
   return {
     ...rest,
     ...(token && { token: await read('github.token', token, 'token') }),
@@ -199,7 +212,7 @@ async function readGithub({ token, app, ...rest }: Settings['github'], read: Rea
 }
 
 /** Returns the path as a person would write it: relative if it is below the working directory. */
-function shortName(path: string, cwd: string): string {
+function toDisplayPath(path: string, cwd: string): string {
   const short = relative(cwd, path);
   return short.startsWith('..') ? path : short || basename(path);
 }

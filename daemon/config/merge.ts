@@ -1,19 +1,19 @@
 import type * as z from 'zod';
-import { ONCE } from '../../protocols/compiled.ts';
-import { problemsOf, type SettingsDocument } from '../../protocols/settings/document.ts';
+import { JITLESS } from '../../protocols/compiled.ts';
+import { collectProblems, type SettingsDocument } from '../../protocols/settings/document.ts';
 import { describeIssue } from '../../protocols/settings/issues.ts';
 import type { Problem, Source } from '../../protocols/settings/problem.ts';
-import { respell } from '../../protocols/settings/spelling.ts';
-import { isRecord, setAt, valueAt } from '../../protocols/settings/tree.ts';
-import { type Checked, SettingsSchema } from './config.ts';
-import { settableKeys } from './keys.ts';
+import { coerceToSchema } from '../../protocols/settings/spelling.ts';
+import { getAtPath, isRecord, setAtPath } from '../../protocols/settings/tree.ts';
+import { SettingsSchema, type ValidatedSettings } from './config.ts';
+import { listSettableKeys } from './keys.ts';
 
 /** A key with the value from a flag or a variable. */
 export interface Setting {
   readonly key: string;
   readonly value: unknown;
   readonly source: Source;
-  /** Added to problems with this value. */
+  /** Appended to problems with this value. */
   readonly hint?: string;
 }
 
@@ -27,45 +27,45 @@ export interface Layers {
 /** Where the value of each dotted key came from. */
 export type Sources = ReadonlyMap<string, Source>;
 
-export type Merged =
-  | { readonly ok: true; readonly value: Checked; readonly sources: Sources }
+export type MergeLayersResult =
+  | { readonly ok: true; readonly value: ValidatedSettings; readonly sources: Sources }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
-/**
- * Merges the layers; flags override the environment, the environment files, and files defaults. Reports the problems of
- * all layers at once.
- */
-export function mergeLayers(layers: Layers): Merged {
-  const above = [...layers.environment, ...layers.flags].map(respelled);
-  const problems = [...layers.files.flatMap((file) => problemsOf(file, SettingsSchema)), ...checkAbove(above)];
+/** Merges the layers. Precedence: flags, environment, files, defaults. Reports the problems of all layers at once. */
+export function mergeLayers(layers: Layers): MergeLayersResult {
+  const overrides = [...layers.environment, ...layers.flags].map(normalizeSetting);
+  const problems = [
+    ...layers.files.flatMap((file) => collectProblems(file, SettingsSchema)),
+    ...validateOverrides(overrides),
+  ];
   if (problems.length > 0) return { ok: false, problems };
   const raw: Record<string, unknown> = {};
-  for (const file of layers.files.toReversed()) layOver(raw, file.value);
-  for (const { key, value } of above) setAt(raw, key.split('.'), value);
-  const parsed = SettingsSchema.safeParse(raw, ONCE);
+  for (const file of layers.files.toReversed()) deepMerge(raw, file.value);
+  for (const { key, value } of overrides) setAtPath(raw, key.split('.'), value);
+  const parsed = SettingsSchema.safeParse(raw, JITLESS);
   const sources = findSources(layers);
   if (parsed.success) return { ok: true, value: parsed.data, sources };
   return {
     ok: false,
     problems: parsed.error.issues.flatMap((issue) =>
-      describeIssue(issue, { schema: SettingsSchema, sourceOf: sourceIn(sources), values: raw }),
+      describeIssue(issue, { schema: SettingsSchema, sourceOf: createSourceLookup(sources), values: raw }),
     ),
   };
 }
 
 /** Normalizes spellings for the type of the key, like `yes` for a switch. */
-function respelled(setting: Setting): Setting {
+function normalizeSetting(setting: Setting): Setting {
   const path = setting.key.split('.');
   const raw: Record<string, unknown> = {};
-  setAt(raw, path, setting.value);
-  return { ...setting, value: valueAt(respell(SettingsSchema, raw), path) };
+  setAtPath(raw, path, setting.value);
+  return { ...setting, value: getAtPath(coerceToSchema(SettingsSchema, raw), path) };
 }
 
-function checkAbove(settings: readonly Setting[]): Problem[] {
+function validateOverrides(settings: readonly Setting[]): Problem[] {
   return settings.flatMap(({ key, value, source, hint }) => {
     const raw: Record<string, unknown> = {};
-    setAt(raw, key.split('.'), value);
-    const issues = SettingsSchema.safeParse(raw, ONCE).error?.issues ?? [];
+    setAtPath(raw, key.split('.'), value);
+    const issues = SettingsSchema.safeParse(raw, JITLESS).error?.issues ?? [];
     return issues
       .flatMap((issue: z.core.$ZodIssue) =>
         describeIssue(issue, { schema: SettingsSchema, sourceOf: () => source, values: raw }),
@@ -75,19 +75,19 @@ function checkAbove(settings: readonly Setting[]): Problem[] {
 }
 
 function findSources({ flags, environment, files }: Layers): Sources {
-  const above = new Map([...environment, ...flags].map(({ key, source }) => [key, source] as const));
+  const overrides = new Map([...environment, ...flags].map(({ key, source }) => [key, source] as const));
   return new Map(
-    settableKeys().map(({ key }) => {
+    listSettableKeys().map(({ key }) => {
       const path = key.split('.');
       const document = files.find((file) => file.has(path));
       const inFile = document && { from: 'file' as const, file: document.file, line: document.lineOf(path) };
-      return [key, above.get(key) ?? inFile ?? { from: 'default' as const }];
+      return [key, overrides.get(key) ?? inFile ?? { from: 'default' as const }];
     }),
   );
 }
 
 /** Returns a lookup for the source of the key that contains a path. */
-export function sourceIn(sources: Sources): (path: readonly PropertyKey[]) => Source {
+export function createSourceLookup(sources: Sources): (path: readonly PropertyKey[]) => Source {
   return (path) => {
     for (let length = path.length; length > 0; length--) {
       const source = sources.get(path.slice(0, length).join('.'));
@@ -97,11 +97,11 @@ export function sourceIn(sources: Sources): (path: readonly PropertyKey[]) => So
   };
 }
 
-/** Merges mappings key by key; any other value replaces the one below. */
-function layOver(target: Record<string, unknown>, values: Readonly<Record<string, unknown>>): void {
+/** Merges mappings key by key; any other value replaces the existing one. */
+function deepMerge(target: Record<string, unknown>, values: Readonly<Record<string, unknown>>): void {
   for (const [key, value] of Object.entries(values)) {
-    const below = target[key];
-    if (isRecord(below) && isRecord(value)) layOver(below, value);
+    const existing = target[key];
+    if (isRecord(existing) && isRecord(value)) deepMerge(existing, value);
     else target[key] = structuredClone(value);
   }
 }

@@ -2,8 +2,8 @@ import { isAbsolute, join, sep } from 'node:path';
 import { formatPath } from '../../protocols/settings/issues.ts';
 import type { Settings } from './config.ts';
 
-/** A part of a path that a shell would have replaced. */
-const VARIABLE = /(?<=[/\\])(?:\$[A-Za-z_]\w*|\$\{\w+\}|%\w+%)(?=[/\\]|$)/;
+/** A path segment that a shell would have expanded. */
+const SHELL_VARIABLE = /(?<=[/\\])(?:\$[A-Za-z_]\w*|\$\{\w+\}|%\w+%)(?=[/\\]|$)/;
 
 export interface PathWithVariable {
   readonly key: string;
@@ -14,14 +14,14 @@ export interface PathWithVariable {
 }
 
 /** Finds folders that are named like a variable; each once, with the first key whose path leads through it. */
-export function pathsWithVariables(settings: Settings): PathWithVariable[] {
-  const found = textsIn(settings, []).flatMap(([key, path]) => {
-    const match = isAbsolute(path) ? VARIABLE.exec(path) : null;
+export function findPathsWithVariables(settings: Settings): PathWithVariable[] {
+  const found = collectStrings(settings, []).flatMap(([key, path]) => {
+    const match = isAbsolute(path) ? SHELL_VARIABLE.exec(path) : null;
     if (match === null) return [];
     const [variable] = match;
     return [{ key: formatPath(key), path, variable, folder: path.slice(0, match.index) + variable }];
   });
-  return found.filter(({ folder }, at) => found.findIndex((each) => each.folder === folder) === at);
+  return found.filter(({ folder }, index) => found.findIndex((each) => each.folder === folder) === index);
 }
 
 export function isHomeVariable(name: string): boolean {
@@ -29,7 +29,7 @@ export function isHomeVariable(name: string): boolean {
 }
 
 /** Replaces `$HOME` at the beginning of a path that was resolved against one of the bases. */
-export function withHome(path: string, bases: readonly string[], home: string): string {
+export function expandHomeVariable(path: string, bases: readonly string[], home: string): string {
   for (const base of bases.map((each) => join(each, sep))) {
     const [first = '', ...rest] = path.slice(base.length).split(sep);
     if (path.startsWith(base) && isHomeVariable(first)) return join(home, ...rest);
@@ -37,11 +37,11 @@ export function withHome(path: string, bases: readonly string[], home: string): 
   return path;
 }
 
-function textsIn(value: unknown, key: readonly PropertyKey[]): (readonly [readonly PropertyKey[], string])[] {
+function collectStrings(value: unknown, key: readonly PropertyKey[]): (readonly [readonly PropertyKey[], string])[] {
   if (typeof value === 'string') return [[key, value]];
   if (typeof value !== 'object' || value === null) return [];
   const entries: (readonly [PropertyKey, unknown])[] = Array.isArray(value)
     ? [...value.entries()]
     : Object.entries(value);
-  return entries.flatMap(([name, below]) => textsIn(below, [...key, name]));
+  return entries.flatMap(([name, child]) => collectStrings(child, [...key, name]));
 }

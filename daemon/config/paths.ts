@@ -1,28 +1,30 @@
 import { homedir } from 'node:os';
 import { isAbsolute, join, relative, resolve } from 'node:path';
-import type { Surroundings } from './section.ts';
+import type { ProcessContext } from './section.ts';
 
-export function homeOf(env: Surroundings['env']): string {
+export function getHomeDir(env: ProcessContext['env']): string {
   return env.HOME || homedir();
 }
 
 /**
- * Resolves a path as people write it. `~` is the home of this user; a shell expands it only at the beginning of a word.
+ * Resolves a user-written path. Expands `~` to this user's home, which a shell does only at the beginning of a word.
  */
-export function pathFrom(base: string, path: string, home: string): string {
+export function resolveUserPath(base: string, path: string, home: string): string {
   return /^~($|[/\\])/.test(path) ? join(home, path.slice(1)) : resolve(base, path);
 }
 
 /** Resolves a path from the command line or a variable. */
-export function givenPath(path: string, { cwd, env }: Surroundings): string {
-  return pathFrom(cwd, path, homeOf(env));
+export function resolveArgPath(path: string, { cwd, env }: ProcessContext): string {
+  return resolveUserPath(cwd, path, getHomeDir(env));
 }
 
 /** Returns where a path below the home would be if `~` were the name of a folder. */
-export function literalOf(
+export function toLiteralTildePath(
   path: string,
   { base, home }: { readonly base: string; readonly home: string },
 ): string | undefined {
-  const below = relative(home, path);
-  return below === '' || below.startsWith('..') || isAbsolute(below) ? undefined : join(base, '~', below);
+  const relativePath = relative(home, path);
+  return relativePath === '' || relativePath.startsWith('..') || isAbsolute(relativePath)
+    ? undefined
+    : join(base, '~', relativePath);
 }

@@ -1,13 +1,13 @@
 import { userInfo } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
-import { HIDDEN, shownName } from '../../protocols/settings/shown-name.ts';
+import { MASKED_NAME, maskUnsafeName } from '../../protocols/settings/shown-name.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
-import { cachedByStamp } from './file-stamp.ts';
-import type { Files } from './files.ts';
+import { cacheByStamp } from './file-stamp.ts';
+import type { ConfigFileSystem } from './files.ts';
 import { Secret, type SecretRef } from './secret.ts';
 import { readSecretText, type SecretForm } from './secret-text.ts';
-import type { Surroundings } from './section.ts';
+import type { ProcessContext } from './section.ts';
 
 const READABLE_BY_GROUP = 0o040;
 const READABLE_OR_WRITABLE_BY_ALL = 0o006;
@@ -21,98 +21,107 @@ const READABLE_OR_WRITABLE_BY_ALL = 0o006;
 export async function readSecret(
   name: string,
   ref: SecretRef,
-  around: Surroundings,
-  { files, form }: { readonly files: Files; readonly form?: SecretForm },
+  context: ProcessContext,
+  { files, form }: { readonly files: ConfigFileSystem; readonly form?: SecretForm },
 ): Promise<Secret> {
   if (ref.file !== undefined) return readSecretFile(name, ref.file, files, form);
   const variable = ref.env ?? '';
-  const text = around.env[variable];
-  if (text === undefined) throw missing(name, variable, VARIABLE);
+  const text = context.env[variable];
+  if (text === undefined) throw missingSecretError(name, variable, ENV_SOURCE);
   const origin = `$${variable}`;
-  return new Secret(secretIn(text, { name, origin, form }), origin);
+  return new Secret(extractSecret(text, { name, origin, form }), origin);
 }
 
-export async function readSecretFile(name: string, file: string, files: Files, form?: SecretForm): Promise<Secret> {
+export async function readSecretFile(
+  name: string,
+  file: string,
+  files: ConfigFileSystem,
+  form?: SecretForm,
+): Promise<Secret> {
   const read = async () => {
-    const bytes = await attempt(name, file, () => files.read(file));
-    if (bytes === undefined) throw missing(name, file, FILE);
-    await refuseExposed(name, file, files);
-    return secretIn(decodeText(bytes), { name, origin: file, form });
+    const bytes = await wrapFileError(name, file, () => files.read(file));
+    if (bytes === undefined) throw missingSecretError(name, file, FILE_SOURCE);
+    await assertNotExposed(name, file, files);
+    return extractSecret(decodeText(bytes), { name, origin: file, form });
   };
   return new Secret(
     await read(),
     file,
-    cachedByStamp(() => files.stamp?.(file), read),
+    cacheByStamp(() => files.stamp?.(file), read),
   );
 }
 
-interface Wanted {
+interface SecretRequest {
   readonly name: string;
   readonly origin: string;
   readonly form: SecretForm | undefined;
 }
 
-function secretIn(text: string, { name, origin, form }: Wanted): string {
+function extractSecret(text: string, { name, origin, form }: SecretRequest): string {
   const read = readSecretText(text, form);
-  if ('problem' in read) throw unreadable(name, origin, read.problem);
+  if ('problem' in read) throw unreadableSecretError(name, origin, read.problem);
   return read.value;
 }
 
-interface Place {
-  readonly shown: (name: string) => string;
+interface SecretSourceKind {
+  readonly display: (name: string) => string;
   readonly problem: string;
   readonly hint: string;
 }
 
-const VARIABLE: Place = {
-  shown: (name) => `$${/^[A-Z]|_/.test(name) ? shownName(name) : HIDDEN}`,
+const ENV_SOURCE: SecretSourceKind = {
+  display: (name) => `$${/^[A-Z]|_/.test(name) ? maskUnsafeName(name) : MASKED_NAME}`,
   problem: 'it is not set',
   hint: '`env` takes the name of a variable, not the secret itself',
 };
-const FILE: Place = {
-  shown: (path) => join(dirname(path), shownName(basename(path))),
+const FILE_SOURCE: SecretSourceKind = {
+  display: (path) => join(dirname(path), maskUnsafeName(basename(path))),
   problem: 'there is no such file',
   hint: '`file` takes the path of a file, not the secret itself',
 };
 
-/** Hides the name if it may be the secret itself, written where its file or variable belongs. */
-function missing(name: string, place: string, { shown, problem, hint }: Place): MeshError {
-  const origin = shown(place);
-  return unreadable(name, origin, origin.endsWith(HIDDEN) ? `${problem}; ${hint}` : problem);
+/** Masks the name if it may be the secret itself, pasted where the name of its file or variable belongs. */
+function missingSecretError(name: string, location: string, { display, problem, hint }: SecretSourceKind): MeshError {
+  const origin = display(location);
+  return unreadableSecretError(name, origin, origin.endsWith(MASKED_NAME) ? `${problem}; ${hint}` : problem);
 }
 
 /** Kubernetes gives mounted secrets to the group of the Pod: that group may read the file, others may not (T8). */
-async function refuseExposed(name: string, file: string, files: Files): Promise<void> {
+async function assertNotExposed(name: string, file: string, files: ConfigFileSystem): Promise<void> {
   const groups = files.groups();
   if (groups === undefined) return;
-  const { mode, gid } = await attempt(name, file, () => files.owner(file));
-  const strangers = (mode & READABLE_BY_GROUP) !== 0 && !groups.includes(gid);
-  if ((mode & READABLE_OR_WRITABLE_BY_ALL) === 0 && !strangers) return;
+  const { mode, gid } = await wrapFileError(name, file, () => files.owner(file));
+  const isOpenToOtherGroup = (mode & READABLE_BY_GROUP) !== 0 && !groups.includes(gid);
+  if ((mode & READABLE_OR_WRITABLE_BY_ALL) === 0 && !isOpenToOtherGroup) return;
   throw new MeshError('secret-exposed', { file, mode: (mode & 0o777).toString(8).padStart(4, '0') });
 }
 
-/** Shorter than the messages of the system, which repeat the path. */
-const PROBLEMS: Readonly<Record<string, string>> = {
+/** Shorter than the system's messages, which repeat the path. */
+const ERRNO_MESSAGES: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',
   EISDIR: 'it is a folder',
   ENOTDIR: 'part of its path is a file',
-  ENAMETOOLONG: FILE.hint,
+  ENAMETOOLONG: FILE_SOURCE.hint,
 };
 
-async function attempt<T>(name: string, file: string, action: () => Promise<T>): Promise<T> {
+async function wrapFileError<T>(name: string, file: string, action: () => Promise<T>): Promise<T> {
   try {
     return await action();
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? String(error.code) : 'unknown';
-    const facts = { name, file: FILE.shown(file), problem: PROBLEMS[code] ?? `the system reports ${code}` };
+    const facts = {
+      name,
+      file: FILE_SOURCE.display(file),
+      problem: ERRNO_MESSAGES[code] ?? `the system reports ${code}`,
+    };
     throw new MeshError('secret-unreadable', facts, {
       cause: error,
-      ...(code === 'EACCES' && { fix: chownFix(facts.file) }),
+      ...(code === 'EACCES' && { fix: formatChownFix(facts.file) }),
     });
   }
 }
 
-function chownFix(file: string): string {
+function formatChownFix(file: string): string {
   return `Give the file to the user that runs the node, who must also be able to enter its folder: chown ${userName()} ${file}`;
 }
 
@@ -125,6 +134,6 @@ function userName(): string {
   }
 }
 
-function unreadable(name: string, file: string, problem: string): MeshError {
+function unreadableSecretError(name: string, file: string, problem: string): MeshError {
   return new MeshError('secret-unreadable', { name, file, problem });
 }

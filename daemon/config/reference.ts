@@ -1,11 +1,11 @@
 import { SECTIONS } from './config.ts';
 import { ENVIRONMENT, OTHER_VARIABLES } from './environment.ts';
 import { FLAGS } from './flags.ts';
-import { allKeys, type KeyInfo } from './keys.ts';
+import { type KeyInfo, listAllKeys } from './keys.ts';
 
 /** Renders docs/configuration.md from the schemas. */
 export function renderReference(): string {
-  const keys = allKeys();
+  const keys = listAllKeys();
   const sections = SECTIONS.map((section) => {
     const own = keys.filter(
       ({ key }) =>
@@ -56,41 +56,41 @@ the working directory. \`~\` and \`$HOME\` are the home of the user that runs th
 
 function renderKey({ key, help, takes, fallback, variables, flags }: KeyInfo): string {
   const facts = [
-    `Type: ${code(takes)}.`,
+    `Type: ${inlineCode(takes)}.`,
     ...(fallback === undefined
       ? []
-      : [`Default: ${code(typeof fallback === 'string' ? fallback : JSON.stringify(fallback))}.`]),
-    ...(variables.length === 0 ? [] : [`Variable: ${variables.map(({ name }) => code(name)).join(', ')}.`]),
-    ...(flags.length === 0 ? [] : [`Flag: ${flags.map(({ name }) => code(`--${name}`)).join(', ')}.`]),
+      : [`Default: ${inlineCode(typeof fallback === 'string' ? fallback : JSON.stringify(fallback))}.`]),
+    ...(variables.length === 0 ? [] : [`Variable: ${variables.map(({ name }) => inlineCode(name)).join(', ')}.`]),
+    ...(flags.length === 0 ? [] : [`Flag: ${flags.map(({ name }) => inlineCode(`--${name}`)).join(', ')}.`]),
   ];
   return [`### \`${key}\``, help, facts.join(' ')].filter((part) => part !== '').join('\n\n');
 }
 
 function renderVariables(): string {
   const rows = [
-    ...OTHER_VARIABLES.map(({ name, help }) => [code(name), '', help]),
-    ...ENVIRONMENT.map(({ name, key, help = '' }) => [code(name), code(key), help]),
+    ...OTHER_VARIABLES.map(({ name, help }) => [inlineCode(name), '', help]),
+    ...ENVIRONMENT.map(({ name, key, help = '' }) => [inlineCode(name), inlineCode(key), help]),
   ];
-  return ['## Environment variables', table(['variable', 'key', 'notes'], rows)].join('\n\n');
+  return ['## Environment variables', renderTable(['variable', 'key', 'notes'], rows)].join('\n\n');
 }
 
 function renderFlags(): string {
   const rows = FLAGS.map(({ name, value, key, help, many }) => [
-    code(`--${name} ${value}`),
-    code(key),
+    inlineCode(`--${name} ${value}`),
+    inlineCode(key),
     many ? `${help}; may be repeated` : help,
   ]);
-  return ['## Flags of `mindmesh run`', table(['flag', 'key', 'meaning'], rows)].join('\n\n');
+  return ['## Flags of `mindmesh run`', renderTable(['flag', 'key', 'meaning'], rows)].join('\n\n');
 }
 
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.map(cell).join(' | ')} |`).join('\n');
+function renderTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.map(escapeCell).join(' | ')} |`).join('\n');
 }
 
-function cell(text: string): string {
+function escapeCell(text: string): string {
   return text.replaceAll('|', '\\|');
 }
 
-function code(text: string): string {
+function inlineCode(text: string): string {
   return `\`${text}\``;
 }

@@ -1,9 +1,9 @@
 import { createPrivateKey } from 'node:crypto';
-import { UNREADABLE } from '../../protocols/settings/text.ts';
+import { REPLACEMENT_CHARACTER } from '../../protocols/settings/text.ts';
 
 /**
- * How a secret is used. `text`: signs or is compared; any visible text. `token`: sent in an HTTP header, so ASCII only.
- * `private-key`: a PEM key.
+ * How a secret is used. `text`: for signing or comparison; any visible text. `token`: sent in an HTTP header, so ASCII
+ * only. `private-key`: a PEM key.
  */
 export type SecretForm = 'text' | 'token' | 'private-key';
 
@@ -20,21 +20,21 @@ const QUOTED = /^("[^"]*"|'[^']*'|`[^`]*`|[“„”][^“„”]*[“”]|‘[^
 const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|(?! )\p{Zs}/u;
 
 /**
- * Returns the secret in the text of a file or variable. Strips what cannot belong to it; names any other oddity,
- * without repeating the text.
+ * Extracts the secret from the text of a file or variable. Strips what cannot be part of it, and reports any other
+ * problem without echoing the text.
  */
 export function readSecretText(text: string, form: SecretForm = 'text'): SecretText {
-  if (form === 'private-key') return privateKeyIn(text);
+  if (form === 'private-key') return extractPrivateKey(text);
   const value = text.trim();
   if (value === '') return { problem: 'it is empty' };
   if (value.startsWith('-----BEGIN ') && PEM.test(value))
     return form === 'text' ? { value } : { problem: 'it is a PEM key instead of a token' };
-  const problem = oddityOf(value, form);
+  const problem = findProblem(value, form);
   return problem === undefined ? { value } : { problem };
 }
 
 /** Restores the lines of a key that a variable has joined, by `\n` as two characters or by spaces. */
-function privateKeyIn(text: string): SecretText {
+function extractPrivateKey(text: string): SecretText {
   const [pem, body = ''] = PEM.exec(text) ?? [];
   if (pem === undefined) return { problem: 'it has no PEM key: lines from -----BEGIN … to -----END …' };
   const lines = body.split(/(?:\s|\\r|\\n)+/).filter((line) => line !== '');
@@ -49,25 +49,26 @@ function privateKeyIn(text: string): SecretText {
   }
 }
 
-function oddityOf(value: string, form: SecretForm): string | undefined {
+function findProblem(value: string, form: SecretForm): string | undefined {
   const lines = value.split(/\r\n|\r|\n/);
-  if (lines.length > 1) return `it has ${lines.length} lines${guess(lines)}; keep only the secret itself, on one line`;
+  if (lines.length > 1)
+    return `it has ${lines.length} lines${describeLines(lines)}; keep only the secret itself, on one line`;
   if (isAssignment(value)) return 'it begins with a name, like a line of an .env file; keep only the value';
   if (QUOTED.test(value)) return 'it is in quotes; remove them';
   if (value.startsWith('# ')) return 'it is a comment; write the secret instead';
   if (/^\$\{\w+\}$/.test(value)) return 'it is a variable that was not substituted; write the secret instead';
-  if (value.includes(UNREADABLE)) return 'it is neither UTF-8 nor UTF-16; save it as UTF-8';
+  if (value.includes(REPLACEMENT_CHARACTER)) return 'it is neither UTF-8 nor UTF-16; save it as UTF-8';
   const invisible = INVISIBLE.exec(value);
   if (invisible !== null) return `character ${invisible.index + 1} is invisible; copy the secret again`;
   if (form === 'text') return undefined;
-  if (/^(bearer|token) /i.test(value)) return 'it begins with a word of the header; keep only the token itself';
-  const foreign = value.search(/[^ -~]/);
-  return foreign === -1
+  if (/^(bearer|token) /i.test(value)) return 'it begins with an authorization scheme; keep only the token itself';
+  const nonAscii = value.search(/[^ -~]/);
+  return nonAscii === -1
     ? undefined
-    : `character ${foreign + 1} is not ASCII, unlike in any token; copy the secret again`;
+    : `character ${nonAscii + 1} is not ASCII, which no token contains; copy the secret again`;
 }
 
-function guess(lines: readonly string[]): string {
+function describeLines(lines: readonly string[]): string {
   if (lines.some(isAssignment)) return ', like an .env file';
   return lines.some((line) => line.startsWith('#')) ? ', including a comment' : '';
 }

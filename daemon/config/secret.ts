@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import * as z from 'zod';
-import { NO_SECRET, SECRET_TAKES, TAKES } from '../../protocols/settings/takes.ts';
+import { INLINE_SECRET_MESSAGE, SECRET_TYPE_HINT, TYPE_HINTS } from '../../protocols/settings/takes.ts';
 import type { ParseText } from './section.ts';
 import { asPath } from './values.ts';
 
@@ -11,25 +11,25 @@ export const SecretRefSchema = z
       file: z.string().min(1).exactOptional().describe('Path of a file that contains only the secret.'),
       env: z.string().min(1).exactOptional().describe('Name of a variable with the secret.'),
     },
-    { error: NO_SECRET },
+    { error: INLINE_SECRET_MESSAGE },
   )
   .refine(({ file, env }) => (file === undefined) !== (env === undefined), 'needs either file or env')
-  .register(TAKES, { takes: SECRET_TAKES });
+  .register(TYPE_HINTS, { takes: SECRET_TYPE_HINT });
 export type SecretRef = z.infer<typeof SecretRefSchema>;
 
 const MASK = '***';
 
-/** What a service has said about one value of a secret. */
+/** What a service has reported about one value of a secret. */
 export interface KeyState {
-  /** Why the service refuses the key; undefined if it accepts it, or has not been asked. */
+  /** Why the service rejects the key; undefined if it accepts it, or the key has not been used. */
   refusal?: string | undefined;
-  /** Wall-clock milliseconds, if the service names an end. */
+  /** Wall-clock milliseconds, if the service reports an expiry. */
   expiresAt?: number | undefined;
 }
 
 /**
- * A value that does not print. Only `reveal()` returns it, so a search for that name finds every use. The value of a
- * file may change while the node runs: call `reveal()` at each use, and keep no copy.
+ * A value that is masked when printed. Only `reveal()` returns it, so a search for that name finds every use. The value
+ * of a file may change while the node runs: call `reveal()` at each use, and keep no copy.
  */
 export class Secret {
   #value: string;
@@ -49,21 +49,24 @@ export class Secret {
     return this.#value;
   }
 
-  /** A new value gets a new state. Take it before a request, so that a late answer does not judge the new value. */
+  /**
+   * A new value gets a new state. Capture it before a request, so that a late response is not attributed to the new
+   * value.
+   */
   get state(): KeyState {
     return this.#state;
   }
 
   /**
-   * Takes over a changed value. If the source is unusable, the old value stays.
-   * @param learn called with a new value before `reveal()` returns it
+   * Reloads the value. If the source is unusable, the old value stays.
+   * @param onNewValue called with a new value before `reveal()` returns it
    * @returns whether the value is new
    * @throws MeshError `secret-unreadable`, `secret-exposed`
    */
-  async renew(learn: (value: string) => void): Promise<boolean> {
+  async renew(onNewValue: (value: string) => void): Promise<boolean> {
     const value = await this.#reread();
     if (value === this.#value) return false;
-    learn(value);
+    onNewValue(value);
     this.#value = value;
     this.#state = {};
     return true;
@@ -83,9 +86,9 @@ export class Secret {
 }
 
 /** Parser for a variable that contains the secret itself. */
-export function secretIn(name: string): ParseText {
+export function secretFromEnv(name: string): ParseText {
   return () => ({ env: name });
 }
 
 /** Parser for a variable that contains the path of the secret's file. */
-export const secretFile: ParseText = (text, around) => ({ file: asPath(text, around) });
+export const secretFile: ParseText = (text, context) => ({ file: asPath(text, context) });

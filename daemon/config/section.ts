@@ -1,22 +1,22 @@
 import type * as z from 'zod';
 
-/** What the process was started with that can set keys. */
-export interface Surroundings {
+/** The environment and working directory that the process was started with. */
+export interface ProcessContext {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Absolute; relative paths in flags and variables start here. */
   readonly cwd: string;
 }
 
 /** Converts the text of a variable or flag into the value that the file would have; the schema then checks it. */
-export type ParseText = (text: string, around: Surroundings) => unknown;
+export type ParseText = (text: string, context: ProcessContext) => unknown;
 
 /** An environment variable. Each is listed; there is no matching by prefix. */
 export interface Variable {
   readonly name: string;
-  /** Dotted key that it sets. If several variables set one key, the first that is set counts. */
+  /** Dotted key that it sets. If several variables set one key, the first that is set wins. */
   readonly key: string;
   readonly parse: ParseText;
-  /** What the description of the key does not say. */
+  /** Notes beyond the description of the key. */
   readonly help?: string;
   /** Another variable without which this one has no effect. */
   readonly requires?: string;

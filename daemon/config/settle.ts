@@ -1,15 +1,15 @@
 import { dirname, join } from 'node:path';
 import type { RoleName } from '../../protocols/names.ts';
 import type { Problem, Source } from '../../protocols/settings/problem.ts';
-import type { Checked, Settings } from './config.ts';
-import { crossCheck, type Finding } from './cross-checks.ts';
-import { type Sources, sourceIn } from './merge.ts';
-import { withHome } from './path-variables.ts';
-import { pathFrom } from './paths.ts';
+import type { Settings, ValidatedSettings } from './config.ts';
+import { type ConfigConflict, crossCheck } from './cross-checks.ts';
+import { createSourceLookup, type Sources } from './merge.ts';
+import { expandHomeVariable } from './path-variables.ts';
+import { resolveUserPath } from './paths.ts';
 import type { SecretRef } from './secret.ts';
 import { withDefaultModels } from './sections/model-defaults.ts';
 
-export interface Place {
+export interface ResolveContext {
   /** Absolute path of the configuration file, or undefined without one. */
   readonly file?: string;
   readonly cwd: string;
@@ -24,79 +24,80 @@ export interface Place {
 const ISSUER_FILE = 'issuer.json';
 
 /** Resolves what a single key cannot: absolute paths, the final ports, and checks across keys. */
-export function settle(
-  checked: Checked,
+export function resolveSettings(
+  validated: ValidatedSettings,
   sources: Sources,
-  place: Place,
+  context: ResolveContext,
 ): { settings: Settings; sources: Sources; problems: readonly Problem[] } {
-  const base = place.file === undefined ? place.cwd : dirname(place.file);
-  const from = (folder: string, path: string) => {
-    const resolved = pathFrom(folder, path, place.home);
+  const base = context.file === undefined ? context.cwd : dirname(context.file);
+  const resolveFrom = (folder: string, path: string) => {
+    const resolved = resolveUserPath(folder, path, context.home);
     // Paths in variables and flags are already resolved.
-    return place.expandsHome ? withHome(resolved, [folder, place.cwd], place.home) : resolved;
+    return context.expandsHome ? expandHomeVariable(resolved, [folder, context.cwd], context.home) : resolved;
   };
-  const dataDir = from(base, checked.node.dataDir);
-  const absolute = (ref: SecretRef): SecretRef => (ref.file === undefined ? ref : { file: from(base, ref.file) });
-  const { port, ...http } = checked.http;
-  const withoutPort = checked.node.roles.filter((role) => sources.get(`http.${role}.port`)?.from === 'default');
+  const dataDir = resolveFrom(base, validated.node.dataDir);
+  const absolute = (ref: SecretRef): SecretRef =>
+    ref.file === undefined ? ref : { file: resolveFrom(base, ref.file) };
+  const { port, ...http } = validated.http;
+  const withoutPort = validated.node.roles.filter((role) => sources.get(`http.${role}.port`)?.from === 'default');
   const settings: Settings = {
-    ...checked,
+    ...validated,
     node: {
-      ...checked.node,
-      name: checked.node.name ?? place.hostname,
-      ...(checked.node.generalsDir && { generalsDir: from(base, checked.node.generalsDir) }),
+      ...validated.node,
+      name: validated.node.name ?? context.hostname,
+      ...(validated.node.generalsDir && { generalsDir: resolveFrom(base, validated.node.generalsDir) }),
       dataDir,
-      keyFile: from(dataDir, checked.node.keyFile),
-      socket: from(dataDir, checked.node.socket),
+      keyFile: resolveFrom(dataDir, validated.node.keyFile),
+      socket: resolveFrom(dataDir, validated.node.socket),
     },
     org: {
-      ...checked.org,
-      policyFile: from(base, checked.org.policyFile),
-      dir: from(dataDir, checked.org.dir),
-      issuerFile: from(dataDir, checked.org.issuerFile ?? join(checked.org.dir, ISSUER_FILE)),
+      ...validated.org,
+      policyFile: resolveFrom(base, validated.org.policyFile),
+      dir: resolveFrom(dataDir, validated.org.dir),
+      issuerFile: resolveFrom(dataDir, validated.org.issuerFile ?? join(validated.org.dir, ISSUER_FILE)),
     },
     http: {
       ...http,
-      ...sharedPort(port, withoutPort, http),
+      ...applySharedPort(port, withoutPort, http),
       dashboard: {
         ...http.dashboard,
-        ...(http.dashboard.certFile && { certFile: from(base, http.dashboard.certFile) }),
-        ...(http.dashboard.keyFile && { keyFile: from(base, http.dashboard.keyFile) }),
+        ...(http.dashboard.certFile && { certFile: resolveFrom(base, http.dashboard.certFile) }),
+        ...(http.dashboard.keyFile && { keyFile: resolveFrom(base, http.dashboard.keyFile) }),
       },
-      auth: { ...http.auth, tokenFile: from(dataDir, http.auth.tokenFile) },
+      auth: { ...http.auth, tokenFile: resolveFrom(dataDir, http.auth.tokenFile) },
     },
     ingest: {
-      ...checked.ingest,
-      github: withAbsoluteList(checked.ingest.github, absolute),
-      alertmanager: withAbsoluteList(checked.ingest.alertmanager, absolute),
-      grafana: withAbsoluteList(checked.ingest.grafana, absolute),
-      gitlens: withAbsoluteList(checked.ingest.gitlens, absolute),
+      ...validated.ingest,
+      github: withAbsoluteList(validated.ingest.github, absolute),
+      alertmanager: withAbsoluteList(validated.ingest.alertmanager, absolute),
+      grafana: withAbsoluteList(validated.ingest.grafana, absolute),
+      gitlens: withAbsoluteList(validated.ingest.gitlens, absolute),
     },
     model: {
-      ...withDefaultModels(withAbsoluteKey(checked.model, absolute)),
-      providers: checked.model.providers.map((provider) => withAbsoluteKey(provider, absolute)),
+      ...withDefaultModels(withAbsoluteKey(validated.model, absolute)),
+      providers: validated.model.providers.map((provider) => withAbsoluteKey(provider, absolute)),
     },
-    mesh: { ...checked.mesh, ...(checked.mesh.secret && { secret: absolute(checked.mesh.secret) }) },
+    mesh: { ...validated.mesh, ...(validated.mesh.secret && { secret: absolute(validated.mesh.secret) }) },
     overlay: {
-      ...withAbsoluteKey(checked.overlay, absolute),
-      ...(checked.overlay.tailscaled && { tailscaled: from(base, checked.overlay.tailscaled) }),
+      ...withAbsoluteKey(validated.overlay, absolute),
+      ...(validated.overlay.tailscaled && { tailscaled: resolveFrom(base, validated.overlay.tailscaled) }),
     },
-    embeddings: withAbsoluteKey(checked.embeddings, absolute),
-    discord: { ...checked.discord, ...(checked.discord.token && { token: absolute(checked.discord.token) }) },
-    github: withAbsoluteSecrets(checked.github, absolute),
+    embeddings: withAbsoluteKey(validated.embeddings, absolute),
+    discord: { ...validated.discord, ...(validated.discord.token && { token: absolute(validated.discord.token) }) },
+    github: withAbsoluteSecrets(validated.github, absolute),
     jobs: {
-      ...checked.jobs,
-      ...(checked.jobs.templatesDir && { templatesDir: from(base, checked.jobs.templatesDir) }),
-      ...(checked.jobs.secretsDir && { secretsDir: from(base, checked.jobs.secretsDir) }),
+      ...validated.jobs,
+      ...(validated.jobs.templatesDir && { templatesDir: resolveFrom(base, validated.jobs.templatesDir) }),
+      ...(validated.jobs.secretsDir && { secretsDir: resolveFrom(base, validated.jobs.secretsDir) }),
     },
   };
-  const findings = crossCheck(settings, port === undefined ? [] : withoutPort);
-  const problems = withSources(findings, sources);
-  return { settings, sources: new Map([...sources, ...sharedSource(port, withoutPort, sources)]), problems };
+  const conflicts = crossCheck(settings, port === undefined ? [] : withoutPort);
+  const problems = withSources(conflicts, sources);
+  return { settings, sources: new Map([...sources, ...findSharedPortSource(port, withoutPort, sources)]), problems };
 }
 
-export function withSources(findings: readonly Finding[], sources: Sources): Problem[] {
-  return findings.map((finding) => ({ ...finding, source: sourceIn(sources)(finding.key.split('.')) }));
+export function withSources(conflicts: readonly ConfigConflict[], sources: Sources): Problem[] {
+  return conflicts.map((conflict) => ({ ...conflict, source: createSourceLookup(sources)(conflict.key.split('.')) }));
 }
 
 function withAbsoluteKey<P extends { readonly apiKey?: SecretRef }>(
@@ -114,7 +115,7 @@ function withAbsoluteList<S extends { readonly secrets: SecretRef[] }>(
 }
 
 function withAbsoluteSecrets(
-  { token, app, ...rest }: Checked['github'],
+  { token, app, ...rest }: ValidatedSettings['github'],
   absolute: (ref: SecretRef) => SecretRef,
 ): Settings['github'] {
   return {
@@ -127,21 +128,21 @@ function withAbsoluteSecrets(
 type Ports = Settings['http'];
 
 /** `http.port` serves one role, the only one without a port of its own; a role's own port takes precedence. */
-function sharedPort(port: number | undefined, withoutPort: readonly RoleName[], ports: Ports): Partial<Ports> {
-  const role = soleRole(port, withoutPort);
+function applySharedPort(port: number | undefined, withoutPort: readonly RoleName[], ports: Ports): Partial<Ports> {
+  const role = findSoleRole(port, withoutPort);
   return role === undefined || port === undefined ? {} : { [role]: { ...ports[role], port } };
 }
 
-function sharedSource(
+function findSharedPortSource(
   port: number | undefined,
   withoutPort: readonly RoleName[],
   sources: Sources,
 ): [string, Source][] {
-  const role = soleRole(port, withoutPort);
+  const role = findSoleRole(port, withoutPort);
   const source = sources.get('http.port');
   return role === undefined || source === undefined ? [] : [[`http.${role}.port`, source]];
 }
 
-function soleRole(port: number | undefined, withoutPort: readonly RoleName[]): RoleName | undefined {
+function findSoleRole(port: number | undefined, withoutPort: readonly RoleName[]): RoleName | undefined {
   return port !== undefined && withoutPort.length === 1 ? withoutPort[0] : undefined;
 }

@@ -1,6 +1,6 @@
 import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
 
-const MS: Readonly<Record<string, number>> = {
+const MS_PER_UNIT: Readonly<Record<string, number>> = {
   ms: 1,
   s: 1_000,
   m: 60_000,
@@ -17,22 +17,22 @@ export function parseDuration(text: string): number | undefined {
   if (!/^(\d+(\.\d+)?(ms|s|m|h|d))+$/.test(trimmed)) return undefined;
   let total = 0;
   for (const [, amount, unit] of trimmed.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h|d)/g)) {
-    total += Number(amount) * (MS[unit ?? ''] ?? 0);
+    total += Number(amount) * (MS_PER_UNIT[unit ?? ''] ?? 0);
   }
   return Math.round(total);
 }
 
-/** Writes milliseconds in the largest unit that divides them. */
+/** Formats milliseconds in the largest unit that divides them. */
 export function formatDuration(ms: number): string {
   for (const unit of ['d', 'h', 'm', 's'] as const) {
-    const factor = MS[unit] ?? 1;
+    const factor = MS_PER_UNIT[unit] ?? 1;
     if (ms >= factor && ms % factor === 0) return `${ms / factor}${unit}`;
   }
   return `${ms}ms`;
 }
 
-/** Suffixes of Kubernetes, where case matters: `m` is a thousandth, `M` a million. */
-const QUANTITIES: Readonly<Record<string, number>> = {
+/** Kubernetes quantity suffixes, which are case-sensitive: `m` is a thousandth, `M` a million. */
+const QUANTITY_FACTORS: Readonly<Record<string, number>> = {
   m: 1e-3,
   k: 1e3,
   M: 1e6,
@@ -48,8 +48,8 @@ const QUANTITIES: Readonly<Record<string, number>> = {
   Ei: 2 ** 60,
 };
 
-/** Returns the bytes in a checked quantity of Kubernetes, such as `4Gi`. */
-export function bytesOf(quantity: string): number {
+/** Converts a validated Kubernetes quantity, such as `4Gi`, to bytes. */
+export function parseQuantity(quantity: string): number {
   const [, number = '', unit = ''] = /^([\d.]+)(\w*)$/.exec(quantity) ?? [];
-  return Math.round(Number(number) * (QUANTITIES[unit] ?? 1));
+  return Math.round(Number(number) * (QUANTITY_FACTORS[unit] ?? 1));
 }

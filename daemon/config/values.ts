@@ -1,27 +1,29 @@
 import { isIP } from 'node:net';
 import * as z from 'zod';
 import {
+  INVALID_REPOSITORY_MESSAGE,
   isEventRepository,
   isOwnerAndName,
-  NO_REPOSITORY,
   readRepositoryPattern,
 } from '../../protocols/repository-pattern.ts';
 import { sizeInBytes } from '../../protocols/settings/size.ts';
-import { TAKES } from '../../protocols/settings/takes.ts';
-import { givenPath } from './paths.ts';
+import { TYPE_HINTS } from '../../protocols/settings/takes.ts';
+import { resolveArgPath } from './paths.ts';
 import type { ParseText } from './section.ts';
 import { parseDuration } from './units.ts';
 
-const NO_PORT = 'is not a port (0 to 65535)';
+const INVALID_PORT = 'is not a port (0 to 65535)';
 
-/** Building blocks of the schemas: the notation of people on the left, the value for code on the right. */
+/**
+ * Building blocks of the schemas: the notation in the file on the left of each arrow, the parsed value on the right.
+ */
 
 /** `30s`, `1h30m` → milliseconds. */
 export function duration(fallback: string) {
   return z
     .string({ error: 'needs a time with its unit, like 30s, 5m or 24h' })
-    .transform((text, ctx) => parseDuration(text) ?? refuse(ctx, 'is not a time like 500ms, 30s, 5m, 24h or 7d'))
-    .register(TAKES, { takes: 'time' })
+    .transform((text, ctx) => parseDuration(text) ?? addIssue(ctx, 'is not a time like 500ms, 30s, 5m, 24h or 7d'))
+    .register(TYPE_HINTS, { takes: 'time' })
     .prefault(fallback);
 }
 
@@ -30,7 +32,11 @@ export function size(fallback: string) {
   return sizeInBytes.prefault(fallback);
 }
 
-export const portNumber = z.int(NO_PORT).min(0, NO_PORT).max(65_535, NO_PORT).register(TAKES, { takes: 'port' });
+export const portNumber = z
+  .int(INVALID_PORT)
+  .min(0, INVALID_PORT)
+  .max(65_535, INVALID_PORT)
+  .register(TYPE_HINTS, { takes: 'port' });
 
 /** 0 picks a free one. */
 export function port(fallback: number) {
@@ -47,17 +53,19 @@ export function slug(what: string) {
     );
 }
 
-/** Keeps the spelling, which people look for in `config view` and `routes`: `matchesRepository` reads it. */
-function repositoryAs(isValid: (pattern: string) => boolean) {
+/**
+ * Keeps the original spelling, which people look for in `config view` and `routes`; `matchesRepository` interprets it.
+ */
+function repositorySchema(isValid: (pattern: string) => boolean) {
   return z
     .string()
-    .refine((text) => isValid(text) || isValid(readRepositoryPattern(text)), NO_REPOSITORY)
+    .refine((text) => isValid(text) || isValid(readRepositoryPattern(text)), INVALID_REPOSITORY_MESSAGE)
     .transform((text) => (text === '*' ? '**' : text));
 }
 
 /** `owner/name` with `*` and `**`; refuses names that no repository can have. */
-export const repositoryPattern = repositoryAs(isOwnerAndName);
-export const eventRepositoryPattern = repositoryAs(isEventRepository);
+export const repositoryPattern = repositorySchema(isOwnerAndName);
+export const eventRepositoryPattern = repositorySchema(isEventRepository);
 
 /** A GitHub login; people may write it with an @. */
 export const login = z
@@ -72,7 +80,7 @@ export const host = z
 export const cidr = z
   .string()
   .refine(isCidr, 'is not an address block like 10.0.0.0/8 or fd00::/8')
-  .register(TAKES, { takes: 'CIDR block' });
+  .register(TYPE_HINTS, { takes: 'CIDR block' });
 
 export const multiaddr = z
   .string()
@@ -80,10 +88,10 @@ export const multiaddr = z
     /^\/(ip4|ip6|dns|dns4|dns6)\/[^/]+\/tcp\/\d{1,5}(\/p2p\/[1-9A-HJ-NP-Za-km-z]+)?$/,
     'is not an address like /ip4/10.0.0.5/tcp/7946 or /dns4/node.example.org/tcp/7946',
   )
-  .register(TAKES, { takes: 'multiaddr' });
+  .register(TYPE_HINTS, { takes: 'multiaddr' });
 
-/** `NAME` or `NAME:PORT` → both. */
-export function place(fallbackPort: number) {
+/** `NAME` or `NAME:PORT` → host and port. */
+export function hostAndPort(fallbackPort: number) {
   return z
     .string()
     .regex(/^[a-zA-Z0-9]([\w.-]*\w)?\.?(:\d{1,5})?$/, 'is not a name like mindmesh-peers.ops or node.example.org:7946')
@@ -91,16 +99,16 @@ export function place(fallbackPort: number) {
       const [host = '', port = fallbackPort] = text.split(':');
       return { host, port: Number(port) };
     })
-    .register(TAKES, { takes: 'NAME or NAME:PORT' });
+    .register(TYPE_HINTS, { takes: 'NAME or NAME:PORT' });
 }
 
 export const webUrl = z
   .url({ protocol: /^https?$/, error: 'is not an http:// or https:// address' })
-  .register(TAKES, { takes: 'URL' });
+  .register(TYPE_HINTS, { takes: 'URL' });
 
 /** Parsers of variables and flags; lists are separated by commas. */
 export const asText: ParseText = (text) => text;
-export const asPath: ParseText = givenPath;
+export const asPath: ParseText = resolveArgPath;
 export const asNumber: ParseText = (text) => (/^-?\d+(\.\d+)?$/.test(text.trim()) ? Number(text) : text);
 export const asList: ParseText = (text) =>
   text
@@ -114,7 +122,7 @@ function isCidr(text: string): boolean {
   return version !== 0 && rest.length === 0 && /^\d{1,3}$/.test(bits) && Number(bits) <= (version === 4 ? 32 : 128);
 }
 
-function refuse(ctx: z.RefinementCtx, message: string): never {
+function addIssue(ctx: z.RefinementCtx, message: string): never {
   ctx.addIssue({ code: 'custom', message });
   return z.NEVER;
 }

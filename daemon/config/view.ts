@@ -1,9 +1,9 @@
 import type { ConfigRow } from '../../protocols/api/operator.ts';
 import { formatSource, type Source } from '../../protocols/settings/problem.ts';
 import { formatSize } from '../../protocols/settings/size.ts';
-import { valueAt } from '../../protocols/settings/tree.ts';
+import { getAtPath } from '../../protocols/settings/tree.ts';
 import type { Settings } from './config.ts';
-import { type KeyInfo, settableKeys } from './keys.ts';
+import { type KeyInfo, listSettableKeys } from './keys.ts';
 import type { Sources } from './merge.ts';
 import { formatDuration } from './units.ts';
 
@@ -11,15 +11,15 @@ import { formatDuration } from './units.ts';
  * Returns every key that has a value, in the notation of the file, with its source: `--name`, `$NAME`, `file:line` or
  * `default`. Secrets are references here.
  */
-export function configRows(settings: Settings, sources: Sources): ConfigRow[] {
-  return settableKeys().flatMap((info) => {
-    const value = written(info, valueAt(settings, info.key.split('.')));
+export function buildConfigRows(settings: Settings, sources: Sources): ConfigRow[] {
+  return listSettableKeys().flatMap((info) => {
+    const value = toFileNotation(info, getAtPath(settings, info.key.split('.')));
     const source: Source = sources.get(info.key) ?? { from: 'default' };
     return value === undefined ? [] : [{ key: info.key, value, source: formatSource(source) }];
   });
 }
 
-function written({ takes }: KeyInfo, value: unknown): unknown {
+function toFileNotation({ takes }: KeyInfo, value: unknown): unknown {
   if (typeof value !== 'number') return value;
   if (takes === 'time') return formatDuration(value);
   return takes === 'size' ? formatSize(value) : value;

@@ -1,24 +1,24 @@
 import { randomUUID } from 'node:crypto';
 import { link, mkdir, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 
 /**
- * Replaces a file as a whole, mode 0600 and synced: after a crash it has either the old or the new content.
+ * Replaces a file atomically, with mode 0600 and fsync: after a crash it has either the old or the new content.
  * @throws MeshError `file-unusable`
  */
-export function writeWhole(file: string, content: Content): Promise<void> {
-  return write(file, content, (temporary) => rename(temporary, file));
+export function writeFileAtomic(file: string, content: Content): Promise<void> {
+  return writeViaTemporary(file, content, (temporary) => rename(temporary, file));
 }
 
 /**
- * Writes a new file in the same way. Returns false if it exists: of several processes, one succeeds.
+ * Creates a file in the same way. Returns false if it exists: of several concurrent processes, one succeeds.
  * @throws MeshError `file-unusable`
  */
-export async function writeNew(file: string, content: Content): Promise<boolean> {
+export async function createFileAtomic(file: string, content: Content): Promise<boolean> {
   let isNew = true;
   // Unlike a rename, a hard link never replaces a file.
-  await write(file, content, (temporary) =>
+  await writeViaTemporary(file, content, (temporary) =>
     link(temporary, file).catch((error: unknown) => {
       if (!(error instanceof Error && 'code' in error && error.code === 'EEXIST')) throw error;
       isNew = false;
@@ -29,20 +29,24 @@ export async function writeNew(file: string, content: Content): Promise<boolean>
 
 type Content = string | Uint8Array;
 
-async function write(file: string, content: Content, place: (temporary: string) => Promise<void>): Promise<void> {
+async function writeViaTemporary(
+  file: string,
+  content: Content,
+  commit: (temporary: string) => Promise<void>,
+): Promise<void> {
   const dir = dirname(file);
   const temporary = join(dir, `.${basename(file)}.${randomUUID()}.tmp`);
   try {
     await mkdir(dir, { recursive: true, mode: 0o700 });
     try {
       await writeSynced(temporary, content);
-      await place(temporary);
+      await commit(temporary);
     } finally {
       await rm(temporary, { force: true });
     }
     await syncFolder(dir);
   } catch (error) {
-    throw new MeshError('file-unusable', { file, problem: messageOf(error) }, { cause: error });
+    throw new MeshError('file-unusable', { file, problem: errorMessage(error) }, { cause: error });
   }
 }
 

@@ -1,18 +1,18 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Proof } from '../../protocols/proof.ts';
-import { credentialProblem, type Revoked } from '../../roles/policy/credential.ts';
+import { findCredentialProblem, type RevokedSet } from '../../roles/policy/credential.ts';
 import type { Identity } from '../../roles/ports/runtime.ts';
 import { readJws } from './jws.ts';
-import { type KeysOf, openCertificate, openCredential } from './signatures.ts';
+import { type RootKeyLookup, verifyCertificate, verifyCredential } from './signatures.ts';
 
-export interface EarlierProofParts {
-  readonly keysOf: KeysOf;
+export interface StoredProofParts {
+  readonly keysOf: RootKeyLookup;
   /** Returns the `mesh.network` of an org. */
   readonly networkOf: (org: string) => string;
   readonly verify: Identity['verify'];
 }
 
-export interface EarlierSigner {
+export interface ExpectedSigner {
   readonly type: string;
   readonly org: string;
   readonly peer: PeerId;
@@ -20,27 +20,27 @@ export interface EarlierSigner {
   readonly at: number;
 }
 
-/** What is revoked today was checked against the lists of that time when the text arrived. */
-const NOTHING_REVOKED: Revoked = { peers: new Set(), credentials: new Set(), issuers: new Set() };
+/** Today's revocations do not apply: the text was checked against the lists of its time when it arrived. */
+const NOTHING_REVOKED: RevokedSet = { peers: new Set(), credentials: new Set(), issuers: new Set() };
 
 /**
- * Returns what a node of another org signed earlier, or why the signature proves nothing: today's keys of the org have
- * to lead to a credential that the node had, and that was valid at the time.
+ * Verifies what a node of another org signed in the past. Returns the claims or the reason for rejection. The org's
+ * current root keys must chain to a credential that the node held and that was valid at the time.
  */
-export async function openEarlierProof(
+export async function verifyStoredProof(
   { signed, credential }: Proof,
-  { type, org, peer, at }: EarlierSigner,
-  { keysOf, networkOf, verify }: EarlierProofParts,
+  { type, org, peer, at }: ExpectedSigner,
+  { keysOf, networkOf, verify }: StoredProofParts,
 ): Promise<{ readonly claims: unknown } | string> {
-  const certified = await openCertificate(credential.issuer, keysOf);
+  const certified = await verifyCertificate(credential.issuer, keysOf);
   if (typeof certified === 'string') return certified;
-  const node = await openCredential(credential.node, certified.claims);
-  if (typeof node === 'string') return `the credential of the node is wrong: ${node}`;
+  const node = await verifyCredential(credential.node, certified.claims);
+  if (typeof node === 'string') return `the credential of the node is invalid: ${node}`;
   if (node.iss !== org) return `the node belongs to ${node.iss}`;
   const expected = { peer, network: networkOf(org), now: at / 1_000, revoked: NOTHING_REVOKED };
-  const problem = credentialProblem({ issuer: certified.claims, node }, expected);
+  const problem = findCredentialProblem({ issuer: certified.claims, node }, expected);
   if (problem !== undefined) return `the credential of the node was not valid then: ${problem}`;
   const read = readJws(signed, type);
   if (typeof read === 'string') return read;
-  return verify(peer, read.input, read.signature) ? read : 'another key signed it, or it was changed';
+  return verify(peer, read.input, read.signature) ? read : 'it was signed with another key, or modified';
 }

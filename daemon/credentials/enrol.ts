@@ -6,19 +6,19 @@ import {
   EnrolmentReplySchema,
   type EnrolmentRequest,
 } from '../../protocols/enrolment.ts';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { Identity } from '../../roles/ports/runtime.ts';
 import { signJwsWith } from './jws.ts';
 
-/** An issuer answers within milliseconds. */
-const ANSWER_MS = 10_000;
+/** An issuer normally responds within milliseconds. */
+const REQUEST_TIMEOUT_MS = 10_000;
 
 /** The fields of a problem (RFC 9457) that people need. */
 const ProblemSchema = z.object({ code: z.string(), detail: z.string(), fix: z.string() });
 
 /**
- * Asks an issuer for a credential.
- * @throws MeshError `issuer-unreachable`, `daemon-refused` with what the issuer answered
+ * Requests a credential from an issuer.
+ * @throws MeshError `issuer-unreachable`, `daemon-refused` with the issuer's response
  */
 export async function enrol(url: string, claims: EnrolmentClaims, identity: Identity): Promise<EnrolmentReply> {
   const signed = signJwsWith((bytes) => identity.sign(bytes), ENROLMENT_TYPE, claims);
@@ -33,18 +33,18 @@ export async function enrol(url: string, claims: EnrolmentClaims, identity: Iden
 
 async function post(url: string, request: EnrolmentRequest) {
   try {
-    const answer = await fetch(url, {
+    const response = await fetch(url, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify(request),
       redirect: 'error',
-      signal: AbortSignal.timeout(ANSWER_MS),
+      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     });
-    const body: unknown = await answer.json().catch(() => undefined);
-    return { ok: answer.ok, status: answer.status, body };
+    const body: unknown = await response.json().catch(() => undefined);
+    return { ok: response.ok, status: response.status, body };
   } catch (error) {
-    // `fetch failed` says nothing; its cause does.
+    // `fetch failed` is uninformative; the reason is in its cause.
     const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
-    throw new MeshError('issuer-unreachable', { url, problem: messageOf(cause) }, { cause: error });
+    throw new MeshError('issuer-unreachable', { url, problem: errorMessage(cause) }, { cause: error });
   }
 }

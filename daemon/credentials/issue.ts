@@ -19,7 +19,7 @@ export function certifyIssuer(org: string, issuer: Pick<OrgKey, 'id' | 'key'>, r
 /** What an issuer decides about a node. */
 export type Grant = Pick<NodeClaims, 'iss' | 'sub' | 'aud' | 'roles' | 'cluster' | 'generals'>;
 
-/** Signs a credential for one node, with a name of its own. `now` is in seconds. */
+/** Signs a credential for one node, with a unique id. `now` is in seconds. */
 export function issueCredential(grant: Grant, issuer: OrgKey, now: number): Promise<string> {
   const iat = Math.floor(now);
   const claims: NodeClaims = { ...grant, jti: randomUUID(), iat, exp: iat + CREDENTIAL_TIMES.node };
@@ -27,10 +27,10 @@ export function issueCredential(grant: Grant, issuer: OrgKey, now: number): Prom
 }
 
 /**
- * Returns whether a credential must be renewed: after half of its life, or when it is from the future. The clock of its
- * issuer was ahead then, and other orgs would refuse it until that time. `now` is in seconds.
+ * Whether a credential must be renewed: after half of its lifetime, or if it is dated in the future. In that case its
+ * issuer's clock was ahead, and other orgs would reject it until then. `now` is in seconds.
  */
-export function isDue({ iat, exp }: Pick<NodeClaims, 'iat' | 'exp'>, now: number): boolean {
+export function isRenewalDue({ iat, exp }: Pick<NodeClaims, 'iat' | 'exp'>, now: number): boolean {
   return now > (iat + exp) / 2 || iat > now + CREDENTIAL_TIMES.tolerance;
 }
 

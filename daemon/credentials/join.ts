@@ -1,13 +1,13 @@
-import { type IssuerClaims, keyIdOf, type NodeClaims } from '../../protocols/credential.ts';
+import { computeKeyId, type IssuerClaims, type NodeClaims } from '../../protocols/credential.ts';
 import type { Welcome } from '../../protocols/enrolment.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Identity } from '../../roles/ports/runtime.ts';
 import { enrol } from './enrol.ts';
-import { claimInvite, type InviteText, openWelcome } from './invites.ts';
+import { claimInvite, type InviteLink, openWelcome } from './invites.ts';
 import type { MemberFile } from './org-files.ts';
-import { openCertificate, openCredential } from './signatures.ts';
+import { verifyCertificate, verifyCredential } from './signatures.ts';
 
-export interface Joined {
+export interface JoinResult {
   readonly member: MemberFile;
   readonly node: NodeClaims;
   readonly issuer: IssuerClaims;
@@ -15,19 +15,19 @@ export interface Joined {
 }
 
 /**
- * Uses an invite. The answer counts only if the root key that the invite names stands behind it.
+ * Redeems an invite. The response is accepted only if it chains to the root key that the invite names.
  * @throws MeshError `issuer-unreachable`, `daemon-refused`, `credential-refused`
  */
-export async function joinOrg(invite: InviteText, identity: Identity): Promise<Joined> {
+export async function joinOrg(invite: InviteLink, identity: Identity): Promise<JoinResult> {
   const { url, token, root } = invite;
   const { peer } = identity;
   const refuse = (problem: string) => new MeshError('credential-refused', { peer, problem });
   const { membership, welcome } = await enrol(url, { invite: claimInvite(token, peer) }, identity);
   if (membership === undefined || welcome === undefined) throw refuse('the issuer sent none');
-  const keys = membership.keys.filter((key) => keyIdOf(key) === root);
-  const certified = await openCertificate(membership.credential.issuer, () => keys);
+  const keys = membership.keys.filter((key) => computeKeyId(key) === root);
+  const certified = await verifyCertificate(membership.credential.issuer, () => keys);
   if (typeof certified === 'string') throw refuse(certified);
-  const node = await openCredential(membership.credential.node, certified.claims);
+  const node = await verifyCredential(membership.credential.node, certified.claims);
   if (typeof node === 'string') throw refuse(node);
   if (node.sub !== peer || node.iss !== membership.org) throw refuse('it is for another node');
   const member = { org: membership.org, keys, credential: membership.credential, url };

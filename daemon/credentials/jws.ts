@@ -6,7 +6,7 @@ import { KeyIdSchema } from '../../protocols/credential.ts';
 /** The only algorithm: EdDSA with Ed25519 (RFC 8037). */
 const ALGORITHM = 'EdDSA';
 
-/** A header with anything else in it is refused. */
+/** A header with any other field is rejected. */
 const HeaderSchema = z.strictObject({
   alg: z.literal(ALGORITHM),
   typ: z.string(),
@@ -14,10 +14,10 @@ const HeaderSchema = z.strictObject({
 });
 
 /** Header, claims and the 64 bytes of the signature. */
-const COMPACT = /^[\w-]+\.[\w-]+\.[\w-]{86}$/;
+const COMPACT_JWS = /^[\w-]+\.[\w-]+\.[\w-]{86}$/;
 
-/** A signed text before its signature is checked. */
-export interface ReadJws {
+/** A parsed JWS whose signature has not been verified. */
+export interface UnverifiedJws {
   /** Names the key that signed it. */
   readonly kid: string | undefined;
   readonly claims: unknown;
@@ -26,18 +26,18 @@ export interface ReadJws {
   readonly signature: Uint8Array;
 }
 
-/** Returns the parts of a compact JWS, or what is wrong with it. */
-export function readJws(text: string, type: string): ReadJws | string {
-  const parts = COMPACT.test(text) ? text.split('.').map((part) => Buffer.from(part, 'base64url')) : [];
+/** Parses a compact JWS. Returns its parts or the reason for rejection. */
+export function readJws(text: string, type: string): UnverifiedJws | string {
+  const parts = COMPACT_JWS.test(text) ? text.split('.').map((part) => Buffer.from(part, 'base64url')) : [];
   const [header, claims, signature] = parts;
-  // Spare bits of a last character would allow several spellings of one text.
-  const spelt = parts.map((part) => part.toString('base64url')).join('.');
-  if (!header || !claims || !signature || spelt !== text) return 'it is not a signed text';
-  const read = HeaderSchema.safeParse(jsonIn(header));
+  // Require canonical base64url: unused bits of a last character would allow several encodings of one JWS.
+  const canonical = parts.map((part) => part.toString('base64url')).join('.');
+  if (!header || !claims || !signature || canonical !== text) return 'it is not a signed text';
+  const read = HeaderSchema.safeParse(tryParseJson(header));
   if (!read.success) return `its header is not that of a text signed with ${ALGORITHM}`;
   if (read.data.typ !== type) return `its type is not ${type}`;
   const input = Buffer.from(text.slice(0, text.lastIndexOf('.')));
-  return { kid: read.data.kid, claims: jsonIn(claims), input, signature };
+  return { kid: read.data.kid, claims: tryParseJson(claims), input, signature };
 }
 
 /** Returns whether the key, 32 bytes in base64url, signed the text. */
@@ -47,13 +47,13 @@ export async function isSignedBy(text: string, key: string): Promise<boolean> {
     await compactVerify(text, publicKey, { algorithms: [ALGORITHM] });
     return true;
   } catch {
-    // The signature is wrong, or the key is none.
+    // The signature or the key is invalid.
     return false;
   }
 }
 
 export interface SigningKey {
-  /** Key id of its public half. */
+  /** Key id of its public key. */
   readonly id: string;
   readonly privateKey: KeyObject;
 }
@@ -64,14 +64,14 @@ export function signJws(type: string, claims: object, key: SigningKey): Promise<
     .sign(key.privateKey);
 }
 
-/** Signs with a function, for a key that its owner does not hand out. */
+/** Signs through a callback, for a key that its owner does not expose. */
 export function signJwsWith(sign: (bytes: Uint8Array) => Uint8Array, type: string, claims: object): string {
   const parts = [{ alg: ALGORITHM, typ: type }, claims];
   const input = parts.map((part) => base64url.encode(JSON.stringify(part))).join('.');
   return `${input}.${base64url.encode(sign(Buffer.from(input)))}`;
 }
 
-function jsonIn(bytes: Buffer): unknown {
+function tryParseJson(bytes: Buffer): unknown {
   try {
     return JSON.parse(bytes.toString('utf8'));
   } catch {

@@ -1,6 +1,6 @@
 import { createPublicKey, verify } from 'node:crypto';
 import type * as z from 'zod';
-import { CREDENTIAL_TYPES, IssuerClaimsSchema, keyIdOf, NodeClaimsSchema } from '../../protocols/credential.ts';
+import { CREDENTIAL_TYPES, computeKeyId, IssuerClaimsSchema, NodeClaimsSchema } from '../../protocols/credential.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { LoggedCredential, LoggedRights, WriterCredentials } from '../../roles/ports/writer-credentials.ts';
 import { readJws } from './jws.ts';
@@ -18,13 +18,13 @@ export interface LoggedCredentialsParts {
   readonly keys: () => readonly string[];
 }
 
-/** Reads the credentials in logs. Each signature is checked once. */
+/** Verifies the credentials in logs. Results are cached, so each signature is verified once. */
 export class LoggedCredentials implements WriterCredentials {
   readonly #options: LoggedCredentialsOptions;
   readonly #parts: LoggedCredentialsParts;
   #own: LoggedCredential | undefined;
-  #checked = new WeakMap<LoggedCredential, LoggedRights | 'none'>();
-  #checkedWith: readonly string[] = [];
+  #cache = new WeakMap<LoggedCredential, LoggedRights | 'none'>();
+  #cacheKeys: readonly string[] = [];
 
   constructor(options: LoggedCredentialsOptions, parts: LoggedCredentialsParts) {
     this.#options = options;
@@ -36,31 +36,31 @@ export class LoggedCredentials implements WriterCredentials {
   }
 
   own(): LoggedCredential | undefined {
-    const shown = this.#parts.member()?.credential;
-    if (shown === undefined) return undefined;
-    const { node: credential, issuer } = shown;
+    const presented = this.#parts.member()?.credential;
+    if (presented === undefined) return undefined;
+    const { node: credential, issuer } = presented;
     if (this.#own?.credential !== credential) this.#own = { credential, issuer };
     return this.#own;
   }
 
-  rightsOf(shown: LoggedCredential, writer: PeerId): LoggedRights | undefined {
+  rightsOf(presented: LoggedCredential, writer: PeerId): LoggedRights | undefined {
     const keys = this.#parts.keys();
-    if (keys !== this.#checkedWith) {
-      // The files are read again and again, and rarely bring another key.
-      if (keys.join(' ') !== this.#checkedWith.join(' ')) this.#checked = new WeakMap();
-      this.#checkedWith = keys;
+    if (keys !== this.#cacheKeys) {
+      // The files are reloaded often, but the keys rarely change.
+      if (keys.join(' ') !== this.#cacheKeys.join(' ')) this.#cache = new WeakMap();
+      this.#cacheKeys = keys;
     }
-    const known = this.#checked.get(shown) ?? this.#check(shown, writer) ?? 'none';
-    this.#checked.set(shown, known);
-    return known === 'none' ? undefined : known;
+    const cached = this.#cache.get(presented) ?? this.#check(presented, writer) ?? 'none';
+    this.#cache.set(presented, cached);
+    return cached === 'none' ? undefined : cached;
   }
 
   #check({ credential, issuer }: LoggedCredential, writer: PeerId): LoggedRights | undefined {
     const { org, network } = this.#options;
-    const root = (id: string | undefined) => this.#checkedWith.find((key) => keyIdOf(key) === id);
-    const certified = openSigned(issuer, CREDENTIAL_TYPES.issuer, IssuerClaimsSchema, root);
-    if (certified?.iss !== org || certified.sub !== keyIdOf(certified.key)) return undefined;
-    const node = openSigned(credential, CREDENTIAL_TYPES.node, NodeClaimsSchema, () => certified.key);
+    const root = (id: string | undefined) => this.#cacheKeys.find((key) => computeKeyId(key) === id);
+    const certified = verifyClaims(issuer, CREDENTIAL_TYPES.issuer, IssuerClaimsSchema, root);
+    if (certified?.iss !== org || certified.sub !== computeKeyId(certified.key)) return undefined;
+    const node = verifyClaims(credential, CREDENTIAL_TYPES.node, NodeClaimsSchema, () => certified.key);
     if (node?.iss !== org || node.sub !== writer || node.aud !== network) return undefined;
     const { jti: id, roles, generals, exp } = node;
     return { id, roles, generals, expiresAt: Math.min(exp, certified.exp) * 1_000 };
@@ -68,25 +68,26 @@ export class LoggedCredentials implements WriterCredentials {
 }
 
 /** Returns the claims of a text that the key signed; undefined for any other text. */
-function openSigned<T extends z.ZodType>(
+function verifyClaims<T extends z.ZodType>(
   text: string,
   type: string,
   schema: T,
-  keyOf: (id: string | undefined) => string | undefined,
+  findKey: (id: string | undefined) => string | undefined,
 ): z.output<T> | undefined {
   const read = readJws(text, type);
-  const key = typeof read === 'string' ? undefined : keyOf(read.kid);
-  if (typeof read === 'string' || key === undefined || !isSigned(read.input, read.signature, key)) return undefined;
+  const key = typeof read === 'string' ? undefined : findKey(read.kid);
+  if (typeof read === 'string' || key === undefined || !isValidSignature(read.input, read.signature, key))
+    return undefined;
   return schema.safeParse(read.claims).data;
 }
 
 /** @param key 32 bytes in base64url */
-function isSigned(input: Uint8Array, signature: Uint8Array, key: string): boolean {
+function isValidSignature(input: Uint8Array, signature: Uint8Array, key: string): boolean {
   try {
     const publicKey = createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x: key }, format: 'jwk' });
     return verify(null, input, publicKey, signature);
   } catch {
-    // The key is none.
+    // The key is invalid.
     return false;
   }
 }

@@ -1,33 +1,33 @@
 import { dirname, join } from 'node:path';
-import type { Credential, NodeClaims, RoleOfNode } from '../../protocols/credential.ts';
+import type { Credential, CredentialRole, NodeClaims } from '../../protocols/credential.ts';
 import type { EnrolmentClaims } from '../../protocols/enrolment.ts';
-import { hasCode, MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { Identity, Runtime } from '../../roles/ports/runtime.ts';
-import { cachedByStamp, stampOf } from '../config/file-stamp.ts';
+import { cacheByStamp, computeFileStamp } from '../config/file-stamp.ts';
 import { SignedCredentials } from './credentials.ts';
 import { enrol } from './enrol.ts';
-import { isDue } from './issue.ts';
+import { isRenewalDue } from './issue.ts';
 import {
-  endOf,
   type IssuerFile,
   type MemberFile,
   ORG_FILES,
   readIssuer,
+  readIssuerExpiry,
   readMember,
   writeOrgFile,
 } from './org-files.ts';
-import { memberOf } from './org-folder.ts';
+import { issueMemberFile } from './org-folder.ts';
 import { claimPod } from './pods.ts';
 import type { CredentialRecord } from './record.ts';
 import { RevocationFiles } from './revocation-files.ts';
-import { claimsIn, type KeysOf } from './signatures.ts';
+import { type RootKeyLookup, readUnverifiedClaims } from './signatures.ts';
 
 export interface MembershipOptions {
   readonly org: string;
   readonly network: string;
-  readonly roles: readonly RoleOfNode[];
+  readonly roles: readonly CredentialRole[];
   readonly cluster: string;
-  /** Folder with the credential and the lists of revocations. */
+  /** Folder with the credential and the revocation lists. */
   readonly dir: string;
   readonly issuerFile: string;
   /** Public root keys of this node's org. Default: those that came with the credential. */
@@ -47,30 +47,30 @@ export interface MembershipParts {
   readonly runtime: Runtime;
   readonly record: CredentialRecord;
   /** Returns the root keys of other orgs. */
-  readonly keysOf: KeysOf;
+  readonly keysOf: RootKeyLookup;
   /** Returns the network of another org; undefined if it is that of this node. */
   readonly networkOf?: (org: string) => string | undefined;
 }
 
-/** What people should know about this node's credential. Times are in wall-clock milliseconds. */
-export interface MembershipFacts {
+/** State of this node's credential, for operators. Times are in wall-clock milliseconds. */
+export interface MembershipStatus {
   readonly org: string;
   /** Absent while the node waits for its first credential. */
   readonly endsAt?: number;
   /** Why the last renewal failed. */
   readonly problem?: string;
-  /** When the certificate of this node's issuing key ends. */
+  /** When the certificate of this node's issuing key expires. */
   readonly issuerEndsAt?: number;
 }
 
-/** How often files are checked: a new key or revocation must act within seconds. */
-const LOOK_MS = 5_000;
-/** How often the issuer is asked. */
-const ASK_MS = 20_000;
-/** Pods often start before their issuer. Without a credential, the pause grows from the first to the second of these. */
-const WAITING_MS = { least: 1_000, most: 5_000 };
+/** Interval of the file check: a new key or revocation must take effect within seconds. */
+const FILE_POLL_MS = 5_000;
+/** Interval of the renewal request to the issuer. */
+const RENEWAL_POLL_MS = 20_000;
+/** Bounds of the backoff while the node has no credential: Pods often start before their issuer. */
+const ENROL_BACKOFF_MS = { least: 1_000, most: 5_000 };
 
-/** Keeps this node's credential valid, and learns what its org revoked. */
+/** Keeps this node's credential valid, and loads its org's revocations. */
 export class Membership {
   readonly credentials: SignedCredentials;
   readonly #options: MembershipOptions;
@@ -79,17 +79,17 @@ export class Membership {
   #issuer: IssuerFile | undefined;
   readonly #problems: { files?: string; renewal?: string } = {};
   readonly #revocations: RevocationFiles;
-  /** Requests since the last answer. */
-  #unanswered = 0;
-  #cancelLook = () => {};
-  #cancelAsk = () => {};
+  /** Requests since the last successful one. */
+  #failedAttempts = 0;
+  #cancelFilePoll = () => {};
+  #cancelRenewalPoll = () => {};
   #isStopped = false;
 
   constructor(options: MembershipOptions, parts: MembershipParts) {
     this.#options = options;
     this.#parts = parts;
     const { org, network } = options;
-    const keysOf: KeysOf = (name) => (name === org ? this.#ownKeys() : parts.keysOf(name));
+    const keysOf: RootKeyLookup = (name) => (name === org ? this.#ownKeys() : parts.keysOf(name));
     this.credentials = new SignedCredentials({ org, network }, { ...parts, keysOf, own: () => this.#own() });
     this.#revocations = new RevocationFiles({ ...parts, credentials: this.credentials });
   }
@@ -99,15 +99,15 @@ export class Membership {
    * do not delay the start.
    */
   async start(): Promise<void> {
-    await this.#look();
-    if (this.#options.pod !== undefined && this.#member === undefined) await this.#ask();
-    else this.#cancelAsk = this.#parts.runtime.after(0, () => void this.#ask());
+    await this.#pollFiles();
+    if (this.#options.pod !== undefined && this.#member === undefined) await this.#pollIssuer();
+    else this.#cancelRenewalPoll = this.#parts.runtime.after(0, () => void this.#pollIssuer());
   }
 
   stop(): void {
     this.#isStopped = true;
-    this.#cancelLook();
-    this.#cancelAsk();
+    this.#cancelFilePoll();
+    this.#cancelRenewalPoll();
   }
 
   /** What this node's org gave it; undefined while it has no credential. */
@@ -121,35 +121,38 @@ export class Membership {
   }
 
   /** Returns undefined if the node has no credential and expects none. */
-  facts(): MembershipFacts | undefined {
+  facts(): MembershipStatus | undefined {
     const problem = this.#problems.files ?? this.#problems.renewal;
     if (this.#member === undefined && problem === undefined) return undefined;
     return {
       org: this.#member?.org ?? this.#options.org,
       ...(this.#member && { endsAt: this.#endsAt() }),
       ...(problem !== undefined && { problem }),
-      ...(this.#issuer && { issuerEndsAt: endOf(this.#issuer) * 1_000 }),
+      ...(this.#issuer && { issuerEndsAt: readIssuerExpiry(this.#issuer) * 1_000 }),
     };
   }
 
-  async #look(): Promise<void> {
+  async #pollFiles(): Promise<void> {
     await this.#attempt('files', async () => {
       await this.#readChanged();
       await this.#renewAsIssuer();
     });
-    if (!this.#isStopped) this.#cancelLook = this.#parts.runtime.after(LOOK_MS, () => void this.#look(), 'poll');
+    if (!this.#isStopped)
+      this.#cancelFilePoll = this.#parts.runtime.after(FILE_POLL_MS, () => void this.#pollFiles(), 'poll');
   }
 
-  async #ask(): Promise<void> {
-    this.#unanswered++;
+  async #pollIssuer(): Promise<void> {
+    this.#failedAttempts++;
     await this.#attempt('renewal', async () => {
       await this.#renew();
-      this.#unanswered = 0;
+      this.#failedAttempts = 0;
     });
     if (this.#isStopped) return;
-    const isWaiting = this.#member === undefined && this.#unanswered > 0;
-    const pause = isWaiting ? Math.min(WAITING_MS.most, WAITING_MS.least * this.#unanswered) : ASK_MS;
-    this.#cancelAsk = this.#parts.runtime.after(pause, () => void this.#ask());
+    const isWaiting = this.#member === undefined && this.#failedAttempts > 0;
+    const delayMs = isWaiting
+      ? Math.min(ENROL_BACKOFF_MS.most, ENROL_BACKOFF_MS.least * this.#failedAttempts)
+      : RENEWAL_POLL_MS;
+    this.#cancelRenewalPoll = this.#parts.runtime.after(delayMs, () => void this.#pollIssuer());
   }
 
   async #attempt(what: 'files' | 'renewal', action: () => Promise<void>): Promise<void> {
@@ -158,22 +161,22 @@ export class Membership {
       await action();
       delete this.#problems[what];
     } catch (error) {
-      const problem = messageOf(error);
+      const problem = errorMessage(error);
       this.#problems[what] = problem;
       if (problem === before) return;
       this.#parts.runtime.log.warn({ problem }, 'the credential of this node is not renewed');
     }
   }
 
-  readonly #readChanged = cachedByStamp(
+  readonly #readChanged = cacheByStamp(
     () => this.#stamp(),
     () => this.#read(),
   );
 
   #stamp(): string | undefined {
     const { dir, issuerFile } = this.#options;
-    const lists = this.#revocations.settledFiles();
-    return lists && stampOf([dir, join(dir, ORG_FILES.credential), dirname(issuerFile), issuerFile, ...lists]);
+    const lists = this.#revocations.stableFiles();
+    return lists && computeFileStamp([dir, join(dir, ORG_FILES.credential), dirname(issuerFile), issuerFile, ...lists]);
   }
 
   async #read(): Promise<void> {
@@ -201,9 +204,9 @@ export class Membership {
     const own = this.#claims();
     // The old issuing key may be revoked.
     const isSameKey = this.#member?.credential.issuer === issuer.certificate;
-    if (own !== undefined && isSameKey && !isDue(own, now / 1_000)) return;
+    if (own !== undefined && isSameKey && !isRenewalDue(own, now / 1_000)) return;
     const grant = { sub: identity.peer, roles: [...roles, 'issuer' as const], cluster, generals: ['*'] };
-    await this.#keep(await memberOf(issuer, grant, { now: now / 1_000 }));
+    await this.#save(await issueMemberFile(issuer, grant, { now: now / 1_000 }));
   }
 
   async #renew(): Promise<void> {
@@ -215,17 +218,17 @@ export class Membership {
     const { issuerUrl, tokenFile, secret } = pod;
     const claims = { pod: await claimPod(tokenFile, { peer: this.#parts.identity.peer, secret }) };
     const membership = await this.#enrol(issuerUrl, claims);
-    if (membership) await this.#keep({ ...membership, keys: [...this.#options.keys], url: issuerUrl });
+    if (membership) await this.#save({ ...membership, keys: [...this.#options.keys], url: issuerUrl });
   }
 
   async #renewByCredential(): Promise<void> {
     const { url, credential } = this.#member ?? {};
     if (url === undefined || credential === undefined) return;
     const membership = await this.#enrol(url, { credential });
-    if (membership && this.#member) await this.#keep({ ...this.#member, credential: membership.credential });
+    if (membership && this.#member) await this.#save({ ...this.#member, credential: membership.credential });
   }
 
-  /** Returns a new credential if the issuer gave one. It counts only under a known root key. */
+  /** Returns a new credential if the issuer sent one. It is accepted only under a known root key. */
   async #enrol(url: string, claims: EnrolmentClaims): Promise<MemberFile | undefined> {
     const { identity } = this.#parts;
     const { membership, revocations } = await enrol(url, claims, identity);
@@ -234,16 +237,16 @@ export class Membership {
     return membership;
   }
 
-  async #keep(member: MemberFile): Promise<void> {
+  async #save(member: MemberFile): Promise<void> {
     await writeOrgFile(join(this.#options.dir, ORG_FILES.credential), member);
     this.#use(member);
     this.#parts.runtime.log.info({ org: member.org, endsAt: this.#endsAt() }, 'this node has a new credential');
   }
 
   #use(member: MemberFile | undefined): void {
-    const isOther = member?.credential.node !== this.#member?.credential.node;
+    const hasChanged = member?.credential.node !== this.#member?.credential.node;
     this.#member = member;
-    if (isOther) this.credentials.changed();
+    if (hasChanged) this.credentials.notifyChange();
   }
 
   #own(): Credential | undefined {
@@ -256,7 +259,7 @@ export class Membership {
   }
 
   #claims(): NodeClaims | undefined {
-    return this.#member && claimsIn(this.#member.credential.node);
+    return this.#member && readUnverifiedClaims(this.#member.credential.node);
   }
 
   #endsAt(): number {
@@ -265,7 +268,7 @@ export class Membership {
 }
 
 function isUsable(issuer: IssuerFile, now: number): boolean {
-  return endOf(issuer) * 1_000 > now;
+  return readIssuerExpiry(issuer) * 1_000 > now;
 }
 
 /** Returns whether an issuer answered and refused, for example because the key behind the credential was revoked. */

@@ -9,16 +9,16 @@ import {
 } from '../../protocols/credential.ts';
 import { MembershipSchema } from '../../protocols/enrolment.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import { FILES } from '../config/files.ts';
+import { REAL_FILE_SYSTEM } from '../config/files.ts';
 import { readSecretFile } from '../config/read-secret.ts';
-import { writeWhole } from '../config/write-file.ts';
+import { writeFileAtomic } from '../config/write-file.ts';
 import { readJws } from './jws.ts';
 import { type OrgKey, parseOrgKey } from './org-key.ts';
 import { readJson } from './read-json.ts';
 
 /** Files of an org in one folder: of the machine with its root key, of its issuers and of its nodes. */
 export const ORG_FILES = {
-  /** The root key. It stays where it was made. */
+  /** The root key. It stays on the machine that created it. */
   root: 'root.json',
   /** The issuing key with its certificate, for nodes that issue credentials. */
   issuer: 'issuer.json',
@@ -57,7 +57,7 @@ export const readIssuer = (file: string) => readSecretJson(file, IssuerFileSchem
 export const readMember = (dir: string) => readJson(join(dir, ORG_FILES.credential), MemberFileSchema);
 export const readRevocations = (file: string) => readJson(file, SignedRevocationsSchema);
 
-/** Each signer writes a file of its own, so that copying one replaces no other. */
+/** Each signer writes its own file, so that copying one never overwrites another. */
 export function revocationsFile(dir: string, signer: string): string {
   return join(dir, `revoked-${signer.slice(0, 8)}.json`);
 }
@@ -66,35 +66,35 @@ export function isRevocationsFile(name: string): boolean {
   return /^revoked-.{8}\.json$/.test(name);
 }
 
-/** Writes one line of JSON, as secret files are. */
+/** Writes JSON on one line, as secret files require. */
 export function writeOrgFile(file: string, value: object): Promise<void> {
-  return writeWhole(file, `${JSON.stringify(value)}\n`);
+  return writeFileAtomic(file, `${JSON.stringify(value)}\n`);
 }
 
-/** Returns when the certificate of an issuing key ends, in seconds since 1970. */
-export function endOf({ certificate }: IssuerFile): number {
+/** Returns when the certificate of an issuing key expires, as Unix time in seconds. */
+export function readIssuerExpiry({ certificate }: IssuerFile): number {
   const read = readJws(certificate, CREDENTIAL_TYPES.issuer);
   const claims = IssuerClaimsSchema.safeParse(typeof read === 'string' ? undefined : read.claims);
   return claims.data?.exp ?? 0;
 }
 
 /**
- * Returns what a file with a private key holds; undefined if there is none.
+ * Reads a JSON file that contains a private key; undefined if it does not exist.
  * @throws MeshError `secret-exposed`, `secret-unreadable`, `file-unusable`
  */
 async function readSecretJson<T extends z.ZodType>(file: string, schema: T): Promise<z.output<T> | undefined> {
-  if ((await FILES.read(file)) === undefined) return undefined;
-  const text = (await readSecretFile('org key', file, FILES)).reveal();
-  const parsed = schema.safeParse(jsonIn(text));
+  if ((await REAL_FILE_SYSTEM.read(file)) === undefined) return undefined;
+  const text = (await readSecretFile('org key', file, REAL_FILE_SYSTEM)).reveal();
+  const parsed = schema.safeParse(tryParseJson(text));
   if (parsed.success) return parsed.data;
   throw new MeshError('file-unusable', { file, problem: 'it does not hold a key of an org' });
 }
 
-function jsonIn(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    // The message of the parser would repeat a part of the key.
+    // The parser's error message would leak part of the key.
     return undefined;
   }
 }

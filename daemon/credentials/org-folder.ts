@@ -2,25 +2,25 @@ import { join } from 'node:path';
 import { KeyIdSchema, type RevocationClaims, RevocationClaimsSchema } from '../../protocols/credential.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { PeerIdSchema } from '../../protocols/ids.ts';
-import { writeNew } from '../config/write-file.ts';
+import { createFileAtomic } from '../config/write-file.ts';
 import { certifyIssuer, type Grant, issueCredential, signRevocations } from './issue.ts';
 import {
-  endOf,
   type IssuerFile,
   type MemberFile,
   ORG_FILES,
   type RootFile,
   readIssuer,
+  readIssuerExpiry,
   readRevocations,
   readRoot,
   revocationsFile,
   writeOrgFile,
 } from './org-files.ts';
-import { createOrgKey, pemOf } from './org-key.ts';
+import { createOrgKey, toPem } from './org-key.ts';
 import { CredentialRecord } from './record.ts';
-import { revocationsIn } from './signatures.ts';
+import { readUnverifiedRevocations } from './signatures.ts';
 
-/** What an org is after `mindmesh org init` or `mindmesh org issuer`. */
+/** The keys of an org after `mindmesh org init` or `mindmesh org issuer`. */
 export interface OrgKeys {
   readonly org: string;
   readonly network: string;
@@ -30,7 +30,7 @@ export interface OrgKeys {
   readonly issuerFile: string;
   /** Key id of the issuing key. */
   readonly issuer: string;
-  /** When the certificate of the issuing key ends, in wall-clock milliseconds. */
+  /** When the certificate of the issuing key expires, in wall-clock milliseconds. */
   readonly issuerEnds: number;
 }
 
@@ -38,9 +38,9 @@ export interface OrgKeys {
  * Creates the root key of an org and its first issuing key. `now` is in seconds.
  * @throws MeshError `file-exists`
  */
-export async function createOrg(dir: string, about: Pick<RootFile, 'org' | 'network'>, now: number): Promise<OrgKeys> {
+export async function createOrg(dir: string, info: Pick<RootFile, 'org' | 'network'>, now: number): Promise<OrgKeys> {
   const file = join(dir, ORG_FILES.root);
-  if (!(await writeNew(file, `${JSON.stringify({ ...about, key: pemOf(createOrgKey()) })}\n`))) {
+  if (!(await createFileAtomic(file, `${JSON.stringify({ ...info, key: toPem(createOrgKey()) })}\n`))) {
     const fix =
       'It is a root key. `mindmesh org issuer` makes a new issuing key with it; another org needs another --dir.';
     throw new MeshError('file-exists', { file }, { fix });
@@ -49,14 +49,14 @@ export async function createOrg(dir: string, about: Pick<RootFile, 'org' | 'netw
 }
 
 /**
- * Returns the keys of an org, or creates what is missing of them.
+ * Returns the keys of an org, and creates those that are missing.
  * @throws MeshError `file-exists` if they belong to another org
  */
-export async function openOrg(dir: string, about: Pick<RootFile, 'org' | 'network'>, now: number): Promise<OrgKeys> {
+export async function openOrg(dir: string, info: Pick<RootFile, 'org' | 'network'>, now: number): Promise<OrgKeys> {
   const root = await readRoot(dir);
-  if (root?.org !== about.org) return createOrg(dir, about, now);
+  if (root?.org !== info.org) return createOrg(dir, info, now);
   const issuer = await readIssuer(join(dir, ORG_FILES.issuer));
-  return issuer === undefined ? replaceIssuer(dir, now) : keysIn(dir, issuer);
+  return issuer === undefined ? replaceIssuer(dir, now) : toOrgKeys(dir, issuer);
 }
 
 /**
@@ -69,31 +69,31 @@ export async function replaceIssuer(dir: string, now: number): Promise<OrgKeys> 
   const { org, network, key } = root;
   const issuer = createOrgKey();
   const certificate = await certifyIssuer(org, issuer, key, now);
-  const made: IssuerFile = { org, network, keys: [key.key], certificate, key: issuer };
-  await writeOrgFile(join(dir, ORG_FILES.issuer), { ...made, key: pemOf(issuer) });
-  return keysIn(dir, made);
+  const issuerFile: IssuerFile = { org, network, keys: [key.key], certificate, key: issuer };
+  await writeOrgFile(join(dir, ORG_FILES.issuer), { ...issuerFile, key: toPem(issuer) });
+  return toOrgKeys(dir, issuerFile);
 }
 
-function keysIn(dir: string, issuer: IssuerFile): OrgKeys {
+function toOrgKeys(dir: string, issuer: IssuerFile): OrgKeys {
   const { org, network, keys, key } = issuer;
   const files = { rootFile: join(dir, ORG_FILES.root), issuerFile: join(dir, ORG_FILES.issuer) };
-  return { org, network, key: keys[0] ?? '', ...files, issuer: key.id, issuerEnds: endOf(issuer) * 1_000 };
+  return { org, network, key: keys[0] ?? '', ...files, issuer: key.id, issuerEnds: readIssuerExpiry(issuer) * 1_000 };
 }
 
 /**
  * Returns the issuing key in the file.
  * @throws MeshError `org-key-missing`, `issuer-expired`
  */
-export async function usableIssuer(dir: string, file: string, now: number): Promise<IssuerFile> {
+export async function loadValidIssuer(dir: string, file: string, now: number): Promise<IssuerFile> {
   const issuer = await readIssuer(file);
   if (issuer === undefined) throw new MeshError('org-key-missing', { what: 'issuing key', dir });
-  const end = endOf(issuer);
+  const end = readIssuerExpiry(issuer);
   if (end > now) return issuer;
   throw new MeshError('issuer-expired', { file, end: new Date(end * 1_000).toISOString() });
 }
 
 /** Signs a credential, and returns the file that its node needs. */
-export async function memberOf(
+export async function issueMemberFile(
   issuer: IssuerFile,
   grant: Omit<Grant, 'iss' | 'aud'>,
   { now, url }: { readonly now: number; readonly url?: string | undefined },
@@ -111,11 +111,11 @@ export interface Revocation {
   readonly isChanged: boolean;
 }
 
-export interface RevokingPlace {
+export interface RevocationPaths {
   /** Folder with the root key, if it is here, and with the lists. */
   readonly dir: string;
   readonly issuerFile: string;
-  /** What the node of this machine knows about credentials, if there is one. */
+  /** The credential record of this machine's node, if there is one. */
   readonly recordFile: string;
 }
 
@@ -123,31 +123,31 @@ export interface RevokingPlace {
  * Returns the root key if it is here, else the issuing key.
  * @throws MeshError `org-key-missing`
  */
-export async function revokingKey({ dir, issuerFile }: RevokingPlace): Promise<RootFile | IssuerFile> {
+export async function loadRevocationSigner({ dir, issuerFile }: RevocationPaths): Promise<RootFile | IssuerFile> {
   const signer = (await readRoot(dir)) ?? (await readIssuer(issuerFile));
   if (signer === undefined) throw new MeshError('org-key-missing', { what: 'root key or issuing key', dir });
   return signer;
 }
 
 /**
- * Signs the next list of revocations, unless the file has all of them.
- * @param revoked peer ids, names of credentials, or key ids of issuers
+ * Signs the next revocation list, unless the file already has all the ids.
+ * @param revoked peer ids, credential ids, or key ids of issuers
  * @throws MeshError `org-key-missing`
  */
-export async function revoke(place: RevokingPlace, revoked: readonly string[], now: number): Promise<Revocation> {
-  const { dir, recordFile } = place;
-  const signer = await revokingKey(place);
+export async function revoke(paths: RevocationPaths, revoked: readonly string[], now: number): Promise<Revocation> {
+  const { dir, recordFile } = paths;
+  const signer = await loadRevocationSigner(paths);
   const file = revocationsFile(dir, signer.key.id);
   // Other issuers may have the same key, so the newest list of this signer may have come from them.
   const known = (await CredentialRecord.open(recordFile)).lists(signer.org);
   const learnt = known.find((row) => row.signer === signer.key.id)?.claims;
-  const own = await listIn(file);
+  const own = await readRevokedIds(file);
   const before = learnt !== undefined && learnt.seq > own.seq ? learnt : own;
   const claims = withRevoked(before, revoked);
   if (claims.issuers.length > 0 && 'certificate' in signer) {
     throw new MeshError('org-key-missing', { what: 'root key, which alone revokes issuers,', dir });
   }
-  const isChanged = countOf(claims) > countOf(before);
+  const isChanged = countRevoked(claims) > countRevoked(before);
   const next = { ...(isChanged ? claims : before), iss: signer.org, iat: Math.floor(now) };
   if (!isChanged && before === own) return { file, claims: next, isChanged };
   if (!RevocationClaimsSchema.safeParse(next).success) {
@@ -160,21 +160,21 @@ export async function revoke(place: RevokingPlace, revoked: readonly string[], n
   return { file, claims: next, isChanged };
 }
 
-type Listed = Omit<RevocationClaims, 'iss' | 'iat'>;
+type RevokedIds = Omit<RevocationClaims, 'iss' | 'iat'>;
 
-function countOf({ peers, credentials, issuers }: Listed): number {
+function countRevoked({ peers, credentials, issuers }: RevokedIds): number {
   return peers.length + credentials.length + issuers.length;
 }
 
-async function listIn(file: string): Promise<Listed> {
+async function readRevokedIds(file: string): Promise<RevokedIds> {
   const signed = await readRevocations(file);
   if (signed === undefined) return { seq: 0, peers: [], credentials: [], issuers: [] };
-  const claims = revocationsIn(signed);
+  const claims = readUnverifiedRevocations(signed);
   if (claims !== undefined) return claims;
   throw new MeshError('file-unusable', { file, problem: 'it does not hold a list of revocations' });
 }
 
-function withRevoked({ seq, peers, credentials, issuers }: Listed, revoked: readonly string[]): Listed {
+function withRevoked({ seq, peers, credentials, issuers }: RevokedIds, revoked: readonly string[]): RevokedIds {
   // Peer ids of Ed25519 keys have 52 characters, key ids 43.
   const isIssuer = (id: string) => KeyIdSchema.safeParse(id).success;
   const isPeer = (id: string) => !isIssuer(id) && PeerIdSchema.safeParse(id).success;

@@ -1,7 +1,7 @@
 import { CREDENTIAL_TIMES, type Credential, type SignedRevocations } from '../../protocols/credential.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
-import type { Holder } from '../../roles/ports/credentials.ts';
+import type { CredentialHolder } from '../../roles/ports/credentials.ts';
 import type { MemberCheck } from '../../roles/ports/member-check.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { SignedCredentials } from './credentials.ts';
@@ -10,7 +10,7 @@ import type { RevokedNodes } from './revoked-nodes.ts';
 
 export interface OrgMembersParts {
   readonly credentials: Pick<SignedCredentials, 'own' | 'check' | 'problemOf' | 'learn'>;
-  readonly revoked: Pick<RevokedNodes, 'listOf' | 'hasRevokedCredential'>;
+  readonly revoked: Pick<RevokedNodes, 'findList' | 'hasRevokedCredential'>;
   readonly record: Pick<CredentialRecord, 'onAdd'>;
   readonly runtime: Pick<Runtime, 'monotonic'>;
   readonly isRequired: () => boolean;
@@ -20,18 +20,18 @@ export interface OrgMembersParts {
 }
 
 /** Once an issuer is back, each node renews its credential within this time. */
-const RENEWED_WITHIN_MS = 10 * 60_000;
+const RENEWAL_WINDOW_MS = 10 * 60_000;
 
 /**
- * Accepts nodes with a valid credential of this org. While no issuer can be reached, a credential is accepted for 7 more
- * days after its end, so that nobody is cut off (T2).
+ * Accepts nodes with a valid credential of this org. While no issuer is reachable, an expired credential has a grace
+ * period of 7 days, so that no node is cut off (T2).
  */
 export class OrgMembers implements MemberCheck {
   readonly #org: string;
   readonly #parts: OrgMembersParts;
   readonly #issuers = new Set<PeerId>();
-  /** Since when an issuer is there, in monotonic milliseconds. */
-  #issuedSince: number | undefined;
+  /** Since when an issuer has been available, in monotonic milliseconds. */
+  #issuerAvailableSince: number | undefined;
 
   constructor({ org }: { readonly org: string }, parts: OrgMembersParts) {
     this.#org = org;
@@ -43,7 +43,7 @@ export class OrgMembers implements MemberCheck {
   }
 
   revocationOf(peer: PeerId): SignedRevocations | undefined {
-    return this.#parts.revoked.listOf(peer);
+    return this.#parts.revoked.findList(peer);
   }
 
   learn(signed: SignedRevocations): Promise<unknown> {
@@ -55,32 +55,32 @@ export class OrgMembers implements MemberCheck {
     return own && { node: own.node, issuer: own.issuer };
   }
 
-  async check(credential: Credential | undefined, peer: PeerId): Promise<Holder> {
+  async check(credential: Credential | undefined, peer: PeerId): Promise<CredentialHolder> {
     if (credential === undefined) throw new MeshError('credential-refused', { peer, problem: 'it shows none' });
-    const holder = await this.#parts.credentials.check(credential, peer, undefined, this.#lateBy());
+    const holder = await this.#parts.credentials.check(credential, peer, undefined, this.#graceSeconds());
     if (holder.org !== this.#org) {
-      throw new MeshError('credential-refused', { peer, problem: `it is of the org ${holder.org}` });
+      throw new MeshError('credential-refused', { peer, problem: `it belongs to the org ${holder.org}` });
     }
     if (holder.roles.includes('issuer')) this.#issuers.add(peer);
     else this.#issuers.delete(peer);
     return holder;
   }
 
-  problemOf(holder: Holder): string | undefined {
-    return this.#parts.credentials.problemOf({ ...holder, expiresAt: holder.expiresAt + this.#lateBy() * 1_000 });
+  problemOf(holder: CredentialHolder): string | undefined {
+    return this.#parts.credentials.problemOf({ ...holder, expiresAt: holder.expiresAt + this.#graceSeconds() * 1_000 });
   }
 
   onChange(listener: () => void): void {
     this.#parts.record.onAdd(listener);
   }
 
-  /** Seconds for which a credential is accepted after its end. */
-  #lateBy(): number {
+  /** How long a credential is accepted after its expiry. */
+  #graceSeconds(): number {
     const { runtime, isIssuer, connected } = this.#parts;
     const now = runtime.monotonic();
-    const isThere = isIssuer() || connected().some((peer) => this.#issuers.has(peer));
-    this.#issuedSince = isThere ? (this.#issuedSince ?? now) : undefined;
-    const isRenewed = this.#issuedSince !== undefined && now - this.#issuedSince >= RENEWED_WITHIN_MS;
+    const hasIssuer = isIssuer() || connected().some((peer) => this.#issuers.has(peer));
+    this.#issuerAvailableSince = hasIssuer ? (this.#issuerAvailableSince ?? now) : undefined;
+    const isRenewed = this.#issuerAvailableSince !== undefined && now - this.#issuerAvailableSince >= RENEWAL_WINDOW_MS;
     return isRenewed ? 0 : CREDENTIAL_TIMES.late;
   }
 }

@@ -3,17 +3,17 @@ import { asMeshError, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
 import {
-  decodeOrgAnswer,
-  decodeOrgQuestion,
+  decodeOrgReply,
+  decodeOrgRequest,
   encodeOrgFrame,
-  type OrgAnswer,
-  type OrgQuestion,
+  type OrgReply,
+  type OrgRequest,
 } from '../../protocols/wire/org-frames.ts';
 import type { Mesh } from '../../roles/ports/links.ts';
-import { answerOnce, askOnce } from '../../roles/ports/question.ts';
+import { requestOnce, respondOnce } from '../../roles/ports/question.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { SignedCredentials } from './credentials.ts';
-import type { CredentialRecord, ListRow } from './record.ts';
+import type { CredentialRecord, RevocationListRow } from './record.ts';
 
 export interface OrgPeersParts {
   readonly mesh: Pick<Mesh, 'connected' | 'onPeer' | 'open' | 'serve'>;
@@ -27,49 +27,50 @@ export interface OrgPeersParts {
 /** Returns undefined if another issuer made the invite. */
 type EnrolHere = (request: EnrolmentRequest) => Promise<EnrolmentReply | undefined>;
 
-/** Anyone can ask with invented invites, and each one goes to every issuer. */
-const MOST_LOOKUPS = 8;
+/** Anyone can send made-up invites, and each one fans out to every issuer. */
+const MAX_CONCURRENT_LOOKUPS = 8;
 
 /**
- * Talks with the other nodes of the org about credentials: each passes new revocations on at once, and issuers find the
- * one that made an invite. Nodes of older builds do not know the protocol and are left out.
+ * The org protocol for credentials: nodes forward new revocations at once, and issuers find the one that created an
+ * invite. Nodes of older builds do not know the protocol and are skipped.
  */
 export class OrgPeers {
   readonly #parts: OrgPeersParts;
-  /** Lists that are being read, with their senders, who need not hear them again. */
+  /** Sender of each list that is being processed, so that it is not sent back. */
   readonly #senders = new Map<string, PeerId>();
   #enrolHere: EnrolHere = async () => undefined;
   #lookups = 0;
 
-  /** Serves the protocol at once. */
+  /** Registers the protocol handler immediately. */
   constructor(parts: OrgPeersParts) {
     const { mesh, record } = parts;
     this.#parts = parts;
     mesh.serve(PROTOCOLS.org, (link) =>
-      answerOnce(link, async (bytes) =>
-        encodeOrgFrame(await this.#answer(decodeOrgQuestion(bytes, link.peer), link.peer)),
+      respondOnce(link, async (bytes) =>
+        encodeOrgFrame(await this.#answer(decodeOrgRequest(bytes, link.peer), link.peer)),
       ),
     );
     mesh.onPeer((peer, isConnected) => {
-      if (isConnected) void this.#pass(record.all(), peer);
+      if (isConnected) void this.#sendRevocations(record.all(), peer);
     });
     record.onAdd((row) => {
       const sender = this.#senders.get(row.signed.list);
-      for (const peer of mesh.connected()) if (peer !== sender) void this.#pass([row], peer);
+      for (const peer of mesh.connected()) if (peer !== sender) void this.#sendRevocations([row], peer);
     });
   }
 
-  /** Answers other issuers that are asked with invites of this node. */
+  /** Serves enrolments that other issuers forward for invites of this node. */
   serveInvites(enrolHere: EnrolHere): void {
     this.#enrolHere = enrolHere;
   }
 
   /**
-   * Returns the answer of the issuer that made the invite; undefined if none of those that can be reached did.
+   * Returns the reply of the issuer that created the invite; undefined if no reachable issuer did.
    * @throws MeshError `enrolment-refused`, `overloaded`
    */
   async enrol(request: EnrolmentRequest): Promise<EnrolmentReply | undefined> {
-    if (this.#lookups >= MOST_LOOKUPS) throw new MeshError('overloaded', { reason: 'too many invites are looked up' });
+    if (this.#lookups >= MAX_CONCURRENT_LOOKUPS)
+      throw new MeshError('overloaded', { reason: 'too many invite lookups are in progress' });
     this.#lookups++;
     try {
       return await this.#askIssuers(request);
@@ -79,28 +80,28 @@ export class OrgPeers {
   }
 
   async #askIssuers(request: EnrolmentRequest): Promise<EnrolmentReply | undefined> {
-    const asked = this.#parts.issuers().map(async (peer) => {
+    const requests = this.#parts.issuers().map(async (peer) => {
       const answer = await this.#ask(peer, { type: 'enrol', request });
       if (answer?.type === 'enrolled' || answer?.type === 'refused') return answer;
       throw new MeshError('peer-unreachable', { peer, problem: 'it did not make the invite' });
     });
-    const answer = await Promise.any(asked).catch(() => undefined);
+    const answer = await Promise.any(requests).catch(() => undefined);
     if (answer?.type === 'refused') throw new MeshError('enrolment-refused', { problem: answer.problem });
     return answer?.reply;
   }
 
   /** Never rejects. */
-  async #pass(rows: readonly ListRow[], peer: PeerId): Promise<void> {
+  async #sendRevocations(rows: readonly RevocationListRow[], peer: PeerId): Promise<void> {
     for (const { signed } of rows) await this.#ask(peer, { type: 'revoked', signed });
   }
 
   /** Returns undefined if the peer does not answer. */
-  async #ask(peer: PeerId, question: OrgQuestion): Promise<OrgAnswer | undefined> {
-    const answer = await askOnce(this.#parts, PROTOCOLS.org, peer, encodeOrgFrame(question));
-    return answer && decodeOrgAnswer(answer, peer);
+  async #ask(peer: PeerId, question: OrgRequest): Promise<OrgReply | undefined> {
+    const answer = await requestOnce(this.#parts, PROTOCOLS.org, peer, encodeOrgFrame(question));
+    return answer && decodeOrgReply(answer, peer);
   }
 
-  async #answer(question: OrgQuestion, peer: PeerId): Promise<OrgAnswer> {
+  async #answer(question: OrgRequest, peer: PeerId): Promise<OrgReply> {
     if (question.type === 'revoked') {
       await this.#learn(question.signed, peer);
       return { type: 'learnt' };
@@ -114,7 +115,7 @@ export class OrgPeers {
     }
   }
 
-  async #learn(signed: ListRow['signed'], peer: PeerId): Promise<void> {
+  async #learn(signed: RevocationListRow['signed'], peer: PeerId): Promise<void> {
     this.#senders.set(signed.list, peer);
     try {
       // A node without orgs.yaml does not know the keys of other orgs, and needs none of their lists.

@@ -2,8 +2,8 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isRevocationsFile, ORG_FILES, readIssuer, readMember } from './org-files.ts';
 
-/** Returns a file in the folder that only a root key can have led to. */
-export async function orgFileIn(dir: string): Promise<string | undefined> {
+/** Returns a file in the folder that can exist only if the org has a root key. */
+export async function findOrgFile(dir: string): Promise<string | undefined> {
   const names = await readdir(dir).catch(() => []);
   const name = names.find(
     (each) => each === ORG_FILES.issuer || each === ORG_FILES.credential || isRevocationsFile(each),
@@ -11,8 +11,8 @@ export async function orgFileIn(dir: string): Promise<string | undefined> {
   return name && join(dir, name);
 }
 
-/** Returns a file of a node that shows that this org has a root key. One that cannot be read may show it. */
-export async function orgFileOfNode(
+/** Returns a file of a node that shows that this org has a root key. An unreadable file counts too. */
+export async function findNodeOrgFile(
   org: string,
   { dir, issuerFile }: { readonly dir: string; readonly issuerFile: string },
 ): Promise<string | undefined> {
@@ -21,8 +21,8 @@ export async function orgFileOfNode(
     [join(dir, ORG_FILES.credential), () => readMember(dir)],
   ] as const;
   for (const [file, read] of reads) {
-    const isThere = await stat(file).catch(() => undefined);
-    if (isThere && (await read().catch(() => ({ org })))?.org === org) return file;
+    const stats = await stat(file).catch(() => undefined);
+    if (stats && (await read().catch(() => ({ org })))?.org === org) return file;
   }
   return undefined;
 }

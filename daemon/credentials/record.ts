@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { KeyIdSchema, RevocationClaimsSchema, SignedRevocationsSchema } from '../../protocols/credential.ts';
-import { type KnownList, type Revoked, revokedBy } from '../../roles/policy/credential.ts';
-import { writeWhole } from '../config/write-file.ts';
+import { mergeRevocations, type RevocationList, type RevokedSet } from '../../roles/policy/credential.ts';
+import { writeFileAtomic } from '../config/write-file.ts';
 import { readJson } from './read-json.ts';
 
 const ListSchema = z.object({
@@ -10,7 +10,7 @@ const ListSchema = z.object({
   claims: RevocationClaimsSchema,
   signed: SignedRevocationsSchema,
 });
-export type ListRow = z.infer<typeof ListSchema>;
+export type RevocationListRow = z.infer<typeof ListSchema>;
 
 const RecordSchema = z.object({
   /** Newest time in seconds that an issuer of this node's org has signed. */
@@ -23,17 +23,17 @@ type RecordState = z.infer<typeof RecordSchema>;
 /** Name of the file in the data directory of a node. */
 export const RECORD_FILE = 'credentials.json';
 
-/** Issuers of one org whose lists are kept. An org has a few; more would let it fill the disk. */
-const KEPT_LISTS = 8;
+/** One list per signer. An org has a few issuers; without a limit it could fill the disk. */
+const MAX_LISTS_PER_ORG = 8;
 
 /** What a node must remember about credentials across restarts. */
 export class CredentialRecord {
   readonly #save: (state: RecordState) => Promise<void>;
   #newest: number;
-  #lists: readonly ListRow[];
-  #revoked = new Map<string, Revoked>();
+  #lists: readonly RevocationListRow[];
+  #revoked = new Map<string, RevokedSet>();
   #writing: Promise<void> = Promise.resolve();
-  readonly #listeners: ((row: ListRow) => void)[] = [];
+  readonly #listeners: ((row: RevocationListRow) => void)[] = [];
 
   /** @param save replaces what was saved before; resolves once it is on disk */
   constructor(save: (state: RecordState) => Promise<void>, { newest, lists }: RecordState = { newest: 0, lists: [] }) {
@@ -42,9 +42,9 @@ export class CredentialRecord {
     this.#lists = lists;
   }
 
-  /** Keeps the record in one file. @throws MeshError `file-unusable` */
+  /** Opens a record that is persisted in one file. @throws MeshError `file-unusable` */
   static async open(file: string): Promise<CredentialRecord> {
-    const save = (state: RecordState) => writeWhole(file, JSON.stringify(state));
+    const save = (state: RecordState) => writeFileAtomic(file, JSON.stringify(state));
     return new CredentialRecord(save, await readJson(file, RecordSchema));
   }
 
@@ -53,37 +53,39 @@ export class CredentialRecord {
   }
 
   /** Resolves once the time is on disk. */
-  async raise(time: number): Promise<void> {
+  async advanceTime(time: number): Promise<void> {
     if (time <= this.#newest) return;
     this.#newest = time;
     await this.#write();
   }
 
-  revoked(org: string): Revoked {
-    const known = this.#revoked.get(org) ?? revokedBy(this.lists(org));
+  revoked(org: string): RevokedSet {
+    const known = this.#revoked.get(org) ?? mergeRevocations(this.lists(org));
     this.#revoked.set(org, known);
     return known;
   }
 
   /** Calls the listener with each new list, before it is on disk. */
-  onAdd(listener: (row: ListRow) => void): void {
+  onAdd(listener: (row: RevocationListRow) => void): void {
     this.#listeners.push(listener);
   }
 
-  all(): readonly ListRow[] {
+  all(): readonly RevocationListRow[] {
     return this.#lists;
   }
 
-  lists(org: string): readonly ListRow[] {
+  lists(org: string): readonly RevocationListRow[] {
     return this.#lists.filter(({ claims }) => claims.iss === org);
   }
 
-  /** Keeps the list if it is newer than the one that its signer made before. Resolves once it is on disk. */
-  async add(row: ListRow): Promise<void> {
-    const isSame = (other: ListRow) => other.signer === row.signer && other.claims.iss === row.claims.iss;
+  /** Stores the list if it is newer than its signer's previous one. Resolves once it is on disk. */
+  async add(row: RevocationListRow): Promise<void> {
+    const isSame = (other: RevocationListRow) => other.signer === row.signer && other.claims.iss === row.claims.iss;
     if (this.#lists.some((other) => isSame(other) && other.claims.seq >= row.claims.seq)) return;
     const { iss } = row.claims;
-    const own = [row, ...this.lists(iss).filter((other) => !isSame(other))].sort(byWeight).slice(0, KEPT_LISTS);
+    const own = [row, ...this.lists(iss).filter((other) => !isSame(other))]
+      .sort(compareByPriority)
+      .slice(0, MAX_LISTS_PER_ORG);
     this.#lists = [...this.#lists.filter(({ claims }) => claims.iss !== iss), ...own];
     this.#revoked.delete(iss);
     for (const listener of this.#listeners) listener(row);
@@ -98,6 +100,6 @@ export class CredentialRecord {
 }
 
 /** The root's lists first, then the newest. */
-function byWeight(a: KnownList, b: KnownList): number {
+function compareByPriority(a: RevocationList, b: RevocationList): number {
   return Number(b.isRoot) - Number(a.isRoot) || b.claims.iat - a.claims.iat;
 }

@@ -13,7 +13,7 @@ export interface RevocationFilesParts {
 export class RevocationFiles {
   readonly #parts: RevocationFilesParts;
   readonly #accepted = new Set<string>();
-  /** Tried again each time, because a key may become known, but logged once. */
+  /** Retried on each read, because a key may become known, but logged only once. */
   readonly #refused = new Set<string>();
   readonly #files = new Set<string>();
 
@@ -21,8 +21,11 @@ export class RevocationFiles {
     this.#parts = parts;
   }
 
-  /** Returns the files found so far; undefined while a list was refused, which is worth reading again unchanged. */
-  settledFiles(): readonly string[] | undefined {
+  /**
+   * Returns the files found so far; undefined while a list is rejected, because it must be read again even if
+   * unchanged.
+   */
+  stableFiles(): readonly string[] | undefined {
     return this.#refused.isSubsetOf(this.#accepted) ? [...this.#files] : undefined;
   }
 

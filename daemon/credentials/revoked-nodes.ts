@@ -1,8 +1,8 @@
 import type { SignedRevocations } from '../../protocols/credential.ts';
-import { digestOf, type PeerId } from '../../protocols/ids.ts';
+import { computeDigest, type PeerId } from '../../protocols/ids.ts';
 import type { LoggedCredential } from '../../roles/ports/writer-credentials.ts';
 import type { CredentialRecord } from './record.ts';
-import { claimsIn } from './signatures.ts';
+import { readUnverifiedClaims } from './signatures.ts';
 
 export interface RevokedNodesParts {
   /** Holds only lists whose signatures this node has verified. */
@@ -13,7 +13,7 @@ export interface RevokedNodesParts {
 
 const DIGEST_LENGTH = 12;
 
-/** Says which nodes of this org are revoked, whether or not it requires credentials (T2). */
+/** Determines which nodes of this org are revoked, whether or not it requires credentials (T2). */
 export class RevokedNodes {
   readonly #org: string;
   readonly #parts: RevokedNodesParts;
@@ -24,7 +24,7 @@ export class RevokedNodes {
   }
 
   /** Returns a valid list that names the node itself; undefined if none does. */
-  listOf(peer: PeerId): SignedRevocations | undefined {
+  findList(peer: PeerId): SignedRevocations | undefined {
     const { record } = this.#parts;
     const { peers, issuers } = record.revoked(this.#org);
     if (!peers.has(peer)) return undefined;
@@ -35,18 +35,20 @@ export class RevokedNodes {
   /** Whether the last credential of a node is revoked. It may return with a new one. */
   hasRevokedCredential(peer: PeerId): boolean {
     const { credentials } = this.#parts.record.revoked(this.#org);
-    const shown = credentials.size > 0 ? this.#parts.lastShownBy(peer) : undefined;
-    return shown !== undefined && credentials.has(claimsIn(shown.credential)?.jti ?? '');
+    const presented = credentials.size > 0 ? this.#parts.lastShownBy(peer) : undefined;
+    return presented !== undefined && credentials.has(readUnverifiedClaims(presented.credential)?.jti ?? '');
   }
 
   /** Whether the node or its last credential is revoked. */
   has(peer: PeerId): boolean {
-    return this.listOf(peer) !== undefined || this.hasRevokedCredential(peer);
+    return this.findList(peer) !== undefined || this.hasRevokedCredential(peer);
   }
 
-  /** Returns the digest of what this node refuses, for its presence; undefined while nothing is revoked. */
+  /** Returns a digest of the revoked ids, for this node's presence; undefined while nothing is revoked. */
   digest(): string | undefined {
     const { peers, credentials } = this.#parts.record.revoked(this.#org);
-    return peers.size + credentials.size > 0 ? digestOf([...peers, ...credentials].sort(), DIGEST_LENGTH) : undefined;
+    return peers.size + credentials.size > 0
+      ? computeDigest([...peers, ...credentials].sort(), DIGEST_LENGTH)
+      : undefined;
   }
 }

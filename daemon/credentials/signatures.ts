@@ -1,9 +1,9 @@
 import type * as z from 'zod';
 import {
   CREDENTIAL_TYPES,
+  computeKeyId,
   type IssuerClaims,
   IssuerClaimsSchema,
-  keyIdOf,
   type NodeClaims,
   NodeClaimsSchema,
   type RevocationClaims,
@@ -13,78 +13,84 @@ import {
 import { isSignedBy, readJws } from './jws.ts';
 
 /** Returns the public root keys of an org; none if the org is unknown. */
-export type KeysOf = (org: string) => readonly string[];
+export type RootKeyLookup = (org: string) => readonly string[];
 
-export interface Certified {
+export interface VerifiedCertificate {
   readonly claims: IssuerClaims;
   /** Key id of the root key. */
   readonly root: string;
 }
 
-/** Returns what a root key of its org says about an issuer, or what is wrong. Times are not checked. */
-export async function openCertificate(text: string, keysOf: KeysOf): Promise<Certified | string> {
+/** Verifies an issuer certificate. Returns its claims or the reason for rejection. Times are not checked. */
+export async function verifyCertificate(text: string, keysOf: RootKeyLookup): Promise<VerifiedCertificate | string> {
   const read = readClaims(text, CREDENTIAL_TYPES.issuer, IssuerClaimsSchema);
-  if (typeof read === 'string') return `the certificate of its issuer is wrong: ${read}`;
-  const key = rootKey(read.claims.iss, read.kid, keysOf);
+  if (typeof read === 'string') return `the certificate of its issuer is invalid: ${read}`;
+  const key = findRootKey(read.claims.iss, read.kid, keysOf);
   if (typeof key === 'string') return key;
   const isSigned = await isSignedBy(text, key.key);
-  return isSigned ? { claims: read.claims, root: key.id } : 'the certificate of its issuer has a wrong signature';
+  return isSigned ? { claims: read.claims, root: key.id } : 'the certificate of its issuer has an invalid signature';
 }
 
-/** Returns what the issuer says about a node, or what is wrong. Times are not checked. */
-export async function openCredential(text: string, issuer: IssuerClaims): Promise<NodeClaims | string> {
+/**
+ * Verifies a node credential against its issuer. Returns its claims or the reason for rejection. Times are not checked.
+ */
+export async function verifyCredential(text: string, issuer: IssuerClaims): Promise<NodeClaims | string> {
   const read = readClaims(text, CREDENTIAL_TYPES.node, NodeClaimsSchema);
   if (typeof read === 'string') return read;
   return (await isSignedBy(text, issuer.key)) ? read.claims : 'it is not signed by its issuer';
 }
 
-/** Returns what is written in a credential, whoever signed it. */
-export function claimsIn(text: string): NodeClaims | undefined {
+/** Returns the claims of a credential without verifying its signature. */
+export function readUnverifiedClaims(text: string): NodeClaims | undefined {
   const read = readClaims(text, CREDENTIAL_TYPES.node, NodeClaimsSchema);
   return typeof read === 'string' ? undefined : read.claims;
 }
 
-/** Returns the key id that a certificate names, whoever signed it. */
-export function issuerIn(certificate: string): string | undefined {
+/** Returns the key id in a certificate without verifying its signature. */
+export function readUnverifiedIssuerId(certificate: string): string | undefined {
   const read = readClaims(certificate, CREDENTIAL_TYPES.issuer, IssuerClaimsSchema);
   return typeof read === 'string' ? undefined : read.claims.sub;
 }
 
-/** Returns what is written in a list of revocations, whoever signed it. */
-export function revocationsIn({ list }: SignedRevocations): RevocationClaims | undefined {
+/** Returns the claims of a revocation list without verifying its signature. */
+export function readUnverifiedRevocations({ list }: SignedRevocations): RevocationClaims | undefined {
   const read = readClaims(list, CREDENTIAL_TYPES.revocations, RevocationClaimsSchema);
   return typeof read === 'string' ? undefined : read.claims;
 }
 
-export interface OpenedList {
+export interface VerifiedRevocations {
   readonly claims: RevocationClaims;
   readonly signer: string;
   /** Undefined if the root itself signed. */
   readonly issuer: IssuerClaims | undefined;
 }
 
-/** Returns a list of revocations that an org signed, or what is wrong with it. */
-export async function openRevocations(
+/** Verifies a revocation list. Returns its claims and signer, or the reason for rejection. */
+export async function verifyRevocations(
   { list, issuer }: SignedRevocations,
-  keysOf: KeysOf,
-): Promise<OpenedList | string> {
+  keysOf: RootKeyLookup,
+): Promise<VerifiedRevocations | string> {
   const read = readClaims(list, CREDENTIAL_TYPES.revocations, RevocationClaimsSchema);
   if (typeof read === 'string') return read;
-  const certified = issuer === undefined ? undefined : await openCertificate(issuer, keysOf);
+  const certified = issuer === undefined ? undefined : await verifyCertificate(issuer, keysOf);
   if (typeof certified === 'string') return certified;
-  const root = certified ?? rootKey(read.claims.iss, read.kid, keysOf);
+  const root = certified ?? findRootKey(read.claims.iss, read.kid, keysOf);
   if (typeof root === 'string') return root;
   const signer = 'claims' in root ? { id: root.claims.sub, key: root.claims.key } : root;
   if (certified !== undefined && certified.claims.iss !== read.claims.iss) return 'its issuer belongs to another org';
-  if (!(await isSignedBy(list, signer.key))) return 'it has a wrong signature';
+  if (!(await isSignedBy(list, signer.key))) return 'it has an invalid signature';
   return { claims: read.claims, signer: signer.id, issuer: certified?.claims };
 }
 
-function rootKey(org: string, kid: string | undefined, keysOf: KeysOf): { id: string; key: string } | string {
+function findRootKey(
+  org: string,
+  kid: string | undefined,
+  keysOf: RootKeyLookup,
+): { id: string; key: string } | string {
   const keys = keysOf(org);
   if (keys.length === 0) return `the org ${org} is not known here`;
-  const key = keys.find((each) => keyIdOf(each) === kid);
-  return key === undefined ? `no known root key of ${org} signed for it` : { id: keyIdOf(key), key };
+  const key = keys.find((each) => computeKeyId(each) === kid);
+  return key === undefined ? `no known root key of ${org} signed for it` : { id: computeKeyId(key), key };
 }
 
 function readClaims<T extends z.ZodType>(text: string, type: string, schema: T) {

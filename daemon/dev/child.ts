@@ -26,7 +26,7 @@ export interface Launcher {
   readonly args: readonly string[];
 }
 
-export function ownLauncher(): Launcher {
+export function currentLauncher(): Launcher {
   return { command: process.execPath, args: [...process.execArgv, process.argv[1] ?? ''] };
 }
 
@@ -46,20 +46,20 @@ export function startChild(launcher: Launcher, options: ChildOptions): Child {
   return {
     name: options.name,
     pid: child.pid ?? -1,
-    exited: exitOf(child),
+    exited: waitForExit(child),
     signal: (signal) => {
       child.kill(signal);
     },
   };
 }
 
-async function exitOf(child: ChildProcess): Promise<number | string> {
+async function waitForExit(child: ChildProcess): Promise<number | string> {
   const [code, signal] = await once(child, 'exit');
   return code ?? signal;
 }
 
 /** Returns the last lines of a child's log, which show why it did not start. */
-export async function logTail(file: string, lines = 15): Promise<string> {
+export async function readLogTail(file: string, lines = 15): Promise<string> {
   const text = await readFile(file, 'utf8').catch(() => '');
   return text.trimEnd().split('\n').slice(-lines).join('\n');
 }

@@ -6,8 +6,8 @@ import type { StatusView } from '../../protocols/api/operator.ts';
 import { PORTS } from '../../protocols/names.ts';
 import { OperatorClient } from '../cli/client/client.ts';
 import { loadIdentity } from '../mesh/identity.ts';
-import { type Child, type Launcher, logTail, startChild } from './child.ts';
-import { configOf, type DevNode, filesOf, type PlannedNode, type Shared } from './plan.ts';
+import { type Child, type Launcher, readLogTail, startChild } from './child.ts';
+import { buildNodeConfig, type DevNode, nodeFilePaths, type PlannedNode, type SharedNodeSettings } from './plan.ts';
 import { pickPort } from './ports.ts';
 
 export interface DevMeshOptions {
@@ -23,10 +23,10 @@ export interface DevMeshOptions {
 }
 
 /**
- * Time limit for the start, generous for a busy machine. A healthy mesh takes a few seconds, and a node that ends is
- * noticed immediately.
+ * Startup timeout, generous for a busy machine. A healthy mesh takes a few seconds, and a node that exits is noticed
+ * immediately.
  */
-const READY_MS = 180_000;
+const READY_TIMEOUT_MS = 180_000;
 const POLL_MS = 50;
 
 /** A mesh of daemons on loopback, each a separate process with its own data directory. */
@@ -52,7 +52,7 @@ export class DevMesh {
     const nodes: PlannedNode[] = [];
     for (const node of options.nodes) nodes.push(await planNode(node, options));
     for (const node of nodes) {
-      await writeFile(filesOf(node.dir).config, JSON.stringify(configOf(node, nodes, shared), null, 2), {
+      await writeFile(nodeFilePaths(node.dir).config, JSON.stringify(buildNodeConfig(node, nodes, shared), null, 2), {
         mode: 0o600,
       });
     }
@@ -67,8 +67,8 @@ export class DevMesh {
   start(name: string, env: Readonly<Record<string, string>> = {}): Child {
     const { launcher } = this.#options;
     const { dir, dashboardPort } = this.node(name);
-    const files = filesOf(dir);
-    // A variable, because builds without a dashboard refuse a key that they do not know.
+    const files = nodeFilePaths(dir);
+    // Passed as an environment variable, because builds without a dashboard reject the unknown key.
     const dashboard = dashboardPort === undefined ? {} : { MINDMESH_DASHBOARD_LISTEN_PORT: String(dashboardPort) };
     const child = startChild(launcher, {
       name,
@@ -91,15 +91,15 @@ export class DevMesh {
    * Resolves when every node is ready and sees all others as ready. `onProgress` is called with the current number of
    * such nodes.
    */
-  async ready(onProgress: (count: number) => void = () => undefined): Promise<void> {
-    const deadline = performance.now() + READY_MS;
+  async waitUntilReady(onProgress: (count: number) => void = () => undefined): Promise<void> {
+    const deadline = performance.now() + READY_TIMEOUT_MS;
     for (;;) {
       const joined = (await Promise.all(this.nodes.map((node) => this.#isJoined(node)))).filter(Boolean).length;
       onProgress(joined);
       if (joined === this.nodes.length) return;
-      await this.#failIfGone();
+      await this.#assertNoneExited();
       if (performance.now() > deadline)
-        throw new Error(`only ${joined} of ${this.nodes.length} nodes joined in ${READY_MS} ms`);
+        throw new Error(`only ${joined} of ${this.nodes.length} nodes joined in ${READY_TIMEOUT_MS} ms`);
       await delay(POLL_MS);
     }
   }
@@ -109,22 +109,22 @@ export class DevMesh {
     return status?.ready === true && status.peers.ready === this.nodes.length - 1;
   }
 
-  async #failIfGone(): Promise<void> {
+  async #assertNoneExited(): Promise<void> {
     for (const node of this.nodes) {
       if (this.#children.has(node.name)) continue;
       throw new Error(
-        `${node.name} ended before it was ready; its log ends with\n${await logTail(filesOf(node.dir).log)}`,
+        `${node.name} ended before it was ready; its log ends with\n${await readLogTail(nodeFilePaths(node.dir).log)}`,
       );
     }
   }
 
   /** Name of a node → its socket. */
   get sockets(): Record<string, string> {
-    return Object.fromEntries(this.nodes.map((node) => [node.name, filesOf(node.dir).socket]));
+    return Object.fromEntries(this.nodes.map((node) => [node.name, nodeFilePaths(node.dir).socket]));
   }
 
   client(name: string): OperatorClient {
-    return new OperatorClient(filesOf(this.node(name).dir).socket);
+    return new OperatorClient(nodeFilePaths(this.node(name).dir).socket);
   }
 
   status(name: string): Promise<StatusView> {
@@ -149,15 +149,15 @@ export class DevMesh {
   async stop(graceMs = 30_000): Promise<void> {
     const children = [...this.#children.values()];
     for (const child of children) child.signal('SIGTERM');
-    const kill = setTimeout(() => {
+    const killTimer = setTimeout(() => {
       for (const child of children) child.signal('SIGKILL');
     }, graceMs);
     await Promise.all(children.map((child) => child.exited));
-    clearTimeout(kill);
+    clearTimeout(killTimer);
   }
 }
 
-async function writeSecrets(options: DevMeshOptions, token: string, secret: string): Promise<Shared> {
+async function writeSecrets(options: DevMeshOptions, token: string, secret: string): Promise<SharedNodeSettings> {
   await mkdir(options.dir, { recursive: true, mode: 0o700 });
   const tokenFile = join(options.dir, 'token');
   const secretFile = join(options.dir, 'webhook-secret');
@@ -168,7 +168,7 @@ async function writeSecrets(options: DevMeshOptions, token: string, secret: stri
 
 async function planNode(node: DevNode, options: DevMeshOptions): Promise<PlannedNode> {
   const dir = join(options.dir, node.name);
-  const files = filesOf(dir);
+  const files = nodeFilePaths(dir);
   await mkdir(files.data, { recursive: true, mode: 0o700 });
   const { identity } = await loadIdentity(files.key);
   return {

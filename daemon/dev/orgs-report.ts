@@ -1,30 +1,31 @@
 import { join } from 'node:path';
-import { type DevReport, reportOf } from './report.ts';
-import { type OrgsShown, POLICY, type TwoOrgs } from './two-orgs.ts';
+import { buildDevReport, type DevReport } from './report.ts';
+import { type OrgsDemoResult, POLICY_FILE_NAME, type TwoOrgs } from './two-orgs.ts';
 
 /** Printed by `--orgs 2 --json` on one line: the first organisation as without `--orgs`, and what the other did. */
 export interface OrgsReport extends DevReport {
   /** Policies of both organisations. */
   readonly policies: { readonly acme: string; readonly globex: string };
   /** Absent without sample events. */
-  readonly shown?: OrgsShown;
+  readonly shown?: OrgsDemoResult;
 }
 
-export async function orgsReportOf({ acme, globex }: TwoOrgs, dir: string, shown?: OrgsShown): Promise<OrgsReport> {
-  const report = await reportOf(acme, dir);
+export async function buildOrgsReport(
+  { acme, globex }: TwoOrgs,
+  dir: string,
+  shown?: OrgsDemoResult,
+): Promise<OrgsReport> {
+  const report = await buildDevReport(acme, dir);
   return {
     ...report,
     sockets: { ...report.sockets, ...globex.sockets },
     pids: { ...report.pids, ...globex.pids },
-    policies: { acme: join(dir, 'acme', POLICY), globex: join(dir, 'globex', POLICY) },
+    policies: { acme: join(dir, 'acme', POLICY_FILE_NAME), globex: join(dir, 'globex', POLICY_FILE_NAME) },
     ...(shown && { shown }),
   };
 }
 
-/**
- * Renders the report for people.
- * @param command calls the CLI from here
- */
+/** Renders the human-readable report. @param command how to invoke the CLI from here */
 export function renderOrgs({ policies, shown, dir, dashboard }: OrgsReport, command: string): string {
   const lines = [
     '\nTwo organisations are up: acme, and globex, which lends it a general.',

@@ -15,10 +15,10 @@ export interface DevNode {
 
 /** Two clusters, so that a broadcast has two targets. Together they offer all thirteen generals. */
 export const DEV_NODES: readonly DevNode[] = [
-  node('aggregator', 'aggregator', 'prod-us', 8086),
-  node('orchestrator', 'orchestrator', 'prod-us', 8090),
-  node('reviewers', 'general', 'prod-us', 8080, ['code-review', 'architecture', 'security', 'quality-assurance']),
-  node('operators', 'general', 'prod-us', 8081, [
+  defineNode('aggregator', 'aggregator', 'prod-us', 8086),
+  defineNode('orchestrator', 'orchestrator', 'prod-us', 8090),
+  defineNode('reviewers', 'general', 'prod-us', 8080, ['code-review', 'architecture', 'security', 'quality-assurance']),
+  defineNode('operators', 'general', 'prod-us', 8081, [
     'deployment',
     'metrics',
     'analytics',
@@ -26,7 +26,13 @@ export const DEV_NODES: readonly DevNode[] = [
     'priority',
     'general-purpose',
   ]),
-  node('builders', 'general', 'dev', 8082, ['code-review', 'security', 'documentation', 'product-owner', 'developer']),
+  defineNode('builders', 'general', 'dev', 8082, [
+    'code-review',
+    'security',
+    'documentation',
+    'product-owner',
+    'developer',
+  ]),
 ];
 
 /**
@@ -34,17 +40,17 @@ export const DEV_NODES: readonly DevNode[] = [
  */
 export const ORGS = {
   acme: [
-    node('aggregator', 'aggregator', 'prod-us', 8086),
-    node('orchestrator', 'orchestrator', 'prod-us', 8090),
-    node('reviewers', 'general', 'prod-us', 8080, ['code-review']),
+    defineNode('aggregator', 'aggregator', 'prod-us', 8086),
+    defineNode('orchestrator', 'orchestrator', 'prod-us', 8090),
+    defineNode('reviewers', 'general', 'prod-us', 8080, ['code-review']),
   ],
   globex: [
-    node('globex-orchestrator', 'orchestrator', 'prod-eu', 8091),
-    node('globex-reviewers', 'general', 'prod-eu', 8083, ['security']),
+    defineNode('globex-orchestrator', 'orchestrator', 'prod-eu', 8091),
+    defineNode('globex-reviewers', 'general', 'prod-eu', 8083, ['security']),
   ],
 } as const satisfies Readonly<Record<string, readonly DevNode[]>>;
 
-function node(
+function defineNode(
   name: string,
   role: RoleName,
   cluster: string,
@@ -65,14 +71,14 @@ export interface PlannedNode extends DevNode {
   readonly dashboardPort?: number;
 }
 
-export interface Shared {
+export interface SharedNodeSettings {
   readonly tokenFile: string;
   readonly secretFile: string;
   /** Merged into every node's configuration. */
   readonly overrides?: Readonly<Record<string, unknown>>;
 }
 
-export const filesOf = (dir: string) => ({
+export const nodeFilePaths = (dir: string) => ({
   config: join(dir, 'mindmesh.yaml'),
   key: join(dir, 'data', 'node.key'),
   data: join(dir, 'data'),
@@ -81,8 +87,12 @@ export const filesOf = (dir: string) => ({
 });
 
 /** Returns the configuration of one node, with the other nodes as its static list of peers. */
-export function configOf(self: PlannedNode, all: readonly PlannedNode[], shared: Shared): Record<string, unknown> {
-  const files = filesOf(self.dir);
+export function buildNodeConfig(
+  self: PlannedNode,
+  all: readonly PlannedNode[],
+  shared: SharedNodeSettings,
+): Record<string, unknown> {
+  const files = nodeFilePaths(self.dir);
   const config = {
     node: {
       name: self.name,
@@ -94,7 +104,7 @@ export function configOf(self: PlannedNode, all: readonly PlannedNode[], shared:
       socket: files.socket,
       ballast: 0,
     },
-    mesh: { host: '127.0.0.1', port: self.meshPort, peers: all.filter((other) => other !== self).map(peerEntry) },
+    mesh: { host: '127.0.0.1', port: self.meshPort, peers: all.filter((other) => other !== self).map(toPeerEntry) },
     http: {
       host: '127.0.0.1',
       [self.role]: { port: self.httpPort },
@@ -103,24 +113,24 @@ export function configOf(self: PlannedNode, all: readonly PlannedNode[], shared:
     // The nodes share the disk of a workstation, which may be fuller than a server's.
     ingest: {
       minFreeShare: 0,
-      ...(self.role === 'aggregator' && eachSource({ secrets: [{ file: shared.secretFile }] })),
+      ...(self.role === 'aggregator' && applyToSources({ secrets: [{ file: shared.secretFile }] })),
     },
     // Without a model, the sample still shows what a general's answer looks like.
     ...(self.role === 'general' && { generals: self.generals, effects: { offline: 'all' } }),
   };
-  return overlay(config, shared.overrides ?? {});
+  return deepMerge(config, shared.overrides ?? {});
 }
 
-function eachSource(settings: object): Readonly<Record<string, unknown>> {
+function applyToSources(settings: object): Readonly<Record<string, unknown>> {
   return Object.fromEntries(SOURCES.map((source) => [source, settings]));
 }
 
 type Tree = Readonly<Record<string, unknown>>;
 
-function overlay(base: Tree, over: Tree): Record<string, unknown> {
-  const merged = Object.entries(over).map(([key, value]) => {
-    const below = base[key];
-    return [key, isTree(below) && isTree(value) ? overlay(below, value) : value] as const;
+function deepMerge(base: Tree, overrides: Tree): Record<string, unknown> {
+  const merged = Object.entries(overrides).map(([key, value]) => {
+    const existing = base[key];
+    return [key, isTree(existing) && isTree(value) ? deepMerge(existing, value) : value] as const;
   });
   return { ...base, ...Object.fromEntries(merged) };
 }
@@ -129,6 +139,6 @@ function isTree(value: unknown): value is Tree {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-function peerEntry(other: PlannedNode): Record<string, unknown> {
+function toPeerEntry(other: PlannedNode): Record<string, unknown> {
   return { name: other.name, peer: other.peer, addresses: [`/ip4/127.0.0.1/tcp/${other.meshPort}`] };
 }

@@ -10,7 +10,7 @@ export interface DevReport {
   readonly token: string;
   readonly aggregator: { readonly url: string; readonly secret: string };
   readonly orchestrator: { readonly url: string };
-  /** `link` signs a browser in, once. */
+  /** `link` is a single-use sign-in link. */
   readonly dashboard: { readonly url: string; readonly link: string };
   readonly generals: readonly { readonly name: string; readonly url: string }[];
   readonly sockets: Readonly<Record<string, string>>;
@@ -18,33 +18,30 @@ export interface DevReport {
   readonly sampleEventId?: string;
 }
 
-export async function reportOf(mesh: DevMesh, dir: string, sampleEventId?: string): Promise<DevReport> {
-  const of = (role: string) => mesh.nodes.filter((node) => node.role === role);
-  const url = (role: string) => mesh.url(of(role)[0]?.name ?? role);
+export async function buildDevReport(mesh: DevMesh, dir: string, sampleEventId?: string): Promise<DevReport> {
+  const nodesWithRole = (role: string) => mesh.nodes.filter((node) => node.role === role);
+  const url = (role: string) => mesh.url(nodesWithRole(role)[0]?.name ?? role);
   return {
     ready: true,
     dir,
     token: mesh.token,
     aggregator: { url: url('aggregator'), secret: mesh.secret },
     orchestrator: { url: url('orchestrator') },
-    dashboard: await dashboardOf(mesh),
-    generals: of('general').map(({ name }) => ({ name, url: mesh.url(name) })),
+    dashboard: await getDashboardLinks(mesh),
+    generals: nodesWithRole('general').map(({ name }) => ({ name, url: mesh.url(name) })),
     sockets: mesh.sockets,
     pids: mesh.pids,
     ...(sampleEventId !== undefined && { sampleEventId }),
   };
 }
 
-async function dashboardOf(mesh: DevMesh): Promise<DevReport['dashboard']> {
+async function getDashboardLinks(mesh: DevMesh): Promise<DevReport['dashboard']> {
   const { name = '', dashboardPort } = mesh.nodes.find(({ role }) => role === 'orchestrator') ?? {};
   const { url: link } = await mesh.client(name).signInLink();
   return { url: `http://127.0.0.1:${dashboardPort}`, link };
 }
 
-/**
- * Renders the report for people.
- * @param command calls the CLI from here
- */
+/** Renders the human-readable report. @param command how to invoke the CLI from here */
 export function renderReport(report: DevReport, sample: ExplainView | undefined, command: string): string {
   const rows: [string, string][] = [
     ['dashboard', report.dashboard.link],
@@ -58,12 +55,16 @@ export function renderReport(report: DevReport, sample: ExplainView | undefined,
   ];
   const width = Math.max(...rows.map(([label]) => label.length));
   const lines = rows.map(([label, value]) => `  ${label.padEnd(width)}  ${value}`);
-  return [`\n${Object.keys(report.pids).length} nodes are up.`, ...lines, '', ...sampleLines(sample, command), ''].join(
-    '\n',
-  );
+  return [
+    `\n${Object.keys(report.pids).length} nodes are up.`,
+    ...lines,
+    '',
+    ...formatSample(sample, command),
+    '',
+  ].join('\n');
 }
 
-function sampleLines(sample: ExplainView | undefined, command: string): string[] {
+function formatSample(sample: ExplainView | undefined, command: string): string[] {
   if (sample === undefined) return [`Try: ${command} status`, 'Stop with ctrl-C.'];
   const done = sample.tasks.filter(({ state }) => state === 'done').length;
   return [

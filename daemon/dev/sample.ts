@@ -3,26 +3,23 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ExplainView } from '../../protocols/api/operator.ts';
-import { type EventId, eventIdOf } from '../../protocols/ids.ts';
+import { buildEventId, type EventId } from '../../protocols/ids.ts';
 import type { DevMesh } from './mesh.ts';
 
-const FILE = join(import.meta.dirname, '../../templates/samples/pull-request-opened.json');
+const SAMPLE_FILE = join(import.meta.dirname, '../../templates/samples/pull-request-opened.json');
 
-/** Time limit for the generals' answers. The addresses are then shown anyway, because a model may be slow. */
-const ANSWER_MS = 8_000;
+/** Timeout for the generals' answers. The addresses are then shown anyway, because a model may be slow. */
+const ANSWER_TIMEOUT_MS = 8_000;
 const POLL_MS = 50;
 
 type Payload = Readonly<Record<string, unknown>>;
 
-/**
- * Sends a pull request event as GitHub would: signed, with a new delivery id.
- * @param changed returns another payload for it
- */
+/** Sends a pull request event as GitHub would: signed, with a new delivery id. @param transform modifies the payload */
 export async function sendSample(
   mesh: DevMesh,
-  changed: (payload: Payload) => Payload = (payload) => payload,
+  transform: (payload: Payload) => Payload = (payload) => payload,
 ): Promise<EventId> {
-  const body = JSON.stringify(changed(JSON.parse(await readFile(FILE, 'utf8'))));
+  const body = JSON.stringify(transform(JSON.parse(await readFile(SAMPLE_FILE, 'utf8'))));
   const delivery = randomUUID();
   const signature = createHmac('sha256', mesh.secret).update(body).digest('hex');
   const response = await fetch(`${mesh.url('aggregator')}/webhook/github`, {
@@ -36,22 +33,22 @@ export async function sendSample(
     },
   });
   if (response.status !== 202) throw new Error(`the sample was answered ${response.status}: ${await response.text()}`);
-  return eventIdOf('github', delivery);
+  return buildEventId('github', delivery);
 }
 
-/** Returns the event's story once every general has answered, or as far as it is known at the time limit. */
+/** Polls the event's explanation until it is settled; on timeout, returns what is known so far. */
 export async function followEvent(
   mesh: DevMesh,
   eventId: EventId,
-  withinMs = ANSWER_MS,
+  timeoutMs = ANSWER_TIMEOUT_MS,
 ): Promise<ExplainView | undefined> {
-  const deadline = performance.now() + withinMs;
+  const deadline = performance.now() + timeoutMs;
   for (;;) {
-    const story = await mesh
+    const view = await mesh
       .client('orchestrator')
       .explain(eventId)
       .catch(() => undefined);
-    if (story?.settled !== undefined || performance.now() > deadline) return story;
+    if (view?.settled !== undefined || performance.now() > deadline) return view;
     await delay(POLL_MS);
   }
 }

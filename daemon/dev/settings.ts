@@ -2,20 +2,20 @@ import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { asMeshError } from '../../protocols/errors.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
-import { isRecord, setAt, valueAt } from '../../protocols/settings/tree.ts';
+import { getAtPath, isRecord, setAtPath } from '../../protocols/settings/tree.ts';
 import { type Config, SECTIONS } from '../config/config.ts';
 import { parseConfig } from '../config/document.ts';
-import { FILES } from '../config/files.ts';
+import { REAL_FILE_SYSTEM } from '../config/files.ts';
 import { loadConfig, loadSettings } from '../config/load.ts';
-import { withHome } from '../config/path-variables.ts';
-import { homeOf, pathFrom } from '../config/paths.ts';
-import type { Surroundings } from '../config/section.ts';
+import { expandHomeVariable } from '../config/path-variables.ts';
+import { getHomeDir, resolveUserPath } from '../config/paths.ts';
+import type { ProcessContext } from '../config/section.ts';
 
 /**
- * The keys that the dev mesh takes from its user. Others would turn its nodes into the same one, or let them write
- * outside the mesh: effects, runs, notices, and an App, whose missed deliveries they would ask for.
+ * The keys that the dev mesh takes from the user's configuration. Others would give its nodes one identity, or let them
+ * write outside the mesh: effects, runs, notices, and an App, whose missed deliveries they would request.
  */
-const TAKEN = [
+const ALLOWED_KEYS = [
   'model',
   'embeddings',
   'routes',
@@ -32,20 +32,29 @@ export interface DevSettings {
   readonly env: Readonly<Record<string, string>>;
   /** Merged into every node's configuration. */
   readonly overrides: Readonly<Record<string, unknown>>;
-  /** Tell what is used and what is not. */
+  /** Messages about which settings are used and which are ignored. */
   readonly notes: readonly string[];
 }
 
 /**
- * Returns what the nodes of a dev mesh get from the variables and a file.
- * @throws MeshError `config-unreadable`, `config-invalid`, or of a secret
+ * Returns the settings of a dev mesh, from the environment and a file.
+ * @throws MeshError `config-unreadable`, `config-invalid`, or the error of a secret
  */
-export async function devSettings(file: string | undefined, around: Surroundings): Promise<DevSettings> {
-  const { overrides, ignored } = file === undefined ? { overrides: {}, ignored: [] } : await readTaken(file, around);
-  const notes = ignored.length === 0 ? [] : [`not used in a mesh for trying things out: ${ignored.join(', ')}`];
-  const env = clearedBut(['model', 'log', 'github', ...(file === undefined ? [] : ['embeddings', 'routing'])]);
+export async function loadDevSettings(file: string | undefined, surroundings: ProcessContext): Promise<DevSettings> {
+  const { overrides, ignored } =
+    file === undefined ? { overrides: {}, ignored: [] } : await readAllowedSettings(file, surroundings);
+  const notes = ignored.length === 0 ? [] : [`ignored in a dev mesh: ${ignored.join(', ')}`];
+  const env = clearVariablesExcept([
+    'model',
+    'log',
+    'github',
+    ...(file === undefined ? [] : ['embeddings', 'routing']),
+  ]);
   try {
-    const { github } = await configWith(overrides, { cwd: around.cwd, env: { ...around.env, ...env } });
+    const { github } = await loadConfigWithOverrides(overrides, {
+      cwd: surroundings.cwd,
+      env: { ...surroundings.env, ...env },
+    });
     if (github.token === undefined) return { env, overrides, notes };
     const reads = `generals read ${github.baseUrl} with ${github.token.origin}, and write nothing`;
     // Rules then look at the diff, instead of describing the event.
@@ -59,45 +68,50 @@ export async function devSettings(file: string | undefined, around: Surroundings
 
 /** For a mesh that does not read GitHub. */
 export function withoutGithub(...notes: string[]): DevSettings {
-  return { env: clearedBut(['model', 'log']), overrides: {}, notes };
+  return { env: clearVariablesExcept(['model', 'log']), overrides: {}, notes };
 }
 
 /** Reads the secrets here, which gives one clear error instead of the logs of five nodes that did not start. */
-async function configWith(overrides: object, around: Surroundings): Promise<Config> {
-  // No such file is written. Its folder is short, because the default socket below it has to fit.
+async function loadConfigWithOverrides(overrides: object, surroundings: ProcessContext): Promise<Config> {
+  // A virtual file, never written. Its path is short, because the default socket path below it is limited in length.
   const file = resolve('/mindmesh-dev/mindmesh.yaml');
-  const read = async (path: string) => (path === file ? Buffer.from(JSON.stringify(overrides)) : FILES.read(path));
-  return (await loadConfig({ ...around, file, files: { ...FILES, read } })).config;
+  const read = async (path: string) =>
+    path === file ? Buffer.from(JSON.stringify(overrides)) : REAL_FILE_SYSTEM.read(path);
+  return (await loadConfig({ ...surroundings, file, files: { ...REAL_FILE_SYSTEM, read } })).config;
 }
 
-function clearedBut(shared: readonly string[]): Record<string, string> {
-  const own = SECTIONS.filter(({ name }) => !shared.includes(name)).flatMap(({ variables }) => variables);
-  return Object.fromEntries(own.map(({ name }) => [name, '']));
+function clearVariablesExcept(shared: readonly string[]): Record<string, string> {
+  const cleared = SECTIONS.filter(({ name }) => !shared.includes(name)).flatMap(({ variables }) => variables);
+  return Object.fromEntries(cleared.map(({ name }) => [name, '']));
 }
 
-async function readTaken(named: string, around: Surroundings) {
-  const { file = named, settings } = await loadSettings({ ...around, file: named });
+async function readAllowedSettings(requestedFile: string, surroundings: ProcessContext) {
+  const { file = requestedFile, settings } = await loadSettings({ ...surroundings, file: requestedFile });
   const { value } = parseConfig(decodeText(await readFile(file)), file);
-  const [folder, home] = [dirname(file), homeOf(around.env)];
-  const absolute = (path: string) => withHome(pathFrom(folder, path, home), [folder], home);
+  const [folder, home] = [dirname(file), getHomeDir(surroundings.env)];
+  const toAbsolute = (path: string) => expandHomeVariable(resolveUserPath(folder, path, home), [folder], home);
   const overrides: Record<string, unknown> = {};
-  for (const key of TAKEN) {
+  for (const key of ALLOWED_KEYS) {
     const path = key.split('.');
-    const given = valueAt(value, path) ?? undefined;
-    if (given === undefined) continue;
-    setAt(overrides, path, key === 'node.generalsDir' ? settings.node.generalsDir : withFiles(given, absolute));
+    const configured = getAtPath(value, path) ?? undefined;
+    if (configured === undefined) continue;
+    setAtPath(
+      overrides,
+      path,
+      key === 'node.generalsDir' ? settings.node.generalsDir : resolveFilePaths(configured, toAbsolute),
+    );
   }
-  const keys = Object.entries(value).flatMap(([name, below]) => {
-    const isSplit = isRecord(below) && TAKEN.some((key) => key.startsWith(`${name}.`));
-    return isSplit ? Object.keys(below).map((key) => `${name}.${key}`) : [name];
+  const keys = Object.entries(value).flatMap(([name, child]) => {
+    const isSplit = isRecord(child) && ALLOWED_KEYS.some((key) => key.startsWith(`${name}.`));
+    return isSplit ? Object.keys(child).map((key) => `${name}.${key}`) : [name];
   });
-  return { overrides, ignored: keys.filter((key) => !TAKEN.includes(key)) };
+  return { overrides, ignored: keys.filter((key) => !ALLOWED_KEYS.includes(key)) };
 }
 
 /** The nodes have their configurations in other folders, so the files of secrets need absolute paths. */
-function withFiles(value: unknown, absolute: (path: string) => string): unknown {
-  if (Array.isArray(value)) return value.map((each) => withFiles(each, absolute));
+function resolveFilePaths(value: unknown, toAbsolute: (path: string) => string): unknown {
+  if (Array.isArray(value)) return value.map((each) => resolveFilePaths(each, toAbsolute));
   if (!isRecord(value)) return value;
-  if (typeof value.file === 'string') return { ...value, file: absolute(value.file) };
-  return Object.fromEntries(Object.entries(value).map(([key, below]) => [key, withFiles(below, absolute)]));
+  if (typeof value.file === 'string') return { ...value, file: toAbsolute(value.file) };
+  return Object.fromEntries(Object.entries(value).map(([key, child]) => [key, resolveFilePaths(child, toAbsolute)]));
 }

@@ -2,12 +2,12 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { hasCode } from '../../protocols/errors.ts';
-import { type EventId, eventIdOf } from '../../protocols/ids.ts';
+import { buildEventId, type EventId } from '../../protocols/ids.ts';
 import { lentEventId } from '../../protocols/lent-work.ts';
 import { ORG_FILES, writeOrgFile } from '../credentials/org-files.ts';
-import { createOrg, memberOf, replaceIssuer, usableIssuer } from '../credentials/org-folder.ts';
+import { createOrg, issueMemberFile, loadValidIssuer, replaceIssuer } from '../credentials/org-folder.ts';
 import { DevMesh, type DevMeshOptions } from './mesh.ts';
-import { filesOf, ORGS } from './plan.ts';
+import { nodeFilePaths, ORGS } from './plan.ts';
 import { pickPort } from './ports.ts';
 import { followEvent, sendSample } from './sample.ts';
 
@@ -17,33 +17,33 @@ export interface TwoOrgs {
   readonly globex: DevMesh;
 }
 
-type Common = Pick<DevMeshOptions, 'dir' | 'preferPorts' | 'launcher' | 'env'>;
+type CommonMeshOptions = Pick<DevMeshOptions, 'dir' | 'preferPorts' | 'launcher' | 'env'>;
 
 /** As in the default of `mesh.network`. Orgs that work together use one network. */
 const NETWORK = 'mindmesh';
-export const POLICY = 'orgs.yaml';
+export const POLICY_FILE_NAME = 'orgs.yaml';
 
 /** Creates both orgs with their keys, credentials and policies in the folder, but starts nothing. */
-export async function prepareTwoOrgs(common: Common): Promise<TwoOrgs> {
+export async function prepareTwoOrgs(common: CommonMeshOptions): Promise<TwoOrgs> {
   const borders = { acme: await pickPort(), globex: await pickPort() };
   const [acme, globex] = [
     await prepareOrg('acme', borders.acme, common),
     await prepareOrg('globex', borders.globex, common),
   ];
-  await writeFile(join(common.dir, 'acme', POLICY), acmePolicy(globex.key, borders.globex));
-  await writeFile(join(common.dir, 'globex', POLICY), globexPolicy(acme.key));
+  await writeFile(join(common.dir, 'acme', POLICY_FILE_NAME), renderAcmePolicy(globex.key, borders.globex));
+  await writeFile(join(common.dir, 'globex', POLICY_FILE_NAME), renderGlobexPolicy(acme.key));
   return { acme: acme.mesh, globex: globex.mesh };
 }
 
 async function prepareOrg(
   org: keyof TwoOrgs,
   borderPort: number,
-  common: Common,
+  common: CommonMeshOptions,
 ): Promise<{ readonly mesh: DevMesh; readonly key: string }> {
   const dir = join(common.dir, org);
   const overrides = {
     node: { org },
-    org: { policyFile: join(dir, POLICY) },
+    org: { policyFile: join(dir, POLICY_FILE_NAME) },
     border: { host: '127.0.0.1', port: borderPort },
     routing: { defaults: false, unrouted: UNROUTED[org] },
     routes: ROUTES[org],
@@ -56,11 +56,11 @@ async function prepareOrg(
     if (hasCode(error, 'file-exists')) return replaceIssuer(keys, now);
     throw error;
   });
-  const issuer = await usableIssuer(keys, issuerFile, now);
+  const issuer = await loadValidIssuer(keys, issuerFile, now);
   for (const { role, peer, cluster, dir: home } of mesh.nodes) {
     if (role !== 'orchestrator') continue;
-    const member = await memberOf(issuer, { sub: peer, roles: [role], cluster, generals: ['*'] }, { now });
-    await writeOrgFile(join(filesOf(home).data, 'org', ORG_FILES.credential), member);
+    const member = await issueMemberFile(issuer, { sub: peer, roles: [role], cluster, generals: ['*'] }, { now });
+    await writeOrgFile(join(nodeFilePaths(home).data, 'org', ORG_FILES.credential), member);
   }
   return { mesh, key };
 }
@@ -77,7 +77,7 @@ const ROUTES = {
   globex: [],
 } as const;
 
-function acmePolicy(key: string, port: number): string {
+function renderAcmePolicy(key: string, port: number): string {
   return `# What acme shares with other organisations, and what it does for them.
 orgs:
   globex:
@@ -95,7 +95,7 @@ tests:
 `;
 }
 
-function globexPolicy(key: string): string {
+function renderGlobexPolicy(key: string): string {
   return `# What globex does for other organisations. It calls none of them.
 orgs:
   acme:
@@ -114,30 +114,31 @@ tests:
 }
 
 /** What happened to the two events of acme. */
-export interface OrgsShown {
+export interface OrgsDemoResult {
   /** The event that globex answered, and the event that it became there. */
   readonly answered: { readonly event: EventId; readonly atGlobex: EventId };
   readonly refused: { readonly event: EventId; readonly reason: string };
 }
 
 /** Sends two events to acme: one that globex answers, and one that it refuses. */
-export async function showTwoOrgs({ acme }: TwoOrgs): Promise<OrgsShown> {
+export async function runTwoOrgsDemo({ acme }: TwoOrgs): Promise<OrgsDemoResult> {
   const opened = await sendSample(acme);
   const closed = await sendSample(acme, (payload) => ({ ...payload, action: 'closed' }));
-  const answer = await settled(acme, opened);
-  const refusal = await settled(acme, closed);
+  const answer = await waitUntilSettled(acme, opened);
+  const refusal = await waitUntilSettled(acme, closed);
   const lentBy = answer.tasks.map(({ result }) => result?.lentBy).find((each) => each !== undefined);
   const errors = refusal.tasks.flatMap(({ attempts }) => attempts.map(({ error = '' }) => error));
   const reason = errors.at(-1)?.replace('org-refused: ', '') ?? '';
-  const atGlobex = lentBy === undefined ? eventIdOf('org-acme', 'none') : lentEventId('acme', lentBy.task);
+  const atGlobex = lentBy === undefined ? buildEventId('org-acme', 'none') : lentEventId('acme', lentBy.task);
   return { answered: { event: opened, atGlobex }, refused: { event: closed, reason } };
 }
 
 /** The first answer needs the connection between the orgs, and perhaps a model. */
-const ANSWER_MS = 60_000;
+const SETTLE_TIMEOUT_MS = 60_000;
 
-async function settled(mesh: DevMesh, eventId: EventId): Promise<ExplainView> {
-  const story = await followEvent(mesh, eventId, ANSWER_MS);
-  if (story?.settled === undefined) throw new Error(`the event ${eventId} was not finished within ${ANSWER_MS} ms`);
-  return story;
+async function waitUntilSettled(mesh: DevMesh, eventId: EventId): Promise<ExplainView> {
+  const view = await followEvent(mesh, eventId, SETTLE_TIMEOUT_MS);
+  if (view?.settled === undefined)
+    throw new Error(`the event ${eventId} was not finished within ${SETTLE_TIMEOUT_MS} ms`);
+  return view;
 }

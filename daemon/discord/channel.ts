@@ -14,7 +14,7 @@ export async function createDiscordChannel(
     return { text: 'notices are switched on, but there is no token to post them', fix };
   }
   // Few nodes need Discord's package.
-  const { discordNotices } = await import('./notice-effect.ts');
-  const adapter = discordNotices({ baseUrl, token }, clock);
+  const { createDiscordNotices } = await import('./notice-effect.ts');
+  const adapter = createDiscordNotices({ baseUrl, token }, clock);
   return { effect: 'notice', kinds: events, target: { channel: channelId ?? channel }, adapter };
 }

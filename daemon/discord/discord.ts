@@ -1,6 +1,6 @@
 import { DiscordAPIError, RateLimitError, REST } from '@discordjs/rest';
 import type * as z from 'zod';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Secret } from '../config/secret.ts';
 
@@ -19,7 +19,7 @@ export interface DiscordCall {
   readonly signal: AbortSignal;
 }
 
-/** Time limit for one request. The caller retries after that. */
+/** Request timeout. Retrying is up to the caller. */
 const TIMEOUT_MS = 15_000;
 
 /** Client of Discord's REST API, version 10, for a bot. https://discord.com/developers/docs/reference */
@@ -28,8 +28,8 @@ export class Discord {
   readonly #token: Secret;
   readonly #clock: Clock;
   /**
-   * Monotonic time when the rate limit ends. Requests before that would extend the limit, and the package would set a
-   * timer for each.
+   * Monotonic time when the rate limit ends. Earlier requests would extend the limit, and the library would set a timer
+   * for each.
    */
   #limitEndsAt = 0;
 
@@ -38,10 +38,10 @@ export class Discord {
       api: baseUrl,
       version: '10',
       timeout: TIMEOUT_MS,
-      // Callers retry effects themselves, also after a rate limit: a wait inside the package could not be cancelled.
+      // Callers retry effects themselves, also after a rate limit: a wait inside the library could not be cancelled.
       retries: 0,
       rejectOnRateLimit: () => true,
-      // Timers of the package would keep a node from exiting.
+      // The library's timers would keep the process from exiting.
       handlerSweepInterval: 0,
       hashSweepInterval: 0,
     };
@@ -53,14 +53,14 @@ export class Discord {
   /**
    * @throws MeshError `discord-refused`, `discord-unauthorized`, `discord-unavailable`; with `retryAt` at a rate limit
    */
-  async ask<T>(method: Method, path: `/${string}`, schema: z.ZodType<T>, call: DiscordCall): Promise<T> {
+  async request<T>(method: Method, path: `/${string}`, schema: z.ZodType<T>, call: DiscordCall): Promise<T> {
     const request = `${method.toUpperCase()} ${path}`;
     const { query, body } = call;
-    const leftMs = this.#limitEndsAt - this.#clock.monotonic();
-    if (leftMs > 0) throw this.#limited(request, leftMs);
-    // Set for every request: after a response 401 the package drops the token and sends nothing more.
+    const remainingMs = this.#limitEndsAt - this.#clock.monotonic();
+    if (remainingMs > 0) throw this.#rateLimitError(request, remainingMs);
+    // Set for every request: after a 401 the library drops the token and sends no further requests.
     this.#rest.setToken(this.#token.reveal());
-    // A new signal for every request, because the package never removes its listeners.
+    // A new signal for every request, because the library never removes its listeners.
     const signal = AbortSignal.any([call.signal]);
     const reply = await this.#rest[method](path, {
       body,
@@ -69,24 +69,24 @@ export class Discord {
     }).catch((error: unknown) => {
       if (error instanceof RateLimitError) {
         this.#limitEndsAt = this.#clock.monotonic() + error.retryAfter;
-        throw this.#limited(request, error.retryAfter, error);
+        throw this.#rateLimitError(request, error.retryAfter, error);
       }
-      throw problemOf(error, request);
+      throw toDiscordError(error, request);
     });
     const parsed = schema.safeParse(reply);
     if (parsed.success) return parsed.data;
     throw new MeshError('discord-unavailable', { request, problem: 'its response does not have the documented form' });
   }
 
-  #limited(request: string, leftMs: number, cause?: unknown): MeshError {
-    const retryAt = Math.ceil(this.#clock.wall() + leftMs);
+  #rateLimitError(request: string, remainingMs: number, cause?: unknown): MeshError {
+    const retryAt = Math.ceil(this.#clock.wall() + remainingMs);
     const problem = `its rate limit ends at ${new Date(retryAt).toISOString()}`;
     return new MeshError('discord-unavailable', { request, problem }, { retryAt, cause });
   }
 }
 
-function problemOf(error: unknown, request: string): MeshError {
-  const facts = { request, problem: messageOf(error) || String(error) };
+function toDiscordError(error: unknown, request: string): MeshError {
+  const facts = { request, problem: errorMessage(error) || String(error) };
   const status = error instanceof DiscordAPIError ? error.status : 500;
   const code = status === 401 ? 'discord-unauthorized' : status < 500 ? 'discord-refused' : 'discord-unavailable';
   return new MeshError(code, facts, { cause: error });

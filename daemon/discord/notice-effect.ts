@@ -1,6 +1,6 @@
 import { DiscordAPIError } from '@discordjs/rest';
 import * as z from 'zod';
-import { withVisibleControls } from '../../protocols/controls.ts';
+import { escapeControls } from '../../protocols/controls.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Marker } from '../../protocols/marker.ts';
@@ -9,7 +9,7 @@ import type { ConvergingAdapter } from '../../roles/ports/effects.ts';
 import { type Clock, Discord, type DiscordOptions } from './discord.ts';
 
 /** Creates the adapter that posts notices as a bot. */
-export function discordNotices(options: DiscordOptions, clock: Clock): ConvergingAdapter {
+export function createDiscordNotices(options: DiscordOptions, clock: Clock): ConvergingAdapter {
   return new NoticeEffect(new Discord(options, clock));
 }
 
@@ -25,8 +25,8 @@ const TargetSchema = z.object({ channel: z.string() });
 /** Number of recent messages that are searched: the maximum of one request. */
 const MAX_MESSAGES = '100';
 /** https://discord.com/developers/docs/resources/message#embed-object-embed-limits */
-const TITLE_CHARACTERS = 256;
-const TEXT_CHARACTERS = 4_096;
+const MAX_TITLE_CHARS = 256;
+const MAX_TEXT_CHARS = 4_096;
 
 /**
  * Posts messages to a Discord channel (E2). The key is the nonce, which keeps Discord from creating a duplicate for
@@ -36,105 +36,105 @@ const TEXT_CHARACTERS = 4_096;
 class NoticeEffect implements ConvergingAdapter {
   readonly class = 'converging';
   readonly #discord: Discord;
-  /** Ids that are requested only once, because they do not change. */
-  readonly #known = new Map<string, string>();
+  /** Cached ids. They never change, so each is requested once. */
+  readonly #idCache = new Map<string, string>();
 
   constructor(discord: Discord) {
     this.#discord = discord;
   }
 
   async list(target: EffectTarget, key: EffectKey, signal: AbortSignal): Promise<readonly EffectRef[]> {
-    const self = await this.#once('self', async () => (await this.#ask('/users/@me', NamedSchema, signal)).id);
+    const self = await this.#cachedId('self', async () => (await this.#get('/users/@me', NamedSchema, signal)).id);
     const call = { query: { limit: MAX_MESSAGES }, signal };
     const messages = await this.#withChannel(target, signal, (channel) =>
-      this.#discord.ask('get', messagesOf(channel), z.array(MessageSchema), call),
+      this.#discord.request('get', messagesPath(channel), z.array(MessageSchema), call),
     );
     const own = messages.filter(
       ({ author, embeds }) => author.id === self && embeds.some(({ footer }) => footer?.text === key),
     );
-    return own.sort(byAge).map(({ id }) => ({ id }));
+    return own.sort(compareByAge).map(({ id }) => ({ id }));
   }
 
   async write(target: EffectTarget, { key }: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef> {
     const message = {
-      embeds: [embedOf(NoticeSchema.parse(body), key)],
-      // A text that a stranger wrote must not mention anyone.
+      embeds: [buildEmbed(NoticeSchema.parse(body), key)],
+      // Untrusted text must not mention anyone.
       allowed_mentions: { parse: [] },
       nonce: key,
       enforce_nonce: true,
     };
     const { id } = await this.#withChannel(target, signal, (channel) =>
-      this.#discord.ask('post', messagesOf(channel), MessageSchema, { body: message, signal }),
+      this.#discord.request('post', messagesPath(channel), MessageSchema, { body: message, signal }),
     );
     return { id };
   }
 
   async remove(target: EffectTarget, id: string, signal: AbortSignal): Promise<void> {
-    const channel = await this.#channelOf(target, signal);
-    const path = `${messagesOf(channel)}/${id}` as const;
-    await this.#discord.ask('delete', path, z.unknown(), { signal }).catch((error: unknown) => {
-      if (codeOf(error) !== UNKNOWN_MESSAGE) throw error;
+    const channel = await this.#resolveChannel(target, signal);
+    const path = `${messagesPath(channel)}/${id}` as const;
+    await this.#discord.request('delete', path, z.unknown(), { signal }).catch((error: unknown) => {
+      if (getDiscordErrorCode(error) !== UNKNOWN_MESSAGE) throw error;
     });
   }
 
   /** Looks the channel up again if it was deleted and created under the same name, which changes its id. */
-  async #withChannel<T>(target: EffectTarget, signal: AbortSignal, ask: (channel: string) => Promise<T>): Promise<T> {
-    const known = await this.#channelOf(target, signal);
+  async #withChannel<T>(target: EffectTarget, signal: AbortSignal, send: (channel: string) => Promise<T>): Promise<T> {
+    const channelId = await this.#resolveChannel(target, signal);
     try {
-      return await ask(known);
+      return await send(channelId);
     } catch (error) {
       const { channel } = TargetSchema.parse(target);
-      if (codeOf(error) !== UNKNOWN_CHANNEL || !this.#known.delete(channel)) throw error;
-      return ask(await this.#channelOf(target, signal));
+      if (getDiscordErrorCode(error) !== UNKNOWN_CHANNEL || !this.#idCache.delete(channel)) throw error;
+      return send(await this.#resolveChannel(target, signal));
     }
   }
 
   /** Returns the id of a channel that is given by id or by name, such as `#prs`. */
-  async #channelOf(target: EffectTarget, signal: AbortSignal): Promise<string> {
+  async #resolveChannel(target: EffectTarget, signal: AbortSignal): Promise<string> {
     const { channel } = TargetSchema.parse(target);
     if (/^\d+$/.test(channel)) return channel;
-    return this.#once(channel, async () => {
-      const guilds = await this.#ask('/users/@me/guilds', z.array(NamedSchema), signal);
-      const each = guilds.map(({ id }) => this.#ask(`/guilds/${id}/channels`, z.array(NamedSchema), signal));
-      const found = (await Promise.all(each)).flat().filter(({ name }) => name === channel.replace(/^#/, ''));
-      const [only, another] = found;
+    return this.#cachedId(channel, async () => {
+      const guilds = await this.#get('/users/@me/guilds', z.array(NamedSchema), signal);
+      const lookups = guilds.map(({ id }) => this.#get(`/guilds/${id}/channels`, z.array(NamedSchema), signal));
+      const matches = (await Promise.all(lookups)).flat().filter(({ name }) => name === channel.replace(/^#/, ''));
+      const [only, another] = matches;
       if (only === undefined || another !== undefined) throw new MeshError('discord-channel-unknown', { channel });
       return only.id;
     });
   }
 
-  #ask<T>(path: `/${string}`, schema: z.ZodType<T>, signal: AbortSignal): Promise<T> {
-    return this.#discord.ask('get', path, schema, { signal });
+  #get<T>(path: `/${string}`, schema: z.ZodType<T>, signal: AbortSignal): Promise<T> {
+    return this.#discord.request('get', path, schema, { signal });
   }
 
-  async #once(what: string, ask: () => Promise<string>): Promise<string> {
-    const known = this.#known.get(what) ?? (await ask());
-    this.#known.set(what, known);
-    return known;
+  async #cachedId(key: string, load: () => Promise<string>): Promise<string> {
+    const id = this.#idCache.get(key) ?? (await load());
+    this.#idCache.set(key, id);
+    return id;
   }
 }
 
-function messagesOf(channel: string): `/${string}` {
+function messagesPath(channel: string): `/${string}` {
   return `/channels/${channel}/messages`;
 }
 
-function embedOf({ title, text, url, colour }: Notice, key: EffectKey) {
+function buildEmbed({ title, text, url, colour }: Notice, key: EffectKey) {
   return {
-    title: withVisibleControls(title).slice(0, TITLE_CHARACTERS),
-    description: escaped(withVisibleControls(text)).slice(0, TEXT_CHARACTERS),
+    title: escapeControls(title).slice(0, MAX_TITLE_CHARS),
+    description: escapeMarkdown(escapeControls(text)).slice(0, MAX_TEXT_CHARS),
     color: colour,
     footer: { text: key },
     ...(url !== undefined && { url }),
   };
 }
 
-/** Escapes Markdown, so that a stranger's text cannot contain disguised links or headings. */
-function escaped(text: string): string {
+/** Escapes Markdown, so that untrusted text cannot contain disguised links or headings. */
+function escapeMarkdown(text: string): string {
   return text.replaceAll(/[\\*_~`|>#[\]()<]/g, String.raw`\$&`);
 }
 
 /** Compares ids, which grow with time and have no leading zeros. */
-function byAge(a: { readonly id: string }, b: { readonly id: string }): number {
+function compareByAge(a: { readonly id: string }, b: { readonly id: string }): number {
   return a.id.length - b.id.length || (a.id < b.id ? -1 : 1);
 }
 
@@ -142,6 +142,6 @@ function byAge(a: { readonly id: string }, b: { readonly id: string }): number {
 const UNKNOWN_CHANNEL = 10_003;
 const UNKNOWN_MESSAGE = 10_008;
 
-function codeOf(error: unknown): unknown {
+function getDiscordErrorCode(error: unknown): unknown {
   return error instanceof MeshError && error.cause instanceof DiscordAPIError ? error.cause.code : undefined;
 }

@@ -1,7 +1,7 @@
-/** Counted for each entry beside its own size, so that small entries are bounded in number too. */
-const ENTRY_BYTES = 1_024;
+/** Added to the size of each entry, so that the number of small entries is bounded too. */
+const ENTRY_OVERHEAD_BYTES = 1_024;
 
-/** A map that forgets the least recently used entries beyond a total size. */
+/** An LRU cache bounded by total size. */
 export class BoundedCache<T> {
   readonly #maxBytes: number;
   /** The most recently used last. */
@@ -20,10 +20,10 @@ export class BoundedCache<T> {
     return entry.value;
   }
 
-  /** Does not keep a value that is larger than the whole cache. */
+  /** Ignores a value that is larger than the whole cache. */
   set(key: string, value: T, size = 0): void {
     this.delete(key);
-    const bytes = size + ENTRY_BYTES;
+    const bytes = size + ENTRY_OVERHEAD_BYTES;
     if (bytes > this.#maxBytes) return;
     this.#entries.set(key, { value, bytes });
     this.#bytes += bytes;

@@ -6,10 +6,10 @@ import type { GitAccess } from '../../roles/ports/platform.ts';
 import type { KeyState } from '../config/secret.ts';
 import { ConditionalFetch } from './conditional-fetch.ts';
 import type { GitHubOptions } from './github-options.ts';
-import { githubProblem } from './github-problem.ts';
+import { toGitHubError } from './github-problem.ts';
 import { createOctokit, type OctokitParts } from './octokit.ts';
-import { placeOf, requestOf } from './reply.ts';
-import { workflowsMissing } from './workflows.ts';
+import { formatRequest, splitRepository } from './reply.ts';
+import { workflowsPermissionError } from './workflows.ts';
 
 export interface GitHubParts extends Omit<OctokitParts, 'clock' | 'etags'> {
   /** Default: the system clock. */
@@ -31,8 +31,8 @@ export interface GitHubReply {
 export interface GitHub {
   /**
    * Sends a request. Reads are retried after 5xx and broken connections. Writes never are, because they may have been
-   * done; the caller knows how to find out. While a rate limit lasts, nothing is sent and every request fails at once
-   * with its end.
+   * applied; the caller knows how to find out. While rate limited, nothing is sent and every request fails at once with
+   * the reset time.
    * @param route as in GitHub's documentation, e.g. `GET /repos/{owner}/{repo}/issues/{issue_number}/comments`
    * @throws MeshError `github-unauthorized` (401), `-forbidden` (403), `-not-found` (404), `-rate-limited` with
    * `retryAt`, `-refused` (other 4xx, with `status` in the facts), `-unavailable` (5xx, no response)
@@ -50,7 +50,7 @@ const PERMISSIONS: Readonly<Record<GitAccess, Readonly<Record<string, string>>>>
 const InstallationSchema = z.object({ id: z.int() });
 const TokenSchema = z.object({ token: z.string().min(1), expiresAt: z.string() });
 /** The App's installation no longer exists, or its token was revoked with it. */
-const GoneSchema = z.union([
+const InstallationGoneSchema = z.union([
   z.object({ status: z.literal(401) }),
   z.object({ status: z.literal(404), request: z.object({ url: z.string().endsWith('/access_tokens') }) }),
 ]);
@@ -58,10 +58,10 @@ const GoneSchema = z.union([
  * Minimum remaining lifetime of a git token. Tokens are valid for an hour, and cloning or pushing a large repository
  * takes minutes.
  */
-const MIN_LIFETIME_MS = 1_800_000;
+const MIN_TOKEN_LIFETIME_MS = 1_800_000;
 
 /** Timers do not keep the process alive; a pending request does. */
-const CLOCK: OctokitParts['clock'] = {
+const SYSTEM_CLOCK: OctokitParts['clock'] = {
   monotonic: () => performance.now(),
   wall: () => Date.now(),
   after: (ms, run) => {
@@ -80,18 +80,18 @@ export class GitHubClient implements GitHub {
 
   constructor(options: GitHubOptions, parts: GitHubParts) {
     this.#options = options;
-    this.#parts = { clock: CLOCK, etags: new ConditionalFetch(), ...parts };
+    this.#parts = { clock: SYSTEM_CLOCK, etags: new ConditionalFetch(), ...parts };
   }
 
   async request(route: string, parameters: GitHubParameters = {}, signal?: AbortSignal): Promise<GitHubReply> {
     const request = signal ? { signal } : {};
-    const asked = route === GRAPHQL ? this.#forGraphql(parameters) : parameters;
+    const requestParameters = route === GRAPHQL ? this.#toGraphqlParameters(parameters) : parameters;
     const key = this.#keyState();
-    return this.#translateErrors(requestOf(route, parameters), async () => {
-      const ask = (octokit: Octokit) => octokit.request(route, { ...asked, request });
-      const { status, headers, data } = await this.#asInstallation(route, parameters, ask);
+    return this.#translateErrors(formatRequest(route, parameters), async () => {
+      const send = (octokit: Octokit) => octokit.request(route, { ...requestParameters, request });
+      const { status, headers, data } = await this.#asInstallation(route, parameters, send);
       // The tokens of an App are renewed every hour.
-      if (this.#options.app === undefined) key.expiresAt = tokenExpiryIn(headers) ?? key.expiresAt;
+      if (this.#options.app === undefined) key.expiresAt = parseTokenExpiry(headers) ?? key.expiresAt;
       return { status, headers, data };
     });
   }
@@ -105,32 +105,32 @@ export class GitHubClient implements GitHub {
   async gitToken(repository: string, access: GitAccess = 'write'): Promise<string> {
     const { app, token } = this.#options;
     if (app === undefined) return token?.reveal() ?? '';
-    const { owner, repo } = placeOf(repository);
-    const wanted = { type: 'installation', repositoryNames: [repo], permissions: PERMISSIONS[access] };
-    const make = async (octokit: Octokit) => {
-      const kept = tokenIn(await octokit.auth(wanted), ACCESS_TOKENS);
-      if (Date.parse(kept.expiresAt) - Date.now() >= MIN_LIFETIME_MS) return kept.token;
-      return tokenIn(await octokit.auth({ ...wanted, refresh: true }), ACCESS_TOKENS).token;
+    const { owner, repo } = splitRepository(repository);
+    const authOptions = { type: 'installation', repositoryNames: [repo], permissions: PERMISSIONS[access] };
+    const createToken = async (octokit: Octokit) => {
+      const cached = parseToken(await octokit.auth(authOptions), ACCESS_TOKENS);
+      if (Date.parse(cached.expiresAt) - Date.now() >= MIN_TOKEN_LIFETIME_MS) return cached.token;
+      return parseToken(await octokit.auth({ ...authOptions, refresh: true }), ACCESS_TOKENS).token;
     };
     try {
       const request = `the App’s access token for ${repository}`;
-      return await this.#translateErrors(request, () => this.#asInstallation('', { owner, repo }, make));
+      return await this.#translateErrors(request, () => this.#asInstallation('', { owner, repo }, createToken));
     } catch (error) {
       // https://docs.github.com/rest/apps/apps#create-an-installation-access-token-for-an-app
       if (access !== 'workflows' || !hasCode(error, 'github-refused') || error.facts.status !== 422) throw error;
-      throw workflowsMissing(repository, error);
+      throw workflowsPermissionError(repository, error);
     }
   }
 
-  async #translateErrors<T>(request: string, ask: () => Promise<T>): Promise<T> {
+  async #translateErrors<T>(request: string, send: () => Promise<T>): Promise<T> {
     const key = this.#keyState();
     try {
-      const answer = await ask();
+      const result = await send();
       key.refusal = undefined;
-      return answer;
+      return result;
     } catch (error) {
       const context = { wall: this.#parts.clock.wall(), hasKey: this.#hasKey() };
-      const failure = error instanceof MeshError ? error : githubProblem(error, request, context);
+      const failure = error instanceof MeshError ? error : toGitHubError(error, request, context);
       if (hasCode(failure, 'github-unauthorized')) key.refusal = String(failure.facts.problem);
       throw failure;
     }
@@ -152,10 +152,10 @@ export class GitHubClient implements GitHub {
   }
 
   /**
-   * Removes owner and repo, which only select the installation, and corrects the base address: on an Enterprise Server,
-   * GraphQL lies beside the REST API.
+   * Removes owner and repo, which only select the installation, and corrects the base URL: on an Enterprise Server, the
+   * GraphQL endpoint is outside the REST prefix.
    */
-  #forGraphql({ owner: _owner, repo: _repo, ...parameters }: GitHubParameters): GitHubParameters {
+  #toGraphqlParameters({ owner: _owner, repo: _repo, ...parameters }: GitHubParameters): GitHubParameters {
     const baseUrl = this.#options.baseUrl?.replace(/\/api\/v3\/*$/, '/api');
     return { ...parameters, ...(baseUrl !== undefined && { baseUrl: baseUrl.replace(/\/+$/, '') }) };
   }
@@ -164,50 +164,56 @@ export class GitHubClient implements GitHub {
    * Sends requests for a repository or organisation as the App's installation there, and all others as the App itself.
    * An App that was reinstalled has a new installation, which is looked up once.
    */
-  async #asInstallation<T>(route: string, place: GitHubParameters, ask: (octokit: Octokit) => Promise<T>): Promise<T> {
-    const owner = ownerIn(place);
+  async #asInstallation<T>(
+    route: string,
+    parameters: GitHubParameters,
+    send: (octokit: Octokit) => Promise<T>,
+  ): Promise<T> {
+    const owner = findOwner(parameters);
     const { app } = this.#options;
     if (app === undefined || route.includes(' /app') || (owner === '' && app.installation === undefined)) {
-      return ask(this.#octokitOf());
+      return send(this.#getOctokit());
     }
-    const id = await (this.#installations.get(owner) ?? app.installation ?? this.#find(owner, place));
+    const id = await (this.#installations.get(owner) ??
+      app.installation ??
+      this.#refreshInstallation(owner, parameters));
     try {
-      return await ask(this.#octokitOf(id));
+      return await send(this.#getOctokit(id));
     } catch (error) {
-      if (owner === '' || !GoneSchema.safeParse(error).success) throw error;
-      const now = await this.#find(owner, place);
-      if (now === id) throw error;
-      return ask(this.#octokitOf(now));
+      if (owner === '' || !InstallationGoneSchema.safeParse(error).success) throw error;
+      const currentId = await this.#refreshInstallation(owner, parameters);
+      if (currentId === id) throw error;
+      return send(this.#getOctokit(currentId));
     }
   }
 
-  #find(owner: string, place: GitHubParameters): Promise<number> {
-    const found = this.#installationOf(owner, place);
-    this.#installations.set(owner, found);
-    // Look again next time: the App may be installed later.
-    found.catch(() => this.#installations.delete(owner));
-    return found;
+  #refreshInstallation(owner: string, parameters: GitHubParameters): Promise<number> {
+    const lookup = this.#fetchInstallationId(owner, parameters);
+    this.#installations.set(owner, lookup);
+    // Do not cache a failure: the App may be installed later.
+    lookup.catch(() => this.#installations.delete(owner));
+    return lookup;
   }
 
-  async #installationOf(owner: string, { repo }: GitHubParameters): Promise<number> {
-    const [route, place] =
+  async #fetchInstallationId(owner: string, { repo }: GitHubParameters): Promise<number> {
+    const [route, parameters] =
       typeof repo === 'string'
         ? (['GET /repos/{owner}/{repo}/installation', { owner, repo }] as const)
         : (['GET /orgs/{org}/installation', { org: owner }] as const);
-    const { data } = await this.#octokitOf().request<string>(route, place);
+    const { data } = await this.#getOctokit().request<string>(route, parameters);
     const installation = InstallationSchema.safeParse(data);
     if (installation.success) return installation.data.id;
     throw new MeshError('github-nonsense', { request: route, problem: z.prettifyError(installation.error) });
   }
 
   /** A changed token or key gets a new client. @param installationId default: the token, or the App itself */
-  #octokitOf(installationId?: number): Octokit {
+  #getOctokit(installationId?: number): Octokit {
     const { app, token } = this.#options;
     const secret = (app?.privateKey ?? token)?.reveal() ?? '';
-    const known = this.#octokits.get(installationId);
-    if (known?.secret === secret) return known.octokit;
-    const place = installationId === undefined ? {} : { installationId };
-    const credential = app ? { appId: app.id, privateKey: secret, ...place } : { token: secret };
+    const cached = this.#octokits.get(installationId);
+    if (cached?.secret === secret) return cached.octokit;
+    const installation = installationId === undefined ? {} : { installationId };
+    const credential = app ? { appId: app.id, privateKey: secret, ...installation } : { token: secret };
     const octokit = createOctokit(credential, this.#options, this.#parts);
     this.#octokits.set(installationId, { secret, octokit });
     return octokit;
@@ -218,19 +224,19 @@ export class GitHubClient implements GitHub {
  * Returns the owner whose installation must be used, or an empty string for requests without a repository or
  * organisation.
  */
-function ownerIn({ owner, repo, org }: GitHubParameters): string {
+function findOwner({ owner, repo, org }: GitHubParameters): string {
   if (typeof owner === 'string' && typeof repo === 'string') return owner;
   return typeof org === 'string' ? org : '';
 }
 
-function tokenIn(reply: unknown, request: string): z.infer<typeof TokenSchema> {
-  const made = TokenSchema.safeParse(reply);
-  if (made.success) return made.data;
-  throw new MeshError('github-nonsense', { request, problem: z.prettifyError(made.error) });
+function parseToken(reply: unknown, request: string): z.infer<typeof TokenSchema> {
+  const parsed = TokenSchema.safeParse(reply);
+  if (parsed.success) return parsed.data;
+  throw new MeshError('github-nonsense', { request, problem: z.prettifyError(parsed.error) });
 }
 
 /** Reads `2027-01-31 12:00:00 UTC` or `2027-01-31 13:00:00 +0100`, which GitHub sends for tokens that expire. */
-function tokenExpiryIn(headers: GitHubReply['headers']): number | undefined {
+function parseTokenExpiry(headers: GitHubReply['headers']): number | undefined {
   const at = Date.parse(String(headers['github-authentication-token-expiration']));
   return Number.isNaN(at) ? undefined : at;
 }

@@ -1,19 +1,22 @@
-import { cutMarkdown } from '../../roles/text/markdown/cut-text.ts';
+import { clipMarkdown } from '../../roles/text/markdown/cut-text.ts';
 
-/** GitHub accepts a body of 65 536 characters, and a check's summary of 65 535 bytes. The marker and the note need some. */
+/**
+ * GitHub accepts a body of 65 536 characters, and a check summary of 65 535 bytes. This leaves room for the marker and
+ * the note.
+ */
 const MAX_LENGTH = 60_000;
 
-/** Cuts the body of a comment or review to what GitHub accepts, and notes the cut. */
-export function cutText(text: string): string {
-  return cutTo(text, MAX_LENGTH);
+/** Truncates the body of a comment or review to GitHub's limit, and appends a note. */
+export function truncateBody(text: string): string {
+  return truncate(text, MAX_LENGTH);
 }
 
-/** Does the same for the summary of a check run. */
-export function cutSummary(text: string): string {
-  return cutTo(text, new TextEncoder().encodeInto(text, new Uint8Array(MAX_LENGTH)).read);
+/** Truncates the summary of a check run, whose limit is in bytes. */
+export function truncateCheckSummary(text: string): string {
+  return truncate(text, new TextEncoder().encodeInto(text, new Uint8Array(MAX_LENGTH)).read);
 }
 
-/** Code is not defused, so no cut may make prose of it. */
-function cutTo(text: string, maxChars: number): string {
-  return text.length <= maxChars ? text : `${cutMarkdown(text, maxChars).slice(0, -1).trimEnd()}\n\n… (cut)`;
+/** Code is not sanitized, so truncation must never turn it into prose. */
+function truncate(text: string, maxChars: number): string {
+  return text.length <= maxChars ? text : `${clipMarkdown(text, maxChars).slice(0, -1).trimEnd()}\n\n… (cut)`;
 }

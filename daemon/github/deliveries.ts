@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Deliveries, DeliveryPage, HookDelivery } from '../../roles/ports/deliveries.ts';
-import type { SweptHook } from '../config/sections/sweep.ts';
+import type { SweepTarget } from '../config/sections/sweep.ts';
 import type { GitHub, GitHubParameters, GitHubReply } from './client.ts';
 
 /** The maximum page size of GitHub. */
@@ -17,21 +17,21 @@ const DeliverySchema = z.object({
 });
 const PageSchema = z.array(DeliverySchema);
 
-interface Routes {
+interface DeliveryRoutes {
   readonly hook: string;
   readonly list: string;
   readonly redeliver: string;
   readonly parameters: GitHubParameters;
 }
 
-/** Lists and repeats the deliveries of a webhook. GitHub keeps them for three days. */
-export function createDeliveries(hook: SweptHook, github: GitHub): Deliveries {
-  const { hook: name, list, redeliver, parameters } = routesOf(hook);
+/** Lists and redelivers the deliveries of a webhook. GitHub keeps them for three days. */
+export function createDeliveries(hook: SweepTarget, github: GitHub): Deliveries {
+  const { hook: name, list, redeliver, parameters } = resolveRoutes(hook);
   return {
     hook: name,
     list: async (cursor, signal) => {
-      const asked = { ...parameters, per_page: PER_PAGE, ...(cursor !== undefined && { cursor }) };
-      return readPage(await github.request(list, asked, signal), list);
+      const query = { ...parameters, per_page: PER_PAGE, ...(cursor !== undefined && { cursor }) };
+      return parsePage(await github.request(list, query, signal), list);
     },
     redeliver: async (id, signal) => {
       await github.request(redeliver, { ...parameters, delivery_id: id }, signal);
@@ -42,25 +42,25 @@ export function createDeliveries(hook: SweptHook, github: GitHub): Deliveries {
 /**
  * https://docs.github.com/rest/repos/webhooks · https://docs.github.com/rest/orgs/webhooks · https://docs.github.com/rest/apps/webhooks
  */
-function routesOf(hook: SweptHook): Routes {
-  if ('app' in hook) return routes('app', '/app/hook/deliveries', {});
+function resolveRoutes(hook: SweepTarget): DeliveryRoutes {
+  if ('app' in hook) return buildRoutes('app', '/app/hook/deliveries', {});
   if ('org' in hook) {
     const { org, hook: hook_id } = hook;
-    return routes(`${org}#${hook_id}`, '/orgs/{org}/hooks/{hook_id}/deliveries', { org, hook_id });
+    return buildRoutes(`${org}#${hook_id}`, '/orgs/{org}/hooks/{hook_id}/deliveries', { org, hook_id });
   }
   const [owner = '', repo = ''] = hook.repository.split('/');
   const name = `${hook.repository}#${hook.hook}`;
-  return routes(name, '/repos/{owner}/{repo}/hooks/{hook_id}/deliveries', { owner, repo, hook_id: hook.hook });
+  return buildRoutes(name, '/repos/{owner}/{repo}/hooks/{hook_id}/deliveries', { owner, repo, hook_id: hook.hook });
 }
 
-function routes(hook: string, path: string, parameters: GitHubParameters): Routes {
+function buildRoutes(hook: string, path: string, parameters: GitHubParameters): DeliveryRoutes {
   return { hook, list: `GET ${path}`, redeliver: `POST ${path}/{delivery_id}/attempts`, parameters };
 }
 
-function readPage({ data, headers }: GitHubReply, request: string): DeliveryPage {
+function parsePage({ data, headers }: GitHubReply, request: string): DeliveryPage {
   const parsed = PageSchema.safeParse(data);
   if (!parsed.success) throw new MeshError('github-nonsense', { request, problem: z.prettifyError(parsed.error) });
-  const cursor = nextCursor(String(headers.link ?? ''));
+  const cursor = parseNextCursor(String(headers.link ?? ''));
   return { deliveries: parsed.data.map(toDelivery), ...(cursor !== undefined && { cursor }) };
 }
 
@@ -69,7 +69,7 @@ function toDelivery({ id, guid, delivered_at, event, status_code }: z.infer<type
 }
 
 /** Reads the cursor from a header like `<https://…?per_page=100&cursor=v1_27>; rel="next"`. */
-function nextCursor(link: string): string | undefined {
+function parseNextCursor(link: string): string | undefined {
   const next = /<([^>]+)>;[^<]*rel="next"/.exec(link)?.[1];
   return next === undefined ? undefined : (new URL(next).searchParams.get('cursor') ?? undefined);
 }

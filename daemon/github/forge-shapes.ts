@@ -50,7 +50,7 @@ export function toPullRequest(pull: z.infer<typeof PullRequestSchema>): ForgePul
   const { base, head, merge_commit_sha } = pull;
   const merged = typeof pull.merged_at === 'string';
   return {
-    ...threadOf(base.repo.full_name, pull),
+    ...toThreadFields(base.repo.full_name, pull),
     ...(base.repo.archived === true && { locked: true }),
     draft: pull.draft,
     merged,
@@ -65,10 +65,10 @@ export function toPullRequest(pull: z.infer<typeof PullRequestSchema>): ForgePul
 export const IssueSchema = z.object({ ...Thread, pull_request: z.unknown().optional() });
 
 export function toIssue(repository: string, issue: z.infer<typeof IssueSchema>): ForgeIssue {
-  return { ...threadOf(repository, issue), isPullRequest: issue.pull_request !== undefined };
+  return { ...toThreadFields(repository, issue), isPullRequest: issue.pull_request !== undefined };
 }
 
-function threadOf(repository: string, thread: z.infer<z.ZodObject<typeof Thread>>) {
+function toThreadFields(repository: string, thread: z.infer<z.ZodObject<typeof Thread>>) {
   const { number, title, body, state, user, author_association: association, labels, html_url: url } = thread;
   const { locked } = thread;
   return {
@@ -126,15 +126,16 @@ export const CommentSchema = z
     pull_request_review_id: IdSchema.nullish(),
   })
   .transform(
-    ({ id, user, author_association: association, body, path, line, ...of }): ForgeComment => ({
+    ({ id, user, author_association: association, body, path, line, ...fields }): ForgeComment => ({
       id: String(id),
       author: loginOf(user),
       association,
       isBot: user?.type === 'Bot',
       body,
-      createdAt: of.created_at,
-      ...(of.updated_at !== undefined && of.updated_at !== of.created_at && { editedAt: of.updated_at }),
-      ...(of.pull_request_review_id && { reviewId: String(of.pull_request_review_id) }),
+      createdAt: fields.created_at,
+      ...(fields.updated_at !== undefined &&
+        fields.updated_at !== fields.created_at && { editedAt: fields.updated_at }),
+      ...(fields.pull_request_review_id && { reviewId: String(fields.pull_request_review_id) }),
       ...(path !== undefined && { path }),
       ...(typeof line === 'number' && { line }),
     }),

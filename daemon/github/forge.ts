@@ -12,8 +12,8 @@ import type {
   ForgeIssue,
   ForgePullRequest,
   ForgeReview,
-  Listed,
-  NumberedThing,
+  IssueRef,
+  Listing,
 } from '../../roles/ports/forge.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
 import { GitHubDiffs, type GitHubDiffsParts } from './diffs/github-diffs.ts';
@@ -30,8 +30,8 @@ import {
   toPullRequest,
   toReview,
 } from './forge-shapes.ts';
-import { allPages } from './pages.ts';
-import { decodeReply, ifFound, issueAt, placeOf, pullAt } from './reply.ts';
+import { fetchAllPages } from './pages.ts';
+import { decodeReply, ifFound, splitRepository, toIssueParameters, toPullParameters } from './reply.ts';
 
 /**
  * GitHub lists at most this many commits of a pull request.
@@ -49,7 +49,7 @@ const ContentSchema = z.object({ type: z.string(), encoding: z.string().optional
 const PermissionSchema = z.object({ permission: z.enum(PERMISSIONS) });
 const RefSchema = z.object({ object: z.object({ sha: z.string() }) });
 
-/** Reads from GitHub. Lists are fetched page by page up to a limit and say whether they were cut. */
+/** Reads from GitHub. Lists are paginated up to a limit and report whether they were truncated. */
 export class GitHubForge implements Forge {
   readonly #github: GitHub;
   readonly #diffs: GitHubDiffs;
@@ -59,36 +59,41 @@ export class GitHubForge implements Forge {
     this.#diffs = new GitHubDiffs(parts);
   }
 
-  async pullRequest(at: NumberedThing, signal: AbortSignal): Promise<ForgePullRequest> {
+  async pullRequest(target: IssueRef, signal: AbortSignal): Promise<ForgePullRequest> {
     return toPullRequest(
-      await this.#one('GET /repos/{owner}/{repo}/pulls/{pull_number}', pullAt(at), PullRequestSchema, signal),
+      await this.#fetchOne(
+        'GET /repos/{owner}/{repo}/pulls/{pull_number}',
+        toPullParameters(target),
+        PullRequestSchema,
+        signal,
+      ),
     );
   }
 
   changedFiles(
-    at: NumberedThing & { readonly commits?: CommitRange },
+    target: IssueRef & { readonly commits?: CommitRange },
     signal: AbortSignal,
-  ): Promise<Listed<ChangedFile>> {
-    return this.#diffs.changedFiles(at, signal);
+  ): Promise<Listing<ChangedFile>> {
+    return this.#diffs.changedFiles(target, signal);
   }
 
-  async commits(at: NumberedThing, signal: AbortSignal): Promise<Listed<ForgeCommit>> {
+  async commits(target: IssueRef, signal: AbortSignal): Promise<Listing<ForgeCommit>> {
     const route = 'GET /repos/{owner}/{repo}/pulls/{pull_number}/commits';
-    const { items, cut } = await this.#all(route, pullAt(at), CommitSchema, signal);
+    const { items, cut } = await this.#fetchAll(route, toPullParameters(target), CommitSchema, signal);
     return { items, cut: cut || items.length >= MAX_PULL_COMMITS };
   }
 
-  compare(at: { repository: string; base: string; head: string }, signal: AbortSignal): Promise<Comparison> {
-    return this.#diffs.compare(at, signal);
+  compare(target: { repository: string; base: string; head: string }, signal: AbortSignal): Promise<Comparison> {
+    return this.#diffs.compare(target, signal);
   }
 
   async pullRequestsOf(
-    at: { repository: string; sha: string },
+    target: { repository: string; sha: string },
     signal: AbortSignal,
-  ): Promise<Listed<ForgePullRequest>> {
+  ): Promise<Listing<ForgePullRequest>> {
     const route = 'GET /repos/{owner}/{repo}/commits/{commit_sha}/pulls';
-    const query = { ...placeOf(at.repository), commit_sha: at.sha };
-    const { items, cut } = await this.#all(route, query, PullRequestSchema, signal);
+    const query = { ...splitRepository(target.repository), commit_sha: target.sha };
+    const { items, cut } = await this.#fetchAll(route, query, PullRequestSchema, signal);
     return { items: items.map(toPullRequest), cut };
   }
 
@@ -96,29 +101,30 @@ export class GitHubForge implements Forge {
     { repository, head, base }: { repository: string; head: string; base: string },
     signal: AbortSignal,
   ): Promise<ForgePullRequest | undefined> {
-    const place = placeOf(repository);
-    const query = { ...place, head: `${place.owner}:${head}`, base, state: 'open' };
-    const { items } = await this.#all('GET /repos/{owner}/{repo}/pulls', query, PullRequestSchema, signal);
+    const repoRef = splitRepository(repository);
+    const query = { ...repoRef, head: `${repoRef.owner}:${head}`, base, state: 'open' };
+    const { items } = await this.#fetchAll('GET /repos/{owner}/{repo}/pulls', query, PullRequestSchema, signal);
     return items.map(toPullRequest).find((pull) => pull.head.ref === head && pull.head.repository === repository);
   }
 
   async file(
-    at: { repository: string; path: string; ref: string },
+    target: { repository: string; path: string; ref: string },
     signal: AbortSignal,
   ): Promise<ForgeFile | undefined> {
     const route = 'GET /repos/{owner}/{repo}/contents/{path}';
-    const query = { ...placeOf(at.repository), path: at.path, ref: at.ref };
+    const query = { ...splitRepository(target.repository), path: target.path, ref: target.ref };
     // For a folder, GitHub returns a list.
     const schema = z.union([ContentSchema, z.array(z.unknown()).transform(() => undefined)]);
-    const found = await ifFound(this.#one(route, query, schema, signal));
-    if (found === undefined || found.type !== 'file') return undefined;
-    const text = found.encoding === 'base64' ? Buffer.from(found.content ?? '', 'base64').toString('utf8') : undefined;
+    const content = await ifFound(this.#fetchOne(route, query, schema, signal));
+    if (content === undefined || content.type !== 'file') return undefined;
+    const text =
+      content.encoding === 'base64' ? Buffer.from(content.content ?? '', 'base64').toString('utf8') : undefined;
     return text === undefined || text.includes('\0') ? { text: '', cut: true } : { text, cut: false };
   }
 
-  async paths(at: { repository: string; ref: string }, signal: AbortSignal): Promise<Listed<string>> {
-    const query = { ...placeOf(at.repository), tree_sha: at.ref, recursive: '1' };
-    const { tree, truncated } = await this.#one(
+  async paths(target: { repository: string; ref: string }, signal: AbortSignal): Promise<Listing<string>> {
+    const query = { ...splitRepository(target.repository), tree_sha: target.ref, recursive: '1' };
+    const { tree, truncated } = await this.#fetchOne(
       'GET /repos/{owner}/{repo}/git/trees/{tree_sha}',
       query,
       TreeSchema,
@@ -127,61 +133,82 @@ export class GitHubForge implements Forge {
     return { items: tree.filter(({ type }) => type === 'blob').map(({ path }) => path), cut: truncated };
   }
 
-  async issue(at: NumberedThing, signal: AbortSignal): Promise<ForgeIssue> {
+  async issue(target: IssueRef, signal: AbortSignal): Promise<ForgeIssue> {
     return toIssue(
-      at.repository,
-      await this.#one('GET /repos/{owner}/{repo}/issues/{issue_number}', issueAt(at), IssueSchema, signal),
+      target.repository,
+      await this.#fetchOne(
+        'GET /repos/{owner}/{repo}/issues/{issue_number}',
+        toIssueParameters(target),
+        IssueSchema,
+        signal,
+      ),
     );
   }
 
-  comments(at: NumberedThing, signal: AbortSignal): Promise<Listed<ForgeComment>> {
-    return this.#all('GET /repos/{owner}/{repo}/issues/{issue_number}/comments', issueAt(at), CommentSchema, signal);
+  comments(target: IssueRef, signal: AbortSignal): Promise<Listing<ForgeComment>> {
+    return this.#fetchAll(
+      'GET /repos/{owner}/{repo}/issues/{issue_number}/comments',
+      toIssueParameters(target),
+      CommentSchema,
+      signal,
+    );
   }
 
-  reviewComments(at: NumberedThing, signal: AbortSignal): Promise<Listed<ForgeComment>> {
-    return this.#all('GET /repos/{owner}/{repo}/pulls/{pull_number}/comments', pullAt(at), CommentSchema, signal);
+  reviewComments(target: IssueRef, signal: AbortSignal): Promise<Listing<ForgeComment>> {
+    return this.#fetchAll(
+      'GET /repos/{owner}/{repo}/pulls/{pull_number}/comments',
+      toPullParameters(target),
+      CommentSchema,
+      signal,
+    );
   }
 
-  async reviews(at: NumberedThing, signal: AbortSignal): Promise<Listed<ForgeReview>> {
+  async reviews(target: IssueRef, signal: AbortSignal): Promise<Listing<ForgeReview>> {
     const route = 'GET /repos/{owner}/{repo}/pulls/{pull_number}/reviews';
-    const { items, cut } = await this.#all(route, pullAt(at), ReviewSchema, signal);
+    const { items, cut } = await this.#fetchAll(route, toPullParameters(target), ReviewSchema, signal);
     return { items: items.map(toReview).filter((review) => review !== undefined), cut };
   }
 
-  async checks(at: { repository: string; sha: string }, signal: AbortSignal): Promise<Listed<ForgeCheck>> {
-    const query = { ...placeOf(at.repository), ref: at.sha };
-    const runsAt = 'GET /repos/{owner}/{repo}/commits/{ref}/check-runs';
-    const runs = await this.#all(runsAt, query, CheckRunSchema, signal, { at: 'check_runs' });
-    const statusesAt = 'GET /repos/{owner}/{repo}/commits/{ref}/status';
-    const statuses = await this.#all(statusesAt, query, StatusSchema, signal, { at: 'statuses' });
+  async checks(target: { repository: string; sha: string }, signal: AbortSignal): Promise<Listing<ForgeCheck>> {
+    const query = { ...splitRepository(target.repository), ref: target.sha };
+    const runsRoute = 'GET /repos/{owner}/{repo}/commits/{ref}/check-runs';
+    const runs = await this.#fetchAll(runsRoute, query, CheckRunSchema, signal, { listField: 'check_runs' });
+    const statusesRoute = 'GET /repos/{owner}/{repo}/commits/{ref}/status';
+    const statuses = await this.#fetchAll(statusesRoute, query, StatusSchema, signal, { listField: 'statuses' });
     return { items: [...runs.items, ...statuses.items], cut: runs.cut || statuses.cut };
   }
 
-  async tip(at: { repository: string; branch: string }, signal: AbortSignal): Promise<string | undefined> {
-    const query = { ...placeOf(at.repository), ref: `heads/${at.branch}` };
-    return (await ifFound(this.#one('GET /repos/{owner}/{repo}/git/ref/{ref}', query, RefSchema, signal)))?.object.sha;
+  async tip(target: { repository: string; branch: string }, signal: AbortSignal): Promise<string | undefined> {
+    const query = { ...splitRepository(target.repository), ref: `heads/${target.branch}` };
+    return (await ifFound(this.#fetchOne('GET /repos/{owner}/{repo}/git/ref/{ref}', query, RefSchema, signal)))?.object
+      .sha;
   }
 
   async permission({ repository, login }: { repository: string; login: string }, signal: AbortSignal) {
     const route = 'GET /repos/{owner}/{repo}/collaborators/{username}/permission';
-    const asked = { ...placeOf(repository), username: login };
-    return (await ifFound(this.#one(route, asked, PermissionSchema, signal)))?.permission;
+    const query = { ...splitRepository(repository), username: login };
+    return (await ifFound(this.#fetchOne(route, query, PermissionSchema, signal)))?.permission;
   }
 
-  async #one<T>(route: string, parameters: GitHubParameters, schema: z.ZodType<T>, signal: AbortSignal): Promise<T> {
-    return decodeReply(schema, await this.#github.request(route, parameters, signal), route);
-  }
-
-  #all<T>(
+  async #fetchOne<T>(
     route: string,
     parameters: GitHubParameters,
     schema: z.ZodType<T>,
     signal: AbortSignal,
-    { at }: { readonly at?: string } = {},
-  ): Promise<Listed<T>> {
-    return allPages(
+  ): Promise<T> {
+    return decodeReply(schema, await this.#github.request(route, parameters, signal), route);
+  }
+
+  #fetchAll<T>(
+    route: string,
+    parameters: GitHubParameters,
+    schema: z.ZodType<T>,
+    signal: AbortSignal,
+    { listField }: { readonly listField?: string } = {},
+  ): Promise<Listing<T>> {
+    return fetchAllPages(
       this.#github,
-      { route, parameters, schema, limit: MAX_ITEMS, ...(at !== undefined && { at }) },
+      { route, parameters, schema, limit: MAX_ITEMS, ...(listField !== undefined && { listField }) },
       signal,
     );
   }

@@ -3,7 +3,7 @@ import type { CommitBody, CommittedFile } from '../../protocols/effect-bodies.ts
 import { hasCode } from '../../protocols/errors.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
 import { decodeReply, ifFound } from './reply.ts';
-import { WORKFLOWS, workflowsMissing } from './workflows.ts';
+import { WORKFLOWS_DIR, workflowsPermissionError } from './workflows.ts';
 
 /** A tree entry to write: with its content, with the sha of an existing object, or with null to delete the file. */
 export interface TreeEntry {
@@ -14,7 +14,7 @@ export interface TreeEntry {
   readonly sha?: string | null;
 }
 
-interface Place {
+interface RepoRef {
   readonly owner: string;
   readonly repo: string;
 }
@@ -22,7 +22,7 @@ interface Place {
 const ShaSchema = z.object({ sha: z.string() });
 const CommitSchema = z.object({ sha: z.string(), tree: ShaSchema, parents: z.array(ShaSchema) });
 const RefSchema = z.object({ object: ShaSchema });
-const ComparedSchema = z.object({ status: z.string() });
+const ComparisonSchema = z.object({ status: z.string() });
 const TreeSchema = z.object({
   truncated: z.boolean(),
   tree: z.array(z.object({ path: z.string(), mode: z.string(), type: z.string(), sha: z.string() })),
@@ -35,25 +35,25 @@ const TreeSchema = z.object({
  */
 export class GitData {
   readonly #github: GitHub;
-  readonly #place: Place;
+  readonly #repoRef: RepoRef;
   readonly #signal: AbortSignal;
 
-  constructor(options: { readonly place: Place; readonly signal: AbortSignal }, parts: { readonly github: GitHub }) {
+  constructor(options: { readonly place: RepoRef; readonly signal: AbortSignal }, parts: { readonly github: GitHub }) {
     this.#github = parts.github;
-    this.#place = options.place;
+    this.#repoRef = options.place;
     this.#signal = options.signal;
   }
 
   commit(sha: string): Promise<z.infer<typeof CommitSchema>> {
-    return this.#ask('GET /repos/{owner}/{repo}/git/commits/{commit_sha}', { commit_sha: sha }, CommitSchema);
+    return this.#request('GET /repos/{owner}/{repo}/git/commits/{commit_sha}', { commit_sha: sha }, CommitSchema);
   }
 
   /** Returns the entry of every file by path, or undefined if GitHub truncates the list. */
   async files(tree: string): Promise<ReadonlyMap<string, TreeEntry & { readonly sha: string }> | undefined> {
     const query = { tree_sha: tree, recursive: '1' };
-    const found = await this.#ask('GET /repos/{owner}/{repo}/git/trees/{tree_sha}', query, TreeSchema);
-    if (found.truncated) return undefined;
-    return new Map(found.tree.filter(({ type }) => type !== 'tree').map((entry) => [entry.path, entry]));
+    const listing = await this.#request('GET /repos/{owner}/{repo}/git/trees/{tree_sha}', query, TreeSchema);
+    if (listing.truncated) return undefined;
+    return new Map(listing.tree.filter(({ type }) => type !== 'tree').map((entry) => [entry.path, entry]));
   }
 
   /** Creates a commit with these changes. @returns its sha */
@@ -62,28 +62,28 @@ export class GitData {
     entries: readonly TreeEntry[],
   ): Promise<string> {
     const { tree: base } = await this.commit(parent);
-    const tree = await this.#tree(base.sha, entries);
+    const tree = await this.#createTree(base.sha, entries);
     // Both dates must be set, or every attempt would create a different commit.
     const author = { name, email, date: new Date(at).toISOString() };
     const commit = { message, tree: tree.sha, parents: [parent], author, committer: author };
-    return (await this.#ask('POST /repos/{owner}/{repo}/git/commits', commit, ShaSchema)).sha;
+    return (await this.#request('POST /repos/{owner}/{repo}/git/commits', commit, ShaSchema)).sha;
   }
 
-  async #tree(base: string, entries: readonly TreeEntry[]): Promise<z.infer<typeof ShaSchema>> {
+  async #createTree(base: string, entries: readonly TreeEntry[]): Promise<z.infer<typeof ShaSchema>> {
     try {
-      return await this.#ask('POST /repos/{owner}/{repo}/git/trees', { base_tree: base, tree: entries }, ShaSchema);
+      return await this.#request('POST /repos/{owner}/{repo}/git/trees', { base_tree: base, tree: entries }, ShaSchema);
     } catch (error) {
       // GitHub answers 403 to an App and 404 to a token without the scope `workflow`.
-      const isHidden = hasCode(error, 'github-forbidden') || hasCode(error, 'github-not-found');
-      if (!isHidden || !entries.some(({ path }) => path.startsWith(WORKFLOWS))) throw error;
-      throw workflowsMissing(`${this.#place.owner}/${this.#place.repo}`, error);
+      const isDenied = hasCode(error, 'github-forbidden') || hasCode(error, 'github-not-found');
+      if (!isDenied || !entries.some(({ path }) => path.startsWith(WORKFLOWS_DIR))) throw error;
+      throw workflowsPermissionError(`${this.#repoRef.owner}/${this.#repoRef.repo}`, error);
     }
   }
 
   /** Returns the sha of a branch's tip, or undefined if the branch does not exist. */
   async tip(branch: string): Promise<string | undefined> {
     const ref = { ref: `heads/${branch}` };
-    return (await ifFound(this.#ask('GET /repos/{owner}/{repo}/git/ref/{ref}', ref, RefSchema)))?.object.sha;
+    return (await ifFound(this.#request('GET /repos/{owner}/{repo}/git/ref/{ref}', ref, RefSchema)))?.object.sha;
   }
 
   /**
@@ -91,32 +91,32 @@ export class GitData {
    * https://docs.github.com/rest/commits/commits#compare-two-commits
    */
   async isAncestor(sha: string, tip: string): Promise<boolean> {
-    const between = { basehead: `${sha}...${tip}`, per_page: 1 };
+    const query = { basehead: `${sha}...${tip}`, per_page: 1 };
     return (
-      (await this.#ask('GET /repos/{owner}/{repo}/compare/{basehead}', between, ComparedSchema)).status === 'ahead'
+      (await this.#request('GET /repos/{owner}/{repo}/compare/{basehead}', query, ComparisonSchema)).status === 'ahead'
     );
   }
 
   async createBranch(branch: string, sha: string): Promise<void> {
-    await this.#ask('POST /repos/{owner}/{repo}/git/refs', { ref: `refs/heads/${branch}`, sha }, RefSchema);
+    await this.#request('POST /repos/{owner}/{repo}/git/refs', { ref: `refs/heads/${branch}`, sha }, RefSchema);
   }
 
-  /** Moves a branch only forwards: GitHub refuses a tip that is not a descendant of the current one. */
+  /** Fast-forwards a branch: GitHub rejects a tip that is not a descendant of the current one. */
   async moveBranch(branch: string, sha: string): Promise<void> {
     const ref = { ref: `heads/${branch}`, sha, force: false };
-    await this.#ask('PATCH /repos/{owner}/{repo}/git/refs/{ref}', ref, RefSchema);
+    await this.#request('PATCH /repos/{owner}/{repo}/git/refs/{ref}', ref, RefSchema);
   }
 
-  async #ask<T>(route: string, parameters: GitHubParameters, schema: z.ZodType<T>): Promise<T> {
+  async #request<T>(route: string, parameters: GitHubParameters, schema: z.ZodType<T>): Promise<T> {
     return decodeReply(
       schema,
-      await this.#github.request(route, { ...this.#place, ...parameters }, this.#signal),
+      await this.#github.request(route, { ...this.#repoRef, ...parameters }, this.#signal),
       route,
     );
   }
 }
 
-export function entryOf({ path, text, executable = false }: CommittedFile): TreeEntry {
+export function toTreeEntry({ path, text, executable = false }: CommittedFile): TreeEntry {
   const entry = { path, mode: executable ? '100755' : '100644', type: 'blob' };
   return text === null ? { ...entry, sha: null } : { ...entry, content: text };
 }

@@ -4,6 +4,6 @@ import type { Config } from '../config/config.ts';
 export interface GitHubOptions extends Partial<Config['github']> {
   /** Timeout of one attempt. Milliseconds, default 30 000. */
   readonly timeoutMs?: number;
-  /** Base of the pauses between retries. Milliseconds, default 1 000. */
+  /** Base delay of the retry backoff. Milliseconds, default 1 000. */
   readonly retryBaseMs?: number;
 }

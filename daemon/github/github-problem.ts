@@ -1,9 +1,8 @@
 import * as z from 'zod';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 
 /**
- * Errors of the package: an HTTP status (500 for a broken connection), GitHub's message, and the response if there was
- * one.
+ * Octokit's errors: an HTTP status (500 for a broken connection), GitHub's message, and the response if there was one.
  */
 const FailureSchema = z.object({
   status: z.int(),
@@ -12,7 +11,7 @@ const FailureSchema = z.object({
     .optional(),
 });
 
-const MAX_CHARS = 300;
+const MAX_MESSAGE_CHARS = 300;
 
 export interface FailureContext {
   /** Wall clock, milliseconds. */
@@ -25,9 +24,9 @@ export interface FailureContext {
  * Converts an error of the GitHub client, except for rate limits, which `RateLimit` handles.
  * @param request the request that failed, e.g. `GET /repos/acme/app`
  */
-export function githubProblem(error: unknown, request: string, { wall, hasKey }: FailureContext): MeshError {
+export function toGitHubError(error: unknown, request: string, { wall, hasKey }: FailureContext): MeshError {
   const { status = 0, response } = FailureSchema.safeParse(error).data ?? {};
-  const problem = shorten(messageOf(error));
+  const problem = truncateMessage(errorMessage(error));
   const cause = { cause: error };
   if (status === 0 && !hasKey) return new MeshError('github-unauthorized', { request, problem }, cause);
   if (response === undefined) return new MeshError('github-unavailable', { request, problem }, cause);
@@ -40,7 +39,7 @@ export function githubProblem(error: unknown, request: string, { wall, hasKey }:
   return new MeshError('github-unavailable', { request, problem: `${status} ${problem}` }, { ...cause, retryAt });
 }
 
-function shorten(text: string): string {
+function truncateMessage(text: string): string {
   const line = text.replaceAll(/\s+/g, ' ').trim();
-  return line.length <= MAX_CHARS ? line : `${line.slice(0, MAX_CHARS)}…`;
+  return line.length <= MAX_MESSAGE_CHARS ? line : `${line.slice(0, MAX_MESSAGE_CHARS)}…`;
 }

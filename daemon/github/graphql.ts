@@ -4,14 +4,14 @@ import type { GitHub, GitHubReply } from './client.ts';
 import { decodeReply } from './reply.ts';
 
 /** GraphQL mutations without a REST equivalent, with the types of their input. */
-const INPUTS = {
+const MUTATION_INPUT_TYPES = {
   markPullRequestReadyForReview: 'MarkPullRequestReadyForReviewInput',
   minimizeComment: 'MinimizeCommentInput',
   resolveReviewThread: 'ResolveReviewThreadInput',
 } as const;
 
 /** A timeout comes as 502, or as 200 with this error. Errors in the query itself have no type either. */
-const TIMEOUT = /something went wrong while executing|respond to your request in time/i;
+const TIMEOUT_MESSAGE = /something went wrong while executing|respond to your request in time/i;
 
 const ErrorsSchema = z.object({
   errors: z.array(z.object({ type: z.string().optional(), message: z.string() })).default([]),
@@ -19,19 +19,19 @@ const ErrorsSchema = z.object({
 
 /**
  * Runs a GraphQL mutation. https://docs.github.com/graphql/reference/mutations
- * @param place the repository, which selects the App's installation
+ * @param repoRef the repository, which selects the App's installation
  * @throws MeshError `github-not-found`, `github-forbidden`, `github-unavailable` or `github-refused` for errors, which
  * GraphQL returns with status 200
  */
 export async function mutate(
   github: GitHub,
-  place: { readonly owner: string; readonly repo: string },
-  name: keyof typeof INPUTS,
+  repoRef: { readonly owner: string; readonly repo: string },
+  name: keyof typeof MUTATION_INPUT_TYPES,
   input: Readonly<Record<string, unknown>>,
   signal: AbortSignal,
 ): Promise<void> {
-  const query = `mutation($input: ${INPUTS[name]}!) { ${name}(input: $input) { clientMutationId } }`;
-  await requestGraphql(github, place, { name, query, variables: { input } }, signal);
+  const query = `mutation($input: ${MUTATION_INPUT_TYPES[name]}!) { ${name}(input: $input) { clientMutationId } }`;
+  await requestGraphql(github, repoRef, { name, query, variables: { input } }, signal);
 }
 
 export interface GraphqlRequest {
@@ -44,17 +44,18 @@ export interface GraphqlRequest {
 /** @returns GitHub's response, with `data` @throws as `mutate` */
 export async function requestGraphql(
   github: GitHub,
-  place: { readonly owner: string; readonly repo: string },
+  repoRef: { readonly owner: string; readonly repo: string },
   { name, query, variables }: GraphqlRequest,
   signal: AbortSignal,
 ): Promise<GitHubReply> {
   const request = `POST /graphql ${name}`;
-  const answer = await github.request('POST /graphql', { ...place, query, variables }, signal);
-  const [error] = decodeReply(ErrorsSchema, answer, request).errors;
-  if (error === undefined) return answer;
+  const reply = await github.request('POST /graphql', { ...repoRef, query, variables }, signal);
+  const [error] = decodeReply(ErrorsSchema, reply, request).errors;
+  if (error === undefined) return reply;
   const { type, message: problem } = error;
   if (type === 'NOT_FOUND') throw new MeshError('github-not-found', { request, problem });
   if (type === 'FORBIDDEN') throw new MeshError('github-forbidden', { request, problem });
-  if (type === undefined && TIMEOUT.test(problem)) throw new MeshError('github-unavailable', { request, problem });
+  if (type === undefined && TIMEOUT_MESSAGE.test(problem))
+    throw new MeshError('github-unavailable', { request, problem });
   throw new MeshError('github-refused', { request, status: 200, problem });
 }

@@ -1,6 +1,6 @@
 import type { Runtime } from '../../roles/ports/runtime.ts';
 
-export interface LaneOptions {
+export interface ThrottleOptions {
   /** Maximum number of concurrent requests. */
   readonly concurrency: number;
   /** Number of requests that may start at once after a pause. */
@@ -10,26 +10,26 @@ export interface LaneOptions {
 }
 
 /**
- * Runs requests of one kind in order and at a steady pace. A single request never waits. docs/decisions/0009 explains
- * why this is not the official plugin.
+ * A FIFO queue that limits the rate and concurrency of one kind of request. A single request never waits.
+ * docs/decisions/0009 explains why this is not the official plugin.
  */
-export class Lane {
-  readonly #options: LaneOptions;
+export class Throttle {
+  readonly #options: ThrottleOptions;
   readonly #clock: Pick<Runtime, 'after' | 'monotonic'>;
   readonly #waiting = new Set<() => void>();
   #running = 0;
-  /** When all requests started so far would have started at the steady pace. */
-  #bookedUntil = 0;
-  #cancel: () => void = () => undefined;
+  /** Time at which all requests started so far would have started at the steady rate. */
+  #reservedUntil = 0;
+  #cancelTimer: () => void = () => undefined;
 
-  constructor(options: LaneOptions, clock: Pick<Runtime, 'after' | 'monotonic'>) {
+  constructor(options: ThrottleOptions, clock: Pick<Runtime, 'after' | 'monotonic'>) {
     this.#options = options;
     this.#clock = clock;
   }
 
   /**
-   * Runs the work once it is its turn. @param signal ends the waiting with its reason, but does not stop work that has
-   * started
+   * Runs the work once it is its turn.
+   * @param signal aborts the wait with its reason, but does not stop work that has started
    */
   async run<T>(work: () => Promise<T>, signal: AbortSignal): Promise<T> {
     await this.#waitForTurn(signal);
@@ -37,42 +37,42 @@ export class Lane {
       return await work();
     } finally {
       this.#running -= 1;
-      this.#next();
+      this.#dispatch();
     }
   }
 
   #waitForTurn(signal: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
       signal.throwIfAborted();
-      const begin = () => {
-        signal.removeEventListener('abort', leave);
+      const start = () => {
+        signal.removeEventListener('abort', onAbort);
         resolve();
       };
-      const leave = () => {
-        this.#waiting.delete(begin);
+      const onAbort = () => {
+        this.#waiting.delete(start);
         reject(signal.reason);
       };
-      signal.addEventListener('abort', leave, { once: true });
-      this.#waiting.add(begin);
-      this.#next();
+      signal.addEventListener('abort', onAbort, { once: true });
+      this.#waiting.add(start);
+      this.#dispatch();
     });
   }
 
-  #next(): void {
+  #dispatch(): void {
     const { concurrency, burst, intervalMs } = this.#options;
-    this.#cancel();
-    for (const begin of this.#waiting) {
+    this.#cancelTimer();
+    for (const start of this.#waiting) {
       if (this.#running >= concurrency) return;
       const now = this.#clock.monotonic();
-      const waitMs = this.#bookedUntil - now - (burst - 1) * intervalMs;
+      const waitMs = this.#reservedUntil - now - (burst - 1) * intervalMs;
       if (waitMs > 0) {
-        this.#cancel = this.#clock.after(waitMs, () => this.#next());
+        this.#cancelTimer = this.#clock.after(waitMs, () => this.#dispatch());
         return;
       }
-      this.#bookedUntil = Math.max(this.#bookedUntil, now) + intervalMs;
+      this.#reservedUntil = Math.max(this.#reservedUntil, now) + intervalMs;
       this.#running += 1;
-      this.#waiting.delete(begin);
-      begin();
+      this.#waiting.delete(start);
+      start();
     }
   }
 }

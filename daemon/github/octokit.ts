@@ -5,9 +5,9 @@ import * as z from 'zod';
 import type { Logger, Runtime } from '../../roles/ports/runtime.ts';
 import type { ConditionalFetch } from './conditional-fetch.ts';
 import type { GitHubOptions } from './github-options.ts';
-import { Lane } from './lane.ts';
+import { Throttle } from './lane.ts';
 import { RateLimit } from './rate-limit.ts';
-import { requestOf } from './reply.ts';
+import { formatRequest } from './reply.ts';
 
 /** Credentials of a client. An App without an installation acts as itself. */
 export type Credential =
@@ -27,63 +27,63 @@ export interface OctokitParts {
  * and later) has this one, and older ones ignore the header. https://docs.github.com/rest/about-the-rest-api/api-versions
  */
 const API_VERSION = '2022-11-28';
-/** GitHub gives up on a request after 10 s; a slow connection needs some more. */
+/** GitHub times out a request after 10 s; a slow connection needs some more. */
 const TIMEOUT_MS = 30_000;
-/** Pauses before the retries of a failed read, in multiples of `retryBaseMs`. */
-const RETRY_AFTER = [1, 4];
+/** Backoff delays for retrying a failed read, in multiples of `retryBaseMs`. */
+const BACKOFF_FACTORS = [1, 4];
 /**
  * Stays below the secondary limits: 900 points a minute, where a read costs one and a write five, and writes one at a
  * time with a second between them.
  * https://docs.github.com/rest/using-the-rest-api/best-practices-for-using-the-rest-api
  */
-const READS = { concurrency: 10, burst: 200, intervalMs: 150 };
-const WRITES = { concurrency: 1, burst: 1, intervalMs: 1_000 };
+const READ_LIMITS = { concurrency: 10, burst: 200, intervalMs: 150 };
+const WRITE_LIMITS = { concurrency: 1, burst: 1, intervalMs: 1_000 };
 
 /** Errors with a `retry-after` header are not retried here, because nothing may be sent before that time. */
-const UnansweredSchema = z.object({
+const RetryableErrorSchema = z.object({
   name: z.literal('HttpError'),
   status: z.int().min(500),
   response: z.object({ headers: z.object({ 'retry-after': z.undefined().optional() }) }).optional(),
 });
 
-/** Creates a client for one credential, with its own pace and rate limits. */
+/** Creates a client for one credential, with its own throttling and rate limits. */
 export function createOctokit(credential: Credential, options: GitHubOptions, parts: OctokitParts): Octokit {
   const { baseUrl, throttle = true, timeoutMs = TIMEOUT_MS, retryBaseMs = 1_000 } = options;
   const octokit = new Octokit({
     ...(baseUrl !== undefined && { baseUrl: baseUrl.replace(/\/+$/, '') }),
     userAgent: `mindmesh/${parts.version}`,
-    log: loggerOf(parts.log),
+    log: toOctokitLogger(parts.log),
     ...('token' in credential ? { auth: credential.token } : { authStrategy: createAppAuth, auth: credential }),
-    request: { fetch: parts.etags.wrap(fetchWithin(timeoutMs)) },
+    request: { fetch: parts.etags.wrap(createTimeoutFetch(timeoutMs)) },
   });
   limitRate(octokit, throttle, parts);
   retryReads(octokit, retryBaseMs);
   return octokit;
 }
 
-/** @param isPaced if false, requests only wait for limits that were reached */
-function limitRate(octokit: Octokit, isPaced: boolean, { clock }: OctokitParts): void {
+/** @param isThrottled if false, requests only wait for limits that were reached */
+function limitRate(octokit: Octokit, isThrottled: boolean, { clock }: OctokitParts): void {
   const limit = new RateLimit(clock);
-  const reads = new Lane(READS, clock);
-  const writes = new Lane(WRITES, clock);
+  const reads = new Throttle(READ_LIMITS, clock);
+  const writes = new Throttle(WRITE_LIMITS, clock);
   octokit.hook.wrap('request', async (send, options) => {
-    const request = requestOf(`${options.method} ${options.url}`, options);
+    const request = formatRequest(`${options.method} ${options.url}`, options);
     limit.check(request);
-    const reached = limit.reached(request);
-    const given = options.request?.signal;
+    const limitSignal = limit.limitSignal(request);
+    const callerSignal = options.request?.signal;
     const attempt = async () => {
-      if (isPaced) limit.book(request);
+      if (isThrottled) limit.recordRequest(request);
       const reply = await send(options);
       limit.update(reply, request);
       return reply;
     };
     try {
-      if (!isPaced) return await attempt();
-      const lane = isWrite(options) ? writes : reads;
-      return await lane.run(attempt, given ? AbortSignal.any([given, reached]) : reached);
+      if (!isThrottled) return await attempt();
+      const queue = isWrite(options) ? writes : reads;
+      return await queue.run(attempt, callerSignal ? AbortSignal.any([callerSignal, limitSignal]) : limitSignal);
     } catch (error) {
       limit.update(error, request);
-      if (error === reached.reason) limit.check(request);
+      if (error === limitSignal.reason) limit.check(request);
       throw error;
     }
   });
@@ -95,21 +95,21 @@ function isWrite({ method, url }: { readonly method: string; readonly url: strin
 }
 
 /**
- * Retries reads after 5xx and broken connections; a write may have been done. The package's own plugin adds 6 ms to
+ * Retries reads after 5xx and broken connections; a write may have been applied. Octokit's own plugin adds 6 ms to
  * every request for its timers, and a review makes five requests.
  */
 function retryReads(octokit: Octokit, baseMs: number): void {
-  const isUnanswered = (error: unknown) => UnansweredSchema.safeParse(error).success;
-  const backoff = new IterableBackoff(RETRY_AFTER.map((times) => times * baseMs));
-  const retrying = retry(handleWhen(isUnanswered), { maxAttempts: RETRY_AFTER.length, backoff });
+  const isRetryable = (error: unknown) => RetryableErrorSchema.safeParse(error).success;
+  const backoff = new IterableBackoff(BACKOFF_FACTORS.map((factor) => factor * baseMs));
+  const policy = retry(handleWhen(isRetryable), { maxAttempts: BACKOFF_FACTORS.length, backoff });
   octokit.hook.wrap('request', (request, options) => {
     const isRead = options.method === 'GET' || options.method === 'HEAD';
-    return isRead ? retrying.execute(() => request(options), options.request?.signal) : request(options);
+    return isRead ? policy.execute(() => request(options), options.request?.signal) : request(options);
   });
 }
 
-/** Names the API's version, and limits the time of one attempt, without the time it waited to be sent. */
-function fetchWithin(timeoutMs: number): typeof fetch {
+/** Sets the API version header and a timeout per attempt, which excludes the time spent in the queue. */
+function createTimeoutFetch(timeoutMs: number): typeof fetch {
   return (input, init) => {
     const deadline = AbortSignal.timeout(timeoutMs);
     const signal = init?.signal ? AbortSignal.any([init.signal, deadline]) : deadline;
@@ -119,7 +119,7 @@ function fetchWithin(timeoutMs: number): typeof fetch {
   };
 }
 
-function loggerOf(log: Logger) {
+function toOctokitLogger(log: Logger) {
   return {
     debug: (text: string) => log.debug({ text }, 'github client'),
     info: (text: string) => log.debug({ text }, 'github client'),

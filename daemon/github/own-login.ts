@@ -16,21 +16,24 @@ export interface OwnParts {
 }
 
 /**
- * Returns the login under which GitHub shows what we write. Looked up only once. Undefined if GitHub does not reveal
- * it: an installation token that is configured as a plain token may not ask.
+ * Returns a cached lookup of the login under which GitHub shows what we write. It yields undefined if GitHub does not
+ * reveal it: an installation token that is configured as a plain token may not query it.
  */
-export function ownLogin({ as }: { readonly as: 'token' | 'app' }, { github }: { readonly github: GitHub }): OwnLogin {
-  let known: Promise<string | undefined> | undefined;
+export function createOwnLogin(
+  { as }: { readonly as: 'token' | 'app' },
+  { github }: { readonly github: GitHub },
+): OwnLogin {
+  let cached: Promise<string | undefined> | undefined;
   return () => {
-    known ??= (as === 'app' ? loginOfApp(github) : loginOfToken(github)).catch((error: unknown) => {
-      known = undefined;
+    cached ??= (as === 'app' ? fetchAppLogin(github) : fetchTokenLogin(github)).catch((error: unknown) => {
+      cached = undefined;
       throw error;
     });
-    return known;
+    return cached;
   };
 }
 
-async function loginOfToken(github: GitHub): Promise<string | undefined> {
+async function fetchTokenLogin(github: GitHub): Promise<string | undefined> {
   try {
     return decodeReply(UserSchema, await github.request('GET /user'), 'GET /user').login;
   } catch (error) {
@@ -40,7 +43,7 @@ async function loginOfToken(github: GitHub): Promise<string | undefined> {
 }
 
 /** GitHub shows what an App writes under `<slug>[bot]`. https://docs.github.com/apps/creating-github-apps */
-async function loginOfApp(github: GitHub): Promise<string> {
+async function fetchAppLogin(github: GitHub): Promise<string> {
   return `${decodeReply(AppSchema, await github.request('GET /app'), 'GET /app').slug}[bot]`;
 }
 

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { keyIn } from '../../protocols/marker.ts';
+import { parseEffectKey } from '../../protocols/marker.ts';
 import type { GitHubParameters } from './client.ts';
 import { isSameLogin, type OwnParts } from './own-login.ts';
-import { allPages } from './pages.ts';
+import { fetchAllPages } from './pages.ts';
 import { byId, IdSchema } from './reply.ts';
 
 /** https://docs.github.com/rest/pulls/reviews */
@@ -22,14 +22,14 @@ const LIST = 'GET /repos/{owner}/{repo}/pulls/{pull_number}/reviews';
  * Returns our own reviews of a pull request, lowest id first. They include pending ones, which only their own account
  * can see.
  */
-export async function ownReviews(
+export async function listOwnReviews(
   { github, self }: OwnParts,
-  place: GitHubParameters,
+  pull: GitHubParameters,
   signal: AbortSignal,
 ): Promise<readonly Review[]> {
   const login = await self();
-  const pages = { route: LIST, parameters: place, schema: ReviewSchema };
-  const { items } = await allPages(github, pages, signal);
+  const pages = { route: LIST, parameters: pull, schema: ReviewSchema };
+  const { items } = await fetchAllPages(github, pages, signal);
   return items.filter(({ user }) => isSameLogin(user?.login, login)).sort(byId);
 }
 
@@ -37,6 +37,6 @@ export function isPending({ state }: Review): boolean {
   return state === 'PENDING';
 }
 
-export function keyOf({ body }: Review) {
-  return keyIn(body ?? '');
+export function getReviewEffectKey({ body }: Review) {
+  return parseEffectKey(body ?? '');
 }

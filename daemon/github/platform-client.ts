@@ -2,15 +2,15 @@ import type { Diffs } from '../../roles/ports/diffs.ts';
 import type { GitAccess, GitAuth, PlatformClient } from '../../roles/ports/platform.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
-import type { SweptHook } from '../config/sections/sweep.ts';
+import type { SweepTarget } from '../config/sections/sweep.ts';
 import { siteUrlOf } from './addresses.ts';
 import { GitHubClient } from './client.ts';
 import { createDeliveries } from './deliveries.ts';
 import { GitHubForge } from './forge.ts';
-import { ownLogin } from './own-login.ts';
+import { createOwnLogin } from './own-login.ts';
 
 export interface PlatformOptions extends Pick<Config, 'github' | 'effects'> {
-  readonly sweptHooks: readonly SweptHook[];
+  readonly sweptHooks: readonly SweepTarget[];
 }
 
 export interface PlatformParts {
@@ -30,7 +30,7 @@ export function createPlatformClient(
 ): PlatformClient {
   const github = new GitHubClient(options.github, { log: runtime.log, version });
   const isApp = options.github.app !== undefined;
-  const self = ownLogin({ as: isApp ? 'app' : 'token' }, { github });
+  const self = createOwnLogin({ as: isApp ? 'app' : 'token' }, { github });
   const fetchToken = async (repository: string, access: GitAccess) =>
     learnSecret(await github.gitToken(repository, access));
   const git: GitAuth = {

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { EffectRef } from '../../protocols/effects.ts';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
-import type { NumberedThing } from '../../roles/ports/forge.ts';
+import type { IssueRef } from '../../roles/ports/forge.ts';
 
 /** Current ids are beyond the safe integers of JavaScript. */
 export const IdSchema = z.union([z.int(), z.bigint()]);
@@ -25,37 +25,37 @@ export function decodeInput<T>(kind: string, schema: z.ZodType<T>, value: unknow
 }
 
 /** Returns the route parameters `{owner}` and `{repo}`. */
-export function placeOf(repository: string): { readonly owner: string; readonly repo: string } {
+export function splitRepository(repository: string): { readonly owner: string; readonly repo: string } {
   const [owner = '', repo = ''] = repository.split('/');
   return { owner, repo };
 }
 
-/** Returns a route with the values of its placeholders, for people: `GET /repos/acme/app/issues/7`. */
-export function requestOf(route: string, parameters: Readonly<Record<string, unknown>>): string {
+/** Formats a route with its placeholders filled in, for messages: `GET /repos/acme/app/issues/7`. */
+export function formatRequest(route: string, parameters: Readonly<Record<string, unknown>>): string {
   return route.replace(/\{\+?(\w+)\}/g, (placeholder, name) => String(parameters[name] ?? placeholder));
 }
 
 /** Returns the route parameters of a pull request. */
-export function pullAt({ repository, number }: NumberedThing) {
-  return { ...placeOf(repository), pull_number: number };
+export function toPullParameters({ repository, number }: IssueRef) {
+  return { ...splitRepository(repository), pull_number: number };
 }
 
 /** Returns the route parameters of an issue, or of a pull request where it counts as one. */
-export function issueAt({ repository, number }: NumberedThing) {
-  return { ...placeOf(repository), issue_number: number };
+export function toIssueParameters({ repository, number }: IssueRef) {
+  return { ...splitRepository(repository), issue_number: number };
 }
 
 /** Returns undefined if GitHub answers that the object does not exist. */
-export async function ifFound<T>(asking: Promise<T>): Promise<T | undefined> {
+export async function ifFound<T>(request: Promise<T>): Promise<T | undefined> {
   try {
-    return await asking;
+    return await request;
   } catch (error) {
     if (hasCode(error, 'github-not-found')) return undefined;
     throw error;
   }
 }
 
-export function refOf({
+export function toEffectRef({
   id,
   html_url: url,
 }: {

@@ -3,55 +3,63 @@ import { hasCode } from '../../protocols/errors.ts';
 import type { GitHub } from './client.ts';
 import { mutate } from './graphql.ts';
 import { ReviewSchema } from './own-reviews.ts';
-import { allPages } from './pages.ts';
-import { decodeReply, IdSchema, ifFound, type pullAt } from './reply.ts';
+import { fetchAllPages } from './pages.ts';
+import { decodeReply, IdSchema, ifFound, type toPullParameters } from './reply.ts';
 
-type ReviewPlace = ReturnType<typeof pullAt> & { readonly review_id: string };
+type ReviewParameters = ReturnType<typeof toPullParameters> & { readonly review_id: string };
 
-const ONE = '/repos/{owner}/{repo}/pulls/{pull_number}/reviews/{review_id}';
+const REVIEW_PATH = '/repos/{owner}/{repo}/pulls/{pull_number}/reviews/{review_id}';
 const DELETE_COMMENT = 'DELETE /repos/{owner}/{repo}/pulls/comments/{comment_id}';
 const CommentSchema = z.object({ id: IdSchema });
 
 /** Replaces the text of a duplicate review. Without a marker no node looks at the review again. */
-const RETRACTED = 'Posted twice by mistake: the other review says the same.';
+const RETRACTION_NOTE = 'Posted twice by mistake: the other review says the same.';
 
 /**
- * Takes back a duplicate review. A pending one is deleted. A submitted one cannot be deleted, so its line comments are
+ * Retracts a duplicate review. A pending one is deleted. A submitted one cannot be deleted, so its line comments are
  * deleted, its verdict is dismissed, it is minimised as a duplicate, and its text is replaced.
  * https://docs.github.com/rest/pulls/reviews · https://docs.github.com/graphql/reference/mutations#minimizecomment
  */
-export async function retractReview(github: GitHub, place: ReviewPlace, signal: AbortSignal): Promise<void> {
-  await ifFound(retract(github, place, signal));
+export async function retractReview(github: GitHub, review: ReviewParameters, signal: AbortSignal): Promise<void> {
+  await ifFound(retract(github, review, signal));
 }
 
-async function retract(github: GitHub, place: ReviewPlace, signal: AbortSignal): Promise<void> {
-  const { owner, repo } = place;
-  const { node_id, state } = decodeReply(ReviewSchema, await github.request(`GET ${ONE}`, place, signal), ONE);
+async function retract(github: GitHub, review: ReviewParameters, signal: AbortSignal): Promise<void> {
+  const { owner, repo } = review;
+  const { node_id, state } = decodeReply(
+    ReviewSchema,
+    await github.request(`GET ${REVIEW_PATH}`, review, signal),
+    REVIEW_PATH,
+  );
   if (state === 'PENDING') {
-    await github.request(`DELETE ${ONE}`, place, signal);
+    await github.request(`DELETE ${REVIEW_PATH}`, review, signal);
     return;
   }
-  const pages = { route: `GET ${ONE}/comments`, parameters: place, schema: CommentSchema, limit: 1_000 };
-  for (const { id } of (await allPages(github, pages, signal)).items) {
+  const pages = { route: `GET ${REVIEW_PATH}/comments`, parameters: review, schema: CommentSchema, limit: 1_000 };
+  for (const { id } of (await fetchAllPages(github, pages, signal)).items) {
     await ifFound(github.request(DELETE_COMMENT, { owner, repo, comment_id: String(id) }, signal));
   }
   if (state === 'APPROVED' || state === 'CHANGES_REQUESTED') {
-    await github.request(`PUT ${ONE}/dismissals`, { ...place, message: RETRACTED, event: 'DISMISS' }, signal);
+    await github.request(
+      `PUT ${REVIEW_PATH}/dismissals`,
+      { ...review, message: RETRACTION_NOTE, event: 'DISMISS' },
+      signal,
+    );
   }
-  await fold(github, { owner, repo }, node_id, signal);
+  await minimizeReview(github, { owner, repo }, node_id, signal);
   // Must be the last step: without its marker the review is not looked at again.
-  await github.request(`PUT ${ONE}`, { ...place, body: RETRACTED }, signal);
+  await github.request(`PUT ${REVIEW_PATH}`, { ...review, body: RETRACTION_NOTE }, signal);
 }
 
 /** Servers that cannot minimise the review show it with the text that explains it. */
-async function fold(
+async function minimizeReview(
   github: GitHub,
-  place: { readonly owner: string; readonly repo: string },
+  repoRef: { readonly owner: string; readonly repo: string },
   subjectId: string,
   signal: AbortSignal,
 ): Promise<void> {
   try {
-    await mutate(github, place, 'minimizeComment', { subjectId, classifier: 'DUPLICATE' }, signal);
+    await mutate(github, repoRef, 'minimizeComment', { subjectId, classifier: 'DUPLICATE' }, signal);
   } catch (error) {
     if (!hasCode(error, 'github-refused')) throw error;
   }

@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import type { EffectKey } from '../../protocols/effects.ts';
-import { remarkIn } from '../../protocols/marker.ts';
-import type { NumberedThing } from '../../roles/ports/forge.ts';
+import { parseRemarkId } from '../../protocols/marker.ts';
+import type { IssueRef } from '../../roles/ports/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../roles/ports/review-threads.ts';
-import { ownComments } from './effects/comment.ts';
+import { listOwnComments } from './effects/comment.ts';
 import { requestGraphql } from './graphql.ts';
 import type { OwnParts } from './own-login.ts';
-import { keyOf, ownReviews } from './own-reviews.ts';
-import { decodeReply, issueAt, placeOf, pullAt } from './reply.ts';
+import { getReviewEffectKey, listOwnReviews } from './own-reviews.ts';
+import { decodeReply, splitRepository, toIssueParameters, toPullParameters } from './reply.ts';
 
 const CommentSchema = z.object({
   body: z.string(),
@@ -62,40 +62,42 @@ export class GitHubReviewThreads implements ReviewThreads {
     this.#parts = parts;
   }
 
-  async ours({ repository, number }: NumberedThing, signal: AbortSignal): Promise<readonly ReviewThread[]> {
+  async ours({ repository, number }: IssueRef, signal: AbortSignal): Promise<readonly ReviewThread[]> {
     const { github, self } = this.#parts;
-    const place = placeOf(repository);
+    const repoRef = splitRepository(repository);
     const login = await self();
-    const found: Thread[] = [];
-    for (let after: string | null | undefined = null; after !== undefined && found.length < MAX_THREADS; ) {
-      const variables = { owner: place.owner, name: place.repo, number, after };
-      const answer = await requestGraphql(github, place, { name: 'reviewThreads', query: QUERY, variables }, signal);
-      const { pullRequest } = decodeReply(ThreadsSchema, answer, 'POST /graphql reviewThreads').data.repository;
+    const threads: Thread[] = [];
+    for (let after: string | null | undefined = null; after !== undefined && threads.length < MAX_THREADS; ) {
+      const variables = { owner: repoRef.owner, name: repoRef.repo, number, after };
+      const reply = await requestGraphql(github, repoRef, { name: 'reviewThreads', query: QUERY, variables }, signal);
+      const { pullRequest } = decodeReply(ThreadsSchema, reply, 'POST /graphql reviewThreads').data.repository;
       const { nodes, pageInfo } = pullRequest.reviewThreads;
-      found.push(...nodes);
+      threads.push(...nodes);
       after = pageInfo.hasNextPage ? (pageInfo.endCursor ?? undefined) : undefined;
     }
-    return found.flatMap((thread) => toThread(thread, login));
+    return threads.flatMap((thread) => toThread(thread, login));
   }
 
-  async summary(at: NumberedThing, key: EffectKey, signal: AbortSignal): Promise<string | undefined> {
-    const [comment] = await ownComments(this.#parts, issueAt(at), key, signal);
+  async summary(ref: IssueRef, key: EffectKey, signal: AbortSignal): Promise<string | undefined> {
+    const [comment] = await listOwnComments(this.#parts, toIssueParameters(ref), key, signal);
     if (comment !== undefined) return comment.body ?? undefined;
-    const reviews = await ownReviews(this.#parts, pullAt(at), signal);
-    return reviews.findLast((each) => keyOf(each) && each.body?.startsWith('### '))?.body ?? undefined;
+    const reviews = await listOwnReviews(this.#parts, toPullParameters(ref), signal);
+    return reviews.findLast((each) => getReviewEffectKey(each) && each.body?.startsWith('### '))?.body ?? undefined;
   }
 
-  async requestsForChanges(at: NumberedThing, signal: AbortSignal): Promise<readonly string[]> {
-    const reviews = await ownReviews(this.#parts, pullAt(at), signal);
-    return reviews.filter((each) => each.state === 'CHANGES_REQUESTED' && keyOf(each)).map(({ id }) => String(id));
+  async requestsForChanges(ref: IssueRef, signal: AbortSignal): Promise<readonly string[]> {
+    const reviews = await listOwnReviews(this.#parts, toPullParameters(ref), signal);
+    return reviews
+      .filter((each) => each.state === 'CHANGES_REQUESTED' && getReviewEffectKey(each))
+      .map(({ id }) => String(id));
   }
 }
 
 function toThread({ id, isResolved, path, originalLine, comments }: Thread, self: string | undefined): ReviewThread[] {
-  const [first, ...answers] = comments.nodes;
-  const remark = remarkIn(first?.body ?? '');
+  const [first, ...replies] = comments.nodes;
+  const remark = parseRemarkId(first?.body ?? '');
   if (first === undefined || remark === undefined || !isOurs(first, self)) return [];
-  const isAnswered = answers.some((each) => !isOurs(each, self));
+  const isAnswered = replies.some((each) => !isOurs(each, self));
   const text = first.body.slice(0, first.body.lastIndexOf('<!--')).trim();
   const head = first.originalCommit?.oid ?? '';
   return [{ id, remark, isResolved, isAnswered, path, head, text, ...(originalLine && { line: originalLine }) }];
@@ -103,6 +105,6 @@ function toThread({ id, isResolved, path, originalLine, comments }: Thread, self
 
 /** GraphQL omits the `[bot]` suffix that REST adds to the login of an App. */
 function isOurs({ author }: z.infer<typeof CommentSchema>, self: string | undefined): boolean {
-  const plain = (login = '') => login.toLowerCase().replace(/\[bot\]$/, '');
-  return self === undefined || plain(author?.login) === plain(self);
+  const normalize = (login = '') => login.toLowerCase().replace(/\[bot\]$/, '');
+  return self === undefined || normalize(author?.login) === normalize(self);
 }

@@ -11,7 +11,7 @@ import type { Authenticate } from './auth/auth.ts';
 import { assertRole, type Caller } from './auth/caller.ts';
 import { compileValidator } from './compile-validator.ts';
 import { describeRoutes } from './openapi.ts';
-import { errorOfRequest, PROBLEM_TYPE, problemOf, REQUEST_BODY_BYTES, retryAfterOf } from './problems.ts';
+import { getRetryAfter, MAX_REQUEST_BODY_BYTES, PROBLEM_TYPE, toProblem, toRequestError } from './problems.ts';
 import { Upgrades } from './upgrades.ts';
 
 export type App = FastifyInstance<Server, IncomingMessage, ServerResponse, FastifyBaseLogger, ZodTypeProvider>;
@@ -21,13 +21,13 @@ export type Routes = (app: App) => void;
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** Answers without a token: health, readiness, signed webhooks (T8). */
+    /** Served without a token: health, readiness, signed webhooks (T8). */
     open?: boolean;
     /** The role that a caller needs. Every route that is not open has one. */
     access?: AccessRole;
-    /** Returns credentials, or text that must stay unchanged: answers are not searched for secrets. */
+    /** Returns credentials, or text that must stay unchanged: responses are not redacted. */
     reveals?: boolean;
-    /** Programs call it for each event, so the log has its requests only at the level debug. */
+    /** Programs call it for each event, so its requests are logged only at debug level. */
     isFrequent?: boolean;
   }
   interface FastifyInstance {
@@ -57,9 +57,9 @@ export interface AppParts {
 export function createApp(options: AppOptions, parts: AppParts): App {
   const app = fastify({
     logger: false,
-    bodyLimit: REQUEST_BODY_BYTES,
+    bodyLimit: MAX_REQUEST_BODY_BYTES,
     requestIdHeader: false,
-    genReqId: requestIdOf,
+    genReqId: resolveRequestId,
     return503OnClosing: false,
     serverFactory: (handler) => parts.createServer(handler),
     // Event ids are long, and some paths contain them.
@@ -76,16 +76,16 @@ export function createApp(options: AppOptions, parts: AppParts): App {
   });
   app.addHook('onRequest', async (request, reply) => {
     reply.header('x-request-id', request.id);
-    await admit(request, parts.authenticate);
+    await authorize(request, parts.authenticate);
   });
   const { redact = maskSecrets } = parts;
   app.addHook('preSerialization', async ({ routeOptions }, _reply, payload) =>
     routeOptions.config.reveals === true ? payload : redactTexts(payload, redact),
   );
-  app.addHook('onResponse', async (request, reply) => report(request, reply, parts));
-  app.setErrorHandler((error, request, reply) => answerProblem(error, request, reply, parts.log));
+  app.addHook('onResponse', async (request, reply) => recordRequest(request, reply, parts));
+  app.setErrorHandler((error, request, reply) => sendProblem(error, request, reply, parts.log));
   app.setNotFoundHandler((request) => {
-    throw new MeshError('route-unknown', { method: request.method, path: pathOf(request) });
+    throw new MeshError('route-unknown', { method: request.method, path: getPath(request) });
   });
   app.register(fastifySwagger, describeRoutes(options.surface, options.version));
   for (const routes of parts.routes) {
@@ -94,14 +94,14 @@ export function createApp(options: AppOptions, parts: AppParts): App {
   return app;
 }
 
-/** Keeps the sender's own request id if it is harmless in a log. */
-function requestIdOf(request: { headers: IncomingMessage['headers'] }): string {
-  const given = request.headers['x-request-id'];
-  return typeof given === 'string' && /^[\w.:-]{1,64}$/.test(given) ? given : randomUUID();
+/** Keeps the client's own request id if it is safe to log. */
+function resolveRequestId(request: { headers: IncomingMessage['headers'] }): string {
+  const header = request.headers['x-request-id'];
+  return typeof header === 'string' && /^[\w.:-]{1,64}$/.test(header) ? header : randomUUID();
 }
 
 /** @throws MeshError `unauthenticated`, `role-missing` */
-async function admit(request: FastifyRequest, authenticate: Authenticate): Promise<void> {
+async function authorize(request: FastifyRequest, authenticate: Authenticate): Promise<void> {
   const { open, access = 'admin' } = request.routeOptions.config;
   if (request.is404 || open === true) return;
   const caller = await authenticate(request.raw);
@@ -110,20 +110,20 @@ async function admit(request: FastifyRequest, authenticate: Authenticate): Promi
   assertRole(caller, access);
 }
 
-function answerProblem(thrown: unknown, request: FastifyRequest, reply: FastifyReply, log: Logger): FastifyReply {
-  const error = errorOfRequest(thrown, request.headers['content-type']);
-  const problem = problemOf(error, { instance: pathOf(request), requestId: request.id });
+function sendProblem(thrown: unknown, request: FastifyRequest, reply: FastifyReply, log: Logger): FastifyReply {
+  const error = toRequestError(thrown, request.headers['content-type']);
+  const problem = toProblem(error, { instance: getPath(request), requestId: request.id });
   if (error.http >= 500) log.error({ requestId: request.id, method: request.method, error }, 'request failed');
-  const retryAfter = retryAfterOf(error);
+  const retryAfter = getRetryAfter(error);
   if (retryAfter !== undefined) reply.header('retry-after', retryAfter);
   if (error.code === 'unauthenticated') reply.header('www-authenticate', 'Bearer realm="mindmesh"');
   // Serialised here, so that no schema of the route applies.
   return reply.code(error.http).type(PROBLEM_TYPE).serializer(JSON.stringify).send(problem);
 }
 
-function report(request: FastifyRequest, reply: FastifyReply, { meter, log }: AppParts): void {
+function recordRequest(request: FastifyRequest, reply: FastifyReply, { meter, log }: AppParts): void {
   const { method } = request;
-  // The pattern and not the path, because labels must be a closed set.
+  // The route pattern rather than the path, because label cardinality must be bounded.
   const endpoint = request.routeOptions.url ?? 'unknown';
   const seconds = reply.elapsedTime / 1_000;
   meter.count('http_requests_total', { method, endpoint, status: String(reply.statusCode) });
@@ -131,13 +131,13 @@ function report(request: FastifyRequest, reply: FastifyReply, { meter, log }: Ap
   meter.observe('http_request_size_bytes', Number(request.headers['content-length'] ?? 0), { method, endpoint });
   meter.observe('http_response_size_bytes', Number(reply.getHeader('content-length') ?? 0), { method, endpoint });
   const { access = 'viewer', isFrequent = false } = request.routeOptions.config;
-  const isAct = access !== 'viewer' && !isFrequent;
+  const isAction = access !== 'viewer' && !isFrequent;
   const by = request.caller?.proof;
   const facts = { requestId: request.id, method, endpoint, status: reply.statusCode, seconds, ...(by && { by }) };
-  log[isAct ? 'info' : 'debug'](facts, 'request answered');
+  log[isAction ? 'info' : 'debug'](facts, 'request answered');
 }
 
-/** Leaves out the query, which may contain things that do not belong in an answer or a log. */
-function pathOf(request: FastifyRequest): string {
+/** Strips the query, which may contain values that do not belong in a response or a log. */
+function getPath(request: FastifyRequest): string {
   return request.url.split('?', 1)[0] ?? '/';
 }

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
-import { FILES } from '../config/files.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
+import { REAL_FILE_SYSTEM } from '../config/files.ts';
 import { readSecretFile } from '../config/read-secret.ts';
 
 /** PEM texts for a TLS server. */
@@ -11,10 +11,10 @@ export interface Certificate {
 
 /** @throws MeshError `secret-unreadable`, `secret-exposed` if others may read the key, `file-unusable` */
 export async function readCertificate(certFile: string, keyFile: string): Promise<Certificate> {
-  const key = await readSecretFile('http.dashboard.keyFile', keyFile, FILES, 'private-key');
+  const key = await readSecretFile('http.dashboard.keyFile', keyFile, REAL_FILE_SYSTEM, 'private-key');
   try {
     return { cert: await readFile(certFile, 'utf8'), key: key.reveal() };
   } catch (error) {
-    throw new MeshError('file-unusable', { file: certFile, problem: messageOf(error) }, { cause: error });
+    throw new MeshError('file-unusable', { file: certFile, problem: errorMessage(error) }, { cause: error });
   }
 }

@@ -10,19 +10,19 @@ import type { HttpServer } from './server.ts';
 
 export interface DashboardPortOptions {
   readonly address: TcpAddress;
-  /** Returns what the port shows now. Default: it speaks plain HTTP. */
+  /** Returns the current certificate. Default: plain HTTP. */
   readonly certificate?: () => Promise<Certificate>;
 }
 
 export interface DashboardPortParts {
-  /** Answers the requests. */
-  readonly behind: HttpServer;
+  /** Handles the requests. */
+  readonly upstream: HttpServer;
   readonly runtime: Pick<Runtime, 'after' | 'log'>;
 }
 
-const RENEW_MS = 60_000;
+const CERTIFICATE_RELOAD_MS = 60_000;
 
-/** A second, well-known port of the orchestrator. Another program may have it: people then use the first one. */
+/** A second, well-known port of the orchestrator. If the port is taken, the dashboard stays on the API port. */
 export class DashboardPort {
   readonly #options: DashboardPortOptions;
   readonly #parts: DashboardPortParts;
@@ -42,18 +42,18 @@ export class DashboardPort {
 
   async start(): Promise<void> {
     const { address, certificate } = this.#options;
-    const { behind, runtime } = this.#parts;
+    const { upstream, runtime } = this.#parts;
     try {
-      const shown = await certificate?.();
-      const server = this.#createServer(shown);
+      const current = await certificate?.();
+      const server = this.#createServer(current);
       const url = await listen(server, address, 'dashboard');
       this.#server = server;
-      this.#url = shown === undefined ? url : url.replace('http:', 'https:');
-      if (shown !== undefined) this.#renewAgain(server, shown);
+      this.#url = current === undefined ? url : url.replace('http:', 'https:');
+      if (current !== undefined) this.#scheduleReload(server, current);
       runtime.log.info({ surface: 'dashboard', url: this.#url }, 'listening');
     } catch (error) {
       const { message } = asMeshError(error);
-      const fix = `The dashboard is at ${behind.url}. Set http.dashboard.port for another port of its own.`;
+      const fix = `The dashboard is at ${upstream.url}. Set http.dashboard.port for another port of its own.`;
       runtime.log.warn({ problem: message, fix }, 'the dashboard has no port of its own');
     }
   }
@@ -63,35 +63,35 @@ export class DashboardPort {
     if (this.#server !== undefined) await closeServer(this.#server, HTTP_LIMITS.graceMs);
   }
 
-  /** Certificates are replaced while a node runs. */
-  #renewAgain(server: Server, shown: Certificate): void {
+  /** Picks up a certificate that is rotated while the node runs. */
+  #scheduleReload(server: Server, current: Certificate): void {
     const { certificate } = this.#options;
     const { runtime } = this.#parts;
-    const renew = async () => {
-      const next = (await certificate?.()) ?? shown;
-      if (next.cert !== shown.cert) (server as TlsServer).setSecureContext(next);
-      this.#renewAgain(server, next);
+    const reload = async () => {
+      const next = (await certificate?.()) ?? current;
+      if (next.cert !== current.cert) (server as TlsServer).setSecureContext(next);
+      this.#scheduleReload(server, next);
     };
-    this.#cancel = runtime.after(RENEW_MS, () => {
-      renew().catch((error: unknown) => {
+    this.#cancel = runtime.after(CERTIFICATE_RELOAD_MS, () => {
+      reload().catch((error: unknown) => {
         const { message, fix } = asMeshError(error);
         runtime.log.warn({ problem: message, fix }, 'the new certificate is unusable: the old one stays in use');
-        this.#renewAgain(server, shown);
+        this.#scheduleReload(server, current);
       });
     });
   }
 
   #createServer(certificate: Certificate | undefined): Server {
-    const { behind } = this.#parts;
+    const { upstream } = this.#parts;
     const server = createNodeServer({
       limits: HTTP_LIMITS,
       isStopping: () => false,
       upgrades: ['websocket'],
-      handle: (request, response) => behind.receive('request', request, response),
+      handle: (request, response) => upstream.receive('request', request, response),
       ...(certificate && { certificate }),
     });
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) =>
-      behind.receive('upgrade', request, socket, head),
+      upstream.receive('upgrade', request, socket, head),
     );
     return server;
   }

@@ -3,7 +3,7 @@ import { chmod, mkdir, rm } from 'node:fs/promises';
 import type { Server } from 'node:http';
 import { connect } from 'node:net';
 import { dirname } from 'node:path';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 
 export interface TcpAddress {
   readonly host: string;
@@ -27,17 +27,17 @@ export async function listen(server: Server, address: Address, surface: string):
   try {
     if ('path' in address) await listenOnSocket(server, address.path);
     else await bind(server, address);
-    return urlOf(server, address);
+    return formatUrl(server, address);
   } catch (error) {
-    throw describeFailure(error, address, surface);
+    throw toListenError(error, address, surface);
   }
 }
 
 async function listenOnSocket(server: Server, path: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   await bindPrivately(server, path).catch(async (error: unknown) => {
-    // A killed daemon leaves its socket behind. If the socket answers, the daemon is alive.
-    if (codeOf(error) !== 'EADDRINUSE' || (await answers(path))) throw error;
+    // A killed daemon leaves a stale socket behind. If the socket accepts connections, the daemon is alive.
+    if (getErrorCode(error) !== 'EADDRINUSE' || (await acceptsConnections(path))) throw error;
     await rm(path, { force: true });
     await bindPrivately(server, path);
   });
@@ -64,7 +64,7 @@ async function bind(server: Server, address: Address, afterBind = () => {}): Pro
   await listening;
 }
 
-function answers(path: string): Promise<boolean> {
+function acceptsConnections(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(path);
     const settle = (alive: boolean) => {
@@ -76,7 +76,7 @@ function answers(path: string): Promise<boolean> {
   });
 }
 
-function urlOf(server: Server, address: Address): string {
+function formatUrl(server: Server, address: Address): string {
   if ('path' in address) return address.path;
   const bound = server.address();
   const port = typeof bound === 'object' && bound !== null ? bound.port : address.port;
@@ -90,32 +90,32 @@ function formatHost(host: string): string {
   return host.includes(':') ? `[${host}]` : host;
 }
 
-function describeFailure(error: unknown, address: Address, surface: string): MeshError {
-  const taken = codeOf(error) === 'EADDRINUSE';
-  const problem = taken ? 'another process answers there' : messageOf(error);
+function toListenError(error: unknown, address: Address, surface: string): MeshError {
+  const isInUse = getErrorCode(error) === 'EADDRINUSE';
+  const problem = isInUse ? 'another process is listening there' : errorMessage(error);
   if ('path' in address) {
     return new MeshError('socket-unusable', { path: address.path, surface, problem }, { cause: error });
   }
   const { host, port } = address;
-  return taken
+  return isInUse
     ? new MeshError('port-in-use', { host, port, surface }, { cause: error })
     : new MeshError('address-unusable', { host, port, surface, problem }, { cause: error });
 }
 
-function codeOf(error: unknown): unknown {
+function getErrorCode(error: unknown): unknown {
   return error instanceof Error && 'code' in error ? error.code : undefined;
 }
 
 const IDLE_CHECK_MS = 20;
 
 /**
- * Refuses new connections, closes idle ones, lets running requests finish, and cuts connections that are still open
- * after `graceMs`.
+ * Stops accepting connections, closes idle ones, lets in-flight requests finish, and destroys connections that are
+ * still open after `graceMs`.
  */
 export async function closeServer(server: Server, graceMs: number): Promise<void> {
   if (!server.listening) return;
   const closed = new Promise<void>((resolve) => server.close(() => resolve()));
-  // Node closes idle connections only once, when close() is called; others become idle after their answer.
+  // Node closes idle connections only once, when close() is called; others become idle after their response.
   const idle = setInterval(() => server.closeIdleConnections(), IDLE_CHECK_MS);
   const grace = setTimeout(() => server.closeAllConnections(), graceMs);
   await closed;

@@ -2,9 +2,9 @@ import { createServer, type IncomingMessage, type Server, type ServerOptions, ty
 import type { Duplex } from 'node:stream';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Certificate } from './certificate.ts';
-import { rawProblem } from './raw-problem.ts';
+import { formatRawProblem } from './raw-problem.ts';
 
-/** Limits what one client can take from others. Times in milliseconds. */
+/** Limits the resources that one client can hold. Times in milliseconds. */
 export interface HttpLimits {
   /** Deadline for all headers. A slow client holds a connection, not a thread. Default: 10 s. */
   readonly headersMs: number;
@@ -18,7 +18,7 @@ export interface HttpLimits {
   readonly checkMs: number;
   /** Open connections; further ones are closed at once. Default: 1 000. */
   readonly connections: number;
-  /** How long running requests may take after a stop. Default: 5 s. */
+  /** Grace period for in-flight requests at shutdown. Default: 5 s. */
   readonly graceMs: number;
 }
 
@@ -31,20 +31,20 @@ export const HTTP_LIMITS: HttpLimits = {
   graceMs: 5_000,
 };
 
-/** Answers a request and returns true, or returns false. */
-export type Front = (request: IncomingMessage, response: ServerResponse) => boolean;
+/** Handles a request ahead of the routes. Returns whether it did. */
+export type FrontHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
 
 export interface NodeServerParts {
   readonly limits: HttpLimits;
-  /** Looks at every request first. */
-  readonly front?: Front | undefined;
-  /** Gets requests that the front does not answer. */
+  /** Gets every request first. */
+  readonly front?: FrontHandler | undefined;
+  /** Gets the requests that `front` does not handle. */
   readonly handle: (request: IncomingMessage, response: ServerResponse) => void;
-  /** If true, each answer closes its connection. */
+  /** If true, each response closes its connection. */
   readonly isStopping: () => boolean;
-  /** Other protocols to which a connection may change. Default: none. */
+  /** Protocols to which a connection may be upgraded. Default: none. */
   readonly upgrades?: readonly string[];
-  /** The server speaks TLS if it has one. */
+  /** If set, the server uses TLS. */
   readonly certificate?: Certificate;
 }
 
@@ -57,7 +57,7 @@ export function createNodeServer({
   upgrades = [],
   certificate,
 }: NodeServerParts): Server {
-  const answerFirst = (request: IncomingMessage, response: ServerResponse): boolean => {
+  const tryFront = (request: IncomingMessage, response: ServerResponse): boolean => {
     if (isStopping()) response.shouldKeepAlive = false;
     return front?.(request, response) ?? false;
   };
@@ -67,38 +67,38 @@ export function createNodeServer({
     keepAliveTimeout: limits.keepAliveMs,
     connectionsCheckingInterval: limits.checkMs,
     noDelay: true,
-    // Others, like the `h2c` of curl, are answered as if they had not asked.
+    // Other upgrade requests, like curl's `h2c`, are served as plain requests.
     shouldUpgradeCallback: ({ headers }) => upgrades.includes(headers.upgrade?.toLowerCase() ?? ''),
   };
-  const answer = (request: IncomingMessage, response: ServerResponse) =>
-    answerFirst(request, response) || handle(request, response);
+  const onRequest = (request: IncomingMessage, response: ServerResponse) =>
+    tryFront(request, response) || handle(request, response);
   // TLS takes 25 ms to load.
   const server =
     certificate === undefined
-      ? createServer(options, answer)
-      : process.getBuiltinModule('node:https').createServer({ ...options, ...certificate }, answer);
+      ? createServer(options, onRequest)
+      : process.getBuiltinModule('node:https').createServer({ ...options, ...certificate }, onRequest);
   server.maxConnections = limits.connections;
   // `Expect: 100-continue`: the front may refuse the body unread, the routes accept it.
   server.on('checkContinue', (request: IncomingMessage, response: ServerResponse) => {
-    if (answerFirst(request, response)) return;
+    if (tryFront(request, response)) return;
     response.writeContinue();
     handle(request, response);
   });
-  // Node would answer 417. The page of a delivery at GitHub shows an empty `Expect`, and people replay what it shows.
-  server.on('checkExpectation', answer);
-  server.on('clientError', (error: NodeJS.ErrnoException, socket) => refuseGarbage(error, socket, limits));
+  // Node would answer 417. GitHub's delivery page shows an empty `Expect` header, and people replay what it shows.
+  server.on('checkExpectation', onRequest);
+  server.on('clientError', (error: NodeJS.ErrnoException, socket) => handleClientError(error, socket, limits));
   return server;
 }
 
-/** Answers input that is no HTTP request, or took too long to become one. */
-function refuseGarbage(error: NodeJS.ErrnoException, socket: Duplex, { requestMs }: HttpLimits): void {
+/** Responds to input that is not valid HTTP, or did not arrive in time. */
+function handleClientError(error: NodeJS.ErrnoException, socket: Duplex, { requestMs }: HttpLimits): void {
   if (!socket.writable || error.code === 'ECONNRESET') {
     socket.destroy();
     return;
   }
-  const late = error.code === 'ERR_HTTP_REQUEST_TIMEOUT';
-  const problem = late
+  const isTimeout = error.code === 'ERR_HTTP_REQUEST_TIMEOUT';
+  const problem = isTimeout
     ? new MeshError('body-too-slow', { ms: requestMs })
     : new MeshError('request-invalid', { problem: error.message });
-  socket.end(rawProblem(problem), () => socket.destroy());
+  socket.end(formatRawProblem(problem), () => socket.destroy());
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-/** The answer to every failed request (RFC 9457). Programs compare `code`, people read `detail` and `fix`. */
+/** The response to every failed request (RFC 9457). Programs compare `code`, people read `detail` and `fix`. */
 export const ProblemSchema = z.object({
   type: z.string(),
   title: z.string(),

@@ -1,11 +1,11 @@
 import { STATUS_CODES } from 'node:http';
 import type { MeshError } from '../../protocols/errors.ts';
-import { PROBLEM_TYPE, problemOf, retryAfterOf } from './problems.ts';
+import { getRetryAfter, PROBLEM_TYPE, toProblem } from './problems.ts';
 
-/** Returns a complete HTTP answer that closes the connection, for a socket whose request was not read to the end. */
-export function rawProblem(error: MeshError, instance?: string): string {
-  const body = JSON.stringify(problemOf(error, instance === undefined ? {} : { instance }));
-  const retryAfter = retryAfterOf(error);
+/** Returns a complete HTTP response that closes the connection, for a socket whose request was not read to the end. */
+export function formatRawProblem(error: MeshError, instance?: string): string {
+  const body = JSON.stringify(toProblem(error, instance === undefined ? {} : { instance }));
+  const retryAfter = getRetryAfter(error);
   return [
     `HTTP/1.1 ${error.http} ${STATUS_CODES[error.http] ?? ''}`,
     `content-type: ${PROBLEM_TYPE}`,

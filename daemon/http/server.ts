@@ -5,13 +5,13 @@ import type { Redact } from '../../roles/text/secrets/redact.ts';
 import { type App, createApp, type Routes } from './app.ts';
 import type { Authenticate } from './auth/auth.ts';
 import { type Address, closeServer, listen } from './listen.ts';
-import { createNodeServer, type Front, HTTP_LIMITS, type HttpLimits } from './node-server.ts';
+import { createNodeServer, type FrontHandler, HTTP_LIMITS, type HttpLimits } from './node-server.ts';
 
 export interface HttpServerOptions {
   /** `aggregator`, `orchestrator`, `general` or `operator socket`: named in errors, logs and the API description. */
   readonly surface: string;
   readonly address: Address;
-  /** Of the build. */
+  /** Build version. */
   readonly version: string;
   readonly limits?: Partial<HttpLimits>;
 }
@@ -21,10 +21,10 @@ export interface HttpServerParts {
   readonly authenticate: Authenticate;
   readonly log: Logger;
   readonly meter: Meter;
-  /** Removes secrets from answers. Default: everything that looks like one. */
+  /** Redacts secrets in responses. Default: everything that looks like one. */
   readonly redact?: Redact;
   /** Sees every request first. */
-  readonly front?: Front;
+  readonly front?: FrontHandler;
 }
 
 /** One HTTP server: for a role, or for the operator's unix socket. */
@@ -61,12 +61,12 @@ export class HttpServer {
   async stop(): Promise<void> {
     this.#stopping = true;
     const closed = closeServer(this.#app.server, this.#limits.graceMs);
-    // Ends live streams; closeServer waits for running requests.
+    // Ends live streams; closeServer waits for in-flight requests.
     await this.#app.close();
     await closed;
   }
 
-  /** Answers what arrived at another port. */
+  /** Handles a request or upgrade that arrived at another port. */
   receive(event: 'request' | 'upgrade', ...parts: readonly unknown[]): void {
     this.#app.server.emit(event, ...parts);
   }

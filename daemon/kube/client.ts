@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { type Connections, createConfiguration, type KubeConfig, RequestContext } from './package.js';
-import { refused, unavailable } from './refusals.ts';
+import { clusterUnavailableError, toClusterError } from './refusals.ts';
 import { RUN_GROUP, RUN_VERSION } from './run-resource.ts';
 
 /** API path of each resource: https://kubernetes.io/docs/reference/using-api/api-concepts/#resource-uris */
@@ -37,7 +37,7 @@ export interface KubeRequest {
 
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 
-interface Body {
+interface RequestBody {
   readonly type: string;
   readonly object: unknown;
 }
@@ -51,15 +51,15 @@ export interface KubeClientOptions {
 const TIMEOUT_MS = 30_000;
 
 /**
- * Client for the API server of one cluster. Objects are plain JSON as Kubernetes documents it, because the classes of
- * the package convert times to dates in lists but not in watches.
- * Every method throws MeshError `cluster-unavailable` or `cluster-refused`.
+ * Client for the API server of one cluster. Objects are plain JSON as Kubernetes documents it, because the library's
+ * classes convert times to dates in lists but not in watches. Every method throws MeshError `cluster-unavailable` or
+ * `cluster-refused`.
  */
 export class KubeClient {
   readonly namespace: string;
   readonly #config: KubeConfig;
   readonly #http = createConfiguration().httpApi;
-  /** Reused for all requests. The package would open new connections for each one. */
+  /** Connection pool for all requests. The library would open new connections for each one. */
   #connections: Connections | undefined;
 
   constructor({ namespace }: KubeClientOptions, { config }: { readonly config: KubeConfig }) {
@@ -98,42 +98,42 @@ export class KubeClient {
   async *lines(request: KubeRequest): AsyncGenerator<string> {
     const { body } = await this.#send('GET', request);
     const decoder = new TextDecoder();
-    let rest = '';
+    let remainder = '';
     try {
-      for await (const part of body.stream()) {
-        const lines = (rest + decoder.decode(part, { stream: true })).split('\n');
-        rest = lines.pop() ?? '';
+      for await (const chunk of body.stream()) {
+        const lines = (remainder + decoder.decode(chunk, { stream: true })).split('\n');
+        remainder = lines.pop() ?? '';
         yield* lines;
       }
     } catch (error) {
-      throw unavailable(nameOf('GET', request), error);
+      throw clusterUnavailableError(describeRequest('GET', request), error);
     }
-    if (rest !== '') yield rest;
+    if (remainder !== '') yield remainder;
   }
 
-  async #request(method: Method, request: KubeRequest, body?: Body): Promise<unknown> {
+  async #request(method: Method, request: KubeRequest, body?: RequestBody): Promise<unknown> {
     const deadline = AbortSignal.timeout(TIMEOUT_MS);
     const signal = request.signal ? AbortSignal.any([request.signal, deadline]) : deadline;
-    const answer = await this.#send(method, { ...request, signal }, body);
+    const response = await this.#send(method, { ...request, signal }, body);
     try {
-      return JSON.parse(await answer.body.text());
+      return JSON.parse(await response.body.text());
     } catch (error) {
-      throw unavailable(nameOf(method, request), error);
+      throw clusterUnavailableError(describeRequest(method, request), error);
     }
   }
 
-  async #send(method: Method, request: KubeRequest, body?: Body) {
-    const answer = await this.#fetch(method, request, body).catch((error: unknown) => {
+  async #send(method: Method, request: KubeRequest, body?: RequestBody) {
+    const response = await this.#fetch(method, request, body).catch((error: unknown) => {
       // These connections may use a certificate that has been renewed since.
       this.#connections = undefined;
-      throw unavailable(nameOf(method, request), error);
+      throw clusterUnavailableError(describeRequest(method, request), error);
     });
-    if (answer.httpStatusCode < 300) return answer;
-    throw refused(nameOf(method, request), answer.httpStatusCode, await answer.body.text());
+    if (response.httpStatusCode < 300) return response;
+    throw toClusterError(describeRequest(method, request), response.httpStatusCode, await response.body.text());
   }
 
-  async #fetch(method: Method, { query = {}, signal, ...target }: KubeRequest, body?: Body) {
-    const context = new RequestContext(`${this.#config.getCurrentCluster()?.server}${this.#pathOf(target)}`, method);
+  async #fetch(method: Method, { query = {}, signal, ...target }: KubeRequest, body?: RequestBody) {
+    const context = new RequestContext(`${this.#config.getCurrentCluster()?.server}${this.#buildPath(target)}`, method);
     for (const [name, value] of Object.entries(query)) context.setQueryParam(name, value);
     if (signal) context.setSignal(signal);
     if (body) {
@@ -146,12 +146,12 @@ export class KubeClient {
     return await this.#http.send(context).toPromise();
   }
 
-  #pathOf({ resource, name, part }: KubeRequest): string {
+  #buildPath({ resource, name, part }: KubeRequest): string {
     const scope = CLUSTER_WIDE.has(resource) ? [] : ['namespaces', this.namespace];
     return [PATHS[resource], ...scope, resource, name, part].filter(Boolean).join('/');
   }
 }
 
-function nameOf(method: Method, { resource, name, part }: KubeRequest): string {
+function describeRequest(method: Method, { resource, name, part }: KubeRequest): string {
   return `${method} ${[resource, name, part].filter(Boolean).join('/')}`;
 }

@@ -1,4 +1,4 @@
-import { JOB_PLACES, type JobName } from '../../roles/ports/jobs.ts';
+import { JOB_PATHS, type JobName } from '../../roles/ports/jobs.ts';
 
 /** The settings of the editor that runs beside an agent. */
 export interface EditorSettings {
@@ -10,10 +10,10 @@ export interface EditorSettings {
 /** Name of the container and of its port. */
 export const EDITOR = 'editor';
 export const EDITOR_PORT = 8443;
-const PASSWORD = 'password';
+const PASSWORD_KEY = 'password';
 
 /** The password has a Secret of its own, so that the agent does not receive it. */
-export function editorSecretOf(job: JobName): string {
+export function editorSecretName(job: JobName): string {
   return `${job}-${EDITOR}`;
 }
 
@@ -21,7 +21,7 @@ export function editorSecretOf(job: JobName): string {
  * Small, because an editor needs CPU and memory only while someone uses it. On a full machine it is guaranteed no more
  * than this.
  */
-const REQUESTS = { cpu: '50m', memory: '128Mi' };
+const RESOURCE_REQUESTS = { cpu: '50m', memory: '128Mi' };
 
 /**
  * Returns the editor as a native sidecar (https://kubernetes.io/docs/concepts/workloads/pods/sidecar-containers/): it
@@ -29,7 +29,7 @@ const REQUESTS = { cpu: '50m', memory: '128Mi' };
  * no key or token of the run.
  * @param mounts volumes of the container
  */
-export function editorContainer(job: JobName, { image, memoryLimit }: EditorSettings, mounts: readonly object[]) {
+export function buildEditorContainer(job: JobName, { image, memoryLimit }: EditorSettings, mounts: readonly object[]) {
   return {
     name: EDITOR,
     image,
@@ -47,14 +47,14 @@ export function editorContainer(job: JobName, { image, memoryLimit }: EditorSett
       '--disable-telemetry',
       '--disable-update-check',
       '--disable-getting-started-override',
-      JOB_PLACES.WORKSPACE_DIR,
+      JOB_PATHS.WORKSPACE_DIR,
     ],
     env: [
       { name: 'HOME', value: EDITOR_HOME },
-      { name: 'PASSWORD', valueFrom: { secretKeyRef: { name: editorSecretOf(job), key: PASSWORD } } },
+      { name: 'PASSWORD', valueFrom: { secretKeyRef: { name: editorSecretName(job), key: PASSWORD_KEY } } },
     ],
     ports: [{ name: EDITOR, containerPort: EDITOR_PORT }],
-    resources: { requests: REQUESTS, limits: { cpu: '1', memory: memoryLimit } },
+    resources: { requests: RESOURCE_REQUESTS, limits: { cpu: '1', memory: memoryLimit } },
     securityContext: {
       allowPrivilegeEscalation: false,
       readOnlyRootFilesystem: true,
@@ -75,7 +75,7 @@ export const EDITOR_FOLDERS = [
 ] as const;
 
 /** @param metadata metadata of objects that the Job owns: name, labels, owner */
-export function editorManifests(
+export function buildEditorManifests(
   metadata: { readonly name: JobName; readonly labels: Readonly<Record<string, string>> },
   password: string,
 ) {
@@ -83,9 +83,9 @@ export function editorManifests(
     secret: {
       apiVersion: 'v1',
       kind: 'Secret',
-      metadata: { ...metadata, name: editorSecretOf(metadata.name) },
+      metadata: { ...metadata, name: editorSecretName(metadata.name) },
       immutable: true,
-      stringData: { [PASSWORD]: password },
+      stringData: { [PASSWORD_KEY]: password },
     },
     service: {
       apiVersion: 'v1',

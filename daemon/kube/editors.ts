@@ -5,8 +5,8 @@ import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
 import type { JobName } from '../../roles/ports/jobs.ts';
 import type { KubeClient } from './client.ts';
-import { EDITOR_PORT, editorSecretOf } from './editor-manifest.ts';
-import { isRefusal } from './refusals.ts';
+import { EDITOR_PORT, editorSecretName } from './editor-manifest.ts';
+import { hasKubeStatus } from './refusals.ts';
 
 const ServiceSchema = z.object({ spec: z.object({ clusterIP: z.string() }) });
 const SecretSchema = z.object({ data: z.object({ password: z.base64() }) });
@@ -15,10 +15,10 @@ const SecretSchema = z.object({ data: z.object({ password: z.base64() }) });
 const START_DEADLINE_MS = 10_000;
 const RETRY_MS = 250;
 
-const OFF =
+const EDITOR_DISABLED_FIX =
   'Set jobs.editor.enabled to on, on every orchestrator of its cluster: runs that begin after that have an editor.';
-const AWAY =
-  'Try again in a moment. If it stays so, `kubectl logs` of its container `editor` says why; a node outside of the cluster does not reach it.';
+const EDITOR_UNREACHABLE_FIX =
+  'Try again in a moment. If it persists, see `kubectl logs` of its container `editor`; a node outside the cluster cannot reach it.';
 
 /** Connects this node with the editors that run beside agents, each through its Service. */
 export class KubeEditors {
@@ -35,24 +35,28 @@ export class KubeEditors {
   async open(job: JobName): Promise<{ readonly password: string; readonly stream: Socket }> {
     const [service, secret] = await Promise.all([
       this.#read('services', job, job),
-      this.#read('secrets', editorSecretOf(job), job),
+      this.#read('secrets', editorSecretName(job), job),
     ]);
     const { clusterIP } = ServiceSchema.parse(service).spec;
     const { password } = SecretSchema.parse(secret).data;
-    return { password: Buffer.from(password, 'base64').toString(), stream: await reach(clusterIP, job) };
+    return { password: Buffer.from(password, 'base64').toString(), stream: await connectWithRetry(clusterIP, job) };
   }
 
   async #read(resource: 'services' | 'secrets', name: string, job: JobName): Promise<unknown> {
     try {
       return await this.#client.read({ resource, name });
     } catch (error) {
-      if (!isRefusal(error, 404)) throw error;
-      throw new MeshError('editor-missing', { job, problem: 'it began without one', fix: OFF });
+      if (!hasKubeStatus(error, 404)) throw error;
+      throw new MeshError('editor-missing', {
+        job,
+        problem: 'the job was started without one',
+        fix: EDITOR_DISABLED_FIX,
+      });
     }
   }
 }
 
-async function reach(host: string, job: JobName): Promise<Socket> {
+async function connectWithRetry(host: string, job: JobName): Promise<Socket> {
   for (const signal = AbortSignal.timeout(START_DEADLINE_MS); ; ) {
     const socket = connect({ host, port: EDITOR_PORT, allowHalfOpen: true, noDelay: true });
     try {
@@ -62,7 +66,11 @@ async function reach(host: string, job: JobName): Promise<Socket> {
     } catch (error) {
       socket.destroy();
       if (signal.aborted) {
-        throw new MeshError('editor-unreachable', { job, problem: 'it does not answer', fix: AWAY }, { cause: error });
+        throw new MeshError(
+          'editor-unreachable',
+          { job, problem: 'it does not respond', fix: EDITOR_UNREACHABLE_FIX },
+          { cause: error },
+        );
       }
       await delay(RETRY_MS);
     }

@@ -1,8 +1,8 @@
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import { KubeConfig } from './package.js';
 
-/** Context that the package falls back to when it finds no configuration: an unencrypted server on this machine. */
-const NOT_FOUND = 'loaded-context';
+/** Context that the library falls back to when it finds no configuration: an unencrypted server on this machine. */
+const FALLBACK_CONTEXT = 'loaded-context';
 
 /**
  * Finds the cluster as kubectl does: from KUBECONFIG, from ~/.kube/config, or from the service account of this Pod.
@@ -13,11 +13,11 @@ export function findCluster(): KubeConfig {
   try {
     config.loadFromDefault();
   } catch (cause) {
-    throw new MeshError('cluster-unknown', { problem: messageOf(cause) }, { cause });
+    throw new MeshError('cluster-unknown', { problem: errorMessage(cause) }, { cause });
   }
-  if (config.getCurrentContext() === NOT_FOUND || config.getCurrentCluster() === null) {
+  if (config.getCurrentContext() === FALLBACK_CONTEXT || config.getCurrentCluster() === null) {
     throw new MeshError('cluster-unknown', {
-      problem: 'neither KUBECONFIG nor ~/.kube/config names one, and this is no Pod with a service account',
+      problem: 'neither KUBECONFIG nor ~/.kube/config names one, and this is not a Pod with a service account',
     });
   }
   return config;

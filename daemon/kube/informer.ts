@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { KubeClient, Resource } from './client.ts';
-import { refused } from './refusals.ts';
+import { toClusterError } from './refusals.ts';
 
 /** The fields that the informer needs of every object. */
 export interface KubeObject {
@@ -35,18 +35,17 @@ const VersionSchema = z.object({ metadata: z.object({ resourceVersion: z.string(
  * restored from a backup: the server accepts a watch from a version in the future and stays silent until the cluster
  * reaches it. https://github.com/kubernetes/kubernetes/issues/107457
  */
-const WATCH_S = 60;
-const SILENCE_MS = (WATCH_S + 15) * 1_000;
-const FIRST_PAUSE_MS = 100;
-/** A longer pause would delay noticing that the API server is back. */
-const MAX_PAUSE_MS = 5_000;
+const WATCH_TIMEOUT_S = 60;
+const WATCH_DEADLINE_MS = (WATCH_TIMEOUT_S + 15) * 1_000;
+const INITIAL_BACKOFF_MS = 100;
+/** A longer backoff would delay noticing that the API server is back. */
+const MAX_BACKOFF_MS = 5_000;
 /** Consecutive failures after which a warning is logged. */
 const FAILURES_BEFORE_WARNING = 6;
 
 /**
- * Keeps a local copy of all objects of one kind: lists them, watches for changes, and lists them again whenever the
- * connection ends. The informer of the package stops at the first error other than 410 and cannot be stopped while it
- * lists.
+ * Caches all objects of one kind: lists them, watches for changes, and relists whenever the connection ends. The
+ * library's informer stops at the first error other than 410 and cannot be stopped while it lists.
  */
 export class Informer<T extends KubeObject> {
   readonly #options: InformerOptions<T>;
@@ -54,10 +53,10 @@ export class Informer<T extends KubeObject> {
   readonly #listeners: (() => void)[] = [];
   readonly #stopped = new AbortController();
   #objects = new Map<string, T>();
-  #isKnown = false;
+  #hasSynced = false;
   /** Version up to which all changes have been received. */
   #version: string | undefined;
-  #watching = new AbortController();
+  #watchController = new AbortController();
 
   constructor(options: InformerOptions<T>, parts: InformerParts) {
     this.#options = options;
@@ -66,7 +65,7 @@ export class Informer<T extends KubeObject> {
 
   /** Returns undefined until the first list has arrived. */
   list(): readonly T[] | undefined {
-    return this.#isKnown ? [...this.#objects.values()] : undefined;
+    return this.#hasSynced ? [...this.#objects.values()] : undefined;
   }
 
   get(name: string): T | undefined {
@@ -79,29 +78,29 @@ export class Informer<T extends KubeObject> {
   }
 
   /** Applies the API server's response to a write of this node, before the watch reports the change. */
-  applyWrite(answer: unknown): void {
-    const object = this.#options.schema.parse(answer);
-    if (this.#version === undefined || isNewer(object, versioned(this.#version))) this.#apply(false, object);
-    // The watch has already reported this version, and the object may have been deleted since; or the versions of the
-    // cluster started again. A new list shows which.
-    else if (this.get(object.metadata.name) === undefined) this.#watching.abort();
+  applyWrite(response: unknown): void {
+    const object = this.#options.schema.parse(response);
+    if (this.#version === undefined || isNewer(object, stubWithVersion(this.#version))) this.#apply(false, object);
+    // The watch has already reported this version, and the object may have been deleted since; or the cluster's
+    // resource versions were reset. A relist shows which.
+    else if (this.get(object.metadata.name) === undefined) this.#watchController.abort();
   }
 
   start(): void {
-    void this.#follow(this.#stopped.signal);
+    void this.#listAndWatch(this.#stopped.signal);
   }
 
   stop(): void {
     this.#stopped.abort();
   }
 
-  async #follow(stopped: AbortSignal): Promise<void> {
+  async #listAndWatch(stopped: AbortSignal): Promise<void> {
     for (let failures = 0; !stopped.aborted; ) {
-      this.#watching = new AbortController();
-      const { signal: outdated } = this.#watching;
+      this.#watchController = new AbortController();
+      const { signal: outdated } = this.#watchController;
       try {
         this.#version = await this.#relist(stopped);
-        await this.#watch(this.#version, AbortSignal.any([stopped, outdated, AbortSignal.timeout(SILENCE_MS)]));
+        await this.#watch(this.#version, AbortSignal.any([stopped, outdated, AbortSignal.timeout(WATCH_DEADLINE_MS)]));
         failures = 0;
       } catch (error) {
         if (stopped.aborted) return;
@@ -109,8 +108,8 @@ export class Informer<T extends KubeObject> {
         failures += 1;
         this.#log(error, failures);
       }
-      const longest = Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS * 2 ** failures);
-      await delay(longest * this.#parts.runtime.random(), undefined, { signal: stopped }).catch(() => undefined);
+      const maxDelayMs = Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS * 2 ** failures);
+      await delay(maxDelayMs * this.#parts.runtime.random(), undefined, { signal: stopped }).catch(() => undefined);
     }
   }
 
@@ -119,29 +118,34 @@ export class Informer<T extends KubeObject> {
     const before = new Set(this.#objects.values());
     const { metadata, items } = ListSchema.parse(await this.#parts.client.read({ resource, query, signal }));
     const objects = items.map((item) => schema.parse(item));
-    const isLater = (known: T) => !before.has(known) && isNewer(known, versioned(metadata.resourceVersion));
+    const isLater = (cached: T) => !before.has(cached) && isNewer(cached, stubWithVersion(metadata.resourceVersion));
     const writtenMeanwhile = [...this.#objects.values()].filter(isLater);
     this.#objects = new Map([...objects, ...writtenMeanwhile].map((object) => [object.metadata.name, object]));
-    this.#isKnown = true;
+    this.#hasSynced = true;
     this.#notify();
     return metadata.resourceVersion;
   }
 
   async #watch(version: string, signal: AbortSignal): Promise<void> {
     const { resource, query } = this.#options;
-    const more = { watch: 'true', resourceVersion: version, allowWatchBookmarks: 'true', timeoutSeconds: `${WATCH_S}` };
-    for await (const line of this.#parts.client.lines({ resource, query: { ...query, ...more }, signal })) {
+    const watchQuery = {
+      watch: 'true',
+      resourceVersion: version,
+      allowWatchBookmarks: 'true',
+      timeoutSeconds: `${WATCH_TIMEOUT_S}`,
+    };
+    for await (const line of this.#parts.client.lines({ resource, query: { ...query, ...watchQuery }, signal })) {
       const { type, object } = EventSchema.parse(JSON.parse(line));
-      if (type === 'ERROR') throw refused(`watch ${resource}`, object.code ?? 500, JSON.stringify(object));
+      if (type === 'ERROR') throw toClusterError(`watch ${resource}`, object.code ?? 500, JSON.stringify(object));
       this.#version = VersionSchema.parse(object).metadata.resourceVersion;
       if (type !== 'BOOKMARK') this.#apply(type === 'DELETED', this.#options.schema.parse(object));
     }
   }
 
-  #apply(isGone: boolean, object: T): void {
+  #apply(isDeleted: boolean, object: T): void {
     const { name } = object.metadata;
     if (!isNewer(object, this.get(name))) return;
-    if (isGone) this.#objects.delete(name);
+    if (isDeleted) this.#objects.delete(name);
     else this.#objects.set(name, object);
     this.#notify();
   }
@@ -152,7 +156,7 @@ export class Informer<T extends KubeObject> {
 
   #log(error: unknown, failures: number): void {
     const { log } = this.#parts.runtime;
-    const facts = { resource: this.#options.resource, failures, problem: messageOf(error) };
+    const facts = { resource: this.#options.resource, failures, problem: errorMessage(error) };
     if (failures === FAILURES_BEFORE_WARNING) log.warn(facts, 'Kubernetes watch keeps failing');
     else log.debug(facts, 'Kubernetes watch interrupted');
   }
@@ -162,10 +166,10 @@ export class Informer<T extends KubeObject> {
  * Resource versions of one kind are increasing integers:
  * https://kubernetes.io/docs/reference/using-api/api-concepts/#resource-versions
  */
-function isNewer(object: KubeObject, than: KubeObject | undefined): boolean {
-  return than === undefined || BigInt(object.metadata.resourceVersion) > BigInt(than.metadata.resourceVersion);
+function isNewer(object: KubeObject, other: KubeObject | undefined): boolean {
+  return other === undefined || BigInt(object.metadata.resourceVersion) > BigInt(other.metadata.resourceVersion);
 }
 
-function versioned(resourceVersion: string): KubeObject {
+function stubWithVersion(resourceVersion: string): KubeObject {
   return { metadata: { name: '', resourceVersion } };
 }

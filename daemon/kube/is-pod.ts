@@ -1,14 +1,14 @@
 import { existsSync, readFileSync } from 'node:fs';
 
-const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
+const SERVICE_ACCOUNT_DIR = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 /**
  * Whether this process runs in a Pod with access to its cluster's API. Decided without loading the Kubernetes client.
  */
 export function isPod(): boolean {
-  return process.env.KUBERNETES_SERVICE_HOST !== undefined && existsSync(`${ACCOUNT}/token`);
+  return process.env.KUBERNETES_SERVICE_HOST !== undefined && existsSync(`${SERVICE_ACCOUNT_DIR}/token`);
 }
 
 export function readPodNamespace(): string {
-  return readFileSync(`${ACCOUNT}/namespace`, 'utf8').trim();
+  return readFileSync(`${SERVICE_ACCOUNT_DIR}/namespace`, 'utf8').trim();
 }

@@ -1,35 +1,35 @@
 import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
-import type { JobOrder } from '../../roles/ports/jobs.ts';
+import type { JobSpec } from '../../roles/ports/jobs.ts';
 import { EDITOR, EDITOR_FOLDERS, EDITOR_PORT } from './editor-manifest.ts';
-import { type JobSettings, priorityOf } from './job-manifest.ts';
+import { type JobSettings, resolvePriorityClass } from './job-manifest.ts';
 
-const bounds = z.object({
+const ResourcesSchema = z.object({
   requests: z.object({ cpu: z.string(), memory: z.string() }),
   limits: z.object({ cpu: z.string(), memory: z.string() }),
 });
 
-const restricted = z.strictObject({
+const SecurityContextSchema = z.strictObject({
   allowPrivilegeEscalation: z.literal(false),
   readOnlyRootFilesystem: z.literal(true),
   capabilities: z.strictObject({ drop: z.tuple([z.literal('ALL')]) }),
 });
 
-const agent = z.strictObject({
+const AgentContainerSchema = z.strictObject({
   name: z.string(),
   image: z.string().min(1),
   command: z.tuple([z.literal('bash'), z.literal('/config/container.sh')]),
   workingDir: z.string(),
   env: z.array(z.unknown()),
   envFrom: z.tuple([z.object({ secretRef: z.object({ name: z.string() }) })]),
-  resources: bounds,
-  securityContext: restricted,
+  resources: ResourcesSchema,
+  securityContext: SecurityContextSchema,
   terminationMessagePath: z.string(),
   volumeMounts: z.array(z.unknown()),
 });
 
 /** The editor has access to the repositories and to nothing else of the run. */
-const editor = z.strictObject({
+const EditorContainerSchema = z.strictObject({
   name: z.literal(EDITOR),
   image: z.string().min(1),
   restartPolicy: z.literal('Always'),
@@ -44,25 +44,22 @@ const editor = z.strictObject({
     }),
   ]),
   ports: z.tuple([z.strictObject({ name: z.literal(EDITOR), containerPort: z.literal(EDITOR_PORT) })]),
-  resources: bounds,
-  securityContext: restricted,
+  resources: ResourcesSchema,
+  securityContext: SecurityContextSchema,
   volumeMounts: z.array(
     z.strictObject({ name: z.enum(['workspace', ...EDITOR_FOLDERS.map(({ name }) => name)]), mountPath: z.string() }),
   ),
 });
 
-const volume = z.union([
+const VolumeSchema = z.union([
   z.strictObject({ name: z.string(), emptyDir: z.object({ sizeLimit: z.string() }) }),
   z.strictObject({ name: z.string(), persistentVolumeClaim: z.unknown() }),
   z.strictObject({ name: z.string(), configMap: z.unknown() }),
   z.strictObject({ name: z.string(), secret: z.unknown() }),
 ]);
 
-/**
- * The most that the Pod of an agent may have. Everything not listed here is refused, for example `hostNetwork` or a
- * host folder.
- */
-const pod = z.strictObject({
+/** Allowlist for the Pod of an agent. Anything else is rejected, for example `hostNetwork` or a host path. */
+const PodSpecSchema = z.strictObject({
   restartPolicy: z.literal('Never'),
   automountServiceAccountToken: z.literal(false),
   enableServiceLinks: z.literal(false),
@@ -78,9 +75,9 @@ const pod = z.strictObject({
     seccompProfile: z.strictObject({ type: z.literal('RuntimeDefault') }),
   }),
   tolerations: z.array(z.object({ key: z.string().startsWith('node.kubernetes.io/') })),
-  initContainers: z.tuple([editor]).optional(),
-  containers: z.tuple([agent]),
-  volumes: z.array(volume),
+  initContainers: z.tuple([EditorContainerSchema]).optional(),
+  containers: z.tuple([AgentContainerSchema]),
+  volumes: z.array(VolumeSchema),
 });
 
 const JobInvariantsSchema = z.object({
@@ -90,32 +87,32 @@ const JobInvariantsSchema = z.object({
     activeDeadlineSeconds: z.int().positive(),
     ttlSecondsAfterFinished: z.int().nonnegative(),
     podFailurePolicy: z.unknown(),
-    template: z.strictObject({ metadata: z.unknown(), spec: pod }),
+    template: z.strictObject({ metadata: z.unknown(), spec: PodSpecSchema }),
   }),
 });
 
 /** Shorter values can occur in any text by chance. */
-const SHORTEST_SECRET = 8;
+const MIN_SECRET_LENGTH = 8;
 
 /**
- * Checks the finished Job before it is created, so that a mistake elsewhere cannot give an agent more than it may have.
+ * Validates the final Job before it is created, so that a mistake elsewhere cannot give an agent excess privileges.
  * @throws MeshError `job-refused`
  */
-export function checkJob(job: unknown, order: JobOrder, settings: Pick<JobSettings, 'priorityClass'>): void {
+export function checkJob(job: unknown, order: JobSpec, settings: Pick<JobSettings, 'priorityClass'>): void {
   const { name, secrets, files } = order;
   const parsed = JobInvariantsSchema.safeParse(job);
   if (!parsed.success) refuse(name, z.prettifyError(parsed.error));
   const { priorityClassName } = parsed.data.spec.template.spec;
-  if (priorityClassName !== priorityOf(order, settings).priorityClassName) {
+  if (priorityClassName !== resolvePriorityClass(order, settings).priorityClassName) {
     refuse(name, `its PriorityClass is ${priorityClassName}, and its event counts as ${order.trust}`);
   }
   const readable = JSON.stringify([job, files]);
   const leak = Object.entries(secrets).find(
-    ([, value]) => value.length >= SHORTEST_SECRET && readable.includes(JSON.stringify(value).slice(1, -1)),
+    ([, value]) => value.length >= MIN_SECRET_LENGTH && readable.includes(JSON.stringify(value).slice(1, -1)),
   );
-  if (leak) refuse(name, `the value of ${leak[0]} stands outside of its Secret`);
+  if (leak) refuse(name, `the value of ${leak[0]} appears outside its Secret`);
 }
 
-function refuse(job: string, breach: string): never {
-  throw new MeshError('job-refused', { job, problem: `it would be more than an agent may have: ${breach}` });
+function refuse(job: string, violation: string): never {
+  throw new MeshError('job-refused', { job, problem: `it exceeds the privileges of an agent: ${violation}` });
 }

@@ -1,8 +1,8 @@
 import { RunIdSchema } from '../../protocols/run.ts';
 import { DAY_MS } from '../../protocols/time.ts';
-import { JOB_PLACES, type JobOrder, type SeenJob } from '../../roles/ports/jobs.ts';
-import { CA_BUNDLE_FILE, caVariables } from '../network/child-variables.ts';
-import { EDITOR_FOLDERS, type EditorSettings, editorContainer } from './editor-manifest.ts';
+import { JOB_PATHS, type JobSpec, type ObservedJob } from '../../roles/ports/jobs.ts';
+import { buildCaVariables, CA_BUNDLE_FILE } from '../network/child-variables.ts';
+import { buildEditorContainer, EDITOR_FOLDERS, type EditorSettings } from './editor-manifest.ts';
 
 /** The settings from which the objects of a job are built. */
 export interface JobSettings {
@@ -30,17 +30,17 @@ export const AGENT = 'agent';
 
 const WORKSPACE = 'workspace';
 /** User id in the images of this project. Restricted Pod security requires one other than root. */
-const USER = 1_000;
+const USER_ID = 1_000;
 const HOME = '/home/agent';
 /** Seconds that a terminated agent has to save its work. */
-const GRACE_S = 30;
+const GRACE_PERIOD_S = 30;
 /**
- * Usually the leading node deletes Jobs that are no longer needed. The cluster does so only after there was no leader
- * for this long: if a Job disappears before its end is recorded, it counts as lost, and hours of work start again.
+ * Usually the leader deletes Jobs that are no longer needed. The cluster does so only after there was no leader for
+ * this long: if a Job disappears before its end is recorded, it counts as lost, and hours of work start again.
  */
-const OUTAGE_MS = 7 * DAY_MS;
+const LEADER_OUTAGE_MS = 7 * DAY_MS;
 /** Seconds after which a Pod is evicted from an unresponsive machine. The default is five minutes. */
-const UNREACHABLE_S = 60;
+const EVICTION_TOLERATION_S = 60;
 
 export const APP_LABELS = { 'app.kubernetes.io/name': 'mindmesh-run', 'app.kubernetes.io/managed-by': 'mindmesh' };
 
@@ -50,7 +50,7 @@ export const CONTAINER_SECURITY = {
   capabilities: { drop: ['ALL'] },
 };
 
-function labelsOf({ run, attempt }: JobOrder): Record<string, string> {
+function buildLabels({ run, attempt }: JobSpec): Record<string, string> {
   return {
     ...APP_LABELS,
     [RUN_LABEL]: run,
@@ -59,9 +59,9 @@ function labelsOf({ run, attempt }: JobOrder): Record<string, string> {
 }
 
 /** Returns the job that an object belongs to, or undefined if it belongs to no run. */
-export function jobOfLabels(
+export function parseJobLabels(
   labels: Readonly<Record<string, string>>,
-): Pick<SeenJob, 'name' | 'run' | 'attempt'> | undefined {
+): Pick<ObservedJob, 'name' | 'run' | 'attempt'> | undefined {
   const run = RunIdSchema.safeParse(labels[RUN_LABEL]);
   const attempt = Number(labels[ATTEMPT_LABEL]);
   return run.success && attempt > 0 ? { name: `${run.data}-${attempt}`, run: run.data, attempt } : undefined;
@@ -72,8 +72,8 @@ export function jobOfLabels(
  * end of its Pod ends the Job. The failure policy records the reason in the Job, where people still find it after the
  * Pod is gone.
  */
-export function jobManifest(order: JobOrder, settings: JobSettings) {
-  const labels = labelsOf(order);
+export function buildJobManifest(order: JobSpec, settings: JobSettings) {
+  const labels = buildLabels(order);
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
@@ -82,45 +82,45 @@ export function jobManifest(order: JobOrder, settings: JobSettings) {
       suspend: true,
       backoffLimit: 0,
       activeDeadlineSeconds: Math.ceil(order.deadlineMs / 1_000),
-      ttlSecondsAfterFinished: Math.ceil((settings.ttl + OUTAGE_MS) / 1_000),
+      ttlSecondsAfterFinished: Math.ceil((settings.ttl + LEADER_OUTAGE_MS) / 1_000),
       podFailurePolicy: {
         rules: [
           { action: 'FailJob', onPodConditions: [{ type: 'DisruptionTarget', status: 'True' }] },
           { action: 'FailJob', onExitCodes: { containerName: AGENT, operator: 'NotIn', values: [0] } },
         ],
       },
-      template: { metadata: { labels }, spec: podSpec(order, settings) },
+      template: { metadata: { labels }, spec: buildPodSpec(order, settings) },
     },
   };
 }
 
-function podSpec(order: JobOrder, settings: JobSettings) {
-  const volumes = volumesOf(order, settings);
-  const editor = settings.editor?.enabled === 'on' ? editorOf(order, settings.editor, settings) : undefined;
+function buildPodSpec(order: JobSpec, settings: JobSettings) {
+  const volumes = buildVolumes(order, settings);
+  const editor = settings.editor?.enabled === 'on' ? buildEditorSidecar(order, settings.editor, settings) : undefined;
   return {
-    ...restrictedPod(order, settings),
+    ...buildRestrictedPodSpec(order, settings),
     ...(editor && { initContainers: [editor.container] }),
-    containers: [agentContainer(order, settings, volumes)],
+    containers: [buildAgentContainer(order, settings, volumes)],
     volumes: [...volumes.map(({ volume }) => volume), ...(editor?.volumes ?? [])],
   };
 }
 
 /** Returns the spec of a Job's Pod without its containers and volumes. */
-export function restrictedPod(order: Pick<JobOrder, 'trust'>, settings: JobSettings) {
+export function buildRestrictedPodSpec(order: Pick<JobSpec, 'trust'>, settings: JobSettings) {
   const imagePullSecrets = (settings.imagePullSecrets ?? []).map((name) => ({ name }));
   return {
     restartPolicy: 'Never',
     automountServiceAccountToken: false,
     // Otherwise the Services of the namespace would add their variables to those of the run.
     enableServiceLinks: false,
-    terminationGracePeriodSeconds: GRACE_S,
-    ...priorityOf(order, settings),
+    terminationGracePeriodSeconds: GRACE_PERIOD_S,
+    ...resolvePriorityClass(order, settings),
     ...(imagePullSecrets.length > 0 && { imagePullSecrets }),
     securityContext: {
       runAsNonRoot: true,
-      runAsUser: USER,
-      runAsGroup: USER,
-      fsGroup: USER,
+      runAsUser: USER_ID,
+      runAsGroup: USER_ID,
+      fsGroup: USER_ID,
       fsGroupChangePolicy: 'OnRootMismatch',
       seccompProfile: { type: 'RuntimeDefault' },
     },
@@ -128,27 +128,30 @@ export function restrictedPod(order: Pick<JobOrder, 'trust'>, settings: JobSetti
       key: `node.kubernetes.io/${state}`,
       operator: 'Exists',
       effect: 'NoExecute',
-      tolerationSeconds: UNREACHABLE_S,
+      tolerationSeconds: EVICTION_TOLERATION_S,
     })),
   };
 }
 
-function editorOf({ name }: JobOrder, editor: EditorSettings, { workspaceSize }: JobSettings) {
-  const workspace = { name: WORKSPACE, mountPath: JOB_PLACES.WORKSPACE_DIR };
+function buildEditorSidecar({ name }: JobSpec, editor: EditorSettings, { workspaceSize }: JobSettings) {
+  const workspace = { name: WORKSPACE, mountPath: JOB_PATHS.WORKSPACE_DIR };
   return {
-    container: editorContainer(name, editor, [workspace, ...EDITOR_FOLDERS]),
+    container: buildEditorContainer(name, editor, [workspace, ...EDITOR_FOLDERS]),
     volumes: EDITOR_FOLDERS.map((folder) => ({ name: folder.name, emptyDir: { sizeLimit: workspaceSize } })),
   };
 }
 
 /** Quotas apply per priority class, so a trust level that has used up its share leaves the others theirs. */
-export function priorityOf({ trust }: Pick<JobOrder, 'trust'>, { priorityClass }: Pick<JobSettings, 'priorityClass'>) {
+export function resolvePriorityClass(
+  { trust }: Pick<JobSpec, 'trust'>,
+  { priorityClass }: Pick<JobSettings, 'priorityClass'>,
+) {
   return priorityClass === undefined ? {} : { priorityClassName: priorityClass.replaceAll('*', trust) };
 }
 
-function agentContainer(order: JobOrder, settings: JobSettings, volumes: readonly Mounted[]) {
-  const authorities = order.authorities && caVariables(`${JOB_PLACES.CONFIG_DIR}/${CA_BUNDLE_FILE}`);
-  const env = Object.entries({ ...JOB_PLACES, ...authorities, ...order.env, HOME }).map(([name, value]) => ({
+function buildAgentContainer(order: JobSpec, settings: JobSettings, volumes: readonly MountedVolume[]) {
+  const authorities = order.authorities && buildCaVariables(`${JOB_PATHS.CONFIG_DIR}/${CA_BUNDLE_FILE}`);
+  const env = Object.entries({ ...JOB_PATHS, ...authorities, ...order.env, HOME }).map(([name, value]) => ({
     name,
     value,
   }));
@@ -159,8 +162,8 @@ function agentContainer(order: JobOrder, settings: JobSettings, volumes: readonl
   return {
     name: AGENT,
     image: settings.image,
-    command: ['bash', `${JOB_PLACES.CONFIG_DIR}/container.sh`],
-    workingDir: JOB_PLACES.WORKSPACE_DIR,
+    command: ['bash', `${JOB_PATHS.CONFIG_DIR}/container.sh`],
+    workingDir: JOB_PATHS.WORKSPACE_DIR,
     env: [...env, ...fromSecrets],
     envFrom: [{ secretRef: { name: order.name } }],
     resources: {
@@ -168,7 +171,7 @@ function agentContainer(order: JobOrder, settings: JobSettings, volumes: readonl
       limits: { cpu: settings.cpuLimit, memory: settings.memoryLimit },
     },
     securityContext: CONTAINER_SECURITY,
-    terminationMessagePath: JOB_PLACES.LEFT_FILE,
+    terminationMessagePath: JOB_PATHS.LEFT_FILE,
     volumeMounts: volumes.map(({ volume, path, readOnly }) => ({
       name: volume.name,
       mountPath: path,
@@ -177,14 +180,14 @@ function agentContainer(order: JobOrder, settings: JobSettings, volumes: readonl
   };
 }
 
-interface Mounted {
+interface MountedVolume {
   readonly path: string;
   readonly readOnly?: true;
   readonly volume: { readonly name: string; readonly [source: string]: unknown };
 }
 
-function volumesOf(order: JobOrder, { workspaceSize }: JobSettings): Mounted[] {
-  const { CONFIG_DIR, WORKSPACE_DIR, STATE_DIR, GIT_SECRETS_DIR } = JOB_PLACES;
+function buildVolumes(order: JobSpec, { workspaceSize }: JobSettings): MountedVolume[] {
+  const { CONFIG_DIR, WORKSPACE_DIR, STATE_DIR, GIT_SECRETS_DIR } = JOB_PATHS;
   const empty = { emptyDir: { sizeLimit: workspaceSize } };
   const workspace = order.workspace ? { persistentVolumeClaim: { claimName: order.workspace } } : empty;
   return [
@@ -208,17 +211,17 @@ function volumesOf(order: JobOrder, { workspaceSize }: JobSettings): Mounted[] {
 }
 
 /** Metadata of an object that belongs to a job and is deleted with it. @param uid of the Job */
-export function ownedMetadata(order: JobOrder, uid: string) {
+export function buildOwnedMetadata(order: JobSpec, uid: string) {
   const { name } = order;
   const owner = { apiVersion: 'batch/v1', kind: 'Job', name, uid, controller: true };
-  return { name, labels: labelsOf(order), ownerReferences: [owner] };
+  return { name, labels: buildLabels(order), ownerReferences: [owner] };
 }
 
 /** Returns the ConfigMap and the Secret that the Pod of a job reads. */
-export function contentManifests(order: JobOrder, uid: string) {
+export function buildContentManifests(order: JobSpec, uid: string) {
   const { files, authorities, secrets } = order;
   const data = { ...files, ...(authorities && { [CA_BUNDLE_FILE]: authorities }) };
-  const common = { apiVersion: 'v1', metadata: ownedMetadata(order, uid) };
+  const common = { apiVersion: 'v1', metadata: buildOwnedMetadata(order, uid) };
   return {
     configMap: { ...common, kind: 'ConfigMap', immutable: true, data },
     secret: { ...common, kind: 'Secret', immutable: true, stringData: secrets },
@@ -226,7 +229,7 @@ export function contentManifests(order: JobOrder, uid: string) {
 }
 
 /** Outlives its Job, so that the next run on the same branch continues with the files of this one. */
-export function claimManifest(workspace: string, { workspaceSize, storageClass }: JobSettings) {
+export function buildClaimManifest(workspace: string, { workspaceSize, storageClass }: JobSettings) {
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',

@@ -2,32 +2,32 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import { compareText } from '../../protocols/ids.ts';
-import type { JobName, JobOrder, Jobs, SeenJob } from '../../roles/ports/jobs.ts';
+import type { JobName, JobSpec, Jobs, ObservedJob } from '../../roles/ports/jobs.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { KubeClient, Resource } from './client.ts';
-import { editorManifests } from './editor-manifest.ts';
+import { buildEditorManifests } from './editor-manifest.ts';
 import { Informer } from './informer.ts';
 import { checkJob } from './job-invariants.ts';
 import {
-  claimManifest,
-  contentManifests,
+  buildClaimManifest,
+  buildContentManifests,
+  buildJobManifest,
+  buildOwnedMetadata,
   type JobSettings,
-  jobManifest,
-  jobOfLabels,
-  ownedMetadata,
+  parseJobLabels,
   RUN_LABEL,
 } from './job-manifest.ts';
-import { lastWait, type Problem, seenJob } from './job-state.ts';
-import { claimsOf, isAtWork, isBlocking, isSaving } from './pod-in-way.ts';
+import { type JobProblemDetail, observeJob, trackWaitReason } from './job-state.ts';
+import { getClaimNames, isBlockingPod, isInGracePeriod, isPodActive } from './pod-in-way.ts';
 import { PodLog } from './pod-log.ts';
-import { isRefusal } from './refusals.ts';
+import { hasKubeStatus } from './refusals.ts';
 import {
-  type SeenEvent,
-  SeenEventSchema,
-  type SeenJobObject,
-  SeenJobObjectSchema,
-  type SeenPod,
-  SeenPodSchema,
+  type KubeEvent,
+  KubeEventSchema,
+  type KubeJob,
+  KubeJobSchema,
+  type KubePod,
+  KubePodSchema,
 } from './seen-objects.ts';
 import { Workspaces } from './workspaces.ts';
 
@@ -36,10 +36,10 @@ export interface KubeJobsParts {
   readonly runtime: Runtime;
 }
 
-const OF_RUNS = { labelSelector: RUN_LABEL };
-/** A Job itself does not say that its Pod was refused; an event does. */
-const REFUSED_PODS = { fieldSelector: 'involvedObject.kind=Job,reason=FailedCreate' };
-/** How often to check whether a job has started or ended. */
+const RUN_SELECTOR = { labelSelector: RUN_LABEL };
+/** A Job does not report that its Pod was rejected; an event does. */
+const FAILED_CREATE_SELECTOR = { fieldSelector: 'involvedObject.kind=Job,reason=FailedCreate' };
+/** Poll interval for the start or end of a job. */
 const POLL_MS = 500;
 
 /** Nobody has to type the password. */
@@ -50,21 +50,24 @@ export class KubeJobs implements Jobs {
   readonly #settings: JobSettings;
   readonly #parts: KubeJobsParts;
   readonly #workspaces: Workspaces;
-  readonly #jobs: Informer<SeenJobObject>;
-  readonly #pods: Informer<SeenPod>;
-  readonly #refusals: Informer<SeenEvent>;
+  readonly #jobs: Informer<KubeJob>;
+  readonly #pods: Informer<KubePod>;
+  readonly #refusals: Informer<KubeEvent>;
   /** Why each job is waiting, by job name. */
-  #waits: ReadonlyMap<string, Problem> = new Map();
+  #waitReasons: ReadonlyMap<string, JobProblemDetail> = new Map();
   readonly #creating = new Set<string>();
 
   constructor(settings: JobSettings, parts: KubeJobsParts) {
     this.#settings = settings;
     this.#parts = parts;
     this.#workspaces = new Workspaces(parts);
-    this.#jobs = new Informer({ resource: 'jobs', query: OF_RUNS, schema: SeenJobObjectSchema }, parts);
-    this.#pods = new Informer({ resource: 'pods', query: OF_RUNS, schema: SeenPodSchema }, parts);
-    this.#refusals = new Informer({ resource: 'events', query: REFUSED_PODS, schema: SeenEventSchema }, parts);
-    this.#pods.onChange(() => this.#recordWaits());
+    this.#jobs = new Informer({ resource: 'jobs', query: RUN_SELECTOR, schema: KubeJobSchema }, parts);
+    this.#pods = new Informer({ resource: 'pods', query: RUN_SELECTOR, schema: KubePodSchema }, parts);
+    this.#refusals = new Informer(
+      { resource: 'events', query: FAILED_CREATE_SELECTOR, schema: KubeEventSchema },
+      parts,
+    );
+    this.#pods.onChange(() => this.#recordWaitReasons());
   }
 
   start(): void {
@@ -75,11 +78,11 @@ export class KubeJobs implements Jobs {
     for (const informer of [this.#jobs, this.#pods, this.#refusals]) informer.stop();
   }
 
-  list(): readonly SeenJob[] | undefined {
+  list(): readonly ObservedJob[] | undefined {
     const jobs = this.#jobs.list();
     if (jobs === undefined || this.#pods.list() === undefined) return undefined;
     const pods = this.#newestPods();
-    return jobs.flatMap((job) => this.#seen(job, pods) ?? []);
+    return jobs.flatMap((job) => this.#observe(job, pods) ?? []);
   }
 
   onChange(listener: () => void): void {
@@ -90,19 +93,19 @@ export class KubeJobs implements Jobs {
    * Creates the Job before its other objects, so that they belong to it from the start and are deleted with it, even if
    * this node is killed in between.
    */
-  async create(order: JobOrder, signal: AbortSignal): Promise<void> {
+  async create(order: JobSpec, signal: AbortSignal): Promise<void> {
     const { claim, job: manifest } = this.manifests(order);
     // Two agents in one workspace would interfere with each other.
-    while (this.#hasInWay(order)) await delay(POLL_MS, undefined, { signal });
+    while (this.#hasBlockingPod(order)) await delay(POLL_MS, undefined, { signal });
     this.#creating.add(order.name);
     try {
       const isNew = claim !== undefined && (await this.#workspaces.open(claim, signal));
-      const made = await this.#createOnce('jobs', manifest, signal);
-      const job = made ?? (await this.#parts.client.read({ resource: 'jobs', name: order.name, signal }));
+      const created = await this.#createIfAbsent('jobs', manifest, signal);
+      const job = created ?? (await this.#parts.client.read({ resource: 'jobs', name: order.name, signal }));
       this.#jobs.applyWrite(job);
-      const { metadata, spec } = SeenJobObjectSchema.parse(job);
-      if (spec.suspend) await this.#release(order, metadata.uid, signal);
-      if (isNew) await this.#workspaces.tidy(this.#claimsInUse().add(claim.metadata.name), signal);
+      const { metadata, spec } = KubeJobSchema.parse(job);
+      if (spec.suspend) await this.#unsuspend(order, metadata.uid, signal);
+      if (isNew) await this.#workspaces.prune(this.#claimsInUse().add(claim.metadata.name), signal);
     } catch (error) {
       if (!hasCode(error, 'cluster-refused')) throw error;
       const { problem, fix } = error.facts;
@@ -116,15 +119,15 @@ export class KubeJobs implements Jobs {
    * Returns the objects that `create` would make, except the ConfigMap and Secret with the job's contents.
    * @throws MeshError `job-refused`
    */
-  manifests(order: JobOrder) {
-    const job = jobManifest(order, this.#settings);
+  manifests(order: JobSpec) {
+    const job = buildJobManifest(order, this.#settings);
     checkJob(job, order, this.#settings);
-    return { job, ...(order.workspace && { claim: claimManifest(order.workspace, this.#settings) }) };
+    return { job, ...(order.workspace && { claim: buildClaimManifest(order.workspace, this.#settings) }) };
   }
 
   async remove(name: JobName, signal: AbortSignal): Promise<void> {
     await this.#parts.client.remove({ resource: 'jobs', name, signal }).catch((error: unknown) => {
-      if (!isRefusal(error, 404)) throw error;
+      if (!hasKubeStatus(error, 404)) throw error;
     });
   }
 
@@ -135,76 +138,88 @@ export class KubeJobs implements Jobs {
     for (let log: PodLog | undefined; ; ) {
       const job = this.#jobs.get(name);
       const pods = this.#newestPods();
-      const state = job && this.#seen(job, pods)?.state;
+      const state = job && this.#observe(job, pods)?.state;
       if (state === undefined) throw new MeshError('not-found', { what: 'job', id: name });
       const pod = pods.get(name);
       if (pod && pod.status.phase !== 'Pending') log ??= new PodLog(pod.metadata.name, this.#parts);
       // An agent that is being terminated reports in its last lines what it has saved.
-      const isLast = pod !== undefined && isSaving(pod, this.#parts.runtime.wall());
-      if (log) yield* log.lines({ follow: follow || isLast, signal });
+      const isTerminating = pod !== undefined && isInGracePeriod(pod, this.#parts.runtime.wall());
+      if (log) yield* log.lines({ follow: follow || isTerminating, signal });
       if (!follow || state === 'succeeded' || state === 'failed') return;
       await delay(POLL_MS, undefined, { signal });
     }
   }
 
-  #seen(job: SeenJobObject, pods: ReadonlyMap<string, SeenPod>): SeenJob | undefined {
+  #observe(job: KubeJob, pods: ReadonlyMap<string, KubePod>): ObservedJob | undefined {
     const { name, uid } = job.metadata;
     const isCreating = this.#creating.has(name);
     const refusals = this.#refusals.list()?.filter(({ involvedObject }) => involvedObject.uid === uid);
-    const objects = { job, pod: pods.get(name), refusal: refusals?.at(-1)?.message, waited: this.#waits.get(name) };
-    return seenJob(objects, { now: this.#parts.runtime.wall(), settings: this.#settings, isCreating });
+    const objects = {
+      job,
+      pod: pods.get(name),
+      refusal: refusals?.at(-1)?.message,
+      waited: this.#waitReasons.get(name),
+    };
+    return observeJob(objects, { now: this.#parts.runtime.wall(), settings: this.#settings, isCreating });
   }
 
-  #recordWaits(): void {
+  #recordWaitReasons(): void {
     const pods = this.#newestPods();
-    const ofGone = [...this.#waits].filter(([name]) => !pods.has(name) && this.#jobs.get(name) !== undefined);
-    const ofPods = [...pods].map(
-      ([name, pod]) => [name, lastWait(this.#waits.get(name), pod, { settings: this.#settings })] as const,
+    const forDeletedPods = [...this.#waitReasons].filter(
+      ([name]) => !pods.has(name) && this.#jobs.get(name) !== undefined,
     );
-    this.#waits = new Map([...ofGone, ...ofPods].flatMap(([name, wait]) => (wait ? [[name, wait]] : [])));
+    const forLivePods = [...pods].map(
+      ([name, pod]) => [name, trackWaitReason(this.#waitReasons.get(name), pod, { settings: this.#settings })] as const,
+    );
+    this.#waitReasons = new Map(
+      [...forDeletedPods, ...forLivePods].flatMap(([name, wait]) => (wait ? [[name, wait]] : [])),
+    );
   }
 
   /** The newest Pod of each job, by job name. */
-  #newestPods(): ReadonlyMap<string, SeenPod> {
+  #newestPods(): ReadonlyMap<string, KubePod> {
     const pods = (this.#pods.list() ?? []).toSorted((a, b) =>
       compareText(a.metadata.creationTimestamp, b.metadata.creationTimestamp),
     );
-    return new Map(pods.map((pod) => [jobOfLabels(pod.metadata.labels)?.name ?? '', pod]));
+    return new Map(pods.map((pod) => [parseJobLabels(pod.metadata.labels)?.name ?? '', pod]));
   }
 
-  #hasInWay(order: JobOrder): boolean {
+  #hasBlockingPod(order: JobSpec): boolean {
     const now = this.#parts.runtime.wall();
-    return (this.#pods.list() ?? []).some((pod) => isBlocking(pod, order, now));
+    return (this.#pods.list() ?? []).some((pod) => isBlockingPod(pod, order, now));
   }
 
   #claimsInUse(): Set<string> {
-    return new Set((this.#pods.list() ?? []).filter(isAtWork).flatMap(claimsOf));
+    return new Set((this.#pods.list() ?? []).filter(isPodActive).flatMap(getClaimNames));
   }
 
-  async #release(order: JobOrder, uid: string, signal: AbortSignal): Promise<void> {
-    const { configMap, secret } = contentManifests(order, uid);
+  async #unsuspend(order: JobSpec, uid: string, signal: AbortSignal): Promise<void> {
+    const { configMap, secret } = buildContentManifests(order, uid);
     await Promise.all([
-      this.#createOnce('configmaps', configMap, signal),
-      this.#createOnce('secrets', secret, signal),
+      this.#createIfAbsent('configmaps', configMap, signal),
+      this.#createIfAbsent('secrets', secret, signal),
       this.#createEditor(order, uid, signal),
     ]);
     const job = { resource: 'jobs', name: order.name, signal } as const;
     this.#jobs.applyWrite(await this.#parts.client.merge(job, { spec: { suspend: false } }));
   }
 
-  async #createEditor(order: JobOrder, uid: string, signal: AbortSignal): Promise<void> {
+  async #createEditor(order: JobSpec, uid: string, signal: AbortSignal): Promise<void> {
     if (this.#settings.editor?.enabled !== 'on') return;
     const password = randomBytes(PASSWORD_BYTES).toString('base64url');
-    const { secret, service } = editorManifests(ownedMetadata(order, uid), password);
-    await Promise.all([this.#createOnce('secrets', secret, signal), this.#createOnce('services', service, signal)]);
+    const { secret, service } = buildEditorManifests(buildOwnedMetadata(order, uid), password);
+    await Promise.all([
+      this.#createIfAbsent('secrets', secret, signal),
+      this.#createIfAbsent('services', service, signal),
+    ]);
   }
 
   /** Returns undefined if an object of that name already exists. */
-  async #createOnce(resource: Resource, manifest: object, signal: AbortSignal): Promise<unknown> {
+  async #createIfAbsent(resource: Resource, manifest: object, signal: AbortSignal): Promise<unknown> {
     try {
       return await this.#parts.client.create({ resource, signal }, manifest);
     } catch (error) {
-      if (isRefusal(error, 409)) return undefined;
+      if (hasKubeStatus(error, 409)) return undefined;
       throw error;
     }
   }

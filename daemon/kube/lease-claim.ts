@@ -19,16 +19,16 @@ export interface Claimant {
   readonly leaseMs: number;
   /** How long this node has seen the lease unchanged, in milliseconds. */
   readonly unchangedMs: number;
-  /** Wall clock, in milliseconds; only for people to read. */
+  /** Wall clock, in milliseconds; informational only. */
   readonly now: number;
 }
 
 /** Returns the fields to write to acquire or renew the lease, or undefined while another node holds it. */
-export function claimOf(lease: Lease | undefined, { self, leaseMs, unchangedMs, now }: Claimant) {
+export function buildLeaseClaim(lease: Lease | undefined, { self, leaseMs, unchangedMs, now }: Claimant) {
   const { holderIdentity = '', leaseDurationSeconds = 0, leaseTransitions = 0, acquireTime } = lease?.spec ?? {};
   const isOwn = holderIdentity === self;
   if (!isOwn && holderIdentity !== '' && unchangedMs < leaseDurationSeconds * 1_000) return undefined;
-  const renewTime = microTime(now);
+  const renewTime = toMicroTime(now);
   return {
     holderIdentity: self,
     leaseDurationSeconds: Math.ceil(leaseMs / 1_000),
@@ -39,6 +39,6 @@ export function claimOf(lease: Lease | undefined, { self, leaseMs, unchangedMs, 
 }
 
 /** Kubernetes requires six fractional digits in these times. */
-function microTime(ms: number): string {
+function toMicroTime(ms: number): string {
   return new Date(ms).toISOString().replace('Z', '000Z');
 }

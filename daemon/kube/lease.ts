@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import type { Leadership } from '../../roles/ports/leadership.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { KubeClient } from './client.ts';
-import { claimOf, type Lease, LeaseSchema } from './lease-claim.ts';
-import { isRefusal } from './refusals.ts';
+import { buildLeaseClaim, type Lease, LeaseSchema } from './lease-claim.ts';
+import { hasKubeStatus } from './refusals.ts';
 
 export interface KubeLeaseOptions {
   /** Identity of the holder: the peer id of this node. */
@@ -21,7 +21,7 @@ export interface KubeLeaseParts {
   readonly runtime: Pick<Runtime, 'monotonic' | 'wall' | 'log'>;
 }
 
-const NAME = 'mindmesh-runs';
+const LEASE_NAME = 'mindmesh-runs';
 
 /**
  * Elects the leader with a Kubernetes Lease: its holder leads. No clocks are compared. Another node may take the lease
@@ -37,7 +37,7 @@ export class KubeLease implements Leadership {
   /** Monotonic milliseconds just before the request of the last renewal. */
   #renewedAt = Number.NEGATIVE_INFINITY;
   #lastSeen: { readonly version: string; readonly at: number } | undefined;
-  #keeping: Promise<void> | undefined;
+  #renewal: Promise<void> | undefined;
 
   constructor({ self, leaseMs = 15_000 }: KubeLeaseOptions, parts: KubeLeaseParts) {
     this.#self = self;
@@ -58,13 +58,13 @@ export class KubeLease implements Leadership {
   }
 
   start(): void {
-    this.#keeping = this.#keep(this.#stopped.signal);
+    this.#renewal = this.#runRenewalLoop(this.#stopped.signal);
   }
 
   /** Releases the lease, so that no other node has to wait until it expires. */
   async stop(): Promise<void> {
     this.#stopped.abort();
-    await this.#keeping;
+    await this.#renewal;
     if (this.isLeader()) await this.#release().catch((error: unknown) => this.#warn(error));
   }
 
@@ -74,7 +74,7 @@ export class KubeLease implements Leadership {
     if (lease?.spec.holderIdentity === this.#self) await this.#write({ holderIdentity: '' }, lease);
   }
 
-  async #keep(stopped: AbortSignal): Promise<void> {
+  async #runRenewalLoop(stopped: AbortSignal): Promise<void> {
     while (!stopped.aborted) {
       const wasLeader = this.isLeader();
       await this.#claim().catch((error: unknown) => this.#warn(error));
@@ -86,15 +86,15 @@ export class KubeLease implements Leadership {
 
   async #claim(): Promise<void> {
     const { monotonic, wall } = this.#parts.runtime;
-    const askedAt = monotonic();
+    const requestedAt = monotonic();
     const lease = await this.#read();
-    const claim = claimOf(lease, {
+    const claim = buildLeaseClaim(lease, {
       self: this.#self,
       leaseMs: this.#leaseMs,
       unchangedMs: this.#unchangedMs(lease),
       now: wall(),
     });
-    if (claim && (await this.#write(claim, lease))) this.#renewedAt = askedAt;
+    if (claim && (await this.#write(claim, lease))) this.#renewedAt = requestedAt;
   }
 
   #unchangedMs(lease: Lease | undefined): number {
@@ -106,9 +106,9 @@ export class KubeLease implements Leadership {
 
   async #read(): Promise<Lease | undefined> {
     try {
-      return LeaseSchema.parse(await this.#parts.client.read({ resource: 'leases', name: NAME }));
+      return LeaseSchema.parse(await this.#parts.client.read({ resource: 'leases', name: LEASE_NAME }));
     } catch (error) {
-      if (isRefusal(error, 404)) return undefined;
+      if (hasKubeStatus(error, 404)) return undefined;
       throw error;
     }
   }
@@ -120,20 +120,20 @@ export class KubeLease implements Leadership {
     const object = {
       apiVersion: 'coordination.k8s.io/v1',
       kind: 'Lease',
-      metadata: { name: NAME, resourceVersion },
+      metadata: { name: LEASE_NAME, resourceVersion },
       spec,
     };
     try {
       if (lease === undefined) await client.create({ resource: 'leases' }, object);
-      else await client.replace({ resource: 'leases', name: NAME }, object);
+      else await client.replace({ resource: 'leases', name: LEASE_NAME }, object);
       return true;
     } catch (error) {
-      if (isRefusal(error, 409)) return false;
+      if (hasKubeStatus(error, 409)) return false;
       throw error;
     }
   }
 
   #warn(error: unknown): void {
-    this.#parts.runtime.log.warn({ problem: messageOf(error) }, 'lease could not be renewed');
+    this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'lease could not be renewed');
   }
 }

@@ -26,11 +26,11 @@ export declare class RequestContext {
   setDispatcher(connections: Connections): void;
 }
 
-export interface Answer {
+export interface HttpResponse {
   readonly httpStatusCode: number;
   readonly body: { text(): Promise<string>; stream(): ReadableStream<Uint8Array> };
 }
 
 export declare function createConfiguration(): {
-  readonly httpApi: { send(context: RequestContext): { toPromise(): Promise<Answer> } };
+  readonly httpApi: { send(context: RequestContext): { toPromise(): Promise<HttpResponse> } };
 };

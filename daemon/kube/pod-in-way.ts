@@ -1,13 +1,13 @@
-import type { JobOrder } from '../../roles/ports/jobs.ts';
-import { jobOfLabels } from './job-manifest.ts';
-import type { SeenPod } from './seen-objects.ts';
+import type { JobSpec } from '../../roles/ports/jobs.ts';
+import { parseJobLabels } from './job-manifest.ts';
+import type { KubePod } from './seen-objects.ts';
 
-export function isAtWork({ status: { phase } }: SeenPod): boolean {
+export function isPodActive({ status: { phase } }: KubePod): boolean {
   return phase !== 'Succeeded' && phase !== 'Failed';
 }
 
 /** Names of the workspaces that the Pod has mounted. */
-export function claimsOf({ spec }: SeenPod): readonly string[] {
+export function getClaimNames({ spec }: KubePod): readonly string[] {
   return spec.volumes.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
 }
 
@@ -15,7 +15,7 @@ export function claimsOf({ spec }: SeenPod): readonly string[] {
  * Whether the Pod is being terminated and still has time to save its work. Pods on unresponsive machines are not waited
  * for.
  */
-export function isSaving({ metadata: { deletionTimestamp }, status: { phase } }: SeenPod, now: number): boolean {
+export function isInGracePeriod({ metadata: { deletionTimestamp }, status: { phase } }: KubePod, now: number): boolean {
   return phase === 'Running' && deletionTimestamp !== undefined && now < Date.parse(deletionTimestamp);
 }
 
@@ -24,10 +24,10 @@ export function isSaving({ metadata: { deletionTimestamp }, status: { phase } }:
  * someone deletes a Job by hand, Kubernetes ends the Pod a moment later.
  * @param now wall clock, milliseconds
  */
-export function isBlocking(pod: SeenPod, { name, run, workspace }: JobOrder, now: number): boolean {
+export function isBlockingPod(pod: KubePod, { name, run, workspace }: JobSpec, now: number): boolean {
   const { metadata } = pod;
-  const job = jobOfLabels(metadata.labels);
-  if (job === undefined || job.name === name || !isAtWork(pod)) return false;
-  const conflicts = job.run === run || (workspace !== undefined && claimsOf(pod).includes(workspace));
-  return conflicts && (metadata.deletionTimestamp === undefined || isSaving(pod, now));
+  const job = parseJobLabels(metadata.labels);
+  if (job === undefined || job.name === name || !isPodActive(pod)) return false;
+  const conflicts = job.run === run || (workspace !== undefined && getClaimNames(pod).includes(workspace));
+  return conflicts && (metadata.deletionTimestamp === undefined || isInGracePeriod(pod, now));
 }

@@ -1,10 +1,10 @@
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { KubeClient } from './client.ts';
 import { AGENT } from './job-manifest.ts';
-import { isRefusal } from './refusals.ts';
+import { hasKubeStatus } from './refusals.ts';
 
 /** Each line begins with its time: `2026-01-31T10:00:00.12Z `. */
-const STAMP = /^(\S+?)(?:\.\d+)?Z (.*)$/s;
+const TIMESTAMPED_LINE = /^(\S+?)(?:\.\d+)?Z (.*)$/s;
 
 /**
  * Reads the log of a Pod from its first line. Each call continues where the previous one was cut off, so a broken
@@ -17,7 +17,7 @@ export class PodLog {
   readonly #pod: string;
   /** The newest second of which a line was read, and the number of lines read since it began. */
   #second = '';
-  #read = 0;
+  #linesRead = 0;
 
   constructor(pod: string, { client }: { readonly client: Pick<KubeClient, 'lines'> }) {
     this.#client = client;
@@ -36,26 +36,26 @@ export class PodLog {
       ...(this.#second !== '' && { sinceTime: `${this.#second}Z` }),
     };
     const log = { resource: 'pods', name: this.#pod, part: 'log', query, signal } as const;
-    let repeats = this.#read;
+    let linesToSkip = this.#linesRead;
     try {
       for await (const line of this.#client.lines(log)) {
-        if (repeats > 0) repeats -= 1;
-        else yield `${this.#textOf(line)}\n`;
+        if (linesToSkip > 0) linesToSkip -= 1;
+        else yield `${this.#consumeLine(line)}\n`;
       }
     } catch (error) {
       signal.throwIfAborted();
-      if (isRefusal(error, 404)) throw new MeshError('not-found', { what: 'Pod', id: this.#pod }, { cause: error });
+      if (hasKubeStatus(error, 404)) throw new MeshError('not-found', { what: 'Pod', id: this.#pod }, { cause: error });
       if (!follow || !hasCode(error, 'cluster-unavailable')) throw error;
     }
   }
 
-  #textOf(line: string): string {
-    const [, second = '', text = line] = STAMP.exec(line) ?? [];
+  #consumeLine(line: string): string {
+    const [, second = '', text = line] = TIMESTAMPED_LINE.exec(line) ?? [];
     if (second > this.#second) {
       this.#second = second;
-      this.#read = 0;
+      this.#linesRead = 0;
     }
-    if (second === this.#second) this.#read += 1;
+    if (second === this.#second) this.#linesRead += 1;
     return text;
   }
 }

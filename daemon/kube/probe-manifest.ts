@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import * as z from 'zod';
-import { JOB_PLACES } from '../../roles/ports/jobs.ts';
-import { AGENT, APP_LABELS, CONTAINER_SECURITY, type JobSettings, restrictedPod } from './job-manifest.ts';
+import { JOB_PATHS } from '../../roles/ports/jobs.ts';
+import { AGENT, APP_LABELS, buildRestrictedPodSpec, CONTAINER_SECURITY, type JobSettings } from './job-manifest.ts';
 
 /** What the probe Job of `mindmesh doctor` connects to. */
 export interface ProbeTargets {
@@ -49,22 +49,22 @@ const retry = async (attempt, isSettled) => {
 (async () => {
   const gateway = gatewayUrl && (await retry(askGateway, (result) => result === 'ok'));
   const ports = pod && (await retry(tryPorts, ({ allowed, denied }) => denied !== 'ok' && denied !== allowed));
-  require('node:fs').writeFileSync('${JOB_PLACES.LEFT_FILE}', JSON.stringify({ gateway, ...ports }));
+  require('node:fs').writeFileSync('${JOB_PATHS.LEFT_FILE}', JSON.stringify({ gateway, ...ports }));
   process.exit(0);
 })();
 `;
 
 /** Enough to pull a large image. */
 export const PROBE_DEADLINE_S = 900;
-/** How long a result waits for the next call of doctor. */
-const TTL_S = 300;
+/** How long a result is kept for the next call of doctor. */
+const RESULT_TTL_S = 300;
 
 /**
  * Returns a Job with the image, limits and restrictions of a run. It lacks the label by which the controller finds
  * runs. Its deadline and TTL remove it if the node does not. Its name follows from node and content, so that the next
  * call finds it, unless the settings have changed.
  */
-export function probeManifest(peer: string, targets: ProbeTargets, settings: JobSettings) {
+export function buildProbeManifest(peer: string, targets: ProbeTargets, settings: JobSettings) {
   const labels = { ...APP_LABELS, 'app.kubernetes.io/component': 'doctor' };
   const container = {
     name: AGENT,
@@ -77,10 +77,10 @@ export function probeManifest(peer: string, targets: ProbeTargets, settings: Job
       limits: { cpu: settings.cpuLimit, memory: settings.memoryLimit },
     },
     securityContext: CONTAINER_SECURITY,
-    terminationMessagePath: JOB_PLACES.LEFT_FILE,
+    terminationMessagePath: JOB_PATHS.LEFT_FILE,
     terminationMessagePolicy: 'FallbackToLogsOnError',
   };
-  const spec = { ...restrictedPod({ trust: 'owner' }, settings), containers: [container] };
+  const spec = { ...buildRestrictedPodSpec({ trust: 'owner' }, settings), containers: [container] };
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
@@ -88,7 +88,7 @@ export function probeManifest(peer: string, targets: ProbeTargets, settings: Job
     spec: {
       backoffLimit: 0,
       activeDeadlineSeconds: PROBE_DEADLINE_S,
-      ttlSecondsAfterFinished: TTL_S,
+      ttlSecondsAfterFinished: RESULT_TTL_S,
       template: { metadata: { labels }, spec },
     },
   };

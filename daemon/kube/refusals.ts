@@ -1,9 +1,9 @@
-import { hasCode, MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
 import { CERTIFICATE_FIX } from '../network/connection-fix.ts';
 
 /**
- * Maps messages of Kubernetes to what the reader can do. The same messages come in responses of the API server and in
- * events of a Job whose Pod was refused. The first match applies.
+ * Maps Kubernetes messages to a fix. The same messages come in responses of the API server and in events of a Job whose
+ * Pod was rejected. The first match applies.
  */
 const REMEDIES: readonly (readonly [message: RegExp, fix: string])[] = [
   [/exceeded quota/, 'Wait until other runs have ended, or raise the ResourceQuota of the namespace.'],
@@ -25,7 +25,7 @@ const REMEDIES: readonly (readonly [message: RegExp, fix: string])[] = [
   ],
   [/nodes (are )?available/, 'Give it a machine that takes Pods: add one, uncordon one, or remove a taint.'],
   [/secret "[^"]*" not found|couldn't find key/, 'Create that Secret in the namespace of the runs, or name another.'],
-  [/violates PodSecurity/, 'Report it: jobs of mindmesh keep to the profile “restricted”.'],
+  [/violates PodSecurity/, 'Report it: jobs of mindmesh conform to the profile “restricted”.'],
   [/namespaces "[^"]*" not found/, 'Create the namespace, or name another in jobs.namespace (KUBERNETES_NAMESPACE).'],
   [/is being terminated/, 'The namespace is being deleted: wait, and create it again.'],
   [/no PriorityClass with name/, 'Apply deploy/talos/priorities.yaml, or change jobs.priorityClass.'],
@@ -38,26 +38,26 @@ const REMEDIES: readonly (readonly [message: RegExp, fix: string])[] = [
   [/^Unauthorized/, 'Renew the credentials: this token or certificate is not valid any more.'],
 ];
 
-export function remedyFor(message: string, otherwise: string): string {
-  return REMEDIES.find(([pattern]) => pattern.test(message))?.[1] ?? otherwise;
+export function findRemedy(message: string, fallback: string): string {
+  return REMEDIES.find(([pattern]) => pattern.test(message))?.[1] ?? fallback;
 }
 
 /**
  * Turns an error response of the API server into a MeshError.
  * @param body a Status object: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/status/
  */
-export function refused(request: string, status: number, body: string): MeshError {
-  const problem = messageFrom(body) || `it gives no reason`;
+export function toClusterError(request: string, status: number, body: string): MeshError {
+  const problem = parseStatusMessage(body) || `it gives no reason`;
   if (status === 429 || status >= 500) return new MeshError('cluster-unavailable', { request, problem });
-  const fix = remedyFor(problem, 'Compare it with what kubectl says to the same; if that works, please report it.');
+  const fix = findRemedy(problem, 'Try the same request with kubectl; if that works, please report it.');
   return new MeshError('cluster-refused', { request, status, problem, fix });
 }
 
-export function unavailable(request: string, cause: unknown): MeshError {
+export function clusterUnavailableError(request: string, cause: unknown): MeshError {
   // The error of fetch only says that it failed; its cause has the reason.
   const reason = cause instanceof Error && cause.cause !== undefined ? cause.cause : cause;
-  // The API server is trusted by the cluster's own authority alone.
-  const problem = messageOf(reason).replace(CERTIFICATE_FIX, 'check certificate-authority in the kubeconfig');
+  // Only the cluster's own CA is trusted for the API server.
+  const problem = errorMessage(reason).replace(CERTIFICATE_FIX, 'check certificate-authority in the kubeconfig');
   return new MeshError('cluster-unavailable', { request, problem }, { cause });
 }
 
@@ -65,11 +65,11 @@ export function unavailable(request: string, cause: unknown): MeshError {
  * 404: no such object · 409: the object exists already, or it has changed · 410: the version is too old to continue
  * from
  */
-export function isRefusal(error: unknown, status: 404 | 409 | 410): boolean {
+export function hasKubeStatus(error: unknown, status: 404 | 409 | 410): boolean {
   return hasCode(error, 'cluster-refused') && error.facts.status === status;
 }
 
-function messageFrom(body: string): string {
+function parseStatusMessage(body: string): string {
   try {
     const { message } = JSON.parse(body) as { readonly message?: unknown };
     return typeof message === 'string' ? message : '';

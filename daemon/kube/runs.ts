@@ -1,20 +1,20 @@
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { RUN_KINDS } from '../../protocols/run.ts';
-import type { RunBoard, RunNote, ShownRun } from '../../roles/ports/run-resources.ts';
+import type { ObservedRunResource, RunResourceStatus, RunResources } from '../../roles/ports/run-resources.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { KubeClient, KubeRequest } from './client.ts';
 import { Informer } from './informer.ts';
-import { isRefusal } from './refusals.ts';
+import { hasKubeStatus } from './refusals.ts';
 import {
+  buildPhaseEvent,
+  buildRunManifest,
+  buildStatusPatch,
   FINALIZER,
-  kindOf,
-  phaseEvent,
   type RunObject,
   RunObjectSchema,
-  runManifest,
-  runNoteOf,
-  statusChange,
+  toRunKind,
+  toRunNote,
 } from './run-object.ts';
 
 export interface KubeRunsOptions {
@@ -30,51 +30,51 @@ export interface KubeRunsParts {
 const RESOURCES = { docs: 'docsruns', code: 'coderuns' } as const;
 
 /** Shows runs as DocsRun and CodeRun objects of a Kubernetes cluster. */
-export class KubeRuns implements RunBoard {
+export class KubeRuns implements RunResources {
   readonly #options: KubeRunsOptions;
   readonly #parts: KubeRunsParts;
-  readonly #objects: readonly Informer<RunObject>[];
+  readonly #informers: readonly Informer<RunObject>[];
   /** Caches the parsed note of each object. */
-  readonly #notes = new WeakMap<RunObject, { readonly note: RunNote | undefined }>();
+  readonly #notes = new WeakMap<RunObject, { readonly note: ObservedRunResource | undefined }>();
 
   constructor(options: KubeRunsOptions, parts: KubeRunsParts) {
     this.#options = options;
     this.#parts = parts;
-    this.#objects = RUN_KINDS.map(
+    this.#informers = RUN_KINDS.map(
       (kind) => new Informer({ resource: RESOURCES[kind], schema: RunObjectSchema }, parts),
     );
   }
 
   start(): void {
-    for (const informer of this.#objects) informer.start();
+    for (const informer of this.#informers) informer.start();
   }
 
   stop(): void {
-    for (const informer of this.#objects) informer.stop();
+    for (const informer of this.#informers) informer.stop();
   }
 
-  list(): readonly RunNote[] | undefined {
-    return this.#all()?.flatMap((object) => this.#runNoteOf(object) ?? []);
+  list(): readonly ObservedRunResource[] | undefined {
+    return this.#all()?.flatMap((object) => this.#getRunNote(object) ?? []);
   }
 
   onChange(listener: () => void): void {
-    for (const informer of this.#objects) informer.onChange(listener);
+    for (const informer of this.#informers) informer.onChange(listener);
   }
 
-  async hold({ eventId }: RunNote, signal: AbortSignal): Promise<void> {
+  async hold({ eventId }: ObservedRunResource, signal: AbortSignal): Promise<void> {
     const object = this.#find(eventId);
     if (object) await this.#setFinalizers(object, [...new Set([...object.metadata.finalizers, FINALIZER])], signal);
   }
 
-  async show(shown: ShownRun, signal: AbortSignal): Promise<void> {
-    const object = this.#find(shown.eventId) ?? (await this.#create(shown, signal));
+  async show(view: RunResourceStatus, signal: AbortSignal): Promise<void> {
+    const object = this.#find(view.eventId) ?? (await this.#create(view, signal));
     if (object === undefined) return;
     const times = { now: this.#parts.runtime.wall(), keepMs: this.#options.keepMs };
-    const status = statusChange(shown, object, times);
+    const status = buildStatusPatch(view, object, times);
     if (status) await this.#merge(object, { status }, { part: 'status', signal });
-    if (shown.phase !== object.status.phase) await this.#createEvent(object, shown, signal);
+    if (view.phase !== object.status.phase) await this.#createEvent(object, view, signal);
     const { finalizers } = object.metadata;
-    if (shown.endedAt === undefined || !finalizers.includes(FINALIZER)) return;
+    if (view.endedAt === undefined || !finalizers.includes(FINALIZER)) return;
     await this.#setFinalizers(
       object,
       finalizers.filter((each) => each !== FINALIZER),
@@ -83,16 +83,16 @@ export class KubeRuns implements RunBoard {
   }
 
   #all(): readonly RunObject[] | undefined {
-    const lists = this.#objects.map((informer) => informer.list());
+    const lists = this.#informers.map((informer) => informer.list());
     return lists.every((list) => list !== undefined) ? lists.flat() : undefined;
   }
 
   #find(eventId: EventId): RunObject | undefined {
-    return this.#all()?.find((object) => this.#runNoteOf(object)?.eventId === eventId);
+    return this.#all()?.find((object) => this.#getRunNote(object)?.eventId === eventId);
   }
 
-  #runNoteOf(object: RunObject): RunNote | undefined {
-    const { note } = this.#notes.get(object) ?? { note: runNoteOf(object) };
+  #getRunNote(object: RunObject): ObservedRunResource | undefined {
+    const { note } = this.#notes.get(object) ?? { note: toRunNote(object) };
     this.#notes.set(object, { note });
     return note;
   }
@@ -101,25 +101,25 @@ export class KubeRuns implements RunBoard {
    * Creates the object under the name of the run. A run that has ended gets no new one: its object was deleted on
    * purpose.
    */
-  async #create(shown: ShownRun, signal: AbortSignal): Promise<RunObject | undefined> {
-    if (shown.run === undefined || shown.endedAt !== undefined) return undefined;
-    const resource = RESOURCES[shown.task.kind];
+  async #create(view: RunResourceStatus, signal: AbortSignal): Promise<RunObject | undefined> {
+    if (view.run === undefined || view.endedAt !== undefined) return undefined;
+    const resource = RESOURCES[view.task.kind];
     try {
-      return this.#applyWrite(await this.#parts.client.create({ resource, signal }, runManifest(shown.run, shown)));
+      return this.#applyWrite(await this.#parts.client.create({ resource, signal }, buildRunManifest(view.run, view)));
     } catch (error) {
       // The object exists already, and the watch will report it in a moment.
-      if (isRefusal(error, 409)) return undefined;
+      if (hasKubeStatus(error, 409)) return undefined;
       throw error;
     }
   }
 
   /** Failures are only logged, because the status has the same information. */
-  async #createEvent(object: RunObject, shown: ShownRun, signal: AbortSignal): Promise<void> {
+  async #createEvent(object: RunObject, view: RunResourceStatus, signal: AbortSignal): Promise<void> {
     const { client, runtime } = this.#parts;
     try {
-      await client.create({ resource: 'events', signal }, phaseEvent(object, shown, runtime.wall()));
+      await client.create({ resource: 'events', signal }, buildPhaseEvent(object, view, runtime.wall()));
     } catch (error) {
-      runtime.log.debug({ run: shown.run, problem: messageOf(error) }, 'Kubernetes event could not be created');
+      runtime.log.debug({ run: view.run, problem: errorMessage(error) }, 'Kubernetes event could not be created');
     }
   }
 
@@ -130,19 +130,21 @@ export class KubeRuns implements RunBoard {
   /** Ignores objects that have been deleted. */
   async #merge(
     { kind, metadata: { name } }: RunObject,
-    change: object,
+    patch: object,
     target: Pick<KubeRequest, 'part' | 'signal'>,
   ): Promise<void> {
     try {
-      this.#applyWrite(await this.#parts.client.merge({ resource: RESOURCES[kindOf(kind)], name, ...target }, change));
+      this.#applyWrite(
+        await this.#parts.client.merge({ resource: RESOURCES[toRunKind(kind)], name, ...target }, patch),
+      );
     } catch (error) {
-      if (!isRefusal(error, 404)) throw error;
+      if (!hasKubeStatus(error, 404)) throw error;
     }
   }
 
-  #applyWrite(answer: unknown): RunObject {
-    const object = RunObjectSchema.parse(answer);
-    this.#objects[RUN_KINDS.indexOf(kindOf(object.kind))]?.applyWrite(answer);
+  #applyWrite(response: unknown): RunObject {
+    const object = RunObjectSchema.parse(response);
+    this.#informers[RUN_KINDS.indexOf(toRunKind(object.kind))]?.applyWrite(response);
     return object;
   }
 }

@@ -11,7 +11,7 @@ const condition = z.object({
   reason: z.string().default(''),
   message: z.string().default(''),
 });
-export type SeenCondition = z.infer<typeof condition>;
+export type KubeCondition = z.infer<typeof condition>;
 
 const metadata = z.object({
   name: z.string(),
@@ -22,12 +22,12 @@ const metadata = z.object({
   deletionTimestamp: z.string().optional(),
 });
 
-export const SeenJobObjectSchema = z.object({
+export const KubeJobSchema = z.object({
   metadata,
   spec: z.object({ suspend: z.boolean().default(false) }),
   status: z.object({ conditions: z.array(condition).default([]) }).prefault({}),
 });
-export type SeenJobObject = z.infer<typeof SeenJobObjectSchema>;
+export type KubeJob = z.infer<typeof KubeJobSchema>;
 
 const containerStatus = z.object({
   state: z
@@ -40,9 +40,9 @@ const containerStatus = z.object({
     })
     .default({}),
 });
-export type SeenContainer = z.infer<typeof containerStatus>;
+export type KubeContainerStatus = z.infer<typeof containerStatus>;
 
-export const SeenPodSchema = z.object({
+export const KubePodSchema = z.object({
   metadata,
   spec: z.object({
     nodeName: z.string().optional(),
@@ -60,12 +60,12 @@ export const SeenPodSchema = z.object({
     })
     .prefault({}),
 });
-export type SeenPod = z.infer<typeof SeenPodSchema>;
+export type KubePod = z.infer<typeof KubePodSchema>;
 
 /** An event of the Job controller about a Pod that it could not create. */
-export const SeenEventSchema = z.object({
+export const KubeEventSchema = z.object({
   metadata: z.object({ name: z.string(), resourceVersion: z.string() }),
   involvedObject: z.object({ uid: z.string().default('') }),
   message: z.string().default(''),
 });
-export type SeenEvent = z.infer<typeof SeenEventSchema>;
+export type KubeEvent = z.infer<typeof KubeEventSchema>;

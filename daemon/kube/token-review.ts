@@ -16,7 +16,7 @@ const ReviewSchema = z.object({
  * Returns the service account that a token for this audience belongs to, as NAMESPACE/NAME.
  * @throws MeshError `enrolment-refused` if the token is not valid, `cluster-unavailable`, `cluster-refused`
  */
-export async function serviceAccountOf(
+export async function verifyServiceAccountToken(
   token: string,
   audience: string,
   client: Pick<KubeClient, 'create'>,
@@ -27,15 +27,15 @@ export async function serviceAccountOf(
     spec: { token, audiences: [audience] },
   };
   const { status } = ReviewSchema.parse(await client.create({ resource: 'tokenreviews' }, review));
-  // A server that does not know audiences returns none, and has accepted a token for any.
+  // A server without audience support returns none, and has accepted a token for any audience.
   if (!status.authenticated || !status.audiences.includes(audience)) {
-    throw invalid(status.error ?? `it is not for the audience ${audience}`);
+    throw invalidTokenError(status.error ?? `it is not for the audience ${audience}`);
   }
   const [, namespace, name] = /^system:serviceaccount:([^:]+):([^:]+)$/.exec(status.user.username) ?? [];
-  if (namespace === undefined) throw invalid('it belongs to no service account');
+  if (namespace === undefined) throw invalidTokenError('it belongs to no service account');
   return `${namespace}/${name}`;
 }
 
-function invalid(problem: string): MeshError {
+function invalidTokenError(problem: string): MeshError {
   return new MeshError('enrolment-refused', { problem: `the token of this Pod is not valid: ${problem}` });
 }

@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { KubeClient } from './client.ts';
-import type { claimManifest } from './job-manifest.ts';
-import { isRefusal } from './refusals.ts';
+import type { buildClaimManifest } from './job-manifest.ts';
+import { hasKubeStatus } from './refusals.ts';
 
 export interface WorkspacesParts {
   readonly client: Pick<KubeClient, 'create' | 'merge' | 'read' | 'remove'>;
@@ -14,11 +14,11 @@ export interface WorkspacesParts {
 const CLAIMS = 'persistentvolumeclaims';
 const OWN_CLAIMS = { labelSelector: 'app.kubernetes.io/managed-by=mindmesh' };
 /** Annotation with the time when a job last started in the workspace. */
-const USED = 'mindmesh.dev/used';
-/** People who want more from a task ask within days. Later its branch is enough; only the conversation is lost. */
-const KEEP_MS = 14 * DAY_MS;
+const LAST_USED_ANNOTATION = 'mindmesh.dev/used';
+/** Follow-ups to a task come within days. After that its branch is enough; only the conversation is lost. */
+const WORKSPACE_TTL_MS = 14 * DAY_MS;
 /** Half of what the quota in deploy/talos allows. */
-const MAX_IDLE = 50;
+const MAX_IDLE_WORKSPACES = 50;
 
 const ClaimSchema = z.object({
   metadata: z.object({
@@ -27,7 +27,7 @@ const ClaimSchema = z.object({
     annotations: z.record(z.string(), z.string()).default({}),
   }),
 });
-export type SeenClaim = z.infer<typeof ClaimSchema>;
+export type KubeClaim = z.infer<typeof ClaimSchema>;
 const ListSchema = z.object({ items: z.array(ClaimSchema) });
 
 /** Manages the volumes of code runs. Each is kept for the next run of its task. */
@@ -39,15 +39,15 @@ export class Workspaces {
   }
 
   /** Creates the claim, or marks an existing one as used. @returns whether it is new */
-  async open({ metadata, ...claim }: ReturnType<typeof claimManifest>, signal: AbortSignal): Promise<boolean> {
+  async open({ metadata, ...claim }: ReturnType<typeof buildClaimManifest>, signal: AbortSignal): Promise<boolean> {
     const { client, runtime } = this.#parts;
-    const used = { annotations: { [USED]: new Date(runtime.wall()).toISOString() } };
+    const used = { annotations: { [LAST_USED_ANNOTATION]: new Date(runtime.wall()).toISOString() } };
     try {
       await client.create({ resource: CLAIMS, signal }, { ...claim, metadata: { ...metadata, ...used } });
       return true;
     } catch (error) {
-      if (!isRefusal(error, 409)) throw error;
-      await this.#attempt(client.merge({ resource: CLAIMS, name: metadata.name, signal }, { metadata: used }));
+      if (!hasKubeStatus(error, 409)) throw error;
+      await this.#bestEffort(client.merge({ resource: CLAIMS, name: metadata.name, signal }, { metadata: used }));
       return false;
     }
   }
@@ -56,12 +56,12 @@ export class Workspaces {
    * Deletes workspaces that have not been used for a long time, so that they do not fill the storage.
    * @param inUse names of the claims that Pods use
    */
-  async tidy(inUse: ReadonlySet<string>, signal: AbortSignal): Promise<void> {
+  async prune(inUse: ReadonlySet<string>, signal: AbortSignal): Promise<void> {
     const { client, runtime } = this.#parts;
-    await this.#attempt(
+    await this.#bestEffort(
       (async () => {
         const { items } = ListSchema.parse(await client.read({ resource: CLAIMS, query: OWN_CLAIMS, signal }));
-        for (const name of abandoned(items, inUse, runtime.wall())) {
+        for (const name of findAbandonedClaims(items, inUse, runtime.wall())) {
           await client.remove({ resource: CLAIMS, name, signal });
         }
       })(),
@@ -69,20 +69,22 @@ export class Workspaces {
   }
 
   /** Only warns about failures: the role of an earlier version lacks these permissions, and runs work without them. */
-  async #attempt(work: Promise<unknown>): Promise<void> {
+  async #bestEffort(work: Promise<unknown>): Promise<void> {
     await work.catch((error: unknown) => {
-      this.#parts.runtime.log.warn({ problem: messageOf(error) }, 'workspaces of runs could not be cleaned up');
+      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'workspaces of runs could not be cleaned up');
     });
   }
 }
 
 /** Returns the names of claims to delete. @param now wall clock, milliseconds */
-export function abandoned(claims: readonly SeenClaim[], inUse: ReadonlySet<string>, now: number): string[] {
+export function findAbandonedClaims(claims: readonly KubeClaim[], inUse: ReadonlySet<string>, now: number): string[] {
   const idle = claims
     .map(({ metadata: { name, creationTimestamp, annotations } }) => {
-      return { name, used: Date.parse(annotations[USED] ?? creationTimestamp) };
+      return { name, used: Date.parse(annotations[LAST_USED_ANNOTATION] ?? creationTimestamp) };
     })
     .filter(({ name }) => !inUse.has(name))
     .toSorted((a, b) => b.used - a.used);
-  return idle.filter(({ used }, index) => index >= MAX_IDLE || now - used > KEEP_MS).map(({ name }) => name);
+  return idle
+    .filter(({ used }, index) => index >= MAX_IDLE_WORKSPACES || now - used > WORKSPACE_TTL_MS)
+    .map(({ name }) => name);
 }

@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { MeshError } from '../../protocols/errors.ts';
 import type { BubblewrapEnd, BubblewrapHandlers } from '../sandbox/bubblewrap.ts';
 import type { BubblewrapLimits } from '../sandbox/bubblewrap-args.ts';
-import { killNow, killOrphans, markedWith, SANDBOX_MARK, terminate } from '../sandbox/orphans.ts';
-import { type Over, watchProcesses } from '../sandbox/watch.ts';
+import { findMarkedPids, killNow, killOrphans, SANDBOX_MARK, terminate } from '../sandbox/orphans.ts';
+import { type ExceededLimit, watchProcesses } from '../sandbox/watch.ts';
 
-export interface BareOptions {
+export interface BareProcessOptions {
   readonly env: Readonly<Record<string, string>>;
   readonly workDir: string;
   readonly limits: BubblewrapLimits;
@@ -24,8 +24,11 @@ const SCRIPT = `
 ulimit -c 0; ulimit -d "$1"; ulimit -f "$2"; ulimit -n "$3"
 (read -r _ <&3; kill -KILL 0) &
 exec nice -n 10 bash "$CONFIG_DIR/container.sh" 3<&-`;
-/** Time until the output is closed: a process that left both the group and the marked environment may keep it open. */
-const DRAIN_MS = 1_000;
+/**
+ * How long to wait for the output to close: a process that left both the group and the marked environment may keep it
+ * open.
+ */
+const DRAIN_TIMEOUT_MS = 1_000;
 
 /**
  * Runs a job without a sandbox, on machines that have no bubblewrap. The job has all rights of its user, so this is
@@ -37,12 +40,15 @@ export class BareProcess {
   readonly #child: ChildProcess;
   readonly #mark: string;
   #isKilled = false;
-  #over: Over | undefined;
+  #exceededLimit: ExceededLimit | undefined;
 
-  constructor({ env, workDir, limits, user, mark }: BareOptions, { onOutput }: Pick<BubblewrapHandlers, 'onOutput'>) {
+  constructor(
+    { env, workDir, limits, user, mark }: BareProcessOptions,
+    { onOutput }: Pick<BubblewrapHandlers, 'onOutput'>,
+  ) {
     this.#mark = mark;
-    const bounds = [limits.memoryBytes / 1_024, limits.fileBytes / 1_024, limits.openFiles];
-    const child = spawn('bash', ['-c', SCRIPT, 'bash', ...bounds.map((bound) => String(Math.floor(bound)))], {
+    const ulimits = [limits.memoryBytes / 1_024, limits.fileBytes / 1_024, limits.openFiles];
+    const child = spawn('bash', ['-c', SCRIPT, 'bash', ...ulimits.map((value) => String(Math.floor(value)))], {
       env: { ...env, [SANDBOX_MARK]: mark },
       cwd: workDir,
       detached: true,
@@ -54,10 +60,10 @@ export class BareProcess {
     for (const stream of child.stdio) stream?.on('error', () => {});
     for (const stream of [child.stdout, child.stderr]) stream?.on('data', onOutput);
     const stopWatch = watchProcesses(
-      () => markedWith(mark),
+      () => findMarkedPids(mark),
       limits,
-      (over) => {
-        this.#over = over;
+      (exceededLimit) => {
+        this.#exceededLimit = exceededLimit;
         this.kill();
       },
     );
@@ -69,14 +75,14 @@ export class BareProcess {
       child.on('exit', (code) => {
         stopWatch();
         const exitCode = this.#isKilled ? null : code;
-        const end = { exitCode, hasRun: true, ...(this.#over && { over: this.#over }) };
+        const end = { exitCode, hasRun: true, ...(this.#exceededLimit && { over: this.#exceededLimit }) };
         // The next job in the workspace must have it to itself.
-        Promise.all([this.#sweep(), once(child, 'close')]).then(() => resolve(end), reject);
+        Promise.all([this.#killRemaining(), once(child, 'close')]).then(() => resolve(end), reject);
       });
     });
   }
 
-  /** Asks the job to end, but not the processes it started, as Kubernetes does with a container. */
+  /** Sends SIGTERM to the job, but not to the processes it started, as Kubernetes does with a container. */
   async askToEnd(): Promise<void> {
     if (this.#child.pid !== undefined) terminate(this.#child.pid);
   }
@@ -87,11 +93,11 @@ export class BareProcess {
   }
 
   /** Kills the processes that the job left running, inside and outside its process group. */
-  async #sweep(): Promise<void> {
+  async #killRemaining(): Promise<void> {
     if (this.#child.pid !== undefined) killNow(-this.#child.pid);
     await killOrphans(this.#mark);
     setTimeout(() => {
       for (const stream of this.#child.stdio) stream?.destroy();
-    }, DRAIN_MS).unref();
+    }, DRAIN_TIMEOUT_MS).unref();
   }
 }

@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
-import type { JobOrder } from '../../roles/ports/jobs.ts';
+import type { JobSpec } from '../../roles/ports/jobs.ts';
 
 export interface JobSecrets {
   /** Contents of files for git, by Secret name and key. */
@@ -10,20 +10,20 @@ export interface JobSecrets {
 }
 
 /**
- * Reads what Secrets hold in a cluster: a folder for each Secret, with a file for each key.
+ * Reads the local equivalent of Kubernetes Secrets: a folder for each Secret, with a file for each key.
  * @param dir absent: there are no Secrets
- * @throws MeshError `job-refused` if a variable has no value. A missing Secret for git is no error, because the job
+ * @throws MeshError `job-refused` if a variable has no value. A missing Secret for git is not an error, because the job
  * still has the node's token.
  */
 export async function readSecrets(
-  { name, gitSecrets, envFromSecrets }: Pick<JobOrder, 'name' | 'gitSecrets' | 'envFromSecrets'>,
+  { name, gitSecrets, envFromSecrets }: Pick<JobSpec, 'name' | 'gitSecrets' | 'envFromSecrets'>,
   dir: string | undefined,
 ): Promise<JobSecrets> {
   const folders = dir === undefined ? [] : gitSecrets;
-  const found = await Promise.all(
+  const entries = await Promise.all(
     folders.map(async (secret) => [secret, await readFolder(join(dir ?? '', secret))] as const),
   );
-  const git = Object.fromEntries(found.filter(([, keys]) => Object.keys(keys).length > 0));
+  const git = Object.fromEntries(entries.filter(([, keys]) => Object.keys(keys).length > 0));
   const env: Record<string, string> = {};
   for (const { name: variable, secretName, secretKey } of envFromSecrets) {
     const value = dir === undefined ? undefined : (await readFolder(join(dir, secretName)))[secretKey];

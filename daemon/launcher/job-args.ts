@@ -1,39 +1,39 @@
 import { basename, delimiter, dirname, join } from 'node:path';
-import { JOB_PLACES, type JobOrder } from '../../roles/ports/jobs.ts';
-import { CA_BUNDLE_FILE, caVariables } from '../network/child-variables.ts';
+import { JOB_PATHS, type JobSpec } from '../../roles/ports/jobs.ts';
+import { buildCaVariables, CA_BUNDLE_FILE } from '../network/child-variables.ts';
 import {
   type BubblewrapLimits,
-  bubblewrapArgs,
-  commandArgs,
+  buildBubblewrapArgs,
+  buildCommandArgs,
   SANDBOX_HOME,
-  type SandboxPlaces,
+  type SandboxPaths,
 } from '../sandbox/bubblewrap-args.ts';
 import type { JobFolders } from './job-folder.ts';
-import type { ShownProgram } from './programs.ts';
+import type { MountedProgram } from './programs.ts';
 
 /** Folder in the sandbox with links to the agent's programs. */
-const PROGRAMS = '/opt/agent';
+const PROGRAMS_DIR = '/opt/agent';
 /** Read after the agent has ended. */
-const LEFT_FILE = `${JOB_PLACES.STATE_DIR}/left`;
+const LEFT_FILE = `${JOB_PATHS.STATE_DIR}/left`;
 
 export interface JobInput {
-  readonly order: Pick<JobOrder, 'env' | 'secrets' | 'authorities'>;
+  readonly order: Pick<JobSpec, 'env' | 'secrets' | 'authorities'>;
   /** Values of `envFromSecrets`. */
   readonly fromSecrets: Readonly<Record<string, string>>;
   readonly folders: JobFolders;
 }
 
 export interface JobArgs extends JobInput {
-  readonly places: SandboxPlaces;
-  readonly programs: readonly ShownProgram[];
+  readonly places: SandboxPaths;
+  readonly programs: readonly MountedProgram[];
 }
 
 /**
  * Returns the arguments of bubblewrap. The job's folders are mounted where `container.sh` expects them, and the job has
  * the machine's network, for git and the model gateway.
  */
-export function jobArgs({ order, fromSecrets, folders, places, programs }: JobArgs): string[] {
-  const { CONFIG_DIR, WORKSPACE_DIR, STATE_DIR, GIT_SECRETS_DIR } = JOB_PLACES;
+export function buildJobArgs({ order, fromSecrets, folders, places, programs }: JobArgs): string[] {
+  const { CONFIG_DIR, WORKSPACE_DIR, STATE_DIR, GIT_SECRETS_DIR } = JOB_PATHS;
   const mounts = [
     '--ro-bind',
     folders.config,
@@ -53,39 +53,39 @@ export function jobArgs({ order, fromSecrets, folders, places, programs }: JobAr
     '--bind',
     folders.tmp,
     '/tmp',
-    ...programs.flatMap(({ name, program, shown }) => [
+    ...programs.flatMap(({ name, program, mountPath }) => [
       '--ro-bind',
-      shown,
-      shown,
+      mountPath,
+      mountPath,
       '--symlink',
       program,
-      `${PROGRAMS}/${name}`,
+      `${PROGRAMS_DIR}/${name}`,
     ]),
   ];
   const env = {
-    ...authoritiesOf(order, CONFIG_DIR),
+    ...buildCaEnv(order, CONFIG_DIR),
     ...order.env,
     ...fromSecrets,
     ...order.secrets,
     LEFT_FILE,
-    PATH: PROGRAMS,
+    PATH: PROGRAMS_DIR,
   };
-  return bubblewrapArgs({ places, hostname: 'run', network: 'machine', mounts, workDir: WORKSPACE_DIR, env });
+  return buildBubblewrapArgs({ places, hostname: 'run', network: 'machine', mounts, workDir: WORKSPACE_DIR, env });
 }
 
-/** @param user see `commandArgs` */
-export function jobCommand(limits: BubblewrapLimits, user: number | undefined): string[] {
-  // Low priority, because the node answers webhooks while agents compile.
-  return commandArgs({ limits, user, argv: ['nice', '-n', '10', 'bash', `${JOB_PLACES.CONFIG_DIR}/container.sh`] });
+/** @param user see `buildCommandArgs` */
+export function buildJobCommand(limits: BubblewrapLimits, user: number | undefined): string[] {
+  // Low priority, so that the node stays responsive to webhooks while agents compile.
+  return buildCommandArgs({ limits, user, argv: ['nice', '-n', '10', 'bash', `${JOB_PATHS.CONFIG_DIR}/container.sh`] });
 }
 
 /**
  * Returns the whole environment of a job without bubblewrap: the real paths of its folders, and the node's own `PATH`.
  */
-export function bareEnv({ order, fromSecrets, folders }: JobInput): Record<string, string> {
+export function buildBareEnv({ order, fromSecrets, folders }: JobInput): Record<string, string> {
   const { config, workspace, state, gitSecrets, home, tmp } = folders;
   return {
-    ...authoritiesOf(order, config),
+    ...buildCaEnv(order, config),
     LANG: 'C.UTF-8',
     CI: 'true',
     ...order.env,
@@ -102,6 +102,6 @@ export function bareEnv({ order, fromSecrets, folders }: JobInput): Record<strin
   };
 }
 
-function authoritiesOf({ authorities }: JobInput['order'], configDir: string): Record<string, string> {
-  return authorities === undefined ? {} : caVariables(join(configDir, CA_BUNDLE_FILE));
+function buildCaEnv({ authorities }: JobInput['order'], configDir: string): Record<string, string> {
+  return authorities === undefined ? {} : buildCaVariables(join(configDir, CA_BUNDLE_FILE));
 }

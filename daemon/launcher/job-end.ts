@@ -1,10 +1,10 @@
-import type { SeenJob } from '../../roles/ports/jobs.ts';
+import type { ObservedJob } from '../../roles/ports/jobs.ts';
 import type { BubblewrapEnd } from '../sandbox/bubblewrap.ts';
 
 /** Why the launcher ended a job. */
-export type CutReason = 'deadline' | 'output';
+export type KillReason = 'deadline' | 'output';
 
-export interface JobBounds {
+export interface JobLimits {
   readonly deadlineMs: number;
   readonly memoryBytes: number;
   readonly processes: number;
@@ -12,18 +12,18 @@ export interface JobBounds {
 }
 
 /**
- * Describes how a process ended: a reason for decisions, a message for people.
- * @param outputEnd the end of its output
+ * Describes how a process ended: a machine-readable reason and a message for people.
+ * @param outputEnd the tail of its output
  */
-export function endOfJob(
+export function describeJobEnd(
   { exitCode, hasRun, over }: BubblewrapEnd,
   {
     cut,
     bounds,
     outputEnd,
-  }: { readonly cut: CutReason | undefined; readonly bounds: JobBounds; readonly outputEnd: string },
-): Pick<SeenJob, 'state' | 'problem' | 'exitCode'> {
-  const failed = (reason: NonNullable<SeenJob['problem']>['reason'], message: string) => {
+  }: { readonly cut: KillReason | undefined; readonly bounds: JobLimits; readonly outputEnd: string },
+): Pick<ObservedJob, 'state' | 'problem' | 'exitCode'> {
+  const failed = (reason: NonNullable<ObservedJob['problem']>['reason'], message: string) => {
     return { state: 'failed', problem: { reason, message }, ...(exitCode !== null && { exitCode }) } as const;
   };
   if (cut === 'deadline') {
@@ -33,12 +33,12 @@ export function endOfJob(
   if (cut === 'output') {
     return failed(
       'exit',
-      `It said more than ${mib(bounds.outputBytes)}: something in it repeats itself. Its output shows what.`,
+      `It printed more than ${formatMib(bounds.outputBytes)}: something in it is looping. Its output shows what.`,
     );
   }
   if (over === 'memory') {
     const fix = 'Raise jobs.memoryLimit, or have it build and test less at once.';
-    return failed('memory', `It took more than ${mib(bounds.memoryBytes)} of memory. ${fix}`);
+    return failed('memory', `It used more than ${formatMib(bounds.memoryBytes)} of memory. ${fix}`);
   }
   if (over === 'processes') {
     return failed(
@@ -48,12 +48,9 @@ export function endOfJob(
   }
   if (!hasRun) return failed('unplaceable', `It could not be started on this machine: ${outputEnd.trim().slice(-300)}`);
   if (exitCode === 0) return { state: 'succeeded', exitCode };
-  return failed(
-    'exit',
-    `Its agent ended with exit code ${exitCode}. \`mindmesh runs output\` shows what it said last.`,
-  );
+  return failed('exit', `Its agent ended with exit code ${exitCode}. \`mindmesh runs output\` shows its last output.`);
 }
 
-function mib(bytes: number): string {
+function formatMib(bytes: number): string {
   return `${Math.round(bytes / 2 ** 20)} MiB`;
 }

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { chown, lstat, mkdir, open, readdir, rm, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
-import type { JobName, JobOrder } from '../../roles/ports/jobs.ts';
+import type { JobName, JobSpec } from '../../roles/ports/jobs.ts';
 import { CA_BUNDLE_FILE } from '../network/child-variables.ts';
 
 /** Folders of one job on this machine. */
@@ -16,17 +16,17 @@ export interface JobFolders {
 }
 
 /** Owner of the job's folders; undefined: the user of this process. */
-type User = number | undefined;
+type OwnerUid = number | undefined;
 
-const WORKSPACES = 'workspaces';
-const LEFT_BYTES = 4_096;
+const WORKSPACES_DIR = 'workspaces';
+const MAX_RESULT_BYTES = 4_096;
 
-/** Holds the folders of all jobs of a node. Other users may pass through it, because jobs may run as another user. */
+/** Holds the folders of all jobs of a node. Other users may traverse it, because jobs may run as another user. */
 export class JobRoot {
   readonly #dir: string;
-  readonly #user: User;
+  readonly #user: OwnerUid;
 
-  constructor({ dir, user }: { readonly dir: string; readonly user: User }) {
+  constructor({ dir, user }: { readonly dir: string; readonly user: OwnerUid }) {
     this.#dir = dir;
     this.#user = user;
   }
@@ -34,13 +34,13 @@ export class JobRoot {
   /** Removes what an earlier process left of its jobs, except workspaces. */
   async clear(): Promise<void> {
     const names = await readdir(this.#dir).catch(() => []);
-    for (const name of names) if (name !== WORKSPACES) await removeAll(join(this.#dir, name));
+    for (const name of names) if (name !== WORKSPACES_DIR) await removeAll(join(this.#dir, name));
   }
 
   /** Removes everything except workspaces; without workspaces, also the folder itself. */
   async close(): Promise<void> {
     await this.clear();
-    for (const dir of [join(this.#dir, WORKSPACES), this.#dir]) await rmdir(dir).catch(() => undefined);
+    for (const dir of [join(this.#dir, WORKSPACES_DIR), this.#dir]) await rmdir(dir).catch(() => undefined);
   }
 
   /**
@@ -49,7 +49,7 @@ export class JobRoot {
    */
   async open(): Promise<void> {
     const dir = this.#dir;
-    await mkdir(join(dir, WORKSPACES), { recursive: true, mode: 0o711 });
+    await mkdir(join(dir, WORKSPACES_DIR), { recursive: true, mode: 0o711 });
     // Anyone may have created the folder, because its parent is writable for everyone.
     const { uid, mode } = await lstat(dir);
     if (uid !== process.getuid?.() || (mode & 0o022) !== 0) {
@@ -60,20 +60,20 @@ export class JobRoot {
     }
   }
 
-  outputOf(name: JobName): string {
+  outputPath(name: JobName): string {
     return join(this.#dir, `${name}.output`);
   }
 
   /** @param secrets by Secret name, then by key */
-  async make(
-    { name, files, authorities, workspace }: Pick<JobOrder, 'name' | 'files' | 'authorities' | 'workspace'>,
+  async createFolders(
+    { name, files, authorities, workspace }: Pick<JobSpec, 'name' | 'files' | 'authorities' | 'workspace'>,
     secrets: Readonly<Record<string, Readonly<Record<string, string>>>>,
   ): Promise<JobFolders> {
     const dir = join(this.#dir, name);
-    const kept =
-      workspace === undefined ? join(dir, 'workspace') : join(this.#dir, WORKSPACES, nameOfFolder(workspace));
+    const workspaceDir =
+      workspace === undefined ? join(dir, 'workspace') : join(this.#dir, WORKSPACES_DIR, checkPlainName(workspace));
     const folders: JobFolders = {
-      workspace: kept,
+      workspace: workspaceDir,
       config: join(dir, 'config'),
       gitSecrets: join(dir, 'git-secrets'),
       state: join(dir, 'state'),
@@ -81,23 +81,24 @@ export class JobRoot {
       tmp: join(dir, 'tmp'),
     };
     await mkdir(dir, { recursive: true, mode: 0o711 });
-    for (const folder of Object.values(folders)) await this.#own(folder);
-    for (const [file, text] of Object.entries(files)) await this.#write(join(folders.config, nameOfFolder(file)), text);
+    for (const folder of Object.values(folders)) await this.#createOwnedDir(folder);
+    for (const [file, text] of Object.entries(files))
+      await this.#write(join(folders.config, checkPlainName(file)), text);
     if (authorities !== undefined) await this.#write(join(folders.config, CA_BUNDLE_FILE), authorities);
     for (const [secret, keys] of Object.entries(secrets)) {
-      const folder = join(folders.gitSecrets, nameOfFolder(secret));
-      await this.#own(folder);
-      for (const [key, text] of Object.entries(keys)) await this.#write(join(folder, nameOfFolder(key)), text);
+      const folder = join(folders.gitSecrets, checkPlainName(secret));
+      await this.#createOwnedDir(folder);
+      for (const [key, text] of Object.entries(keys)) await this.#write(join(folder, checkPlainName(key)), text);
     }
     return folders;
   }
 
   async remove(name: JobName): Promise<void> {
-    await removeAll(this.outputOf(name));
+    await removeAll(this.outputPath(name));
     await removeAll(join(this.#dir, name));
   }
 
-  async #own(folder: string): Promise<void> {
+  async #createOwnedDir(folder: string): Promise<void> {
     await mkdir(folder, { recursive: true, mode: 0o700 });
     if (this.#user !== undefined) await chown(folder, this.#user, this.#user);
   }
@@ -109,27 +110,27 @@ export class JobRoot {
 }
 
 /**
- * Returns what the agent left for the daemon. Anything but a regular file is ignored, because the agent can create
- * anything there.
+ * Returns the result file that the agent wrote for the daemon. Anything but a regular file is ignored, because the
+ * agent can create anything there.
  */
-export async function readLeft({ state }: JobFolders): Promise<string | undefined> {
+export async function readResultFile({ state }: JobFolders): Promise<string | undefined> {
   const file = join(state, 'left');
-  const isPlain = await lstat(file).then(
+  const isRegularFile = await lstat(file).then(
     (stats) => stats.isFile(),
     () => false,
   );
-  if (!isPlain) return undefined;
+  if (!isRegularFile) return undefined;
   const handle = await open(file);
   try {
-    const { buffer, bytesRead } = await handle.read(Buffer.alloc(LEFT_BYTES), 0, LEFT_BYTES, 0);
+    const { buffer, bytesRead } = await handle.read(Buffer.alloc(MAX_RESULT_BYTES), 0, MAX_RESULT_BYTES, 0);
     return bytesRead === 0 ? undefined : buffer.subarray(0, bytesRead).toString();
   } finally {
     await handle.close();
   }
 }
 
-/** Refuses paths: the names come from records and templates. */
-function nameOfFolder(name: string): string {
+/** Rejects paths: the names come from records and templates. */
+function checkPlainName(name: string): string {
   if (/^[\w-][\w.-]{0,250}$/.test(name)) return name;
   throw new MeshError('path-outside', { path: name, problem: 'it is not a plain name' });
 }
@@ -139,8 +140,8 @@ async function removeAll(dir: string): Promise<void> {
   try {
     await rm(dir, { recursive: true, force: true });
   } catch {
-    const opened = spawn('chmod', ['-R', 'u+rwX', '--', dir], { stdio: 'ignore' });
-    await new Promise((done) => opened.on('close', done).on('error', done));
+    const chmod = spawn('chmod', ['-R', 'u+rwX', '--', dir], { stdio: 'ignore' });
+    await new Promise((done) => chmod.on('close', done).on('error', done));
     await rm(dir, { recursive: true, force: true });
   }
 }

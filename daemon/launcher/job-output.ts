@@ -2,22 +2,22 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
 
-const READ_BYTES = 65_536;
+const READ_CHUNK_BYTES = 65_536;
 
 /** Keeps the output of a job in a file, for any number of readers. */
 export class JobOutput {
   readonly #path: string;
   readonly #file: Promise<FileHandle>;
-  #written: Promise<unknown>;
+  #pendingWrites: Promise<unknown>;
   #isEnded = false;
-  #more = Promise.withResolvers<void>();
+  #dataAvailable = Promise.withResolvers<void>();
   /** Total size of the output, including what could not be written. */
   bytes = 0;
 
   constructor(path: string) {
     this.#path = path;
     this.#file = open(path, 'w', 0o600);
-    this.#written = this.#file;
+    this.#pendingWrites = this.#file;
   }
 
   /** Drops output for which the disk has no room: the job itself will report the full disk. */
@@ -27,12 +27,12 @@ export class JobOutput {
       await (await this.#file).appendFile(chunk);
       this.#wake();
     };
-    this.#written = this.#written.then(write).catch(() => undefined);
+    this.#pendingWrites = this.#pendingWrites.then(write).catch(() => undefined);
   }
 
   /** Ends the output. Resolves once all of it can be read. */
   async end(): Promise<void> {
-    await this.#written;
+    await this.#pendingWrites;
     await (await this.#file).close();
     this.#isEnded = true;
     this.#wake();
@@ -46,15 +46,15 @@ export class JobOutput {
     const handle = await open(this.#path).catch((error: NodeJS.ErrnoException) => {
       throw error.code === 'ENOENT' ? new MeshError('not-found', { what: 'output', id: basename(this.#path) }) : error;
     });
-    const left = new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
+    const aborted = new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
     try {
-      for (let at = 0; !signal.aborted; ) {
-        const [isEnded, more] = [this.#isEnded, this.#more.promise];
-        const { buffer, bytesRead } = await handle.read(Buffer.alloc(READ_BYTES), 0, READ_BYTES, at);
-        at += bytesRead;
+      for (let offset = 0; !signal.aborted; ) {
+        const [isEnded, dataAvailable] = [this.#isEnded, this.#dataAvailable.promise];
+        const { buffer, bytesRead } = await handle.read(Buffer.alloc(READ_CHUNK_BYTES), 0, READ_CHUNK_BYTES, offset);
+        offset += bytesRead;
         if (bytesRead > 0) yield decoder.decode(buffer.subarray(0, bytesRead), { stream: true });
         else if (isEnded || !follow) return;
-        else await Promise.race([more, left]);
+        else await Promise.race([dataAvailable, aborted]);
       }
     } finally {
       await handle.close();
@@ -62,7 +62,7 @@ export class JobOutput {
   }
 
   #wake(): void {
-    this.#more.resolve();
-    this.#more = Promise.withResolvers();
+    this.#dataAvailable.resolve();
+    this.#dataAvailable = Promise.withResolvers();
   }
 }

@@ -1,9 +1,9 @@
 import { asMeshError, MeshError } from '../../protocols/errors.ts';
 import type { Trust } from '../../protocols/event.ts';
 import type { RunId } from '../../protocols/run.ts';
-import type { JobName, JobOrder, Jobs, SeenJob } from '../../roles/ports/jobs.ts';
+import type { JobName, JobSpec, Jobs, ObservedJob } from '../../roles/ports/jobs.ts';
 import { killOrphans } from '../sandbox/orphans.ts';
-import { placesOf } from '../sandbox/places.ts';
+import { resolveSandboxPaths } from '../sandbox/places.ts';
 import { type JobSecrets, readSecrets } from './host-secrets.ts';
 import { JobRoot } from './job-folder.ts';
 import { JobOutput } from './job-output.ts';
@@ -13,11 +13,11 @@ import { findProgram } from './programs.ts';
 export interface ProcessJobsOptions {
   /** Parent of the jobs' folders: outside the node's data, on a disk. */
   readonly dir: string;
-  /** The node's data, and everything else that no job may see, wherever it lies. */
+  /** The node's data and any other paths that no job may see. */
   readonly hidden: readonly string[];
   /** A folder for each Secret, with a file for each key. */
   readonly secretsDir?: string | undefined;
-  /** Programs that jobs call and that may lie anywhere in the node's `PATH`: the agent. */
+  /** Programs that jobs call and that may be anywhere on the node's `PATH`: the agent. */
   readonly programs: readonly string[];
   /** Maximum number of jobs that run at the same time; the others wait. */
   readonly atOnce: number;
@@ -29,31 +29,31 @@ export interface ProcessJobsOptions {
   readonly isOwn?: ((run: RunId) => Promise<boolean>) | undefined;
 }
 
-interface KeptJob {
-  readonly order: JobOrder;
+interface JobEntry {
+  readonly order: JobSpec;
   readonly secrets: JobSecrets;
   readonly output: JobOutput;
-  seen: SeenJob;
+  seen: ObservedJob;
   work?: ProcessJob;
   /** Resolves when no process of the job is running any more. */
   ended?: Promise<void>;
 }
 
 /** Authors who may not write to the repository. */
-const OUTSIDERS: readonly Trust[] = ['stranger', 'bot'];
-const OF_STRANGERS =
+const UNTRUSTED_LEVELS: readonly Trust[] = ['stranger', 'bot'];
+const UNTRUSTED_PROBLEM =
   'it is about what a stranger wrote, and processes of a node share its machine and network. A cluster has agents do it (jobs.host)';
-const INSTALL = 'apt-get install bubblewrap puts agents into one';
-const NO_SANDBOX = `there is no sandbox on this machine, and without one agents do only what people ask this very node for (\`mindmesh task\`): ${INSTALL}; or set jobs.host`;
-const UNPROTECTED = `Its agent works without a sandbox, and may read and change all that the user of this node may: ${INSTALL}.`;
-const PROCESSES = 1_024;
+const INSTALL_HINT = 'apt-get install bubblewrap puts agents into one';
+const NO_SANDBOX_PROBLEM = `there is no sandbox on this machine, and without one agents do only what people ask this very node for (\`mindmesh task\`): ${INSTALL_HINT}; or set jobs.host`;
+const NO_SANDBOX_WARNING = `Its agent works without a sandbox, and may read and change all that the user of this node may: ${INSTALL_HINT}.`;
+const MAX_PROCESSES = 1_024;
 /** A run of several hours writes a few MiB. */
-const OUTPUT_BYTES = 64 * 2 ** 20;
+const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
 /**
  * User of the jobs if the node runs as root, which would own the kernel's settings inside. No system assigns this id.
  * It is constant, because workspaces that outlive a restart belong to it.
  */
-const USER = 1_999_999_999;
+const JOB_USER_ID = 1_999_999_999;
 
 /**
  * Runs jobs as processes of this machine, in bubblewrap if it is installed. They see their own folders, the system's
@@ -63,11 +63,11 @@ const USER = 1_999_999_999;
 export class ProcessJobs implements Jobs {
   readonly #options: ProcessJobsOptions;
   readonly #root: JobRoot;
-  readonly #user = process.getuid?.() === 0 ? USER : undefined;
+  readonly #user = process.getuid?.() === 0 ? JOB_USER_ID : undefined;
   /** In order of creation. */
-  readonly #jobs = new Map<JobName, KeptJob>();
+  readonly #jobs = new Map<JobName, JobEntry>();
   /** Removed jobs that are still saving their work. */
-  readonly #ending = new Set<KeptJob>();
+  readonly #ending = new Set<JobEntry>();
   readonly #listeners: (() => void)[] = [];
   #isOpen = false;
 
@@ -80,16 +80,16 @@ export class ProcessJobs implements Jobs {
     await killOrphans(this.#options.dir);
     await this.#root.clear();
     this.#isOpen = true;
-    this.#next();
+    this.#schedule();
   }
 
   async stop(): Promise<void> {
     this.#isOpen = false;
-    await Promise.all([...this.#jobs.values(), ...this.#ending].map(endOf));
+    await Promise.all([...this.#jobs.values(), ...this.#ending].map(stopJob));
     await this.#root.close();
   }
 
-  list(): readonly SeenJob[] | undefined {
+  list(): readonly ObservedJob[] | undefined {
     return this.#isOpen ? [...this.#jobs.values()].map(({ seen }) => seen) : undefined;
   }
 
@@ -97,19 +97,19 @@ export class ProcessJobs implements Jobs {
     this.#listeners.push(listener);
   }
 
-  async create(order: JobOrder): Promise<void> {
+  async create(order: JobSpec): Promise<void> {
     const { name, run, attempt, trust } = order;
-    if (OUTSIDERS.includes(trust)) throw new MeshError('job-refused', { job: name, problem: OF_STRANGERS });
+    if (UNTRUSTED_LEVELS.includes(trust)) throw new MeshError('job-refused', { job: name, problem: UNTRUSTED_PROBLEM });
     const isBare = this.#options.isOwn !== undefined;
     if (isBare && !(await this.#options.isOwn?.(run)))
-      throw new MeshError('job-refused', { job: name, problem: NO_SANDBOX });
+      throw new MeshError('job-refused', { job: name, problem: NO_SANDBOX_PROBLEM });
     const secrets = await readSecrets(order, this.#options.secretsDir);
     await this.#root.open();
     if (this.#jobs.has(name)) return;
-    const output = new JobOutput(this.#root.outputOf(name));
-    const seen: SeenJob = { name, run, attempt, state: 'pending', ...(isBare && { warning: UNPROTECTED }) };
+    const output = new JobOutput(this.#root.outputPath(name));
+    const seen: ObservedJob = { name, run, attempt, state: 'pending', ...(isBare && { warning: NO_SANDBOX_WARNING }) };
     this.#jobs.set(name, { order, secrets, output, seen });
-    this.#next();
+    this.#schedule();
   }
 
   async remove(name: JobName): Promise<void> {
@@ -117,11 +117,11 @@ export class ProcessJobs implements Jobs {
     if (job === undefined) return;
     this.#jobs.delete(name);
     if (job.seen.state === 'running') this.#ending.add(job);
-    this.#next();
-    await endOf(job);
+    this.#schedule();
+    await stopJob(job);
     this.#ending.delete(job);
     await this.#root.remove(name);
-    this.#next();
+    this.#schedule();
   }
 
   async *output(
@@ -134,29 +134,29 @@ export class ProcessJobs implements Jobs {
   }
 
   /** Starts the jobs whose turn it is, and notifies listeners. */
-  #next(): void {
+  #schedule(): void {
     const jobs = this.#isOpen ? [...this.#jobs.values()] : [];
-    const working = [...jobs.filter(({ seen }) => seen.state === 'running'), ...this.#ending];
-    const taken = new Set(working.flatMap(({ order }) => order.workspace ?? []));
-    let free = this.#options.atOnce - working.length;
+    const running = [...jobs.filter(({ seen }) => seen.state === 'running'), ...this.#ending];
+    const busyWorkspaces = new Set(running.flatMap(({ order }) => order.workspace ?? []));
+    let freeSlots = this.#options.atOnce - running.length;
     for (const job of jobs.filter(({ seen }) => seen.state === 'pending')) {
       const { workspace } = job.order;
-      const isTaken = workspace !== undefined && taken.has(workspace);
-      if (free > 0 && !isTaken) {
-        free -= 1;
-        if (workspace !== undefined) taken.add(workspace);
-        job.ended = this.#work(job);
+      const isWorkspaceBusy = workspace !== undefined && busyWorkspaces.has(workspace);
+      if (freeSlots > 0 && !isWorkspaceBusy) {
+        freeSlots -= 1;
+        if (workspace !== undefined) busyWorkspaces.add(workspace);
+        job.ended = this.#run(job);
       } else {
-        const why = isTaken
-          ? 'Another run works in its workspace'
-          : 'This node has as many at work as it may (jobs.atOnce)';
-        job.seen = { ...job.seen, problem: { reason: 'unplaceable', message: `${why}: it waits for its turn.` } };
+        const reason = isWorkspaceBusy
+          ? 'Another run is using its workspace'
+          : 'This node is running its maximum number of jobs (jobs.atOnce)';
+        job.seen = { ...job.seen, problem: { reason: 'unplaceable', message: `${reason}: it waits for its turn.` } };
       }
     }
     for (const listener of this.#listeners) listener();
   }
 
-  async #work(job: KeptJob): Promise<void> {
+  async #run(job: JobEntry): Promise<void> {
     const { problem: _, ...seen } = job.seen;
     job.seen = { ...seen, state: 'running' };
     try {
@@ -170,15 +170,15 @@ export class ProcessJobs implements Jobs {
       const { message, fix } = asMeshError(error);
       job.seen = { ...job.seen, state: 'failed', problem: { reason: 'unplaceable', message: `${message}. ${fix}` } };
     }
-    this.#next();
+    this.#schedule();
   }
 
-  async #start(job: KeptJob): Promise<ProcessJob | undefined> {
+  async #start(job: JobEntry): Promise<ProcessJob | undefined> {
     const { order, secrets, output } = job;
     const { hidden, programs, memoryBytes, isOwn } = this.#options;
-    const folders = await this.#root.make(order, secrets.git);
+    const folders = await this.#root.createFolders(order, secrets.git);
     const found = await Promise.all(programs.map((name) => findProgram(name, process.env.PATH ?? '')));
-    const places = isOwn === undefined ? await placesOf(hidden) : undefined;
+    const places = isOwn === undefined ? await resolveSandboxPaths(hidden) : undefined;
     // The job may have been removed in the meantime.
     if (!this.#isOpen || this.#jobs.get(order.name) !== job) return undefined;
     job.work = new ProcessJob(
@@ -190,7 +190,7 @@ export class ProcessJobs implements Jobs {
         user: this.#user,
         mark: this.#options.dir,
         programs: found.filter((program) => program !== undefined),
-        bounds: { deadlineMs: order.deadlineMs, memoryBytes, processes: PROCESSES, outputBytes: OUTPUT_BYTES },
+        bounds: { deadlineMs: order.deadlineMs, memoryBytes, processes: MAX_PROCESSES, outputBytes: MAX_OUTPUT_BYTES },
       },
       { output },
     );
@@ -198,7 +198,7 @@ export class ProcessJobs implements Jobs {
   }
 }
 
-async function endOf({ work, ended }: KeptJob): Promise<void> {
+async function stopJob({ work, ended }: JobEntry): Promise<void> {
   work?.end();
   await ended;
 }

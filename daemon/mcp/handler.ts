@@ -1,7 +1,12 @@
 import { createMcpHandler } from '@modelcontextprotocol/server';
-import { type Asked, meshServer } from './tools.ts';
+import { createMcpServer, type McpBackend } from './tools.ts';
 
-/** Answers one HTTP request for whoever `asked` speaks for. */
-export function answerMcp(asked: Asked, version: string, request: Request, parsedBody: unknown): Promise<Response> {
-  return createMcpHandler(() => meshServer(asked, version)).fetch(request, { parsedBody });
+/** Handles one HTTP request with the rights of `backend`. */
+export function handleMcpRequest(
+  backend: McpBackend,
+  version: string,
+  request: Request,
+  parsedBody: unknown,
+): Promise<Response> {
+  return createMcpHandler(() => createMcpServer(backend, version)).fetch(request, { parsedBody });
 }

@@ -1,7 +1,7 @@
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
-import { type Asked, meshServer } from './tools.ts';
+import { createMcpServer, type McpBackend } from './tools.ts';
 
-/** Serves the program that started this one, over its pipes. */
-export function serveParent(asked: Asked, version: string): { close(): Promise<void> } {
-  return serveStdio(() => meshServer(asked, version));
+/** Serves the parent process over stdio. */
+export function serveMcpOnStdio(backend: McpBackend, version: string): { close(): Promise<void> } {
+  return serveStdio(() => createMcpServer(backend, version));
 }

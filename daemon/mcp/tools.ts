@@ -4,8 +4,8 @@ import { type Page, type PageQuery, pageFields } from '../../protocols/api/page.
 import { asMeshError } from '../../protocols/errors.ts';
 import { KindSchema } from '../../protocols/event.ts';
 
-/** What the tools ask, of this node or of a daemon elsewhere. */
-export interface Asked {
+/** The API behind the tools: this node, or a remote daemon. */
+export interface McpBackend {
   peers(query: Record<never, never>): Promise<unknown>;
   routes(): Promise<unknown>;
   events(query: PageQuery & z.output<typeof EventsShape>): Promise<Page<unknown>>;
@@ -28,60 +28,60 @@ const TaskShape = z.object({
   labels: z.array(z.string()).optional(),
 });
 
-const paged = {
+const pageShape = {
   limit: z.int().min(1).max(1_000).default(50).describe('Most results.'),
   cursor: pageFields().cursor.describe('Continues a list that said that there is more.'),
 };
 
-/** A server for one connection, with the questions that a project manager's agent asks. */
-export function meshServer(asked: Asked, version: string): McpServer {
+/** Creates a server for one connection, with the tools that a project manager's agent needs. */
+export function createMcpServer(backend: McpBackend, version: string): McpServer {
   const server = new McpServer({ name: 'mindmesh', version }, { capabilities: { tools: {} } });
-  const reads = { readOnlyHint: true };
+  const readOnly = { readOnlyHint: true };
   server.registerTool(
     'peers',
-    { description: 'Nodes of the mesh: roles, state, load.', inputSchema: z.object({}), annotations: reads },
-    () => told(asked.peers({})),
+    { description: 'Nodes of the mesh: roles, state, load.', inputSchema: z.object({}), annotations: readOnly },
+    () => toToolResult(backend.peers({})),
   );
   server.registerTool(
     'routes',
-    { description: 'Which generals get which events.', inputSchema: z.object({}), annotations: reads },
-    () => told(asked.routes()),
+    { description: 'Which generals get which events.', inputSchema: z.object({}), annotations: readOnly },
+    () => toToolResult(backend.routes()),
   );
   server.registerTool(
     'events',
     {
       description: 'What came in, newest first, with its state.',
-      inputSchema: EventsShape.extend(paged),
-      annotations: reads,
+      inputSchema: EventsShape.extend(pageShape),
+      annotations: readOnly,
     },
-    (query) => told(asked.events(query), pageTexts),
+    (query) => toToolResult(backend.events(query), formatPage),
   );
   server.registerTool(
     'explain',
     {
       description: 'Where an event went, why, and what came of it.',
       inputSchema: z.object({ id: z.string().describe('Id of an event, or its end.') }),
-      annotations: reads,
+      annotations: readOnly,
     },
-    ({ id }) => told(asked.explain(id)),
+    ({ id }) => toToolResult(backend.explain(id)),
   );
   server.registerTool(
     'runs',
     {
       description: 'Coding agents and their progress.',
-      inputSchema: z.object({ ...paged, all: z.boolean().default(false).describe('Also those that have ended.') }),
-      annotations: reads,
+      inputSchema: z.object({ ...pageShape, all: z.boolean().default(false).describe('Also those that have ended.') }),
+      annotations: readOnly,
     },
-    (query) => told(asked.runs(query), pageTexts),
+    (query) => toToolResult(backend.runs(query), formatPage),
   );
   server.registerTool(
     'approvals',
     {
       description: 'Texts that wait for a person. Only people approve them.',
-      inputSchema: z.object(paged),
-      annotations: reads,
+      inputSchema: z.object(pageShape),
+      annotations: readOnly,
     },
-    (query) => told(asked.approvals(query), pageTexts),
+    (query) => toToolResult(backend.approvals(query), formatPage),
   );
   server.registerTool(
     'schedule',
@@ -90,23 +90,23 @@ export function meshServer(asked: Asked, version: string): McpServer {
       inputSchema: TaskShape,
       annotations: { destructiveHint: false, idempotentHint: false },
     },
-    (request) => told(asked.schedule(request)),
+    (request) => toToolResult(backend.schedule(request)),
   );
   return server;
 }
 
-/** A refusal is an answer too: the model reads it, with what to do. */
-async function told<T>(answer: Promise<T>, textsOf = (value: T) => [JSON.stringify(value)]) {
+/** Errors become tool results, so that the model can read them and their fix. */
+async function toToolResult<T>(result: Promise<T>, format = (value: T) => [JSON.stringify(value)]) {
   try {
-    return { content: textsOf(await answer).map((text) => ({ type: 'text' as const, text })) };
+    return { content: format(await result).map((text) => ({ type: 'text' as const, text })) };
   } catch (error) {
     const { message, fix } = asMeshError(error);
     return { content: [{ type: 'text' as const, text: `${message}. ${fix}` }], isError: true };
   }
 }
 
-/** The first text is the list alone, whether it was cut or not. */
-function pageTexts({ items, next }: Page<unknown>): string[] {
+/** The first text is always the bare list, truncated or not. */
+function formatPage({ items, next }: Page<unknown>): string[] {
   const more = `There are more. For the next page, call again with the same arguments and this cursor: ${next}`;
   return [JSON.stringify(items), ...(next === undefined ? [] : [more])];
 }

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { asMeshError, MeshError, messageOf } from '../../protocols/errors.ts';
+import { asMeshError, errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { createNetworks } from './networks.ts';
 
@@ -12,7 +12,7 @@ export interface HostPort {
 }
 
 /** Expands `::` to every address of both families, as elsewhere in Node; libp2p takes it for IPv6 only. */
-export function listenMultiaddrs({ host, port }: HostPort): readonly string[] {
+export function toListenMultiaddrs({ host, port }: HostPort): readonly string[] {
   if (host === '::') return [`/ip6/::/tcp/${port}`, `/ip4/0.0.0.0/tcp/${port}`];
   return [toMultiaddr({ host, port })];
 }
@@ -21,13 +21,13 @@ export function listenMultiaddrs({ host, port }: HostPort): readonly string[] {
 export function isOwnAddress({ host, port }: HostPort, own: HostPort): boolean {
   if (port !== own.port) return false;
   // Debian maps a machine's own name to 127.0.1.1, which no interface lists.
-  if (isEverywhere(own.host) && isLoopback(host)) return true;
+  if (isWildcardHost(own.host) && isLoopback(host)) return true;
   return Object.values(networkInterfaces())
     .flat()
-    .some((known) => known?.address === host);
+    .some((entry) => entry?.address === host);
 }
 
-export function isEverywhere(host: string): boolean {
+export function isWildcardHost(host: string): boolean {
   return host === '0.0.0.0' || host === '::';
 }
 
@@ -49,21 +49,21 @@ export function toMultiaddr({ host, port }: HostPort): string {
   return `/${family === 0 ? 'dns4' : `ip${family}`}/${host}/tcp/${port}`;
 }
 
-const MAX_LENGTH = 300;
+const MAX_MULTIADDR_LENGTH = 300;
 
 /** Returns the host and port of a plain TCP multiaddr, or undefined for any other form. */
 export function parseHostPort(address: string): HostPort | undefined {
-  if (address.length > MAX_LENGTH) return undefined;
+  if (address.length > MAX_MULTIADDR_LENGTH) return undefined;
   const [, kind = '', host = '', digits] = /^\/(ip4|ip6|dns|dns4|dns6)\/([^/]+)\/tcp\/(\d{1,5})$/.exec(address) ?? [];
   const family = isIP(host);
   const port = Number(digits);
-  const fits = kind.startsWith('ip') ? kind === `ip${family}` : kind !== '' && family === 0;
-  return fits && port > 0 && port <= 65_535 ? { host, port } : undefined;
+  const isValidHost = kind.startsWith('ip') ? kind === `ip${family}` : kind !== '' && family === 0;
+  return isValidHost && port > 0 && port <= 65_535 ? { host, port } : undefined;
 }
 
 /** Finds the reason in a libp2p listen error, which has it only inside a message of several lines. */
-export function listenError({ host, port }: HostPort, error: unknown, surface = 'peers'): MeshError {
-  const problem = /\bE[A-Z]{4,}\b[^\n]*/.exec(messageOf(error))?.[0];
+export function toListenError({ host, port }: HostPort, error: unknown, surface = 'peers'): MeshError {
+  const problem = /\bE[A-Z]{4,}\b[^\n]*/.exec(errorMessage(error))?.[0];
   if (problem === undefined) return asMeshError(error);
   const facts = { host, port, surface };
   if (problem.startsWith('EADDRINUSE')) return new MeshError('port-in-use', facts, { cause: error });

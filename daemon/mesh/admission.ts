@@ -1,22 +1,24 @@
 import type { ConnectionGater, PeerId as Libp2pPeerId } from '@libp2p/interface';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { MeshError } from '../../protocols/errors.ts';
-import { type PeerId, peerIdOf } from '../../protocols/ids.ts';
+import { type PeerId, parsePeerId } from '../../protocols/ids.ts';
 import type { Meter, Runtime } from '../../roles/ports/runtime.ts';
 import type { Discovery } from './discovery/discovery.ts';
 import type { Networks } from './networks.ts';
 
 /** Each refused peer or address is logged at most once in this time, so that repeated attempts do not fill the disk. */
-const QUIET_MS = 60_000;
-const MAX_REMEMBERED = 1_000;
-/** Nodes of other orgs that are remembered: more than anyone lists by mistake. */
-const MAX_FOREIGN = 256;
-/** A node of another org may call again after this time: its operators may have corrected its org. */
-const FOREIGN_CALLS_MS = 60_000;
-/** A node without a valid credential may call again, and is dialled again, after this time: it may have one by then. */
-const UNPROVEN_MS = 10_000;
-/** It is not dialled for this time. */
-const FOREIGN_DIALS_MS = 10 * 60_000;
+const LOG_THROTTLE_MS = 60_000;
+const MAX_LOG_THROTTLE_ENTRIES = 1_000;
+/** Maximum number of remembered nodes of other orgs: more than anyone lists by mistake. */
+const MAX_FOREIGN_PEERS = 256;
+/** A node of another org may connect again after this time: its operators may have corrected its org. */
+const FOREIGN_INBOUND_BLOCK_MS = 60_000;
+/**
+ * A node without a valid credential may connect again, and is dialled again, after this time: it may have one by then.
+ */
+const UNVERIFIED_BLOCK_MS = 10_000;
+/** A node of another org is not dialled for this time. */
+const FOREIGN_DIAL_BLOCK_MS = 10 * 60_000;
 
 export interface AdmissionOptions {
   readonly self: PeerId;
@@ -48,15 +50,15 @@ export class Admission {
   readonly #parts: AdmissionParts;
   readonly #bannedUntil = new Map<PeerId, number>();
   readonly #foreign = new Map<PeerId, ForeignPeer>();
-  readonly #unproven = new Map<PeerId, { readonly at: number; readonly problem: string }>();
+  readonly #unverified = new Map<PeerId, { readonly at: number; readonly problem: string }>();
   readonly #lastLogged = new Map<string, number>();
   #listed: ReadonlySet<string> = new Set();
 
   constructor(options: AdmissionOptions, parts: AdmissionParts) {
     this.#options = options;
     this.#parts = parts;
-    this.#relist();
-    parts.discovery.onChange(() => this.#relist());
+    this.#refreshListed();
+    parts.discovery.onChange(() => this.#refreshListed());
   }
 
   /**
@@ -66,7 +68,7 @@ export class Admission {
    */
   get gater(): ConnectionGater {
     return {
-      denyDialPeer: (peer) => !this.#admits(peer, 'dialled', FOREIGN_DIALS_MS),
+      denyDialPeer: (peer) => !this.#admits(peer, 'dialled', FOREIGN_DIAL_BLOCK_MS),
       denyDialMultiaddr: (address) => !this.#isInNetworks(address),
       denyInboundConnection: ({ remoteAddr }) => !this.#isInNetworks(remoteAddr),
       denyInboundEncryptedConnection: (peer, { remoteAddr }) => !this.#admits(peer, remoteAddr.toString()),
@@ -75,7 +77,7 @@ export class Admission {
   }
 
   isMember(peer: string): boolean {
-    return this.mayBelong(peer) && !this.#foreign.has(peerIdOf(peer));
+    return this.mayBelong(peer) && !this.#foreign.has(parsePeerId(peer));
   }
 
   /** True for members, and for listed peers and those with the secret that named another org. */
@@ -90,11 +92,11 @@ export class Admission {
 
   /** Refuses a peer because it named another org. Logged once, and again if the org changes. */
   refuseForeign(peer: PeerId, org: string): void {
-    const known = this.#foreign.get(peer);
+    const previous = this.#foreign.get(peer);
     this.#foreign.set(peer, { peer, org, at: this.#parts.runtime.monotonic() });
-    const [first] = this.#foreign.keys();
-    if (this.#foreign.size > MAX_FOREIGN && first !== undefined) this.#foreign.delete(first);
-    if (known?.org === org) return;
+    const [oldest] = this.#foreign.keys();
+    if (this.#foreign.size > MAX_FOREIGN_PEERS && oldest !== undefined) this.#foreign.delete(oldest);
+    if (previous?.org === org) return;
     this.#parts.meter.count('mindmesh_mesh_refused_total', { reason: 'org' });
     const { message, fix } = new MeshError('peer-foreign', { peer, org });
     this.#parts.runtime.log.warn({ peer, reason: 'org', org, problem: message, fix }, 'peer refused');
@@ -102,23 +104,23 @@ export class Admission {
 
   /** Refuses a peer whose credential is missing or not valid. Each problem is logged once. */
   refuseUnproven(peer: PeerId, problem: string): void {
-    const known = this.#unproven.get(peer);
-    this.#unproven.set(peer, { at: this.#parts.runtime.monotonic(), problem });
-    const [first] = this.#unproven.keys();
-    if (this.#unproven.size > MAX_FOREIGN && first !== undefined) this.#unproven.delete(first);
+    const previous = this.#unverified.get(peer);
+    this.#unverified.set(peer, { at: this.#parts.runtime.monotonic(), problem });
+    const [oldest] = this.#unverified.keys();
+    if (this.#unverified.size > MAX_FOREIGN_PEERS && oldest !== undefined) this.#unverified.delete(oldest);
     this.#parts.meter.count('mindmesh_mesh_refused_total', { reason: 'credential' });
-    if (known?.problem === problem) return;
+    if (previous?.problem === problem) return;
     const { message, fix } = new MeshError('credential-refused', { peer, problem });
     this.#parts.runtime.log.warn({ peer, reason: 'credential', problem: message, fix }, 'peer refused');
   }
 
   /** Returns why the credential of a peer was refused; undefined if it was not. */
   unprovenProblem(peer: PeerId): string | undefined {
-    return this.#unproven.get(peer)?.problem;
+    return this.#unverified.get(peer)?.problem;
   }
 
   admitProven(peer: PeerId): void {
-    this.#unproven.delete(peer);
+    this.#unverified.delete(peer);
   }
 
   /** The peer names this org now. */
@@ -131,37 +133,41 @@ export class Admission {
   }
 
   /** Milliseconds until the ban ends; 0 without one. */
-  bannedFor(peer: PeerId): number {
+  banRemainingMs(peer: PeerId): number {
     return Math.max(0, (this.#bannedUntil.get(peer) ?? 0) - this.#parts.runtime.monotonic());
   }
 
   /** Milliseconds for which the peer must not be dialled: it is banned, or belongs to another org. */
-  undialledFor(peer: PeerId): number {
-    return Math.max(this.bannedFor(peer), this.#foreignFor(peer, FOREIGN_DIALS_MS), this.#unprovenFor(peer));
+  dialBlockRemainingMs(peer: PeerId): number {
+    return Math.max(
+      this.banRemainingMs(peer),
+      this.#foreignRemainingMs(peer, FOREIGN_DIAL_BLOCK_MS),
+      this.#unverifiedRemainingMs(peer),
+    );
   }
 
-  #unprovenFor(peer: PeerId): number {
-    const at = this.#unproven.get(peer)?.at;
-    return at === undefined ? 0 : Math.max(0, at + UNPROVEN_MS - this.#parts.runtime.monotonic());
+  #unverifiedRemainingMs(peer: PeerId): number {
+    const at = this.#unverified.get(peer)?.at;
+    return at === undefined ? 0 : Math.max(0, at + UNVERIFIED_BLOCK_MS - this.#parts.runtime.monotonic());
   }
 
-  #foreignFor(peer: PeerId, ms: number): number {
+  #foreignRemainingMs(peer: PeerId, ms: number): number {
     const at = this.#foreign.get(peer)?.at;
     return at === undefined ? 0 : Math.max(0, at + ms - this.#parts.runtime.monotonic());
   }
 
-  #relist(): void {
+  #refreshListed(): void {
     this.#listed = new Set(this.#parts.discovery.peers().map(({ peer }) => peer));
   }
 
-  #admits(id: Libp2pPeerId, address: string, foreignMs = FOREIGN_CALLS_MS): boolean {
+  #admits(id: Libp2pPeerId, address: string, foreignMs = FOREIGN_INBOUND_BLOCK_MS): boolean {
     const peer = id.toString();
     // A name may resolve to this node.
     if (peer === this.#options.self) return false;
     if (!this.mayBelong(peer)) return this.#refuse(peer, 'unlisted', { address });
-    if (this.bannedFor(peerIdOf(peer)) > 0) return this.#refuse(peer, 'banned', { address });
-    if (this.#unprovenFor(peerIdOf(peer)) > 0) return false;
-    if (this.#foreignFor(peerIdOf(peer), foreignMs) > 0) {
+    if (this.banRemainingMs(parsePeerId(peer)) > 0) return this.#refuse(peer, 'banned', { address });
+    if (this.#unverifiedRemainingMs(parsePeerId(peer)) > 0) return false;
+    if (this.#foreignRemainingMs(parsePeerId(peer), foreignMs) > 0) {
       // Its refusal was logged when it named its org.
       this.#parts.meter.count('mindmesh_mesh_refused_total', { reason: 'org' });
       return false;
@@ -175,15 +181,15 @@ export class Admission {
     return this.#refuse(host, 'outside', { address: address.toString() });
   }
 
-  #refuse(who: string, reason: 'unlisted' | 'banned' | 'outside', facts: object): false {
+  #refuse(remote: string, reason: 'unlisted' | 'banned' | 'outside', facts: object): false {
     this.#parts.meter.count('mindmesh_mesh_refused_total', { reason });
     const now = this.#parts.runtime.monotonic();
-    if (now - (this.#lastLogged.get(who) ?? Number.NEGATIVE_INFINITY) < QUIET_MS) return false;
-    if (this.#lastLogged.size >= MAX_REMEMBERED) this.#lastLogged.clear();
-    this.#lastLogged.set(who, now);
-    const { fix } = new MeshError('peer-refused', { peer: who });
+    if (now - (this.#lastLogged.get(remote) ?? Number.NEGATIVE_INFINITY) < LOG_THROTTLE_MS) return false;
+    if (this.#lastLogged.size >= MAX_LOG_THROTTLE_ENTRIES) this.#lastLogged.clear();
+    this.#lastLogged.set(remote, now);
+    const { fix } = new MeshError('peer-refused', { peer: remote });
     this.#parts.runtime.log.warn(
-      { peer: who, reason, ...facts, ...(reason === 'unlisted' ? { fix } : {}) },
+      { peer: remote, reason, ...facts, ...(reason === 'unlisted' ? { fix } : {}) },
       'peer refused',
     );
     return false;

@@ -1,13 +1,13 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import { parseHostPort, toMultiaddr, withoutPeer } from './addresses.ts';
 import type { Contact } from './discovery/contacts.ts';
 
-/** Time for each address of a peer: over a slow link a handshake takes four round trips. */
+/** Dial timeout per address: over a slow link a handshake takes four round trips. */
 export const ADDRESS_DEADLINE_MS = 2_500;
 
-export interface CallParts {
+export interface DialParts {
   /** Resolves once connected with exactly that peer. */
   readonly dial: (address: string, signal: AbortSignal) => Promise<unknown>;
   /** Whether this node may dial an IP address that another node announced. */
@@ -18,14 +18,14 @@ export interface CallParts {
  * Dials the addresses of a peer in turn until it answers.
  * @throws MeshError `peer-unreachable` with the reason for each address.
  */
-export async function callPeer({ peer, listed, learnt }: Contact, signal: AbortSignal, parts: CallParts) {
+export async function dialPeer({ peer, listed, learnt }: Contact, signal: AbortSignal, parts: DialParts) {
   const addresses = new Set([...listed, ...(await resolveNames(learnt, parts.mayDial))]);
   const problems: string[] = [];
   for (const address of addresses) {
     try {
       return await parts.dial(address, signal);
     } catch (error) {
-      problems.push(`${withoutPeer(address)}: ${callProblem(error)}`);
+      problems.push(`${withoutPeer(address)}: ${explainDialError(error)}`);
       if (signal.aborted) break;
     }
   }
@@ -38,19 +38,19 @@ export async function callPeer({ peer, listed, learnt }: Contact, signal: AbortS
  * The connection gater cannot do this: it lets names through, because operators write names too.
  */
 async function resolveNames(addresses: readonly string[], mayDial: (address: string) => boolean): Promise<string[]> {
-  const each = addresses.map(async (address) => {
+  const lookups = addresses.map(async (address) => {
     const target = parseHostPort(address);
     if (target === undefined || isIP(target.host) !== 0) return [address];
-    const found = await lookup(target.host, { all: true }).catch(() => []);
-    return found
-      .filter((one) => mayDial(one.address))
-      .map((one) => toMultiaddr({ host: one.address, port: target.port }));
+    const records = await lookup(target.host, { all: true }).catch(() => []);
+    return records
+      .filter((record) => mayDial(record.address))
+      .map((record) => toMultiaddr({ host: record.address, port: target.port }));
   });
-  return (await Promise.all(each)).flat();
+  return (await Promise.all(lookups)).flat();
 }
 
 /** Explains dial errors to people. The first pattern that matches the name, code or message wins. */
-const PROBLEMS: readonly (readonly [RegExp, string])[] = [
+const DIAL_PROBLEMS: readonly (readonly [RegExp, string])[] = [
   [/ECONNREFUSED/, 'connection refused, nothing listens there'],
   [/EHOSTUNREACH|ENETUNREACH/, 'no route to the host'],
   [/ENOTFOUND|EAI_AGAIN/, 'the name does not resolve'],
@@ -65,7 +65,7 @@ const PROBLEMS: readonly (readonly [RegExp, string])[] = [
   [/EncryptionFailed/, 'the handshake failed: mesh.secret and mesh.network must be the same on both sides'],
 ];
 
-export function callProblem(error: unknown): string {
-  const text = `${error instanceof Error ? error.name : ''}: ${messageOf(error)}`;
-  return PROBLEMS.find(([pattern]) => pattern.test(text))?.[1] ?? messageOf(error);
+export function explainDialError(error: unknown): string {
+  const text = `${error instanceof Error ? error.name : ''}: ${errorMessage(error)}`;
+  return DIAL_PROBLEMS.find(([pattern]) => pattern.test(text))?.[1] ?? errorMessage(error);
 }

@@ -1,9 +1,9 @@
 import type { Connection, Libp2p } from '@libp2p/interface';
-import { messageOf } from '../../protocols/errors.ts';
-import { type PeerId, peerIdOf } from '../../protocols/ids.ts';
+import { errorMessage } from '../../protocols/errors.ts';
+import { type PeerId, parsePeerId } from '../../protocols/ids.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
-import { orgOfAgent, type PeerOrgs } from './peer-orgs.ts';
-import { type Candidate, preferConnection, surplusConnections } from './prefer-connection.ts';
+import { type PeerOrgs, parseAgentOrg } from './peer-orgs.ts';
+import { type ConnectionCandidate, findSurplusConnections, pickPreferredConnection } from './prefer-connection.ts';
 
 export type ConnectionEvent =
   /** The first connection to this peer is open. */
@@ -18,13 +18,13 @@ export type ConnectionEvent =
   /** The last connection closed. */
   | { readonly kind: 'lost'; readonly peer: PeerId; readonly admitted: boolean; readonly livedMs: number };
 
-interface Tracked extends Candidate {
+interface TrackedConnection extends ConnectionCandidate {
   readonly connection: Connection;
 }
 
-interface Peer {
+interface PeerState {
   readonly openedAt: number;
-  readonly tracked: Tracked[];
+  readonly tracked: TrackedConnection[];
   /** The peer has answered. */
   identified: boolean;
   admitted: boolean;
@@ -37,14 +37,14 @@ export interface ConnectionsParts {
 }
 
 /** How long a stream waits for the peer to name its org. Older builds do so within a second. */
-const NAMED_WITHIN_MS = 5_000;
+const ADMISSION_TIMEOUT_MS = 5_000;
 
 /** Tracks the open connections of this node and keeps one for each peer, even if both sides dial. */
 export class Connections {
   readonly #self: PeerId;
   readonly #runtime: Runtime;
   readonly #orgs: PeerOrgs | undefined;
-  readonly #peers = new Map<PeerId, Peer>();
+  readonly #peers = new Map<PeerId, PeerState>();
   /** Called with `true` once the peer is admitted, or with `false` when its last connection closes. */
   readonly #waiting = new Map<PeerId, Set<(isAdmitted: boolean) => void>>();
   readonly #listeners: ((event: ConnectionEvent) => void)[] = [];
@@ -61,7 +61,7 @@ export class Connections {
     libp2p.addEventListener('connection:open', ({ detail }) => this.#opened(detail));
     libp2p.addEventListener('connection:close', ({ detail }) => this.#closed(detail));
     libp2p.addEventListener('peer:identify', ({ detail }) => {
-      this.#identified(peerOf(detail.connection), detail.agentVersion);
+      this.#identified(getRemotePeer(detail.connection), detail.agentVersion);
     });
   }
 
@@ -86,7 +86,7 @@ export class Connections {
     const waiting = this.#waiting.get(peer) ?? new Set();
     this.#waiting.set(peer, waiting);
     return new Promise((resolve) => {
-      const cancel = this.#runtime.after(NAMED_WITHIN_MS, () => done(false));
+      const cancel = this.#runtime.after(ADMISSION_TIMEOUT_MS, () => done(false));
       const done = (isAdmitted: boolean): void => {
         cancel();
         waiting.delete(done);
@@ -113,13 +113,13 @@ export class Connections {
   /** The connection to open streams on: the one that is kept if there are two. */
   preferred(peer: PeerId): Connection | undefined {
     const open = (this.#peers.get(peer)?.tracked ?? []).filter(({ connection }) => connection.status === 'open');
-    return preferConnection(open, this.isSmallerThan(peer))?.connection;
+    return pickPreferredConnection(open, this.isSmallerThan(peer))?.connection;
   }
 
   /** Milliseconds since the oldest open connection to the peer was opened; 0 without one. */
   ageOf(peer: PeerId): number {
-    const known = this.#peers.get(peer);
-    return known === undefined ? 0 : this.#runtime.monotonic() - known.openedAt;
+    const state = this.#peers.get(peer);
+    return state === undefined ? 0 : this.#runtime.monotonic() - state.openedAt;
   }
 
   /** True if the peer opened none of the connections; then this node may close them when they are no longer needed. */
@@ -138,55 +138,55 @@ export class Connections {
   #opened(connection: Connection): void {
     // The connection may have closed while it was being admitted; its `close` event then came before this one.
     if (connection.status !== 'open') return;
-    const peer = peerOf(connection);
+    const peer = getRemotePeer(connection);
     const openedAt = this.#runtime.monotonic();
     const tracked = { connection, openedAt, direction: connection.direction };
-    const known = this.#peers.get(peer);
-    if (known !== undefined) {
-      known.tracked.push(tracked);
-      this.#closeSurplus(peer, known);
+    const state = this.#peers.get(peer);
+    if (state !== undefined) {
+      state.tracked.push(tracked);
+      this.#closeSurplus(peer, state);
       return;
     }
     this.#peers.set(peer, { openedAt, tracked: [tracked], identified: false, admitted: false });
     this.#emit({ kind: 'opened', peer, direction: connection.direction });
   }
 
-  #closeSurplus(peer: PeerId, known: Peer): void {
-    for (const { connection } of surplusConnections(known.tracked, this.isSmallerThan(peer))) {
+  #closeSurplus(peer: PeerId, state: PeerState): void {
+    for (const { connection } of findSurplusConnections(state.tracked, this.isSmallerThan(peer))) {
       this.#runtime.log.debug({ peer, direction: connection.direction }, 'second connection closed');
-      connection.close().catch((error: unknown) => connection.abort(new Error(messageOf(error))));
+      connection.close().catch((error: unknown) => connection.abort(new Error(errorMessage(error))));
     }
   }
 
   #closed(connection: Connection): void {
-    const peer = peerOf(connection);
-    const known = this.#peers.get(peer);
-    const at = known?.tracked.findIndex((one) => one.connection === connection) ?? -1;
-    if (known === undefined || at < 0) return;
-    known.tracked.splice(at, 1);
-    if (known.tracked.length > 0) {
+    const peer = getRemotePeer(connection);
+    const state = this.#peers.get(peer);
+    const index = state?.tracked.findIndex((entry) => entry.connection === connection) ?? -1;
+    if (state === undefined || index < 0) return;
+    state.tracked.splice(index, 1);
+    if (state.tracked.length > 0) {
       this.#emit({ kind: 'thinned', peer });
       return;
     }
     this.#peers.delete(peer);
     this.#settle(peer, false);
-    const livedMs = this.#runtime.monotonic() - known.openedAt;
-    this.#emit({ kind: 'lost', peer, admitted: known.admitted, livedMs });
+    const livedMs = this.#runtime.monotonic() - state.openedAt;
+    this.#emit({ kind: 'lost', peer, admitted: state.admitted, livedMs });
   }
 
   #identified(peer: PeerId, agent: string | undefined): void {
-    const known = this.#peers.get(peer);
-    if (known !== undefined) known.identified = true;
-    const org = orgOfAgent(agent);
-    if (org !== undefined) this.#orgs?.note(peer, org);
+    const state = this.#peers.get(peer);
+    if (state !== undefined) state.identified = true;
+    const org = parseAgentOrg(agent);
+    if (org !== undefined) this.#orgs?.record(peer, org);
     this.#admit(peer);
   }
 
   #admit(peer: PeerId): void {
-    const known = this.#peers.get(peer);
-    if (known === undefined || known.admitted || !known.identified) return;
-    if (this.#orgs !== undefined && this.#orgs.standingOf(peer) !== 'own') return;
-    known.admitted = true;
+    const state = this.#peers.get(peer);
+    if (state === undefined || state.admitted || !state.identified) return;
+    if (this.#orgs !== undefined && this.#orgs.getStatus(peer) !== 'own') return;
+    state.admitted = true;
     this.#settle(peer, true);
     this.#emit({ kind: 'admitted', peer });
   }
@@ -204,6 +204,6 @@ export class Connections {
   }
 }
 
-function peerOf(connection: Connection): PeerId {
-  return peerIdOf(connection.remotePeer.toString());
+function getRemotePeer(connection: Connection): PeerId {
+  return parsePeerId(connection.remotePeer.toString());
 }

@@ -6,17 +6,17 @@ import { presenceIntervalMs } from '../../protocols/presence.ts';
  * A little more than a peer takes between two presences. If a connection stalls, the second presence after that is
  * forwarded again, and a node counts as live for three (W1).
  */
-const HEARD_MS = presenceIntervalMs(1) * 1.2;
+const DIRECT_PRESENCE_TTL_MS = presenceIntervalMs(1) * 1.2;
 
 /**
- * Tells whether a presence needs forwarding. In a small mesh its author sends it to every node itself, and forwarding
- * would make three of four messages copies. The author names its receivers by a digest; a receiver that has exactly the
- * same neighbours forwards nothing. Where all name the same digest, presences need no gossip at all.
+ * Decides whether a presence needs forwarding. In a small mesh its author sends it to every node itself, and forwarding
+ * would make three of four messages duplicates. The author identifies its receivers by a digest; a receiver that has
+ * exactly the same neighbours forwards nothing. Where all claim the same digest, presences need no gossip at all.
  */
 export class DirectReach {
   readonly #self: PeerId;
   readonly #now: () => number;
-  readonly #heard = new Map<string, { readonly at: number; readonly claim: string | undefined }>();
+  readonly #lastDirect = new Map<string, { readonly at: number; readonly claim: string | undefined }>();
   #last = { members: '', digest: '' };
 
   /** @param now monotonic milliseconds */
@@ -25,29 +25,29 @@ export class DirectReach {
     this.#now = now;
   }
 
-  /** Records that a presence has come from its author, and not by way of another node. */
-  heard(peer: string, claim?: string): void {
-    this.#heard.set(peer, { at: this.#now(), claim });
+  /** Records that a presence came directly from its author. */
+  recordDirect(peer: string, claim?: string): void {
+    this.#lastDirect.set(peer, { at: this.#now(), claim });
   }
 
-  /** Returns the digest for a presence that goes to these peers. Only those count whose connection is known to work. */
+  /** Returns the digest for a presence that goes to these peers. Only peers whose connection is known to work count. */
   claim(receivers: readonly string[]): string {
-    const since = this.#now() - HEARD_MS;
-    for (const [peer, { at }] of this.#heard) if (at < since) this.#heard.delete(peer);
-    return this.#digestOf(receivers.filter((peer) => this.#heard.has(peer)));
+    const since = this.#now() - DIRECT_PRESENCE_TTL_MS;
+    for (const [peer, { at }] of this.#lastDirect) if (at < since) this.#lastDirect.delete(peer);
+    return this.#computeDigest(receivers.filter((peer) => this.#lastDirect.has(peer)));
   }
 
   /** Whether every receiver has lately made the same claim: then nobody has a neighbour to forward anything to. */
   isShared(claim: string, receivers: readonly string[]): boolean {
-    return receivers.every((peer) => this.#heard.get(peer)?.claim === claim);
+    return receivers.every((peer) => this.#lastDirect.get(peer)?.claim === claim);
   }
 
   /** Whether all neighbours of this node got a presence with this digest from its author. */
   hasReached(claim: string, neighbours: readonly string[]): boolean {
-    return claim === this.#digestOf(neighbours);
+    return claim === this.#computeDigest(neighbours);
   }
 
-  #digestOf(peers: readonly string[]): string {
+  #computeDigest(peers: readonly string[]): string {
     const members = [this.#self, ...peers].sort().join();
     if (members !== this.#last.members) this.#last = { members, digest: hash('sha256', members).slice(0, 12) };
     return this.#last.digest;

@@ -1,11 +1,11 @@
 import { createPrivateKey, createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
 import type { Ed25519PrivateKey } from '@libp2p/interface';
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id';
-import { type PeerId, peerIdOf } from '../../protocols/ids.ts';
+import { type PeerId, parsePeerId } from '../../protocols/ids.ts';
 import type { Identity } from '../../roles/ports/runtime.ts';
 
 /** Public keys kept in memory: more than a mesh has peers, but few enough that made-up peer ids cannot exhaust it. */
-const CACHED_KEYS = 1_024;
+const MAX_CACHED_KEYS = 1_024;
 /** A raw libp2p private key is the 32-byte seed followed by the public key. */
 const SEED_BYTES = 32;
 /** The ASN.1 header before the seed of an Ed25519 key. */
@@ -16,10 +16,10 @@ const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
  * fast.
  */
 export function createIdentity(privateKey: Ed25519PrivateKey): Identity {
-  const own = privateKeyObject(privateKey.raw);
+  const ownKey = toPrivateKeyObject(privateKey.raw);
   return {
-    peer: peerIdOf(peerIdFromPrivateKey(privateKey).toString()),
-    sign: (bytes) => sign(null, bytes, own),
+    peer: parsePeerId(peerIdFromPrivateKey(privateKey).toString()),
+    sign: (bytes) => sign(null, bytes, ownKey),
     verify: createVerifier(),
   };
 }
@@ -28,14 +28,14 @@ export function createIdentity(privateKey: Ed25519PrivateKey): Identity {
 export function createVerifier(): Identity['verify'] {
   const keys = new Map<PeerId, KeyObject | undefined>();
   return (peer, bytes, signature) => {
-    const key = cachedKey(keys, peer);
+    const key = getCachedKey(keys, peer);
     return key !== undefined && verify(null, bytes, key, signature);
   };
 }
 
 /** Whether the public half of a raw key matches its seed. A flipped bit in either half is detected. */
-export function isSound(raw: Uint8Array): boolean {
-  const derived = createPublicKey(privateKeyObject(raw)).export({ format: 'jwk' }).x;
+export function isConsistentKeyPair(raw: Uint8Array): boolean {
+  const derived = createPublicKey(toPrivateKeyObject(raw)).export({ format: 'jwk' }).x;
   return derived === base64url(raw.subarray(SEED_BYTES));
 }
 
@@ -43,15 +43,15 @@ export function isSound(raw: Uint8Array): boolean {
  * Builds the key from its seed alone (RFC 8410, section 7). Given both halves, Node reports a mismatch with an error of
  * its own.
  */
-function privateKeyObject(raw: Uint8Array): KeyObject {
+function toPrivateKeyObject(raw: Uint8Array): KeyObject {
   const der = Buffer.concat([PKCS8_PREFIX, raw.subarray(0, SEED_BYTES)]);
   return createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
 }
 
-function cachedKey(cache: Map<PeerId, KeyObject | undefined>, peer: PeerId): KeyObject | undefined {
+function getCachedKey(cache: Map<PeerId, KeyObject | undefined>, peer: PeerId): KeyObject | undefined {
   if (cache.has(peer)) return cache.get(peer);
-  if (cache.size >= CACHED_KEYS) cache.clear();
-  const key = publicKeyObject(peer);
+  if (cache.size >= MAX_CACHED_KEYS) cache.clear();
+  const key = toPublicKeyObject(peer);
   cache.set(peer, key);
   return key;
 }
@@ -60,7 +60,7 @@ function cachedKey(cache: Map<PeerId, KeyObject | undefined>, peer: PeerId): Key
  * Extracts the public key from the peer id. Returns undefined for other key types and for strings that are not peer
  * ids.
  */
-function publicKeyObject(peer: PeerId): KeyObject | undefined {
+function toPublicKeyObject(peer: PeerId): KeyObject | undefined {
   try {
     const id = peerIdFromString(peer);
     if (id.type !== 'Ed25519') return undefined;

@@ -1,15 +1,15 @@
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { asMeshError, hasCode, MeshError, messageOf } from '../../protocols/errors.ts';
+import { asMeshError, errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
 import type { EditorFrame } from '../../protocols/wire/editor.ts';
 import type { Mesh } from '../../roles/ports/links.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
-import { type EditorWord, LinkStream } from './link-stream.ts';
+import { type EditorControlFrame, LinkStream } from './link-stream.ts';
 
 /** One connection to the editor of a run. */
-export interface OpenEditor {
+export interface EditorConnection {
   /** Signs the person in to the editor. */
   readonly password: string;
   readonly stream: Duplex;
@@ -24,34 +24,39 @@ const OPEN_DEADLINE_MS = 20_000;
  * Opens the editor of a run through a node of the run's cluster.
  * @throws MeshError `editor-missing`, `editor-unreachable`, `peer-unreachable`
  */
-export async function openEditor(mesh: Pick<Mesh, 'open'>, peer: PeerId, request: EditorRequest): Promise<OpenEditor> {
+export async function openEditor(
+  mesh: Pick<Mesh, 'open'>,
+  peer: PeerId,
+  request: EditorRequest,
+): Promise<EditorConnection> {
   const password = Promise.withResolvers<string>();
   const stream = new LinkStream({
     peer,
-    received: (word) => {
-      if (word.type === 'opened') password.resolve(word.password);
-      else password.reject(refusalOf(word, request));
+    received: (message) => {
+      if (message.type === 'opened') password.resolve(message.password);
+      else password.reject(toRefusalError(message, request));
     },
     closed: () => password.reject(new MeshError('peer-unreachable', { peer, problem: 'the link closed' })),
   });
   const link = await mesh.open(PROTOCOLS.editor, peer, stream.handler);
   stream.attach(link);
-  const late = setTimeout(() => link.close('no answer'), OPEN_DEADLINE_MS);
+  const timeout = setTimeout(() => link.close('no answer'), OPEN_DEADLINE_MS);
   try {
-    const [answer] = await Promise.all([password.promise, stream.send({ type: 'open', ...request })]);
-    return { password: answer, stream };
+    const [editorPassword] = await Promise.all([password.promise, stream.send({ type: 'open', ...request })]);
+    return { password: editorPassword, stream };
   } catch (error) {
     stream.destroy();
     throw error;
   } finally {
-    clearTimeout(late);
+    clearTimeout(timeout);
   }
 }
 
-function refusalOf(word: EditorWord, { run, attempt }: EditorRequest): MeshError {
+function toRefusalError(message: EditorControlFrame, { run, attempt }: EditorRequest): MeshError {
   const job = `${run}-${attempt}`;
-  if (word.type === 'refused') return new MeshError(word.code, { job, problem: word.problem, fix: word.fix });
-  return new MeshError('internal', { problem: `${word.type} does not answer a request for an editor` });
+  if (message.type === 'refused')
+    return new MeshError(message.code, { job, problem: message.problem, fix: message.fix });
+  return new MeshError('internal', { problem: `${message.type} does not answer a request for an editor` });
 }
 
 /**
@@ -60,21 +65,21 @@ function refusalOf(word: EditorWord, { run, attempt }: EditorRequest): MeshError
  */
 export function serveEditors(
   { mesh, log }: { readonly mesh: Pick<Mesh, 'serve'>; readonly log: Logger },
-  open: (peer: PeerId, request: EditorRequest) => Promise<OpenEditor>,
+  open: (peer: PeerId, request: EditorRequest) => Promise<EditorConnection>,
 ): void {
   mesh.serve(PROTOCOLS.editor, (link) => {
     const { peer } = link;
-    let isAsked = false;
+    let isRequested = false;
     const stream = new LinkStream({
       peer,
-      received: (word) => {
-        if (word.type !== 'open' || isAsked) {
+      received: (message) => {
+        if (message.type !== 'open' || isRequested) {
           throw new MeshError('frame-malformed', { peer, problem: 'a link carries only one connection' });
         }
-        isAsked = true;
-        const { run, attempt } = word;
+        isRequested = true;
+        const { run, attempt } = message;
         connectEditor(stream, () => open(peer, { run, attempt })).catch((error: unknown) => {
-          log.debug({ peer, run, problem: messageOf(error) }, 'connection to an editor broke');
+          log.debug({ peer, run, problem: errorMessage(error) }, 'connection to an editor broke');
         });
       },
     });
@@ -83,8 +88,8 @@ export function serveEditors(
   });
 }
 
-async function connectEditor(stream: LinkStream, open: () => Promise<OpenEditor>): Promise<void> {
-  let editor: OpenEditor;
+async function connectEditor(stream: LinkStream, open: () => Promise<EditorConnection>): Promise<void> {
+  let editor: EditorConnection;
   try {
     editor = await open();
   } catch (error) {
@@ -97,7 +102,7 @@ async function connectEditor(stream: LinkStream, open: () => Promise<OpenEditor>
   try {
     await stream.send({ type: 'opened', password: editor.password });
   } catch (error) {
-    // The requesting node has left meanwhile, and nothing else would close the editor's stream.
+    // The requesting node has disconnected meanwhile, and nothing else would close the editor's stream.
     editor.stream.destroy();
     throw error;
   }

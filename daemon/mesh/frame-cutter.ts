@@ -13,11 +13,11 @@ export interface FrameLimits {
 }
 
 /** Splits a byte stream into frames. Joins the chunks of a frame only once all of them have arrived. */
-export class FrameCutter {
+export class FrameSplitter {
   readonly #limits: FrameLimits;
   #chunks: Uint8Array[] = [];
   #bytes = 0;
-  /** Bytes that must be buffered before the next frame can be cut. */
+  /** Bytes that must be buffered before the next frame is complete. */
   #needed = PREFIX_BYTES;
 
   constructor(limits: FrameLimits) {
@@ -28,43 +28,43 @@ export class FrameCutter {
    * Returns the frames that are now complete, without their prefixes; empty frames are skipped.
    * @throws RangeError if a frame or the buffer is too large
    */
-  take(chunk: StreamMessageEvent['data']): Uint8Array[] {
+  push(chunk: StreamMessageEvent['data']): Uint8Array[] {
     this.#chunks.push(chunk.subarray());
     this.#bytes += chunk.byteLength;
     if (this.#bytes > this.#limits.bufferedBytes) throw new RangeError(`${this.#bytes} bytes arrived at once`);
-    return this.#bytes < this.#needed ? [] : this.#cut();
+    return this.#bytes < this.#needed ? [] : this.#split();
   }
 
-  #cut(): Uint8Array[] {
+  #split(): Uint8Array[] {
     const [first = new Uint8Array()] = this.#chunks;
-    const all = this.#chunks.length === 1 ? first : Buffer.concat(this.#chunks, this.#bytes);
-    const view = new DataView(all.buffer, all.byteOffset, all.byteLength);
+    const buffer = this.#chunks.length === 1 ? first : Buffer.concat(this.#chunks, this.#bytes);
+    const view = new DataView(buffer.buffer, buffer.byteOffset, buffer.byteLength);
     const frames: Uint8Array[] = [];
-    let at = 0;
+    let offset = 0;
     this.#needed = PREFIX_BYTES;
-    while (all.length - at >= PREFIX_BYTES) {
-      const length = view.getUint32(at);
+    while (buffer.length - offset >= PREFIX_BYTES) {
+      const length = view.getUint32(offset);
       if (length > this.#limits.frameBytes) throw new RangeError(`a frame has ${length} bytes`);
       this.#needed = PREFIX_BYTES + length;
-      if (all.length - at < this.#needed) break;
-      if (length > 0) frames.push(all.subarray(at + PREFIX_BYTES, at + this.#needed));
-      at += this.#needed;
+      if (buffer.length - offset < this.#needed) break;
+      if (length > 0) frames.push(buffer.subarray(offset + PREFIX_BYTES, offset + this.#needed));
+      offset += this.#needed;
       this.#needed = PREFIX_BYTES;
     }
-    this.#chunks = at < all.length ? [all.subarray(at)] : [];
-    this.#bytes = all.length - at;
+    this.#chunks = offset < buffer.length ? [buffer.subarray(offset)] : [];
+    this.#bytes = buffer.length - offset;
     return frames;
   }
 }
 
 /** Joins frames into one buffer, so that they are sent in one write. */
-export function withPrefixes(frames: readonly Uint8Array[]): Uint8Array {
+export function joinFrames(frames: readonly Uint8Array[]): Uint8Array {
   const bytes = Buffer.allocUnsafe(frames.reduce((sum, frame) => sum + PREFIX_BYTES + frame.length, 0));
-  let at = 0;
+  let offset = 0;
   for (const frame of frames) {
-    bytes.writeUInt32BE(frame.length, at);
-    bytes.set(frame, at + PREFIX_BYTES);
-    at += PREFIX_BYTES + frame.length;
+    bytes.writeUInt32BE(frame.length, offset);
+    bytes.set(frame, offset + PREFIX_BYTES);
+    offset += PREFIX_BYTES + frame.length;
   }
   return bytes;
 }

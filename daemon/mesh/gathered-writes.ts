@@ -1,37 +1,39 @@
 import type { ConnectionEncrypter, MessageStream } from '@libp2p/interface';
 
-/** Waiting bytes are flushed as soon as they reach this size, the maximum of one encrypted message. */
-const FULL_BYTES = 64 * 1024;
+/** Buffered bytes are flushed as soon as they reach this size, the maximum of one encrypted message. */
+const FLUSH_THRESHOLD_BYTES = 64 * 1024;
 
 /**
- * Joins everything that an encrypter sends in one turn of the event loop into one write. An encrypted message is a list
- * (length, parts, tag) whose items libp2p's TCP transport writes one by one, and a muxer sends many messages of a few
- * bytes. Without Nagle's algorithm each write is a packet that wakes up the other side.
+ * Coalesces everything that an encrypter sends in one turn of the event loop into one write. An encrypted message is a
+ * list (length, parts, tag) whose items libp2p's TCP transport writes one by one, and a muxer sends many messages of a
+ * few bytes. Without Nagle's algorithm each write is a packet that wakes up the other side.
  */
-export function gatherWrites<C>(
+export function coalesceEncrypterWrites<C>(
   create: (components: C) => ConnectionEncrypter,
 ): (components: C) => ConnectionEncrypter {
   return (components) => {
     const encrypter = create(components);
     const { secureInbound, secureOutbound } = encrypter;
-    encrypter.secureInbound = (connection, options) => secureInbound.call(encrypter, gathered(connection), options);
-    encrypter.secureOutbound = (connection, options) => secureOutbound.call(encrypter, gathered(connection), options);
+    encrypter.secureInbound = (connection, options) =>
+      secureInbound.call(encrypter, coalesceWrites(connection), options);
+    encrypter.secureOutbound = (connection, options) =>
+      secureOutbound.call(encrypter, coalesceWrites(connection), options);
     return encrypter;
   };
 }
 
 /**
- * Wraps `send` and `close` of the connection. Waiting bytes are flushed on close and dropped if the connection breaks.
+ * Wraps `send` and `close` of the connection. Buffered bytes are flushed on close and dropped if the connection breaks.
  */
-export function gathered<S extends MessageStream>(connection: S): S {
+export function coalesceWrites<S extends MessageStream>(connection: S): S {
   const send = connection.send.bind(connection);
   const close = connection.close.bind(connection);
-  let waiting: Uint8Array[] = [];
+  let buffered: Uint8Array[] = [];
   let bytes = 0;
   const flush = () => {
     if (bytes === 0) return;
-    const all = Buffer.concat(waiting, bytes);
-    waiting = [];
+    const all = Buffer.concat(buffered, bytes);
+    buffered = [];
     bytes = 0;
     if (connection.status !== 'open') return;
     try {
@@ -44,9 +46,9 @@ export function gathered<S extends MessageStream>(connection: S): S {
     // Let the original `send` throw its error for a closed connection.
     if (connection.status !== 'open') return send(data);
     if (bytes === 0) process.nextTick(flush);
-    for (const part of data instanceof Uint8Array ? [data] : data) waiting.push(part);
+    for (const part of data instanceof Uint8Array ? [data] : data) buffered.push(part);
     bytes += data.byteLength;
-    if (bytes >= FULL_BYTES) flush();
+    if (bytes >= FLUSH_THRESHOLD_BYTES) flush();
     return !connection.writableNeedsDrain;
   };
   connection.close = (options) => {

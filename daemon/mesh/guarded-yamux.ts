@@ -1,8 +1,8 @@
 import type { MessageStream, StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
-import { gathered } from './gathered-writes.ts';
+import { coalesceWrites } from './gathered-writes.ts';
 import { mergeWindowUpdates } from './merged-windows.ts';
 
 /**
@@ -17,7 +17,7 @@ const MAX_WINDOW_BYTES = 2 * 1024 * 1024;
  * `StreamStateError` that no caller can catch, and the process would end. Writes to a closed connection are dropped
  * instead; its `close` event reports the end.
  */
-export function guardedYamux(
+export function createGuardedYamux(
   log: Pick<Logger, 'debug'>,
   options: { readonly maxInboundStreams?: number; readonly enableKeepAlive?: boolean } = {},
 ): () => StreamMuxerFactory {
@@ -28,7 +28,7 @@ export function guardedYamux(
       protocol: factory.protocol,
       // Everything that all streams send in one turn of the event loop becomes one encrypted message and one packet.
       createStreamMuxer: (connection) =>
-        factory.createStreamMuxer(mergeWindowUpdates(gathered(guardWrites(connection, log)))),
+        factory.createStreamMuxer(mergeWindowUpdates(coalesceWrites(guardWrites(connection, log)))),
     };
   };
 }
@@ -39,7 +39,7 @@ function guardWrites(connection: MessageStream, log: Pick<Logger, 'debug'>): Mes
     try {
       return send(data);
     } catch (error) {
-      log.debug({ problem: messageOf(error), status: connection.status }, 'write to a closed connection dropped');
+      log.debug({ problem: errorMessage(error), status: connection.status }, 'write to a closed connection dropped');
       return false;
     }
   };

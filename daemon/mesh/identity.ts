@@ -3,11 +3,11 @@ import { dirname } from 'node:path';
 import { generateKeyPair, privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys';
 import type { Ed25519PrivateKey } from '@libp2p/interface';
 import { peerIdFromPrivateKey } from '@libp2p/peer-id';
-import { asMeshError, MeshError, messageOf } from '../../protocols/errors.ts';
-import { type PeerId, peerIdOf } from '../../protocols/ids.ts';
+import { asMeshError, errorMessage, MeshError } from '../../protocols/errors.ts';
+import { type PeerId, parsePeerId } from '../../protocols/ids.ts';
 import type { Identity } from '../../roles/ports/runtime.ts';
-import { writeNew } from '../config/write-file.ts';
-import { createIdentity, isSound } from './ed25519.ts';
+import { createFileAtomic } from '../config/write-file.ts';
+import { createIdentity, isConsistentKeyPair } from './ed25519.ts';
 
 export interface LoadedIdentity {
   readonly identity: Identity;
@@ -36,7 +36,7 @@ export async function loadIdentity(keyFile: string): Promise<LoadedIdentity> {
 export async function createKey(): Promise<CreatedKey> {
   const key = await generateKeyPair('Ed25519');
   const text = Buffer.from(privateKeyToProtobuf(key)).toString('base64');
-  return { peer: peerIdOf(peerIdFromPrivateKey(key).toString()), bytes: Buffer.from(`${text}\n`) };
+  return { peer: parsePeerId(peerIdFromPrivateKey(key).toString()), bytes: Buffer.from(`${text}\n`) };
 }
 
 async function exists(file: string): Promise<boolean> {
@@ -45,14 +45,14 @@ async function exists(file: string): Promise<boolean> {
     return true;
   } catch (error) {
     if (isErrno(error, 'ENOENT')) return false;
-    throw unreadable(file, error);
+    throw unreadableError(file, error);
   }
 }
 
 /** Keeps a key that another process created meanwhile. */
 async function writeOnce(file: string, bytes: Uint8Array): Promise<void> {
   try {
-    await writeNew(file, bytes);
+    await createFileAtomic(file, bytes);
   } catch (error) {
     const problem = String(asMeshError(error).facts.problem);
     throw new MeshError('data-dir-unusable', { dir: dirname(file), problem }, { cause: error });
@@ -60,14 +60,14 @@ async function writeOnce(file: string, bytes: Uint8Array): Promise<void> {
 }
 
 async function readSecret(file: string): Promise<string> {
-  const facts = await stat(file);
-  if (isExposed(facts)) {
-    throw new MeshError('secret-exposed', { file, mode: (facts.mode & 0o777).toString(8).padStart(4, '0') });
+  const stats = await stat(file);
+  if (isExposed(stats)) {
+    throw new MeshError('secret-exposed', { file, mode: (stats.mode & 0o777).toString(8).padStart(4, '0') });
   }
   try {
     return await readFile(file, 'utf8');
   } catch (error) {
-    throw unreadable(file, error);
+    throw unreadableError(file, error);
   }
 }
 
@@ -82,20 +82,20 @@ function isExposed({ mode, gid }: { readonly mode: number; readonly gid: number 
 }
 
 function parseKey(file: string, text: string): Ed25519PrivateKey {
-  const damaged = (problem: string, cause?: unknown) => new MeshError('key-damaged', { file, problem }, { cause });
+  const damagedError = (problem: string, cause?: unknown) => new MeshError('key-damaged', { file, problem }, { cause });
   let key: ReturnType<typeof privateKeyFromProtobuf>;
   try {
     key = privateKeyFromProtobuf(Buffer.from(text.trim(), 'base64'));
   } catch (error) {
-    throw damaged(messageOf(error), error);
+    throw damagedError(errorMessage(error), error);
   }
-  if (key.type !== 'Ed25519') throw damaged(`it holds a key of type ${key.type}`);
-  if (!isSound(key.raw)) throw damaged('its private and public halves do not match');
+  if (key.type !== 'Ed25519') throw damagedError(`it holds a key of type ${key.type}`);
+  if (!isConsistentKeyPair(key.raw)) throw damagedError('its private and public halves do not match');
   return key;
 }
 
-function unreadable(file: string, error: unknown): MeshError {
-  return new MeshError('secret-unreadable', { name: 'node key', file, problem: messageOf(error) }, { cause: error });
+function unreadableError(file: string, error: unknown): MeshError {
+  return new MeshError('secret-unreadable', { name: 'node key', file, problem: errorMessage(error) }, { cause: error });
 }
 
 function isErrno(error: unknown, code: string): boolean {

@@ -4,16 +4,16 @@ import type { Connections } from './connections.ts';
 import type { Contacts } from './discovery/contacts.ts';
 
 /** Up to this number every connection stays open: each costs about a megabyte and saves the next task a handshake. */
-export const ENOUGH_CONNECTIONS = 32;
+export const CONNECTIONS_LOW_WATER = 32;
 /** Above this number idle connections are closed sooner. At 300, libp2p's limit, no peer can connect any more. */
-const MANY_CONNECTIONS = 200;
-const IDLE_MS = 5 * 60_000;
-const SHORT_IDLE_MS = 30_000;
+const CONNECTIONS_HIGH_WATER = 200;
+const IDLE_TIMEOUT_MS = 5 * 60_000;
+const SHORT_IDLE_TIMEOUT_MS = 30_000;
 const CHECK_INTERVAL_MS = 10_000;
 
 export interface IdlePeersParts {
   readonly connections: Pick<Connections, 'peers' | 'ageOf' | 'isOnlyOutbound' | 'hangUp'>;
-  readonly contacts: Pick<Contacts, 'kept'>;
+  readonly contacts: Pick<Contacts, 'persistentPeers'>;
   readonly runtime: Pick<Runtime, 'after' | 'monotonic' | 'log'>;
 }
 
@@ -40,7 +40,7 @@ export class IdlePeers {
   }
 
   /** Records that a frame was sent to the peer or received from it. */
-  used(peer: PeerId): void {
+  markUsed(peer: PeerId): void {
     this.#usedAt.set(peer, this.#parts.runtime.monotonic());
   }
 
@@ -49,15 +49,15 @@ export class IdlePeers {
     const peers = connections.peers();
     const connected = new Set(peers);
     for (const peer of this.#usedAt.keys()) if (!connected.has(peer)) this.#usedAt.delete(peer);
-    if (peers.length <= ENOUGH_CONNECTIONS) return;
-    const kept = contacts.kept();
-    const limitMs = peers.length > MANY_CONNECTIONS ? SHORT_IDLE_MS : IDLE_MS;
+    if (peers.length <= CONNECTIONS_LOW_WATER) return;
+    const persistent = contacts.persistentPeers();
+    const limitMs = peers.length > CONNECTIONS_HIGH_WATER ? SHORT_IDLE_TIMEOUT_MS : IDLE_TIMEOUT_MS;
     const idle = peers
-      .filter((peer) => !kept.has(peer) && connections.isOnlyOutbound(peer))
+      .filter((peer) => !persistent.has(peer) && connections.isOnlyOutbound(peer))
       .map((peer) => ({ peer, idleMs: this.#idleMs(peer) }))
       .filter(({ idleMs }) => idleMs > limitMs)
       .sort((a, b) => b.idleMs - a.idleMs)
-      .slice(0, peers.length - ENOUGH_CONNECTIONS);
+      .slice(0, peers.length - CONNECTIONS_LOW_WATER);
     for (const { peer } of idle) connections.hangUp(peer, 'idle');
     if (idle.length > 0)
       runtime.log.debug({ closed: idle.length, left: peers.length - idle.length }, 'idle connections closed');

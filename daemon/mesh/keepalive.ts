@@ -1,15 +1,15 @@
 import type { Connection } from '@libp2p/interface';
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Connections } from './connections.ts';
 
-const CHECK_MS = 10_000;
-const SILENT_MS = 20_000;
-/** A peer that is heard anyway is pinged this often, for its round trip time. */
-const MEASURE_MS = 5 * 60_000;
+const CHECK_INTERVAL_MS = 10_000;
+const SILENCE_THRESHOLD_MS = 20_000;
+/** An active peer is still pinged this often, to measure its round trip time. */
+const RTT_INTERVAL_MS = 5 * 60_000;
 /** Generous, because one failed ping closes the connection: overload must not close healthy ones. */
-const DEADLINE_MS = 20_000;
+const PING_TIMEOUT_MS = 20_000;
 
 export interface KeepaliveParts {
   readonly connections: Pick<Connections, 'peers' | 'all' | 'ageOf'>;
@@ -19,8 +19,8 @@ export interface KeepaliveParts {
 }
 
 /**
- * Closes dead connections. Unlike libp2p's own monitor it pings only peers that are silent: each ping opens a stream,
- * which would be a third of what a node at rest does.
+ * Closes dead connections. Unlike libp2p's own monitor it pings only silent peers: each ping opens a stream, which
+ * would be a third of an idle node's work.
  */
 export class Keepalive {
   readonly #parts: KeepaliveParts;
@@ -38,28 +38,28 @@ export class Keepalive {
       this.#checkAll();
       this.start();
     };
-    this.#cancel = this.#parts.runtime.after(CHECK_MS, check, 'poll');
+    this.#cancel = this.#parts.runtime.after(CHECK_INTERVAL_MS, check, 'poll');
   }
 
   stop(): void {
     this.#cancel();
   }
 
-  heard(peer: PeerId): void {
+  markHeard(peer: PeerId): void {
     this.#heardAt.set(peer, this.#parts.runtime.monotonic());
   }
 
   #checkAll(): void {
     const { connections, runtime } = this.#parts;
     const now = runtime.monotonic();
-    for (const [peer, at] of this.#heardAt) if (now - at >= SILENT_MS) this.#heardAt.delete(peer);
+    for (const [peer, at] of this.#heardAt) if (now - at >= SILENCE_THRESHOLD_MS) this.#heardAt.delete(peer);
     for (const peer of connections.peers()) {
       // A new connection may still wait for its admission.
-      if (connections.ageOf(peer) < CHECK_MS) continue;
-      const pauseMs = this.#heardAt.has(peer) ? MEASURE_MS : SILENT_MS;
+      if (connections.ageOf(peer) < CHECK_INTERVAL_MS) continue;
+      const intervalMs = this.#heardAt.has(peer) ? RTT_INTERVAL_MS : SILENCE_THRESHOLD_MS;
       for (const connection of connections.all(peer)) {
         const at = this.#pingedAt.get(connection);
-        if (at === undefined || now - at >= pauseMs) void this.#ping(peer, connection);
+        if (at === undefined || now - at >= intervalMs) void this.#ping(peer, connection);
       }
     }
   }
@@ -69,9 +69,9 @@ export class Keepalive {
     const { ping, runtime } = this.#parts;
     this.#pingedAt.set(connection, runtime.monotonic());
     try {
-      connection.rtt = Math.round(await ping(peer, connection, DEADLINE_MS));
+      connection.rtt = Math.round(await ping(peer, connection, PING_TIMEOUT_MS));
     } catch (error) {
-      connection.abort(new Error(messageOf(error)));
+      connection.abort(new Error(errorMessage(error)));
     }
   }
 }

@@ -1,15 +1,13 @@
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Meter, Runtime } from '../../roles/ports/runtime.ts';
 import type { Admission } from './admission.ts';
-import { dialPauseMs, LEARNT_CAP_MS, LISTED_CAP_MS } from './backoff.ts';
+import { computeDialBackoffMs, LEARNT_MAX_BACKOFF_MS, LISTED_MAX_BACKOFF_MS } from './backoff.ts';
 import { ADDRESS_DEADLINE_MS } from './call.ts';
 import type { ConnectionEvent, Connections } from './connections.ts';
 import type { Contact, Contacts } from './discovery/contacts.ts';
 
-/**
- * A connection that lasted this long counts as working: after its loss the peer is dialled at once, without a pause.
- */
+/** A connection that lasted this long counts as stable: after its loss the peer is redialled without backoff. */
 const STABLE_MS = 3_000;
 /** Added to the time for the addresses, for the overhead of a dial. */
 const DIAL_MARGIN_MS = 500;
@@ -23,12 +21,12 @@ const YIELD_MS = 250;
  */
 const REACH_DEADLINE_MS = 4_000;
 /** How long a peer is still dialled after the last request to reach it. */
-const WANTED_MS = 10 * 60_000;
+const WANTED_TTL_MS = 10 * 60_000;
 
-export interface KeeperParts {
-  readonly contacts: Pick<Contacts, 'kept' | 'find' | 'isListed'>;
+export interface PeerConnectorParts {
+  readonly contacts: Pick<Contacts, 'persistentPeers' | 'find' | 'isListed'>;
   readonly connections: Connections;
-  readonly admission: Pick<Admission, 'mayBelong' | 'undialledFor'>;
+  readonly admission: Pick<Admission, 'mayBelong' | 'dialBlockRemainingMs'>;
   readonly runtime: Runtime;
   readonly meter: Meter;
   /** Resolves once connected; the signal aborts the dial. */
@@ -36,14 +34,14 @@ export interface KeeperParts {
 }
 
 /** A peer that there is work for but that cannot be reached. */
-export interface Unreached {
+export interface UnreachablePeer {
   readonly peer: PeerId;
   /** Monotonic milliseconds. */
   readonly since: number;
   readonly problem: string;
 }
 
-interface Target {
+interface DialTarget {
   failures: number;
   /** Aborts the current dial. */
   dialling: AbortController | undefined;
@@ -60,37 +58,37 @@ interface Target {
  * Keeps this node connected with its contacts and connects it with peers that it has work for. libp2p's own
  * reconnecting gives up after five failures.
  */
-export class Keeper {
+export class PeerConnector {
   readonly #self: PeerId;
-  readonly #parts: KeeperParts;
-  readonly #targets = new Map<PeerId, Target>();
+  readonly #parts: PeerConnectorParts;
+  readonly #targets = new Map<PeerId, DialTarget>();
   #running = false;
 
-  constructor(options: { readonly self: PeerId }, parts: KeeperParts) {
+  constructor(options: { readonly self: PeerId }, parts: PeerConnectorParts) {
     this.#self = options.self;
     this.#parts = parts;
-    parts.connections.onEvent((event) => this.#follow(event));
+    parts.connections.onEvent((event) => this.#onConnectionEvent(event));
   }
 
   start(): void {
     this.#running = true;
-    this.review();
+    this.reconcile();
   }
 
   stop(): void {
     this.#running = false;
     for (const target of this.#targets.values()) {
       target.cancel?.();
-      settle(target);
+      wakeWaiters(target);
     }
     this.#targets.clear();
   }
 
   /** Must be called after the contacts have changed. */
-  review(): void {
+  reconcile(): void {
     if (!this.#running) return;
     const { contacts, connections, admission } = this.#parts;
-    for (const peer of contacts.kept()) this.#consider(peer);
+    for (const peer of contacts.persistentPeers()) this.#scheduleDial(peer);
     for (const peer of connections.peers()) {
       if (!admission.mayBelong(peer)) connections.hangUp(peer, 'the peer is no longer a member');
     }
@@ -103,26 +101,26 @@ export class Keeper {
   async reach(peer: PeerId): Promise<void> {
     const { contacts, connections, runtime } = this.#parts;
     if (connections.isConnected(peer)) return;
-    const target = this.#targetOf(peer);
+    const target = this.#getOrCreateTarget(peer);
     target.wantedAt = runtime.monotonic();
     if (contacts.find(peer) === undefined)
       target.problem ??= 'it has announced no address that can be reached from here';
     else if (target.failures === 0) await this.#connectNow(peer, target);
-    else this.#consider(peer);
+    else this.#scheduleDial(peer);
     if (connections.isConnected(peer)) return;
     target.unreachedSince ??= runtime.monotonic();
     throw new MeshError('peer-unreachable', { peer, problem: target.problem ?? 'it has not answered yet' });
   }
 
   /** Dials a member that has work for this node, cannot reach it and asked to be dialled. */
-  answer(peer: PeerId): void {
+  dialBack(peer: PeerId): void {
     if (this.#parts.connections.isConnected(peer)) return;
-    this.#targetOf(peer).wantedAt = this.#parts.runtime.monotonic();
-    this.#consider(peer);
+    this.#getOrCreateTarget(peer).wantedAt = this.#parts.runtime.monotonic();
+    this.#scheduleDial(peer);
   }
 
   /** Peers that were needed recently and cannot be reached. */
-  unreached(): readonly Unreached[] {
+  unreached(): readonly UnreachablePeer[] {
     return [...this.#targets].flatMap(([peer, target]) => {
       const { unreachedSince: since, problem = 'it has not answered yet' } = target;
       return since === undefined || !this.#isWanted(target) ? [] : [{ peer, since, problem }];
@@ -130,11 +128,11 @@ export class Keeper {
   }
 
   /** Returns why the last dial of this peer failed, or undefined while it is connected. */
-  problemOf(peer: PeerId): string | undefined {
+  lastDialProblem(peer: PeerId): string | undefined {
     return this.#targets.get(peer)?.problem;
   }
 
-  async #connectNow(peer: PeerId, target: Target): Promise<void> {
+  async #connectNow(peer: PeerId, target: DialTarget): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     target.waiting.push(resolve);
     if (target.dialling === undefined) {
@@ -147,14 +145,14 @@ export class Keeper {
     cancelDeadline();
   }
 
-  #follow(event: ConnectionEvent): void {
+  #onConnectionEvent(event: ConnectionEvent): void {
     const target = this.#targets.get(event.peer);
     if (event.kind === 'admitted' && target !== undefined) {
       target.problem = undefined;
       target.unreachedSince = undefined;
       // If the connection is lost while there is no work for the peer, it need not be dialled again.
       target.wantedAt = Number.NEGATIVE_INFINITY;
-      settle(target);
+      wakeWaiters(target);
     }
     // The peer has connected to this node meanwhile; finishing the dial would only open a second connection.
     if (event.kind === 'opened' && event.direction === 'inbound') target?.dialling?.abort();
@@ -162,34 +160,34 @@ export class Keeper {
     if (target !== undefined && event.livedMs >= STABLE_MS) target.failures = 0;
     else if (target !== undefined) target.failures++;
     if (target !== undefined && !event.admitted) {
-      target.problem = 'it hung up after the handshake: is this node in its list, with this key?';
-      settle(target);
+      target.problem = 'it disconnected after the handshake: is this node in its list, with this key?';
+      wakeWaiters(target);
     }
-    this.#consider(event.peer);
+    this.#scheduleDial(event.peer);
   }
 
-  /** Schedules a dial after a pause, if this node should be connected with the peer. */
-  #consider(peer: PeerId): void {
+  /** Schedules a dial after the backoff, if this node should be connected with the peer. */
+  #scheduleDial(peer: PeerId): void {
     const { contacts, connections, runtime } = this.#parts;
     if (!this.#running || peer === this.#self || connections.isConnected(peer)) return;
-    const known = this.#targets.get(peer);
-    if (!(known !== undefined && this.#isWanted(known)) && !contacts.kept().has(peer)) {
+    const existing = this.#targets.get(peer);
+    if (!(existing !== undefined && this.#isWanted(existing)) && !contacts.persistentPeers().has(peer)) {
       this.#targets.delete(peer);
       return;
     }
     if (contacts.find(peer) === undefined) return;
-    const target = this.#targetOf(peer);
+    const target = this.#getOrCreateTarget(peer);
     if (target.dialling !== undefined || target.cancel !== undefined) return;
-    target.cancel = runtime.after(this.#pauseMs(peer, target), () => {
+    target.cancel = runtime.after(this.#computeDelayMs(peer, target), () => {
       target.cancel = undefined;
       void this.#dial(peer, target);
     });
   }
 
-  #targetOf(peer: PeerId): Target {
-    const known = this.#targets.get(peer);
-    if (known !== undefined) return known;
-    const target: Target = {
+  #getOrCreateTarget(peer: PeerId): DialTarget {
+    const existing = this.#targets.get(peer);
+    if (existing !== undefined) return existing;
+    const target: DialTarget = {
       failures: 0,
       dialling: undefined,
       problem: undefined,
@@ -202,23 +200,24 @@ export class Keeper {
     return target;
   }
 
-  #isWanted({ wantedAt }: Target): boolean {
-    return this.#parts.runtime.monotonic() - wantedAt < WANTED_MS;
+  #isWanted({ wantedAt }: DialTarget): boolean {
+    return this.#parts.runtime.monotonic() - wantedAt < WANTED_TTL_MS;
   }
 
-  #pauseMs(peer: PeerId, target: Target): number {
+  #computeDelayMs(peer: PeerId, target: DialTarget): number {
     const { connections, admission, contacts, runtime } = this.#parts;
     const yieldMs = connections.isSmallerThan(peer) ? 0 : YIELD_MS;
-    const capMs = contacts.isListed(peer) ? LISTED_CAP_MS : LEARNT_CAP_MS;
-    const pause = target.failures === 0 ? yieldMs : dialPauseMs(target.failures - 1, runtime.random(), capMs);
-    return Math.max(pause, admission.undialledFor(peer));
+    const capMs = contacts.isListed(peer) ? LISTED_MAX_BACKOFF_MS : LEARNT_MAX_BACKOFF_MS;
+    const delayMs =
+      target.failures === 0 ? yieldMs : computeDialBackoffMs(target.failures - 1, runtime.random(), capMs);
+    return Math.max(delayMs, admission.dialBlockRemainingMs(peer));
   }
 
-  async #dial(peer: PeerId, target: Target): Promise<void> {
+  async #dial(peer: PeerId, target: DialTarget): Promise<void> {
     const { contacts, connections, runtime, dial } = this.#parts;
     // Looked up for each dial, because the peer may have announced other addresses meanwhile.
     const contact = contacts.find(peer);
-    if (!this.#running || contact === undefined || connections.isConnected(peer)) return settle(target);
+    if (!this.#running || contact === undefined || connections.isConnected(peer)) return wakeWaiters(target);
     const controller = new AbortController();
     const addresses = contact.listed.length + contact.learnt.length;
     const deadlineMs = DIAL_MARGIN_MS + ADDRESS_DEADLINE_MS * addresses;
@@ -227,25 +226,25 @@ export class Keeper {
     try {
       await dial(contact, controller.signal);
     } catch (error) {
-      if (!connections.isConnected(peer)) this.#failed(peer, target, error);
+      if (!connections.isConnected(peer)) this.#recordFailure(peer, target, error);
     } finally {
       cancelDeadline();
       target.dialling = undefined;
     }
-    this.#consider(peer);
+    this.#scheduleDial(peer);
   }
 
-  #failed(peer: PeerId, target: Target, error: unknown): void {
+  #recordFailure(peer: PeerId, target: DialTarget, error: unknown): void {
     const { runtime, meter } = this.#parts;
-    const problem = error instanceof MeshError ? String(error.facts.problem) : messageOf(error);
+    const problem = error instanceof MeshError ? String(error.facts.problem) : errorMessage(error);
     meter.count('mindmesh_mesh_dial_failures_total');
     if (target.failures === 0) runtime.log.info({ peer, problem }, 'peer unreachable, dialling until it answers');
     target.problem = problem;
     target.failures++;
-    settle(target);
+    wakeWaiters(target);
   }
 }
 
-function settle({ waiting }: Target): void {
+function wakeWaiters({ waiting }: DialTarget): void {
   for (const resolve of waiting.splice(0)) resolve();
 }

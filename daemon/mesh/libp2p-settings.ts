@@ -9,9 +9,9 @@ import type { Libp2pOptions } from 'libp2p';
 import { TOPICS } from '../../protocols/names.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import { ADDRESS_DEADLINE_MS } from './call.ts';
-import { gatherWrites } from './gathered-writes.ts';
-import { guardedYamux } from './guarded-yamux.ts';
-import { agentOf } from './peer-orgs.ts';
+import { coalesceEncrypterWrites } from './gathered-writes.ts';
+import { createGuardedYamux } from './guarded-yamux.ts';
+import { formatAgentVersion } from './peer-orgs.ts';
 
 export interface MeshServices {
   [service: string]: unknown;
@@ -20,7 +20,7 @@ export interface MeshServices {
   gossip: GossipSub;
 }
 
-export interface SettingsParts {
+export interface Libp2pSettingsParts {
   readonly privateKey: PrivateKey;
   readonly gater: ConnectionGater;
   /** Whether the peer belongs to this org. Until that is known, nothing is published to it. */
@@ -28,7 +28,7 @@ export interface SettingsParts {
   readonly log: Logger;
 }
 
-export interface SettingsOptions {
+export interface Libp2pSettingsOptions {
   /** Multiaddrs. */
   readonly listen: readonly string[];
   readonly announce: readonly string[];
@@ -45,16 +45,19 @@ export interface SettingsOptions {
 /**
  * Returns the options of js-libp2p. Numbers without a stated reason were measured with ten nodes and 1 KiB messages.
  */
-export function libp2pSettings(options: SettingsOptions, parts: SettingsParts): Libp2pOptions<MeshServices> {
+export function buildLibp2pOptions(
+  options: Libp2pSettingsOptions,
+  parts: Libp2pSettingsParts,
+): Libp2pOptions<MeshServices> {
   return {
     start: false,
     privateKey: parts.privateKey,
-    ...(options.org !== undefined && { nodeInfo: { userAgent: agentOf(options.org) } }),
+    ...(options.org !== undefined && { nodeInfo: { userAgent: formatAgentVersion(options.org) } }),
     addresses: { listen: [...options.listen], announce: [...options.announce] },
     // Nagle's algorithm is off, because it delays small frames and a request is a single frame.
-    transports: [tcp({ dialOpts: SOCKET, listenOpts: SOCKET })],
-    connectionEncrypters: [gatherWrites(noise({ prologueBytes: prologueOf(options) }))],
-    streamMuxers: [guardedYamux(parts.log, { enableKeepAlive: false })],
+    transports: [tcp({ dialOpts: SOCKET_OPTIONS, listenOpts: SOCKET_OPTIONS })],
+    connectionEncrypters: [coalesceEncrypterWrites(noise({ prologueBytes: buildPrologue(options) }))],
+    streamMuxers: [createGuardedYamux(parts.log, { enableKeepAlive: false })],
     connectionGater: parts.gater,
     connectionManager: {
       // No `allow` list, because it would bypass every limit. The default of 5 per second locks out nodes that share an
@@ -76,10 +79,10 @@ export function libp2pSettings(options: SettingsOptions, parts: SettingsParts): 
       // the connection.
       ping: ping({ maxInboundStreams: 8, maxOutboundStreams: 8 }),
       gossip: gossipsub({
-        ...GOSSIP,
-        floodPublish: floodsTo(options.listed),
+        ...GOSSIP_OPTIONS,
+        floodPublish: shouldFlood(options.listed),
         scoreParams: {
-          ...GOSSIP.scoreParams,
+          ...GOSSIP_OPTIONS.scoreParams,
           appSpecificScore: (peer) => (parts.isOfOrg(peer) ? 0 : UNPUBLISHED_SCORE),
           appSpecificWeight: 1,
         },
@@ -93,21 +96,21 @@ export function libp2pSettings(options: SettingsOptions, parts: SettingsParts): 
  * data of the peer is read (T3): Noise hashes the prologue into what both sides authenticate, so without it a node can
  * neither produce nor decrypt a handshake message that carries a key.
  */
-export function prologueOf({ network, secret }: Pick<SettingsOptions, 'network' | 'secret'>): Uint8Array {
+export function buildPrologue({ network, secret }: Pick<Libp2pSettingsOptions, 'network' | 'secret'>): Uint8Array {
   return Buffer.from(secret === undefined ? `mindmesh/${network}` : `mindmesh/${network}/${secret}`);
 }
 
 /** Room for a mesh of 1 000 nodes. Each connection takes about a megabyte, but only members get one. */
 const MAX_CONNECTIONS = 1_200;
 
-const SOCKET = { noDelay: true, keepAlive: true };
+const SOCKET_OPTIONS = { noDelay: true, keepAlive: true };
 
 /** A peer that sends invalid messages falls below the graylist threshold with the fifth one within about a minute. */
 const TOPIC_SCORE = createTopicScoreParams({
   topicWeight: 1,
   invalidMessageDeliveriesWeight: -4,
   invalidMessageDeliveriesDecay: 0.64,
-  // A quiet topic is no offence, and no peer earns credit that would offset invalid messages.
+  // A quiet topic is not penalised, and no peer earns credit that would offset invalid messages.
   timeInMeshWeight: 0,
   firstMessageDeliveriesWeight: 0,
   meshMessageDeliveriesWeight: 0,
@@ -119,10 +122,10 @@ const TOPIC_SCORE = createTopicScoreParams({
  * flooding the slowest hundredth did (p99 992 ms, ten nodes). In a large mesh this would mean a thousand copies of each
  * message.
  */
-const MAX_FLOODED = 32;
+const MAX_FLOOD_PEERS = 32;
 
-export function floodsTo(peers: number): boolean {
-  return peers <= MAX_FLOODED;
+export function shouldFlood(peers: number): boolean {
+  return peers <= MAX_FLOOD_PEERS;
 }
 
 const HEARTBEAT_MS = { normal: 1_000, slow: 5_000 } as const;
@@ -148,7 +151,7 @@ export const GOSSIP_DEGREES = {
   mcacheGossip: 2,
 } as const;
 
-const GOSSIP: NonNullable<Parameters<typeof gossipsub>[0]> = {
+const GOSSIP_OPTIONS: NonNullable<Parameters<typeof gossipsub>[0]> = {
   ...GOSSIP_DEGREES,
   fallbackToFloodsub: false,
   allowPublishToZeroTopicPeers: true,
@@ -166,7 +169,7 @@ const GOSSIP: NonNullable<Parameters<typeof gossipsub>[0]> = {
   scoreParams: {
     // Off, because with it fifteen nodes behind one address delivered 0 of 140 messages.
     IPColocationFactorWeight: 0,
-    // Default 1 s, which wakes a node at rest. Each decay is for this time.
+    // Default 1 s, which wakes an idle node. Each decay factor applies per interval.
     decayInterval: 15_000,
     behaviourPenaltyDecay: 0.01,
     behaviourPenaltyWeight: -1,

@@ -4,15 +4,15 @@ import { decodeEditorFrame, type EditorFrame, encodeEditorFrame } from '../../pr
 import type { Link, LinkHandler } from '../../roles/ports/links.ts';
 
 /** The control frames: all but those for the bytes and their end. */
-export type EditorWord = Exclude<EditorFrame, { readonly type: 'bytes' | 'end' }>;
+export type EditorControlFrame = Exclude<EditorFrame, { readonly type: 'bytes' | 'end' }>;
 
 /** Bytes per frame, as much as one read from a socket returns. Larger frames would delay those of other connections. */
-const PART_BYTES = 64 * 1024;
+const CHUNK_BYTES = 64 * 1024;
 
 export interface LinkStreamOptions {
   readonly peer: PeerId;
   /** Called with each control frame from the other side. An exception closes the link. */
-  readonly received: (word: EditorWord) => void;
+  readonly received: (controlFrame: EditorControlFrame) => void;
   readonly closed?: () => void;
 }
 
@@ -25,7 +25,7 @@ export class LinkStream extends Duplex {
   readonly handler: LinkHandler;
   #link: Link | undefined;
   #resume: (() => void) | undefined;
-  #hasEnd = false;
+  #hasRemoteEnded = false;
 
   constructor({ peer, received, closed }: LinkStreamOptions) {
     super();
@@ -40,7 +40,7 @@ export class LinkStream extends Duplex {
       },
       closed: () => {
         // After a complete transfer, the remaining bytes can still be read.
-        if (!this.#hasEnd) this.destroy(new Error('the link closed'));
+        if (!this.#hasRemoteEnded) this.destroy(new Error('the link closed'));
         closed?.();
       },
     };
@@ -50,8 +50,8 @@ export class LinkStream extends Duplex {
     this.#link = link;
   }
 
-  send(word: EditorWord): Promise<void> {
-    return this.#sendFrame(word);
+  send(controlFrame: EditorControlFrame): Promise<void> {
+    return this.#sendFrame(controlFrame);
   }
 
   /** Returns a promise while the reader is behind, which pauses the link. */
@@ -63,13 +63,13 @@ export class LinkStream extends Duplex {
   }
 
   #receiveEnd(): void {
-    this.#hasEnd = true;
+    this.#hasRemoteEnded = true;
     this.push(null);
   }
 
   async #sendBytes(bytes: Uint8Array): Promise<void> {
-    for (let at = 0; at < bytes.length; at += PART_BYTES) {
-      await this.#sendFrame({ type: 'bytes' }, bytes.subarray(at, at + PART_BYTES));
+    for (let offset = 0; offset < bytes.length; offset += CHUNK_BYTES) {
+      await this.#sendFrame({ type: 'bytes' }, bytes.subarray(offset, offset + CHUNK_BYTES));
     }
   }
 

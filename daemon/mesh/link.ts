@@ -1,24 +1,24 @@
 import type { Stream, StreamMessageEvent } from '@libp2p/interface';
-import { asMeshError, MeshError, messageOf } from '../../protocols/errors.ts';
+import { asMeshError, errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { LIMITS } from '../../protocols/names.ts';
 import type { Link, LinkHandler } from '../../roles/ports/links.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
-import { FrameCutter, type FrameLimits, withPrefixes } from './frame-cutter.ts';
+import { type FrameLimits, FrameSplitter, joinFrames } from './frame-cutter.ts';
 
 /**
  * Bytes that may be buffered at most: an unfinished frame and one read, which after a pause can be a whole receive
  * window.
  */
 const MAX_BUFFERED_BYTES = 8 * 1024 * 1024;
-/** Waiting frames are sent together up to this size; a single larger frame is sent alone. */
-const BATCH_BYTES = 64 * 1024;
+/** Queued frames are batched up to this size; a single larger frame is sent alone. */
+const MAX_BATCH_BYTES = 64 * 1024;
 /** A stream that does not close within this time is aborted. */
 const CLOSE_DEADLINE_MS = 1_000;
 
 type Chunk = StreamMessageEvent['data'];
 
-interface Waiting {
+interface QueuedFrame {
   readonly frame: Uint8Array;
   readonly resolve: () => void;
   readonly reject: (error: unknown) => void;
@@ -39,11 +39,11 @@ export class StreamLink implements Link {
   readonly peer: PeerId;
   readonly #stream: Stream;
   readonly #log: Logger;
-  readonly #cutter: FrameCutter;
+  readonly #splitter: FrameSplitter;
   readonly #failed: StreamLinkOptions['failed'];
   readonly #inbox: Uint8Array[] = [];
   #handler: LinkHandler | undefined;
-  #outbox: Waiting[] = [];
+  #outbox: QueuedFrame[] = [];
   #isWriting = false;
   #busy = false;
   #ended = false;
@@ -51,7 +51,7 @@ export class StreamLink implements Link {
 
   constructor(options: StreamLinkOptions, parts: { readonly stream: Stream; readonly log: Logger }) {
     this.peer = options.peer;
-    this.#cutter = new FrameCutter(options.limits ?? DEFAULT_LIMITS);
+    this.#splitter = new FrameSplitter(options.limits ?? DEFAULT_LIMITS);
     this.#failed = options.failed;
     this.#stream = parts.stream;
     this.#log = parts.log;
@@ -61,7 +61,7 @@ export class StreamLink implements Link {
   attach(handler: LinkHandler): void {
     this.#handler = handler;
     this.#stream.addEventListener('close', ({ error }) =>
-      this.#end(error === undefined ? 'it closed' : messageOf(error)),
+      this.#end(error === undefined ? 'it closed' : errorMessage(error)),
     );
     this.#stream.addEventListener('message', ({ data }) => this.#receive(data));
     this.#stream.addEventListener('end', () => {
@@ -89,16 +89,16 @@ export class StreamLink implements Link {
     this.#end(reason);
     const stream = this.#stream;
     stream.close({ signal: AbortSignal.timeout(CLOSE_DEADLINE_MS) }).catch((error: unknown) => {
-      stream.abort(new Error(messageOf(error)));
+      stream.abort(new Error(errorMessage(error)));
     });
   }
 
   /** Never rejects. */
   async #writeAll(): Promise<void> {
     while (this.#outbox.length > 0) {
-      const batch = this.#outbox.splice(0, countWithin(this.#outbox, BATCH_BYTES));
+      const batch = this.#outbox.splice(0, countFittingFrames(this.#outbox, MAX_BATCH_BYTES));
       try {
-        await this.#write(withPrefixes(batch.map(({ frame }) => frame)));
+        await this.#write(joinFrames(batch.map(({ frame }) => frame)));
         for (const { resolve } of batch) resolve();
       } catch (error) {
         for (const { reject } of batch) reject(error);
@@ -108,13 +108,13 @@ export class StreamLink implements Link {
   }
 
   async #write(bytes: Uint8Array): Promise<void> {
-    if (this.#mustWait) await this.#writable();
+    if (this.#mustWait) await this.#waitUntilWritable();
     try {
       this.#stream.send(bytes);
     } catch (error) {
-      throw this.#unreachable(messageOf(error), error);
+      throw this.#unreachableError(errorMessage(error), error);
     }
-    if (this.#mustWait) await this.#writable();
+    if (this.#mustWait) await this.#waitUntilWritable();
   }
 
   get #mustWait(): boolean {
@@ -125,25 +125,25 @@ export class StreamLink implements Link {
    * Waits for events because `stream.onDrain()` resolves immediately after the first drain of a stream (@libp2p/utils
    * 7.4.1).
    */
-  async #writable(): Promise<void> {
-    while (!this.#closed && this.#stream.writableNeedsDrain) await nextOf(this.#stream, ['drain', 'close']);
-    if (this.#closed) throw this.#unreachable('the link is closed');
+  async #waitUntilWritable(): Promise<void> {
+    while (!this.#closed && this.#stream.writableNeedsDrain) await waitForEvent(this.#stream, ['drain', 'close']);
+    if (this.#closed) throw this.#unreachableError('the link is closed');
   }
 
   #receive(chunk: Chunk): void {
     if (this.#closed) return;
     try {
-      for (const frame of this.#cutter.take(chunk)) this.#inbox.push(frame);
+      for (const frame of this.#splitter.push(chunk)) this.#inbox.push(frame);
     } catch (error) {
-      this.#fail(new MeshError('frame-malformed', { peer: this.peer, problem: messageOf(error) }, { cause: error }));
+      this.#fail(new MeshError('frame-malformed', { peer: this.peer, problem: errorMessage(error) }, { cause: error }));
       return;
     }
     this.#deliver();
   }
 
   /**
-   * Delivers frames in order, one at a time. While a handler works, the stream is paused, so the sender's window runs
-   * out.
+   * Delivers frames in order, one at a time. While a handler works, the stream is paused, which applies backpressure to
+   * the sender.
    */
   #deliver(): void {
     while (!this.#busy && !this.#closed) {
@@ -153,18 +153,18 @@ export class StreamLink implements Link {
         return;
       }
       try {
-        const working = this.#handler?.frame(frame);
-        if (working !== undefined) this.#pauseFor(working);
+        const handling = this.#handler?.frame(frame);
+        if (handling !== undefined) this.#pauseUntil(handling);
       } catch (error) {
         this.#fail(error);
       }
     }
   }
 
-  #pauseFor(working: Promise<void>): void {
+  #pauseUntil(handling: Promise<void>): void {
     this.#busy = true;
     if (this.#stream.readStatus === 'readable') this.#stream.pause();
-    working.then(
+    handling.then(
       () => {
         this.#busy = false;
         this.#deliver();
@@ -198,22 +198,22 @@ export class StreamLink implements Link {
     }
   }
 
-  #unreachable(problem: string, cause?: unknown): MeshError {
+  #unreachableError(problem: string, cause?: unknown): MeshError {
     return new MeshError('peer-unreachable', { peer: this.peer, problem }, { cause });
   }
 }
 
 /** Returns how many of the first frames fit into this many bytes; at least one. */
-function countWithin(waiting: readonly Waiting[], bytes: number): number {
+function countFittingFrames(queue: readonly QueuedFrame[], bytes: number): number {
   let sum = 0;
-  for (const [count, { frame }] of waiting.entries()) {
+  for (const [count, { frame }] of queue.entries()) {
     sum += frame.length;
     if (count > 0 && sum > bytes) return count;
   }
-  return waiting.length;
+  return queue.length;
 }
 
-function nextOf(stream: Stream, events: readonly ('drain' | 'close')[]): Promise<void> {
+function waitForEvent(stream: Stream, events: readonly ('drain' | 'close')[]): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {
       for (const event of events) stream.removeEventListener(event, done);

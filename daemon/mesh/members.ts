@@ -1,8 +1,8 @@
 import type { Connection, Libp2p, Stream } from '@libp2p/interface';
 import { NODE_REVOKED } from '../../protocols/api/operator.ts';
 import type { SignedRevocations } from '../../protocols/credential.ts';
-import { hasCode, MeshError, messageOf } from '../../protocols/errors.ts';
-import { type PeerId, peerIdOf } from '../../protocols/ids.ts';
+import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
+import { type PeerId, parsePeerId } from '../../protocols/ids.ts';
 import {
   decodeMemberFrame,
   encodeMemberFrame,
@@ -10,7 +10,7 @@ import {
   MEMBER_PROTOCOL,
   type MemberFrame,
 } from '../../protocols/wire/member-frames.ts';
-import type { Holder } from '../../roles/ports/credentials.ts';
+import type { CredentialHolder } from '../../roles/ports/credentials.ts';
 import type { MemberCheck } from '../../roles/ports/member-check.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Connections } from './connections.ts';
@@ -28,24 +28,24 @@ export interface MembersParts {
 }
 
 /** Credentials are checked again this often: a revocation must end connections within a minute. */
-const CHECK_MS = 5_000;
-const ANSWER_MS = 5_000;
-/** A peer that is busy may miss a question. */
-const MOST_MISSED = 6;
-const LIMITS = { frameBytes: MEMBER_FRAME_BYTES, bufferedBytes: 4 * MEMBER_FRAME_BYTES };
-/** The same refusal by several peers is logged once in this time. Refused nodes call again much sooner. */
-const QUIET_MS = 60_000;
+const CHECK_INTERVAL_MS = 5_000;
+const REQUEST_TIMEOUT_MS = 5_000;
+/** A busy peer may miss a request. */
+const MAX_MISSED_REQUESTS = 6;
+const FRAME_LIMITS = { frameBytes: MEMBER_FRAME_BYTES, bufferedBytes: 4 * MEMBER_FRAME_BYTES };
+/** The same refusal by several peers is logged once in this time. Refused nodes redial much sooner. */
+const LOG_THROTTLE_MS = 60_000;
 const NO_CREDENTIAL = 'it shows none';
 const REVOKED_FIX = 'If `mindmesh org nodes` on an issuer says the same, stop this node: no new credential helps it.';
 
 /**
- * Ends the connections with revoked nodes. Asks each node that needs a credential for it, and ends connections without a
- * valid one.
+ * Disconnects revoked nodes. Requests a credential from each node that needs one, and disconnects those without a valid
+ * one.
  */
 export class Members {
   readonly #parts: MembersParts;
-  readonly #holders = new Map<PeerId, Holder>();
-  readonly #asking = new Set<PeerId>();
+  readonly #holders = new Map<PeerId, CredentialHolder>();
+  readonly #verifying = new Set<PeerId>();
   readonly #missed = new Map<PeerId, number>();
   #loggedAt = Number.NEGATIVE_INFINITY;
   #refusal: { readonly at: number; readonly error: MeshError } | undefined;
@@ -54,8 +54,8 @@ export class Members {
   constructor(parts: MembersParts) {
     this.#parts = parts;
     parts.connections.onEvent(({ kind, peer }) => {
-      if (kind === 'opened') this.#review(peer);
-      if (kind === 'lost') for (const known of [this.#holders, this.#missed]) known.delete(peer);
+      if (kind === 'opened') this.#checkPeer(peer);
+      if (kind === 'lost') for (const map of [this.#holders, this.#missed]) map.delete(peer);
     });
   }
 
@@ -64,10 +64,10 @@ export class Members {
     const { check } = this.#parts;
     if (check === undefined) return;
     await libp2p.handle(MEMBER_PROTOCOL, (stream, { remotePeer }) =>
-      this.#answer(stream, peerIdOf(String(remotePeer))),
+      this.#serveCredential(stream, parsePeerId(String(remotePeer))),
     );
-    check.onChange(() => this.#reviewAll());
-    this.#reviewAll();
+    check.onChange(() => this.#checkAll());
+    this.#checkAll();
   }
 
   stop(): void {
@@ -84,26 +84,26 @@ export class Members {
   /** Returns why another node refuses this one; undefined if none did lately. */
   refusal(): MeshError | undefined {
     const { at = Number.NEGATIVE_INFINITY, error } = this.#refusal ?? {};
-    return this.#parts.runtime.monotonic() - at < QUIET_MS ? error : undefined;
+    return this.#parts.runtime.monotonic() - at < LOG_THROTTLE_MS ? error : undefined;
   }
 
-  #reviewAll(): void {
+  #checkAll(): void {
     this.#cancel();
-    for (const peer of this.#parts.connections.peers()) this.#review(peer);
-    this.#cancel = this.#parts.runtime.after(CHECK_MS, () => this.#reviewAll(), 'poll');
+    for (const peer of this.#parts.connections.peers()) this.#checkPeer(peer);
+    this.#cancel = this.#parts.runtime.after(CHECK_INTERVAL_MS, () => this.#checkAll(), 'poll');
   }
 
-  #review(peer: PeerId): void {
+  #checkPeer(peer: PeerId): void {
     const { check, connections } = this.#parts;
     const revocation = check?.revocationOf(peer);
     if (revocation !== undefined) return void this.#expel(peer, revocation);
-    if (check?.isRequiredOf(peer) !== true || this.#asking.has(peer)) return;
+    if (check?.isRequiredOf(peer) !== true || this.#verifying.has(peer)) return;
     const holder = this.#holders.get(peer);
     if (holder !== undefined && check.problemOf(holder) === undefined) return;
     const connection = connections.preferred(peer);
     if (connection === undefined) return;
-    this.#asking.add(peer);
-    void this.#ask(peer, connection, check).finally(() => this.#asking.delete(peer));
+    this.#verifying.add(peer);
+    void this.#requestCredential(peer, connection, check).finally(() => this.#verifying.delete(peer));
   }
 
   /** Refuses a revoked node without waiting for it, and tells it why, so that it stops working. Never rejects. */
@@ -114,43 +114,43 @@ export class Members {
     refused(peer, NODE_REVOKED);
     if (connection === undefined) return;
     const refusal = { type: 'refused', problem: NODE_REVOKED } as const;
-    const whole = encodeMemberFrame({ ...refusal, revocation });
+    const fullFrame = encodeMemberFrame({ ...refusal, revocation });
     try {
       const link = await this.#open(peer, connection);
       link.attach({ frame: () => {}, closed: () => {} });
-      await link.send(whole.length <= MEMBER_FRAME_BYTES ? whole : encodeMemberFrame(refusal));
+      await link.send(fullFrame.length <= MEMBER_FRAME_BYTES ? fullFrame : encodeMemberFrame(refusal));
     } catch (error) {
-      runtime.log.debug({ peer, problem: messageOf(error) }, 'revocation not told');
+      runtime.log.debug({ peer, problem: errorMessage(error) }, 'revocation not told');
     }
   }
 
   async #open(peer: PeerId, connection: Connection): Promise<StreamLink> {
-    const stream = await connection.newStream(MEMBER_PROTOCOL, { signal: AbortSignal.timeout(ANSWER_MS) });
-    return new StreamLink({ peer, limits: LIMITS }, { stream, log: this.#parts.runtime.log });
+    const stream = await connection.newStream(MEMBER_PROTOCOL, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+    return new StreamLink({ peer, limits: FRAME_LIMITS }, { stream, log: this.#parts.runtime.log });
   }
 
   /** Never rejects. */
-  async #ask(peer: PeerId, connection: Connection, check: MemberCheck): Promise<void> {
+  async #requestCredential(peer: PeerId, connection: Connection, check: MemberCheck): Promise<void> {
     let link: StreamLink | undefined;
     try {
       link = await this.#open(peer, connection);
-      const shown = await this.#firstFrame(link);
-      this.#holders.set(peer, await check.check(shown.type === 'shown' ? shown.credential : undefined, peer));
+      const reply = await this.#readFirstFrame(link);
+      this.#holders.set(peer, await check.check(reply.type === 'shown' ? reply.credential : undefined, peer));
       this.#missed.delete(peer);
       this.#parts.proven(peer);
     } catch (error) {
-      await this.#judge(error, peer, link);
+      await this.#handleFailure(error, peer, link);
     } finally {
       link?.close('answered');
     }
   }
 
   /** @throws MeshError `request-timeout`, `peer-unreachable`, `frame-malformed` */
-  #firstFrame(link: StreamLink): Promise<MemberFrame> {
+  #readFirstFrame(link: StreamLink): Promise<MemberFrame> {
     const { peer } = link;
     return new Promise((resolve, reject) => {
-      const late = () => reject(new MeshError('request-timeout', { peer, ms: ANSWER_MS }));
-      const cancel = this.#parts.runtime.after(ANSWER_MS, late);
+      const onTimeout = () => reject(new MeshError('request-timeout', { peer, ms: REQUEST_TIMEOUT_MS }));
+      const cancel = this.#parts.runtime.after(REQUEST_TIMEOUT_MS, onTimeout);
       link.attach({
         frame: (bytes) => {
           cancel();
@@ -164,43 +164,43 @@ export class Members {
     });
   }
 
-  async #judge(error: unknown, peer: PeerId, link: StreamLink | undefined): Promise<void> {
+  async #handleFailure(error: unknown, peer: PeerId, link: StreamLink | undefined): Promise<void> {
     const isRefused = hasCode(error, 'credential-refused');
-    const isOlder = error instanceof Error && error.name === 'UnsupportedProtocolError';
+    const isOlderBuild = error instanceof Error && error.name === 'UnsupportedProtocolError';
     const missed = (this.#missed.get(peer) ?? 0) + 1;
     this.#missed.set(peer, missed);
-    if (!isRefused && !isOlder && missed < MOST_MISSED) return;
+    if (!isRefused && !isOlderBuild && missed < MAX_MISSED_REQUESTS) return;
     const problem = isRefused ? String(error.facts.problem) : NO_CREDENTIAL;
     await link?.send(encodeMemberFrame({ type: 'refused', problem: problem.slice(0, 1_024) })).catch(() => {});
     this.#holders.delete(peer);
     this.#parts.refused(peer, problem);
   }
 
-  #answer(stream: Stream, peer: PeerId): void {
+  #serveCredential(stream: Stream, peer: PeerId): void {
     const { check, runtime } = this.#parts;
-    const link = new StreamLink({ peer, limits: LIMITS }, { stream, log: runtime.log });
-    link.attach({ frame: (bytes) => this.#hear(decodeMemberFrame(bytes, peer), peer), closed: () => {} });
+    const link = new StreamLink({ peer, limits: FRAME_LIMITS }, { stream, log: runtime.log });
+    link.attach({ frame: (bytes) => this.#handleRefusal(decodeMemberFrame(bytes, peer), peer), closed: () => {} });
     const own = check?.own();
     link.send(encodeMemberFrame({ type: 'shown', ...(own && { credential: own }) })).catch((error: unknown) => {
-      runtime.log.debug({ peer, problem: messageOf(error) }, 'credential not shown');
+      runtime.log.debug({ peer, problem: errorMessage(error) }, 'credential not shown');
     });
   }
 
-  /** Another node refuses this one. */
-  #hear(frame: MemberFrame, by: PeerId): void {
+  /** Handles another node's refusal of this one. */
+  #handleRefusal(frame: MemberFrame, sender: PeerId): void {
     const { check, runtime } = this.#parts;
-    if (frame.type !== 'refused' || check?.revocationOf(by) !== undefined) return;
+    if (frame.type !== 'refused' || check?.revocationOf(sender) !== undefined) return;
     if (frame.revocation !== undefined) {
-      const warn = (error: unknown) => runtime.log.warn({ problem: messageOf(error) }, 'revocation not kept');
+      const warn = (error: unknown) => runtime.log.warn({ problem: errorMessage(error) }, 'revocation not kept');
       check?.learn(frame.revocation).catch(warn);
     }
     // A node without the keys of its org cannot verify the list, and only reports what it was told.
     const fix = frame.problem === NODE_REVOKED ? { fix: REVOKED_FIX } : {};
-    const error = new MeshError('member-refused', { peer: by, problem: frame.problem }, fix);
+    const error = new MeshError('member-refused', { peer: sender, problem: frame.problem }, fix);
     const at = runtime.monotonic();
     this.#refusal = { at, error };
-    if (at - this.#loggedAt < QUIET_MS) return;
+    if (at - this.#loggedAt < LOG_THROTTLE_MS) return;
     this.#loggedAt = at;
-    runtime.log.error({ peer: by, problem: error.message, fix: error.fix }, 'this node is refused');
+    runtime.log.error({ peer: sender, problem: error.message, fix: error.fix }, 'this node is refused');
   }
 }

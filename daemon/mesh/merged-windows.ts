@@ -5,9 +5,9 @@ import type { MessageStream } from '@libp2p/interface';
  * (https://github.com/hashicorp/yamux/blob/master/spec.md). A frame without data consists of its header alone.
  */
 const HEADER_BYTES = 12;
-const WINDOW_UPDATE = 1;
+const WINDOW_UPDATE_TYPE = 1;
 /** FIN and RST: nothing more is read from the stream. */
-const ENDING = 0x4 | 0x8;
+const END_FLAGS = 0x4 | 0x8;
 /**
  * A quarter of the initial window of every stream (256 KiB). While less than this is withheld, the other side still has
  * three quarters of the window, so it never has to wait.
@@ -22,39 +22,39 @@ const MAX_STREAMS = 256;
  */
 export function mergeWindowUpdates<S extends Pick<MessageStream, 'send'>>(connection: S): S {
   const send = connection.send.bind(connection);
-  /** Stream → bytes of window that the other side has not been told about. */
+  /** Stream → window bytes that have not been granted to the other side yet. */
   const withheld = new Map<number, number>();
   const sendAll = () => {
-    for (const [stream, room] of withheld) send(windowUpdate(stream, room));
+    for (const [stream, delta] of withheld) send(encodeWindowUpdate(stream, delta));
     withheld.clear();
   };
   connection.send = (data) => {
-    const header = data instanceof Uint8Array && data.byteLength === HEADER_BYTES ? viewOf(data) : undefined;
-    if (header?.getUint8(1) !== WINDOW_UPDATE) return send(data);
+    const header = data instanceof Uint8Array && data.byteLength === HEADER_BYTES ? toDataView(data) : undefined;
+    if (header?.getUint8(1) !== WINDOW_UPDATE_TYPE) return send(data);
     const [flags, stream] = [header.getUint16(2), header.getUint32(4)];
-    if ((flags & ENDING) !== 0) withheld.delete(stream);
+    if ((flags & END_FLAGS) !== 0) withheld.delete(stream);
     if (flags !== 0) return send(data);
-    const room = (withheld.get(stream) ?? 0) + header.getUint32(8);
-    if (room >= MIN_UPDATE_BYTES) {
+    const delta = (withheld.get(stream) ?? 0) + header.getUint32(8);
+    if (delta >= MIN_UPDATE_BYTES) {
       withheld.delete(stream);
-      return send(windowUpdate(stream, room));
+      return send(encodeWindowUpdate(stream, delta));
     }
-    withheld.set(stream, room);
+    withheld.set(stream, delta);
     if (withheld.size > MAX_STREAMS) sendAll();
     return true;
   };
   return connection;
 }
 
-function windowUpdate(stream: number, room: number): Uint8Array {
+function encodeWindowUpdate(stream: number, delta: number): Uint8Array {
   const bytes = new Uint8Array(HEADER_BYTES);
-  const header = viewOf(bytes);
-  header.setUint8(1, WINDOW_UPDATE);
+  const header = toDataView(bytes);
+  header.setUint8(1, WINDOW_UPDATE_TYPE);
   header.setUint32(4, stream);
-  header.setUint32(8, room);
+  header.setUint32(8, delta);
   return bytes;
 }
 
-function viewOf(bytes: Uint8Array): DataView {
+function toDataView(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -1,28 +1,28 @@
 import type { Connection, PrivateKey } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p, type Libp2p } from 'libp2p';
-import { messageOf } from '../../protocols/errors.ts';
-import { type PeerId, peerIdOf } from '../../protocols/ids.ts';
+import { errorMessage } from '../../protocols/errors.ts';
+import { type PeerId, parsePeerId } from '../../protocols/ids.ts';
 import { TOPICS } from '../../protocols/names.ts';
 import type { NodeCard, Presence } from '../../protocols/presence.ts';
 import type { Mesh } from '../../roles/ports/links.ts';
 import type { MemberCheck } from '../../roles/ports/member-check.ts';
 import type { Identity, Meter, Runtime } from '../../roles/ports/runtime.ts';
-import { type HostPort, isLoopback, isOwnAddress, listenError, listenMultiaddrs, withPeer } from './addresses.ts';
+import { type HostPort, isLoopback, isOwnAddress, toListenError, toListenMultiaddrs, withPeer } from './addresses.ts';
 import { Admission, type ForeignPeer } from './admission.ts';
-import { callPeer } from './call.ts';
+import { dialPeer } from './call.ts';
 import { Connections } from './connections.ts';
 import { AddressBook } from './discovery/address-book.ts';
-import { type AddressSource, nameSource } from './discovery/address-source.ts';
+import { type AddressSource, createDnsSource } from './discovery/address-source.ts';
 import { type Contact, Contacts } from './discovery/contacts.ts';
 import type { Discovery } from './discovery/discovery.ts';
-import { Finder, type JoinProblem } from './discovery/finder.ts';
+import { type JoinProblem, PeerFinder } from './discovery/finder.ts';
 import { Gossip } from './gossip/gossip.ts';
 import { GossipRepair } from './gossip/repair.ts';
 import { IdlePeers } from './idle.ts';
 import { Keepalive, type KeepaliveParts } from './keepalive.ts';
-import { Keeper } from './keeper.ts';
-import { floodsTo, libp2pSettings, type MeshServices } from './libp2p-settings.ts';
+import { PeerConnector } from './keeper.ts';
+import { buildLibp2pOptions, type MeshServices, shouldFlood } from './libp2p-settings.ts';
 import { Members } from './members.ts';
 import { createNetworks, DEFAULT_NETWORKS } from './networks.ts';
 import { OwnAddresses } from './own-addresses.ts';
@@ -103,26 +103,26 @@ export interface MeshNode extends Mesh {
   ping(peer: PeerId): Promise<number>;
   links(): readonly PeerLink[];
   /** Milliseconds since this node started to listen; 0 before. */
-  listensFor(): number;
+  listeningMs(): number;
   /** Nodes whose gossip members forward but which this node does not list. */
   strangers(): readonly NodeCard[];
   /** Peers that are refused because they named another org. */
   foreign(): readonly ForeignPeer[];
   /** Why another node refuses the credential of this one; undefined if none did in the last minute. */
   refusal(): { readonly message: string; readonly fix: string } | undefined;
-  /** Names of what is asked for peers that nobody listed. */
+  /** Names of the sources that are queried for unlisted peers. */
   sources(): readonly string[];
   /** Sources and addresses at which no peer was found, with the reason. */
   joinProblems(): readonly JoinProblem[];
   /** The part of this node's presence that says where it can be dialled and which peers should dial it. */
-  whereabouts(): Pick<Presence, 'addresses' | 'seeks'>;
+  reachability(): Pick<Presence, 'addresses' | 'seeks'>;
 }
 
 const STOP_DEADLINE_MS = 3_000;
 /** Time for a refused peer to learn why, so that it stops dialling. Nothing else is sent. */
-const PARTING_MS = 1_000;
+const DISCONNECT_DELAY_MS = 1_000;
 /** Peers that one presence asks to dial this node. The number is small because each presence reaches every node. */
-const MAX_SOUGHT = 16;
+const MAX_DIAL_BACK_PEERS = 16;
 
 export function createMeshNode(options: MeshNodeOptions, parts: MeshNodeParts): MeshNode {
   return new Libp2pNode(options, parts);
@@ -138,12 +138,12 @@ class Libp2pNode implements MeshNode {
   readonly #gossip: Gossip;
   readonly #members: Members;
   readonly #repair: GossipRepair;
-  readonly #keeper: Keeper;
-  readonly #finder: Finder;
-  readonly #own: OwnAddresses;
+  readonly #connector: PeerConnector;
+  readonly #finder: PeerFinder;
+  readonly #ownAddresses: OwnAddresses;
   readonly #idle: IdlePeers;
   readonly #keepalive: Keepalive;
-  readonly #since = new Map<PeerId, number>();
+  readonly #changedAt = new Map<PeerId, number>();
   #libp2p: Libp2p<MeshServices> | undefined;
   #startedAt: number | undefined;
   #floods = false;
@@ -162,9 +162,9 @@ class Libp2pNode implements MeshNode {
     orgs.onNamed((peer, org) => {
       if (orgs.isOwn(org)) return admission.admitAgain(peer);
       admission.refuseForeign(peer, org);
-      const part = () => admission.isMember(peer) || connections.hangUp(peer, `the peer belongs to ${org}`);
-      if (connections.isAdmitted(peer)) part();
-      else runtime.after(PARTING_MS, part);
+      const disconnect = () => admission.isMember(peer) || connections.hangUp(peer, `the peer belongs to ${org}`);
+      if (connections.isAdmitted(peer)) disconnect();
+      else runtime.after(DISCONNECT_DELAY_MS, disconnect);
     });
     this.#members = new Members({
       connections,
@@ -172,17 +172,17 @@ class Libp2pNode implements MeshNode {
       check: parts.members,
       proven: (peer) => {
         admission.admitProven(peer);
-        orgs.proven(peer);
+        orgs.markProven(peer);
       },
       refused: (peer, problem) => {
         admission.refuseUnproven(peer, problem);
-        runtime.after(PARTING_MS, () => connections.hangUp(peer, 'its credential is refused'));
+        runtime.after(DISCONNECT_DELAY_MS, () => connections.hangUp(peer, 'its credential is refused'));
       },
     });
     this.#orgs = orgs;
     this.#admission = admission;
     this.#connections = connections;
-    const reach = (peer: PeerId) => this.#keeper.reach(peer);
+    const reach = (peer: PeerId) => this.#connector.reach(peer);
     this.#streams = new Streams({ connections, log: runtime.log, reach });
     const floods = () => this.#floods;
     const isRevoked = (peer: PeerId) => parts.members?.revocationOf(peer) !== undefined;
@@ -195,30 +195,30 @@ class Libp2pNode implements MeshNode {
     const onLoopback = isLoopback(options.listen.host);
     // An announced loopback address would lead back to this machine.
     const mayDial = (address: string) => networks.contain(address) && (onLoopback || !isLoopback(address));
-    const book = new AddressBook(self, { mayDial, runtime });
-    const contacts = new Contacts({ discovery, book });
+    const addressBook = new AddressBook(self, { mayDial, runtime });
+    const contacts = new Contacts({ discovery, book: addressBook });
     const dial = (contact: Contact, signal: AbortSignal) =>
-      callPeer(contact, signal, { mayDial, dial: (address) => this.#dial(withPeer(address, contact.peer), signal) });
-    this.#keeper = new Keeper(self, { contacts, connections, admission, runtime, meter, dial });
-    discovery.onChange(() => this.#keeper.review());
+      dialPeer(contact, signal, { mayDial, dial: (address) => this.#dial(withPeer(address, contact.peer), signal) });
+    this.#connector = new PeerConnector(self, { contacts, connections, admission, runtime, meter, dial });
+    discovery.onChange(() => this.#connector.reconcile());
     const idle = new IdlePeers({ connections, contacts, runtime });
-    this.onFrame((peer) => idle.used(peer));
+    this.onFrame((peer) => idle.markUsed(peer));
     this.#idle = idle;
     const ping: KeepaliveParts['ping'] = (peer, connection, ms) => pingPeer(peer, connection, runtime, ms);
     this.#keepalive = new Keepalive({ connections, ping, runtime });
-    this.onFrame((peer) => this.#keepalive.heard(peer));
+    this.onFrame((peer) => this.#keepalive.markHeard(peer));
     this.onGossip(TOPICS.presence, (_from, presence) => {
-      if (book.note(presence)) this.#keeper.review();
-      if (presence.seeks?.includes(identity.peer)) this.#keeper.answer(presence.card.peer);
+      if (addressBook.record(presence)) this.#connector.reconcile();
+      if (presence.seeks?.includes(identity.peer)) this.#connector.dialBack(presence.card.peer);
     });
     const listen = () => ({ host: options.listen.host, port: this.#port() });
-    this.#own = new OwnAddresses({ announce: options.announce ?? [], listen });
+    this.#ownAddresses = new OwnAddresses({ announce: options.announce ?? [], listen });
     const isOwn = (address: HostPort) => isOwnAddress(address, listen());
-    const call = (address: string, signal: AbortSignal) => this.#call(address, signal);
-    const isRefused = (peer: PeerId) => admission.undialledFor(peer) > 0;
-    const sources = [...(options.join ?? []).map(nameSource), ...(parts.sources ?? [])];
-    this.#finder = new Finder(sources, { connections, runtime, isOwn, isRefused, call });
-    this.onPeer((peer) => this.#since.set(peer, runtime.monotonic()));
+    const call = (address: string, signal: AbortSignal) => this.#dialUnknown(address, signal);
+    const isRefused = (peer: PeerId) => admission.dialBlockRemainingMs(peer) > 0;
+    const sources = [...(options.join ?? []).map(createDnsSource), ...(parts.sources ?? [])];
+    this.#finder = new PeerFinder(sources, { connections, runtime, isOwn, isRefused, call });
+    this.onPeer((peer) => this.#changedAt.set(peer, runtime.monotonic()));
   }
 
   readonly open: Mesh['open'] = (protocol, peer, handler) => this.#streams.open(protocol, peer, handler);
@@ -240,23 +240,23 @@ class Libp2pNode implements MeshNode {
 
   async start(): Promise<void> {
     const { identity, runtime } = this.#parts;
-    this.#floods = floodsTo(this.#parts.discovery.peers().length);
-    const libp2p = await createLibp2p(this.#settings());
+    this.#floods = shouldFlood(this.#parts.discovery.peers().length);
+    const libp2p = await createLibp2p(this.#buildLibp2pOptions());
     this.#libp2p = libp2p;
     await this.#streams.start(libp2p);
     await this.#members.start(libp2p);
     this.#connections.watch(libp2p);
-    libp2p.addEventListener('peer:identify', ({ detail }) => this.#own.identified(detail));
+    libp2p.addEventListener('peer:identify', ({ detail }) => this.#ownAddresses.identified(detail));
     this.#gossip.prepare(libp2p.services.gossip);
     try {
       await libp2p.start();
     } catch (error) {
-      throw listenError(this.#options.listen, error);
+      throw toListenError(this.#options.listen, error);
     }
     this.#startedAt = runtime.monotonic();
     this.#gossip.start(libp2p.services.gossip);
     this.#repair.start();
-    this.#keeper.start();
+    this.#connector.start();
     this.#idle.start();
     this.#keepalive.start();
     this.#finder.start();
@@ -267,7 +267,7 @@ class Libp2pNode implements MeshNode {
     this.#finder.stop();
     this.#idle.stop();
     this.#keepalive.stop();
-    this.#keeper.stop();
+    this.#connector.stop();
     this.#repair.stop();
     this.#streams.stop();
     this.#members.stop();
@@ -289,7 +289,7 @@ class Libp2pNode implements MeshNode {
   }
 
   links(): readonly PeerLink[] {
-    const unreached = new Map(this.#keeper.unreached().map(({ peer, since }) => [peer, since]));
+    const unreached = new Map(this.#connector.unreached().map(({ peer, since }) => [peer, since]));
     const listed = this.#parts.discovery.peers().map(({ peer }) => peer);
     const foreign = new Map(this.foreign().map(({ peer, org }) => [peer, org]));
     const known = new Set([...listed, ...this.#connections.peers(), ...unreached.keys(), ...foreign.keys()]);
@@ -299,13 +299,14 @@ class Libp2pNode implements MeshNode {
       const address = connection?.remoteAddr.toString();
       const org = foreign.get(peer);
       const unproven = this.#admission.unprovenProblem(peer);
-      const refusal = unproven === undefined ? this.#keeper.problemOf(peer) : `its credential is refused: ${unproven}`;
-      const problem = org === undefined ? refusal : foreignProblem(org);
+      const refusal =
+        unproven === undefined ? this.#connector.lastDialProblem(peer) : `its credential is refused: ${unproven}`;
+      const problem = org === undefined ? refusal : describeForeignPeer(org);
       const unreachedSince = unreached.get(peer);
       return {
         peer,
         connected: this.#connections.isAdmitted(peer),
-        since: this.#since.get(peer) ?? this.#startedAt ?? 0,
+        since: this.#changedAt.get(peer) ?? this.#startedAt ?? 0,
         ...(address === undefined ? {} : { address }),
         ...(connection?.rtt === undefined ? {} : { rttMs: connection.rtt }),
         ...(problem === undefined ? {} : { problem }),
@@ -314,7 +315,7 @@ class Libp2pNode implements MeshNode {
     });
   }
 
-  listensFor(): number {
+  listeningMs(): number {
     return this.#startedAt === undefined ? 0 : this.#parts.runtime.monotonic() - this.#startedAt;
   }
 
@@ -338,22 +339,22 @@ class Libp2pNode implements MeshNode {
     return this.#finder.problems();
   }
 
-  whereabouts(): Pick<Presence, 'addresses' | 'seeks'> {
-    const seeks = this.#keeper.unreached().slice(0, MAX_SOUGHT);
+  reachability(): Pick<Presence, 'addresses' | 'seeks'> {
+    const seeks = this.#connector.unreached().slice(0, MAX_DIAL_BACK_PEERS);
     return {
-      addresses: [...this.#own.list()],
+      addresses: [...this.#ownAddresses.list()],
       ...(seeks.length > 0 && { seeks: seeks.map(({ peer }) => peer) }),
     };
   }
 
-  #settings() {
+  #buildLibp2pOptions() {
     const { org, listen, announce = [], network = 'mindmesh', secret, inboundPerSecond = 50 } = this.#options;
     const { privateKey, runtime } = this.#parts;
-    const isOfOrg = (peer: string) => this.#orgs.standingOf(peerIdOf(peer)) === 'own';
+    const isOfOrg = (peer: string) => this.#orgs.getStatus(parsePeerId(peer)) === 'own';
     const parts = { privateKey, gater: this.#admission.gater, isOfOrg, log: runtime.log };
-    return libp2pSettings(
+    return buildLibp2pOptions(
       {
-        listen: listenMultiaddrs(listen),
+        listen: toListenMultiaddrs(listen),
         announce,
         network,
         secret,
@@ -370,7 +371,7 @@ class Libp2pNode implements MeshNode {
       await this.#gossip.stop();
       await this.#libp2p?.stop();
     } catch (error) {
-      this.#parts.runtime.log.warn({ problem: messageOf(error) }, 'mesh did not stop cleanly');
+      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'mesh did not stop cleanly');
     }
   }
 
@@ -384,9 +385,9 @@ class Libp2pNode implements MeshNode {
     return port === 0 ? Number(/\/tcp\/(\d+)/.exec(this.addresses()[0] ?? '')?.[1]) : port;
   }
 
-  async #call(address: string, signal: AbortSignal): Promise<PeerId> {
+  async #dialUnknown(address: string, signal: AbortSignal): Promise<PeerId> {
     const connection = await this.#libp2p?.dial(multiaddr(address), { signal });
-    return peerIdOf(String(connection?.remotePeer));
+    return parsePeerId(String(connection?.remotePeer));
   }
 
   async #dial(address: string, signal: AbortSignal): Promise<void> {
@@ -394,6 +395,6 @@ class Libp2pNode implements MeshNode {
   }
 }
 
-function foreignProblem(org: string): string {
+function describeForeignPeer(org: string): string {
   return `it belongs to ${org}; organisations meet at the border: docs/organisations.md`;
 }

@@ -1,7 +1,7 @@
 import { isIP, isIPv6 } from 'node:net';
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import type { IdentifyResult } from '@libp2p/interface';
-import { type HostPort, isEverywhere, isLoopback, parseHostPort, toMultiaddr, withoutPeer } from './addresses.ts';
+import { type HostPort, isLoopback, isWildcardHost, parseHostPort, toMultiaddr, withoutPeer } from './addresses.ts';
 import { createNetworks } from './networks.ts';
 
 export interface AddressSources {
@@ -20,18 +20,18 @@ export const MAX_ADDRESSES = 8;
 const MAX_OBSERVED = 3;
 
 /** Bridges of containers and virtual machines: other machines use the same addresses for their own bridges. */
-const BRIDGE = /^(docker|br-|virbr|cni|podman|lxc|veth|flannel|cilium)/;
+const BRIDGE_INTERFACE = /^(docker|br-|virbr|cni|podman|lxc|veth|flannel|cilium)/;
 /** Valid on a single link only. */
 const LINK_LOCAL = createNetworks(['169.254.0.0/16', 'fe80::/10']);
 
 /** Returns the multiaddrs that a node announces to its peers, the most likely to work first. */
-export function ownAddresses({ listen, announce, interfaces, observed }: AddressSources): readonly string[] {
+export function computeOwnAddresses({ listen, announce, interfaces, observed }: AddressSources): readonly string[] {
   if (announce.length > 0) return announce.map(withoutPeer).slice(0, MAX_ADDRESSES);
   const { host, port } = listen;
-  if (!isEverywhere(host)) return [toMultiaddr(listen)];
+  if (!isWildcardHost(host)) return [toMultiaddr(listen)];
   const hosts = (areBridges: boolean) =>
     Object.entries(interfaces)
-      .filter(([name]) => BRIDGE.test(name) === areBridges)
+      .filter(([name]) => BRIDGE_INTERFACE.test(name) === areBridges)
       .flatMap(([, addresses = []]) => addresses)
       .filter(({ internal, address }) => !internal && !LINK_LOCAL.contain(address))
       .map(({ address }) => ({ host: address, port }));
@@ -52,8 +52,8 @@ export class OwnAddresses {
 
   list(): readonly string[] {
     const { announce, listen } = this.#options;
-    const interfaces = announce.length === 0 && isEverywhere(listen().host) ? networkInterfaces() : {};
-    return ownAddresses({ announce, listen: listen(), interfaces, observed: this.#observed });
+    const interfaces = announce.length === 0 && isWildcardHost(listen().host) ? networkInterfaces() : {};
+    return computeOwnAddresses({ announce, listen: listen(), interfaces, observed: this.#observed });
   }
 
   /**

@@ -8,16 +8,16 @@ export interface PeerOrgsOptions {
 export interface PeerOrgsParts {
   /** Returns the org that a peer named in an earlier boot, if it is known. */
   readonly remembered?: ((peer: PeerId) => string | undefined) | undefined;
-  /** Whether a peer has proven that it belongs to this org. Default: its word is enough. */
+  /** Whether a peer has proven that it belongs to this org. Default: its claim is trusted. */
   readonly isProven?: (peer: PeerId) => boolean;
 }
 
 /** `unknown`: an older build, which names its org only in its presence, or a node that has to prove its org. */
-type Standing = 'own' | 'other' | 'unknown';
+type OrgStatus = 'own' | 'other' | 'unknown';
 
-/** Far more than a mesh has. Beyond it, what was said first is forgotten. */
+/** Far more than a mesh has. Beyond it, the oldest entry is evicted. */
 const MAX_PEERS = 4_096;
-const AGENT = 'mindmesh org=';
+const AGENT_PREFIX = 'mindmesh org=';
 
 /**
  * Knows the org of each peer, which must be that of this node (T0). A node names its org when it connects, and in each
@@ -42,11 +42,11 @@ export class PeerOrgs {
   }
 
   /** Records the org that a peer names. */
-  note(peer: PeerId, org: string): void {
+  record(peer: PeerId, org: string): void {
     if (this.#org === undefined) return;
     this.#named.set(peer, org);
-    const [first] = this.#named.keys();
-    if (this.#named.size > MAX_PEERS && first !== undefined) this.#named.delete(first);
+    const [oldest] = this.#named.keys();
+    if (this.#named.size > MAX_PEERS && oldest !== undefined) this.#named.delete(oldest);
     for (const listener of this.#listeners) listener(peer, org);
   }
 
@@ -54,33 +54,33 @@ export class PeerOrgs {
     return this.#org === undefined || org === this.#org;
   }
 
-  standingOf(peer: PeerId): Standing {
+  getStatus(peer: PeerId): OrgStatus {
     if (this.#org === undefined) return 'own';
     const named = this.#named.get(peer);
     if (named !== undefined && !this.isOwn(named)) return 'other';
-    // A node may have moved to this org since, so an old card only lets in.
+    // A node may have moved to this org since, so an old card can admit a peer but never reject one.
     const isNamed = named !== undefined || this.#remembered(peer) === this.#org;
     return isNamed && this.#isProven(peer) ? 'own' : 'unknown';
   }
 
   /** A peer has proven that it belongs to this org. */
-  proven(peer: PeerId): void {
+  markProven(peer: PeerId): void {
     if (this.#org !== undefined) for (const listener of this.#listeners) listener(peer, this.#org);
   }
 }
 
-/** Returns the text with which a node introduces itself when it connects (`agentVersion` of libp2p's identify). */
-export function agentOf(org: string): string {
-  return `${AGENT}${encodeURIComponent(org)}`;
+/** Returns the `agentVersion` that a node sends in libp2p's identify. */
+export function formatAgentVersion(org: string): string {
+  return `${AGENT_PREFIX}${encodeURIComponent(org)}`;
 }
 
-/** Returns the org in such a text; undefined for an older build. */
-export function orgOfAgent(agent: string | undefined): string | undefined {
-  if (agent?.startsWith(AGENT) !== true) return undefined;
+/** Returns the org in an `agentVersion`; undefined for an older build. */
+export function parseAgentOrg(agent: string | undefined): string | undefined {
+  if (agent?.startsWith(AGENT_PREFIX) !== true) return undefined;
   try {
-    return decodeURIComponent(agent.slice(AGENT.length));
+    return decodeURIComponent(agent.slice(AGENT_PREFIX.length));
   } catch {
-    // Not a text of ours. The presence names the org.
+    // Not our format. The presence names the org.
     return undefined;
   }
 }

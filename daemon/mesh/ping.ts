@@ -1,7 +1,7 @@
 import type { Connection } from '@libp2p/interface';
 import { PING_PROTOCOL } from '@libp2p/ping';
 import { byteStream } from '@libp2p/utils';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 
@@ -32,6 +32,6 @@ export async function pingPeer(
     return rttMs;
   } catch (cause) {
     if (signal.aborted) throw new MeshError('request-timeout', { peer, ms: deadlineMs }, { cause });
-    throw new MeshError('peer-unreachable', { peer, problem: messageOf(cause) }, { cause });
+    throw new MeshError('peer-unreachable', { peer, problem: errorMessage(cause) }, { cause });
   }
 }

@@ -3,7 +3,7 @@
  * silently dials again while the other side still holds the old one. Both sides must keep the same connection, in
  * whatever order they saw the events.
  */
-export interface Candidate {
+export interface ConnectionCandidate {
   /** Monotonic milliseconds of this node. */
   readonly openedAt: number;
   readonly direction: 'inbound' | 'outbound';
@@ -19,13 +19,18 @@ export const SIMULTANEOUS_MS = 5_000;
  * Returns the connection to keep. Of those opened at about the same time, this is the newest outbound one of the peer
  * with the smaller id; otherwise it is the newest.
  */
-export function preferConnection<T extends Candidate>(candidates: readonly T[], smaller: boolean): T | undefined {
+export function pickPreferredConnection<T extends ConnectionCandidate>(
+  candidates: readonly T[],
+  hasSmallerId: boolean,
+): T | undefined {
   const newestFirst = candidates.toSorted((a, b) => b.openedAt - a.openedAt);
   const [newest] = newestFirst;
   if (newest === undefined) return undefined;
-  const winning = smaller ? 'outbound' : 'inbound';
+  const winning = hasSmallerId ? 'outbound' : 'inbound';
   return (
-    newestFirst.find((one) => one.direction === winning && newest.openedAt - one.openedAt <= SIMULTANEOUS_MS) ?? newest
+    newestFirst.find(
+      (candidate) => candidate.direction === winning && newest.openedAt - candidate.openedAt <= SIMULTANEOUS_MS,
+    ) ?? newest
   );
 }
 
@@ -34,10 +39,13 @@ export function preferConnection<T extends Candidate>(candidates: readonly T[], 
  * closes one, so that the two never close each other's choice. Either side closes a stale connection, or an older one
  * from the same side.
  */
-export function surplusConnections<T extends Candidate>(candidates: readonly T[], smaller: boolean): readonly T[] {
-  const kept = preferConnection(candidates, smaller);
-  if (kept === undefined) return [];
+export function findSurplusConnections<T extends ConnectionCandidate>(
+  candidates: readonly T[],
+  hasSmallerId: boolean,
+): readonly T[] {
+  const preferred = pickPreferredConnection(candidates, hasSmallerId);
+  if (preferred === undefined) return [];
   const mayClose = ({ direction, openedAt }: T): boolean =>
-    smaller || direction === kept.direction || kept.openedAt - openedAt > SIMULTANEOUS_MS;
-  return candidates.filter((one) => one !== kept && mayClose(one));
+    hasSmallerId || direction === preferred.direction || preferred.openedAt - openedAt > SIMULTANEOUS_MS;
+  return candidates.filter((candidate) => candidate !== preferred && mayClose(candidate));
 }

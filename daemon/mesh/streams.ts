@@ -1,6 +1,6 @@
 import type { Libp2p, Stream } from '@libp2p/interface';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
-import { type PeerId, peerIdOf } from '../../protocols/ids.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
+import { type PeerId, parsePeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS, type ProtocolId } from '../../protocols/names.ts';
 import type { Link, LinkHandler } from '../../roles/ports/links.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
@@ -14,7 +14,7 @@ const MAX_STREAMS = 8;
 /** One stream for each browser connection: a page opens six, and a few WebSockets. */
 const MAX_EDITOR_STREAMS = 64;
 
-type Accept = (link: Link) => LinkHandler;
+type LinkAcceptor = (link: Link) => LinkHandler;
 
 export interface StreamsParts {
   readonly connections: Connections;
@@ -28,7 +28,7 @@ export class Streams {
   readonly #connections: Connections;
   readonly #log: Logger;
   readonly #reach: StreamsParts['reach'];
-  readonly #handlers = new Map<ProtocolId, Accept>();
+  readonly #handlers = new Map<ProtocolId, LinkAcceptor>();
   readonly #links = new Set<StreamLink>();
   readonly #frameListeners: ((peer: PeerId) => void)[] = [];
   #started = false;
@@ -39,7 +39,7 @@ export class Streams {
     this.#reach = parts.reach;
   }
 
-  serve(protocol: ProtocolId, accept: Accept): void {
+  serve(protocol: ProtocolId, accept: LinkAcceptor): void {
     const problem = this.#started
       ? 'the mesh has started'
       : this.#handlers.has(protocol)
@@ -62,7 +62,7 @@ export class Streams {
       await libp2p.handle(
         protocol,
         (stream, { remotePeer }) => {
-          const peer = peerIdOf(remotePeer.toString());
+          const peer = parsePeerId(remotePeer.toString());
           const link = new StreamLink({ peer }, { stream, log: this.#log });
           const admission = this.#connections.admission(peer);
           if (admission === undefined) this.#attach(link, accept(link));
@@ -88,7 +88,7 @@ export class Streams {
       this.#attach(link, handler);
       return link;
     } catch (error) {
-      throw new MeshError('peer-unreachable', { peer, problem: messageOf(error) }, { cause: error });
+      throw new MeshError('peer-unreachable', { peer, problem: errorMessage(error) }, { cause: error });
     }
   }
 

@@ -1,22 +1,22 @@
 import type { Message } from '../../roles/ports/model.ts';
 import type { ModelCall } from '../../roles/ports/model-provider.ts';
 
-const NO_TOOLS = 'No tool can be called here. Answer from what this conversation contains.';
+const NO_TOOLS_NOTE = 'No tool can be called here. Answer from what this conversation contains.';
 
-/** Returns the call for a model that has no tools. One that must call a tool stays as it is, and is refused. */
+/** Adapts a call for a model without tool support. A call that requires a tool is left unchanged, and is rejected. */
 export function withoutTools(call: ModelCall): ModelCall {
   const { tools = [], toolChoice, ...rest } = call;
   if (tools.length === 0 || toolChoice === 'required') return call;
-  return withCallsInWords({ ...rest, messages: [...call.messages, { role: 'user', text: NO_TOOLS }] });
+  return flattenToolCalls({ ...rest, messages: [...call.messages, { role: 'user', text: NO_TOOLS_NOTE }] });
 }
 
-/** Quotes the conversation in one message, for servers that do not accept its calls as they are. */
-export function withCallsInWords(call: ModelCall): ModelCall {
+/** Flattens the conversation into one message, for servers that do not accept its tool calls as they are. */
+export function flattenToolCalls(call: ModelCall): ModelCall {
   const system = call.messages.filter(({ role }) => role === 'system');
-  return { ...call, messages: [...system, { role: 'user', text: call.messages.flatMap(quote).join('\n\n') }] };
+  return { ...call, messages: [...system, { role: 'user', text: call.messages.flatMap(quoteMessage).join('\n\n') }] };
 }
 
-function quote(message: Message): string[] {
+function quoteMessage(message: Message): string[] {
   switch (message.role) {
     case 'system':
       return [];

@@ -2,7 +2,7 @@ import type { ChatCompletionMessageParam } from 'openai/resources/chat/completio
 import * as z from 'zod';
 import type { Message } from '../../roles/ports/model.ts';
 import { asList, asObject, type JsonObject } from './json.ts';
-import { argumentsAsObject, type ModelOutput, toolCallsOf } from './model-output.ts';
+import { ensureObjectArguments, type ModelOutput, normalizeToolCalls } from './model-output.ts';
 
 /**
  * What a server put into an assistant message besides its text and calls, and expects back: DeepSeek's
@@ -15,46 +15,52 @@ const ExtrasSchema = z.object({
   calls: z.record(z.string(), z.record(z.string(), z.unknown())),
 });
 
-/** True for reasoning that came by chat completions. A model may be asked in another protocol later. */
-export function isOfChat(items: readonly unknown[]): boolean {
+/** True for reasoning that came from chat completions. A later request may use another protocol. */
+export function isChatReasoning(items: readonly unknown[]): boolean {
   return ExtrasSchema.safeParse(items[0]).success;
 }
 
 export function readChatMessage(message: JsonObject): Pick<ModelOutput, 'text' | 'calls' | 'reasoning'> {
   const { role: _, refusal: __, content, tool_calls: toolCalls, ...fields } = message;
-  const text = withoutThinking(textOf(content));
-  const given = asList(toolCalls).map((call) => {
-    const { id, type: _type, index: _index, function: called, ...extras } = asObject(call);
-    return { id, name: asObject(called).name, arguments: asObject(called).arguments, extras: presentIn(extras) };
+  const text = stripThinking(extractText(content));
+  const rawCalls = asList(toolCalls).map((call) => {
+    const { id, type: _type, index: _index, function: fn, ...extras } = asObject(call);
+    return { id, name: asObject(fn).name, arguments: asObject(fn).arguments, extras: omitEmptyFields(extras) };
   });
-  const calls = toolCallsOf(given);
-  const ofCalls = calls.flatMap(({ id }, at) => (isEmpty(given[at]?.extras) ? [] : [[id, given[at]?.extras]]));
-  const ofMessage = presentIn({ ...fields, ...(content !== text && { content }) });
-  if (ofCalls.length === 0 && isEmpty(ofMessage)) return { text, calls };
-  return { text, calls, reasoning: [{ type: 'chat.extras', message: ofMessage, calls: Object.fromEntries(ofCalls) }] };
+  const calls = normalizeToolCalls(rawCalls);
+  const callExtras = calls.flatMap(({ id }, position) =>
+    isEmpty(rawCalls[position]?.extras) ? [] : [[id, rawCalls[position]?.extras]],
+  );
+  const messageExtras = omitEmptyFields({ ...fields, ...(content !== text && { content }) });
+  if (callExtras.length === 0 && isEmpty(messageExtras)) return { text, calls };
+  return {
+    text,
+    calls,
+    reasoning: [{ type: 'chat.extras', message: messageExtras, calls: Object.fromEntries(callExtras) }],
+  };
 }
 
-export function messageParameter(message: Message, isForgetful: boolean): ChatCompletionMessageParam {
+export function toMessageParam(message: Message, omitsReasoning: boolean): ChatCompletionMessageParam {
   if (message.role === 'tool') return { role: 'tool', tool_call_id: message.callId, content: message.text };
   if (message.role !== 'assistant') return { role: message.role, content: message.text };
   const { text, calls = [], reasoning } = message;
   if (calls.length === 0) return { role: 'assistant', content: text };
-  const extras = isForgetful ? undefined : ExtrasSchema.safeParse(reasoning?.items[0]).data;
+  const extras = omitsReasoning ? undefined : ExtrasSchema.safeParse(reasoning?.items[0]).data;
   return {
     role: 'assistant',
     content: text === '' ? null : text,
     ...extras?.message,
-    tool_calls: calls.map(({ id, name, arguments: given }) => ({
+    tool_calls: calls.map(({ id, name, arguments: args }) => ({
       id,
       type: 'function',
-      function: { name, arguments: argumentsAsObject(given) },
+      function: { name, arguments: ensureObjectArguments(args) },
       ...extras?.calls[id],
     })),
   };
 }
 
 /** Mistral's models that reason answer with a list of parts. */
-function textOf(content: unknown): string {
+function extractText(content: unknown): string {
   if (typeof content === 'string') return content;
   const texts = asList(content)
     .map(asObject)
@@ -62,15 +68,18 @@ function textOf(content: unknown): string {
   return texts.map(({ text }) => (typeof text === 'string' ? text : '')).join('');
 }
 
-/** Qwen and R1 think aloud. The opening tag may be part of the chat template, and the closing one may be cut off. */
-function withoutThinking(text: string): string {
+/**
+ * Qwen and R1 put their reasoning into the text. The opening tag may be part of the chat template, and the closing one
+ * may be truncated.
+ */
+function stripThinking(text: string): string {
   if (/^\s*<think>/.test(text)) return text.replace(/^.*?(<\/think>\s*|$)/s, '');
   // No JSON string has a tag next to a line break.
   return text.includes('<think>') ? text : text.replace(/^.*?(\n<\/think>|<\/think>\n)\s*/s, '');
 }
 
 /** Servers fill unused fields with null or an empty list. DeepSeek wants even an empty text back. */
-function presentIn(fields: JsonObject): JsonObject {
+function omitEmptyFields(fields: JsonObject): JsonObject {
   const isPresent = (value: unknown) => value != null && (!Array.isArray(value) || value.length > 0);
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => isPresent(value)));
 }

@@ -1,45 +1,53 @@
 import { asList, asObject, isObject, type JsonObject } from './json.ts';
 import type { Assembler } from './protocol.ts';
 
-/** Fields that name something instead of continuing it. Servers repeat them in every delta. */
-const LABELS: ReadonlySet<string> = new Set(['role', 'type', 'id', 'name', 'format', 'channel', 'thought_signature']);
+/** Fields that identify something instead of continuing it. Servers repeat them in every delta. */
+const IDENTITY_FIELDS: ReadonlySet<string> = new Set([
+  'role',
+  'type',
+  'id',
+  'name',
+  'format',
+  'channel',
+  'thought_signature',
+]);
 
 /** Assembles a chat completion, with every field that the server adds to the message or to a call. */
 export class ChatAssembler implements Assembler {
-  #top: JsonObject = {};
+  #envelope: JsonObject = {};
   #message: JsonObject = {};
-  #reason: unknown;
+  #finishReason: unknown;
   readonly #calls: JsonObject[] = [];
 
   add({ choices, model, usage }: JsonObject): void {
-    this.#top = { model: model || this.#top.model, usage: usage ?? this.#top.usage };
+    this.#envelope = { model: model || this.#envelope.model, usage: usage ?? this.#envelope.usage };
     const { delta, finish_reason: reason } = asObject(asList(choices)[0]);
     const { tool_calls: calls, ...rest } = asObject(delta);
     this.#message = mergeFields(this.#message, rest);
     for (const call of asList(calls)) this.#addCall(asObject(call));
-    this.#reason = reason || this.#reason;
+    this.#finishReason = reason || this.#finishReason;
   }
 
   get response(): unknown {
     const calls = this.#calls.map(({ index: _, ...call }) => call);
     const message = { ...this.#message, tool_calls: calls };
-    return { ...this.#top, choices: [{ message, finish_reason: this.#reason }] };
+    return { ...this.#envelope, choices: [{ message, finish_reason: this.#finishReason }] };
   }
 
   get state(): Assembler['state'] {
-    return this.#reason === undefined ? 'open' : 'answered';
+    return this.#finishReason === undefined ? 'open' : 'answered';
   }
 
   #addCall(delta: JsonObject): void {
-    const at = this.#calls.findLastIndex(({ index }) => delta.index == null || index === delta.index);
-    const call = this.#calls[at];
-    if (call === undefined || beginsAnother(call, delta)) this.#calls.push(delta);
-    else this.#calls[at] = mergeFields(call, delta);
+    const position = this.#calls.findLastIndex(({ index }) => delta.index == null || index === delta.index);
+    const call = this.#calls[position];
+    if (call === undefined || startsNewCall(call, delta)) this.#calls.push(delta);
+    else this.#calls[position] = mergeFields(call, delta);
   }
 }
 
 /** Gemini numbers no calls, and Ollama has given all of them the index 0. */
-function beginsAnother(call: JsonObject, delta: JsonObject): boolean {
+function startsNewCall(call: JsonObject, delta: JsonObject): boolean {
   const [old, added] = [asObject(call.function), asObject(delta.function)];
   if (!added.name || !old.name) return false;
   if (call.id && delta.id) return call.id !== delta.id;
@@ -49,7 +57,7 @@ function beginsAnother(call: JsonObject, delta: JsonObject): boolean {
 function mergeFields(old: JsonObject, delta: JsonObject): JsonObject {
   const merged = Object.entries(delta).map(([name, value]) => {
     const before = Object.hasOwn(old, name) ? old[name] : undefined;
-    return [name, LABELS.has(name) ? before || value : merge(before, value)];
+    return [name, IDENTITY_FIELDS.has(name) ? before || value : merge(before, value)];
   });
   return { ...old, ...Object.fromEntries(merged) };
 }
@@ -58,20 +66,21 @@ function merge(old: unknown, delta: unknown): unknown {
   if (old == null || delta == null) return delta ?? old;
   if (typeof old === 'string' && typeof delta === 'string') return old + delta;
   if (isObject(old) && isObject(delta)) return mergeFields(old, delta);
-  return Array.isArray(old) || Array.isArray(delta) ? partsOf(delta).reduce(appendPart, partsOf(old)) : delta;
+  return Array.isArray(old) || Array.isArray(delta) ? toParts(delta).reduce(appendPart, toParts(old)) : delta;
 }
 
 /** Mistral streams its thinking as a list of parts, and then the answer as text. */
-function partsOf(value: unknown): readonly unknown[] {
+function toParts(value: unknown): readonly unknown[] {
   return typeof value === 'string' && value !== '' ? [{ type: 'text', text: value }] : asList(value);
 }
 
 /** Fields of parts that arrive in pieces. Encrypted parts arrive whole. */
-const CONTINUED = ['text', 'thinking', 'summary', 'signature'] as const;
+const INCREMENTAL_FIELDS = ['text', 'thinking', 'summary', 'signature'] as const;
 
 /** Joins the pieces of one part, such as OpenRouter's `reasoning_details`: its signature holds only for the whole. */
 function appendPart(parts: readonly unknown[], part: unknown): readonly unknown[] {
   const [last, next] = [asObject(parts.at(-1)), asObject(part)];
-  const isPiece = last.type === next.type && last.index === next.index && CONTINUED.some((name) => name in next);
+  const isPiece =
+    last.type === next.type && last.index === next.index && INCREMENTAL_FIELDS.some((name) => name in next);
   return isPiece && parts.length > 0 ? parts.with(-1, mergeFields(last, next)) : [...parts, part];
 }

@@ -1,13 +1,13 @@
 import type { ChatCompletionCreateParamsBase, ChatCompletionFunctionTool } from 'openai/resources/chat/completions';
 import * as z from 'zod';
-import type { Form, ToolSpec } from '../../roles/ports/model.ts';
+import type { OutputFormat, ToolSpec } from '../../roles/ports/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/model-provider.ts';
-import { messageParameter, readChatMessage } from './chat-message.ts';
+import { readChatMessage, toMessageParam } from './chat-message.ts';
 import { ChatAssembler } from './chat-stream.ts';
-import { withFormInWords } from './form-in-words.ts';
-import { readOutput, wholeTokens } from './model-output.ts';
-import type { Protocol, Terms } from './protocol.ts';
-import { strictSchemaOf } from './strict-schema.ts';
+import { withFormInPrompt } from './form-in-words.ts';
+import { readOutput, toTokenCount } from './model-output.ts';
+import type { Protocol, RequestTerms } from './protocol.ts';
+import { toStrictSchema } from './strict-schema.ts';
 
 /**
  * The chat completions protocol, which nearly every server supports.
@@ -15,27 +15,27 @@ import { strictSchemaOf } from './strict-schema.ts';
  */
 export const CHAT: Protocol = {
   path: '/chat/completions',
-  body,
+  body: buildBody,
   assembler: () => new ChatAssembler(),
-  read,
+  read: readCompletion,
 };
 
-function body(given: ModelCall, terms: Terms): Record<string, unknown> {
+function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unknown> {
   const { without } = terms;
-  // The description stays when the form is added later, so that the cached beginning of the prompt stays too.
-  const isBesideTools = !terms.isOwnServer && (given.tools ?? []).length > 0;
-  const call = without.has('form') || isBesideTools ? withFormInWords(given) : given;
-  const hasForm = !without.has('form') && !(isBesideTools && mayCallTools(given));
+  // The description stays when the form is added later, so that the cached prompt prefix stays valid.
+  const hasCompatTools = !terms.isOwnServer && (original.tools ?? []).length > 0;
+  const call = without.has('form') || hasCompatTools ? withFormInPrompt(original) : original;
+  const hasForm = !without.has('form') && !(hasCompatTools && canCallTools(original));
   const { model, maxTokens, temperature, messages, tools = [], toolChoice, form } = call;
   const effort = without.has('effort') ? (without.has('no effort') ? undefined : 'none') : call.effort;
   return {
     model,
-    messages: messages.map((message) => messageParameter(message, without.has('reasoning'))),
+    messages: messages.map((message) => toMessageParam(message, without.has('reasoning'))),
     ...(tools.length > 0 && {
-      tools: tools.map(toolParameter),
+      tools: tools.map(toToolParam),
       ...(toolChoice && !without.has('choice') && { tool_choice: toolChoice }),
     }),
-    ...(form && hasForm && { response_format: formatOf(form) }),
+    ...(form && hasForm && { response_format: toResponseFormat(form) }),
     // Ollama knows only the older name and silently ignores the newer one: https://github.com/ollama/ollama/issues/7125
     [terms.isOwnServer === without.has('limit') ? 'max_tokens' : 'max_completion_tokens']: maxTokens,
     ...(temperature !== undefined && !without.has('temperature') && { temperature }),
@@ -48,21 +48,24 @@ function body(given: ModelCall, terms: Terms): Record<string, unknown> {
 }
 
 /**
- * vLLM and Ollama enforce a form from the first token, so that no tool can be called beside it:
+ * vLLM and Ollama enforce a form from the first token, which prevents tool calls:
  * https://github.com/vllm-project/vllm/issues/39929. It is enforced once the model must answer, or has tried to.
  */
-function mayCallTools({ toolChoice, messages }: ModelCall): boolean {
+function canCallTools({ toolChoice, messages }: ModelCall): boolean {
   const previous = messages.at(-2);
   const hasTried = previous?.role === 'assistant' && (previous.calls ?? []).length === 0;
   return toolChoice === 'required' || (toolChoice !== 'none' && !hasTried);
 }
 
-function toolParameter({ name, description, parameters }: ToolSpec): ChatCompletionFunctionTool {
+function toToolParam({ name, description, parameters }: ToolSpec): ChatCompletionFunctionTool {
   return { type: 'function', function: { name, description, parameters: { ...parameters } } };
 }
 
-function formatOf({ name, schema }: Form<unknown>): NonNullable<ChatCompletionCreateParamsBase['response_format']> {
-  return { type: 'json_schema', json_schema: { name, strict: true, schema: strictSchemaOf(schema) } };
+function toResponseFormat({
+  name,
+  schema,
+}: OutputFormat<unknown>): NonNullable<ChatCompletionCreateParamsBase['response_format']> {
+  return { type: 'json_schema', json_schema: { name, strict: true, schema: toStrictSchema(schema) } };
 }
 
 /** The fields of a chat completion that are needed; servers differ in the rest. */
@@ -89,7 +92,7 @@ const CompletionSchema = z.object({
     .catch(undefined),
 });
 
-function read<T>(response: unknown, form?: Form<T>): Completion<T> {
+function readCompletion<T>(response: unknown, form?: OutputFormat<T>): Completion<T> {
   const parsed = CompletionSchema.safeParse(response);
   const [choice] = parsed.data?.choices ?? [];
   if (!parsed.success || choice === undefined) {
@@ -97,25 +100,25 @@ function read<T>(response: unknown, form?: Form<T>): Completion<T> {
   }
   const { usage, model } = parsed.data;
   const { finish_reason: reason, message } = choice;
-  const said = {
+  const output = {
     ...readChatMessage(message),
     refusal: message.refusal,
     isCut: reason === 'length' || reason === 'model_length',
     isFiltered: reason === 'content_filter',
   };
   return {
-    reading: readOutput(said, form),
+    reading: readOutput(output, form),
     ...(model !== undefined && { model }),
-    ...(usage && { tokens: countsOf(usage) }),
+    ...(usage && { tokens: toTokenCounts(usage) }),
   };
 }
 
-function countsOf(usage: NonNullable<z.infer<typeof CompletionSchema>['usage']>): TokenCounts {
+function toTokenCounts(usage: NonNullable<z.infer<typeof CompletionSchema>['usage']>): TokenCounts {
   const { prompt_tokens, completion_tokens, prompt_tokens_details: details } = usage;
   return {
-    promptTokens: wholeTokens(prompt_tokens),
-    completionTokens: wholeTokens(completion_tokens),
-    cachedTokens: wholeTokens(details?.cached_tokens),
-    ...(details?.cache_write_tokens && { cacheWriteTokens: wholeTokens(details.cache_write_tokens) }),
+    promptTokens: toTokenCount(prompt_tokens),
+    completionTokens: toTokenCount(completion_tokens),
+    cachedTokens: toTokenCount(details?.cached_tokens),
+    ...(details?.cache_write_tokens && { cacheWriteTokens: toTokenCount(details.cache_write_tokens) }),
   };
 }

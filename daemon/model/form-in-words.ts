@@ -1,15 +1,15 @@
 import type { ModelCall } from '../../roles/ports/model-provider.ts';
-import { strictSchemaOf } from './strict-schema.ts';
+import { toStrictSchema } from './strict-schema.ts';
 
 /**
  * Describes the form in the prompt, for servers that do not accept it as a parameter. The text is appended to the first
  * system message, because some servers accept only one.
  */
-export function withFormInWords(call: ModelCall): ModelCall {
+export function withFormInPrompt(call: ModelCall): ModelCall {
   const { form, messages } = call;
   if (form === undefined) return call;
-  const words = `Answer with one JSON object of this JSON schema and nothing else, no code fence and no word before or after it: ${JSON.stringify(strictSchemaOf(form.schema))}`;
+  const instruction = `Answer with one JSON object of this JSON schema and nothing else, no code fence and no word before or after it: ${JSON.stringify(toStrictSchema(form.schema))}`;
   const [first, ...others] = messages;
-  if (first?.role !== 'system') return { ...call, messages: [{ role: 'system', text: words }, ...messages] };
-  return { ...call, messages: [{ role: 'system', text: `${first.text}\n\n${words}` }, ...others] };
+  if (first?.role !== 'system') return { ...call, messages: [{ role: 'system', text: instruction }, ...messages] };
+  return { ...call, messages: [{ role: 'system', text: `${first.text}\n\n${instruction}` }, ...others] };
 }

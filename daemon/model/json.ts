@@ -18,7 +18,7 @@ export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    // What that means is the caller's business.
+    // The caller handles invalid JSON.
     return undefined;
   }
 }

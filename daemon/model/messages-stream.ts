@@ -2,7 +2,7 @@ import { asObject, type JsonObject, parseJson } from './json.ts';
 import type { Assembler } from './protocol.ts';
 
 /** Fields of a delta that continue the field of that name in its block. */
-const CONTINUED = ['text', 'thinking', 'signature', 'partial_json'] as const;
+const INCREMENTAL_FIELDS = ['text', 'thinking', 'signature', 'partial_json'] as const;
 
 /** https://platform.claude.com/docs/en/build-with-claude/streaming */
 export class MessagesAssembler implements Assembler {
@@ -14,24 +14,27 @@ export class MessagesAssembler implements Assembler {
   add({ type, index, message, content_block: block, delta, usage }: JsonObject): void {
     if (type === 'message_start') this.#message = asObject(message);
     else if (type === 'content_block_start') this.#blocks.set(index, asObject(block));
-    else if (type === 'content_block_delta') this.#continue(index, asObject(delta));
+    else if (type === 'content_block_delta') this.#appendDelta(index, asObject(delta));
     else if (type === 'message_delta') this.#update(asObject(delta), asObject(usage));
     else if (type === 'message_stop') this.state = 'ended';
   }
 
   get response(): unknown {
     const content = [...this.#blocks.values()].map(({ partial_json: input, ...block }) => {
-      // Arguments that are no JSON stay text, which the tool refuses.
+      // Arguments that are not JSON stay a string, which the tool rejects.
       return typeof input === 'string' && input !== '' ? { ...block, input: parseJson(input) ?? input } : block;
     });
     return { ...this.#message, content };
   }
 
-  #continue(index: unknown, delta: JsonObject): void {
+  #appendDelta(index: unknown, delta: JsonObject): void {
     const block = this.#blocks.get(index);
     if (block === undefined) throw new Error('the stream continues a block that it has not begun');
-    const grown = CONTINUED.filter((name) => name in delta).map((name) => [name, `${block[name] ?? ''}${delta[name]}`]);
-    this.#blocks.set(index, { ...block, ...Object.fromEntries(grown) });
+    const appended = INCREMENTAL_FIELDS.filter((name) => name in delta).map((name) => [
+      name,
+      `${block[name] ?? ''}${delta[name]}`,
+    ]);
+    this.#blocks.set(index, { ...block, ...Object.fromEntries(appended) });
   }
 
   /** The figures are totals; those that are null stay as they were at the start. */

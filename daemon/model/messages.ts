@@ -1,20 +1,20 @@
 import * as z from 'zod';
-import type { Form, Message, ToolSpec } from '../../roles/ports/model.ts';
+import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/model-provider.ts';
-import { isOfChat } from './chat-message.ts';
-import { withFormInWords } from './form-in-words.ts';
+import { isChatReasoning } from './chat-message.ts';
+import { withFormInPrompt } from './form-in-words.ts';
 import { asObject, parseJson } from './json.ts';
 import { MessagesAssembler } from './messages-stream.ts';
-import { readOutput, toolCallsOf, wholeTokens } from './model-output.ts';
-import type { Protocol, Terms } from './protocol.ts';
-import { plainSchemaOf } from './strict-schema.ts';
+import { normalizeToolCalls, readOutput, toTokenCount } from './model-output.ts';
+import type { Protocol, RequestTerms } from './protocol.ts';
+import { toAnthropicSchema } from './strict-schema.ts';
 
 /** Anthropic's Messages protocol. https://platform.claude.com/docs/en/api/messages */
 export const MESSAGES: Protocol = {
   path: '/messages',
-  body,
+  body: buildBody,
   assembler: () => new MessagesAssembler(),
-  read,
+  read: readCompletion,
 };
 
 type Block = Readonly<Record<string, unknown>>;
@@ -28,8 +28,8 @@ interface Turn {
  */
 const CACHE_MARK = { cache_control: { type: 'ephemeral' } } as const;
 
-function body(given: ModelCall, { without }: Terms): Record<string, unknown> {
-  const call = without.has('form') ? withFormInWords(given) : given;
+function buildBody(original: ModelCall, { without }: RequestTerms): Record<string, unknown> {
+  const call = without.has('form') ? withFormInPrompt(original) : original;
   const { model, maxTokens, temperature, effort, messages, tools = [], toolChoice = 'auto', form } = call;
   const mark = without.has('cache') ? {} : CACHE_MARK;
   const system = messages.flatMap(({ role, text }) =>
@@ -39,18 +39,18 @@ function body(given: ModelCall, { without }: Terms): Record<string, unknown> {
   // Another request follows only if the model can call tools.
   const continues = tools.length > 0 && toolChoice !== 'none';
   const output = {
-    ...(form && !without.has('form') && { format: { type: 'json_schema', schema: plainSchemaOf(form.schema) } }),
+    ...(form && !without.has('form') && { format: { type: 'json_schema', schema: toAnthropicSchema(form.schema) } }),
     ...(effort !== undefined && !without.has('effort') && { effort }),
   };
   return {
     model,
     max_tokens: maxTokens,
     ...(system.length > 0 && { system: markLast(system, mark) }),
-    messages: mergeTurns(turns).map((turn, at, all) => {
-      return continues && at === all.length - 1 ? { ...turn, content: markLast(turn.content, mark) } : turn;
+    messages: mergeTurns(turns).map((turn, position, all) => {
+      return continues && position === all.length - 1 ? { ...turn, content: markLast(turn.content, mark) } : turn;
     }),
     ...(tools.length > 0 && {
-      tools: markLast(tools.map(toolParameter), mark),
+      tools: markLast(tools.map(toToolParam), mark),
       ...(!without.has('choice') && { tool_choice: { type: toolChoice === 'required' ? 'any' : toolChoice } }),
     }),
     ...(Object.keys(output).length > 0 && { output_config: output }),
@@ -60,23 +60,23 @@ function body(given: ModelCall, { without }: Terms): Record<string, unknown> {
 }
 
 function markLast(blocks: readonly Block[], mark: Block): readonly Block[] {
-  return blocks.map((block, at) => (at === blocks.length - 1 ? { ...block, ...mark } : block));
+  return blocks.map((block, position) => (position === blocks.length - 1 ? { ...block, ...mark } : block));
 }
 
-function toTurn(message: Message, isForgetful: boolean): Turn {
+function toTurn(message: Message, omitsReasoning: boolean): Turn {
   if (message.role === 'tool') {
     const result = { type: 'tool_result', tool_use_id: message.callId, content: message.text };
     return { role: 'user', content: [result] };
   }
   if (message.role !== 'assistant') return { role: 'user', content: [{ type: 'text', text: message.text }] };
   const { text, calls = [], reasoning } = message;
-  if (reasoning !== undefined && !isForgetful && !isOfChat(reasoning.items)) {
+  if (reasoning !== undefined && !omitsReasoning && !isChatReasoning(reasoning.items)) {
     return { role: 'assistant', content: reasoning.items.map(asObject).map(withObjectInput) };
   }
-  const used = calls.map(({ id, name, arguments: given }) => {
-    return withObjectInput({ type: 'tool_use', id, name, input: parseJson(given) });
+  const toolUses = calls.map(({ id, name, arguments: args }) => {
+    return withObjectInput({ type: 'tool_use', id, name, input: parseJson(args) });
   });
-  return { role: 'assistant', content: [...(text.trim() === '' ? [] : [{ type: 'text', text }]), ...used] };
+  return { role: 'assistant', content: [...(text.trim() === '' ? [] : [{ type: 'text', text }]), ...toolUses] };
 }
 
 /**
@@ -84,13 +84,13 @@ function toTurn(message: Message, isForgetful: boolean): Turn {
  * any other text.
  */
 function mergeTurns(turns: readonly Turn[]): Turn[] {
-  const all: Turn[] = [];
+  const merged: Turn[] = [];
   for (const turn of turns) {
-    const last = all.at(-1);
-    if (last?.role === turn.role) all.splice(-1, 1, { ...turn, content: [...last.content, ...turn.content] });
-    else all.push(turn);
+    const last = merged.at(-1);
+    if (last?.role === turn.role) merged.splice(-1, 1, { ...turn, content: [...last.content, ...turn.content] });
+    else merged.push(turn);
   }
-  return all;
+  return merged;
 }
 
 /** Invalid arguments were refused at the time, and the result of the call says so. */
@@ -98,7 +98,7 @@ function withObjectInput(block: Block): Block {
   return block.type === 'tool_use' ? { ...block, input: asObject(block.input) } : block;
 }
 
-function toolParameter({ name, description, parameters }: ToolSpec): Block {
+function toToolParam({ name, description, parameters }: ToolSpec): Block {
   return { name, description, input_schema: parameters };
 }
 
@@ -130,43 +130,43 @@ const ResponseSchema = z.object({
     .catch(undefined),
 });
 
-const CUT_REASONS: ReadonlySet<string> = new Set(['max_tokens', 'model_context_window_exceeded']);
+const TRUNCATION_REASONS: ReadonlySet<string> = new Set(['max_tokens', 'model_context_window_exceeded']);
 /** Anthropic asks to discard such a response, and not to run its calls. */
 const DISCARDED = { ok: false, problem: 'the server could not keep the answer in its form' } as const;
 
-function read<T>(response: unknown, form?: Form<T>): Completion<T> {
+function readCompletion<T>(response: unknown, form?: OutputFormat<T>): Completion<T> {
   const parsed = ResponseSchema.safeParse(response);
   const blocks = z.array(BlockSchema).safeParse(parsed.data?.content);
   if (!parsed.success || !blocks.success)
     return { reading: { ok: false, problem: 'the response is not a message of a model' } };
   const { content, usage, model, stop_reason: reason } = parsed.data;
-  const given = blocks.data.flatMap((block) =>
+  const rawCalls = blocks.data.flatMap((block) =>
     'name' in block ? [{ id: block.id, name: block.name, arguments: block.input }] : [],
   );
-  const calls = toolCallsOf(given);
-  const isReplayable = calls.every(({ id }, at) => id === given[at]?.id);
-  const said = {
+  const calls = normalizeToolCalls(rawCalls);
+  const isReplayable = calls.every(({ id }, position) => id === rawCalls[position]?.id);
+  const output = {
     text: blocks.data.map((block) => ('text' in block ? block.text : '')).join(''),
     calls,
     ...(isReplayable && blocks.data.some(({ type }) => type.includes('thinking')) && { reasoning: content }),
     refusal: reason === 'refusal' ? 'it does not answer that' : undefined,
-    isCut: CUT_REASONS.has(reason ?? ''),
+    isCut: TRUNCATION_REASONS.has(reason ?? ''),
     isFiltered: false,
   };
   return {
-    reading: reason === 'schema_enforcement_failed' ? DISCARDED : readOutput(said, form),
+    reading: reason === 'schema_enforcement_failed' ? DISCARDED : readOutput(output, form),
     ...(model !== undefined && { model }),
-    ...(usage && { tokens: countsOf(usage) }),
+    ...(usage && { tokens: toTokenCounts(usage) }),
   };
 }
 
 /** `input_tokens` does not include tokens read from or written to the cache. */
-function countsOf(usage: NonNullable<z.infer<typeof ResponseSchema>['usage']>): TokenCounts {
-  const cachedTokens = wholeTokens(usage.cache_read_input_tokens);
-  const cacheWriteTokens = wholeTokens(usage.cache_creation_input_tokens);
+function toTokenCounts(usage: NonNullable<z.infer<typeof ResponseSchema>['usage']>): TokenCounts {
+  const cachedTokens = toTokenCount(usage.cache_read_input_tokens);
+  const cacheWriteTokens = toTokenCount(usage.cache_creation_input_tokens);
   return {
-    promptTokens: wholeTokens(usage.input_tokens) + cachedTokens + cacheWriteTokens,
-    completionTokens: wholeTokens(usage.output_tokens),
+    promptTokens: toTokenCount(usage.input_tokens) + cachedTokens + cacheWriteTokens,
+    completionTokens: toTokenCount(usage.output_tokens),
     cachedTokens,
     ...(cacheWriteTokens > 0 && { cacheWriteTokens }),
   };

@@ -3,26 +3,26 @@ import { MeshError } from '../../protocols/errors.ts';
 import {
   type Completion,
   contextOverflowError,
+  idleTimeoutError,
   type ModelCall,
-  silenceError,
 } from '../../roles/ports/model-provider.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
-import { isOwnServer } from '../config/sections/model-defaults.ts';
-import { urlOf } from './addresses.ts';
-import { isPromptDropped } from './dropped-prompt.ts';
+import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
+import { buildProviderUrl } from './addresses.ts';
+import { isPromptTruncated } from './dropped-prompt.ts';
 import { MAX_LISTED_MODELS, ModelListSchema } from './model-list.ts';
-import { modelFailure } from './model-problem.ts';
-import { withPlainError } from './plain-error.ts';
+import { toModelError } from './model-problem.ts';
+import { normalizeErrorResponse } from './plain-error.ts';
 import type { ProtocolName } from './protocol.ts';
-import { PROTOCOLS, protocolOf } from './protocols.ts';
+import { PROTOCOLS, resolveProtocol } from './protocols.ts';
 import { ANTHROPIC_VERSION } from './provider-wire.ts';
 import { type RequestPlan, RequestPlans } from './request-plans.ts';
 import { ResponseReader } from './response-reader.ts';
 import { isBrokenCall } from './server-habits.ts';
-import { AnswerTooLarge, MAX_TIMER_MS, WatchedRequest } from './watched-request.ts';
+import { MAX_TIMER_MS, ResponseTooLargeError, WatchedRequest } from './watched-request.ts';
 
-export interface ClientOptions extends Pick<Config['model'], 'provider' | 'timeout' | 'protocol'> {
+export interface ModelClientOptions extends Pick<Config['model'], 'provider' | 'timeout' | 'protocol'> {
   /** Name of the provider, for messages. */
   readonly name: string;
   readonly baseUrl?: string;
@@ -38,37 +38,38 @@ const LIST_TIMEOUT_MS = 60_000;
 
 /** Calls models in the protocol of their provider, leaving out what a server does not support. */
 export class ModelClient {
-  readonly #options: ClientOptions;
+  readonly #options: ModelClientOptions;
   readonly #runtime: Pick<Runtime, 'log' | 'wall'>;
   readonly #plans: RequestPlans;
-  /** Longest answer of each model, if the provider publishes it. */
+  /** Output token limit of each model, if the provider publishes it. */
   #maxTokens: ReadonlyMap<string, number | undefined> = new Map();
 
-  constructor(options: ClientOptions, { runtime }: { readonly runtime: Pick<Runtime, 'log' | 'wall'> }) {
+  constructor(options: ModelClientOptions, { runtime }: { readonly runtime: Pick<Runtime, 'log' | 'wall'> }) {
     this.#options = options;
     this.#runtime = runtime;
     this.#plans = new RequestPlans(options);
   }
 
   /** @throws MeshError as `ModelProvider.complete` */
-  async complete<T>(given: ModelCall<T>): Promise<Completion<T>> {
-    const { model, messages, maxTokens } = given;
-    const call = { ...given, maxTokens: Math.min(maxTokens, this.#maxTokens.get(model) ?? maxTokens) };
+  async complete<T>(original: ModelCall<T>): Promise<Completion<T>> {
+    const { model, messages, maxTokens } = original;
+    const call = { ...original, maxTokens: Math.min(maxTokens, this.#maxTokens.get(model) ?? maxTokens) };
     const completion = await this.#send(call, this.#plans.first(call));
     const { tokens } = completion;
-    if (tokens === undefined || isOwnServer(this.#options) || !isPromptDropped(messages, tokens)) return completion;
+    if (tokens === undefined || isOfficialEndpoint(this.#options) || !isPromptTruncated(messages, tokens))
+      return completion;
     const problem = `the server dropped a part of the prompt and read only ${tokens.promptTokens} tokens`;
     throw contextOverflowError({ model, problem, tokens });
   }
 
   /** Returns the shutdown dates of models, which OpenAI and Anthropic publish. @throws if the list cannot be read */
   async shutdownDates(): Promise<ReadonlyMap<string, string>> {
-    const protocol = protocolOf(this.#options);
+    const protocol = resolveProtocol(this.#options);
     if (protocol === 'chat') return new Map();
     const request = new WatchedRequest({ timeoutMs: LIST_TIMEOUT_MS, signal: AbortSignal.timeout(LIST_TIMEOUT_MS) });
     const query = protocol === 'messages' ? { limit: MAX_LISTED_MODELS } : {};
-    const options = { query, headers: this.#headersOf(protocol), signal: request.signal };
-    const { data } = ModelListSchema.parse(await this.#clientFor(request).get('/models', options));
+    const options = { query, headers: this.#buildHeaders(protocol), signal: request.signal };
+    const { data } = ModelListSchema.parse(await this.#createClient(request).get('/models', options));
     this.#maxTokens = new Map(data.map(({ id, max_tokens: limit }) => [id, limit]));
     return new Map(data.flatMap(({ id, retires_at, shutdown_date: day = retires_at }) => (day ? [[id, day]] : [])));
   }
@@ -79,8 +80,8 @@ export class ModelClient {
     const request = new WatchedRequest({ timeoutMs, signal });
     const reader = new ResponseReader(protocol, call);
     try {
-      const options = { body: plan.body, headers: this.#headersOf(plan.protocol), signal: request.signal };
-      const completion = await reader.read(await this.#clientFor(request).post(protocol.path, options).asResponse());
+      const options = { body: plan.body, headers: this.#buildHeaders(plan.protocol), signal: request.signal };
+      const completion = await reader.read(await this.#createClient(request).post(protocol.path, options).asResponse());
       this.#plans.remember(plan);
       return completion;
     } catch (error) {
@@ -89,39 +90,40 @@ export class ModelClient {
       if (signal.aborted) {
         throw new MeshError('model-unavailable', { model, problem: 'the call was ended', ...tokens }, { cause: error });
       }
-      if (request.isSilent) throw silenceError({ model, tokens }, timeoutMs);
-      if (error instanceof AnswerTooLarge)
+      if (request.isSilent) throw idleTimeoutError({ model, tokens }, timeoutMs);
+      if (error instanceof ResponseTooLargeError)
         return { reading: { ok: false, problem: error.message }, tokens: reader.spent };
       if (isServerError && isBrokenCall(error)) return { reading: BROKEN_CALL, tokens: reader.spent };
       const next = isServerError && !reader.hasOutput ? this.#plans.next(call, plan, error) : undefined;
       const { name: provider, apiKey } = this.#options;
       if (next === undefined)
-        throw modelFailure(error, { model, key: apiKey?.reveal(), now: this.#runtime.wall(), tokens });
-      const learnt = next.refused[plan.refused.length];
-      if (learnt) this.#runtime.log.warn({ provider, model, parameter: learnt.part }, 'model refused a parameter');
+        throw toModelError(error, { model, key: apiKey?.reveal(), now: this.#runtime.wall(), tokens });
+      const newlyRefused = next.refused[plan.refused.length];
+      if (newlyRefused)
+        this.#runtime.log.warn({ provider, model, parameter: newlyRefused.part }, 'model refused a parameter');
       return this.#send(call, next);
     }
   }
 
-  /** The package takes its `fetch` only from the constructor. */
-  #clientFor(request: WatchedRequest): OpenAI {
+  /** The SDK takes its `fetch` only from the constructor. */
+  #createClient(request: WatchedRequest): OpenAI {
     const { apiKey, maxRetries = 1 } = this.#options;
     return new OpenAI({
-      // A local server needs no key, but the package requires one.
+      // A local server needs no key, but the SDK requires one.
       apiKey: apiKey?.reveal() ?? 'none',
-      baseURL: urlOf(this.#options, '').href,
+      baseURL: buildProviderUrl(this.#options, '').href,
       organization: null,
       project: null,
       maxRetries,
-      // After its own timeout the package would send the request again.
+      // After its own timeout the SDK would retry the request.
       timeout: MAX_TIMER_MS,
-      fetch: async (url, init) => withPlainError(await request.fetch(url, init)),
-      // Otherwise the package writes to the console instead of our log.
+      fetch: async (url, init) => normalizeErrorResponse(await request.fetch(url, init)),
+      // Otherwise the SDK writes to the console instead of our log.
       logLevel: 'off',
     });
   }
 
-  #headersOf(protocol: ProtocolName): Record<string, string | null> {
+  #buildHeaders(protocol: ProtocolName): Record<string, string | null> {
     if (protocol !== 'messages') return {};
     const key = this.#options.apiKey?.reveal() ?? null;
     return { authorization: null, 'x-api-key': key, 'anthropic-version': ANTHROPIC_VERSION };

@@ -3,7 +3,7 @@ import * as z from 'zod';
 /** Anthropic lists only 20 models unless it is asked for more. */
 export const MAX_LISTED_MODELS = 1_000;
 
-const day = z
+const DaySchema = z
   .string()
   .regex(/^\d{4}-\d\d-\d\d/)
   .transform((time) => time.slice(0, 10))
@@ -16,9 +16,9 @@ export const ModelListSchema = z.object({
     z.object({
       id: z.string(),
       // OpenAI
-      shutdown_date: day,
+      shutdown_date: DaySchema,
       // Anthropic
-      retires_at: day,
+      retires_at: DaySchema,
       max_tokens: z.int().positive().optional().catch(undefined),
     }),
   ),

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import type { Form, ToolCall } from '../../roles/ports/model.ts';
-import type { Reading } from '../../roles/ports/model-provider.ts';
+import type { OutputFormat, ToolCall } from '../../roles/ports/model.ts';
+import type { ParsedReply } from '../../roles/ports/model-provider.ts';
 import { isObject, parseJson } from './json.ts';
 import { readForm } from './read-form.ts';
 
@@ -15,32 +15,39 @@ export interface ModelOutput {
   readonly isFiltered: boolean;
 }
 
-export function readOutput<T>(said: ModelOutput, form: Form<T> | undefined): Reading<T> {
-  const { text, calls, reasoning, refusal, isCut, isFiltered } = said;
-  if (refusal) return { ok: false, problem: `the model refused: ${clip(refusal)}` };
+export function readOutput<T>(output: ModelOutput, form: OutputFormat<T> | undefined): ParsedReply<T> {
+  const { text, calls, reasoning, refusal, isCut, isFiltered } = output;
+  if (refusal) return { ok: false, problem: `the model refused: ${truncateProblem(refusal)}` };
   if (isFiltered) return { ok: false, problem: 'the content filter of the server stopped the answer' };
   // The model would have continued, so the arguments of the last call are incomplete.
-  if (calls.length > 0) return isCut ? { ...CUT, text } : { ok: true, text, calls, ...(reasoning && { reasoning }) };
+  if (calls.length > 0)
+    return isCut ? { ...TRUNCATED_READING, text } : { ok: true, text, calls, ...(reasoning && { reasoning }) };
   const reading = readText(text, form);
-  // A cut answer can still be a complete object if only trailing white space is missing.
-  if (isCut && (form === undefined || !reading.ok)) return { ...CUT, text };
+  // A truncated answer can still be a complete object if only trailing white space is missing.
+  if (isCut && (form === undefined || !reading.ok)) return { ...TRUNCATED_READING, text };
   return reading;
 }
 
-const CUT = { ok: false, isCut: true, problem: 'the answer was cut off at the token limit: answer shorter' } as const;
+const TRUNCATED_READING = {
+  ok: false,
+  isCut: true,
+  problem: 'the answer was cut off at the token limit: answer shorter',
+} as const;
 
-function readText<T>(text: string, form: Form<T> | undefined): Reading<T> {
+function readText<T>(text: string, form: OutputFormat<T> | undefined): ParsedReply<T> {
   if (form === undefined) {
     return text.trim() === '' ? { ok: false, problem: 'the answer is empty' } : { ok: true, text, calls: [] };
   }
   const { value, problem } = readForm(text, form.schema);
-  return problem === undefined ? { ok: true, text, calls: [], value } : { ok: false, text, problem: clip(problem) };
+  return problem === undefined
+    ? { ok: true, text, calls: [], value }
+    : { ok: false, text, problem: truncateProblem(problem) };
 }
 
 /** Returns usable calls from whatever a server sent. One without a name is refused later, like any unknown tool. */
-export function toolCallsOf(given: readonly Readonly<Record<keyof ToolCall, unknown>>[]): ToolCall[] {
-  return given.map(({ id, name, arguments: input }, at) => {
-    const isOwnId = typeof id === 'string' && id !== '' && given.findIndex((each) => each.id === id) === at;
+export function normalizeToolCalls(rawCalls: readonly Readonly<Record<keyof ToolCall, unknown>>[]): ToolCall[] {
+  return rawCalls.map(({ id, name, arguments: input }, index) => {
+    const isOwnId = typeof id === 'string' && id !== '' && rawCalls.findIndex((each) => each.id === id) === index;
     const text = typeof input === 'string' ? input : JSON.stringify(input ?? {});
     return {
       // Mistral accepts only nine letters or digits.
@@ -52,18 +59,18 @@ export function toolCallsOf(given: readonly Readonly<Record<keyof ToolCall, unkn
 }
 
 /** Servers parse the arguments of earlier calls and fail on broken ones. The result of the call says what was wrong. */
-export function argumentsAsObject(text: string): string {
+export function ensureObjectArguments(text: string): string {
   return isObject(parseJson(text)) ? text : '{}';
 }
 
-/** Returns a whole number of tokens from a provider's figure, which may be anything. */
-export function wholeTokens(count: number | null | undefined): number {
+/** Normalizes a provider's token count, which may be anything, to a non-negative integer. */
+export function toTokenCount(count: number | null | undefined): number {
   return count !== undefined && count !== null && count > 0 ? Math.round(count) : 0;
 }
 
 /** Long enough to act on, short enough for a log line or a record. */
-const PROBLEM_CHARS = 600;
+const MAX_PROBLEM_CHARS = 600;
 
-function clip(text: string): string {
-  return text.length <= PROBLEM_CHARS ? text : `${text.slice(0, PROBLEM_CHARS)}…`;
+function truncateProblem(text: string): string {
+  return text.length <= MAX_PROBLEM_CHARS ? text : `${text.slice(0, MAX_PROBLEM_CHARS)}…`;
 }

@@ -1,18 +1,18 @@
-import { hasCode, MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
 import {
   type Completion,
+  isIdleTimeout,
   isKeyRefused,
-  isSilence,
   type ModelCall,
   type ModelProvider,
 } from '../../roles/ports/model-provider.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
-import { type ClientOptions, ModelClient } from './model-client.ts';
+import { ModelClient, type ModelClientOptions } from './model-client.ts';
 
-export interface ProviderOptions extends ClientOptions {
-  /** Consecutive failures after which the provider is paused. Default 5. */
+export interface ProviderOptions extends ModelClientOptions {
+  /** Consecutive failures that open the circuit breaker. Default 5. */
   readonly openAfter?: number;
-  /** Milliseconds until calls test whether the provider is back. Default 30 000. */
+  /** Milliseconds until the circuit breaker is half open. Default 30 000. */
   readonly halfOpenAfterMs?: number;
 }
 
@@ -22,18 +22,18 @@ export interface ProviderParts {
 
 const OPEN_AFTER_FAILURES = 5;
 const HALF_OPEN_AFTER_MS = 30_000;
-const PAUSED = 'it failed several times in a row and is paused for a while';
+const CIRCUIT_OPEN_PROBLEM = 'it failed several times in a row and is paused for a while';
 
-/** Calls any server that supports one of the protocols, unless it is down or has asked for a pause. */
+/** Calls any server that supports one of the protocols, behind a circuit breaker and the server's rate limits. */
 export class OpenAiProvider implements ModelProvider {
   readonly #options: ProviderOptions;
   readonly #runtime: ProviderParts['runtime'];
   readonly #client: ModelClient;
-  /** Monotonic time until which the provider asked for no requests, by model: each has its own limits. */
+  /** Monotonic time at which the rate limit ends, by model: each has its own limits. */
   readonly #unavailableUntil = new Map<string, number>();
-  #failuresInARow = 0;
+  #consecutiveFailures = 0;
   /** Monotonic time. */
-  #pausedUntil = 0;
+  #circuitOpenUntil = 0;
 
   constructor(options: ProviderOptions, { runtime }: ProviderParts) {
     this.#options = options;
@@ -44,25 +44,25 @@ export class OpenAiProvider implements ModelProvider {
   async complete<T>(call: ModelCall<T>): Promise<Completion<T>> {
     const { model } = call;
     const { wall, monotonic } = this.#runtime;
-    const leftMs = (this.#unavailableUntil.get(model) ?? 0) - monotonic();
+    const remainingMs = (this.#unavailableUntil.get(model) ?? 0) - monotonic();
     // Providers lower the limits of clients that do not wait.
-    if (leftMs > 0) {
-      const until = Math.ceil(wall() + leftMs);
-      throw unavailable(model, `it asked for no request until ${new Date(until).toISOString()}`, until);
+    if (remainingMs > 0) {
+      const until = Math.ceil(wall() + remainingMs);
+      throw unavailableError(model, `it asked for no request until ${new Date(until).toISOString()}`, until);
     }
-    const pausedMs = this.#pausedUntil - monotonic();
-    if (pausedMs > 0) throw unavailable(model, PAUSED, Math.ceil(wall() + pausedMs));
+    const circuitOpenMs = this.#circuitOpenUntil - monotonic();
+    if (circuitOpenMs > 0) throw unavailableError(model, CIRCUIT_OPEN_PROBLEM, Math.ceil(wall() + circuitOpenMs));
     const key = this.#options.apiKey?.state ?? {};
     try {
       const completion = await this.#client.complete(call);
       key.refusal = undefined;
-      this.#noteAnswer();
+      this.#recordSuccess();
       return completion;
     } catch (error) {
       if (isKeyRefused(error)) key.refusal = String(error.facts.problem);
-      if (!hasCode(error, 'model-unavailable')) this.#noteAnswer();
+      if (!hasCode(error, 'model-unavailable')) this.#recordSuccess();
       // One slow request says nothing about the others.
-      else if (!isSilence(error) && !call.signal.aborted) this.#noteFailure(model, error);
+      else if (!isIdleTimeout(error) && !call.signal.aborted) this.#recordFailure(model, error);
       throw error;
     }
   }
@@ -73,31 +73,32 @@ export class OpenAiProvider implements ModelProvider {
     } catch (error) {
       // The catalogue of models has the dates too.
       this.#runtime.log.debug(
-        { provider: this.#options.name, problem: messageOf(error) },
+        { provider: this.#options.name, problem: errorMessage(error) },
         'shutdown dates could not be read',
       );
       return new Map();
     }
   }
 
-  #noteAnswer(): void {
+  #recordSuccess(): void {
     const { name: provider, openAfter = OPEN_AFTER_FAILURES } = this.#options;
-    if (this.#failuresInARow >= openAfter) this.#runtime.log.info({ provider }, 'model provider is back');
-    this.#failuresInARow = 0;
-    this.#pausedUntil = 0;
+    if (this.#consecutiveFailures >= openAfter) this.#runtime.log.info({ provider }, 'model provider is back');
+    this.#consecutiveFailures = 0;
+    this.#circuitOpenUntil = 0;
   }
 
-  /** After a pause all calls go through, because a single trial may reason for minutes while the others wait. */
-  #noteFailure(model: string, { retryAt }: MeshError): void {
+  /** When half open, all calls go through, because a single trial may reason for minutes while the others wait. */
+  #recordFailure(model: string, { retryAt }: MeshError): void {
     const { name: provider, openAfter = OPEN_AFTER_FAILURES, halfOpenAfterMs = HALF_OPEN_AFTER_MS } = this.#options;
     const { log, wall, monotonic } = this.#runtime;
     if (retryAt !== undefined) this.#unavailableUntil.set(model, monotonic() + retryAt - wall());
-    this.#failuresInARow += 1;
-    if (this.#failuresInARow >= openAfter) this.#pausedUntil = monotonic() + halfOpenAfterMs;
-    if (this.#failuresInARow === openAfter) log.warn({ provider }, 'model provider paused after repeated failures');
+    this.#consecutiveFailures += 1;
+    if (this.#consecutiveFailures >= openAfter) this.#circuitOpenUntil = monotonic() + halfOpenAfterMs;
+    if (this.#consecutiveFailures === openAfter)
+      log.warn({ provider }, 'model provider paused after repeated failures');
   }
 }
 
-function unavailable(model: string, problem: string, retryAt: number): MeshError {
+function unavailableError(model: string, problem: string, retryAt: number): MeshError {
   return new MeshError('model-unavailable', { model, problem }, { retryAt });
 }

@@ -1,4 +1,4 @@
-import type { Form } from '../../roles/ports/model.ts';
+import type { OutputFormat } from '../../roles/ports/model.ts';
 import type { Completion, ModelCall } from '../../roles/ports/model-provider.ts';
 import type { Config } from '../config/config.ts';
 import type { JsonObject } from './json.ts';
@@ -7,9 +7,9 @@ export type ProtocolName = NonNullable<Config['model']['protocol']>;
 
 /** Parts of a request that some servers or models refuse. Each can be omitted or expressed differently. */
 export type OptionalPart =
-  /** Chat completions; the model is then asked by responses. */
+  /** Chat completions; the fallback is the Responses protocol. */
   | 'chat'
-  /** A protocol that was guessed, not configured; the model is then asked by chat completions. */
+  /** A protocol that was guessed, not configured; the fallback is chat completions. */
   | 'protocol'
   | 'stream'
   /** The request to report the usage at the end of a stream. */
@@ -36,22 +36,22 @@ export type OptionalPart =
 export interface Protocol {
   /** Path below the provider's address. */
   readonly path: string;
-  body(call: ModelCall, terms: Terms): JsonObject;
+  body(call: ModelCall, terms: RequestTerms): JsonObject;
   assembler(): Assembler;
   /** Reads the complete response of a server, whatever it contains. */
-  read<T>(response: unknown, form?: Form<T>): Completion<T>;
+  read<T>(response: unknown, form?: OutputFormat<T>): Completion<T>;
 }
 
-/** Puts the events of one stream together. */
+/** Assembles the events of one stream into a response. */
 export interface Assembler {
   add(event: JsonObject): void;
   /** What has arrived so far, as the server would have sent it without streaming. */
   readonly response: unknown;
-  /** `answered`: the answer is whole, but its usage may follow. `ended`: nothing follows. */
+  /** `answered`: the answer is complete, but its usage may follow. `ended`: nothing follows. */
   readonly state: 'open' | 'answered' | 'ended';
 }
 
-export interface Terms {
+export interface RequestTerms {
   /** Parts that this model has refused. */
   readonly without: ReadonlySet<OptionalPart>;
   /** Whether this is the provider's own server, not a compatible one. */

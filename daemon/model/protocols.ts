@@ -1,6 +1,6 @@
 import type { Config } from '../config/config.ts';
-import { isOwnServer } from '../config/sections/model-defaults.ts';
-import { urlOf } from './addresses.ts';
+import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
+import { buildProviderUrl } from './addresses.ts';
 import { CHAT } from './chat.ts';
 import { MESSAGES } from './messages.ts';
 import type { Protocol, ProtocolName } from './protocol.ts';
@@ -15,14 +15,20 @@ export const PROTOCOLS: Readonly<Record<ProtocolName, Protocol>> = {
 type Provider = Pick<Config['model'], 'provider' | 'baseUrl' | 'protocol'>;
 
 /** The preferred protocol at each provider's own address. */
-const PREFERRED: Readonly<Record<Provider['provider'], ProtocolName>> = { openai: 'responses', anthropic: 'messages' };
+const PREFERRED_PROTOCOLS: Readonly<Record<Provider['provider'], ProtocolName>> = {
+  openai: 'responses',
+  anthropic: 'messages',
+};
 
-/** Returns the protocol that the configuration names or implies; undefined for another's server. */
-export function statedProtocolOf(provider: Provider): ProtocolName | undefined {
-  return provider.protocol ?? (isOwnServer(provider) ? PREFERRED[provider.provider] : undefined);
+/** Returns the protocol that the configuration names or implies; undefined for a third-party server. */
+export function getConfiguredProtocol(provider: Provider): ProtocolName | undefined {
+  return provider.protocol ?? (isOfficialEndpoint(provider) ? PREFERRED_PROTOCOLS[provider.provider] : undefined);
 }
 
 /** Bedrock and Azure serve Anthropic's protocol below a path of its own. Other servers support chat completions. */
-export function protocolOf(provider: Provider): ProtocolName {
-  return statedProtocolOf(provider) ?? (urlOf(provider, '').pathname.endsWith('/anthropic/v1') ? 'messages' : 'chat');
+export function resolveProtocol(provider: Provider): ProtocolName {
+  return (
+    getConfiguredProtocol(provider) ??
+    (buildProviderUrl(provider, '').pathname.endsWith('/anthropic/v1') ? 'messages' : 'chat')
+  );
 }

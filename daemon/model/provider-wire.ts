@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import type { ReadableStream } from 'node:stream/web';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
-import { silenceError } from '../../roles/ports/model-provider.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
+import { idleTimeoutError } from '../../roles/ports/model-provider.ts';
 import {
   type ModelWire,
   type ProviderRequest,
@@ -10,9 +10,9 @@ import {
   type WireReply,
 } from '../../roles/ports/run-models.ts';
 import type { Config } from '../config/config.ts';
-import { isOwnServer } from '../config/sections/model-defaults.ts';
-import { urlOf } from './addresses.ts';
-import { capAnswer } from './answer-cap.ts';
+import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
+import { buildProviderUrl } from './addresses.ts';
+import { capOutputTokens } from './answer-cap.ts';
 import type { JsonObject } from './json.ts';
 import { WatchedRequest } from './watched-request.ts';
 
@@ -23,7 +23,7 @@ export interface WireProvider extends Pick<Config['model'], 'provider'> {
 }
 
 /** Protocols that each provider supports at its own address. */
-const SUPPORTED: Readonly<Record<WireProvider['provider'], readonly WirePath[]>> = {
+const SUPPORTED_PROTOCOLS: Readonly<Record<WireProvider['provider'], readonly WirePath[]>> = {
   openai: ['chat', 'responses'],
   anthropic: ['messages', 'count', 'chat'],
 };
@@ -34,7 +34,7 @@ export const ANTHROPIC_VERSION = '2023-06-01';
  */
 const FORWARDED_HEADERS =
   /^(content-type|retry-after(-ms)?|x-should-retry|(x-)?request-id|x-ratelimit-.*|anthropic-.*)$/;
-const PROBLEM_CHARS = 300;
+const MAX_PROBLEM_CHARS = 300;
 
 /** Forwards requests to the providers with the node's key. Requests are not translated between protocols. */
 export class ProviderWire implements ModelWire {
@@ -46,23 +46,27 @@ export class ProviderWire implements ModelWire {
 
   speaks(name: string, protocol: WirePath): boolean {
     const provider = this.#providers.get(name);
-    return provider !== undefined && (!isOwnServer(provider) || SUPPORTED[provider.provider].includes(protocol));
+    return (
+      provider !== undefined &&
+      (!isOfficialEndpoint(provider) || SUPPORTED_PROTOCOLS[provider.provider].includes(protocol))
+    );
   }
 
   async send(name: string, request: ProviderRequest): Promise<WireReply> {
     const { protocol, answerTokens } = request;
     const provider = this.#providers.get(name);
     if (provider === undefined) throw new TypeError(`there is no provider ${name}`);
-    const isOpenAi = provider.provider === 'openai' && isOwnServer(provider);
-    const body = answerTokens === undefined ? request.body : capAnswer(protocol, request.body, answerTokens, isOpenAi);
+    const isOpenAi = provider.provider === 'openai' && isOfficialEndpoint(provider);
+    const body =
+      answerTokens === undefined ? request.body : capOutputTokens(protocol, request.body, answerTokens, isOpenAi);
     const model = String(body.model);
     const key = provider.apiKey?.state ?? {};
     const response = await post(provider, request, body);
     if (response.ok) key.refusal = undefined;
     if (response.status === 401) key.refusal = 'it answered 401';
     if (response.status === 404 || response.status === 405) {
-      const said = (await response.text()).replaceAll(/\s+/g, ' ').slice(0, PROBLEM_CHARS);
-      const problem = `its provider ${name} answers ${response.status}: ${said}`;
+      const detail = (await response.text()).replaceAll(/\s+/g, ' ').slice(0, MAX_PROBLEM_CHARS);
+      const problem = `its provider ${name} answers ${response.status}: ${detail}`;
       throw new MeshError('model-unknown', { model, path: `/v1${WIRE_PATHS[protocol]}`, problem });
     }
     return {
@@ -78,37 +82,42 @@ async function post(provider: WireProvider, request: ProviderRequest, body: Json
   const { protocol, timeoutMs } = request;
   const model = String(body.model);
   const version = isAnthropic(protocol) ? { 'anthropic-version': ANTHROPIC_VERSION } : {};
-  const headers = { ...version, ...request.headers, ...keyOf(provider, protocol), 'content-type': 'application/json' };
+  const headers = {
+    ...version,
+    ...request.headers,
+    ...buildProviderAuth(provider, protocol),
+    'content-type': 'application/json',
+  };
   // Redirects are refused, so that a key is sent only to the address that it belongs to.
   const init = { method: 'POST', headers, body: JSON.stringify(body), redirect: 'error' } as const;
   const watched = new WatchedRequest(request);
-  const { stream_options: streamOptions, ...plain } = body;
+  const { stream_options: streamOptions, ...bodyWithoutOptions } = body;
   try {
-    const response = await watched.fetch(urlOf(provider, WIRE_PATHS[protocol]), init);
+    const response = await watched.fetch(buildProviderUrl(provider, WIRE_PATHS[protocol]), init);
     if (streamOptions === undefined || (response.status !== 400 && response.status !== 422)) return response;
     // The gateway asks for the usage, which not every server allows.
     const error = await response.text();
     if (!error.includes('stream_options')) return new Response(error, response);
   } catch (error) {
-    if (watched.isSilent) throw silenceError({ model }, timeoutMs);
+    if (watched.isSilent) throw idleTimeoutError({ model }, timeoutMs);
     // fetch names the actual reason only in the cause.
     const reason = error instanceof Error && error.cause !== undefined ? error.cause : error;
     throw new MeshError(
       'model-unavailable',
-      { model, problem: `no connection: ${messageOf(reason)}` },
+      { model, problem: `no connection: ${errorMessage(reason)}` },
       { cause: error },
     );
   }
-  return post(provider, request, plain);
+  return post(provider, request, bodyWithoutOptions);
 }
 
-function keyOf({ apiKey }: WireProvider, protocol: WirePath): Record<string, string> {
-  return apiKey === undefined ? {} : keyHeader(apiKey.reveal(), isAnthropic(protocol));
+function buildProviderAuth({ apiKey }: WireProvider, protocol: WirePath): Record<string, string> {
+  return apiKey === undefined ? {} : buildAuthHeader(apiKey.reveal(), isAnthropic(protocol));
 }
 
-/** @param isOfAnthropic whether the request has the form of Anthropic's own API */
-export function keyHeader(key: string, isOfAnthropic: boolean): Record<string, string> {
-  return isOfAnthropic ? { 'x-api-key': key } : { authorization: `Bearer ${key}` };
+/** @param isAnthropicApi whether the request has the form of Anthropic's own API */
+export function buildAuthHeader(key: string, isAnthropicApi: boolean): Record<string, string> {
+  return isAnthropicApi ? { 'x-api-key': key } : { authorization: `Bearer ${key}` };
 }
 
 function isAnthropic(protocol: WirePath): boolean {

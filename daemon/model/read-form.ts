@@ -8,30 +8,32 @@ export type FormReading<T> =
 /** Reads the JSON in an answer, even if the model put it into a code fence or wrote text before it. */
 export function readForm<T>(text: string, schema: z.ZodType<T>): FormReading<T> {
   const json =
-    parseJson(text) ?? parseJson(objectIn(text)) ?? parseJson(objectIn(text.slice(text.lastIndexOf('```json\n'))));
+    parseJson(text) ??
+    parseJson(extractJsonObject(text)) ??
+    parseJson(extractJsonObject(text.slice(text.lastIndexOf('```json\n'))));
   if (json === undefined) return { problem: 'the answer is not JSON' };
   const asIs = schema.safeParse(json);
   if (asIs.success) return { value: asIs.data };
   const present = withoutNulls(json);
   const parsed = schema.safeParse(present);
   if (parsed.success) return { value: parsed.data };
-  for (const issue of parsed.error.issues) correctSlip(present, issue);
+  for (const issue of parsed.error.issues) coerceInvalidField(present, issue);
   const corrected = schema.safeParse(present);
   return corrected.success ? { value: corrected.data } : { problem: z.prettifyError(parsed.error) };
 }
 
-function objectIn(text: string): string {
+function extractJsonObject(text: string): string {
   return text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1);
 }
 
 /** What models write for "none". */
 const PLACEHOLDERS: ReadonlySet<unknown> = new Set([0, -1, '', '0']);
 
-/** Corrects a refused property whose meaning is beyond doubt, such as `line: 0`, `line: "12"` or `severity: "High"`. */
-function correctSlip(root: unknown, issue: z.core.$ZodIssue): void {
+/** Coerces an invalid property whose meaning is unambiguous, such as `line: 0`, `line: "12"` or `severity: "High"`. */
+function coerceInvalidField(root: unknown, issue: z.core.$ZodIssue): void {
   const name = issue.path.at(-1);
   if (typeof name !== 'string') return;
-  const owner = asObject(issue.path.slice(0, -1).reduce((at, key) => Object(at)[key], root));
+  const owner = asObject(issue.path.slice(0, -1).reduce((node, key) => Object(node)[key], root));
   const value = owner[name];
   if (PLACEHOLDERS.has(value)) Reflect.deleteProperty(owner, name);
   else if (typeof value !== 'string') return;

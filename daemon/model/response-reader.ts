@@ -1,13 +1,13 @@
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/model-provider.ts';
 import { asList, asObject, isObject, parseJson } from './json.ts';
 import type { Assembler, Protocol } from './protocol.ts';
-import { errorIn } from './server-errors.ts';
-import { eventsOrBody } from './server-events.ts';
+import { extractServerError } from './server-errors.ts';
+import { readEventsOrBody } from './server-events.ts';
 
-/** As in most text and code. */
+/** Typical of most text and code. */
 const BYTES_PER_TOKEN = 3;
 
-/** Reads one response, streamed or not, and knows what it has cost if it does not end well. */
+/** Reads one response, streamed or not, and tracks its token usage in case it fails. */
 export class ResponseReader<T> {
   readonly #protocol: Protocol;
   readonly #call: ModelCall<T>;
@@ -23,8 +23,8 @@ export class ResponseReader<T> {
   /** @throws APIError for an error in the body; any other error if the answer broke off */
   async read({ body, headers }: Response): Promise<Completion<T>> {
     const assembler = this.#assembler;
-    for await (const part of eventsOrBody(body ?? ReadableStream.from([]))) {
-      if ('body' in part) return this.#readWhole(parseJson(part.body), headers);
+    for await (const part of readEventsOrBody(body ?? ReadableStream.from([]))) {
+      if ('body' in part) return this.#readUnstreamed(parseJson(part.body), headers);
       if (part.event.trim() === '[DONE]') break;
       this.#add(part.event, headers);
       if (assembler.state === 'ended') break;
@@ -51,12 +51,12 @@ export class ResponseReader<T> {
     };
   }
 
-  #readWhole(json: unknown, headers: Headers): Completion<T> {
+  #readUnstreamed(json: unknown, headers: Headers): Completion<T> {
     if (json === undefined) return { reading: { ok: false, problem: 'the response is not JSON' } };
-    const error = errorIn(json, headers);
+    const error = extractServerError(json, headers);
     if (error !== undefined) throw error;
     const { choices } = asObject(json);
-    // Routers answer so while no provider behind them does.
+    // Routers respond like this while no provider behind them is available.
     if (choices === null || (Array.isArray(choices) && choices.length === 0)) throw new Error('it has no choices');
     return this.#protocol.read(json, this.#call.form);
   }
@@ -68,15 +68,18 @@ export class ResponseReader<T> {
     if (json === undefined) throw new Error('an event of the stream is not JSON');
     const event = asObject(json);
     this.#assembler.add(event);
-    this.#outputBytes += bytesIn(event.delta ?? asObject(asList(event.choices)[0]).delta);
-    const error = errorIn(json, headers);
+    this.#outputBytes += countDeltaBytes(event.delta ?? asObject(asList(event.choices)[0]).delta);
+    const error = extractServerError(json, headers);
     if (error !== undefined) throw error;
   }
 }
 
 /** Counts the text in a delta of any protocol. */
-function bytesIn(delta: unknown): number {
+function countDeltaBytes(delta: unknown): number {
   if (typeof delta === 'string') return Buffer.byteLength(delta);
   const { type: _, role: __, ...texts } = asObject(delta);
-  return (isObject(delta) ? Object.values(texts) : asList(delta)).reduce<number>((sum, each) => sum + bytesIn(each), 0);
+  return (isObject(delta) ? Object.values(texts) : asList(delta)).reduce<number>(
+    (sum, each) => sum + countDeltaBytes(each),
+    0,
+  );
 }

@@ -1,13 +1,13 @@
 import type { FunctionTool, ResponseCreateParamsBase, ResponseInputItem } from 'openai/resources/responses/responses';
 import * as z from 'zod';
-import type { Form, Message, ToolSpec } from '../../roles/ports/model.ts';
+import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/model-provider.ts';
-import { isOfChat } from './chat-message.ts';
-import { withFormInWords } from './form-in-words.ts';
-import { argumentsAsObject, readOutput, toolCallsOf, wholeTokens } from './model-output.ts';
-import type { Protocol, Terms } from './protocol.ts';
+import { isChatReasoning } from './chat-message.ts';
+import { withFormInPrompt } from './form-in-words.ts';
+import { ensureObjectArguments, normalizeToolCalls, readOutput, toTokenCount } from './model-output.ts';
+import type { Protocol, RequestTerms } from './protocol.ts';
 import { ResponsesAssembler } from './responses-stream.ts';
-import { strictSchemaOf } from './strict-schema.ts';
+import { toStrictSchema } from './strict-schema.ts';
 
 /**
  * The Responses protocol, the only one in which OpenAI's current models reason and call tools. The provider stores
@@ -15,13 +15,13 @@ import { strictSchemaOf } from './strict-schema.ts';
  */
 export const RESPONSES: Protocol = {
   path: '/responses',
-  body,
+  body: buildBody,
   assembler: () => new ResponsesAssembler(),
-  read,
+  read: readCompletion,
 };
 
-function body(given: ModelCall, { without }: Terms): Record<string, unknown> {
-  const call = without.has('form') ? withFormInWords(given) : given;
+function buildBody(original: ModelCall, { without }: RequestTerms): Record<string, unknown> {
+  const call = without.has('form') ? withFormInPrompt(original) : original;
   const { model, maxTokens, temperature, effort, messages, tools = [], toolChoice, form } = call;
   return {
     model,
@@ -32,38 +32,38 @@ function body(given: ModelCall, { without }: Terms): Record<string, unknown> {
     ...(!without.has('encrypted') && { include: ['reasoning.encrypted_content'] }),
     max_output_tokens: maxTokens,
     ...(tools.length > 0 && {
-      tools: tools.map(toolParameter),
+      tools: tools.map(toToolParam),
       ...(toolChoice && !without.has('choice') && { tool_choice: toolChoice }),
     }),
-    ...(form && !without.has('form') && { text: { format: formatOf(form) } }),
+    ...(form && !without.has('form') && { text: { format: toTextFormat(form) } }),
     ...(temperature !== undefined && !without.has('temperature') && { temperature }),
     ...(effort !== undefined && !without.has('effort') && { reasoning: { effort } }),
     ...(!without.has('stream') && { stream: true }),
   } satisfies ResponseCreateParamsBase;
 }
 
-function toItems(message: Message, isForgetful: boolean): ResponseInputItem[] {
+function toItems(message: Message, omitsReasoning: boolean): ResponseInputItem[] {
   if (message.role === 'tool') {
     return [{ type: 'function_call_output', call_id: message.callId, output: message.text }];
   }
   if (message.role !== 'assistant') return [{ role: message.role, content: message.text }];
   const { text, calls = [], reasoning } = message;
   // All output items are sent back in their original order.
-  if (reasoning !== undefined && !isForgetful && !isOfChat(reasoning.items))
+  if (reasoning !== undefined && !omitsReasoning && !isChatReasoning(reasoning.items))
     return reasoning.items as ResponseInputItem[];
-  const called = calls.map(({ id, name, arguments: asked }): ResponseInputItem => {
-    return { type: 'function_call', call_id: id, name, arguments: argumentsAsObject(asked) };
+  const callItems = calls.map(({ id, name, arguments: args }): ResponseInputItem => {
+    return { type: 'function_call', call_id: id, name, arguments: ensureObjectArguments(args) };
   });
-  return [...(text === '' ? [] : [{ role: 'assistant', content: text } as const]), ...called];
+  return [...(text === '' ? [] : [{ role: 'assistant', content: text } as const]), ...callItems];
 }
 
 /** Tool schemas have optional properties, which the strict mode does not allow; strict is the default here. */
-function toolParameter({ name, description, parameters }: ToolSpec): FunctionTool {
+function toToolParam({ name, description, parameters }: ToolSpec): FunctionTool {
   return { type: 'function', name, description, parameters: { ...parameters }, strict: false };
 }
 
-function formatOf({ name, schema }: Form<unknown>) {
-  return { type: 'json_schema', name, strict: true, schema: strictSchemaOf(schema) } as const;
+function toTextFormat({ name, schema }: OutputFormat<unknown>) {
+  return { type: 'json_schema', name, strict: true, schema: toStrictSchema(schema) } as const;
 }
 
 const CallSchema = z.object({
@@ -98,27 +98,28 @@ const ResponseSchema = z.object({
     .catch(undefined),
 });
 
-function read<T>(response: unknown, form?: Form<T>): Completion<T> {
+function readCompletion<T>(response: unknown, form?: OutputFormat<T>): Completion<T> {
   const parsed = ResponseSchema.safeParse(response);
   const items = z.array(ItemSchema).safeParse(parsed.data?.output);
   if (!parsed.success || !items.success)
     return { reading: { ok: false, problem: 'the response is not a response of a model' } };
   const { output, usage, model, status, incomplete_details: incomplete } = parsed.data;
   const messages = items.data.filter((item) => 'content' in item);
-  const given = items.data.flatMap((item) =>
+  const rawCalls = items.data.flatMap((item) =>
     'name' in item ? [{ id: item.call_id, name: item.name, arguments: item.arguments }] : [],
   );
-  const calls = toolCallsOf(given);
+  const calls = normalizeToolCalls(rawCalls);
   // Commentary may have the form of an answer, but only announces what the model is about to do.
   const answers = messages.filter(({ phase }) => phase !== 'commentary');
-  const shown = calls.length > 0 ? messages : answers.slice(form === undefined ? 0 : -1);
+  const visible = calls.length > 0 ? messages : answers.slice(form === undefined ? 0 : -1);
   const isReplayable = calls.every(
-    ({ id, arguments: text }, at) => id === given[at]?.id && argumentsAsObject(text) === given[at]?.arguments,
+    ({ id, arguments: text }, index) =>
+      id === rawCalls[index]?.id && ensureObjectArguments(text) === rawCalls[index]?.arguments,
   );
   const hasState = items.data.some(({ type }) => type === 'reasoning') || messages.some(({ phase }) => phase);
   const isFiltered = incomplete?.reason === 'content_filter';
-  const said = {
-    text: shown.flatMap(({ content }) => content.map(({ text = '' }) => text)).join(''),
+  const modelOutput = {
+    text: visible.flatMap(({ content }) => content.map(({ text = '' }) => text)).join(''),
     calls,
     ...(isReplayable && hasState && { reasoning: output }),
     refusal: messages.flatMap(({ content }) => content).find(({ refusal }) => refusal)?.refusal,
@@ -127,18 +128,18 @@ function read<T>(response: unknown, form?: Form<T>): Completion<T> {
     isFiltered,
   };
   return {
-    reading: readOutput(said, form),
+    reading: readOutput(modelOutput, form),
     ...(model !== undefined && { model }),
-    ...(usage && { tokens: countsOf(usage) }),
+    ...(usage && { tokens: toTokenCounts(usage) }),
   };
 }
 
-function countsOf(usage: NonNullable<z.infer<typeof ResponseSchema>['usage']>): TokenCounts {
+function toTokenCounts(usage: NonNullable<z.infer<typeof ResponseSchema>['usage']>): TokenCounts {
   const { input_tokens, output_tokens, input_tokens_details: details } = usage;
   return {
-    promptTokens: wholeTokens(input_tokens),
-    completionTokens: wholeTokens(output_tokens),
-    cachedTokens: wholeTokens(details?.cached_tokens),
-    ...(details?.cache_write_tokens && { cacheWriteTokens: wholeTokens(details.cache_write_tokens) }),
+    promptTokens: toTokenCount(input_tokens),
+    completionTokens: toTokenCount(output_tokens),
+    cachedTokens: toTokenCount(details?.cached_tokens),
+    ...(details?.cache_write_tokens && { cacheWriteTokens: toTokenCount(details.cache_write_tokens) }),
   };
 }

@@ -5,23 +5,25 @@ const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000,
  * For example `x-ratelimit-reset-tokens` of OpenAI or `anthropic-ratelimit-input-tokens-reset` of Anthropic. The header
  * for the remaining amount has `remaining` instead of `reset`.
  */
-const RESET = /^(x|anthropic)-ratelimit-.*\breset\b/;
+const RESET_HEADER = /^(x|anthropic)-ratelimit-.*\breset\b/;
 
 /**
  * Returns the wall time from which a provider accepts requests again. Without a `retry-after`, this is the latest reset
  * of the limits that are used up.
  * https://developers.openai.com/api/docs/guides/rate-limits, https://platform.claude.com/docs/en/api/rate-limits
  */
-export function retryAtOf(headers: Headers | undefined, now: number): number | undefined {
+export function parseRetryAt(headers: Headers | undefined, now: number): number | undefined {
   if (headers === undefined) return undefined;
   const ms = Number(headers.get('retry-after-ms') ?? Number.NaN);
   if (ms >= 0) return now + ms;
-  const after = headers.get('retry-after');
-  const said = after === null ? undefined : parseTime(/^[\d.]+$/.test(after) ? `${after}s` : after, now);
-  if (said !== undefined) return said;
+  const retryAfter = headers.get('retry-after');
+  const retryAt =
+    retryAfter === null ? undefined : parseTime(/^[\d.]+$/.test(retryAfter) ? `${retryAfter}s` : retryAfter, now);
+  if (retryAt !== undefined) return retryAt;
   const times = [...headers].flatMap(([name, value]) => {
-    const isUsedUp = RESET.test(name) && Number(headers.get(name.replace('reset', 'remaining')) ?? Number.NaN) === 0;
-    return isUsedUp ? (parseTime(value, now) ?? []) : [];
+    const isExhausted =
+      RESET_HEADER.test(name) && Number(headers.get(name.replace('reset', 'remaining')) ?? Number.NaN) === 0;
+    return isExhausted ? (parseTime(value, now) ?? []) : [];
   });
   return times.length === 0 ? undefined : Math.max(...times);
 }

@@ -4,7 +4,7 @@ import { asList, asObject, isObject, type JsonObject } from './json.ts';
 export type ServerError = InstanceType<typeof APIError>;
 
 /** Statuses of errors that come in the body of a 200, by their code or type. Any other is a fault of the server. */
-const STATUSES: readonly (readonly [RegExp, number])[] = [
+const STATUS_BY_CODE: readonly (readonly [RegExp, number])[] = [
   [/rate_limit|insufficient_quota/, 429],
   [/overloaded/, 529],
   [/authentication/, 401],
@@ -13,14 +13,14 @@ const STATUSES: readonly (readonly [RegExp, number])[] = [
 ];
 
 /** Finish reasons by which OpenRouter and DeepSeek report that they gave up. */
-const FAILED: ReadonlySet<unknown> = new Set(['error', 'insufficient_system_resource']);
+const FAILED_FINISH_REASONS: ReadonlySet<unknown> = new Set(['error', 'insufficient_system_resource']);
 
 /** Returns the error in a response with status 200, or in an event of its stream. */
-export function errorIn(json: unknown, headers: Headers): ServerError | undefined {
+export function extractServerError(json: unknown, headers: Headers): ServerError | undefined {
   const found = findError(asObject(asList(json)[0] ?? json));
   if (!found) return undefined;
   const error = isObject(found) ? found : { message: String(found) };
-  return new APIError(statusOf(error), error, undefined, headers);
+  return new APIError(inferStatus(error), error, undefined, headers);
 }
 
 function findError(body: JsonObject): unknown {
@@ -29,13 +29,13 @@ function findError(body: JsonObject): unknown {
   if (body.type === 'error' || body.object === 'error') return body;
   if (response.status === 'failed' || response.status === 'cancelled') return `the response has ${response.status}`;
   const { error, finish_reason: reason } = asObject(asList(body.choices)[0]);
-  return error || (FAILED.has(reason) && `the answer ended with ${reason}`);
+  return error || (FAILED_FINISH_REASONS.has(reason) && `the answer ended with ${reason}`);
 }
 
-function statusOf({ code, type }: JsonObject): number {
+function inferStatus({ code, type }: JsonObject): number {
   const status = Number(code);
   if (status >= 400 && status < 600) return status;
-  return STATUSES.find(([pattern]) => pattern.test(`${code} ${type}`))?.[1] ?? 500;
+  return STATUS_BY_CODE.find(([pattern]) => pattern.test(`${code} ${type}`))?.[1] ?? 500;
 }
 
 /**
@@ -52,8 +52,8 @@ export function isPaymentRequired(error: unknown): boolean {
 /** Enough for any explanation. Some servers append the whole request. */
 const MAX_ERROR_CHARS = 4_096;
 
-/** Returns what the server says, including the words of the provider behind OpenRouter. */
-export function wordsOf({ message, error }: ServerError): string {
+/** Returns the server's error text, including that of the provider behind OpenRouter. */
+export function getErrorText({ message, error }: ServerError): string {
   const { raw = '' } = asObject(asObject(error).metadata);
   return `${message} ${typeof raw === 'string' ? raw : JSON.stringify(raw)}`.slice(0, MAX_ERROR_CHARS);
 }

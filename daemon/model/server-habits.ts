@@ -1,15 +1,15 @@
 import type { ContextOverflow } from '../../roles/ports/model-provider.ts';
 import { asObject } from './json.ts';
 import type { OptionalPart, ProtocolName } from './protocol.ts';
-import { type ServerError, wordsOf } from './server-errors.ts';
+import { getErrorText, type ServerError } from './server-errors.ts';
 
 /** A way in which servers refuse a part of a request. */
-interface Refusal {
+interface RefusalPattern {
   readonly part: OptionalPart;
   /** Matches the parameter that the error names, or else its message. */
-  readonly names?: RegExp;
+  readonly parameter?: RegExp;
   /** Matches the message, whichever parameter the error names. */
-  readonly says?: RegExp;
+  readonly message?: RegExp;
   readonly unless?: RegExp;
   /** Default: all. */
   readonly protocols?: readonly ProtocolName[];
@@ -24,72 +24,72 @@ const MESSAGES = ['messages'] as const;
 /** Distinguishes a limit that is too high from an unknown parameter. */
 const TOO_HIGH = /too large|too high|too many|at most|maximum|exceed|less than|greater than/i;
 
-/** What servers refuse, in the order in which it is given up. */
-const REFUSALS: readonly Refusal[] = [
-  // OpenAI's models at Azure and behind gateways reason beside tools only there.
-  { part: 'chat', protocols: CHAT, says: /\/v1\/responses\b/ },
+/** Parts that servers reject, in the order in which they are dropped. */
+const REFUSAL_PATTERNS: readonly RefusalPattern[] = [
+  // OpenAI's models at Azure and behind gateways combine reasoning with tools only in the Responses protocol.
+  { part: 'chat', protocols: CHAT, message: /\/v1\/responses\b/ },
   // Ollama, vLLM, llama.cpp, OpenRouter
   {
     part: 'tools',
     statuses: [400, 404, 422, 500],
-    says: /not support (tools|function calling)|--enable-auto-tool-choice|tools param requires|support tool use/i,
+    message: /not support (tools|function calling)|--enable-auto-tool-choice|tools param requires|support tool use/i,
   },
   // Older llama.cpp
-  { part: 'stream', statuses: [500], says: /tools with stream/ },
+  { part: 'stream', statuses: [500], message: /tools with stream/ },
   // Mistral, older Azure
-  { part: 'usage', protocols: CHAT, says: /\bstream_options\b|\binclude_usage\b/ },
-  { part: 'stream', names: /\bstream(ing)?\b/i },
-  { part: 'temperature', names: /\btemperature\b/ },
+  { part: 'usage', protocols: CHAT, message: /\bstream_options\b|\binclude_usage\b/ },
+  { part: 'stream', parameter: /\bstream(ing)?\b/i },
+  { part: 'temperature', parameter: /\btemperature\b/ },
 
   // Gemini 2.5 calls the form a mime type.
-  { part: 'form', protocols: CHAT, names: /\bresponse_format\b|response mime type/ },
-  { part: 'limit', protocols: CHAT, names: /\bmax_(completion_)?tokens\b/, unless: TOO_HIGH },
-  { part: 'effort', protocols: CHAT, names: /\breasoning_effort\b|not support thinking/ },
-  { part: 'no effort', protocols: CHAT, names: /\breasoning_effort\b|not support thinking/ },
+  { part: 'form', protocols: CHAT, parameter: /\bresponse_format\b|response mime type/ },
+  { part: 'limit', protocols: CHAT, parameter: /\bmax_(completion_)?tokens\b/, unless: TOO_HIGH },
+  { part: 'effort', protocols: CHAT, parameter: /\breasoning_effort\b|not support thinking/ },
+  { part: 'no effort', protocols: CHAT, parameter: /\breasoning_effort\b|not support thinking/ },
 
-  { part: 'form', protocols: RESPONSES, names: /\btext\.format\b/ },
-  { part: 'effort', protocols: RESPONSES, names: /\breasoning\.effort\b/ },
-  { part: 'encrypted', protocols: RESPONSES, names: /\binclude\b|encrypted content is not supported/i },
+  { part: 'form', protocols: RESPONSES, parameter: /\btext\.format\b/ },
+  { part: 'effort', protocols: RESPONSES, parameter: /\breasoning\.effort\b/ },
+  { part: 'encrypted', protocols: RESPONSES, parameter: /\binclude\b|encrypted content is not supported/i },
 
   // Bedrock knows `output_config` only for some models.
-  { part: 'form', protocols: MESSAGES, names: /\boutput_config(\.format\b|:)|\boutput_format\b|\bschema\b/ },
-  { part: 'effort', protocols: MESSAGES, names: /\beffort\b|\boutput_config:/ },
-  { part: 'cache', protocols: MESSAGES, names: /\bcache_control\b/ },
+  { part: 'form', protocols: MESSAGES, parameter: /\boutput_config(\.format\b|:)|\boutput_format\b|\bschema\b/ },
+  { part: 'effort', protocols: MESSAGES, parameter: /\beffort\b|\boutput_config:/ },
+  { part: 'cache', protocols: MESSAGES, parameter: /\bcache_control\b/ },
 
-  { part: 'choice', names: /\btool_choice\b/ },
+  { part: 'choice', parameter: /\btool_choice\b/ },
 
   // A shortened transcript no longer matches its reasoning: platform.claude.com, preserved thinking.
-  { part: 'reasoning', protocols: MESSAGES, names: /\bthinking\b|\bsignature\b/ },
+  { part: 'reasoning', protocols: MESSAGES, parameter: /\bthinking\b|\bsignature\b/ },
   {
     part: 'reasoning',
     protocols: RESPONSES,
-    says: /\bencrypted[_ ]content\b|\breasoning\b.*\bitem\b|\bitem\b.*\breasoning\b/i,
+    message: /\bencrypted[_ ]content\b|\breasoning\b.*\bitem\b|\bitem\b.*\breasoning\b/i,
   },
   // Gemini 3 and DeepSeek refuse calls without their reasoning, such as those of another model.
   {
     part: 'calls',
     protocols: CHAT,
-    says: /thought[_ ]signature|reasoning_content\b.*\bback\b|missing.*reasoning_content/i,
+    message: /thought[_ ]signature|reasoning_content\b.*\bback\b|missing.*reasoning_content/i,
   },
-  // Others refuse the fields that they sent, each in its own words.
-  { part: 'reasoning', protocols: CHAT, says: /./ },
+  // Others reject the fields that they sent, each with its own message.
+  { part: 'reasoning', protocols: CHAT, message: /./ },
 
   // Not every gateway serves the protocol that was guessed.
-  { part: 'protocol', protocols: RESPONSES, statuses: [400, 403, 404, 405, 501], says: /./ },
-  { part: 'protocol', protocols: MESSAGES, statuses: [404, 405, 501], says: /./, unless: /\bmodel\b/ },
+  { part: 'protocol', protocols: RESPONSES, statuses: [400, 403, 404, 405, 501], message: /./ },
+  { part: 'protocol', protocols: MESSAGES, statuses: [404, 405, 501], message: /./, unless: /\bmodel\b/ },
 ];
 
 /** Returns the parts of a request that an error may be about, the most likely first. */
-export function refusedParts(error: ServerError, protocol: ProtocolName): OptionalPart[] {
-  const words = wordsOf(error);
-  return REFUSALS.filter(({ names, says, unless, protocols = [protocol], statuses = [400, 422] }) => {
-    if (!protocols.includes(protocol) || !statuses.includes(error.status ?? 0) || unless?.test(words)) return false;
-    return names?.test(error.param || words) || says?.test(words);
+export function findRefusedParts(error: ServerError, protocol: ProtocolName): OptionalPart[] {
+  const errorText = getErrorText(error);
+  return REFUSAL_PATTERNS.filter(({ parameter, message, unless, protocols = [protocol], statuses = [400, 422] }) => {
+    if (!protocols.includes(protocol) || !statuses.includes(error.status ?? 0) || unless?.test(errorText)) return false;
+    return parameter?.test(error.param || errorText) || message?.test(errorText);
   }).map(({ part }) => part);
 }
 
 /** How servers say that a prompt is too long. The group is the size of the context; patterns with one come first. */
-const OVERFLOWS: readonly RegExp[] = [
+const OVERFLOW_PATTERNS: readonly RegExp[] = [
   // OpenAI, Azure, vLLM, DeepSeek, OpenRouter
   /(?:maximum context length|context length is only|maximum model length)(?: is| of)? \(?(\d+)/i,
   /input tokens exceed the configured limit of (\d+)/i,
@@ -107,9 +107,9 @@ const OVERFLOWS: readonly RegExp[] = [
   /exceeds the (?:available )?context (?:window|length|size)/i,
 ];
 
-export function overflowIn(error: ServerError): ContextOverflow | undefined {
-  const words = `${error.code} ${error.type} ${wordsOf(error)}`;
-  const match = OVERFLOWS.map((pattern) => pattern.exec(words)).find((each) => each !== null);
+export function detectContextOverflow(error: ServerError): ContextOverflow | undefined {
+  const errorText = `${error.code} ${error.type} ${getErrorText(error)}`;
+  const match = OVERFLOW_PATTERNS.map((pattern) => pattern.exec(errorText)).find((each) => each !== null);
   if (match === undefined) return undefined;
   const contextTokens = Number(match[1] ?? asObject(error.error).n_ctx);
   return contextTokens > 0 ? { contextTokens } : {};
@@ -119,5 +119,5 @@ export function overflowIn(error: ServerError): ContextOverflow | undefined {
 const BROKEN_CALL = /failed to parse (tool call|input at pos)|error parsing tool call|tool_use_failed/i;
 
 export function isBrokenCall(error: ServerError): boolean {
-  return BROKEN_CALL.test(`${error.code} ${wordsOf(error)}`);
+  return BROKEN_CALL.test(`${error.code} ${getErrorText(error)}`);
 }

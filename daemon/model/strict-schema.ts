@@ -1,10 +1,10 @@
 import * as z from 'zod';
 
 /** Keywords that servers refuse in strict schemas. Bounds go into the description, and zod checks them later. */
-const REFUSED_KEYWORDS = ['$schema', 'minLength', 'maxLength', 'default'] as const;
+const UNSUPPORTED_KEYWORDS = ['$schema', 'minLength', 'maxLength', 'default'] as const;
 /** https://platform.claude.com/docs/en/build-with-claude/structured-outputs/schema-rules */
-const REFUSED_BY_ANTHROPIC = [
-  ...REFUSED_KEYWORDS,
+const ANTHROPIC_UNSUPPORTED_KEYWORDS = [
+  ...UNSUPPORTED_KEYWORDS,
   'minimum',
   'maximum',
   'exclusiveMinimum',
@@ -18,13 +18,13 @@ const REFUSED_BY_ANTHROPIC = [
  * Converts a schema for structured outputs in strict mode, where every property is required and an optional one may be
  * null.
  */
-export const strictSchemaOf = memoized((schema) => {
-  return convertSchema(schema, { refused: new Set(REFUSED_KEYWORDS), isEachRequired: true });
+export const toStrictSchema = memoize((schema) => {
+  return convertSchema(schema, { refused: new Set(UNSUPPORTED_KEYWORDS), isEachRequired: true });
 });
 
 /** Converts a schema for Anthropic, which allows optional properties but no bounds. */
-export const plainSchemaOf = memoized((schema) => {
-  return convertSchema(schema, { refused: new Set(REFUSED_BY_ANTHROPIC), isEachRequired: false });
+export const toAnthropicSchema = memoize((schema) => {
+  return convertSchema(schema, { refused: new Set(ANTHROPIC_UNSUPPORTED_KEYWORDS), isEachRequired: false });
 });
 
 interface Dialect {
@@ -32,25 +32,27 @@ interface Dialect {
   readonly isEachRequired: boolean;
 }
 
-function memoized(convert: (schema: unknown) => Record<string, unknown>) {
-  const known = new WeakMap<z.ZodType, Record<string, unknown>>();
+function memoize(convert: (schema: unknown) => Record<string, unknown>) {
+  const cache = new WeakMap<z.ZodType, Record<string, unknown>>();
   return (schema: z.ZodType): Record<string, unknown> => {
-    const made = known.get(schema) ?? convert(z.toJSONSchema(schema));
-    known.set(schema, made);
-    return made;
+    const converted = cache.get(schema) ?? convert(z.toJSONSchema(schema));
+    cache.set(schema, converted);
+    return converted;
   };
 }
 
 function convertSchema(schema: unknown, dialect: Dialect): Record<string, unknown> {
-  const { oneOf, ...rest } = Object.fromEntries(entriesOf(schema).filter(([keyword]) => !dialect.refused.has(keyword)));
+  const { oneOf, ...rest } = Object.fromEntries(
+    getEntries(schema).filter(([keyword]) => !dialect.refused.has(keyword)),
+  );
   // Neither provider supports `oneOf`; for a discriminated union `anyOf` means the same.
   const copy: Record<string, unknown> = oneOf === undefined ? rest : { ...rest, anyOf: oneOf };
-  const bounds = entriesOf(schema).filter(
+  const bounds = getEntries(schema).filter(
     ([keyword, value]) => dialect.refused.has(keyword) && isBound(keyword, value),
   );
   if (bounds.length > 0) {
-    const words = bounds.map(([keyword, value]) => `${keyword}: ${value}`).join(', ');
-    copy.description = copy.description === undefined ? words : `${copy.description} (${words})`;
+    const boundsText = bounds.map(([keyword, value]) => `${keyword}: ${value}`).join(', ');
+    copy.description = copy.description === undefined ? boundsText : `${copy.description} (${boundsText})`;
   }
   if (copy.items !== undefined) copy.items = convertSchema(copy.items, dialect);
   for (const keyword of ['anyOf', 'allOf'] as const) {
@@ -59,10 +61,10 @@ function convertSchema(schema: unknown, dialect: Dialect): Record<string, unknow
   }
   if (copy.properties === undefined) return copy;
   const required: readonly unknown[] = Array.isArray(copy.required) ? copy.required : [];
-  const properties = entriesOf(copy.properties).map(([name, property]): [string, unknown] => {
+  const properties = getEntries(copy.properties).map(([name, property]): [string, unknown] => {
     const inner = convertSchema(property, dialect);
-    const mayBeAbsent = !dialect.isEachRequired || required.includes(name);
-    return [name, mayBeAbsent ? inner : { anyOf: [inner, { type: 'null' }] }];
+    const keepsType = !dialect.isEachRequired || required.includes(name);
+    return [name, keepsType ? inner : { anyOf: [inner, { type: 'null' }] }];
   });
   const names = dialect.isEachRequired ? properties.map(([name]) => name) : required;
   return { ...copy, properties: Object.fromEntries(properties), required: names };
@@ -73,6 +75,6 @@ function isBound(keyword: string, value: unknown): boolean {
   return keyword !== 'default' && typeof value === 'number' && Math.abs(value) < Number.MAX_SAFE_INTEGER;
 }
 
-function entriesOf(value: unknown): [string, unknown][] {
+function getEntries(value: unknown): [string, unknown][] {
   return typeof value === 'object' && value !== null ? Object.entries(value) : [];
 }

@@ -1,4 +1,4 @@
-import { type NetworkSettings, processNetwork } from './settings.ts';
+import { getProcessNetwork, type NetworkSettings } from './settings.ts';
 
 let isTrusted = false;
 
@@ -10,18 +10,18 @@ export function trustAuthorities(): void {
   if (isTrusted) return;
   isTrusted = true;
   // Before 24.5, Node lacks the function, and trusts only NODE_EXTRA_CA_CERTS beside its own.
-  process.getBuiltinModule('node:tls').setDefaultCACertificates?.(authoritiesOf(processNetwork()));
+  process.getBuiltinModule('node:tls').setDefaultCACertificates?.(collectAuthorities(getProcessNetwork()));
 }
 
 const bundles = new WeakMap<NetworkSettings, string>();
 
 /**
- * Returns a PEM file for other programs; undefined if no file is given. It includes the usual authorities, because most
- * programs trust only the file that they are given.
+ * Returns a PEM bundle for other programs; undefined if no file is configured. It includes the default CAs, because
+ * most programs trust only the file that they are given.
  */
-export function caBundleOf(settings: NetworkSettings): string | undefined {
+export function getCaBundle(settings: NetworkSettings): string | undefined {
   if (settings.caFiles.length === 0) return undefined;
-  if (!bundles.has(settings)) bundles.set(settings, authoritiesOf(settings).join(''));
+  if (!bundles.has(settings)) bundles.set(settings, collectAuthorities(settings).join(''));
   return bundles.get(settings);
 }
 
@@ -34,15 +34,15 @@ function isCertificate(pem: string): boolean {
   }
 }
 
-function authoritiesOf({ caFiles }: NetworkSettings): string[] {
+function collectAuthorities({ caFiles }: NetworkSettings): string[] {
   const tls = process.getBuiltinModule('node:tls');
-  const usual = new Set([...tls.getCACertificates('bundled'), ...tls.getCACertificates('system')].map(normalized));
-  const given = caFiles.flatMap(({ certificates }) => certificates).map(normalized);
-  return [...new Set([...usual, ...given.filter((pem) => !usual.has(pem) && isCertificate(pem))])];
+  const defaults = new Set([...tls.getCACertificates('bundled'), ...tls.getCACertificates('system')].map(normalizePem));
+  const configured = caFiles.flatMap(({ certificates }) => certificates).map(normalizePem);
+  return [...new Set([...defaults, ...configured.filter((pem) => !defaults.has(pem) && isCertificate(pem))])];
 }
 
 /** Stores wrap the same certificate at different widths. */
-function normalized(pem: string): string {
+function normalizePem(pem: string): string {
   const lines = pem.replaceAll(/-----[A-Z ]+-----|\s/g, '').match(/.{1,64}/g) ?? [];
   return `-----BEGIN CERTIFICATE-----\n${lines.join('\n')}\n-----END CERTIFICATE-----\n`;
 }

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { caBundleOf } from './authorities.ts';
-import { PROXY_VARIABLES, processNetwork } from './settings.ts';
+import { getCaBundle } from './authorities.ts';
+import { getProcessNetwork, PROXY_VARIABLES } from './settings.ts';
 
 export const CA_BUNDLE_FILE = 'authorities.pem';
 
@@ -16,30 +16,32 @@ const CA_VARIABLES = [
   'REQUESTS_CA_BUNDLE',
 ];
 
-/** Returns the variables that give another program these proxies, in both cases: curl reads only `http_proxy`. */
-export function proxyVariables(
+/**
+ * Returns the variables that give another program these proxies, in upper and lower case: curl reads only `http_proxy`.
+ */
+export function buildProxyVariables(
   proxies: { readonly 'http:'?: URL | undefined; readonly 'https:'?: URL | undefined },
   noProxy: readonly string[],
 ): Record<string, string> {
-  const given = (['https:', 'http:'] as const).flatMap((protocol) => {
+  const configured = (['https:', 'http:'] as const).flatMap((protocol) => {
     const proxy = proxies[protocol];
-    return proxy === undefined ? [] : [[PROXY_VARIABLES[protocol], addressOf(proxy)] as const];
+    return proxy === undefined ? [] : [[PROXY_VARIABLES[protocol], formatProxyUrl(proxy)] as const];
   });
-  if (given.length === 0) return {};
+  if (configured.length === 0) return {};
   // curl knows `*` only as the whole list, and no `*` before a domain.
   const list = noProxy.includes('*') ? '*' : [...new Set(noProxy.map((each) => each.replace(/^\*\./, '.')))].join(',');
-  const variables = [...given, ['NO_PROXY', list] as const];
+  const variables = [...configured, ['NO_PROXY', list] as const];
   return Object.fromEntries(variables.flatMap(([name, value]) => [name, name.toLowerCase()].map((n) => [n, value])));
 }
 
 /** Returns the variables that make other programs trust the authorities in a file. */
-export function caVariables(file: string): Record<string, string> {
+export function buildCaVariables(file: string): Record<string, string> {
   return Object.fromEntries(CA_VARIABLES.map((name) => [name, file]));
 }
 
 /** Writes the authorities of this process to a folder, and returns the variables for them; none if no file is given. */
-export async function caVariablesIn(dir: string): Promise<Record<string, string>> {
-  const bundle = caBundleOf(processNetwork());
+export async function writeCaBundle(dir: string): Promise<Record<string, string>> {
+  const bundle = getCaBundle(getProcessNetwork());
   if (bundle === undefined) return {};
   const file = join(dir, CA_BUNDLE_FILE);
   // Another program may be reading it.
@@ -47,11 +49,11 @@ export async function caVariablesIn(dir: string): Promise<Record<string, string>
   await mkdir(dir, { recursive: true, mode: 0o700 });
   await writeFile(partial, bundle);
   await rename(partial, file);
-  return caVariables(file);
+  return buildCaVariables(file);
 }
 
 /** Always with the port: without one, curl would take 1080. */
-function addressOf(proxy: URL): string {
+function formatProxyUrl(proxy: URL): string {
   const defaultPort = proxy.protocol === 'https:' ? 443 : 80;
   return `${proxy.href.slice(0, -1)}${proxy.port === '' ? `:${defaultPort}` : ''}`;
 }

@@ -16,31 +16,31 @@ export interface FailedConnection {
 const explained = new WeakSet<Error>();
 
 /**
- * Adds the variable to set to the message of an error, which every client reports. It is changed in place, because the
- * clients compare its class and code.
+ * Appends a hint about which variable to set to the error's message, which every client reports. The error is mutated,
+ * because the clients compare its class and code.
  */
 export function explainFailure(error: unknown, connection: FailedConnection): void {
   if (!(error instanceof Error) || explained.has(error)) return;
   const code = 'code' in error ? String(error.code) : '';
-  const fix = fixOf(code, error.message, connection);
+  const fix = suggestFix(code, error.message, connection);
   if (fix === undefined) return;
   explained.add(error);
-  // undici calls the refusal of a proxy an AbortError, which fetch would replace by "Request was cancelled".
+  // undici reports the refusal of a proxy as an AbortError, which fetch would replace by "Request was cancelled".
   if (error.message.startsWith('Proxy response')) error.name = 'ProxyError';
   // Node's own advice, a flag for the system's store, changes nothing here.
   error.message = `${error.message.replace(/; if the root CA .*/, '') || code}; ${fix}`;
 }
 
-function fixOf(code: string, message: string, { destination, proxy }: FailedConnection): string | undefined {
+function suggestFix(code: string, message: string, { destination, proxy }: FailedConnection): string | undefined {
   if (UNKNOWN_AUTHORITY.test(code)) return CERTIFICATE_FIX;
   if (code === 'ABORT_ERR') return undefined;
-  if (proxy !== undefined) return proxyFix(message, destination, proxy);
-  const isOutside = destination.protocol === 'https:' && UNREACHABLE.test(code);
-  return isOutside ? DIRECT_FIX : undefined;
+  if (proxy !== undefined) return suggestProxyFix(message, destination, proxy);
+  const isExternal = destination.protocol === 'https:' && UNREACHABLE.test(code);
+  return isExternal ? DIRECT_FIX : undefined;
 }
 
 /** @param message of the client whose connection through the proxy failed */
-export function proxyFix(message: string, { protocol, hostname, origin }: URL, proxy: URL): string {
+export function suggestProxyFix(message: string, { protocol, hostname, origin }: URL, proxy: URL): string {
   if (origin === proxy.origin) return `this is the proxy ${proxy.host}: check HTTPS_PROXY and HTTP_PROXY`;
   const variable = PROXY_VARIABLES[protocol === 'https:' ? 'https:' : 'http:'];
   return /(?<![:.\d])407\b/.test(message)

@@ -2,11 +2,11 @@ import { subscribe } from 'node:diagnostics_channel';
 import http from 'node:http';
 import { trustAuthorities } from './authorities.ts';
 import { explainFailure } from './connection-fix.ts';
-import { LOCAL_NETWORK, Routes } from './route.ts';
-import { type NetworkSettings, processNetwork } from './settings.ts';
+import { LOCAL_NETWORK, ProxyRouter } from './route.ts';
+import { getProcessNetwork, type NetworkSettings } from './settings.ts';
 
 /**
- * Where all copies of undici, Node's own included, find their dispatcher: one place for each version of its interface.
+ * Where all copies of undici, Node's own included, find their dispatcher: one symbol for each version of its interface.
  * https://undici.nodejs.org/#/docs/api/Dispatcher
  */
 const GLOBAL_DISPATCHERS = [Symbol.for('undici.globalDispatcher.1'), Symbol.for('undici.globalDispatcher.2')];
@@ -27,21 +27,21 @@ interface ConnectMessage {
   readonly error?: unknown;
 }
 
-let routes: Routes | undefined;
+let routes: ProxyRouter | undefined;
 let isApplied = false;
 /** The proxy of the last request to each origin. */
-const proxied = new Map<string, URL>();
+const proxyByOrigin = new Map<string, URL>();
 
 /** Returns the proxy through which this process reaches a URL; undefined for a direct connection. */
-export async function proxyFor(destination: URL): Promise<URL | undefined> {
-  if (!hasProxy(processNetwork())) return undefined;
-  routes ??= new Routes(processNetwork());
-  return routes.proxyFor(destination);
+export async function resolveProxy(destination: URL): Promise<URL | undefined> {
+  if (!hasProxy(getProcessNetwork())) return undefined;
+  routes ??= new ProxyRouter(getProcessNetwork());
+  return routes.resolveProxy(destination);
 }
 
 /** Makes every client of this process use its proxies and authorities. Without a proxy it loads nothing. */
 export function applyNetwork(): NetworkSettings {
-  const settings = processNetwork();
+  const settings = getProcessNetwork();
   if (isApplied) return settings;
   isApplied = true;
   subscribe('undici:client:beforeConnect', (message) => {
@@ -51,23 +51,23 @@ export function applyNetwork(): NetworkSettings {
     const { connectParams, error } = message as ConnectMessage;
     const destination = new URL(`${connectParams.protocol}//${connectParams.host}`);
     const ownProxy = Object.values(settings.proxies).find(({ origin }) => origin === destination.origin);
-    explainFailure(error, { destination, proxy: ownProxy ?? proxied.get(destination.origin) });
+    explainFailure(error, { destination, proxy: ownProxy ?? proxyByOrigin.get(destination.origin) });
   });
   if (hasProxy(settings)) routeRequests(settings);
   return settings;
 }
 
 /** How `node:http` or `node:https` reaches one origin. */
-export interface Connection {
+export interface OriginConnection {
   readonly agent: http.Agent;
-  /** Adds the variable to set to the error of a request. */
+  /** Appends a hint about which variable to set to the error of a request. */
   explain(error: unknown): void;
 }
 
 /** For commands that do not use `fetch`, which takes longer to load than they run. */
-export async function connectionTo(destination: URL): Promise<Connection> {
+export async function createOriginConnection(destination: URL): Promise<OriginConnection> {
   const isSecure = destination.protocol === 'https:';
-  const proxy = await proxyFor(destination);
+  const proxy = await resolveProxy(destination);
   if (isSecure || proxy?.protocol === 'https:') trustAuthorities();
   const { Agent } = isSecure ? process.getBuiltinModule('node:https') : http;
   const proxyEnv = { http_proxy: proxy?.href, https_proxy: proxy?.href };
@@ -82,26 +82,26 @@ function hasProxy({ proxies }: NetworkSettings): boolean {
 }
 
 /**
- * Node speaks to the proxies, but does not choose between them and a direct connection: it knows neither address blocks
+ * Node connects to the proxies, but does not choose between them and a direct connection: it knows neither CIDR blocks
  * nor the local network, and would send HTTPS to `HTTP_PROXY`.
  */
 function routeRequests(settings: NetworkSettings): void {
   const { proxies } = settings;
-  const through = new Map(Object.values(proxies).map((proxy) => [proxy, dispatchersOf(proxy, NO_HOST)]));
-  const [direct = []] = Object.values(proxies).map((proxy) => dispatchersOf(proxy, '*'));
+  const viaProxy = new Map(Object.values(proxies).map((proxy) => [proxy, createDispatchers(proxy, NO_HOST)]));
+  const [direct = []] = Object.values(proxies).map((proxy) => createDispatchers(proxy, '*'));
   // For the global agents of node:http, which only custom modules use.
   http.setGlobalProxyFromEnv({
     http_proxy: proxies['http:']?.href,
     https_proxy: proxies['https:']?.href,
-    no_proxy: [...settings.noProxy, ...(settings.isLocalDirect ? LOCAL_NETWORK : [])].map(asRange).join(','),
+    no_proxy: [...settings.noProxy, ...(settings.isLocalDirect ? LOCAL_NETWORK : [])].map(cidrToRange).join(','),
   });
   for (const [version, symbol] of GLOBAL_DISPATCHERS.entries()) {
     const routing = direct[version]?.compose((next) => (options, handler) => {
       const destination = new URL(options.origin);
-      void proxyFor(destination).then((proxy) => {
-        if (proxy === undefined) proxied.delete(destination.origin);
-        else proxied.set(destination.origin, proxy);
-        const dispatcher = proxy && through.get(proxy)?.[version];
+      void resolveProxy(destination).then((proxy) => {
+        if (proxy === undefined) proxyByOrigin.delete(destination.origin);
+        else proxyByOrigin.set(destination.origin, proxy);
+        const dispatcher = proxy && viaProxy.get(proxy)?.[version];
         return dispatcher === undefined ? next(options, handler) : dispatcher.dispatch(options, handler);
       });
       return true;
@@ -111,7 +111,7 @@ function routeRequests(settings: NetworkSettings): void {
 }
 
 /** Node hands out its dispatchers for a proxy only by making them the global ones. */
-function dispatchersOf({ href }: URL, noProxy: string): readonly (Dispatcher | undefined)[] {
+function createDispatchers({ href }: URL, noProxy: string): readonly (Dispatcher | undefined)[] {
   const restore = http.setGlobalProxyFromEnv({ http_proxy: href, https_proxy: href, no_proxy: noProxy });
   const dispatchers = GLOBAL_DISPATCHERS.map((symbol) => Reflect.get(globalThis, symbol));
   restore();
@@ -119,7 +119,7 @@ function dispatchersOf({ href }: URL, noProxy: string): readonly (Dispatcher | u
 }
 
 /** Writes `10.0.0.0/8` as `10.0.0.0-10.255.255.255`, the only form that node:http knows. */
-function asRange(entry: string): string {
+function cidrToRange(entry: string): string {
   const [, address, prefix] = /^([\d.]+)\/(\d+)$/.exec(entry) ?? [];
   if (address === undefined) return entry;
   const last = address

@@ -1,25 +1,25 @@
 import { once } from 'node:events';
 import http, { type IncomingMessage } from 'node:http';
 import { type Duplex, pipeline } from 'node:stream';
-import { hasCode, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, hasCode } from '../../protocols/errors.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import { trustAuthorities } from './authorities.ts';
-import { proxyFix } from './connection-fix.ts';
-import { credentialsOf } from './settings.ts';
+import { suggestProxyFix } from './connection-fix.ts';
+import { decodeCredentials } from './settings.ts';
 
 export interface RelayParts {
   /** @throws MeshError `run-token-refused` unless the token is that of an open run */
   admit(token: string): Promise<unknown>;
-  proxyFor(destination: URL): Promise<URL | undefined>;
+  resolveProxy(destination: URL): Promise<URL | undefined>;
   readonly log: Logger;
 }
 
 /** How long a proxy may take to open a tunnel. */
-const CONNECT_MS = 30_000;
+const CONNECT_TIMEOUT_MS = 30_000;
 
 /**
- * Opens tunnels through the node's proxy for coding agents (RFC 9110, 9.3.6). They sign in with the token of their run,
- * so that the code of a repository never gets the proxy's password. The relay connects to nothing but that proxy.
+ * Opens tunnels through the node's proxy for coding agents (RFC 9110, 9.3.6). They authenticate with the token of their
+ * run, so that the code of a repository never gets the proxy's password. The relay connects to nothing but that proxy.
  */
 export class ProxyRelay {
   readonly #parts: RelayParts;
@@ -42,7 +42,7 @@ export class ProxyRelay {
       closed.abort();
     });
     this.#tunnel(request, closed.signal).then(
-      (onward) => (typeof onward === 'string' ? refuse(socket, onward) : join(socket, head, onward)),
+      (upstream) => (typeof upstream === 'string' ? refuse(socket, upstream) : pipeTunnel(socket, head, upstream)),
       () => refuse(socket, '503 Service Unavailable'),
     );
   };
@@ -55,27 +55,27 @@ export class ProxyRelay {
   /** Returns the tunnel, or the status line of a refusal. */
   async #tunnel({ url = '', headers }: IncomingMessage, signal: AbortSignal): Promise<Duplex | string> {
     try {
-      await this.#parts.admit(passwordOf(headers['proxy-authorization']));
+      await this.#parts.admit(parseBasicPassword(headers['proxy-authorization']));
     } catch (error) {
       if (!hasCode(error, 'run-token-refused')) throw error;
       return '407 Proxy Authentication Required\r\nproxy-authenticate: Basic realm="run"';
     }
     const destination = /^[\w.:[\]-]+:\d+$/.test(url) ? URL.parse(`https://${url}`) : null;
     if (destination === null) return '400 Bad Request';
-    const proxy = await this.#parts.proxyFor(destination);
+    const proxy = await this.#parts.resolveProxy(destination);
     if (proxy === undefined) return `403 Add ${destination.hostname} to NO_PROXY of the node`;
     try {
       return await openTunnel(destination, proxy, signal);
     } catch (error) {
-      const problem = messageOf(error);
-      const fix = proxyFix(problem, destination, proxy);
+      const problem = errorMessage(error);
+      const fix = suggestProxyFix(problem, destination, proxy);
       if (!signal.aborted) this.#parts.log.warn({ problem, fix }, 'a coding agent does not get through the proxy');
       return '502 Bad Gateway';
     }
   }
 }
 
-function passwordOf(header = ''): string {
+function parseBasicPassword(header = ''): string {
   const credentials = Buffer.from(/^basic +(\S+)$/i.exec(header)?.[1] ?? '', 'base64').toString();
   return credentials.slice(credentials.indexOf(':') + 1);
 }
@@ -85,7 +85,7 @@ async function openTunnel({ hostname, port }: URL, proxy: URL, signal: AbortSign
   if (isSecure) trustAuthorities();
   const { request } = isSecure ? process.getBuiltinModule('node:https') : http;
   const path = `${hostname}:${port || 443}`;
-  const credentials = credentialsOf(proxy);
+  const credentials = decodeCredentials(proxy);
   const headers = {
     host: path,
     ...(credentials && { 'proxy-authorization': `Basic ${Buffer.from(credentials).toString('base64')}` }),
@@ -93,22 +93,25 @@ async function openTunnel({ hostname, port }: URL, proxy: URL, signal: AbortSign
   // Node would take the name for TLS from the header `host`, which names the destination.
   const servername = /^[\d.]+$|:/.test(proxy.hostname) ? '' : proxy.hostname;
   const options = { method: 'CONNECT', path, headers, agent: false, servername, signal };
-  const sent = request(proxy.origin, options).end();
-  const deadline = setTimeout(() => sent.destroy(new Error(`no answer within ${CONNECT_MS / 1_000} s`)), CONNECT_MS);
-  const [answer, socket, head] = await once(sent, 'connect').finally(() => clearTimeout(deadline));
-  if (answer.statusCode !== 200) {
+  const connectRequest = request(proxy.origin, options).end();
+  const deadline = setTimeout(
+    () => connectRequest.destroy(new Error(`no answer within ${CONNECT_TIMEOUT_MS / 1_000} s`)),
+    CONNECT_TIMEOUT_MS,
+  );
+  const [response, socket, head] = await once(connectRequest, 'connect').finally(() => clearTimeout(deadline));
+  if (response.statusCode !== 200) {
     socket.destroy();
-    throw new Error(`it answers ${answer.statusCode} for ${hostname}`);
+    throw new Error(`it answers ${response.statusCode} for ${hostname}`);
   }
   if (head.length > 0) socket.unshift(head);
   return socket;
 }
 
-function join(socket: Duplex, head: Buffer, onward: Duplex): void {
+function pipeTunnel(socket: Duplex, head: Buffer, upstream: Duplex): void {
   socket.write('HTTP/1.1 200 Connection Established\r\n\r\n');
-  if (head.length > 0) onward.write(head);
+  if (head.length > 0) upstream.write(head);
   // Either side reports a broken tunnel itself.
-  pipeline(socket, onward, socket, () => onward.destroy());
+  pipeline(socket, upstream, socket, () => upstream.destroy());
 }
 
 function refuse(socket: Duplex, status: string): void {

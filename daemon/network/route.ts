@@ -20,32 +20,32 @@ export const LOOPBACK = ['localhost', '127.0.0.1', '::1'];
 export const LOCAL_NETWORK = [...LOOPBACK, '.svc', '.cluster.local', ...LOCAL_BLOCKS];
 
 /** Behind a proxy, the name server often does not answer for outside names. One that knows a name answers at once. */
-const LOOKUP_MS = 2_000;
-const CACHE_MS = 60_000;
+const LOOKUP_TIMEOUT_MS = 2_000;
+const CACHE_TTL_MS = 60_000;
 const MAX_CACHED_HOSTS = 1_000;
 
-export interface RouteParts {
+export interface ProxyRouterParts {
   /** Returns the addresses of a name; none if that is unknown. */
   readonly resolve: (host: string) => Promise<readonly string[]>;
   readonly monotonic: () => number;
 }
 
 /** Decides which destinations are reached through a proxy. */
-export class Routes {
+export class ProxyRouter {
   readonly #settings: NetworkSettings;
-  readonly #parts: RouteParts;
-  readonly #isExcluded: HostTest;
-  readonly #isLocal = hostTestOf([...LOCAL_NETWORK, ...LOCAL_IPV6_BLOCKS]);
+  readonly #parts: ProxyRouterParts;
+  readonly #isExcluded: HostMatcher;
+  readonly #isLocal = createHostMatcher([...LOCAL_NETWORK, ...LOCAL_IPV6_BLOCKS]);
   readonly #resolved = new Map<string, { readonly until: number; readonly isLocal: Promise<boolean> }>();
 
-  constructor(settings: NetworkSettings, parts: RouteParts = { resolve, monotonic: () => performance.now() }) {
+  constructor(settings: NetworkSettings, parts: ProxyRouterParts = { resolve, monotonic: () => performance.now() }) {
     this.#settings = settings;
     this.#parts = parts;
-    this.#isExcluded = hostTestOf(settings.noProxy);
+    this.#isExcluded = createHostMatcher(settings.noProxy);
   }
 
   /** Returns undefined for a direct connection. */
-  async proxyFor({ protocol, hostname, port }: URL): Promise<URL | undefined> {
+  async resolveProxy({ protocol, hostname, port }: URL): Promise<URL | undefined> {
     const { proxies, isLocalDirect } = this.#settings;
     const proxy = proxies[protocol === 'https:' ? 'https:' : 'http:'];
     const host = hostname.replace(/^\[|\]$|\.$/g, '');
@@ -53,7 +53,7 @@ export class Routes {
     if (!isLocalDirect) return proxy;
     if (this.#isLocal(host)) return undefined;
     if (isIP(host) !== 0) return proxy;
-    // A name without a dot is a container, a Service or a machine of the office.
+    // A name without a dot is a container, a Service or a host on the LAN.
     return !host.includes('.') || (await this.#resolvesLocally(host)) ? undefined : proxy;
   }
 
@@ -64,9 +64,11 @@ export class Routes {
     // While the name server is down, a local server stays local.
     const isLocal = this.#parts
       .resolve(host)
-      .then((found) => (found.length === 0 ? (last?.isLocal ?? false) : found.every((each) => this.#isLocal(each))));
+      .then((addresses) =>
+        addresses.length === 0 ? (last?.isLocal ?? false) : addresses.every((each) => this.#isLocal(each)),
+      );
     if (this.#resolved.size >= MAX_CACHED_HOSTS) this.#resolved.clear();
-    this.#resolved.set(host, { until: now + CACHE_MS, isLocal });
+    this.#resolved.set(host, { until: now + CACHE_TTL_MS, isLocal });
     return isLocal;
   }
 }
@@ -76,36 +78,36 @@ export function isLoopback({ hostname }: URL): boolean {
 }
 
 async function resolve(host: string): Promise<readonly string[]> {
-  const found = lookup(host, { all: true }).catch(() => []);
-  return (await Promise.race([found, delay(LOOKUP_MS, [], { ref: false })])).map(({ address }) => address);
+  const addresses = lookup(host, { all: true }).catch(() => []);
+  return (await Promise.race([addresses, delay(LOOKUP_TIMEOUT_MS, [], { ref: false })])).map(({ address }) => address);
 }
 
-type HostTest = (host: string, port?: string) => boolean;
+type HostMatcher = (host: string, port?: string) => boolean;
 
 /** Reads entries of `NO_PROXY`: `*`, a domain with its subdomains, an address or a block, each with an optional port. */
-function hostTestOf(entries: readonly string[]): HostTest {
-  const tests = entries.map((entry): HostTest => {
+function createHostMatcher(entries: readonly string[]): HostMatcher {
+  const matchers = entries.map((entry): HostMatcher => {
     const [, name = entry, onlyPort] = /^\[(.+)\](?::(\d+))?$/.exec(entry) ?? /^([^:]+):(\d+)$/.exec(entry) ?? [];
-    const isHost = addressTestOf(name) ?? domainTestOf(name);
+    const isHost = createAddressMatcher(name) ?? createDomainMatcher(name);
     return (host, port) => (onlyPort === undefined || onlyPort === port) && isHost(host);
   });
-  return (host, port) => tests.some((test) => test(host, port));
+  return (host, port) => matchers.some((matches) => matches(host, port));
 }
 
-function addressTestOf(entry: string): HostTest | undefined {
+function createAddressMatcher(entry: string): HostMatcher | undefined {
   const [, address = '', prefix] = /^([^/]+)(?:\/(\d+))?$/.exec(entry) ?? [];
   const bits = isIP(address) === 4 ? 32 : 128;
   if (isIP(address) === 0 || Number(prefix) > bits) return undefined;
   const block = new BlockList();
-  block.addSubnet(address, Number(prefix ?? bits), familyOf(address));
-  return (host) => isIP(host) !== 0 && block.check(host, familyOf(host));
+  block.addSubnet(address, Number(prefix ?? bits), ipFamily(address));
+  return (host) => isIP(host) !== 0 && block.check(host, ipFamily(host));
 }
 
-function domainTestOf(entry: string): HostTest {
+function createDomainMatcher(entry: string): HostMatcher {
   const domain = entry.replace(/^\*?\.|\.$/g, '');
   return (host) => entry === '*' || host === domain || host.endsWith(`.${domain}`);
 }
 
-function familyOf(address: string): 'ipv4' | 'ipv6' {
+function ipFamily(address: string): 'ipv4' | 'ipv6' {
   return isIP(address) === 4 ? 'ipv4' : 'ipv6';
 }

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import http from 'node:http';
 import { resolve } from 'node:path';
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -37,12 +37,12 @@ const CA_VARIABLES = ['NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE'];
 const MAX_CA_FILE_BYTES = 2 ** 20;
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[\w\s+/=]+-----END CERTIFICATE-----/g;
 
-let ofProcess: NetworkSettings | undefined;
+let cachedSettings: NetworkSettings | undefined;
 
 /** Returns the settings of this process, which are read once. */
-export function processNetwork(): NetworkSettings {
-  ofProcess ??= readNetwork(process.env);
-  return ofProcess;
+export function getProcessNetwork(): NetworkSettings {
+  cachedSettings ??= readNetwork(process.env);
+  return cachedSettings;
 }
 
 /** Never throws: these variables are often set for a whole machine, and a node that does not need them must start. */
@@ -50,10 +50,10 @@ export function readNetwork(env: Environment): NetworkSettings {
   const problems: NetworkProblem[] = [];
   const proxies: { 'http:'?: URL; 'https:'?: URL } = {};
   for (const protocol of ['https:', 'http:'] as const) {
-    const { name, value } = variableOf(PROXY_VARIABLES[protocol], env);
+    const { name, value } = readVariable(PROXY_VARIABLES[protocol], env);
     const proxy = value === '' ? undefined : parseProxy(value);
-    if (proxy === undefined && value !== '') problems.push(badProxy(name));
-    else if (proxy !== undefined && !('setGlobalProxyFromEnv' in http)) problems.push(oldNode(name));
+    if (proxy === undefined && value !== '') problems.push(invalidProxyProblem(name));
+    else if (proxy !== undefined && !('setGlobalProxyFromEnv' in http)) problems.push(oldNodeProblem(name));
     else if (proxy !== undefined) proxies[protocol] = proxy;
   }
   const caFiles: CaFile[] = [];
@@ -64,13 +64,13 @@ export function readNetwork(env: Environment): NetworkSettings {
     } catch (error) {
       problems.push({
         topic: 'authorities',
-        problem: `${variable} is ignored: ${path} cannot be used (${messageOf(error)})`,
+        problem: `${variable} is ignored: ${path} cannot be used (${errorMessage(error)})`,
         fix: `Set ${variable} to a file that this user may read, with certificates in PEM.`,
       });
     }
   }
   const noProxy =
-    variableOf('NO_PROXY', env)
+    readVariable('NO_PROXY', env)
       .value.toLowerCase()
       .match(/[^\s,]+/g) ?? [];
   // With its own switch, Node sends everything to the proxy that NO_PROXY does not name.
@@ -79,7 +79,7 @@ export function readNetwork(env: Environment): NetworkSettings {
 }
 
 /** Lower case takes precedence, as in curl, git and Node. */
-function variableOf(upper: string, env: Environment): { readonly name: string; readonly value: string } {
+function readVariable(upper: string, env: Environment): { readonly name: string; readonly value: string } {
   const name = env[upper.toLowerCase()] ? upper.toLowerCase() : upper;
   return { name, value: env[name]?.trim() ?? '' };
 }
@@ -90,7 +90,7 @@ function parseProxy(value: string): URL | undefined {
   // An unencoded `/`, `?` or `#` in a password turns the user name into the host.
   if (`${url.pathname}${url.search}${url.hash}` !== '/') return undefined;
   try {
-    credentialsOf(url);
+    decodeCredentials(url);
     return url;
   } catch {
     return undefined;
@@ -98,7 +98,7 @@ function parseProxy(value: string): URL | undefined {
 }
 
 /** Does not repeat the value, in which a password cannot be told from the rest. */
-function badProxy(variable: string): NetworkProblem {
+function invalidProxyProblem(variable: string): NetworkProblem {
   return {
     topic: 'proxy',
     problem: `${variable} is ignored: it is not the address of an HTTP proxy`,
@@ -106,26 +106,26 @@ function badProxy(variable: string): NetworkProblem {
   };
 }
 
-/** Where the Node of the package does not run, mindmesh starts on that of the system. */
-function oldNode(variable: string): NetworkProblem {
+/** Where the bundled Node does not run, mindmesh starts on the system's Node. */
+function oldNodeProblem(variable: string): NetworkProblem {
   const problem = `${variable} is ignored: Node ${process.versions.node} cannot use a proxy`;
   return { topic: 'proxy', problem, fix: 'Install Node 26.' };
 }
 
 /** Returns `user:password`, decoded; undefined if the proxy has neither. */
-export function credentialsOf({ username, password }: URL): string | undefined {
+export function decodeCredentials({ username, password }: URL): string | undefined {
   return username === '' && password === '' ? undefined : decodeURIComponent(`${username}:${password}`);
 }
 
-/** Returns the passwords of the proxies in each spelling. A user name without a password is a token. */
-export function proxySecrets({ proxies }: NetworkSettings): readonly string[] {
+/** Returns the passwords of the proxies, both encoded and decoded. A user name without a password is a token. */
+export function listProxySecrets({ proxies }: NetworkSettings): readonly string[] {
   const secrets = Object.values(proxies).map(({ username, password }) => password || username);
   return secrets.filter(Boolean).flatMap((secret) => [secret, decodeURIComponent(secret)]);
 }
 
 /** For the output of a program that was given the proxies. */
 export function hideProxySecrets(text: string, settings: NetworkSettings): string {
-  return proxySecrets(settings).reduce((rest, secret) => rest.replaceAll(`${secret}@`, '…@'), text);
+  return listProxySecrets(settings).reduce((masked, secret) => masked.replaceAll(`${secret}@`, '…@'), text);
 }
 
 function readCertificates(path: string): readonly string[] {
@@ -134,13 +134,13 @@ function readCertificates(path: string): readonly string[] {
   if (stats.size > MAX_CA_FILE_BYTES) throw new Error(`it has more than ${MAX_CA_FILE_BYTES} bytes`);
   const certificates = readFileSync(path, 'latin1').match(CERTIFICATE) ?? [];
   if (certificates.length === 0) throw new Error('it has no line BEGIN CERTIFICATE');
-  const damaged = certificates.findIndex((pem) => !hasOwnLength(pem));
+  const damaged = certificates.findIndex((pem) => !hasCompleteDer(pem));
   if (damaged !== -1) throw new Error(`its certificate ${damaged + 1} is damaged`);
   return certificates;
 }
 
-/** Finds lost lines by the length that DER starts with. Parsing the store of a system would delay the start by 30 ms. */
-function hasOwnLength(pem: string): boolean {
+/** Detects missing lines by the DER length prefix. Parsing a system store would delay the start by 30 ms. */
+function hasCompleteDer(pem: string): boolean {
   const der = Buffer.from(pem.replaceAll(/-----[A-Z ]+-----/g, ''), 'base64');
   const lengthBytes = (der[1] ?? 0) - 0x80;
   if (lengthBytes < 1 || lengthBytes > 3 || der.length < 2 + lengthBytes) return false;

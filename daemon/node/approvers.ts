@@ -1,21 +1,21 @@
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
 import { Permissions } from '../../roles/people/permissions.ts';
 import type { ApproverOptions } from '../../roles/policy/approvers.ts';
-import { codeKeyIn } from '../../roles/replica/queries/code-key.ts';
+import { loadCodeKey } from '../../roles/replica/queries/code-key.ts';
 import { matchesRepository } from '../../roles/text/patterns/glob.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from './core.ts';
-import type { Step } from './lifecycle.ts';
+import type { LifecycleStep } from './lifecycle.ts';
 
 /** Reads from the configuration who may approve in comments, and where an approval is required. */
-export function approvalPolicy({ approvals }: Config, core: Core): PeopleOptions {
+export function buildApprovalPolicy({ approvals }: Config, core: Core): PeopleOptions {
   const own = new Set(approvals.never.map((login) => login.toLowerCase()));
   const always = new Set(approvals.always.map((login) => login.toLowerCase()));
-  void learnOwnLogin(own, core);
+  void loadOwnLogin(own, core);
   return {
-    isWanted: approvalWanted({ approvals }),
-    isMergeWanted: isNamedBy(approvals.autoMerge),
+    isWanted: createApprovalPredicate({ approvals }),
+    isMergeWanted: createRepositoryMatcher(approvals.autoMerge),
     by: approvals.by,
     isOwn: (login) => own.has(login.toLowerCase()),
     isAlways: (login) => always.has(login.toLowerCase()),
@@ -26,19 +26,19 @@ export function approvalPolicy({ approvals }: Config, core: Core): PeopleOptions
  * Returns the org's key for approval codes; undefined while the org has a live orchestrator that knows only text
  * hashes.
  */
-export function codeKeyOf({ card, roster, store }: Core): () => Promise<string | undefined> {
+export function createCodeKeyLoader({ card, roster, store }: Core): () => Promise<string | undefined> {
   return async () => {
-    const deciding = roster
+    const orchestrators = roster
       .members()
       .filter(({ live, presence }) => live && presence.card.org === card.org)
       .filter(({ presence }) => presence.card.roles.includes('orchestrator'));
-    const isKnown = deciding.every(({ presence }) => presence.card.knowsCodes === true);
-    return isKnown ? codeKeyIn(store.tables) : undefined;
+    const allKnowCodes = orchestrators.every(({ presence }) => presence.card.knowsCodes === true);
+    return allKnowCodes ? loadCodeKey(store.tables) : undefined;
   };
 }
 
 /** Asks the forge who may approve; undefined if this node has no access to it. */
-export function composePermissions(approvers: ApproverOptions, core: Core): Step | undefined {
+export function composePermissions(approvers: ApproverOptions, core: Core): LifecycleStep | undefined {
   const { card, replica: journal, store, roster, runtime, platform } = core;
   const forge = platform.client?.forge;
   if (forge === undefined) return undefined;
@@ -50,11 +50,11 @@ export function composePermissions(approvers: ApproverOptions, core: Core): Step
 }
 
 /** Whether development in a repository requires an approval. */
-export function approvalWanted({ approvals }: Pick<Config, 'approvals'>): (repository: string) => boolean {
-  return isNamedBy(approvals.wanted);
+export function createApprovalPredicate({ approvals }: Pick<Config, 'approvals'>): (repository: string) => boolean {
+  return createRepositoryMatcher(approvals.wanted);
 }
 
-function isNamedBy(patterns: readonly string[]): (repository: string) => boolean {
+function createRepositoryMatcher(patterns: readonly string[]): (repository: string) => boolean {
   return (repository) => patterns.some((pattern) => matchesRepository(pattern, repository));
 }
 
@@ -62,13 +62,13 @@ function isNamedBy(patterns: readonly string[]): (repository: string) => boolean
  * Excludes the mesh's own account from approvers. Comments that the mesh writes carry a marker and never count; this
  * covers those that people write with the same account.
  */
-async function learnOwnLogin(own: Set<string>, { platform, runtime }: Core): Promise<void> {
+async function loadOwnLogin(own: Set<string>, { platform, runtime }: Core): Promise<void> {
   try {
     const login = await platform.client?.ownLogin();
     if (login !== undefined) own.add(login.toLowerCase());
   } catch (error) {
     runtime.log.warn(
-      { problem: messageOf(error) },
+      { problem: errorMessage(error) },
       `cannot read own login at ${platform.name}: add it to approvals.never`,
     );
   }

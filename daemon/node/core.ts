@@ -1,29 +1,29 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import type { GeneralLoad, Health, NodeCard } from '../../protocols/presence.ts';
 import { isAmbiguousName } from '../../protocols/reserved-names.ts';
-import { copyBodies } from '../../roles/aggregator/copy-bodies.ts';
+import { replicateBodies } from '../../roles/aggregator/copy-bodies.ts';
 import { Announcer } from '../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../roles/membership/roster.ts';
-import { isNeeded, PressureWatch } from '../../roles/operator/pressure-watch.ts';
+import { PressureWatch, shouldReleaseBallast } from '../../roles/operator/pressure-watch.ts';
 import type { Blobs } from '../../roles/ports/blobs.ts';
 import type { DispatchHandler } from '../../roles/ports/dispatcher.ts';
 import type { Platform } from '../../roles/ports/platform.ts';
 import type { Identity, Runtime } from '../../roles/ports/runtime.ts';
-import { copyKeys } from '../../roles/replica/queries/lent-texts.ts';
+import { replicateKeys } from '../../roles/replica/queries/lent-texts.ts';
 import { OpenCount } from '../../roles/replica/queries/open-count.ts';
 import { Replica } from '../../roles/replica/replica.ts';
 import { Retention } from '../../roles/replica/retention/retention.ts';
 import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';
 import { LogSync } from '../../roles/replica/sync/log-sync.ts';
 import { Readiness } from '../../roles/replica/sync/readiness.ts';
-import { placesOf } from '../../roles/replica/tables/places.ts';
+import { listRecordPositions } from '../../roles/replica/tables/places.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
 import { OwnSecrets } from '../../roles/text/secrets/own-secrets.ts';
-import { type Redact, redacting } from '../../roles/text/secrets/redact.ts';
+import { createRedactor, type Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
 import { OrgMembers } from '../credentials/org-members.ts';
 import { OrgPeers } from '../credentials/org-peers.ts';
@@ -39,13 +39,13 @@ import { FilePolicy } from '../orgs/file-policy.ts';
 import { createRuntime } from '../runtime.ts';
 import { Ballast } from '../store/ballast.ts';
 import { openStore, type Store } from '../store/level.ts';
-import { roomOf } from '../store/room.ts';
-import { introduction } from './introduction.ts';
-import type { Step } from './lifecycle.ts';
-import { composeMembership, loggedCredentials, type OrgMembership } from './membership.ts';
+import { createDiskGauge } from '../store/room.ts';
+import { createIntroductionStep } from './introduction.ts';
+import type { LifecycleStep } from './lifecycle.ts';
+import { composeMembership, createLoggedCredentials, type OrgMembership } from './membership.ts';
 import { composeOverlay } from './overlay.ts';
 import { composePlatform } from './platform.ts';
-import { secretsOf } from './secrets.ts';
+import { collectSecrets } from './secrets.ts';
 import { withSweeps } from './swept-hooks.ts';
 
 /** Folder of the store inside the data directory. */
@@ -60,7 +60,7 @@ export interface Core extends OrgMembership {
   readonly store: Store;
   readonly replica: Replica;
   readonly openCount: OpenCount;
-  /** How much work this node may still accept (I4). */
+  /** Backpressure: how much work this node may still accept (I4). */
   readonly pressure: PressureWatch;
   readonly mesh: MeshNode;
   readonly dispatcher: MeshDispatcher;
@@ -72,19 +72,19 @@ export interface Core extends OrgMembership {
   readonly retention: Retention;
   readonly blobs: Blobs;
   readonly platform: Platform;
-  /** What other orgs get, and what they may ask for. */
+  /** What is shared with other orgs, and what they may request. */
   readonly orgPolicy: FilePolicy;
   readonly overlay: Overlay;
   readonly secrets: OwnSecrets;
   /** Masks secrets in everything that this node writes or sends. Runs before any other change of a text. */
   readonly redact: Redact;
-  /** Whether this node has every record it has heard of, apart from those under way, in a sound store. */
+  /** Whether this node has every record it knows of, apart from those in flight, and its store is undamaged. */
   isReady(): boolean;
   /** Set by the roles once they are built: the mesh calls them, and they need the mesh. */
-  readonly late: Late;
+  readonly late: LateBindings;
 }
 
-interface Late {
+interface LateBindings {
   offer?: DispatchHandler['offer'];
   note?: DispatchHandler['note'];
   load?: () => readonly GeneralLoad[];
@@ -94,8 +94,8 @@ interface Late {
 
 /** Opens the identity and the store, and builds everything that depends on them. Nothing listens yet. */
 export async function composeCore(config: Config, version: string): Promise<Core> {
-  const secrets = new OwnSecrets(secretsOf(config));
-  const redact = redacting(secrets);
+  const secrets = new OwnSecrets(collectSecrets(config));
+  const redact = createRedactor(secrets);
   const log = createLog({ ...config.log, fields: { node: config.node.name } }, { redact });
   const runtime = createRuntime(log);
   const metrics = new Metrics();
@@ -104,16 +104,16 @@ export async function composeCore(config: Config, version: string): Promise<Core
   const { identity, privateKey } = await loadIdentity(config.node.keyFile);
   secrets.add(await readFile(config.node.keyFile, 'utf8'));
   const platform = await composePlatform(config, { runtime, version, learnSecret: secrets.learn });
-  const configured = await cardOf(config, identity, platform, version);
-  const { ballast, dir } = await prepareRoom(config, runtime);
+  const configured = await buildCard(config, identity, platform, version);
+  const { ballast, dir } = await prepareDiskSpace(config, runtime);
   const opened = await openStore({ dir }, { runtime });
   const { disk } = opened;
   const card = withSweeps(configured, config, { platform, tables: opened.tables, now: runtime.wall() });
-  const known = (org: string) => orgPolicy.orgs().find(({ name }) => name === org);
-  const keysOf = (org: string) => known(org)?.keys ?? [];
-  const networkOf = (org: string) => known(org)?.network;
+  const findOrg = (org: string) => orgPolicy.orgs().find(({ name }) => name === org);
+  const keysOf = (org: string) => findOrg(org)?.keys ?? [];
+  const networkOf = (org: string) => findOrg(org)?.network;
   const { membership, record } = await composeMembership(config, { identity, runtime, keysOf, networkOf });
-  const credentials = loggedCredentials(config, membership);
+  const credentials = createLoggedCredentials(config, membership);
   const replica = new Replica(
     { card, keepMs: config.node.retention },
     { disk, tables: opened.tables, identity, runtime, projections: PROJECTIONS, meter: metrics, redact, credentials },
@@ -122,7 +122,7 @@ export async function composeCore(config: Config, version: string): Promise<Core
   const { tables } = replica;
   const store: Store = { ...opened, tables };
   const { peers, secret, ...meshOptions } = config.mesh;
-  const revoked = new RevokedNodes(card, { record, lastShownBy: (peer) => replica.writers.lastShownBy(peer) });
+  const revoked = new RevokedNodes(card, { record, lastShownBy: (peer) => replica.writers.findLastCredential(peer) });
   const members = new OrgMembers(card, {
     runtime,
     record,
@@ -148,9 +148,9 @@ export async function composeCore(config: Config, version: string): Promise<Core
   );
   const openCount = new OpenCount({ journal: replica, tables, runtime });
   const openEvents = () => openCount.value;
-  const pressure = new PressureWatch(config.ingest, { room: roomOf(dir), ballast, openEvents, runtime });
-  const late: Late = {};
-  const dispatcher = createDispatcher({ self: identity.peer }, { mesh, runtime, handler: handlerOf(late) });
+  const pressure = new PressureWatch(config.ingest, { room: createDiskGauge(dir), ballast, openEvents, runtime });
+  const late: LateBindings = {};
+  const dispatcher = createDispatcher({ self: identity.peer }, { mesh, runtime, handler: createDispatchHandler(late) });
   const roster = new MeshRoster({ self: identity.peer }, { mesh, runtime, isRevoked: (peer) => revoked.has(peer) });
   const issuers = () =>
     roster.members().flatMap(({ peer, live, presence }) => {
@@ -164,12 +164,12 @@ export async function composeCore(config: Config, version: string): Promise<Core
     { self: identity.peer },
     { replica, mesh, runtime, meter: metrics, isOfOrg, members: others },
   );
-  roster.onChange(() => logSync.orgChanged());
+  roster.onChange(() => logSync.onOrgChanged());
   const writersOf = (eventId: EventId) =>
-    placesOf(eventId, tables).flatMap(({ origin }) => (origin === identity.peer ? [] : [origin]));
+    listRecordPositions(eventId, tables).flatMap(({ origin }) => (origin === identity.peer ? [] : [origin]));
   const blobs = new BlobSync({ store: store.blobs, mesh, runtime, writersOf });
-  if (card.roles.includes('orchestrator')) copyKeys(replica, blobs);
-  if (card.roles.includes('aggregator')) copyBodies({ journal: replica, blobs, runtime });
+  if (card.roles.includes('orchestrator')) replicateKeys(replica, blobs);
+  if (card.roles.includes('aggregator')) replicateBodies({ journal: replica, blobs, runtime });
   const isMember = (peer: PeerId) => roster.members().some((member) => member.peer === peer);
   const isAlone = peers.length + mesh.sources().length === 0;
   const readiness = new Readiness(isAlone ? { aloneMs: 0 } : {}, {
@@ -193,7 +193,7 @@ export async function composeCore(config: Config, version: string): Promise<Core
   );
   const status = () => ({ ready: isReady(), load: late.load?.() ?? [] });
   const epoch = () => replica.epoch;
-  const whereabouts = () => mesh.whereabouts();
+  const whereabouts = () => mesh.reachability();
   const health = () => late.health?.();
   const announcer = new Announcer(
     { self: card },
@@ -250,24 +250,27 @@ const BALLAST_FILE = 'ballast';
  * Releases the ballast if the disk is full, before the store is opened: opening writes, and the node could not start
  * again otherwise (L8).
  */
-async function prepareRoom({ node }: Config, { log }: Runtime): Promise<{ ballast: Ballast; dir: string }> {
+async function prepareDiskSpace({ node }: Config, { log }: Runtime): Promise<{ ballast: Ballast; dir: string }> {
   const dir = join(node.dataDir, STORE_FOLDER);
   const ballast = new Ballast({ file: join(node.dataDir, BALLAST_FILE), bytes: node.ballast });
-  const room = await roomOf(node.dataDir)
+  const space = await createDiskGauge(node.dataDir)
     .read()
     .catch(() => undefined);
-  if (node.ballast === 0 || (room && isNeeded(room.freeBytes, ballast))) {
-    if (await ballast.isHeld()) log.warn({ ...room, releasedBytes: ballast.bytes }, 'the ballast is given up');
+  if (node.ballast === 0 || (space && shouldReleaseBallast(space.freeBytes, ballast))) {
+    if (await ballast.isHeld()) log.warn({ ...space, releasedBytes: ballast.bytes }, 'the ballast is given up');
     await ballast.release();
   }
   return { ballast, dir };
 }
 
 /**
- * Returns the steps below and above the roles. The disk comes first and the mesh next, so that a node that others hear
- * of can be relied on.
+ * Returns the steps below and above the roles. The disk starts first and the mesh next, so that a node is dependable by
+ * the time it is announced.
  */
-export function coreSteps(core: Core): { readonly below: readonly Step[]; readonly above: readonly Step[] } {
+export function buildCoreSteps(core: Core): {
+  readonly below: readonly LifecycleStep[];
+  readonly above: readonly LifecycleStep[];
+} {
   const { store, replica, openCount, pressure, orgPolicy, membership } = core;
   const { mesh, dispatcher, roster, announcer, logSync, retention } = core;
   return {
@@ -276,7 +279,7 @@ export function coreSteps(core: Core): { readonly below: readonly Step[]; readon
       // Which records count depends on the keys of the org.
       { name: 'credential', start: () => membership.start(), stop: () => membership.stop() },
       { name: 'log', start: () => replica.start(), stop: () => replica.stop() },
-      introduction(core),
+      createIntroductionStep(core),
       { name: 'open events', start: () => openCount.start(), stop: () => openCount.stop() },
       { name: 'room', start: () => pressure.start(), stop: () => pressure.stop() },
       { name: 'policy', start: () => orgPolicy.start(), stop: () => orgPolicy.stop() },
@@ -289,39 +292,42 @@ export function coreSteps(core: Core): { readonly below: readonly Step[]; readon
       { name: 'retention', start: () => retention.start(), stop: () => retention.stop() },
       { name: 'presence', start: () => announcer.start(), stop: () => announcer.stop() },
       // After the roles have written their last records, and while the links that carry them are still open (W8).
-      { name: 'handing on', stop: () => handOn(core) },
+      { name: 'handing on', stop: () => replicateLastRecords(core) },
     ],
   };
 }
 
 /**
- * Ends the process at once when the log cannot be written (L8). An orderly stop would write again; the next boot starts
- * from what is synced.
+ * Exits at once when the log cannot be written (L8). A graceful shutdown would write again; the next boot starts from
+ * what is synced.
  */
-export function endOnFailedDisk({ replica, runtime }: Core): void {
+export function exitOnDiskFailure({ replica, runtime }: Core): void {
   replica.onFatal((error) => {
-    runtime.log.error({ problem: messageOf(error) }, 'cannot write to disk: ending the process');
+    runtime.log.error({ problem: errorMessage(error) }, 'cannot write to disk: ending the process');
     process.exit(1);
   });
 }
 
-/** Share of the 25 s that a node has to stop. A peer that is up needs milliseconds. */
-const HAND_ON_MS = 4_000;
+/** Part of the 25 s shutdown budget. A peer that is up needs milliseconds. */
+const FINAL_REPLICATION_TIMEOUT_MS = 4_000;
 
-/** Waits until another node has this node's last records: it may never come back. */
-async function handOn({ logSync, mesh, runtime }: Core): Promise<void> {
-  if (mesh.connected().length === 0 || (await logSync.handedOn(HAND_ON_MS))) return;
-  runtime.log.warn({ waitedMs: HAND_ON_MS }, 'stopping with records that no other node has: keep the data directory');
+/** Waits until this node's last records are replicated: it may never come back. */
+async function replicateLastRecords({ logSync, mesh, runtime }: Core): Promise<void> {
+  if (mesh.connected().length === 0 || (await logSync.waitForReplication(FINAL_REPLICATION_TIMEOUT_MS))) return;
+  runtime.log.warn(
+    { waitedMs: FINAL_REPLICATION_TIMEOUT_MS },
+    'stopping with records that no other node has: keep the data directory',
+  );
 }
 
-async function cardOf(config: Config, { peer }: Identity, { client }: Platform, version: string): Promise<NodeCard> {
+async function buildCard(config: Config, { peer }: Identity, { client }: Platform, version: string): Promise<NodeCard> {
   const { node, generals } = config;
   const offers = node.roles.includes('general') ? generals : [];
   const names = offers.map(({ name }) => name);
   // Only nodes with generals need templates.
   const templates = names.length > 0 ? await import('../templates/generals.ts') : undefined;
-  const reviewers = templates?.ownReviewers(names, { own: node.generalsDir });
-  const writes = client && node.roles.includes('general') ? writesOf(config) : [];
+  const reviewers = templates?.findCustomReviewers(names, { own: node.generalsDir });
+  const writes = client && node.roles.includes('general') ? listWritableEffects(config) : [];
   return {
     peer,
     name: node.name,
@@ -347,7 +353,7 @@ async function cardOf(config: Config, { peer }: Identity, { client }: Platform, 
 }
 
 /** Kinds of effects that this node may write at a pull request. */
-function writesOf({ effects }: Config): string[] {
+function listWritableEffects({ effects }: Config): string[] {
   return [
     ...(effects.comments === 'on' ? ['comment'] : []),
     ...(effects.reviews === 'off' ? [] : ['review']),
@@ -355,7 +361,7 @@ function writesOf({ effects }: Config): string[] {
   ];
 }
 
-function handlerOf(late: Late): DispatchHandler {
+function createDispatchHandler(late: LateBindings): DispatchHandler {
   return {
     offer: async (from, offer) =>
       late.offer?.(from, offer) ?? { type: 'refuse', reason: 'this node has no general', final: true },

@@ -1,14 +1,14 @@
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import { DAMAGE_FIX } from '../../roles/operator/concerns/store.ts';
 import type { Core } from './core.ts';
-import type { Step } from './lifecycle.ts';
+import type { LifecycleStep } from './lifecycle.ts';
 import type { Roles } from './roles.ts';
 
 /**
- * Takes a node with a damaged store out of work (L11). It keeps running, so that it can say what is wrong, and so that
- * its peers can fetch the records that only it has.
+ * Takes a node with a damaged store out of service (L11). It keeps running, so that it can report the problem, and so
+ * that its peers can fetch the records that only it has.
  */
-export function watchingDamage(core: Core, { aggregator, general }: Roles): Step {
+export function createDamageWatchStep(core: Core, { aggregator, general }: Roles): LifecycleStep {
   const { store, runtime, announcer, logSync, retention } = core;
   const withdraw = async (problem: string) => {
     runtime.log.error({ problem, fix: DAMAGE_FIX }, 'the store is damaged: this node takes no work');
@@ -22,7 +22,7 @@ export function watchingDamage(core: Core, { aggregator, general }: Roles): Step
     store.damage.start(runtime);
     store.damage.found
       .then(withdraw)
-      .catch((error: unknown) => runtime.log.warn({ problem: messageOf(error) }, 'work is not handed back'));
+      .catch((error: unknown) => runtime.log.warn({ problem: errorMessage(error) }, 'work is not handed back'));
   };
   return { name: 'damage', start, stop: () => store.damage.stop() };
 }

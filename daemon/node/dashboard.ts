@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Config } from '../config/config.ts';
-import { pageFolder } from '../dashboard/folder.ts';
+import { findPageFolder } from '../dashboard/folder.ts';
 import type { Routes } from '../http/app.ts';
 import type { TokenOptions } from '../http/auth/auth.ts';
-import { tokenOwners } from '../http/auth/auth.ts';
+import { createTokenResolver } from '../http/auth/auth.ts';
 import { cookieNameOf } from '../http/auth/cookies.ts';
 import { SignIns } from '../http/auth/sign-ins.ts';
-import type { TokenBook } from '../http/auth/token-store.ts';
+import type { TokenStore } from '../http/auth/token-store.ts';
 import { type Certificate, readCertificate } from '../http/certificate.ts';
 import { DashboardPort } from '../http/dashboard-port.ts';
 import { pageRoutes } from '../http/routes/page.ts';
@@ -20,32 +20,32 @@ import { CERTIFICATE_FILE } from './node-files.ts';
 export class Dashboard {
   readonly #config: Config;
   readonly #core: Core;
-  /** Of every server to which browsers or `mindmesh ui` talk. */
+  /** Sign-in routes, for every server that browsers or `mindmesh ui` call. */
   readonly signIn: Routes;
-  readonly page = pageRoutes(pageFolder());
+  readonly page = pageRoutes(findPageFolder());
   #port: DashboardPort | undefined;
-  #behind: HttpServer | undefined;
+  #upstream: HttpServer | undefined;
 
-  constructor(config: Config, core: Core, { token, tokens }: TokenOptions & { readonly tokens: TokenBook }) {
+  constructor(config: Config, core: Core, { token, tokens }: TokenOptions & { readonly tokens: TokenStore }) {
     this.#config = config;
     this.#core = core;
     this.signIn = signInRoutes({
       cookie: cookieNameOf(core.card.peer),
       signIns: new SignIns(tokens, core.runtime),
-      whoHas: tokenOwners({ token, tokens }),
+      resolveToken: createTokenResolver({ token, tokens }),
       page: () => this.#url(),
     });
   }
 
-  /** Returns the port of its own, in front of the orchestrator's; undefined if both are the same. */
+  /** Returns the dashboard's own port, which fronts the orchestrator's; undefined if both are the same. */
   openPort(behind: HttpServer): DashboardPort | undefined {
-    this.#behind = behind;
+    this.#upstream = behind;
     const { host, dashboard, orchestrator } = this.#config.http;
     if (dashboard.port !== 0 && dashboard.port === orchestrator.port) return undefined;
     const certificate = this.#certificate();
     this.#port = new DashboardPort(
       { address: { host, port: dashboard.port }, ...(certificate && { certificate }) },
-      { behind, runtime: this.#core.runtime },
+      { upstream: behind, runtime: this.#core.runtime },
     );
     return this.#port;
   }
@@ -55,7 +55,8 @@ export class Dashboard {
     const { certFile, keyFile, selfSigned: isSelfSigned } = http.dashboard;
     if (isSelfSigned) {
       // Loaded on demand: few nodes make certificates.
-      return async () => (await import('../http/self-signed.ts')).selfSigned(join(node.dataDir, CERTIFICATE_FILE));
+      return async () =>
+        (await import('../http/self-signed.ts')).loadSelfSignedCertificate(join(node.dataDir, CERTIFICATE_FILE));
     }
     if (certFile === undefined || keyFile === undefined) return undefined;
     return async () => {
@@ -66,10 +67,12 @@ export class Dashboard {
   }
 
   #url(): string {
-    const url = this.#port?.url ?? this.#behind?.url;
+    const url = this.#port?.url ?? this.#upstream?.url;
     if (url !== undefined) return url;
-    const boss = this.#core.roster.members().find(({ presence }) => presence.card.roles.includes('orchestrator'));
-    const name = boss?.presence.card.name;
+    const orchestratorNode = this.#core.roster
+      .members()
+      .find(({ presence }) => presence.card.roles.includes('orchestrator'));
+    const name = orchestratorNode?.presence.card.name;
     throw new MeshError('page-missing', {
       problem: 'only orchestrators have it',
       fix: `Call \`mindmesh ui\` on ${name === undefined ? 'a node with that role' : `the node ${name}`}.`,

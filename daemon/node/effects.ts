@@ -1,14 +1,14 @@
-import { type Assembled, assembleEffects } from '../../roles/effects/assemble.ts';
-import { maskingAdapters } from '../../roles/effects/masking-adapters.ts';
-import { UnbuiltNotices } from '../../roles/general/agents/developer/unbuilt.ts';
-import { Voice } from '../../roles/general/review/publisher.ts';
+import { type AssembledEffects, assembleEffects } from '../../roles/effects/assemble.ts';
+import { withMasking } from '../../roles/effects/masking-adapters.ts';
+import { DevelopmentFailureNotifier } from '../../roles/general/agents/developer/unbuilt.ts';
+import { ReviewPublisher } from '../../roles/general/review/publisher.ts';
 import { SettingsChecks } from '../../roles/general/settings/settings-checks.ts';
 import { CommandReplies } from '../../roles/people/command-replies.ts';
 import type { ApproverOptions } from '../../roles/policy/approvers.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from './core.ts';
 
-export interface ComposedEffects extends Assembled {
+export interface ComposedEffects extends AssembledEffects {
   /** Why findings do not reach people at the forge; undefined if they do. */
   problem(): { readonly text: string; readonly fix: string } | undefined;
 }
@@ -26,27 +26,30 @@ export async function composeEffects(
   const adapters = await client.loadEffects();
   if (Object.keys(adapters).length === 0) return undefined;
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };
-  const masked = maskingAdapters(adapters, redact);
+  const masked = withMasking(adapters, redact);
   const { service, start, stop } = assembleEffects({ self: card.peer }, { adapters: masked, ...parts });
-  const unbuilt = new UnbuiltNotices({ self: card.peer, cluster: card.cluster }, { ...parts, roster, service, redact });
+  const unbuilt = new DevelopmentFailureNotifier(
+    { self: card.peer, cluster: card.cluster },
+    { ...parts, roster, service, redact },
+  );
   const replies = new CommandReplies({ self: card.peer, approvers }, { ...parts, roster, service });
   const settings = new SettingsChecks({ self: card.peer }, { ...parts, roster, service, forge });
-  const voice = new Voice(
+  const publisher = new ReviewPublisher(
     { self: card.peer, verdicts: config.effects.reviews === 'verdicts' },
     { ...parts, roster, service, redact, forge, threads: await client.loadThreads() },
   );
   return {
     service: service,
-    problem: () => voice.problem,
+    problem: () => publisher.problem,
     start: async () => {
       await start();
       await unbuilt.start();
       await replies.start();
       await settings.start();
-      voice.start();
+      publisher.start();
     },
     stop: async () => {
-      await Promise.all([unbuilt.stop(), replies.stop(), settings.stop(), voice.stop()]);
+      await Promise.all([unbuilt.stop(), replies.stop(), settings.stop(), publisher.stop()]);
       await stop();
     },
   };

@@ -14,7 +14,7 @@ export function composeEnrolment(config: Config, core: Core): Routes {
   const { dir, issuerFile } = org;
   const { membership, record, runtime, orgPeers } = core;
   const secret = mesh.secret && { secret: mesh.secret.reveal() };
-  const welcome = (): Welcome => ({ network: mesh.network, peers: addressesOf(core), ...secret });
+  const welcome = (): Welcome => ({ network: mesh.network, peers: listAddresses(core), ...secret });
   let pods: PodReview | undefined;
   const issuer = new Issuer(
     { dir, issuerFile },
@@ -24,7 +24,7 @@ export function composeEnrolment(config: Config, core: Core): Routes {
       runtime,
       welcome,
       pods: async () => {
-        pods ??= await podReviewOf(config);
+        pods ??= await createPodReview(config);
         return pods;
       },
       others: (request) => orgPeers.enrol(request),
@@ -35,18 +35,18 @@ export function composeEnrolment(config: Config, core: Core): Routes {
 }
 
 /** Loads the Kubernetes client only if Pods are listed. */
-async function podReviewOf({ org, mesh, node }: Config): Promise<PodReview | undefined> {
+async function createPodReview({ org, mesh, node }: Config): Promise<PodReview | undefined> {
   if (org.pods.length === 0 || mesh.secret === undefined) return undefined;
   const { KubeClient } = await import('../kube/client.ts');
   const { findCluster } = await import('../kube/find-cluster.ts');
-  const { serviceAccountOf } = await import('../kube/token-review.ts');
+  const { verifyServiceAccountToken } = await import('../kube/token-review.ts');
   const client = new KubeClient({ namespace: 'default' }, { config: findCluster() });
-  const accountOf = (token: string) => serviceAccountOf(token, POD_AUDIENCE, client);
-  return { cluster: node.cluster, rights: org.pods, secret: mesh.secret.reveal(), accountOf };
+  const accountOf = (token: string) => verifyServiceAccountToken(token, POD_AUDIENCE, client);
+  return { cluster: node.cluster, rights: org.pods, secret: mesh.secret.reveal(), reviewToken: accountOf };
 }
 
 /** Addresses at which other machines reach this node, or else those at which it listens. */
-function addressesOf({ mesh, identity: { peer } }: Core): string[] {
-  const announced = mesh.whereabouts().addresses ?? [];
+function listAddresses({ mesh, identity: { peer } }: Core): string[] {
+  const announced = mesh.reachability().addresses ?? [];
   return announced.length > 0 ? announced.map((address) => `${address}/p2p/${peer}`) : [...mesh.addresses()];
 }

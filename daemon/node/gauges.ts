@@ -1,11 +1,11 @@
 import type { Queries } from '../../roles/operator/queries.ts';
-import { deadLetterCount } from '../../roles/operator/work/dead-letters.ts';
-import { STAGES } from '../../roles/policy/pressure.ts';
+import { countDeadLetters } from '../../roles/operator/work/dead-letters.ts';
+import { PRESSURE_STAGES } from '../../roles/policy/pressure.ts';
 import type { Core } from './core.ts';
 import type { Roles } from './roles.ts';
 
 /** Registers the gauges that this node's roles can fill. They are read at each scrape. */
-export function readGauges(
+export function registerGauges(
   { metrics, roster, card, pressure, store }: Core,
   { orchestrator, aggregator }: Roles,
   queries: Queries,
@@ -22,21 +22,21 @@ export function readGauges(
   metrics.gauge('mindmesh_disk_free_bytes', () => pressure.facts.freeBytes ?? Number.NaN);
   metrics.gauge('mindmesh_store_bytes', () => pressure.facts.storeBytes);
   metrics.gauge('mindmesh_open_events', () => pressure.facts.openEvents);
-  metrics.gauge('mindmesh_dead_tasks', () => deadLetterCount(store.tables));
+  metrics.gauge('mindmesh_dead_tasks', () => countDeadLetters(store.tables));
   metrics.gauge('mindmesh_overload_stages', () =>
-    STAGES.map((stage) => ({ labels: { stage }, value: pressure.now.stage === stage ? 1 : 0 })),
+    PRESSURE_STAGES.map((stage) => ({ labels: { stage }, value: pressure.now.stage === stage ? 1 : 0 })),
   );
   metrics.gauge('mindmesh_ballast_bytes', () => pressure.ballastBytes);
   if (aggregator) {
     metrics.gauge('mindmesh_ingest_waiting_events', () =>
-      Object.entries(aggregator.waiting).map(([what, value]) => ({ labels: { for: what }, value })),
+      Object.entries(aggregator.waiting).map(([reason, value]) => ({ labels: { for: reason }, value })),
     );
   }
   if (orchestrator === undefined) return;
-  const having = (status: string) => queries.generals().filter((general) => general.status === status).length;
+  const countWithStatus = (status: string) => queries.generals().filter((general) => general.status === status).length;
   metrics.gauge('mindos_llm_generals_total', () => queries.generals().length);
-  metrics.gauge('mindos_llm_generals_active', () => having('active'));
-  metrics.gauge('mindos_llm_generals_busy', () => having('busy'));
+  metrics.gauge('mindos_llm_generals_active', () => countWithStatus('active'));
+  metrics.gauge('mindos_llm_generals_busy', () => countWithStatus('busy'));
   metrics.gauge('mindmesh_tasks', () =>
     Object.entries(orchestrator.stats().tasks).map(([state, value]) => ({ labels: { state }, value })),
   );

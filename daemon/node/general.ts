@@ -3,14 +3,14 @@ import { copyCheckpoints } from '../../roles/general/tasks/checkpoint-copies.ts'
 import type { Accounts } from '../../roles/models/accounts.ts';
 import { MaskingModel } from '../../roles/models/masking-model.ts';
 import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
-import { mayAccept } from '../../roles/policy/pressure.ts';
+import { canAccept } from '../../roles/policy/pressure.ts';
 import type { Model } from '../../roles/ports/model.ts';
 import type { Config } from '../config/config.ts';
 import { loadGenerals } from '../templates/generals.ts';
-import { codeKeyOf } from './approvers.ts';
+import { createCodeKeyLoader } from './approvers.ts';
 import type { Core } from './core.ts';
 import { type ComposedEffects, composeEffects } from './effects.ts';
-import { configuredProviders, modelNames } from './model-plan.ts';
+import { formatModelNames, listConfiguredProviders } from './model-plan.ts';
 import { composeRepositoryAccess } from './repository-access.ts';
 import { composeHomeClusters, composeRunTerms } from './run-terms.ts';
 
@@ -18,13 +18,13 @@ export interface ComposedGeneral {
   readonly general: General;
   /** Absent: the generals answer by rules. */
   readonly model?: Model;
-  /** Names of the models, as people read them. */
+  /** Human-readable names of the models. */
   readonly models?: string;
   /** Absent: findings stay inside the mesh. */
   readonly effects?: ComposedEffects;
 }
 
-export interface GeneralNeeds {
+export interface GeneralDependencies {
   readonly accounts: Accounts;
   readonly approvals: PeopleOptions;
   /** Generals of other orgs that this node offers. */
@@ -34,13 +34,13 @@ export interface GeneralNeeds {
 export async function composeGeneral(
   config: Config,
   core: Core,
-  { accounts, approvals, borrowed }: GeneralNeeds,
+  { accounts, approvals, borrowed }: GeneralDependencies,
 ): Promise<ComposedGeneral> {
   const { card, replica, store, dispatcher, runtime, metrics, late, announcer, pressure, blobs, redact } = core;
   const { platform } = core;
   const logs = { journal: replica, tables: store.tables, blobs, runtime };
-  // Loaded on demand: the client of models is a seventh of a node's code.
-  const hasModel = configuredProviders(config.model).length > 0;
+  // Loaded on demand: the model client is a seventh of a node's code.
+  const hasModel = listConfiguredProviders(config.model).length > 0;
   const governed = hasModel ? (await import('./model.ts')).composeModel(config.model, core, accounts) : undefined;
   const model = governed && new MaskingModel({ model: governed, redact });
   const { isWanted, isMergeWanted, ...approvers } = approvals;
@@ -53,7 +53,7 @@ export async function composeGeneral(
       borrowed,
       dispatcher,
       meter: metrics,
-      mayAccept: () => mayAccept(pressure.now),
+      mayAccept: () => canAccept(pressure.now),
       isReady: () => core.isReady(),
       ...folders,
       model,
@@ -67,7 +67,7 @@ export async function composeGeneral(
       isApprovalWanted: isWanted,
       isMergeWanted,
       approvers,
-      codeKey: codeKeyOf(core),
+      codeKey: createCodeKeyLoader(core),
       homeOf: composeHomeClusters(config, core),
       runTerms: composeRunTerms(config, platform.addresses),
     },
@@ -76,5 +76,5 @@ export async function composeGeneral(
   late.offer = (from, offer) => general.offer(from, offer);
   late.load = () => general.load();
   general.onChange(() => announcer.changed());
-  return { general, ...(model && { model, models: modelNames(config.model) }), ...(effects && { effects }) };
+  return { general, ...(model && { model, models: formatModelNames(config.model) }), ...(effects && { effects }) };
 }

@@ -11,33 +11,34 @@ import type { Runtime } from '../../roles/ports/runtime.ts';
  */
 const GROWTH_PERCENT = 200;
 
-/** How often a node that has started is asked whether it rests. */
-const LOOK_MS = 20_000;
-/** Share of that time in which a node at rest works, at most. */
-const RESTING = 0.02;
+/** Interval of the idle check. */
+const IDLE_POLL_MS = 20_000;
+/** Highest event loop utilization that counts as idle. */
+const MAX_IDLE_UTILIZATION = 0.02;
 /** V8's default: the number of collections after which it drops code that did not run. */
-const OLD_AGE = 6;
+const DEFAULT_BYTECODE_OLD_AGE = 6;
 
 /** Applies to every thread of this process from its next collection on. */
 export function tuneHeap(): void {
   setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`);
-  // Otherwise whatever ran often during the start is kept for ever.
+  // Otherwise code that was hot during startup is kept for ever.
   setFlagsFromString('--flush-baseline-code');
 }
 
 /**
- * Drops the code and the garbage of the start, some 10 MB, once the node rests. V8 would do so only after many
- * collections, which a node at rest never needs. What is needed again is compiled again.
+ * Frees the code and garbage of startup, some 10 MB, once the node is idle. V8 would do so only after many collections,
+ * which an idle node never needs. Code that is needed again is recompiled.
  */
-export function shedAtRest(runtime: Pick<Runtime, 'after'>): void {
+export function releaseMemoryWhenIdle(runtime: Pick<Runtime, 'after'>): void {
   const before = performance.eventLoopUtilization();
-  runtime.after(LOOK_MS, () => {
-    if (performance.eventLoopUtilization(before).utilization > RESTING) return shedAtRest(runtime);
+  runtime.after(IDLE_POLL_MS, () => {
+    if (performance.eventLoopUtilization(before).utilization > MAX_IDLE_UTILIZATION)
+      return releaseMemoryWhenIdle(runtime);
     setFlagsFromString('--expose-gc');
     const collect: (options: object) => void = runInNewContext('gc');
     setFlagsFromString('--no-expose-gc');
     setFlagsFromString('--bytecode-old-age=1');
     collect({ type: 'major', flavor: 'last-resort' });
-    setFlagsFromString(`--bytecode-old-age=${OLD_AGE}`);
+    setFlagsFromString(`--bytecode-old-age=${DEFAULT_BYTECODE_OLD_AGE}`);
   });
 }

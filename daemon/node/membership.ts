@@ -4,18 +4,18 @@ import type { Config } from '../config/config.ts';
 import { LoggedCredentials } from '../credentials/logged.ts';
 import { Membership } from '../credentials/membership.ts';
 import { CredentialRecord, RECORD_FILE } from '../credentials/record.ts';
-import type { KeysOf } from '../credentials/signatures.ts';
+import type { RootKeyLookup } from '../credentials/signatures.ts';
 
 export interface OrgMembership {
   readonly membership: Membership;
   readonly record: CredentialRecord;
 }
 
-interface Parts {
+interface MembershipParts {
   readonly identity: Identity;
   readonly runtime: Runtime;
   /** Returns the root keys of other orgs. */
-  readonly keysOf: KeysOf;
+  readonly keysOf: RootKeyLookup;
   /** Returns the network of another org; undefined if it is that of this node. */
   readonly networkOf: (org: string) => string | undefined;
 }
@@ -24,7 +24,7 @@ interface Parts {
 const POD_TOKEN_FILE = '/var/run/secrets/mindmesh/token';
 
 /** Builds what proves to other orgs that this node belongs to its own. */
-export async function composeMembership({ node, mesh, org }: Config, parts: Parts): Promise<OrgMembership> {
+export async function composeMembership({ node, mesh, org }: Config, parts: MembershipParts): Promise<OrgMembership> {
   const record = await CredentialRecord.open(join(node.dataDir, RECORD_FILE));
   const { dir, issuerFile, issuerUrl, keys } = org;
   const secret = mesh.secret?.reveal();
@@ -34,14 +34,14 @@ export async function composeMembership({ node, mesh, org }: Config, parts: Part
   return { record, membership: new Membership({ ...self, dir, issuerFile, keys, ...pod }, { ...parts, record }) };
 }
 
-/** Returns what reads the credentials that nodes of this org write into their logs. */
-export function loggedCredentials({ node, mesh }: Config, membership: Membership): LoggedCredentials {
+/** Creates the reader of the credentials that nodes of this org write into their logs. */
+export function createLoggedCredentials({ node, mesh }: Config, membership: Membership): LoggedCredentials {
   let keys: readonly string[] = [];
-  const keysNow = () => {
-    // Records must not count because a file is missing for a moment. Without keys for good, restart the node.
+  const currentKeys = () => {
+    // A briefly missing key file must not let unverified records count. To drop the keys for good, restart the node.
     if (membership.keys().length > 0) keys = membership.keys();
     return keys;
   };
-  const parts = { member: () => membership.member, keys: keysNow };
+  const parts = { member: () => membership.member, keys: currentKeys };
   return new LoggedCredentials({ org: node.org, network: mesh.network }, parts);
 }

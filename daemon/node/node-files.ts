@@ -4,12 +4,12 @@ import {
   BACKUP_FILES,
   type BackupFile,
   type BackupFileKind,
-  type FileInBackup,
-  type LeftOut,
+  type BackupFileRef,
+  type OmittedFile,
 } from '../../protocols/backup.ts';
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import { JOINED_FILE, JOINED_SECRET_FILE } from '../config/joined.ts';
-import type { NodePlaces } from '../config/places.ts';
+import type { NodePaths } from '../config/places.ts';
 import { isRevocationsFile, ORG_FILES } from '../credentials/org-files.ts';
 import { RECORD_FILE } from '../credentials/record.ts';
 
@@ -21,8 +21,8 @@ export const CERTIFICATE_FILE = 'dashboard.pem';
 /** A file must fit into one frame. A full list of revocations is far smaller. */
 const MAX_FILE_BYTES = 1024 * 1024;
 
-/** Returns where each file of a node lies, apart from the lists of revocations, which are many. */
-function pathsOf({ dataDir, orgDir, issuerFile, tokenFile }: NodePlaces) {
+/** Returns the path of each file of a node, except the revocation lists, of which there are many. */
+function resolveFilePaths({ dataDir, orgDir, issuerFile, tokenFile }: NodePaths) {
   return {
     'root-key': join(orgDir, ORG_FILES.root),
     'issuing-key': issuerFile,
@@ -36,29 +36,32 @@ function pathsOf({ dataDir, orgDir, issuerFile, tokenFile }: NodePlaces) {
   } satisfies Record<Exclude<BackupFileKind, 'revocations'>, string>;
 }
 
-/** Returns where a file of a backup belongs; undefined if this build does not know it. No backup chooses a path. */
-export function placeOf({ kind, name }: FileInBackup, places: NodePlaces): string | undefined {
-  if (kind !== 'revocations') return Object.entries(pathsOf(places)).find(([each]) => each === kind)?.[1];
-  return isRevocationsFile(name) && basename(name) === name ? join(places.orgDir, name) : undefined;
+/**
+ * Returns the path to which a file of a backup is restored; undefined if this build does not know it. A backup never
+ * dictates a path.
+ */
+export function resolveRestorePath({ kind, name }: BackupFileRef, paths: NodePaths): string | undefined {
+  if (kind !== 'revocations') return Object.entries(resolveFilePaths(paths)).find(([each]) => each === kind)?.[1];
+  return isRevocationsFile(name) && basename(name) === name ? join(paths.orgDir, name) : undefined;
 }
 
 export interface NodeFiles {
   readonly files: readonly BackupFile[];
-  readonly leftOut: readonly LeftOut[];
+  readonly leftOut: readonly OmittedFile[];
 }
 
 /**
- * Reads the files that a restore needs beside the store and the node's key. One that cannot be read, such as a root key
- * of another user, is left out with the reason: it must not cost the backup of everything else.
+ * Reads the files that a restore needs besides the store and the node's key. An unreadable one, such as another user's
+ * root key, is omitted with the reason, so that it does not fail the whole backup.
  */
-export async function readNodeFiles(places: NodePlaces, withKeys: boolean): Promise<NodeFiles> {
+export async function readNodeFiles(paths: NodePaths, withKeys: boolean): Promise<NodeFiles> {
   // A token that is kept elsewhere is a secret of the configuration.
   const isOwn = ([kind, path]: readonly [string, string]) =>
-    kind !== 'admin-token' || path.startsWith(places.dataDir + sep);
-  const lists = (await listsOf(places)).map((path) => ['revocations', path] as const);
+    kind !== 'admin-token' || path.startsWith(paths.dataDir + sep);
+  const lists = (await findRevocationLists(paths)).map((path) => ['revocations', path] as const);
   const files: BackupFile[] = [];
-  const leftOut: LeftOut[] = [];
-  for (const [kind, path] of [...Object.entries(pathsOf(places)).filter(isOwn), ...lists]) {
+  const leftOut: OmittedFile[] = [];
+  for (const [kind, path] of [...Object.entries(resolveFilePaths(paths)).filter(isOwn), ...lists]) {
     const file = { kind, name: basename(path) };
     try {
       const { size } = await stat(path);
@@ -66,18 +69,18 @@ export async function readNodeFiles(places: NodePlaces, withKeys: boolean): Prom
       else if (size > MAX_FILE_BYTES) leftOut.push({ ...file, problem: `${path} is larger than 1 MiB` });
       else files.push({ ...file, bytes: await readFile(path) });
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') leftOut.push({ ...file, problem: messageOf(error) });
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') leftOut.push({ ...file, problem: errorMessage(error) });
     }
   }
   return { files, leftOut };
 }
 
-/** Of two lists with one name, that of the org's folder counts: `org revoke` writes it. */
-async function listsOf({ orgDir, issuerFile }: NodePlaces): Promise<readonly string[]> {
-  const paths = new Map<string, string>();
+/** Of two lists with the same name, the one in the org's folder wins: `org revoke` writes it. */
+async function findRevocationLists({ orgDir, issuerFile }: NodePaths): Promise<readonly string[]> {
+  const byName = new Map<string, string>();
   for (const dir of [dirname(issuerFile), orgDir]) {
     const names = await readdir(dir).catch(() => []);
-    for (const name of names.filter(isRevocationsFile)) paths.set(name, join(dir, name));
+    for (const name of names.filter(isRevocationsFile)) byName.set(name, join(dir, name));
   }
-  return [...paths.values()];
+  return [...byName.values()];
 }

@@ -1,15 +1,15 @@
 import { assembleEffects } from '../../roles/effects/assemble.ts';
-import { maskingAdapters } from '../../roles/effects/masking-adapters.ts';
+import { withMasking } from '../../roles/effects/masking-adapters.ts';
 import { Notices } from '../../roles/notices/notices.ts';
 import type { NoticeProblem } from '../../roles/ports/notice-channel.ts';
 import type { Config } from '../config/config.ts';
 import { createDiscordChannel } from '../discord/channel.ts';
 import type { Core } from './core.ts';
-import type { Step } from './lifecycle.ts';
+import type { LifecycleStep } from './lifecycle.ts';
 
 const CHANNELS = [createDiscordChannel];
 
-export interface NoticesStep extends Step {
+export interface NoticesStep extends LifecycleStep {
   /** Returns the first problem of any channel. */
   problem(): NoticeProblem | undefined;
 }
@@ -26,7 +26,7 @@ export async function composeNotices(config: Config, core: Core): Promise<Notice
   if (channels.length === 0) return { name, problem: () => misconfigured };
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };
   const adapters = Object.fromEntries(channels.map(({ effect, adapter }) => [effect, adapter]));
-  const effects = assembleEffects({ self: card.peer }, { adapters: maskingAdapters(adapters, redact), ...parts });
+  const effects = assembleEffects({ self: card.peer }, { adapters: withMasking(adapters, redact), ...parts });
   // One queue for each, so that an outage of one channel does not delay the others.
   const queues = channels.map(
     (channel) => new Notices({ self: card.peer, channel }, { ...parts, service: effects.service }),

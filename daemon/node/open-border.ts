@@ -5,13 +5,13 @@ import { loadIdentity } from '../mesh/identity.ts';
 import type { Core } from './core.ts';
 import { composeOrgWork, type OrgWork, type OrgWorkParts } from './org-work.ts';
 import { withOverlay } from './overlay.ts';
-import { readableRepository } from './runs/git-tokens.ts';
+import { grantRepositoryRead } from './runs/git-tokens.ts';
 
 export interface OpenBorder extends OrgWork {
   partners(): readonly PartnerState[];
 }
 
-/** Builds this node's border, and what happens across it. */
+/** Builds this node's border and the cross-org work that uses it. */
 export async function openBorder(
   config: Config,
   core: Core,
@@ -34,7 +34,7 @@ export async function openBorder(
     policy,
     credentials,
     border,
-    repository: (name) => readableRepository(name, core.platform),
+    repository: (name) => grantRepositoryRead(name, core.platform),
   });
   return { ...work, partners: () => border.partners() };
 }

@@ -3,28 +3,28 @@ import { hasCode } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { OfferedGeneral } from '../../protocols/presence.ts';
 import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
-import { Answering } from '../../roles/border/answering.ts';
-import { approving } from '../../roles/border/approving.ts';
-import { borrowing } from '../../roles/border/borrowing.ts';
-import { type Lendable, LendableGenerals } from '../../roles/border/lendable-generals.ts';
+import { BorderHandler } from '../../roles/border/answering.ts';
+import { createApprovalHandler } from '../../roles/border/approving.ts';
+import { createBorrowingWorkflow } from '../../roles/border/borrowing.ts';
+import { type LendableGeneral, LendableGenerals } from '../../roles/border/lendable-generals.ts';
 import type { LentCodes } from '../../roles/border/lent-codes.ts';
 import type { OfferCounter } from '../../roles/border/offer-counter.ts';
-import { ownGenerals } from '../../roles/border/own-generals.ts';
+import { summarizeOwnGenerals } from '../../roles/border/own-generals.ts';
 import { Quotas } from '../../roles/border/quotas.ts';
-import { type SharedCodeParts, sharedCode } from '../../roles/border/shared-code.ts';
-import { Undecided } from '../../roles/border/undecided.ts';
+import { grantSharedCode, type SharedCodeParts } from '../../roles/border/shared-code.ts';
+import { PartnerApprovals } from '../../roles/border/undecided.ts';
 import { withdrawCancelled } from '../../roles/border/withdrawing.ts';
 import { type BorrowedGenerals, General } from '../../roles/general/general.ts';
-import { approvalOf } from '../../roles/general/workflow/ask-approval.ts';
-import { type AgentHandler, handlerOf } from '../../roles/general/workflow/runner.ts';
+import { requireApproval } from '../../roles/general/workflow/ask-approval.ts';
+import { type AgentHandler, toAgentHandler } from '../../roles/general/workflow/runner.ts';
 import type { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
-import { mayAccept } from '../../roles/policy/pressure.ts';
+import { canAccept } from '../../roles/policy/pressure.ts';
 import type { Blobs } from '../../roles/ports/blobs.ts';
 import type { Border } from '../../roles/ports/border.ts';
 import type { Credentials } from '../../roles/ports/credentials.ts';
 import type { OrgPolicy } from '../../roles/ports/org-policy.ts';
 import type { Meter } from '../../roles/ports/runtime.ts';
-import { lentRunEndOf } from '../../roles/replica/queries/lent-run-end.ts';
+import { loadLentRunEnd } from '../../roles/replica/queries/lent-run-end.ts';
 import { LentTexts } from '../../roles/replica/queries/lent-texts.ts';
 import type { Core } from './core.ts';
 
@@ -34,24 +34,24 @@ export interface OrgWorkParts {
   readonly border: Border & { start(): Promise<void>; stop(): Promise<void> };
   readonly counter: OfferCounter;
   readonly codes: LentCodes;
-  /** Returns where a repository is, and a token that only reads it. */
+  /** Returns the URL of a repository and a read-only token for it. */
   readonly repository: SharedCodeParts['access'];
   readonly orchestrator: Pick<Orchestrator, 'distribute'>;
-  /** This node's generals. Absent: it only passes work on. */
+  /** This node's generals. Absent if the node only forwards work. */
   readonly general?: General | undefined;
 }
 
 export interface OrgWork extends BorrowedGenerals {
-  /** Returns the org of which a person has to decide about a task here; undefined if it does not wait for that. */
-  undecidedAt(task: Parameters<Undecided['orgOf']>[0]): string | undefined;
+  /** Returns the partner org whose approval this task awaits, if any. */
+  awaitedPartner(task: Parameters<PartnerApprovals['awaitedOrg']>[0]): string | undefined;
   start(): Promise<void>;
   stop(): Promise<void>;
 }
 
 /** Time for the other org to get a token from GitHub. */
-const CODE_MS = 10_000;
+const CODE_REQUEST_TIMEOUT_MS = 10_000;
 
-const APPROVAL: OfferedGeneral = {
+const APPROVAL_OFFER: OfferedGeneral = {
   name: APPROVAL_GENERAL,
   specialisations: ['approvals'],
   concurrency: 10,
@@ -66,71 +66,71 @@ export interface OrgWorkCore
   readonly roster: Pick<Core['roster'], 'members'>;
   readonly metrics: Meter;
   readonly isReady?: () => boolean;
-  /** Keeps the keys to texts of other orgs. Absent: the texts are records like all others. */
+  /** Stores the keys that encrypt texts of other orgs. If absent, those texts are ordinary records. */
   readonly blobs?: Blobs;
 }
 
-/** Joins the work across the border: what this org borrows from others, and what it does for them. */
+/** Composes the work across the border: what this org borrows from others, and what it does for them. */
 export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork {
   const { card, replica: journal, store, runtime } = core;
   const { policy, border } = parts;
   const logs = { journal, tables: store.tables, runtime };
-  const undecided = new Undecided({ border });
+  const undecided = new PartnerApprovals({ border });
   const handlers = new Map<string, AgentHandler>();
   const borrowed: BorrowedGenerals = {
     handlerOf: (name) => handlers.get(name),
     isDecided: (task) => undecided.isDecided(task),
   };
-  const general = parts.general ?? passingGeneral(core, borrowed);
+  const general = parts.general ?? createForwardingGeneral(core, borrowed);
   const orgs = new Map<string, string>();
-  const leaving = new AbortController();
-  withdrawCancelled({ ...logs, border, orgOf: (name) => orgs.get(name), signal: leaving.signal });
-  const storeEvent = storing(parts.orchestrator);
-  const quotas = serveOthers(core, parts, storeEvent);
+  const shutdown = new AbortController();
+  withdrawCancelled({ ...logs, border, orgOf: (name) => orgs.get(name), signal: shutdown.signal });
+  const storeEvent = createEventStorer(parts.orchestrator);
+  const quotas = servePartners(core, parts, storeEvent);
 
-  const approve: AgentHandler = approving({
+  const approve: AgentHandler = createApprovalHandler({
     store: storeEvent,
-    ask: (question, context: Parameters<typeof approvalOf>[1]) => approvalOf(question, context, logs),
+    ask: (question, context: Parameters<typeof requireApproval>[1]) => requireApproval(question, context, logs),
   });
   const own = [...card.generals];
-  let others: readonly Lendable[] = [];
-  const offer = () => {
+  let others: readonly LendableGeneral[] = [];
+  const refreshOffers = () => {
     handlers.clear();
     orgs.clear();
     handlers.set(APPROVAL_GENERAL, approve);
     for (const { org, general: name, offered } of others) {
-      const workflow = borrowing(
+      const workflow = createBorrowingWorkflow(
         { self: card.org, org, general: name },
         { ...logs, ...parts, undecided, redact: core.redact, ...(core.blobs && { blobs: core.blobs }) },
       );
-      handlers.set(offered.name, handlerOf(workflow));
+      handlers.set(offered.name, toAgentHandler(workflow));
       orgs.set(offered.name, org);
     }
     // The presence and the general role share this list with the card.
-    const approvals = policy.orgs().every(({ acceptsNothing }) => acceptsNothing) ? [] : [APPROVAL];
+    const approvals = policy.orgs().every(({ acceptsNothing }) => acceptsNothing) ? [] : [APPROVAL_OFFER];
     card.generals.splice(0, card.generals.length, ...own, ...approvals, ...others.map(({ offered }) => offered));
     general.offersChanged();
   };
-  const changed = (lent: readonly Lendable[]) => {
-    // Tasks of a custom general must not leave because a partner's general gets the same name here.
+  const changed = (lent: readonly LendableGeneral[]) => {
+    // Tasks of a custom general must not go to a partner whose general gets the same name here.
     others = lent.filter(({ offered }) => own.every(({ name }) => name !== offered.name));
-    offer();
+    refreshOffers();
   };
   const lendable = new LendableGenerals({ border, policy, runtime, changed });
-  policy.onChange(offer);
+  policy.onChange(refreshOffers);
 
   return {
     ...borrowed,
-    undecidedAt: (task) => undecided.orgOf(task),
+    awaitedPartner: (task) => undecided.awaitedOrg(task),
     start: async () => {
       await quotas.start();
-      offer();
+      refreshOffers();
       if (parts.general === undefined) await general.start();
       await border.start();
       lendable.start();
     },
     stop: async () => {
-      leaving.abort();
+      shutdown.abort();
       lendable.stop();
       undecided.stop();
       if (parts.general === undefined) await general.stop();
@@ -139,22 +139,22 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
   };
 }
 
-/** Answers what other orgs ask, from now on. */
-function serveOthers(core: OrgWorkCore, parts: OrgWorkParts, store: (event: MeshEvent) => Promise<void>): Quotas {
+/** Starts serving the requests of partner orgs. */
+function servePartners(core: OrgWorkCore, parts: OrgWorkParts, store: (event: MeshEvent) => Promise<void>): Quotas {
   const { card, replica: journal, runtime, roster } = core;
   const { policy, credentials, border, counter } = parts;
   const logs = { journal, tables: core.store.tables, runtime };
   const quotas = new Quotas({ ...logs, policy });
-  const generals = () => ownGenerals(roster.members(), { org: card.org, others: policy.orgs() });
+  const generals = () => summarizeOwnGenerals(roster.members(), { org: card.org, others: policy.orgs() });
   const { blobs } = core;
   const texts = blobs && new LentTexts({ ...logs, blobs });
   const codeFor = async (org: string, task: string) => {
-    const reply = await sharedCode(org, task, { ...logs, policy, access: parts.repository });
+    const reply = await grantSharedCode(org, task, { ...logs, policy, access: parts.repository });
     // The other org learns the same reason, but the fix is here.
     if (reply.type === 'refused') runtime.log.warn({ org, task, reason: reply.reason }, 'another org got no code');
     return reply;
   };
-  const answering = new Answering(
+  const answering = new BorderHandler(
     { org: card.org, peer: card.peer },
     {
       ...logs,
@@ -165,22 +165,24 @@ function serveOthers(core: OrgWorkCore, parts: OrgWorkParts, store: (event: Mesh
       store,
       ...(texts && { texts }),
       ...(texts && {
-        patchOf: async (event, slot) => (await lentRunEndOf(event, slot, { ...logs, blobs, texts }))?.patch,
+        loadPatch: async (event, slot) => (await loadLentRunEnd(event, slot, { ...logs, blobs, texts }))?.patch,
       }),
-      codeFor,
+      shareCode: codeFor,
       pass: (from, offer) => counter.pass(from, offer),
       newKey: () => randomBytes(32),
-      mayAccept: () => mayAccept(core.pressure.now),
+      mayAccept: () => canAccept(core.pressure.now),
     },
   );
   counter.serve((from, offer) => answering.decide(from, offer));
-  parts.codes.serve(({ org, task }) => border.ask(org, { type: 'code', task }, AbortSignal.timeout(CODE_MS)));
+  parts.codes.serve(({ org, task }) =>
+    border.ask(org, { type: 'code', task }, AbortSignal.timeout(CODE_REQUEST_TIMEOUT_MS)),
+  );
   border.serve((from, request, signal) => answering.answer(from, request, signal));
   return quotas;
 }
 
 /** The event is stored even if its owner does not decide in time. */
-function storing(orchestrator: Pick<Orchestrator, 'distribute'>) {
+function createEventStorer(orchestrator: Pick<Orchestrator, 'distribute'>) {
   return async (event: MeshEvent): Promise<void> => {
     try {
       await orchestrator.distribute(event);
@@ -191,7 +193,7 @@ function storing(orchestrator: Pick<Orchestrator, 'distribute'>) {
 }
 
 /** Returns the general role of a node without generals of its own. It never renders a prompt. */
-function passingGeneral(core: OrgWorkCore, borrowed: BorrowedGenerals): General {
+function createForwardingGeneral(core: OrgWorkCore, borrowed: BorrowedGenerals): General {
   const { card, replica: journal, store, dispatcher, runtime, metrics: meter, announcer, late, redact } = core;
   const isReady = () => core.isReady?.() ?? true;
   const general = new General(

@@ -21,7 +21,9 @@ export function composeOverlay({ overlay, mesh, border, node }: Config, runtime:
 export function withOverlay(policy: Pick<OrgPolicy, 'orgs' | 'onChange'>, overlay: Overlay): typeof policy {
   return {
     orgs: () =>
-      policy.orgs().map((org) => (org.addresses.length > 0 ? org : { ...org, addresses: overlay.bordersOf(org.name) })),
+      policy
+        .orgs()
+        .map((org) => (org.addresses.length > 0 ? org : { ...org, addresses: overlay.findBorders(org.name) })),
     onChange: (listener) => policy.onChange(listener),
   };
 }

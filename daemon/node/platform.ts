@@ -4,7 +4,7 @@ import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
 import { createGitHubPlatform } from '../github/platform.ts';
 import { GitDiffs } from '../workspace/diffs/git-diffs.ts';
-import { sweptHooks } from './swept-hooks.ts';
+import { listSweptHooks } from './swept-hooks.ts';
 
 interface PlatformParts {
   readonly runtime: Runtime;
@@ -20,5 +20,5 @@ export function composePlatform(config: Config, parts: PlatformParts): Promise<P
       { dir: join(node.dataDir, 'diffs'), baseUrl },
       { credentials: (repository) => git.credentials(repository, 'read'), clock: parts.runtime },
     );
-  return createGitHubPlatform({ github, effects, sweptHooks: sweptHooks(config) }, { ...parts, createDiffs });
+  return createGitHubPlatform({ github, effects, sweptHooks: listSweptHooks(config) }, { ...parts, createDiffs });
 }

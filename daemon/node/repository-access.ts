@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
 import { IndexedCodeSearch } from '../../roles/general/tools/code-search.ts';
 import type { Platform } from '../../roles/ports/platform.ts';
@@ -7,11 +7,11 @@ import type { Logger, Runtime } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
 import type { Embedder } from '../retrieval/embeddings.ts';
-import type { Credentials } from '../workspace/git-workspaces.ts';
+import type { GitCredentialProvider } from '../workspace/git-workspaces.ts';
 import type { Sandbox } from '../workspace/sandbox.ts';
 
-/** By `sandbox.packages`. */
-const PACKAGES = { on: 'all', npm: 'npm', off: 'none' } as const;
+/** Maps the values of `sandbox.packages`. */
+const PACKAGE_ACCESS = { on: 'all', npm: 'npm', off: 'none' } as const;
 
 export type RepositoryAccess = Pick<AgentParts, 'search' | 'retrieval' | 'workspaces' | 'syntax'>;
 
@@ -34,7 +34,7 @@ export async function composeRepositoryAccess(
   const { Grammars } = await import('../retrieval/grammars.ts');
   const { GitSources } = await import('../workspace/git-sources.ts');
   const baseUrl = addresses.siteUrl;
-  const credentials: Credentials = (repository) => client.git.credentials(repository, 'write');
+  const credentials: GitCredentialProvider = (repository) => client.git.credentials(repository, 'write');
   const grammars = new Grammars();
   const embedder = await composeEmbedder(config);
   const onDegraded = (problem: string) =>
@@ -50,7 +50,7 @@ export async function composeRepositoryAccess(
   const { GitWorkspaces } = await import('../workspace/git-workspaces.ts');
   const { GrammarSyntax } = await import('../retrieval/syntax.ts');
   const workspaces = new GitWorkspaces(
-    { dir: join(config.node.dataDir, 'workspaces'), baseUrl, packages: PACKAGES[config.sandbox.packages] },
+    { dir: join(config.node.dataDir, 'workspaces'), baseUrl, packages: PACKAGE_ACCESS[config.sandbox.packages] },
     { sandbox, credentials },
   );
   return { search, retrieval, syntax: new GrammarSyntax({ grammars }), workspaces };
@@ -72,7 +72,7 @@ export async function composeSandbox(
     await sandbox.check();
     return sandbox;
   } catch (error) {
-    log.warn({ problem: messageOf(error) }, 'no sandbox: the developer cannot build');
+    log.warn({ problem: errorMessage(error) }, 'no sandbox: the developer cannot build');
     return undefined;
   }
 }

@@ -5,15 +5,15 @@ import type { General } from '../../roles/general/general.ts';
 import { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
 import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
 import { mergeRoutes, type Route } from '../../roles/orchestrator/routing/routes.ts';
-import { mayOffer } from '../../roles/policy/pressure.ts';
+import { canOffer } from '../../roles/policy/pressure.ts';
 import type { Dispatcher } from '../../roles/ports/dispatcher.ts';
 import type { Model } from '../../roles/ports/model.ts';
 import type { Config } from '../config/config.ts';
-import { approvalPolicy, composePermissions } from './approvers.ts';
-import { composeOtherOrgs, type OtherOrgs } from './border.ts';
+import { buildApprovalPolicy, composePermissions } from './approvers.ts';
+import { composePartnerServices, type PartnerServices } from './border.ts';
 import type { Core } from './core.ts';
-import type { GeneralNeeds } from './general.ts';
-import type { Step } from './lifecycle.ts';
+import type { GeneralDependencies } from './general.ts';
+import type { LifecycleStep } from './lifecycle.ts';
 import { composeAccounts } from './model-plan.ts';
 import { composeNotices, type NoticesStep } from './notices.ts';
 import type { RunHostQueries } from './runs/host-queries.ts';
@@ -28,22 +28,22 @@ export interface Roles {
   /** Absent if notices are switched off. */
   readonly notices?: NoticesStep;
   readonly orchestrator?: Orchestrator;
-  /** Answers questions about the jobs of runs. */
+  /** Queries about the jobs of runs. */
   readonly runs?: RunHostQueries;
   readonly runObstacle?: Runs['obstacle'];
   readonly gatewayUrl?: Runs['gatewayUrl'];
   readonly general?: General;
   /** Absent: the generals answer by rules. */
   readonly model?: Model;
-  /** Names of the models, as people read them. */
+  /** Human-readable names of the models. */
   readonly models?: string;
   /** Why findings do not reach people at GitHub; undefined if they do. */
-  readonly untold?: () => { readonly text: string; readonly fix: string } | undefined;
+  readonly publishProblem?: () => { readonly text: string; readonly fix: string } | undefined;
   /** Absent without a border. */
-  readonly others?: Pick<OtherOrgs, 'partners' | 'undecidedAt'>;
+  readonly partnerServices?: Pick<PartnerServices, 'partners' | 'awaitedPartner'>;
   /** Routes that an orchestrator with this configuration follows. */
   readonly routes: readonly Route[];
-  readonly steps: readonly Step[];
+  readonly steps: readonly LifecycleStep[];
 }
 
 export async function composeRoles(config: Config, core: Core): Promise<Roles> {
@@ -52,14 +52,14 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
   const aggregator = has('aggregator') ? composeAggregator(config, core) : undefined;
   const sweeper = aggregator && composeSweeper(config, core);
   const notices = aggregator && (await composeNotices(config, core));
-  const approvals = approvalPolicy(config, core);
+  const approvals = buildApprovalPolicy(config, core);
   const permissions = composePermissions(approvals, core);
-  const others = has('orchestrator') ? composeOtherOrgs(config, core) : undefined;
-  const orchestrator = others && composeOrchestrator(config, core, { routes, people: approvals });
+  const partnerServices = has('orchestrator') ? composePartnerServices(config, core) : undefined;
+  const orchestrator = partnerServices && composeOrchestrator(config, core, { routes, people: approvals });
   const accounts = composeAccounts(config.model, core);
-  const runs = others && (await composeRuns(config, core, { accounts, codes: others.codes }));
+  const runs = partnerServices && (await composeRuns(config, core, { accounts, codes: partnerServices.codes }));
   const { general, model, models, effects } = has('general')
-    ? await loadGeneral(config, core, { accounts, approvals, borrowed: others?.borrowed })
+    ? await loadGeneral(config, core, { accounts, approvals, borrowed: partnerServices?.borrowed })
     : {};
   return {
     ...(aggregator && { aggregator }),
@@ -70,11 +70,11 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
     ...(general && { general }),
     ...(model && { model }),
     ...(models !== undefined && { models }),
-    ...(effects && { untold: () => effects.problem() }),
-    ...(others && { others }),
+    ...(effects && { publishProblem: () => effects.problem() }),
+    ...(partnerServices && { partnerServices }),
     routes,
     steps: [
-      ...(aggregator ? [aggregatorStep(aggregator)] : []),
+      ...(aggregator ? [createAggregatorStep(aggregator)] : []),
       ...(sweeper ? [{ name: 'sweeper', start: () => sweeper.start(), stop: () => sweeper.stop() }] : []),
       ...(notices ? [notices] : []),
       ...(orchestrator
@@ -85,9 +85,9 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
       // Started before the generals and stopped after them, because they perform effects.
       ...(effects ? [{ name: 'effects', start: () => effects.start(), stop: () => effects.stop() }] : []),
       ...(general ? [{ name: 'general', start: () => general.start(), stop: () => general.stop() }] : []),
-      ...(orchestrator ? [others.step({ orchestrator, general })] : []),
-      // Announced before anything else stops, so that no node offers work to one that leaves.
-      { name: 'farewell', stop: () => core.announcer.leave() },
+      ...(orchestrator ? [partnerServices.step({ orchestrator, general })] : []),
+      // Announced before anything else stops, so that no node offers work to one that is shutting down.
+      { name: 'farewell', stop: () => core.announcer.announceShutdown() },
     ],
   };
 }
@@ -96,7 +96,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
  * Loads the generals' code on demand: templates and the model client are a third of all code, and only nodes with
  * generals need them.
  */
-async function loadGeneral(config: Config, core: Core, parts: GeneralNeeds) {
+async function loadGeneral(config: Config, core: Core, parts: GeneralDependencies) {
   const { composeGeneral } = await import('./general.ts');
   return composeGeneral(config, core, parts);
 }
@@ -120,24 +120,24 @@ function closeUnderPressure(aggregator: Aggregator, { pressure }: Core): void {
   });
 }
 
-function aggregatorStep(aggregator: Aggregator): Step {
+function createAggregatorStep(aggregator: Aggregator): LifecycleStep {
   return {
     name: 'aggregator',
     stop: () => {
-      aggregator.close('this node leaves');
+      aggregator.close('this node is shutting down');
       return aggregator.drained();
     },
   };
 }
 
 /**
- * Makes no new offers, the first measure against overload. They are retried with backoff, like offers to a node that is
- * away (I4).
+ * Backpressure: makes no new offers, the first measure against overload. They are retried with backoff, like offers to
+ * an unavailable node (I4).
  */
-function throttledDispatcher({ dispatcher, pressure }: Core): Dispatcher {
+function createThrottledDispatcher({ dispatcher, pressure }: Core): Dispatcher {
   return {
     offer: async (peer, offer) => {
-      if (mayOffer(pressure.now)) return dispatcher.offer(peer, offer);
+      if (canOffer(pressure.now)) return dispatcher.offer(peer, offer);
       throw new MeshError('overloaded', { reason: 'its disk is nearly full, so it makes no new offers' });
     },
     note: (peer, note) => dispatcher.note(peer, note),
@@ -157,7 +157,7 @@ function composeOrchestrator(
       journal: replica,
       tables: store.tables,
       roster,
-      dispatcher: throttledDispatcher(core),
+      dispatcher: createThrottledDispatcher(core),
       runtime,
       meter: metrics,
       isShared: (org, general, event) => core.orgPolicy.share(org, general, event).allowed,

@@ -1,25 +1,25 @@
 import type { RunSource } from '../../protocols/run.ts';
-import { type RunTerms, runTermsFor } from '../../roles/general/context/run-terms.ts';
+import { type RunTerms, resolveRunTerms } from '../../roles/general/context/run-terms.ts';
 import type { ForgeAddresses } from '../../roles/ports/platform.ts';
-import { homeCluster } from '../../roles/runs/home-cluster.ts';
+import { chooseHomeCluster } from '../../roles/runs/home-cluster.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from './core.ts';
 
-/** Tells generals which work of a repository goes to coding agents, and under which terms. */
+/** Returns a lookup of which work of a repository goes to coding agents, and under which terms. */
 export function composeRunTerms({ runs }: Pick<Config, 'runs'>, { siteUrl }: ForgeAddresses) {
-  const site = { rules: runs, gitUrl: siteUrl };
-  return (repository: string, source: RunSource): RunTerms | undefined => runTermsFor(repository, source, site);
+  const context = { rules: runs, gitUrl: siteUrl };
+  return (repository: string, source: RunSource): RunTerms | undefined => resolveRunTerms(repository, source, context);
 }
 
 /**
- * Tells generals which cluster runs the coding agents of a repository (E3). Without configured clusters, those that
- * have an orchestrator count.
+ * Returns a lookup of the cluster that runs the coding agents of a repository (E3). Without configured clusters, those
+ * that have an orchestrator count.
  */
 export function composeHomeClusters({ jobs }: Pick<Config, 'jobs'>, { card, roster }: Pick<Core, 'card' | 'roster'>) {
   return (repository: string): string => {
     const cards = roster.members().map(({ presence }) => presence.card);
-    const led = cards.filter(({ org, roles }) => org === card.org && roles.includes('orchestrator'));
-    const clusters = jobs.clusters.length > 0 ? jobs.clusters : led.map(({ cluster }) => cluster);
-    return homeCluster(repository, clusters, jobs.homes) ?? card.cluster;
+    const orchestrators = cards.filter(({ org, roles }) => org === card.org && roles.includes('orchestrator'));
+    const clusters = jobs.clusters.length > 0 ? jobs.clusters : orchestrators.map(({ cluster }) => cluster);
+    return chooseHomeCluster(repository, clusters, jobs.homes) ?? card.cluster;
   };
 }

@@ -10,15 +10,15 @@ export interface SecretWatchParts {
   readonly changed?: () => void;
 }
 
-/** How long a changed secret may stay unnoticed. A file is read only if it may have changed. */
-const CHECK_MS = 5_000;
+/** Interval of the check for changed secrets. A file is read only if it may have changed. */
+const POLL_MS = 5_000;
 
 /** Checks the files of secrets every five seconds, so that a changed one is used without a restart. */
 export class SecretWatch {
   readonly #secrets: readonly Secret[];
   readonly #parts: SecretWatchParts;
   /** What the last check found, by secret. */
-  #problems: ReadonlyMap<Secret, Problem> = new Map();
+  #problems: ReadonlyMap<Secret, SecretProblem> = new Map();
   #cancel: () => void = () => {};
   #isStopped = false;
 
@@ -28,7 +28,7 @@ export class SecretWatch {
   }
 
   start(): void {
-    this.#cancel = this.#parts.runtime.after(CHECK_MS, () => void this.#checkAndContinue(), 'poll');
+    this.#cancel = this.#parts.runtime.after(POLL_MS, () => void this.#checkAndContinue(), 'poll');
   }
 
   stop(): void {
@@ -43,7 +43,7 @@ export class SecretWatch {
 
   async #check(): Promise<void> {
     const { runtime, learn, changed } = this.#parts;
-    const problems = new Map<Secret, Problem>();
+    const problems = new Map<Secret, SecretProblem>();
     let isAnyNew = false;
     for (const secret of this.#secrets) {
       try {
@@ -51,7 +51,7 @@ export class SecretWatch {
         isAnyNew = true;
         runtime.log.info({ file: secret.origin }, 'a secret has changed');
       } catch (error) {
-        problems.set(secret, this.#problemOf(secret, asMeshError(error)));
+        problems.set(secret, this.#trackProblem(secret, asMeshError(error)));
       }
     }
     this.#problems = problems;
@@ -59,17 +59,17 @@ export class SecretWatch {
   }
 
   /** Warns at the second check that finds the same problem: at the first, somebody may still be writing the file. */
-  #problemOf(secret: Secret, { message, fix }: MeshError): Problem {
-    const before = this.#problems.get(secret);
-    const isRepeated = before?.message === message;
-    if (isRepeated && !before.isReported) {
+  #trackProblem(secret: Secret, { message, fix }: MeshError): SecretProblem {
+    const previous = this.#problems.get(secret);
+    const isRepeated = previous?.message === message;
+    if (isRepeated && !previous.isReported) {
       this.#parts.runtime.log.warn({ problem: message, fix }, 'a changed secret is unusable: the old one stays in use');
     }
     return { message, isReported: isRepeated };
   }
 }
 
-interface Problem {
+interface SecretProblem {
   readonly message: string;
   readonly isReported: boolean;
 }

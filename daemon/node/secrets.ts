@@ -1,17 +1,17 @@
 import { SOURCES } from '../../protocols/names.ts';
 import type { Config } from '../config/config.ts';
 import type { Secret } from '../config/secret.ts';
-import { processNetwork, proxySecrets } from '../network/settings.ts';
+import { getProcessNetwork, listProxySecrets } from '../network/settings.ts';
 
 /** Returns every secret of the configuration and the environment: none may appear in what agents read or write. */
-export function secretsOf(config: Config): readonly string[] {
+export function collectSecrets(config: Config): readonly string[] {
   const { secret } = config.mesh;
-  const configured = [...(secret ? [secret] : []), ...changingSecrets(config)].map((each) => each.reveal());
-  return [...configured, ...proxySecrets(processNetwork())];
+  const configured = [...(secret ? [secret] : []), ...listRotatableSecrets(config)].map((each) => each.reveal());
+  return [...configured, ...listProxySecrets(getProcessNetwork())];
 }
 
-/** Returns the secrets that may change while the node runs. That of the mesh may not: its links depend on it. */
-export function changingSecrets(config: Config): readonly Secret[] {
+/** Returns the secrets that can be rotated while the node runs. The mesh secret cannot: its links depend on it. */
+export function listRotatableSecrets(config: Config): readonly Secret[] {
   const { model, overlay, embeddings, discord, github, ingest } = config;
   const secrets = [
     overlay.apiKey,

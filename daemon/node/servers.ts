@@ -4,20 +4,20 @@ import { Queries } from '../../roles/operator/queries.ts';
 import type { Config } from '../config/config.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import type { Routes } from '../http/app.ts';
-import { type Authenticate, bearerAuth, socketAuth } from '../http/auth/auth.ts';
+import { type Authenticate, createBearerAuth, createSocketAuth } from '../http/auth/auth.ts';
 import { cookieNameOf } from '../http/auth/cookies.ts';
-import { tailnetAuth } from '../http/auth/tailnet-auth.ts';
+import { createTailnetAuth } from '../http/auth/tailnet-auth.ts';
 import { loadToken } from '../http/auth/token.ts';
-import { TokenBook } from '../http/auth/token-store.ts';
+import { TokenStore } from '../http/auth/token-store.ts';
 import type { DashboardPort } from '../http/dashboard-port.ts';
-import type { Front } from '../http/node-server.ts';
+import type { FrontHandler } from '../http/node-server.ts';
 import { aggregatorRoutes } from '../http/routes/aggregator.ts';
 import { backupRoutes } from '../http/routes/backup.ts';
 import { editorRoutes } from '../http/routes/editor.ts';
 import { generalRoutes } from '../http/routes/general.ts';
 import { mcpRoutes } from '../http/routes/mcp.ts';
 import { operatorRoutes } from '../http/routes/operator.ts';
-import { type Ops, opsRoutes } from '../http/routes/ops.ts';
+import { type OpsApi, opsRoutes } from '../http/routes/ops.ts';
 import { orchestratorRoutes } from '../http/routes/orchestrator.ts';
 import { HttpServer } from '../http/server.ts';
 import { isOnOverlay } from '../mesh/overlay/machines.ts';
@@ -29,46 +29,50 @@ import { composeAggregatorApi, composeGeneralApi, composeOrchestratorApi } from 
 import type { Core } from './core.ts';
 import { Dashboard } from './dashboard.ts';
 import { composeEnrolment } from './enrolment.ts';
-import { readGauges } from './gauges.ts';
+import { registerGauges } from './gauges.ts';
 import { composeHealth } from './health/health.ts';
 import { ServiceKeys } from './health/service-keys.ts';
-import { type Step, together } from './lifecycle.ts';
+import { combineSteps, type LifecycleStep } from './lifecycle.ts';
 import { TOKENS_FILE } from './node-files.ts';
 import type { Roles } from './roles.ts';
 import { composeEditors } from './runs/editors.ts';
 import { SecretWatch } from './secret-watch.ts';
-import { changingSecrets } from './secrets.ts';
-import { composeWebhooks, webhookPaths } from './webhooks.ts';
+import { listRotatableSecrets } from './secrets.ts';
+import { composeWebhooks, resolveWebhookPaths } from './webhooks.ts';
 
-/** Only the node's own user can connect, so slow clients need not be looked for often. */
+/** Only the node's own user can connect, so the check for slow clients can be infrequent. */
 const SOCKET_LIMITS = { checkMs: 30_000 };
 
 /** Builds the HTTP server of each role and the operator's socket. They start last and stop first. */
-export async function composeServers(loaded: LoadedConfig, core: Core, roles: Roles): Promise<readonly Step[]> {
+export async function composeServers(
+  loaded: LoadedConfig,
+  core: Core,
+  roles: Roles,
+): Promise<readonly LifecycleStep[]> {
   const { config } = loaded;
   const { card, replica, store, roster, runtime, openCount } = core;
   const parts = { journal: replica, tables: store.tables, roster, runtime, openEvents: () => openCount.value };
   const orchestrator = roles.orchestrator && { orchestrator: roles.orchestrator };
-  const look = roles.runs && { look: roles.runs.look };
-  const others = roles.others && { undecidedAt: roles.others.undecidedAt };
-  const queries = new Queries({ self: card.peer }, { ...parts, ...orchestrator, ...look, ...others });
-  readGauges(core, roles, queries);
+  const inspect = roles.runs && { inspect: roles.runs.inspect };
+  const others = roles.partnerServices && { awaitedPartner: roles.partnerServices.awaitedPartner };
+  const queries = new Queries({ self: card.peer }, { ...parts, ...orchestrator, ...inspect, ...others });
+  registerGauges(core, roles, queries);
   const token = await loadToken(config.http.auth.tokenFile);
   core.secrets.add(token.reveal());
   const learn = (secret: string) => core.secrets.add(secret);
-  const tokens = await TokenBook.open(join(config.node.dataDir, TOKENS_FILE), { runtime, learn });
+  const tokens = await TokenStore.open(join(config.node.dataDir, TOKENS_FILE), { runtime, learn });
   const { openLoopbackReads } = config.http.auth;
   const cookie = cookieNameOf(card.peer);
-  const authenticate = withPeople(config, bearerAuth({ token, tokens, cookie, openLoopbackReads }));
+  const authenticate = withTailnetAuth(config, createBearerAuth({ token, tokens, cookie, openLoopbackReads }));
   const dashboard = new Dashboard(config, core, { token, tokens });
   const servers = new Map<RoleName, HttpServer>();
-  const ops = opsOf(core);
+  const ops = createOps(core);
   const editors = editorRoutes(composeEditors(core, roles.runs?.openEditor));
   const webhooks = roles.aggregator && composeWebhooks(config, core, roles.aggregator);
   const health = { loaded, core, roles, queries, tokens, webhooks, keys: new ServiceKeys(config, core) };
   const api = composeOperatorApi({ ...health, servers });
   const operator = operatorRoutes(api, core.redact);
-  const serve = (role: RoleName, own: readonly Routes[], front?: Front) => {
+  const serve = (role: RoleName, own: readonly Routes[], front?: FrontHandler) => {
     const routes = [opsRoutes(role, ops), operator, ...own];
     const server = new HttpServer(
       { surface: role, address: { host: config.http.host, port: config.http[role].port }, version: card.version },
@@ -78,7 +82,7 @@ export async function composeServers(loaded: LoadedConfig, core: Core, roles: Ro
     return server;
   };
   if (roles.aggregator) {
-    const routes = aggregatorRoutes(composeAggregatorApi(core, roles.aggregator), webhookPaths(config));
+    const routes = aggregatorRoutes(composeAggregatorApi(core, roles.aggregator), resolveWebhookPaths(config));
     serve('aggregator', [routes], webhooks?.front);
   }
   let dashboardPort: DashboardPort | undefined;
@@ -94,40 +98,40 @@ export async function composeServers(loaded: LoadedConfig, core: Core, roles: Ro
     dashboardPort = dashboard.openPort(server);
   }
   if (roles.general) serve('general', [generalRoutes(composeGeneralApi(core, roles.general))]);
-  const secrets = new SecretWatch([token, ...changingSecrets(config)], {
+  const secrets = new SecretWatch([token, ...listRotatableSecrets(config)], {
     runtime,
     learn,
     changed: () => webhooks?.renewSecrets(),
   });
-  const http = together('http', [
+  const http = combineSteps('http', [
     ...servers.values(),
     ...(dashboardPort ? [dashboardPort] : []),
-    operatorServer(config, core, [operatorRoutes(api), editors, dashboard.signIn]),
+    createOperatorServer(config, core, [operatorRoutes(api), editors, dashboard.signIn]),
     { start: () => secrets.start(), stop: () => secrets.stop() },
   ]);
-  // Requests that are running still need the reader.
+  // Requests in flight still need the reader.
   return [composeHealth(health), ...(webhooks ? [webhooks.reader] : []), http];
 }
 
-/** Adds the people of the tailnet who need no token. */
-function withPeople({ http, overlay }: Config, byToken: Authenticate): Authenticate {
+/** Also accepts the configured tailnet users, who need no token. */
+function withTailnetAuth({ http, overlay }: Config, byToken: Authenticate): Authenticate {
   const { people } = http.auth;
   if (overlay.tailscaled === undefined || Object.keys(people).length === 0) return byToken;
   const tailscaled = new Tailscaled(overlay.tailscaled);
-  return tailnetAuth(people, {
+  return createTailnetAuth(people, {
     byToken,
     isOnTailnet: isOnOverlay,
     whoIs: (address) => tailscaled.whoIs(address),
   });
 }
 
-function operatorServer(config: Config, core: Core, routes: readonly Routes[]): HttpServer {
+function createOperatorServer(config: Config, core: Core, routes: readonly Routes[]): HttpServer {
   const { card, runtime, metrics } = core;
   return new HttpServer(
     { surface: 'operator socket', address: { path: config.node.socket }, version: card.version, limits: SOCKET_LIMITS },
     {
       routes: [...routes, backupRoutes(composeBackup(config, core))],
-      authenticate: socketAuth(),
+      authenticate: createSocketAuth(),
       redact: core.redact,
       log: runtime.log,
       meter: metrics,
@@ -135,7 +139,7 @@ function operatorServer(config: Config, core: Core, routes: readonly Routes[]): 
   );
 }
 
-function opsOf({ card, runtime, metrics, logSync, isReady, store: { damage } }: Core): Ops {
+function createOps({ card, runtime, metrics, logSync, isReady, store: { damage } }: Core): OpsApi {
   const startedAt = runtime.monotonic();
   return {
     version: card.version,

@@ -1,9 +1,9 @@
 import { Sweeper } from '../../roles/aggregator/github/sweeper.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from './core.ts';
-import { sweptSince } from './swept-hooks.ts';
+import { loadSweepStart } from './swept-hooks.ts';
 
-/** Looks for missed deliveries; undefined if there is no webhook to sweep. */
+/** Builds the sweep for missed deliveries; undefined if there is no webhook to sweep. */
 export function composeSweeper(config: Config, core: Core): Sweeper | undefined {
   const { every, horizon } = config.ingest.github.sweep;
   const { card, store, roster, runtime, metrics, platform, isReady } = core;
@@ -14,7 +14,7 @@ export function composeSweeper(config: Config, core: Core): Sweeper | undefined 
     { self: card.peer, org: card.org, everyMs: every, horizonMs: Math.min(horizon, config.node.retention) },
     {
       hooks,
-      notBefore: () => sweptSince(card, store.tables),
+      notBefore: () => loadSweepStart(card, store.tables),
       tables: store.tables,
       roster,
       runtime,

@@ -1,10 +1,10 @@
 import type { NodeCard } from '../../protocols/presence.ts';
-import { hookMark } from '../../roles/aggregator/github/sweeper.ts';
+import { digestHookName } from '../../roles/aggregator/github/sweeper.ts';
 import type { Platform } from '../../roles/ports/platform.ts';
 import type { Tables } from '../../roles/ports/tables.ts';
 import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
 import type { Config } from '../config/config.ts';
-import type { SweptHook } from '../config/sections/sweep.ts';
+import type { SweepTarget } from '../config/sections/sweep.ts';
 
 export function servesGitHub({ node, ingest }: Config): boolean {
   return node.roles.includes('aggregator') && ingest.github.secrets.length > 0;
@@ -14,7 +14,7 @@ function isSweptByDefault(config: Config): boolean {
   return servesGitHub(config) && config.ingest.github.sweep.hooks === undefined && config.github.app !== undefined;
 }
 
-export function sweptHooks(config: Config): readonly SweptHook[] {
+export function listSweptHooks(config: Config): readonly SweepTarget[] {
   if (isSweptByDefault(config)) return [{ app: true }];
   return config.node.roles.includes('aggregator') ? (config.ingest.github.sweep.hooks ?? []) : [];
 }
@@ -25,16 +25,18 @@ interface SweepParts {
   readonly now: number;
 }
 
-/** Adds what the node sweeps. The default sweep keeps the beginning that the node's last card has. */
+/**
+ * Adds the hooks that the node sweeps to its card. The default sweep keeps the start time from the node's last card.
+ */
 export function withSweeps(card: NodeCard, config: Config, { platform, tables, now }: SweepParts): NodeCard {
-  const sweeps = platform.client?.webhooks.map(({ hook }) => hookMark(hook)) ?? [];
+  const sweeps = platform.client?.webhooks.map(({ hook }) => digestHookName(hook)) ?? [];
   if (sweeps.length === 0) return card;
   if (!isSweptByDefault(config)) return { ...card, sweeps };
   return { ...card, sweeps, sweepsSince: getRow(tables, 'cards', card.peer)?.card.sweepsSince ?? Math.round(now) };
 }
 
 /** Reads the cards of nodes that are gone too: a new Pod has to recover what was missed while it replaced the old one. */
-export async function sweptSince({ org, sweepsSince: own }: NodeCard, tables: Tables): Promise<number> {
+export async function loadSweepStart({ org, sweepsSince: own }: NodeCard, tables: Tables): Promise<number> {
   if (own === undefined) return 0;
   const cards = (await rangeRows(tables, 'cards', {})).map(([, { card }]) => card).filter((card) => card.org === org);
   return cards.reduce((first, { sweepsSince = own }) => Math.min(first, sweepsSince), own);

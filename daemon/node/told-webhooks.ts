@@ -2,7 +2,7 @@ import type { Journal } from '../../roles/ports/journal.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 
 /** Logs each event that this node accepts. Only for a terminal: there are thousands a second. */
-export function tellWebhooks({
+export function logAcceptedEvents({
   replica,
   runtime,
 }: {

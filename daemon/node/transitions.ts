@@ -1,14 +1,14 @@
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import { RUN_PHASES } from '../../protocols/run.ts';
 import type { Meter, Runtime } from '../../roles/ports/runtime.ts';
 import { tableKey } from '../../roles/ports/tables.ts';
-import { loadFacts, type StoryParts } from '../../roles/replica/queries/event-histories.ts';
-import { type Before, SESSION_STATES, transitionsOf } from '../../roles/replica/queries/transitions.ts';
-import { ofType, TASK_STATES } from '../../roles/replica/tables/event-history.ts';
+import { type EventHistoryParts, loadFacts } from '../../roles/replica/queries/event-histories.ts';
+import { deriveTransitions, type PriorState, SESSION_STATES } from '../../roles/replica/queries/transitions.ts';
+import { filterByType, TASK_STATES } from '../../roles/replica/tables/event-history.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
 
-export interface TransitionParts extends StoryParts {
+export interface TransitionParts extends EventHistoryParts {
   readonly meter: Meter;
   readonly runtime: Pick<Runtime, 'log'>;
 }
@@ -21,37 +21,37 @@ export function countTransitions(parts: TransitionParts): void {
   for (const state of SESSION_STATES) meter.count('mindmesh_session_transitions_total', { state }, 0);
   for (const phase of RUN_PHASES) meter.count('mindmesh_run_transitions_total', { phase }, 0);
   journal.onCommit((entries) => {
-    for (const { own, decoded } of entries) if (own && decoded.ok) note(decoded.record, parts);
+    for (const { own, decoded } of entries) if (own && decoded.ok) observeRecord(decoded.record, parts);
   });
 }
 
-function note(record: MeshRecord, parts: TransitionParts): void {
+function observeRecord(record: MeshRecord, parts: TransitionParts): void {
   const { tables, runtime } = parts;
   if (record.type === 'distribution' && record.revision > 0) {
-    slotsBefore(record, parts).then(
-      (slots) => count(record, { slots }, parts),
-      (error) => runtime.log.warn({ problem: messageOf(error) }, 'cannot count the tasks of a decision'),
+    loadEarlierSlots(record, parts).then(
+      (slots) => countRecord(record, { slots }, parts),
+      (error) => runtime.log.warn({ problem: errorMessage(error) }, 'cannot count the tasks of a decision'),
     );
   } else if (record.type === 'session-order') {
     const hasRun = getRow(tables, 'openRuns', tableKey(record.eventId, record.slot)) !== undefined;
-    count(record, { hasRun }, parts);
+    countRecord(record, { hasRun }, parts);
   } else {
-    count(record, {}, parts);
+    countRecord(record, {}, parts);
   }
 }
 
 /** A new decision about an event repeats the slots of the earlier ones. */
-async function slotsBefore(
+async function loadEarlierSlots(
   { eventId, revision }: Extract<MeshRecord, { type: 'distribution' }>,
-  parts: StoryParts,
-): Promise<NonNullable<Before['slots']>> {
-  const decisions = ofType(await loadFacts(eventId, parts, { types: ['distribution'] }), 'distribution');
+  parts: EventHistoryParts,
+): Promise<NonNullable<PriorState['slots']>> {
+  const decisions = filterByType(await loadFacts(eventId, parts, { types: ['distribution'] }), 'distribution');
   const earlier = decisions.filter(({ record }) => record.revision < revision);
   return new Set(earlier.flatMap(({ record }) => record.slots.map(({ slot }) => slot)));
 }
 
-function count(record: MeshRecord, before: Before, { meter }: TransitionParts): void {
-  const { tasks = [], session, run } = transitionsOf(record, before);
+function countRecord(record: MeshRecord, before: PriorState, { meter }: TransitionParts): void {
+  const { tasks = [], session, run } = deriveTransitions(record, before);
   for (const state of tasks) meter.count('mindmesh_task_transitions_total', { state });
   if (session !== undefined) meter.count('mindmesh_session_transitions_total', { state: session });
   if (run !== undefined) meter.count('mindmesh_run_transitions_total', { phase: run });

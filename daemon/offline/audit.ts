@@ -9,26 +9,27 @@ import { catchUpProjections } from '../../roles/replica/log/rebuild.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
 import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
-import { unjudged } from '../../roles/replica/tables/writers.ts';
+import { resetAuthorisation } from '../../roles/replica/tables/writers.ts';
 import { createLog } from '../log.ts';
 import { createVerifier } from '../mesh/ed25519.ts';
 import { loadIdentity } from '../mesh/identity.ts';
-import { verifyingParts } from '../node/api/verifying.ts';
-import { loadPolicy, type PolicyPlace } from '../orgs/load-policy.ts';
+import { composeVerifyParts } from '../node/api/verifying.ts';
+import { loadPolicy, type PolicySource } from '../orgs/load-policy.ts';
 import type { Store } from '../store/level.ts';
 import { withStore } from './check.ts';
 import { type RestoreOptions, restoreBackup } from './restore.ts';
 
 export interface AuditOptions {
   readonly query: VerifyQuery;
-  /** Says whose signatures count. */
-  readonly policy: PolicyPlace;
+  /** The policy that determines whose signatures count. */
+  readonly policy: PolicySource;
   /** `mesh.network` of the org. */
   readonly network: string;
 }
 
 /**
- * Checks what a stopped node has stored. Tables that a crash left behind its logs are completed first, as at a start.
+ * Verifies what a stopped node has stored. Tables that lag behind its logs after a crash are caught up first, as at
+ * startup.
  * @throws MeshError `not-found`, `store-locked`, `policy-invalid`, and errors of opening the store
  */
 export async function verifyDataDir(
@@ -39,10 +40,10 @@ export async function verifyDataDir(
     const hasKey = await stat(keyFile).catch(() => undefined);
     if (hasKey && (await isBehind(store))) {
       // The next start decides again which records count.
-      await store.disk.commit({ batches: [], ops: unjudged(store.tables) });
+      await store.disk.commit({ batches: [], ops: resetAuthorisation(store.tables) });
       await catchUp(store, (await loadIdentity(keyFile)).identity.peer);
     }
-    return verifyIn(store, options);
+    return verifyStore(store, options);
   });
 }
 
@@ -60,7 +61,7 @@ export async function verifyBackup(
     const { peer } = await restoreBackup({ ...backup, dataDir, onProgress: () => undefined });
     return await withStore(dataDir, async (store) => {
       await catchUp(store, peer);
-      return verifyIn(store, options);
+      return verifyStore(store, options);
     });
   } finally {
     await rm(dir, { recursive: true, force: true });
@@ -83,7 +84,7 @@ async function catchUp({ disk, tables }: Store, self: PeerId): Promise<void> {
   await catchUpProjections({ disk, tables, projector });
 }
 
-async function verifyIn(store: Store, { query, policy, network }: AuditOptions): Promise<VerifyView> {
+async function verifyStore(store: Store, { query, policy, network }: AuditOptions): Promise<VerifyView> {
   const loaded = await loadPolicy(policy);
   const orgs = [...(loaded?.policy ?? [])].map(([name, { keys, network: other }]) => ({
     name,
@@ -94,5 +95,5 @@ async function verifyIn(store: Store, { query, policy, network }: AuditOptions):
   const [card] = await rangeRows(store.tables, 'cards', { limit: 1 });
   const org = card?.[1].card.org ?? policy.self;
   const parts = { store, identity: { verify: createVerifier() }, orgPolicy: { orgs: () => orgs } };
-  return verifyStored({ ...query, now: Date.now() }, verifyingParts(parts, { org, network }));
+  return verifyStored({ ...query, now: Date.now() }, composeVerifyParts(parts, { org, network }));
 }

@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import { headBytes, type SignedHead } from '../../protocols/records/log-chain.ts';
 import type { Disk } from '../../roles/ports/disk.ts';
 import { TABLES } from '../../roles/ports/tables.ts';
@@ -15,7 +15,7 @@ import { createRuntime } from '../runtime.ts';
 import type { CheckReport } from '../store/check.ts';
 import { openStore, type Store } from '../store/level.ts';
 
-const runtime = () => createRuntime(createLog({ level: 'warn' }));
+const createQuietRuntime = () => createRuntime(createLog({ level: 'warn' }));
 
 /**
  * Checks the whole store of a stopped node.
@@ -30,7 +30,7 @@ export interface RebuildOptions {
   readonly dataDir: string;
   /** The node's key. Some tables depend on its identity, because they hold the node's own tasks. */
   readonly keyFile: string;
-  /** Called with numbers of records. */
+  /** Called with the number of records done and their total. */
   readonly onProgress: (done: number, total: number) => void;
 }
 
@@ -53,10 +53,10 @@ export async function rebuildDataDir({ dataDir, keyFile, onProgress }: RebuildOp
     if (before.problems.some(({ log }) => !isTable(log))) return before;
     await assertExists(keyFile, 'node key', 'Name the configuration with its node.keyFile: --config FILE.');
     const { identity } = await loadIdentity(keyFile);
-    const { log } = runtime();
+    const { log } = createQuietRuntime();
     const onFault = (fault: object) => log.error(fault, 'projection failed on a record');
     const projector = new Projector({ self: identity.peer, projections: PROJECTIONS, onFault });
-    const disk = countingReads(store.disk, (done) => onProgress(done, before.records));
+    const disk = withReadProgress(store.disk, (done) => onProgress(done, before.records));
     await rebuildProjections({ disk, tables: store.tables, projector });
     return { ...(await check(store)), rebuilt: before.records };
   });
@@ -71,7 +71,7 @@ export async function withStore<T>(dataDir: string, work: (store: Store) => Prom
     'store in',
     'Name the data directory of a node that has run: --data-dir DIR, or --config FILE.',
   );
-  const store = await openStore({ dir }, { runtime: runtime() });
+  const store = await openStore({ dir }, { runtime: createQuietRuntime() });
   try {
     return await work(store);
   } finally {
@@ -83,20 +83,24 @@ async function assertExists(path: string, what: string, fix: string): Promise<vo
   await stat(path).catch((error: unknown) => {
     if ((error as NodeJS.ErrnoException).code === 'EACCES') {
       const asOwner = 'Run the command as the user of the node: `sudo -u mindmesh mindmesh …`.';
-      throw new MeshError('file-unusable', { file: path, problem: messageOf(error) }, { cause: error, fix: asOwner });
+      throw new MeshError(
+        'file-unusable',
+        { file: path, problem: errorMessage(error) },
+        { cause: error, fix: asOwner },
+      );
     }
     throw new MeshError('not-found', { what, id: path }, { cause: error, fix });
   });
 }
 
-/** Returns a function that tells whether a head is signed by its origin. */
-export function headVerifier(): (head: SignedHead) => boolean {
+/** Returns a function that checks whether a head is signed by its origin. */
+export function createHeadVerifier(): (head: SignedHead) => boolean {
   const verify = createVerifier();
   return (head) => verify(head.origin, headBytes(head), head.signature);
 }
 
 function check(store: Store): Promise<CheckReport> {
-  return store.check(headVerifier());
+  return store.check(createHeadVerifier());
 }
 
 function isTable(name: string): boolean {
@@ -104,7 +108,7 @@ function isTable(name: string): boolean {
 }
 
 /** Wraps a disk and reports how many records have been read. */
-function countingReads(disk: Disk, onRead: (done: number) => void): Disk {
+function withReadProgress(disk: Disk, onRead: (done: number) => void): Disk {
   let done = 0;
   const read: Disk['read'] = async (log, from, limits) => {
     const batch = await disk.read(log, from, limits);

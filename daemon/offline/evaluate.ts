@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as z from 'zod';
 import type { EvalView } from '../../protocols/api/eval.ts';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
-import { generalName } from '../../protocols/generals.ts';
-import { peerIdOf, slotOf } from '../../protocols/ids.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
+import { resolveGeneralName } from '../../protocols/generals.ts';
+import { buildSlotId, parsePeerId } from '../../protocols/ids.ts';
 import type { Manifest } from '../../protocols/manifest.ts';
 import { checkJson, parseJsonObject } from '../../protocols/settings/json.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
 import { EvalEventSchema, type EvalSet, EvalSetSchema } from '../../roles/general/eval/cases.ts';
 import { evaluate } from '../../roles/general/eval/evaluate.ts';
-import { agentHandlers } from '../../roles/general/handlers.ts';
+import { createAgentHandlers } from '../../roles/general/handlers.ts';
 import { WorkflowRunner } from '../../roles/general/workflow/runner.ts';
 import { isWait } from '../../roles/general/workflow/waits.ts';
 import { GovernedModel } from '../../roles/models/governed-model.ts';
@@ -21,7 +21,7 @@ import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
 import { createLog } from '../log.ts';
 import { openProviders } from '../node/model.ts';
-import { configuredProviders, planOf } from '../node/model-plan.ts';
+import { buildModelPlan, listConfiguredProviders } from '../node/model-plan.ts';
 import { createRuntime } from '../runtime.ts';
 import { type LoadedGenerals, loadGenerals } from '../templates/generals.ts';
 
@@ -36,12 +36,12 @@ export interface EvaluationOptions {
   readonly onProgress: (done: number, total: number) => void;
 }
 
-const SHIPPED = fileURLToPath(new URL('../../templates/generals', import.meta.url));
+const BUILT_IN_DIR = fileURLToPath(new URL('../../templates/generals', import.meta.url));
 /** Placeholder, because answering needs no identity. */
-const PEER = peerIdOf('12D3KooWEvaLuationEvaLuationEvaLuationEvaLuationEva');
+const PLACEHOLDER_PEER = parsePeerId('12D3KooWEvaLuationEvaLuationEvaLuationEvaLuationEva');
 /** Nothing is stored, so no costs add up and no budget applies. */
-const TABLES = { get: () => undefined, range: async () => [] };
-const METER = { count: () => undefined, observe: () => undefined };
+const EMPTY_TABLES = { get: () => undefined, range: async () => [] };
+const NOOP_METER = { count: () => undefined, observe: () => undefined };
 
 /** @throws MeshError `general-invalid`, `not-found` for a name without cases */
 export async function evaluateGenerals(options: EvaluationOptions): Promise<readonly EvalView[]> {
@@ -49,12 +49,12 @@ export async function evaluateGenerals(options: EvaluationOptions): Promise<read
   const runtime = createRuntime(createLog({ level: 'silent' }));
   const own = config.node.generalsDir;
   const folders = await loadGenerals({ own });
-  const model = isRulesOnly ? undefined : modelOf(config, runtime);
-  const sets = setsOf(names, folders, own);
+  const model = isRulesOnly ? undefined : createModel(config, runtime);
+  const sets = loadEvalSets(names, folders, own);
   const views: EvalView[] = [];
   for (const { manifest, set } of sets) {
-    const answer = answering(manifest, { ...folders, ...(model && { model }), runtime }, config, signal);
-    views.push(await evaluate({ manifest, set }, { events: sharedEvents(), answer }));
+    const answer = createAnswerer(manifest, { ...folders, ...(model && { model }), runtime }, config, signal);
+    views.push(await evaluate({ manifest, set }, { events: readSharedEvents(), answer }));
     onProgress(views.length, sets.length);
   }
   return views;
@@ -63,49 +63,67 @@ export async function evaluateGenerals(options: EvaluationOptions): Promise<read
 type AnswerParts = LoadedGenerals & { readonly model?: Model; readonly runtime: Runtime };
 
 /** Answers events like a node without access to anything outside: no tools, nothing recorded, nothing published. */
-function answering({ name, specialisations }: Manifest, parts: AnswerParts, { node }: Config, signal: AbortSignal) {
+function createAnswerer(
+  { name, specialisations }: Manifest,
+  parts: AnswerParts,
+  { node }: Config,
+  signal: AbortSignal,
+) {
   const { org, cluster, region } = node;
-  const self = { peer: PEER, name: 'evaluation', org, cluster, region, roles: [], generals: [], version: '' };
-  const own = { ...parts, journal: journalOf(parts.runtime), tables: TABLES, meter: METER };
-  const handlerOf = agentHandlers({ self }, own);
+  const self = {
+    peer: PLACEHOLDER_PEER,
+    name: 'evaluation',
+    org,
+    cluster,
+    region,
+    roles: [],
+    generals: [],
+    version: '',
+  };
+  const own = { ...parts, journal: createNoopJournal(parts.runtime), tables: EMPTY_TABLES, meter: NOOP_METER };
+  const handlerOf = createAgentHandlers({ self }, own);
   const general = { name, specialisations, concurrency: 1, capacity: 1 };
   const runner = new WorkflowRunner(parts);
   return async (event: Parameters<Parameters<typeof evaluate>[1]['answer']>[0]) => {
     // Without an assignment, some generals would answer as if a client were waiting on a connection.
-    const assignment = { eventId: event.id, slot: slotOf(name), attempt: 1, isRepeat: false };
+    const assignment = { eventId: event.id, slot: buildSlotId(name), attempt: 1, isRepeat: false };
     const analysis = await handlerOf(name)(runner, { general, event, assignment, signal });
     if (isWait(analysis)) throw new MeshError('approval-wanted', { what: `the work of ${name} on this case` });
     return analysis;
   };
 }
 
-function modelOf({ model }: Config, runtime: Runtime): Model | undefined {
-  const offered = configuredProviders(model);
+function createModel({ model }: Config, runtime: Runtime): Model | undefined {
+  const offered = listConfiguredProviders(model);
   if (offered.length === 0) return undefined;
-  const parts = { journal: journalOf(runtime), tables: TABLES, runtime, meter: METER };
+  const parts = { journal: createNoopJournal(runtime), tables: EMPTY_TABLES, runtime, meter: NOOP_METER };
   const budgets = { generals: {}, repositories: {} };
   return new GovernedModel(
-    { plan: planOf(model, offered), budgets },
+    { plan: buildModelPlan(model, offered), budgets },
     { ...parts, providers: openProviders(offered, { runtime }) },
   );
 }
 
-function journalOf(runtime: Runtime): Journal {
+function createNoopJournal(runtime: Runtime): Journal {
   const epoch = runtime.ulid();
-  const position = { origin: PEER, epoch, seq: 0 };
+  const position = { origin: PLACEHOLDER_PEER, epoch, seq: 0 };
   return { epoch, append: async () => position, onCommit: () => undefined, read: async () => undefined };
 }
 
-interface Found {
+interface GeneralEvalSet {
   readonly manifest: Manifest;
   readonly set: EvalSet;
 }
 
-function setsOf(names: readonly string[], { manifests }: LoadedGenerals, own: string | undefined): Found[] {
-  const wanted = names.length === 0 ? [...manifests.keys()] : names.map(generalName);
+function loadEvalSets(
+  names: readonly string[],
+  { manifests }: LoadedGenerals,
+  own: string | undefined,
+): GeneralEvalSet[] {
+  const wanted = names.length === 0 ? [...manifests.keys()] : names.map(resolveGeneralName);
   return wanted.flatMap((name) => {
     const manifest = manifests.get(name);
-    const file = [own, SHIPPED]
+    const file = [own, BUILT_IN_DIR]
       .flatMap((dir) => (dir === undefined ? [] : [join(dir, name, 'eval.json')]))
       .find(existsSync);
     if (manifest !== undefined && file !== undefined) return [{ manifest, set: readSet(file) }];
@@ -119,12 +137,12 @@ function readSet(file: string): EvalSet {
     const text = decodeText(readFileSync(file));
     return checkJson(EvalSetSchema, parseJsonObject(text), text);
   } catch (error) {
-    const problem = messageOf(error);
+    const problem = errorMessage(error);
     throw new MeshError('general-invalid', { file, problem }, { cause: error });
   }
 }
 
-function sharedEvents() {
-  const file = join(SHIPPED, '_shared', 'events.json');
+function readSharedEvents() {
+  const file = join(BUILT_IN_DIR, '_shared', 'events.json');
   return z.record(z.string(), EvalEventSchema).parse(JSON.parse(readFileSync(file, 'utf8')));
 }

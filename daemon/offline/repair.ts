@@ -1,16 +1,16 @@
 import { chown, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hasCode, MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
 import { syncFolder } from '../backup/sync-folder.ts';
 import { STORE_FOLDER } from '../node/core.ts';
 import type { CheckReport } from '../store/check.ts';
 import { assertClosed } from '../store/damage/before-open.ts';
 import { salvageStore } from '../store/damage/salvage.ts';
-import { writeFailure } from '../store/failures.ts';
-import { checkDataDir, headVerifier } from './check.ts';
+import { toWriteError } from '../store/failures.ts';
+import { checkDataDir, createHeadVerifier } from './check.ts';
 
 export interface RepairReport extends CheckReport {
-  /** Absent if the store was sound, and is unchanged. */
+  /** Absent if the store was undamaged, and is unchanged. */
   readonly repaired?: {
     /** Where the damaged store is now. */
     readonly movedTo: string;
@@ -20,7 +20,7 @@ export interface RepairReport extends CheckReport {
 }
 
 /**
- * Replaces a damaged store by a new one with what is sound in it. The old one is kept beside it.
+ * Replaces a damaged store by a new one with its intact contents. The old one is kept beside it.
  * @throws MeshError `not-found`, `store-locked`, `store-newer`, `disk-full`, `interrupted`
  */
 export async function repairDataDir(dataDir: string, signal: AbortSignal): Promise<RepairReport> {
@@ -31,36 +31,36 @@ export async function repairDataDir(dataDir: string, signal: AbortSignal): Promi
   const from = join(dataDir, STORE_FOLDER);
   const [scratch, to] = [`${from}.scratch`, `${from}.part`];
   const movedTo = `${from}.damaged-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}`;
-  const clear = () => Promise.all([scratch, to].map((dir) => rm(dir, { recursive: true, force: true })));
+  const removeTempDirs = () => Promise.all([scratch, to].map((dir) => rm(dir, { recursive: true, force: true })));
   let leftOut: number;
   try {
     // A killed repair may have left them.
-    await clear();
-    leftOut = await salvageStore({ from, scratch, to, verify: headVerifier(), signal });
+    await removeTempDirs();
+    leftOut = await salvageStore({ from, scratch, to, verify: createHeadVerifier(), signal });
     await assertClosed(from);
     await rename(from, movedTo);
     await rename(to, from);
     await syncFolder(dataDir);
   } catch (error) {
     if (signal.aborted) throw new MeshError('interrupted', { what: 'the repair' }, { cause: error });
-    throw repairFailure(error, from);
+    throw toRepairError(error, from);
   } finally {
-    await clear();
+    await removeTempDirs();
   }
   const after = await checkDataDir(dataDir);
-  await keepOwner(from, movedTo);
+  await preserveOwner(from, movedTo);
   return { ...after, repaired: { movedTo, leftOut } };
 }
 
-function repairFailure(error: unknown, dir: string): MeshError {
-  const failure = writeFailure(error, dir);
+function toRepairError(error: unknown, dir: string): MeshError {
+  const failure = toWriteError(error, dir);
   if (failure.code !== 'store-write-failed') return failure;
   const fix = 'It cannot be repaired. Move it away: the node fetches the logs from its peers. Or restore a backup.';
-  return new MeshError('store-damaged', { dir, problem: messageOf(error) }, { cause: error, fix });
+  return new MeshError('store-damaged', { dir, problem: errorMessage(error) }, { cause: error, fix });
 }
 
 /** A store that root has repaired must still belong to the user of the service. */
-async function keepOwner(dir: string, old: string): Promise<void> {
+async function preserveOwner(dir: string, old: string): Promise<void> {
   if (process.getuid?.() !== 0) return;
   const { uid, gid } = await stat(old);
   for (const name of ['.', ...(await readdir(dir))]) await chown(join(dir, name), uid, gid);

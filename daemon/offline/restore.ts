@@ -7,15 +7,15 @@ import {
   BackupHeaderSchema,
   readBackup,
 } from '../../protocols/backup.ts';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import { UsageTotalsRecordSchema } from '../../protocols/records/agent-records.ts';
-import { BlobParts } from '../../roles/replica/backup/blobs.ts';
-import { type BackupPiece, type Restored, restoreAll } from '../../roles/replica/backup/restore.ts';
+import { BlobAssembler } from '../../roles/replica/backup/blobs.ts';
+import { type BackupPiece, type RestoreStats, restoreAll } from '../../roles/replica/backup/restore.ts';
 import { decodeLogFrame } from '../../roles/replica/sync/frames.ts';
-import type { Unlock } from '../backup/age.ts';
-import { emptyFolder } from '../backup/empty-folder.ts';
-import { unzipped } from '../backup/unzipped.ts';
-import type { NodePlaces } from '../config/places.ts';
+import type { DecryptionKeys } from '../backup/age.ts';
+import { prepareEmptyFolder } from '../backup/empty-folder.ts';
+import { readBackupFile } from '../backup/unzipped.ts';
+import type { NodePaths } from '../config/places.ts';
 import { createLog } from '../log.ts';
 import { createVerifier } from '../mesh/ed25519.ts';
 import { STORE_FOLDER } from '../node/core.ts';
@@ -28,8 +28,8 @@ export interface RestoreOptions {
   readonly file: string;
   readonly dataDir: string;
   /** Where to write the keys and the other files. Absent: only the store is restored. */
-  readonly places?: NodePlaces;
-  readonly unlock?: Unlock;
+  readonly paths?: NodePaths;
+  readonly unlock?: DecryptionKeys;
   readonly signal: AbortSignal;
   /** Called after each batch. */
   readonly onProgress: (done: number, header: BackupHeader) => void;
@@ -44,68 +44,73 @@ export interface RestoreReport extends Omit<BackupHeader, 'type' | 'format' | 'f
 }
 
 /**
- * Creates a data directory from a backup, completely or not at all.
+ * Creates a data directory from a backup, all or nothing.
  * @throws MeshError `data-dir-not-empty`, `backup-damaged`, `backup-encrypted`, `backup-newer`, `file-unusable`,
  * `file-exists` for another key, `interrupted`, and errors of opening a store
  */
 export async function restoreBackup(options: RestoreOptions): Promise<RestoreReport> {
-  const { dataDir, places } = options;
-  const folder = await emptyFolder(dataDir);
-  const restorer = places && new FileRestorer(places);
+  const { dataDir, paths } = options;
+  const folder = await prepareEmptyFolder(dataDir);
+  const restorer = paths && new FileRestorer(paths);
   try {
-    const { header, key, files } = await readInto(folder.part(STORE_FOLDER), options);
-    if (key) await restorer?.key(key);
+    const { header, key, files } = await extractBackup(folder.part(STORE_FOLDER), options);
+    if (key) await restorer?.restoreKey(key);
     const restored: RestoredFile[] = [];
-    if (restorer) for (const file of files) restored.push(await restorer.file(file));
-    await folder.keep(STORE_FOLDER);
-    const { type: _type, format: _format, files: listed, ...about } = header;
-    return { ...about, dataDir, ...(key && places && { keyFile: places.keyFile }), ...(listed && { files: restored }) };
+    if (restorer) for (const file of files) restored.push(await restorer.restoreFile(file));
+    await folder.commit(STORE_FOLDER);
+    const { type: _type, format: _format, files: listed, ...metadata } = header;
+    return {
+      ...metadata,
+      dataDir,
+      ...(key && paths && { keyFile: paths.keyFile }),
+      ...(listed && { files: restored }),
+    };
   } catch (error) {
     await restorer?.undo();
-    await folder.undo();
+    await folder.rollback();
     throw options.signal.aborted ? new MeshError('interrupted', { what: 'the restore' }, { cause: error }) : error;
   }
 }
 
-interface Contents {
+interface BackupContents {
   readonly header: BackupHeader;
   readonly key?: Uint8Array;
   readonly files: readonly BackupFile[];
 }
 
-async function readInto(dir: string, options: RestoreOptions): Promise<Contents> {
+async function extractBackup(dir: string, options: RestoreOptions): Promise<BackupContents> {
   const { file } = options;
-  const frames = readBackup(unzipped(file, options.unlock), file);
+  const frames = readBackup(readBackupFile(file, options.unlock), file);
   const first = await frames.next();
   const header = BackupHeaderSchema.parse(first.value?.header);
   const keys: Uint8Array[] = [];
   const files: BackupFile[] = [];
   const pieces = async function* (): AsyncGenerator<BackupPiece> {
-    const blobs = new BlobParts(header.peer);
+    const blobs = new BlobAssembler(header.peer);
     let done = 0;
     for await (const frame of frames) {
       options.signal.throwIfAborted();
       if (frame.type === 'key' && frame.parts[0]) keys.push(Buffer.from(frame.parts[0]));
-      if (frame.type === 'file') files.push(fileOf(frame, file));
-      const piece = pieceOf(frame, blobs, header);
+      if (frame.type === 'file') files.push(parseBackupFile(frame, file));
+      const piece = decodePiece(frame, blobs, header);
       if (piece === undefined) continue;
       yield piece;
       done += piece.type === 'batch' ? piece.batch.records.length : 0;
       options.onProgress(done, header);
     }
   };
-  const restored = await fill(dir, pieces(), { header, file });
+  const restored = await populateStore(dir, pieces(), { header, file });
   return { header: { ...header, ...restored }, files, ...(keys[0] && { key: keys[0] }) };
 }
 
-function fileOf({ header, parts: [bytes] }: BackupFrame, file: string): BackupFile {
+function parseBackupFile({ header, parts: [bytes] }: BackupFrame, file: string): BackupFile {
   const { data } = BackupFileSchema.safeParse(header);
   if (data && bytes) return { kind: data.kind, name: data.name, bytes: Buffer.from(bytes) };
   throw new MeshError('backup-damaged', { file, problem: 'a file in it is malformed' });
 }
 
 /** Returns undefined for a frame that has no piece, or only a part of one. */
-function pieceOf(frame: BackupFrame, blobs: BlobParts, { peer }: BackupHeader): BackupPiece | undefined {
+function decodePiece(frame: BackupFrame, blobs: BlobAssembler, { peer }: BackupHeader): BackupPiece | undefined {
   if (frame.type === 'blob') return blobs.add(frame);
   if (frame.type === 'usage-totals') return UsageTotalsRecordSchema.parse(frame.header);
   if (frame.type !== 'batch' && frame.type !== 'floor') return undefined;
@@ -113,27 +118,27 @@ function pieceOf(frame: BackupFrame, blobs: BlobParts, { peer }: BackupHeader): 
   return message.type === 'batch' || message.type === 'floor' ? message : undefined;
 }
 
-async function fill(
+async function populateStore(
   dir: string,
   pieces: AsyncIterable<BackupPiece>,
   { header, file }: { readonly header: BackupHeader; readonly file: string },
-): Promise<Restored> {
+): Promise<RestoreStats> {
   const store = await openStore({ dir }, { runtime: createRuntime(createLog({ level: 'warn' })) });
   try {
     const { disk, tables, blobs } = store;
     return await restoreAll(pieces, header.peer, { disk, tables, blobs, verify: createVerifier() });
   } catch (error) {
-    throw asDamage(error, file);
+    throw toDamageError(error, file);
   } finally {
     await store.close();
   }
 }
 
-const DAMAGE = new Set(['frame-malformed', 'version-unknown', 'record-too-large', 'chain-broken', 'head-forged']);
+const DAMAGE_CODES = new Set(['frame-malformed', 'version-unknown', 'record-too-large', 'chain-broken', 'head-forged']);
 
-/** Reports faults for which a peer would be blamed as damage of the file. */
-function asDamage(error: unknown, file: string): unknown {
-  const isDamage = error instanceof z.ZodError || (error instanceof MeshError && DAMAGE.has(error.code));
+/** Maps errors that would count against a peer to `backup-damaged`. */
+function toDamageError(error: unknown, file: string): unknown {
+  const isDamage = error instanceof z.ZodError || (error instanceof MeshError && DAMAGE_CODES.has(error.code));
   if (!isDamage) return error;
-  return new MeshError('backup-damaged', { file, problem: messageOf(error) }, { cause: error });
+  return new MeshError('backup-damaged', { file, problem: errorMessage(error) }, { cause: error });
 }

@@ -1,13 +1,13 @@
 import type { SharedEvent } from '../../protocols/border.ts';
-import { generalName } from '../../protocols/generals.ts';
+import { resolveGeneralName } from '../../protocols/generals.ts';
 import { acceptOffer, decideShare } from '../../roles/policy/orgs/decide.ts';
 import type { Policy } from '../../roles/policy/orgs/form.ts';
 import type { ShareQuestion } from '../../roles/policy/orgs/questions.ts';
-import { sampleEvent } from '../../roles/policy/orgs/sample-event.ts';
-import { sharedEventOf } from '../../roles/policy/orgs/shared-event.ts';
+import { createSampleEvent } from '../../roles/policy/orgs/sample-event.ts';
+import { toSharedEvent } from '../../roles/policy/orgs/shared-event.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 
-export interface PolicyAnswer {
+export interface PolicyExplanation {
   readonly allowed: boolean;
   readonly rule?: string;
   /** A person must approve an accepted offer first. */
@@ -18,22 +18,22 @@ export interface PolicyAnswer {
   readonly code?: boolean;
   readonly reason?: string;
   readonly fix?: string;
-  /** What leaves of an event whose texts are the names of their fields. */
+  /** What would be shared of a sample event whose texts are the names of their fields. */
   readonly leaves?: SharedEvent;
 }
 
-/** Decides about an event that never happened. @param now wall-clock milliseconds */
+/** Evaluates the policy for a hypothetical event. @param now wall-clock milliseconds */
 export function explainPolicy(
   policy: Policy,
   direction: 'share' | 'accept',
-  { general, ...about }: ShareQuestion,
+  { general, ...rest }: ShareQuestion,
   now: number,
-): PolicyAnswer {
-  const question = { ...about, general: generalName(general) };
+): PolicyExplanation {
+  const question = { ...rest, general: resolveGeneralName(general) };
   if (direction === 'accept') return acceptOffer(policy, question.org, { general: question.general, event: question });
   const verdict = decideShare(policy, question);
   if (!verdict.allowed) return verdict;
   const { name, fields, code } = verdict.rule;
-  const leaves = sharedEventOf(sampleEvent(question, now), fields, maskSecrets);
+  const leaves = toSharedEvent(createSampleEvent(question, now), fields, maskSecrets);
   return { allowed: true, rule: name, ...(code && { code }), leaves };
 }

@@ -7,54 +7,56 @@ import { NO_POLICY, type Policy } from '../../roles/policy/orgs/form.ts';
 import type { AcceptDecision, KnownOrg, OrgPolicy, OrgQuota, ShareDecision } from '../../roles/ports/org-policy.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
-import { cachedByStamp } from '../config/file-stamp.ts';
-import { FILES, type Files } from '../config/files.ts';
-import { type PolicyPlace, parsePolicy, readPolicyFile } from './load-policy.ts';
+import { cacheByStamp } from '../config/file-stamp.ts';
+import { type ConfigFileSystem, REAL_FILE_SYSTEM } from '../config/files.ts';
+import { type PolicySource, parsePolicy, readPolicyFile } from './load-policy.ts';
 
 /**
- * Time between two looks at the file. Watching it instead would miss changes on network disks, and in Kubernetes, which
+ * Polling interval. Watching the file instead would miss changes on network file systems, and in Kubernetes, which
  * replaces the folder.
  */
-const LOOK_MS = 5_000;
+const POLL_MS = 5_000;
 const UNREADABLE = Symbol('unreadable');
 
-interface Parts {
+interface FilePolicyParts {
   readonly runtime: Pick<Runtime, 'after' | 'log'>;
   readonly redact: Redact;
   /** Default: the real file system. */
-  readonly files?: Pick<Files, 'read' | 'stamp'>;
+  readonly files?: Pick<ConfigFileSystem, 'read' | 'stamp'>;
 }
 
-/** The policy in `orgs.yaml`. Follows changes of the file; an invalid one is reported, and the old policy stays. */
+/**
+ * The policy in `orgs.yaml`. Reloads the file when it changes; an invalid one is reported, and the old policy stays.
+ */
 export class FilePolicy implements OrgPolicy {
-  readonly #place: PolicyPlace;
-  readonly #parts: Parts;
+  readonly #source: PolicySource;
+  readonly #parts: FilePolicyParts;
   readonly #listeners: (() => void)[] = [];
   #policy: Policy = NO_POLICY;
-  /** Text at the last look; undefined if there was no file. */
-  #found: string | undefined;
+  /** Text at the last poll; undefined if there was no file. */
+  #lastRead: string | undefined;
   /** Text that was last parsed, valid or not. */
-  #considered: string | undefined | typeof UNREADABLE;
+  #lastParsed: string | undefined | typeof UNREADABLE;
   #problem: string | undefined;
   #concerns: readonly Concern[] = [];
-  #stopLooking: (() => void) | undefined;
+  #cancelPoll: (() => void) | undefined;
 
-  private constructor(place: PolicyPlace, parts: Parts) {
-    this.#place = place;
+  private constructor(source: PolicySource, parts: FilePolicyParts) {
+    this.#source = source;
     this.#parts = parts;
   }
 
   /** @throws MeshError `policy-invalid` */
-  static async open(place: PolicyPlace, parts: Parts): Promise<FilePolicy> {
-    const opened = new FilePolicy(place, parts);
-    const text = await readPolicyFile(place.file, parts.files);
-    opened.#use(text);
-    opened.#found = text;
-    opened.#considered = text;
+  static async open(source: PolicySource, parts: FilePolicyParts): Promise<FilePolicy> {
+    const opened = new FilePolicy(source, parts);
+    const text = await readPolicyFile(source.file, parts.files);
+    opened.#apply(text);
+    opened.#lastRead = text;
+    opened.#lastParsed = text;
     return opened;
   }
 
-  /** Why the file as it is now is not used; undefined if it is. */
+  /** Why the current file is not in use; undefined if it is. */
   get problem(): string | undefined {
     return this.#problem;
   }
@@ -69,16 +71,16 @@ export class FilePolicy implements OrgPolicy {
   }
 
   start(): void {
-    const look = async () => {
-      await this.#look();
-      if (this.#stopLooking !== undefined) this.start();
+    const poll = async () => {
+      await this.#poll();
+      if (this.#cancelPoll !== undefined) this.start();
     };
-    this.#stopLooking = this.#parts.runtime.after(LOOK_MS, () => void look(), 'poll');
+    this.#cancelPoll = this.#parts.runtime.after(POLL_MS, () => void poll(), 'poll');
   }
 
   stop(): void {
-    this.#stopLooking?.();
-    this.#stopLooking = undefined;
+    this.#cancelPoll?.();
+    this.#cancelPoll = undefined;
   }
 
   orgs(): readonly KnownOrg[] {
@@ -117,52 +119,52 @@ export class FilePolicy implements OrgPolicy {
     this.#listeners.push(listener);
   }
 
-  readonly #read = cachedByStamp(
-    () => (this.#parts.files ?? FILES).stamp?.(this.#place.file),
-    () => readPolicyFile(this.#place.file, this.#parts.files),
+  readonly #read = cacheByStamp(
+    () => (this.#parts.files ?? REAL_FILE_SYSTEM).stamp?.(this.#source.file),
+    () => readPolicyFile(this.#source.file, this.#parts.files),
   );
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     try {
-      this.#consider(await this.#read());
+      this.#applyIfStable(await this.#read());
     } catch (error) {
-      this.#considered = UNREADABLE;
-      this.#refuse(error);
+      this.#lastParsed = UNREADABLE;
+      this.#reportInvalid(error);
     }
   }
 
   /**
-   * Uses a changed text once two looks have found it. A file that is just being written may be valid and lack the end
-   * of a rule, and editors delete a file before they write it again.
+   * Applies a changed text once two consecutive polls have read it. A partly written file may be valid yet lack the end
+   * of a rule, and editors delete a file before they rewrite it.
    */
-  #consider(text: string | undefined): void {
-    const isSettled = text === this.#found;
-    this.#found = text;
-    if (!isSettled || text === this.#considered) return;
-    this.#considered = text;
+  #applyIfStable(text: string | undefined): void {
+    const isStable = text === this.#lastRead;
+    this.#lastRead = text;
+    if (!isStable || text === this.#lastParsed) return;
+    this.#lastParsed = text;
     try {
-      this.#use(text);
+      this.#apply(text);
     } catch (error) {
-      this.#refuse(error);
+      this.#reportInvalid(error);
       return;
     }
     const orgs = [...this.#policy.keys()];
-    this.#parts.runtime.log.info({ file: this.#place.file, orgs }, 'the changed policy for other orgs applies');
+    this.#parts.runtime.log.info({ file: this.#source.file, orgs }, 'the changed policy for other orgs applies');
     for (const listener of this.#listeners) listener();
   }
 
   /** @throws MeshError `policy-invalid` */
-  #use(text: string | undefined): void {
-    const loaded = text === undefined ? undefined : parsePolicy(text, this.#place);
+  #apply(text: string | undefined): void {
+    const loaded = text === undefined ? undefined : parsePolicy(text, this.#source);
     this.#policy = loaded?.policy ?? NO_POLICY;
     this.#concerns = loaded?.concerns ?? [];
     this.#problem = undefined;
   }
 
-  #refuse(error: unknown): void {
+  #reportInvalid(error: unknown): void {
     const problem = String(asMeshError(error).facts.problem).trim().replaceAll(/\n\s*/g, '; ');
     if (problem === this.#problem) return;
     this.#problem = problem;
-    this.#parts.runtime.log.warn({ file: this.#place.file, problem }, 'the changed policy for other orgs is refused');
+    this.#parts.runtime.log.warn({ file: this.#source.file, problem }, 'the changed policy for other orgs is refused');
   }
 }

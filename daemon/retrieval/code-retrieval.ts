@@ -1,15 +1,15 @@
-import { hasCode, messageOf } from '../../protocols/errors.ts';
-import type { FileKind, Hit, IndexedFile, IndexUpdate, Retrieval } from '../../roles/ports/retrieval.ts';
-import { cutFile } from './chunks.ts';
+import { errorMessage, hasCode } from '../../protocols/errors.ts';
+import type { FileKind, IndexedFile, IndexUpdate, Retrieval, SearchHit } from '../../roles/ports/retrieval.ts';
+import { chunkFile } from './chunks.ts';
 import { FileIndex } from './file-index.ts';
-import { fuse } from './fuse.ts';
+import { fuseRankings } from './fuse.ts';
 import type { Grammars } from './grammars.ts';
-import type { Piece } from './pieces.ts';
+import type { CodeChunk } from './pieces.ts';
 import { DEFAULT_BOUNDS, type RetrievalBounds } from './retrieval-bounds.ts';
 import { chooseSnippets } from './snippets.ts';
 import { withoutStopWords } from './stop-words.ts';
 import { type Embeddings, VectorIndex } from './vector-index.ts';
-import { wordsOf } from './words.ts';
+import { extractTerms } from './words.ts';
 
 export interface RetrievalParts {
   readonly grammars: Grammars;
@@ -22,105 +22,110 @@ export interface RetrievalParts {
 /** Number of results that each ranking contributes. */
 const MAX_RANKED = 50;
 
-interface Repository {
+interface RepositoryIndex {
   readonly files: FileIndex;
   readonly vectors: VectorIndex | undefined;
-  readonly pieces: Map<string, { readonly hash: string; readonly pieces: readonly Piece[] }>;
+  readonly pieces: Map<string, { readonly hash: string; readonly pieces: readonly CodeChunk[] }>;
   /** The last update. Updates of one index run one after another. */
   updated: Promise<unknown>;
 }
 
 /**
- * Searches the files of repositories by words and, if there is an embedder, by vectors. Snippets are whole pieces of
+ * Searches the files of repositories by words and, if there is an embedder, by vectors. Snippets are whole chunks of
  * code. All indexes are kept in memory.
  */
 export class CodeRetrieval implements Retrieval {
   readonly #bounds: RetrievalBounds;
   readonly #parts: RetrievalParts;
   /** By name, the most recently used last. */
-  readonly #repositories = new Map<string, Repository>();
+  readonly #repositories = new Map<string, RepositoryIndex>();
 
   constructor(bounds: Partial<RetrievalBounds>, parts: RetrievalParts) {
     this.#bounds = { ...DEFAULT_BOUNDS, ...bounds };
     this.#parts = parts;
   }
 
-  update(of: string, files: readonly IndexedFile[]): Promise<IndexUpdate> {
-    const repository = this.#use(of) ?? this.#open(of);
+  update(name: string, files: readonly IndexedFile[]): Promise<IndexUpdate> {
+    const repository = this.#touch(name) ?? this.#open(name);
     const updated = repository.updated.then(() => this.#update(repository, files));
     repository.updated = updated.catch(() => undefined);
     return updated;
   }
 
-  has(of: string): boolean {
-    return this.#repositories.has(of);
+  has(name: string): boolean {
+    return this.#repositories.has(name);
   }
 
-  async search(of: string, query: string, limit: number, among?: readonly FileKind[]): Promise<readonly Hit[]> {
-    const repository = this.#use(of);
+  async search(name: string, query: string, limit: number, kinds?: readonly FileKind[]): Promise<readonly SearchHit[]> {
+    const repository = this.#touch(name);
     if (repository === undefined) return [];
     await repository.updated;
-    const ranked = await this.#rank(repository, query, among);
-    const question = new Set(wordsOf(withoutStopWords(query)));
+    const ranked = await this.#rank(repository, query, kinds);
+    const question = new Set(extractTerms(withoutStopWords(query)));
     return Promise.all(
       ranked.slice(0, limit).map(async ({ path, score }) => {
-        const pieces = await this.#piecesOf(repository, path);
+        const pieces = await this.#getChunks(repository, path);
         const lines = (repository.files.text(path) ?? '').split('\n');
         return { path, score, snippets: chooseSnippets(lines, pieces, question) };
       }),
     );
   }
 
-  async #update({ files: index, vectors, pieces }: Repository, files: readonly IndexedFile[]): Promise<IndexUpdate> {
+  async #update(
+    { files: index, vectors, pieces }: RepositoryIndex,
+    files: readonly IndexedFile[],
+  ): Promise<IndexUpdate> {
     const update = await index.update(files);
     for (const path of [...pieces.keys()].filter((each) => index.text(each) === undefined)) pieces.delete(path);
-    const placed = index.paths().map((path) => ({ path, hash: index.hash(path) ?? '', text: index.text(path) ?? '' }));
-    await this.#withoutEmbeddings(vectors?.update(placed), undefined);
+    const documents = index
+      .paths()
+      .map((path) => ({ path, hash: index.hash(path) ?? '', text: index.text(path) ?? '' }));
+    await this.#withFallback(vectors?.update(documents), undefined);
     return update;
   }
 
-  async #rank({ files, vectors }: Repository, query: string, among?: readonly FileKind[]) {
-    const byWords = files.search(query, among);
-    const byVectors = await this.#withoutEmbeddings(vectors?.search(query, MAX_RANKED), undefined);
+  async #rank({ files, vectors }: RepositoryIndex, query: string, kinds?: readonly FileKind[]) {
+    const byWords = files.search(query, kinds);
+    const byVectors = await this.#withFallback(vectors?.search(query, MAX_RANKED), undefined);
     if (byVectors === undefined) return byWords;
-    const isWanted = (path: string) => among === undefined || among.includes(files.kind(path) ?? 'code');
+    const isWanted = (path: string) => kinds === undefined || kinds.includes(files.kind(path) ?? 'code');
     const lists = [byWords.slice(0, MAX_RANKED).map(({ path }) => path), byVectors.filter(isWanted)];
-    return fuse(lists).map(([path, score]) => ({ path, score }));
+    return fuseRankings(lists).map(([path, score]) => ({ path, score }));
   }
 
-  /** Returns `instead` if the server for embeddings is unavailable, so that indexing and search go on without them. */
-  async #withoutEmbeddings<T>(wanted: Promise<T> | undefined, instead: T | undefined): Promise<T | undefined> {
+  /** Returns `fallback` if the embeddings server is unavailable, so that indexing and search go on without it. */
+  async #withFallback<T>(operation: Promise<T> | undefined, fallback: T | undefined): Promise<T | undefined> {
     try {
-      return await wanted;
+      return await operation;
     } catch (error) {
       if (!hasCode(error, 'embeddings-unavailable')) throw error;
-      this.#parts.onDegraded?.(messageOf(error));
-      return instead;
+      this.#parts.onDegraded?.(errorMessage(error));
+      return fallback;
     }
   }
 
-  async #piecesOf({ files, pieces }: Repository, path: string): Promise<readonly Piece[]> {
+  async #getChunks({ files, pieces }: RepositoryIndex, path: string): Promise<readonly CodeChunk[]> {
     const hash = files.hash(path) ?? '';
-    const known = pieces.get(path);
-    if (known?.hash === hash) return known.pieces;
-    const cut = await cutFile(this.#parts.grammars, path, files.text(path) ?? '');
-    pieces.set(path, { hash, pieces: cut });
-    return cut;
+    const cached = pieces.get(path);
+    if (cached?.hash === hash) return cached.pieces;
+    const chunks = await chunkFile(this.#parts.grammars, path, files.text(path) ?? '');
+    pieces.set(path, { hash, pieces: chunks });
+    return chunks;
   }
 
-  #use(of: string): Repository | undefined {
-    const repository = this.#repositories.get(of);
+  #touch(name: string): RepositoryIndex | undefined {
+    const repository = this.#repositories.get(name);
     if (repository === undefined) return undefined;
-    this.#repositories.delete(of);
-    this.#repositories.set(of, repository);
+    this.#repositories.delete(name);
+    this.#repositories.set(name, repository);
     return repository;
   }
 
-  #open(of: string): Repository {
+  #open(name: string): RepositoryIndex {
     const { embeddings } = this.#parts;
     const vectors = embeddings && new VectorIndex(embeddings);
     const repository = { files: new FileIndex(this.#bounds), vectors, pieces: new Map(), updated: Promise.resolve() };
-    this.#repositories.set(of, repository);
+    this.#repositories.set(name, repository);
     const [oldest] = this.#repositories.keys();
     if (this.#repositories.size > this.#bounds.repositories && oldest !== undefined) this.#repositories.delete(oldest);
     return repository;

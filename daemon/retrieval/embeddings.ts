@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { Secret } from '../config/secret.ts';
 
 /** Turns texts into unit vectors with the same number of dimensions. */
@@ -17,9 +17,9 @@ export interface EmbeddingsOptions {
 }
 
 /** Texts per request: servers refuse more than a few hundred, and a batch must fit their context. */
-const BATCH = 32;
+const BATCH_SIZE = 32;
 
-const AnswerSchema = z.object({ data: z.array(z.object({ index: z.int(), embedding: z.array(z.number()).min(1) })) });
+const ResponseSchema = z.object({ data: z.array(z.object({ index: z.int(), embedding: z.array(z.number()).min(1) })) });
 
 /** `POST /v1/embeddings`. https://platform.openai.com/docs/api-reference/embeddings */
 export class OpenAiEmbedder implements Embedder {
@@ -31,15 +31,15 @@ export class OpenAiEmbedder implements Embedder {
 
   async embed(texts: readonly string[]): Promise<readonly Float32Array[]> {
     const vectors: Float32Array[] = [];
-    for (let from = 0; from < texts.length; from += BATCH)
-      vectors.push(...(await this.#ask(texts.slice(from, from + BATCH))));
+    for (let from = 0; from < texts.length; from += BATCH_SIZE)
+      vectors.push(...(await this.#embedBatch(texts.slice(from, from + BATCH_SIZE))));
     return vectors;
   }
 
-  async #ask(input: readonly string[]): Promise<Float32Array[]> {
+  async #embedBatch(input: readonly string[]): Promise<Float32Array[]> {
     const { baseUrl, model, apiKey, timeoutMs } = this.#options;
     try {
-      const answer = await fetch(`${baseUrl.replace(/\/$/, '')}/embeddings`, {
+      const response = await fetch(`${baseUrl.replace(/\/$/, '')}/embeddings`, {
         method: 'POST',
         headers: {
           'content-type': 'application/json',
@@ -49,29 +49,29 @@ export class OpenAiEmbedder implements Embedder {
         body: JSON.stringify({ model, input, encoding_format: 'float' }),
         signal: AbortSignal.timeout(timeoutMs),
       });
-      if (!answer.ok) throw new MeshError('embeddings-unavailable', { model, problem: `status ${answer.status}` });
-      return vectorsOf(await answer.json(), input.length, model);
+      if (!response.ok) throw new MeshError('embeddings-unavailable', { model, problem: `status ${response.status}` });
+      return parseVectors(await response.json(), input.length, model);
     } catch (error) {
       if (error instanceof MeshError) throw error;
       // `fetch failed` says nothing; its cause does.
       const reason = error instanceof Error ? (error.cause ?? error) : error;
-      throw new MeshError('embeddings-unavailable', { model, problem: messageOf(reason) }, { cause: error });
+      throw new MeshError('embeddings-unavailable', { model, problem: errorMessage(reason) }, { cause: error });
     }
   }
 }
 
 /** Returns the vectors in the order of the texts, whatever the order of the response. */
-function vectorsOf(answer: unknown, wanted: number, model: string): Float32Array[] {
-  const { data } = AnswerSchema.parse(answer);
-  const byIndex = new Map(data.map(({ index, embedding }) => [index, unit(embedding)]));
-  const vectors = Array.from({ length: wanted }, (_, index) => byIndex.get(index)).filter(
+function parseVectors(response: unknown, count: number, model: string): Float32Array[] {
+  const { data } = ResponseSchema.parse(response);
+  const byIndex = new Map(data.map(({ index, embedding }) => [index, normalize(embedding)]));
+  const vectors = Array.from({ length: count }, (_, index) => byIndex.get(index)).filter(
     (vector) => vector !== undefined,
   );
-  if (vectors.length === wanted) return vectors;
-  throw new MeshError('embeddings-unavailable', { model, problem: `${vectors.length} vectors for ${wanted} texts` });
+  if (vectors.length === count) return vectors;
+  throw new MeshError('embeddings-unavailable', { model, problem: `${vectors.length} vectors for ${count} texts` });
 }
 
-function unit(vector: readonly number[]): Float32Array {
+function normalize(vector: readonly number[]): Float32Array {
   const length = Math.hypot(...vector) || 1;
   return Float32Array.from(vector, (value) => value / length);
 }

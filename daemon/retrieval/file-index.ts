@@ -1,9 +1,9 @@
 import MiniSearch, { type SearchResult } from 'minisearch';
-import type { FileKind, IndexedFile, IndexUpdate, LeftOut, LeftOutWhy } from '../../roles/ports/retrieval.ts';
-import { kindOf, leftOutByName, leftOutByText } from './file-kinds.ts';
+import type { FileKind, IndexedFile, IndexUpdate, SkippedFile, SkipReason } from '../../roles/ports/retrieval.ts';
+import { classifyFile, findExclusionByName, findExclusionByText } from './file-kinds.ts';
 import type { RetrievalBounds } from './retrieval-bounds.ts';
 import { withoutStopWords } from './stop-words.ts';
-import { wordsOf } from './words.ts';
+import { extractTerms } from './words.ts';
 
 /**
  * Weight of a word in the path of a file, which says more about the file than a word inside. Measured on js-libp2p and
@@ -13,13 +13,13 @@ import { wordsOf } from './words.ts';
  */
 const PATH_BOOST = 2;
 
-interface Indexed {
+interface StoredFile {
   readonly hash: string;
   readonly kind: FileKind;
   readonly text: string;
 }
 
-interface Entry {
+interface SearchDocument {
   readonly path: string;
   readonly text: string;
 }
@@ -31,17 +31,17 @@ export class FileIndex {
    * Documents are removed by `remove`, which needs their text, and not by `discard`: minisearch 7.2 cleans up after a
    * `discard` in the background, and breaks if a document is added in the meantime.
    */
-  readonly #words = new MiniSearch<Entry>({
+  readonly #words = new MiniSearch<SearchDocument>({
     idField: 'path',
     fields: ['path', 'text'],
-    tokenize: wordsOf,
+    tokenize: extractTerms,
     processTerm: (word) => word,
-    searchOptions: { boost: { path: PATH_BOOST }, tokenize: (question) => wordsOf(withoutStopWords(question)) },
+    searchOptions: { boost: { path: PATH_BOOST }, tokenize: (question) => extractTerms(withoutStopWords(question)) },
     autoVacuum: false,
   });
-  readonly #files = new Map<string, Indexed>();
-  /** Files that were left out because of their text. They are not read again until they change. */
-  readonly #refused = new Map<string, { readonly hash: string; readonly why: LeftOutWhy }>();
+  readonly #files = new Map<string, StoredFile>();
+  /** Files that were excluded because of their text. They are not read again until they change. */
+  readonly #excluded = new Map<string, { readonly hash: string; readonly why: SkipReason }>();
   #chars = 0;
 
   constructor(bounds: RetrievalBounds) {
@@ -49,11 +49,11 @@ export class FileIndex {
   }
 
   async update(files: readonly IndexedFile[]): Promise<IndexUpdate> {
-    this.#forget(new Set(files.map(({ path }) => path)));
-    const leftOut: LeftOut[] = [];
+    this.#retainOnly(new Set(files.map(({ path }) => path)));
+    const leftOut: SkippedFile[] = [];
     const counts = { read: 0, kept: 0 };
     for (const file of files) {
-      const why = this.#refusalOf(file) ?? (await this.#take(file, counts));
+      const why = this.#findExclusion(file) ?? (await this.#indexFile(file, counts));
       if (why === undefined) continue;
       this.#remove(file.path);
       leftOut.push({ path: file.path, why });
@@ -62,8 +62,8 @@ export class FileIndex {
   }
 
   /** Returns every file that has a word of the question, best first. */
-  search(question: string, among?: readonly FileKind[]): readonly { readonly path: string; readonly score: number }[] {
-    const isWanted = ({ id }: SearchResult) => among === undefined || among.includes(this.kind(String(id)) ?? 'code');
+  search(question: string, kinds?: readonly FileKind[]): readonly { readonly path: string; readonly score: number }[] {
+    const isWanted = ({ id }: SearchResult) => kinds === undefined || kinds.includes(this.kind(String(id)) ?? 'code');
     return this.#words.search(question, { filter: isWanted }).map(({ id, score }) => ({ path: String(id), score }));
   }
 
@@ -83,16 +83,16 @@ export class FileIndex {
     return [...this.#files.keys()];
   }
 
-  #refusalOf({ path, hash, bytes }: IndexedFile): LeftOutWhy | undefined {
-    const byName = leftOutByName(path);
+  #findExclusion({ path, hash, bytes }: IndexedFile): SkipReason | undefined {
+    const byName = findExclusionByName(path);
     if (byName !== undefined) return byName;
     if (bytes !== undefined && bytes > this.#bounds.fileBytes) return 'too-large';
-    const refused = this.#refused.get(path);
-    if (refused?.hash === hash) return refused.why;
+    const excluded = this.#excluded.get(path);
+    if (excluded?.hash === hash) return excluded.why;
     return !this.#files.has(path) && this.#files.size >= this.#bounds.files ? 'too-many' : undefined;
   }
 
-  async #take(file: IndexedFile, counts: { read: number; kept: number }): Promise<LeftOutWhy | undefined> {
+  async #indexFile(file: IndexedFile, counts: { read: number; kept: number }): Promise<SkipReason | undefined> {
     const { path, hash } = file;
     if (this.#files.get(path)?.hash === hash) {
       counts.kept += 1;
@@ -101,15 +101,15 @@ export class FileIndex {
     const text = await file.read();
     counts.read += 1;
     this.#remove(path);
-    const why = text.length > this.#bounds.fileBytes ? 'too-large' : leftOutByText(text);
-    if (why !== undefined) this.#refused.set(path, { hash, why });
-    // Not remembered as refused, because the removal of another file may make room.
+    const why = text.length > this.#bounds.fileBytes ? 'too-large' : findExclusionByText(text);
+    if (why !== undefined) this.#excluded.set(path, { hash, why });
+    // Not cached as excluded, because the removal of another file may make room.
     else if (this.#chars + text.length > this.#bounds.indexChars) return 'index-full';
-    else this.#add(path, { hash, text, kind: kindOf(path) });
+    else this.#add(path, { hash, text, kind: classifyFile(path) });
     return why;
   }
 
-  #add(path: string, file: Indexed): void {
+  #add(path: string, file: StoredFile): void {
     this.#files.set(path, file);
     this.#words.add({ path, text: file.text });
     this.#chars += file.text.length;
@@ -123,8 +123,8 @@ export class FileIndex {
     this.#chars -= file.text.length;
   }
 
-  #forget(wanted: ReadonlySet<string>): void {
-    for (const path of [...this.#files.keys()].filter((each) => !wanted.has(each))) this.#remove(path);
-    for (const path of [...this.#refused.keys()].filter((each) => !wanted.has(each))) this.#refused.delete(path);
+  #retainOnly(paths: ReadonlySet<string>): void {
+    for (const path of [...this.#files.keys()].filter((each) => !paths.has(each))) this.#remove(path);
+    for (const path of [...this.#excluded.keys()].filter((each) => !paths.has(each))) this.#excluded.delete(path);
   }
 }

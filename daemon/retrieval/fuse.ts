@@ -9,7 +9,9 @@ const DAMPING = 60;
  * @param lists names, best first
  * @returns names with their merged scores, best first; with equal scores, names of earlier lists come first
  */
-export function fuse(lists: readonly (readonly string[])[]): readonly (readonly [name: string, score: number])[] {
+export function fuseRankings(
+  lists: readonly (readonly string[])[],
+): readonly (readonly [name: string, score: number])[] {
   const scores = new Map<string, number>();
   for (const list of lists) {
     for (const [rank, name] of list.entries()) {

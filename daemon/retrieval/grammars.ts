@@ -32,9 +32,9 @@ const GRAMMARS: Readonly<Record<string, string>> = {
 };
 
 /** Folder of the grammars in a release. In the repository they are loaded from their package. */
-const RELEASED = fileURLToPath(new URL('../../grammars/', import.meta.url));
+const RELEASE_GRAMMARS_DIR = fileURLToPath(new URL('../../grammars/', import.meta.url));
 
-function grammarOf(path: string): string | undefined {
+function findGrammar(path: string): string | undefined {
   const name = GRAMMARS[path.slice(path.lastIndexOf('.') + 1).toLowerCase()];
   return path.includes('.') ? name : undefined;
 }
@@ -43,7 +43,7 @@ function grammarOf(path: string): string | undefined {
  * The package keeps its WebAssembly module in a global variable. A second initialization at the same time would replace
  * the module under the parsers of the first, which then misread files.
  */
-let started: Promise<void> | undefined;
+let initialized: Promise<void> | undefined;
 
 /** Loads each parser when a file first needs it. */
 export class Grammars {
@@ -54,9 +54,9 @@ export class Grammars {
    * deleted afterwards, because WebAssembly does not free it automatically.
    */
   async parse<T>(path: string, text: string, use: (tree: Tree) => T): Promise<T | undefined> {
-    const grammar = grammarOf(path);
+    const grammar = findGrammar(path);
     if (grammar === undefined) return undefined;
-    const tree = (await this.#parser(grammar)).parse(text);
+    const tree = (await this.#getParser(grammar)).parse(text);
     if (tree === null) return undefined;
     try {
       return use(tree);
@@ -65,23 +65,26 @@ export class Grammars {
     }
   }
 
-  #parser(grammar: string): Promise<Parser> {
-    const known = this.#parsers.get(grammar);
-    if (known !== undefined) return known;
+  #getParser(grammar: string): Promise<Parser> {
+    const cached = this.#parsers.get(grammar);
+    if (cached !== undefined) return cached;
     const parser = this.#load(grammar);
     this.#parsers.set(grammar, parser);
     return parser;
   }
 
   async #load(grammar: string): Promise<Parser> {
-    started ??= Parser.init({ locateFile: () => fileOf('web-tree-sitter/web-tree-sitter.wasm') });
-    await started;
+    initialized ??= Parser.init({ locateFile: () => resolveWasmPath('web-tree-sitter/web-tree-sitter.wasm') });
+    await initialized;
     const parser = new Parser();
-    return parser.setLanguage(await Language.load(fileOf(`@vscode/tree-sitter-wasm/wasm/tree-sitter-${grammar}.wasm`)));
+    return parser.setLanguage(
+      await Language.load(resolveWasmPath(`@vscode/tree-sitter-wasm/wasm/tree-sitter-${grammar}.wasm`)),
+    );
   }
 }
 
-function fileOf(specifier: string): string {
-  if (existsSync(RELEASED)) return join(RELEASED, specifier.slice(specifier.lastIndexOf('/') + 1));
+function resolveWasmPath(specifier: string): string {
+  if (existsSync(RELEASE_GRAMMARS_DIR))
+    return join(RELEASE_GRAMMARS_DIR, specifier.slice(specifier.lastIndexOf('/') + 1));
   return fileURLToPath(import.meta.resolve(specifier));
 }

@@ -1,46 +1,46 @@
 import type { Snippet } from '../../roles/ports/retrieval.ts';
-import type { Piece } from './pieces.ts';
-import { wordsOf } from './words.ts';
+import type { CodeChunk } from './pieces.ts';
+import { extractTerms } from './words.ts';
 
 /** Limits for one hit: enough to see what the file is about, and short enough for twenty hits in one prompt. */
 const MAX_SNIPPETS = 3;
 const MAX_LINES = 120;
 
 /**
- * Returns the pieces of a file that match a question best, in the order of the file. A word counts more if fewer pieces
- * have it. Without any match, the first piece is returned.
+ * Returns the chunks of a file that match a question best, in the order of the file. A word counts more if fewer chunks
+ * have it. Without any match, the first chunk is returned.
  */
 export function chooseSnippets(
   lines: readonly string[],
-  pieces: readonly Piece[],
+  chunks: readonly CodeChunk[],
   question: ReadonlySet<string>,
 ): Snippet[] {
-  const scored = scorePieces(lines, pieces, question);
-  const chosen: Piece[] = [];
-  let room = MAX_LINES;
+  const scored = scoreChunks(lines, chunks, question);
+  const chosen: CodeChunk[] = [];
+  let remainingLines = MAX_LINES;
   for (const { piece, score } of scored) {
     const length = piece.to - piece.from + 1;
-    if (chosen.length === MAX_SNIPPETS || (chosen.length > 0 && (score === 0 || length > room))) continue;
+    if (chosen.length === MAX_SNIPPETS || (chosen.length > 0 && (score === 0 || length > remainingLines))) continue;
     chosen.push(piece);
-    room -= length;
+    remainingLines -= length;
   }
-  return chosen.sort((a, b) => a.from - b.from).map((piece) => snippetOf(lines, piece));
+  return chosen.sort((a, b) => a.from - b.from).map((piece) => toSnippet(lines, piece));
 }
 
-function scorePieces(lines: readonly string[], pieces: readonly Piece[], question: ReadonlySet<string>) {
-  const found = pieces.map((piece) => {
-    const words = new Set(wordsOf(lines.slice(piece.from, piece.to + 1).join('\n')));
+function scoreChunks(lines: readonly string[], chunks: readonly CodeChunk[], question: ReadonlySet<string>) {
+  const matches = chunks.map((piece) => {
+    const words = new Set(extractTerms(lines.slice(piece.from, piece.to + 1).join('\n')));
     return [...question].filter((word) => words.has(word));
   });
   const counts = new Map<string, number>();
-  for (const word of found.flat()) counts.set(word, (counts.get(word) ?? 0) + 1);
-  const weight = (word: string) => Math.log(1 + pieces.length / (counts.get(word) ?? 1));
-  return pieces
-    .map((piece, index) => ({ piece, score: (found[index] ?? []).reduce((sum, word) => sum + weight(word), 0) }))
+  for (const word of matches.flat()) counts.set(word, (counts.get(word) ?? 0) + 1);
+  const weight = (word: string) => Math.log(1 + chunks.length / (counts.get(word) ?? 1));
+  return chunks
+    .map((piece, index) => ({ piece, score: (matches[index] ?? []).reduce((sum, word) => sum + weight(word), 0) }))
     .sort((a, b) => b.score - a.score);
 }
 
-function snippetOf(lines: readonly string[], { from, to }: Piece): Snippet {
+function toSnippet(lines: readonly string[], { from, to }: CodeChunk): Snippet {
   const last = Math.min(to, from + MAX_LINES - 1);
   return { from: from + 1, to: last + 1, text: lines.slice(from, last + 1).join('\n') };
 }

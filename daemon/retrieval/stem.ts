@@ -1,5 +1,5 @@
 /** Endings that do not change the meaning of a word, the longest first, with their replacements. */
-const ENDINGS = [
+const SUFFIXES = [
   ['ations', 'at'],
   ['ation', 'at'],
   ['izing', 'iz'],
@@ -20,7 +20,7 @@ const ENDINGS = [
   ['s', ''],
 ] as const;
 /** Shorter stems would no longer tell words apart. */
-const MIN_CHARS = 3;
+const MIN_STEM_CHARS = 3;
 
 /**
  * Removes one ending, so that `limits`, `limiter`, `limited` and `limiting` match. The result need not be correct
@@ -29,13 +29,13 @@ const MIN_CHARS = 3;
  */
 export function stem(word: string): string {
   if (/\d|ss$|us$|is$/.test(word)) return word;
-  const found = ENDINGS.find(([ending]) => word.endsWith(ending) && word.length - ending.length >= MIN_CHARS);
-  if (found === undefined) return word;
-  const [ending, instead] = found;
-  return undouble(`${word.slice(0, word.length - ending.length)}${instead}`);
+  const rule = SUFFIXES.find(([suffix]) => word.endsWith(suffix) && word.length - suffix.length >= MIN_STEM_CHARS);
+  if (rule === undefined) return word;
+  const [suffix, replacement] = rule;
+  return undouble(`${word.slice(0, word.length - suffix.length)}${replacement}`);
 }
 
 /** Turns the `stopp` of `stopped` into `stop`. */
 function undouble(word: string): string {
-  return /([bdgmnprt])\1$/.test(word) && word.length > MIN_CHARS ? word.slice(0, -1) : word;
+  return /([bdgmnprt])\1$/.test(word) && word.length > MIN_STEM_CHARS ? word.slice(0, -1) : word;
 }

@@ -9,13 +9,15 @@ const STOP_WORDS = new Set(
   ).split(' '),
 );
 
-/** `fix(queue)!: …`: the scope is kept, because it names a place. https://www.conventionalcommits.org */
-const CONVENTIONAL = /^[a-z]+(?:\(([^)]*)\))?!?:/i;
-const REFERENCE = /(?:\b(?:fix(?:es|ed)?|close[sd]?|resolve[sd]?)\s+)?\(?#\d+\)?/gi;
+/** `fix(queue)!: …`: the scope is kept, because it names a part of the code. https://www.conventionalcommits.org */
+const CONVENTIONAL_PREFIX = /^[a-z]+(?:\(([^)]*)\))?!?:/i;
+const ISSUE_REFERENCE = /(?:\b(?:fix(?:es|ed)?|close[sd]?|resolve[sd]?)\s+)?\(?#\d+\)?/gi;
 
 /** Removes words that are not worth searching for. A question that has no others is returned unchanged. */
 export function withoutStopWords(question: string): string {
-  const bare = question.replace(CONVENTIONAL, (_, scope: string | undefined) => scope ?? '').replace(REFERENCE, ' ');
+  const bare = question
+    .replace(CONVENTIONAL_PREFIX, (_, scope: string | undefined) => scope ?? '')
+    .replace(ISSUE_REFERENCE, ' ');
   const words = bare.split(/\s+/).filter((word) => word !== '' && !STOP_WORDS.has(word.toLowerCase()));
   return words.length > 0 ? words.join(' ') : question;
 }

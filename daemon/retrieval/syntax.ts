@@ -1,13 +1,13 @@
 import type { Node } from 'web-tree-sitter';
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import type { Syntax, SyntaxProblem } from '../../roles/ports/syntax.ts';
 import type { Grammars } from './grammars.ts';
 
 /** Further problems usually follow from the first ones. */
 const MAX_PROBLEMS = 20;
-const SHOWN_CHARS = 60;
+const EXCERPT_CHARS = 60;
 
-/** Reports the places that tree-sitter could not parse. It marks them and goes on. */
+/** Reports the locations that tree-sitter could not parse. It marks them and goes on. */
 export class GrammarSyntax implements Syntax {
   readonly #grammars: Grammars;
 
@@ -17,28 +17,31 @@ export class GrammarSyntax implements Syntax {
 
   async problems(path: string, text: string): Promise<readonly SyntaxProblem[] | undefined> {
     // TypeScript's configuration files are JSON with comments.
-    if (path.endsWith('.json') && !/(^|\/)[jt]sconfig[^/]*$/.test(path)) return jsonProblems(text);
-    return this.#grammars.parse(path, text, ({ rootNode }) => problemsOf(rootNode).slice(0, MAX_PROBLEMS));
+    if (path.endsWith('.json') && !/(^|\/)[jt]sconfig[^/]*$/.test(path)) return findJsonProblems(text);
+    return this.#grammars.parse(path, text, ({ rootNode }) => collectProblems(rootNode).slice(0, MAX_PROBLEMS));
   }
 }
 
-function problemsOf(node: Node): SyntaxProblem[] {
+function collectProblems(node: Node): SyntaxProblem[] {
   if (!node.hasError) return [];
-  if (node.isMissing) return [at(node, `${node.type} is missing`)];
-  const inner = node.children.filter((child) => child !== null).flatMap(problemsOf);
+  if (node.isMissing) return [toProblem(node, `${node.type} is missing`)];
+  const inner = node.children.filter((child) => child !== null).flatMap(collectProblems);
   if (!node.isError) return inner;
-  return [at(node, `not of the language: ${node.text.slice(0, SHOWN_CHARS).replaceAll(/\s+/g, ' ')}`), ...inner];
+  return [
+    toProblem(node, `not of the language: ${node.text.slice(0, EXCERPT_CHARS).replaceAll(/\s+/g, ' ')}`),
+    ...inner,
+  ];
 }
 
-function at({ startPosition }: Node, what: string): SyntaxProblem {
+function toProblem({ startPosition }: Node, what: string): SyntaxProblem {
   return { line: startPosition.row + 1, column: startPosition.column + 1, what };
 }
 
-function jsonProblems(text: string): SyntaxProblem[] {
+function findJsonProblems(text: string): SyntaxProblem[] {
   try {
     JSON.parse(text);
     return [];
   } catch (error) {
-    return [{ line: 1, column: 1, what: messageOf(error) }];
+    return [{ line: 1, column: 1, what: errorMessage(error) }];
   }
 }

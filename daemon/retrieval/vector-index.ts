@@ -1,7 +1,7 @@
 import type { Embedder } from './embeddings.ts';
 
 /** The beginning of a file tells what it is about, and embedding models accept little more. */
-const SHOWN_CHARS = 2_000;
+const MAX_EMBEDDED_CHARS = 2_000;
 
 export interface Embeddings {
   readonly embedder: Embedder;
@@ -29,12 +29,14 @@ export class VectorIndex {
   async update(
     files: readonly { readonly path: string; readonly hash: string; readonly text: string }[],
   ): Promise<void> {
-    const wanted = new Set(files.map(({ path }) => path));
-    for (const path of [...this.#vectors.keys()].filter((each) => !wanted.has(each))) this.#vectors.delete(path);
+    const paths = new Set(files.map(({ path }) => path));
+    for (const path of [...this.#vectors.keys()].filter((each) => !paths.has(each))) this.#vectors.delete(path);
     const changed = files.filter(({ path, hash }) => this.#vectors.get(path)?.hash !== hash);
-    // Redacted before the cut, because half a secret would not be recognised.
-    const shown = changed.map(({ path, text }) => `${this.#redact(path)}\n${this.#redact(text).slice(0, SHOWN_CHARS)}`);
-    const vectors = await this.#embedder.embed(shown);
+    // Redacted before truncation, because half a secret would not be recognised.
+    const inputs = changed.map(
+      ({ path, text }) => `${this.#redact(path)}\n${this.#redact(text).slice(0, MAX_EMBEDDED_CHARS)}`,
+    );
+    const vectors = await this.#embedder.embed(inputs);
     for (const [index, { path, hash }] of changed.entries()) {
       const vector = vectors[index];
       if (vector !== undefined) this.#vectors.set(path, { hash, vector });
@@ -46,10 +48,10 @@ export class VectorIndex {
    * @throws MeshError `embeddings-unavailable`
    */
   async search(question: string, limit: number): Promise<readonly string[]> {
-    const [wanted] = await this.#embedder.embed([this.#redact(question)]);
-    if (wanted === undefined) return [];
+    const [queryVector] = await this.#embedder.embed([this.#redact(question)]);
+    if (queryVector === undefined) return [];
     return [...this.#vectors]
-      .map(([path, { vector }]) => [path, dot(vector, wanted)] as const)
+      .map(([path, { vector }]) => [path, dot(vector, queryVector)] as const)
       .sort(([, a], [, b]) => b - a)
       .slice(0, limit)
       .map(([path]) => path);

@@ -6,19 +6,19 @@ const IDENTIFIER = /[\p{L}\p{N}]+/gu;
 const WORD_BOUNDARY =
   /(?<=[\p{Ll}\p{N}])(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll})|(?<=\p{L})(?=\p{N})|(?<=\p{N})(?=\p{L})/u;
 /** Longer identifiers are hashes, keys and encoded bytes, which nobody searches for. */
-const MAX_CHARS = 40;
+const MAX_IDENTIFIER_CHARS = 40;
 
 /**
  * Returns the words of code or prose in a common form, so that `retry limits`, `retryLimit` and `retry_limit` match:
  * identifiers are split and stemmed. An identifier of several words is also returned as a whole.
  */
-export function wordsOf(text: string): string[] {
+export function extractTerms(text: string): string[] {
   const words: string[] = [];
-  for (const [run] of text.matchAll(IDENTIFIER)) {
-    if (run.length > MAX_CHARS) continue;
-    const parts = run.split(WORD_BOUNDARY);
+  for (const [identifier] of text.matchAll(IDENTIFIER)) {
+    if (identifier.length > MAX_IDENTIFIER_CHARS) continue;
+    const parts = identifier.split(WORD_BOUNDARY);
     for (const part of parts) if (part.length > 1) words.push(stem(part.toLowerCase()));
-    if (parts.length > 1) words.push(run.toLowerCase());
+    if (parts.length > 1) words.push(identifier.toLowerCase());
   }
   return words;
 }

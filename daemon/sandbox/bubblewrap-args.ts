@@ -14,13 +14,13 @@ export interface Toolchain {
   /** Folder with its programs. */
   readonly bin: string;
   /** Folder to mount for them; absent if it is mounted anyway. */
-  readonly shown?: string;
-  /** Only root can enter the folder (`SandboxCommand.closed`). */
-  readonly isClosed?: boolean;
+  readonly mountPath?: string;
+  /** Only root can enter the folder (`SandboxCommand.rootOnlyDirs`). */
+  readonly isRootOnly?: boolean;
 }
 
 /** Paths of this machine that a sandbox mounts or hides. */
-export interface SandboxPlaces {
+export interface SandboxPaths {
   /**
    * Node executable, mounted without its folder. If other users cannot reach its path, the command gets the system's
    * Node instead.
@@ -35,7 +35,7 @@ export interface SandboxPlaces {
 }
 
 export interface SandboxRoot {
-  readonly places: SandboxPlaces;
+  readonly places: SandboxPaths;
   readonly hostname: string;
   /** machine: everything that this machine can reach, including itself · none: an empty loopback interface */
   readonly network: 'machine' | 'none';
@@ -52,7 +52,7 @@ export interface SandboxRoot {
 /**
  * Entries of /etc that are mounted if the machine has them: links that select programs, library paths, certificates.
  */
-const ETC = [
+const ETC_ENTRIES = [
   'alternatives',
   'ld.so.cache',
   'ld.so.conf',
@@ -62,7 +62,7 @@ const ETC = [
   'localtime',
   'nsswitch.conf',
 ];
-const ETC_OF_NETWORK = ['resolv.conf', 'hosts', 'services', 'protocols'];
+const NETWORK_ETC_ENTRIES = ['resolv.conf', 'hosts', 'services', 'protocols'];
 const UID = '1000';
 export const SANDBOX_HOME = '/home/agent';
 const NODE_FOLDER = '/opt/node/bin';
@@ -89,9 +89,9 @@ export const GROUP = `agent:x:${UID}:\n`;
  * Returns the arguments of bubblewrap. The root file system holds only /usr (read-only), Node and the given mounts. The
  * command sees no other processes, gets only the given environment and cannot create namespaces.
  */
-export function bubblewrapArgs({ places, hostname, network, mounts, workDir, env = {} }: SandboxRoot): string[] {
-  const etc = network === 'none' ? ETC : [...ETC, ...ETC_OF_NETWORK];
-  const ours = { HOME: SANDBOX_HOME, TMPDIR: '/tmp', LANG: 'C.UTF-8', CI: 'true' };
+export function buildBubblewrapArgs({ places, hostname, network, mounts, workDir, env = {} }: SandboxRoot): string[] {
+  const etc = network === 'none' ? ETC_ENTRIES : [...ETC_ENTRIES, ...NETWORK_ETC_ENTRIES];
+  const baseEnv = { HOME: SANDBOX_HOME, TMPDIR: '/tmp', LANG: 'C.UTF-8', CI: 'true' };
   const { toolchains = [] } = places;
   // A detected toolchain comes before the system's, which may be older.
   const path = [...(env.PATH === undefined ? [] : [env.PATH]), NODE_FOLDER, ...toolchains.map(({ bin }) => bin), PATH];
@@ -132,14 +132,14 @@ export function bubblewrapArgs({ places, hostname, network, mounts, workDir, env
     '/proc',
     '--dev',
     '/dev',
-    ...memoryFolder('/dev/shm', SHM_BYTES),
+    ...tmpfsArgs('/dev/shm', SHM_BYTES),
     '--remount-ro',
     '/dev',
     ...mounts,
     '--ro-bind-try',
     places.node,
     `${NODE_FOLDER}/node`,
-    ...shownArgs(toolchains),
+    ...toolchainMountArgs(toolchains),
     ...places.hidden
       .filter((path) => path.startsWith('/usr/'))
       .flatMap((path) => ['--tmpfs', path, '--remount-ro', path]),
@@ -148,30 +148,36 @@ export function bubblewrapArgs({ places, hostname, network, mounts, workDir, env
     '--chdir',
     workDir,
     '--clearenv',
-    ...Object.entries({ ...ours, ...env, PATH: path.join(':') }).flatMap((pair) => ['--setenv', ...pair]),
+    ...Object.entries({ ...baseEnv, ...env, PATH: path.join(':') }).flatMap((pair) => ['--setenv', ...pair]),
   ];
 }
 
 /** Mounts an empty folder in memory, which disappears with the sandbox. */
-export function memoryFolder(path: string, bytes: number): string[] {
+export function tmpfsArgs(path: string, bytes: number): string[] {
   return ['--size', String(bytes), '--tmpfs', path];
 }
 
-function rootArgs({ path, linksTo }: SandboxPlaces['roots'][number]): string[] {
+function rootArgs({ path, linksTo }: SandboxPaths['roots'][number]): string[] {
   return linksTo === undefined ? ['--ro-bind', path, path] : ['--symlink', linksTo, path];
 }
 
-function shownArgs(toolchains: readonly Toolchain[]): string[] {
-  const closed = closedIn(toolchains);
-  return toolchains.flatMap(({ shown, isClosed }) => {
-    if (shown === undefined) return [];
-    return ['--ro-bind', isClosed === true ? `${MOUNT_POINT}/${closed.indexOf(shown)}` : shown, shown];
+function toolchainMountArgs(toolchains: readonly Toolchain[]): string[] {
+  const rootOnlyDirs = listRootOnlyDirs(toolchains);
+  return toolchains.flatMap(({ mountPath, isRootOnly }) => {
+    if (mountPath === undefined) return [];
+    return [
+      '--ro-bind',
+      isRootOnly === true ? `${MOUNT_POINT}/${rootOnlyDirs.indexOf(mountPath)}` : mountPath,
+      mountPath,
+    ];
   });
 }
 
 /** Returns the folders that root must mount where other users can read them. */
-export function closedIn(toolchains: readonly Toolchain[] = []): string[] {
-  return toolchains.flatMap(({ shown, isClosed }) => (shown !== undefined && isClosed === true ? [shown] : []));
+export function listRootOnlyDirs(toolchains: readonly Toolchain[] = []): string[] {
+  return toolchains.flatMap(({ mountPath, isRootOnly }) =>
+    mountPath !== undefined && isRootOnly === true ? [mountPath] : [],
+  );
 }
 
 /** Mount point that only the command and its child processes see. */
@@ -186,11 +192,11 @@ export interface SandboxCommand {
   /** User to switch to before bubblewrap starts. Required for root, which would own /proc/sys inside. */
   readonly user: number | undefined;
   /** Folders that the command needs but this user cannot enter: only root can mount them. */
-  readonly closed?: readonly string[];
+  readonly rootOnlyDirs?: readonly string[];
   /** `sh` command that runs before `argv` and may read `INPUT_FD`. */
-  readonly first?: string;
+  readonly before?: string;
   /** `sh` command that runs after `argv`. Its output goes to `BubblewrapHandlers.onReport`. */
-  readonly last?: string;
+  readonly after?: string;
   /** Passed as arguments of `sh`, which therefore never interprets them. */
   readonly argv: readonly string[];
 }
@@ -199,25 +205,25 @@ export interface SandboxCommand {
  * Returns a shell script that waits for `go` before it runs the command. If this process has just been killed, no `go`
  * comes and nothing starts. The shell stays as the first process inside, which adopts orphans.
  */
-function gated(first: string, last: string): string {
+function buildGatedScript(before: string, after: string): string {
   const gate = `echo ${READY} >&${INPUT_FD}; read -r go <&${INPUT_FD} && [ "$go" = ${GO} ] || exit 1`;
   // Only this shell can write to the socket: the command does not inherit the descriptor, and a socket cannot be opened
   // by its path in /proc.
-  const end = `{ ${last}; } >&${INPUT_FD} 2>/dev/null </dev/null`;
-  return `${gate}; ${first} || exit 1; exec ${HOSTS_FD}<&-; "$@" ${INPUT_FD}<&-; code=$?; ${end}; exit $code`;
+  const end = `{ ${after}; } >&${INPUT_FD} 2>/dev/null </dev/null`;
+  return `${gate}; ${before} || exit 1; exec ${HOSTS_FD}<&-; "$@" ${INPUT_FD}<&-; code=$?; ${end}; exit $code`;
 }
 
 /**
  * Returns the arguments of `choom`, which makes the kernel kill this command first when memory runs out. `prlimit` then
  * sets the kernel's limits and starts bubblewrap with the command.
  */
-export function commandArgs({
+export function buildCommandArgs({
   limits,
   bounds = [],
   user,
-  closed = [],
-  first = ':',
-  last = ':',
+  rootOnlyDirs = [],
+  before = ':',
+  after = ':',
   argv,
 }: SandboxCommand): string[] {
   return [
@@ -232,8 +238,8 @@ export function commandArgs({
     '--msgqueue=0',
     '--memlock=65536',
     ...bounds,
-    ...(closed.length === 0 ? [] : ['--', ...PRIVATE_MOUNTS, 'sh', '-c', MOUNT_FOLDERS, 'sh', ...closed]),
-    ...(user === undefined ? [] : ['--', ...unprivileged(user)]),
+    ...(rootOnlyDirs.length === 0 ? [] : ['--', ...PRIVATE_MOUNTS, 'sh', '-c', MOUNT_FOLDERS, 'sh', ...rootOnlyDirs]),
+    ...(user === undefined ? [] : ['--', ...dropPrivilegesArgs(user)]),
     '--',
     'bwrap',
     '--args',
@@ -243,7 +249,7 @@ export function commandArgs({
     '--',
     '/bin/sh',
     '-c',
-    gated(first, last),
+    buildGatedScript(before, after),
     'sh',
     ...argv,
   ];
@@ -253,6 +259,6 @@ export function commandArgs({
  * Switches to another user. The kernel checks ownership outside all namespaces: root in a namespace still owns root's
  * files, such as `/proc/sys`.
  */
-function unprivileged(user: number): string[] {
+function dropPrivilegesArgs(user: number): string[] {
   return ['setpriv', `--reuid=${user}`, `--regid=${user}`, '--clear-groups', '--no-new-privs'];
 }

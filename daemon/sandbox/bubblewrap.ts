@@ -16,14 +16,14 @@ import {
   PASSWD_FD,
   STATUS_FD,
 } from './bubblewrap-args.ts';
-import { childrenOf, killNow, SANDBOX_MARK, terminate } from './orphans.ts';
-import { type Over, pidsInNamespaceOf, watchProcesses } from './watch.ts';
+import { killNow, listChildPids, SANDBOX_MARK, terminate } from './orphans.ts';
+import { type ExceededLimit, listNamespacePids, watchProcesses } from './watch.ts';
 
 export interface BubblewrapOptions {
-  /** Arguments of `choom`, from `commandArgs`. */
+  /** Arguments of `choom`, from `buildCommandArgs`. */
   readonly command: readonly string[];
   /**
-   * Arguments of bubblewrap, from `bubblewrapArgs`. Passed through a pipe, so that the process list does not show them.
+   * Arguments of bubblewrap, from `buildBubblewrapArgs`. Passed through a pipe, so that the process list does not show them.
    */
   readonly args: readonly string[];
   readonly limits: BubblewrapLimits;
@@ -39,7 +39,7 @@ export interface BubblewrapHandlers {
   onOutput(chunk: Buffer): void;
   /** Returns the stream that the first command inside reads from `INPUT_FD`. */
   input?(): Readable;
-  /** Receives the output of the last command inside (`SandboxCommand.last`). */
+  /** Receives the output of the last command inside (`SandboxCommand.after`). */
   onReport?(chunk: Buffer): void;
 }
 
@@ -49,10 +49,10 @@ export interface BubblewrapEnd {
   /** False if the sandbox could not be set up. The output then says why. */
   readonly hasRun: boolean;
   /** The limit that the command exceeded, for which it was killed. */
-  readonly over?: Over;
+  readonly over?: ExceededLimit;
 }
 
-const PROGRAMS = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+const SYSTEM_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 /**
  * Runs a command, and everything it starts, in bubblewrap. https://github.com/containers/bubblewrap
@@ -69,11 +69,11 @@ export class Bubblewrap {
   #firstPid: number | undefined;
   #hasRun = false;
   #isKilled = false;
-  #over: Over | undefined;
+  #exceededLimit: ExceededLimit | undefined;
   #stopWatch = () => {};
 
   constructor(
-    { command, args, limits, mark = '', programs = PROGRAMS }: BubblewrapOptions,
+    { command, args, limits, mark = '', programs = SYSTEM_PATH }: BubblewrapOptions,
     handlers: BubblewrapHandlers,
   ) {
     this.#limits = limits;
@@ -90,9 +90,9 @@ export class Bubblewrap {
     for (const stream of child.stdio) stream?.on('error', () => {});
     for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk: Buffer) => handlers.onOutput(chunk));
     child.stdio[STATUS_FD]?.on('data', (chunk: Buffer) => this.#readStatus(String(chunk)));
-    streamOf(child, INPUT_FD)?.once('data', () => {
+    getStream(child, INPUT_FD)?.once('data', () => {
       this.#start();
-      streamOf(child, INPUT_FD)?.on('data', (chunk: Buffer) => handlers.onReport?.(chunk));
+      getStream(child, INPUT_FD)?.on('data', (chunk: Buffer) => handlers.onReport?.(chunk));
     });
     feed(child, ARGS_FD, [args.map((arg) => `${arg}\0`).join('')]);
     feed(child, PASSWD_FD, [PASSWD]);
@@ -106,17 +106,17 @@ export class Bubblewrap {
       child.on('close', (code) => {
         this.#stopWatch();
         const exitCode = this.#isKilled ? null : code;
-        resolve({ exitCode, hasRun: this.#hasRun, ...(this.#over && { over: this.#over }) });
+        resolve({ exitCode, hasRun: this.#hasRun, ...(this.#exceededLimit && { over: this.#exceededLimit }) });
       });
     });
   }
 
-  /** Asks the command to end, but not the processes it started, as Kubernetes does with a container. */
+  /** Sends SIGTERM to the command, but not to the processes it started, as Kubernetes does with a container. */
   async askToEnd(): Promise<void> {
-    const asked = this.#firstPid === undefined ? [] : await childrenOf(this.#firstPid);
-    for (const pid of asked) terminate(pid);
+    const children = this.#firstPid === undefined ? [] : await listChildPids(this.#firstPid);
+    for (const pid of children) terminate(pid);
     // The command has not started yet.
-    if (asked.length === 0) this.kill();
+    if (children.length === 0) this.kill();
   }
 
   /**
@@ -130,7 +130,7 @@ export class Bubblewrap {
 
   /** Starts the command. The first process inside is running by now, and ends with this one. */
   #start(): void {
-    const stream = streamOf(this.#child, INPUT_FD);
+    const stream = getStream(this.#child, INPUT_FD);
     const source = this.#isKilled ? undefined : this.#handlers.input?.();
     if (!this.#isKilled) stream?.write(`${GO}\n`);
     if (source === undefined) stream?.end();
@@ -148,10 +148,10 @@ export class Bubblewrap {
     if (this.#firstPid !== undefined || !(pid > 0)) return;
     this.#firstPid = pid;
     this.#stopWatch = watchProcesses(
-      () => pidsInNamespaceOf(pid),
+      () => listNamespacePids(pid),
       this.#limits,
-      (over) => {
-        this.#over = over;
+      (exceededLimit) => {
+        this.#exceededLimit = exceededLimit;
         this.kill();
       },
     );
@@ -159,11 +159,11 @@ export class Bubblewrap {
 }
 
 function feed(child: ChildProcess, descriptor: number, source: Iterable<string> | Readable): void {
-  const stream = streamOf(child, descriptor);
+  const stream = getStream(child, descriptor);
   if (stream !== undefined) void pipeline(source, stream).catch(() => {});
 }
 
-function streamOf(child: ChildProcess, descriptor: number): Writable | undefined {
+function getStream(child: ChildProcess, descriptor: number): Writable | undefined {
   const stream = child.stdio[descriptor];
   return stream instanceof Socket ? stream : undefined;
 }

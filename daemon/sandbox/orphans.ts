@@ -15,26 +15,26 @@ const MAX_ROUNDS = 100;
  */
 export async function killOrphans(mark: string): Promise<void> {
   for (let round = 0; round < MAX_ROUNDS; round++) {
-    const left = await markedWith(mark);
-    if (left.length === 0) return;
-    for (const pid of left) killNow(pid);
+    const remaining = await findMarkedPids(mark);
+    if (remaining.length === 0) return;
+    for (const pid of remaining) killNow(pid);
   }
 }
 
 /** Returns the processes with this mark, or with one below it (`<mark>/…`). */
-export async function markedWith(mark: string): Promise<readonly number[]> {
+export async function findMarkedPids(mark: string): Promise<readonly number[]> {
   const marked: number[] = [];
   for (const pid of (await readdir('/proc')).filter((name) => /^\d+$/.test(name))) {
     // Unreadable for processes of other users and for those that have just ended.
     const environment = await readFile(`/proc/${pid}/environ`, 'utf8').catch(() => '');
-    const has = (entry: string) => `${entry}/`.startsWith(`${SANDBOX_MARK}=${mark}/`);
-    if (environment.split('\0').some(has)) marked.push(Number(pid));
+    const isMark = (entry: string) => `${entry}/`.startsWith(`${SANDBOX_MARK}=${mark}/`);
+    if (environment.split('\0').some(isMark)) marked.push(Number(pid));
   }
   return marked;
 }
 
 /** Returns the current child processes. */
-export async function childrenOf(pid: number): Promise<readonly number[]> {
+export async function listChildPids(pid: number): Promise<readonly number[]> {
   const children = await readFile(`/proc/${pid}/task/${pid}/children`, 'utf8').catch(() => '');
   return children.split(' ').filter(Boolean).map(Number);
 }

@@ -1,11 +1,11 @@
 import { lstat, readdir, readlink, realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { SandboxPlaces } from './bubblewrap-args.ts';
+import type { SandboxPaths } from './bubblewrap-args.ts';
 
 const ROOTS = ['/bin', '/sbin', '/lib', '/lib32', '/lib64', '/libx32'];
 
 /** Looks up the paths of this machine that a sandbox needs. */
-export async function placesOf(hidden: readonly string[]): Promise<SandboxPlaces> {
+export async function resolveSandboxPaths(hidden: readonly string[]): Promise<SandboxPaths> {
   const roots: { path: string; linksTo?: string }[] = [];
   for (const path of ROOTS) {
     const stats = await lstat(path).catch(() => undefined);
@@ -17,7 +17,7 @@ export async function placesOf(hidden: readonly string[]): Promise<SandboxPlaces
 }
 
 /** Returns the memory that a copy takes: whole pages for each file, and one page for each name. */
-export async function folderBytes(dir: string): Promise<number> {
+export async function estimateTmpfsBytes(dir: string): Promise<number> {
   const PAGE = 4_096;
   let bytes = PAGE;
   for (const entry of await readdir(dir, { withFileTypes: true, recursive: true })) {

@@ -13,22 +13,22 @@ export class Tail {
     this.#chunks.push(chunk);
     this.#bytes += chunk.length;
     // Joining chunks is expensive, so it is done rarely.
-    if (this.#bytes > 2 * this.#limit + 65_536) this.#cut();
+    if (this.#bytes > 2 * this.#limit + 65_536) this.#trim();
   }
 
   /**
    * Returns the end of the stream, after a note of how much is left out. A character that was cut in half is replaced.
    */
   text(): string {
-    this.#cut();
+    this.#trim();
     const kept = Buffer.concat(this.#chunks).toString('utf8');
     return this.#dropped === 0 ? kept : `[${this.#dropped} bytes before this are left out]\n${kept}`;
   }
 
-  #cut(): void {
-    const whole = Buffer.concat(this.#chunks);
-    const kept = whole.subarray(Math.max(0, whole.length - this.#limit));
-    this.#dropped += whole.length - kept.length;
+  #trim(): void {
+    const joined = Buffer.concat(this.#chunks);
+    const kept = joined.subarray(Math.max(0, joined.length - this.#limit));
+    this.#dropped += joined.length - kept.length;
     // Copied, so that the memory of the dropped part can be freed.
     this.#chunks = [Buffer.from(kept)];
     this.#bytes = kept.length;

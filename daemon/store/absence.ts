@@ -3,13 +3,12 @@ import type { Sublevels } from './tables.ts';
 
 /**
  * Tables whose queries are mostly for keys and ranges that do not exist: is this event known, is it settled, did a
- * person say anything about its session. The filters know only the first part of the keys.
- *
- * LevelDB takes 5 µs to find that a key is absent, and 80 µs for a range. Worse, it counts the futile searches of each
- * file and merges a file into the next level after about a hundred of them. Because of a single empty table, queried
- * twice per event, a general wrote half as much again.
+ * person act on its session. The filters know only the first part of the keys. LevelDB takes 5 µs to find that a key is
+ * absent, and 80 µs for a range. Worse, it counts the missed seeks of each file and compacts the file into the next
+ * level after about a hundred of them. Because of a single empty table, queried twice per event, a general wrote 50 %
+ * more.
  */
-const FILTERED: readonly TableName[] = [
+const FILTERED_TABLES: readonly TableName[] = [
   ...EVENT_TABLES,
   ...TASK_TABLES,
   'ids',
@@ -23,8 +22,8 @@ const FILTERED: readonly TableName[] = [
   'pull_heads',
 ];
 
-const FIRST_BITS = 1 << 20;
-/** With seven probes, one absent key in a hundred still causes a futile look-up. */
+const INITIAL_BITS = 1 << 20;
+/** With seven probes, the false positive rate is one in a hundred. */
 const BITS_PER_KEY = 10;
 const PROBES = 7;
 
@@ -32,29 +31,29 @@ const PROBES = 7;
  * The filters are reloaded once more keys than this, plus twice the number at the last load, have been added. Only a
  * reload removes deleted keys.
  */
-const MIN_ADDED = 1_000_000;
+const RELOAD_THRESHOLD = 1_000_000;
 
 /** Bloom filters of whole tables. A key or prefix that they do not know is in no file and no buffer of LevelDB. */
 export class AbsenceFilters {
   /** Covers all existing keys; undefined until they have been read once. */
-  #known: TableFilters | undefined;
+  #current: TableFilters | undefined;
   #loading: TableFilters | undefined;
 
   /**
    * Reads all existing keys. Until it has finished, the previous filters are used; without any, nothing counts as
-   * absent. Keys written meanwhile are added through `put`. @param written resolves when all writes that have begun are
-   * done
+   * absent. Keys written meanwhile are added through `put`.
+   * @param pendingWrites resolves when all writes that have begun are done
    */
-  async load(sublevels: Sublevels, written: Promise<unknown> = Promise.resolve()): Promise<void> {
+  async load(sublevels: Sublevels, pendingWrites: Promise<unknown> = Promise.resolve()): Promise<void> {
     const filters = new TableFilters();
     this.#loading = filters;
     try {
-      await written;
+      await pendingWrites;
       for (const table of filters.tables()) {
         for await (const key of sublevels.table(table).keys()) filters.add(table, key);
       }
       filters.markLoaded();
-      this.#known = filters;
+      this.#current = filters;
     } finally {
       this.#loading = undefined;
     }
@@ -62,35 +61,35 @@ export class AbsenceFilters {
 
   /** Whether the filters should be reloaded: most of their keys may have been deleted, and they only grow. */
   get isStale(): boolean {
-    return this.#loading === undefined && this.#known?.isStale === true;
+    return this.#loading === undefined && this.#current?.isStale === true;
   }
 
   /**
    * Must be called before the write begins. A key that is deleted later stays in the filter, which costs at most a
-   * futile look-up.
+   * false positive.
    */
   put(table: TableName, key: string): void {
-    this.#known?.add(table, key);
+    this.#current?.add(table, key);
     this.#loading?.add(table, key);
   }
 
   isAbsent(table: TableName, key: string): boolean {
-    return this.#known?.mayHave(table, key) === false;
+    return this.#current?.mayHave(table, key) === false;
   }
 
   /** Whether no key of the table has this prefix. */
   isRangeAbsent(table: TableName, prefix: string): boolean {
-    return this.#known?.mayHaveRange(table, prefix) === false;
+    return this.#current?.mayHaveRange(table, prefix) === false;
   }
 }
 
 class TableFilters {
-  readonly #filters = new Map(FILTERED.map((table) => [table, new AbsenceFilter()]));
+  readonly #filters = new Map(FILTERED_TABLES.map((table) => [table, new BloomFilter()]));
   #added = 0;
   #loaded = Number.POSITIVE_INFINITY;
 
   get isStale(): boolean {
-    return this.#added > 2 * this.#loaded + MIN_ADDED;
+    return this.#added > 2 * this.#loaded + RELOAD_THRESHOLD;
   }
 
   tables(): Iterable<TableName> {
@@ -102,84 +101,88 @@ class TableFilters {
   }
 
   add(table: TableName, key: string): void {
-    if (this.#filters.get(table)?.add(firstPartOf(key) ?? key)) this.#added++;
+    if (this.#filters.get(table)?.add(firstKeyPart(key) ?? key)) this.#added++;
   }
 
   mayHave(table: TableName, key: string): boolean {
-    return this.#filters.get(table)?.mayHave(firstPartOf(key) ?? key) ?? true;
+    return this.#filters.get(table)?.mayHave(firstKeyPart(key) ?? key) ?? true;
   }
 
   /** Returns true for a prefix that may end within the first part, because the filters cannot decide it. */
   mayHaveRange(table: TableName, prefix: string): boolean {
-    const first = firstPartOf(prefix);
+    const first = firstKeyPart(prefix);
     return first === undefined || (this.#filters.get(table)?.mayHave(first) ?? true);
   }
 }
 
 /** Returns undefined if the key has only one part. */
-function firstPartOf(key: string): string | undefined {
+function firstKeyPart(key: string): string | undefined {
   const end = key.indexOf(KEY_SEPARATOR);
   return end < 0 ? undefined : key.slice(0, end);
 }
 
-interface Layer {
+interface FilterLayer {
   readonly bits: Uint32Array;
   readonly mask: number;
-  room: number;
+  remainingKeys: number;
 }
 
 /** A Bloom filter that adds a layer of twice the size whenever the last one is full. */
-export class AbsenceFilter {
-  readonly #layers: Layer[] = [];
+export class BloomFilter {
+  readonly #layers: FilterLayer[] = [];
 
   /** @returns whether the key was new */
   add(key: string): boolean {
-    const hash = hashOf(key);
+    const hash = hashKey(key);
     if (this.#mayHave(hash)) return false;
-    const { bits, mask } = this.#openLayer();
+    const { bits, mask } = this.#reserveSlot();
     const { first, step } = hash;
-    for (let probe = 0, at = first; probe < PROBES; probe++, at = (at + step) >>> 0) {
-      const bit = at & mask;
+    for (let probe = 0, position = first; probe < PROBES; probe++, position = (position + step) >>> 0) {
+      const bit = position & mask;
       bits[bit >>> 5] = (bits[bit >>> 5] ?? 0) | (1 << (bit & 31));
     }
     return true;
   }
 
   mayHave(key: string): boolean {
-    return this.#mayHave(hashOf(key));
+    return this.#mayHave(hashKey(key));
   }
 
-  #mayHave({ first, step }: Hash): boolean {
+  #mayHave({ first, step }: KeyHash): boolean {
     return this.#layers.some(({ bits, mask }) => {
-      for (let probe = 0, at = first; probe < PROBES; probe++, at = (at + step) >>> 0) {
-        const bit = at & mask;
+      for (let probe = 0, position = first; probe < PROBES; probe++, position = (position + step) >>> 0) {
+        const bit = position & mask;
         if (((bits[bit >>> 5] ?? 0) & (1 << (bit & 31))) === 0) return false;
       }
       return true;
     });
   }
 
-  #openLayer(): Layer {
+  #reserveSlot(): FilterLayer {
     const last = this.#layers.at(-1);
-    if (last !== undefined && last.room > 0) {
-      last.room -= 1;
+    if (last !== undefined && last.remainingKeys > 0) {
+      last.remainingKeys -= 1;
       return last;
     }
-    const bits = last === undefined ? FIRST_BITS : (last.mask + 1) * 2;
-    const layer = { bits: new Uint32Array(bits / 32), mask: bits - 1, room: Math.floor(bits / BITS_PER_KEY) - 1 };
+    const bits = last === undefined ? INITIAL_BITS : (last.mask + 1) * 2;
+    const layer = {
+      bits: new Uint32Array(bits / 32),
+      mask: bits - 1,
+      remainingKeys: Math.floor(bits / BITS_PER_KEY) - 1,
+    };
     this.#layers.push(layer);
     return layer;
   }
 }
 
 /** Two independent hashes of a key, from which all its probes are computed. */
-interface Hash {
+interface KeyHash {
   readonly first: number;
   readonly step: number;
 }
 
 /** FNV-1a with two different primes. */
-function hashOf(key: string): Hash {
+function hashKey(key: string): KeyHash {
   let first = 0x811c9dc5;
   let step = 0x9e3779b9;
   for (let i = 0; i < key.length; i++) {

@@ -34,19 +34,19 @@ export class Ballast implements BallastFile {
 
   /** @returns whether the file exists now; without enough free space none is kept */
   async make(): Promise<boolean> {
-    const part = `${this.#file}.part`;
+    const tempFile = `${this.#file}.part`;
     try {
-      const handle = await open(part, 'w', 0o600);
+      const handle = await open(tempFile, 'w', 0o600);
       try {
         await fill(handle, this.bytes);
       } finally {
         await handle.close();
       }
-      await rename(part, this.#file);
+      await rename(tempFile, this.#file);
       return true;
     } catch {
       // A partial file would only waste space. If even its removal fails, there is nothing left to try.
-      await rm(part, { force: true }).catch(() => undefined);
+      await rm(tempFile, { force: true }).catch(() => undefined);
       return false;
     }
   }
@@ -61,8 +61,8 @@ export class Ballast implements BallastFile {
 /** Writes random bytes: a sparse file occupies no space, and neither do zeros on a compressing file system. */
 async function fill(handle: FileHandle, bytes: number): Promise<void> {
   const chunk = randomBytes(Math.min(CHUNK_BYTES, bytes));
-  for (let at = 0; at < bytes; at += chunk.length) {
-    await handle.write(chunk, 0, Math.min(chunk.length, bytes - at));
+  for (let offset = 0; offset < bytes; offset += chunk.length) {
+    await handle.write(chunk, 0, Math.min(chunk.length, bytes - offset));
     // Synced in small steps, because one large sync would delay those of the log on the same disk.
     await handle.datasync();
   }

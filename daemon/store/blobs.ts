@@ -2,18 +2,18 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
-import { BlobKindSchema, type BlobName, BlobNameSchema, partsOf } from '../../protocols/blob.ts';
-import { blobNameOf } from '../../protocols/blob-name.ts';
+import { BlobKindSchema, type BlobName, BlobNameSchema, splitBlob } from '../../protocols/blob.ts';
+import { computeBlobName } from '../../protocols/blob-name.ts';
 import type { MeshError } from '../../protocols/errors.ts';
 import { EventIdSchema } from '../../protocols/ids.ts';
-import type { BlobNote, BlobStore } from '../../roles/ports/blobs.ts';
-import { readFailure, writeFailure } from './failures.ts';
-import { type Files, hasFiles, tableFilesOf } from './files/live-files.ts';
-import { type Database, endOf, type Sublevels } from './tables.ts';
+import type { BlobMetadata, BlobStore } from '../../roles/ports/blobs.ts';
+import { toReadError, toWriteError } from './failures.ts';
+import { type FileBackedDatabase, isFileBacked, listTableFiles } from './files/live-files.ts';
+import { type Database, prefixUpperBound, type Sublevels } from './tables.ts';
 
 /** How long `erase` waits for readers of a file. One that takes longer, like a backup, keeps the file a while. */
-const ERASE_TRIES = 25;
-const ERASE_PAUSE_MS = 200;
+const MAX_ERASE_ATTEMPTS = 25;
+const ERASE_RETRY_MS = 200;
 
 const NoteSchema = z.object({
   at: z.int(),
@@ -41,12 +41,12 @@ export class LevelBlobs implements BlobStore {
     this.#parts = parts;
   }
 
-  async put(name: BlobName, bytes: Uint8Array, note: BlobNote): Promise<void> {
+  async put(name: BlobName, bytes: Uint8Array, note: BlobMetadata): Promise<void> {
     const { db, sublevels } = this.#parts;
-    const known = sublevels.blobNotes.getSync(name);
-    if (known !== undefined && NoteSchema.parse(known).eventId === note.eventId) return;
+    const existing = sublevels.blobNotes.getSync(name);
+    if (existing !== undefined && NoteSchema.parse(existing).eventId === note.eventId) return;
     const batch = db.batch();
-    for (const [i, part] of known === undefined ? partsOf(bytes).entries() : []) {
+    for (const [i, part] of existing === undefined ? splitBlob(bytes).entries() : []) {
       batch.put(partKey(name, i), Buffer.from(part), { sublevel: sublevels.blobs });
     }
     await this.#write(batch.put<string, unknown>(name, note, { sublevel: sublevels.blobNotes }));
@@ -54,20 +54,22 @@ export class LevelBlobs implements BlobStore {
 
   async get(name: BlobName): Promise<Uint8Array | undefined> {
     try {
-      const parts = await this.#parts.sublevels.blobs.values({ gte: partKey(name, 0), lt: endOf(`${name}/`) }).all();
+      const parts = await this.#parts.sublevels.blobs
+        .values({ gte: partKey(name, 0), lt: prefixUpperBound(`${name}/`) })
+        .all();
       const body = Buffer.concat(parts);
-      return parts.length > 0 && blobNameOf(body) === name ? body : undefined;
+      return parts.length > 0 && computeBlobName(body) === name ? body : undefined;
     } catch (error) {
-      throw readFailure(error, this.#dir);
+      throw toReadError(error, this.#dir);
     }
   }
 
-  async notes(): Promise<readonly (readonly [name: BlobName, note: BlobNote])[]> {
+  async notes(): Promise<readonly (readonly [name: BlobName, note: BlobMetadata])[]> {
     try {
       const rows = await this.#parts.sublevels.blobNotes.iterator().all();
       return rows.map(([key, value]) => [BlobNameSchema.parse(key), NoteSchema.parse(value)]);
     } catch (error) {
-      throw readFailure(error, this.#dir);
+      throw toReadError(error, this.#dir);
     }
   }
 
@@ -85,22 +87,26 @@ export class LevelBlobs implements BlobStore {
     const { db } = this.#parts;
     const keys = (await Promise.all(names.map((name) => this.#partKeys(name)))).flat();
     await this.remove(names);
-    if (!hasFiles(db)) return;
+    if (!isFileBacked(db)) return;
     // Deleted rows stay in LevelDB's files until they are merged with a newer file. The first pass writes rows that were
     // still in memory to a file of their own, and the second merges that with new deletions of the same rows.
-    const before = tableFilesOf(db);
+    const before = listTableFiles(db);
     await this.#compact(db, keys);
-    const between = tableFilesOf(db);
+    const between = listTableFiles(db);
     await this.#compact(db, keys);
-    const merged = [...before.union(between).difference(tableFilesOf(db))];
+    const merged = [...before.union(between).difference(listTableFiles(db))];
     // A file that was being read meanwhile is deleted only with the next compaction, which may be days away.
-    for (let tries = 0; tries < ERASE_TRIES && merged.some((file) => existsSync(join(this.#dir, file))); tries++) {
-      await delay(ERASE_PAUSE_MS);
+    for (
+      let attempts = 0;
+      attempts < MAX_ERASE_ATTEMPTS && merged.some((file) => existsSync(join(this.#dir, file)));
+      attempts++
+    ) {
+      await delay(ERASE_RETRY_MS);
       await this.#compact(db, keys);
     }
   }
 
-  async #compact(files: Files, keys: readonly string[]): Promise<void> {
+  async #compact(files: FileBackedDatabase, keys: readonly string[]): Promise<void> {
     const { db } = this.#parts;
     const { blobs } = this.#parts.sublevels;
     const batch = db.batch();
@@ -114,9 +120,9 @@ export class LevelBlobs implements BlobStore {
 
   async #partKeys(name: BlobName): Promise<readonly string[]> {
     try {
-      return await this.#parts.sublevels.blobs.keys({ gte: partKey(name, 0), lt: endOf(`${name}/`) }).all();
+      return await this.#parts.sublevels.blobs.keys({ gte: partKey(name, 0), lt: prefixUpperBound(`${name}/`) }).all();
     } catch (error) {
-      throw readFailure(error, this.#dir);
+      throw toReadError(error, this.#dir);
     }
   }
 
@@ -124,7 +130,7 @@ export class LevelBlobs implements BlobStore {
     try {
       await batch.write({ sync: true });
     } catch (error) {
-      const failure = writeFailure(error, this.#dir);
+      const failure = toWriteError(error, this.#dir);
       if (this.#parts.db.status === 'open') this.#parts.failed(failure);
       throw failure;
     }

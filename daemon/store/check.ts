@@ -1,11 +1,11 @@
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import { type LogId, logKey } from '../../protocols/ids.ts';
 import { chainHash, genesisHash, type SignedHead } from '../../protocols/records/log-chain.ts';
 import { TABLES, type TableName, tableKey } from '../../roles/ports/tables.ts';
 import { readFloor } from './floor-row.ts';
-import { lastRows } from './last-rows.ts';
-import { headOf, readSegment, recordsOf, type Segment } from './segment.ts';
-import { type Database, placeKey, type ReadOptions, readPlaceKey, type Sublevels } from './tables.ts';
+import { readLastRows } from './last-rows.ts';
+import { readSegment, readSegmentHead, readSegmentRecords, type Segment } from './segment.ts';
+import { type Database, parseSegmentRowKey, type ReadOptions, type Sublevels, segmentRowKey } from './tables.ts';
 
 export interface CheckOptions {
   /** Whether the head is signed by its origin. */
@@ -34,7 +34,7 @@ export interface CheckParts {
   readonly sublevels: Sublevels;
 }
 
-const ROWS_AT_ONCE = 1_000;
+const READ_BATCH_ROWS = 1_000;
 
 /**
  * Reads the whole store and checks every chain from its beginning through every head, every signature, every position
@@ -44,13 +44,13 @@ const ROWS_AT_ONCE = 1_000;
 export async function checkStore({ verify }: CheckOptions, { db, sublevels }: CheckParts): Promise<CheckReport> {
   const snapshot = db.snapshot();
   try {
-    return await new StoreWalk(sublevels, { snapshot }, verify).run();
+    return await new StoreChecker(sublevels, { snapshot }, verify).run();
   } finally {
     await snapshot.close();
   }
 }
 
-class StoreWalk {
+class StoreChecker {
   readonly #sublevels: Sublevels;
   readonly #options: ReadOptions;
   readonly #verify: (head: SignedHead) => boolean;
@@ -65,7 +65,7 @@ class StoreWalk {
   }
 
   async run(): Promise<CheckReport> {
-    const lengths = await this.#lengths();
+    const lengths = await this.#readLengths();
     const behind: string[] = [];
     for (const [log, { id, length }] of lengths) {
       await this.#collect(log, this.#checkLog(id));
@@ -77,43 +77,43 @@ class StoreWalk {
 
   /** Records a read error as a problem of its log or table and continues with the rest. */
   async #collect(log: string, checking: Promise<string | undefined>): Promise<void> {
-    const problem = await checking.catch((error: unknown) => messageOf(error));
+    const problem = await checking.catch((error: unknown) => errorMessage(error));
     if (problem !== undefined) this.#problems.push({ log, problem });
   }
 
-  async #lengths(): Promise<ReadonlyMap<string, { id: LogId; length: number }>> {
+  async #readLengths(): Promise<ReadonlyMap<string, { id: LogId; length: number }>> {
     const lengths = new Map<string, { id: LogId; length: number }>();
-    for (const [key, value] of await this.#lastRows()) {
+    for (const [key, value] of await this.#readLastRows()) {
       try {
-        const { origin, epoch, length } = headOf(key, readSegment(key, value));
+        const { origin, epoch, length } = readSegmentHead(key, readSegment(key, value));
         lengths.set(logKey({ origin, epoch }), { id: { origin, epoch }, length });
       } catch (error) {
-        this.#problems.push({ log: readPlaceKey(key).log, problem: messageOf(error) });
+        this.#problems.push({ log: parseSegmentRowKey(key).log, problem: errorMessage(error) });
       }
     }
     return lengths;
   }
 
-  async #lastRows() {
+  async #readLastRows() {
     try {
-      return await lastRows(this.#sublevels.segments, this.#options);
+      return await readLastRows(this.#sublevels.segments, this.#options);
     } catch (error) {
-      this.#problems.push({ log: 'segments', problem: messageOf(error) });
+      this.#problems.push({ log: 'segments', problem: errorMessage(error) });
       return [];
     }
   }
 
   /** Returns the first problem. */
   async #checkLog(log: LogId): Promise<string | undefined> {
-    const floor = this.#floorOf(log);
+    const floor = this.#readFloor(log);
     if (floor && !this.#verify(floor)) return `the floor at ${floor.length} is not signed by its origin`;
     let hash = floor?.hash ?? genesisHash(log);
     let length = floor?.length ?? 0;
-    for await (const [key, segment] of this.#segmentsOf(log)) {
+    for await (const [key, segment] of this.#readSegments(log)) {
       if (segment.from > length) return `record ${length} is missing`;
-      if (segment.from < length) return `record ${segment.from} is there twice`;
-      hash = chainHash(hash, recordsOf(segment));
-      const head = headOf(key, segment);
+      if (segment.from < length) return `record ${segment.from} is duplicated`;
+      hash = chainHash(hash, readSegmentRecords(segment));
+      const head = readSegmentHead(key, segment);
       if (Buffer.compare(hash, head.hash) !== 0) return `the records do not lead to the head at ${head.length}`;
       if (!this.#verify(head)) return `the head at ${head.length} is not signed by its origin`;
       length = head.length;
@@ -123,14 +123,14 @@ class StoreWalk {
     return undefined;
   }
 
-  #floorOf(log: LogId): SignedHead | undefined {
+  #readFloor(log: LogId): SignedHead | undefined {
     const key = logKey(log);
     const value = this.#sublevels.floors.getSync(key, this.#options);
     return value && readFloor([key, value]);
   }
 
-  async *#segmentsOf(log: LogId): AsyncGenerator<readonly [key: string, segment: Segment]> {
-    const iterator = this.#sublevels.segments.iterator({ ...rangeOf(log), ...this.#options });
+  async *#readSegments(log: LogId): AsyncGenerator<readonly [key: string, segment: Segment]> {
+    const iterator = this.#sublevels.segments.iterator({ ...logRange(log), ...this.#options });
     try {
       for (let row = await iterator.next(); row; row = await iterator.next()) yield [row[0], readSegment(...row)];
     } finally {
@@ -141,7 +141,7 @@ class StoreWalk {
   async #readTable(table: TableName): Promise<undefined> {
     const iterator = this.#sublevels.table(table).iterator(this.#options);
     try {
-      while ((await iterator.nextv(ROWS_AT_ONCE)).length > 0);
+      while ((await iterator.nextv(READ_BATCH_ROWS)).length > 0);
     } finally {
       await iterator.close();
     }
@@ -158,6 +158,6 @@ class StoreWalk {
   }
 }
 
-function rangeOf(log: LogId) {
-  return { gte: placeKey(log, 0), lte: placeKey(log, Number.MAX_SAFE_INTEGER) };
+function logRange(log: LogId) {
+  return { gte: segmentRowKey(log, 0), lte: segmentRowKey(log, Number.MAX_SAFE_INTEGER) };
 }

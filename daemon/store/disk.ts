@@ -3,13 +3,20 @@ import { type LogId, logKey } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/records/log-chain.ts';
 import type { Batch, CommitGroup, Disk } from '../../roles/ports/disk.ts';
 import type { AbsenceFilters } from './absence.ts';
-import { readFailure, writeFailure } from './failures.ts';
-import { floorValue, readFloor } from './floor-row.ts';
-import { sizeOfFolder } from './folder-size.ts';
-import { lastRows } from './last-rows.ts';
-import { encodeSegment, headOf, readSegment, recordBytes, recordsOf, type Segment } from './segment.ts';
+import { toReadError, toWriteError } from './failures.ts';
+import { encodeFloorRow, readFloor } from './floor-row.ts';
+import { measureFolder } from './folder-size.ts';
+import { readLastRows } from './last-rows.ts';
+import {
+  encodeSegment,
+  readSegment,
+  readSegmentHead,
+  readSegmentRecords,
+  type Segment,
+  sumRecordBytes,
+} from './segment.ts';
 import { SegmentCache } from './segment-cache.ts';
-import { type Database, placeKey, type Sublevels } from './tables.ts';
+import { type Database, type Sublevels, segmentRowKey } from './tables.ts';
 
 export interface LevelDiskParts {
   readonly db: Database;
@@ -21,7 +28,7 @@ export interface LevelDiskParts {
 /** Enough for the segments of several seconds at full load. */
 const CACHE_BYTES = 8 * 1024 * 1024;
 /** Segments fetched with one call into LevelDB. */
-const SEGMENTS_AT_ONCE = 64;
+const READ_BATCH_SEGMENTS = 64;
 
 /** Stores the logs in LevelDB, in segments. */
 export class LevelDisk implements Disk {
@@ -47,8 +54,8 @@ export class LevelDisk implements Disk {
 
   async heads(): Promise<readonly SignedHead[]> {
     return this.#read(async () => {
-      const rows = await lastRows(this.#parts.sublevels.segments);
-      const heads = rows.map(([key, value]) => headOf(key, readSegment(key, value)));
+      const rows = await readLastRows(this.#parts.sublevels.segments);
+      const heads = rows.map(([key, value]) => readSegmentHead(key, readSegment(key, value)));
       const known = new Set(heads.map(logKey));
       return [...heads, ...(await this.floors()).filter((floor) => !known.has(logKey(floor)))];
     });
@@ -61,13 +68,13 @@ export class LevelDisk implements Disk {
   async commit({ batches, ops, floors = [] }: CommitGroup): Promise<void> {
     if (this.#failure) throw this.#failure;
     const { db, sublevels, absence } = this.#parts;
-    const dropped = await this.#keysBelow(floors);
-    const written = batches.map((batch) => ({ log: logKey(batch.head), segment: encodeSegment(batch), batch }));
+    const dropped = await this.#listKeysBelow(floors);
+    const encoded = batches.map((batch) => ({ log: logKey(batch.head), segment: encodeSegment(batch), batch }));
     // Chained: the same operations as an array cost 40 % more.
     const batch = db.batch();
     try {
-      for (const { segment, batch: each } of written) {
-        batch.put(placeKey(each.head, segment.from), segment.value, { sublevel: sublevels.segments });
+      for (const { segment, batch: each } of encoded) {
+        batch.put(segmentRowKey(each.head, segment.from), segment.value, { sublevel: sublevels.segments });
       }
       for (const { table, key, value } of ops) {
         const sublevel = sublevels.table(table);
@@ -79,19 +86,19 @@ export class LevelDisk implements Disk {
         }
       }
       for (const key of dropped) batch.del(key, { sublevel: sublevels.segments });
-      for (const floor of floors) batch.put(logKey(floor), floorValue(floor), { sublevel: sublevels.floors });
+      for (const floor of floors) batch.put(logKey(floor), encodeFloorRow(floor), { sublevel: sublevels.floors });
       await this.#write(batch);
     } catch (error) {
       // After a failed write, LevelDB accepts further writes and may lose them silently, so nothing is written any more
       // (L8).
-      this.#failure = writeFailure(error, this.#dir);
+      this.#failure = toWriteError(error, this.#dir);
       throw this.#failure;
     }
     for (const floor of floors) {
       this.#cache.drop(logKey(floor), floor.length);
       this.#newFloors.set(logKey(floor), floor);
     }
-    for (const { log, segment } of written) {
+    for (const { log, segment } of encoded) {
       this.#cache.add(log, segment);
       this.#ends.set(log, segment.end);
     }
@@ -99,31 +106,31 @@ export class LevelDisk implements Disk {
 
   async read(log: LogId, from: number, limits: { records: number; bytes: number }): Promise<Batch | undefined> {
     return this.#read(async () => {
-      const first = await this.#segmentAt(log, from);
+      const first = await this.#findSegment(log, from);
       if (first === undefined) return undefined;
       const segments = [first];
       let records = first.end - from;
-      let bytes = recordBytes(first, from);
-      for await (const segment of this.#segmentsAfter(log, first)) {
+      let bytes = sumRecordBytes(first, from);
+      for await (const segment of this.#readSegmentsAfter(log, first)) {
         records += segment.end - segment.from;
-        bytes += recordBytes(segment);
+        bytes += sumRecordBytes(segment);
         if (records > limits.records || bytes > limits.bytes) break;
         segments.push(segment);
       }
       const last = segments[segments.length - 1] as Segment;
       return {
         from,
-        records: segments.flatMap((segment) => recordsOf(segment, Math.max(from, segment.from))),
-        head: headOf(placeKey(log, last.from), last),
+        records: segments.flatMap((segment) => readSegmentRecords(segment, Math.max(from, segment.from))),
+        head: readSegmentHead(segmentRowKey(log, last.from), last),
       };
     });
   }
 
   async headAt(log: LogId, length: number): Promise<SignedHead | undefined> {
     return this.#read(async () => {
-      const last = await this.#lastBefore(log, length);
-      const fitting = last !== undefined && last.end > length ? await this.#lastBefore(log, last.from) : last;
-      if (fitting !== undefined) return headOf(placeKey(log, fitting.from), fitting);
+      const last = await this.#findLastBefore(log, length);
+      const candidate = last !== undefined && last.end > length ? await this.#findLastBefore(log, last.from) : last;
+      if (candidate !== undefined) return readSegmentHead(segmentRowKey(log, candidate.from), candidate);
       const value = this.#parts.sublevels.floors.getSync(logKey(log));
       const floor = value && readFloor([logKey(log), value]);
       return floor !== undefined && floor.length <= length ? floor : undefined;
@@ -132,8 +139,8 @@ export class LevelDisk implements Disk {
 
   async record(log: LogId, seq: number): Promise<Uint8Array | undefined> {
     return this.#read(async () => {
-      const segment = await this.#segmentAt(log, seq);
-      return segment && recordsOf(segment, seq, seq + 1)[0];
+      const segment = await this.#findSegment(log, seq);
+      return segment && readSegmentRecords(segment, seq, seq + 1)[0];
     });
   }
 
@@ -146,14 +153,14 @@ export class LevelDisk implements Disk {
     if (absence?.isStale === true) await absence.load(sublevels, Promise.allSettled(this.#writes));
     const floors = [...this.#newFloors.values()];
     this.#newFloors.clear();
-    const keyOf = (floor: SignedHead, place: number) =>
-      sublevels.segments.prefixKey(placeKey(floor, place), 'utf8', false);
+    const segmentKey = (floor: SignedHead, seq: number) =>
+      sublevels.segments.prefixKey(segmentRowKey(floor, seq), 'utf8', false);
     if (!('compactRange' in db) || typeof db.compactRange !== 'function') return;
-    for (const floor of floors) await db.compactRange(keyOf(floor, 0), keyOf(floor, floor.length));
+    for (const floor of floors) await db.compactRange(segmentKey(floor, 0), segmentKey(floor, floor.length));
   }
 
   async usedBytes(): Promise<number> {
-    return (await sizeOfFolder(this.#dir)).bytes;
+    return (await measureFolder(this.#dir)).bytes;
   }
 
   async #write(batch: ReturnType<Database['batch']>): Promise<void> {
@@ -167,34 +174,36 @@ export class LevelDisk implements Disk {
   }
 
   /** Returns the keys of all segments below the new floors. */
-  async #keysBelow(floors: readonly SignedHead[]): Promise<readonly string[]> {
+  async #listKeysBelow(floors: readonly SignedHead[]): Promise<readonly string[]> {
     const { segments } = this.#parts.sublevels;
     const keys: string[] = [];
     for (const floor of floors) {
-      keys.push(...(await segments.keys({ gte: placeKey(floor, 0), lt: placeKey(floor, floor.length) }).all()));
+      keys.push(
+        ...(await segments.keys({ gte: segmentRowKey(floor, 0), lt: segmentRowKey(floor, floor.length) }).all()),
+      );
     }
     return keys;
   }
 
-  async #segmentAt(log: LogId, place: number): Promise<Segment | undefined> {
+  async #findSegment(log: LogId, seq: number): Promise<Segment | undefined> {
     const key = logKey(log);
-    const cached = this.#cache.find(key, place);
+    const cached = this.#cache.find(key, seq);
     if (cached) return cached;
-    const segment = await this.#lastBefore(log, place + 1);
-    if (segment === undefined || segment.end <= place) return undefined;
+    const segment = await this.#findLastBefore(log, seq + 1);
+    if (segment === undefined || segment.end <= seq) return undefined;
     this.#cache.add(key, segment);
     return segment;
   }
 
-  /** Returns the last segment that begins before this place. */
-  async #lastBefore(log: LogId, place: number): Promise<Segment | undefined> {
-    const range = { gte: placeKey(log, 0), lt: placeKey(log, place), reverse: true, limit: 1 };
+  /** Returns the last segment that begins before this sequence number. */
+  async #findLastBefore(log: LogId, seq: number): Promise<Segment | undefined> {
+    const range = { gte: segmentRowKey(log, 0), lt: segmentRowKey(log, seq), reverse: true, limit: 1 };
     const [row] = await this.#parts.sublevels.segments.iterator(range).all();
     return row && readSegment(...row);
   }
 
   /** Yields the segments that follow the given one without a gap. */
-  async *#segmentsAfter(log: LogId, first: Segment): AsyncGenerator<Segment> {
+  async *#readSegmentsAfter(log: LogId, first: Segment): AsyncGenerator<Segment> {
     const key = logKey(log);
     let { end } = first;
     for (let next = this.#cache.find(key, end); next; next = this.#cache.find(key, end)) {
@@ -202,17 +211,17 @@ export class LevelDisk implements Disk {
       end = next.end;
     }
     if (this.#ends.get(key) === end) return;
-    const range = { gte: placeKey(log, end), lte: placeKey(log, Number.MAX_SAFE_INTEGER) };
+    const range = { gte: segmentRowKey(log, end), lte: segmentRowKey(log, Number.MAX_SAFE_INTEGER) };
     const iterator = this.#parts.sublevels.segments.iterator(range);
     try {
-      for (let rows = await iterator.nextv(SEGMENTS_AT_ONCE); rows.length > 0; ) {
+      for (let rows = await iterator.nextv(READ_BATCH_SEGMENTS); rows.length > 0; ) {
         for (const row of rows) {
           const segment = readSegment(...row);
-          if (segment.from !== end) throw this.#damaged(`records of ${key} from ${end} on are missing`);
+          if (segment.from !== end) throw this.#damagedError(`records of ${key} from ${end} on are missing`);
           yield segment;
           end = segment.end;
         }
-        rows = await iterator.nextv(SEGMENTS_AT_ONCE);
+        rows = await iterator.nextv(READ_BATCH_SEGMENTS);
       }
     } finally {
       await iterator.close();
@@ -223,11 +232,11 @@ export class LevelDisk implements Disk {
     try {
       return await read();
     } catch (error) {
-      throw readFailure(error, this.#dir, this.#parts.onDamage);
+      throw toReadError(error, this.#dir, this.#parts.onDamage);
     }
   }
 
-  #damaged(problem: string): MeshError {
+  #damagedError(problem: string): MeshError {
     return new MeshError('store-damaged', { dir: this.#dir, problem });
   }
 }

@@ -5,15 +5,15 @@ import { join } from 'node:path';
 export type Encryption = 'encrypted' | 'plain' | 'unknown';
 
 /** Mapped devices of dm-crypt have a UUID that begins like this. */
-const CRYPT = 'CRYPT-';
+const DM_CRYPT_PREFIX = 'CRYPT-';
 
 /**
  * Finds out whether a folder is on an encrypted device.
  * @param devices folder with a link for each block device
  */
-export async function encryptionOf(folder: string, devices = '/sys/dev/block'): Promise<Encryption> {
+export async function detectEncryption(folder: string, devices = '/sys/dev/block'): Promise<Encryption> {
   const { dev } = await stat(folder, { bigint: true });
-  const device = await realpath(join(devices, numberOf(dev))).catch(() => undefined);
+  const device = await realpath(join(devices, formatDeviceNumber(dev))).catch(() => undefined);
   if (device === undefined) return 'unknown';
   return (await isEncrypted(device)) ? 'encrypted' : 'plain';
 }
@@ -21,14 +21,16 @@ export async function encryptionOf(folder: string, devices = '/sys/dev/block'): 
 /** A device may consist of others, such as a volume on an encrypted disk. */
 async function isEncrypted(device: string): Promise<boolean> {
   const uuid = await readFile(join(device, 'dm/uuid'), 'utf8').catch(() => '');
-  if (uuid.startsWith(CRYPT)) return true;
-  const below = await readdir(join(device, 'slaves')).catch(() => []);
-  const parts = await Promise.all(below.map(async (name) => isEncrypted(await realpath(join(device, 'slaves', name)))));
+  if (uuid.startsWith(DM_CRYPT_PREFIX)) return true;
+  const underlying = await readdir(join(device, 'slaves')).catch(() => []);
+  const parts = await Promise.all(
+    underlying.map(async (name) => isEncrypted(await realpath(join(device, 'slaves', name)))),
+  );
   return parts.length > 0 && parts.every(Boolean);
 }
 
 /** As in makedev(3). */
-function numberOf(dev: bigint): string {
+function formatDeviceNumber(dev: bigint): string {
   const major = ((dev >> 32n) & 0xfffff000n) | ((dev >> 8n) & 0xfffn);
   const minor = ((dev >> 12n) & 0xffffff00n) | (dev & 0xffn);
   return `${major}:${minor}`;

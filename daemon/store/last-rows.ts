@@ -1,21 +1,21 @@
 import type { ByteSublevel, ReadOptions } from './tables.ts';
-import { readPlaceKey } from './tables.ts';
+import { parseSegmentRowKey } from './tables.ts';
 
 /** Returns the last row of every log. The cost grows with the number of logs, not of rows. */
-export async function lastRows(
+export async function readLastRows(
   sublevel: ByteSublevel,
   options: ReadOptions = {},
 ): Promise<readonly (readonly [key: string, value: Buffer])[]> {
-  const found: (readonly [string, Buffer])[] = [];
+  const rows: (readonly [string, Buffer])[] = [];
   const iterator = sublevel.iterator({ reverse: true, ...options });
   try {
     for (let row = await iterator.next(); row; row = await iterator.next()) {
-      found.push(row);
+      rows.push(row);
       // All rows of a log sort after its name, so the next row backwards from the name belongs to the previous log.
-      iterator.seek(readPlaceKey(row[0]).log);
+      iterator.seek(parseSegmentRowKey(row[0]).log);
     }
   } finally {
     await iterator.close();
   }
-  return found;
+  return rows;
 }

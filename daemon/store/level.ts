@@ -10,12 +10,12 @@ import type { BulkTables } from '../../roles/ports/tables.ts';
 import { AbsenceFilters } from './absence.ts';
 import { LevelBlobs } from './blobs.ts';
 import { type CheckReport, checkStore } from './check.ts';
-import { examineClosed } from './damage/before-open.ts';
+import { inspectClosedStore } from './damage/before-open.ts';
 import { Scrubber } from './damage/scrubber.ts';
 import { DamageWatch } from './damage/watch.ts';
 import { LevelDisk } from './disk.ts';
-import { openFailure } from './failures.ts';
-import type { Files } from './files/live-files.ts';
+import { toOpenError } from './failures.ts';
+import type { FileBackedDatabase } from './files/live-files.ts';
 import { migrate } from './migrations.ts';
 import { LevelModelCache, type ModelCacheOptions } from './model-cache.ts';
 import { LevelTables } from './table-reader.ts';
@@ -62,7 +62,7 @@ export async function openStore({ dir }: StoreOptions, { runtime }: StoreParts):
     for (const { from, to } of steps) runtime.log.info({ from, to }, 'store migrated');
   } catch (error) {
     await db.close();
-    throw openFailure(error, dir);
+    throw toOpenError(error, dir);
   }
   const absence = new AbsenceFilters();
   const loading = absence
@@ -97,25 +97,25 @@ export async function openStore({ dir }: StoreOptions, { runtime }: StoreParts):
   };
 }
 
-interface Opened {
-  readonly db: Database & Files;
+interface OpenDatabase {
+  readonly db: Database & FileBackedDatabase;
   readonly sublevels: Sublevels;
   /** Damage that does not keep the store from opening. */
   readonly problem: string | undefined;
 }
 
 /** Creates the directory first, because LevelDB would make it readable by everybody. */
-async function openDatabase(dir: string, scrubber: Scrubber): Promise<Opened> {
+async function openDatabase(dir: string, scrubber: Scrubber): Promise<OpenDatabase> {
   try {
     await mkdir(dir, { recursive: true, mode: 0o700 });
-    const problem = await examineClosed(dir, scrubber);
+    const problem = await inspectClosedStore(dir, scrubber);
     const db = new Level<string, Buffer>(dir, {
       valueEncoding: 'buffer',
       writeBufferSize: WRITE_BUFFER_BYTES,
-    }) as Database & Files;
+    }) as Database & FileBackedDatabase;
     await db.open();
     return { db, sublevels: await openSublevels(db), problem };
   } catch (error) {
-    throw openFailure(error, dir);
+    throw toOpenError(error, dir);
   }
 }

@@ -1,10 +1,10 @@
 import { MeshError } from '../../protocols/errors.ts';
 import type { Migration } from './migration.ts';
-import { SEGMENTS_OF_RECORDS } from './segments-of-records.ts';
+import { RECORDS_TO_SEGMENTS } from './segments-of-records.ts';
 import type { Database, Sublevels } from './tables.ts';
 
 /** Versions of the layout: 1 = one row for each record, 2 = one row for each commit group. */
-export const MIGRATIONS: readonly Migration[] = [SEGMENTS_OF_RECORDS];
+export const MIGRATIONS: readonly Migration[] = [RECORDS_TO_SEGMENTS];
 export const SCHEMA = 2;
 
 export const SCHEMA_KEY = 'schema';
@@ -24,7 +24,7 @@ export async function migrate(
   migrations: readonly Migration[] = MIGRATIONS,
   target = SCHEMA,
 ): Promise<readonly Migration[]> {
-  const found = await schemaOf(dir, { db, sublevels }, target);
+  const found = await readOrInitSchema(dir, { db, sublevels }, target);
   const steps = planMigrations(dir, found, migrations, target);
   for (const step of steps) {
     await step.run(db);
@@ -44,16 +44,17 @@ export function planMigrations(
 ): readonly Migration[] {
   if (found > target) throw new MeshError('store-newer', { dir, found, known: target });
   const steps: Migration[] = [];
-  for (let at = found; at < target; at = steps.at(-1)?.to ?? target) {
-    const step = migrations.find(({ from }) => from === at);
-    if (step === undefined) throw new MeshError('store-damaged', { dir, problem: `no way leads on from schema ${at}` });
+  for (let version = found; version < target; version = steps.at(-1)?.to ?? target) {
+    const step = migrations.find(({ from }) => from === version);
+    if (step === undefined)
+      throw new MeshError('store-damaged', { dir, problem: `there is no migration from schema ${version}` });
     steps.push(step);
   }
   return steps;
 }
 
 /** Writes the version of a new store. A store with rows but without a version was not written by any release. */
-async function schemaOf(dir: string, parts: MigrateParts, target: number): Promise<number> {
+async function readOrInitSchema(dir: string, parts: MigrateParts, target: number): Promise<number> {
   const found = parts.sublevels.meta.getSync(SCHEMA_KEY);
   if (typeof found === 'number') return found;
   const [first] = await parts.db.keys({ limit: 1 }).all();

@@ -1,11 +1,11 @@
 import * as z from 'zod';
 import type { MeshError } from '../../protocols/errors.ts';
 import type { ModelCache } from '../../roles/ports/model-cache.ts';
-import { writeFailure } from './failures.ts';
-import { type Database, endOf, type Sublevels } from './tables.ts';
+import { toWriteError } from './failures.ts';
+import { type Database, prefixUpperBound, type Sublevels } from './tables.ts';
 
 export interface ModelCacheOptions {
-  /** How long an answer can be reused, in milliseconds. */
+  /** TTL of an answer, in milliseconds. */
   readonly maxAgeMs: number;
   /** Maximum size of all answers together; the oldest are removed first. */
   readonly maxBytes: number;
@@ -20,22 +20,22 @@ export interface ModelCacheParts {
   readonly failed: (failure: MeshError) => void;
 }
 
-interface Note {
+interface EntryMetadata {
   readonly at: number;
   readonly bytes: number;
 }
 
-const NoteSchema = z.object({ at: z.int(), bytes: z.int().nonnegative() });
+const EntryMetadataSchema = z.object({ at: z.int(), bytes: z.int().nonnegative() });
 
 /**
- * Caches model answers in LevelDB, each in a row next to a note of its age and size. A lost answer is requested again.
+ * Caches model answers in LevelDB, each in a row next to a row with its age and size. A lost answer is requested again.
  */
 export class LevelModelCache implements ModelCache {
   readonly #dir: string;
   readonly #options: ModelCacheOptions;
   readonly #parts: ModelCacheParts;
   /** Ordered by age, oldest first. */
-  readonly #notes = new Map<string, Note>();
+  readonly #entries = new Map<string, EntryMetadata>();
   #bytes = 0;
   #loading: Promise<void> | undefined;
 
@@ -46,8 +46,8 @@ export class LevelModelCache implements ModelCache {
   }
 
   async get(key: string): Promise<string | undefined> {
-    await this.#loaded();
-    const note = this.#notes.get(key);
+    await this.#ensureLoaded();
+    const note = this.#entries.get(key);
     if (note === undefined || this.#isExpired(note)) return undefined;
     try {
       const text = await this.#parts.sublevels.modelCache.get(textKey(key));
@@ -59,86 +59,89 @@ export class LevelModelCache implements ModelCache {
   }
 
   async put(key: string, answer: string): Promise<void> {
-    await this.#loaded();
+    await this.#ensureLoaded();
     const { maxBytes } = this.#options;
-    const bytes = Buffer.byteLength(answer) + ROW_BYTES;
+    const bytes = Buffer.byteLength(answer) + ROW_OVERHEAD_BYTES;
     if (bytes > maxBytes) return;
-    const gone = [...this.#drop(key), ...this.#oldest(bytes)];
+    const evicted = [...this.#drop(key), ...this.#evict(bytes)];
     const note = { at: this.#parts.now(), bytes };
-    this.#notes.set(key, note);
+    this.#entries.set(key, note);
     this.#bytes += bytes;
     await this.#write(
-      gone.filter((each) => each !== key),
+      evicted.filter((each) => each !== key),
       { key, note, answer },
     );
   }
 
-  /** Removes expired answers, and then the oldest until there is enough room. */
-  #oldest(bytes: number): string[] {
-    const gone: string[] = [];
-    for (const [key, note] of this.#notes) {
+  /** Evicts expired answers, and then the oldest until there is enough room. */
+  #evict(bytes: number): string[] {
+    const evicted: string[] = [];
+    for (const [key, note] of this.#entries) {
       if (!this.#isExpired(note) && this.#bytes + bytes <= this.#options.maxBytes) break;
-      gone.push(...this.#drop(key));
+      evicted.push(...this.#drop(key));
     }
-    return gone;
+    return evicted;
   }
 
   #drop(key: string): string[] {
-    const note = this.#notes.get(key);
+    const note = this.#entries.get(key);
     if (note === undefined) return [];
-    this.#notes.delete(key);
+    this.#entries.delete(key);
     this.#bytes -= note.bytes;
     return [key];
   }
 
   /** Writes without a sync, so a power failure may lose some answers. */
   async #write(
-    gone: readonly string[],
-    { key, note, answer }: { key: string; note: Note; answer: string },
+    evicted: readonly string[],
+    { key, note, answer }: { key: string; note: EntryMetadata; answer: string },
   ): Promise<void> {
     const { db, sublevels, failed } = this.#parts;
-    const to = { sublevel: sublevels.modelCache };
+    const options = { sublevel: sublevels.modelCache };
     try {
       const batch = db.batch();
-      for (const each of gone) batch.del(textKey(each), to).del(noteKey(each), to);
-      await batch.put<string, unknown>(textKey(key), answer, to).put<string, unknown>(noteKey(key), note, to).write();
+      for (const each of evicted) batch.del(textKey(each), options).del(noteKey(each), options);
+      await batch
+        .put<string, unknown>(textKey(key), answer, options)
+        .put<string, unknown>(noteKey(key), note, options)
+        .write();
     } catch (error) {
       // The database may already be closed during shutdown. Otherwise the failure affects the whole database.
-      if (db.status === 'open') failed(writeFailure(error, this.#dir));
+      if (db.status === 'open') failed(toWriteError(error, this.#dir));
     }
   }
 
-  #isExpired({ at }: Note): boolean {
+  #isExpired({ at }: EntryMetadata): boolean {
     const age = this.#parts.now() - at;
     // A time far in the future was written before the clock was set back.
     return age > this.#options.maxAgeMs || age < -this.#options.maxAgeMs;
   }
 
-  #loaded(): Promise<void> {
+  #ensureLoaded(): Promise<void> {
     this.#loading ??= this.#load();
     return this.#loading;
   }
 
   async #load(): Promise<void> {
-    const found: [string, Note][] = [];
+    const entries: [string, EntryMetadata][] = [];
     try {
-      const range = { gte: noteKey(''), lt: endOf(noteKey('')) };
+      const range = { gte: noteKey(''), lt: prefixUpperBound(noteKey('')) };
       for (const [key, value] of await this.#parts.sublevels.modelCache.iterator(range).all()) {
-        const note = NoteSchema.safeParse(value);
-        if (note.success) found.push([key.slice(noteKey('').length), note.data]);
+        const note = EntryMetadataSchema.safeParse(value);
+        if (note.success) entries.push([key.slice(noteKey('').length), note.data]);
       }
     } catch {
       // The cache starts empty; old rows are overwritten or remain unread.
     }
-    for (const [key, note] of found.sort(([, a], [, b]) => a.at - b.at)) {
-      this.#notes.set(key, note);
+    for (const [key, note] of entries.sort(([, a], [, b]) => a.at - b.at)) {
+      this.#entries.set(key, note);
       this.#bytes += note.bytes;
     }
   }
 }
 
-/** Allowance for the keys and the note of an answer. */
-const ROW_BYTES = 256;
+/** Allowance for the keys and the metadata of an answer. */
+const ROW_OVERHEAD_BYTES = 256;
 
 function noteKey(key: string): string {
   return `note/${key}`;

@@ -1,15 +1,15 @@
 import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { DiskRoom } from '../../roles/ports/room.ts';
-import { cachedByStamp, stampOf } from '../config/file-stamp.ts';
-import { sizeOfFolder } from './folder-size.ts';
+import type { DiskSpaceProbe } from '../../roles/ports/room.ts';
+import { cacheByStamp, computeFileStamp } from '../config/file-stamp.ts';
+import { measureFolder } from './folder-size.ts';
 
 /** Measures the disk of the store. @param dir directory of the store, which must exist */
-export function roomOf(dir: string): DiskRoom {
+export function createDiskGauge(dir: string): DiskSpaceProbe {
   /** LevelDB appends every write to these. Whatever else it does creates or deletes a file, which changes the folder. */
   let journals: readonly string[] = [];
   const measure = async () => {
-    const { bytes, names } = await sizeOfFolder(dir);
+    const { bytes, names } = await measureFolder(dir);
     journals = names.filter((name) => name.endsWith('.log')).map((name) => join(dir, name));
     return bytes;
   };
@@ -18,6 +18,6 @@ export function roomOf(dir: string): DiskRoom {
       const { bavail, blocks, bsize } = await statfs(dir);
       return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
     },
-    storeBytes: cachedByStamp(() => stampOf([dir, ...journals]), measure),
+    storeBytes: cacheByStamp(() => computeFileStamp([dir, ...journals]), measure),
   };
 }

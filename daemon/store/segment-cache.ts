@@ -1,20 +1,20 @@
 import type { Segment } from './segment.ts';
 
-interface Entry {
+interface CacheEntry {
   readonly log: string;
   readonly segment: Segment;
 }
 
 /**
- * Keeps the segments that were written or read last. Readers of the log and the stories of current events need mostly
- * what was just written, so they rarely have to read LevelDB.
+ * Caches the segments that were written or read last. Log readers and the histories of current events need mostly what
+ * was just written, so they rarely have to read LevelDB.
  */
 export class SegmentCache {
   readonly #limit: number;
-  /** The segments of each log, ordered by place. */
+  /** The segments of each log, ordered by sequence number. */
   readonly #logs = new Map<string, Segment[]>();
   /** Ordered by insertion, oldest first. */
-  readonly #byAge: Entry[] = [];
+  readonly #byAge: CacheEntry[] = [];
   #bytes = 0;
 
   /** @param limit total size of all segments in bytes */
@@ -24,20 +24,20 @@ export class SegmentCache {
 
   add(log: string, segment: Segment): void {
     const segments = this.#logs.get(log) ?? [];
-    const at = countUpTo(segments, segment.from);
-    if (segments[at - 1]?.from === segment.from) return;
-    segments.splice(at, 0, segment);
+    const index = countUpTo(segments, segment.from);
+    if (segments[index - 1]?.from === segment.from) return;
+    segments.splice(index, 0, segment);
     this.#logs.set(log, segments);
     this.#byAge.push({ log, segment });
     this.#bytes += segment.value.length;
     while (this.#bytes > this.#limit && this.#byAge.length > 1) this.#evict();
   }
 
-  /** Returns the segment that contains the record at this place. */
-  find(log: string, place: number): Segment | undefined {
+  /** Returns the segment that contains the record with this sequence number. */
+  find(log: string, seq: number): Segment | undefined {
     const segments = this.#logs.get(log) ?? [];
-    const segment = segments[countUpTo(segments, place) - 1];
-    return segment !== undefined && place < segment.end ? segment : undefined;
+    const segment = segments[countUpTo(segments, seq) - 1];
+    return segment !== undefined && seq < segment.end ? segment : undefined;
   }
 
   /** Removes the segments below a floor. */
@@ -62,13 +62,13 @@ export class SegmentCache {
   }
 }
 
-/** Returns the number of segments that begin at or before this place, by binary search. */
-function countUpTo(segments: readonly Segment[], place: number): number {
+/** Returns the number of segments that begin at or before this sequence number, by binary search. */
+function countUpTo(segments: readonly Segment[], seq: number): number {
   let low = 0;
   let high = segments.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if ((segments[middle]?.from ?? 0) <= place) low = middle + 1;
+    if ((segments[middle]?.from ?? 0) <= seq) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -1,9 +1,9 @@
-import { epochOf, peerIdOf } from '../../protocols/ids.ts';
+import { parseEpoch, parsePeerId } from '../../protocols/ids.ts';
 import type { Migration } from './migration.ts';
 import { encodeSegment } from './segment.ts';
-import { type Database, openBytes, placeKey, readPlaceKey, SUBLEVELS } from './tables.ts';
+import { type Database, openBytes, parseSegmentRowKey, SUBLEVELS, segmentRowKey } from './tables.ts';
 
-/** Sublevels in which layout 1 kept each record, and each head under the place after it. */
+/** Sublevels in which layout 1 kept each record, and each head under the sequence number after it. */
 const RECORDS = 'records';
 const HEADS = 'heads';
 const HASH_BYTES = 32;
@@ -11,12 +11,12 @@ const HASH_BYTES = 32;
 const BATCH_SIZE = 64;
 
 /** Migrates to layout 2, which keeps the records of a commit group and the head after them in one row. */
-export const SEGMENTS_OF_RECORDS: Migration = { from: 1, to: 2, run };
+export const RECORDS_TO_SEGMENTS: Migration = { from: 1, to: 2, run };
 
 async function run(db: Database): Promise<void> {
   const segments = openBytes(db, SUBLEVELS.segments);
   let batch = db.batch();
-  for await (const segment of segmentsOf(db)) {
+  for await (const segment of buildSegments(db)) {
     batch.put(segment.key, segment.value, { sublevel: segments });
     if (batch.length < BATCH_SIZE) continue;
     await batch.write();
@@ -26,20 +26,20 @@ async function run(db: Database): Promise<void> {
   await batch.write({ sync: true });
 }
 
-/** Reads both tables side by side, because logs and places have the same order in them. */
-async function* segmentsOf(db: Database): AsyncGenerator<{ readonly key: string; readonly value: Buffer }> {
+/** Reads both tables side by side, because logs and sequence numbers have the same order in them. */
+async function* buildSegments(db: Database): AsyncGenerator<{ readonly key: string; readonly value: Buffer }> {
   const records = openBytes(db, RECORDS);
   let [log, from] = ['', 0];
   for await (const [key, value] of openBytes(db, HEADS).iterator()) {
-    const head = readPlaceKey(key);
+    const head = parseSegmentRowKey(key);
     if (head.log !== log) [log, from] = [head.log, 0];
     const [origin = '', epoch = ''] = log.split('/');
-    const id = { origin: peerIdOf(origin), epoch: epochOf(epoch) };
-    const range = { gte: placeKey(id, from), lt: placeKey(id, head.place) };
+    const id = { origin: parsePeerId(origin), epoch: parseEpoch(epoch) };
+    const range = { gte: segmentRowKey(id, from), lt: segmentRowKey(id, head.seq) };
     const bodies = await records.values(range).all();
     const signed = { hash: value.subarray(0, HASH_BYTES), signature: value.subarray(HASH_BYTES) };
-    const batch = { from, records: bodies, head: { ...id, length: head.place, ...signed } };
-    yield { key: placeKey(id, from), value: encodeSegment(batch).value };
-    from = head.place;
+    const batch = { from, records: bodies, head: { ...id, length: head.seq, ...signed } };
+    yield { key: segmentRowKey(id, from), value: encodeSegment(batch).value };
+    from = head.seq;
   }
 }

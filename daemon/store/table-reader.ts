@@ -1,14 +1,14 @@
-import { type BulkTables, compareKeys, type Range, type Rows, type TableName } from '../../roles/ports/tables.ts';
+import { type BulkTables, compareKeys, type KeyRange, type Rows, type TableName } from '../../roles/ports/tables.ts';
 import type { AbsenceFilters } from './absence.ts';
-import { readFailure } from './failures.ts';
-import { endOf, type ReadOptions, type Sublevels } from './tables.ts';
+import { toReadError } from './failures.ts';
+import { prefixUpperBound, type ReadOptions, type Sublevels } from './tables.ts';
 
 /**
  * Iterators that work in parallel on one query for many keys, because on a busy node each step has to wait its turn.
  */
-const ITERATORS = 4;
+const PARALLEL_ITERATORS = 4;
 /** In most tables an event has one or two rows. */
-const ROWS_AT_ONCE = 4;
+const READ_BATCH_ROWS = 4;
 
 export interface LevelTablesParts {
   readonly sublevels: Sublevels;
@@ -23,7 +23,7 @@ export class LevelTables implements BulkTables {
   readonly #dir: string;
   readonly #sublevels: Sublevels;
   readonly #absence: AbsenceFilters | undefined;
-  /** Undefined for the present, which LevelDB reads faster. */
+  /** Undefined without a snapshot, which LevelDB reads faster. */
   readonly #options: ReadOptions | undefined;
   readonly #onDamage: LevelTablesParts['onDamage'];
 
@@ -41,23 +41,23 @@ export class LevelTables implements BulkTables {
       const rows = this.#sublevels.table(table);
       return this.#options === undefined ? rows.getSync(key) : rows.getSync(key, this.#options);
     } catch (error) {
-      throw readFailure(error, this.#dir, this.#onDamage);
+      throw toReadError(error, this.#dir, this.#onDamage);
     }
   }
 
-  async range(table: TableName, range: Range = {}): Promise<Rows> {
+  async range(table: TableName, range: KeyRange = {}): Promise<Rows> {
     const { prefix = '', after, limit } = range;
     if (this.#absence?.isRangeAbsent(table, prefix)) return [];
     const bounds = {
       ...this.#options,
       ...(after !== undefined && compareKeys(after, prefix) >= 0 ? { gt: after } : { gte: prefix }),
-      ...(prefix !== '' && { lt: endOf(prefix) }),
+      ...(prefix !== '' && { lt: prefixUpperBound(prefix) }),
       ...(limit !== undefined && { limit }),
     };
     try {
       return await this.#sublevels.table(table).iterator(bounds).all();
     } catch (error) {
-      throw readFailure(error, this.#dir, this.#onDamage);
+      throw toReadError(error, this.#dir, this.#onDamage);
     }
   }
 
@@ -66,12 +66,12 @@ export class LevelTables implements BulkTables {
    * freed only by V8's garbage collection.
    */
   async beginningWith(table: TableName, prefixes: readonly string[]): Promise<Rows> {
-    const asked = prefixes.filter((prefix) => !this.#absence?.isRangeAbsent(table, prefix));
-    const shares = Map.groupBy(asked, (_, i) => i % ITERATORS);
+    const candidates = prefixes.filter((prefix) => !this.#absence?.isRangeAbsent(table, prefix));
+    const shares = Map.groupBy(candidates, (_, i) => i % PARALLEL_ITERATORS);
     try {
       return (await Promise.all([...shares.values()].map((share) => this.#readAll(share, table)))).flat();
     } catch (error) {
-      throw readFailure(error, this.#dir, this.#onDamage);
+      throw toReadError(error, this.#dir, this.#onDamage);
     }
   }
 
@@ -88,11 +88,11 @@ export class LevelTables implements BulkTables {
     try {
       for (const prefix of prefixes) {
         iterator.seek(prefix);
-        for (let isMore = true; isMore; ) {
-          const rows = await iterator.nextv(ROWS_AT_ONCE);
-          const fitting = rows.filter(([key]) => key.startsWith(prefix));
-          found.push(...fitting);
-          isMore = fitting.length === ROWS_AT_ONCE;
+        for (let hasMore = true; hasMore; ) {
+          const rows = await iterator.nextv(READ_BATCH_ROWS);
+          const matching = rows.filter(([key]) => key.startsWith(prefix));
+          found.push(...matching);
+          hasMore = matching.length === READ_BATCH_ROWS;
         }
       }
     } finally {

@@ -29,7 +29,7 @@ export type ByteSublevel = ReturnType<typeof openBytes>;
 /** The handles of an open database. */
 export type Sublevels = Awaited<ReturnType<typeof openSublevels>>;
 
-/** Options for reading the database as of one moment. */
+/** Options for reading from a snapshot. */
 export interface ReadOptions {
   readonly snapshot?: ReturnType<Database['snapshot']>;
 }
@@ -63,22 +63,22 @@ export async function openSublevels(db: Database) {
   };
 }
 
-/** Returns the key of a place in a log. Its width is fixed, so byte order is log order. */
-export function placeKey(log: LogId, place: number): string {
-  return `${logKey(log)}/${sortable(place)}`;
+/** Returns the key of a position in a log. Its width is fixed, so byte order is log order. */
+export function segmentRowKey(log: LogId, seq: number): string {
+  return `${logKey(log)}/${sortable(seq)}`;
 }
 
-export interface Place {
+export interface SegmentRowPosition {
   readonly log: string;
-  readonly place: number;
+  readonly seq: number;
 }
 
-export function readPlaceKey(key: string): Place {
-  const at = key.lastIndexOf('/');
-  return { log: key.slice(0, at), place: Number(key.slice(at + 1)) };
+export function parseSegmentRowKey(key: string): SegmentRowPosition {
+  const separator = key.lastIndexOf('/');
+  return { log: key.slice(0, separator), seq: Number(key.slice(separator + 1)) };
 }
 
 /** Returns the upper bound of all keys with this prefix: no key sorts after the last code point. */
-export function endOf(prefix: string): string {
+export function prefixUpperBound(prefix: string): string {
   return `${prefix}\u{10ffff}`;
 }

@@ -1,10 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
-import { generalKind } from '../../protocols/generals.ts';
+import { findGeneralKind } from '../../protocols/generals.ts';
 import type { Manifest } from '../../protocols/manifest.ts';
 import type { Customisation } from '../../roles/ports/templates.ts';
-import { importModule } from './own-module.ts';
+import { importCustomModule } from './own-module.ts';
 import { type LoadedTemplates, loadTemplates, type TemplateSources } from './templates.ts';
 
 /** Everything that folders define about generals, shipped and custom ones. */
@@ -16,20 +16,21 @@ export interface LoadedGenerals {
   readonly customisations: ReadonlyMap<string, Customisation>;
 }
 
-const MODULE = 'general.mjs';
-const NAMELESS = 'it has no manifest.json, and no shipped general has this name';
+const MODULE_FILE = 'general.mjs';
+const NO_MANIFEST_PROBLEM = 'it has no manifest.json, and no shipped general has this name';
 
 /** @throws MeshError `template-failed`, or `general-invalid` with the name of the file */
 export async function loadGenerals(sources: TemplateSources = {}): Promise<LoadedGenerals> {
   const templates = loadTemplates(sources);
   const manifests = new Map([...templates.manifests.values()].map((manifest) => [manifest.name, manifest]));
   const customisations = new Map<string, Customisation>();
-  for (const folder of foldersIn(sources.own)) {
+  for (const folder of listGeneralFolders(sources.own)) {
     const dir = join(sources.own ?? '', folder);
-    if (!manifests.has(folder)) throw new MeshError('general-invalid', { file: dir, problem: NAMELESS });
-    if (readdirSync(dir).includes(MODULE)) customisations.set(folder, await importModule(join(dir, MODULE)));
+    if (!manifests.has(folder)) throw new MeshError('general-invalid', { file: dir, problem: NO_MANIFEST_PROBLEM });
+    if (readdirSync(dir).includes(MODULE_FILE))
+      customisations.set(folder, await importCustomModule(join(dir, MODULE_FILE)));
   }
-  if (sources.own !== undefined) await tryCustom(sources.own, { templates, manifests, customisations });
+  if (sources.own !== undefined) await validateCustomTemplates(sources.own, { templates, manifests, customisations });
   return { templates, manifests, customisations };
 }
 
@@ -37,8 +38,8 @@ export async function loadGenerals(sources: TemplateSources = {}): Promise<Loade
  * Returns which of the custom generals judge commits, according to their manifests.
  * @throws MeshError `general-invalid`
  */
-export function ownReviewers(names: readonly string[], sources: TemplateSources): ReadonlySet<string> {
-  const own = names.filter((name) => generalKind(name) === undefined);
+export function findCustomReviewers(names: readonly string[], sources: TemplateSources): ReadonlySet<string> {
+  const own = names.filter((name) => findGeneralKind(name) === undefined);
   if (own.length === 0 || sources.own === undefined) return new Set();
   const manifests = [...loadTemplates(sources).manifests.values()];
   const reviewing = manifests.filter(({ output }) => output === 'review' || output === 'check-run');
@@ -49,9 +50,12 @@ export function ownReviewers(names: readonly string[], sources: TemplateSources)
  * Renders the templates of custom generals to find mistakes. Tests do so for the shipped ones.
  * @throws MeshError `general-invalid`
  */
-async function tryCustom(dir: string, { templates, manifests, customisations }: LoadedGenerals): Promise<void> {
+async function validateCustomTemplates(
+  dir: string,
+  { templates, manifests, customisations }: LoadedGenerals,
+): Promise<void> {
   const { tryTemplates } = await import('../../roles/general/eval/try-templates.ts');
-  for (const folder of foldersIn(dir)) {
+  for (const folder of listGeneralFolders(dir)) {
     const manifest = manifests.get(folder);
     const names = templates.names.filter((name) => name.startsWith(`generals/${folder}/`));
     if (manifest === undefined) continue;
@@ -67,7 +71,7 @@ async function tryCustom(dir: string, { templates, manifests, customisations }: 
 }
 
 /** Returns the folders of generals: those that begin with `_` hold partials, and hidden ones are ignored. */
-function foldersIn(own: string | undefined): string[] {
+function listGeneralFolders(own: string | undefined): string[] {
   if (own === undefined) return [];
   const entries = readdirSync(own, { withFileTypes: true });
   return entries.filter((entry) => entry.isDirectory() && !/^[._]/.test(entry.name)).map(({ name }) => name);

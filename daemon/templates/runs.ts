@@ -7,22 +7,22 @@ import { type LoadedTemplates, loadTemplates } from './templates.ts';
  * ones.
  * @throws MeshError `template-failed`, `general-invalid`
  */
-export type CurrentTemplates = (own: string | undefined) => LoadedTemplates;
+export type RunTemplatesProvider = (own: string | undefined) => LoadedTemplates;
 
 /**
  * Provides the current templates of runs, so that a change needs no restart. Compiling them takes longer than
- * everything else that starts a run, so they are compiled again only when a file has changed.
+ * everything else that starts a run, so they are cached until a file changes.
  */
-export function runTemplates(): CurrentTemplates {
-  let known: { readonly stamp: string; readonly templates: LoadedTemplates } | undefined;
+export function createRunTemplatesProvider(): RunTemplatesProvider {
+  let cached: { readonly stamp: string; readonly templates: LoadedTemplates } | undefined;
   return (own) => {
-    const stamp = own === undefined ? '' : stampOf(own);
-    if (known?.stamp !== stamp) known = { stamp, templates: loadTemplates({ runs: own }) };
-    return known.templates;
+    const stamp = own === undefined ? '' : computeDirStamp(own);
+    if (cached?.stamp !== stamp) cached = { stamp, templates: loadTemplates({ runs: own }) };
+    return cached.templates;
   };
 }
 
-function stampOf(dir: string): string {
+function computeDirStamp(dir: string): string {
   // `loadTemplates` reports a missing folder.
   const names = existsSync(dir) ? readdirSync(dir, { recursive: true, encoding: 'utf8' }) : [];
   return [dir, ...names.map((name) => `${name} ${statSync(join(dir, name)).mtimeMs}`)].join('\n');

@@ -3,7 +3,7 @@ import { basename, dirname, join, posix, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Script } from 'node:vm';
 import Handlebars from 'handlebars';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import { type Manifest, ManifestSchema } from '../../protocols/manifest.ts';
 import { checkJson, parseJsonObject } from '../../protocols/settings/json.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
@@ -11,7 +11,7 @@ import type { Templates } from '../../roles/ports/templates.ts';
 import { describeUnknownName } from './misses.ts';
 
 /** Works in the source tree and in the bundle, because both have `templates/` at this relative path. */
-const SHIPPED = fileURLToPath(new URL('../../templates', import.meta.url));
+const SHIPPED_DIR = fileURLToPath(new URL('../../templates', import.meta.url));
 
 export interface TemplateSources {
   /** Default: the shipped templates. */
@@ -33,7 +33,7 @@ export interface LoadedTemplates extends Templates {
 }
 
 /** A shipped or custom file. */
-interface Source {
+interface TemplateFile {
   /** Path below `templates/`, with `/` between folders. */
   readonly file: string;
   readonly path: string;
@@ -41,38 +41,39 @@ interface Source {
 }
 
 /**
- * Reads every template, and compiles those that people wrote, so that a broken one fails the start and not the first
- * event. Tests do so for the shipped ones, which are compiled when they are first used. Files in a folder that begins
- * with `_` are partials. Nothing is escaped: the templates are prompts, and the code that renders them
- * fences their data.
- *
+ * Reads every template, and compiles the custom ones eagerly, so that a broken one fails at startup and not at the
+ * first event. The shipped ones are covered by tests and compiled lazily. Files in a folder that begins with `_` are
+ * partials. Nothing is escaped: the templates are prompts, and the code that renders them fences their data.
  * @throws MeshError `template-failed`, `general-invalid`
  */
-export function loadTemplates({ dir = SHIPPED, own, runs }: TemplateSources = {}): LoadedTemplates {
-  const handlebars = strictHandlebars();
+export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources = {}): LoadedTemplates {
+  const handlebars = createStrictHandlebars();
   const manifests = new Map<string, Manifest>();
-  const written = new Map<string, object>();
+  const rawManifests = new Map<string, object>();
   const templates = new Map<string, HandlebarsTemplateDelegate>();
   const texts = new Map<string, string>();
-  const added = [...(own === undefined ? [] : ownSources(own)), ...(runs === undefined ? [] : runSources(runs))];
-  for (const source of [...sourcesIn(dir), ...added]) {
+  const added = [
+    ...(own === undefined ? [] : listCustomGeneralFiles(own)),
+    ...(runs === undefined ? [] : listCustomRunFiles(runs)),
+  ];
+  for (const source of [...listShippedFiles(dir), ...added]) {
     const { file, path } = source;
     const folder = posix.dirname(file);
     if (basename(file) === 'manifest.json') {
-      const text = attempt(source, () => textOf(path));
-      const json = { ...written.get(folder), ...attempt(source, () => parseJsonObject(text)) };
-      written.set(folder, json);
+      const text = wrapTemplateError(source, () => readText(path));
+      const json = { ...rawManifests.get(folder), ...wrapTemplateError(source, () => parseJsonObject(text)) };
+      rawManifests.set(folder, json);
       manifests.set(
         folder,
-        attempt(source, () => manifestOf(checkJson(ManifestSchema, json, text), folder)),
+        wrapTemplateError(source, () => checkManifestName(checkJson(ManifestSchema, json, text), folder)),
       );
     }
     if (!file.endsWith('.hbs')) continue;
     const name = file.slice(0, -'.hbs'.length);
-    const text = attempt(source, () => textOf(path));
+    const text = wrapTemplateError(source, () => readText(path));
     texts.set(name, text);
-    const make = () => attempt(source, () => compile(handlebars, text, file));
-    const template = path.startsWith(SHIPPED) ? atFirstUse(make) : make();
+    const make = () => wrapTemplateError(source, () => compile(handlebars, text, file));
+    const template = path.startsWith(SHIPPED_DIR) ? compileLazily(make) : make();
     if (basename(folder).startsWith('_')) handlebars.registerPartial(name, template);
     else templates.set(name, template);
   }
@@ -84,11 +85,11 @@ export function loadTemplates({ dir = SHIPPED, own, runs }: TemplateSources = {}
       const template = templates.get(name);
       if (template === undefined)
         throw new MeshError('template-failed', { template: name, problem: 'there is no such template' });
-      const known = { manifest: manifests.get(dirname(name)), ...context };
+      const fullContext = { manifest: manifests.get(dirname(name)), ...context };
       try {
-        return template(known);
+        return template(fullContext);
       } catch (error) {
-        const problem = describeUnknownName(messageOf(error), texts.get(name) ?? '', known);
+        const problem = describeUnknownName(errorMessage(error), texts.get(name) ?? '', fullContext);
         throw new MeshError('template-failed', { template: name, problem }, { cause: error });
       }
     },
@@ -96,10 +97,10 @@ export function loadTemplates({ dir = SHIPPED, own, runs }: TemplateSources = {}
 }
 
 /**
- * Creates a handlebars that fails on every missing value. Its strict mode checks `{{x}}` but not the arguments of
+ * Creates a Handlebars instance that fails on every missing value. Strict mode checks `{{x}}` but not the arguments of
  * helpers, so the helpers here check them. `{{json x}}` is for JSON files.
  */
-function strictHandlebars(): typeof Handlebars {
+function createStrictHandlebars(): typeof Handlebars {
   const handlebars = Handlebars.create();
   for (const helper of ['if', 'unless', 'each', 'with']) {
     const original = handlebars.helpers[helper];
@@ -128,45 +129,49 @@ function compile(handlebars: typeof Handlebars, source: string, filename: string
   return handlebars.template(new Script(`(${String(code)})`, { filename }).runInThisContext());
 }
 
-function atFirstUse(make: () => HandlebarsTemplateDelegate): HandlebarsTemplateDelegate {
-  let made: HandlebarsTemplateDelegate | undefined;
+function compileLazily(make: () => HandlebarsTemplateDelegate): HandlebarsTemplateDelegate {
+  let compiled: HandlebarsTemplateDelegate | undefined;
   return (context, options) => {
-    made ??= make();
-    return made(context, options);
+    compiled ??= make();
+    return compiled(context, options);
   };
 }
 
 /** Reads a text in any encoding that editors use. */
-function textOf(path: string): string {
+function readText(path: string): string {
   return decodeText(readFileSync(path));
 }
 
-function manifestOf(manifest: Manifest, folder: string): Manifest {
+function checkManifestName(manifest: Manifest, folder: string): Manifest {
   if (manifest.name !== basename(folder)) {
     throw new TypeError(`its name is ${manifest.name}, but its folder is ${basename(folder)}`);
   }
   return manifest;
 }
 
-function attempt<T>({ path, isOwn }: Source, make: () => T): T {
+function wrapTemplateError<T>({ path, isOwn }: TemplateFile, make: () => T): T {
   try {
     return make();
   } catch (error) {
-    const problem = messageOf(error);
+    const problem = errorMessage(error);
     if (isOwn) throw new MeshError('general-invalid', { file: path, problem }, { cause: error });
     throw new MeshError('template-failed', { template: path, problem }, { cause: error });
   }
 }
 
-function sourcesIn(dir: string): Source[] {
-  const whole = { file: dir, path: dir, isOwn: false };
-  return attempt(whole, () => filesBelow(dir)).map((file) => ({ file, path: join(dir, file), isOwn: false }));
+function listShippedFiles(dir: string): TemplateFile[] {
+  const root = { file: dir, path: dir, isOwn: false };
+  return wrapTemplateError(root, () => listFilesRecursively(dir)).map((file) => ({
+    file,
+    path: join(dir, file),
+    isOwn: false,
+  }));
 }
 
 /** Lists the files of custom generals: `billing-general/system.hbs` becomes `generals/billing-general/system.hbs`. */
-function ownSources(dir: string): Source[] {
-  const whole = { file: dir, path: dir, isOwn: true };
-  const files = attempt(whole, () => filesBelow(dir)).filter((file) => file.includes('/'));
+function listCustomGeneralFiles(dir: string): TemplateFile[] {
+  const root = { file: dir, path: dir, isOwn: true };
+  const files = wrapTemplateError(root, () => listFilesRecursively(dir)).filter((file) => file.includes('/'));
   return files.map((file) => ({ file: `generals/${file}`, path: join(dir, file), isOwn: true }));
 }
 
@@ -174,13 +179,15 @@ function ownSources(dir: string): Source[] {
  * Lists the custom templates of runs: `code/CLAUDE.md.hbs` becomes `code-run/CLAUDE.md.hbs`. Skips the `..` folders in
  * which Kubernetes keeps the versions of a mounted ConfigMap.
  */
-function runSources(dir: string): Source[] {
-  const whole = { file: dir, path: dir, isOwn: false };
-  const files = attempt(whole, () => filesBelow(dir)).filter((file) => /^(docs|code)\/[^./]/.test(file));
+function listCustomRunFiles(dir: string): TemplateFile[] {
+  const root = { file: dir, path: dir, isOwn: false };
+  const files = wrapTemplateError(root, () => listFilesRecursively(dir)).filter((file) =>
+    /^(docs|code)\/[^./]/.test(file),
+  );
   return files.map((file) => ({ file: file.replace('/', '-run/'), path: join(dir, file), isOwn: false }));
 }
 
-function filesBelow(dir: string): string[] {
+function listFilesRecursively(dir: string): string[] {
   const files = readdirSync(dir, { recursive: true, encoding: 'utf8' });
   return files.map((file) => file.replaceAll(sep, '/')).sort();
 }

@@ -3,10 +3,10 @@ import { dirname, join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
 import type { BaseFile, CommitSpec, SandboxCommand, SandboxResult, Workspace } from '../../roles/ports/workspace.ts';
 import type { Git, GitCredential } from './git.ts';
-import { type PackageKinds, packagesFor } from './packages.ts';
-import { branchRef, checkedSha } from './refs.ts';
+import { installPackages, type PackageKinds } from './packages.ts';
+import { toBranchRef, validateSha } from './refs.ts';
 import type { Sandbox } from './sandbox.ts';
-import { filesIn } from './shallow-clone.ts';
+import { listCommitFiles } from './shallow-clone.ts';
 import { Tree } from './tree.ts';
 import type { WorkspaceBounds } from './workspace-bounds.ts';
 
@@ -40,14 +40,14 @@ export class GitWorkspace implements Workspace {
   }
 
   async files(): Promise<readonly string[]> {
-    const list = (...which: string[]) => this.#names('ls-files', '-z', ...which);
-    const gone = new Set(await list('--deleted'));
-    return (await list('--cached', '--others', '--exclude-standard')).filter((path) => !gone.has(path)).sort();
+    const list = (...flags: string[]) => this.#listNames('ls-files', '-z', ...flags);
+    const deleted = new Set(await list('--deleted'));
+    return (await list('--cached', '--others', '--exclude-standard')).filter((path) => !deleted.has(path)).sort();
   }
 
   async baseFiles(): Promise<readonly BaseFile[]> {
     const { git } = this.#parts;
-    const files = await filesIn(this.baseSha, git);
+    const files = await listCommitFiles(this.baseSha, git);
     return files.map((file) => ({ ...file, read: () => git.run(['cat-file', 'blob', file.hash]) }));
   }
 
@@ -71,9 +71,9 @@ export class GitWorkspace implements Workspace {
   async run(command: SandboxCommand, signal: AbortSignal): Promise<SandboxResult> {
     const { dir, packages } = this.#options;
     const { sandbox } = this.#parts;
-    const site = { dir, shared: dirname(dir), path: await sandbox.path(), signal };
-    const { lacking = [], problem, ...beside } = await packagesFor(await this.baseFiles(), packages, site);
-    const result = await sandbox.run(join(dir, 'tree'), command, signal, beside);
+    const context = { dir, shared: dirname(dir), path: await sandbox.path(), signal };
+    const { lacking = [], problem, ...installed } = await installPackages(await this.baseFiles(), packages, context);
+    const result = await sandbox.run(join(dir, 'tree'), command, signal, installed);
     const output = problem === undefined ? result.output : `${problem}\n\n${result.output}`;
     return { ...result, output, ...(lacking.length > 0 && { lacking }) };
   }
@@ -84,10 +84,10 @@ export class GitWorkspace implements Workspace {
   }
 
   async push(commit: CommitSpec, signal: AbortSignal): Promise<{ readonly sha: string }> {
-    const ref = branchRef(commit.branch);
-    const expected = commit.expected === undefined ? '' : checkedSha(commit.expected);
+    const ref = toBranchRef(commit.branch);
+    const expected = commit.expected === undefined ? '' : validateSha(commit.expected);
     const sha = await this.#commit(commit, signal);
-    if ((await this.#tip(ref, signal)) === sha) return { sha };
+    if ((await this.#readRemoteTip(ref, signal)) === sha) return { sha };
     const credential = await this.#parts.credential(signal);
     const lease = [
       `--force-with-lease=${ref}:${expected}`,
@@ -98,7 +98,7 @@ export class GitWorkspace implements Workspace {
     const { code, problem } = await this.#parts.git.attempt(['push', '--quiet', ...lease], { credential, signal });
     if (code === 0) return { sha };
     // Either the push was refused or its response was lost: the tip of the branch tells which.
-    const tip = await this.#tip(ref, signal);
+    const tip = await this.#readRemoteTip(ref, signal);
     if (tip === sha) return { sha };
     if ((tip ?? '') === expected) throw new MeshError('git-failed', { what: 'push', problem });
     throw new MeshError('git-conflict', { branch: commit.branch, expected: expected || 'nothing' });
@@ -130,7 +130,7 @@ export class GitWorkspace implements Workspace {
     ).trim();
   }
 
-  async #tip(ref: string, signal: AbortSignal): Promise<string | undefined> {
+  async #readRemoteTip(ref: string, signal: AbortSignal): Promise<string | undefined> {
     const credential = await this.#parts.credential(signal);
     const listed = await this.#parts.git.run(['ls-remote', '--refs', this.#options.url, ref], { credential, signal });
     return listed
@@ -139,7 +139,7 @@ export class GitWorkspace implements Workspace {
       ?.split('\t')[0];
   }
 
-  async #names(...args: readonly [string, ...string[]]): Promise<string[]> {
+  async #listNames(...args: readonly [string, ...string[]]): Promise<string[]> {
     return (await this.#parts.git.run(args)).split('\0').filter((name) => name !== '');
   }
 }

@@ -2,11 +2,11 @@ import { createHash } from 'node:crypto';
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
-import type { WorkspaceOf, Workspaces } from '../../roles/ports/workspace.ts';
+import type { WorkspaceSpec, Workspaces } from '../../roles/ports/workspace.ts';
 import { Git, type GitCredential } from './git.ts';
 import { GitWorkspace } from './git-workspace.ts';
 import type { PackageKinds } from './packages.ts';
-import { branchRef, checkedRepository, checkedSha } from './refs.ts';
+import { toBranchRef, validateRepository, validateSha } from './refs.ts';
 import type { Sandbox } from './sandbox.ts';
 import { checkOut } from './shallow-clone.ts';
 import { DEFAULT_WORKSPACE_BOUNDS, type WorkspaceBounds } from './workspace-bounds.ts';
@@ -25,14 +25,14 @@ export interface WorkspacesOptions {
  * Called before each command that contacts the server, so that credentials can be short-lived. Undefined: no
  * credentials.
  */
-export type Credentials = (
+export type GitCredentialProvider = (
   repository: string,
   signal: AbortSignal,
 ) => Promise<Pick<GitCredential, 'username' | 'password'> | undefined>;
 
 export interface WorkspacesParts {
   readonly sandbox: Sandbox;
-  readonly credentials: Credentials;
+  readonly credentials: GitCredentialProvider;
 }
 
 const StateSchema = z.object({ repository: z.string(), base: z.string(), baseSha: z.string() });
@@ -52,25 +52,25 @@ export class GitWorkspaces implements Workspaces {
     this.#parts = parts;
   }
 
-  async open(of: WorkspaceOf, signal: AbortSignal): Promise<GitWorkspace> {
-    const url = `${this.#options.baseUrl.replace(/\/$/, '')}/${checkedRepository(of.repository)}.git`;
-    const ref = of.baseSha === undefined ? branchRef(of.base) : checkedSha(of.baseSha);
-    const dir = join(this.#options.dir, createHash('sha256').update(of.key).digest('hex').slice(0, 32));
-    const known = await stateIn(dir);
-    const git = await this.#git(dir);
-    const isSame = known?.repository === of.repository && known.base === of.base;
-    const isKnown = isSame && (of.baseSha ?? known.baseSha) === known.baseSha;
-    const baseSha = isKnown ? known.baseSha : await this.#clone({ of, url, ref, dir, git }, signal);
-    const credential = (at: AbortSignal) => this.#credential(of.repository, url, at);
+  async open(spec: WorkspaceSpec, signal: AbortSignal): Promise<GitWorkspace> {
+    const url = `${this.#options.baseUrl.replace(/\/$/, '')}/${validateRepository(spec.repository)}.git`;
+    const ref = spec.baseSha === undefined ? toBranchRef(spec.base) : validateSha(spec.baseSha);
+    const dir = join(this.#options.dir, createHash('sha256').update(spec.key).digest('hex').slice(0, 32));
+    const state = await readState(dir);
+    const git = await this.#createGit(dir);
+    const isSame = state?.repository === spec.repository && state.base === spec.base;
+    const isReusable = isSame && (spec.baseSha ?? state.baseSha) === state.baseSha;
+    const baseSha = isReusable ? state.baseSha : await this.#clone({ spec, url, ref, dir, git }, signal);
+    const credential = (callSignal: AbortSignal) => this.#credential(spec.repository, url, callSignal);
     const { sandbox } = this.#parts;
     const { packages = 'none' } = this.#options;
     return new GitWorkspace(
-      { dir, url, baseSha, repository: of.repository, bounds: this.#bounds, packages },
+      { dir, url, baseSha, repository: spec.repository, bounds: this.#bounds, packages },
       { git, sandbox, credential },
     );
   }
 
-  async #git(dir: string): Promise<Git> {
+  async #createGit(dir: string): Promise<Git> {
     const home = join(dir, 'home');
     for (const each of [this.#options.dir, dir, home, join(dir, 'tree')])
       await mkdir(each, { recursive: true, mode: 0o700 });
@@ -78,16 +78,16 @@ export class GitWorkspaces implements Workspaces {
     return new Git({ home, gitDir: join(dir, 'git'), workTree: join(dir, 'tree'), protocol });
   }
 
-  async #clone({ of, url, ref, dir, git }: Cloning, signal: AbortSignal): Promise<string> {
+  async #clone({ spec, url, ref, dir, git }: CloneRequest, signal: AbortSignal): Promise<string> {
     // Left by a process that was killed during the clone, or by work on another base.
     for (const part of ['state.json', 'git', 'tree', 'packages', 'python.json', 'go-modules.json'])
       await rm(join(dir, part), { recursive: true, force: true });
     await mkdir(join(dir, 'tree'), { mode: 0o700 });
     await git.run(['init', '--quiet'], { signal });
-    const credential = await this.#credential(of.repository, url, signal);
-    const baseSha = await checkOut({ repository: of.repository, url, ref, credential }, git, this.#bounds, signal);
+    const credential = await this.#credential(spec.repository, url, signal);
+    const baseSha = await checkOut({ repository: spec.repository, url, ref, credential }, git, this.#bounds, signal);
     const state = join(dir, 'state.json');
-    await writeFile(`${state}.new`, JSON.stringify({ repository: of.repository, base: of.base, baseSha }));
+    await writeFile(`${state}.new`, JSON.stringify({ repository: spec.repository, base: spec.base, baseSha }));
     await rename(`${state}.new`, state);
     return baseSha;
   }
@@ -98,15 +98,15 @@ export class GitWorkspaces implements Workspaces {
   }
 }
 
-interface Cloning {
-  readonly of: WorkspaceOf;
+interface CloneRequest {
+  readonly spec: WorkspaceSpec;
   readonly url: string;
   readonly ref: string;
   readonly dir: string;
   readonly git: Git;
 }
 
-async function stateIn(dir: string): Promise<z.infer<typeof StateSchema> | undefined> {
+async function readState(dir: string): Promise<z.infer<typeof StateSchema> | undefined> {
   try {
     return StateSchema.safeParse(JSON.parse(await readFile(join(dir, 'state.json'), 'utf8'))).data;
   } catch {

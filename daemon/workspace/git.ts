@@ -1,12 +1,12 @@
 import { spawn } from 'node:child_process';
 import { MeshError } from '../../protocols/errors.ts';
-import { caVariablesIn, proxyVariables } from '../network/child-variables.ts';
-import { CERTIFICATE_FIX, DIRECT_FIX, proxyFix } from '../network/connection-fix.ts';
-import { proxyFor } from '../network/process-wide.ts';
-import { hideProxySecrets, processNetwork } from '../network/settings.ts';
+import { buildProxyVariables, writeCaBundle } from '../network/child-variables.ts';
+import { CERTIFICATE_FIX, DIRECT_FIX, suggestProxyFix } from '../network/connection-fix.ts';
+import { resolveProxy } from '../network/process-wide.ts';
+import { getProcessNetwork, hideProxySecrets } from '../network/settings.ts';
 
 export interface GitOptions {
-  /** A folder without settings, so that no user's apply. */
+  /** An empty home folder, so that no user configuration applies. */
   readonly home: string;
   /** The repository's git directory; its files are in `workTree`. */
   readonly gitDir: string;
@@ -31,7 +31,7 @@ export interface GitCredential {
 }
 
 /** Prevent settings of the repository, the machine or a user from deciding what git does, runs or contacts. */
-const SETTINGS = [
+const HARDENED_CONFIG = [
   'core.hooksPath=/dev/null',
   'core.fsmonitor=false',
   'core.attributesFile=/dev/null',
@@ -52,14 +52,14 @@ const SETTINGS = [
 ];
 /** Maximum output: the list of 20 000 files takes 2 MiB. */
 const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
-const PROBLEM_CHARS = 300;
+const MAX_PROBLEM_CHARS = 300;
 
 const REMOTE_COMMANDS = ['fetch', 'push', 'ls-remote', 'clone'];
 /** Messages of git, in the locale C, about a server that it did not reach. */
-const NOT_REACHED = /unable to access '[^']*': (?!The requested URL returned error: (?!407))/;
+const UNREACHABLE_MESSAGE = /unable to access '[^']*': (?!The requested URL returned error: (?!407))/;
 const UNKNOWN_AUTHORITY = /certificate verif|certificate problem|certificate signer not trusted|issuer certificate/i;
 
-/** Runs the git program, without a shell. It reaches servers as this process does: by its proxy, with its authorities. */
+/** Runs git without a shell, with the proxy and CAs of this process. */
 export class Git {
   readonly #options: GitOptions;
 
@@ -79,44 +79,47 @@ export class Git {
    * @throws MeshError `git-failed` if git cannot be started or is interrupted
    */
   async attempt(args: readonly [what: string, ...string[]], call: GitCall = {}) {
-    const server = serverOf(args, call);
-    const proxy = server && (await proxyFor(server));
+    const server = findRemoteUrl(args, call);
+    const proxy = server && (await resolveProxy(server));
     const network = server && {
-      ...proxyVariables({ 'http:': proxy, 'https:': proxy }, []),
-      ...(await caVariablesIn(this.#options.home)),
+      ...buildProxyVariables({ 'http:': proxy, 'https:': proxy }, []),
+      ...(await writeCaBundle(this.#options.home)),
     };
     const { code, stdout, stderr } = await this.#spawn(args, { ...call, env: { ...network, ...call.env } });
-    const isUnreached = server !== undefined && NOT_REACHED.test(stderr);
-    const problem = `${problemOf(stderr, code, call)}${isUnreached ? `; ${fixOf(stderr, server, proxy)}` : ''}`;
+    const isUnreached = server !== undefined && UNREACHABLE_MESSAGE.test(stderr);
+    const problem = `${summarizeStderr(stderr, code, call)}${isUnreached ? `; ${suggestFix(stderr, server, proxy)}` : ''}`;
     return { code, stdout, problem, isUnreached };
   }
 
-  #spawn([what, ...rest]: readonly [string, ...string[]], call: GitCall): Promise<GitEnd> {
-    const settings = [...SETTINGS, `protocol.${this.#options.protocol}.allow=always`].flatMap((each) => ['-c', each]);
-    const { promise, resolve, reject } = Promise.withResolvers<GitEnd>();
+  #spawn([what, ...rest]: readonly [string, ...string[]], call: GitCall): Promise<GitResult> {
+    const settings = [...HARDENED_CONFIG, `protocol.${this.#options.protocol}.allow=always`].flatMap((each) => [
+      '-c',
+      each,
+    ]);
+    const { promise, resolve, reject } = Promise.withResolvers<GitResult>();
     const fail = (problem: string) => reject(new MeshError('git-failed', { what, problem }));
     // In its own process group, so that the processes git starts to fetch and push end with it.
     const child = spawn('git', [...settings, what, ...rest], {
-      env: this.#env(call),
+      env: this.#buildEnv(call),
       cwd: this.#options.workTree,
       detached: true,
     });
-    const end = () => child.pid !== undefined && killGroup(child.pid);
+    const kill = () => child.pid !== undefined && killGroup(child.pid);
     const output = { stdout: [] as Buffer[], stderr: [] as Buffer[], bytes: 0 };
     for (const name of ['stdout', 'stderr'] as const) {
       child[name].on('data', (chunk: Buffer) => {
         output[name].push(chunk);
         output.bytes += chunk.length;
-        if (output.bytes > MAX_OUTPUT_BYTES) end();
+        if (output.bytes > MAX_OUTPUT_BYTES) kill();
       });
     }
     child.stdin.on('error', () => {});
     child.stdin.end(call.input ?? '');
-    call.signal?.addEventListener('abort', end, { once: true });
-    if (call.signal?.aborted === true) end();
+    call.signal?.addEventListener('abort', kill, { once: true });
+    if (call.signal?.aborted === true) kill();
     child.on('error', (error) => fail(error.message));
     child.on('close', (code) => {
-      call.signal?.removeEventListener('abort', end);
+      call.signal?.removeEventListener('abort', kill);
       if (call.signal?.aborted === true) fail('it was cancelled');
       else if (output.bytes > MAX_OUTPUT_BYTES) fail('its output is too long');
       else
@@ -129,7 +132,7 @@ export class Git {
     return promise;
   }
 
-  #env({ credential, env }: GitCall): Record<string, string> {
+  #buildEnv({ credential, env }: GitCall): Record<string, string> {
     const { home, gitDir, workTree } = this.#options;
     return {
       PATH: process.env.PATH ?? '/usr/bin:/bin',
@@ -146,20 +149,20 @@ export class Git {
       GIT_LITERAL_PATHSPECS: '1',
       GIT_DIR: gitDir,
       GIT_WORK_TREE: workTree,
-      ...(credential !== undefined && headerOf(credential)),
+      ...(credential !== undefined && buildAuthEnv(credential)),
       ...env,
     };
   }
 }
 
-interface GitEnd {
+interface GitResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /** https://git-scm.com/docs/git-config#ENVIRONMENT */
-function headerOf({ url, username, password }: GitCredential): Record<string, string> {
+function buildAuthEnv({ url, username, password }: GitCredential): Record<string, string> {
   const basic = Buffer.from(`${username}:${password}`).toString('base64');
   return {
     GIT_CONFIG_COUNT: '1',
@@ -169,22 +172,22 @@ function headerOf({ url, username, password }: GitCredential): Record<string, st
 }
 
 /** Undefined for a command that stays on this machine. */
-function serverOf([what, ...rest]: readonly string[], { credential }: GitCall): URL | undefined {
+function findRemoteUrl([what, ...rest]: readonly string[], { credential }: GitCall): URL | undefined {
   const named = REMOTE_COMMANDS.includes(what ?? '') ? rest.find((each) => /^https?:\/\//.test(each)) : undefined;
   return URL.parse(named ?? credential?.url ?? '') ?? undefined;
 }
 
-function fixOf(stderr: string, server: URL, proxy: URL | undefined): string {
+function suggestFix(stderr: string, server: URL, proxy: URL | undefined): string {
   if (UNKNOWN_AUTHORITY.test(stderr)) return CERTIFICATE_FIX;
-  return proxy === undefined ? DIRECT_FIX : proxyFix(stderr, server, proxy);
+  return proxy === undefined ? DIRECT_FIX : suggestProxyFix(stderr, server, proxy);
 }
 
-function problemOf(stderr: string, code: number, { credential }: GitCall): string {
-  const said = credential === undefined ? stderr : stderr.replaceAll(credential.password, '…');
-  const lines = hideProxySecrets(said, processNetwork())
+function summarizeStderr(stderr: string, code: number, { credential }: GitCall): string {
+  const redacted = credential === undefined ? stderr : stderr.replaceAll(credential.password, '…');
+  const lines = hideProxySecrets(redacted, getProcessNetwork())
     .split('\n')
     .filter((line) => line.trim() !== '' && !line.startsWith('hint:'));
-  return lines.slice(-3).join(' ').slice(0, PROBLEM_CHARS) || `exit code ${code}`;
+  return lines.slice(-3).join(' ').slice(0, MAX_PROBLEM_CHARS) || `exit code ${code}`;
 }
 
 function killGroup(pid: number): void {

@@ -3,16 +3,23 @@ import { access, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import type { BaseFile } from '../../roles/ports/workspace.ts';
-import { caVariablesIn, proxyVariables } from '../network/child-variables.ts';
+import { buildProxyVariables, writeCaBundle } from '../network/child-variables.ts';
 import { LOOPBACK } from '../network/route.ts';
-import { hideProxySecrets, processNetwork } from '../network/settings.ts';
+import { getProcessNetwork, hideProxySecrets } from '../network/settings.ts';
 
 /**
  * Variables that say how an organisation reaches its registries. Installers get nothing else of the node's environment.
  * Values that the node cannot use, such as a SOCKS proxy, are passed as they are: an installer may know them.
  */
-const PASSED = ['HTTP_PROXY', 'HTTPS_PROXY', 'NO_PROXY', 'NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE', 'SSL_CERT_DIR'];
-const INSTALL_MS = 5 * 60_000;
+const PASSTHROUGH_ENV = [
+  'HTTP_PROXY',
+  'HTTPS_PROXY',
+  'NO_PROXY',
+  'NODE_EXTRA_CA_CERTS',
+  'SSL_CERT_FILE',
+  'SSL_CERT_DIR',
+];
+const INSTALL_TIMEOUT_MS = 5 * 60_000;
 
 /** Size limit for installed packages, which are kept in memory while tests run. */
 export const MAX_PACKAGE_BYTES = 2 ** 30;
@@ -32,32 +39,41 @@ export interface InstallCall {
   readonly signal: AbortSignal;
 }
 
-export interface InstallEnd {
+export interface InstallerResult {
   readonly ok: boolean;
   /** Output of the program; after a failure, preferably its error output. */
   readonly output: string;
 }
 
 /** Runs a package manager in a minimal environment. It must run no code of a package: it has the proxy's password. */
-export async function runInstaller(program: string, args: readonly string[], call: InstallCall): Promise<InstallEnd> {
+export async function runInstaller(
+  program: string,
+  args: readonly string[],
+  call: InstallCall,
+): Promise<InstallerResult> {
   const { cwd, home, path, signal } = call;
-  const own = [...PASSED, ...call.passed].flatMap((name) => {
+  const inherited = [...PASSTHROUGH_ENV, ...call.passed].flatMap((name) => {
     const value = process.env[name] ?? process.env[name.toLowerCase()];
     return value === undefined ? [] : [[name, value]];
   });
-  const settings = processNetwork();
+  const settings = getProcessNetwork();
   const network = {
-    ...proxyVariables(settings.proxies, [...settings.noProxy, ...LOOPBACK]),
-    ...(await caVariablesIn(home)),
+    ...buildProxyVariables(settings.proxies, [...settings.noProxy, ...LOOPBACK]),
+    ...(await writeCaBundle(home)),
     NODE_USE_SYSTEM_CA: '1',
   };
-  const env = { ...Object.fromEntries(own), ...network, HOME: home, PATH: path, LANG: 'C.UTF-8', ...call.env };
+  const env = { ...Object.fromEntries(inherited), ...network, HOME: home, PATH: path, LANG: 'C.UTF-8', ...call.env };
   return new Promise((done) => {
-    execFile(program, args, { cwd, env, signal, timeout: INSTALL_MS, maxBuffer: 2 ** 24 }, (error, stdout, stderr) => {
-      const output =
-        (error === null ? [stdout, stderr] : [stderr, stdout]).map((text) => text.trim()).find(Boolean) ?? '';
-      done({ ok: error === null, output: hideProxySecrets(output || (error?.message ?? ''), settings) });
-    });
+    execFile(
+      program,
+      args,
+      { cwd, env, signal, timeout: INSTALL_TIMEOUT_MS, maxBuffer: 2 ** 24 },
+      (error, stdout, stderr) => {
+        const output =
+          (error === null ? [stdout, stderr] : [stderr, stdout]).map((text) => text.trim()).find(Boolean) ?? '';
+        done({ ok: error === null, output: hideProxySecrets(output || (error?.message ?? ''), settings) });
+      },
+    );
   });
 }
 

@@ -1,8 +1,8 @@
 import type { BaseFile } from '../../roles/ports/workspace.ts';
-import { goModules } from './go-modules.ts';
-import type { Installed, InstallSite } from './install-site.ts';
-import { npmPackages } from './npm-packages.ts';
-import { pythonPackages } from './python-packages.ts';
+import { installGoModules } from './go-modules.ts';
+import type { InstallContext, InstallResult } from './install-site.ts';
+import { installNpmPackages } from './npm-packages.ts';
+import { installPythonPackages } from './python-packages.ts';
 
 /** Languages whose packages are installed. */
 export type PackageKinds = 'all' | 'npm' | 'none';
@@ -12,14 +12,14 @@ export type PackageKinds = 'all' | 'npm' | 'none';
  * only registries are contacted: an address or a name that an agent chose could leak data. No code of the repository or
  * of a package runs.
  */
-export async function packagesFor(
+export async function installPackages(
   base: readonly BaseFile[],
   kinds: PackageKinds,
-  site: InstallSite,
-): Promise<Installed> {
+  context: InstallContext,
+): Promise<InstallResult> {
   if (kinds === 'none') return {};
-  const results = [await npmPackages(base, site)];
-  if (kinds === 'all') results.push(await pythonPackages(base, site), await goModules(base, site));
+  const results = [await installNpmPackages(base, context)];
+  if (kinds === 'all') results.push(await installPythonPackages(base, context), await installGoModules(base, context));
   const problem = results.flatMap((each) => each.problem ?? []).join('\n');
   return {
     inTree: results.flatMap(({ inTree = [] }) => inTree),

@@ -1,44 +1,44 @@
 import { parse } from 'yaml';
 import type { ManifestText } from './install.ts';
-import { fieldsIn } from './registry-only.ts';
+import { parseFields } from './registry-only.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const KINDS = ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'];
+const DEPENDENCY_KINDS = ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'];
 
 /**
  * Converts the manifests of a pnpm or yarn workspace for npm: package.json names the members, any version of a member
  * is accepted, and `catalog:` becomes a version. https://pnpm.io/workspaces, https://pnpm.io/catalogs
  * @param yaml text of pnpm-workspace.yaml
  */
-export function asNpm(manifests: readonly ManifestText[], yaml?: string): readonly ManifestText[] {
-  const workspace = yaml === undefined ? {} : fieldsOf(parsed(yaml));
-  const fields = manifests.map(({ path, text }) => ({ path, text, own: fieldsIn(text) }));
+export function convertToNpm(manifests: readonly ManifestText[], yaml?: string): readonly ManifestText[] {
+  const workspace = yaml === undefined ? {} : asFields(tryParseYaml(yaml));
+  const fields = manifests.map(({ path, text }) => ({ path, text, own: parseFields(text) }));
   return fields.map(({ path, text, own }) => {
-    const kinds = KINDS.filter((kind) => own[kind] !== undefined);
-    const isForeign = kinds.some((kind) => /"(?:workspace|catalog):/.test(JSON.stringify(own[kind])));
+    const kinds = DEPENDENCY_KINDS.filter((kind) => own[kind] !== undefined);
+    const usesPnpmProtocols = kinds.some((kind) => /"(?:workspace|catalog):/.test(JSON.stringify(own[kind])));
     const isRoot = path === 'package.json' && own.workspaces === undefined && workspace.packages !== undefined;
-    if (!isForeign && !isRoot) return { path, text };
-    const dependencies = kinds.map((kind) => [kind, versionsOf(fieldsOf(own[kind]), workspace)]);
-    const more = isRoot ? { workspaces: workspace.packages } : {};
-    return { path, text: JSON.stringify({ ...own, ...Object.fromEntries(dependencies), ...more }) };
+    if (!usesPnpmProtocols && !isRoot) return { path, text };
+    const dependencies = kinds.map((kind) => [kind, resolveVersions(asFields(own[kind]), workspace)]);
+    const workspaceFields = isRoot ? { workspaces: workspace.packages } : {};
+    return { path, text: JSON.stringify({ ...own, ...Object.fromEntries(dependencies), ...workspaceFields }) };
   });
 }
 
-function versionsOf(dependencies: Fields, workspace: Fields): Fields {
+function resolveVersions(dependencies: Fields, workspace: Fields): Fields {
   return Object.fromEntries(
     Object.entries(dependencies).map(([name, spec]) => {
       const [protocol, rest = ''] = String(spec).split(/:(.*)/s);
       if (protocol === 'workspace') return [name, '*'];
       if (protocol !== 'catalog') return [name, spec];
-      const catalogs = fieldsOf(workspace.catalogs);
+      const catalogs = asFields(workspace.catalogs);
       const catalog = rest === '' || rest === 'default' ? (workspace.catalog ?? catalogs.default) : catalogs[rest];
-      return [name, fieldsOf(catalog)[name] ?? spec];
+      return [name, asFields(catalog)[name] ?? spec];
     }),
   );
 }
 
-function parsed(yaml: string): unknown {
+function tryParseYaml(yaml: string): unknown {
   try {
     return parse(yaml);
   } catch {
@@ -46,6 +46,6 @@ function parsed(yaml: string): unknown {
   }
 }
 
-function fieldsOf(value: unknown): Fields {
+function asFields(value: unknown): Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value } : {};
 }

@@ -7,27 +7,28 @@ const BRANCH = /^[A-Za-z0-9_][A-Za-z0-9._+@-]*(\/[A-Za-z0-9_][A-Za-z0-9._+@-]*)*
 const SHA = /^[0-9a-f]{40}([0-9a-f]{24})?$/;
 
 /** @throws MeshError `git-failed` */
-export function checkedRepository(name: string): string {
+export function validateRepository(name: string): string {
   if (REPOSITORY.test(name) && !name.includes('..')) return name;
-  throw new MeshError('git-failed', { what: 'clone', problem: `${quoted(name)} is not a repository like owner/name` });
+  throw new MeshError('git-failed', { what: 'clone', problem: `${quote(name)} is not a repository like owner/name` });
 }
 
 /**
  * Returns the full ref name of a branch.
  * @throws MeshError `git-failed`
  */
-export function branchRef(branch: string): string {
-  const isOdd = branch.includes('..') || branch.includes('@{') || /\.(lock)?(\/|$)/.test(branch) || branch.length > 200;
-  if (BRANCH.test(branch) && !isOdd) return `refs/heads/${branch}`;
-  throw new MeshError('git-failed', { what: 'branch', problem: `${quoted(branch)} is not the name of a branch` });
+export function toBranchRef(branch: string): string {
+  const isUnsafe =
+    branch.includes('..') || branch.includes('@{') || /\.(lock)?(\/|$)/.test(branch) || branch.length > 200;
+  if (BRANCH.test(branch) && !isUnsafe) return `refs/heads/${branch}`;
+  throw new MeshError('git-failed', { what: 'branch', problem: `${quote(branch)} is not the name of a branch` });
 }
 
 /** @throws MeshError `git-failed` */
-export function checkedSha(sha: string, what = 'push'): string {
+export function validateSha(sha: string, what = 'push'): string {
   if (SHA.test(sha)) return sha;
-  throw new MeshError('git-failed', { what, problem: `${quoted(sha)} is not a commit` });
+  throw new MeshError('git-failed', { what, problem: `${quote(sha)} is not a commit` });
 }
 
-function quoted(text: string): string {
+function quote(text: string): string {
   return JSON.stringify(text.slice(0, 80));
 }

@@ -9,19 +9,19 @@ export interface PackageFile {
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Fields of a manifest that npm needs for an installation. All others are removed. */
-const KEPT = ['name', 'version', 'bin', 'peerDependenciesMeta'];
-const DEPENDENCIES = ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'];
+const INSTALL_FIELDS = ['name', 'version', 'bin', 'peerDependenciesMeta'];
+const DEPENDENCY_KINDS = ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'];
 const NAME = String.raw`(?:@[\w.-]+\/)?(?!\.)[\w.-]+`;
-const WHOLE_NAME = new RegExp(`^${NAME}$`);
+const PACKAGE_NAME = new RegExp(`^${NAME}$`);
 /**
  * A version, a range or a tag, possibly of a package with another name:
  * https://docs.npmjs.com/cli/configuring-npm/package-json#dependencies
  */
 const SPEC = new RegExp(String.raw`^(?:npm:${NAME}(?:@|$))?(?!\.)[\w.*^~<>=|+\s-]*$`);
 const ARCHIVE = /\.(?:tgz|tar|tar\.gz)$/i;
-const FOLDER = /^(?:file:(?!\/)|(?=\.{1,2}\/))([\w@./-]+)$/;
+const FOLDER_SPEC = /^(?:file:(?!\/)|(?=\.{1,2}\/))([\w@./-]+)$/;
 /** Excludes braces and other patterns that can spell `..` in many ways. */
-const FOLDERS = /^!?[\w@./*-]+$/;
+const WORKSPACE_GLOB = /^!?[\w@./*-]+$/;
 /** Lock files name this registry even if another one is configured: npm then replaces the address. */
 const PUBLIC_REGISTRY = 'https://registry.npmjs.org';
 
@@ -29,7 +29,7 @@ const PUBLIC_REGISTRY = 'https://registry.npmjs.org';
  * Removes the dependencies that npm would not fetch from the registry or from a folder of the repository. An address
  * can carry anything its writer knows to the server that it names.
  */
-export function registryOnly(files: readonly PackageFile[], registry = PUBLIC_REGISTRY) {
+export function restrictToRegistry(files: readonly PackageFile[], registry = PUBLIC_REGISTRY) {
   const leftOut = new Set<string>();
   // Compared as text that ends with a slash, so that no two URL parsers can disagree about the host.
   const registries = [PUBLIC_REGISTRY, registry].flatMap((url) => {
@@ -38,22 +38,22 @@ export function registryOnly(files: readonly PackageFile[], registry = PUBLIC_RE
   });
   const filter = new RegistryFilter(registries, (name) => leftOut.add(name));
   const kept = files.map(({ path, text }) => {
-    const fields = fieldsIn(text);
+    const fields = parseFields(text);
     const isManifest = posix.basename(path) === 'package.json';
     return {
       path,
-      text: JSON.stringify(isManifest ? filter.manifest(fields, posix.dirname(path)) : filter.lock(fields)),
+      text: JSON.stringify(isManifest ? filter.filterManifest(fields, posix.dirname(path)) : filter.filterLock(fields)),
     };
   });
   return { files: kept, leftOut: [...leftOut].sort() };
 }
 
 /** Returns no fields for invalid JSON: the repository's tests will report that. */
-export function fieldsIn(json: string): Fields {
+export function parseFields(json: string): Fields {
   try {
     // Code that copies fields one by one would turn this one into the prototype, and read addresses from it.
     const reviver = (name: string, value: unknown) => (name === '__proto__' ? undefined : value);
-    return fieldsOf(JSON.parse(json.replace(/^\uFEFF/, ''), reviver));
+    return asFields(JSON.parse(json.replace(/^\uFEFF/, ''), reviver));
   } catch {
     return {};
   }
@@ -61,80 +61,80 @@ export function fieldsIn(json: string): Fields {
 
 class RegistryFilter {
   readonly #registries: readonly string[];
-  readonly #leaveOut: (name: string) => void;
+  readonly #onRemoved: (name: string) => void;
 
-  constructor(registries: readonly string[], leaveOut: (name: string) => void) {
+  constructor(registries: readonly string[], onRemoved: (name: string) => void) {
     this.#registries = registries;
-    this.#leaveOut = leaveOut;
+    this.#onRemoved = onRemoved;
   }
 
-  manifest(fields: Fields, folder: string): Fields {
-    const kept = Object.entries(fields).filter(([name]) => KEPT.includes(name));
-    return { ...Object.fromEntries(kept), ...this.#requirements(fields, folder) };
+  filterManifest(fields: Fields, folder: string): Fields {
+    const kept = Object.entries(fields).filter(([name]) => INSTALL_FIELDS.includes(name));
+    return { ...Object.fromEntries(kept), ...this.#filterRequirements(fields, folder) };
   }
 
-  lock(fields: Fields): Fields {
+  filterLock(fields: Fields): Fields {
     const { packages, dependencies, ...rest } = fields;
     return {
       ...rest,
-      ...(packages !== undefined && { packages: this.#packages(fieldsOf(packages)) }),
-      ...(dependencies !== undefined && { dependencies: this.#oldPackages(fieldsOf(dependencies)) }),
+      ...(packages !== undefined && { packages: this.#filterPackages(asFields(packages)) }),
+      ...(dependencies !== undefined && { dependencies: this.#filterV1Packages(asFields(dependencies)) }),
     };
   }
 
   /** Filters packages by folder. Packages below a removed one are removed too. */
-  #packages(packages: Fields): Fields {
+  #filterPackages(packages: Fields): Fields {
     const removed = Object.keys(packages).filter(
-      (path) => !isWithin(path) || !this.#isAllowed(fieldsOf(packages[path])),
+      (path) => !isWithin(path) || !this.#isAllowed(asFields(packages[path])),
     );
-    for (const path of removed) this.#leaveOut(path.replace(/^.*node_modules\//, ''));
+    for (const path of removed) this.#onRemoved(path.replace(/^.*node_modules\//, ''));
     const kept = Object.keys(packages).filter((path) => !removed.some((each) => `${path}/`.startsWith(`${each}/`)));
     const filterPackage = (path: string) => {
-      const fields = fieldsOf(packages[path]);
-      return { ...fields, ...this.#requirements(fields, path) };
+      const fields = asFields(packages[path]);
+      return { ...fields, ...this.#filterRequirements(fields, path) };
     };
     return Object.fromEntries(kept.map((path) => [path, filterPackage(path)]));
   }
 
   /** Filters the packages of a version 1 lock file, which nests them. */
-  #oldPackages(packages: Fields): Fields {
-    return this.#filtered(packages, (each, name) => {
-      const { dependencies, ...fields } = fieldsOf(each);
-      if (!WHOLE_NAME.test(name) || !this.#isAllowed(fields)) return undefined;
+  #filterV1Packages(packages: Fields): Fields {
+    return this.#filterFields(packages, (each, name) => {
+      const { dependencies, ...fields } = asFields(each);
+      if (!PACKAGE_NAME.test(name) || !this.#isAllowed(fields)) return undefined;
       return dependencies === undefined
         ? fields
-        : { ...fields, dependencies: this.#oldPackages(fieldsOf(dependencies)) };
+        : { ...fields, dependencies: this.#filterV1Packages(asFields(dependencies)) };
     });
   }
 
   /** Checks `name`, `version` and `resolved`, because npm can build an address from any of them. */
   #isAllowed({ name = 'x', version = '', resolved, link }: Fields): boolean {
-    if (!WHOLE_NAME.test(String(name)) || !isSpec(version)) return false;
+    if (!PACKAGE_NAME.test(String(name)) || !isSpec(version)) return false;
     if (link) return isFolder(`file:${resolved}`, '.');
     return resolved === undefined || this.#registries.some((each) => String(resolved).startsWith(each));
   }
 
-  #requirements(fields: Fields, folder: string): Fields {
-    const isWanted = (spec: unknown) => (isSpec(spec) || isFolder(spec, folder) ? spec : undefined);
-    const kinds = DEPENDENCIES.filter((kind) => fields[kind] !== undefined);
+  #filterRequirements(fields: Fields, folder: string): Fields {
+    const keepIfAllowed = (spec: unknown) => (isSpec(spec) || isFolder(spec, folder) ? spec : undefined);
+    const kinds = DEPENDENCY_KINDS.filter((kind) => fields[kind] !== undefined);
     return {
-      ...Object.fromEntries(kinds.map((kind) => [kind, this.#filtered(fieldsOf(fields[kind]), isWanted)])),
-      ...(fields.overrides !== undefined && { overrides: this.#overrides(fieldsOf(fields.overrides)) }),
-      ...(fields.workspaces !== undefined && { workspaces: foldersIn(fields.workspaces) }),
+      ...Object.fromEntries(kinds.map((kind) => [kind, this.#filterFields(asFields(fields[kind]), keepIfAllowed)])),
+      ...(fields.overrides !== undefined && { overrides: this.#filterOverrides(asFields(fields.overrides)) }),
+      ...(fields.workspaces !== undefined && { workspaces: filterWorkspaces(fields.workspaces) }),
     };
   }
 
-  #overrides(overrides: Fields): Fields {
-    return this.#filtered(overrides, (each) => {
-      if (typeof each === 'object') return this.#overrides(fieldsOf(each));
+  #filterOverrides(overrides: Fields): Fields {
+    return this.#filterFields(overrides, (each) => {
+      if (typeof each === 'object') return this.#filterOverrides(asFields(each));
       // `$name` is the version that the manifest itself requires of that package.
       return isSpec(String(each).replace(/^\$(?:@[\w.-]+\/)?/, '')) ? each : undefined;
     });
   }
 
-  #filtered(fields: Fields, keep: (value: unknown, name: string) => unknown): Fields {
+  #filterFields(fields: Fields, keep: (value: unknown, name: string) => unknown): Fields {
     const kept = Object.entries(fields).map(([name, value]) => [name, keep(value, name)] as const);
-    for (const [name, value] of kept) if (value === undefined) this.#leaveOut(name);
+    for (const [name, value] of kept) if (value === undefined) this.#onRemoved(name);
     return Object.fromEntries(kept.filter(([, value]) => value !== undefined));
   }
 }
@@ -144,7 +144,7 @@ function isSpec(spec: unknown): boolean {
 }
 
 function isFolder(spec: unknown, from: string): boolean {
-  const path = FOLDER.exec(String(spec))?.[1];
+  const path = FOLDER_SPEC.exec(String(spec))?.[1];
   return path !== undefined && !ARCHIVE.test(path) && isWithin(posix.join(from, path));
 }
 
@@ -153,12 +153,13 @@ function isWithin(path: string): boolean {
   return !path.startsWith('/') && !path.split('/').includes('..');
 }
 
-function foldersIn(workspaces: unknown): readonly string[] {
-  const listed = Array.isArray(workspaces) ? workspaces : fieldsOf(workspaces).packages;
-  const isKept = (each: unknown) => typeof each === 'string' && FOLDERS.test(each) && isWithin(each.replace('!', ''));
-  return Array.isArray(listed) ? listed.filter(isKept) : [];
+function filterWorkspaces(workspaces: unknown): readonly string[] {
+  const listed = Array.isArray(workspaces) ? workspaces : asFields(workspaces).packages;
+  const isSafeGlob = (each: unknown) =>
+    typeof each === 'string' && WORKSPACE_GLOB.test(each) && isWithin(each.replace('!', ''));
+  return Array.isArray(listed) ? listed.filter(isSafeGlob) : [];
 }
 
-function fieldsOf(value: unknown): Fields {
+function asFields(value: unknown): Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value } : {};
 }

@@ -10,7 +10,7 @@ export interface Requirements {
 }
 
 /** Usual names of groups and extras that tests need. */
-const FOR_TESTS = /^(?:tests?|testing|dev|develop|development|all)$/i;
+const TEST_GROUP = /^(?:tests?|testing|dev|develop|development|all)$/i;
 const NAME = String.raw`[A-Za-z0-9](?:[\w.-]*[A-Za-z0-9])?`;
 const VERSION = String.raw`(?:===?|[<>~!]=|[<>])\s*[\w.*+!-]+`;
 /**
@@ -20,32 +20,32 @@ const VERSION = String.raw`(?:===?|[<>~!]=|[<>])\s*[\w.*+!-]+`;
 const REQUIREMENT = new RegExp(
   String.raw`^${NAME}\s*(?:\[[\w\s,.-]*\])?\s*\(?(?:${VERSION}(?:\s*,\s*${VERSION})*)?\)?\s*(?:;[\w\s.'"<>=!~()]*)?$`,
 );
-const LINE_CHARS = 500;
+const MAX_LINE_CHARS = 500;
 
 /** Returns what the manifests of a repository require, including packages for tests. */
-export function requirementsIn(manifests: readonly ManifestText[]): Requirements {
+export function collectRequirements(manifests: readonly ManifestText[]): Requirements {
   const lines = manifests.flatMap(({ path, text }) => {
     const name = posix.basename(path);
-    if (name === 'pyproject.toml') return ofProject(text);
-    return name === 'tox.ini' ? ofTox(text) : ofFile(text);
+    if (name === 'pyproject.toml') return parsePyproject(text);
+    return name === 'tox.ini' ? parseToxDeps(text) : parseRequirementsFile(text);
   });
   const clean = [
-    ...new Set(lines.map((line) => line.trim()).filter((line) => line !== '' && line.length < LINE_CHARS)),
+    ...new Set(lines.map((line) => line.trim()).filter((line) => line !== '' && line.length < MAX_LINE_CHARS)),
   ];
   const isWanted = (line: string) => REQUIREMENT.test(line);
-  const names = clean.filter((line) => !isWanted(line)).flatMap((line) => nameOf(line) ?? []);
+  const names = clean.filter((line) => !isWanted(line)).flatMap((line) => parsePackageName(line) ?? []);
   return { wanted: clean.filter(isWanted), elsewhere: [...new Set(names)] };
 }
 
 /** Returns the name of the required package, normalised as pip does. */
-export function nameOf(requirement: string): string | undefined {
+export function parsePackageName(requirement: string): string | undefined {
   const egg = /[#&]egg=([\w.-]+)/.exec(requirement)?.[1];
   const name = egg ?? new RegExp(`^${NAME}(?=\\s*(?:[[(<>=!~;@]|$)|\\s+-)`).exec(requirement)?.[0];
   return name?.toLowerCase().replaceAll(/[-_.]+/g, '-');
 }
 
 /** Drops options: other files are read anyway, and the repository must not choose the index. */
-function ofFile(text: string): string[] {
+function parseRequirementsFile(text: string): string[] {
   const joined = text.replaceAll(/\\\r?\n/g, ' ').split(/\r?\n/);
   return joined
     .map((line) => line.replace(/(?:^|\s)#.*$/, '').replaceAll(/\s--hash=\S+/g, ''))
@@ -53,28 +53,34 @@ function ofFile(text: string): string[] {
     .filter((line) => !/^\s*(?:-|\.|\/)/.test(line));
 }
 
-function ofTox(text: string): string[] {
+function parseToxDeps(text: string): string[] {
   const deps = /^deps\s*=[^\S\n]*(.*(?:\n[^\S\n]+.*)*)/m.exec(text)?.[1] ?? '';
-  return ofFile(deps).filter((line) => !/[{}]/.test(line));
+  return parseRequirementsFile(deps).filter((line) => !/[{}]/.test(line));
 }
 
-function ofProject(text: string): string[] {
-  const file = tomlOf(text);
-  const project = fieldsOf(file.project);
-  const groups = { ...fieldsOf(project['optional-dependencies']), ...fieldsOf(file['dependency-groups']) };
-  const forTests = Object.entries(groups).flatMap(([name, wanted]) => (FOR_TESTS.test(name) ? stringsOf(wanted) : []));
-  return [...stringsOf(project.dependencies), ...forTests, ...ofPoetry(fieldsOf(fieldsOf(file.tool).poetry))];
+function parsePyproject(text: string): string[] {
+  const file = tryParseToml(text);
+  const project = asFields(file.project);
+  const groups = { ...asFields(project['optional-dependencies']), ...asFields(file['dependency-groups']) };
+  const testRequirements = Object.entries(groups).flatMap(([name, wanted]) =>
+    TEST_GROUP.test(name) ? asStrings(wanted) : [],
+  );
+  return [
+    ...asStrings(project.dependencies),
+    ...testRequirements,
+    ...parsePoetryDeps(asFields(asFields(file.tool).poetry)),
+  ];
 }
 
 /**
  * Returns names without versions: Poetry has its own version syntax (`^1.2`), and for tests the names are close enough.
  */
-function ofPoetry(poetry: Fields): string[] {
-  const groups = Object.entries(fieldsOf(poetry.group)).filter(([name]) => FOR_TESTS.test(name));
-  const tables = [poetry, ...groups.map(([, group]) => fieldsOf(group))].map(({ dependencies }) => dependencies);
-  const names = [...tables, poetry['dev-dependencies']].flatMap((table) => Object.entries(fieldsOf(table)));
+function parsePoetryDeps(poetry: Fields): string[] {
+  const groups = Object.entries(asFields(poetry.group)).filter(([name]) => TEST_GROUP.test(name));
+  const tables = [poetry, ...groups.map(([, group]) => asFields(group))].map(({ dependencies }) => dependencies);
+  const names = [...tables, poetry['dev-dependencies']].flatMap((table) => Object.entries(asFields(table)));
   return names.flatMap(([name, wanted]) => {
-    const { git, path, url } = fieldsOf(wanted);
+    const { git, path, url } = asFields(wanted);
     const address = [git, path, url].find((each) => typeof each === 'string');
     if (name === 'python') return [];
     return [address === undefined ? name : `${name} @ ${String(address)}`];
@@ -83,7 +89,7 @@ function ofPoetry(poetry: Fields): string[] {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-function tomlOf(text: string): Fields {
+function tryParseToml(text: string): Fields {
   try {
     return parse(text);
   } catch {
@@ -92,10 +98,10 @@ function tomlOf(text: string): Fields {
   }
 }
 
-function fieldsOf(value: unknown): Fields {
+function asFields(value: unknown): Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value } : {};
 }
 
-function stringsOf(value: unknown): string[] {
+function asStrings(value: unknown): string[] {
   return Array.isArray(value) ? value.filter((each): each is string => typeof each === 'string') : [];
 }

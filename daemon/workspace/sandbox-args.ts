@@ -1,12 +1,12 @@
 import type { SandboxCommand } from '../../roles/ports/workspace.ts';
 import {
   type BubblewrapLimits,
-  bubblewrapArgs,
-  commandArgs,
+  buildBubblewrapArgs,
+  buildCommandArgs,
   INPUT_FD,
-  memoryFolder,
   SANDBOX_HOME,
-  type SandboxPlaces,
+  type SandboxPaths,
+  tmpfsArgs,
 } from '../sandbox/bubblewrap-args.ts';
 
 /** Limits for a command of a repository. */
@@ -26,62 +26,70 @@ export const DEFAULT_SANDBOX_LIMITS: SandboxLimits = {
   timeMs: 10 * 60_000,
 };
 
-export const WORK = '/work';
+export const WORK_DIR = '/work';
 /** Packages for the tests that do not belong among the repository's files. */
-export const PACKAGES = '/opt/packages';
+export const PACKAGES_DIR = '/opt/packages';
 /** Created just before the command starts: newer files are the command's own. */
-const BEGUN = '/tmp/.begun';
-/** Times of files advance in steps of milliseconds, and a report of the same step would not be newer. */
-const NEXT_TICK = `until : > /tmp/.tick && [ -n "$(find /tmp/.tick -newer ${BEGUN})" ]; do :; done`;
+const START_MARKER = '/tmp/.begun';
+/** File timestamps advance in steps of milliseconds, and a report written in the same step would not be newer. */
+const WAIT_FOR_NEXT_TICK = `until : > /tmp/.tick && [ -n "$(find /tmp/.tick -newer ${START_MARKER})" ]; do :; done`;
 /**
  * Unpacks the files of the repository from a tar archive, because the user inside cannot enter the folders that hold
  * them.
  */
-const UNPACK = `tar -x -f - -C / <&${INPUT_FD} && : > ${BEGUN} && ${NEXT_TICK}`;
-export const REPORT_BYTES = 8 * 2 ** 20;
-const REPORTS = `find ${WORK} /tmp -type f -name 'TEST-*.xml' -cnewer ${BEGUN} -exec cat {} + | head -c ${REPORT_BYTES}`;
+const UNPACK = `tar -x -f - -C / <&${INPUT_FD} && : > ${START_MARKER} && ${WAIT_FOR_NEXT_TICK}`;
+export const MAX_REPORT_BYTES = 8 * 2 ** 20;
+const COLLECT_REPORTS = `find ${WORK_DIR} /tmp -type f -name 'TEST-*.xml' -cnewer ${START_MARKER} -exec cat {} + | head -c ${MAX_REPORT_BYTES}`;
 const HOME_BYTES = 64 * 2 ** 20;
 
 export interface SandboxPlan {
   /** Size of the files that are copied to the repository's folder. */
   readonly treeBytes: number;
-  /** Size of the packages that are copied to `PACKAGES`. */
+  /** Size of the packages that are copied to `PACKAGES_DIR`. */
   readonly packageBytes?: number;
   readonly env?: Readonly<Record<string, string>>;
   readonly limits: SandboxLimits;
-  readonly places: SandboxPlaces;
+  readonly places: SandboxPaths;
 }
 
 /** The build cache is in /tmp, which has more room than the home folder. */
 const ENV = { GOCACHE: '/tmp/go-cache', GOTOOLCHAIN: 'local', GOPROXY: 'off' };
 
 /** Returns the arguments of bubblewrap: an empty home, a folder for the copy of the repository, and no network. */
-export function sandboxArgs({ treeBytes, packageBytes, env = {}, limits, places }: SandboxPlan): string[] {
+export function buildSandboxArgs({ treeBytes, packageBytes, env = {}, limits, places }: SandboxPlan): string[] {
   const { diskBytes } = limits;
   const mounts = [
-    ...memoryFolder('/tmp', diskBytes),
-    ...memoryFolder(SANDBOX_HOME, HOME_BYTES),
-    ...memoryFolder(WORK, treeBytes + diskBytes),
-    ...(packageBytes === undefined ? [] : memoryFolder(PACKAGES, packageBytes + diskBytes)),
+    ...tmpfsArgs('/tmp', diskBytes),
+    ...tmpfsArgs(SANDBOX_HOME, HOME_BYTES),
+    ...tmpfsArgs(WORK_DIR, treeBytes + diskBytes),
+    ...(packageBytes === undefined ? [] : tmpfsArgs(PACKAGES_DIR, packageBytes + diskBytes)),
   ];
-  return bubblewrapArgs({
+  return buildBubblewrapArgs({
     places,
     hostname: 'sandbox',
     network: 'none',
     mounts,
-    workDir: WORK,
+    workDir: WORK_DIR,
     env: { ...ENV, ...env },
   });
 }
 
-export function sandboxCommand(
+export function buildSandboxCommand(
   limits: SandboxLimits,
   { argv, folder, timeoutMs }: Pick<SandboxCommand, 'argv' | 'folder'> & { readonly timeoutMs: number },
   user: number | undefined,
-  closed: readonly string[] = [],
+  rootOnlyDirs: readonly string[] = [],
 ): string[] {
   const seconds = Math.ceil(timeoutMs / 1_000) + 1;
   const bounds = [`--nproc=${limits.processes}`, `--cpu=${seconds}`];
-  const within = folder === undefined ? argv : ['sh', '-c', 'cd -- "$0" && exec "$@"', `./${folder}`, ...argv];
-  return commandArgs({ limits, bounds, user, closed, first: UNPACK, last: REPORTS, argv: within });
+  const argvInFolder = folder === undefined ? argv : ['sh', '-c', 'cd -- "$0" && exec "$@"', `./${folder}`, ...argv];
+  return buildCommandArgs({
+    limits,
+    bounds,
+    user,
+    rootOnlyDirs,
+    before: UNPACK,
+    after: COLLECT_REPORTS,
+    argv: argvInFolder,
+  });
 }

@@ -6,24 +6,24 @@ import type { Readable } from 'node:stream';
 import { MeshError } from '../../protocols/errors.ts';
 import type { SandboxCommand, SandboxResult } from '../../roles/ports/workspace.ts';
 import { Bubblewrap } from '../sandbox/bubblewrap.ts';
-import { closedIn, type SandboxPlaces } from '../sandbox/bubblewrap-args.ts';
-import { folderBytes, placesOf } from '../sandbox/places.ts';
+import { listRootOnlyDirs, type SandboxPaths } from '../sandbox/bubblewrap-args.ts';
+import { estimateTmpfsBytes, resolveSandboxPaths } from '../sandbox/places.ts';
 import { Tail } from '../sandbox/tail.ts';
 import { findToolchains } from '../sandbox/toolchains.ts';
-import { segmentsOf } from './safe-path.ts';
+import { splitSafePath } from './safe-path.ts';
 import {
+  buildSandboxArgs,
+  buildSandboxCommand,
   DEFAULT_SANDBOX_LIMITS,
-  PACKAGES,
-  REPORT_BYTES,
+  MAX_REPORT_BYTES,
+  PACKAGES_DIR,
   type SandboxLimits,
-  sandboxArgs,
-  sandboxCommand,
-  WORK,
+  WORK_DIR,
 } from './sandbox-args.ts';
 
 export interface SandboxOptions {
   readonly limits?: Partial<SandboxLimits>;
-  /** The node's data, and everything else that no command of a repository may see, wherever it lies. */
+  /** The node's data and any other paths that no command of a repository may see. */
   readonly hidden: readonly string[];
   /**
    * Folders to search for bubblewrap, choom, prlimit and setpriv, separated by colons. Default: those of the system.
@@ -41,12 +41,12 @@ export interface InstalledPackages {
 }
 
 /** Above the ids that systems assign to users (65 535) and to containers (systemd: up to 1 879 048 191). */
-const FIRST_USER = 2_000_000_000;
+const FIRST_UID = 2_000_000_000;
 /** Number of user ids for each process of the daemon. */
-const USERS = 64;
-const KEPT_BYTES = 65_536;
-/** Time limit for the trial of the sandbox; long enough for a loaded machine. */
-const TRIAL_MS = 30_000;
+const UIDS_PER_PROCESS = 64;
+const DEFAULT_OUTPUT_TAIL_BYTES = 65_536;
+/** Timeout of the sandbox self-test; long enough for a loaded machine. */
+const SELF_TEST_TIMEOUT_MS = 30_000;
 
 /**
  * Runs commands of repositories in bubblewrap. https://github.com/containers/bubblewrap
@@ -57,7 +57,7 @@ export class Sandbox {
   readonly #hidden: readonly string[];
   readonly #programs: string | undefined;
   #runs = 0;
-  #places: Promise<SandboxPlaces> | undefined;
+  #paths: Promise<SandboxPaths> | undefined;
 
   constructor({ limits, hidden, programs }: SandboxOptions) {
     this.#limits = { ...DEFAULT_SANDBOX_LIMITS, ...limits };
@@ -72,9 +72,13 @@ export class Sandbox {
   async check(): Promise<void> {
     const tree = await mkdtemp(join(tmpdir(), 'mindmesh-trial-'));
     try {
-      const trial = await this.run(tree, { argv: ['true'], timeoutMs: TRIAL_MS }, AbortSignal.timeout(TRIAL_MS));
+      const trial = await this.run(
+        tree,
+        { argv: ['true'], timeoutMs: SELF_TEST_TIMEOUT_MS },
+        AbortSignal.timeout(SELF_TEST_TIMEOUT_MS),
+      );
       if (trial.exitCode === 0) return;
-      throw new MeshError('sandbox-missing', { problem: trial.output.trim() || 'a trial does not end' });
+      throw new MeshError('sandbox-missing', { problem: trial.output.trim() || 'the self-test timed out' });
     } finally {
       await rm(tree, { recursive: true, force: true });
     }
@@ -90,23 +94,23 @@ export class Sandbox {
     signal: AbortSignal,
     { inTree = [], packages = [], env = {} }: InstalledPackages = {},
   ): Promise<SandboxResult> {
-    const folder = command.folder === undefined ? undefined : segmentsOf(command.folder).join('/');
+    const folder = command.folder === undefined ? undefined : splitSafePath(command.folder).join('/');
     const limits = this.#limits;
     const timeoutMs = Math.min(command.timeoutMs ?? limits.timeMs, limits.timeMs);
-    const places = await this.#placesOnce();
-    const treeBytes = await bytesOf([...inTree, tree]);
-    const packageBytes = packages.length === 0 ? undefined : await bytesOf(packages);
-    const layers = [...inTree, tree].map((from) => ({ from, to: WORK }));
-    const more = packages.map((from) => ({ from, to: `${PACKAGES}/${basename(from)}` }));
-    const [tail, reports] = [new Tail(command.keepBytes ?? KEPT_BYTES), new Tail(REPORT_BYTES)];
+    const places = await this.#getPaths();
+    const treeBytes = await sumFolderBytes([...inTree, tree]);
+    const packageBytes = packages.length === 0 ? undefined : await sumFolderBytes(packages);
+    const layers = [...inTree, tree].map((from) => ({ from, to: WORK_DIR }));
+    const packageLayers = packages.map((from) => ({ from, to: `${PACKAGES_DIR}/${basename(from)}` }));
+    const [tail, reports] = [new Tail(command.keepBytes ?? DEFAULT_OUTPUT_TAIL_BYTES), new Tail(MAX_REPORT_BYTES)];
     const bubblewrap = new Bubblewrap(
       {
-        args: sandboxArgs({ treeBytes, ...(packageBytes && { packageBytes }), env, limits, places }),
-        command: sandboxCommand(
+        args: buildSandboxArgs({ treeBytes, ...(packageBytes && { packageBytes }), env, limits, places }),
+        command: buildSandboxCommand(
           limits,
           { argv: command.argv, ...(folder && { folder }), timeoutMs },
           this.#nextUser(),
-          closedIn(places.toolchains),
+          listRootOnlyDirs(places.toolchains),
         ),
         limits,
         programs: this.#programs,
@@ -114,7 +118,7 @@ export class Sandbox {
       {
         onOutput: (chunk) => tail.add(chunk),
         onReport: (chunk) => reports.add(chunk),
-        input: () => tarOf([...layers, ...more]),
+        input: () => createTarStream([...layers, ...packageLayers]),
       },
     );
     let timedOut = false;
@@ -128,10 +132,10 @@ export class Sandbox {
     try {
       const { exitCode, hasRun, over } = await bubblewrap.ended;
       const output = tail.text();
-      const isCut = timedOut || signal.aborted || over !== undefined;
-      if (!hasRun && !isCut) throw new MeshError('sandbox-missing', { problem: output.trim().slice(0, 300) });
-      const said = reports.text();
-      return { exitCode, timedOut, output, ...(over && { over }), ...(said !== '' && { reports: said }) };
+      const wasKilled = timedOut || signal.aborted || over !== undefined;
+      if (!hasRun && !wasKilled) throw new MeshError('sandbox-missing', { problem: output.trim().slice(0, 300) });
+      const reportText = reports.text();
+      return { exitCode, timedOut, output, ...(over && { over }), ...(reportText !== '' && { reports: reportText }) };
     } finally {
       clearTimeout(deadline);
       signal.removeEventListener('abort', abort);
@@ -140,30 +144,30 @@ export class Sandbox {
 
   /** Returns the folders of this machine's programs that commands find in the sandbox, separated by colons. */
   async path(): Promise<string> {
-    const { toolchains = [] } = await this.#placesOnce();
+    const { toolchains = [] } = await this.#getPaths();
     return [...toolchains.map(({ bin }) => bin), '/usr/local/bin', '/usr/bin', '/bin'].join(':');
   }
 
-  #placesOnce(): Promise<SandboxPlaces> {
-    this.#places ??= Promise.all([placesOf(this.#hidden), findToolchains(this.#hidden)]).then(
+  #getPaths(): Promise<SandboxPaths> {
+    this.#paths ??= Promise.all([resolveSandboxPaths(this.#hidden), findToolchains(this.#hidden)]).then(
       ([places, toolchains]) => ({ ...places, toolchains }),
     );
-    return this.#places;
+    return this.#paths;
   }
 
   /** Returns an unused user id for each run if this process is root, so that runs cannot see or disturb one another. */
   #nextUser(): number | undefined {
     if (process.getuid?.() !== 0) return undefined;
     this.#runs += 1;
-    return FIRST_USER + process.pid * USERS + (this.#runs % USERS);
+    return FIRST_UID + process.pid * UIDS_PER_PROCESS + (this.#runs % UIDS_PER_PROCESS);
   }
 }
 
-async function bytesOf(folders: readonly string[]): Promise<number> {
-  return (await Promise.all(folders.map(folderBytes))).reduce((sum, size) => sum + size, 0);
+async function sumFolderBytes(folders: readonly string[]): Promise<number> {
+  return (await Promise.all(folders.map(estimateTmpfsBytes))).reduce((sum, size) => sum + size, 0);
 }
 
-interface Layer {
+interface TarLayer {
   readonly from: string;
   readonly to: string;
 }
@@ -172,15 +176,15 @@ interface Layer {
  * Packs folders into one tar archive; files of later folders replace those of earlier ones. Files keep their times, so
  * that builds know what is outdated, and links keep their targets.
  */
-function tarOf(layers: readonly Layer[]): Readable {
-  const renamed = layers.map(({ from, to }) => `--transform=s|^${literal(from.slice(1))}|${to.slice(1)}|S`);
+function createTarStream(layers: readonly TarLayer[]): Readable {
+  const transforms = layers.map(({ from, to }) => `--transform=s|^${escapeTarPattern(from.slice(1))}|${to.slice(1)}|S`);
   const folders = layers.map(({ from }) => from.slice(1));
-  return spawn('tar', ['-c', '-f', '-', '-C', '/', ...renamed, '--', ...folders], {
+  return spawn('tar', ['-c', '-f', '-', '-C', '/', ...transforms, '--', ...folders], {
     stdio: ['ignore', 'pipe', 'ignore'],
   }).stdout;
 }
 
 /** Escapes a path for the regular expressions of tar. */
-function literal(path: string): string {
+function escapeTarPattern(path: string): string {
   return path.replaceAll(/[\\.*[\]^$|]/g, '\\$&');
 }

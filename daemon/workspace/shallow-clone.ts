@@ -2,7 +2,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { Git, GitCredential } from './git.ts';
 import type { WorkspaceBounds } from './workspace-bounds.ts';
 
-export interface CloneOf {
+export interface CloneSource {
   readonly repository: string;
   readonly url: string;
   /** `refs/heads/…`, or `HEAD` for the default branch. */
@@ -10,24 +10,29 @@ export interface CloneOf {
   readonly credential: GitCredential | undefined;
 }
 
-const TIP = 'refs/mindmesh/base';
+const BASE_REF = 'refs/mindmesh/base';
 
 /**
  * Checks out the current files of a branch, without history, into a repository created by `git init`. After an earlier
  * checkout, only changes are fetched. Returns the commit.
  * @throws MeshError `git-failed`, `workspace-full`
  */
-export async function checkOut(of: CloneOf, git: Git, bounds: WorkspaceBounds, signal: AbortSignal): Promise<string> {
-  const { repository, url, ref, credential } = of;
-  const fetch = ['--quiet', '--depth=1', '--no-tags', '--no-recurse-submodules', url, `+${ref}:${TIP}`];
+export async function checkOut(
+  source: CloneSource,
+  git: Git,
+  bounds: WorkspaceBounds,
+  signal: AbortSignal,
+): Promise<string> {
+  const { repository, url, ref, credential } = source;
+  const fetch = ['--quiet', '--depth=1', '--no-tags', '--no-recurse-submodules', url, `+${ref}:${BASE_REF}`];
   await git.run(['fetch', ...fetch], { credential, signal });
-  const sha = (await git.run(['rev-parse', `${TIP}^{commit}`], { signal })).trim();
-  refuseTooLarge(repository, await git.run(['ls-tree', '-r', '-l', '-z', sha], { signal }), bounds);
+  const sha = (await git.run(['rev-parse', `${BASE_REF}^{commit}`], { signal })).trim();
+  assertWithinBounds(repository, await git.run(['ls-tree', '-r', '-l', '-z', sha], { signal }), bounds);
   await git.run(['read-tree', '--reset', '-u', sha], { signal });
   return sha;
 }
 
-function refuseTooLarge(repository: string, tree: string, { files, treeBytes }: WorkspaceBounds): void {
+function assertWithinBounds(repository: string, tree: string, { files, treeBytes }: WorkspaceBounds): void {
   const sizes = tree.split('\0').map((line) => Number(/ (\d+)\t/.exec(line)?.[1] ?? 0));
   const bytes = sizes.reduce((sum, size) => sum + size, 0);
   if (sizes.length - 1 <= files && bytes <= treeBytes) return;
@@ -43,7 +48,7 @@ export interface TreeFile {
 }
 
 /** Returns the files of a commit, without links and submodules. */
-export async function filesIn(sha: string, git: Git): Promise<readonly TreeFile[]> {
+export async function listCommitFiles(sha: string, git: Git): Promise<readonly TreeFile[]> {
   const lines = (await git.run(['ls-tree', '-r', '-l', '-z', sha])).split('\0');
   return lines.flatMap((line) => {
     const [, mode, hash, bytes, path] = /^100(\d+) blob ([0-9a-f]+) +(\d+)\t(.+)$/s.exec(line) ?? [];

@@ -2,7 +2,7 @@ import { constants, type Stats } from 'node:fs';
 import { lstat, mkdir, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
-import { segmentsOf } from './safe-path.ts';
+import { splitSafePath } from './safe-path.ts';
 
 export interface TreeBounds {
   /** Size limit for a file that is read or written. */
@@ -24,7 +24,7 @@ export class Tree {
   async read(path: string): Promise<string | undefined> {
     const { file, stats } = await this.#locate(path);
     if (stats === undefined || !stats.isFile()) return undefined;
-    if (stats.size > this.#bounds.fileBytes) throw this.#full(path, stats.size);
+    if (stats.size > this.#bounds.fileBytes) throw this.#tooLargeError(path, stats.size);
     const handle = await open(file, constants.O_RDONLY | constants.O_NOFOLLOW);
     try {
       const text = (await handle.readFile()).toString('utf8');
@@ -36,7 +36,7 @@ export class Tree {
 
   async write(path: string, text: string): Promise<void> {
     const bytes = Buffer.byteLength(text);
-    if (bytes > this.#bounds.fileBytes) throw this.#full(path, bytes);
+    if (bytes > this.#bounds.fileBytes) throw this.#tooLargeError(path, bytes);
     const { file, stats } = await this.#locate(path);
     if (stats !== undefined && !stats.isFile())
       throw new MeshError('path-outside', { path, problem: 'it is a folder' });
@@ -57,28 +57,29 @@ export class Tree {
   }
 
   async #locate(path: string): Promise<{ readonly file: string; readonly stats: Stats | undefined }> {
-    const segments = segmentsOf(path);
+    const segments = splitSafePath(path);
     let file = this.#dir;
     let stats: Stats | undefined;
     for (const [index, segment] of segments.entries()) {
       file = join(file, segment);
-      stats = await lstatOf(file);
+      stats = await tryLstat(file);
       if (stats === undefined) return { file: join(this.#dir, ...segments), stats: undefined };
-      if (stats.isSymbolicLink()) throw new MeshError('path-outside', { path, problem: 'a link stands in the way' });
+      if (stats.isSymbolicLink())
+        throw new MeshError('path-outside', { path, problem: 'it leads through a symbolic link' });
       const isLast = index === segments.length - 1;
       if (!isLast && !stats.isDirectory())
-        throw new MeshError('path-outside', { path, problem: 'a file stands in the way' });
+        throw new MeshError('path-outside', { path, problem: 'one of its parents is a file' });
     }
     return { file, stats };
   }
 
-  #full(path: string, bytes: number): MeshError {
+  #tooLargeError(path: string, bytes: number): MeshError {
     const problem = `${path} has ${bytes} bytes, more than ${this.#bounds.fileBytes}`;
     return new MeshError('workspace-full', { repository: this.#repository, problem });
   }
 }
 
-async function lstatOf(file: string): Promise<Stats | undefined> {
+async function tryLstat(file: string): Promise<Stats | undefined> {
   try {
     return await lstat(file);
   } catch (error) {

@@ -30,9 +30,9 @@ const AuditLineSchema = z.object({
 });
 export type AuditLine = z.infer<typeof AuditLineSchema>;
 
-/** How far a reader has come. Clients hand it back unchanged. */
+/** A reader's position in the feed. Clients return it unchanged. */
 export const AuditCursorSchema = z.object({
-  /** Of the first request. */
+  /** `since` of the first request. */
   since: z.int().nonnegative(),
   /** Origin, epoch and number of records that were read. */
   logs: z.array(z.tuple([PeerIdSchema, EpochSchema, z.int().nonnegative()])),
@@ -43,16 +43,16 @@ export type AuditCursor = z.infer<typeof AuditCursorSchema>;
 
 const AuditFeedQuerySchema = z.strictObject({
   ...AuditQuerySchema.pick({ since: true, subject: true, general: true }).shape,
-  /** From the previous answer. With it, `since` is ignored. */
+  /** From the previous response. If set, `since` is ignored. */
   cursor: AuditCursorSchema.optional(),
 });
 export type AuditFeedQuery = z.output<typeof AuditFeedQuerySchema> & { readonly since: number };
 
 const AuditFeedSchema = z.object({
   lines: z.array(AuditLineSchema),
-  /** Records of any type that the retention dropped between the cursor and these lines. */
+  /** Records of any type that retention dropped between the cursor and these lines. */
   missed: z.int(),
-  /** The answer was cut: ask again at once. */
+  /** The response was truncated: request the next page immediately. */
   more: z.boolean(),
   cursor: AuditCursorSchema,
 });
@@ -60,10 +60,10 @@ export type AuditFeed = z.infer<typeof AuditFeedSchema>;
 
 export const EffectsQuerySchema = z.object({
   ...pageFields(),
-  /** Wall-clock milliseconds. Default: everything that is still known. */
+  /** Wall-clock milliseconds. Default: everything that is still retained. */
   since: z.coerce.number().int().nonnegative().optional(),
   repository: z.string().optional(),
-  /** An event, or the beginning or end of its id. */
+  /** An event id, or a prefix or suffix of one. */
   event: z.string().optional(),
   general: z.string().optional(),
 });
@@ -79,15 +79,15 @@ const EffectLineSchema = z.object({
   general: z.string(),
   eventId: EventIdSchema,
   slot: SlotIdSchema,
-  /** Id at the service. */
+  /** Id in the external service. */
   id: z.string(),
-  /** Address for people. */
+  /** Web URL. */
   url: z.string().optional(),
 });
 export type EffectLine = z.infer<typeof EffectLineSchema>;
 
 const VerifyQuerySchema = z.object({
-  /** An event, or the beginning or end of its id. Default: all events since `since`. */
+  /** An event id, or a prefix or suffix of one. Default: all events since `since`. */
   event: z.string().optional(),
   /** Wall-clock milliseconds. Default: 24 hours ago. */
   since: z.coerce.number().int().nonnegative().optional(),
@@ -102,9 +102,9 @@ const VerifiedPartSchema = z.object({
   state: z.enum(['verified', 'failed', 'dropped']),
   /** Why the check failed. */
   reason: z.string().optional(),
-  /** The node that has to have signed it. */
+  /** The expected signer. */
   signer: z.object({ org: z.string(), peer: PeerIdSchema, name: z.string().optional() }),
-  /** Number of records, answers or requests, if they are summed up. */
+  /** Number of records, answers or requests, if they are aggregated. */
   count: z.int().optional(),
   eventId: EventIdSchema.optional(),
   slot: SlotIdSchema.optional(),
@@ -117,7 +117,7 @@ const VerifyViewSchema = z.object({
   holds: z.boolean(),
   /** Number of events that were checked. */
   events: z.int(),
-  /** Beginning of the time range, if a range was checked. */
+  /** Start of the time range, if a range was checked. */
   since: z.int().optional(),
   parts: z.array(VerifiedPartSchema),
 });
@@ -134,7 +134,7 @@ export const AUDIT_ENDPOINTS = {
     response: z.array(AuditLineSchema),
     paged: true,
   },
-  /** A POST that changes nothing: the cursor of a large org does not fit into an address. */
+  /** A read-only POST: the cursor of a large org does not fit into a URL. */
   auditFeed: {
     method: 'POST',
     path: '/v1/audit/feed',

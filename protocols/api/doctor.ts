@@ -2,10 +2,10 @@ import * as z from 'zod';
 import type { Endpoints } from './endpoint.ts';
 
 const CheckViewSchema = z.object({
-  /** What was tried. */
+  /** What was checked. */
   name: z.string(),
   state: z.enum(['ok', 'warning', 'error']),
-  /** What was found, or the problem. */
+  /** The result, or the problem. */
   about: z.string(),
   fix: z.string().optional(),
 });

@@ -3,8 +3,8 @@ import type { AccessRole } from './access.ts';
 import type { Page } from './page.ts';
 
 /**
- * One endpoint of the operator API, defined once. `daemon/http/routes/endpoints.ts` makes its route,
- * `daemon/cli/client/endpoint-client.ts` its client method, and `Handler` is the type of the function that answers it.
+ * One endpoint of the operator API, defined once. `daemon/http/routes/endpoints.ts` builds its route,
+ * `daemon/cli/client/endpoint-client.ts` its client method, and `Handler` is the type of the function that serves it.
  */
 export interface Endpoint {
   readonly method: 'GET' | 'POST';
@@ -20,32 +20,32 @@ export interface Endpoint {
   readonly paged?: true;
   /** Name of the only field of the request: client method and handler take its value instead of an object. */
   readonly argument?: string;
-  /** Field of the request in which callers name themselves. The server completes it by what it can prove. */
+  /** Request field in which callers identify themselves. The server adds the identity that it has verified. */
   readonly speaker?: 'by';
-  /** Status of a successful answer. Default: 200. */
+  /** Status of a successful response. Default: 200. */
   readonly status?: 202;
-  /** How long clients wait for the answer, in milliseconds. Default: 15 s. */
+  /** Client timeout in milliseconds. Default: 15 s. */
   readonly answerMs?: number;
-  /** The answer is not searched for secrets, because the endpoint exists to hand out text as it stands. */
+  /** Secrets in the response are not redacted, because the endpoint exists to return text verbatim. */
   readonly reveals?: true;
 }
 
 export type Endpoints = Readonly<Record<string, Endpoint>>;
 
-/** Answers an endpoint. The request has been checked, and has its defaults. */
+/** Serves an endpoint. The request is validated and has its defaults applied. */
 type Handler<E extends Endpoint> = (
   ...request: HandlerArguments<E>
-) => Promise<E extends Paged ? PageOf<E> : Answer<z.output<E['response']>>>;
+) => Promise<E extends PagedEndpoint ? PageOf<E> : HandlerResult<z.output<E['response']>>>;
 export type Handlers<All extends Endpoints> = { readonly [Name in keyof All]: Handler<All[Name]> };
 
-/** Asks an endpoint. */
+/** Calls an endpoint. */
 type Call<E extends Endpoint> = (...request: CallArguments<E>) => Promise<z.output<E['response']>>;
 export type Calls<All extends Endpoints> = { readonly [Name in keyof All]: Call<All[Name]> };
 
-type Paged = { readonly paged: true };
-/** Names of the endpoints that answer in pages. */
+type PagedEndpoint = { readonly paged: true };
+/** Names of the paginated endpoints. */
 export type PagedName<All extends Endpoints> = {
-  [Name in keyof All]: All[Name] extends Paged ? Name : never;
+  [Name in keyof All]: All[Name] extends PagedEndpoint ? Name : never;
 }[keyof All];
 export type PageOf<E extends Endpoint> = z.output<E['response']> extends readonly (infer Item)[] ? Page<Item> : never;
 
@@ -54,7 +54,7 @@ type HandlerArguments<E> = E extends { readonly request: infer Schema extends z.
   : [];
 
 type CallArguments<E> = E extends { readonly request: infer Schema extends z.ZodType }
-  ? Optional<ArgumentOf<E, Given<z.input<Schema>, z.output<Schema>>>>
+  ? Optional<ArgumentOf<E, CallInput<z.input<Schema>, z.output<Schema>>>>
   : [];
 
 type ArgumentOf<E, Request> = E extends { readonly argument: infer Name extends keyof Request }
@@ -68,12 +68,12 @@ type Optional<Request> =
       : [request?: Request]
     : [request: Request];
 
-/** Flags of a query travel as text; callers give booleans. */
-type Given<Input, Output> = {
+/** Query flags are sent as strings; callers pass booleans. */
+type CallInput<Input, Output> = {
   readonly [Name in keyof Input]:
     | Input[Name]
     | (Name extends keyof Output ? (true extends Output[Name] ? boolean : never) : never);
 };
 
-/** A handler may return a list that it does not let others change. */
-type Answer<Response> = Response extends readonly (infer Item)[] ? readonly Item[] : Response;
+/** A handler may return a readonly array. */
+type HandlerResult<Response> = Response extends readonly (infer Item)[] ? readonly Item[] : Response;

@@ -2,7 +2,7 @@
 export interface EvalCaseView {
   readonly id: string;
   readonly passed: boolean;
-  /** Problems of the answer. */
+  /** Problems found in the answer. */
   readonly problems: readonly string[];
   readonly engine: 'model' | 'offline-rules';
   readonly promptTokens: number;

@@ -5,7 +5,7 @@ import { ConversationLineSchema } from './people.ts';
 /** One stream of what happens in the mesh: as server-sent events and, with `Upgrade: websocket`, as a WebSocket. */
 export const LIVE_PATH = '/v1/live';
 
-/** Endpoints of the operator API whose answers change on their own. */
+/** Endpoints of the operator API whose responses change over time. */
 const LIVE_LISTS = [
   'peers',
   'generals',
@@ -21,7 +21,10 @@ const LIVE_LISTS = [
 ] as const;
 export type LiveList = (typeof LIVE_LISTS)[number];
 
-/** Identifies a message: the boot of the node and a number. A reader that names its last one gets what followed. */
+/**
+ * Identifies a message by the node's boot and a sequence number. A reader that sends its last id gets the messages
+ * after it.
+ */
 const id = z.string();
 
 /**
@@ -39,7 +42,7 @@ export type LiveMessage = z.infer<typeof LiveMessageSchema>;
 const LIVE_TYPES = ['event', 'conversation', 'changed'] as const;
 
 export const LiveQuerySchema = z.object({
-  /** Id of the last message that the reader has. Server-sent events may name it in the header `last-event-id`. */
+  /** Id of the last message received. With server-sent events it can be sent in the `last-event-id` header. */
   after: z.string().optional(),
   /** Only messages of these types, separated by commas. */
   types: z
@@ -47,7 +50,7 @@ export const LiveQuerySchema = z.object({
     .transform((text) => text.split(','))
     .pipe(z.array(z.enum(LIVE_TYPES)))
     .optional(),
-  /** These apply to events. */
+  /** Filters for `event` messages. */
   ...EventsQuerySchema.omit({ limit: true, cursor: true, before: true }).shape,
 });
 export type LiveQuery = z.output<typeof LiveQuerySchema>;

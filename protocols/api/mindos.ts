@@ -7,13 +7,13 @@ import { FindingSchema, UsageSchema } from '../result.ts';
 import { GeneralViewSchema } from './operator.ts';
 
 /**
- * Shapes of the HTTP routes without a version prefix. Their field names, and times as RFC 3339 texts, are part of the
- * released surface.
+ * Schemas of the HTTP routes without a version prefix. Their field names, and times as RFC 3339 strings, are part of
+ * the released API.
  */
 
 /** Many serialisers write null for a missing value. */
-function orNull<T extends z.ZodType>(schema: T, read: (value: unknown) => unknown = (value) => value) {
-  return z.preprocess((value) => (value === null ? undefined : read(value)), schema);
+function nullAsMissing<T extends z.ZodType>(schema: T, convert: (value: unknown) => unknown = (value) => value) {
+  return z.preprocess((value) => (value === null ? undefined : convert(value)), schema);
 }
 
 /** Shell scripts quote their numbers. */
@@ -21,7 +21,7 @@ function asNumber(value: unknown): unknown {
   return typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
 }
 
-const TimestampSchema = orNull(z.iso.datetime({ offset: true }).optional(), asRfc3339).optional();
+const TimestampSchema = nullAsMissing(z.iso.datetime({ offset: true }).optional(), asRfc3339).optional();
 
 /** An event that a script sends to `POST /distribute` or `POST /events`. */
 export const SourceEventSchema = z.looseObject({
@@ -29,13 +29,13 @@ export const SourceEventSchema = z.looseObject({
   timestamp: TimestampSchema,
   /** `owner/name`. */
   repository: z.string().min(1),
-  user: orNull(z.string().default('unknown')).default('unknown'),
-  metadata: orNull(
+  user: nullAsMissing(z.string().default('unknown')).default('unknown'),
+  metadata: nullAsMissing(
     z
       .looseObject({
-        pr_number: orNull(z.int().nonnegative().optional(), asNumber).optional(),
-        title: orNull(z.string().optional()).optional(),
-        description: orNull(z.string().optional()).optional(),
+        pr_number: nullAsMissing(z.int().nonnegative().optional(), asNumber).optional(),
+        title: nullAsMissing(z.string().optional()).optional(),
+        description: nullAsMissing(z.string().optional()).optional(),
       })
       .default({}),
   ).default({}),
@@ -43,12 +43,12 @@ export const SourceEventSchema = z.looseObject({
 export type SourceEvent = z.infer<typeof SourceEventSchema>;
 
 /** An event that an aggregator has normalised, which keeps its id, or one from a script. */
-const GivenEventSchema = z.union([MeshEventSchema, SourceEventSchema]);
-export type GivenEvent = z.infer<typeof GivenEventSchema>;
+const SubmittedEventSchema = z.union([MeshEventSchema, SourceEventSchema]);
+export type SubmittedEvent = z.infer<typeof SubmittedEventSchema>;
 
-/** `POST /distribute`. The routes decide what the request leaves out. */
+/** `POST /distribute`. The routes supply whatever the request omits. */
 export const DistributeRequestSchema = z.object({
-  event: GivenEventSchema,
+  event: SubmittedEventSchema,
   target_clusters: z.array(z.string()).optional(),
   llm_generals: z.array(z.string()).optional(),
   distribution_strategy: StrategySchema.optional(),
@@ -149,7 +149,7 @@ export const ProcessReplySchema = z.object({
 });
 export type ProcessReply = z.infer<typeof ProcessReplySchema>;
 
-/** Describes a general's node to other agents, by the fields of the A2A agent card that apply to it. */
+/** Describes a general's node to other agents, using the applicable fields of the A2A agent card. */
 export const AgentCardSchema = z.object({
   name: z.string(),
   description: z.string(),

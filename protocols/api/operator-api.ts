@@ -10,7 +10,7 @@ import { TOKEN_ENDPOINTS } from './token.ts';
 import { USAGE_ENDPOINTS } from './usage.ts';
 import { WORK_ENDPOINTS } from './work.ts';
 
-/** Every endpoint of the operator API that answers with JSON. An endpoint is defined beside its schemas. */
+/** Every JSON endpoint of the operator API. Each is defined next to its schemas. */
 export const OPERATOR_API = {
   ...NODE_ENDPOINTS,
   ...DOCTOR_ENDPOINTS,
@@ -24,16 +24,16 @@ export const OPERATOR_API = {
   ...SCHEDULE_ENDPOINTS,
 } as const satisfies Endpoints;
 
-/** The lists that are read in pages. */
+/** The paginated lists. */
 export type ListName = PagedName<typeof OPERATOR_API>;
 export type ListQuery<Name extends ListName> = Parameters<Calls<typeof OPERATOR_API>[Name]>[0];
 export type ListPage<Name extends ListName> = PageOf<(typeof OPERATOR_API)[Name]>;
 
-/** Endpoints that answer with streams or bytes: their routes and client methods are written out. */
+/** Endpoints that return streams or bytes: their routes and client methods are written by hand. */
 export const STREAM_PATHS = {
   /** Server-sent events: one `EventLine` each. */
   eventsTail: '/v1/events/tail',
-  /** The whole body of one event, as its sender posted it. */
+  /** The full body of one event, as its sender posted it. */
   eventBody: '/v1/events/body',
   /** Server-sent events: one `ConversationLine` each. */
   conversationsTail: '/v1/conversations/tail',

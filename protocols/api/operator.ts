@@ -11,13 +11,13 @@ import { pageFields } from './page.ts';
 import { RunLineSchema } from './run.ts';
 
 /**
- * What a daemon tells its operator about itself, the mesh, its routes and events: the same JSON over the 0600 unix
+ * What a daemon reports to its operator about itself, the mesh, its routes and events: the same JSON over the 0600 unix
  * socket and over HTTP. Times are wall-clock milliseconds, durations milliseconds.
  */
 
 /** A peer id, or the name of a node. */
 const PingQuerySchema = z.object({ peer: z.string() });
-/** An event id, or a beginning or end that only one event has. */
+/** An event id, or a unique prefix or suffix of one. */
 export const ExplainQuerySchema = z.object({ id: z.string() });
 export const EventsQuerySchema = z.object({
   ...pageFields(50),
@@ -30,7 +30,7 @@ export const EventsQuerySchema = z.object({
   before: EventIdSchema.optional(),
 });
 export type EventsQuery = z.input<typeof EventsQuerySchema>;
-/** An event that happened, one that might, or a payload with the name of its GitHub event. */
+/** A recorded event, a hypothetical one, or a payload with the name of its GitHub event. */
 export const RouteTestRequestSchema = z.union([
   z.strictObject({ eventId: z.string() }),
   z.strictObject({ event: MeshEventSchema }),
@@ -46,16 +46,16 @@ const VersionViewSchema = z.object({ version: z.string(), node: z.string() });
 export type VersionView = z.infer<typeof VersionViewSchema>;
 
 /** Peer id → name, for nodes that a view mentions and this node knows. */
-const names = { names: z.record(z.string(), z.string()).optional() };
+const nameFields = { names: z.record(z.string(), z.string()).optional() };
 /** Why a general was chosen, where several rules matched. */
-const routed = { rule: z.string().optional(), strategy: z.string().optional(), priority: z.string().optional() };
-const WaitingSchema = z.object({
+const routingFields = { rule: z.string().optional(), strategy: z.string().optional(), priority: z.string().optional() };
+const WaitingGeneralSchema = z.object({
   general: z.string(),
   cluster: z.string().optional(),
   reason: z.string(),
   /** Partners of the rule whose general no node offers. */
   absentOrgs: z.array(z.string()).optional(),
-  ...routed,
+  ...routingFields,
 });
 
 /** A problem that a person should know about, with its fix. */
@@ -64,7 +64,7 @@ export const ConcernSchema = z.object({
   about: z.string(),
   problem: z.string(),
   fix: z.string(),
-  /** Names of the nodes that report it, of which its texts say "this node". Absent: only the node that was asked. */
+  /** Names of the reporting nodes, which "this node" in its texts refers to. Absent: only the queried node. */
   nodes: z.array(z.string()).optional(),
 });
 export type Concern = z.infer<typeof ConcernSchema>;
@@ -94,7 +94,7 @@ export const StatusViewSchema = z.object({
   model: z.string(),
   /** Other orgs that the policy of this node names. Absent if there are none. */
   orgs: z.array(z.object({ name: z.string(), connected: z.boolean() })).optional(),
-  /** Those of all live nodes of the org. */
+  /** Concerns of all live nodes of the org. */
   concerns: z.array(ConcernSchema),
   /** Names of live nodes that do not report their concerns. Absent if there are none. */
   unreported: z.array(z.string()).optional(),
@@ -102,13 +102,14 @@ export const StatusViewSchema = z.object({
 export type StatusView = z.infer<typeof StatusViewSchema>;
 
 /**
- * joining: catches up since its start · suspect: silent for longer than usual · offline: silent for so long that others do
- * its work · left: said goodbye, or another node has its name now · banned: it or its credential is revoked.
+ * joining: catching up after its start · suspect: silent for longer than usual · offline: silent for so long that
+ * others take over its work · left: shut down gracefully, or another node has its name now · banned: it or its
+ * credential is revoked.
  */
 const PeerStateSchema = z.enum(['joining', 'online', 'suspect', 'offline', 'left', 'banned']);
 export type PeerState = z.infer<typeof PeerStateSchema>;
 
-/** `credential.problem` of a node that is revoked itself, so that no new credential helps it. */
+/** `credential.problem` of a node that is itself revoked, so that a new credential does not help. */
 export const NODE_REVOKED = 'the node is revoked';
 
 export const PeerViewSchema = z.object({
@@ -129,20 +130,20 @@ export const PeerViewSchema = z.object({
   state: PeerStateSchema.optional(),
   /** Multiaddr of the open connection. */
   address: z.string().optional(),
-  /** Round trip of the open connection as last measured. */
+  /** Last measured round-trip time of the open connection. */
   rttMs: z.number().optional(),
-  /** How packets travel to the peer. Absent if it is not connected, or if the overlay cannot tell. */
+  /** Network path to the peer. Absent if it is not connected, or if the overlay does not report it. */
   way: z.enum(['direct', 'relay']).optional(),
-  /** Region of the relay on the way, or the address of a peer relay. */
+  /** Region of the relay in use, or the address of a peer relay. */
   relay: z.string().optional(),
   /** Why there is no connection. */
   problem: z.string().optional(),
-  /** The peer belongs to another org, so this node refuses it. Its name is the end of its id. */
+  /** The peer belongs to another org, so this node refuses it. Its name is a suffix of its id. */
   refused: z.literal(true).optional(),
   /** The credential in the node's log. Absent if this org has no keys. */
   credential: z
     .object({
-      /** Name of the credential, by which it can be revoked. */
+      /** Id of the credential, by which it can be revoked. */
       id: z.string().optional(),
       /** Wall-clock milliseconds. */
       endsAt: z.number().optional(),
@@ -172,7 +173,7 @@ export const GeneralViewSchema = z.object({
   namespace: z.string(),
   endpoint: z.string(),
   status: z.enum(['active', 'inactive', 'busy']),
-  /** A person has switched it off. Otherwise `inactive` means that no node is available. */
+  /** A person has disabled it. Otherwise `inactive` means that no node is available. */
   isSwitchedOff: z.literal(true).optional(),
   specialization: z.array(z.string()),
   current_load: z.int(),
@@ -189,7 +190,7 @@ const MatchViewSchema = z.record(z.string(), z.union([z.string(), z.array(z.stri
 export const RouteViewSchema = z.object({
   name: z.string(),
   match: MatchViewSchema,
-  /** An event that fits one of these does not match the rule. */
+  /** An event that matches one of these is excluded from the rule. */
   except: z.array(MatchViewSchema).optional(),
   generals: z.array(z.string()),
   /** Orgs whose generals may do the work. Absent: only this one. */
@@ -210,9 +211,9 @@ export const RouteTestViewSchema = z.object({
   subject: z.string(),
   rules: z.array(z.string()),
   strategy: z.string(),
-  slots: z.array(z.object({ slot: SlotIdSchema, ...routed, candidates: z.array(CandidateSchema) })),
-  waiting: z.array(WaitingSchema),
-  ...names,
+  slots: z.array(z.object({ slot: SlotIdSchema, ...routingFields, candidates: z.array(CandidateSchema) })),
+  waiting: z.array(WaitingGeneralSchema),
+  ...nameFields,
 });
 export type RouteTestView = z.infer<typeof RouteTestViewSchema>;
 
@@ -227,7 +228,7 @@ export const EventLineSchema = z.object({
   /** Absent for texts of other orgs. */
   title: z.string().optional(),
   state: z.string(),
-  /** Set if results are not whole: `not-done` if none of the work was done. */
+  /** Set if results are incomplete: `not-done` if none of the work was done. */
   incomplete: IncompleteSchema.shape.state.optional(),
 });
 export type EventLine = z.infer<typeof EventLineSchema>;
@@ -248,7 +249,7 @@ export type EffectView = z.infer<typeof EffectViewSchema>;
 const TaskViewSchema = z.object({
   slot: SlotIdSchema,
   general: z.string(),
-  ...routed,
+  ...routingFields,
   state: z.string(),
   candidates: z.array(CandidateSchema),
   /** Here and in `attempts` and `offers`: a peer id. */
@@ -260,14 +261,14 @@ const TaskViewSchema = z.object({
   run: RunLineSchema.optional(),
   /** What a person can do about the last failure while the task is not done. */
   fix: z.string().optional(),
-  /** No attempt is useful before this time. */
+  /** No retry is due before this time. */
   putOffUntil: z.int().optional(),
   /**
-   * No node takes the task now, because a service is away or, where none is named, because the general keeps failing.
-   * Retried at `until`.
+   * No node accepts the task now, because a service is unavailable or, if none is named, because the general keeps
+   * failing. Retried at `until`.
    */
   waitsFor: z.object({ service: z.string().optional(), until: z.int() }).optional(),
-  /** A person has to decide: of another org, or here about the text with this hash. */
+  /** Awaits a person's approval: in another org, or here for the text with this hash. */
   awaits: z
     .object({ org: z.string().optional(), subject: z.string().optional(), textHash: z.string().optional() })
     .optional(),
@@ -278,11 +279,11 @@ const TaskViewSchema = z.object({
   dead: z.string().optional(),
   /** The event that made the task obsolete. */
   supersededBy: z.string().optional(),
-  /** Peer ids of nodes that accepted the task and left before they began. */
+  /** Peer ids of nodes that accepted the task and released it before starting. */
   handedBack: z.array(z.string()).optional(),
   /** How often an operator retried the task. */
   round: z.int().optional(),
-  /** Offers that this node made since its start: hints for people, not records. */
+  /** Offers that this node made since it started: diagnostics, not records. */
   offers: z.array(z.object({ to: z.string(), at: z.int(), answer: z.string() })),
 });
 export type TaskView = z.infer<typeof TaskViewSchema>;
@@ -296,18 +297,18 @@ export const ExplainViewSchema = z.object({
   repository: z.string(),
   actor: z.string(),
   title: z.string(),
-  /** The org that asked for this work, its name of the task, and the rule of our policy that accepted it. */
+  /** The org that requested this work, its id of the task, and the rule of our policy that accepted it. */
   askedBy: z
     .object({
       org: z.string(),
       task: z.string(),
       general: z.string(),
       rule: z.string(),
-      /** Its node that signed the request. */
+      /** The node of that org that signed the request. */
       peer: z.string().optional(),
     })
     .optional(),
-  /** Fields that were cut to their limit. */
+  /** Fields that were truncated to their limit. */
   truncated: z.array(z.string()).optional(),
   receivedAt: z.int(),
   receivedBy: z.string(),
@@ -321,16 +322,16 @@ export const ExplainViewSchema = z.object({
   distributedBy: z.string().optional(),
   /** Trust level of the actor when the event was routed. */
   trust: z.string().optional(),
-  /** The comment has `/mindmesh review` or `/mindmesh why`, and its author may not ask. */
+  /** The comment has `/mindmesh review` or `/mindmesh why`, but its author is not authorised. */
   isCommandIgnored: z.literal(true).optional(),
-  /** Reviewers that were not asked, each with the event for which it reviews the same commit. */
+  /** Reviewers that were skipped, each with the event for which it reviews the same commit. */
   reviewedFor: z.array(z.object({ general: z.string(), eventId: EventIdSchema })).optional(),
-  waiting: z.array(WaitingSchema),
+  waiting: z.array(WaitingGeneralSchema),
   tasks: z.array(TaskViewSchema),
-  /** Written outside for all tasks together, like the summary of a pull request. Absent when there is nothing. */
+  /** Effects shared by all tasks, like the summary of a pull request. Absent when there are none. */
   effects: z.array(EffectViewSchema).optional(),
   settled: z.object({ at: z.int(), outcome: z.string(), by: z.string().optional() }).optional(),
-  ...names,
+  ...nameFields,
 });
 export type ExplainView = z.infer<typeof ExplainViewSchema>;
 
@@ -362,7 +363,7 @@ export const NODE_ENDPOINTS = {
     summary: 'Nodes of the mesh as this one sees them',
     access: 'viewer',
     request: z.object({
-      /** Also nodes of which only the logs are here. Revoked ones are listed anyway. */
+      /** Include nodes known only by their logs. Revoked nodes are always listed. */
       all: z.stringbool().optional(),
     }),
     response: z.array(PeerViewSchema),
@@ -391,7 +392,7 @@ export const NODE_ENDPOINTS = {
     access: 'viewer',
     response: z.array(RouteViewSchema),
   },
-  /** @throws MeshError `not-found` for an unknown event or a payload that is no event */
+  /** @throws MeshError `not-found` for an unknown event or a payload that is not an event */
   routeTest: {
     method: 'POST',
     path: '/v1/routes/test',

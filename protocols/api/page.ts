@@ -1,8 +1,8 @@
 import * as z from 'zod';
 
 /**
- * Every list that can be cut is read in pages. The body of an answer is the list itself. If there is more, the header
- * `NEXT_CURSOR` has the cursor of the next page, and `Link` (RFC 8288) its address.
+ * Every list that can be truncated is paginated. The response body is the list itself. If there is more, the header
+ * `NEXT_CURSOR` has the cursor of the next page, and `Link` (RFC 8288) its URL.
  */
 export const NEXT_CURSOR = 'x-mindmesh-next-cursor';
 

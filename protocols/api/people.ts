@@ -6,8 +6,8 @@ import type { Endpoints } from './endpoint.ts';
 import { pageFields } from './page.ts';
 
 /**
- * How people watch agents, answer them and stop them: sessions, approvals and conversations. Any node of the org
- * answers.
+ * How people watch agents, answer them and stop them: sessions, approvals and conversations. Any node of the org serves
+ * these.
  */
 
 const SessionsQuerySchema = z.object({
@@ -15,7 +15,7 @@ const SessionsQuerySchema = z.object({
   general: z.string().optional(),
 });
 export type SessionsQuery = z.input<typeof SessionsQuerySchema>;
-/** An event, or the end of its id, and one of its slots if several are active. */
+/** An event id or a suffix of one, and one of its slots if several are active. */
 const SessionQuerySchema = z.object({ id: z.string(), slot: z.string().optional() });
 export type SessionQuery = z.infer<typeof SessionQuerySchema>;
 
@@ -26,7 +26,7 @@ const SessionLineSchema = z.object({
   general: z.string(),
   kind: KindSchema,
   subject: z.string(),
-  /** `accepted`, `running` or `failed` like the task; `paused` while a person holds it. */
+  /** `accepted`, `running` or `failed` like the task; `paused` while a person has it paused. */
   state: z.string(),
   /** The next step and the number of finished ones; absent before the first checkpoint. */
   step: z.string().optional(),
@@ -52,15 +52,15 @@ const SessionViewSchema = SessionLineSchema.extend({
 });
 export type SessionView = z.infer<typeof SessionViewSchema>;
 
-const STEER_CHARS = 4_000;
+const MAX_STEER_CHARS = 4_000;
 
-/** Names a session like `SessionQuerySchema`. Without a slot: every active session of the event. */
+/** Selects a session like `SessionQuerySchema`. Without a slot: every active session of the event. */
 const SessionOrderRequestSchema = z
   .strictObject({
     ...SessionQuerySchema.shape,
     order: z.enum(SESSION_ORDERS),
     /** The message to the agent: required for `steer`, refused for other orders. */
-    text: z.string().min(1).max(STEER_CHARS).optional(),
+    text: z.string().min(1).max(MAX_STEER_CHARS).optional(),
     /** Name of the person, for the record. */
     by: z.string().min(1).max(100).optional(),
   })
@@ -70,12 +70,12 @@ const SessionOrderRequestSchema = z
   });
 export type SessionOrderRequest = z.infer<typeof SessionOrderRequestSchema>;
 
-const SessionOrderedSchema = z.object({
+const SessionOrderResultSchema = z.object({
   order: z.enum(SESSION_ORDERS),
   eventId: EventIdSchema,
   slots: z.array(SlotIdSchema),
 });
-export type SessionOrdered = z.infer<typeof SessionOrderedSchema>;
+export type SessionOrderResult = z.infer<typeof SessionOrderResultSchema>;
 
 /** Without `all`: only open approvals. */
 const ApprovalsQuerySchema = z.object({
@@ -87,11 +87,11 @@ const ApprovalLineSchema = z.object({
   subject: z.string(),
   /** Hash of exactly what would be done, or of the issue's text. */
   textHash: z.string(),
-  /** What people type to approve the text; absent where that is the beginning of `textHash`. */
+  /** What people type to approve the text; absent if that is a prefix of `textHash`. */
   code: z.string().optional(),
   state: z.enum(['open', 'approved', 'denied']),
   what: z.string(),
-  /** The text to which the hash belongs: title and description of an issue. Absent if this node does not have it. */
+  /** The hashed text: title and description of an issue. Absent if this node does not have it. */
   text: z.string().optional(),
   general: z.string().optional(),
   eventId: EventIdSchema.optional(),
@@ -108,7 +108,7 @@ export type ApprovalLine = z.infer<typeof ApprovalLineSchema>;
 const ApprovalRequestSchema = z.strictObject({
   /** An issue or pull request with an open approval. */
   subject: z.string(),
-  /** The code of the text, or the beginning of its hash. Required if several texts are open. */
+  /** The code of the text, or a prefix of its hash. Required if several texts are open. */
   hash: z.string().optional(),
   verdict: z.enum(['approved', 'denied']),
   reason: z.string().max(1_000).optional(),
@@ -123,7 +123,7 @@ export const ConversationsQuerySchema = z.object({
 });
 export type ConversationsQuery = z.input<typeof ConversationsQuerySchema>;
 
-/** Conversation below one issue. */
+/** Conversation on one issue. */
 export const ConversationLineSchema = z.object({
   /** `<repository>#<number>`. */
   id: z.string(),
@@ -168,7 +168,7 @@ export const PEOPLE_ENDPOINTS = {
     access: 'operator',
     speaker: 'by',
     request: SessionOrderRequestSchema,
-    response: SessionOrderedSchema,
+    response: SessionOrderResultSchema,
   },
   /** Oldest first. */
   approvals: {
@@ -190,7 +190,7 @@ export const PEOPLE_ENDPOINTS = {
     request: ApprovalRequestSchema,
     response: ApprovalLineSchema,
   },
-  /** By issue. */
+  /** Sorted by issue. */
   conversations: {
     method: 'GET',
     path: '/v1/conversations',

@@ -5,7 +5,7 @@ import type { Endpoints } from './endpoint.ts';
 import { pageFields } from './page.ts';
 import { UsageFiguresSchema } from './usage.ts';
 
-/** Runs of coding agents, as people request and watch them. Any node of the org answers. */
+/** Runs of coding agents, as people request and watch them. Any node of the org serves these. */
 
 export const RunRequestSchema = z.strictObject({
   task: RunTaskSchema,
@@ -14,13 +14,13 @@ export const RunRequestSchema = z.strictObject({
 });
 
 /** The event that starts the run; `explain` shows its progress. */
-const RunWantedSchema = z.object({ eventId: EventIdSchema, branch: z.string() });
-export type RunWanted = z.infer<typeof RunWantedSchema>;
+const RunRequestResultSchema = z.object({ eventId: EventIdSchema, branch: z.string() });
+export type RunRequestResult = z.infer<typeof RunRequestResultSchema>;
 
 const RunTaskRequestSchema = RunRequestSchema.pick({ task: true });
 
 /** Everything that a run would be given if it were requested now, without tokens. */
-const RunRenderedSchema = z.object({
+const RunPreviewSchema = z.object({
   branch: z.string(),
   /** Where the agent would work: in a Kubernetes Job, or in a process of the node. */
   host: z.enum(['kubernetes', 'node']),
@@ -32,13 +32,13 @@ const RunRenderedSchema = z.object({
   /** Kubernetes objects, without the ConfigMap of the files and the Secret of the tokens. */
   manifests: z.array(z.looseObject({ kind: z.string() })),
 });
-export type RunRendered = z.infer<typeof RunRenderedSchema>;
+export type RunPreview = z.infer<typeof RunPreviewSchema>;
 
 /** Without `all`: only active runs. */
 const RunsQuerySchema = z.object({
   ...pageFields(),
   all: z.stringbool().optional(),
-  /** Only runs whose name is, begins or ends with this. */
+  /** Only runs with this name, prefix or suffix. */
   run: z.string().optional(),
 });
 export type RunsQuery = z.output<typeof RunsQuerySchema>;
@@ -55,14 +55,14 @@ export const RunLineSchema = z.object({
   branches: z.array(z.string()),
   cluster: z.string(),
   attempt: z.int(),
-  /** Why the run waits, or how it ended, for people. */
+  /** Human-readable reason why the run waits, or how it ended. */
   message: z.string().optional(),
   /** Model usage so far, in all attempts; absent if no call is known. */
   usage: UsageFiguresSchema.optional(),
 });
 export type RunLine = z.infer<typeof RunLineSchema>;
 
-/** A run, or the end of its name. Lines are rendered for people unless `raw` is set. */
+/** A run's name, or a suffix of it. Lines are formatted for people unless `raw` is set. */
 export const RunLogsQuerySchema = z.object({
   run: z.string().min(1),
   follow: z.stringbool().optional(),
@@ -73,14 +73,14 @@ export type RunLogsQuery = z.output<typeof RunLogsQuerySchema>;
 /** transcript: everything the job printed · patch: the run's changes, as `git apply` takes them */
 const RUN_ARTIFACTS = ['transcript', 'patch'] as const;
 
-/** A run, or the end of its name. Without `artifact`: the end of the job's output. */
+/** A run's name, or a suffix of it. Without `artifact`: the tail of the job's output. */
 export const RunOutputQuerySchema = z.object({
   run: z.string().min(1),
   artifact: z.enum(RUN_ARTIFACTS).optional(),
 });
 export type RunOutputQuery = z.output<typeof RunOutputQuerySchema>;
 
-/** A run, or the end of its name. With `attempt`: only the editor of that attempt. */
+/** A run's name, or a suffix of it. With `attempt`: only the editor of that attempt. */
 export const RunEditorQuerySchema = z.object({
   run: z.string().min(1),
   attempt: z.coerce.number().int().positive().optional(),
@@ -90,7 +90,7 @@ export type RunEditorQuery = z.output<typeof RunEditorQuerySchema>;
 export const RunEditorSchema = z.object({ attempt: z.int().positive(), password: z.string() });
 export type RunEditor = z.infer<typeof RunEditorSchema>;
 
-/** Protocol name for `Upgrade`: the connection becomes one to the editor. */
+/** Protocol name for `Upgrade`: the connection becomes a tunnel to the editor. */
 export const EDITOR_UPGRADE = 'mindmesh-editor';
 
 export const RUN_ENDPOINTS = {
@@ -102,7 +102,7 @@ export const RUN_ENDPOINTS = {
     access: 'operator',
     speaker: 'by',
     request: RunRequestSchema,
-    response: RunWantedSchema,
+    response: RunRequestResultSchema,
   },
   /** Nothing is started. @throws MeshError `run-elsewhere`, `tool-unknown`, `job-refused` */
   renderRun: {
@@ -112,7 +112,7 @@ export const RUN_ENDPOINTS = {
     access: 'operator',
     request: RunTaskRequestSchema,
     argument: 'task',
-    response: RunRenderedSchema,
+    response: RunPreviewSchema,
     reveals: true,
   },
   /** Newest first. */

@@ -3,7 +3,7 @@ import { TEXT_LIMITS } from '../event-words.ts';
 import { EventIdSchema } from '../ids.ts';
 import type { Endpoints } from './endpoint.ts';
 
-/** A task in a person's own words, for a coding agent of this or another org. */
+/** A free-text task for a coding agent of this or another org. */
 const ScheduleRequestSchema = z.object({
   /** The org whose cluster does the work. */
   org: z.string().min(1).max(100),
@@ -14,7 +14,7 @@ const ScheduleRequestSchema = z.object({
     .string()
     .regex(/^[\w.-]+\/[\w.-]+$/, 'is not a repository like owner/name')
     .optional(),
-  /** For the rules by which a task may leave this org. */
+  /** Matched by the rules that decide whether a task may be sent to another org. */
   labels: z.array(z.string().max(100)).max(20).optional(),
   /** Refuses a task that is known to fail at once, instead of recording it with a `warning`. */
   ifRunnable: z.boolean().optional(),
@@ -23,7 +23,7 @@ const ScheduleRequestSchema = z.object({
 });
 export type ScheduleRequest = z.output<typeof ScheduleRequestSchema>;
 
-const ScheduledSchema = z.object({
+const ScheduleResultSchema = z.object({
   /** The event of the task; `explain` shows its progress. */
   eventId: EventIdSchema,
   status: z.literal('scheduled'),
@@ -37,10 +37,13 @@ const ScheduledSchema = z.object({
   /** Why the task is going to fail. */
   warning: z.string().optional(),
 });
-export type Scheduled = z.infer<typeof ScheduledSchema>;
+export type ScheduleResult = z.infer<typeof ScheduleResultSchema>;
 
 export const SCHEDULE_ENDPOINTS = {
-  /** Resolves once the task is recorded, and waits a moment for the decision who does it. @throws MeshError `not-found` for an org or repository that is not known */
+  /**
+   * Resolves once the task is recorded, after waiting briefly for its distribution.
+   * @throws MeshError `not-found` for an unknown org or repository
+   */
   schedule: {
     method: 'POST',
     path: '/v1/schedule',
@@ -49,6 +52,6 @@ export const SCHEDULE_ENDPOINTS = {
     access: 'operator',
     speaker: 'by',
     request: ScheduleRequestSchema,
-    response: ScheduledSchema,
+    response: ScheduleResultSchema,
   },
 } as const satisfies Endpoints;

@@ -1,16 +1,16 @@
 import * as z from 'zod';
 import { AccessRoleSchema } from './access.ts';
 
-/** How a browser gets the rights of a token: in a cookie that no script can read. */
+/** How a browser gets the rights of a token: through an HttpOnly cookie. */
 export const SIGN_IN_PATHS = {
   /** GET: who the caller is · POST: sign in · DELETE: sign out. */
   session: '/v1/session',
-  /** A link that signs a browser in, once. */
+  /** A single-use sign-in link. */
   link: '/v1/session/link',
 } as const;
 
 export const SessionSchema = z.object({
-  /** Who the node takes the caller for. */
+  /** The authenticated caller. */
   name: z.string(),
   role: AccessRoleSchema,
   /** True if the browser has a cookie, so that signing out makes sense. */
@@ -25,7 +25,7 @@ export const SignInRequestSchema = z.union([
 ]);
 
 export const SessionQuerySchema = z.object({
-  /** Path below which a reverse proxy serves the node. The cookie is limited to it. */
+  /** Path prefix under which a reverse proxy serves the node. The cookie is scoped to it. */
   prefix: z
     .string()
     .max(200)
@@ -39,7 +39,7 @@ export const LinkRequestSchema = z.strictObject({
 });
 
 export const LinkSchema = z.object({
-  /** Address of the dashboard with the code. */
+  /** URL of the dashboard, with the code. */
   url: z.string(),
   /** Wall-clock milliseconds. */
   expiresAt: z.int(),

@@ -4,7 +4,7 @@ import type { Endpoints } from './endpoint.ts';
 
 /** Bearer tokens of people and programs. Each node has its own. */
 
-/** Records name who acted by token, so a name must not contain what could pass for other words. */
+/** Records identify the actor by token name, so a name must not be able to pass for other text. */
 const TokenNameSchema = z
   .string()
   .regex(/^\w[\w.@-]{0,63}$/, 'a token is named with 1 to 64 letters, digits and . _ @ -, like ada or ci');
@@ -29,12 +29,12 @@ const NewTokenRequestSchema = z.strictObject({
 });
 export type NewTokenRequest = z.infer<typeof NewTokenRequestSchema>;
 
-/** The only answer that ever contains the token. */
+/** The only response that ever contains the token. */
 const NewTokenSchema = TokenLineSchema.extend({ token: z.string() });
 export type NewToken = z.infer<typeof NewTokenSchema>;
 
 export const TOKEN_ENDPOINTS = {
-  /** By name. */
+  /** Sorted by name. */
   tokens: {
     method: 'GET',
     path: '/v1/tokens',

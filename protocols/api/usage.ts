@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { Endpoints } from './endpoint.ts';
 
-/** Tokens and money that models took, by one of these groups. */
+/** Dimensions by which model tokens and cost can be grouped. */
 export const USAGE_GROUPS = ['day', 'general', 'model', 'repository', 'pull-request'] as const;
 export type UsageGroup = (typeof USAGE_GROUPS)[number];
 

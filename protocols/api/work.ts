@@ -7,7 +7,8 @@ import { RouteTestViewSchema } from './operator.ts';
 import { pageFields } from './page.ts';
 
 /**
- * Work of the org that is under way or was given up, and what an operator does about it. Any node of the org answers.
+ * Work of the org that is in progress or dead-lettered, and the operator's actions on it. Any node of the org serves
+ * these.
  */
 
 /** Without a state: only tasks that have not ended. */
@@ -33,7 +34,7 @@ const TaskLineSchema = z.object({
   /** Peer id of the node that has the task, and the node's name if it is known. */
   node: PeerIdSchema.optional(),
   nodeName: z.string().optional(),
-  /** Executions that began. */
+  /** Number of started executions. */
   attempts: z.int(),
   /** The reason for the state: the last failure, or what the task waits for. */
   note: z.string().optional(),
@@ -51,7 +52,7 @@ export type DeadLetterSelection = z.infer<typeof DeadLetterSelectionSchema>;
 const DeadLettersQuerySchema = z.object({ ...pageFields(), ...DeadLetterSelectionSchema.shape });
 export type DeadLettersQuery = z.input<typeof DeadLettersQuerySchema>;
 
-/** A slot that was given up. */
+/** A slot in the dead-letter queue. */
 const DeadLetterSchema = z.object({
   eventId: EventIdSchema,
   slot: SlotIdSchema,
@@ -67,12 +68,12 @@ const DeadLetterSchema = z.object({
   /** How often an operator retried the slot. */
   round: z.int(),
   dropped: z.boolean(),
-  /** Its cause, and how many dead letters on all pages of the list have it. Absent if an older build answers. */
+  /** Its cause, and how many dead letters across all pages share it. Absent in responses of older builds. */
   cause: z.object({ id: z.string(), count: z.int() }).optional(),
 });
 export type DeadLetter = z.infer<typeof DeadLetterSchema>;
 
-/** An event, or the end of its id, and one of its slots. Without a slot: all dead slots of the event. */
+/** An event id or a suffix of one, and one of its slots. Without a slot: all dead slots of the event. */
 const DeadLetterRequestSchema = z.strictObject({ id: z.string(), slot: z.string().optional() });
 
 /** The slots that an operator changed. */
@@ -80,11 +81,11 @@ const DeadLetterChangeSchema = z.object({ eventId: EventIdSchema, slots: z.array
 export type DeadLetterChange = z.infer<typeof DeadLetterChangeSchema>;
 
 const ReplayRequestSchema = z.strictObject({
-  /** An event, or the end of its id. */
+  /** An event id, or a suffix of one. */
   id: z.string(),
   /** Only this general gets the new event. */
   to: z.string().optional(),
-  /** Only says where the new event would go. */
+  /** Only reports where the new event would go. */
   dryRun: z.boolean().optional(),
 });
 export type ReplayRequest = z.infer<typeof ReplayRequestSchema>;
@@ -108,7 +109,7 @@ const LockLineSchema = z.object({
   repository: z.string(),
   branch: z.string(),
   state: z.enum(['holds', 'waits']),
-  /** 0 for the holder, 1 for the next in line. */
+  /** Queue position: 0 for the holder, 1 for the first waiter. */
   place: z.int().nonnegative(),
   /** Since when the run holds the branch, or waits. */
   since: z.int(),
@@ -119,7 +120,7 @@ const LockLineSchema = z.object({
   slot: SlotIdSchema,
   /** Home of the repository: its controller decides. */
   cluster: z.string(),
-  /** Every branch that the run writes to: a run gets all of them at once. */
+  /** Every branch that the run writes to: a run acquires all of them atomically. */
   branches: z.array(z.string()),
 });
 export type LockLine = z.infer<typeof LockLineSchema>;
@@ -145,7 +146,7 @@ export const WORK_ENDPOINTS = {
     response: z.array(DeadLetterSchema),
     paged: true,
   },
-  /** By repository and branch; the holder of a branch first, then the line behind it. */
+  /** Sorted by repository and branch; the holder of a branch first, then its queue. */
   locks: {
     method: 'GET',
     path: '/v1/locks',
@@ -171,7 +172,7 @@ export const WORK_ENDPOINTS = {
     request: DeadLetterRequestSchema,
     response: DeadLetterChangeSchema,
   },
-  /** Answers with the events that it changed. @throws MeshError `not-found` for a cause that no dead letter has */
+  /** Returns the events that it changed. @throws MeshError `not-found` for a cause that no dead letter has */
   retryAll: {
     method: 'POST',
     path: '/v1/dlq/retry-all',

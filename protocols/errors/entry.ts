@@ -15,9 +15,9 @@ export type ErrorCategory =
   | 'invalid-response';
 
 export interface ErrorEntry {
-  /** Can the same call succeed later without anybody changing anything? */
+  /** Whether the same call can succeed later without intervention. */
   readonly retryable: boolean;
-  /** HTTP status when the error answers a request (RFC 9457 problem). */
+  /** HTTP status when the error is the response to a request (RFC 9457 problem). */
   readonly http: number;
   /** What happened; `{name}` is filled from the facts. */
   readonly text: string;

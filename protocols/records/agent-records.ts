@@ -6,8 +6,8 @@ import { WIRE_VERSION } from '../names.ts';
 /**
  * Records about the work of agents: their costs, actions, conversations and code, and people's approvals and orders.
  */
-const common = { v: z.literal(WIRE_VERSION), at: z.int().nonnegative() };
-const work = { ...common, eventId: EventIdSchema, slot: SlotIdSchema };
+const commonFields = { v: z.literal(WIRE_VERSION), at: z.int().nonnegative() };
+const taskFields = { ...commonFields, eventId: EventIdSchema, slot: SlotIdSchema };
 const count = z.int().nonnegative();
 
 /** small: quick and cheap, used first · large: used if the task is big or the small model is not sure */
@@ -17,7 +17,7 @@ export type ModelClass = z.infer<typeof ModelClassSchema>;
 
 /** One call of a model, with the provider's own figures. Budgets and `mindmesh usage` add these records up. */
 const UsageRecordSchema = z.object({
-  ...work,
+  ...taskFields,
   type: z.literal('usage'),
   general: z.string(),
   /** Empty for events that belong to no repository. */
@@ -32,30 +32,30 @@ const UsageRecordSchema = z.object({
 });
 export type UsageRecord = z.infer<typeof UsageRecordSchema>;
 
-const figures = { calls: count, promptTokens: count, completionTokens: count, costNanoUsd: count };
+const usageFields = { calls: count, promptTokens: count, completionTokens: count, costNanoUsd: count };
 const day = z.iso.date();
 
 /**
- * Sums of `usage` records that lie below a floor, for nodes that begin there (L10). Each is that of the whole org as its
- * writer knows it, so the largest counts, however many nodes write it.
+ * Totals of the `usage` records below a floor, for nodes that start there (L10). Each covers the whole org as its
+ * writer knows it, so the largest wins, however many nodes write it.
  */
 export const UsageTotalsRecordSchema = z.object({
-  ...common,
+  ...commonFields,
   type: z.literal('usage-totals'),
   days: z.array(
     UsageRecordSchema.pick({ general: true, repository: true, provider: true, model: true, modelClass: true }).extend({
       day,
-      ...figures,
+      ...usageFields,
     }),
   ),
   /** By the day of their events. `pull` is empty for work on no pull request. */
-  pulls: z.array(z.object({ day, pull: z.string(), ...figures })),
+  pulls: z.array(z.object({ day, pull: z.string(), ...usageFields })),
 });
 export type UsageTotalsRecord = z.infer<typeof UsageTotalsRecordSchema>;
 
 /** An action or a decision of an agent, for the audit. */
 const ActionRecordSchema = z.object({
-  ...work,
+  ...taskFields,
   type: z.literal('action'),
   actionId: z.string(),
   conversationId: z.string().optional(),
@@ -83,7 +83,7 @@ export type ConversationState = z.infer<typeof ConversationStateSchema>;
 
 /** State of the conversation about an issue. The newest record of an id counts. */
 const ConversationRecordSchema = z.object({
-  ...work,
+  ...taskFields,
   type: z.literal('conversation'),
   /** `<repository>#<number>`. */
   conversationId: z.string(),
@@ -95,11 +95,10 @@ const ConversationRecordSchema = z.object({
   /** Hash of the analysed title and body. An approval applies to exactly this text. */
   textHash: z.string(),
   /**
-   * Code that approves the issue as it was last announced ready. Absent: the beginning of `textHash`, as in older
-   * builds.
+   * Code that approves the issue as it was last announced ready. Absent: a prefix of `textHash`, as in older builds.
    */
   code: z.string().optional(),
-  /** Title and body of an issue that is ready. Its approval may wait for longer than its event is kept. */
+  /** Title and body of an issue that is ready. Its approval may stay pending beyond the retention of its event. */
   text: z.string().optional(),
   createdAt: count,
 });
@@ -121,9 +120,9 @@ export type GenerationState = (typeof GENERATION_STATES)[number];
 
 /** Code that a developer generated for an issue. The newest record of an id counts. */
 const CodeGenerationRecordSchema = z.object({
-  ...work,
+  ...taskFields,
   type: z.literal('code-generation'),
-  /** Key of the pull request's effect. The pull request's description ends with it, so that each leads to the other. */
+  /** Key of the pull request's effect. The pull request's description ends with it, so that each links to the other. */
   generationId: z.string(),
   conversationId: z.string(),
   /** Hash of the issue's text for which the code was generated. */
@@ -138,12 +137,12 @@ export type CodeGenerationRecord = z.infer<typeof CodeGenerationRecordSchema>;
 
 /** A tool or an effect is waiting for a person's approval. */
 export const ApprovalAskedRecordSchema = z.object({
-  ...work,
+  ...taskFields,
   type: z.literal('approval-asked'),
   key: EffectKeySchema,
   general: z.string(),
   subject: z.string(),
-  /** Tells people what would happen. */
+  /** Human-readable description of what would happen. */
   what: z.string(),
   /** Hash of exactly what would be done, or of the issue's text. The answer refers to it. */
   textHash: z.string(),
@@ -151,7 +150,7 @@ export const ApprovalAskedRecordSchema = z.object({
 
 /** A person's decision. It applies to this text of this subject, whichever agent asks, even if it asks later. */
 const ApprovalRecordSchema = z.object({
-  ...common,
+  ...commonFields,
   type: z.literal('approval'),
   subject: z.string(),
   textHash: z.string(),
@@ -175,7 +174,7 @@ export const SESSION_ORDERS = ['pause', 'resume', 'cancel', 'steer'] as const;
 
 /** A person's order to a session (`mindmesh sessions`). The newest counts. `steer` passes `text` to the agent. */
 export const SessionOrderRecordSchema = z.object({
-  ...work,
+  ...taskFields,
   type: z.literal('session-order'),
   order: z.enum(SESSION_ORDERS),
   text: z.string().optional(),
@@ -183,7 +182,7 @@ export const SessionOrderRecordSchema = z.object({
 });
 export type SessionOrderRecord = z.infer<typeof SessionOrderRecordSchema>;
 
-/** Records that hold beyond the work for their event. */
+/** Records that outlive the work on their event. */
 export const AGENT_RECORD_SCHEMAS = [
   UsageRecordSchema,
   UsageTotalsRecordSchema,

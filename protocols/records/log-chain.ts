@@ -2,14 +2,14 @@ import { createHash, hash } from 'node:crypto';
 import type { LogId } from '../ids.ts';
 import { LIMITS } from '../names.ts';
 
-/** Starts the sha256 chain over a log's records (L2). This hash names the log, so logs cannot be swapped. */
+/** Starts the sha256 chain over a log's records (L2). The hash covers the log's id, so logs cannot be swapped. */
 export function genesisHash(log: LogId): Uint8Array {
   return createHash('sha256').update(`mindmesh/log/1\n${log.origin}\n${log.epoch}\n`).digest();
 }
 
 /**
- * Returns the chain's hash after these records. Digests stay text between two records, and both lie in one buffer: half
- * the time of digests as bytes (1.0 and 1.9 µs for 1 kB, Node 26.10).
+ * Returns the chain hash after these records. Intermediate digests stay strings, and digest and record share one
+ * buffer: half the time of byte digests (1.0 against 1.9 µs for 1 kB, Node 26.10).
  */
 export function chainHash(previous: Uint8Array, records: Iterable<Uint8Array>): Uint8Array {
   let digest = Buffer.from(previous).toString('latin1');

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { BlobNameSchema } from '../blob.ts';
-import { compiled } from '../compiled.ts';
+import { createParser } from '../compiled.ts';
 import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../effects.ts';
-import { messageOf } from '../errors.ts';
+import { errorMessage } from '../errors.ts';
 import { MeshEventSchema } from '../event.ts';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { WIRE_VERSION } from '../names.ts';
@@ -18,26 +18,26 @@ import {
 
 /**
  * Records that nodes write into their logs. Replication treats them as opaque bytes. Projections and roles decode them,
- * and skip, count and show those that they cannot read (L3). Times are wall-clock milliseconds: they inform people and
- * decide nothing.
+ * and skip, count and report those that they cannot read (L3). Times are wall-clock milliseconds: informational, never
+ * used for decisions.
  */
-const common = { v: z.literal(WIRE_VERSION), at: z.int().nonnegative() };
-const work = { ...common, eventId: EventIdSchema, slot: SlotIdSchema };
+const commonFields = { v: z.literal(WIRE_VERSION), at: z.int().nonnegative() };
+const taskFields = { ...commonFields, eventId: EventIdSchema, slot: SlotIdSchema };
 
 /** Number of records of each log, by peer and epoch. */
 export const LogLengthsSchema = z.record(PeerIdSchema, z.record(EpochSchema, z.int().nonnegative()));
 export type LogLengths = z.infer<typeof LogLengthsSchema>;
 
 /**
- * Revoked nodes and credentials, by peer id and name of the credential, with the lengths of their logs at that time. What
- * such a log says after its length, or in another epoch, does not count.
+ * Revoked nodes and credentials, by peer id and credential id, with the lengths of their logs at that time. Records of
+ * such a log beyond that length, or in another epoch, do not count.
  */
 export const RevokedLogsSchema = z.record(z.string(), z.record(EpochSchema, z.int().nonnegative()));
 export type RevokedLogs = z.infer<typeof RevokedLogsSchema>;
 
 /** First record of every epoch: introduces the node that writes the log (L1). */
 const CardRecordSchema = z.object({
-  ...common,
+  ...commonFields,
   type: z.literal('card'),
   card: NodeCardSchema,
   /** The node's credential, an EdDSA JWS. It applies to the records after it, up to the next one (T2). */
@@ -45,8 +45,8 @@ const CardRecordSchema = z.object({
   /** Certificate of the issuer of that credential. */
   issuer: z.string().optional(),
   /**
-   * From now on, records count only if the credential of their writer allows them. Only issuers can say so. Records
-   * below these lengths are older, and keep counting.
+   * From now on, records count only if their writer's credential allows them. Only issuers can set this. Records below
+   * these lengths are older, and keep counting.
    */
   required: LogLengthsSchema.optional(),
   /** Only together with `required`. */
@@ -60,7 +60,7 @@ const CardRecordSchema = z.object({
 export const AlertsStateSchema = z.object({
   /** A short hash of each firing alert and its start, sorted. */
   on: z.array(z.string()),
-  /** How many more alerts the notification had no room for. */
+  /** Number of further alerts that did not fit into the notification. */
   leftOut: z.int().nonnegative(),
 });
 export type AlertsState = z.infer<typeof AlertsStateSchema>;
@@ -70,7 +70,7 @@ export type AlertsState = z.infer<typeof AlertsStateSchema>;
  * together with the first where two events may have the same body.
  */
 const EventRecordSchema = z.object({
-  ...common,
+  ...commonFields,
   type: z.literal('event'),
   event: MeshEventSchema,
   mac: z.string().optional(),
@@ -97,7 +97,7 @@ export const CandidateSchema = z.object({
 export type Candidate = z.infer<typeof CandidateSchema>;
 
 /** The rule that chose a general. Several may match one event, each with its own strategy. */
-const routed = { rule: z.string().optional(), strategy: z.string().optional(), priority: z.string().optional() };
+const routingFields = { rule: z.string().optional(), strategy: z.string().optional(), priority: z.string().optional() };
 
 const SlotPlanSchema = z.object({
   slot: SlotIdSchema,
@@ -105,14 +105,14 @@ const SlotPlanSchema = z.object({
   cluster: z.string().optional(),
   /** The general is of this org, although its name has the form of a partner's. */
   own: z.literal(true).optional(),
-  ...routed,
+  ...routingFields,
   candidates: z.array(CandidateSchema),
 });
 export type SlotPlan = z.infer<typeof SlotPlanSchema>;
 
 /** The decision which generals get an event, and why the others do not (W3). The highest revision counts. */
 const DistributionRecordSchema = z.object({
-  ...common,
+  ...commonFields,
   type: z.literal('distribution'),
   eventId: EventIdSchema,
   subject: z.string(),
@@ -137,10 +137,10 @@ const DistributionRecordSchema = z.object({
       reason: z.string(),
       /** Partners of the rule whose general no node offers. */
       absentOrgs: z.array(z.string()).optional(),
-      ...routed,
+      ...routingFields,
     }),
   ),
-  /** Trust in the event's author when it was routed (T6). */
+  /** Trust level of the event's author when it was routed (T6). */
   trust: z.string().optional(),
   /** This event starts the development of an issue, with exactly this text. */
   development: z.object({ textHash: z.string() }).optional(),
@@ -149,7 +149,7 @@ const DistributionRecordSchema = z.object({
   /**
    * The head of a pull request to review, its target branch, and the generals that review it: each does so once,
    * however many events ask for it. `isFull`: they review the whole change, not only what is new since their last
-   * review (`reviewCommandIn` of the event says the same).
+   * review (as the event's review command says).
    */
   review: z
     .object({ base: z.string(), head: z.string(), generals: z.array(z.string()), isFull: z.literal(true).optional() })
@@ -164,7 +164,7 @@ export type DistributionRecord = z.infer<typeof DistributionRecordSchema>;
  * not arrived yet.
  */
 const AcceptedRecordSchema = z.object({
-  ...work,
+  ...taskFields,
   type: z.literal('accepted'),
   general: z.string(),
   subject: z.string(),
@@ -181,26 +181,26 @@ export type AcceptedRecord = z.infer<typeof AcceptedRecordSchema>;
  * Written before an execution that had to wait, or is not the first. Only executions that began count as attempts (W4).
  */
 const StartedRecordSchema = z.object({
-  ...work,
+  ...taskFields,
   type: z.literal('started'),
   attempt: z.int().positive(),
 });
 
 const DoneRecordSchema = z.object({
-  ...work,
+  ...taskFields,
   type: z.literal('done'),
   attempt: z.int().positive(),
   result: ResultSchema,
 });
 
-const failure = {
+const failureFields = {
   code: z.string(),
   message: z.string(),
   /** What a person can do about the failure. */
   fix: z.string().optional(),
   /** No retry on any node can succeed: the slot ends here. */
   final: z.boolean().optional(),
-  /** Wall clock before which a retry is pointless: a budget is spent, or a rate limit applies. */
+  /** Wall clock before which a retry is pointless: a budget is exhausted, or a rate limit applies. */
   notBefore: z.int().nonnegative().optional(),
   /**
    * The service that was unavailable: waiting for it does not count as an attempt. Older nodes count one, and wait
@@ -208,7 +208,7 @@ const failure = {
    */
   away: z.string().optional(),
 };
-const FailureSchema = z.object(failure);
+const FailureSchema = z.object(failureFields);
 /**
  * Why an execution failed, and what that means for the next one (W4). Older nodes read only code and message, and
  * always retry.
@@ -216,17 +216,17 @@ const FailureSchema = z.object(failure);
 export type Failure = z.infer<typeof FailureSchema>;
 
 const FailedRecordSchema = z.object({
-  ...work,
+  ...taskFields,
   type: z.literal('failed'),
   attempt: z.int().positive(),
-  ...failure,
+  ...failureFields,
 });
 
-/** Returns a task that the node accepted and did not begin before it left (W8). Does not count as an attempt. */
-const HandedBackRecordSchema = z.object({ ...work, type: z.literal('handed-back') });
+/** Releases a task that the node accepted but had not started when it shut down (W8). Does not count as an attempt. */
+const HandedBackRecordSchema = z.object({ ...taskFields, type: z.literal('handed-back') });
 
-/** The task became obsolete before it began: the event `by` brought a newer state of the same thing (W2). */
-const SupersededRecordSchema = z.object({ ...work, type: z.literal('superseded'), by: EventIdSchema });
+/** The task became obsolete before it started: the event `by` carries a newer state of the same subject (W2). */
+const SupersededRecordSchema = z.object({ ...taskFields, type: z.literal('superseded'), by: EventIdSchema });
 
 /** How often an operator retried this slot, from 0. Ends that were recorded in earlier rounds no longer count. */
 const round = z.int().nonnegative();
@@ -235,7 +235,7 @@ const round = z.int().nonnegative();
  * The owner gave up, because the deadline passed or no attempts are left. `mindmesh dlq` lists these. Default round: 0.
  */
 const DeadRecordSchema = z.object({
-  ...work,
+  ...taskFields,
   type: z.literal('dead'),
   reason: z.string(),
   round: round.optional(),
@@ -246,32 +246,32 @@ const DeadRecordSchema = z.object({
  * because the event ended without this task.
  */
 const RetriedRecordSchema = z.object({
-  ...work,
+  ...taskFields,
   type: z.literal('retried'),
   round: z.int().positive(),
   attempts: z.int().nonnegative(),
 });
 
 /** `mindmesh dlq drop`: the dead letter of that round is no longer listed. */
-const DroppedRecordSchema = z.object({ ...work, type: z.literal('dropped'), round });
+const DroppedRecordSchema = z.object({ ...taskFields, type: z.literal('dropped'), round });
 
 /** An effect outside the mesh. `kind` is a name of EFFECT_CLASSES, or one of a later build. */
-const effect = { ...work, key: EffectKeySchema, kind: z.string(), target: EffectTargetSchema };
+const effectFields = { ...taskFields, key: EffectKeySchema, kind: z.string(), target: EffectTargetSchema };
 
 /**
  * Written before each write outside the mesh. A node that finds it without an `effect` first checks whether the write
  * happened (E2).
  */
-const IntendedRecordSchema = z.object({ ...effect, type: z.literal('intended') });
+const IntendedRecordSchema = z.object({ ...effectFields, type: z.literal('intended') });
 
 /** The effect exists, exactly once. No node that reads this performs it again. */
 const EffectRecordSchema = z.object({
-  ...effect,
+  ...effectFields,
   type: z.literal('effect'),
   ref: EffectRefSchema,
   /** How many duplicates were removed. */
   removed: z.int().nonnegative(),
-  /** Its content in a short form that its author chose: shows whether the effect has to be updated. */
+  /** A summary of its content, chosen by its author: shows whether the effect needs an update. */
   says: z.string().optional(),
 });
 export type EffectRecord = z.infer<typeof EffectRecordSchema>;
@@ -281,7 +281,7 @@ export type EffectRecord = z.infer<typeof EffectRecordSchema>;
  * or elsewhere, continues from the newest one: (attempt, turn, resumed) counts up.
  */
 const SessionRecordSchema = z.object({
-  ...work,
+  ...taskFields,
   type: z.literal('session'),
   sessionId: z.string(),
   /** Execution that the checkpoint belongs to. */
@@ -307,22 +307,22 @@ export const SESSION_STATE_BYTES = 200 * 1024;
 
 /** Every slot of an event has ended (L10). */
 const SettledRecordSchema = z.object({
-  ...common,
+  ...commonFields,
   type: z.literal('settled'),
   eventId: EventIdSchema,
   outcome: z.enum(['done', 'partly', 'dead']),
   /**
    * Retries of dead letters known at the time, over all slots; default 0. A record with fewer than are known now is
-   * outdated.
+   * stale.
    */
   retries: z.int().nonnegative().optional(),
-  /** Decisions known at the time; default 1. An owner that was cut off may not know of another's tasks. */
+  /** Decisions known at the time; default 1. A partitioned owner may not know of another's tasks. */
   decisions: z.int().nonnegative().optional(),
 });
 
 /** `PUT /generals/:cluster/:name/status`: every orchestrator follows the newest. */
 const GeneralStatusRecordSchema = z.object({
-  ...common,
+  ...commonFields,
   type: z.literal('general-status'),
   cluster: z.string(),
   general: z.string(),
@@ -358,26 +358,26 @@ const KEEPABLE_SCHEMAS = [
 const PositionSchema = z.object({ origin: PeerIdSchema, epoch: EpochSchema, seq: z.int().nonnegative() });
 
 /**
- * Copy of an old record about an event that still waits, so that the floor can pass the original (L10). It counts at the
- * position `of`: original and copies are one fact, and never a second attempt or intent.
+ * Copy of an old record about an event that still waits, so that the floor can pass the original (L10). It counts at
+ * the position `of`: original and copies are one fact, never a second attempt or intent.
  */
 const KeptRecordSchema = z.object({
-  ...common,
+  ...commonFields,
   type: z.literal('kept'),
   of: PositionSchema,
   record: z.discriminatedUnion('type', KEEPABLE_SCHEMAS),
   /**
-   * With the record of a settled event: its end, and where that was recorded. A node that has forgotten the event must not
-   * take it for open, even if no other copy follows.
+   * For a record of a settled event: its end, and where that was recorded. A node that has expired the event must not
+   * treat it as open, even if no other copy follows.
    */
   end: PositionSchema.extend(SettledRecordSchema.pick({ at: true, outcome: true, retries: true }).shape).optional(),
 });
 export type KeptRecord = z.infer<typeof KeptRecordSchema>;
 
-const KEEPABLE: ReadonlySet<string> = new Set(KEEPABLE_SCHEMAS.map(({ shape }) => shape.type.value));
+const KEEPABLE_TYPES: ReadonlySet<string> = new Set(KEEPABLE_SCHEMAS.map(({ shape }) => shape.type.value));
 
 export function isKeepable(record: MeshRecord): record is KeptRecord['record'] {
-  return KEEPABLE.has(record.type);
+  return KEEPABLE_TYPES.has(record.type);
 }
 
 export const RecordSchema = z.discriminatedUnion('type', [
@@ -390,27 +390,27 @@ export const RecordSchema = z.discriminatedUnion('type', [
 export type MeshRecord = z.infer<typeof RecordSchema>;
 export type RecordType = MeshRecord['type'];
 
-export const parseRecord = compiled(RecordSchema);
+export const parseRecord = createParser(RecordSchema);
 
 /**
- * A record, or the reason that it cannot be read or does not count. Such records are shown and skipped, and raise no
+ * A record, or the reason that it cannot be read or does not count. Such records are reported and skipped, and raise no
  * error.
  */
-export type Decoded =
+export type DecodedRecord =
   | { readonly ok: true; readonly record: MeshRecord }
   | {
       readonly ok: false;
       readonly problem: string;
-      /** The record can be read, but its writer had no right to write it. */
+      /** The record is readable, but its writer was not authorised to write it. */
       readonly isRefused?: true;
     };
 
-export function decodeRecord(bytes: Uint8Array): Decoded {
+export function decodeRecord(bytes: Uint8Array): DecodedRecord {
   let json: unknown;
   try {
     json = JSON.parse(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8'));
   } catch (error) {
-    return { ok: false, problem: messageOf(error) };
+    return { ok: false, problem: errorMessage(error) };
   }
   const parsed = parseRecord(json);
   return parsed.success ? { ok: true, record: parsed.data } : { ok: false, problem: parsed.problem };

@@ -6,10 +6,10 @@ import { WIRE_VERSION } from '../names.ts';
 import { LastPrSchema, RUN_KINDS, RUN_OUTCOMES, RunTaskSchema } from '../run.ts';
 
 /**
- * Fields of every record about a run. Event and slot name the run (`runIdOf`); `attempt` counts its jobs, and the
- * highest counts (E1).
+ * Fields of every record about a run. Event and slot identify the run (`deriveRunId`); `attempt` numbers its jobs, and
+ * the highest wins (E1).
  */
-const run = {
+const runFields = {
   v: z.literal(WIRE_VERSION),
   at: z.int().nonnegative(),
   eventId: EventIdSchema,
@@ -19,7 +19,7 @@ const run = {
 
 /** A coding agent needs to write to a repository. The run waits until it is admitted (E3). */
 export const RunRequestedRecordSchema = z.object({
-  ...run,
+  ...runFields,
   type: z.literal('run-requested'),
   kind: z.enum(RUN_KINDS),
   repository: z.string(),
@@ -32,7 +32,7 @@ export const RunRequestedRecordSchema = z.object({
    * to do.
    */
   task: RunTaskSchema.optional(),
-  /** Trust in the person behind the event (T6): the job gets the resources of that level. Absent: the lowest. */
+  /** Trust level of the person behind the event (T6): the job gets the resources of that level. Absent: the lowest. */
   trust: TrustSchema.optional(),
   /** Jobs lost since a person last started the run. Absent: none. */
   lost: z.int().nonnegative().optional(),
@@ -40,33 +40,35 @@ export const RunRequestedRecordSchema = z.object({
 export type RunRequestedRecord = z.infer<typeof RunRequestedRecordSchema>;
 
 /** The controller of the home cluster gives the run all its branches at once. */
-export const RunAdmittedRecordSchema = z.object({ ...run, type: z.literal('run-admitted') });
+export const RunAdmittedRecordSchema = z.object({ ...runFields, type: z.literal('run-admitted') });
 
 /**
  * Written before the job is created. Until the run ends, the model gateway serves the holder of the token with this
  * hash (T7).
  */
 export const RunBegunRecordSchema = z.object({
-  ...run,
+  ...runFields,
   type: z.literal('run-begun'),
   job: z.string(),
   /** sha256 of the token, hex. */
   tokenHash: z.string().regex(/^[0-9a-f]{64}$/),
 });
 
-/** Frees the run's branches. What is worth keeping of the job was saved before, as the job itself is soon removed. */
+/** Releases the run's branches. The job's artifacts were saved before, as the job itself is soon removed. */
 export const RunEndedRecordSchema = z.object({
-  ...run,
+  ...runFields,
   type: z.literal('run-ended'),
   outcome: z.enum(RUN_OUTCOMES),
   /** The reason, in a sentence for people, with what to do about it. */
   message: z.string().optional(),
   left: LastPrSchema.optional(),
-  /** Output of the job without secrets; only the end of a very long one. */
+  /** Output of the job without secrets; only the tail of a very long one. */
   output: BlobNameSchema.optional(),
-  /** What the branch has that its base has not: for `git apply`. */
+  /** Diff of the branch against its base, for `git apply`. */
   patch: BlobNameSchema.optional(),
-  /** What a run for another org left (`LentRunEndSchema`), encrypted with the key of its event. Nothing else is kept. */
+  /**
+   * Result of a run for another org (`LentRunEndSchema`), encrypted with the key of its event. Nothing else is kept.
+   */
   sealed: BlobNameSchema.optional(),
 });
 export type RunEndedRecord = z.infer<typeof RunEndedRecordSchema>;

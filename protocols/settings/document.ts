@@ -1,15 +1,15 @@
 import { type Document, isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
 import type * as z from 'zod';
-import { ONCE } from '../compiled.ts';
-import { messageOf } from '../errors.ts';
-import { describeIssue, formatPath, isSecretAt } from './issues.ts';
+import { JITLESS } from '../compiled.ts';
+import { errorMessage } from '../errors.ts';
+import { describeIssue, formatPath, isSecretPath } from './issues.ts';
 import type { Problem, Source } from './problem.ts';
-import { isMergeKey, takeOutSlips } from './slips.ts';
-import { respell } from './spelling.ts';
-import { NO_SECRET } from './takes.ts';
-import { withLineFeeds } from './text.ts';
-import { blanksIn, isRecord, valueAt } from './tree.ts';
-import { describeYamlError, noSpaceAfter } from './yaml-errors.ts';
+import { extractPitfalls, isMergeKey } from './slips.ts';
+import { coerceToSchema } from './spelling.ts';
+import { INLINE_SECRET_MESSAGE } from './takes.ts';
+import { normalizeNewlines } from './text.ts';
+import { findBlankKeys, getAtPath, isRecord } from './tree.ts';
+import { describeMissingSpace, describeYamlError } from './yaml-errors.ts';
 
 /** A YAML file: its values, and the line of each. */
 export interface SettingsDocument {
@@ -24,9 +24,9 @@ export interface SettingsDocument {
   has(path: readonly PropertyKey[]): boolean;
 }
 
-/** @param file its name in problems */
+/** @param file name to use in problems */
 export function parseSettings(content: string, file: string, schema: z.ZodType): SettingsDocument {
-  const text = withoutClosingDashes(withLineFeeds(content));
+  const text = stripClosingDashes(normalizeNewlines(content));
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, logLevel: 'error', merge: true });
   const lineAt = (offset: number) => lines.linePos(offset).line;
@@ -43,48 +43,48 @@ export function parseSettings(content: string, file: string, schema: z.ZodType):
   const root = document.contents;
   if (problems.length === 0 && root !== null && !isMap(root)) problems.push(problem(1, describeRoot(text)));
   if (problems.length === 0) {
-    const slips = takeOutSlips(document);
+    const pitfalls = extractPitfalls(document);
     problems.push(
-      ...slips.map(({ path, offset, text }) => {
-        return problem(lineAt(offset), isSecretAt(schema, path) ? NO_SECRET : text, formatPath(path));
+      ...pitfalls.map(({ path, offset, text }) => {
+        return problem(lineAt(offset), isSecretPath(schema, path) ? INLINE_SECRET_MESSAGE : text, formatPath(path));
       }),
     );
   }
-  const refuse = (text: string) => problems.push(problem(1, text));
-  const value = document.errors.length === 0 && isMap(root) ? toValue(() => document.toJS(), refuse) : {};
-  const spelled = respell(schema, value, (path) => deepest(document, path).written);
+  const report = (text: string) => problems.push(problem(1, text));
+  const value = document.errors.length === 0 && isMap(root) ? toValue(() => document.toJS(), report) : {};
+  const coerced = coerceToSchema(schema, value, (path) => locateDeepest(document, path).written);
   return {
     file,
-    value: isRecord(spelled) ? spelled : {},
-    blanks: blanksIn(value),
+    value: isRecord(coerced) ? coerced : {},
+    blanks: findBlankKeys(value),
     problems,
-    lineOf: (path) => lineAt(deepest(document, path).offset),
-    has: (path) => valueAt(spelled, path) !== undefined,
+    lineOf: (path) => lineAt(locateDeepest(document, path).offset),
+    has: (path) => getAtPath(coerced, path) !== undefined,
   };
 }
 
 /** People close a file with `---`, as they would front matter. To YAML that begins a second, empty document. */
-function withoutClosingDashes(text: string): string {
+function stripClosingDashes(text: string): string {
   const lines = text.split('\n');
   const last = lines.findLastIndex((line) => !/^\s*(?:#.*)?$/.test(line));
   return /^---\s*(?:\s#.*)?$/.test(lines[last] ?? '') ? lines.with(last, '').join('\n') : text;
 }
 
 function describeRoot(text: string): string {
-  const [, glued] = /^([A-Za-z]\w*):\S/.exec(text.trimStart()) ?? [];
-  return glued === undefined ? 'is not a mapping of keys' : noSpaceAfter(glued);
+  const [, key] = /^([A-Za-z]\w*):\S/.exec(text.trimStart()) ?? [];
+  return key === undefined ? 'is not a mapping of keys' : describeMissingSpace(key);
 }
 
-/** Returns the problems of the text and of the values, in the order of the lines. */
-export function problemsOf(document: SettingsDocument, schema: z.ZodType): Problem[] {
-  const issues = schema.safeParse(document.value, ONCE).error?.issues ?? [];
+/** Returns the syntax and value problems, sorted by line. */
+export function collectProblems(document: SettingsDocument, schema: z.ZodType): Problem[] {
+  const issues = schema.safeParse(document.value, JITLESS).error?.issues ?? [];
   const sourceOf = (path: readonly PropertyKey[]): Source => ({
     from: 'file',
     file: document.file,
     line: document.lineOf(path),
   });
-  const found = issues.flatMap((issue) => describeIssue(issue, { schema, sourceOf, values: document.value }));
-  return [...document.problems, ...found].sort((a, b) => lineOf(a) - lineOf(b));
+  const valueProblems = issues.flatMap((issue) => describeIssue(issue, { schema, sourceOf, values: document.value }));
+  return [...document.problems, ...valueProblems].sort((a, b) => lineOf(a) - lineOf(b));
 }
 
 function lineOf({ source }: Problem): number {
@@ -92,29 +92,32 @@ function lineOf({ source }: Problem): number {
 }
 
 /** Only `toJS` resolves aliases, and there may be too many of them. */
-function toValue(convert: () => unknown, refuse: (text: string) => void): unknown {
+function toValue(convert: () => unknown, report: (text: string) => void): unknown {
   try {
     return convert();
   } catch (error) {
-    refuse(`is not readable as YAML: ${messageOf(error)}`);
+    report(`is not readable as YAML: ${errorMessage(error)}`);
     return {};
   }
 }
 
-/** @returns `written`: the text of the value, if the whole path exists */
-function deepest(document: Document, path: readonly PropertyKey[]): { offset: number; written?: string | undefined } {
+/** @returns `written`: the source text of the value, if the full path exists */
+function locateDeepest(
+  document: Document,
+  path: readonly PropertyKey[],
+): { offset: number; written?: string | undefined } {
   let node: unknown = document.contents;
   let offset = document.contents?.range?.[0] ?? 0;
   for (const part of path) {
     const next = stepInto(node, part, document);
     if (next === undefined) return { offset };
     offset = next.offset;
-    node = resolved(next.node, document);
+    node = resolveAlias(next.node, document);
   }
   return { offset, written: isScalar(node) ? node.source : undefined };
 }
 
-function resolved(node: unknown, document: Document): unknown {
+function resolveAlias(node: unknown, document: Document): unknown {
   return isAlias(node) ? node.resolve(document) : node;
 }
 
@@ -122,9 +125,9 @@ function stepInto(node: unknown, part: PropertyKey, document: Document): { node:
   if (isMap(node)) {
     const pair = node.items.find(({ key }) => isScalar(key) && String(key.value) === String(part));
     if (pair !== undefined && isNode(pair.key)) return { node: pair.value, offset: pair.key.range?.[0] ?? 0 };
-    const merged = resolved(node.items.find(({ key }) => isMergeKey(key))?.value, document);
+    const merged = resolveAlias(node.items.find(({ key }) => isMergeKey(key))?.value, document);
     for (const source of isSeq(merged) ? merged.items : [merged]) {
-      const found = stepInto(resolved(source, document), part, document);
+      const found = stepInto(resolveAlias(source, document), part, document);
       if (found !== undefined) return found;
     }
     return undefined;

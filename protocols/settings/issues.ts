@@ -1,45 +1,45 @@
 import type * as z from 'zod';
-import { nearest } from './nearest.ts';
+import { findNearest } from './nearest.ts';
 import type { Problem, Source } from './problem.ts';
-import { keysBelow, schemaAt, shapeOf, takesOf } from './shapes.ts';
-import { HIDDEN, shownName } from './shown-name.ts';
-import { SECRET_TAKES } from './takes.ts';
-import { valueAt } from './tree.ts';
-import { noSpaceAfter } from './yaml-errors.ts';
+import { getSchemaAtPath, getShape, getTypeHint, listSchemaKeys } from './shapes.ts';
+import { MASKED_NAME, maskUnsafeName } from './shown-name.ts';
+import { SECRET_TYPE_HINT } from './takes.ts';
+import { getAtPath } from './tree.ts';
+import { describeMissingSpace } from './yaml-errors.ts';
 
 /**
  * Describes an issue that zod found. Suggests the nearest known key for an unknown one. Never repeats values, which may
  * be secrets.
  */
-export function describeIssue(issue: z.core.$ZodIssue, { schema, sourceOf, values }: Place): Problem[] {
+export function describeIssue(issue: z.core.$ZodIssue, { schema, sourceOf, values }: IssueContext): Problem[] {
   if (issue.code === 'unrecognized_keys') {
-    const isSecret = isSecretAt(schema, issue.path);
+    const isSecret = isSecretPath(schema, issue.path);
     return issue.keys.map((name) => {
-      const shown = isSecret ? HIDDEN : shownName(name);
-      const text = `is not a known key${isSecret ? `; use ${SECRET_TAKES}` : suggest(schema, issue.path, name)}`;
-      return { source: sourceOf([...issue.path, name]), key: formatPath([...issue.path, shown]), text };
+      const displayName = isSecret ? MASKED_NAME : maskUnsafeName(name);
+      const text = `is not a known key${isSecret ? `; use ${SECRET_TYPE_HINT}` : suggest(schema, issue.path, name)}`;
+      return { source: sourceOf([...issue.path, name]), key: formatPath([...issue.path, displayName]), text };
     });
   }
   const key = formatPath(issue.path);
-  const text = `${textOf(issue)}${hintOf(issue, valueAt(values, issue.path))}`;
+  const text = `${formatIssueMessage(issue)}${buildHint(issue, getAtPath(values, issue.path))}`;
   return [{ source: sourceOf(issue.path), ...(key !== '' && { key }), text }];
 }
 
 /** Where an issue was found. */
-interface Place {
+interface IssueContext {
   /** Schema of the whole document. */
   readonly schema: z.ZodType;
   readonly sourceOf: (path: readonly PropertyKey[]) => Source;
-  /** The checked values; messages reveal only their form. */
+  /** The validated values; messages reveal only their type. */
   readonly values: unknown;
 }
 
-function hintOf(issue: z.core.$ZodIssue, value: unknown): string {
+function buildHint(issue: z.core.$ZodIssue, value: unknown): string {
   if (issue.code !== 'invalid_type' || typeof value !== 'string') return '';
   if (['number', 'int'].includes(issue.expected) && /^\d[\d., ]*$/.test(value))
     return '; write numbers like 1000 and 0.15';
-  const [, glued] = /^([A-Za-z]\w*):\S/.exec(value) ?? [];
-  return issue.expected === 'object' && glued !== undefined ? `; it ${noSpaceAfter(glued)}` : '';
+  const [, key] = /^([A-Za-z]\w*):\S/.exec(value) ?? [];
+  return issue.expected === 'object' && key !== undefined ? `; it ${describeMissingSpace(key)}` : '';
 }
 
 export function formatPath(path: readonly PropertyKey[]): string {
@@ -48,17 +48,18 @@ export function formatPath(path: readonly PropertyKey[]): string {
     .join('');
 }
 
-/** Prefers a message written beside the schema, then our wording, then that of zod. */
-function textOf(issue: z.core.$ZodIssue): string {
+/** Prefers the schema's own message, then our wording, then that of zod. */
+function formatIssueMessage(issue: z.core.$ZodIssue): string {
   if (!/^(Invalid (input|option): expected|Too (small|big): expected) /.test(issue.message)) return issue.message;
   if (issue.code === 'invalid_value') return `must be one of ${issue.values.map(String).join(', ')}`;
-  if (issue.code === 'too_small') return issue.origin === 'string' ? 'must not be empty' : bound(issue, issue.minimum);
-  if (issue.code === 'too_big') return bound(issue, issue.maximum);
+  if (issue.code === 'too_small')
+    return issue.origin === 'string' ? 'must not be empty' : describeBound(issue, issue.minimum);
+  if (issue.code === 'too_big') return describeBound(issue, issue.maximum);
   const [, wanted = '', got = ''] = /expected (\w+), received (\w+)/.exec(issue.message) ?? [];
-  return got === 'undefined' ? 'is missing' : `must be ${WORDS[wanted] ?? wanted}, not ${WORDS[got] ?? got}`;
+  return got === 'undefined' ? 'is missing' : `must be ${TYPE_NAMES[wanted] ?? wanted}, not ${TYPE_NAMES[got] ?? got}`;
 }
 
-const WORDS: Readonly<Record<string, string>> = {
+const TYPE_NAMES: Readonly<Record<string, string>> = {
   string: 'text',
   number: 'a number',
   int: 'a whole number',
@@ -67,23 +68,23 @@ const WORDS: Readonly<Record<string, string>> = {
   array: 'a list',
 };
 
-function bound(issue: z.core.$ZodIssueTooSmall | z.core.$ZodIssueTooBig, limit: number | bigint): string {
+function describeBound(issue: z.core.$ZodIssueTooSmall | z.core.$ZodIssueTooBig, limit: number | bigint): string {
   const below = issue.code === 'too_small';
   if (issue.inclusive === false) return `must be ${below ? 'greater' : 'less'} than ${limit}`;
   return `must be at ${below ? 'least' : 'most'} ${limit}`;
 }
 
-export function isSecretAt(schema: z.ZodType, path: readonly PropertyKey[]): boolean {
-  const at = schemaAt(schema, path);
-  return at !== undefined && takesOf(at) === SECRET_TAKES;
+export function isSecretPath(schema: z.ZodType, path: readonly PropertyKey[]): boolean {
+  const subschema = getSchemaAtPath(schema, path);
+  return subschema !== undefined && getTypeHint(subschema) === SECRET_TYPE_HINT;
 }
 
 function suggest(schema: z.ZodType, path: readonly PropertyKey[], name: string): string {
-  const at = schemaAt(schema, path);
-  const known = Object.keys((at && shapeOf(at)) ?? {});
-  const guess = nearest(name, known);
+  const subschema = getSchemaAtPath(schema, path);
+  const known = Object.keys((subschema && getShape(subschema)) ?? {});
+  const guess = findNearest(name, known);
   if (guess !== undefined) return `; did you mean ${formatPath([...path, guess])}?`;
-  const elsewhere = keysBelow('', schema).find(({ key }) => !key.includes('[]') && key.endsWith(`.${name}`));
+  const elsewhere = listSchemaKeys('', schema).find(({ key }) => !key.includes('[]') && key.endsWith(`.${name}`));
   if (elsewhere !== undefined) return `; did you mean ${elsewhere.key}?`;
   return known.length === 0 ? '' : `; known here: ${known.join(', ')}`;
 }

@@ -1,21 +1,21 @@
 /** Returns the known word that a misspelled one most likely stands for, or undefined if none is close. */
-export function nearest(word: string, known: readonly string[]): string | undefined {
+export function findNearest(word: string, known: readonly string[]): string | undefined {
   const limit = Math.max(1, Math.floor(word.length / 3));
   let best: { word: string; steps: number } | undefined;
   for (const candidate of known) {
-    const steps = isBeginning(word, candidate) ? 1 : distance(word.toLowerCase(), candidate.toLowerCase());
+    const steps = isPrefix(word, candidate) ? 1 : editDistance(word.toLowerCase(), candidate.toLowerCase());
     if (steps <= limit && (best === undefined || steps < best.steps)) best = { word: candidate, steps };
   }
   return best?.word;
 }
 
 /** Matches abbreviations: `stat` is close to `status`, however long the rest is. */
-function isBeginning(word: string, candidate: string): boolean {
+function isPrefix(word: string, candidate: string): boolean {
   return word.length >= 3 && candidate.length > word.length && candidate.toLowerCase().startsWith(word.toLowerCase());
 }
 
 /** Number of edits between two words: insert, delete, replace or swap neighbours (optimal string alignment). */
-function distance(a: string, b: string): number {
+function editDistance(a: string, b: string): number {
   let before: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);
   for (let i = 1; i <= a.length; i++) {

@@ -1,22 +1,22 @@
-/** Quotes that word processors and chats put in, and that YAML takes for text. */
+/** Typographic quotes from word processors and chats, which YAML treats as text. */
 const QUOTED = /^[“”„‘’‚«»`]\s*(.*?)\s*[“”‘’«»`]$/su;
 
 /** Returns a pattern as its author meant it: without typographic quotes, invisible characters or a space after `!`. */
-export function tidyPattern(text: string): string {
-  const whole = unquoted(text.replaceAll(/[\u200B\u2060\uFEFF]/g, '').trim());
-  return /^[!！]/.test(whole) ? `!${unquoted(whole.slice(1).trim())}` : whole;
+export function normalizePattern(text: string): string {
+  const trimmed = unquote(text.replaceAll(/[\u200B\u2060\uFEFF]/g, '').trim());
+  return /^[!！]/.test(trimmed) ? `!${unquote(trimmed.slice(1).trim())}` : trimmed;
 }
 
-function unquoted(text: string): string {
+function unquote(text: string): string {
   return text.replace(QUOTED, '$1');
 }
 
-/** Applies `tidy` to a pattern without its `!`. */
-export function mapPattern(pattern: string, tidy: (rest: string) => string): string {
-  return pattern.startsWith('!') ? `!${tidy(pattern.slice(1))}` : tidy(pattern);
+/** Applies `transform` to a pattern without its `!`. */
+export function mapPattern(pattern: string, transform: (rest: string) => string): string {
+  return pattern.startsWith('!') ? `!${transform(pattern.slice(1))}` : transform(pattern);
 }
 
-/** Whether a text has an exclusion behind its beginning, like `a !b`: its author meant several patterns. */
-export function hidesExclusion(pattern: string): boolean {
+/** Whether a pattern has an exclusion after its start, like `a !b`: its author meant several patterns. */
+export function hasEmbeddedExclusion(pattern: string): boolean {
   return /[\s;|]['"“”„‘’]?!\S/.test(pattern) || /^(?:!!|['"“”„‘’]!|!['"“”„‘’])/.test(pattern);
 }

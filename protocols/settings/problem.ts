@@ -27,6 +27,6 @@ export function formatSource(source: Source): string {
 }
 
 export function formatProblem({ source, key, text }: Problem): string {
-  const place = source.from === 'default' ? [] : [formatSource(source)];
-  return [...place, ...(key === undefined ? [] : [key]), text].join(': ');
+  const location = source.from === 'default' ? [] : [formatSource(source)];
+  return [...location, ...(key === undefined ? [] : [key]), text].join(': ');
 }

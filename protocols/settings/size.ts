@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { TAKES } from './takes.ts';
+import { TYPE_HINTS } from './takes.ts';
 
-const BYTES: Readonly<Record<string, number>> = {
+const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
   '': 1,
   b: 1,
   kb: 1e3,
@@ -23,20 +23,20 @@ export const sizeInBytes = z
     ctx.addIssue({ code: 'custom', message: 'is not a size like 512, 64KiB, 25MiB or 1GiB' });
     return z.NEVER;
   })
-  .register(TAKES, { takes: 'size' });
+  .register(TYPE_HINTS, { takes: 'size' });
 
 /** Returns the bytes in `25MiB` (1024 × 1024), `25MB` (1000 × 1000) or a bare number; undefined for anything else. */
 export function parseSize(value: string | number): number | undefined {
   if (typeof value === 'number') return value;
   const match = /^(\d+(?:\.\d+)?)\s*([a-z]*)$/i.exec(value.trim());
-  const factor = BYTES[match?.[2]?.toLowerCase() ?? 'none'];
+  const factor = BYTES_PER_UNIT[match?.[2]?.toLowerCase() ?? 'none'];
   return match === null || factor === undefined ? undefined : Math.round(Number(match[1]) * factor);
 }
 
-/** Writes bytes in the largest binary unit that divides them. */
+/** Formats bytes in the largest binary unit that divides them. */
 export function formatSize(bytes: number): string {
   for (const unit of ['TiB', 'GiB', 'MiB', 'KiB']) {
-    const factor = BYTES[unit.toLowerCase()] ?? 1;
+    const factor = BYTES_PER_UNIT[unit.toLowerCase()] ?? 1;
     if (bytes >= factor && bytes % factor === 0) return `${bytes / factor}${unit}`;
   }
   return String(bytes);

@@ -10,83 +10,89 @@ import {
   type Pair,
   Scalar,
 } from 'yaml';
-import { UNREADABLE } from './text.ts';
-import { noSpaceAfter } from './yaml-errors.ts';
+import { REPLACEMENT_CHARACTER } from './text.ts';
+import { describeMissingSpace } from './yaml-errors.ts';
 
-/** Valid YAML that does not mean what its author meant. */
-export interface Slip {
+/** Valid YAML that does not mean what its author intended. */
+export interface YamlPitfall {
   readonly path: readonly PropertyKey[];
   readonly offset: number;
   readonly text: string;
 }
 
-const NUMBER = 'has a number with a comma, which ends a value between braces: write numbers like 1000 and 0.15';
-const FOREIGN = 'has characters that are neither UTF-8 nor UTF-16: save the file as UTF-8';
-const TAG = 'begins with !, which YAML reads as a tag: quote the value';
-const ALIAS = 'begins with *, which YAML reads as an alias: quote the value';
-const CYCLE = 'is an alias inside its own anchor, so it would contain itself: write the value instead';
-const MERGE = 'takes the alias of a mapping, like *base, or a list of them';
-const COMMENT = 'has no value, because # begins a comment: quote the value';
+const NUMBER_MESSAGE = 'has a number with a comma, which ends a value between braces: write numbers like 1000 and 0.15';
+const ENCODING_MESSAGE = 'has characters that are neither UTF-8 nor UTF-16: save the file as UTF-8';
+const TAG_MESSAGE = 'begins with !, which YAML reads as a tag: quote the value';
+const ALIAS_MESSAGE = 'begins with *, which YAML reads as an alias: quote the value';
+const CYCLE_MESSAGE = 'is an alias inside its own anchor, so it would contain itself: write the value instead';
+const MERGE_MESSAGE = 'takes the alias of a mapping, like *base, or a list of them';
+const COMMENT_MESSAGE = 'has no value, because # begins a comment: quote the value';
 
 /** Names of channels and labels may begin with `#`. */
-const MAY_BEGIN_WITH_HASH = /^(channel|label)$/;
+const HASH_PREFIXED_KEYS = /^(channel|label)$/;
 
-/** Removes slips from the document, so that each is reported only once. */
-export function takeOutSlips(document: Document.Parsed): Slip[] {
-  return slipsIn(document.contents, [], document);
+/** Removes pitfalls from the document and returns them, so that each is reported only once. */
+export function extractPitfalls(document: Document.Parsed): YamlPitfall[] {
+  return collectPitfalls(document.contents, [], document);
 }
 
-function slipsIn(node: unknown, path: readonly PropertyKey[], document: Document.Parsed): Slip[] {
-  const own = slipOf(node, document);
-  if (own !== undefined) return [{ path, offset: offsetOf(node), text: own }];
+function collectPitfalls(node: unknown, path: readonly PropertyKey[], document: Document.Parsed): YamlPitfall[] {
+  const problem = describePitfall(node, document);
+  if (problem !== undefined) return [{ path, offset: offsetOf(node), text: problem }];
   if (!isCollection(node)) return [];
-  const found: Slip[] = [];
-  const slipped = new Set<unknown>();
-  for (const [at, item] of node.items.entries()) {
-    const slips = isPair(item)
-      ? slipsOfPair(item, { before: node.items[at - 1], isFlow: isMap(node) && node.flow === true, path }, document)
-      : slipsIn(item, [...path, at], document);
-    if (slips.length > 0) slipped.add(item);
-    found.push(...slips);
+  const found: YamlPitfall[] = [];
+  const removed = new Set<unknown>();
+  for (const [index, item] of node.items.entries()) {
+    const pitfalls = isPair(item)
+      ? collectPairPitfalls(
+          item,
+          { before: node.items[index - 1], isFlow: isMap(node) && node.flow === true, path },
+          document,
+        )
+      : collectPitfalls(item, [...path, index], document);
+    if (pitfalls.length > 0) removed.add(item);
+    found.push(...pitfalls);
   }
-  node.items = node.items.filter((item) => !slipped.has(item));
+  node.items = node.items.filter((item) => !removed.has(item));
   return found;
 }
 
-interface Place {
+interface PairContext {
   readonly before: unknown;
   readonly isFlow: boolean;
   readonly path: readonly PropertyKey[];
 }
 
-function slipsOfPair({ key, value }: Pair, place: Place, document: Document.Parsed): Slip[] {
+function collectPairPitfalls({ key, value }: Pair, context: PairContext, document: Document.Parsed): YamlPitfall[] {
   const name = isMergeKey(key) ? '<<' : isScalar(key) ? String(key.value) : '';
-  const slip = (path: readonly PropertyKey[], text: string): Slip[] => [{ path, offset: offsetOf(key), text }];
-  const own = [...place.path, name];
-  if (name.includes(UNREADABLE)) return slip(place.path, FOREIGN);
-  if (isMergeKey(key) && !isMergeable(value, document)) return slip(own, MERGE);
+  const pitfall = (path: readonly PropertyKey[], text: string): YamlPitfall[] => [
+    { path, offset: offsetOf(key), text },
+  ];
+  const keyPath = [...context.path, name];
+  if (name.includes(REPLACEMENT_CHARACTER)) return pitfall(context.path, ENCODING_MESSAGE);
+  if (isMergeKey(key) && !isMergeable(value, document)) return pitfall(keyPath, MERGE_MESSAGE);
   const hasValue = isAlias(value) || isCollection(value) || (isScalar(value) && value.value !== null);
-  if (hasValue) return slipsIn(value, own, document);
-  const [, glued] = /^([A-Za-z]\w*):./.exec(name) ?? [];
-  if (glued !== undefined) return slip([...place.path, glued], noSpaceAfter(glued));
-  const { before } = place;
-  if (place.isFlow && /^\d+([.,]\d+)?$/.test(name) && isPair(before) && isNumber(before.value)) {
-    return slip([...place.path, isScalar(before.key) ? String(before.key.value) : name], NUMBER);
+  if (hasValue) return collectPitfalls(value, keyPath, document);
+  const [, gluedKey] = /^([A-Za-z]\w*):./.exec(name) ?? [];
+  if (gluedKey !== undefined) return pitfall([...context.path, gluedKey], describeMissingSpace(gluedKey));
+  const { before } = context;
+  if (context.isFlow && /^\d+([.,]\d+)?$/.test(name) && isPair(before) && isNumber(before.value)) {
+    return pitfall([...context.path, isScalar(before.key) ? String(before.key.value) : name], NUMBER_MESSAGE);
   }
   const comment = isScalar(value) ? value.comment : undefined;
-  return MAY_BEGIN_WITH_HASH.test(name) && /^[\w-]+$/.test(comment ?? '') ? slip(own, COMMENT) : [];
+  return HASH_PREFIXED_KEYS.test(name) && /^[\w-]+$/.test(comment ?? '') ? pitfall(keyPath, COMMENT_MESSAGE) : [];
 }
 
-function slipOf(node: unknown, document: Document.Parsed): string | undefined {
+function describePitfall(node: unknown, document: Document.Parsed): string | undefined {
   if (isAlias(node)) {
     const anchored = node.resolve(document);
-    if (anchored === undefined) return ALIAS;
+    if (anchored === undefined) return ALIAS_MESSAGE;
     // An anchor comes before its alias, so only one that has not ended yet can contain it.
-    return offsetOf(node) < (anchored.range?.[1] ?? 0) ? CYCLE : undefined;
+    return offsetOf(node) < (anchored.range?.[1] ?? 0) ? CYCLE_MESSAGE : undefined;
   }
   if (!isScalar(node)) return undefined;
-  if (node.tag?.startsWith('!')) return TAG;
-  return typeof node.value === 'string' && node.value.includes(UNREADABLE) ? FOREIGN : undefined;
+  if (node.tag?.startsWith('!')) return TAG_MESSAGE;
+  return typeof node.value === 'string' && node.value.includes(REPLACEMENT_CHARACTER) ? ENCODING_MESSAGE : undefined;
 }
 
 /** `<<`, which copies the keys of other mappings. */
@@ -95,9 +101,9 @@ export function isMergeKey(key: unknown): boolean {
 }
 
 function isMergeable(value: unknown, document: Document.Parsed): boolean {
-  const resolved = (node: unknown) => (isAlias(node) ? node.resolve(document) : node);
-  const source = resolved(value);
-  return (isSeq(source) ? source.items : [source]).every((each) => isMap(resolved(each)));
+  const resolveAlias = (node: unknown) => (isAlias(node) ? node.resolve(document) : node);
+  const source = resolveAlias(value);
+  return (isSeq(source) ? source.items : [source]).every((each) => isMap(resolveAlias(each)));
 }
 
 function isNumber(node: unknown): boolean {

@@ -1,10 +1,10 @@
 import * as z from 'zod';
 
-/** The type of a key's value for people, where the schema alone does not tell it. */
-export const TAKES = z.registry<{ readonly takes: string }>();
+/** Human-readable type of a key's value, where the schema alone does not convey it. */
+export const TYPE_HINTS = z.registry<{ readonly takes: string }>();
 
-export const SECRET_TAKES = '{file: PATH} or {env: NAME}';
-export const NO_SECRET = `must not contain the secret itself: use ${SECRET_TAKES}`;
+export const SECRET_TYPE_HINT = '{file: PATH} or {env: NAME}';
+export const INLINE_SECRET_MESSAGE = `must not contain the secret itself: use ${SECRET_TYPE_HINT}`;
 
 /** A list for which people may write a single value. */
 export function listOf<T extends z.ZodType>(item: T) {

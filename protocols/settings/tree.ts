@@ -4,35 +4,35 @@ export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-export function valueAt(value: unknown, path: readonly PropertyKey[]): unknown {
-  let at = value;
+export function getAtPath(value: unknown, path: readonly PropertyKey[]): unknown {
+  let current = value;
   for (const part of path) {
-    if (Array.isArray(at)) at = at[Number(part)];
-    else if (isRecord(at) && Object.hasOwn(at, part)) at = at[String(part)];
+    if (Array.isArray(current)) current = current[Number(part)];
+    else if (isRecord(current) && Object.hasOwn(current, part)) current = current[String(part)];
     else return undefined;
   }
-  return at;
+  return current;
 }
 
 /** Creates missing mappings along the path, and replaces other values there. */
-export function setAt(target: Record<string, unknown>, path: readonly string[], value: unknown): void {
-  let at = target;
+export function setAtPath(target: Record<string, unknown>, path: readonly string[], value: unknown): void {
+  let current = target;
   for (const name of path.slice(0, -1)) {
-    const next = at[name];
-    const below = isRecord(next) ? next : {};
-    at[name] = below;
-    at = below;
+    const next = current[name];
+    const child = isRecord(next) ? next : {};
+    current[name] = child;
+    current = child;
   }
   const last = path.at(-1);
-  if (last !== undefined) at[last] = value;
+  if (last !== undefined) current[last] = value;
 }
 
 /** Returns the paths of all keys without a value. */
-export function blanksIn(value: unknown, path: readonly PropertyKey[] = []): (readonly PropertyKey[])[] {
-  if (Array.isArray(value)) return value.flatMap((each, at) => blanksIn(each, [...path, at]));
+export function findBlankKeys(value: unknown, path: readonly PropertyKey[] = []): (readonly PropertyKey[])[] {
+  if (Array.isArray(value)) return value.flatMap((each, index) => findBlankKeys(each, [...path, index]));
   if (!isRecord(value)) return [];
   return Object.entries(value).flatMap(([name, each]) => {
-    const own = [...path, name];
-    return each === null ? [own] : blanksIn(each, own);
+    const keyPath = [...path, name];
+    return each === null ? [keyPath] : findBlankKeys(each, keyPath);
   });
 }

@@ -1,38 +1,38 @@
 import type * as z from 'zod';
-import { isRecord, valueAt } from './tree.ts';
+import { getAtPath, isRecord } from './tree.ts';
 
 type Path = readonly PropertyKey[];
 
-/** Returns the values without everything that the schema refuses, as if it had not been written. */
-export function withoutFaults<T>(schema: z.ZodType<T>, values: unknown): T {
-  let left = values;
+/** Parses the values, dropping everything that the schema rejects as if it had not been written. */
+export function parseLeniently<T>(schema: z.ZodType<T>, values: unknown): T {
+  let remaining = values;
   for (;;) {
-    const parsed = schema.safeParse(left);
+    const parsed = schema.safeParse(remaining);
     if (parsed.success) return parsed.data;
-    const faults = parsed.error.issues.flatMap((issue): Path[] =>
+    const invalidPaths = parsed.error.issues.flatMap((issue): Path[] =>
       issue.code === 'unrecognized_keys' ? issue.keys.map((key) => [...issue.path, key]) : [issue.path],
     );
-    left = without(
-      left,
-      faults.map((path) => present(left, path)),
+    remaining = omitPaths(
+      remaining,
+      invalidPaths.map((path) => findExistingPath(remaining, path)),
     );
   }
 }
 
-/** A missing value is the fault of its parent. */
-function present(values: unknown, path: Path): Path {
+/** A missing value makes its parent invalid. */
+function findExistingPath(values: unknown, path: Path): Path {
   let at = path;
-  while (at.length > 0 && valueAt(values, at) === undefined) at = at.slice(0, -1);
+  while (at.length > 0 && getAtPath(values, at) === undefined) at = at.slice(0, -1);
   return at;
 }
 
-function without(value: unknown, faults: readonly Path[]): unknown {
-  if (faults.some((path) => path.length === 0)) return undefined;
-  const below = (name: PropertyKey) =>
-    faults.filter(([first]) => String(first) === String(name)).map((path) => path.slice(1));
+function omitPaths(value: unknown, invalidPaths: readonly Path[]): unknown {
+  if (invalidPaths.some((path) => path.length === 0)) return undefined;
+  const childPaths = (name: PropertyKey) =>
+    invalidPaths.filter(([first]) => String(first) === String(name)).map((path) => path.slice(1));
   if (Array.isArray(value))
-    return value.map((item, at) => without(item, below(at))).filter((item) => item !== undefined);
+    return value.map((item, at) => omitPaths(item, childPaths(at))).filter((item) => item !== undefined);
   if (!isRecord(value)) return value;
-  const entries = Object.entries(value).map(([name, each]) => [name, without(each, below(name))]);
+  const entries = Object.entries(value).map(([name, each]) => [name, omitPaths(each, childPaths(name))]);
   return Object.fromEntries(entries.filter(([, each]) => each !== undefined));
 }

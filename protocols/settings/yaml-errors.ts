@@ -1,7 +1,7 @@
 import type { ErrorCode, YAMLError } from 'yaml';
 
-/** Replaces messages of the package that repeat the text, which may be a secret. */
-const SENTENCES: Partial<Record<ErrorCode, string>> = {
+/** Replaces those messages of the `yaml` package that quote the text, which may be a secret. */
+const MESSAGES: Partial<Record<ErrorCode, string>> = {
   BAD_ALIAS: 'has a value that begins with *: quote it',
   BAD_DIRECTIVE: 'begins with %, which YAML reads as a directive: quote it',
   BAD_DQ_ESCAPE: 'has a \\ in double quotes that is not a valid escape in YAML: use single quotes',
@@ -19,12 +19,12 @@ const NO_SPACE = /^\s*(?:- +)*([A-Za-z]\w*):[^\s/]/;
 export function describeYamlError({ code, message }: YAMLError, line: string): string {
   if (line.startsWith('```')) return 'is a Markdown fence: delete it';
   if (/(?! )\p{Zs}/u.test(line)) return 'has a no-break space: use a plain one';
-  const glued = code === 'TAB_AS_INDENT' ? undefined : NO_SPACE.exec(line)?.[1];
-  if (glued !== undefined) return noSpaceAfter(glued);
-  return SENTENCES[code] ?? `is not valid YAML: ${firstLine(message)}`;
+  const key = code === 'TAB_AS_INDENT' ? undefined : NO_SPACE.exec(line)?.[1];
+  if (key !== undefined) return describeMissingSpace(key);
+  return MESSAGES[code] ?? `is not valid YAML: ${firstLine(message)}`;
 }
 
-export function noSpaceAfter(name: string): string {
+export function describeMissingSpace(name: string): string {
   return `needs a space after the colon of ${name}`;
 }
 

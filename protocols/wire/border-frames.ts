@@ -1,14 +1,14 @@
 import * as z from 'zod';
 import { BORDER_LIMITS, BorderReplySchema, BorderRequestSchema, HelloSchema } from '../border.ts';
-import { compiled, type Parsed } from '../compiled.ts';
+import { createParser, type ParseResult } from '../compiled.ts';
 import { type Credential, SignedRevocationsSchema } from '../credential.ts';
 import { MeshError } from '../errors.ts';
 import { decodeFrame, encodeFrame } from './frames.ts';
 
 /**
  * Frames on `/mindmesh/border/1`. After the two hellos both sides send requests on the same stream. A reply has the id
- * of its request; each side counts its own requests. Both also tell what their orgs have revoked: everything after the
- * hellos, and each new list at once.
+ * of its request; each side numbers its own requests. Both also send their orgs' revocations: all lists after the
+ * hellos, and each new list immediately.
  */
 const id = z.int().nonnegative();
 
@@ -19,8 +19,8 @@ export const BorderFrameSchema = z.discriminatedUnion('type', [
 ]);
 export type BorderFrame = z.infer<typeof BorderFrameSchema>;
 
-const parseHello = compiled(HelloSchema);
-const parseFrame = compiled(BorderFrameSchema);
+const parseHello = createParser(HelloSchema);
+const parseFrame = createParser(BorderFrameSchema);
 
 export function encodeHello(credential: Credential): Uint8Array {
   return encodeFrame({ type: 'hello', credential });
@@ -29,9 +29,9 @@ export function encodeHello(credential: Credential): Uint8Array {
 /** @throws MeshError `frame-malformed`, `version-unknown` */
 export function decodeHello(bytes: Uint8Array, peer: string): Credential {
   if (bytes.length > BORDER_LIMITS.helloBytes) {
-    throw new MeshError('frame-malformed', { peer, problem: `its first one has ${bytes.length} bytes` });
+    throw new MeshError('frame-malformed', { peer, problem: `its first frame has ${bytes.length} bytes` });
   }
-  return accepted(parseHello(decodeFrame(bytes, peer).header), peer).credential;
+  return unwrapParsed(parseHello(decodeFrame(bytes, peer).header), peer).credential;
 }
 
 /** @throws MeshError `record-too-large` */
@@ -44,10 +44,10 @@ export function encodeBorderFrame(frame: BorderFrame): Uint8Array {
 
 /** @throws MeshError `frame-malformed`, `version-unknown`; the connection is then closed */
 export function decodeBorderFrame(bytes: Uint8Array, peer: string): BorderFrame {
-  return accepted(parseFrame(decodeFrame(bytes, peer).header), peer);
+  return unwrapParsed(parseFrame(decodeFrame(bytes, peer).header), peer);
 }
 
-function accepted<T>(parsed: Parsed<T>, peer: string): T {
+function unwrapParsed<T>(parsed: ParseResult<T>, peer: string): T {
   if (parsed.success) return parsed.data;
   throw new MeshError('frame-malformed', { peer, problem: parsed.problem });
 }

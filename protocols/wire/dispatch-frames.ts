@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { compiled, type Parsed } from '../compiled.ts';
+import { createParser, type ParseResult } from '../compiled.ts';
 import {
   type Note,
   type Offer,
@@ -7,7 +7,7 @@ import {
   OfferReplySchema,
   OfferSchema,
   ResultHintSchema,
-  RunningSchema,
+  RunningNoteSchema,
 } from '../dispatch.ts';
 import { MeshError } from '../errors.ts';
 import { decodeFrame, encodeFrame } from './frames.ts';
@@ -19,38 +19,42 @@ import { decodeFrame, encodeFrame } from './frames.ts';
  */
 const id = z.int().nonnegative();
 
-export const AskSchema = z.discriminatedUnion('type', [OfferSchema.extend({ id }), RunningSchema, ResultHintSchema]);
-const parseAsk = compiled(AskSchema);
-export type Ask = z.infer<typeof AskSchema>;
+export const DispatchRequestFrameSchema = z.discriminatedUnion('type', [
+  OfferSchema.extend({ id }),
+  RunningNoteSchema,
+  ResultHintSchema,
+]);
+const parseRequest = createParser(DispatchRequestFrameSchema);
+export type DispatchRequestFrame = z.infer<typeof DispatchRequestFrameSchema>;
 
-export const AnswerSchema = OfferReplySchema.and(z.object({ id }));
-const parseAnswer = compiled(AnswerSchema);
-export type Answer = z.infer<typeof AnswerSchema>;
+export const DispatchReplyFrameSchema = OfferReplySchema.and(z.object({ id }));
+const parseReply = createParser(DispatchReplyFrameSchema);
+export type DispatchReplyFrame = z.infer<typeof DispatchReplyFrameSchema>;
 
-/** @param number chosen by the requesting side, valid within one stream */
-export function encodeOffer(number: number, offer: Offer): Uint8Array {
-  return encodeFrame({ ...offer, id: number });
+/** @param requestId chosen by the requesting side, valid within one stream */
+export function encodeOffer(requestId: number, offer: Offer): Uint8Array {
+  return encodeFrame({ ...offer, id: requestId });
 }
 
 export function encodeNote(note: Note): Uint8Array {
   return encodeFrame(note);
 }
 
-export function encodeAnswer(number: number, reply: OfferReply): Uint8Array {
-  return encodeFrame({ ...reply, id: number });
+export function encodeDispatchReply(requestId: number, reply: OfferReply): Uint8Array {
+  return encodeFrame({ ...reply, id: requestId });
 }
 
 /** @throws MeshError `frame-malformed`, `version-unknown`; the stream is then closed */
-export function decodeAsk(bytes: Uint8Array, peer: string): Ask {
-  return accepted(parseAsk(decodeFrame(bytes, peer).header), peer);
+export function decodeDispatchRequest(bytes: Uint8Array, peer: string): DispatchRequestFrame {
+  return unwrapParsed(parseRequest(decodeFrame(bytes, peer).header), peer);
 }
 
 /** @throws MeshError `frame-malformed`, `version-unknown` */
-export function decodeAnswer(bytes: Uint8Array, peer: string): Answer {
-  return accepted(parseAnswer(decodeFrame(bytes, peer).header), peer);
+export function decodeDispatchReply(bytes: Uint8Array, peer: string): DispatchReplyFrame {
+  return unwrapParsed(parseReply(decodeFrame(bytes, peer).header), peer);
 }
 
-function accepted<T>(parsed: Parsed<T>, peer: string): T {
+function unwrapParsed<T>(parsed: ParseResult<T>, peer: string): T {
   if (parsed.success) return parsed.data;
   throw new MeshError('frame-malformed', { peer, problem: parsed.problem });
 }

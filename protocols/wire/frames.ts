@@ -1,4 +1,4 @@
-import { MeshError, messageOf } from '../errors.ts';
+import { errorMessage, MeshError } from '../errors.ts';
 import { LIMITS, OLDEST_WIRE_VERSION, WIRE_VERSION } from '../names.ts';
 
 /**
@@ -26,11 +26,11 @@ export function encodeFrame(header: unknown, parts: readonly Uint8Array[] = []):
   frame.writeUInt32BE(headLength, 1);
   frame.writeUInt32BE(parts.length, 5);
   frame.write(head, tableLength);
-  let at = tableLength + headLength;
+  let offset = tableLength + headLength;
   for (const [i, part] of parts.entries()) {
     frame.writeUInt32BE(part.length, FIXED_BYTES + 4 * i);
-    frame.set(part, at);
-    at += part.length;
+    frame.set(part, offset);
+    offset += part.length;
   }
   return frame;
 }
@@ -49,16 +49,16 @@ export function decodeFrame(bytes: Uint8Array, peer: string): Frame {
   const count = buffer.readUInt32BE(5);
   if (count > MAX_PARTS) throw malformed(`it has ${count} parts`);
   const start = FIXED_BYTES + 4 * count;
-  if (buffer.length < start + headerLength) throw malformed('its header is cut');
+  if (buffer.length < start + headerLength) throw malformed('its header is truncated');
   const parts: Uint8Array[] = [];
-  let at = start + headerLength;
+  let offset = start + headerLength;
   for (let i = 0; i < count; i++) {
     const length = buffer.readUInt32BE(FIXED_BYTES + 4 * i);
-    if (buffer.length < at + length) throw malformed('a part is cut');
-    parts.push(buffer.subarray(at, at + length));
-    at += length;
+    if (buffer.length < offset + length) throw malformed('a part is truncated');
+    parts.push(buffer.subarray(offset, offset + length));
+    offset += length;
   }
-  if (at !== buffer.length) throw malformed('it has bytes after its last part');
+  if (offset !== buffer.length) throw malformed('it has bytes after its last part');
   return { version, header: parseHeader(buffer.subarray(start, start + headerLength), malformed), parts };
 }
 
@@ -66,6 +66,6 @@ function parseHeader(bytes: Buffer, malformed: (problem: string) => MeshError): 
   try {
     return JSON.parse(bytes.toString('utf8'));
   } catch (error) {
-    throw malformed(`its header is not JSON: ${messageOf(error)}`);
+    throw malformed(`its header is not JSON: ${errorMessage(error)}`);
   }
 }

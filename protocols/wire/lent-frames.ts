@@ -1,48 +1,48 @@
 import * as z from 'zod';
 import { type BorderReply, BorderReplySchema, BorderRequestSchema } from '../border.ts';
-import { compiled, type Parsed } from '../compiled.ts';
+import { createParser, type ParseResult } from '../compiled.ts';
 import { MeshError } from '../errors.ts';
 import { PeerIdSchema } from '../ids.ts';
 import { decodeFrame, encodeFrame } from './frames.ts';
 
 /**
- * Frames on `/mindmesh/lent/1`, between nodes of one org: an offer of another org, and the answer of the node that counts
- * what that org uses. A stream carries one of each.
+ * Frames on `/mindmesh/lent/1`, between nodes of one org: an offer of another org, and the reply of the node that
+ * tracks that org's quota. A stream carries one of each.
  */
-const PassedOfferSchema = z.object({
+const ForwardedOfferSchema = z.object({
   /** Node of the other org that made the offer. */
   from: z.object({ org: z.string(), peer: PeerIdSchema }),
   offer: BorderRequestSchema.options[1],
 });
-export type PassedOffer = z.infer<typeof PassedOfferSchema>;
-const parseOffer = compiled(PassedOfferSchema);
+export type ForwardedOffer = z.infer<typeof ForwardedOfferSchema>;
+const parseOffer = createParser(ForwardedOfferSchema);
 
-/** On `/mindmesh/code/1`, between nodes of one org: asks for the code of a task that another org gave. */
-const WantedCodeSchema = z.object({ org: z.string(), task: z.string() });
-export type WantedCode = z.infer<typeof WantedCodeSchema>;
-const parseWanted = compiled(WantedCodeSchema);
-const parseReply = compiled(BorderReplySchema);
+/** On `/mindmesh/code/1`, between nodes of one org: requests the code for a task of another org. */
+const CodeRequestSchema = z.object({ org: z.string(), task: z.string() });
+export type CodeRequest = z.infer<typeof CodeRequestSchema>;
+const parseCodeRequest = createParser(CodeRequestSchema);
+const parseReply = createParser(BorderReplySchema);
 
-export function encodeLentFrame(frame: PassedOffer | WantedCode | BorderReply): Uint8Array {
+export function encodeLentFrame(frame: ForwardedOffer | CodeRequest | BorderReply): Uint8Array {
   return encodeFrame(frame);
 }
 
 /** @throws MeshError `frame-malformed`, `version-unknown` */
-export function decodePassedOffer(bytes: Uint8Array, peer: string): PassedOffer {
-  return accepted(parseOffer(decodeFrame(bytes, peer).header), peer);
+export function decodeForwardedOffer(bytes: Uint8Array, peer: string): ForwardedOffer {
+  return unwrapParsed(parseOffer(decodeFrame(bytes, peer).header), peer);
 }
 
 /** @throws MeshError `frame-malformed`, `version-unknown` */
-export function decodeWantedCode(bytes: Uint8Array, peer: string): WantedCode {
-  return accepted(parseWanted(decodeFrame(bytes, peer).header), peer);
+export function decodeCodeRequest(bytes: Uint8Array, peer: string): CodeRequest {
+  return unwrapParsed(parseCodeRequest(decodeFrame(bytes, peer).header), peer);
 }
 
 /** @throws MeshError `frame-malformed`, `version-unknown` */
 export function decodeLentReply(bytes: Uint8Array, peer: string): BorderReply {
-  return accepted(parseReply(decodeFrame(bytes, peer).header), peer);
+  return unwrapParsed(parseReply(decodeFrame(bytes, peer).header), peer);
 }
 
-function accepted<T>(parsed: Parsed<T>, peer: string): T {
+function unwrapParsed<T>(parsed: ParseResult<T>, peer: string): T {
   if (parsed.success) return parsed.data;
   throw new MeshError('frame-malformed', { peer, problem: parsed.problem });
 }

@@ -2,79 +2,78 @@ import * as z from 'zod';
 import { EpochSchema, PeerIdSchema } from '../ids.ts';
 
 /**
- * Batches that the writer may send before a `more`: one travels while the other is written. Commits that arrive in the
- * meantime are sent together.
+ * Batches that the sender may send before a `more`: one is in flight while the other is written. Commits that arrive in
+ * the meantime are sent together.
  */
 export const BATCHES_IN_FLIGHT = 2;
 
 /**
- * The same limit while the reader catches up, if the reader asks for it. Reading, sending, checking and writing batches
- * then overlap; with only two batches, both nodes were idle half of the time.
+ * The same limit while the receiver catches up, if it asks for it. Reading, sending, verifying and writing batches then
+ * overlap; with only two batches, both nodes were idle half of the time.
  */
 export const CATCH_UP_WINDOW = 16;
 
 /** Largest window that older builds accept. */
-export const OLDER_WINDOW = 6;
+export const LEGACY_MAX_WINDOW = 6;
 
 /** Maximum size of these batches together, and so of what a node keeps in memory for each link. */
 export const CATCH_UP_BYTES = 4 * 1024 * 1024;
 
 /**
- * Number of parts into which open logs are divided by origin, so that nodes that differ in a few logs list only a few
- * parts.
+ * Number of partitions of the open logs, by origin, so that nodes that differ in a few logs list only a few partitions.
  */
-export const PARTS = 64;
+export const LOG_PARTITIONS = 64;
 
 /** Length of the digest of a kept event's id, and how many of them fit into a frame. */
-export const KEPT_DIGITS = 12;
-export const MAX_KEPT = 80_000;
+export const KEPT_DIGEST_LENGTH = 12;
+export const MAX_KEPT_DIGESTS = 80_000;
 
 /**
- * Frames on `/mindmesh/log/1` (L6). The reader opens the stream and says what it has. The writer sends what is missing
- * in batches, says `caught-up`, and from then on pushes every commit. Another `have` moves the writer's cursors, which
- * closes gaps and serves the periodic exchange.
+ * Frames on `/mindmesh/log/1` (L6). The receiver opens the stream and lists what it has. The sender sends what is
+ * missing in batches, then `caught-up`, and from then on pushes every commit. Another `have` moves the sender's
+ * cursors, which closes gaps and serves the periodic exchange.
  */
-const log = { origin: PeerIdSchema, epoch: EpochSchema };
+const logFields = { origin: PeerIdSchema, epoch: EpochSchema };
 const length = z.int().nonnegative();
 
 const HaveSchema = z.object({
   type: z.literal('have'),
   /**
-   * Logs of the reader, each with its number of records and the first 16 hex digits of the chain's hash at its end,
-   * which reveals logs of equal length and different content. A log that is not listed is sent from its start.
+   * Logs of the receiver, each with its number of records and the first 16 hex digits of its chain hash, which reveals
+   * logs of equal length and different content. A log that is not listed is sent from its start.
    */
   logs: z.array(z.tuple([PeerIdSchema, EpochSchema, length, z.string()])),
   /**
-   * Digest of the ends of all closed epochs of the reader, which are then not listed (L4). An epoch is closed when a
-   * newer one of its origin exists. A writer with another digest asks for the `list`.
+   * Digest of the heads of all closed epochs of the receiver, which are then not listed (L4). An epoch is closed when a
+   * newer one of its origin exists. A sender with another digest requests the `list`.
    */
   closed: z.string().optional(),
   /**
-   * Short first message of a reader with many logs. Instead of listing them, it sends the digest of its closed epochs,
-   * followed by one for each part of its open logs, and the writer asks for the parts that differ. `closed` is then
-   * empty, which is never a valid digest, so that a build without this field asks for the whole list.
+   * Short first message of a receiver with many logs. Instead of listing them, it sends the digest of its closed
+   * epochs, followed by one for each partition of its open logs, and the sender requests the partitions that differ.
+   * `closed` is then empty, which is never a valid digest, so that a build without this field requests the full list.
    */
   parts: z
     .array(z.string())
-    .max(PARTS + 1)
+    .max(LOG_PARTITIONS + 1)
     .optional(),
   /**
-   * Answers a `list` with parts: only the open logs of these parts are listed. In the others, the writer has the same
-   * logs.
+   * Replies to a `list` with partitions: only the open logs of these partitions are listed. In the others, the sender
+   * has the same logs.
    */
-  only: z.array(z.int().nonnegative()).max(PARTS).optional(),
+  only: z.array(z.int().nonnegative()).max(LOG_PARTITIONS).optional(),
   /**
-   * Origins to which the reader has a direct link. Once it has caught up, their commits are not pushed on this stream,
-   * so that in a small mesh each record travels to each reader once. The next `have` is still answered in full.
+   * Origins to which the receiver has a direct link. Once it has caught up, their commits are not pushed on this
+   * stream, so that in a small mesh each record reaches each receiver once. The next `have` is still answered in full.
    */
   except: z.array(PeerIdSchema).optional(),
   /**
-   * Batches that the reader accepts before a `more` until it has caught up. Default `BATCHES_IN_FLIGHT`, the limit of
+   * Batches that the receiver accepts before a `more` until it has caught up. Default `BATCHES_IN_FLIGHT`, the limit of
    * older builds.
    */
-  window: z.int().positive().max(OLDER_WINDOW).optional(),
+  window: z.int().positive().max(LEGACY_MAX_WINDOW).optional(),
   /**
-   * The same for builds that know this field. Older builds close the link of a reader whose `window` is larger than
+   * The same for builds that know this field. Older builds close the link of a receiver whose `window` is larger than
    * their own.
    */
   batches: z.int().positive().optional(),
@@ -82,30 +81,32 @@ const HaveSchema = z.object({
 export type Have = z.infer<typeof HaveSchema>;
 
 /** Parts: signature of the head, its hash, then the records `from` … `length − 1`. */
-const BatchHeaderSchema = z.object({ type: z.literal('batch'), ...log, from: length, length });
+const BatchHeaderSchema = z.object({ type: z.literal('batch'), ...logFields, from: length, length });
 export type BatchHeader = z.infer<typeof BatchHeaderSchema>;
 
 /**
- * Replaces a batch if the log no longer reaches back to what the reader has. The missing records are settled and old,
- * and the reader continues after them (L5). Parts: signature of the head at `length`, its hash. Answered by `more`,
- * like a batch.
+ * Replaces a batch if the log no longer reaches back to what the receiver has. The missing records are settled and old,
+ * and the receiver continues after them (L5). Parts: signature of the head at `length`, its hash. Acknowledged by
+ * `more`, like a batch.
  */
 const FloorHeaderSchema = z.object({
   type: z.literal('floor'),
-  ...log,
+  ...logFields,
   length,
   /**
-   * Digests of the ids of all events that the writer's floors passed although they still wait: `kept` records follow
+   * Digests of the ids of all events that the sender's floors passed although they still wait: `kept` records follow
    * (L10). Absent: as in the last such frame, or none.
    */
-  kept: z.array(z.string().max(KEPT_DIGITS)).max(MAX_KEPT).optional(),
+  kept: z.array(z.string().max(KEPT_DIGEST_LENGTH)).max(MAX_KEPT_DIGESTS).optional(),
 });
 export type FloorHeader = z.infer<typeof FloorHeaderSchema>;
 
-/** Asks the reader to list all its logs, because the closed epochs differ, or only the open logs of some parts. */
+/**
+ * Asks the receiver to list all its logs, because the closed epochs differ, or only the open logs of some partitions.
+ */
 const ListSchema = z.object({
   type: z.literal('list'),
-  parts: z.array(z.int().nonnegative()).max(PARTS).optional(),
+  parts: z.array(z.int().nonnegative()).max(LOG_PARTITIONS).optional(),
 });
 
 const CaughtUpSchema = z.object({ type: z.literal('caught-up') });
@@ -114,9 +115,9 @@ const CaughtUpSchema = z.object({ type: z.literal('caught-up') });
 const MAX_STORED = 16;
 
 /**
- * The reader has written (or dropped) a batch and accepts another one, which limits its memory whatever lies between
- * the two nodes. `stored`: how much of the writer's own logs is synced at the reader (I1). It travels in a frame that
- * is sent anyway, and a build that does not know the field ignores it (L3).
+ * Flow control: the receiver has written (or dropped) a batch and accepts another, which bounds its memory regardless
+ * of buffers in between. `stored`: how much of the sender's own logs is synced at the receiver (I1). It is piggybacked
+ * on this frame, and a build that does not know the field ignores it (L3).
  */
 const MoreSchema = z.object({
   type: z.literal('more'),
@@ -126,18 +127,18 @@ const MoreSchema = z.object({
     .optional(),
   /**
    * Origins whose commits arrive sooner on another link. They are not pushed on this one until the next `have`, so that
-   * in a large mesh, too, each record travels to each reader about once. A build that does not know the field keeps
+   * in a large mesh, too, each record reaches each receiver about once. A build that does not know the field keeps
    * pushing.
    */
   enough: z.array(PeerIdSchema).max(MAX_STORED).optional(),
 });
-export type Stored = NonNullable<z.infer<typeof MoreSchema>['stored']>;
+export type StoredLengths = NonNullable<z.infer<typeof MoreSchema>['stored']>;
 
-/** Length that the reader reports for a quarantined log, from which it accepts nothing. */
-export const NOTHING_WANTED = Number.MAX_SAFE_INTEGER;
+/** Length that the receiver reports for a quarantined log, from which it accepts nothing. */
+export const QUARANTINED_LENGTH = Number.MAX_SAFE_INTEGER;
 
-/** Length that the reader reports for a log that it requests from other peers first. */
-export const NOT_NOW = NOTHING_WANTED - 1;
+/** Length that the receiver reports for a log that it requests from other peers first. */
+export const DEFERRED_LENGTH = QUARANTINED_LENGTH - 1;
 
 export const LogFrameSchema = z.discriminatedUnion('type', [
   HaveSchema,

@@ -4,9 +4,9 @@ import { MeshError } from '../errors.ts';
 import { decodeFrame, encodeFrame } from './frames.ts';
 
 /**
- * Protocol by which a node asks another one of its org for its credential, where the org requires them. The asked side
- * answers before it knows the other. If the asking side refuses the answer, it says why, so that people can read it where
- * they have to fix it. A revoked node is refused without being asked.
+ * Protocol by which a node requests the credential of another node of its org, where the org requires credentials. The
+ * responder replies before it has authenticated the requester. If the requester rejects the credential, it sends the
+ * reason, so that it is visible on the node that needs fixing. A revoked node is refused without a request.
  */
 export const MEMBER_PROTOCOL = '/mindmesh/credential/1';
 

@@ -1,48 +1,48 @@
 import * as z from 'zod';
-import { compiled, type Parsed } from '../compiled.ts';
+import { createParser, type ParseResult } from '../compiled.ts';
 import { SignedRevocationsSchema } from '../credential.ts';
 import { EnrolmentReplySchema, EnrolmentRequestSchema } from '../enrolment.ts';
 import { MeshError } from '../errors.ts';
 import { decodeFrame, encodeFrame } from './frames.ts';
 
 /**
- * Frames on `/mindmesh/org/1`, between nodes of one org. A stream carries one question and its answer, and the side that
- * asked closes it.
+ * Frames on `/mindmesh/org/1`, between nodes of one org. A stream carries one request and its reply, and the requester
+ * closes it.
  */
-const QuestionSchema = z.discriminatedUnion('type', [
-  /** A list that some org signed. Answered by `learnt`. */
+const OrgRequestSchema = z.discriminatedUnion('type', [
+  /** A revocation list that some org signed. Acknowledged by `learnt`. */
   z.object({ type: z.literal('revoked'), signed: SignedRevocationsSchema }),
-  /** A request with an invite that another issuer made. */
+  /** An enrolment request with an invite of another issuer. */
   z.object({ type: z.literal('enrol'), request: EnrolmentRequestSchema }),
 ]);
-const parseQuestion = compiled(QuestionSchema);
-export type OrgQuestion = z.infer<typeof QuestionSchema>;
+const parseRequest = createParser(OrgRequestSchema);
+export type OrgRequest = z.infer<typeof OrgRequestSchema>;
 
-const AnswerSchema = z.discriminatedUnion('type', [
+const OrgReplySchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('learnt') }),
   z.object({ type: z.literal('enrolled'), reply: EnrolmentReplySchema }),
   z.object({ type: z.literal('refused'), problem: z.string() }),
-  /** The invite was made elsewhere. */
+  /** The invite was created elsewhere. */
   z.object({ type: z.literal('unknown') }),
 ]);
-const parseAnswer = compiled(AnswerSchema);
-export type OrgAnswer = z.infer<typeof AnswerSchema>;
+const parseReply = createParser(OrgReplySchema);
+export type OrgReply = z.infer<typeof OrgReplySchema>;
 
-export function encodeOrgFrame(frame: OrgQuestion | OrgAnswer): Uint8Array {
+export function encodeOrgFrame(frame: OrgRequest | OrgReply): Uint8Array {
   return encodeFrame(frame);
 }
 
 /** @throws MeshError `frame-malformed`, `version-unknown` */
-export function decodeOrgQuestion(bytes: Uint8Array, peer: string): OrgQuestion {
-  return accepted(parseQuestion(decodeFrame(bytes, peer).header), peer);
+export function decodeOrgRequest(bytes: Uint8Array, peer: string): OrgRequest {
+  return unwrapParsed(parseRequest(decodeFrame(bytes, peer).header), peer);
 }
 
 /** @throws MeshError `frame-malformed`, `version-unknown` */
-export function decodeOrgAnswer(bytes: Uint8Array, peer: string): OrgAnswer {
-  return accepted(parseAnswer(decodeFrame(bytes, peer).header), peer);
+export function decodeOrgReply(bytes: Uint8Array, peer: string): OrgReply {
+  return unwrapParsed(parseReply(decodeFrame(bytes, peer).header), peer);
 }
 
-function accepted<T>(parsed: Parsed<T>, peer: string): T {
+function unwrapParsed<T>(parsed: ParseResult<T>, peer: string): T {
   if (parsed.success) return parsed.data;
   throw new MeshError('frame-malformed', { peer, problem: parsed.problem });
 }

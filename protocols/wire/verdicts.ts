@@ -1,13 +1,13 @@
-import { compiled, type Parsed } from '../compiled.ts';
+import { createParser, type ParseResult } from '../compiled.ts';
 import { LIMITS, TOPICS, type Topic, WIRE_VERSION } from '../names.ts';
 import { type Presence, PresenceSchema } from '../presence.ts';
 import { type Heads, HeadsSchema } from './log-sync.ts';
 
 /**
- * How a node judges a gossip message. Only messages that an honest peer cannot send are rejected. Other useless ones
+ * Result of validating a gossip message. Only messages that an honest peer cannot send are rejected. Other useless ones
  * are ignored, because otherwise a rolling upgrade would ban half of the mesh (T5).
  */
-export type Verdict<T> =
+export type GossipVerdict<T> =
   | { readonly verdict: 'accept'; readonly message: T }
   | { readonly verdict: 'ignore' | 'reject'; readonly reason: string };
 
@@ -16,17 +16,21 @@ export interface GossipMessages {
   [TOPICS.presence]: Presence;
 }
 
-const PARSERS: { readonly [T in Topic]: (json: unknown) => Parsed<GossipMessages[T]> } = {
-  [TOPICS.heads]: compiled(HeadsSchema),
-  [TOPICS.presence]: compiled(PresenceSchema),
+const PARSERS: { readonly [T in Topic]: (json: unknown) => ParseResult<GossipMessages[T]> } = {
+  [TOPICS.heads]: createParser(HeadsSchema),
+  [TOPICS.presence]: createParser(PresenceSchema),
 };
 
 /** @param from author of the message, whose signature gossipsub has checked */
-export function judge<T extends Topic>(topic: T, from: string, bytes: Uint8Array): Verdict<GossipMessages[T]> {
+export function validateGossip<T extends Topic>(
+  topic: T,
+  from: string,
+  bytes: Uint8Array,
+): GossipVerdict<GossipMessages[T]> {
   if (bytes.length > LIMITS.gossipBytes) return { verdict: 'reject', reason: 'it is over the size limit' };
-  const json = parse(bytes);
+  const json = tryParseJson(bytes);
   if (json === undefined) return { verdict: 'reject', reason: 'it is not JSON' };
-  const version = versionOf(json);
+  const version = readVersion(json);
   if (version === undefined) return { verdict: 'reject', reason: 'it has no version' };
   if (version > WIRE_VERSION) return { verdict: 'ignore', reason: `it has version ${version}` };
   const parsed = PARSERS[topic](json);
@@ -37,7 +41,7 @@ export function judge<T extends Topic>(topic: T, from: string, bytes: Uint8Array
   return { verdict: 'accept', message: parsed.data };
 }
 
-function parse(bytes: Uint8Array): unknown {
+function tryParseJson(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(Buffer.from(bytes).toString('utf8'));
   } catch {
@@ -46,7 +50,7 @@ function parse(bytes: Uint8Array): unknown {
   }
 }
 
-function versionOf(json: unknown): number | undefined {
+function readVersion(json: unknown): number | undefined {
   if (typeof json !== 'object' || json === null || !('v' in json)) return undefined;
   return typeof json.v === 'number' ? json.v : undefined;
 }

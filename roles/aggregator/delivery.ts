@@ -1,11 +1,11 @@
 import { isUtf8 } from 'node:buffer';
-import { blobNameOf } from '../../protocols/blob-name.ts';
-import { type ErrorCode, type Facts, MeshError, messageOf } from '../../protocols/errors.ts';
+import { computeBlobName } from '../../protocols/blob-name.ts';
+import { type ErrorCode, errorMessage, type Facts, MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import { isForm } from '../../protocols/media-type.ts';
-import type { Delivery, DeliveryOptions, DeliveryRequest, Refusal } from '../ports/ingest.ts';
-import { actHash } from './github/act-hash.ts';
-import { payloadOfForm } from './github/form-payload.ts';
+import type { Delivery, DeliveryOptions, DeliveryRefusal, DeliveryRequest } from '../ports/ingest.ts';
+import { hashAct } from './github/act-hash.ts';
+import { parseFormPayload } from './github/form-payload.ts';
 import { isObject, type JsonObject } from './json.ts';
 import { NORMALIZERS } from './normalize.ts';
 import type { Identity } from './sender.ts';
@@ -16,8 +16,8 @@ type EventDelivery = Extract<Delivery, { status: 'event' }>;
 /** The event that a source sends to test the connection. */
 const PING = 'ping';
 
-/** Most characters of a parser's message that are passed on, because it quotes the body. */
-const PROBLEM_CHARACTERS = 160;
+/** A parser's message is truncated to this length, because it quotes the body. */
+const MAX_PROBLEM_CHARACTERS = 160;
 
 /**
  * Turns a request into a delivery: verifies its signature, and only then reads it. Pure and synchronous, with plain
@@ -29,7 +29,7 @@ export function readDelivery(request: DeliveryRequest, options: DeliveryOptions)
   if (verification.status === 'missing') return refuse('signature-missing', {});
   if (verification.status === 'wrong') return refuse('signature-wrong', {});
   // The signature covers the form, but the JSON in it is what is read and kept.
-  const body = isForm(request.headers['content-type'] ?? '') ? payloadOfForm(request.body) : request.body;
+  const body = isForm(request.headers['content-type'] ?? '') ? parseFormPayload(request.body) : request.body;
   if (body === undefined) return refuse('body-not-json', { problem: 'the form has no field payload' });
   const payload = readBody(body);
   if (typeof payload === 'string') return refuse('body-not-json', { problem: payload });
@@ -39,12 +39,12 @@ export function readDelivery(request: DeliveryRequest, options: DeliveryOptions)
   return normalize({ ...request, body }, options, { ...identity, payload, mac: verification.mac });
 }
 
-interface Verified extends Identity {
+interface VerifiedDelivery extends Identity {
   readonly payload: JsonObject;
   readonly mac: string;
 }
 
-function normalize(request: DeliveryRequest, options: DeliveryOptions, verified: Verified): Delivery {
+function normalize(request: DeliveryRequest, options: DeliveryOptions, verified: VerifiedDelivery): Delivery {
   const { event, id, payload, mac } = verified;
   try {
     const normalized = NORMALIZERS[request.source](event, id, payload, {
@@ -54,12 +54,12 @@ function normalize(request: DeliveryRequest, options: DeliveryOptions, verified:
     });
     if (normalized.status !== 'event') return normalized;
     const { repeats, alerts } = normalized;
-    const second = repeats ? `${mac} ${id}` : mac;
-    const act = request.source === 'github' && !repeats && { act: actHash(event, request.body, payload) };
+    const dedupKey = repeats ? `${mac} ${id}` : mac;
+    const act = request.source === 'github' && !repeats && { act: hashAct(event, request.body, payload) };
     return {
-      ...withWhole(normalized.event, request.body),
+      ...attachFullBody(normalized.event, request.body),
       status: 'event',
-      mac: second,
+      mac: dedupKey,
       ...act,
       ...(alerts && { alerts }),
     };
@@ -69,15 +69,15 @@ function normalize(request: DeliveryRequest, options: DeliveryOptions, verified:
   }
 }
 
-/** Keeps the body of an event that was cut, so that the missing parts can be read there. */
-function withWhole(event: MeshEvent, body: Uint8Array): Pick<EventDelivery, 'event' | 'whole'> {
+/** Keeps the full body of a truncated event, so that the missing parts can be read there. */
+function attachFullBody(event: MeshEvent, body: Uint8Array): Pick<EventDelivery, 'event' | 'whole'> {
   if (event.data.truncated === undefined) return { event };
-  // Copied into memory of its own, because that of the body may be used again.
+  // Copied, because the body's buffer may be reused.
   const whole = new Uint8Array(body);
-  return { event: { ...event, dataref: blobNameOf(whole) }, whole };
+  return { event: { ...event, dataref: computeBlobName(whole) }, whole };
 }
 
-/** Returns the object, or what is wrong with the body. */
+/** Returns the parsed object, or the reason why the body is invalid. */
 function readBody(body: Uint8Array): JsonObject | string {
   // A decoder would silently replace invalid UTF-8, and the text read would differ from the text signed.
   if (!isUtf8(body)) return 'it is not valid UTF-8';
@@ -85,10 +85,10 @@ function readBody(body: Uint8Array): JsonObject | string {
     const json: unknown = JSON.parse(Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString('utf8'));
     return isObject(json) ? json : 'it is a JSON value of another type';
   } catch (error) {
-    return messageOf(error).slice(0, PROBLEM_CHARACTERS);
+    return errorMessage(error).slice(0, MAX_PROBLEM_CHARACTERS);
   }
 }
 
-function refuse<C extends ErrorCode>(code: C, facts: Facts<C>): Refusal {
+function refuse<C extends ErrorCode>(code: C, facts: Facts<C>): DeliveryRefusal {
   return { status: 'refused', code, facts };
 }

@@ -1,4 +1,4 @@
-import { hopsIn } from '../../protocols/marker.ts';
+import { parseHops } from '../../protocols/marker.ts';
 
 /**
  * Counts how far an event is from a person's act (T6). The mesh marks whatever it writes in public places, and the
@@ -10,9 +10,9 @@ import { hopsIn } from '../../protocols/marker.ts';
  * An effect has one hop more than the event that caused it. The number is untrusted, but a forged marker can only raise
  * it, and a high number stops work, never starts it.
  */
-const BRANCH = /(?:^|\/)mindmesh\/hops-(\d{1,3})(?:\/|$)/;
+const HOPS_BRANCH = /(?:^|\/)mindmesh\/hops-(\d{1,3})(?:\/|$)/;
 
 /** Returns the highest number found, or 0 if there is none: then a person acted. */
 export function readHops(texts: readonly string[], branch: string): number {
-  return Math.max(Number(BRANCH.exec(branch)?.[1] ?? 0), ...texts.map(hopsIn));
+  return Math.max(Number(HOPS_BRANCH.exec(branch)?.[1] ?? 0), ...texts.map(parseHops));
 }

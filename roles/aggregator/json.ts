@@ -8,33 +8,33 @@ export function isObject(value: unknown): value is JsonObject {
 }
 
 /** Returns the object under a key, or an empty one, so that readers of optional parts need no branches. */
-export function objectAt(parent: JsonObject, key: string): JsonObject {
+export function getObject(parent: JsonObject, key: string): JsonObject {
   const value = parent[key];
   return isObject(value) ? value : EMPTY;
 }
 
-export function listAt(parent: JsonObject, key: string): readonly unknown[] {
+export function getArray(parent: JsonObject, key: string): readonly unknown[] {
   const value = parent[key];
   return Array.isArray(value) ? value : [];
 }
 
-export function objectsAt(parent: JsonObject, key: string): readonly JsonObject[] {
-  return listAt(parent, key).filter(isObject);
+export function getObjects(parent: JsonObject, key: string): readonly JsonObject[] {
+  return getArray(parent, key).filter(isObject);
 }
 
 /** Returns the text under a key, or an empty one. */
-export function textAt(parent: JsonObject, key: string): string {
+export function getString(parent: JsonObject, key: string): string {
   const value = parent[key];
   return typeof value === 'string' ? value : '';
 }
 
 /** Returns a non-negative integer that JavaScript represents exactly, otherwise undefined. */
-export function countAt(parent: JsonObject, key: string): number | undefined {
+export function getCount(parent: JsonObject, key: string): number | undefined {
   const value = parent[key];
   return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0 ? value : undefined;
 }
 
 /** True only if the payload says `true`. */
-export function flagAt(parent: JsonObject, key: string): boolean {
+export function getFlag(parent: JsonObject, key: string): boolean {
   return parent[key] === true;
 }

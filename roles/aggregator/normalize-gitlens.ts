@@ -1,7 +1,7 @@
 import { MeshError } from '../../protocols/errors.ts';
 import { KINDS } from '../../protocols/event-words.ts';
 import { buildEvent } from './github/normalize.ts';
-import { textAt } from './json.ts';
+import { getString } from './json.ts';
 import type { Normalizer } from './normalizer.ts';
 
 /**
@@ -9,8 +9,8 @@ import type { Normalizer } from './normalizer.ts';
  * gateways send this form.
  */
 export const normalizeGitlens: Normalizer = (_name, id, payload, options) => {
-  const said = textAt(payload, 'event_type');
-  const kind = KINDS.find((known) => known === said);
+  const eventType = getString(payload, 'event_type');
+  const kind = KINDS.find((known) => known === eventType);
   if (kind === undefined)
     throw new MeshError('payload-invalid', { event: 'gitlens', problem: 'event_type is no known kind' });
   const event = buildEvent({ event: '', id, payload, kind, type: `com.gitlens.${kind}` }, options);

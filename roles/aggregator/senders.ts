@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import type { EventId } from '../../protocols/ids.ts';
 import type { Source } from '../../protocols/names.ts';
 import type { DeliveryRequest } from '../ports/ingest.ts';
-import { contentOf } from './alerts/group.ts';
+import { hashContent } from './alerts/group.ts';
 import { GITHUB_SENDER } from './github/sender.ts';
 import type { JsonObject } from './json.ts';
 import type { Identity, Sender } from './sender.ts';
@@ -15,19 +15,19 @@ export const SENDERS: Readonly<Record<Source, Sender>> = {
   github: GITHUB_SENDER,
   // Alertmanager signs nothing: https://prometheus.io/docs/alerting/latest/configuration/#http_config
   alertmanager: { verify: verifyBearer, identify: identifyAlerts },
-  grafana: { verify: signedOrBearer('x-grafana-alerting-signature'), identify: identifyAlerts },
+  grafana: { verify: createSignedOrBearerVerifier('x-grafana-alerting-signature'), identify: identifyAlerts },
   gitlens: {
-    verify: signedOrBearer('x-sig'),
-    identify: ({ source, body }) => identityOf(source, hash('sha256', body).slice(0, 32)),
+    verify: createSignedOrBearerVerifier('x-sig'),
+    identify: ({ source, body }) => toIdentity(source, hash('sha256', body).slice(0, 32)),
   },
 };
 
 function identifyAlerts({ source }: DeliveryRequest, payload: JsonObject): Identity {
-  return identityOf(source, contentOf(payload));
+  return toIdentity(source, hashContent(payload));
 }
 
 /** @param digest of what identifies the delivery, because the source gives it no id */
-function identityOf(source: Source, digest: string): Identity {
+function toIdentity(source: Source, digest: string): Identity {
   return { event: '', id: `${source}:${digest}` as EventId };
 }
 
@@ -35,7 +35,7 @@ function identityOf(source: Source, digest: string): Identity {
  * Accepts a signature if there is one. Otherwise the secret itself must be sent, as other senders and older versions
  * do.
  */
-function signedOrBearer(header: string): Sender['verify'] {
+function createSignedOrBearerVerifier(header: string): Sender['verify'] {
   return (request, secrets) => {
     const signature = request.headers[header];
     return signature === undefined

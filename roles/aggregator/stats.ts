@@ -3,13 +3,13 @@ import type { Tables } from '../ports/tables.ts';
 import { COUNTERS, readCount } from '../replica/tables/events.ts';
 import { rangeRows } from '../replica/tables/rows.ts';
 
-const RECENT = 10;
+const MAX_RECENT_EVENTS = 10;
 const KIND_PREFIX = COUNTERS.kind('');
 
 /** Reads the counters of the projections. @param deliveries copied, because the caller keeps counting */
 export async function readStats(tables: Tables, deliveries: IngestStats['deliveries']): Promise<IngestStats> {
-  const kinds = await countedKinds(tables);
-  const recent = await rangeRows(tables, 'events', { limit: RECENT });
+  const kinds = await listCountedKinds(tables);
+  const recent = await rangeRows(tables, 'events', { limit: MAX_RECENT_EVENTS });
   return {
     total_events: readCount(tables, COUNTERS.events),
     event_types: Object.fromEntries([...kinds].map((kind) => [kind, readCount(tables, COUNTERS.kind(kind))])),
@@ -26,7 +26,7 @@ export async function readStats(tables: Tables, deliveries: IngestStats['deliver
   };
 }
 
-async function countedKinds(tables: Tables): Promise<ReadonlySet<string>> {
+async function listCountedKinds(tables: Tables): Promise<ReadonlySet<string>> {
   const prefixes = [KIND_PREFIX, COUNTERS.cut(KIND_PREFIX)];
   const rows = await Promise.all(prefixes.map((prefix) => rangeRows(tables, 'counters', { prefix })));
   return new Set(rows.flatMap((each, i) => each.map(([key]) => key.slice(prefixes[i]?.length))));

@@ -31,13 +31,13 @@ export function verifySignature(
   if (header === undefined || header === '') return { status: 'missing' };
   const mac = form.exec(header)?.[1];
   if (mac === undefined) return { status: 'wrong' };
-  const given = Buffer.from(mac, 'hex');
-  const isRight = secrets.some((secret) => {
+  const provided = Buffer.from(mac, 'hex');
+  const isValid = secrets.some((secret) => {
     // Anyone can sign with an empty secret.
     if (secret === '') return false;
-    return timingSafeEqual(createHmac('sha256', secret).update(body).digest(), given);
+    return timingSafeEqual(createHmac('sha256', secret).update(body).digest(), provided);
   });
-  return isRight ? { status: 'verified', mac } : { status: 'wrong' };
+  return isValid ? { status: 'verified', mac } : { status: 'wrong' };
 }
 
 const BEARER = /^Bearer +(\S+)$/i;
@@ -46,13 +46,13 @@ const BEARER = /^Bearer +(\S+)$/i;
 export function verifyBearer({ body, headers }: DeliveryRequest, secrets: readonly string[]): Verification {
   const { authorization = '' } = headers;
   if (authorization === '') return { status: 'missing' };
-  const given = BEARER.exec(authorization)?.[1] ?? '';
+  const provided = BEARER.exec(authorization)?.[1] ?? '';
   // Hashes have equal length, whatever was sent.
-  const digest = digestOf(given);
-  const isRight = secrets.some((secret) => secret !== '' && timingSafeEqual(digestOf(secret), digest));
-  return isRight ? { status: 'verified', mac: hash('sha256', body) } : { status: 'wrong' };
+  const digest = sha256(provided);
+  const isValid = secrets.some((secret) => secret !== '' && timingSafeEqual(sha256(secret), digest));
+  return isValid ? { status: 'verified', mac: hash('sha256', body) } : { status: 'wrong' };
 }
 
-function digestOf(text: string): Buffer {
+function sha256(text: string): Buffer {
   return hash('sha256', text, 'buffer');
 }

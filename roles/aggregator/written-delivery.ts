@@ -1,4 +1,4 @@
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import { LIMITS, WIRE_VERSION } from '../../protocols/names.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
 import type { EventRecord } from '../../protocols/records/record.ts';
@@ -7,18 +7,18 @@ import { readDelivery } from './delivery.ts';
 
 export type EventDelivery = Extract<Delivery, { status: 'event' }>;
 
-/** Does everything for a request that needs no tables. Never throws. */
+/** Does all processing of a request that needs no tables. Never throws. */
 export function prepareDelivery(request: DeliveryRequest, options: DeliveryOptions): Delivery {
   try {
-    return writeDelivery(readDelivery(request, options), request.receivedAt);
+    return encodeDelivery(readDelivery(request, options), request.receivedAt);
   } catch (error) {
     // A bug in the reader of one field fails this request alone.
-    return { status: 'refused', code: 'internal', facts: { problem: messageOf(error) } };
+    return { status: 'refused', code: 'internal', facts: { problem: errorMessage(error) } };
   }
 }
 
 /** Returns the record of a delivery. @param at wall-clock milliseconds */
-export function eventRecord({ event, mac, act, alerts }: EventDelivery, at: number): EventRecord {
+export function toEventRecord({ event, mac, act, alerts }: EventDelivery, at: number): EventRecord {
   return { v: WIRE_VERSION, type: 'event', at, event, mac, ...(act && { act }), ...(alerts && { alerts }) };
 }
 
@@ -27,9 +27,9 @@ export function eventRecord({ event, mac, act, alerts }: EventDelivery, at: numb
  * not checked against the schema, which would take as long as the normaliser: each field was read by its type, and a
  * test ensures that whatever `readDelivery` returns passes the schema unchanged.
  */
-export function writeDelivery(delivery: Delivery, at: number): Delivery {
+export function encodeDelivery(delivery: Delivery, at: number): Delivery {
   if (delivery.status !== 'event') return delivery;
-  const bytes = encodeRecord(eventRecord(delivery, at));
+  const bytes = encodeRecord(toEventRecord(delivery, at));
   if (bytes.length > LIMITS.recordBytes) {
     return {
       status: 'refused',

@@ -1,11 +1,11 @@
 import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
-import { approvedIdOf } from '../../protocols/lent-work.ts';
+import { toApprovedEventId } from '../../protocols/lent-work.ts';
 import type { Result } from '../../protocols/result.ts';
-import { approvedEventOf, type Question, questionOf } from './lent-event.ts';
+import { type ApprovalQuestion, buildApprovalQuestion, toApprovedEvent } from './lent-event.ts';
 
 /** A person's decision. */
-interface Verdict {
+interface ApprovalVerdict {
   readonly verdict: 'approved' | 'denied';
   readonly by: string;
   readonly reason?: string | undefined;
@@ -15,10 +15,10 @@ interface ApprovalWait {
   readonly wait: 'approval';
 }
 
-export interface ApprovingParts<C> {
+export interface ApprovalHandlerParts<C> {
   /** Returns the decision, or a wait until there is one. */
-  readonly ask: (question: Question, context: C) => Promise<Verdict | ApprovalWait>;
-  /** Takes in an event, unless it is known. Resolves once it is on disk. */
+  readonly ask: (question: ApprovalQuestion, context: C) => Promise<ApprovalVerdict | ApprovalWait>;
+  /** Stores an event, idempotently. Resolves once it is on disk. */
   readonly store: (event: MeshEvent) => Promise<void>;
 }
 
@@ -26,18 +26,21 @@ export interface ApprovingParts<C> {
  * Returns the handler of `approval-general`: asks a person of this org whether a general may work for another org. After
  * an approval, the general gets an event of its own.
  */
-export function approving<C extends { readonly event: MeshEvent }>({ ask, store }: ApprovingParts<C>) {
+export function createApprovalHandler<C extends { readonly event: MeshEvent }>({
+  ask,
+  store,
+}: ApprovalHandlerParts<C>) {
   return async (_runner: unknown, context: C): Promise<Pick<Result, 'answer' | 'engine' | 'usage'> | ApprovalWait> => {
     const { event } = context;
     if (event.data.lentTo === undefined) {
       throw new MeshError('not-allowed', { who: 'an event of this org', action: 'ask for this approval' });
     }
-    const decision = await ask(questionOf(event), context);
+    const decision = await ask(buildApprovalQuestion(event), context);
     if ('wait' in decision) return decision;
     const { verdict, by, reason } = decision;
-    if (verdict === 'approved') await store(approvedEventOf(event));
+    if (verdict === 'approved') await store(toApprovedEvent(event));
     const because = reason === undefined ? '' : `: ${reason}`;
-    const next = verdict === 'approved' ? `. The work is the event ${approvedIdOf(event.id)}` : '';
+    const next = verdict === 'approved' ? `. The work is the event ${toApprovedEventId(event.id)}` : '';
     return {
       answer: { summary: `${verdict} by ${by}${because}${next}`, findings: [], recommendations: [], confidence: 1 },
       engine: 'offline-rules',

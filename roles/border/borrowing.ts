@@ -1,29 +1,29 @@
 import * as z from 'zod';
-import { blobNameOf } from '../../protocols/blob-name.ts';
+import { computeBlobName } from '../../protocols/blob-name.ts';
 import {
   type BorderReply,
   type BorderRequest,
   type BorderResult,
   BorderResultSchema,
-  digestOfShared,
+  digestSharedEvent,
   OFFER_TYPE,
   type OfferClaims,
   RESULT_TYPE,
 } from '../../protocols/border.ts';
-import { compiled } from '../../protocols/compiled.ts';
+import { createParser } from '../../protocols/compiled.ts';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
-import { generalKind } from '../../protocols/generals.ts';
+import { findGeneralKind } from '../../protocols/generals.ts';
 import type { EventId, SlotId } from '../../protocols/ids.ts';
-import { lentTaskOf } from '../../protocols/lent-work.ts';
+import { deriveLentTaskId } from '../../protocols/lent-work.ts';
 import { MAX_HOPS } from '../../protocols/marker.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
-import { proofOf } from '../../protocols/proof.ts';
+import { createProof } from '../../protocols/proof.ts';
 import type { Answer, LentBy, Result, ReviewNote } from '../../protocols/result.ts';
-import { type RunId, runIdOf } from '../../protocols/run.ts';
+import { deriveRunId, type RunId } from '../../protocols/run.ts';
 import { DAY_MS, timestamp } from '../../protocols/time.ts';
 import { fitAnswer } from '../policy/fit-answer.ts';
-import { priorityOf } from '../policy/priority.ts';
+import { parsePriority } from '../policy/priority.ts';
 import type { Blobs } from '../ports/blobs.ts';
 import type { Border } from '../ports/border.ts';
 import type { Credentials } from '../ports/credentials.ts';
@@ -32,11 +32,11 @@ import type { OrgPolicy } from '../ports/org-policy.ts';
 import { pause } from '../ports/pause.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
-import { loadStory } from '../replica/queries/event-histories.ts';
+import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { getRow } from '../replica/tables/rows.ts';
 import { cleanJson } from '../text/markdown/untrusted.ts';
 import { type Redact, redactJson } from '../text/secrets/redact.ts';
-import type { Undecided } from './undecided.ts';
+import type { PartnerApprovals } from './undecided.ts';
 
 export interface BorrowingOptions {
   /** This org. */
@@ -51,12 +51,12 @@ export interface BorrowingParts {
   readonly policy: Pick<OrgPolicy, 'share'>;
   readonly border: Pick<Border, 'ask'>;
   readonly credentials: Pick<Credentials, 'own' | 'sign' | 'check' | 'open'>;
-  readonly undecided: Undecided;
+  readonly undecided: PartnerApprovals;
   readonly journal: Journal;
   readonly tables: Tables;
   readonly runtime: Pick<Runtime, 'wall' | 'monotonic' | 'after'>;
   readonly redact: Redact;
-  /** Keeps patches. Absent: they are dropped. */
+  /** Stores patches. If absent, they are dropped. */
   readonly blobs?: Pick<Blobs, 'keep'>;
 }
 
@@ -68,8 +68,11 @@ export interface BorrowingContext {
   readonly signal: AbortSignal;
 }
 
-/** What the other org was asked. Kept in the session, so that a restart asks for the result of the same task. */
-export const OfferedSchema = z.object({
+/**
+ * The offer that was sent to the other org. Stored in the session, so that a restart polls for the result of the same
+ * task.
+ */
+export const OfferStateSchema = z.object({
   task: z.string(),
   event: z.string(),
   rule: z.string(),
@@ -78,127 +81,127 @@ export const OfferedSchema = z.object({
   /** How often the other org did not know the task. */
   lost: z.int().nonnegative().default(0),
 });
-type Offered = z.infer<typeof OfferedSchema>;
+type OfferState = z.infer<typeof OfferStateSchema>;
 
-const parseResult = compiled(BorderResultSchema);
+const parseResult = createParser(BorderResultSchema);
 
-type Answered = Pick<Result, 'answer' | 'engine' | 'model' | 'agent' | 'usage' | 'lentBy' | 'review'>;
-type Next =
-  | { readonly end: Answered }
+type BorrowedResult = Pick<Result, 'answer' | 'engine' | 'model' | 'agent' | 'usage' | 'lentBy' | 'review'>;
+type BorrowingTransition =
+  | { readonly end: BorrowedResult }
   | { readonly wait: 'partner' }
   | {
       readonly to: 'offer' | 'fetch';
-      readonly state: Offered;
+      readonly state: OfferState;
       readonly isCheap?: boolean;
       readonly actions?: readonly { type: string; name: string; payload: Record<string, unknown> }[];
     };
 
-const NOTHING_OFFERED: Offered = { task: '', event: '', rule: '', publish: false, lost: 0 };
-/** The other org answers only after up to 30 s while the task runs. One that answers earlier is not asked more often. */
-const LEAST_POLL_MS = 1_000;
-const MOST_POLL_MS = 300_000;
+const INITIAL_STATE: OfferState = { task: '', event: '', rule: '', publish: false, lost: 0 };
+/** The other org holds a request for up to 30 s while the task runs. This limits the rate if it answers earlier. */
+const MIN_POLL_MS = 1_000;
+const MAX_POLL_MS = 300_000;
 /** A signed answer of this size still fits into a record beside the answer itself. */
-const PROOF_CHARS = 64 * 1024;
+const MAX_PROOF_CHARS = 64 * 1024;
 
 /**
- * The workflow of a general that another org runs (W7): offers the task with what the policy shares at that moment, then
- * fetches the signed result. The name of the task follows from the event, the slot and the shared text, so a repeated
- * offer is the same task there.
+ * The workflow of a general that another org runs (W7): offers the task with what the policy shares at that moment,
+ * then fetches the signed result. The task's name is derived from the event, the slot and the shared text, so offers
+ * are idempotent.
  */
-export function borrowing(options: BorrowingOptions, parts: BorrowingParts) {
+export function createBorrowingWorkflow(options: BorrowingOptions, parts: BorrowingParts) {
   return {
-    begin: () => ({ step: 'offer', state: NOTHING_OFFERED }),
-    decode: (state: unknown): Offered | undefined => OfferedSchema.safeParse(state).data,
+    begin: () => ({ step: 'offer', state: INITIAL_STATE }),
+    decode: (state: unknown): OfferState | undefined => OfferStateSchema.safeParse(state).data,
     steps: {
-      offer: (before: Offered, context: BorrowingContext) => offer(before, context, options, parts),
-      fetch: (offered: Offered, context: BorrowingContext) => fetchResult(offered, context, options, parts),
+      offer: (previous: OfferState, context: BorrowingContext) => sendOffer(previous, context, options, parts),
+      fetch: (offered: OfferState, context: BorrowingContext) => fetchResult(offered, context, options, parts),
     },
   };
 }
 
-async function offer(
-  { lost }: Offered,
+async function sendOffer(
+  { lost }: OfferState,
   context: BorrowingContext,
   options: BorrowingOptions,
   parts: BorrowingParts,
-): Promise<Next> {
+): Promise<BorrowingTransition> {
   const { event, assignment, signal } = context;
   const { org, general } = options;
   // Work that ends with its connection would leave the task behind at the other org.
   if (assignment === undefined) throw new MeshError('not-allowed', { who: 'a connection', action: `ask ${org}` });
   const shared = parts.policy.share(org, general, event);
   if (!shared.allowed) throw new MeshError('org-unshared', { org, reason: shared.reason }, { fix: shared.fix });
-  const digest = digestOfShared(shared.event);
-  const task = lentTaskOf(assignment, digest);
+  const digest = digestSharedEvent(shared.event);
+  const task = deriveLentTaskId(assignment, digest);
   const offered = { task, event: digest, rule: shared.rule, publish: shared.publish === true, lost };
-  const terms = await termsOf(assignment, parts);
-  const proof = await signedRequest({ iss: options.self, aud: org, task, general, event: digest }, parts);
+  const terms = await loadTerms(assignment, parts);
+  const proof = await signRequest({ iss: options.self, aud: org, task, general, event: digest }, parts);
   const request = { type: 'offer', task, general, ...terms, event: shared.event, ...proof } as const;
   const reply = await parts.border.ask(org, request, signal);
   if (reply.type === 'accepted' || reply.type === 'open') {
     const payload = { org, general, task, event: digest, rule: shared.rule };
     return { to: 'fetch', state: offered, actions: [{ type: 'shared-with-org', name: `offer-${task}`, payload }] };
   }
-  return concluded(reply, offered, context, options, parts);
+  return handleFinalReply(reply, offered, context, options, parts);
 }
 
 /** Signs the request, so that the other org can prove who asked. */
-async function signedRequest(about: Omit<OfferClaims, 'iat'>, { credentials, runtime }: BorrowingParts) {
+async function signRequest(claims: Omit<OfferClaims, 'iat'>, { credentials, runtime }: BorrowingParts) {
   const credential = credentials.own();
   if (credential === undefined) return {};
-  const signed = await credentials.sign(OFFER_TYPE, { ...about, iat: Math.floor(runtime.wall() / 1_000) });
-  return { proof: proofOf(signed, credential) };
+  const signed = await credentials.sign(OFFER_TYPE, { ...claims, iat: Math.floor(runtime.wall() / 1_000) });
+  return { proof: createProof(signed, credential) };
 }
 
 /** Priority and deadline of the task here also hold there. */
-async function termsOf({ eventId, slot }: { eventId: EventId; slot: SlotId }, parts: BorrowingParts) {
-  const { distribution } = await loadStory(eventId, parts);
+async function loadTerms({ eventId, slot }: { eventId: EventId; slot: SlotId }, parts: BorrowingParts) {
+  const { distribution } = await loadEventHistory(eventId, parts);
   const plan = distribution?.slots.find((each) => each.slot === slot);
-  const priority = priorityOf(plan?.priority ?? distribution?.priority ?? 'normal');
+  const priority = parsePriority(plan?.priority ?? distribution?.priority ?? 'normal');
   return { priority, deadline: distribution?.deadline ?? timestamp(parts.runtime) + DAY_MS };
 }
 
 async function fetchResult(
-  offered: Offered,
+  offered: OfferState,
   context: BorrowingContext,
   options: BorrowingOptions,
   parts: BorrowingParts,
-): Promise<Next> {
+): Promise<BorrowingTransition> {
   const { assignment, signal } = context;
   const { runtime, border, undecided } = parts;
   const { org } = options;
   const request: BorderRequest = { type: 'result', task: offered.task };
-  const askedAt = runtime.monotonic();
+  const requestedAt = runtime.monotonic();
   const reply = await border.ask(org, request, signal);
   if (reply.type === 'open' && reply.state === 'waiting' && assignment !== undefined) {
     undecided.add(assignment, { org, task: offered.task });
     return { wait: 'partner' };
   }
   if (reply.type === 'open' || reply.type === 'accepted') {
-    await pause(runtime, LEAST_POLL_MS - (runtime.monotonic() - askedAt), signal);
+    await pause(runtime, MIN_POLL_MS - (runtime.monotonic() - requestedAt), signal);
     return { to: 'fetch', state: offered, isCheap: true };
   }
-  // The other org has lost the task, for instance with its disk. One that always does so is seldom asked.
+  // The other org has lost the task, for instance with its disk. Offers it again with exponential backoff.
   if (reply.type === 'refused' && !reply.final) {
-    await pause(runtime, Math.min(MOST_POLL_MS, LEAST_POLL_MS * 2 ** offered.lost), signal);
+    await pause(runtime, Math.min(MAX_POLL_MS, MIN_POLL_MS * 2 ** offered.lost), signal);
     return { to: 'offer', state: { ...offered, lost: offered.lost + 1 }, isCheap: true };
   }
-  return concluded(reply, offered, context, options, parts);
+  return handleFinalReply(reply, offered, context, options, parts);
 }
 
 /** @throws MeshError `org-busy`, `org-refused`, `org-result-invalid` */
-async function concluded(
+async function handleFinalReply(
   reply: BorderReply,
-  offered: Offered,
+  offered: OfferState,
   context: BorrowingContext,
   options: BorrowingOptions,
   parts: BorrowingParts,
-): Promise<Next> {
+): Promise<BorrowingTransition> {
   const { org } = options;
   switch (reply.type) {
     case 'done': {
-      const answered = await answerOf(reply, offered, context, options, parts);
-      return { end: { ...answered, ...noteOf(context.event, offered, options) } };
+      const answered = await verifyResult(reply, offered, context, options, parts);
+      return { end: { ...answered, ...buildReviewNote(context.event, offered, options) } };
     }
     case 'busy': {
       const retryAt = parts.runtime.wall() + Math.min(reply.retryAfterMs, DAY_MS);
@@ -216,30 +219,30 @@ async function concluded(
   }
 }
 
-async function answerOf(
+async function verifyResult(
   reply: Extract<BorderReply, { type: 'done' }>,
-  offered: Offered,
+  offered: OfferState,
   context: BorrowingContext,
   options: BorrowingOptions,
   parts: BorrowingParts,
-): Promise<Answered> {
+): Promise<BorrowedResult> {
   const { signed, peer, credential } = reply;
   const { credentials, redact } = parts;
   const { org } = options;
   const signer = await credentials.check(credential, peer).catch((error: unknown) => {
-    // Another credential, or a clock that is corrected, can change this.
+    // Retryable: another credential or a corrected clock can fix this.
     throw hasCode(error, 'credential-refused') ? new MeshError('org-busy', { org, reason: error.message }) : error;
   });
-  if (signer.org !== org) throw invalid(org, `a node of ${signer.org} signed it`);
+  if (signer.org !== org) throw invalidResultError(org, `a node of ${signer.org} signed it`);
   const claims = await credentials.open(signed, RESULT_TYPE, peer);
-  const read = parseResult(claims);
-  if (!read.success) throw invalid(org, 'it has no known form');
-  const result = read.data;
-  const problem = mismatchOf(result, offered, options);
-  if (problem !== undefined) throw invalid(org, problem);
+  const parsed = parseResult(claims);
+  if (!parsed.success) throw invalidResultError(org, 'it is malformed');
+  const result = parsed.data;
+  const problem = findMismatch(result, offered, options);
+  if (problem !== undefined) throw invalidResultError(org, problem);
   const { cluster, usage, engine, model, agent, answer } = result;
-  const proof = signed.length > PROOF_CHARS ? {} : { proof: proofOf(signed, credential) };
-  const run = await keepPatch(reply.patch, result, context, parts);
+  const proof = signed.length > MAX_PROOF_CHARS ? {} : { proof: createProof(signed, credential) };
+  const run = await storePatch(reply.patch, result, context, parts);
   const lentBy: LentBy = {
     org,
     cluster,
@@ -250,16 +253,16 @@ async function answerOf(
     ...(run && { run }),
     ...proof,
   };
-  const free = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
+  const zeroUsage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
   const by = { engine, ...(model !== undefined && { model }), ...(agent !== undefined && { agent }) };
-  return { answer: ownForm(answer, redact), ...by, usage: free, lentBy };
+  return { answer: sanitizeAnswer(answer, redact), ...by, usage: zeroUsage, lentBy };
 }
 
 /**
- * Keeps the patch of a coding agent like that of a run here, so that people find it in the same way. It is data: nothing
- * here applies it.
+ * Stores the patch of a coding agent like that of a local run, so that people find it in the same way. It is data:
+ * nothing here applies it.
  */
-async function keepPatch(
+async function storePatch(
   patch: string | undefined,
   { iss: org, patch: signed }: BorderResult,
   { assignment }: BorrowingContext,
@@ -267,43 +270,46 @@ async function keepPatch(
 ): Promise<RunId | undefined> {
   if (signed === undefined || assignment === undefined || blobs === undefined) return undefined;
   const bytes = Buffer.from(patch ?? '', 'base64');
-  if (blobNameOf(bytes) !== signed) throw invalid(org, 'its patch is not the one that was signed');
+  if (computeBlobName(bytes) !== signed) throw invalidResultError(org, 'its patch is not the one that was signed');
   const { eventId, slot } = assignment;
   const attempt = (getRow(tables, 'runs', tableKey(eventId, slot))?.attempt ?? 0) + 1;
-  const kept = await blobs.keep(bytes, eventId);
-  const about = { v: WIRE_VERSION, at: timestamp(runtime), eventId, slot, attempt } as const;
-  await journal.append({ ...about, type: 'run-ended', outcome: 'done', patch: kept });
-  return runIdOf(eventId, slot);
+  const blob = await blobs.keep(bytes, eventId);
+  const common = { v: WIRE_VERSION, at: timestamp(runtime), eventId, slot, attempt } as const;
+  await journal.append({ ...common, type: 'run-ended', outcome: 'done', patch: blob });
+  return deriveRunId(eventId, slot);
 }
 
 /**
- * Returns what the node that writes at pull requests for all generals needs to show the findings. They are never put on
- * lines and never request changes, because another org wrote them.
+ * Returns the note that the review publisher needs to show the findings. They are never put on lines and never request
+ * changes, because another org wrote them.
  */
-function noteOf({ hops, data }: MeshEvent, { publish }: Offered, { org, general }: BorrowingOptions) {
+function buildReviewNote({ hops, data }: MeshEvent, { publish }: OfferState, { org, general }: BorrowingOptions) {
   const { state, head } = data.pullRequest ?? {};
   if (!publish || head === undefined || state !== 'open' || hops + 1 > MAX_HOPS) return {};
-  const title = `${generalKind(general)?.title ?? general} at ${org}`;
+  const title = `${findGeneralKind(general)?.title ?? general} at ${org}`;
   const review: ReviewNote = { title, head: head.sha, least: 'low', onLines: false };
   return { review };
 }
 
-function invalid(org: string, problem: string): MeshError {
+function invalidResultError(org: string, problem: string): MeshError {
   return new MeshError('org-result-invalid', { org, problem });
 }
 
-/** Returns why a result does not answer what was asked. */
-function mismatchOf(result: BorderResult, { task, event }: Offered, options: BorrowingOptions): string | undefined {
-  const wanted = { iss: options.org, aud: options.self, task, event, general: options.general };
-  const wrong = (Object.keys(wanted) as (keyof typeof wanted)[]).find((name) => result[name] !== wanted[name]);
-  return wrong && `its ${wrong} is ${result[wrong]} instead of ${wanted[wrong]}`;
+/** Returns why a result does not match the request. */
+function findMismatch(
+  result: BorderResult,
+  { task, event }: OfferState,
+  options: BorrowingOptions,
+): string | undefined {
+  const expected = { iss: options.org, aud: options.self, task, event, general: options.general };
+  const wrong = (Object.keys(expected) as (keyof typeof expected)[]).find((name) => result[name] !== expected[name]);
+  return wrong && `its ${wrong} is ${result[wrong]} instead of ${expected[wrong]}`;
 }
 
 /**
- * Treats the answer like that of an own model, and like a stranger's text: masks secrets, then removes what people do
- * not see, then cuts texts. Labels and settled remarks are left
- * out, because they act on a repository.
+ * Treats the answer like model output and as untrusted text: masks secrets, removes invisible content, then truncates.
+ * Labels and settled remarks are dropped, because they act on a repository.
  */
-function ownForm({ labels: _labels, settled: _settled, ...answer }: Answer, redact: Redact): Answer {
+function sanitizeAnswer({ labels: _labels, settled: _settled, ...answer }: Answer, redact: Redact): Answer {
   return fitAnswer(cleanJson(redactJson(answer, redact)).value as Answer);
 }

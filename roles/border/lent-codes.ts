@@ -1,17 +1,17 @@
 import type { BorderReply } from '../../protocols/border.ts';
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
 import {
+  type CodeRequest,
+  decodeCodeRequest,
   decodeLentReply,
-  decodeWantedCode,
   encodeLentFrame,
-  type WantedCode,
 } from '../../protocols/wire/lent-frames.ts';
-import { answerOnce, askOnce } from '../ports/question.ts';
-import { nodesWithBorder, type OfferCounterParts } from './offer-counter.ts';
+import { requestOnce, respondOnce } from '../ports/question.ts';
+import { listBorderNodes, type OfferCounterParts } from './offer-counter.ts';
 
-/** Where the code of a task is. The token opens nothing else, and ends within an hour. */
+/** Location of a task's code. The token grants access to nothing else, and expires within an hour. */
 export type LentCode = Omit<Extract<BorderReply, { type: 'code' }>, 'type'>;
 
 export interface LentCodesParts extends OfferCounterParts {
@@ -19,19 +19,19 @@ export interface LentCodesParts extends OfferCounterParts {
   readonly mayRun: (peer: PeerId) => boolean;
 }
 
-const NO_RIGHT = {
+const FORBIDDEN_REPLY = {
   type: 'refused',
   reason: 'its credential does not have the role orchestrator',
   final: true,
 } as const;
 
 /**
- * Asks other orgs for the code of the tasks that they gave. The node that begins a run may have no connection with that
- * org: then another node asks.
+ * Requests the code of tasks from the orgs that sent them. If the node that starts a run has no connection to that org,
+ * another node makes the request.
  */
 export class LentCodes {
   readonly #parts: LentCodesParts;
-  #ask: (wanted: WantedCode) => Promise<BorderReply> = async ({ org }) => {
+  #ask: (wanted: CodeRequest) => Promise<BorderReply> = async ({ org }) => {
     throw new MeshError('org-unreachable', { org, problem: 'this node has no border' });
   };
 
@@ -39,26 +39,26 @@ export class LentCodes {
   constructor(parts: LentCodesParts) {
     this.#parts = parts;
     parts.mesh.serve(PROTOCOLS.code, (link) =>
-      answerOnce(link, async (bytes) => {
-        const wanted = decodeWantedCode(bytes, link.peer);
-        return encodeLentFrame(parts.mayRun(link.peer) ? await this.#asked(wanted) : NO_RIGHT);
+      respondOnce(link, async (bytes) => {
+        const wanted = decodeCodeRequest(bytes, link.peer);
+        return encodeLentFrame(parts.mayRun(link.peer) ? await this.#tryAsk(wanted) : FORBIDDEN_REPLY);
       }),
     );
   }
 
   /** Sets how this node asks another org. */
-  serve(ask: (wanted: WantedCode) => Promise<BorderReply>): void {
+  serve(ask: (wanted: CodeRequest) => Promise<BorderReply>): void {
     this.#ask = ask;
   }
 
   /** @throws MeshError `org-refused`, `org-unreachable` */
-  async codeOf(wanted: WantedCode): Promise<LentCode> {
+  async fetchCode(wanted: CodeRequest): Promise<LentCode> {
     const { org } = wanted;
-    const others = nodesWithBorder(this.#parts).filter((peer) => peer !== this.#parts.self);
-    let reply = await this.#asked(wanted);
+    const others = listBorderNodes(this.#parts).filter((peer) => peer !== this.#parts.self);
+    let reply = await this.#tryAsk(wanted);
     for (const peer of others) {
       if (reply.type !== 'busy') break;
-      const answer = await askOnce(this.#parts, PROTOCOLS.code, peer, encodeLentFrame(wanted));
+      const answer = await requestOnce(this.#parts, PROTOCOLS.code, peer, encodeLentFrame(wanted));
       if (answer !== undefined) reply = decodeLentReply(answer, peer);
     }
     if (reply.type === 'code') return { url: reply.url, ...(reply.token !== undefined && { token: reply.token }) };
@@ -68,11 +68,11 @@ export class LentCodes {
   }
 
   /** `busy`: another node may succeed. */
-  async #asked(wanted: WantedCode): Promise<BorderReply> {
+  async #tryAsk(wanted: CodeRequest): Promise<BorderReply> {
     try {
       return await this.#ask(wanted);
     } catch (error) {
-      return { type: 'busy', retryAfterMs: 0, reason: messageOf(error).slice(0, 1_000) };
+      return { type: 'busy', retryAfterMs: 0, reason: errorMessage(error).slice(0, 1_000) };
     }
   }
 }

@@ -1,12 +1,12 @@
-import { type BorderOffer, digestOfShared } from '../../protocols/border.ts';
+import { type BorderOffer, digestSharedEvent } from '../../protocols/border.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
-import { digestOf, type PeerId } from '../../protocols/ids.ts';
-import { approvedIdOf, lentEventId } from '../../protocols/lent-work.ts';
+import { computeDigest, type PeerId } from '../../protocols/ids.ts';
+import { lentEventId, toApprovedEventId } from '../../protocols/lent-work.ts';
 import { MAX_HOPS } from '../../protocols/marker.ts';
 import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
 import { priorityRank } from '../policy/priority.ts';
 
-export interface Accepted {
+export interface OfferAcceptance {
   /** The org that asked, from its credential. */
   readonly from: string;
   /** Its node that asked. */
@@ -20,13 +20,15 @@ export interface Accepted {
 }
 
 /**
- * Returns the event that an accepted offer becomes here. It belongs to no repository, comes from a stranger, names its
- * general itself, and is as far from a person as an event can be. So generals of any build read no code and write
- * nothing outside for it.
+ * Converts an accepted offer into a local event. It has no repository, counts as a stranger's, names its general
+ * itself, and has the maximum hop count. So generals of any build read no code and write nothing outside for it.
  */
-export function lentEventOf(offer: BorderOffer, { from, peer, org, rule, needsApproval, runs }: Accepted): MeshEvent {
+export function toLentEvent(
+  offer: BorderOffer,
+  { from, peer, org, rule, needsApproval, runs }: OfferAcceptance,
+): MeshEvent {
   const { task, general, event, proof } = offer;
-  // The other org's urgency does not come before our own work.
+  // The other org's priority never outranks our own work.
   const isUrgent = priorityRank(offer.priority) < priorityRank('normal');
   const priority = isUrgent ? 'normal' : offer.priority;
   const id = lentEventId(from, task);
@@ -57,7 +59,7 @@ export function lentEventOf(offer: BorderOffer, { from, peer, org, rule, needsAp
         task,
         general,
         rule,
-        event: digestOfShared(event),
+        event: digestSharedEvent(event),
         peer,
         ...(runs === true && { runs }),
         ...(proof && { proof }),
@@ -67,27 +69,27 @@ export function lentEventOf(offer: BorderOffer, { from, peer, org, rule, needsAp
 }
 
 /** Returns the event that follows once a person has approved one: its general gets the same text. */
-export function approvedEventOf(event: MeshEvent): MeshEvent {
+export function toApprovedEvent(event: MeshEvent): MeshEvent {
   const { lentTo, asked, ...data } = event.data;
   const generals = lentTo === undefined ? [] : [lentTo.general];
   return {
     ...event,
-    id: approvedIdOf(event.id),
+    id: toApprovedEventId(event.id),
     causationid: event.id,
     data: { ...data, asked: { ...asked, generals }, ...(lentTo && { lentTo }) },
   };
 }
 
-export interface Question {
+export interface ApprovalQuestion {
   readonly name: string;
   readonly what: string;
   readonly textHash: string;
 }
 
 /** Returns the question to a person. The answer holds for exactly this text and this general. */
-export function questionOf({ id, data: { lentTo } }: MeshEvent): Question {
+export function buildApprovalQuestion({ id, data: { lentTo } }: MeshEvent): ApprovalQuestion {
   const { org = '', general = '', event = '' } = lentTo ?? {};
   // Without a title, because the question stays in the log.
   const what = `${org} asks for ${general} (read it: \`mindmesh explain ${id}\`)`;
-  return { name: 'lend', what, textHash: digestOf([org, general, event]) };
+  return { name: 'lend', what, textHash: computeDigest([org, general, event]) };
 }

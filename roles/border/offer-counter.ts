@@ -3,14 +3,14 @@ import type { PeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
 import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
 import {
+  decodeForwardedOffer,
   decodeLentReply,
-  decodePassedOffer,
   encodeLentFrame,
-  type PassedOffer,
+  type ForwardedOffer,
 } from '../../protocols/wire/lent-frames.ts';
 import { rendezvousOwner } from '../policy/rendezvous.ts';
 import type { Mesh } from '../ports/links.ts';
-import { answerOnce, askOnce } from '../ports/question.ts';
+import { requestOnce, respondOnce } from '../ports/question.ts';
 import type { Member } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
@@ -23,10 +23,10 @@ export interface OfferCounterParts {
   readonly members: () => readonly Member[];
 }
 
-type Decide = (from: PassedOffer['from'], offer: BorderOffer) => Promise<BorderReply>;
+type OfferDecider = (from: ForwardedOffer['from'], offer: BorderOffer) => Promise<BorderReply>;
 
 /** Returns the nodes of this org that accept work of others. */
-export function nodesWithBorder({ org, members }: Pick<OfferCounterParts, 'org' | 'members'>): PeerId[] {
+export function listBorderNodes({ org, members }: Pick<OfferCounterParts, 'org' | 'members'>): PeerId[] {
   const isAccepting = ({ live, presence: { card, draining } }: Member) =>
     live && !draining && card.org === org && card.generals.some(({ name, own }) => name === APPROVAL_GENERAL && !own);
   return members()
@@ -34,42 +34,42 @@ export function nodesWithBorder({ org, members }: Pick<OfferCounterParts, 'org' 
     .map(({ peer }) => peer);
 }
 
-/** By then another node counts, if this one is gone. */
-const AGAIN_MS = 5_000;
+/** By then another node has taken over, if this one is gone. */
+const RETRY_MS = 5_000;
 
 /**
- * Finds the one node of this org that decides about the offers of another org. Only one node can count without gaps:
- * several that are asked at the same moment could together accept more than the quota (T9).
+ * Routes the offers of another org to the one node that decides on them. Only a single node can count exactly: several
+ * that are asked concurrently could together exceed the quota (T9).
  */
 export class OfferCounter {
   readonly #parts: OfferCounterParts;
-  #decide: Decide = async () => ({ type: 'busy', retryAfterMs: AGAIN_MS });
+  #decide: OfferDecider = async () => ({ type: 'busy', retryAfterMs: RETRY_MS });
 
   /** Must be called before the mesh starts. */
   constructor(parts: OfferCounterParts) {
     this.#parts = parts;
     parts.mesh.serve(PROTOCOLS.lent, (link) =>
-      answerOnce(link, async (bytes) => {
-        const { from, offer } = decodePassedOffer(bytes, link.peer);
+      respondOnce(link, async (bytes) => {
+        const { from, offer } = decodeForwardedOffer(bytes, link.peer);
         return encodeLentFrame(await this.#decide(from, offer));
       }),
     );
   }
 
-  /** Sets what decides about offers that other nodes of this org pass on. */
-  serve(decide: Decide): void {
+  /** Sets the handler for offers that other nodes of this org forward. */
+  serve(decide: OfferDecider): void {
     this.#decide = decide;
   }
 
-  /** Passes an offer on. Returns the answer; undefined if this node has to decide. */
-  async pass(from: PassedOffer['from'], offer: BorderOffer): Promise<BorderReply | undefined> {
-    const counter = this.#counterOf(from.org);
+  /** Forwards an offer. Returns the reply; undefined if this node has to decide. */
+  async pass(from: ForwardedOffer['from'], offer: BorderOffer): Promise<BorderReply | undefined> {
+    const counter = this.#chooseCounter(from.org);
     if (counter === undefined || counter === this.#parts.self) return undefined;
-    const answer = await askOnce(this.#parts, PROTOCOLS.lent, counter, encodeLentFrame({ from, offer }));
-    return answer === undefined ? { type: 'busy', retryAfterMs: AGAIN_MS } : decodeLentReply(answer, counter);
+    const answer = await requestOnce(this.#parts, PROTOCOLS.lent, counter, encodeLentFrame({ from, offer }));
+    return answer === undefined ? { type: 'busy', retryAfterMs: RETRY_MS } : decodeLentReply(answer, counter);
   }
 
-  #counterOf(org: string): PeerId | undefined {
-    return rendezvousOwner(`org/${org}`, nodesWithBorder(this.#parts));
+  #chooseCounter(org: string): PeerId | undefined {
+    return rendezvousOwner(`org/${org}`, listBorderNodes(this.#parts));
   }
 }

@@ -4,23 +4,23 @@ import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
 import type { KnownOrg } from '../ports/org-policy.ts';
 import type { Member } from '../ports/roster.ts';
 
-type Summary = Extract<BorderReply, { type: 'generals' }>['generals'][number];
+type GeneralSummary = Extract<BorderReply, { type: 'generals' }>['generals'][number];
 
 /**
- * Sums up what the nodes of this org can do, for each cluster and general. Leaves out what they only pass on to other
- * orgs, because work is never passed on twice, and nodes of older builds, which cannot read what others send.
+ * Sums the capacity and load of this org's nodes, by cluster and general. Omits generals that only forward to other
+ * orgs, because work is never forwarded twice, and nodes of older builds, which cannot read what others send.
  */
-export function ownGenerals(
+export function summarizeOwnGenerals(
   members: readonly Member[],
   { org, others }: { readonly org: string; readonly others: readonly Pick<KnownOrg, 'name'>[] },
-): Summary[] {
-  const isPassedOn = (name: string) => others.some((other) => name.endsWith(borrowedName('', other.name)));
-  const sums = new Map<string, Summary>();
+): GeneralSummary[] {
+  const isForwarded = (name: string) => others.some((other) => name.endsWith(borrowedName('', other.name)));
+  const sums = new Map<string, GeneralSummary>();
   for (const { live, presence } of members) {
     const { card, load, draining } = presence;
     if (!live || draining || card.org !== org || card.opensTexts !== true) continue;
     for (const { name, capacity, own } of card.generals) {
-      if (name === APPROVAL_GENERAL || (own !== true && isPassedOn(name))) continue;
+      if (name === APPROVAL_GENERAL || (own !== true && isForwarded(name))) continue;
       const key = `${card.cluster}\n${name}`;
       const known = sums.get(key) ?? { name, cluster: card.cluster, capacity: 0, load: 0 };
       const { running = 0, queued = 0 } = load.find((each) => each.name === name) ?? {};

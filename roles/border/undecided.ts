@@ -2,14 +2,14 @@ import { hasCode } from '../../protocols/errors.ts';
 import type { EventId, SlotId } from '../../protocols/ids.ts';
 import type { Border } from '../ports/border.ts';
 
-interface Asked {
+interface PartnerTask {
   readonly org: string;
   /** Name of the task between the two orgs. */
   readonly task: string;
 }
 
-interface Waiting extends Asked {
-  isAsking: boolean;
+interface PendingApproval extends PartnerTask {
+  isPolling: boolean;
   isDecided: boolean;
 }
 
@@ -19,50 +19,50 @@ interface TaskId {
 }
 
 /**
- * Tasks that wait for a person of another org. They are parked here, which may last for days, and continue once that org
- * reports anything else.
+ * Tasks that await a partner org's approval. They are parked here, possibly for days, and resume once that org reports
+ * another state.
  */
-export class Undecided {
+export class PartnerApprovals {
   readonly #border: Pick<Border, 'ask'>;
-  readonly #waiting = new Map<string, Waiting>();
-  readonly #leaving = new AbortController();
+  readonly #waiting = new Map<string, PendingApproval>();
+  readonly #shutdown = new AbortController();
 
   constructor(parts: { readonly border: Pick<Border, 'ask'> }) {
     this.#border = parts.border;
   }
 
-  add(task: TaskId, asked: Asked): void {
-    this.#waiting.set(keyOf(task), { ...asked, isAsking: false, isDecided: false });
+  add(task: TaskId, partnerTask: PartnerTask): void {
+    this.#waiting.set(keyOf(task), { ...partnerTask, isPolling: false, isDecided: false });
   }
 
-  /** Returns the org of which a person has to decide about a task; undefined if it does not wait for that. */
-  orgOf(task: TaskId): string | undefined {
+  /** Returns the partner org whose approval this task awaits, if any. */
+  awaitedOrg(task: TaskId): string | undefined {
     return this.#waiting.get(keyOf(task))?.org;
   }
 
-  /** Returns what is known, and asks the other org again in the background. Meant to be called repeatedly. */
+  /** Returns the cached state and polls the other org in the background. Meant to be called repeatedly. */
   isDecided(task: TaskId): boolean {
     const waiting = this.#waiting.get(keyOf(task));
     if (waiting === undefined) return true;
     if (waiting.isDecided) this.#waiting.delete(keyOf(task));
-    else if (!waiting.isAsking) void this.#ask(waiting);
+    else if (!waiting.isPolling) void this.#poll(waiting);
     return waiting.isDecided;
   }
 
   stop(): void {
-    this.#leaving.abort();
+    this.#shutdown.abort();
   }
 
-  async #ask(waiting: Waiting): Promise<void> {
-    waiting.isAsking = true;
+  async #poll(waiting: PendingApproval): Promise<void> {
+    waiting.isPolling = true;
     try {
-      const reply = await this.#border.ask(waiting.org, { type: 'result', task: waiting.task }, this.#leaving.signal);
+      const reply = await this.#border.ask(waiting.org, { type: 'result', task: waiting.task }, this.#shutdown.signal);
       waiting.isDecided = reply.type !== 'open' || reply.state !== 'waiting';
     } catch (error) {
-      // Otherwise the org cannot be reached now, and is asked again later.
+      // Any other error means that the org is unreachable now; it is polled again later.
       waiting.isDecided = hasCode(error, 'org-unknown');
     } finally {
-      waiting.isAsking = false;
+      waiting.isPolling = false;
     }
   }
 }

@@ -1,4 +1,4 @@
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import { generalOfSlot } from '../../protocols/ids.ts';
 import type { SessionOrderRecord } from '../../protocols/records/agent-records.ts';
 import type { Border } from '../ports/border.ts';
@@ -6,9 +6,9 @@ import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
 import { getRow } from '../replica/tables/rows.ts';
-import { OfferedSchema } from './borrowing.ts';
+import { OfferStateSchema } from './borrowing.ts';
 
-export interface WithdrawingParts {
+export interface WithdrawalParts {
   readonly border: Pick<Border, 'ask'>;
   readonly journal: Journal;
   readonly tables: Tables;
@@ -19,10 +19,10 @@ export interface WithdrawingParts {
 }
 
 /**
- * Tells the other org when a person here cancels a task that it works on. A lost message only costs that org the rest of
- * the work.
+ * Notifies the other org when a person here cancels a task that it works on. A lost message only costs that org the
+ * rest of the work.
  */
-export function withdrawCancelled({ journal, ...parts }: WithdrawingParts): void {
+export function withdrawCancelled({ journal, ...parts }: WithdrawalParts): void {
   journal.onCommit((entries) => {
     for (const { decoded } of entries) {
       const record = decoded.ok ? decoded.record : undefined;
@@ -31,21 +31,21 @@ export function withdrawCancelled({ journal, ...parts }: WithdrawingParts): void
   });
 }
 
-async function withdraw({ eventId, slot }: SessionOrderRecord, parts: WithdrawingParts): Promise<void> {
+async function withdraw({ eventId, slot }: SessionOrderRecord, parts: WithdrawalParts): Promise<void> {
   const { border, journal, tables, runtime, orgOf, signal } = parts;
   const org = orgOf(generalOfSlot(slot));
   const key = tableKey(eventId, slot);
   const session = getRow(tables, 'sessions', key);
-  // Only the node that has the task speaks with the other org about it.
+  // Only the node that holds the task contacts the other org about it.
   if (org === undefined || session === undefined || getRow(tables, 'inbox', key) === undefined) return;
   try {
     const decoded = await journal.read(session);
     const state = decoded?.ok && decoded.record.type === 'session' ? decoded.record.state : undefined;
-    const offered = OfferedSchema.safeParse(state).data;
+    const offered = OfferStateSchema.safeParse(state).data;
     if (offered !== undefined) await border.ask(org, { type: 'cancel', task: offered.task }, signal);
   } catch (error) {
     runtime.log.info(
-      { eventId, org, problem: messageOf(error) },
+      { eventId, org, problem: errorMessage(error) },
       'the other org does not know that a task is cancelled',
     );
   }

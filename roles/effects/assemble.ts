@@ -7,7 +7,7 @@ import { Convergence, type ConvergenceOptions } from './convergence.ts';
 import { Effects, type EffectsOptions } from './effects.ts';
 import { type EffectLedger, LogLedger } from './ledger.ts';
 
-export interface AssembledParts {
+export interface AssembleEffectsParts {
   readonly adapters: EffectAdapters;
   readonly journal: Journal;
   readonly tables: Tables;
@@ -17,17 +17,17 @@ export interface AssembledParts {
   readonly ledger?: EffectLedger;
 }
 
-export interface Assembled {
+export interface AssembledEffects {
   readonly service: EffectService;
   start(): Promise<void>;
   stop(): Promise<void>;
 }
 
-/** Assembles what a node needs to perform effects and to check them again later. */
+/** Assembles the services that perform effects and later check them for duplicates. */
 export function assembleEffects(
   options: EffectsOptions & ConvergenceOptions & { readonly self: PeerId },
-  parts: AssembledParts,
-): Assembled {
+  parts: AssembleEffectsParts,
+): AssembledEffects {
   const ledger = parts.ledger ?? new LogLedger({ self: options.self }, parts);
   const convergence = new Convergence(options, { ...parts, ledger });
   const service = new Effects(options, { ...parts, ledger, watch: (act) => convergence.watch(act) });

@@ -3,24 +3,24 @@ import { asMeshError, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Marker } from '../../protocols/marker.ts';
 import { backoffMs } from '../policy/backoff.ts';
-import { awayOf } from '../policy/failure.ts';
+import { detectOutage } from '../policy/failure.ts';
 import type {
   ConvergingAdapter,
   Effect,
   EffectAdapters,
   EffectKind,
+  EffectResult,
   EffectService,
   ExactAdapter,
-  Performed,
 } from '../ports/effects.ts';
 import { pause } from '../ports/pause.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import { keepLowest } from './keep-lowest.ts';
-import type { Act, EffectLedger } from './ledger.ts';
+import type { EffectDescriptor, EffectLedger } from './ledger.ts';
 
 export interface EffectsOptions {
   readonly self: PeerId;
-  /** How often one execution tries before it gives the task back. Default 3; later tries belong to the task (W4). */
+  /** Attempts per execution before the task is released. Default 3; further retries belong to the task (W4). */
   readonly tries?: number;
 }
 
@@ -28,22 +28,22 @@ export interface EffectsParts {
   readonly adapters: EffectAdapters;
   readonly ledger: EffectLedger;
   /** Called for effects that may exist twice and must be checked again later. */
-  readonly watch: (act: Act) => void;
+  readonly watch: (act: EffectDescriptor) => void;
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'log'>;
   readonly meter: Meter;
 }
 
-const TRIES = 3;
+const DEFAULT_TRIES = 3;
 
 /** One effect being performed. */
-interface Call {
-  readonly act: Act;
+interface EffectCall {
+  readonly act: EffectDescriptor;
   readonly effect: Effect;
   readonly marker: Marker;
   readonly signal: AbortSignal;
 }
 
-interface Ending {
+interface WriteResult {
   readonly ref: EffectRef;
   readonly removed: number;
 }
@@ -66,11 +66,11 @@ export class Effects implements EffectService {
     return this.#parts.adapters[kind] !== undefined;
   }
 
-  async perform(effect: Effect, signal: AbortSignal): Promise<Performed> {
+  async perform(effect: Effect, signal: AbortSignal): Promise<EffectResult> {
     const { eventId, slot, kind, target, hops, says } = effect;
-    const act: Act = { eventId, slot, key: keyOf(effect), kind, target };
+    const act: EffectDescriptor = { eventId, slot, key: deriveEffectKey(effect), kind, target };
     const { ledger, meter } = this.#parts;
-    const before = ledger.look(act);
+    const before = ledger.status(act);
     const isOutdated = effect.isStanding === true && says !== undefined && says !== before.says;
     if (before.ref !== undefined && !isOutdated) {
       meter.count('mindmesh_effects_total', { kind, outcome: 'repeated' });
@@ -79,10 +79,10 @@ export class Effects implements EffectService {
     const call = { act, effect, marker: { hops, key: act.key }, signal };
     try {
       const isShared = effect.isStanding === true || effect.key !== undefined;
-      const { ref, removed } = await this.#ask(call, effect.isRepeat || before.intents > 0 || isShared);
+      const { ref, removed } = await this.#dispatch(call, effect.isRepeat || before.intents > 0 || isShared);
       await ledger.record(act, ref, removed, says);
-      // Another node may have had the same intention meanwhile, and a request may still be in flight.
-      if (ledger.look(act).intents > 1 || effect.isRepeat) this.#parts.watch(act);
+      // Another node may have recorded the same intent meanwhile, and a request may still be in flight.
+      if (ledger.status(act).intents > 1 || effect.isRepeat) this.#parts.watch(act);
       meter.count('mindmesh_effects_total', { kind, outcome: 'performed' });
       return { key: act.key, ref, outcome: 'performed' };
     } catch (error) {
@@ -91,63 +91,70 @@ export class Effects implements EffectService {
     }
   }
 
-  #ask(call: Call, isDoubtful: boolean): Promise<Ending> {
+  #dispatch(call: EffectCall, isDoubtful: boolean): Promise<WriteResult> {
     const { kind } = call.effect;
     const adapter = this.#parts.adapters[kind];
     if (adapter === undefined) throw new MeshError('effect-unserved', { kind });
     return adapter.class === 'exact' ? this.#create(adapter, call) : this.#converge(adapter, call, isDoubtful);
   }
 
-  async #create(adapter: ExactAdapter, call: Call): Promise<Ending> {
+  async #create(adapter: ExactAdapter, call: EffectCall): Promise<WriteResult> {
     const { act, effect, marker, signal } = call;
     await this.#parts.ledger.intend(act);
-    return this.#trying(call, async () => {
-      const answer = await adapter.create(act.target, marker, effect.body, signal);
-      if (answer.outcome !== 'conflict') return { ref: answer.ref, removed: 0 };
-      throw new MeshError('effect-conflict', { kind: act.kind, key: act.key, problem: answer.problem });
+    return this.#withRetries(call, async () => {
+      const result = await adapter.create(act.target, marker, effect.body, signal);
+      if (result.outcome !== 'conflict') return { ref: result.ref, removed: 0 };
+      throw new MeshError('effect-conflict', { kind: act.kind, key: act.key, problem: result.problem });
     });
   }
 
-  async #converge(adapter: ConvergingAdapter, call: Call, isDoubtful: boolean): Promise<Ending> {
+  async #converge(adapter: ConvergingAdapter, call: EffectCall, isDoubtful: boolean): Promise<WriteResult> {
     const { act, effect, marker, signal } = call;
-    let mayBeThere = isDoubtful;
-    return this.#trying(call, async () => {
-      // Before every write, so that a second write is known as one even after a crash.
+    let mayExist = isDoubtful;
+    return this.#withRetries(call, async () => {
+      // Recorded before every write, so that a second write is detectable even after a crash.
       await this.#parts.ledger.intend(act);
-      const found = mayBeThere ? await this.#keep(adapter, call) : undefined;
-      if (found?.ref !== undefined) return this.#standing(adapter, call, { ref: found.ref, removed: found.removed });
-      mayBeThere = true;
+      const found = mayExist ? await this.#deduplicate(adapter, call) : undefined;
+      if (found?.ref !== undefined)
+        return this.#reuseExisting(adapter, call, { ref: found.ref, removed: found.removed });
+      mayExist = true;
       const written = await adapter.write(act.target, marker, effect.body, signal);
-      const kept = await this.#keep(adapter, call);
+      const survivor = await this.#deduplicate(adapter, call);
       // The list may lag behind and not show the new item yet.
-      if (kept.ref === undefined || kept.ref.id === written.id) return { ref: written, removed: kept.removed };
-      return this.#standing(adapter, call, { ref: kept.ref, removed: kept.removed });
+      if (survivor.ref === undefined || survivor.ref.id === written.id)
+        return { ref: written, removed: survivor.removed };
+      return this.#reuseExisting(adapter, call, { ref: survivor.ref, removed: survivor.removed });
     });
   }
 
   /**
-   * The effect was written before: the first copy stays. If it stands for several events, it gets the text of this one.
+   * The effect already exists: the first copy stays. A standing effect, shared by several events, is updated with this
+   * event's text.
    */
-  async #standing(adapter: ConvergingAdapter, { act, effect, marker, signal }: Call, there: Ending): Promise<Ending> {
-    if (effect.isStanding === true) await adapter.rewrite?.(act.target, there.ref.id, marker, effect.body, signal);
-    return there;
+  async #reuseExisting(
+    adapter: ConvergingAdapter,
+    { act, effect, marker, signal }: EffectCall,
+    existing: WriteResult,
+  ): Promise<WriteResult> {
+    if (effect.isStanding === true) await adapter.rewrite?.(act.target, existing.ref.id, marker, effect.body, signal);
+    return existing;
   }
 
-  async #keep(adapter: ConvergingAdapter, { act, effect, signal }: Call) {
-    const kept = await keepLowest(adapter, act, signal);
-    if (kept.removed > 0)
-      this.#parts.meter.count('mindmesh_effects_surplus_total', { kind: effect.kind }, kept.removed);
-    return kept;
+  async #deduplicate(adapter: ConvergingAdapter, { act, effect, signal }: EffectCall) {
+    const survivor = await keepLowest(adapter, act, signal);
+    if (survivor.removed > 0)
+      this.#parts.meter.count('mindmesh_effects_surplus_total', { kind: effect.kind }, survivor.removed);
+    return survivor;
   }
 
-  /** Retries a few times, unless the service refused or said when it can be asked again. */
-  async #trying<T>({ act, signal }: Call, step: () => Promise<T>): Promise<T> {
+  /** Retries a few times, unless the service refused or gave a retry-after time. */
+  async #withRetries<T>({ act, signal }: EffectCall, step: () => Promise<T>): Promise<T> {
     for (let tries = 1; ; tries++) {
       try {
         return await step();
       } catch (error) {
-        const isFutile = isRefusal(error) || awayOf(error)?.until !== undefined;
-        if (isFutile || signal.aborted || tries >= (this.#options.tries ?? TRIES)) throw error;
+        const isFutile = isRefusal(error) || detectOutage(error)?.until !== undefined;
+        if (isFutile || signal.aborted || tries >= (this.#options.tries ?? DEFAULT_TRIES)) throw error;
         const { code, message } = asMeshError(error);
         this.#parts.runtime.log.warn({ ...act, code, problem: message }, 'effect may not have arrived');
         await pause(this.#parts.runtime, backoffMs(tries, this.#parts.runtime.random()), signal);
@@ -156,7 +163,7 @@ export class Effects implements EffectService {
   }
 }
 
-function keyOf({ eventId, slot, name, target, isStanding, key }: Effect) {
+function deriveEffectKey({ eventId, slot, name, target, isStanding, key }: Effect) {
   return key ?? (isStanding === true ? standingKey(target, name) : effectKey(eventId, slot, name));
 }
 

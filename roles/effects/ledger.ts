@@ -7,8 +7,8 @@ import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
 import { getRow, type Row, rangeRows } from '../replica/tables/rows.ts';
 
-/** An effect as described by records. */
-export interface Act {
+/** Identifies an effect in log records. */
+export interface EffectDescriptor {
   readonly eventId: EventId;
   readonly slot: SlotId;
   readonly key: EffectKey;
@@ -16,30 +16,30 @@ export interface Act {
   readonly target: EffectTarget;
 }
 
-/** What is known here about a key, from any node. */
-export interface Standing {
-  /** How often a node intended to write it. */
+/** What this node knows about an effect key, from the records of all nodes. */
+export interface EffectStatus {
+  /** Number of recorded write intents. */
   readonly intents: number;
-  /** Nodes that intended to write it. */
+  /** Nodes that recorded an intent. */
   readonly by: readonly PeerId[];
   /** Set if some node recorded that it exists. */
   readonly ref?: EffectRef;
-  /** Its text in short, if recorded. */
+  /** Summary of its content, if recorded. */
   readonly says?: string;
 }
 
-/** Memory of effects. Only the log counts: nothing else may say that something was done. */
+/** Tracks effects. The log is the only source of truth for what was done. */
 export interface EffectLedger {
-  look(act: Pick<Act, 'eventId' | 'slot' | 'key'>): Standing;
-  /** Resolves once the intention is on disk. Nothing may be written outside before that. */
-  intend(act: Act): Promise<void>;
-  /** Resolves once it is on disk that the effect exists. */
-  record(act: Act, ref: EffectRef, removed: number, says?: string): Promise<void>;
+  status(act: Pick<EffectDescriptor, 'eventId' | 'slot' | 'key'>): EffectStatus;
+  /** Resolves once the intent is durable. No external write may happen before that. */
+  intend(act: EffectDescriptor): Promise<void>;
+  /** Resolves once the `effect` record is durable. */
+  record(act: EffectDescriptor, ref: EffectRef, removed: number, says?: string): Promise<void>;
   /**
-   * Returns this node's effects since `since` (wall-clock milliseconds) that may exist twice or whose end was never
-   * recorded.
+   * Returns this node's effects since `since` (wall-clock milliseconds) that may exist twice or whose completion was
+   * never recorded.
    */
-  doubtful(since: number): Promise<readonly Act[]>;
+  listInDoubt(since: number): Promise<readonly EffectDescriptor[]>;
 }
 
 export interface LogLedgerParts {
@@ -57,33 +57,40 @@ export class LogLedger implements EffectLedger {
     this.#parts = parts;
   }
 
-  look({ eventId, slot, key }: Pick<Act, 'eventId' | 'slot' | 'key'>): Standing {
+  status({ eventId, slot, key }: Pick<EffectDescriptor, 'eventId' | 'slot' | 'key'>): EffectStatus {
     const row = getRow(this.#parts.tables, 'effects', tableKey(eventId, slot, key));
     if (row === undefined) return { intents: 0, by: [] };
     const { ref, says } = row.done ?? {};
     return { intents: row.intents, by: row.by, ...(ref && { ref }), ...(says !== undefined && { says }) };
   }
 
-  async intend(act: Act): Promise<void> {
-    await this.#parts.journal.append({ ...this.#head(), type: 'intended', ...fieldsOf(act) });
+  async intend(act: EffectDescriptor): Promise<void> {
+    await this.#parts.journal.append({ ...this.#recordHeader(), type: 'intended', ...toRecordFields(act) });
   }
 
-  async record(act: Act, ref: EffectRef, removed: number, says?: string): Promise<void> {
-    const said = says === undefined ? {} : { says };
-    await this.#parts.journal.append({ ...this.#head(), type: 'effect', ...fieldsOf(act), ref, removed, ...said });
+  async record(act: EffectDescriptor, ref: EffectRef, removed: number, says?: string): Promise<void> {
+    const summaryField = says === undefined ? {} : { says };
+    await this.#parts.journal.append({
+      ...this.#recordHeader(),
+      type: 'effect',
+      ...toRecordFields(act),
+      ref,
+      removed,
+      ...summaryField,
+    });
   }
 
-  async doubtful(since: number): Promise<readonly Act[]> {
+  async listInDoubt(since: number): Promise<readonly EffectDescriptor[]> {
     const rows = await rangeRows(this.#parts.tables, 'effects');
     const isOpen = (row: Row<'effects'>) => row.intents > 1 || row.done === undefined;
     return rows.flatMap(([, row]) => (row.at >= since && row.by.includes(this.#self) && isOpen(row) ? [row] : []));
   }
 
-  #head() {
+  #recordHeader() {
     return { v: WIRE_VERSION, at: timestamp(this.#parts.runtime) } as const;
   }
 }
 
-function fieldsOf({ eventId, slot, key, kind, target }: Act) {
+function toRecordFields({ eventId, slot, key, kind, target }: EffectDescriptor) {
   return { eventId, slot, key, kind, target: { ...target } };
 }

@@ -1,11 +1,11 @@
 import type { ConvergingAdapter, EffectAdapter, EffectAdapters, ExactAdapter } from '../ports/effects.ts';
-import { masksIn, type Redact, redactJson } from '../text/secrets/redact.ts';
+import { findMasks, type Redact, redactJson } from '../text/secrets/redact.ts';
 
 /**
- * Fields that name things, and code. A secret in a new line of code is refused where the code is written
- * (`roles/general/agents/developer/rework.ts`), and an old line must not be changed here.
+ * Fields that hold identifiers or code. A secret in a new line of code is rejected where the code is written
+ * (`roles/general/agents/developer/rework.ts`), and existing lines must not be changed here.
  */
-const KEPT: ReadonlySet<string> = new Set([
+const UNMASKED_FIELDS: ReadonlySet<string> = new Set([
   'sha',
   'parent',
   'expected',
@@ -18,29 +18,26 @@ const KEPT: ReadonlySet<string> = new Set([
   'review',
 ]);
 
-/** Returns adapters that receive only texts without secrets. */
-export function maskingAdapters(adapters: EffectAdapters, redact: Redact): EffectAdapters {
-  const masked = Object.entries(adapters).map(([kind, adapter]) => [
-    kind,
-    maskingAdapter(adapter, withoutLinks(redact)),
-  ]);
+/** Wraps adapters so that they receive only redacted text. */
+export function withMasking(adapters: EffectAdapters, redact: Redact): EffectAdapters {
+  const masked = Object.entries(adapters).map(([kind, adapter]) => [kind, maskAdapter(adapter, withoutLinks(redact))]);
   return Object.fromEntries(masked) as EffectAdapters;
 }
 
-/** The texts are Markdown that is defused already, in which a new mask and what follows it could form a link. */
+/** The text is already sanitized Markdown, in which a new mask and the character after it could form a link. */
 function withoutLinks(redact: Redact): Redact {
   return (text) => {
     const masked = redact(text);
     if (masked === text) return text;
-    return masksIn(masked).reduce(
+    return findMasks(masked).reduce(
       (left, mask) => left.replaceAll(`${mask}(`, `${mask} (`).replaceAll(`${mask}:`, `${mask} :`),
       masked,
     );
   };
 }
 
-function maskingAdapter(adapter: EffectAdapter, redact: Redact): EffectAdapter {
-  const clean = (body: unknown) => cleanBody(body, redact);
+function maskAdapter(adapter: EffectAdapter, redact: Redact): EffectAdapter {
+  const clean = (body: unknown) => redactBody(body, redact);
   if (adapter.class === 'exact') {
     return {
       class: 'exact',
@@ -59,14 +56,14 @@ function maskingAdapter(adapter: EffectAdapter, redact: Redact): EffectAdapter {
   } satisfies ConvergingAdapter;
 }
 
-function cleanBody(body: unknown, redact: Redact): unknown {
+function redactBody(body: unknown, redact: Redact): unknown {
   if (typeof body !== 'object' || body === null || Array.isArray(body)) return redactJson(body, redact);
   return Object.fromEntries(
     Object.entries(body).flatMap(([name, value]) => {
-      if (name === 'commit' && typeof value === 'object') return [[name, cleanBody(value, redact)]];
-      if (KEPT.has(name)) return [[name, value]];
+      if (name === 'commit' && typeof value === 'object') return [[name, redactBody(value, redact)]];
+      if (UNMASKED_FIELDS.has(name)) return [[name, value]];
       const clean = redactJson(value, redact);
-      // Half an address leads nowhere.
+      // A partly masked URL is useless, so it is dropped.
       return name === 'url' && clean !== value ? [] : [[name, clean]];
     }),
   );

@@ -1,81 +1,83 @@
 import type { MeshEvent } from '../../protocols/event.ts';
-import { isOfOtherOrg } from '../policy/orgs/questions.ts';
+import { isFromOtherOrg } from '../policy/orgs/questions.ts';
 import { LentTexts } from '../replica/queries/lent-texts.ts';
 import { maskSecrets, type Redact, redactJson } from '../text/secrets/redact.ts';
-import { deploymentHandler } from './agents/deployment/handler.ts';
-import { developerHandler } from './agents/developer/handler.ts';
-import { productOwnerHandler } from './agents/product-owner/handler.ts';
+import { createDeploymentHandler } from './agents/deployment/handler.ts';
+import { createDeveloperHandler } from './agents/developer/handler.ts';
+import { createProductOwnerHandler } from './agents/product-owner/handler.ts';
 import { withWhyCommand } from './agents/reviewer/why.ts';
 import { withRepositorySettings } from './agents/reviewer/with-settings.ts';
 import type { AgentOptions, AgentParts } from './context/agent-parts.ts';
-import { toolLoop } from './loop/tool-loop.ts';
+import { createToolLoop } from './loop/tool-loop.ts';
 import { withCodingRun } from './runs/handler.ts';
-import { isLentRun, lentRun } from './runs/lent-run.ts';
-import { recentSettings } from './settings/recent-settings.ts';
+import { createLentRun, isLentRun } from './runs/lent-run.ts';
+import { createSettingsCache } from './settings/recent-settings.ts';
 import type { Analysis } from './workflow/analysis.ts';
-import { type AgentHandler, handlerOf } from './workflow/runner.ts';
+import { type AgentHandler, toAgentHandler } from './workflow/runner.ts';
 import { isWait, type Wait } from './workflow/waits.ts';
 
-type MakeHandler = (options: AgentOptions, parts: AgentParts) => AgentHandler;
+type HandlerFactory = (options: AgentOptions, parts: AgentParts) => AgentHandler;
 
 /** Generals with their own workflow, by name. All others use the tool loop: think, call tools, answer, publish. */
-const OWN: Readonly<Record<string, MakeHandler>> = {
-  'product-owner-general': productOwnerHandler,
-  'developer-general': developerHandler,
+const CUSTOM_HANDLERS: Readonly<Record<string, HandlerFactory>> = {
+  'product-owner-general': createProductOwnerHandler,
+  'developer-general': createDeveloperHandler,
 };
 
 /** Returns the handler of each general, which turns an event into an answer. */
-export function agentHandlers(options: AgentOptions, given: AgentParts): (general: string) => AgentHandler {
-  const parts = { ...given, settings: recentSettings(given.runtime) };
-  const reviewing = withRepositorySettings(handlerOf(toolLoop(options, parts)), options, parts);
+export function createAgentHandlers(options: AgentOptions, baseParts: AgentParts): (general: string) => AgentHandler {
+  const parts = { ...baseParts, settings: createSettingsCache(baseParts.runtime) };
+  const reviewing = withRepositorySettings(toAgentHandler(createToolLoop(options, parts)), options, parts);
   const next = withCodingRun(options, parts, reviewing);
-  const deploying = deploymentHandler(next, options, parts);
+  const deploying = createDeploymentHandler(next, options, parts);
   const own = new Map(
-    Object.entries(OWN).map(([name, make]) => [name, withCodingRun(options, parts, make(options, parts))]),
+    Object.entries(CUSTOM_HANDLERS).map(([name, make]) => [name, withCodingRun(options, parts, make(options, parts))]),
   );
   const isDeploying = (general: string) => parts.manifests?.get(general)?.output === 'release-note';
-  const handlerFor = (general: string) => own.get(general) ?? (isDeploying(general) ? deploying : next);
-  const lent = handlerOf(toolLoop(options, withoutAccess(given)));
-  const inRun = handlerOf(lentRun(options, given));
+  const selectHandler = (general: string) => own.get(general) ?? (isDeploying(general) ? deploying : next);
+  const lent = toAgentHandler(createToolLoop(options, withoutAccess(baseParts)));
+  const inRun = toAgentHandler(createLentRun(options, baseParts));
   return (general) => {
-    const own = withWhyCommand(handlerFor(general), options, parts);
+    const own = withWhyCommand(selectHandler(general), options, parts);
     return (runner, context, session) => {
       const { event } = context;
-      if (!isOfOtherOrg(event)) return own(runner, context, session);
+      if (!isFromOtherOrg(event)) return own(runner, context, session);
       const work = (opened: MeshEvent) => {
-        const about = { ...context, event: opened };
+        const openedContext = { ...context, event: opened };
         // The session of a run holds no text.
-        return isLentRun(general, opened) ? inRun(runner, about, session) : lent(runner, about);
+        return isLentRun(general, opened) ? inRun(runner, openedContext, session) : lent(runner, openedContext);
       };
-      return workForOther(event, work, given);
+      return processLentEvent(event, work, baseParts);
     };
   };
 }
 
 /**
- * Works on an event of another org. Its text and the answer are readable only here, so a session must not hold them: a
+ * Processes an event of another org. Its text and the answer are readable only here, so a session must not hold them: a
  * crash repeats the work, which has no effects.
  */
-export async function workForOther(
+export async function processLentEvent(
   event: MeshEvent,
   work: (event: MeshEvent) => Promise<Analysis | Wait>,
   parts: Pick<AgentParts, 'blobs' | 'tables' | 'runtime' | 'redact'>,
 ): Promise<Analysis | Wait> {
   const texts = parts.blobs && new LentTexts({ ...parts, blobs: parts.blobs });
   const opened = (await texts?.open(event)) ?? event;
-  // The distance from a person only keeps older builds from acting for it. It is no fact about the event.
+  // The hop count only keeps older builds from acting on the event. It says nothing about the event itself.
   const analysis = await work({ ...opened, hops: 0 });
-  return texts === undefined || isWait(analysis) ? analysis : texts.sealAnswer(event, masked(analysis, parts.redact));
+  return texts === undefined || isWait(analysis)
+    ? analysis
+    : texts.sealAnswer(event, redactAnalysis(analysis, parts.redact));
 }
 
 /** Secrets cannot be masked in an encrypted record. */
-function masked(analysis: Analysis, redact: Redact = maskSecrets): Analysis {
+function redactAnalysis(analysis: Analysis, redact: Redact = maskSecrets): Analysis {
   return { ...analysis, answer: redactJson(analysis.answer, redact) as Analysis['answer'] };
 }
 
 /**
- * Returns all that a general may use while it works for another org: its prompts and the model. Whatever is added to the
- * parts later is left out too.
+ * Returns the only parts that a general may use while it works for another org: its prompts and the model. An
+ * allowlist, so that parts added later are excluded too.
  */
 function withoutAccess(parts: AgentParts): AgentParts {
   const { model, offline, templates, manifests, customisations, redact, blobs, journal, tables, runtime, meter } =

@@ -7,7 +7,7 @@ import {
   presenceIntervalMs,
 } from '../../protocols/presence.ts';
 import { timestamp } from '../../protocols/time.ts';
-import { type Pace, pace } from '../policy/pace.ts';
+import { createThrottler, type Throttler } from '../policy/pace.ts';
 import type { Mesh } from '../ports/links.ts';
 import type { Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
@@ -33,17 +33,17 @@ export interface AnnouncerParts {
   readonly revoked?: () => string | undefined;
   /** Returns the orgs that this node is connected with; undefined without a border. */
   readonly partners?: () => string[] | undefined;
-  /** Called for each presence. Once `ready` was true, it stays announced until the node leaves. */
+  /** Called for each presence. Once `ready` was true, it stays announced until the node shuts down. */
   readonly status: () => { readonly ready: boolean; readonly load: readonly GeneralLoad[] };
 }
 
-/** Shortest time between two presences: changes come in bursts, and each presence reaches every node. */
+/** Minimum gap between two presences: changes come in bursts, and each presence reaches every node. */
 const MIN_GAP_MS = 250;
 /**
- * In a large mesh this share of the presence interval is the shortest time instead, so that changes cannot outweigh the
- * regular presences.
+ * In a large mesh the minimum gap is the presence interval divided by this, so that changes cannot outweigh the regular
+ * presences.
  */
-const GAP_SHARE = 20;
+const GAP_DIVISOR = 20;
 /**
  * A new connection receives gossip only after both sides have subscribed, some round trips later; anything published
  * before is lost. So the presence is repeated a few times within the first second.
@@ -53,11 +53,11 @@ const NEWCOMER_DELAYS_MS = [100, 400, 900];
 /** Their names must fit into a presence. */
 const MAX_PARTNERS = 64;
 
-/** Announces what this node is and how loaded it is (W1). */
+/** Announces this node's card and load (W1). */
 export class Announcer {
   readonly #options: AnnouncerOptions;
   readonly #parts: AnnouncerParts;
-  readonly #pace: Pace;
+  readonly #pace: Throttler;
   #epoch: Presence['epoch'] | undefined;
   readonly #cancels = new Set<() => void>();
   #counter = 0;
@@ -70,13 +70,13 @@ export class Announcer {
   constructor(options: AnnouncerOptions, parts: AnnouncerParts) {
     this.#options = options;
     this.#parts = parts;
-    this.#pace = pace(
+    this.#pace = createThrottler(
       parts.runtime,
       () => this.#gapMs(),
       () => this.#publish(),
     );
     parts.mesh.onPeer((_peer, connected) => {
-      if (connected) this.#greet();
+      if (connected) this.#announceToNewPeer();
     });
   }
 
@@ -91,19 +91,19 @@ export class Announcer {
   }
 
   /** Announces at once that this node takes no new work from now on. */
-  leave(): void {
+  announceShutdown(): void {
     this.#draining = true;
     if (this.#running) this.#publish();
   }
 
-  /** Announces that this node stays, but is unfit for work until its next start. */
+  /** Announces that this node stays up, but is unfit for work until its next start. */
   withdraw(): void {
     this.#isWithdrawn = true;
-    this.leave();
+    this.announceShutdown();
   }
 
   stop(): void {
-    if (this.#running && !this.#draining) this.leave();
+    if (this.#running && !this.#draining) this.announceShutdown();
     this.#running = false;
     this.#pace.stop();
     this.#cancelNext?.();
@@ -111,7 +111,7 @@ export class Announcer {
     this.#cancels.clear();
   }
 
-  #greet(): void {
+  #announceToNewPeer(): void {
     if (!this.#running) return;
     for (const delay of NEWCOMER_DELAYS_MS) {
       const cancel = this.#parts.runtime.after(delay, () => {
@@ -123,14 +123,14 @@ export class Announcer {
   }
 
   #publish(): void {
-    const presence = this.#next();
+    const presence = this.#buildPresence();
     this.#parts.roster.applyOwn(presence);
     this.#parts.mesh.publish(TOPICS.presence, presence);
     this.#cancelNext?.();
     this.#cancelNext = this.#parts.runtime.after(this.#intervalMs(), () => this.#pace.request(), 'poll');
   }
 
-  #next(): Presence {
+  #buildPresence(): Presence {
     const { ready, load } = this.#parts.status();
     // Ready means "has caught up since its start". Otherwise every record written elsewhere would briefly make the node
     // unready, and subjects would change owners.
@@ -160,6 +160,6 @@ export class Announcer {
   }
 
   #gapMs(): number {
-    return Math.max(MIN_GAP_MS, this.#intervalMs() / GAP_SHARE);
+    return Math.max(MIN_GAP_MS, this.#intervalMs() / GAP_DIVISOR);
   }
 }

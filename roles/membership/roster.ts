@@ -19,7 +19,7 @@ export interface RosterOptions {
 export interface RosterParts {
   readonly mesh: Pick<Mesh, 'connected' | 'onPeer' | 'onGossip' | 'onFrame'>;
   readonly runtime: Runtime;
-  /** Default: no node is. */
+  /** Default: no node is revoked. */
   readonly isRevoked?: (peer: PeerId) => boolean;
 }
 
@@ -32,10 +32,10 @@ const QUIET_INTERVALS = 2;
 /** Far more than a mesh has. Beyond it, the node that has been silent the longest is forgotten. */
 const MAX_MEMBERS = 4_096;
 
-interface Heard {
+interface MemberEntry {
   readonly presence: Presence;
-  /** What it says besides that its node is still there. */
-  readonly news: string;
+  /** The presence without its heartbeat fields, to detect changes. */
+  readonly fingerprint: string;
   /** Monotonic time of that presence. */
   readonly heardAt: number;
   readonly driftMs: number;
@@ -44,14 +44,14 @@ interface Heard {
 }
 
 /**
- * Knows the members of the mesh from their gossiped presences. A node is live while newer presences or frames on a link
- * with it arrive (W1). Kept in memory only, because after a restart the old state means nothing.
+ * Tracks the members of the mesh from their gossiped presences. A node is live while newer presences or frames on a
+ * link with it arrive (W1). Kept in memory only, because the state is stale after a restart.
  */
 export class MeshRoster implements Roster {
   readonly #options: Required<RosterOptions>;
   readonly #parts: RosterParts;
   readonly twins: Twins;
-  readonly #heard = new Map<PeerId, Heard>();
+  readonly #entries = new Map<PeerId, MemberEntry>();
   readonly #listeners: (() => void)[] = [];
   #live = new Set<PeerId>();
   #cancelExpiry: (() => void) | undefined;
@@ -65,11 +65,11 @@ export class MeshRoster implements Roster {
     this.twins = new Twins(() => parts.runtime.monotonic());
     parts.mesh.onGossip(TOPICS.presence, (from, presence) => {
       if (from !== presence.card.peer || from === options.self || parts.isRevoked?.(from)) return;
-      this.twins.note(presence);
+      this.twins.observe(presence);
       this.#apply(presence);
     });
     parts.mesh.onPeer(() => this.#notify());
-    parts.mesh.onFrame?.((peer) => this.#noteFrame(peer));
+    parts.mesh.onFrame?.((peer) => this.#onFrame(peer));
   }
 
   /** Applies this node's own presence, because gossip does not return to its sender. */
@@ -79,7 +79,7 @@ export class MeshRoster implements Roster {
 
   /** Forgets revoked nodes at once, so that their events and tasks go to others (T2). */
   dropRevoked(): void {
-    const revoked = [...this.#heard.keys()].filter(
+    const revoked = [...this.#entries.keys()].filter(
       (peer) => peer !== this.#options.self && this.#parts.isRevoked?.(peer),
     );
     for (const peer of revoked) this.#drop(peer);
@@ -89,7 +89,7 @@ export class MeshRoster implements Roster {
   members(): readonly Member[] {
     const now = this.#parts.runtime.monotonic();
     const connected = new Set(this.#parts.mesh.connected());
-    return [...this.#heard].map(([peer, { presence, heardAt, driftMs, aliveAt }]) => ({
+    return [...this.#entries].map(([peer, { presence, heardAt, driftMs, aliveAt }]) => ({
       peer,
       presence,
       heardAt,
@@ -112,33 +112,42 @@ export class MeshRoster implements Roster {
   /** Ignores older and equal presences, so that a replayed one keeps nobody alive. */
   #apply(presence: Presence): void {
     const { peer } = presence.card;
-    const before = this.#heard.get(peer);
-    if (before !== undefined && !isNewer(presence, before.presence) && !this.#outlives(presence, before)) return;
+    const previous = this.#entries.get(peer);
+    if (previous !== undefined && !isNewer(presence, previous.presence) && !this.#outlives(presence, previous)) return;
     const { runtime } = this.#parts;
     const heardAt = runtime.monotonic();
-    const news = before !== undefined && isRepeat(presence, before.presence) ? before.news : newsOf(presence);
-    this.#heard.set(peer, { presence, news, heardAt, driftMs: presence.clock - runtime.wall(), aliveAt: heardAt });
-    if (this.#heard.size > MAX_MEMBERS) this.#dropSilent();
-    const isNews = before?.news !== news || !this.#live.has(peer);
-    this.#noteAlive(peer, heardAt);
-    if (isNews) this.#notify();
+    const fingerprint =
+      previous !== undefined && isRepeat(presence, previous.presence)
+        ? previous.fingerprint
+        : fingerprintPresence(presence);
+    this.#entries.set(peer, {
+      presence,
+      fingerprint,
+      heardAt,
+      driftMs: presence.clock - runtime.wall(),
+      aliveAt: heardAt,
+    });
+    if (this.#entries.size > MAX_MEMBERS) this.#dropSilent();
+    const hasChanged = previous?.fingerprint !== fingerprint || !this.#live.has(peer);
+    this.#markAlive(peer, heardAt);
+    if (hasChanged) this.#notify();
   }
 
   /** Whether a process still runs although one with the same key and a later epoch has ended. */
-  #outlives({ health, clock }: Presence, { presence: last }: Heard): boolean {
+  #outlives({ health, clock }: Presence, { presence: last }: MemberEntry): boolean {
     const isTwin = health !== undefined && last.health !== undefined && health.boot !== last.health.boot;
-    return isTwin && clock > last.clock + this.#liveMs();
+    return isTwin && clock > last.clock + this.#livenessTimeoutMs();
   }
 
   /** Forgets the node that has been silent the longest. */
   #dropSilent(): void {
-    const others = [...this.#heard].filter(([peer]) => peer !== this.#options.self);
+    const others = [...this.#entries].filter(([peer]) => peer !== this.#options.self);
     const [silent] = others.reduce((a, b) => (b[1].aliveAt < a[1].aliveAt ? b : a));
     this.#drop(silent);
   }
 
   #drop(peer: PeerId): void {
-    this.#heard.delete(peer);
+    this.#entries.delete(peer);
     this.#live.delete(peer);
   }
 
@@ -146,62 +155,62 @@ export class MeshRoster implements Roster {
    * Hundreds of nodes announce themselves every few seconds. The next expiry check stays as scheduled, unless it is
    * later than this node could go silent.
    */
-  #noteAlive(peer: PeerId, at: number): void {
+  #markAlive(peer: PeerId, at: number): void {
     this.#live.add(peer);
-    if (peer !== this.#options.self && at + this.#liveMs() < this.#expiryAt) this.#watchExpiry();
+    if (peer !== this.#options.self && at + this.#livenessTimeoutMs() < this.#expiryAt) this.#scheduleExpiry();
   }
 
   /** Called thousands of times a second, so it does little for a node that is live anyway. */
-  #noteFrame(peer: PeerId): void {
-    const heard = this.#heard.get(peer);
-    if (heard === undefined || this.#stopped) return;
-    heard.aliveAt = this.#parts.runtime.monotonic();
+  #onFrame(peer: PeerId): void {
+    const entry = this.#entries.get(peer);
+    if (entry === undefined || this.#stopped) return;
+    entry.aliveAt = this.#parts.runtime.monotonic();
     if (this.#live.has(peer)) return;
-    this.#noteAlive(peer, heard.aliveAt);
+    this.#markAlive(peer, entry.aliveAt);
     this.#notify();
   }
 
   /** Schedules the next check: when the next live member would go silent, or a silent one must be forgotten. */
-  #watchExpiry(): void {
+  #scheduleExpiry(): void {
     this.#cancelExpiry?.();
     this.#expiryAt = Number.POSITIVE_INFINITY;
     if (this.#stopped) return;
     const now = this.#parts.runtime.monotonic();
-    const ends = [...this.#heard]
+    const expiries = [...this.#entries]
       .filter(([peer]) => peer !== this.#options.self)
       .map(
         ([peer, { aliveAt }]) =>
-          aliveAt + (this.#isLive(peer, aliveAt, now) ? this.#liveMs() : this.#options.forgetAfterMs),
+          aliveAt + (this.#isLive(peer, aliveAt, now) ? this.#livenessTimeoutMs() : this.#options.forgetAfterMs),
       );
-    this.#live = this.#liveNow(now);
-    if (ends.length === 0) return;
-    this.#expiryAt = Math.max(now + 1, Math.min(...ends));
+    this.#live = this.#findLivePeers(now);
+    if (expiries.length === 0) return;
+    this.#expiryAt = Math.max(now + 1, Math.min(...expiries));
     this.#cancelExpiry = this.#parts.runtime.after(this.#expiryAt - now, () => this.#expire());
   }
 
   #expire(): void {
     const now = this.#parts.runtime.monotonic();
-    const before = this.#live;
-    const known = this.#heard.size;
-    for (const [peer, { aliveAt }] of this.#heard) {
-      if (peer !== this.#options.self && now - aliveAt >= this.#options.forgetAfterMs) this.#heard.delete(peer);
+    const previous = this.#live;
+    const known = this.#entries.size;
+    for (const [peer, { aliveAt }] of this.#entries) {
+      if (peer !== this.#options.self && now - aliveAt >= this.#options.forgetAfterMs) this.#entries.delete(peer);
     }
-    this.#watchExpiry();
-    if (this.#heard.size !== known || this.#live.size !== before.size) this.#notify();
+    this.#scheduleExpiry();
+    if (this.#entries.size !== known || this.#live.size !== previous.size) this.#notify();
   }
 
-  #liveNow(now: number): Set<PeerId> {
+  #findLivePeers(now: number): Set<PeerId> {
     return new Set(
-      [...this.#heard].filter(([peer, { aliveAt }]) => this.#isLive(peer, aliveAt, now)).map(([peer]) => peer),
+      [...this.#entries].filter(([peer, { aliveAt }]) => this.#isLive(peer, aliveAt, now)).map(([peer]) => peer),
     );
   }
 
   #isLive(peer: PeerId, aliveAt: number, now: number, intervals?: number): boolean {
-    return peer === this.#options.self || now - aliveAt < this.#liveMs(intervals);
+    return peer === this.#options.self || now - aliveAt < this.#livenessTimeoutMs(intervals);
   }
 
-  #liveMs(intervals = MISSED_INTERVALS): number {
-    return intervals * presenceIntervalMs(this.#heard.size);
+  #livenessTimeoutMs(intervals = MISSED_INTERVALS): number {
+    return intervals * presenceIntervalMs(this.#entries.size);
   }
 
   #notify(): void {
@@ -216,6 +225,6 @@ function isRepeat(a: Presence, b: Presence): boolean {
   );
 }
 
-function newsOf({ card, epoch, ready, draining, load }: Presence): string {
+function fingerprintPresence({ card, epoch, ready, draining, load }: Presence): string {
   return JSON.stringify([card, epoch, ready, draining, load]);
 }

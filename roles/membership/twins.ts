@@ -1,6 +1,6 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Presence } from '../../protocols/presence.ts';
-import type { Twin } from '../ports/roster.ts';
+import type { DuplicateNode } from '../ports/roster.ts';
 
 interface Boot {
   readonly presence: Presence;
@@ -11,12 +11,15 @@ interface Boot {
 }
 
 /** Twins take each other's connections, so each is silent while it waits to dial again. */
-const SILENT_MS = 40_000;
+const SILENCE_TIMEOUT_MS = 40_000;
 
 /** One late presence of a process that was killed proves nothing. */
-const RETURNS = 2;
+const MIN_RETURNS = 2;
 
-/** Finds keys that run twice. After a restart the old process falls silent; twins both keep coming back. */
+/**
+ * Detects two processes that run with the same key. After a restart the old process falls silent; twins both keep
+ * coming back.
+ */
 export class Twins {
   readonly #now: () => number;
   /** The processes of each key, the one last heard of at the end. */
@@ -27,30 +30,34 @@ export class Twins {
     this.#now = now;
   }
 
-  note(presence: Presence): void {
+  observe(presence: Presence): void {
     const id = presence.health?.boot;
     if (id === undefined) return;
     const boots = this.#boots.getOrInsertComputed(presence.card.peer, () => new Map());
-    const before = boots.get(id);
-    if (before !== undefined && presence.counter <= before.presence.counter) return;
-    const hasReturned = before !== undefined && [...boots.keys()].at(-1) !== id;
+    const previous = boots.get(id);
+    if (previous !== undefined && presence.counter <= previous.presence.counter) return;
+    const hasReturned = previous !== undefined && [...boots.keys()].at(-1) !== id;
     boots.delete(id);
-    boots.set(id, { presence, heardAt: this.#now(), returns: (before?.returns ?? 0) + Number(hasReturned) });
+    boots.set(id, { presence, heardAt: this.#now(), returns: (previous?.returns ?? 0) + Number(hasReturned) });
   }
 
   /** Also forgets the processes that have fallen silent. */
-  list(): Twin[] {
+  list(): DuplicateNode[] {
     for (const [peer, boots] of this.#boots) {
-      for (const [id, { heardAt }] of boots) if (this.#now() - heardAt >= SILENT_MS) boots.delete(id);
+      for (const [id, { heardAt }] of boots) if (this.#now() - heardAt >= SILENCE_TIMEOUT_MS) boots.delete(id);
       if (boots.size === 0) this.#boots.delete(peer);
     }
     return [...this.#boots].flatMap(([peer, boots]) => {
-      const running = [...boots.values()].filter(({ returns, presence }) => returns >= RETURNS && !presence.draining);
-      return running.length < 2 ? [] : [{ peer, processes: running.map(({ presence }) => describe(presence)).sort() }];
+      const running = [...boots.values()].filter(
+        ({ returns, presence }) => returns >= MIN_RETURNS && !presence.draining,
+      );
+      return running.length < 2
+        ? []
+        : [{ peer, processes: running.map(({ presence }) => describeProcess(presence)).sort() }];
     });
   }
 }
 
-function describe({ card, addresses: [address] = [] }: Presence): string {
+function describeProcess({ card, addresses: [address] = [] }: Presence): string {
   return address === undefined ? card.name : `${card.name} at ${address}`;
 }

@@ -1,12 +1,12 @@
 import type { Journal } from '../ports/journal.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { dayOf, spentOn } from '../replica/tables/usage.ts';
-import { add, type Budgets, type Purse } from './budget.ts';
-import { type Amount, NOTHING } from './cost.ts';
+import { createSpendReader, toUtcDay } from '../replica/tables/usage.ts';
+import { addAmounts, type BudgetAccount, type Budgets } from './budget.ts';
+import { type Amount, ZERO_AMOUNT } from './cost.ts';
 import { RateLimit } from './rate-limit.ts';
 import { Spending, type SpendingParts } from './spending.ts';
-import { UsageBook } from './usage-ledger.ts';
+import { UsageLedger } from './usage-ledger.ts';
 
 /**
  * Shared by all model requests of a node, whoever makes them: budgets, usage records, and the rate limit of each
@@ -14,7 +14,7 @@ import { UsageBook } from './usage-ledger.ts';
  */
 export interface Accounts {
   readonly spending: Spending;
-  readonly usage: UsageBook;
+  readonly usage: UsageLedger;
   /** By provider; absent if its requests are not limited. */
   readonly rates: ReadonlyMap<string, RateLimit>;
 }
@@ -34,17 +34,21 @@ export interface AccountsParts {
 
 export function openAccounts({ budgets, perMinute }: AccountsOptions, parts: AccountsParts): Accounts {
   const { tables, runtime, meter, sharersOf } = parts;
-  const spentOf: SpendingParts['spentOf'] = (purse) => spentFrom(purse, dayOf(runtime.wall()), tables);
+  const spentOf: SpendingParts['spentOf'] = (account) => sumSpent(account, toUtcDay(runtime.wall()), tables);
   return {
     spending: new Spending(budgets, { spentOf, sharersOf, runtime, meter }),
-    usage: new UsageBook(parts),
+    usage: new UsageLedger(parts),
     rates: new Map([...perMinute].map(([name, limit]) => [name, new RateLimit({ name, perMinute: limit }, runtime)])),
   };
 }
 
 /** A month is the sum of all its days, also of later ones: the clock of another node may be ahead. */
-function spentFrom(purse: Pick<Purse, 'scope' | 'name'>, today: string, tables: AccountsParts['tables']): Amount {
-  if (purse.scope !== 'month') return spentOn(tables, () => today)(purse);
+function sumSpent(
+  account: Pick<BudgetAccount, 'scope' | 'name'>,
+  today: string,
+  tables: AccountsParts['tables'],
+): Amount {
+  if (account.scope !== 'month') return createSpendReader(tables, () => today)(account);
   const days = Array.from({ length: 31 }, (_, i) => `${today.slice(0, 8)}${String(i + 1).padStart(2, '0')}`);
-  return days.reduce((sum, day) => add(sum, spentFrom({ scope: 'day', name: '' }, day, tables)), NOTHING);
+  return days.reduce((sum, day) => addAmounts(sum, sumSpent({ scope: 'day', name: '' }, day, tables)), ZERO_AMOUNT);
 }

@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
-import { accountOf } from '../../protocols/lent-work.ts';
+import { orgUsageAccount } from '../../protocols/lent-work.ts';
 import type { TurnRequest } from '../ports/model.ts';
 import type { ModelCache } from '../ports/model-cache.ts';
-import type { Usable } from '../ports/model-provider.ts';
+import type { UsableReply } from '../ports/model-provider.ts';
 import type { Meter } from '../ports/runtime.ts';
-import { schemaOf } from './form-schema.ts';
+import { toFormJsonSchema } from './form-schema.ts';
 import type { ModelChoice } from './model-plan.ts';
 
-const KeptSchema = z.object({
+const CachedAnswerSchema = z.object({
   text: z.string(),
   calls: z.array(z.object({ id: z.string(), name: z.string(), arguments: z.string() })),
   reasoning: z.array(z.unknown()).exactOptional(),
@@ -17,7 +17,7 @@ const KeptSchema = z.object({
 });
 
 /** The cached part of an answer. */
-export interface Kept<T> extends Omit<Usable<T>, 'ok'> {
+export interface CachedAnswer<T> extends Omit<UsableReply<T>, 'ok'> {
   readonly model: string;
 }
 
@@ -35,19 +35,19 @@ export class AnswerCache {
   }
 
   /** Returns undefined if nothing is cached, or if the cached answer does not fit the current form. */
-  async find<T>(choice: ModelChoice, request: TurnRequest<T>): Promise<Kept<T> | undefined> {
+  async find<T>(choice: ModelChoice, request: TurnRequest<T>): Promise<CachedAnswer<T> | undefined> {
     const { cache, meter } = this.#parts;
-    if (cache === undefined || !isKeepable(choice, request)) return undefined;
-    const kept = decode(await cache.get(keyOf(choice, request)), request);
-    meter.count('mindmesh_model_cache_total', { outcome: kept === undefined ? 'miss' : 'hit' });
-    return kept;
+    if (cache === undefined || !isCacheable(choice, request)) return undefined;
+    const cached = decode(await cache.get(computeCacheKey(choice, request)), request);
+    meter.count('mindmesh_model_cache_total', { outcome: cached === undefined ? 'miss' : 'hit' });
+    return cached;
   }
 
-  async keep<T>(choice: ModelChoice, request: TurnRequest<T>, said: Kept<T>): Promise<void> {
+  async store<T>(choice: ModelChoice, request: TurnRequest<T>, answer: CachedAnswer<T>): Promise<void> {
     const { cache } = this.#parts;
-    if (cache === undefined || !isKeepable(choice, request)) return;
-    const { text, calls, reasoning, value, model } = said;
-    await cache.put(keyOf(choice, request), JSON.stringify({ text, calls, reasoning, value, model }));
+    if (cache === undefined || !isCacheable(choice, request)) return;
+    const { text, calls, reasoning, value, model } = answer;
+    await cache.put(computeCacheKey(choice, request), JSON.stringify({ text, calls, reasoning, value, model }));
   }
 }
 
@@ -55,21 +55,21 @@ export class AnswerCache {
  * Returns whether an answer may be cached. A turn with tools leads to actions. If repeated, the model may choose
  * others, and the caller may want that; only at temperature 0 is it expected to choose the same.
  */
-function isKeepable(
+function isCacheable(
   { temperature }: ModelChoice,
   { tools = [], toolChoice, spender }: Pick<TurnRequest, 'tools' | 'toolChoice' | 'spender'>,
 ): boolean {
-  // What another org asked is deleted some days later.
-  if (spender?.repository.startsWith(accountOf('')) === true) return false;
+  // Requests of another org must be deleted after some days, so they are not cached.
+  if (spender?.repository.startsWith(orgUsageAccount('')) === true) return false;
   return tools.length === 0 || toolChoice === 'none' || temperature === 0;
 }
 
 /** Hashes everything that affects the answer. */
-export function keyOf(choice: ModelChoice, request: TurnRequest): string {
+export function computeCacheKey(choice: ModelChoice, request: TurnRequest): string {
   const { messages, tools = [], toolChoice = 'auto', form } = request;
   const { provider, model, temperature = null, maxTokens, effort } = choice;
-  const schema = form && { name: form.name, schema: schemaOf(form) };
-  const asked = [
+  const schema = form && { name: form.name, schema: toFormJsonSchema(form) };
+  const inputs = [
     provider,
     model,
     temperature,
@@ -80,20 +80,20 @@ export function keyOf(choice: ModelChoice, request: TurnRequest): string {
     schema ?? null,
     ...(effort === undefined ? [] : [effort]),
   ];
-  return createHash('sha256').update(JSON.stringify(asked)).digest('hex');
+  return createHash('sha256').update(JSON.stringify(inputs)).digest('hex');
 }
 
-function decode<T>(text: string | undefined, { form }: TurnRequest<T>): Kept<T> | undefined {
+function decode<T>(text: string | undefined, { form }: TurnRequest<T>): CachedAnswer<T> | undefined {
   if (text === undefined) return undefined;
-  const kept = KeptSchema.safeParse(parse(text));
-  if (!kept.success) return undefined;
-  const { value, ...said } = kept.data;
-  if (form === undefined || said.calls.length > 0) return said;
+  const cached = CachedAnswerSchema.safeParse(tryParseJson(text));
+  if (!cached.success) return undefined;
+  const { value, ...answer } = cached.data;
+  if (form === undefined || answer.calls.length > 0) return answer;
   const fitted = form.schema.safeParse(value);
-  return fitted.success ? { ...said, value: fitted.data } : undefined;
+  return fitted.success ? { ...answer, value: fitted.data } : undefined;
 }
 
-function parse(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

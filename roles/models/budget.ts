@@ -1,9 +1,9 @@
-import { generalName } from '../../protocols/generals.ts';
-import { accountOf, askingOrgOf } from '../../protocols/lent-work.ts';
+import { resolveGeneralName } from '../../protocols/generals.ts';
+import { orgUsageAccount, parseRequestingOrg } from '../../protocols/lent-work.ts';
 import { readRepositoryPattern } from '../../protocols/repository-pattern.ts';
 import type { Spender } from '../ports/model.ts';
 import { matchesRepository } from '../text/patterns/glob.ts';
-import { type Amount, NOTHING } from './cost.ts';
+import { type Amount, ZERO_AMOUNT } from './cost.ts';
 
 /** Spending limit for one day in UTC, or one month. A missing value means no limit. */
 export interface Limit {
@@ -27,7 +27,14 @@ export interface Budgets {
 }
 
 /** Returns all configured limits, whoever they apply to. */
-export function limitsOf({ day, month, perGeneral, generals, perRepository, repositories }: Budgets): readonly Limit[] {
+export function listLimits({
+  day,
+  month,
+  perGeneral,
+  generals,
+  perRepository,
+  repositories,
+}: Budgets): readonly Limit[] {
   const limits = [day, month, perGeneral, perRepository, ...Object.values(generals), ...Object.values(repositories)];
   return limits.filter((limit) => limit !== undefined);
 }
@@ -39,7 +46,7 @@ const SCOPES = ['month', 'day', 'general', 'repository'] as const;
 type Scope = (typeof SCOPES)[number];
 
 /** A budget that a call is charged to. */
-export interface Purse {
+export interface BudgetAccount {
   readonly scope: Scope;
   /** Name of the general or the repository; empty for the day and the month. */
   readonly name: string;
@@ -52,16 +59,16 @@ export interface Purse {
  * Returns the limited budgets that a spender is charged to. Events without a repository are charged to no repository, and
  * those of another org to its quota.
  */
-export function pursesOf(spender: Payer, budgets: Budgets): readonly Purse[] {
+export function resolveBudgetAccounts(spender: Payer, budgets: Budgets): readonly BudgetAccount[] {
   const { general, repository, eventId = '' } = spender;
-  const org = askingOrgOf(eventId);
+  const org = parseRequestingOrg(eventId);
   const { generals, perGeneral, repositories } = budgets;
   const perRepository = repository === '' ? undefined : budgets.perRepository;
   const ownName = generals[general]
     ? general
-    : Object.keys(generals).find((name) => generalName(name.toLowerCase()) === general);
-  const named = budgetNameOf(repository, Object.keys(repositories));
-  const purses: readonly (Omit<Purse, 'limit'> & { readonly limit: Limit | undefined })[] = [
+    : Object.keys(generals).find((name) => resolveGeneralName(name.toLowerCase()) === general);
+  const named = matchBudgetName(repository, Object.keys(repositories));
+  const accounts: readonly (Omit<BudgetAccount, 'limit'> & { readonly limit: Limit | undefined })[] = [
     // First, because the next day does not help if both are spent.
     { scope: 'month', name: '', limit: budgets.month, key: 'month' },
     { scope: 'day', name: '', limit: budgets.day, key: 'day' },
@@ -72,60 +79,65 @@ export function pursesOf(spender: Payer, budgets: Budgets): readonly Purse[] {
       ? { scope: 'repository', name: repository, limit: perRepository, key: 'perRepository' }
       : { scope: 'repository', name: repository, limit: repositories[named], key: `repositories.${named}` },
   ];
-  const own = purses.flatMap(({ limit, key, ...purse }) =>
-    limit === undefined ? [] : [{ ...purse, limit, key: `model.budgets.${key}` }],
+  const own = accounts.flatMap(({ limit, key, ...account }) =>
+    limit === undefined ? [] : [{ ...account, limit, key: `model.budgets.${key}` }],
   );
   const quota = org === undefined ? undefined : budgets.quotaOf?.(org);
   if (org === undefined || quota === undefined) return own;
-  const lent: Purse = { scope: 'repository', name: accountOf(org), limit: quota, key: `orgs.${org}.quota` };
+  const lent: BudgetAccount = {
+    scope: 'repository',
+    name: orgUsageAccount(org),
+    limit: quota,
+    key: `orgs.${org}.quota`,
+  };
   return [...own.filter(({ scope }) => scope !== 'repository'), lent];
 }
 
-/** Of several names and patterns that match a repository, the one that spells out most of it counts. */
-function budgetNameOf(repository: string, names: readonly string[]): string | undefined {
-  const rankOf = (name: string) => {
+/** Of several names and patterns that match a repository, the most specific one wins. */
+function matchBudgetName(repository: string, names: readonly string[]): string | undefined {
+  const specificity = (name: string) => {
     const pattern = readRepositoryPattern(name);
     return /[*?]/.test(pattern) ? pattern.replaceAll(/[*?]/g, '').length : Number.MAX_SAFE_INTEGER;
   };
   const matching = names.filter((name) => repository !== '' && matchesRepository(name, repository));
-  return matching.sort((a, b) => rankOf(b) - rankOf(a))[0];
+  return matching.sort((a, b) => specificity(b) - specificity(a))[0];
 }
 
 /** Why a budget does not cover a call. */
 export interface Shortage {
-  readonly purse: Purse;
+  readonly account: BudgetAccount;
   readonly what: 'usd' | 'tokens';
   readonly limit: number;
   readonly left: number;
   readonly wanted: number;
 }
 
-/** Returns the first budget that cannot cover `most` in addition to what is used. Checks money before tokens. */
+/** Returns the first budget that cannot cover `maxCost` in addition to what is used. Checks money before tokens. */
 export function findShortage(
-  most: Amount,
-  purses: readonly Purse[],
-  usedOf: (purse: Purse) => Amount,
+  maxCost: Amount,
+  accounts: readonly BudgetAccount[],
+  usedOf: (account: BudgetAccount) => Amount,
 ): Shortage | undefined {
-  for (const purse of purses) {
-    const { usd, tokens } = purse.limit;
-    const left = leftOf(purse, usedOf(purse));
-    if (usd !== undefined && most.nanoUsd > left.nanoUsd) {
-      return { purse, what: 'usd', limit: usd, left: left.nanoUsd / NANO, wanted: most.nanoUsd / NANO };
+  for (const account of accounts) {
+    const { usd, tokens } = account.limit;
+    const left = computeRemaining(account, usedOf(account));
+    if (usd !== undefined && maxCost.nanoUsd > left.nanoUsd) {
+      return { account, what: 'usd', limit: usd, left: left.nanoUsd / NANO, wanted: maxCost.nanoUsd / NANO };
     }
-    if (tokens !== undefined && most.tokens > left.tokens) {
-      return { purse, what: 'tokens', limit: tokens, left: left.tokens, wanted: most.tokens };
+    if (tokens !== undefined && maxCost.tokens > left.tokens) {
+      return { account, what: 'tokens', limit: tokens, left: left.tokens, wanted: maxCost.tokens };
     }
   }
   return undefined;
 }
 
-/** Returns what is left of a budget; nothing for an unlimited amount. */
-export function leftOf({ limit: { usd = 0, tokens = 0 } }: Purse, spent: Amount): Amount {
+/** Returns what is left of a budget; 0 for a dimension without a limit. */
+export function computeRemaining({ limit: { usd = 0, tokens = 0 } }: BudgetAccount, spent: Amount): Amount {
   return { nanoUsd: Math.max(0, Math.round(usd * NANO) - spent.nanoUsd), tokens: Math.max(0, tokens - spent.tokens) };
 }
 
 const NANO = 1e9;
 
-export function add(a: Amount, b: Amount = NOTHING): Amount {
+export function addAmounts(a: Amount, b: Amount = ZERO_AMOUNT): Amount {
   return { nanoUsd: a.nanoUsd + b.nanoUsd, tokens: a.tokens + b.tokens };
 }

@@ -19,12 +19,12 @@ function withLongPrompt(prices: Required<Omit<Prices, 'longPrompt'>>): Prices {
 }
 
 /** From GPT-5.6 on, writing to the cache costs a quarter more than normal input. */
-function gpt(input: number, output: number, cachedInput: number, cacheWrite = input * 1.25): Prices {
+function gptPrices(input: number, output: number, cachedInput: number, cacheWrite = input * 1.25): Prices {
   return withLongPrompt({ input, output, cachedInput, cacheWrite });
 }
 
 /** Writing to the five-minute cache costs a quarter more than normal input. */
-function claude(input: number, output: number, cachedInput = input / 10): Prices {
+function claudePrices(input: number, output: number, cachedInput = input / 10): Prices {
   return { input, output, cachedInput, cacheWrite: input * 1.25 };
 }
 
@@ -46,21 +46,21 @@ const CLAUDE_4_5 = { context: 200_000, maxOutput: 64_000, accepts: PLAIN, reason
 const MISTRAL = { context: 256_000, accepts: PLAIN, checked: CHECKED } as const;
 
 export const CATALOG: readonly KnownModel[] = [
-  { name: 'gpt-6.3-astra', ...GPT, prices: gpt(8, 40, 0.4) },
-  { name: 'gpt-6.2-astra', ...GPT, prices: gpt(8, 40, 0.4) },
-  { name: 'gpt-6.2-sol', ...GPT, prices: gpt(2, 10, 0.1) },
-  { name: 'gpt-6.1-sol', ...GPT, prices: gpt(2, 10, 0.1) },
-  { name: 'gpt-6.1-terra', ...GPT, prices: gpt(1, 5, 0.05) },
-  { name: 'gpt-6-astra', ...GPT, prices: gpt(10, 50, 1) },
-  { name: 'gpt-6-sol', ...GPT, prices: gpt(2, 10, 0.2) },
-  { name: 'gpt-6-luna', ...GPT, prices: gpt(0.1, 0.5, 0.01) },
+  { name: 'gpt-6.3-astra', ...GPT, prices: gptPrices(8, 40, 0.4) },
+  { name: 'gpt-6.2-astra', ...GPT, prices: gptPrices(8, 40, 0.4) },
+  { name: 'gpt-6.2-sol', ...GPT, prices: gptPrices(2, 10, 0.1) },
+  { name: 'gpt-6.1-sol', ...GPT, prices: gptPrices(2, 10, 0.1) },
+  { name: 'gpt-6.1-terra', ...GPT, prices: gptPrices(1, 5, 0.05) },
+  { name: 'gpt-6-astra', ...GPT, prices: gptPrices(10, 50, 1) },
+  { name: 'gpt-6-sol', ...GPT, prices: gptPrices(2, 10, 0.2) },
+  { name: 'gpt-6-luna', ...GPT, prices: gptPrices(0.1, 0.5, 0.01) },
   // The lower prices of $4 and $20 were valid only until November 2026.
-  { name: 'gpt-5.6', ...GPT, prices: gpt(5, 30, 0.5) },
-  { name: 'gpt-5.6-sol', ...GPT, prices: gpt(5, 30, 0.5) },
-  { name: 'gpt-5.6-terra', ...GPT, prices: gpt(2, 12, 0.2) },
-  { name: 'gpt-5.6-luna', ...GPT, prices: gpt(0.2, 1.2, 0.02) },
-  { name: 'gpt-5.5', ...GPT, prices: gpt(5, 30, 0.5, 5) },
-  { name: 'gpt-5.4', ...GPT, prices: gpt(2.5, 15, 0.25, 2.5) },
+  { name: 'gpt-5.6', ...GPT, prices: gptPrices(5, 30, 0.5) },
+  { name: 'gpt-5.6-sol', ...GPT, prices: gptPrices(5, 30, 0.5) },
+  { name: 'gpt-5.6-terra', ...GPT, prices: gptPrices(2, 12, 0.2) },
+  { name: 'gpt-5.6-luna', ...GPT, prices: gptPrices(0.2, 1.2, 0.02) },
+  { name: 'gpt-5.5', ...GPT, prices: gptPrices(5, 30, 0.5, 5) },
+  { name: 'gpt-5.4', ...GPT, prices: gptPrices(2.5, 15, 0.25, 2.5) },
   { name: 'gpt-5.4-mini', ...GPT_5, prices: { input: 0.75, output: 4.5, cachedInput: 0.075 } },
   { name: 'gpt-5.4-nano', ...GPT_5, prices: { input: 0.2, output: 1.25, cachedInput: 0.02 } },
   { name: 'gpt-5.3-codex', ...GPT_5, prices: { input: 1.75, output: 14, cachedInput: 0.175 } },
@@ -71,29 +71,29 @@ export const CATALOG: readonly KnownModel[] = [
   { name: 'gpt-4.1', ...GPT_4_1, prices: { input: 2, output: 8, cachedInput: 0.5 } },
   { name: 'gpt-4.1-mini', ...GPT_4_1, prices: { input: 0.4, output: 1.6, cachedInput: 0.1 } },
 
-  { name: 'claude-fable-5-2', ...CLAUDE, prices: claude(8, 40, 0.2) },
-  { name: 'claude-fable-5-1', ...CLAUDE, prices: claude(10, 50, 0.25) },
-  { name: 'claude-fable-5', ...CLAUDE, prices: claude(10, 50) },
-  { name: 'claude-opus-5-6', ...CLAUDE, prices: claude(4, 20, 0.2) },
-  { name: 'claude-opus-5-5', ...CLAUDE, prices: claude(4, 20, 0.2) },
-  { name: 'claude-opus-5', ...CLAUDE, prices: claude(5, 25) },
-  { name: 'claude-opus-4-8', ...CLAUDE, prices: claude(5, 25) },
-  { name: 'claude-opus-4-7', ...CLAUDE, prices: claude(5, 25) },
-  { name: 'claude-opus-4-6', ...CLAUDE_4_6, prices: claude(5, 25) },
-  { name: 'claude-sonnet-5-6', ...CLAUDE, prices: claude(2, 10) },
-  { name: 'claude-sonnet-5-5', ...CLAUDE, prices: claude(2, 10) },
-  { name: 'claude-sonnet-5', ...CLAUDE, prices: claude(2, 10) },
-  { name: 'claude-sonnet-4-6', ...CLAUDE_4_6, prices: claude(3, 15) },
+  { name: 'claude-fable-5-2', ...CLAUDE, prices: claudePrices(8, 40, 0.2) },
+  { name: 'claude-fable-5-1', ...CLAUDE, prices: claudePrices(10, 50, 0.25) },
+  { name: 'claude-fable-5', ...CLAUDE, prices: claudePrices(10, 50) },
+  { name: 'claude-opus-5-6', ...CLAUDE, prices: claudePrices(4, 20, 0.2) },
+  { name: 'claude-opus-5-5', ...CLAUDE, prices: claudePrices(4, 20, 0.2) },
+  { name: 'claude-opus-5', ...CLAUDE, prices: claudePrices(5, 25) },
+  { name: 'claude-opus-4-8', ...CLAUDE, prices: claudePrices(5, 25) },
+  { name: 'claude-opus-4-7', ...CLAUDE, prices: claudePrices(5, 25) },
+  { name: 'claude-opus-4-6', ...CLAUDE_4_6, prices: claudePrices(5, 25) },
+  { name: 'claude-sonnet-5-6', ...CLAUDE, prices: claudePrices(2, 10) },
+  { name: 'claude-sonnet-5-5', ...CLAUDE, prices: claudePrices(2, 10) },
+  { name: 'claude-sonnet-5', ...CLAUDE, prices: claudePrices(2, 10) },
+  { name: 'claude-sonnet-4-6', ...CLAUDE_4_6, prices: claudePrices(3, 15) },
   {
     name: 'claude-haiku-5-5',
     ...CLAUDE,
-    prices: { ...claude(0.1, 0.5), longPrompt: { above: 100_000, ...claude(0.5, 2.5) } },
+    prices: { ...claudePrices(0.1, 0.5), longPrompt: { above: 100_000, ...claudePrices(0.5, 2.5) } },
   },
-  { name: 'claude-haiku-4-5', ...CLAUDE_4_5, prices: claude(1, 5) },
+  { name: 'claude-haiku-4-5', ...CLAUDE_4_5, prices: claudePrices(1, 5) },
   {
     name: 'claude-opus-4-5',
     ...CLAUDE_4_5,
-    prices: claude(5, 25),
+    prices: claudePrices(5, 25),
     shutdownDate: '2027-01-22',
     successor: 'claude-opus-5-5',
   },

@@ -1,6 +1,6 @@
 import { HOUR_MS } from '../../protocols/time.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import { type ModelChoice, nameOf } from './model-plan.ts';
+import { type ModelChoice, modelIdOf } from './model-plan.ts';
 
 /** Assumed for a model that no catalog knows. Few hosted models have less, and a refusal corrects it. */
 export const DEFAULT_CONTEXT_TOKENS = 32_768;
@@ -11,9 +11,9 @@ const ANSWER_SHARE = 0.25;
 /** Prompts are only estimated, and servers add a template. */
 const ESTIMATE_MARGIN = 1.1;
 /** After a refusal that names no useful limit, requests are at most this share of the refused one. */
-const SHRINK_TO = 0.7;
+const SHRINK_FACTOR = 0.7;
 /** A server may be restarted with a larger context. */
-const REMEMBER_MS = HOUR_MS;
+const LEARNED_LIMIT_TTL_MS = HOUR_MS;
 
 /** A request that a server refused as too long. */
 export interface RefusedRequest {
@@ -42,30 +42,32 @@ export class ContextWindows {
     this.#runtime = runtime;
   }
 
-  /** Returns the most tokens of a prompt. */
+  /** Returns the token limit of a prompt. */
   promptTokens(choice: ModelChoice): number {
-    const context = this.#contextOf(choice) ?? DEFAULT_CONTEXT_TOKENS;
-    const fitting = Math.floor((context - answerRoom(choice, context)) / ESTIMATE_MARGIN);
-    return Math.max(1, Math.min(fitting, this.#learnedOf(choice)?.prompt ?? fitting));
+    const context = this.#effectiveContext(choice) ?? DEFAULT_CONTEXT_TOKENS;
+    const fitting = Math.floor((context - reservedAnswerTokens(choice, context)) / ESTIMATE_MARGIN);
+    return Math.max(1, Math.min(fitting, this.#learnedLimit(choice)?.prompt ?? fitting));
   }
 
   /** Returns the answer limit that fits beside a prompt: many servers refuse a request whose limit does not. */
   answerTokens(choice: ModelChoice, promptTokens: number): number {
-    const context = this.#contextOf(choice);
-    const maxTokens = Math.min(choice.maxTokens, this.#learnedOf(choice)?.answer ?? choice.maxTokens);
+    const context = this.#effectiveContext(choice);
+    const maxTokens = Math.min(choice.maxTokens, this.#learnedLimit(choice)?.answer ?? choice.maxTokens);
     if (context === undefined) return maxTokens;
     const free = context - withMargin(promptTokens);
-    return Math.min(maxTokens, Math.max(free, answerRoom(choice, context)));
+    return Math.min(maxTokens, Math.max(free, reservedAnswerTokens(choice, context)));
   }
 
   /** Learns from a refusal. Returns true if the same prompt may fit with a lower answer limit. */
   refused(choice: ModelChoice, { promptTokens, maxTokens, contextTokens }: RefusedRequest): boolean {
     // If the request should have fitted the named limit, its text has more tokens than estimated.
     const isExplained = contextTokens !== undefined && contextTokens < withMargin(promptTokens) + maxTokens;
-    this.#learn(choice, { context: isExplained ? contextTokens : Math.floor((promptTokens + maxTokens) * SHRINK_TO) });
+    this.#learn(choice, {
+      context: isExplained ? contextTokens : Math.floor((promptTokens + maxTokens) * SHRINK_FACTOR),
+    });
     if (promptTokens <= this.promptTokens(choice) && this.answerTokens(choice, promptTokens) < maxTokens) return true;
     const isTooLong = isExplained && promptTokens > this.promptTokens(choice);
-    if (!isTooLong) this.#learn(choice, { prompt: Math.floor(promptTokens * SHRINK_TO) });
+    if (!isTooLong) this.#learn(choice, { prompt: Math.floor(promptTokens * SHRINK_FACTOR) });
     return false;
   }
 
@@ -79,25 +81,25 @@ export class ContextWindows {
   }
 
   #learn(choice: ModelChoice, limits: Partial<Omit<LearnedLimit, 'until'>>): void {
-    const before = this.#learnedOf(choice);
+    const before = this.#learnedLimit(choice);
     const lowest = (key: keyof typeof limits) =>
       Math.min(limits[key] ?? Number.POSITIVE_INFINITY, before?.[key] ?? Number.POSITIVE_INFINITY);
-    this.#learned.set(nameOf(choice), {
+    this.#learned.set(modelIdOf(choice), {
       context: lowest('context'),
       prompt: lowest('prompt'),
       answer: lowest('answer'),
-      until: this.#runtime.monotonic() + REMEMBER_MS,
+      until: this.#runtime.monotonic() + LEARNED_LIMIT_TTL_MS,
     });
   }
 
-  #contextOf(choice: ModelChoice): number | undefined {
-    const limits = [choice.context, this.#learnedOf(choice)?.context];
+  #effectiveContext(choice: ModelChoice): number | undefined {
+    const limits = [choice.context, this.#learnedLimit(choice)?.context];
     const context = Math.min(...limits.map((limit) => limit ?? Number.POSITIVE_INFINITY));
     return Number.isFinite(context) ? context : undefined;
   }
 
-  #learnedOf(choice: ModelChoice): LearnedLimit | undefined {
-    const learned = this.#learned.get(nameOf(choice));
+  #learnedLimit(choice: ModelChoice): LearnedLimit | undefined {
+    const learned = this.#learned.get(modelIdOf(choice));
     return learned !== undefined && this.#runtime.monotonic() < learned.until ? learned : undefined;
   }
 }
@@ -106,6 +108,6 @@ function withMargin(promptTokens: number): number {
   return Math.ceil(promptTokens * ESTIMATE_MARGIN);
 }
 
-function answerRoom({ maxTokens, mostTokens = maxTokens }: ModelChoice, context: number): number {
-  return Math.max(1, Math.min(mostTokens, Math.floor(context * ANSWER_SHARE)));
+function reservedAnswerTokens({ maxTokens, retryMaxTokens = maxTokens }: ModelChoice, context: number): number {
+  return Math.max(1, Math.min(retryMaxTokens, Math.floor(context * ANSWER_SHARE)));
 }

@@ -22,23 +22,23 @@ export interface Amount {
   readonly tokens: number;
 }
 
-export const NOTHING: Amount = { nanoUsd: 0, tokens: 0 };
+export const ZERO_AMOUNT: Amount = { nanoUsd: 0, tokens: 0 };
 
 /** One dollar per million tokens is a thousand billionths per token. */
 const NANO_USD = 1_000;
 
 /** Returns the cost by the provider's own figures, rounded once to a billionth of a dollar. */
-export function costOf(tokens: TokenCounts, prices: Prices): Amount {
+export function computeCost(tokens: TokenCounts, prices: Prices): Amount {
   const { promptTokens, completionTokens, cachedTokens, cacheWriteTokens = 0 } = tokens;
   const cached = Math.min(cachedTokens, promptTokens);
   const written = Math.min(cacheWriteTokens, promptTokens - cached);
-  const { input, output, cachedInput = input, cacheWrite = input } = ratesFor(promptTokens, prices);
+  const { input, output, cachedInput = input, cacheWrite = input } = selectRates(promptTokens, prices);
   const prompt = (promptTokens - cached - written) * input + cached * cachedInput + written * cacheWrite;
   const usd = prompt + completionTokens * output;
   return { nanoUsd: Math.round(usd * NANO_USD), tokens: promptTokens + completionTokens };
 }
 
-function ratesFor(promptTokens: number, { longPrompt, ...prices }: Prices): Rates {
+function selectRates(promptTokens: number, { longPrompt, ...prices }: Prices): Rates {
   return longPrompt !== undefined && promptTokens > longPrompt.above ? longPrompt : prices;
 }
 
@@ -52,14 +52,17 @@ export function scalePrices({ longPrompt, ...rates }: Prices, factor: number): P
   return { ...scale(rates), ...(longPrompt && { longPrompt: { above: longPrompt.above, ...scale(longPrompt) } }) };
 }
 
-/** Returns the most that a call can cost, however it ends. */
-export function costAtMost(request: Asked, choice: { prices: Prices; maxTokens: number }): Amount {
-  return mostOf(promptTokensAtMost(request), choice);
+/** Returns an upper bound of a call's cost, however it ends. */
+export function estimateMaxCost(request: PromptContent, choice: { prices: Prices; maxTokens: number }): Amount {
+  return computeMaxCost(maxPromptTokens(request), choice);
 }
 
-export function mostOf(promptTokens: number, { prices, maxTokens }: { prices: Prices; maxTokens: number }): Amount {
+export function computeMaxCost(
+  promptTokens: number,
+  { prices, maxTokens }: { prices: Prices; maxTokens: number },
+): Amount {
   // The prompt may turn out shorter, so the higher of all rates that might apply counts.
-  const rates = [prices, ratesFor(promptTokens, prices)];
+  const rates = [prices, selectRates(promptTokens, prices)];
   const input = Math.max(...rates.flatMap((rate) => [rate.input, rate.cachedInput ?? 0, rate.cacheWrite ?? 0]));
   const output = Math.max(...rates.map((rate) => rate.output));
   return {
@@ -69,47 +72,48 @@ export function mostOf(promptTokens: number, { prices, maxTokens }: { prices: Pr
 }
 
 /** Estimates tokens for servers that report none: about three bytes per token, as in most text and code. */
-export function tokensOf(request: Asked, said: string): TokenCounts {
-  const promptTokens = Math.ceil(bytesOf(request) / BYTES_A_TOKEN);
-  const completionTokens = Math.ceil(Buffer.byteLength(said) / BYTES_A_TOKEN);
+export function estimateTokenCounts(request: PromptContent, answerText: string): TokenCounts {
+  const promptTokens = Math.ceil(countBytes(request) / BYTES_PER_TOKEN);
+  const completionTokens = Math.ceil(Buffer.byteLength(answerText) / BYTES_PER_TOKEN);
   return { promptTokens, completionTokens, cachedTokens: 0 };
 }
 
-export type Asked = Pick<TurnRequest, 'messages' | 'tools'> & { readonly schema?: unknown };
+export type PromptContent = Pick<TurnRequest, 'messages' | 'tools'> & { readonly schema?: unknown };
 
-const BYTES_A_TOKEN = 3;
+const BYTES_PER_TOKEN = 3;
 /** Role markers around a message, and markers of a call in it. */
-const TOKENS_A_MESSAGE = 16;
+const TOKENS_PER_MESSAGE = 16;
 /** Instructions that providers put before the tools, some hundreds of tokens. */
-const TOKENS_OF_TOOLS = 1_024;
-/** A strict schema is longer than the form it is made from, and some models also get it in words. */
-const WORDS_OF_FORM = 512;
+const TOOL_OVERHEAD_TOKENS = 1_024;
+/** A strict schema is longer than the form it is made from, and some models also get it as prose. */
+const FORM_OVERHEAD_TOKENS = 512;
 
 /**
  * Returns an upper bound of the prompt's tokens, mostly three or four times the real number. Current tokenizers use at
  * least one byte per token.
  */
-export function promptTokensAtMost(request: Asked): number {
+export function maxPromptTokens(request: PromptContent): number {
   const { messages, tools = [] } = request;
   const marks = messages.reduce((sum, { ...message }) => {
     const calls = message.role === 'assistant' ? (message.calls?.length ?? 0) : 0;
-    return sum + (1 + calls) * TOKENS_A_MESSAGE;
-  }, TOKENS_A_MESSAGE);
-  const form = request.schema === undefined ? 0 : 2 * Buffer.byteLength(JSON.stringify(request.schema)) + WORDS_OF_FORM;
-  return bytesOf(request) + marks + form + (tools.length > 0 ? TOKENS_OF_TOOLS : 0);
+    return sum + (1 + calls) * TOKENS_PER_MESSAGE;
+  }, TOKENS_PER_MESSAGE);
+  const form =
+    request.schema === undefined ? 0 : 2 * Buffer.byteLength(JSON.stringify(request.schema)) + FORM_OVERHEAD_TOKENS;
+  return countBytes(request) + marks + form + (tools.length > 0 ? TOOL_OVERHEAD_TOKENS : 0);
 }
 
-function bytesOf({ messages, tools = [], schema }: Asked): number {
+function countBytes({ messages, tools = [], schema }: PromptContent): number {
   const texts = messages.map((message) => {
     if (message.role !== 'assistant') return message.text;
     const { text, calls = [], reasoning } = message;
-    return text + calls.map(({ name, arguments: given }) => name + given).join('') + textOf(reasoning?.items);
+    return text + calls.map(({ name, arguments: args }) => name + args).join('') + serializeItems(reasoning?.items);
   });
-  const beside = [...(tools.length > 0 ? [tools] : []), ...(schema === undefined ? [] : [schema])];
-  const all = [...texts, ...beside.map((each) => JSON.stringify(each))];
+  const extras = [...(tools.length > 0 ? [tools] : []), ...(schema === undefined ? [] : [schema])];
+  const all = [...texts, ...extras.map((each) => JSON.stringify(each))];
   return all.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
 }
 
-function textOf(items: readonly unknown[] | undefined): string {
+function serializeItems(items: readonly unknown[] | undefined): string {
   return items === undefined ? '' : JSON.stringify(items);
 }

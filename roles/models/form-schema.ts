@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import type { Form } from '../ports/model.ts';
+import type { OutputFormat } from '../ports/model.ts';
 
-const KNOWN = new WeakMap<z.ZodType, unknown>();
+const CACHE = new WeakMap<z.ZodType, unknown>();
 
 /** Returns a form as JSON schema, computed once. */
-export function schemaOf({ schema }: Form<unknown>): unknown {
-  const known = KNOWN.get(schema) ?? z.toJSONSchema(schema);
-  KNOWN.set(schema, known);
-  return known;
+export function toFormJsonSchema({ schema }: OutputFormat<unknown>): unknown {
+  const cached = CACHE.get(schema) ?? z.toJSONSchema(schema);
+  CACHE.set(schema, cached);
+  return cached;
 }

@@ -4,7 +4,7 @@ import { isTooSlow } from '../policy/failure.ts';
 import type { Journal } from '../ports/journal.ts';
 import {
   isContextOverflow,
-  isOfModel,
+  isModelFailure,
   type Model,
   type RetiringModel,
   type TurnReply,
@@ -18,15 +18,15 @@ import { type Accounts, openAccounts } from './accounts.ts';
 import { AnswerCache } from './answer-cache.ts';
 import type { Budgets } from './budget.ts';
 import { ContextWindows } from './context-windows.ts';
-import { Doubts } from './doubts.ts';
-import { chainAbove, type ModelChoice, type ModelPlan, nameOf } from './model-plan.ts';
+import { FormatBreaker } from './doubts.ts';
+import { getEscalationChain, type ModelChoice, type ModelPlan, modelIdOf } from './model-plan.ts';
 import { askModel, type OneModelParts } from './one-model.ts';
 import { PaidCalls } from './paid-calls.ts';
 import { Retirements } from './retirements.ts';
 import type { SpendingParts } from './spending.ts';
 import { Tally } from './tally.ts';
-import { Timeouts } from './timeouts.ts';
-import type { UsageBook } from './usage-ledger.ts';
+import { TimeoutProber } from './timeouts.ts';
+import type { UsageLedger } from './usage-ledger.ts';
 
 export interface GovernedModelOptions {
   readonly plan: ModelPlan;
@@ -48,33 +48,40 @@ export interface GovernedModelParts {
 }
 
 /**
- * Presents all models of this node as one. A class is a chain of models; small models are asked first, and large ones
- * if those are not sure. Every call is within the budgets and recorded. If a whole chain fails, the caller must do
- * without a model (W9).
+ * Presents all models of this node as one. A class is a fallback chain of models; small models are asked first, and
+ * large ones if those are not confident. Every call is within the budgets and recorded. If a whole chain fails, the
+ * caller must do without a model (W9).
  */
 export class GovernedModel implements Model {
   readonly #plan: ModelPlan;
   readonly #parts: OneModelParts & Pick<GovernedModelParts, 'runtime'>;
-  readonly #usage: UsageBook;
+  readonly #usage: UsageLedger;
   readonly #retirements: Retirements;
   readonly #windows: ContextWindows;
-  readonly #timeouts: Timeouts;
+  readonly #timeouts: TimeoutProber;
   #problem: string | undefined;
 
   constructor({ plan, budgets }: GovernedModelOptions, parts: GovernedModelParts) {
     const { runtime, meter, cache } = parts;
-    const { spending, usage, rates } = parts.accounts ?? openAccounts({ budgets, perMinute: rateOf(parts) }, parts);
+    const { spending, usage, rates } =
+      parts.accounts ?? openAccounts({ budgets, perMinute: collectRateLimits(parts) }, parts);
     this.#plan = plan;
     this.#usage = usage;
     this.#retirements = new Retirements([...plan.classes.small, ...plan.classes.large], parts);
     void this.#retirements.refresh();
     const windows = new ContextWindows(runtime);
-    const calls = new Timeouts(
-      new PaidCalls({ providers: opened(parts, rates), windows, spending, usage, runtime, meter }),
+    const calls = new TimeoutProber(
+      new PaidCalls({ providers: withRateLimits(parts, rates), windows, spending, usage, runtime, meter }),
     );
     this.#windows = windows;
     this.#timeouts = calls;
-    this.#parts = { calls, doubts: new Doubts(runtime), cache: new AnswerCache({ cache, meter }), runtime, meter };
+    this.#parts = {
+      calls,
+      formatBreaker: new FormatBreaker(runtime),
+      cache: new AnswerCache({ cache, meter }),
+      runtime,
+      meter,
+    };
   }
 
   get problem(): string | undefined {
@@ -86,7 +93,7 @@ export class GovernedModel implements Model {
   }
 
   promptTokens(modelClass: ModelClass): number {
-    const choices = [...this.#plan.classes[modelClass], ...chainAbove(modelClass, this.#plan)];
+    const choices = [...this.#plan.classes[modelClass], ...getEscalationChain(modelClass, this.#plan)];
     return Math.min(...choices.map((choice) => this.#windows.promptTokens(choice)));
   }
 
@@ -95,27 +102,29 @@ export class GovernedModel implements Model {
    * can answer
    */
   async turn<T>(request: TurnRequest<T>): Promise<TurnReply<T>> {
-    await this.#usage.written(request.spender);
-    const asked = await this.#classes({ request, tally: new Tally() });
-    if (!('errors' in asked)) {
+    await this.#usage.flush(request.spender);
+    const result = await this.#askWithEscalation({ request, tally: new Tally() });
+    if (!('errors' in result)) {
       this.#problem = undefined;
-      return asked;
+      return result;
     }
-    const error = endOf(await Promise.all(asked.errors.map((each) => this.#timeouts.classify(each, request.signal))));
+    const error = combineErrors(
+      await Promise.all(result.errors.map((each) => this.#timeouts.classify(each, request.signal))),
+    );
     // A caller that aborts knows why, and a refused key is reported for as long as it is in use.
-    const isKnown = request.signal.aborted || asked.errors.every(isKeyRefused);
-    if (!isKnown && !isOfOneTask(error)) this.#problem = error.message;
+    const isKnown = request.signal.aborted || result.errors.every(isKeyRefused);
+    if (!isKnown && !isTaskSpecific(error)) this.#problem = error.message;
     throw error;
   }
 
-  async #classes<T>(turn: Turn<T>): Promise<TurnReply<T> | Failed> {
+  async #askWithEscalation<T>(turn: Turn<T>): Promise<TurnReply<T> | ChainFailure> {
     const { modelClass } = turn.request;
-    const above = chainAbove(modelClass, this.#plan);
-    const first = await this.#chain(this.#plan.classes[modelClass], turn);
+    const above = getEscalationChain(modelClass, this.#plan);
+    const first = await this.#askChain(this.#plan.classes[modelClass], turn);
     if (!('errors' in first)) return this.#isUnsure(first) ? this.#secondOpinion(first, above, turn) : first;
-    const isOfNoUse = first.errors.some((error) => hasCode(error, 'model-nonsense') || hasCode(error, 'model-cut'));
-    if (!isOfNoUse || above.length === 0) return first;
-    const second = await this.#large('nonsense', above, turn);
+    const isUnusable = first.errors.some((error) => hasCode(error, 'model-nonsense') || hasCode(error, 'model-cut'));
+    if (!isUnusable || above.length === 0) return first;
+    const second = await this.#escalate('nonsense', above, turn);
     return 'errors' in second ? { errors: [...first.errors, ...second.errors] } : second;
   }
 
@@ -126,29 +135,33 @@ export class GovernedModel implements Model {
   /** If no other model can answer, the first answer is better than none. */
   async #secondOpinion<T>(first: TurnReply<T>, above: readonly ModelChoice[], turn: Turn<T>): Promise<TurnReply<T>> {
     if (above.length === 0) return first;
-    const second = await this.#large('unsure', above, turn);
+    const second = await this.#escalate('unsure', above, turn);
     return 'errors' in second ? { ...first, usage: turn.tally.usage, isCached: false } : second;
   }
 
-  #large<T>(why: string, above: readonly ModelChoice[], { request, tally }: Turn<T>): Promise<TurnReply<T> | Failed> {
+  #escalate<T>(
+    why: string,
+    above: readonly ModelChoice[],
+    { request, tally }: Turn<T>,
+  ): Promise<TurnReply<T> | ChainFailure> {
     this.#parts.meter.count('mindmesh_model_escalations_total', { why });
-    return this.#chain(above, { request: { ...request, modelClass: 'large' }, tally });
+    return this.#askChain(above, { request: { ...request, modelClass: 'large' }, tally });
   }
 
   /** Asks the models one after the other, until one answers. */
-  async #chain<T>(chain: readonly ModelChoice[], { request, tally }: Turn<T>): Promise<TurnReply<T> | Failed> {
+  async #askChain<T>(chain: readonly ModelChoice[], { request, tally }: Turn<T>): Promise<TurnReply<T> | ChainFailure> {
     const errors: MeshError[] = [];
-    for (const [at, choice] of chain.entries()) {
+    for (const [index, choice] of chain.entries()) {
       try {
         return await askModel({ choice, modelClass: request.modelClass, request, tally }, this.#parts);
       } catch (error) {
-        if (!isOfModel(error)) throw error;
+        if (!isModelFailure(error)) throw error;
         errors.push(error);
         if (request.signal.aborted) break;
         const { code, message: problem } = error;
-        const next = chain[at + 1];
+        const next = chain[index + 1];
         if (next !== undefined) {
-          const facts = { model: nameOf(choice), next: nameOf(next), code, problem };
+          const facts = { model: modelIdOf(choice), next: modelIdOf(next), code, problem };
           this.#parts.runtime.log.info(facts, 'model skipped');
         }
       }
@@ -162,7 +175,7 @@ interface Turn<T> {
   readonly tally: Tally;
 }
 
-interface Failed {
+interface ChainFailure {
   readonly errors: readonly MeshError[];
 }
 
@@ -170,9 +183,9 @@ interface Failed {
  * Order in which errors of several models are reported: first those that time, a new day or another answer may fix,
  * then those that need a person.
  */
-const FIRST = ['budget-exceeded', 'model-nonsense', 'model-cut', 'model-refused'] as const;
+const ERROR_PRECEDENCE = ['budget-exceeded', 'model-nonsense', 'model-cut', 'model-refused'] as const;
 
-function isOfOneTask(error: MeshError): boolean {
+function isTaskSpecific(error: MeshError): boolean {
   return hasCode(error, 'session-over-budget') || isContextOverflow(error) || isTooSlow(error);
 }
 
@@ -180,28 +193,28 @@ function isOfOneTask(error: MeshError): boolean {
  * Combines the errors of a chain into one. If a model is only unavailable, waiting helps until the first one is back,
  * unless a model before it was too slow: that one would be paid again and again.
  */
-function endOf(errors: readonly MeshError[]): MeshError {
-  const away = errors.filter((error) => hasCode(error, 'model-unavailable'));
+function combineErrors(errors: readonly MeshError[]): MeshError {
+  const unavailable = errors.filter((error) => hasCode(error, 'model-unavailable'));
   const [only] = errors;
-  if (away.length === 0 && only !== undefined) {
-    const ranked = FIRST.flatMap((code) => errors.filter((error) => hasCode(error, code)));
+  if (unavailable.length === 0 && only !== undefined) {
+    const ranked = ERROR_PRECEDENCE.flatMap((code) => errors.filter((error) => hasCode(error, code)));
     return errors.find(isContextOverflow) ?? ranked[0] ?? only;
   }
-  if (away[0] !== undefined && isTooSlow(away[0])) return away[0];
+  if (unavailable[0] !== undefined && isTooSlow(unavailable[0])) return unavailable[0];
   if (errors.length === 1 && only !== undefined) return only;
   const problem = errors.map(({ message }) => message).join('; ') || 'none is configured for this class';
-  const times = away.flatMap(({ retryAt }) => retryAt ?? []);
+  const times = unavailable.flatMap(({ retryAt }) => retryAt ?? []);
   const facts = { model: 'behind this class', problem };
   return new MeshError('model-unavailable', facts, { retryAt: times.length === 0 ? undefined : Math.min(...times) });
 }
 
-function rateOf({ providers }: GovernedModelParts): Map<string, number> {
+function collectRateLimits({ providers }: GovernedModelParts): Map<string, number> {
   return new Map(
     [...providers].flatMap(([name, { requestsPerMinute: rate }]) => (rate === undefined ? [] : [[name, rate]])),
   );
 }
 
-function opened({ providers }: GovernedModelParts, rates: Accounts['rates']) {
+function withRateLimits({ providers }: GovernedModelParts, rates: Accounts['rates']) {
   return new Map(
     [...providers].map(([name, { provider }]) => {
       const rate = rates.get(name);

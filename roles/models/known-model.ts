@@ -9,9 +9,9 @@ export type ModelFeature = (typeof MODEL_FEATURES)[number];
 export interface KnownModel {
   /** Name at the provider, without the date of a snapshot. `*` matches any characters. */
   readonly name: string;
-  /** Most tokens of prompt and answer together. */
+  /** Context window: maximum tokens of prompt and answer together. */
   readonly context?: number;
-  /** Most tokens of one answer, including reasoning. */
+  /** Maximum tokens of one answer, including reasoning. */
   readonly maxOutput?: number;
   readonly prices?: Prices;
   /** Absent: unknown, so everything is tried. */
@@ -37,28 +37,28 @@ const REGIONAL_FACTOR = 1.1;
  * Returns the entry of a model: by its own name, by its vendor's name for it, each also without a date, or by the
  * longest matching pattern. If several lists have an entry, earlier lists take precedence, key by key.
  */
-export function knownModel(name: string, ...lists: readonly (readonly KnownModel[])[]): KnownModel {
-  const found = lists.map((list) => entryOf(name, list)).filter((entry) => entry !== undefined);
+export function lookUpModel(name: string, ...lists: readonly (readonly KnownModel[])[]): KnownModel {
+  const found = lists.map((list) => findEntry(name, list)).filter((entry) => entry !== undefined);
   return { ...Object.assign({}, ...found.reverse()), name };
 }
 
-function entryOf(name: string, list: readonly KnownModel[]): KnownModel | undefined {
-  const own = exactIn(list, name) ?? patternIn(list, name);
+function findEntry(name: string, list: readonly KnownModel[]): KnownModel | undefined {
+  const own = findExact(list, name) ?? findByPattern(list, name);
   // Gateways write `vendor/model`, and Bedrock's ARNs end in a name too.
   const last = name.slice(name.lastIndexOf('/') + 1);
   const bedrock = BEDROCK.exec(last)?.groups;
   const bare = (bedrock?.name ?? last).replace(/^(claude-.*\d)\.(\d)/, '$1-$2');
-  const entry = own ?? exactIn(list, bare) ?? patternIn(list, bare);
+  const entry = own ?? findExact(list, bare) ?? findByPattern(list, bare);
   const isRegional = own === undefined && bedrock !== undefined && bedrock.region !== 'global';
   return isRegional && entry?.prices ? { ...entry, prices: scalePrices(entry.prices, REGIONAL_FACTOR) } : entry;
 }
 
-function exactIn(list: readonly KnownModel[], name: string): KnownModel | undefined {
+function findExact(list: readonly KnownModel[], name: string): KnownModel | undefined {
   const undated = name.replace(SNAPSHOT, '');
   return list.find((model) => model.name === name) ?? list.find((model) => model.name === undated);
 }
 
-function patternIn(list: readonly KnownModel[], name: string): KnownModel | undefined {
+function findByPattern(list: readonly KnownModel[], name: string): KnownModel | undefined {
   const fitting = list.filter((model) => model.name.includes('*') && matchesGlob(model.name, name));
   return fitting.toSorted((a, b) => b.name.length - a.name.length)[0];
 }

@@ -21,10 +21,10 @@ export class MaskingModel implements Model {
   }
 
   turn<T>(request: TurnRequest<T>): Promise<TurnReply<T>> {
-    return this.#model.turn({ ...request, messages: request.messages.map((message) => this.#masked(message)) });
+    return this.#model.turn({ ...request, messages: request.messages.map((message) => this.#mask(message)) });
   }
 
-  #masked(message: Message): Message {
+  #mask(message: Message): Message {
     const text = this.#redact(message.text);
     if (message.role !== 'assistant' || message.calls === undefined) return { ...message, text };
     const calls = message.calls.map((call) => ({ ...call, arguments: redactJsonText(call.arguments, this.#redact) }));

@@ -10,21 +10,21 @@ export interface ModelChoice {
   readonly prices: Prices;
   /** Neither the configuration nor the catalog has a price, so it counts as 0. */
   readonly isUnpriced?: true;
-  /** Most tokens of prompt and answer together. Absent: unknown. */
+  /** Context window: maximum tokens of prompt and answer together. Absent: unknown. */
   readonly context?: number;
-  /** Most tokens of one answer, including reasoning. */
+  /** Maximum tokens of one answer, including reasoning. */
   readonly maxTokens: number;
   /** Limit for a second try if an answer did not fit into `maxTokens`. Default: there is no second try. */
-  readonly mostTokens?: number;
+  readonly retryMaxTokens?: number;
   readonly temperature?: number;
   readonly effort?: Effort;
   /** From the table of models: first day without the model, and its replacement. */
   readonly shutdownDate?: string;
   readonly successor?: string;
-  /** Longest silence of the server, milliseconds. */
+  /** Idle timeout of a request, milliseconds. */
   readonly timeoutMs: number;
   /** Limits for answers that may be long. Default: the same. */
-  readonly long?: Pick<ModelChoice, 'maxTokens' | 'mostTokens' | 'timeoutMs'>;
+  readonly long?: Pick<ModelChoice, 'maxTokens' | 'retryMaxTokens' | 'timeoutMs'>;
 }
 
 /** Which models are asked for what. */
@@ -36,15 +36,15 @@ export interface ModelPlan {
 }
 
 /** Returns the models of the large class that the given class does not have itself. */
-export function chainAbove(modelClass: ModelClass, { classes }: ModelPlan): readonly ModelChoice[] {
+export function getEscalationChain(modelClass: ModelClass, { classes }: ModelPlan): readonly ModelChoice[] {
   if (modelClass === 'large') return [];
-  return classes.large.filter((large) => !classes.small.some((small) => isSame(small, large)));
+  return classes.large.filter((large) => !classes.small.some((small) => isSameModel(small, large)));
 }
 
-export function nameOf({ provider, model }: Pick<ModelChoice, 'provider' | 'model'>): string {
+export function modelIdOf({ provider, model }: Pick<ModelChoice, 'provider' | 'model'>): string {
   return `${provider}/${model}`;
 }
 
-function isSame(a: ModelChoice, b: ModelChoice): boolean {
+function isSameModel(a: ModelChoice, b: ModelChoice): boolean {
   return a.provider === b.provider && a.model === b.model;
 }

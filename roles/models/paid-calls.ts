@@ -3,41 +3,41 @@ import type { ModelClass } from '../../protocols/records/agent-records.ts';
 import type { Message, TurnRequest } from '../ports/model.ts';
 import {
   type Completion,
-  contextOverflowOf,
-  isSilence,
+  getContextOverflow,
+  getSpentTokens,
+  isIdleTimeout,
   type ModelCall,
   type ModelProvider,
-  spentTokensOf,
   type TokenCounts,
 } from '../ports/model-provider.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import { type ContextWindows, MIN_ANSWER_TOKENS, type RefusedRequest } from './context-windows.ts';
-import { type Asked, costAtMost, costOf, tokensOf } from './cost.ts';
-import { schemaOf } from './form-schema.ts';
-import { type ModelChoice, nameOf } from './model-plan.ts';
+import { computeCost, estimateMaxCost, estimateTokenCounts, type PromptContent } from './cost.ts';
+import { toFormJsonSchema } from './form-schema.ts';
+import { type ModelChoice, modelIdOf } from './model-plan.ts';
 import type { RateLimit } from './rate-limit.ts';
 import type { Reservation, Spending } from './spending.ts';
 import type { Tally } from './tally.ts';
-import type { UsageBook } from './usage-ledger.ts';
+import type { UsageLedger } from './usage-ledger.ts';
 
 /** A provider and its rate limit. */
-interface OpenProvider {
+interface LimitedProvider {
   readonly provider: ModelProvider;
   readonly rate?: RateLimit;
 }
 
 export interface PaidCallsParts {
   /** By name. */
-  readonly providers: ReadonlyMap<string, OpenProvider>;
+  readonly providers: ReadonlyMap<string, LimitedProvider>;
   readonly windows: ContextWindows;
   readonly spending: Spending;
-  readonly usage: UsageBook;
+  readonly usage: UsageLedger;
   readonly runtime: Pick<Runtime, 'monotonic'>;
   readonly meter: Meter;
 }
 
 /** One request of a turn, with the account it is charged to. */
-export interface Paid<T> {
+export interface PaidCall<T> {
   readonly choice: ModelChoice;
   readonly modelClass: ModelClass;
   readonly request: TurnRequest<T>;
@@ -76,49 +76,49 @@ export class PaidCalls {
    * @throws MeshError `session-over-budget`, `budget-exceeded`, `budget-too-small`, `model-unavailable`,
    * `model-refused`, `model-cut`, or the reason of the signal
    */
-  async call<T>(asked: Paid<T>): Promise<PaidCompletion<T>> {
-    const { promptTokens } = tokensOf(askedOf(asked.request), '');
-    const fitting = { ...asked.choice, maxTokens: this.#parts.windows.answerTokens(asked.choice, promptTokens) };
-    const { cutAt: limit = 0 } = asked;
+  async call<T>(paid: PaidCall<T>): Promise<PaidCompletion<T>> {
+    const { promptTokens } = estimateTokenCounts(toPromptContent(paid.request), '');
+    const fitting = { ...paid.choice, maxTokens: this.#parts.windows.answerTokens(paid.choice, promptTokens) };
+    const { cutAt: limit = 0 } = paid;
     if (fitting.maxTokens <= limit) throw new MeshError('model-cut', { model: fitting.model, limit });
-    const choice = fitSession({ ...asked, choice: fitting }, promptTokens);
+    const choice = fitSession({ ...paid, choice: fitting }, promptTokens);
     const { maxTokens } = choice;
     try {
-      return { ...(await this.#pay({ ...asked, choice })), maxTokens };
+      return { ...(await this.#pay({ ...paid, choice })), maxTokens };
     } catch (error) {
-      if (!this.#learnFrom(error, asked.choice, { promptTokens, maxTokens })) throw error;
-      return this.call(asked);
+      if (!this.#learnFrom(error, paid.choice, { promptTokens, maxTokens })) throw error;
+      return this.call(paid);
     }
   }
 
   /** Returns true if the same prompt is worth another try with a lower answer limit. */
   #learnFrom(error: unknown, choice: ModelChoice, sent: Omit<RefusedRequest, 'contextTokens'>): boolean {
     const { windows } = this.#parts;
-    const overflow = contextOverflowOf(error);
+    const overflow = getContextOverflow(error);
     if (overflow !== undefined) return windows.refused(choice, { ...sent, contextTokens: overflow.contextTokens });
-    // A configured limit has no `mostTokens`: whoever set it must learn that it is refused.
-    const isOfLimit = hasCode(error, 'model-refused') && ANSWER_LIMIT.test(String(error.facts.problem));
-    return isOfLimit && choice.mostTokens !== undefined && windows.answerRefused(choice, sent.maxTokens);
+    // A configured limit has no `retryMaxTokens`: whoever set it must learn that it is refused.
+    const isLimitRefusal = hasCode(error, 'model-refused') && ANSWER_LIMIT.test(String(error.facts.problem));
+    return isLimitRefusal && choice.retryMaxTokens !== undefined && windows.answerRefused(choice, sent.maxTokens);
   }
 
-  async #pay<T>(paid: Paid<T>): Promise<Completion<T>> {
+  async #pay<T>(paid: PaidCall<T>): Promise<Completion<T>> {
     const { choice, request } = paid;
-    const most = costAtMost(askedOf(request), choice);
-    const reservation = await this.#parts.spending.reserve(request.spender, most, request.signal);
+    const maxCost = estimateMaxCost(toPromptContent(request), choice);
+    const reservation = await this.#parts.spending.reserve(request.spender, maxCost, request.signal);
     let completion: Completion<T>;
     try {
       completion = await this.#ask(paid);
     } catch (error) {
-      const spent = spentTokensOf(error);
+      const spent = getSpentTokens(error);
       if (spent === undefined) reservation.end();
       else this.#account(paid, spent, reservation);
       throw error;
     }
-    this.#account(paid, completion.tokens ?? guessed(request, completion), reservation);
+    this.#account(paid, completion.tokens ?? estimateUsage(request, completion), reservation);
     return completion;
   }
 
-  async #ask<T>({ choice, request }: Paid<T>): Promise<Completion<T>> {
+  async #ask<T>({ choice, request }: PaidCall<T>): Promise<Completion<T>> {
     const { provider, rate } = this.#parts.providers.get(choice.provider) ?? {};
     if (provider === undefined) throw new TypeError(`there is no provider ${choice.provider}`);
     const waitedMs = (await rate?.take(Math.min(choice.timeoutMs / 2, MAX_RATE_WAIT_MS), request.signal)) ?? 0;
@@ -126,7 +126,7 @@ export class PaidCalls {
     const { tools, toolChoice, form, signal } = request;
     const { model, maxTokens, timeoutMs, temperature, effort } = choice;
     return this.#complete(provider, {
-      messages: request.messages.map((message) => withoutOthers(message, nameOf(choice))),
+      messages: request.messages.map((message) => withoutForeignReasoning(message, modelIdOf(choice))),
       ...(tools && { tools }),
       ...(toolChoice && { toolChoice }),
       ...(form && { form }),
@@ -139,15 +139,15 @@ export class PaidCalls {
     });
   }
 
-  /** Marks a failure that came late and names no time to come back as a timeout. */
+  /** Classifies a late failure without a retry-after time as a timeout. */
   async #complete<T>(provider: ModelProvider, call: ModelCall<T>): Promise<Completion<T>> {
     const { runtime } = this.#parts;
-    const began = runtime.monotonic();
+    const startedAt = runtime.monotonic();
     try {
       return await provider.complete(call);
     } catch (error) {
-      const isLate = runtime.monotonic() - began >= MIN_PROXY_TIMEOUT_MS && !call.signal.aborted;
-      if (!isLate || !hasCode(error, 'model-unavailable') || isSilence(error) || error.retryAt !== undefined)
+      const isLate = runtime.monotonic() - startedAt >= MIN_PROXY_TIMEOUT_MS && !call.signal.aborted;
+      if (!isLate || !hasCode(error, 'model-unavailable') || isIdleTimeout(error) || error.retryAt !== undefined)
         throw error;
       const facts = { ...error.facts, model: call.model, problem: String(error.facts.problem), reason: 'late' };
       throw new MeshError('model-unavailable', facts, { cause: error });
@@ -155,12 +155,12 @@ export class PaidCalls {
   }
 
   /** Tokens are charged whether or not an answer came and is usable. */
-  #account<T>(paid: Paid<T>, tokens: TokenCounts, reservation: Reservation): void {
+  #account<T>(paid: PaidCall<T>, tokens: TokenCounts, reservation: Reservation): void {
     const { choice, request, modelClass, tally } = paid;
-    const amount = costOf(tokens, choice.prices);
+    const amount = computeCost(tokens, choice.prices);
     tally.add(tokens, amount);
     this.#measure(choice, tokens, amount.nanoUsd);
-    reservation.took(amount);
+    reservation.charge(amount);
     const { spender } = request;
     const end = () => reservation.end();
     const { provider, model } = choice;
@@ -176,16 +176,16 @@ export class PaidCalls {
   }
 }
 
-/** True if the server fell silent, or something in between gave up waiting for it. */
+/** Whether the server hit the idle timeout, or a proxy timed out waiting for it. */
 export function isTimeout(error: unknown): error is MeshError {
-  return isSilence(error) || (hasCode(error, 'model-unavailable') && error.facts.reason === 'late');
+  return isIdleTimeout(error) || (hasCode(error, 'model-unavailable') && error.facts.reason === 'late');
 }
 
 /**
  * Limits an answer to what is left of the session. Repairs, second opinions and fallbacks count like other calls. The
  * prompt is estimated, because its upper bound is several times too high and would end most work halfway.
  */
-function fitSession<T>({ choice, request, tally }: Paid<T>, prompt: number): ModelChoice {
+function fitSession<T>({ choice, request, tally }: PaidCall<T>, prompt: number): ModelChoice {
   const { session, spender } = request;
   if (session === undefined) return choice;
   const { limit } = session;
@@ -197,17 +197,17 @@ function fitSession<T>({ choice, request, tally }: Paid<T>, prompt: number): Mod
   throw new MeshError('session-over-budget', { general: spender?.general ?? 'a general', limit, used, wanted });
 }
 
-function withoutOthers(message: Message, name: string): Message {
+function withoutForeignReasoning(message: Message, name: string): Message {
   if (message.role !== 'assistant' || message.reasoning === undefined || message.reasoning.by === name) return message;
-  const { reasoning: _, ...said } = message;
-  return said;
+  const { reasoning: _, ...stripped } = message;
+  return stripped;
 }
 
-function guessed<T>(request: TurnRequest<T>, { reading }: Completion<T>): TokenCounts {
+function estimateUsage<T>(request: TurnRequest<T>, { reading }: Completion<T>): TokenCounts {
   if (!reading.ok) return NO_TOKENS;
-  return tokensOf(askedOf(request), reading.text + JSON.stringify(reading.calls));
+  return estimateTokenCounts(toPromptContent(request), reading.text + JSON.stringify(reading.calls));
 }
 
-function askedOf<T>({ messages, tools, form }: TurnRequest<T>): Asked {
-  return { messages, ...(tools && { tools }), ...(form && { schema: schemaOf(form) }) };
+function toPromptContent<T>({ messages, tools, form }: TurnRequest<T>): PromptContent {
+  return { messages, ...(tools && { tools }), ...(form && { schema: toFormJsonSchema(form) }) };
 }

@@ -13,7 +13,7 @@ export class RateLimit {
   readonly #options: RateOptions;
   readonly #runtime: Pick<Runtime, 'monotonic' | 'wall' | 'after'>;
   /** Start times of calls in the last minute, oldest first. */
-  #begun: number[] = [];
+  #startTimes: number[] = [];
   readonly #waiting: { readonly go: () => void }[] = [];
   #cancel: (() => void) | undefined;
 
@@ -29,51 +29,51 @@ export class RateLimit {
    */
   async take(maxWaitMs: number, signal: AbortSignal): Promise<number> {
     const now = this.#runtime.monotonic();
-    this.#forget(now);
-    if (this.#waiting.length === 0 && this.#begun.length < this.#options.perMinute) {
-      this.#begun.push(now);
+    this.#prune(now);
+    if (this.#waiting.length === 0 && this.#startTimes.length < this.#options.perMinute) {
+      this.#startTimes.push(now);
       return 0;
     }
-    const waitMs = this.#waitOf(this.#waiting.length, now);
+    const waitMs = this.#estimateWait(this.#waiting.length, now);
     if (waitMs > maxWaitMs) {
       const { name, perMinute } = this.#options;
       const problem = `its limit of ${perMinute} requests a minute is reached for another ${Math.ceil(waitMs / 1_000)} s`;
       throw new MeshError('model-unavailable', { model: name, problem }, { retryAt: this.#runtime.wall() + waitMs });
     }
-    await this.#turn(signal);
+    await this.#enqueue(signal);
     return this.#runtime.monotonic() - now;
   }
 
   /** Returns how long a call must wait if `ahead` others wait before it. */
-  #waitOf(ahead: number, now: number): number {
+  #estimateWait(ahead: number, now: number): number {
     const { perMinute } = this.#options;
     const minutes = Math.floor(ahead / perMinute);
-    // In a later round, the place is that of a call that waits now.
-    const free = this.#begun[ahead % perMinute] ?? now;
-    return free + (minutes + 1) * MINUTE_MS - now;
+    // In a later round, the slot is that of a call that is waiting now.
+    const slotStart = this.#startTimes[ahead % perMinute] ?? now;
+    return slotStart + (minutes + 1) * MINUTE_MS - now;
   }
 
-  #turn(signal: AbortSignal): Promise<void> {
+  #enqueue(signal: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
-      const ended = () => {
+      const onAbort = () => {
         this.#waiting.splice(this.#waiting.indexOf(entry), 1);
         reject(signal.reason);
       };
       const entry = {
         go: () => {
-          signal.removeEventListener('abort', ended);
+          signal.removeEventListener('abort', onAbort);
           resolve();
         },
       };
       if (signal.aborted) return reject(signal.reason);
-      signal.addEventListener('abort', ended, { once: true });
+      signal.addEventListener('abort', onAbort, { once: true });
       this.#waiting.push(entry);
       this.#schedule();
     });
   }
 
   #schedule(): void {
-    const [oldest] = this.#begun;
+    const [oldest] = this.#startTimes;
     if (this.#cancel !== undefined || this.#waiting.length === 0) return;
     const waitMs = oldest === undefined ? 0 : Math.max(0, oldest + MINUTE_MS - this.#runtime.monotonic());
     this.#cancel = this.#runtime.after(waitMs, () => {
@@ -85,16 +85,16 @@ export class RateLimit {
 
   #admit(): void {
     const now = this.#runtime.monotonic();
-    this.#forget(now);
-    while (this.#begun.length < this.#options.perMinute) {
+    this.#prune(now);
+    while (this.#startTimes.length < this.#options.perMinute) {
       const next = this.#waiting.shift();
       if (next === undefined) return;
-      this.#begun.push(now);
+      this.#startTimes.push(now);
       next.go();
     }
   }
 
-  #forget(now: number): void {
-    this.#begun = this.#begun.filter((at) => at + MINUTE_MS > now);
+  #prune(now: number): void {
+    this.#startTimes = this.#startTimes.filter((at) => at + MINUTE_MS > now);
   }
 }

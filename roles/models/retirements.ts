@@ -19,7 +19,7 @@ export class Retirements {
   /** `PROVIDER/MODEL` → shutdown day. */
   readonly #published = new Map<string, string>();
   /** Monotonic milliseconds. */
-  #askedAt = Number.NEGATIVE_INFINITY;
+  #refreshedAt = Number.NEGATIVE_INFINITY;
 
   constructor(models: readonly ModelChoice[], parts: RetirementsParts) {
     this.#models = models;
@@ -41,8 +41,8 @@ export class Retirements {
   /** Asks each provider that publishes shutdown days, at most once a day. */
   async refresh(): Promise<void> {
     const { providers, runtime } = this.#parts;
-    if (runtime.monotonic() - this.#askedAt < DAY_MS) return;
-    this.#askedAt = runtime.monotonic();
+    if (runtime.monotonic() - this.#refreshedAt < DAY_MS) return;
+    this.#refreshedAt = runtime.monotonic();
     for (const [name, { provider }] of providers) {
       const days = await provider.shutdownDates?.();
       for (const [model, day] of days ?? []) this.#published.set(`${name}/${model}`, day);

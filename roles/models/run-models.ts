@@ -12,16 +12,16 @@ import {
 } from '../ports/run-models.ts';
 import type { Meter } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { openRowOf } from '../replica/queries/open-runs.ts';
+import { findRunByToken } from '../replica/queries/open-runs.ts';
 import type { Accounts } from './accounts.ts';
-import { answerThatFits } from './answer-limit.ts';
+import { computeAffordableTokens } from './answer-limit.ts';
 import { CATALOG } from './catalog.ts';
-import { costOf, mostOf } from './cost.ts';
+import { computeCost, computeMaxCost } from './cost.ts';
 import { findModel } from './find-model.ts';
-import { knownModel } from './known-model.ts';
+import { lookUpModel } from './known-model.ts';
 import type { ModelChoice } from './model-plan.ts';
 import type { Reservation } from './spending.ts';
-import { BYTES_A_TOKEN, promptTokensOf } from './wire-prompt.ts';
+import { AVERAGE_BYTES_PER_TOKEN, estimatePromptTokens } from './wire-prompt.ts';
 import { WireUsage } from './wire-usage.ts';
 
 export interface RunModelsParts {
@@ -32,7 +32,7 @@ export interface RunModelsParts {
 }
 
 /** Answer length assumed for requests without a limit: the most that models for writing code return. */
-const ANSWER_TOKENS = 32_000;
+const DEFAULT_ANSWER_TOKENS = 32_000;
 /** An agent gives up requests that wait longer. */
 const RATE_WAIT_MS = 60_000;
 
@@ -51,23 +51,23 @@ export class GovernedRunModels implements RunModels {
   }
 
   async admit(token: string): Promise<void> {
-    await openRowOf(token, this.#parts.tables);
+    await findRunByToken(token, this.#parts.tables);
   }
 
   async ask(token: string, request: WireRequest): Promise<WireReply> {
     const { accounts, wire } = this.#parts;
-    const spender = await this.#spenderOf(token);
+    const spender = await this.#resolveSpender(token);
     const choice = this.#choose(request);
     if (request.protocol === 'count') return this.#count(request, choice);
-    await accounts.usage.written(spender);
-    const prompt = promptTokensOf(request, knownModel(choice.model, CATALOG).context);
-    const { reservation, ...limit } = await this.#reserve(request, prompt.atMost, choice, spender);
+    await accounts.usage.flush(spender);
+    const prompt = estimatePromptTokens(request, lookUpModel(choice.model, CATALOG).context);
+    const { reservation, ...limit } = await this.#reserve(request, prompt.upperBound, choice, spender);
     try {
       await accounts.rates.get(choice.provider)?.take(RATE_WAIT_MS, request.signal);
-      const reply = await wire.send(choice.provider, { ...asked(request, choice), ...limit });
+      const reply = await wire.send(choice.provider, { ...toProviderRequest(request, choice), ...limit });
       if (reply.status < 400) {
         const call = { choice, spender, reservation, promptTokens: prompt.likely };
-        return { ...reply, body: this.#metered(reply, call) };
+        return { ...reply, body: this.#meter(reply, call) };
       }
       reservation.end();
       return reply;
@@ -85,15 +85,15 @@ export class GovernedRunModels implements RunModels {
     const { wire } = this.#parts;
     if (wire.speaks(choice.provider, 'count')) {
       try {
-        const reply = await wire.send(choice.provider, asked(request, choice));
+        const reply = await wire.send(choice.provider, toProviderRequest(request, choice));
         if (reply.status < 400) return reply;
         await discard(reply);
       } catch (error) {
         if (!hasCode(error, 'model-unknown') && !hasCode(error, 'model-unavailable')) throw error;
       }
     }
-    const counted = JSON.stringify({ input_tokens: promptTokensOf(request).likely });
-    return { status: 200, headers: { 'content-type': 'application/json' }, body: whole(counted) };
+    const counted = JSON.stringify({ input_tokens: estimatePromptTokens(request).likely });
+    return { status: 200, headers: { 'content-type': 'application/json' }, body: streamText(counted) };
   }
 
   /**
@@ -105,14 +105,15 @@ export class GovernedRunModels implements RunModels {
     promptTokens: number,
     { prices }: ModelChoice,
     spender: Spender,
-  ): Promise<Reserved> {
+  ): Promise<ReservedAnswer> {
     const { spending } = this.#parts.accounts;
-    const wanted = { promptTokens, ...answerOf(body) };
+    const wanted = { promptTokens, ...readAnswerLimits(body) };
     for (let last = Number.POSITIVE_INFINITY; ; ) {
-      const answerTokens = answerThatFits(wanted, spending.leftFor(spender), prices) ?? wanted.answerTokens;
-      const most = mostOf(promptTokens, { prices, maxTokens: answerTokens * wanted.answers });
+      const answerTokens =
+        computeAffordableTokens(wanted, spending.getRemaining(spender), prices) ?? wanted.answerTokens;
+      const maxCost = computeMaxCost(promptTokens, { prices, maxTokens: answerTokens * wanted.answers });
       try {
-        const reservation = await spending.reserve(spender, most, signal);
+        const reservation = await spending.reserve(spender, maxCost, signal);
         return { reservation, ...(answerTokens < wanted.answerTokens && { answerTokens }) };
       } catch (error) {
         // While this call waited, others used more than was left before.
@@ -122,18 +123,18 @@ export class GovernedRunModels implements RunModels {
     }
   }
 
-  async #spenderOf(token: string): Promise<Spender> {
-    const { eventId, slot, requested } = await openRowOf(token, this.#parts.tables);
+  async #resolveSpender(token: string): Promise<Spender> {
+    const { eventId, slot, requested } = await findRunByToken(token, this.#parts.tables);
     return { eventId, slot, general: generalOfSlot(slot), repository: requested.repository };
   }
 
   #choose({ protocol, body }: WireRequest): ModelChoice {
     const { wire } = this.#parts;
     const model = String(body.model);
-    const spoken = protocol === 'count' ? 'messages' : protocol;
+    const api = protocol === 'count' ? 'messages' : protocol;
     const path = `/v1${WIRE_PATHS[protocol]}`;
     const named = findModel(model, this.#models);
-    const choice = named.find(({ provider }) => wire.speaks(provider, spoken));
+    const choice = named.find(({ provider }) => wire.speaks(provider, api));
     if (choice !== undefined) return choice;
     const [other] = named;
     if (other !== undefined) {
@@ -143,50 +144,50 @@ export class GovernedRunModels implements RunModels {
         problem: `its provider ${other.provider} does not support this API`,
       });
     }
-    const known = this.#models.filter(({ provider }) => wire.speaks(provider, spoken)).map((each) => each.model);
+    const known = this.#models.filter(({ provider }) => wire.speaks(provider, api)).map((each) => each.model);
     const problem = known.length === 0 ? 'no provider supports this API' : `the configuration has ${known.join(', ')}`;
     throw new MeshError('model-unknown', { model, path, problem });
   }
 
   /** Passes the answer through, and records its cost when it ends or is abandoned. */
-  async *#metered({ body, headers }: WireReply, call: Call): AsyncGenerator<Uint8Array> {
+  async *#meter({ body, headers }: WireReply, call: MeteredCall): AsyncGenerator<Uint8Array> {
     const usage = new WireUsage({ isStream: headers['content-type']?.includes('event-stream') === true });
     let bytes = 0;
-    let isWhole = false;
+    let isComplete = false;
     try {
       for await (const chunk of body) {
         usage.push(chunk);
         bytes += chunk.length;
         yield chunk;
       }
-      isWhole = true;
+      isComplete = true;
     } finally {
       const reported = usage.end();
-      const came = usage.events || Math.ceil(bytes / BYTES_A_TOKEN);
+      const received = usage.events || Math.ceil(bytes / AVERAGE_BYTES_PER_TOKEN);
       this.#account(call, {
         promptTokens: reported?.promptTokens ?? call.promptTokens,
         // The final figures come at the end of an answer.
         completionTokens:
-          isWhole && reported ? reported.completionTokens : Math.max(reported?.completionTokens ?? 0, came),
+          isComplete && reported ? reported.completionTokens : Math.max(reported?.completionTokens ?? 0, received),
         cachedTokens: reported?.cachedTokens ?? 0,
         cacheWriteTokens: reported?.cacheWriteTokens ?? 0,
       });
     }
   }
 
-  #account({ choice, spender, reservation }: Call, tokens: TokenCounts): void {
+  #account({ choice, spender, reservation }: MeteredCall, tokens: TokenCounts): void {
     const { accounts, meter } = this.#parts;
     const { provider, model, prices } = choice;
-    const amount = costOf(tokens, prices);
+    const amount = computeCost(tokens, prices);
     meter.count('mindmesh_model_tokens_total', { provider, kind: 'prompt' }, tokens.promptTokens);
     meter.count('mindmesh_model_tokens_total', { provider, kind: 'completion' }, tokens.completionTokens);
     meter.count('mindmesh_model_cost_usd_total', { provider }, amount.nanoUsd / 1e9);
-    reservation.took(amount);
+    reservation.charge(amount);
     accounts.usage.write(spender, { provider, model, modelClass: 'large', tokens, amount }, () => reservation.end());
   }
 }
 
-interface Call {
+interface MeteredCall {
   readonly choice: ModelChoice;
   readonly spender: Spender;
   readonly reservation: Reservation;
@@ -194,28 +195,28 @@ interface Call {
   readonly promptTokens: number;
 }
 
-interface Reserved extends Pick<WireRequest, 'answerTokens'> {
+interface ReservedAnswer extends Pick<WireRequest, 'answerTokens'> {
   readonly reservation: Reservation;
 }
 
-function answerOf({ max_tokens, max_completion_tokens, max_output_tokens, n }: WireRequest['body']) {
-  const limit = [max_tokens, max_completion_tokens, max_output_tokens].find((given) => typeof given === 'number');
-  return { answerTokens: limit ?? ANSWER_TOKENS, answers: typeof n === 'number' ? n : 1 };
+function readAnswerLimits({ max_tokens, max_completion_tokens, max_output_tokens, n }: WireRequest['body']) {
+  const limit = [max_tokens, max_completion_tokens, max_output_tokens].find((value) => typeof value === 'number');
+  return { answerTokens: limit ?? DEFAULT_ANSWER_TOKENS, answers: typeof n === 'number' ? n : 1 };
 }
 
 /** Streams of chat completions report their usage only on request. Agents write code, which gets more time. */
-function asked(request: WireRequest, choice: ModelChoice): ProviderRequest {
+function toProviderRequest(request: WireRequest, choice: ModelChoice): ProviderRequest {
   const { model, timeoutMs } = { ...choice, ...choice.long };
   const { protocol, body } = request;
-  const isSilent = protocol === 'chat' && body.stream === true;
+  const needsUsageOption = protocol === 'chat' && body.stream === true;
   return {
     ...request,
     timeoutMs,
-    body: { ...body, model, ...(isSilent && { stream_options: { include_usage: true } }) },
+    body: { ...body, model, ...(needsUsageOption && { stream_options: { include_usage: true } }) },
   };
 }
 
-async function* whole(text: string): AsyncGenerator<Uint8Array> {
+async function* streamText(text: string): AsyncGenerator<Uint8Array> {
   yield new TextEncoder().encode(text);
 }
 

@@ -1,15 +1,15 @@
 import { hasCode, type MeshError } from '../../protocols/errors.ts';
 import { tooSlowError } from '../policy/failure.ts';
-import { isOfModel } from '../ports/model.ts';
-import { nameOf } from './model-plan.ts';
-import { isTimeout, type Paid, type PaidCalls, type PaidCompletion } from './paid-calls.ts';
+import { isModelFailure } from '../ports/model.ts';
+import { modelIdOf } from './model-plan.ts';
+import { isTimeout, type PaidCall, type PaidCalls, type PaidCompletion } from './paid-calls.ts';
 import { untilAborted } from './until-aborted.ts';
 
 /** The lowest limit that every protocol accepts. An answer that is cut off is a sign of life too. */
 const PROBE_TOKENS = 16;
 /** Doubled after each failure, up to the model's timeout: a local server may need minutes to load its model. */
 const FIRST_PROBE_MS = 60_000;
-const FIX =
+const TIMEOUT_FIX =
   'Raise model.timeout (for a further provider, its timeout in model.providers) and the timeouts of proxies in between, or lower effort. Then run `mindmesh dlq retry EVENT`.';
 
 /** A model that has not answered since a timeout. */
@@ -23,22 +23,22 @@ interface Suspect {
 }
 
 /**
- * Tells a request that is too slow from a model that is down: after a timeout, a tiny request shows whether the model
- * answers others. Until it does, it gets no real prompts, because each may be charged without an answer.
+ * Distinguishes a request that is too slow from a model that is down: after a timeout, a tiny probe shows whether the
+ * model answers other requests. Until it does, it gets no real prompts, because each may be charged without an answer.
  */
-export class Timeouts {
+export class TimeoutProber {
   readonly #calls: PaidCalls;
   readonly #suspects = new Map<string, Suspect>();
   /** The request behind each timeout. */
-  readonly #requests = new WeakMap<MeshError, Paid<unknown>>();
+  readonly #requests = new WeakMap<MeshError, PaidCall<unknown>>();
 
   constructor(calls: PaidCalls) {
     this.#calls = calls;
   }
 
   /** @throws MeshError as `PaidCalls.call` */
-  async call<T>(paid: Paid<T>): Promise<PaidCompletion<T>> {
-    const name = nameOf(paid.choice);
+  async call<T>(paid: PaidCall<T>): Promise<PaidCompletion<T>> {
+    const name = modelIdOf(paid.choice);
     const suspect = this.#suspects.get(name);
     // One task waits for a model that is down; the others go on to the next model.
     if (suspect?.failure !== undefined && suspect.probes > 0) throw suspect.failure;
@@ -47,7 +47,7 @@ export class Timeouts {
       return await this.#calls.call(paid);
     } catch (error) {
       if (isTimeout(error)) {
-        if (!this.#suspects.has(name)) this.#suspects.set(name, newSuspect());
+        if (!this.#suspects.has(name)) this.#suspects.set(name, createSuspect());
         this.#requests.set(error, paid);
       }
       throw error;
@@ -58,20 +58,21 @@ export class Timeouts {
   async classify(error: MeshError, signal: AbortSignal): Promise<MeshError> {
     const paid = this.#requests.get(error);
     if (paid === undefined || signal.aborted) return error;
-    const probe = (ended: AbortSignal) => this.#probe({ ...paid, request: { ...paid.request, signal: ended } });
+    const probe = (probeSignal: AbortSignal) =>
+      this.#probe({ ...paid, request: { ...paid.request, signal: probeSignal } });
     try {
       await untilAborted(probe, { signal, model: paid.choice.model });
     } catch (failure) {
-      if (!isOfModel(failure)) throw failure;
+      if (!isModelFailure(failure)) throw failure;
       return hasCode(failure, 'model-unavailable') ? error : failure;
     }
-    return tooSlowError(paid.choice.model, `${error.facts.problem}, although it answers other requests`, FIX);
+    return tooSlowError(paid.choice.model, `${error.facts.problem}, although it answers other requests`, TIMEOUT_FIX);
   }
 
   /** @throws MeshError as `PaidCalls.call`, but a refusal counts as an answer */
-  async #probe({ choice, request: { modelClass, spender, signal }, tally }: Paid<unknown>): Promise<void> {
-    const name = nameOf(choice);
-    const suspect = this.#suspects.get(name) ?? newSuspect();
+  async #probe({ choice, request: { modelClass, spender, signal }, tally }: PaidCall<unknown>): Promise<void> {
+    const name = modelIdOf(choice);
+    const suspect = this.#suspects.get(name) ?? createSuspect();
     const messages = [{ role: 'user', text: 'Answer with one word: ok' }] as const;
     const request = { messages, modelClass, signal, ...(spender && { spender }) };
     const timeoutMs = Math.min(suspect.probeMs, choice.timeoutMs);
@@ -91,6 +92,6 @@ export class Timeouts {
   }
 }
 
-function newSuspect(): Suspect {
+function createSuspect(): Suspect {
   return { probeMs: FIRST_PROBE_MS, probes: 0 };
 }

@@ -8,18 +8,18 @@ export async function untilAborted<T>(
   work: (signal: AbortSignal) => Promise<T>,
   { signal, model }: { readonly signal: AbortSignal; readonly model: string },
 ): Promise<T> {
-  const own = new AbortController();
-  const { promise: ended, reject } = Promise.withResolvers<never>();
-  const end = () => {
-    const error = new MeshError('model-unavailable', { model, problem: 'the call was ended' });
-    own.abort(error);
+  const controller = new AbortController();
+  const { promise: aborted, reject } = Promise.withResolvers<never>();
+  const onAbort = () => {
+    const error = new MeshError('model-unavailable', { model, problem: 'the call was aborted' });
+    controller.abort(error);
     reject(error);
   };
-  signal.addEventListener('abort', end, { once: true });
-  if (signal.aborted) end();
+  signal.addEventListener('abort', onAbort, { once: true });
+  if (signal.aborted) onAbort();
   try {
-    return await Promise.race([work(own.signal), ended]);
+    return await Promise.race([work(controller.signal), aborted]);
   } finally {
-    signal.removeEventListener('abort', end);
+    signal.removeEventListener('abort', onAbort);
   }
 }

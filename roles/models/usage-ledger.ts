@@ -1,4 +1,4 @@
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { ModelClass, UsageRecord } from '../../protocols/records/agent-records.ts';
 import { timestamp } from '../../protocols/time.ts';
@@ -8,7 +8,7 @@ import type { TokenCounts } from '../ports/model-provider.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Amount } from './cost.ts';
 
-export interface Spent {
+export interface CallUsage {
   readonly provider: string;
   readonly model: string;
   readonly modelClass: ModelClass;
@@ -16,7 +16,7 @@ export interface Spent {
   readonly amount: Amount;
 }
 
-export interface UsageBookParts {
+export interface UsageLedgerParts {
   readonly journal: Pick<Journal, 'append'>;
   readonly runtime: Pick<Runtime, 'wall' | 'log'>;
 }
@@ -25,32 +25,32 @@ export interface UsageBookParts {
  * Writes a usage record for each call to the log. The caller need not wait for the disk, but the next call of its
  * session does, so that a crash loses at most one call of a session.
  */
-export class UsageBook {
-  readonly #parts: UsageBookParts;
+export class UsageLedger {
+  readonly #parts: UsageLedgerParts;
   /** Records being written, by session. */
   readonly #writing = new Map<string, Promise<void>>();
 
-  constructor(parts: UsageBookParts) {
+  constructor(parts: UsageLedgerParts) {
     this.#parts = parts;
   }
 
   /** Resolves once all records of this session are on disk. */
-  async written(spender: Spender | undefined): Promise<void> {
-    if (spender !== undefined) await this.#writing.get(sessionOf(spender));
+  async flush(spender: Spender | undefined): Promise<void> {
+    if (spender !== undefined) await this.#writing.get(sessionKeyOf(spender));
   }
 
-  /** @param then called once the record is written, or cannot be written */
-  write(spender: Spender, spent: Spent, then: () => void): void {
-    const key = sessionOf(spender);
+  /** @param onSettled called once the record is written, or cannot be written */
+  write(spender: Spender, spent: CallUsage, onSettled: () => void): void {
+    const key = sessionKeyOf(spender);
     const before = this.#writing.get(key);
     const writing = Promise.all([before, this.#append(spender, spent)]).then(() => {
-      then();
+      onSettled();
       if (this.#writing.get(key) === writing) this.#writing.delete(key);
     });
     this.#writing.set(key, writing);
   }
 
-  async #append({ eventId, slot, general, repository }: Spender, spent: Spent): Promise<void> {
+  async #append({ eventId, slot, general, repository }: Spender, spent: CallUsage): Promise<void> {
     const { provider, model, modelClass, tokens, amount } = spent;
     const record: UsageRecord = {
       v: WIRE_VERSION,
@@ -70,12 +70,15 @@ export class UsageBook {
     try {
       await this.#parts.journal.append(record);
     } catch (error) {
-      // A failed write ends the process (L8). Otherwise the node is leaving and its log is already closed.
-      this.#parts.runtime.log.warn({ eventId, slot, spent: amount, problem: messageOf(error) }, 'usage not recorded');
+      // A failed write ends the process (L8). Otherwise the node is shutting down and its log is already closed.
+      this.#parts.runtime.log.warn(
+        { eventId, slot, spent: amount, problem: errorMessage(error) },
+        'usage not recorded',
+      );
     }
   }
 }
 
-function sessionOf({ eventId, slot }: Spender): string {
+function sessionKeyOf({ eventId, slot }: Spender): string {
   return `${eventId}\n${slot}`;
 }

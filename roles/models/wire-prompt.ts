@@ -3,16 +3,16 @@ import type { WirePath, WireRequest } from '../ports/run-models.ts';
 /** Size of a prompt sent by an agent. */
 export interface PromptTokens {
   /** Never too low: tokenizers use at least one byte per token. */
-  readonly atMost: number;
+  readonly upperBound: number;
   /** Roughly what a provider will count. */
   readonly likely: number;
 }
 
 /** Average for text and code. */
-export const BYTES_A_TOKEN = 3;
+export const AVERAGE_BYTES_PER_TOKEN = 3;
 
 /**
- * Most tokens of one picture of any size. Anthropic scales larger ones down to 4 784:
+ * Maximum tokens of one picture of any size. Anthropic scales larger ones down to 4 784:
  * https://platform.claude.com/docs/en/build-with-claude/vision. OpenAI does so above 10 000 patches, for models that
  * scale at all: https://developers.openai.com/api/docs/guides/images-vision.
  */
@@ -26,16 +26,16 @@ const PICTURE_TOKENS: Readonly<Record<WirePath, number>> = {
 const LIKELY_PICTURE_TOKENS = 1_600;
 
 /** Counts pictures by their number, because one screenshot in base64 is as long as a whole conversation. */
-export function promptTokensOf(
+export function estimatePromptTokens(
   { protocol, body, bytes }: Pick<WireRequest, 'protocol' | 'body' | 'bytes'>,
   context = Number.POSITIVE_INFINITY,
 ): PromptTokens {
-  const pictures = pictureLengths(body);
+  const pictures = findPictureLengths(body);
   const text = Math.max(0, bytes - pictures.reduce((sum, length) => sum + length, 0));
   return {
     // The provider refuses what does not fit into the context.
-    atMost: Math.min(context, text + pictures.length * PICTURE_TOKENS[protocol]),
-    likely: Math.min(context, Math.ceil(text / BYTES_A_TOKEN) + pictures.length * LIKELY_PICTURE_TOKENS),
+    upperBound: Math.min(context, text + pictures.length * PICTURE_TOKENS[protocol]),
+    likely: Math.min(context, Math.ceil(text / AVERAGE_BYTES_PER_TOKEN) + pictures.length * LIKELY_PICTURE_TOKENS),
   };
 }
 
@@ -43,15 +43,15 @@ export function promptTokensOf(
  * Returns the number of characters that each picture takes in the body. Text that only looks like a picture counts as
  * text.
  */
-function pictureLengths(value: unknown): number[] {
+function findPictureLengths(value: unknown): number[] {
   // Not recursive, because a body of nothing but brackets would overflow the stack.
   const found: number[] = [];
-  const open: unknown[] = [value];
-  while (open.length > 0) {
-    const next = open.pop();
+  const stack: unknown[] = [value];
+  while (stack.length > 0) {
+    const next = stack.pop();
     if (typeof next !== 'object' || next === null) continue;
-    const data = dataOfPicture(next);
-    if (data === undefined) for (const child of Object.values(next)) open.push(child);
+    const data = extractPictureData(next);
+    if (data === undefined) for (const child of Object.values(next)) stack.push(child);
     else found.push(data.length);
   }
   return found;
@@ -64,19 +64,19 @@ interface Part {
 }
 
 /** Empty if the provider fetches the picture itself. */
-function dataOfPicture(part: Part): string | undefined {
+function extractPictureData(part: Part): string | undefined {
   switch (part.type) {
     case 'image':
-      return textOr(part.source?.data);
+      return stringOrEmpty(part.source?.data);
     case 'image_url':
-      return textOr(typeof part.image_url === 'string' ? part.image_url : Object(part.image_url).url);
+      return stringOrEmpty(typeof part.image_url === 'string' ? part.image_url : Object(part.image_url).url);
     case 'input_image':
-      return textOr(part.image_url);
+      return stringOrEmpty(part.image_url);
     default:
       return undefined;
   }
 }
 
-function textOr(value: unknown): string {
+function stringOrEmpty(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }

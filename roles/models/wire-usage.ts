@@ -18,7 +18,7 @@ const UsageSchema = z.object({
 type Usage = z.infer<typeof UsageSchema>;
 
 /**
- * Places of the usage: in the answer itself, in the message at the start of a stream, or in the response at the end of
+ * Where usage appears: in the answer itself, in the message at the start of a stream, or in the response at the end of
  * one.
  */
 const CarrierSchema = z.object({
@@ -28,13 +28,13 @@ const CarrierSchema = z.object({
 });
 
 /** A stream may end with one event that contains the whole response of thousands of lines. */
-const LINE_CHARS = 16 * 2 ** 20;
+const MAX_LINE_CHARS = 16 * 2 ** 20;
 
 /** Reads the provider's usage figures from an answer in any of the protocols, streamed or not. Never throws. */
 export class WireUsage {
   readonly #isStream: boolean;
   readonly #decoder = new TextDecoder();
-  #rest = '';
+  #buffer = '';
   #usage: Usage | undefined;
   #events = 0;
 
@@ -44,17 +44,17 @@ export class WireUsage {
   }
 
   push(chunk: Uint8Array): void {
-    const text = this.#rest + this.#decoder.decode(chunk, { stream: true });
+    const text = this.#buffer + this.#decoder.decode(chunk, { stream: true });
     const lines = this.#isStream ? text.split('\n') : [text];
-    this.#rest = (lines.pop() ?? '').slice(-LINE_CHARS);
+    this.#buffer = (lines.pop() ?? '').slice(-MAX_LINE_CHARS);
     for (const line of lines) this.#read(line);
   }
 
   /** Returns undefined if the answer contained no usage. */
   end(): TokenCounts | undefined {
-    this.#read(this.#rest);
-    this.#rest = '';
-    return this.#usage && countsOf(this.#usage);
+    this.#read(this.#buffer);
+    this.#buffer = '';
+    return this.#usage && toTokenCounts(this.#usage);
   }
 
   /** Number of events in a stream, mostly one per token. */
@@ -72,12 +72,12 @@ export class WireUsage {
       // A stream of messages reports the prompt at its start and the answer at its end.
       if (found) this.#usage = { ...this.#usage, ...found };
     } catch {
-      // The answer broke off in the middle, so this line has no usage.
+      // The answer was truncated, so this line has no usage.
     }
   }
 }
 
-function countsOf(usage: Usage): TokenCounts {
+function toTokenCounts(usage: Usage): TokenCounts {
   const { prompt_tokens, completion_tokens, input_tokens = 0, output_tokens = 0 } = usage;
   const details = usage.prompt_tokens_details ?? usage.input_tokens_details;
   const read = usage.cache_read_input_tokens ?? 0;

@@ -1,7 +1,7 @@
 import { asMeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
-import { type EventId, type PeerId, slotOf } from '../../protocols/ids.ts';
-import { askingOrgOf } from '../../protocols/lent-work.ts';
+import { buildSlotId, type EventId, type PeerId } from '../../protocols/ids.ts';
+import { parseRequestingOrg } from '../../protocols/lent-work.ts';
 import { HOUR_MS } from '../../protocols/time.ts';
 import { backoffMs } from '../policy/backoff.ts';
 import { SAME_ACT_RULE } from '../policy/same-act.ts';
@@ -11,9 +11,9 @@ import type { NoticeChannel, NoticeProblem } from '../ports/notice-channel.ts';
 import { pause } from '../ports/pause.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { loadStory } from '../replica/queries/event-histories.ts';
+import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { rangeRows } from '../replica/tables/rows.ts';
-import { noticeOf } from './event-notice.ts';
+import { buildNotice } from './event-notice.ts';
 
 export interface NoticesOptions {
   readonly self: PeerId;
@@ -28,16 +28,16 @@ export interface NoticesParts {
 }
 
 /**
- * Notices that could not be sent for this long are dropped, and so are events that a node finds after a longer absence.
+ * Older notices are dropped: those that could not be sent, and those of events that a node finds after a long downtime.
  */
-const NEWS_MS = HOUR_MS;
+const MAX_NOTICE_AGE_MS = HOUR_MS;
 /**
  * Two aggregators may receive one act from two hooks, and the decision says whose event counts. Without an orchestrator
  * there is no decision, so the notice waits only this long.
  */
-const DECIDED_MS = 3_000;
-const LOOK_AGAIN_MS = 100;
-const SLOT = slotOf('notice');
+const DECISION_TIMEOUT_MS = 3_000;
+const DECISION_POLL_MS = 100;
+const SLOT = buildSlotId('notice');
 
 /**
  * Sends notices about events to one channel. Each node does so for the events that it received, one after the other.
@@ -46,7 +46,7 @@ const SLOT = slotOf('notice');
 export class Notices {
   readonly #options: NoticesOptions;
   readonly #parts: NoticesParts;
-  readonly #leaving = new AbortController();
+  readonly #shutdown = new AbortController();
   /** Oldest first. */
   readonly #queue = new Set<EventId>();
   #working: Promise<void> | undefined;
@@ -57,7 +57,7 @@ export class Notices {
     this.#parts = parts;
     parts.journal.onCommit((entries) => {
       for (const { own, decoded } of entries) {
-        if (own && decoded.ok && decoded.record.type === 'event') this.#add(decoded.record.event);
+        if (own && decoded.ok && decoded.record.type === 'event') this.#enqueue(decoded.record.event);
       }
     });
   }
@@ -69,39 +69,39 @@ export class Notices {
 
   /** Resumes notices that an earlier boot left unfinished. */
   async start(): Promise<void> {
-    const since = this.#parts.runtime.wall() - NEWS_MS;
+    const since = this.#parts.runtime.wall() - MAX_NOTICE_AGE_MS;
     const lines = await rangeRows(this.#parts.tables, 'events', { limit: 1_000 });
     for (const [, line] of lines.toReversed()) {
-      if (line.by === this.#options.self && line.at >= since) this.#add({ id: line.eventId, kind: line.kind });
+      if (line.by === this.#options.self && line.at >= since) this.#enqueue({ id: line.eventId, kind: line.kind });
     }
   }
 
   async stop(): Promise<void> {
-    this.#leaving.abort();
+    this.#shutdown.abort();
     await this.#working;
   }
 
-  #add({ id, kind }: Pick<MeshEvent, 'id' | 'kind'>): void {
+  #enqueue({ id, kind }: Pick<MeshEvent, 'id' | 'kind'>): void {
     // What another org sent is not shown outside.
-    if (!this.#options.channel.kinds.includes(kind) || askingOrgOf(id) !== undefined) return;
+    if (!this.#options.channel.kinds.includes(kind) || parseRequestingOrg(id) !== undefined) return;
     this.#queue.add(id);
-    if (this.#working === undefined) this.#begin();
+    if (this.#working === undefined) this.#startWorker();
   }
 
-  #begin(): void {
-    this.#working = this.#work().finally(() => {
+  #startWorker(): void {
+    this.#working = this.#drainQueue().finally(() => {
       this.#working = undefined;
       // An event may have arrived between the last check and this point.
-      if (this.#queue.size > 0 && !this.#leaving.signal.aborted) this.#begin();
+      if (this.#queue.size > 0 && !this.#shutdown.signal.aborted) this.#startWorker();
     });
   }
 
-  async #work(): Promise<void> {
+  async #drainQueue(): Promise<void> {
     const { runtime } = this.#parts;
-    const { signal } = this.#leaving;
+    const { signal } = this.#shutdown;
     for (const eventId of this.#queue) {
-      for (let tries = 1; ; tries++) {
-        const waitMs = await this.#send(eventId, tries);
+      for (let attempt = 1; ; attempt++) {
+        const waitMs = await this.#send(eventId, attempt);
         if (signal.aborted) return;
         if (waitMs === undefined) break;
         await pause(runtime, waitMs, signal);
@@ -110,28 +110,28 @@ export class Notices {
     }
   }
 
-  /** @returns milliseconds to wait before the next try; undefined if nothing is left to do */
-  async #send(eventId: EventId, tries: number): Promise<number | undefined> {
+  /** @returns the backoff before the next attempt, milliseconds; undefined if nothing is left to do */
+  async #send(eventId: EventId, attempt: number): Promise<number | undefined> {
     const { service, runtime } = this.#parts;
-    const { event, receivedAt = 0, act, distribution } = await loadStory(eventId, this.#parts);
-    if (event === undefined || receivedAt < runtime.wall() - NEWS_MS) return undefined;
+    const { event, receivedAt = 0, act, distribution } = await loadEventHistory(eventId, this.#parts);
+    if (event === undefined || receivedAt < runtime.wall() - MAX_NOTICE_AGE_MS) return undefined;
     if (distribution?.rule === SAME_ACT_RULE) return undefined;
     const isUndecided = act !== undefined && distribution === undefined;
-    if (isUndecided && runtime.wall() < receivedAt + DECIDED_MS) return LOOK_AGAIN_MS;
+    if (isUndecided && runtime.wall() < receivedAt + DECISION_TIMEOUT_MS) return DECISION_POLL_MS;
     const { effect: kind, target } = this.#options.channel;
-    const what = { eventId, slot: SLOT, name: kind, kind, target };
+    const descriptor = { eventId, slot: SLOT, name: kind, kind, target };
     try {
-      const effect = { ...what, body: noticeOf(event), hops: event.hops + 1, isRepeat: false };
-      await service.perform(effect, this.#leaving.signal);
+      const effect = { ...descriptor, body: buildNotice(event), hops: event.hops + 1, isRepeat: false };
+      await service.perform(effect, this.#shutdown.signal);
       this.#problem = undefined;
       return undefined;
     } catch (error) {
-      if (this.#leaving.signal.aborted) return undefined;
+      if (this.#shutdown.signal.aborted) return undefined;
       const { message, fix, retryable, retryAt } = asMeshError(error);
       this.#problem = { text: message, fix };
       runtime.log.warn({ eventId, problem: message, fix }, 'cannot send notice');
       if (!retryable) return undefined;
-      return retryAt === undefined ? backoffMs(tries, runtime.random()) : Math.max(0, retryAt - runtime.wall());
+      return retryAt === undefined ? backoffMs(attempt, runtime.random()) : Math.max(0, retryAt - runtime.wall());
     }
   }
 }

@@ -1,9 +1,9 @@
 import type { AgentCard } from '../../protocols/api/mindos.ts';
-import { generalKind } from '../../protocols/generals.ts';
+import { findGeneralKind } from '../../protocols/generals.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 
 /** @param url at which the node was reached, e.g. `http://127.0.0.1:8080` */
-export function agentCard(card: NodeCard, url: string): AgentCard {
+export function buildAgentCard(card: NodeCard, url: string): AgentCard {
   return {
     name: card.name,
     description: `mindmesh generals of ${card.org} in cluster ${card.cluster}`,
@@ -15,7 +15,7 @@ export function agentCard(card: NodeCard, url: string): AgentCard {
     defaultOutputModes: ['application/json'],
     securitySchemes: { token: { type: 'http', scheme: 'bearer' } },
     skills: card.generals.map(({ name, specialisations }) => {
-      const title = generalKind(name)?.title ?? name;
+      const title = findGeneralKind(name)?.title ?? name;
       return {
         id: name,
         name: title,

@@ -2,47 +2,46 @@ import type { CheckView } from '../../protocols/api/doctor.ts';
 import { asMeshError, MeshError } from '../../protocols/errors.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
-/** Something that a node depends on. */
-export interface Check {
+/** A check of something that a node depends on. */
+export interface DoctorCheck {
   readonly name: string;
-  /** Resolves to what is well. @throws Ailment or MeshError */
-  readonly look: () => Promise<string>;
-  /** Whatever goes wrong, also a timeout, is only a warning. */
-  readonly isMild?: boolean;
+  /** Resolves to a description of the healthy state. @throws CheckFailure or MeshError */
+  readonly run: () => Promise<string>;
+  /** Any failure, including a timeout, is only a warning. */
+  readonly isWarning?: boolean;
 }
 
 /** A problem that a check found, with its remedy. */
-export class Ailment extends Error {
+export class CheckFailure extends Error {
   readonly fix: string;
-  /** The node works all the same. */
-  readonly isMild: boolean;
+  /** The node works despite the problem. */
+  readonly isWarning: boolean;
 
-  constructor(problem: string, fix: string, { isMild = false } = {}) {
+  constructor(problem: string, fix: string, { isWarning = false } = {}) {
     super(problem);
     this.fix = fix;
-    this.isMild = isMild;
+    this.isWarning = isWarning;
   }
 }
 
-/** Longest time for one check. */
-const CHECK_MS = 20_000;
+const CHECK_TIMEOUT_MS = 20_000;
 
-/** Tries everything at once. */
-export function examine(checks: readonly Check[], runtime: Pick<Runtime, 'after'>): Promise<CheckView[]> {
-  return Promise.all(checks.map((check) => resultOf(check, runtime)));
+/** Runs all checks concurrently. */
+export function runDoctorChecks(checks: readonly DoctorCheck[], runtime: Pick<Runtime, 'after'>): Promise<CheckView[]> {
+  return Promise.all(checks.map((check) => runCheck(check, runtime)));
 }
 
-async function resultOf({ name, look, isMild }: Check, runtime: Pick<Runtime, 'after'>): Promise<CheckView> {
-  const { promise: late, reject } = Promise.withResolvers<never>();
-  const cancel = runtime.after(CHECK_MS, () => {
+async function runCheck({ name, run, isWarning }: DoctorCheck, runtime: Pick<Runtime, 'after'>): Promise<CheckView> {
+  const { promise: timeout, reject } = Promise.withResolvers<never>();
+  const cancel = runtime.after(CHECK_TIMEOUT_MS, () => {
     const fix = 'Check the network between this node and the service.';
-    reject(new Ailment(`timed out after ${CHECK_MS / 1_000} s`, fix));
+    reject(new CheckFailure(`timed out after ${CHECK_TIMEOUT_MS / 1_000} s`, fix));
   });
   try {
-    return { name, state: 'ok', about: await Promise.race([look(), late]) };
+    return { name, state: 'ok', about: await Promise.race([run(), timeout]) };
   } catch (error) {
-    const { message, fix } = error instanceof Ailment || error instanceof MeshError ? error : asMeshError(error);
-    const state = isMild || (error instanceof Ailment && error.isMild) ? 'warning' : 'error';
+    const { message, fix } = error instanceof CheckFailure || error instanceof MeshError ? error : asMeshError(error);
+    const state = isWarning || (error instanceof CheckFailure && error.isWarning) ? 'warning' : 'error';
     return { name, state, about: message, fix };
   } finally {
     cancel();

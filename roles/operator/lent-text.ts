@@ -1,25 +1,25 @@
 import type { Handlers } from '../../protocols/api/endpoint.ts';
 import type { LENT_ENDPOINTS } from '../../protocols/api/lent.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import { titleOf } from '../policy/title.ts';
+import { getEventTitle } from '../policy/title.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Tables } from '../ports/tables.ts';
-import { loadStory } from '../replica/queries/event-histories.ts';
+import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import type { LentTexts } from '../replica/queries/lent-texts.ts';
 import { findEvent } from './queries.ts';
 
 export interface LentTextParts {
   readonly journal: Journal;
   readonly tables: Tables;
-  readonly texts: Pick<LentTexts, 'open' | 'answerOf'>;
+  readonly texts: Pick<LentTexts, 'open' | 'openAnswer'>;
 }
 
-/** Answers what other orgs sent to this one. */
-export function readPartnerTextApi({ texts, ...logs }: LentTextParts): Handlers<typeof LENT_ENDPOINTS> {
+/** Handlers that read what other orgs sent to this one. */
+export function createPartnerTextApi({ texts, ...logs }: LentTextParts): Handlers<typeof LENT_ENDPOINTS> {
   return {
     readPartnerText: async (id) => {
       const eventId = await findEvent(id, logs.tables);
-      const { event, tasks } = eventId === undefined ? {} : await loadStory(eventId, logs);
+      const { event, tasks } = eventId === undefined ? {} : await loadEventHistory(eventId, logs);
       const org = event?.data.lentTo?.org;
       if (event === undefined || org === undefined)
         throw new MeshError('not-found', { what: 'task of another org', id });
@@ -30,9 +30,9 @@ export function readPartnerTextApi({ texts, ...logs }: LentTextParts): Handlers<
         eventId: event.id,
         org,
         data,
-        title: titleOf(opened),
+        title: getEventTitle(opened),
         answers: await Promise.all(
-          answers.map(async ({ slot, result }) => ({ slot, answer: await texts.answerOf(event, result) })),
+          answers.map(async ({ slot, result }) => ({ slot, answer: await texts.openAnswer(event, result) })),
         ),
       };
     },

@@ -4,32 +4,37 @@ import type { PeerId } from '../../protocols/ids.ts';
 import type { DistributionRecord, SlotPlan } from '../../protocols/records/record.ts';
 import type { Row } from '../replica/tables/rows.ts';
 
-type NameOf = (peer: PeerId) => string;
+type NodeNameLookup = (peer: PeerId) => string;
 
-/** Answer of `GET /status`. */
-export function mindosStatus(
+/** Builds the response of `GET /status`. */
+export function buildMindosStatus(
   generals: readonly GeneralView[],
   distributions: { readonly total: number; readonly recent: readonly DistributionLine[] },
 ): MindosStatus {
   const clusters = [...new Set(generals.map(({ cluster }) => cluster))];
-  const having = (status: GeneralView['status']) => generals.filter((general) => general.status === status).length;
+  const countWithStatus = (status: GeneralView['status']) =>
+    generals.filter((general) => general.status === status).length;
   return {
     total_generals: generals.length,
     generals_by_cluster: Object.fromEntries(
       clusters.map((cluster) => [cluster, generals.filter((general) => general.cluster === cluster)]),
     ),
-    generals_by_status: { active: having('active'), inactive: having('inactive'), busy: having('busy') },
+    generals_by_status: {
+      active: countWithStatus('active'),
+      inactive: countWithStatus('inactive'),
+      busy: countWithStatus('busy'),
+    },
     recent_distributions: [...distributions.recent],
     total_distributions: distributions.total,
   };
 }
 
-export function distributionLine(row: Row<'distributions'>, nameOf: NameOf): DistributionLine {
+export function toDistributionLine(row: Row<'distributions'>, nameOf: NodeNameLookup): DistributionLine {
   const { eventId, at, kind, subject, rule, strategy, priority, revision, slots, waiting, by } = row;
   return {
     distribution_id: distributionId(at),
     event_id: eventId,
-    timestamp: toText(at),
+    timestamp: toIsoString(at),
     kind,
     subject,
     rule,
@@ -42,15 +47,15 @@ export function distributionLine(row: Row<'distributions'>, nameOf: NameOf): Dis
   };
 }
 
-/** Returns the answer of `POST /distribute`: the recorded decision. `explain` shows what comes of it. */
-export function distributeResult(record: DistributionRecord, nameOf: NameOf): DistributeResult {
+/** Builds the response of `POST /distribute`: the recorded decision. `explain` shows its outcome. */
+export function toDistributeResult(record: DistributionRecord, nameOf: NodeNameLookup): DistributeResult {
   return {
     distribution_id: distributionId(record.at),
     event_id: record.eventId,
-    timestamp: toText(record.at),
+    timestamp: toIsoString(record.at),
     strategy: record.strategy,
     assignments: [
-      ...record.slots.map((slot) => assignmentOf(slot, nameOf)),
+      ...record.slots.map((slot) => toAssignment(slot, nameOf)),
       ...record.waiting.map(({ general, cluster = '', reason }) => ({
         general: fullName(general, cluster),
         cluster,
@@ -61,15 +66,15 @@ export function distributeResult(record: DistributionRecord, nameOf: NameOf): Di
   };
 }
 
-function assignmentOf(
+function toAssignment(
   { general, cluster, candidates }: SlotPlan,
-  nameOf: NameOf,
+  nameOf: NodeNameLookup,
 ): DistributeResult['assignments'][number] {
   const first = candidates.find(({ rank }) => rank === 0);
-  const where = cluster ?? first?.cluster ?? '';
+  const targetCluster = cluster ?? first?.cluster ?? '';
   return {
-    general: fullName(general, where),
-    cluster: where,
+    general: fullName(general, targetCluster),
+    cluster: targetCluster,
     status: first === undefined ? 'failed' : 'dispatched',
     response: first === undefined ? 'no node can be asked now' : `offered to ${nameOf(first.peer)}`,
   };
@@ -83,6 +88,6 @@ function distributionId(at: number): string {
   return `dist-${at}`;
 }
 
-function toText(at: number): string {
+function toIsoString(at: number): string {
   return new Date(at).toISOString();
 }

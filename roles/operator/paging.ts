@@ -3,21 +3,21 @@ import { MeshError } from '../../protocols/errors.ts';
 import { compareKeys } from '../ports/tables.ts';
 
 /** An item with its sort key, which is unique in its list and the same on every node. */
-export type Keyed<T> = readonly [key: string, item: T];
+export type KeyedItem<T> = readonly [key: string, item: T];
 
 /** Yields the items of a list that follow a key, in key order. The key is empty for the first page. */
-type Source<T> = (after: string) => AsyncIterable<Keyed<T>> | Promise<Iterable<Keyed<T>>>;
+type PageSource<T> = (after: string) => AsyncIterable<KeyedItem<T>> | Promise<Iterable<KeyedItem<T>>>;
 
 /**
- * Returns one page of a list. A cursor holds a sort key and no offset, so items that come or go between two pages shift
+ * Keyset pagination: a cursor holds a sort key, not an offset, so items that come or go between two pages shift
  * nothing, and any node can continue.
- * @param list its name, so that no cursor is taken for that of another list
- * @throws MeshError `usage` for a cursor that this list did not give
+ * @param list its name, so that a cursor of another list is rejected
+ * @throws MeshError `usage` for a cursor that this list did not issue
  */
-export async function pageOf<T>(list: string, { limit, cursor }: PageQuery, source: Source<T>): Promise<Page<T>> {
+export async function paginate<T>(list: string, { limit, cursor }: PageQuery, source: PageSource<T>): Promise<Page<T>> {
   const items: T[] = [];
   let last = '';
-  for await (const [key, item] of await source(cursor === undefined ? '' : keyOf(cursor, list))) {
+  for await (const [key, item] of await source(cursor === undefined ? '' : parseCursor(cursor, list))) {
     if (items.length === limit) return { items, next: Buffer.from(JSON.stringify([list, last])).toString('base64url') };
     items.push(item);
     last = key;
@@ -26,19 +26,19 @@ export async function pageOf<T>(list: string, { limit, cursor }: PageQuery, sour
 }
 
 /** Returns the items that follow a key, in key order. */
-export function sortedAfter<T>(items: readonly Keyed<T>[], after: string): Keyed<T>[] {
+export function sortAfter<T>(items: readonly KeyedItem<T>[], after: string): KeyedItem<T>[] {
   return items.filter(([key]) => compareKeys(key, after) > 0).sort(([a], [b]) => compareKeys(a, b));
 }
 
-export function mapPage<T, U>(page: Page<T>, change: (item: T) => U): Page<U> {
-  return { ...page, items: page.items.map(change) };
+export function mapPage<T, U>(page: Page<T>, transform: (item: T) => U): Page<U> {
+  return { ...page, items: page.items.map(transform) };
 }
 
-function keyOf(cursor: string, list: string): string {
+function parseCursor(cursor: string, list: string): string {
   const [name, key] = decode(cursor);
   if (name === list && typeof key === 'string') return key;
   const fix = 'Copy the whole cursor from the previous page of the same list, or begin without one.';
-  throw new MeshError('usage', { problem: `this is no cursor of the list of ${list}` }, { fix });
+  throw new MeshError('usage', { problem: `this cursor does not belong to the list of ${list}` }, { fix });
 }
 
 function decode(cursor: string): readonly unknown[] {

@@ -4,33 +4,33 @@ import type { NodeCard } from '../../protocols/presence.ts';
 import type { Member } from '../ports/roster.ts';
 
 /** @param now monotonic milliseconds. This node first, then by name. */
-export function peerViews(members: readonly Member[], self: PeerId, now: number): PeerView[] {
+export function buildPeerViews(members: readonly Member[], self: PeerId, now: number): PeerView[] {
   const byName = [...members].sort((a, b) => compareText(a.presence.card.name, b.presence.card.name));
   const [own, others] = [byName.filter(({ peer }) => peer === self), byName.filter(({ peer }) => peer !== self)];
-  const liveNames = new Set(members.filter(({ live }) => live).map(placeOf));
+  const liveNames = new Set(members.filter(({ live }) => live).map(qualifiedName));
   return [...own, ...others].map((member) => ({
-    ...peerView(member, self, now),
-    state: stateOf(member, liveNames.has(placeOf(member))),
+    ...toPeerView(member, self, now),
+    state: derivePeerState(member, liveNames.has(qualifiedName(member))),
   }));
 }
 
 /** @param isReplaced a live node has its name: a node without its old disk starts with a new key */
-function stateOf({ presence, live, quiet }: Member, isReplaced: boolean): PeerState {
+function derivePeerState({ presence, live, quiet }: Member, isReplaced: boolean): PeerState {
   if (presence.draining || (!live && isReplaced)) return 'left';
   if (!live) return 'offline';
   if (quiet) return 'suspect';
   return presence.ready ? 'online' : 'joining';
 }
 
-function placeOf({ presence: { card } }: Member): string {
+function qualifiedName({ presence: { card } }: Member): string {
   return JSON.stringify([card.org, card.cluster, card.name]);
 }
 
-function peerView({ peer, presence, live, connected, heardAt, driftMs }: Member, self: PeerId, now: number) {
+function toPeerView({ peer, presence, live, connected, heardAt, driftMs }: Member, self: PeerId, now: number) {
   const { card, load } = presence;
   const isSelf = peer === self;
   return {
-    ...cardView({ ...card, peer }),
+    ...toCardView({ ...card, peer }),
     self: isSelf,
     live,
     connected,
@@ -42,7 +42,7 @@ function peerView({ peer, presence, live, connected, heardAt, driftMs }: Member,
   };
 }
 
-function cardView({ peer, name, org, cluster, region, roles, generals, version }: NodeCard) {
+function toCardView({ peer, name, org, cluster, region, roles, generals, version }: NodeCard) {
   return {
     peer,
     name,
@@ -56,11 +56,11 @@ function cardView({ peer, name, org, cluster, region, roles, generals, version }
 }
 
 /** What is shown of a node without a presence. */
-const ABSENT = { self: false, live: false, connected: false, driftMs: 0, running: 0, queued: 0, capacity: 0 };
+const ABSENT_DEFAULTS = { self: false, live: false, connected: false, driftMs: 0, running: 0, queued: 0, capacity: 0 };
 
 /** Shows a node of which only the logs are here. */
-export function absentView(card: NodeCard, heardAgoMs: number): PeerView {
-  return { ...cardView(card), ...ABSENT, state: 'offline', heardAgoMs };
+export function toAbsentView(card: NodeCard, heardAgoMs: number): PeerView {
+  return { ...toCardView(card), ...ABSENT_DEFAULTS, state: 'offline', heardAgoMs };
 }
 
 /** The connection to a peer, or why there is none. */
@@ -72,7 +72,7 @@ export interface LinkFacts extends Pick<PeerView, 'way' | 'relay'> {
 }
 
 /** Adds to each peer what is known of its connection, or the reason why there is none. */
-export function peersWithLinks(peers: readonly PeerView[], links: readonly LinkFacts[]): PeerView[] {
+export function attachLinks(peers: readonly PeerView[], links: readonly LinkFacts[]): PeerView[] {
   const byPeer = new Map(links.map((link) => [link.peer, link]));
   return peers.map((view) => {
     const { address, rttMs, way, relay, problem } = byPeer.get(view.peer) ?? {};
@@ -96,17 +96,17 @@ interface ForeignFacts {
 }
 
 /** Digits of a peer id that stand for the name of a refused node, which is unknown. */
-const SHORT_ID = 8;
+const SHORT_ID_LENGTH = 8;
 
 /** @param now monotonic milliseconds */
-export function foreignViews(foreign: readonly ForeignFacts[], now: number): PeerView[] {
+export function buildForeignViews(foreign: readonly ForeignFacts[], now: number): PeerView[] {
   const unknown = { cluster: '', region: '', roles: [], generals: [], version: '' };
   return foreign.map(({ peer, org, at }) => ({
     peer,
-    name: peer.slice(-SHORT_ID),
+    name: peer.slice(-SHORT_ID_LENGTH),
     org,
     ...unknown,
-    ...ABSENT,
+    ...ABSENT_DEFAULTS,
     refused: true,
     heardAgoMs: Math.round(now - at),
   }));

@@ -1,10 +1,16 @@
-import { messageOf } from '../../protocols/errors.ts';
-import { CALM, type Marks, type Pressure, pressureOf, reserveOf } from '../policy/pressure.ts';
-import type { BallastFile, DiskRoom } from '../ports/room.ts';
+import { errorMessage } from '../../protocols/errors.ts';
+import {
+  computeDiskReserve,
+  computePressure,
+  NO_PRESSURE,
+  type Pressure,
+  type Watermarks,
+} from '../policy/pressure.ts';
+import type { BallastFile, DiskSpaceProbe } from '../ports/room.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
 export interface PressureWatchParts {
-  readonly room: DiskRoom;
+  readonly room: DiskSpaceProbe;
   readonly ballast: BallastFile;
   /** Events that are not settled. */
   readonly openEvents: () => number;
@@ -25,40 +31,37 @@ export interface PressureFacts {
 }
 
 /** Free space shrinks slowly while there is plenty; when it is short, checks are more frequent. */
-const LOOK_MS = 1_000;
-const CLOSE_LOOK_MS = 200;
-/** With this much room above all limits, checks are rare as long as the number of open events stays the same. */
-const PLENTY_BYTES = 20 * 1024 ** 3;
-const RARE_LOOK_MS = 5_000;
+const POLL_MS = 1_000;
+const FAST_POLL_MS = 200;
+/** With this much headroom above all limits, polling is slow as long as the number of open events stays the same. */
+const AMPLE_HEADROOM_BYTES = 20 * 1024 ** 3;
+const SLOW_POLL_MS = 5_000;
 /** The size of the store is read less often: a large store has thousands of files. */
-const LOOKS_PER_SIZE = 10;
+const POLLS_PER_SIZE_READ = 10;
 /** Creating the ballast must not slow down the start. */
-const FIRST_BALLAST_LOOK = 5;
+const FIRST_BALLAST_POLL = 5;
 /** Margin for creating the ballast again, so that the ballast itself does not cross a limit. */
 const BALLAST_FACTOR = 1.3;
 
-/**
- * Watches disk, store and open events, reports when the node must hold back (I4), and releases the ballast in time
- * (L8).
- */
+/** Watches disk, store and open events, signals backpressure (I4), and releases the ballast in time (L8). */
 export class PressureWatch {
-  readonly #marks: Marks;
+  readonly #marks: Watermarks;
   readonly #parts: PressureWatchParts;
   readonly #listeners: ((now: Pressure) => void)[] = [];
-  #now: Pressure = CALM;
+  #now: Pressure = NO_PRESSURE;
   /** State before the last check. */
-  #before: Pressure = CALM;
+  #previous: Pressure = NO_PRESSURE;
   #facts: PressureFacts = { storeBytes: 0, openEvents: 0, ballast: 'none' };
-  #looks = 0;
-  /** A rare check counts as many as it replaces. */
-  #looksUntilSize = 0;
-  #isMaking = false;
+  #polls = 0;
+  /** A slow poll counts as the number of regular polls that it replaces. */
+  #pollsUntilSizeRead = 0;
+  #isCreatingBallast = false;
   /** There seemed to be room for the ballast, but it could not be written. */
-  #couldNotMake = false;
+  #hasBallastFailed = false;
   #cancel: () => void = () => {};
   #stopped = false;
 
-  constructor(marks: Marks, parts: PressureWatchParts) {
+  constructor(marks: Watermarks, parts: PressureWatchParts) {
     this.#marks = marks;
     this.#parts = parts;
   }
@@ -83,7 +86,7 @@ export class PressureWatch {
 
   /** Resolves after the first check. Never rejects. */
   start(): Promise<void> {
-    return this.#look();
+    return this.#poll();
   }
 
   stop(): void {
@@ -91,48 +94,48 @@ export class PressureWatch {
     this.#cancel();
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const openEvents = this.#parts.openEvents();
-    const isStill = openEvents === this.#facts.openEvents;
+    const isUnchanged = openEvents === this.#facts.openEvents;
     await this.#read(openEvents);
-    this.#looks += 1;
-    this.#follow();
+    this.#polls += 1;
+    this.#notifyIfChanged();
     if (this.#stopped) return;
-    const calmMs = isStill && this.#hasPlenty ? RARE_LOOK_MS : LOOK_MS;
-    this.#looksUntilSize -= calmMs / LOOK_MS;
-    const waitMs = this.#now.stage === 'calm' ? calmMs : CLOSE_LOOK_MS;
-    this.#cancel = this.#parts.runtime.after(waitMs, () => void this.#look(), 'poll');
+    const calmMs = isUnchanged && this.#hasAmpleHeadroom ? SLOW_POLL_MS : POLL_MS;
+    this.#pollsUntilSizeRead -= calmMs / POLL_MS;
+    const waitMs = this.#now.stage === 'calm' ? calmMs : FAST_POLL_MS;
+    this.#cancel = this.#parts.runtime.after(waitMs, () => void this.#poll(), 'poll');
   }
 
-  get #hasPlenty(): boolean {
+  get #hasAmpleHeadroom(): boolean {
     const { freeBytes = 0, reserveBytes = 0, ballast } = this.#facts;
-    return this.#now.stage === 'calm' && ballast !== 'due' && freeBytes > 2 * reserveBytes + PLENTY_BYTES;
+    return this.#now.stage === 'calm' && ballast !== 'due' && freeBytes > 2 * reserveBytes + AMPLE_HEADROOM_BYTES;
   }
 
   async #read(openEvents: number): Promise<void> {
-    const storeBytes = await this.#storeBytes();
+    const storeBytes = await this.#readStoreBytes();
     try {
       const { freeBytes, totalBytes } = await this.#parts.room.read();
-      const reserveBytes = reserveOf(this.#marks, totalBytes);
-      const ballast = await this.#trim(freeBytes, reserveBytes);
+      const reserveBytes = computeDiskReserve(this.#marks, totalBytes);
+      const ballast = await this.#adjustBallast(freeBytes, reserveBytes);
       this.#facts = { freeBytes, reserveBytes, storeBytes, openEvents, ballast };
-      this.#now = this.#pressure({ freeBytes, totalBytes });
+      this.#now = this.#computePressure({ freeBytes, totalBytes });
     } catch (error) {
-      this.#lament(messageOf(error));
-      this.#facts = { problem: messageOf(error), storeBytes, openEvents, ballast: this.#facts.ballast };
-      this.#now = this.#pressure(undefined);
+      this.#warnOnce(errorMessage(error));
+      this.#facts = { problem: errorMessage(error), storeBytes, openEvents, ballast: this.#facts.ballast };
+      this.#now = this.#computePressure(undefined);
     }
   }
 
-  #pressure(room: { freeBytes: number; totalBytes: number } | undefined): Pressure {
-    this.#before = this.#now;
+  #computePressure(room: { freeBytes: number; totalBytes: number } | undefined): Pressure {
+    this.#previous = this.#now;
     const { storeBytes, openEvents } = this.#facts;
-    return pressureOf({ room, storeBytes, openEvents }, this.#marks, this.#before);
+    return computePressure({ room, storeBytes, openEvents }, this.#marks, this.#previous);
   }
 
-  #follow(): void {
+  #notifyIfChanged(): void {
     const { stage, closedFor } = this.#now;
-    if (stage === this.#before.stage && closedFor.join() === this.#before.closedFor.join()) return;
+    if (stage === this.#previous.stage && closedFor.join() === this.#previous.closedFor.join()) return;
     const facts = { stage, closedFor, ...this.#facts };
     const { log } = this.#parts.runtime;
     if (stage === 'calm' && closedFor.length === 0) log.info(facts, 'enough room again: work continues');
@@ -141,37 +144,37 @@ export class PressureWatch {
   }
 
   /** Releases or creates the ballast, depending on the free space. */
-  async #trim(freeBytes: number, reserveBytes: number): Promise<PressureFacts['ballast']> {
+  async #adjustBallast(freeBytes: number, reserveBytes: number): Promise<PressureFacts['ballast']> {
     const { ballast, runtime } = this.#parts;
     if (ballast.bytes === 0) return 'none';
     const isHeld = await ballast.isHeld();
-    if (isHeld && isNeeded(freeBytes, ballast)) {
+    if (isHeld && shouldReleaseBallast(freeBytes, ballast)) {
       await ballast.release();
       runtime.log.warn({ freeBytes, releasedBytes: ballast.bytes }, 'the disk is full: the ballast was released');
       return 'released';
     }
     if (isHeld) return 'held';
     if (freeBytes - ballast.bytes < reserveBytes * BALLAST_FACTOR) return 'released';
-    if (this.#looks >= FIRST_BALLAST_LOOK) void this.#makeBallast();
-    return this.#couldNotMake ? 'released' : 'due';
+    if (this.#polls >= FIRST_BALLAST_POLL) void this.#createBallast();
+    return this.#hasBallastFailed ? 'released' : 'due';
   }
 
   /** Runs in parallel to the checks: a slow disk needs many seconds, and free space may shrink meanwhile. */
-  async #makeBallast(): Promise<void> {
-    if (this.#isMaking) return;
-    this.#isMaking = true;
-    this.#couldNotMake = !(await this.#parts.ballast.make());
-    this.#isMaking = false;
+  async #createBallast(): Promise<void> {
+    if (this.#isCreatingBallast) return;
+    this.#isCreatingBallast = true;
+    this.#hasBallastFailed = !(await this.#parts.ballast.make());
+    this.#isCreatingBallast = false;
   }
 
-  async #storeBytes(): Promise<number> {
-    if (this.#looksUntilSize > 0) return this.#facts.storeBytes;
-    this.#looksUntilSize = LOOKS_PER_SIZE;
+  async #readStoreBytes(): Promise<number> {
+    if (this.#pollsUntilSizeRead > 0) return this.#facts.storeBytes;
+    this.#pollsUntilSizeRead = POLLS_PER_SIZE_READ;
     return this.#parts.room.storeBytes().catch(() => this.#facts.storeBytes);
   }
 
   /** Logs a problem once, not at each check. */
-  #lament(problem: string): void {
+  #warnOnce(problem: string): void {
     if (this.#facts.problem !== undefined) return;
     this.#parts.runtime.log.warn({ problem }, 'the free disk space cannot be read');
   }
@@ -181,6 +184,6 @@ export class PressureWatch {
  * Returns true if less is free than the ballast would free. Also checked before a store is opened, which writes at
  * once.
  */
-export function isNeeded(freeBytes: number, { bytes }: Pick<BallastFile, 'bytes'>): boolean {
+export function shouldReleaseBallast(freeBytes: number, { bytes }: Pick<BallastFile, 'bytes'>): boolean {
   return freeBytes < bytes;
 }

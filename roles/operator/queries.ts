@@ -4,24 +4,24 @@ import type { Page, PageQuery } from '../../protocols/api/page.ts';
 import type { RunLine } from '../../protocols/api/run.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { EventId, PeerId, SlotId } from '../../protocols/ids.ts';
-import { EventIdSchema, isShortFor } from '../../protocols/ids.ts';
-import type { GeneralRest } from '../../protocols/presence.ts';
+import { abbreviatesId, EventIdSchema } from '../../protocols/ids.ts';
+import type { CircuitStatus } from '../../protocols/presence.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
-import { loadStory } from '../replica/queries/event-histories.ts';
-import { isEnded, type Story } from '../replica/tables/event-history.ts';
+import { loadEventHistory } from '../replica/queries/event-histories.ts';
+import { type EventHistory, isEnded } from '../replica/tables/event-history.ts';
 import { COUNTERS, readCount } from '../replica/tables/events.ts';
 import { eachRow, getRow, rangeRows } from '../replica/tables/rows.ts';
-import { type ExplainFacts, explainView, type OfferNote } from './events/explain-view.ts';
+import { buildExplainView, type ExplainFacts, type OfferNote } from './events/explain-view.ts';
 import { type EventsFilter, listEvents } from './events/list.ts';
 import { EventWatch } from './events/watch.ts';
-import { generalViews } from './general-views.ts';
-import { distributionLine, mindosStatus } from './mindos-view.ts';
-import { pageOf } from './paging.ts';
-import { peerViews } from './peer-views.ts';
-import { type LookAtRuns, toldRuns } from './runs/run-lines.ts';
+import { buildGeneralViews } from './general-views.ts';
+import { buildMindosStatus, toDistributionLine } from './mindos-view.ts';
+import { paginate } from './paging.ts';
+import { buildPeerViews } from './peer-views.ts';
+import { describeRuns, type RunInspector } from './runs/run-lines.ts';
 
 export interface QueriesOptions {
   readonly self: PeerId;
@@ -40,18 +40,18 @@ export interface QueriesParts {
     ownerOf(subject: string): PeerId | undefined;
   };
   /** Absent if no coding agents run here. */
-  readonly look?: LookAtRuns;
-  /** Returns the org of which a person has to decide about a task here. */
-  readonly undecidedAt?: (task: { readonly eventId: EventId; readonly slot: SlotId }) => string | undefined;
+  readonly inspect?: RunInspector;
+  /** Returns the partner org whose approval this task awaits. */
+  readonly awaitedPartner?: (task: { readonly eventId: EventId; readonly slot: SlotId }) => string | undefined;
 }
 
 /** Up to this number, open events are counted exactly, which takes a few milliseconds. */
-const COUNTED = 1_000;
-/** Events that are looked through for a short id, or for the oldest open one. */
-const PAGE = 200;
+const MAX_EXACT_COUNT = 1_000;
+/** Events that are scanned for a short id, or for the oldest open one. */
+const SCAN_LIMIT = 200;
 const RECENT_DISTRIBUTIONS = 10;
 
-/** Answers questions of people on any node of the org, from its own copy of the logs and its view of the mesh. */
+/** Serves operator queries on any node of the org, from its own replica of the logs and its view of the mesh. */
 export class Queries {
   readonly #self: PeerId;
   readonly #parts: QueriesParts;
@@ -64,12 +64,12 @@ export class Queries {
   }
 
   peers(): PeerView[] {
-    return peerViews(this.#parts.roster.members(), this.#self, this.#parts.runtime.monotonic());
+    return buildPeerViews(this.#parts.roster.members(), this.#self, this.#parts.runtime.monotonic());
   }
 
   generals(): GeneralView[] {
     const { roster, tables } = this.#parts;
-    return generalViews(
+    return buildGeneralViews(
       roster.members(),
       (cluster, name) => getRow(tables, 'generals', tableKey(cluster, name))?.status,
     );
@@ -89,15 +89,12 @@ export class Queries {
     return this.#watch.onEvent(listener);
   }
 
-  #runsOf({ eventId, tasks }: Story): Promise<readonly RunLine[]> {
+  #loadRuns({ eventId, tasks }: EventHistory): Promise<readonly RunLine[]> {
     const rows = tasks.flatMap(({ slot }) => getRow(this.#parts.tables, 'runs', tableKey(eventId, slot)) ?? []);
-    return toldRuns(rows, this.#parts);
+    return describeRuns(rows, this.#parts);
   }
 
-  /**
-   * @param id of an event, or a beginning or end that only one recent event has
-   * @throws MeshError `not-found`
-   */
+  /** @param id an event id, or a unique prefix or suffix of a recent event id @throws MeshError `not-found` */
   async explain(id: string): Promise<ExplainView> {
     const view = await this.#explain(id);
     if (view === undefined) throw new MeshError('not-found', { what: 'event', id });
@@ -108,22 +105,29 @@ export class Queries {
     const { orchestrator } = this.#parts;
     const eventId = await this.findEvent(id);
     if (eventId === undefined) return undefined;
-    const story = await loadStory(eventId, this.#parts);
-    const owner = story.event && orchestrator?.ownerOf(story.event.subject);
+    const history = await loadEventHistory(eventId, this.#parts);
+    const owner = history.event && orchestrator?.ownerOf(history.event.subject);
     const offers = orchestrator?.offersOf(eventId) ?? [];
-    const runs = await this.#runsOf(story);
-    const restsOf = (general: string) => this.#restsOf(general);
-    const names = await this.#names();
-    const awaited = await this.#awaitedIn(story);
-    return explainView(story, { names, offers, runs, restsOf, awaited, ...(owner !== undefined && { owner }) });
+    const runs = await this.#loadRuns(history);
+    const circuitsOf = (general: string) => this.#listCircuits(general);
+    const names = await this.#loadNames();
+    const awaited = await this.#findAwaitedApprovals(history);
+    return buildExplainView(history, {
+      names,
+      offers,
+      runs,
+      circuitsOf,
+      awaited,
+      ...(owner !== undefined && { owner }),
+    });
   }
 
   /** Returns the open tasks that wait for a person. */
-  async #awaitedIn({ eventId, tasks }: Story): Promise<NonNullable<ExplainFacts['awaited']>> {
-    const { tables, undecidedAt } = this.#parts;
+  async #findAwaitedApprovals({ eventId, tasks }: EventHistory): Promise<NonNullable<ExplainFacts['awaited']>> {
+    const { tables, awaitedPartner } = this.#parts;
     const awaited = new Map<SlotId, NonNullable<TaskView['awaits']>>();
     for (const { slot } of tasks.filter((task) => !isEnded(task))) {
-      const org = undecidedAt?.({ eventId, slot });
+      const org = awaitedPartner?.({ eventId, slot });
       if (org !== undefined) awaited.set(slot, { org });
       for (const [, row] of await rangeRows(tables, 'approvals_asked', { prefix: tableKey(eventId, slot, '') })) {
         const { subject, textHash } = row;
@@ -134,7 +138,7 @@ export class Queries {
     return awaited;
   }
 
-  #restsOf(general: string): (GeneralRest | undefined)[] {
+  #listCircuits(general: string): (CircuitStatus | undefined)[] {
     const live = this.#parts.roster.members().filter((member) => member.live);
     return live.flatMap(({ presence: { load } }) =>
       load.filter(({ name }) => name === general).map(({ rest }) => rest),
@@ -144,15 +148,15 @@ export class Queries {
   /** Returns the newest first, and the total number. */
   async distributions(query: PageQuery): Promise<Distributions & { readonly next?: string }> {
     const { tables } = this.#parts;
-    const { items, ...more } = await pageOf('distributions', query, (after) =>
+    const { items, ...more } = await paginate('distributions', query, (after) =>
       eachRow(tables, 'distributions', { after }),
     );
-    const recent = items.map((row) => distributionLine(row, this.nameOf));
+    const recent = items.map((row) => toDistributionLine(row, this.nameOf));
     return { total: readCount(tables, COUNTERS.records('distribution')), recent, ...more };
   }
 
   async mindosStatus(): Promise<MindosStatus> {
-    return mindosStatus(this.generals(), await this.distributions({ limit: RECENT_DISTRIBUTIONS }));
+    return buildMindosStatus(this.generals(), await this.distributions({ limit: RECENT_DISTRIBUTIONS }));
   }
 
   /**
@@ -160,14 +164,14 @@ export class Queries {
    */
   async eventCounts(): Promise<{ readonly total: number; readonly open: number }> {
     const { tables, openEvents } = this.#parts;
-    const { length } = await tables.range('open', { limit: COUNTED });
-    const open = length < COUNTED ? length : Math.max(length, openEvents());
+    const { length } = await tables.range('open', { limit: MAX_EXACT_COUNT });
+    const open = length < MAX_EXACT_COUNT ? length : Math.max(length, openEvents());
     return { total: readCount(tables, COUNTERS.events), open };
   }
 
   /** Returns the oldest open event on the first page; undefined if none is open. */
   async oldestOpen(): Promise<{ readonly eventId: EventId; readonly at: number } | undefined> {
-    const open = await this.#parts.tables.range('open', { limit: PAGE });
+    const open = await this.#parts.tables.range('open', { limit: SCAN_LIMIT });
     const rows = open.map(([key]) => ({ eventId: key, row: getRow(this.#parts.tables, 'ids', key) }));
     const known = rows.flatMap(({ eventId, row }) =>
       row ? [{ eventId: EventIdSchema.parse(eventId), at: row.at }] : [],
@@ -177,8 +181,8 @@ export class Queries {
 
   /** Returns the name of a node, or its id if the name is unknown. */
   readonly nameOf = (peer: PeerId): string => {
-    const told = this.#parts.roster.members().find((member) => member.peer === peer);
-    return told?.presence.card.name ?? getRow(this.#parts.tables, 'cards', peer)?.card.name ?? peer;
+    const known = this.#parts.roster.members().find((member) => member.peer === peer);
+    return known?.presence.card.name ?? getRow(this.#parts.tables, 'cards', peer)?.card.name ?? peer;
   };
 
   /** Adds the name of the node that a line mentions by its peer id. */
@@ -188,12 +192,12 @@ export class Queries {
   });
 
   /** Returns the names of all nodes that ever wrote here, including absent ones. */
-  async #names(): Promise<ReadonlyMap<string, string>> {
+  async #loadNames(): Promise<ReadonlyMap<string, string>> {
     const cards = await rangeRows(this.#parts.tables, 'cards');
-    const heard = this.#parts.roster.members();
+    const members = this.#parts.roster.members();
     return new Map([
       ...cards.map(([, { card }]) => [card.peer, card.name] as const),
-      ...heard.map(({ peer, presence }) => [peer, presence.card.name] as const),
+      ...members.map(({ peer, presence }) => [peer, presence.card.name] as const),
     ]);
   }
 
@@ -202,12 +206,12 @@ export class Queries {
   }
 }
 
-/** Finds an event by its id, or by a beginning or end that only one recent event has. */
+/** Finds an event by its id, or by a unique prefix or suffix of a recent event id. */
 export async function findEvent(id: string, tables: Tables): Promise<EventId | undefined> {
-  const whole = EventIdSchema.safeParse(id);
-  if (whole.success && getRow(tables, 'ids', whole.data) !== undefined) return whole.data;
-  const recent = await rangeRows(tables, 'events', { limit: PAGE });
-  const fits = recent.map(([, row]) => row.eventId).filter((eventId) => isShortFor(eventId, id));
-  // A task of another org and the event that follows its approval begin alike.
-  return fits.length === 1 ? fits[0] : fits.find((eventId) => eventId.endsWith(`:${id}`));
+  const fullId = EventIdSchema.safeParse(id);
+  if (fullId.success && getRow(tables, 'ids', fullId.data) !== undefined) return fullId.data;
+  const recent = await rangeRows(tables, 'events', { limit: SCAN_LIMIT });
+  const matches = recent.map(([, row]) => row.eventId).filter((eventId) => abbreviatesId(eventId, id));
+  // A task of another org and the event that follows its approval share a prefix.
+  return matches.length === 1 ? matches[0] : matches.find((eventId) => eventId.endsWith(`:${id}`));
 }

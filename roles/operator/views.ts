@@ -17,7 +17,7 @@ export interface SelfFacts extends Pick<StatusView, 'pid' | 'uptimeMs' | 'ready'
 
 const BYTES_IN_MB = 1_000_000;
 
-export function statusView(facts: SelfFacts, members: readonly Member[], health: OrgHealth): StatusView {
+export function buildStatusView(facts: SelfFacts, members: readonly Member[], health: OrgHealth): StatusView {
   const { card, rssBytes, generals, ...rest } = facts;
   const { generals: _, opensTexts: _opensTexts, readsKept: _readsKept, ...node } = card;
   const others = members.filter(({ peer }) => peer !== card.peer);
@@ -43,7 +43,7 @@ type MatchFacts = Readonly<Record<string, string | readonly string[] | undefined
 export interface RouteFacts {
   readonly name: string;
   readonly match: MatchFacts;
-  /** Each as `match`. */
+  /** Each has the form of `match`. */
   readonly except?: readonly object[];
   readonly generals: readonly string[];
   readonly orgs?: readonly string[];
@@ -55,7 +55,7 @@ export interface RouteFacts {
 }
 
 /** @param unrouted the general for events that match no rule, shown as the last rule */
-export function routeViews(routes: readonly RouteFacts[], unrouted: string): RouteView[] {
+export function buildRouteViews(routes: readonly RouteFacts[], unrouted: string): RouteView[] {
   const last: RouteFacts = {
     name: 'unrouted',
     match: {},
@@ -67,8 +67,8 @@ export function routeViews(routes: readonly RouteFacts[], unrouted: string): Rou
   return [...routes, last].map(
     ({ name, match, except, generals, orgs, asOpened, oneOf, strategy, priority, origin }) => ({
       name,
-      match: matchView(match),
-      ...(except && { except: except.map((each) => matchView({ ...each })) }),
+      match: toMatchView(match),
+      ...(except && { except: except.map((each) => toMatchView({ ...each })) }),
       generals: [...generals],
       ...(orgs && { orgs: [...orgs] }),
       ...(asOpened && { asOpened }),
@@ -80,7 +80,7 @@ export function routeViews(routes: readonly RouteFacts[], unrouted: string): Rou
   );
 }
 
-function matchView(match: MatchFacts): RouteView['match'] {
+function toMatchView(match: MatchFacts): RouteView['match'] {
   const named = Object.entries(match).flatMap(([key, wanted]) => {
     if (wanted === undefined) return [];
     return [[key, typeof wanted === 'string' ? wanted : [...wanted]] as const];

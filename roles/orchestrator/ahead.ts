@@ -1,19 +1,19 @@
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
-import type { Committed } from '../ports/journal.ts';
-import { foldStory } from '../replica/queries/fold-history.ts';
-import { eventIdOfRecord, type Fact } from '../replica/tables/event-history.ts';
+import type { CommittedRecord } from '../ports/journal.ts';
+import { foldEventHistory } from '../replica/queries/fold-history.ts';
+import { type Fact, getRecordEventId } from '../replica/tables/event-history.ts';
 import type { EventWorker } from './event-worker.ts';
 import type { OpenEvent, OpenEvents } from './open-events.ts';
 
-export interface AheadParts {
+export interface CommitPiggybackParts {
   readonly events: OpenEvents;
   readonly worker: Pick<EventWorker, 'decideAhead' | 'endAhead'>;
   /** True if this node decides about the event and the event is the next of its subject. */
-  readonly mayDecide: (event: MeshEvent, act?: string) => boolean;
+  readonly canDecide: (event: MeshEvent, act?: string) => boolean;
   /** True if this node owns the event and is not processing it at the moment. */
-  readonly mayEnd: (event: OpenEvent) => boolean;
+  readonly canEnd: (event: OpenEvent) => boolean;
 }
 
 /**
@@ -21,38 +21,41 @@ export interface AheadParts {
  * end of the event with the last result. This saves one sync each. Failures are left to the steps that follow the
  * commit.
  */
-export class Ahead {
-  readonly #parts: AheadParts;
+export class CommitPiggyback {
+  readonly #parts: CommitPiggybackParts;
 
-  constructor(parts: AheadParts) {
+  constructor(parts: CommitPiggybackParts) {
     this.#parts = parts;
   }
 
-  recordsFor(entries: readonly Committed[]): MeshRecord[] {
+  buildRecords(entries: readonly CommittedRecord[]): MeshRecord[] {
     const records: MeshRecord[] = [];
     const subjects = new Set<string>();
-    const mayDecide = !entries.some(isDecidedBy);
-    for (const [id, facts] of factsByEvent(entries)) {
+    const canDecide = !entries.some(affectsDecisions);
+    for (const [id, facts] of groupFactsByEvent(entries)) {
       const known = this.#parts.events.get(id);
-      if (known === undefined && !mayDecide) continue;
-      const record = known === undefined ? this.#decision(facts, subjects) : this.#end(known, facts);
+      if (known === undefined && !canDecide) continue;
+      const record = known === undefined ? this.#buildDecision(facts, subjects) : this.#buildSettlement(known, facts);
       if (record !== undefined) records.push(record);
     }
     return records;
   }
 
   /** @param subjects subjects seen in this group: only the first event of each is decided here */
-  #decision([fact, ...more]: readonly Fact[], subjects: Set<string>): MeshRecord | undefined {
+  #buildDecision([fact, ...more]: readonly Fact[], subjects: Set<string>): MeshRecord | undefined {
     if (fact?.record.type !== 'event' || more.length > 0) return undefined;
     const { event, at, act } = fact.record;
     if (subjects.has(event.subject)) return undefined;
     subjects.add(event.subject);
-    return this.#parts.mayDecide(event, act) ? this.#parts.worker.decideAhead(event, at) : undefined;
+    return this.#parts.canDecide(event, act) ? this.#parts.worker.decideAhead(event, at) : undefined;
   }
 
-  #end(event: OpenEvent, facts: readonly Fact[]): MeshRecord | undefined {
-    if (!facts.some(({ record }) => record.type === 'done') || !this.#parts.mayEnd(event)) return undefined;
-    return this.#parts.worker.endAhead(event, foldStory(event.id, [...this.#parts.events.factsOf(event), ...facts]));
+  #buildSettlement(event: OpenEvent, facts: readonly Fact[]): MeshRecord | undefined {
+    if (!facts.some(({ record }) => record.type === 'done') || !this.#parts.canEnd(event)) return undefined;
+    return this.#parts.worker.endAhead(
+      event,
+      foldEventHistory(event.id, [...this.#parts.events.factsOf(event), ...facts]),
+    );
   }
 }
 
@@ -60,17 +63,17 @@ export class Ahead {
  * Decisions read from the tables whether a development begins with an event and who developed a pull request. These
  * records are not in the tables yet, so a decision in the same group would miss them.
  */
-function isDecidedBy({ decoded }: Committed): boolean {
+function affectsDecisions({ decoded }: CommittedRecord): boolean {
   if (!decoded.ok) return false;
   const { record } = decoded;
   const isBegun = record.type === 'distribution' && record.development !== undefined;
   return isBegun || record.type === 'approval' || record.type === 'code-generation';
 }
 
-function factsByEvent(entries: readonly Committed[]): Map<EventId, Fact[]> {
+function groupFactsByEvent(entries: readonly CommittedRecord[]): Map<EventId, Fact[]> {
   const byEvent = new Map<EventId, Fact[]>();
   for (const { position, decoded } of entries) {
-    const id = decoded.ok ? eventIdOfRecord(decoded.record) : undefined;
+    const id = decoded.ok ? getRecordEventId(decoded.record) : undefined;
     if (id === undefined || !decoded.ok) continue;
     const facts = byEvent.get(id);
     if (facts === undefined) byEvent.set(id, [{ position, record: decoded.record }]);

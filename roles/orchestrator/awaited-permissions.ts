@@ -1,9 +1,9 @@
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import { type ApproverOptions, mayApprove } from '../policy/approvers.ts';
+import { type ApproverOptions, canApprove } from '../policy/approvers.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { isPermissionWanted, permissionAnswer, wordIn } from '../replica/queries/permissions.ts';
+import { getNewCommentOrReview, getPermissionLookup, needsPermissionLookup } from '../replica/queries/permissions.ts';
 
 export interface AwaitedPermissionsParts {
   readonly tables: Pick<Tables, 'get'>;
@@ -36,24 +36,24 @@ export class AwaitedPermissions {
   }
 
   /** Monotonic milliseconds; undefined if no answer is needed, it has arrived, nobody can ask, or the time is up. */
-  until(event: MeshEvent): number | undefined {
+  waitDeadline(event: MeshEvent): number | undefined {
     const { tables, runtime, canAsk } = this.#parts;
-    if (!isPermissionWanted(event, tables, this.#approvers)) return undefined;
-    if (permissionAnswer(event.id, tables) !== undefined || !canAsk()) {
+    if (!needsPermissionLookup(event, tables, this.#approvers)) return undefined;
+    if (getPermissionLookup(event.id, tables) !== undefined || !canAsk()) {
       this.#since.delete(event.id);
       return undefined;
     }
     const now = runtime.monotonic();
-    const until = this.#begin(event.id, now) + this.#patienceFor(event);
-    return now < until ? until : undefined;
+    const deadline = this.#startWait(event.id, now) + this.#chooseTimeout(event);
+    return now < deadline ? deadline : undefined;
   }
 
-  #patienceFor(event: MeshEvent): number {
-    const word = wordIn(event);
-    return word !== undefined && mayApprove(event, word, this.#approvers) ? APPROVER_WAIT_MS : OTHERS_WAIT_MS;
+  #chooseTimeout(event: MeshEvent): number {
+    const statement = getNewCommentOrReview(event);
+    return statement !== undefined && canApprove(event, statement, this.#approvers) ? APPROVER_WAIT_MS : OTHERS_WAIT_MS;
   }
 
-  #begin(id: EventId, now: number): number {
+  #startWait(id: EventId, now: number): number {
     const since = this.#since.get(id);
     if (since !== undefined) return since;
     const [oldest] = this.#since.keys();

@@ -1,7 +1,7 @@
 import type { OpenEvent } from './open-events.ts';
 
 /** Index from generals to the events that wait for them, so that a general that appears need not search all events. */
-export class Awaited {
+export class AwaitedGenerals {
   readonly #events = new Map<string, Set<OpenEvent>>();
   readonly #generals = new Map<OpenEvent, readonly string[]>();
 
@@ -28,7 +28,7 @@ export class Awaited {
     return [...this.#events.keys()];
   }
 
-  eventsFor(general: string): OpenEvent[] {
+  waitingEvents(general: string): OpenEvent[] {
     return [...(this.#events.get(general) ?? [])];
   }
 }

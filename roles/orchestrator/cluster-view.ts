@@ -1,6 +1,6 @@
-import { generalKind, isShippedReviewer } from '../../protocols/generals.ts';
+import { findGeneralKind, isShippedReviewer } from '../../protocols/generals.ts';
 import { type EventId, type PeerId, SlotIdSchema } from '../../protocols/ids.ts';
-import { askingOrgOf, borrowedName } from '../../protocols/lent-work.ts';
+import { borrowedName, parseRequestingOrg } from '../../protocols/lent-work.ts';
 import type { NodeCard, OfferedGeneral } from '../../protocols/presence.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import type { Member, Roster } from '../ports/roster.ts';
@@ -8,8 +8,8 @@ import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { LoadEstimate } from './load-estimate.ts';
-import { orchestratorsOf } from './ownership.ts';
-import { hasRoom, hindranceOf, type Offering } from './routing/offering.ts';
+import { listOrchestrators } from './ownership.ts';
+import { findUnavailableReason, hasRoom, type Offering } from './routing/offering.ts';
 
 export interface ClusterViewParts {
   readonly tables: Tables;
@@ -18,16 +18,16 @@ export interface ClusterViewParts {
 }
 
 /** How long absent clusters are waited for after their nodes last wrote a card (W6). */
-const REMEMBER_MS = 7 * DAY_MS;
+const CARD_TTL_MS = 7 * DAY_MS;
 
 /** A node that was heard of this recently may only be restarting. */
-const BACK_SOON_MS = 120_000;
+const RESTART_GRACE_MS = 120_000;
 
 /** The roster is read again once the last read is older than this. */
-const REREAD_MS = 1_000;
+const ROSTER_CACHE_TTL_MS = 1_000;
 
 /** A node that offers a general, with the load that it last reported. */
-interface Offerer extends Offering {
+interface ReportedOffering extends Offering {
   readonly heardAt: number;
 }
 
@@ -40,7 +40,7 @@ export class ClusterView {
   #members = new Map<PeerId, Member>();
   #readAt = Number.NEGATIVE_INFINITY;
   #orchestrators: readonly PeerId[] = [];
-  #offerers = new Map<string, readonly Offerer[]>();
+  #offeringCache = new Map<string, readonly ReportedOffering[]>();
 
   constructor(self: NodeCard, parts: ClusterViewParts) {
     this.#self = self;
@@ -49,19 +49,19 @@ export class ClusterView {
 
   /** Loads the cards of nodes that were known before this start. */
   async start(): Promise<void> {
-    for (const [, { card, at }] of await rangeRows(this.#parts.tables, 'cards')) this.noteCard(card, at);
+    for (const [, { card, at }] of await rangeRows(this.#parts.tables, 'cards')) this.addCard(card, at);
     this.refresh();
   }
 
-  noteCard(card: NodeCard, at: number): void {
+  addCard(card: NodeCard, at: number): void {
     this.#cards.set(card.peer, { card, at });
-    this.#offerers.clear();
+    this.#offeringCache.clear();
   }
 
   /** Must be called after a change of the roster or of a general's status. */
   refresh(): void {
-    this.#read();
-    this.#orchestrators = orchestratorsOf(this.#self.org, [...this.#members.values()]);
+    this.#readRoster();
+    this.#orchestrators = listOrchestrators(this.#self.org, [...this.#members.values()]);
   }
 
   /** Nodes that may own subjects now, sorted. */
@@ -71,7 +71,7 @@ export class ClusterView {
 
   /** True if some node of the org can query GitHub for the others, now or soon. */
   get canAskGitHub(): boolean {
-    const since = this.#parts.runtime.monotonic() - BACK_SOON_MS;
+    const since = this.#parts.runtime.monotonic() - RESTART_GRACE_MS;
     return this.#parts.roster
       .members()
       .some(
@@ -90,17 +90,17 @@ export class ClusterView {
 
   /** Returns every node known to offer the general, including those that cannot take work now. */
   offerings(general: string): readonly Offering[] {
-    return this.#offerersOf(general).map((each) => ({
+    return this.#listOfferings(general).map((each) => ({
       ...each,
-      given: this.#loads.givenTo(each.peer, general),
-      load: this.#loads.loadOf(each.peer, general, { ...each, reported: each.load }),
+      assigned: this.#loads.countAssigned(each.peer, general),
+      load: this.#loads.estimate(each.peer, general, { ...each, reported: each.load }),
     }));
   }
 
   /** Returns the nodes that can do the work on an event: older builds see no text in events of other orgs. */
-  offeringsFor(eventId: EventId, general: string): readonly Offering[] {
+  eligibleOfferings(eventId: EventId, general: string): readonly Offering[] {
     const all = this.offerings(general);
-    return askingOrgOf(eventId) === undefined ? all : all.filter(({ opensTexts }) => opensTexts === true);
+    return parseRequestingOrg(eventId) === undefined ? all : all.filter(({ opensTexts }) => opensTexts === true);
   }
 
   /** True if a live node that offers the general can write comments, so that people see its answer. */
@@ -112,19 +112,19 @@ export class ClusterView {
   }
 
   /**
-   * True if the general reviews commits, so that each head of a pull request needs its own review. After a start with an
-   * empty disk no node may be known yet, so a general of which nobody has told anything counts as a reviewer.
+   * True if the general reviews commits, so that each head of a pull request needs its own review. After a start with
+   * an empty disk no node may be known yet, so a general that no card mentions counts as a reviewer.
    */
   isReviewer(general: string): boolean {
-    if (generalKind(general) !== undefined) return isShippedReviewer(general);
+    if (findGeneralKind(general) !== undefined) return isShippedReviewer(general);
     const cards = [...this.#members.values()].map(({ presence }) => presence.card);
     const all = [...cards, ...[...this.#cards.values()].map(({ card }) => card)];
-    const told = all.flatMap(({ generals }) => generals.filter(({ name }) => name === general));
-    return told.length === 0 || told.some(({ reviews }) => reviews === true);
+    const offers = all.flatMap(({ generals }) => generals.filter(({ name }) => name === general));
+    return offers.length === 0 || offers.some(({ reviews }) => reviews === true);
   }
 
   canTake(offering: Offering): boolean {
-    return hindranceOf(offering, this.#self.org) === undefined;
+    return findUnavailableReason(offering, this.#self.org) === undefined;
   }
 
   /** True if some node can take work of this general now, in the given cluster or in any. */
@@ -135,32 +135,32 @@ export class ClusterView {
   }
 
   /**
-   * Maps each general to the places that can take its work: clusters of this org, and other orgs behind them. A change
+   * Maps each general to the targets that can take its work: clusters of this org, and other orgs behind them. A change
    * means that waiting events should be decided again.
    */
   openings(generals: Iterable<string>): Map<string, string> {
-    const placesOf = (general: string) =>
-      this.#namesOf(general).flatMap((name) => {
-        const able = this.offerings(name).filter((each) => this.canTake(each));
-        return able.map((each) => (name === general ? placeOf(each) : `${name} in ${each.cluster}`));
+    const listTargets = (general: string) =>
+      this.#listAliases(general).flatMap((name) => {
+        const available = this.offerings(name).filter((each) => this.canTake(each));
+        return available.map((each) => (name === general ? formatTarget(each) : `${name} in ${each.cluster}`));
       });
-    return new Map([...generals].map((general) => [general, [...new Set(placesOf(general))].sort().join(' ')]));
+    return new Map([...generals].map((general) => [general, [...new Set(listTargets(general))].sort().join(' ')]));
   }
 
   /** The name of a general, and those under which nodes offer it for other orgs. */
-  #namesOf(general: string): readonly string[] {
+  #listAliases(general: string): readonly string[] {
     const borrowed = borrowedName(general, '');
     const offered = [...this.#members.values()].flatMap(({ presence }) => presence.card.generals);
     return [general, ...new Set(offered.flatMap(({ name, own }) => (name.startsWith(borrowed) && !own ? [name] : [])))];
   }
 
   /** The `count…` methods keep the load estimate current between two presences. */
-  countGiven(peer: PeerId, general: string): void {
-    this.#loads.give(peer, general);
+  countAssigned(peer: PeerId, general: string): void {
+    this.#loads.assign(peer, general);
   }
 
-  countTakenBack(peer: PeerId, general: string): void {
-    this.#loads.takeBack(peer, general);
+  countUnassigned(peer: PeerId, general: string): void {
+    this.#loads.unassign(peer, general);
   }
 
   countEnded(peer: PeerId, general: string): void {
@@ -169,62 +169,64 @@ export class ClusterView {
 
   /** The node answered `busy`, or did not answer. */
   countFull(peer: PeerId, general: string): void {
-    this.#loads.fill(peer, general, this.#heardAt(peer));
+    this.#loads.markFull(peer, general, this.#heardAt(peer));
   }
 
   #heardAt(peer: PeerId): number {
     return this.#members.get(peer)?.heardAt ?? 0;
   }
 
-  #read(): void {
+  #readRoster(): void {
     this.#readAt = this.#parts.runtime.monotonic();
     this.#members = new Map(this.#parts.roster.members().map((member) => [member.peer, member]));
-    this.#offerers.clear();
+    this.#offeringCache.clear();
   }
 
-  #offerersOf(general: string): readonly Offerer[] {
+  #listOfferings(general: string): readonly ReportedOffering[] {
     // Regular presences do not count as a change of the roster, but carry new loads.
-    if (this.#parts.runtime.monotonic() - this.#readAt > REREAD_MS) this.#read();
-    const known = this.#offerers.get(general);
+    if (this.#parts.runtime.monotonic() - this.#readAt > ROSTER_CACHE_TTL_MS) this.#readRoster();
+    const known = this.#offeringCache.get(general);
     if (known !== undefined) return known;
-    const present = [...this.#members.values()].flatMap((member) => this.#present(member, general));
+    const present = [...this.#members.values()].flatMap((member) => this.#fromMember(member, general));
     const absent = [...this.#cards.values()]
-      .filter(({ card, at }) => !this.#members.has(card.peer) && this.#parts.runtime.wall() - at < REMEMBER_MS)
-      .flatMap(({ card }) => this.#absent(card, general));
+      .filter(({ card, at }) => !this.#members.has(card.peer) && this.#parts.runtime.wall() - at < CARD_TTL_MS)
+      .flatMap(({ card }) => this.#fromCard(card, general));
     // A node whose names form no valid slot id cannot get work. The configuration refuses such names.
     const all = [...present, ...absent].filter(({ cluster }) => isSlot(general, cluster));
-    this.#offerers.set(general, all);
+    this.#offeringCache.set(general, all);
     return all;
   }
 
-  #present(member: Member, general: string): Offerer[] {
+  #fromMember(member: Member, general: string): ReportedOffering[] {
     const { card, load } = member.presence;
     const offered = card.generals.find(({ name }) => name === general);
     if (offered === undefined) return [];
     const reported = load.find(({ name }) => name === general);
     return [
       {
-        ...this.#fixed(card, offered),
-        state: stateOf(member),
+        ...this.#staticFields(card, offered),
+        state: deriveState(member),
         load: (reported?.running ?? 0) + (reported?.queued ?? 0),
-        given: 0,
+        assigned: 0,
         capacity: reported?.rest?.trial === true ? 1 : (reported?.capacity ?? offered.capacity),
         ...(reported?.latencyMs !== undefined && { latencyMs: reported.latencyMs }),
         failureRate: reported?.failureRate ?? 0,
-        ...(reported?.rest !== undefined && reported.rest.trial !== true && { isResting: true }),
+        ...(reported?.rest !== undefined && reported.rest.trial !== true && { isCircuitOpen: true }),
         heardAt: member.heardAt,
       },
     ];
   }
 
-  #absent(card: NodeCard, general: string): Offerer[] {
+  #fromCard(card: NodeCard, general: string): ReportedOffering[] {
     const offered = card.generals.find(({ name }) => name === general);
     if (offered === undefined) return [];
-    const fixed = this.#fixed(card, offered);
-    return [{ ...fixed, state: 'away', load: 0, given: 0, capacity: offered.capacity, failureRate: 0, heardAt: 0 }];
+    const staticFields = this.#staticFields(card, offered);
+    return [
+      { ...staticFields, state: 'away', load: 0, assigned: 0, capacity: offered.capacity, failureRate: 0, heardAt: 0 },
+    ];
   }
 
-  #fixed(
+  #staticFields(
     { peer, name, cluster, region, org, opensTexts }: NodeCard,
     { name: general, specialisations, own }: OfferedGeneral,
   ) {
@@ -243,8 +245,11 @@ export class ClusterView {
   }
 }
 
-/** The first node of a cluster that can read what other orgs send is news for their events. */
-function placeOf({ cluster, opensTexts }: Offering): string {
+/**
+ * Marks older builds, so that a cluster's first node that can read what other orgs send counts as a change for their
+ * events.
+ */
+function formatTarget({ cluster, opensTexts }: Offering): string {
   return opensTexts === true ? cluster : `older builds in ${cluster}`;
 }
 
@@ -252,7 +257,7 @@ function isSlot(general: string, cluster: string): boolean {
   return SlotIdSchema.safeParse(`${general}@${cluster}`).success;
 }
 
-function stateOf({ live, presence }: Member): Offering['state'] {
+function deriveState({ live, presence }: Member): Offering['state'] {
   if (!live) return 'away';
   if (presence.draining) return 'draining';
   return presence.ready ? 'live' : 'starting';

@@ -4,7 +4,7 @@ import type { DistributionRecord } from '../../protocols/records/record.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
 /** How long a caller waits for the owner's decision. */
-const DECISION_WAIT_MS = 10_000;
+const DECISION_TIMEOUT_MS = 10_000;
 
 export interface DecisionWait {
   /** Rejects with `request-timeout`. */
@@ -26,8 +26,8 @@ export class DecisionWaits {
     const { promise, resolve, reject } = Promise.withResolvers<DistributionRecord>();
     const waiting = this.#waiting.get(id) ?? new Set();
     this.#waiting.set(id, waiting.add(resolve));
-    const facts = { peer: owner ?? 'unknown', ms: DECISION_WAIT_MS };
-    const cancel = this.#runtime.after(DECISION_WAIT_MS, () => reject(new MeshError('request-timeout', facts)));
+    const facts = { peer: owner ?? 'unknown', ms: DECISION_TIMEOUT_MS };
+    const cancel = this.#runtime.after(DECISION_TIMEOUT_MS, () => reject(new MeshError('request-timeout', facts)));
     // Avoids an unhandled rejection if the decision already existed and nobody awaits this promise.
     promise.catch(() => undefined);
     const stop = () => {
@@ -38,7 +38,7 @@ export class DecisionWaits {
     return { record: promise, stop };
   }
 
-  decided(record: DistributionRecord): void {
+  onDecision(record: DistributionRecord): void {
     for (const resolve of this.#waiting.get(record.eventId) ?? []) resolve(record);
   }
 }

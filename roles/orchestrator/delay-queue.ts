@@ -1,7 +1,7 @@
 import { HOUR_MS } from '../../protocols/time.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
-interface Due {
+interface HeapEntry {
   readonly key: string;
   readonly at: number;
   /** Breaks ties: among equal times, the key that was set first comes first. */
@@ -18,8 +18,8 @@ const MAX_WAIT_MS = HOUR_MS;
 export class DelayQueue {
   readonly #runtime: Runtime;
   readonly #run: (key: string) => void;
-  readonly #at = new Map<string, number>();
-  #heap: Due[] = [];
+  readonly #deadlines = new Map<string, number>();
+  #heap: HeapEntry[] = [];
   #order = 0;
   #cancel: (() => void) | undefined;
   #armedFor = Number.POSITIVE_INFINITY;
@@ -32,19 +32,19 @@ export class DelayQueue {
 
   /** Replaces the key's earlier deadline. @param at monotonic milliseconds */
   set(key: string, at: number): void {
-    if (this.#at.get(key) === at) return;
-    this.#at.set(key, at);
+    if (this.#deadlines.get(key) === at) return;
+    this.#deadlines.set(key, at);
     push(this.#heap, { key, at, order: this.#order++ });
-    if (this.#heap.length > 64 && this.#heap.length > 4 * this.#at.size) this.#compact();
+    if (this.#heap.length > 64 && this.#heap.length > 4 * this.#deadlines.size) this.#compact();
     this.#arm();
   }
 
   clear(key: string): void {
-    this.#at.delete(key);
+    this.#deadlines.delete(key);
   }
 
   stop(): void {
-    this.#at.clear();
+    this.#deadlines.clear();
     this.#heap = [];
     this.#cancel?.();
     this.#cancel = undefined;
@@ -66,8 +66,8 @@ export class DelayQueue {
     const due: string[] = [];
     for (let next = this.#heap[0]; next !== undefined && next.at <= now; next = this.#heap[0]) {
       pop(this.#heap);
-      if (this.#at.get(next.key) !== next.at) continue;
-      this.#at.delete(next.key);
+      if (this.#deadlines.get(next.key) !== next.at) continue;
+      this.#deadlines.delete(next.key);
       due.push(next.key);
     }
     for (const key of due) this.#run(key);
@@ -75,42 +75,42 @@ export class DelayQueue {
   }
 
   #compact(): void {
-    const live = this.#heap.filter(({ key, at }) => this.#at.get(key) === at);
+    const live = this.#heap.filter(({ key, at }) => this.#deadlines.get(key) === at);
     this.#heap = [];
     for (const due of live) push(this.#heap, due);
   }
 }
 
-function push(heap: Due[], due: Due): void {
-  let place = heap.push(due) - 1;
-  while (place > 0) {
-    const parent = (place - 1) >> 1;
-    if (!isEarlier(heap, place, parent)) return;
-    swap(heap, place, parent);
-    place = parent;
+function push(heap: HeapEntry[], due: HeapEntry): void {
+  let index = heap.push(due) - 1;
+  while (index > 0) {
+    const parent = (index - 1) >> 1;
+    if (!isEarlier(heap, index, parent)) return;
+    swap(heap, index, parent);
+    index = parent;
   }
 }
 
-function pop(heap: Due[]): void {
+function pop(heap: HeapEntry[]): void {
   const last = heap.pop();
   if (last === undefined || heap.length === 0) return;
   heap[0] = last;
-  for (let place = 0; ; ) {
-    const [left, right] = [2 * place + 1, 2 * place + 2];
+  for (let index = 0; ; ) {
+    const [left, right] = [2 * index + 1, 2 * index + 2];
     const child = isEarlier(heap, right, left) ? right : left;
-    if (!isEarlier(heap, child, place)) return;
-    swap(heap, child, place);
-    place = child;
+    if (!isEarlier(heap, child, index)) return;
+    swap(heap, child, index);
+    index = child;
   }
 }
 
-function isEarlier(heap: readonly Due[], a: number, b: number): boolean {
+function isEarlier(heap: readonly HeapEntry[], a: number, b: number): boolean {
   const [first, second] = [heap[a], heap[b]];
   if (first === undefined || second === undefined) return first !== undefined;
   return first.at < second.at || (first.at === second.at && first.order < second.order);
 }
 
-function swap(heap: Due[], a: number, b: number): void {
+function swap(heap: HeapEntry[], a: number, b: number): void {
   const [first, second] = [heap[a], heap[b]];
   if (first === undefined || second === undefined) return;
   heap[a] = second;

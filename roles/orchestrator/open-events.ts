@@ -4,12 +4,12 @@ import type { MeshRecord } from '../../protocols/records/record.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Tables } from '../ports/tables.ts';
 import { loadFacts } from '../replica/queries/event-histories.ts';
-import { foldStory } from '../replica/queries/fold-history.ts';
-import type { Fact, Story } from '../replica/tables/event-history.ts';
+import { foldEventHistory } from '../replica/queries/fold-history.ts';
+import type { EventHistory, Fact } from '../replica/tables/event-history.ts';
 import { positionKey } from '../replica/tables/projection.ts';
 
-/** How a slot ends that nobody does: as a dead letter, or because another event made it needless. */
-type Ending =
+/** How a slot ends without a result: as a dead letter, or superseded by another event. */
+type SlotEnding =
   | { readonly type: 'dead'; readonly reason: string }
   | { readonly type: 'superseded'; readonly by: EventId };
 
@@ -30,7 +30,7 @@ export interface OpenEvent {
   /** Whether a new decision must be made. */
   replan: boolean;
   /** Slots that must end undone, and why. */
-  readonly endings: Map<SlotId, Ending>;
+  readonly endings: Map<SlotId, SlotEnding>;
   isQueued: boolean;
   isRunning: boolean;
 }
@@ -41,10 +41,10 @@ export interface OpenEventsParts {
 }
 
 /**
- * Most events whose records stay in memory, about 10 kB each. A larger value saves reads while many events are in
+ * Size of the LRU cache of events' records, about 10 kB each. A larger value saves reads while many events are in
  * progress.
  */
-const CACHED_EVENTS = 2_000;
+const MAX_CACHED_EVENTS = 2_000;
 
 /** All unsettled events, with the records of recently used ones in memory. */
 export class OpenEvents {
@@ -96,21 +96,21 @@ export class OpenEvents {
   }
 
   /** Drops the records from memory, unless they are being read at the moment. */
-  forget(event: OpenEvent): void {
+  evict(event: OpenEvent): void {
     if (event.loading !== undefined) return;
     event.facts.clear();
     event.isComplete = false;
     this.#cached.delete(event);
   }
 
-  async storyOf(event: OpenEvent): Promise<Story> {
-    await this.#complete(event);
-    return foldStory(event.id, this.factsOf(event));
+  async loadHistory(event: OpenEvent): Promise<EventHistory> {
+    await this.#ensureLoaded(event);
+    return foldEventHistory(event.id, this.factsOf(event));
   }
 
   /** Returns the authoritative copy of the event's body: the first by log position (I2). */
-  async bodyOf(event: OpenEvent): Promise<MeshEvent | undefined> {
-    await this.#complete(event);
+  async loadBody(event: OpenEvent): Promise<MeshEvent | undefined> {
+    await this.#ensureLoaded(event);
     const copies = this.factsOf(event).sort((a, b) => comparePositions(a.position, b.position));
     for (const { record } of copies) if (record.type === 'event') return record.event;
     return undefined;
@@ -120,7 +120,7 @@ export class OpenEvents {
     return [...event.facts.values()];
   }
 
-  async #complete(event: OpenEvent): Promise<void> {
+  async #ensureLoaded(event: OpenEvent): Promise<void> {
     this.#touch(event);
     while (!event.isComplete) {
       event.loading ??= this.#load(event);
@@ -143,8 +143,8 @@ export class OpenEvents {
     this.#cached.delete(event);
     this.#cached.add(event);
     for (const oldest of this.#cached) {
-      if (this.#cached.size <= CACHED_EVENTS) return;
-      if (oldest !== event && !oldest.isRunning) this.forget(oldest);
+      if (this.#cached.size <= MAX_CACHED_EVENTS) return;
+      if (oldest !== event && !oldest.isRunning) this.evict(oldest);
     }
   }
 }

@@ -10,31 +10,31 @@ import type { NodeCard } from '../../protocols/presence.ts';
 import type { DistributionRecord, GeneralStatusRecord, KeptRecord } from '../../protocols/records/record.ts';
 import { DAY_MS, timestamp } from '../../protocols/time.ts';
 import type { Dispatcher } from '../ports/dispatcher.ts';
-import type { Committed, Journal } from '../ports/journal.ts';
+import type { CommittedRecord, Journal } from '../ports/journal.ts';
 import type { Roster } from '../ports/roster.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { loadStory } from '../replica/queries/event-histories.ts';
-import { eventIdOfRecord } from '../replica/tables/event-history.ts';
+import { loadEventHistory } from '../replica/queries/event-histories.ts';
+import { getRecordEventId } from '../replica/tables/event-history.ts';
 import { getRow } from '../replica/tables/rows.ts';
 import { AwaitedPermissions } from './awaited-permissions.ts';
 import { ClusterView } from './cluster-view.ts';
 import { DecisionWaits } from './decision-waits.ts';
-import { EndedEarly } from './ended-early.ts';
+import { EventReopener } from './ended-early.ts';
 import { EventFlow } from './event-flow.ts';
 import { EventWorker } from './event-worker.ts';
 import { OpenEvents } from './open-events.ts';
-import { ownerOf } from './ownership.ts';
-import { People, type PeopleOptions } from './people.ts';
-import { type IsShared, Planner } from './planner.ts';
+import { findOwner } from './ownership.ts';
+import { PeopleCommands, type PeopleOptions } from './people.ts';
+import { Planner, type SharingPredicate } from './planner.ts';
 import { OwedReviews } from './reviews/owed-reviews.ts';
 import { Reviews } from './reviews/reviews.ts';
 import { mergeRoutes, type Route } from './routing/routes.ts';
-import { SameActs } from './same-act.ts';
+import { ActDeduplicator } from './same-act.ts';
 import { SubjectNumbers } from './subject-numbers.ts';
 import type { OfferNote } from './task/offers-log.ts';
 import { TaskScheduler } from './task/scheduler.ts';
-import type { Phase } from './task/state.ts';
+import type { TaskPhase } from './task/state.ts';
 
 export interface OrchestratorOptions {
   readonly self: NodeCard;
@@ -66,7 +66,7 @@ export interface OrchestratorParts {
   readonly runtime: Runtime;
   readonly meter: Meter;
   /** Whether the policy shares an event with a general of another org. Absent: it shares nothing. */
-  readonly isShared?: IsShared | undefined;
+  readonly isShared?: SharingPredicate | undefined;
 }
 
 export interface OrchestratorStats {
@@ -74,7 +74,7 @@ export interface OrchestratorStats {
   readonly open: number;
   readonly owned: number;
   /** Tasks of owned events by phase. */
-  readonly tasks: Readonly<Record<Phase, number>>;
+  readonly tasks: Readonly<Record<TaskPhase, number>>;
   /** Generals that events of this node wait for because nobody offers them. */
   readonly awaited: readonly string[];
 }
@@ -96,7 +96,7 @@ export class Orchestrator {
   readonly #scheduler: TaskScheduler;
   readonly #flow: EventFlow;
   readonly #waits: DecisionWaits;
-  readonly #endedEarly: EndedEarly;
+  readonly #reopener: EventReopener;
   readonly #owedReviews: OwedReviews;
 
   /** Subscribes to journal and roster at once, but acts only after `start`. */
@@ -122,15 +122,15 @@ export class Orchestrator {
       runtime,
       canAsk: () => clusterView.canAskGitHub,
     });
-    const people = new People(options.people ?? {}, { journal, tables, awaited });
+    const people = new PeopleCommands(options.people ?? {}, { journal, tables, awaited });
     const reviews = new Reviews(options.people ?? {}, { journal, tables });
     const planner = new Planner(
       { rules, unrouted, nearFirst, ...times },
       { clusterView, numbers, runtime, people, reviews, isShared: parts.isShared },
     );
     const events = new OpenEvents({ journal, tables });
-    const scheduler = new TaskScheduler({ clusterView, dispatcher, runtime, meter, ...this.#hooks() });
-    const acts = new SameActs({ journal, tables });
+    const scheduler = new TaskScheduler({ clusterView, dispatcher, runtime, meter, ...this.#createSchedulerHooks() });
+    const acts = new ActDeduplicator({ journal, tables });
     const worker = new EventWorker(times, {
       journal,
       events,
@@ -154,9 +154,9 @@ export class Orchestrator {
     this.#scheduler = scheduler;
     this.#waits = new DecisionWaits(runtime);
     const isOwner = (subject: string) => this.ownerOf(subject) === self.peer;
-    this.#endedEarly = new EndedEarly({ graceMs }, { journal, tables, runtime, isOwner });
+    this.#reopener = new EventReopener({ graceMs }, { journal, tables, runtime, isOwner });
     this.#owedReviews = new OwedReviews({ journal, tables, runtime, isOwner });
-    journal.beforeCommit?.((entries) => this.#flow.ahead(entries));
+    journal.beforeCommit?.((entries) => this.#flow.recordsAhead(entries));
     journal.onCommit((entries) => this.#onCommit(entries));
     roster.onChange(() => this.#refresh());
   }
@@ -165,14 +165,14 @@ export class Orchestrator {
   async start(): Promise<void> {
     await this.#clusterView.start();
     this.#flow.start();
-    this.#endedEarly.start();
+    this.#reopener.start();
     await this.#owedReviews.start();
   }
 
   /** Resolves once all writes have finished. Open events stay open; their next owner resumes them. */
   async stop(): Promise<void> {
     this.#scheduler.stop();
-    this.#endedEarly.stop();
+    this.#reopener.stop();
     await Promise.all([this.#flow.stop(), this.#owedReviews.stop()]);
   }
 
@@ -198,7 +198,7 @@ export class Orchestrator {
 
   /** Returns the node that decides about a subject, as this node sees the mesh. */
   ownerOf(subject: string): PeerId | undefined {
-    return ownerOf(subject, this.#clusterView.orchestrators);
+    return findOwner(subject, this.#clusterView.orchestrators);
   }
 
   stats(): OrchestratorStats {
@@ -222,7 +222,7 @@ export class Orchestrator {
   }
 
   /**
-   * Takes in an event, unless its id is known, and returns the decision about it, whichever node owns it.
+   * Stores an event, idempotently, and returns the decision about it, whichever node owns it.
    * @throws MeshError `request-timeout` if the owner does not decide in time; the event itself is stored by then.
    */
   async distribute(event: MeshEvent): Promise<DistributionRecord> {
@@ -232,7 +232,7 @@ export class Orchestrator {
       if (getRow(tables, 'ids', event.id) === undefined) {
         await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(this.#parts.runtime), event });
       }
-      const { distribution } = await loadStory(event.id, { journal, tables });
+      const { distribution } = await loadEventHistory(event.id, { journal, tables });
       return distribution ?? (await decision.record);
     } finally {
       decision.stop();
@@ -240,45 +240,45 @@ export class Orchestrator {
   }
 
   #refresh(): void {
-    const before = this.#clusterView.orchestrators.join();
+    const previous = this.#clusterView.orchestrators.join();
     this.#flow.refresh();
-    if (this.#clusterView.orchestrators.join() !== before) void this.#endedEarly.lookBack();
+    if (this.#clusterView.orchestrators.join() !== previous) void this.#reopener.scanRecent();
   }
 
-  #hooks() {
+  #createSchedulerHooks() {
     return {
-      eventOf: async (id: EventId) => {
+      loadEvent: async (id: EventId) => {
         const event = this.#events.get(id);
-        return event && this.#events.bodyOf(event);
+        return event && this.#events.loadBody(event);
       },
       isTakingOver: (subject: string) => this.#flow.isTakingOver(subject),
       replan: (id: EventId) => this.#flow.change(id, (event) => Object.assign(event, { replan: true })),
-      bury: (id: EventId, slot: SlotId, reason: string) =>
+      deadLetter: (id: EventId, slot: SlotId, reason: string) =>
         this.#flow.change(id, (event) => event.endings.set(slot, { type: 'dead', reason })),
       supersede: (id: EventId, slot: SlotId, by: EventId) =>
         this.#flow.change(id, (event) => event.endings.set(slot, { type: 'superseded', by })),
     };
   }
 
-  #onCommit(entries: readonly Committed[]): void {
+  #onCommit(entries: readonly CommittedRecord[]): void {
     let isStatusNew = false;
-    this.#suspect(entries);
-    const ended = this.#flow.takeEnds(settledBy(entries));
-    for (const entry of entries) this.#owedReviews.note(entry);
+    this.#detectRivalOwner(entries);
+    const ended = this.#flow.closeSettled(listSettledIds(entries));
+    for (const entry of entries) this.#owedReviews.onCommit(entry);
     for (const { position, decoded } of entries) {
       if (!decoded.ok) continue;
       const { record } = decoded;
-      if (record.type === 'kept') this.#takeCopy(record);
-      const eventId = eventIdOfRecord(record);
-      if (eventId !== undefined && !ended.has(eventId)) this.#flow.take(eventId, position, record);
-      if (record.type === 'card') this.#clusterView.noteCard(record.card, record.at);
+      if (record.type === 'kept') this.#applyCopy(record);
+      const eventId = getRecordEventId(record);
+      if (eventId !== undefined && !ended.has(eventId)) this.#flow.applyRecord(eventId, position, record);
+      if (record.type === 'card') this.#clusterView.addCard(record.card, record.at);
       if (record.type === 'general-status') isStatusNew = true;
       // The decision about the event may have waited for this answer.
       if (record.type === 'action' && record.actionType === PERMISSION_ASKED)
         this.#flow.change(record.eventId, () => undefined);
       if (record.type === 'distribution') {
-        this.#numbers.recorded(record.subject, record.number);
-        this.#waits.decided(record);
+        this.#numbers.markCommitted(record.subject, record.number);
+        this.#waits.onDecision(record);
         if (record.review !== undefined) this.#reconsider(record);
       }
     }
@@ -286,36 +286,35 @@ export class Orchestrator {
   }
 
   /** A node that begins at a floor knows the older records of an open event only from their copies (L10). */
-  #takeCopy({ of, record }: KeptRecord): void {
-    const eventId = eventIdOfRecord(record);
+  #applyCopy({ of, record }: KeptRecord): void {
+    const eventId = getRecordEventId(record);
     if (eventId === undefined) return;
     if (getRow(this.#parts.tables, 'open', eventId) === undefined) this.#flow.forget([eventId]);
-    else this.#flow.take(eventId, of, record);
-    if (record.type === 'distribution') this.#numbers.recorded(record.subject, record.number);
+    else this.#flow.applyRecord(eventId, of, record);
+    if (record.type === 'distribution') this.#numbers.markCommitted(record.subject, record.number);
   }
 
   /** Finds events of this owner that others decided about or ended: on both sides of a partition there is an owner. */
-  #suspect(entries: readonly Committed[]): void {
+  #detectRivalOwner(entries: readonly CommittedRecord[]): void {
     for (const { own, decoded } of entries) {
       if (own || !decoded.ok) continue;
       const { record } = decoded;
       const isOurs =
         (record.type === 'distribution' && this.ownerOf(record.subject) === this.#self) ||
         (record.type === 'settled' && this.#events.get(record.eventId)?.owner === this.#self);
-      if (isOurs) this.#endedEarly.suspect(record.eventId);
+      if (isOurs) this.#reopener.scheduleCheck(record.eventId);
     }
   }
 
   /**
-   * Owners on both sides of a partition may have asked for the same review, and a newer head makes older reviews
-   * needless.
+   * Owners on both sides of a partition may have requested the same review, and a newer head supersedes older reviews.
    */
   #reconsider({ eventId, subject }: DistributionRecord): void {
-    for (const other of this.#reviews.besides(eventId, subject)) this.#flow.change(other, () => undefined);
+    for (const other of this.#reviews.listOtherEvents(eventId, subject)) this.#flow.change(other, () => undefined);
   }
 }
 
-function settledBy(entries: readonly Committed[]): EventId[] {
+function listSettledIds(entries: readonly CommittedRecord[]): EventId[] {
   return entries.flatMap(({ decoded }) =>
     decoded.ok && decoded.record.type === 'settled' ? [decoded.record.eventId] : [],
   );

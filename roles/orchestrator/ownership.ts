@@ -6,7 +6,7 @@ import type { Member } from '../ports/roster.ts';
  * Returns the nodes that may own subjects of an org (W1): its live orchestrators that are not draining. Nodes that have
  * not caught up yet count only if no other node is left.
  */
-export function orchestratorsOf(org: string, members: readonly Member[]): PeerId[] {
+export function listOrchestrators(org: string, members: readonly Member[]): PeerId[] {
   const live = members.filter(
     ({ live, presence: { card, draining } }) =>
       live && !draining && card.org === org && card.roles.includes('orchestrator'),
@@ -16,6 +16,6 @@ export function orchestratorsOf(org: string, members: readonly Member[]): PeerId
 }
 
 /** Returns the node that decides about a subject. All nodes with the same roster agree on it. */
-export function ownerOf(subject: string, orchestrators: readonly PeerId[]): PeerId | undefined {
+export function findOwner(subject: string, orchestrators: readonly PeerId[]): PeerId | undefined {
   return rendezvousOwner(subject, orchestrators);
 }

@@ -2,23 +2,28 @@ import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
-import { namesText } from '../policy/approval-code.ts';
+import { matchesApprovalCode } from '../policy/approval-code.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
-import { type Command, commandsIn } from '../policy/commands.ts';
-import { mayDevelop, textHashOf } from '../policy/development.ts';
-import { orderRecords } from '../policy/session-order.ts';
+import { type Command, parseCommands } from '../policy/commands.ts';
+import { computeEventTextHash, decideDevelopment } from '../policy/development.ts';
+import { buildOrderRecords } from '../policy/session-order.ts';
 import type { Journal } from '../ports/journal.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
-import { conversationOf } from '../replica/queries/conversation.ts';
-import { loadStory } from '../replica/queries/event-histories.ts';
-import { approvedEarly, isAddedByOthers, mayApproveIn, wordIn } from '../replica/queries/permissions.ts';
-import { orderedTasks } from '../replica/queries/session-orders.ts';
-import { newestHeadOf, openEventsOf } from '../replica/queries/subject-events.ts';
-import { developedBy, pullOf, trustIn } from '../replica/tables/developed.ts';
+import { getConversation } from '../replica/queries/conversation.ts';
+import { loadEventHistory } from '../replica/queries/event-histories.ts';
+import {
+  canActorApprove,
+  findEarlyApproval,
+  getNewCommentOrReview,
+  isAddedByNonApprover,
+} from '../replica/queries/permissions.ts';
+import { selectTasksForOrder } from '../replica/queries/session-orders.ts';
+import { findNewestHead, loadOpenSubjectEventIds } from '../replica/queries/subject-events.ts';
+import { lookupDevelopedPull, resolveTrust, toPullCandidate } from '../replica/tables/developed.ts';
 import { isEnded } from '../replica/tables/event-history.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import type { AwaitedPermissions } from './awaited-permissions.ts';
-import type { Standing } from './routing/rule.ts';
+import type { EventStanding } from './routing/rule.ts';
 
 /** Who may approve, and where approval is required. */
 export interface PeopleOptions extends ApproverOptions {
@@ -28,38 +33,38 @@ export interface PeopleOptions extends ApproverOptions {
   readonly isMergeWanted?: (repository: string) => boolean;
 }
 
-export interface PeopleParts {
+export interface PeopleCommandsParts {
   readonly journal: Journal;
   readonly tables: Tables;
   /** Absent: decisions do not wait for GitHub's answer. */
-  readonly awaited?: Pick<AwaitedPermissions, 'until'>;
+  readonly awaited?: Pick<AwaitedPermissions, 'waitDeadline'>;
 }
 
 /** The general that announces what an approval of an issue covers. */
-const READER = 'product-owner-general';
-/** A full git sha, or a full hash of a text: it names exactly one thing anywhere. */
-const WHOLE_HASH = /^(?:[0-9a-f]{40}|[0-9a-f]{64})$/;
+const PRODUCT_OWNER = 'product-owner-general';
+/** A full git sha, or a full hash of a text: globally unambiguous. */
+const FULL_HASH = /^(?:[0-9a-f]{40}|[0-9a-f]{64})$/;
 
 /**
  * Executes the commands that members write in comments. The owner of the subject does this before it decides about the
- * comment's event, so commands run in the order of the subject, and a repeat after a crash writes the same records.
+ * comment's event, so commands run in the order of the subject, and a repeat after a crash is idempotent.
  */
-export class People {
+export class PeopleCommands {
   readonly #options: PeopleOptions & Required<Pick<PeopleOptions, 'isWanted' | 'isMergeWanted'>>;
-  readonly #parts: PeopleParts;
+  readonly #parts: PeopleCommandsParts;
   /** The event with which the development of a text began in this process. Its record may not be in the tables yet. */
   readonly #begun = new Map<string, EventId>();
 
-  constructor(options: PeopleOptions, parts: PeopleParts) {
+  constructor(options: PeopleOptions, parts: PeopleCommandsParts) {
     this.#options = { isWanted: () => true, isMergeWanted: () => false, ...options };
     this.#parts = parts;
   }
 
   /** Returns the commands in an event; none if its author may not approve. */
-  commandsOf(event: MeshEvent): readonly Command[] {
-    const word = event.kind === 'review_submitted' ? undefined : wordIn(event);
-    if (word === undefined || !mayApproveIn(event, word, this.#parts.tables, this.#options)) return [];
-    return commandsIn(word.body);
+  parseCommands(event: MeshEvent): readonly Command[] {
+    const statement = event.kind === 'review_submitted' ? undefined : getNewCommentOrReview(event);
+    if (statement === undefined || !canActorApprove(event, statement, this.#parts.tables, this.#options)) return [];
+    return parseCommands(statement.body);
   }
 
   /**
@@ -67,31 +72,31 @@ export class People {
    * not wait.
    */
   awaitsUntil(event: MeshEvent): number | undefined {
-    return this.#parts.awaited?.until(event);
+    return this.#parts.awaited?.waitDeadline(event);
   }
 
   /** True if records must be written before the event is decided. */
   needsRecords(event: MeshEvent): boolean {
-    return this.commandsOf(event).length > 0 || this.#lapsed(event) !== undefined;
+    return this.parseCommands(event).length > 0 || this.#findLapsedApproval(event) !== undefined;
   }
 
   /** @param at wall-clock time at which the comment was received, so that every execution writes the same records */
-  async recordsFor(event: MeshEvent, at: number): Promise<readonly MeshRecord[]> {
-    const records: MeshRecord[] = [...this.#lapse(event, at)];
-    for (const command of this.commandsOf(event)) {
+  async buildRecords(event: MeshEvent, at: number): Promise<readonly MeshRecord[]> {
+    const records: MeshRecord[] = [...this.#buildLapseRecords(event, at)];
+    for (const command of this.parseCommands(event)) {
       // Commands about reviews are left to the planner.
       if (command.name === 'review' || command.name === 'why') continue;
       if (command.name === 'ok' || command.name === 'deny')
-        records.push(...(await this.#approvalRecords(event, command, at)));
-      else records.push(...(await this.#sessionOrders(event, command, at)));
+        records.push(...(await this.#buildApprovalRecords(event, command, at)));
+      else records.push(...(await this.#buildSessionOrders(event, command, at)));
     }
     return records;
   }
 
   /** Returns the hash of the text whose development begins with this event; undefined if none does. */
-  development(event: MeshEvent): string | undefined {
+  findDevelopment(event: MeshEvent): string | undefined {
     const { tables } = this.#parts;
-    const answer = mayDevelop({
+    const answer = decideDevelopment({
       event,
       isWanted: this.#options.isWanted(event.repository),
       verdictOn: (hash) => getRow(tables, 'approvals', tableKey(event.subject, hash))?.verdict,
@@ -108,20 +113,20 @@ export class People {
   /**
    * Returns what this org knows about an event besides its content. Does not say whether a development begins with it.
    */
-  standingOf(event: MeshEvent): Standing {
+  resolveStanding(event: MeshEvent): EventStanding {
     const { tables } = this.#parts;
-    const trust = trustIn(event, tables);
-    const pull = pullOf(event);
+    const trust = resolveTrust(event, tables);
+    const pull = toPullCandidate(event);
     const { review } = event.data;
     if (event.kind !== 'review_submitted' || review === undefined || pull === undefined) return { trust };
-    if (!mayApproveIn(event, review, tables, this.#options) || developedBy(pull, tables) === undefined)
+    if (!canActorApprove(event, review, tables, this.#options) || lookupDevelopedPull(pull, tables) === undefined)
       return { trust };
     if (review.state !== 'approved') return { trust, development: 'reviewed' };
     return { trust, development: this.#options.isMergeWanted(event.repository) ? 'approved' : undefined };
   }
 
   /** Remembers a development whose decision is about to be recorded. */
-  begins({ id, subject }: Pick<MeshEvent, 'id' | 'subject'>, textHash: string): void {
+  markBegun({ id, subject }: Pick<MeshEvent, 'id' | 'subject'>, textHash: string): void {
     this.#begun.set(tableKey(subject, textHash), id);
   }
 
@@ -129,54 +134,69 @@ export class People {
    * Returns the hash of a text that was approved before its questions were answered, and to which someone who may not
    * approve has now added.
    */
-  #lapsed(event: MeshEvent): string | undefined {
+  #findLapsedApproval(event: MeshEvent): string | undefined {
     const { tables } = this.#parts;
-    const textHash = isAddedByOthers(event, tables, this.#options) ? approvedEarly(event, tables) : undefined;
+    const textHash = isAddedByNonApprover(event, tables, this.#options) ? findEarlyApproval(event, tables) : undefined;
     return textHash === undefined || this.#begun.has(tableKey(event.subject, textHash)) ? undefined : textHash;
   }
 
-  #lapse(event: MeshEvent, at: number): MeshRecord[] {
-    const textHash = this.#lapsed(event);
+  #buildLapseRecords(event: MeshEvent, at: number): MeshRecord[] {
+    const textHash = this.#findLapsedApproval(event);
     if (textHash === undefined) return [];
     const { subject, id: eventId } = event;
     const reason = 'somebody without a say added to the issue before it was ready';
-    const word = { verdict: 'denied', lapsed: true, by: 'mindmesh', via: 'comment', eventId, reason } as const;
-    return [{ v: WIRE_VERSION, type: 'approval', at, subject, textHash, ...word }];
+    const decision = { verdict: 'denied', lapsed: true, by: 'mindmesh', via: 'comment', eventId, reason } as const;
+    return [{ v: WIRE_VERSION, type: 'approval', at, subject, textHash, ...decision }];
   }
 
-  async #approvalRecords(
+  async #buildApprovalRecords(
     event: MeshEvent,
     command: Command & { name: 'ok' | 'deny' },
     at: number,
   ): Promise<MeshRecord[]> {
-    const textHash = await this.#textMeant(event, command);
+    const textHash = await this.#resolveTextHash(event, command);
     if (textHash === undefined) return [];
     const { subject, actor, id } = event;
     const verdict = command.name === 'ok' ? 'approved' : 'denied';
     const reason = command.name === 'deny' && command.reason !== undefined && { reason: command.reason };
     const early = verdict === 'approved' && this.#isEarly(event, textHash) && { early: true as const };
-    const said = { subject, textHash, verdict, by: actor, via: 'comment', eventId: id, ...reason, ...early } as const;
-    return [{ v: WIRE_VERSION, type: 'approval', at, ...said }];
+    const approval = {
+      subject,
+      textHash,
+      verdict,
+      by: actor,
+      via: 'comment',
+      eventId: id,
+      ...reason,
+      ...early,
+    } as const;
+    return [{ v: WIRE_VERSION, type: 'approval', at, ...approval }];
   }
 
   /**
    * Returns the hash that a command refers to: the issue's text when the comment was written, the head of the pull
    * request, or a text that an agent asked about.
    */
-  async #textMeant(event: MeshEvent, { name, hash }: Command & { name: 'ok' | 'deny' }): Promise<string | undefined> {
-    const text = textHashOf(event);
-    if (text !== undefined && (hash === undefined || namesText(hash, text, this.#conversationOf(event)))) {
+  async #resolveTextHash(
+    event: MeshEvent,
+    { name, hash }: Command & { name: 'ok' | 'deny' },
+  ): Promise<string | undefined> {
+    const text = computeEventTextHash(event);
+    if (text !== undefined && (hash === undefined || matchesApprovalCode(hash, text, this.#conversationOf(event)))) {
       if (name === 'deny' || hash === text) return text;
       const isSeen = hash !== undefined || this.#hasSeen(event, text);
-      return isSeen && !(await this.#isAddedTo(event, text)) ? text : undefined;
+      return isSeen && !(await this.#hasUnreadAddition(event, text)) ? text : undefined;
     }
-    const shown = hash === undefined ? undefined : event.data.pullRequest?.head.sha;
-    const known = new Set([...(shown === undefined ? [] : [shown]), ...(await this.#textsAskedAbout(event.subject))]);
-    const fits = [...known].filter((each) => hash === undefined || each.startsWith(hash));
-    if (fits.length === 1) return fits[0];
+    const headSha = hash === undefined ? undefined : event.data.pullRequest?.head.sha;
+    const known = new Set([
+      ...(headSha === undefined ? [] : [headSha]),
+      ...(await this.#listRequestedHashes(event.subject)),
+    ]);
+    const matches = [...known].filter((each) => hash === undefined || each.startsWith(hash));
+    if (matches.length === 1) return matches[0];
     if (hash === undefined || event.data.issue?.isPullRequest !== true) return undefined;
-    if (WHOLE_HASH.test(hash)) return hash;
-    const head = await newestHeadOf(event.subject, this.#parts);
+    if (FULL_HASH.test(hash)) return hash;
+    const head = await findNewestHead(event.subject, this.#parts);
     return head?.startsWith(hash) ? head : undefined;
   }
 
@@ -190,49 +210,50 @@ export class People {
 
   /** True for an issue if exactly this text has not been announced as ready yet. */
   #isEarly(event: MeshEvent, textHash: string): boolean {
-    if (textHashOf(event) !== textHash) return false;
+    if (computeEventTextHash(event) !== textHash) return false;
     const conversation = this.#conversationOf(event);
     return conversation?.status !== 'ready_for_dev' || conversation.textHash !== textHash;
   }
 
   #conversationOf({ subject }: MeshEvent) {
-    return conversationOf(subject, this.#parts.tables);
+    return getConversation(subject, this.#parts.tables);
   }
 
   /**
    * True while an addition by someone who may not approve is still being read: nobody has been shown yet what an
    * approval would cover.
    */
-  async #isAddedTo(event: MeshEvent, textHash: string): Promise<boolean> {
+  async #hasUnreadAddition(event: MeshEvent, textHash: string): Promise<boolean> {
     const { tables } = this.#parts;
     if (this.#conversationOf(event)?.textHash !== textHash) return false;
-    for (const eventId of await openEventsOf(event.subject, tables)) {
+    for (const eventId of await loadOpenSubjectEventIds(event.subject, tables)) {
       if (eventId === event.id) continue;
-      const { event: other, distribution, tasks } = await loadStory(eventId, this.#parts);
-      const isRead = distribution !== undefined && tasks.every((task) => task.general !== READER || isEnded(task));
-      if (!isRead && other !== undefined && isAddedByOthers(other, tables, this.#options)) return true;
+      const { event: other, distribution, tasks } = await loadEventHistory(eventId, this.#parts);
+      const isRead =
+        distribution !== undefined && tasks.every((task) => task.general !== PRODUCT_OWNER || isEnded(task));
+      if (!isRead && other !== undefined && isAddedByNonApprover(other, tables, this.#options)) return true;
     }
     return false;
   }
 
-  async #textsAskedAbout(subject: string): Promise<string[]> {
+  async #listRequestedHashes(subject: string): Promise<string[]> {
     const rows = await rangeRows(this.#parts.tables, 'approvals_asked');
     const isOpen = (eventId: string) => getRow(this.#parts.tables, 'open', eventId) !== undefined;
     return rows.flatMap(([, row]) => (row.subject === subject && isOpen(row.eventId) ? [row.textHash] : []));
   }
 
   /** Applies a command to all open events of the subject except the comment's own. */
-  async #sessionOrders(
+  async #buildSessionOrders(
     { id, subject, actor: by }: MeshEvent,
     command: Exclude<Command, { name: 'ok' | 'deny' | 'review' | 'why' }>,
     at: number,
   ): Promise<MeshRecord[]> {
-    const word = { order: command.name, by, at, ...(command.name === 'steer' && { text: command.text }) };
+    const order = { order: command.name, by, at, ...(command.name === 'steer' && { text: command.text }) };
     const records: MeshRecord[] = [];
-    for (const eventId of await openEventsOf(subject, this.#parts.tables)) {
+    for (const eventId of await loadOpenSubjectEventIds(subject, this.#parts.tables)) {
       if (eventId === id) continue;
-      const story = await loadStory(eventId, this.#parts);
-      for (const task of orderedTasks(story, word.order)) records.push(...orderRecords(task, word));
+      const history = await loadEventHistory(eventId, this.#parts);
+      for (const task of selectTasksForOrder(history, order.order)) records.push(...buildOrderRecords(task, order));
     }
     return records;
   }

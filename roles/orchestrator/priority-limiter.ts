@@ -1,7 +1,7 @@
 import { PRIORITIES, type Priority } from '../../protocols/dispatch.ts';
 import { effectiveRank, priorityRank } from '../policy/priority.ts';
 
-interface Waiting {
+interface QueuedJob {
   readonly work: () => Promise<void>;
   /** Monotonic milliseconds. */
   readonly since: number;
@@ -9,8 +9,8 @@ interface Waiting {
 
 interface Lane {
   running: number;
-  /** One line per priority, most urgent first, each in order of arrival. */
-  readonly waiting: Waiting[][];
+  /** One FIFO queue per priority, most urgent first. */
+  readonly waiting: QueuedJob[][];
 }
 
 /**
@@ -18,13 +18,13 @@ interface Lane {
  * arrival.
  */
 export class PriorityLimiter {
-  readonly #width: number;
+  readonly #concurrency: number;
   readonly #now: () => number;
   readonly #lanes = new Map<string, Lane>();
 
   /** @param now monotonic milliseconds */
-  constructor(width: number, now: () => number) {
-    this.#width = width;
+  constructor(concurrency: number, now: () => number) {
+    this.#concurrency = concurrency;
     this.#now = now;
   }
 
@@ -37,8 +37,8 @@ export class PriorityLimiter {
   }
 
   #advance(key: string, lane: Lane): void {
-    while (lane.running < this.#width) {
-      const next = this.#lineOf(lane)?.shift();
+    while (lane.running < this.#concurrency) {
+      const next = this.#nextQueue(lane)?.shift();
       if (next === undefined) break;
       lane.running++;
       void next.work().finally(() => {
@@ -49,12 +49,12 @@ export class PriorityLimiter {
     if (lane.running === 0) this.#lanes.delete(key);
   }
 
-  /** Returns the line whose head goes next. */
-  #lineOf({ waiting }: Lane): Waiting[] | undefined {
+  /** Returns the queue whose head goes next. */
+  #nextQueue({ waiting }: Lane): QueuedJob[] | undefined {
     const now = this.#now();
-    let best: { readonly line: Waiting[]; readonly rank: number } | undefined;
-    for (const [place, line] of waiting.entries()) {
-      const [priority, head] = [PRIORITIES[place], line[0]];
+    let best: { readonly line: QueuedJob[]; readonly rank: number } | undefined;
+    for (const [index, line] of waiting.entries()) {
+      const [priority, head] = [PRIORITIES[index], line[0]];
       if (priority === undefined || head === undefined) continue;
       const rank = effectiveRank(priority, now - head.since);
       if (best === undefined || rank < best.rank) best = { line, rank };

@@ -7,24 +7,24 @@ import { getRow } from '../replica/tables/rows.ts';
  */
 export class SubjectNumbers {
   readonly #tables: Tables;
-  readonly #given = new Map<string, number>();
+  readonly #uncommitted = new Map<string, number>();
 
   constructor(tables: Tables) {
     this.#tables = tables;
   }
 
   next(subject: string): number {
-    return Math.max(this.#given.get(subject) ?? -1, getRow(this.#tables, 'subjects', subject) ?? -1) + 1;
+    return Math.max(this.#uncommitted.get(subject) ?? -1, getRow(this.#tables, 'subjects', subject) ?? -1) + 1;
   }
 
-  give(subject: string): number {
+  allocate(subject: string): number {
     const number = this.next(subject);
-    this.#given.set(subject, number);
+    this.#uncommitted.set(subject, number);
     return number;
   }
 
   /** Call once a distribution with this number is in the log. */
-  recorded(subject: string, number: number): void {
-    if ((this.#given.get(subject) ?? Number.POSITIVE_INFINITY) <= number) this.#given.delete(subject);
+  markCommitted(subject: string, number: number): void {
+    if ((this.#uncommitted.get(subject) ?? Number.POSITIVE_INFINITY) <= number) this.#uncommitted.delete(subject);
   }
 }

@@ -4,7 +4,7 @@ import type { OpenEvent } from './open-events.ts';
  * Events that existed when this node became the owner of their subject and that it has not read since. Until it has
  * read all events of a subject, it cannot know which goes first or which node already works on them (W2, W5).
  */
-export class TakenOver {
+export class PendingTakeovers {
   readonly #bySubject = new Map<string, Set<OpenEvent>>();
 
   /** @param event must have a subject */

@@ -1,7 +1,7 @@
 import type { Command } from '../policy/commands.ts';
 
 /** Reply to a comment with commands: a reaction if they were understood and executed, else one line of help. */
-export type Reply = { readonly react: '+1' | 'eyes' } | { readonly say: string };
+export type CommandReply = { readonly react: '+1' | 'eyes' } | { readonly say: string };
 
 export interface CommentCommands {
   readonly commands: readonly Command[];
@@ -13,30 +13,35 @@ export interface CommentCommands {
   readonly code?: string | undefined;
 }
 
-const COMMANDS = '`ok CODE`, `deny`, `pause`, `resume`, `cancel`, `steer TEXT`, `review`, `review full`, `why`';
+const COMMAND_LIST = '`ok CODE`, `deny`, `pause`, `resume`, `cancel`, `steer TEXT`, `review`, `review full`, `why`';
 
 /** For somebody who runs the mesh with a token of their own account. */
-export const TO_OWN_ACCOUNT: Reply = {
+export const OWN_ACCOUNT_REPLY: CommandReply = {
   say: 'Commands of this account are ignored: the mesh writes as it, or `approvals.never` lists it. Comment from another account, or give the mesh a GitHub App or an account of its own.',
 };
 
-export function replyTo({ commands, misspelt, isDecisionRecorded, code }: CommentCommands): Reply | undefined {
-  if (misspelt !== undefined) return { say: `${nameOf(misspelt)} is not a command. Commands: ${COMMANDS}.` };
+export function chooseReply({
+  commands,
+  misspelt,
+  isDecisionRecorded,
+  code,
+}: CommentCommands): CommandReply | undefined {
+  if (misspelt !== undefined) return { say: `${quoteCommand(misspelt)} is not a command. Commands: ${COMMAND_LIST}.` };
   if (commands.length === 0) return undefined;
   const isApproval = commands.some(({ name }) => name === 'ok');
-  if (isApproval && !isDecisionRecorded) return { say: `Nothing was approved. ${nextStep(code)}` };
+  if (isApproval && !isDecisionRecorded) return { say: `Nothing was approved. ${describeNextStep(code)}` };
   // Answers to these follow later.
   const isQuestion = commands.every(({ name }) => name === 'review' || name === 'why');
   return { react: isQuestion ? 'eyes' : '+1' };
 }
 
-function nextStep(code: string | undefined): string {
+function describeNextStep(code: string | undefined): string {
   if (code === undefined) return 'As soon as something here can be approved, a comment says so and gives the code.';
   return `This approves the issue as it is now: \`/mindmesh ok ${code}\`.`;
 }
 
-/** Repeats at most one plain word of what a person wrote. */
-function nameOf(line: string): string {
-  const [, word = '', more = ''] = /^\/mindmesh[ \t]+([a-z-]{1,20})(?![^\s])(.*)$/i.exec(line) ?? [];
-  return `\`/mindmesh${word === '' ? '' : ` ${word}`}${more.trim() === '' ? '' : ' …'}\``;
+/** Echoes at most one plain word of what a person wrote. */
+function quoteCommand(line: string): string {
+  const [, name = '', more = ''] = /^\/mindmesh[ \t]+([a-z-]{1,20})(?![^\s])(.*)$/i.exec(line) ?? [];
+  return `\`/mindmesh${name === '' ? '' : ` ${name}`}${more.trim() === '' ? '' : ' …'}\``;
 }

@@ -11,9 +11,9 @@ import type { Journal } from '../ports/journal.ts';
 import type { Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { loadStory } from '../replica/queries/event-histories.ts';
-import { isPermissionWanted, permissionAnswer, permissionRecord } from '../replica/queries/permissions.ts';
-import { placesOf } from '../replica/tables/places.ts';
+import { loadEventHistory } from '../replica/queries/event-histories.ts';
+import { buildPermissionRecord, getPermissionLookup, needsPermissionLookup } from '../replica/queries/permissions.ts';
+import { listRecordPositions } from '../replica/tables/places.ts';
 
 export interface PermissionsOptions {
   readonly self: PeerId;
@@ -32,12 +32,12 @@ export interface PermissionsParts {
 /** An answer takes less than a second. */
 const TURN_MS = 5_000;
 /** Longer than any owner waits for an answer. */
-const NEWS_MS = HOUR_MS;
+const MAX_EVENT_AGE_MS = HOUR_MS;
 /**
- * Several comments in a row by one person cost one request. A refusal is never kept: it may just have been corrected.
+ * Several comments in a row by one person cost one request. A denial is never cached: it may just have been corrected.
  */
-const KEPT_MS = 60_000;
-const MOST_KEPT = 1_000;
+const CACHE_TTL_MS = 60_000;
+const MAX_CACHE_ENTRIES = 1_000;
 
 /**
  * Asks GitHub what the person behind an event may do in its repository, and records the answer, so that every owner
@@ -48,7 +48,7 @@ export class Permissions {
   readonly #options: PermissionsOptions;
   readonly #parts: PermissionsParts;
   readonly #turns: TurnTaking;
-  readonly #writers = new Map<string, { readonly permission: Permission; readonly until: number }>();
+  readonly #cache = new Map<string, { readonly permission: Permission; readonly until: number }>();
 
   constructor(options: PermissionsOptions, parts: PermissionsParts) {
     this.#options = options;
@@ -59,19 +59,20 @@ export class Permissions {
     );
     parts.journal.onCommit((entries) => {
       for (const { decoded } of entries) {
-        if (decoded.ok && decoded.record.type === 'event') this.#lookUp(decoded.record.event, decoded.record.at);
+        if (decoded.ok && decoded.record.type === 'event')
+          this.#scheduleLookup(decoded.record.event, decoded.record.at);
       }
     });
   }
 
-  /** Catches up with events that were undecided when this node went away. */
+  /** Catches up with events that were undecided when this node stopped. */
   async start(): Promise<void> {
     const { tables } = this.#parts;
     for (const [key] of await tables.range('open')) {
       const id = EventIdSchema.parse(key);
       if (this.#isDecided(id)) continue;
-      const { event, receivedAt = 0 } = await loadStory(id, this.#parts);
-      if (event !== undefined) this.#lookUp(event, receivedAt);
+      const { event, receivedAt = 0 } = await loadEventHistory(id, this.#parts);
+      if (event !== undefined) this.#scheduleLookup(event, receivedAt);
     }
   }
 
@@ -79,39 +80,43 @@ export class Permissions {
     return this.#turns.stop();
   }
 
-  #lookUp(event: MeshEvent, at: number): void {
+  #scheduleLookup(event: MeshEvent, at: number): void {
     const { tables, runtime } = this.#parts;
-    if (at < runtime.wall() - NEWS_MS || !isPermissionWanted(event, tables, this.#options.approvers)) return;
+    if (at < runtime.wall() - MAX_EVENT_AGE_MS || !needsPermissionLookup(event, tables, this.#options.approvers))
+      return;
     this.#turns.add({
       key: event.id,
-      order: this.#order(event.id),
+      order: this.#turnOrder(event.id),
       facts: { eventId: event.id },
       run: async ({ signal }) => {
-        await this.#ask(event, signal);
+        await this.#fetchAndRecord(event, signal);
         return undefined;
       },
     });
   }
 
-  async #ask(event: MeshEvent, signal: AbortSignal): Promise<void> {
+  async #fetchAndRecord(event: MeshEvent, signal: AbortSignal): Promise<void> {
     const { tables, journal, runtime } = this.#parts;
-    if (permissionAnswer(event.id, tables) !== undefined || this.#isDecided(event.id)) return;
-    const permission = await this.#permissionOf(event, signal);
+    if (getPermissionLookup(event.id, tables) !== undefined || this.#isDecided(event.id)) return;
+    const permission = await this.#fetchPermission(event, signal);
     // Another node's token may cover the repository.
-    if (permission === undefined && this.#order(event.id).at(-1) !== this.#options.self) return;
-    await journal.append(permissionRecord(event, permission, timestamp(runtime)));
+    if (permission === undefined && this.#turnOrder(event.id).at(-1) !== this.#options.self) return;
+    await journal.append(buildPermissionRecord(event, permission, timestamp(runtime)));
   }
 
-  /** Undefined if GitHub refuses to tell this node. @throws MeshError a transient one */
-  async #permissionOf({ repository, actor: login }: MeshEvent, signal: AbortSignal): Promise<Permission | undefined> {
+  /** Undefined if GitHub refuses this node's request. @throws MeshError a transient one */
+  async #fetchPermission(
+    { repository, actor: login }: MeshEvent,
+    signal: AbortSignal,
+  ): Promise<Permission | undefined> {
     const { forge, runtime } = this.#parts;
     const key = `${repository} ${login}`.toLowerCase();
-    const known = this.#writers.get(key);
+    const known = this.#cache.get(key);
     if (known !== undefined && runtime.monotonic() < known.until) return known.permission;
-    this.#writers.delete(key);
+    this.#cache.delete(key);
     try {
       const permission = await forge.permission({ repository, login }, signal);
-      if (permission === 'admin' || permission === 'write') this.#keep(key, permission);
+      if (permission === 'admin' || permission === 'write') this.#addToCache(key, permission);
       return permission;
     } catch (error) {
       if (asMeshError(error).retryable) throw error;
@@ -123,24 +128,24 @@ export class Permissions {
     }
   }
 
-  #keep(key: string, permission: Permission): void {
-    const [oldest] = this.#writers.keys();
-    if (oldest !== undefined && this.#writers.size >= MOST_KEPT) this.#writers.delete(oldest);
-    this.#writers.set(key, { permission, until: this.#parts.runtime.monotonic() + KEPT_MS });
+  #addToCache(key: string, permission: Permission): void {
+    const [oldest] = this.#cache.keys();
+    if (oldest !== undefined && this.#cache.size >= MAX_CACHE_ENTRIES) this.#cache.delete(oldest);
+    this.#cache.set(key, { permission, until: this.#parts.runtime.monotonic() + CACHE_TTL_MS });
   }
 
   /** Nodes that can ask, in the order of their turns. */
-  #order(eventId: EventId): PeerId[] {
-    const able = this.#parts.roster
+  #turnOrder(eventId: EventId): PeerId[] {
+    const eligible = this.#parts.roster
       .members()
       .filter(({ live, presence: { card } }) => live && card.org === this.#options.org && card.asksGitHub === true);
     return rendezvousOrder(
       eventId,
-      able.map(({ peer }) => peer),
+      eligible.map(({ peer }) => peer),
     );
   }
 
   #isDecided(eventId: EventId): boolean {
-    return placesOf(eventId, this.#parts.tables, { types: ['distribution'] }).length > 0;
+    return listRecordPositions(eventId, this.#parts.tables, { types: ['distribution'] }).length > 0;
   }
 }

@@ -51,6 +51,6 @@ export function allowedOutput(trust: Trust, output: OutputKind): OutputKind {
 }
 
 /** Whether an agent may write outside the mesh on behalf of the person who caused the event. */
-export function mayWrite(trust: Trust): boolean {
+export function canAgentWrite(trust: Trust): boolean {
   return ALLOWANCES[trust].writes;
 }

@@ -4,7 +4,7 @@ import { createHmac } from 'node:crypto';
 export const CODE_DIGITS = 12;
 
 /** Everything a developer gets of an issue, and therefore what an approval covers. */
-export interface Brief {
+export interface IssueBrief {
   readonly subject: string;
   /** Hash of title and body. */
   readonly textHash: string;
@@ -14,28 +14,30 @@ export interface Brief {
 }
 
 /**
- * Returns the code that people type to approve a brief: 64 hex digits, of which they see the first. Somebody could
- * prepare two texts whose plain hashes begin alike; a code keyed by the org's secret cannot be tried out.
+ * Returns the code that people type to approve a brief: 64 hex digits, of which they see a prefix. An attacker could
+ * craft two texts whose plain hashes share a prefix; a code keyed by the org's secret cannot be brute-forced.
  */
-export function approvalCode(key: string, { subject, textHash, understood, answers }: Brief): string {
+export function deriveApprovalCode(key: string, { subject, textHash, understood, answers }: IssueBrief): string {
   const parts = [subject, textHash, understood, answers.map(({ author, body }) => [author, body])];
   return createHmac('sha256', key).update(JSON.stringify(parts)).digest('hex');
 }
 
 /** What the mesh last announced about an issue. */
-export interface Told {
+export interface IssueAnnouncement {
   readonly status: string;
   readonly textHash: string;
   readonly code?: string | undefined;
 }
 
-/**
- * Whether the typed code names the current text of an issue: its whole hash, or the beginning of the announced code.
- */
-export function namesText(typed: string, textHash: string, told: Told | undefined): boolean {
+/** Whether the typed code matches the current text of an issue: its full hash, or a prefix of the announced code. */
+export function matchesApprovalCode(
+  typed: string,
+  textHash: string,
+  announcement: IssueAnnouncement | undefined,
+): boolean {
   if (typed === textHash) return true;
-  if (told?.textHash !== textHash) return false;
-  if (told.code !== undefined) return told.code.startsWith(typed);
+  if (announcement?.textHash !== textHash) return false;
+  if (announcement.code !== undefined) return announcement.code.startsWith(typed);
   // Older builds announce the hash itself.
-  return told.status === 'ready_for_dev' && textHash.startsWith(typed);
+  return announcement.status === 'ready_for_dev' && textHash.startsWith(typed);
 }

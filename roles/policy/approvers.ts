@@ -1,8 +1,8 @@
 import type { Association, MeshEvent, Trust } from '../../protocols/event.ts';
-import { hopsIn } from '../../protocols/marker.ts';
+import { parseHops } from '../../protocols/marker.ts';
 import type { Permission } from '../../protocols/permission.ts';
 import { isFromForge } from './forges/forges.ts';
-import { trustOf } from './trust.ts';
+import { getTrustLevel } from './trust.ts';
 
 /** Who may approve. */
 export interface ApproverOptions {
@@ -14,38 +14,44 @@ export interface ApproverOptions {
   readonly isAlways?: (login: string) => boolean;
 }
 
-const BY: readonly Trust[] = ['owner', 'member'];
+const DEFAULT_APPROVER_TRUST: readonly Trust[] = ['owner', 'member'];
 
 /**
  * Whether a person who may approve wrote this: in a verified delivery, and from no account or agent of the mesh.
  * @param permission their permission for the repository as GitHub reports it; undefined if GitHub was not asked or did
  * not answer
  */
-export function mayApprove(
+export function canApprove(
   event: MeshEvent,
-  word: { readonly author: string },
+  comment: { readonly author: string },
   options: ApproverOptions = {},
   permission?: Permission,
 ): boolean {
-  return isPersons(event, word) && isApprover(event.actor, { trust: trustOf(event), permission }, options);
+  return (
+    isWrittenByPerson(event, comment) && isApprover(event.actor, { trust: getTrustLevel(event), permission }, options)
+  );
 }
 
 /** Whether a verified delivery reports what a person wrote, not an agent, a bot or somebody acting for another. */
-export function isPersons(event: MeshEvent, { author }: { readonly author: string }): boolean {
+export function isWrittenByPerson(event: MeshEvent, { author }: { readonly author: string }): boolean {
   const { actor, actortype, hops } = event;
   return isFromForge(event) && actortype === 'user' && hops === 0 && author === actor;
 }
 
-/** Like `mayApprove()`, for a comment read from the forge instead of an event. */
-export function mayApproveByRecord(
-  said: { readonly author: string; readonly association: string; readonly isBot: boolean; readonly body: string },
+/** Like `canApprove()`, for a comment read from the forge instead of an event. */
+export function canCommentApprove(
+  comment: { readonly author: string; readonly association: string; readonly isBot: boolean; readonly body: string },
   options: ApproverOptions = {},
   permission?: Permission,
 ): boolean {
-  if (said.isBot || hopsIn(said.body) > 0) return false;
+  if (comment.isBot || parseHops(comment.body) > 0) return false;
   // An association that GitHub does not define counts as a stranger's.
-  const authorassociation = said.association as Association;
-  return isApprover(said.author, { trust: trustOf({ authorassociation, actortype: 'user' }), permission }, options);
+  const authorassociation = comment.association as Association;
+  return isApprover(
+    comment.author,
+    { trust: getTrustLevel({ authorassociation, actortype: 'user' }), permission },
+    options,
+  );
 }
 
 interface Account {
@@ -55,7 +61,7 @@ interface Account {
 
 /** GitHub's permission comes first: membership may be private, and a member may have read access only. */
 function isApprover(login: string, { trust, permission }: Account, options: ApproverOptions): boolean {
-  const { by = BY, isOwn = () => false, isAlways = () => false } = options;
+  const { by = DEFAULT_APPROVER_TRUST, isOwn = () => false, isAlways = () => false } = options;
   if (isOwn(login)) return false;
   if (isAlways(login)) return true;
   if (permission === undefined) return by.includes(trust);

@@ -1,7 +1,7 @@
-import { addressedLines } from '../text/markdown/shown-lines.ts';
-import { isHashPrefix, SHORT_HASH } from './text-hash.ts';
+import { findCommandLines } from '../text/markdown/shown-lines.ts';
+import { isHashPrefix, MIN_HASH_PREFIX } from './text-hash.ts';
 
-/** What a member can say to the mesh in a comment, on a line of its own: `/mindmesh …`. */
+/** A command that a member gives the mesh in a comment, on a line of its own: `/mindmesh …`. */
 export type Command =
   | { readonly name: 'ok'; readonly hash?: string }
   | { readonly name: 'deny'; readonly hash?: string; readonly reason?: string }
@@ -14,68 +14,68 @@ export type Command =
 
 /** A comment with more commands than this is not meant for the mesh. */
 const MAX_COMMANDS = 5;
-const MAX_WORDS = 4_000;
+const MAX_TEXT_CHARS = 4_000;
 
 const COMMAND = /^\/mindmesh[ \t]+(ok|deny|pause|resume|cancel|steer|review|why)(?:[ \t]+(\S.*?))?[ \t]*$/;
 
 /**
- * Returns the commands of a comment in their order. Only lines that GitHub shows as the writer's own text count, and only in exactly
- * the documented form: `/mindmesh ok with it` approves nothing.
+ * Returns the commands of a comment in order. Only lines that GitHub renders as the author's own text count, and only
+ * in exactly the documented form: `/mindmesh ok with it` approves nothing.
  */
-export function commandsIn(text: string): readonly Command[] {
-  return addressedLines(text)
-    .flatMap((line) => commandOf(line) ?? [])
+export function parseCommands(text: string): readonly Command[] {
+  return findCommandLines(text)
+    .flatMap((line) => parseCommand(line) ?? [])
     .slice(0, MAX_COMMANDS);
 }
 
-/** Whether the comment says something to the mesh, understood or not. */
+/** Whether the comment addresses the mesh, with a valid command or not. */
 export function isAddressed(text: string): boolean {
-  return addressedLines(text).length > 0;
+  return findCommandLines(text).length > 0;
 }
 
-/** Returns the first line that speaks to the mesh and is no command, such as `/mindmesh aprove`. */
-export function misspeltIn(text: string): string | undefined {
-  return addressedLines(text).find((line) => commandOf(line) === undefined);
+/** Returns the first line that addresses the mesh but is not a valid command, such as `/mindmesh aprove`. */
+export function findMisspeltCommand(text: string): string | undefined {
+  return findCommandLines(text).find((line) => parseCommand(line) === undefined);
 }
 
-/** Whether the comment speaks to the mesh alone, and says nothing about the issue. */
+/** Whether the comment only addresses the mesh, and says nothing about the issue. */
 export function isOnlyCommands(text: string): boolean {
-  const isAddress = (line: string) => /^\s*(?:$|\/mindmesh)/.test(line);
-  return text.split('\n').every(isAddress) && isAddressed(text);
+  const isCommandLine = (line: string) => /^\s*(?:$|\/mindmesh)/.test(line);
+  return text.split('\n').every(isCommandLine) && isAddressed(text);
 }
 
-function commandOf(line: string): Command | undefined {
-  const [, name, rest = ''] = COMMAND.exec(line) ?? [];
+function parseCommand(line: string): Command | undefined {
+  const [, name, args = ''] = COMMAND.exec(line) ?? [];
   switch (name) {
     case 'ok':
-      return okOf(rest);
+      return parseOk(args);
     case 'deny':
-      return denyOf(rest);
+      return parseDeny(args);
     case 'pause':
     case 'resume':
     case 'cancel':
     case 'why':
-      return rest === '' ? { name } : undefined;
+      return args === '' ? { name } : undefined;
     case 'steer':
-      return rest === '' ? undefined : { name, text: rest.slice(0, MAX_WORDS) };
+      return args === '' ? undefined : { name, text: args.slice(0, MAX_TEXT_CHARS) };
     case 'review':
-      return rest === '' || rest === 'full' ? { name, isFull: rest === 'full' } : undefined;
+      return args === '' || args === 'full' ? { name, isFull: args === 'full' } : undefined;
     default:
       return undefined;
   }
 }
 
-function okOf(rest: string): Command | undefined {
-  if (rest === '') return { name: 'ok' };
-  const hash = rest.toLowerCase();
+function parseOk(args: string): Command | undefined {
+  if (args === '') return { name: 'ok' };
+  const hash = args.toLowerCase();
   return isHashPrefix(hash) ? { name: 'ok', hash } : undefined;
 }
 
-function denyOf(rest: string): Command {
-  const [first = '', ...more] = rest.split(/[ \t]+/);
+function parseDeny(args: string): Command {
+  const [first = '', ...more] = args.split(/[ \t]+/);
   // A word such as `defaced` looks like a short hash and is read as one: that denies no more than its writer meant.
   const hash = first.toLowerCase();
-  const isNamed = first.length >= SHORT_HASH && isHashPrefix(hash);
-  const reason = (isNamed ? more.join(' ') : rest).slice(0, MAX_WORDS);
-  return { name: 'deny', ...(isNamed && { hash }), ...(reason !== '' && { reason }) };
+  const hasHash = first.length >= MIN_HASH_PREFIX && isHashPrefix(hash);
+  const reason = (hasHash ? more.join(' ') : args).slice(0, MAX_TEXT_CHARS);
+  return { name: 'deny', ...(hasHash && { hash }), ...(reason !== '' && { reason }) };
 }

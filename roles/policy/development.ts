@@ -18,7 +18,7 @@ export interface DevelopmentFacts {
   readonly hasBegun: (textHash: string) => boolean;
 }
 
-export type MayDevelop =
+export type DevelopmentDecision =
   | { readonly may: true; readonly textHash: string }
   | {
       readonly may: false;
@@ -30,13 +30,13 @@ export type MayDevelop =
  * Events of an issue are decided one by one, so exactly one event starts each text, whichever of the two came last.
  * Editing the text after its approval makes it a new text.
  */
-export function mayDevelop({ event, isWanted, verdictOn, hasBegun }: DevelopmentFacts): MayDevelop {
+export function decideDevelopment({ event, isWanted, verdictOn, hasBegun }: DevelopmentFacts): DevelopmentDecision {
   const { issue } = event.data;
   // Another org's issue has no repository here.
   if (issue === undefined || issue.isPullRequest || event.repository === '') return { may: false, why: 'no-issue' };
   if (issue.state !== 'open') return { may: false, why: 'closed' };
   if (!issue.labels.some((label) => label.toLowerCase() === READY_LABEL)) return { may: false, why: 'not-ready' };
-  const textHash = textHashOf(event);
+  const textHash = computeEventTextHash(event);
   if (textHash === undefined) return { may: false, why: 'cut' };
   if (hasBegun(textHash)) return { may: false, why: 'begun' };
   const verdict = verdictOn(textHash);
@@ -44,10 +44,10 @@ export function mayDevelop({ event, isWanted, verdictOn, hasBegun }: Development
   return isWanted && verdict !== 'approved' ? { may: false, why: 'unapproved' } : { may: true, textHash };
 }
 
-/** Returns the hash of title and body of the event's issue; undefined if the event has only a part of them, or none. */
-export function textHashOf({ id, data }: Pick<MeshEvent, 'id' | 'data'>): string | undefined {
+/** Returns the hash of title and body of the event's issue; undefined if they are truncated or missing. */
+export function computeEventTextHash({ id, data }: Pick<MeshEvent, 'id' | 'data'>): string | undefined {
   const { issue, facts, truncated = [] } = data;
   if (id.startsWith(`${APPROVAL_SOURCE}:`) && typeof facts?.textHash === 'string') return facts.textHash;
-  const isCut = truncated.some((field) => field === 'issue.title' || field === 'issue.body');
-  return issue === undefined || issue.isPullRequest || isCut ? undefined : issueTextHash(issue);
+  const isTruncated = truncated.some((field) => field === 'issue.title' || field === 'issue.body');
+  return issue === undefined || issue.isPullRequest || isTruncated ? undefined : issueTextHash(issue);
 }

@@ -5,9 +5,9 @@ import { DAY_MS } from '../../protocols/time.ts';
 import { FORGES } from './forges/forges.ts';
 
 /**
- * Failures have three kinds (W4). Away: a service is unreachable or rate-limits; the task waits for the service, which
- * does not count as an attempt. Failed: counts as an attempt; another may succeed. Final: no retry can help until a
- * person changes something.
+ * Failures have three kinds (W4). Unavailable: a service is unreachable or rate-limits; the task waits for the service,
+ * which does not count as an attempt. Failed: counts as an attempt; another may succeed. Final: no retry can help until
+ * a person changes something.
  */
 type Service = Source | 'git' | 'model' | 'cluster' | 'discord' | 'org';
 
@@ -20,18 +20,18 @@ const SERVICE_NAMES: Readonly<Record<string, string>> = {
   org: 'the other organisation',
 };
 
-/** Names for messages. Another build may know more services. */
+/** Display name of a service. Another build may know more services. */
 export function serviceName(service: string): string {
   return (Object.hasOwn(SERVICE_NAMES, service) ? SERVICE_NAMES[service] : undefined) ?? service;
 }
 
-export interface Away {
+export interface ServiceOutage {
   readonly service: Service;
-  /** Wall time in milliseconds from which the service said that it accepts requests again. */
+  /** Wall-clock milliseconds at which the service said it accepts requests again. */
   readonly until?: number;
 }
 
-const AWAY: Partial<Record<ErrorCode, Service>> = {
+const SERVICE_BY_ERROR: Partial<Record<ErrorCode, Service>> = {
   'model-unavailable': 'model',
   'cluster-unavailable': 'cluster',
   'discord-unavailable': 'discord',
@@ -40,10 +40,10 @@ const AWAY: Partial<Record<ErrorCode, Service>> = {
 };
 
 /** Messages of git and ssh for a server that was unreachable or overloaded. */
-const GIT_UNREACHED =
+const GIT_UNREACHABLE =
   /could not resolve host|failed to connect|couldn't connect|connection (refused|reset|timed out|closed)|network is unreachable|no route to host|operation timed out|early eof|the remote end hung up|returned error: (429|5\d\d)/i;
 
-/** The model works, but did not finish this request in time. It counts as an attempt, and pauses no other task. */
+/** The model is available, but this request timed out. It counts as an attempt, and pauses no other task. */
 export function tooSlowError(model: string, problem: string, fix: string): MeshError {
   const facts = { model, problem, reason: 'slow' };
   return new MeshError('model-unavailable', facts, { fix });
@@ -53,13 +53,13 @@ export function isTooSlow(error: unknown): boolean {
   return hasCode(error, 'model-unavailable') && error.facts.reason === 'slow';
 }
 
-/** Returns the service that must come back first; undefined for any other failure. */
-export function awayOf(error: unknown): Away | undefined {
+/** Returns the outage behind an error; undefined for any other failure. */
+export function detectOutage(error: unknown): ServiceOutage | undefined {
   if (!(error instanceof MeshError) || isTooSlow(error)) return undefined;
   const { code, retryAt, facts }: MeshError = error;
-  const isGit = code === 'git-failed' && (retryAt !== undefined || GIT_UNREACHED.test(String(facts.problem)));
+  const isGit = code === 'git-failed' && (retryAt !== undefined || GIT_UNREACHABLE.test(String(facts.problem)));
   const isForge = hasCategory(error, 'rate-limited') || hasCategory(error, 'unavailable');
-  const service = isForge ? forgeErrorOf(error)?.forge : isGit ? 'git' : AWAY[code];
+  const service = isForge ? forgeErrorOf(error)?.forge : isGit ? 'git' : SERVICE_BY_ERROR[code];
   return service && { service, ...(retryAt !== undefined && { until: retryAt }) };
 }
 
@@ -67,14 +67,14 @@ export function awayOf(error: unknown): Away | undefined {
  * Whether a service is unavailable for now, or was too slow this time. Rethrow such an error instead of working around
  * it: the task continues once the service is back, or with its next attempt.
  */
-export function isAway(error: unknown): boolean {
-  return awayOf(error) !== undefined || isTooSlow(error);
+export function isUnavailable(error: unknown): boolean {
+  return detectOutage(error) !== undefined || isTooSlow(error);
 }
 
 /** Messages of git for a repository that does not exist, or that the server hides. */
-const GIT_HIDDEN = /repository .*not found|does not appear to be a git repository|returned error: 404/i;
+const GIT_NOT_FOUND = /repository .*not found|does not appear to be a git repository|returned error: 404/i;
 
-/** Whether the access to a repository was refused. That may hold for this repository alone, or for all. */
+/** Whether access to a repository was denied. That may apply to this repository alone, or to all. */
 export function isAccessRefused(error: MeshError): boolean {
   return hasCategory(error, 'forbidden') || hasCode(error, 'git-failed');
 }
@@ -85,31 +85,31 @@ export function isAccessRefused(error: MeshError): boolean {
  */
 export function countsAgainstGeneral(error: MeshError): boolean {
   if (hasCategory(error, 'not-found')) return false;
-  if (hasCode(error, 'git-failed') && GIT_HIDDEN.test(error.message)) return false;
-  return !hasCode(error, 'session-cancelled') && !isTooSlow(error) && !FINAL.some((code) => hasCode(error, code));
+  if (hasCode(error, 'git-failed') && GIT_NOT_FOUND.test(error.message)) return false;
+  return !hasCode(error, 'session-cancelled') && !isTooSlow(error) && !FINAL_CODES.some((code) => hasCode(error, code));
 }
 
 /**
- * Returns how a task continues after a failed execution (W4). Every error outside `FINAL` is retried after a pause:
- * another node may succeed, and what GitHub does not know yet it may know in a minute.
+ * Returns how a task continues after a failed execution (W4). Every error outside `FINAL_CODES` is retried with
+ * backoff: another node may succeed, and GitHub is eventually consistent.
  * @param wall milliseconds
  * @param retryAt wall time before which the node that failed does not retry
  */
-export function failureOf(error: MeshError, wall: number, retryAt?: number): Failure {
+export function toFailure(error: MeshError, wall: number, retryAt?: number): Failure {
   const { code, message, fix } = error;
-  const away = awayOf(error);
-  if (away === undefined) return { code, message, fix, ...outlookOf(error, wall) };
-  const notBefore = retryAt ?? away.until;
+  const outage = detectOutage(error);
+  if (outage === undefined) return { code, message, fix, ...decideRetry(error, wall) };
+  const notBefore = retryAt ?? outage.until;
   return {
     code,
     message,
     fix,
-    away: away.service,
+    away: outage.service,
     ...(notBefore !== undefined && { notBefore: Math.round(notBefore) }),
   };
 }
 
-function outlookOf(error: MeshError, wall: number): Pick<Failure, 'final' | 'notBefore'> {
+function decideRetry(error: MeshError, wall: number): Pick<Failure, 'final' | 'notBefore'> {
   // Only a limit that depends on the day may name a time, because the clocks of nodes differ. Budgets are for one day
   // or month of UTC.
   if (hasCode(error, 'budget-exceeded')) {
@@ -117,14 +117,14 @@ function outlookOf(error: MeshError, wall: number): Pick<Failure, 'final' | 'not
     const nextMonth = Date.UTC(now.getUTCFullYear(), now.getUTCMonth() + 1);
     return { notBefore: error.facts.period === 'month' ? nextMonth : (Math.floor(wall / DAY_MS) + 1) * DAY_MS };
   }
-  return FINAL.some((code) => hasCode(error, code)) ? { final: true } : {};
+  return FINAL_CODES.some((code) => hasCode(error, code)) ? { final: true } : {};
 }
 
 /**
  * Errors that recur on every node and on every day until a person changes something. A run had its own attempts, and
- * each lost job another one: what its agent could not do for hours is not restarted automatically.
+ * one more for each lost job: what its agent failed at for hours is not restarted automatically.
  */
-const FINAL = [
+const FINAL_CODES = [
   'budget-too-small',
   'session-over-budget',
   'workspace-full',

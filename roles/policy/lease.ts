@@ -1,10 +1,7 @@
 import { LEASE_MS } from '../../protocols/dispatch.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 
-/**
- * Who works on something, and how long that holds without another heartbeat. Times are monotonic milliseconds of this
- * node.
- */
+/** Who works on something, and until when without another heartbeat. Times are monotonic milliseconds of this node. */
 export interface Lease {
   readonly holder: PeerId;
   readonly until: number;
@@ -19,6 +16,6 @@ export function renewLease(lease: Lease, from: PeerId, now: number): Lease {
   return from === lease.holder ? grantLease(from, now) : lease;
 }
 
-export function isLapsed(lease: Lease, now: number): boolean {
+export function isLeaseExpired(lease: Lease, now: number): boolean {
   return now >= lease.until;
 }

@@ -4,7 +4,7 @@ interface Clock {
   after(ms: number, run: () => void): () => void;
 }
 
-export interface Pace {
+export interface Throttler {
   /** Runs immediately if the gap since the last run has passed, otherwise once when it has. */
   request(): void;
   stop(): void;
@@ -14,20 +14,20 @@ export interface Pace {
  * Runs immediately, then at most once per gap; requests in between become one run at the end of the gap.
  * @param gapMs is called before each run, because the gap may grow with the mesh
  */
-export function pace(clock: Clock, gapMs: () => number, run: () => void): Pace {
-  let ranAt: number | undefined;
+export function createThrottler(clock: Clock, gapMs: () => number, run: () => void): Throttler {
+  let lastRunAt: number | undefined;
   let cancel: (() => void) | undefined;
-  const go = () => {
+  const fire = () => {
     cancel = undefined;
-    ranAt = clock.monotonic();
+    lastRunAt = clock.monotonic();
     run();
   };
   return {
     request: () => {
       if (cancel !== undefined) return;
-      const waitMs = ranAt === undefined ? 0 : ranAt + gapMs() - clock.monotonic();
-      if (waitMs <= 0) go();
-      else cancel = clock.after(waitMs, go);
+      const waitMs = lastRunAt === undefined ? 0 : lastRunAt + gapMs() - clock.monotonic();
+      if (waitMs <= 0) fire();
+      else cancel = clock.after(waitMs, fire);
     },
     stop: () => {
       cancel?.();

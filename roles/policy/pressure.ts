@@ -1,94 +1,102 @@
 /**
- * How much load a node still accepts (I4). The stages follow in this order as room shrinks, and in reverse as it
- * returns: calm · hold (its orchestrator makes no new offers) · busy (its generals accept none) · closed (ingest
- * answers 503).
+ * Backpressure: how much load a node still accepts (I4). The stages follow in this order as disk space shrinks, and in
+ * reverse as it recovers: calm · hold (its orchestrator makes no new offers) · busy (its generals accept none) · closed
+ * (ingest answers 503).
  */
-export const STAGES = ['calm', 'hold', 'busy', 'closed'] as const;
-export type Stage = (typeof STAGES)[number];
+export const PRESSURE_STAGES = ['calm', 'hold', 'busy', 'closed'] as const;
+export type PressureStage = (typeof PRESSURE_STAGES)[number];
 
 /** High-water marks. */
-export interface Marks {
+export interface Watermarks {
   /** Bytes to keep free on the disk. */
   readonly minFreeBytes: number;
   /** Share of the disk to keep free, 0–1. The larger of the two limits applies. */
   readonly minFreeShare: number;
-  /** Largest size of the store, bytes. */
+  /** Maximum size of the store, bytes. */
   readonly maxStoreBytes: number;
-  /** Largest number of unsettled events. */
+  /** Maximum number of unsettled events. */
   readonly maxOpenEvents: number;
 }
 
-interface Room {
+interface DiskSpace {
   readonly freeBytes: number;
   /** Size of the whole file system. */
   readonly totalBytes: number;
 }
 
-export interface Load {
+export interface ResourceUsage {
   /** Absent while it cannot be read; it then limits nothing. */
-  readonly room?: Room | undefined;
+  readonly room?: DiskSpace | undefined;
   readonly storeBytes: number;
   readonly openEvents: number;
 }
 
 export interface Pressure {
-  readonly stage: Stage;
+  readonly stage: PressureStage;
   /** Reasons why ingest is closed; empty while it is open. */
   readonly closedFor: readonly string[];
 }
 
-export const CALM: Pressure = { stage: 'calm', closedFor: [] };
+export const NO_PRESSURE: Pressure = { stage: 'calm', closedFor: [] };
 
 /** Only a full disk stops work: a full store and many open events shrink by working. */
-const ROOM_FACTORS = { hold: 1.2, busy: 1.1, closed: 1 } as const;
-/**
- * A stage ends only once the value is this much better than its limit; otherwise a value near the limit would toggle it
- * all the time.
- */
-const RELIEF = 1.05;
+const RESERVE_FACTORS = { hold: 1.2, busy: 1.1, closed: 1 } as const;
+/** A stage ends only once the value is this much better than its limit; otherwise a value near the limit would flap. */
+const HYSTERESIS = 1.05;
 
-const NO_ROOM = 'the disk is nearly full';
-const LARGE_STORE = 'the store has reached its largest size';
-const MANY_OPEN = 'too many events are open';
+const DISK_FULL_REASON = 'the disk is nearly full';
+const STORE_FULL_REASON = 'the store has reached its largest size';
+const TOO_MANY_OPEN_REASON = 'too many events are open';
 
-/** @param before the pressure until now */
-export function pressureOf(load: Load, marks: Marks, before: Pressure = CALM): Pressure {
-  const was = (reason: string) => before.closedFor.includes(reason);
+/** @param previous the pressure until now */
+export function computePressure(load: ResourceUsage, marks: Watermarks, previous: Pressure = NO_PRESSURE): Pressure {
+  const wasClosedFor = (reason: string) => previous.closedFor.includes(reason);
   const closedFor = [
-    ...(isShort('closed', load, marks, was(NO_ROOM)) ? [NO_ROOM] : []),
-    ...(isOver(load.storeBytes, marks.maxStoreBytes, was(LARGE_STORE)) ? [LARGE_STORE] : []),
-    ...(isOver(load.openEvents, marks.maxOpenEvents, was(MANY_OPEN)) ? [MANY_OPEN] : []),
+    ...(isDiskLow('closed', load, marks, wasClosedFor(DISK_FULL_REASON)) ? [DISK_FULL_REASON] : []),
+    ...(isOverLimit(load.storeBytes, marks.maxStoreBytes, wasClosedFor(STORE_FULL_REASON)) ? [STORE_FULL_REASON] : []),
+    ...(isOverLimit(load.openEvents, marks.maxOpenEvents, wasClosedFor(TOO_MANY_OPEN_REASON))
+      ? [TOO_MANY_OPEN_REASON]
+      : []),
   ];
-  // What only closes ingest does not stop the generals, whose work makes room again.
-  const held = (['busy', 'hold'] as const).find((stage) => isShort(stage, load, marks, holdsWork(before, stage)));
-  if (closedFor.includes(NO_ROOM)) return { stage: 'closed', closedFor };
-  return { stage: held ?? 'calm', closedFor };
+  // Limits that only close ingest do not stop the generals, whose work frees space again.
+  const diskStage = (['busy', 'hold'] as const).find((stage) =>
+    isDiskLow(stage, load, marks, isAtLeastStage(previous, stage)),
+  );
+  if (closedFor.includes(DISK_FULL_REASON)) return { stage: 'closed', closedFor };
+  return { stage: diskStage ?? 'calm', closedFor };
 }
 
-/** Whether new offers wait. */
-export function mayOffer({ stage }: Pressure): boolean {
+/** Whether the orchestrator may make new offers. */
+export function canOffer({ stage }: Pressure): boolean {
   return stage === 'calm';
 }
 
-/** Whether new work is answered with busy. */
-export function mayAccept({ stage }: Pressure): boolean {
+/** Whether generals accept new work, instead of answering busy. */
+export function canAccept({ stage }: Pressure): boolean {
   return stage === 'calm' || stage === 'hold';
 }
 
 /** Returns the bytes to keep free on a disk of this size. */
-export function reserveOf({ minFreeBytes, minFreeShare }: Marks, totalBytes: number): number {
+export function computeDiskReserve({ minFreeBytes, minFreeShare }: Watermarks, totalBytes: number): number {
   return Math.max(minFreeBytes, Math.ceil(minFreeShare * totalBytes));
 }
 
-function isShort(stage: 'hold' | 'busy' | 'closed', { room }: Load, marks: Marks, was: boolean): boolean {
-  if (room === undefined) return was;
-  return room.freeBytes < reserveOf(marks, room.totalBytes) * ROOM_FACTORS[stage] * (was ? RELIEF : 1);
+function isDiskLow(
+  stage: 'hold' | 'busy' | 'closed',
+  { room }: ResourceUsage,
+  marks: Watermarks,
+  wasActive: boolean,
+): boolean {
+  if (room === undefined) return wasActive;
+  return (
+    room.freeBytes < computeDiskReserve(marks, room.totalBytes) * RESERVE_FACTORS[stage] * (wasActive ? HYSTERESIS : 1)
+  );
 }
 
-function isOver(value: number, limit: number, was: boolean): boolean {
-  return value >= limit * (was ? 1 / RELIEF : 1);
+function isOverLimit(value: number, limit: number, wasActive: boolean): boolean {
+  return value >= limit * (wasActive ? 1 / HYSTERESIS : 1);
 }
 
-function holdsWork({ stage }: Pressure, least: Stage): boolean {
-  return STAGES.indexOf(stage) >= STAGES.indexOf(least);
+function isAtLeastStage({ stage }: Pressure, min: PressureStage): boolean {
+  return PRESSURE_STAGES.indexOf(stage) >= PRESSURE_STAGES.indexOf(min);
 }

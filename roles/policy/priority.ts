@@ -6,15 +6,15 @@ export function priorityRank(priority: Priority): number {
 }
 
 /**
- * After this long a waiting task counts as one class more urgent, so that none waits for ever: `background` precedes a
- * `high` that came 90 min later. A shorter time makes a long queue forget its priorities, a longer one lets the least
- * urgent wait longer. Five of them must fit within the deadline of a task (24 h).
+ * After this long a waiting task counts as one class more urgent, so that none starves: `background` precedes a `high`
+ * that came 90 min later. A shorter time erases the priorities in a long queue, a longer one lets the least urgent wait
+ * longer. Five of them must fit within the deadline of a task (24 h).
  */
 export const AGEING_MS = 30 * 60_000;
 
 /**
- * Returns the rank of a waiting task, lower first: its priority less what its waiting time is worth. All tasks age
- * alike, so two waiting tasks never change their order and a queue need not be sorted again.
+ * Returns the rank of a waiting task, lower first: its priority minus its ageing credit. All tasks age alike, so two
+ * waiting tasks never change their order and a queue need not be re-sorted.
  * @param waitedMs monotonic milliseconds since it began to wait
  */
 export function effectiveRank(priority: Priority, waitedMs: number): number {
@@ -27,12 +27,12 @@ export function comparePriority(a: Priority, b: Priority): number {
 }
 
 /** Returns the most urgent priority; `normal` for an empty list. */
-export function mostUrgent(priorities: readonly Priority[]): Priority {
+export function highestPriority(priorities: readonly Priority[]): Priority {
   return [...priorities].sort(comparePriority)[0] ?? 'normal';
 }
 
 /** Returns a priority read from a record; one that only a newer build knows counts as `normal`. */
-export function priorityOf(text: string | undefined): Priority {
+export function parsePriority(text: string | undefined): Priority {
   const parsed = PrioritySchema.safeParse(text);
   return parsed.success ? parsed.data : 'normal';
 }

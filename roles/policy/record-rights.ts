@@ -1,4 +1,4 @@
-import type { RoleOfNode } from '../../protocols/credential.ts';
+import type { CredentialRole } from '../../protocols/credential.ts';
 import { generalOfSlot, type PeerId } from '../../protocols/ids.ts';
 import { borrowedName, isBorrowedName } from '../../protocols/lent-work.ts';
 import { PERMISSION_ASKED } from '../../protocols/permission.ts';
@@ -13,16 +13,16 @@ export interface WriterRights {
   readonly generals: readonly string[];
 }
 
-const ORCHESTRATOR: readonly RoleOfNode[] = ['orchestrator'];
+const ORCHESTRATOR: readonly CredentialRole[] = ['orchestrator'];
 /** People's requests and the work of other orgs are events that orchestrators write. */
-const INGEST: readonly RoleOfNode[] = ['aggregator', 'orchestrator'];
-const GENERAL: readonly RoleOfNode[] = ['general'];
+const INGEST: readonly CredentialRole[] = ['aggregator', 'orchestrator'];
+const GENERAL: readonly CredentialRole[] = ['general'];
 /** Work that either a general or the event's owner ends. */
-const EITHER: readonly RoleOfNode[] = ['general', 'orchestrator'];
-const ANY: readonly RoleOfNode[] = ['general', 'orchestrator', 'aggregator'];
+const GENERAL_OR_ORCHESTRATOR: readonly CredentialRole[] = ['general', 'orchestrator'];
+const ANY_ROLE: readonly CredentialRole[] = ['general', 'orchestrator', 'aggregator'];
 
-/** Roles of which a writer needs one. A general must also be named in the credential. */
-const WRITERS: { readonly [T in Exclude<RecordType, 'card' | 'kept'>]: readonly RoleOfNode[] } = {
+/** A writer needs one of these roles. A general must also be named in the credential. */
+const WRITER_ROLES: { readonly [T in Exclude<RecordType, 'card' | 'kept'>]: readonly CredentialRole[] } = {
   event: INGEST,
   distribution: ORCHESTRATOR,
   settled: ORCHESTRATOR,
@@ -45,17 +45,17 @@ const WRITERS: { readonly [T in Exclude<RecordType, 'card' | 'kept'>]: readonly 
   'approval-asked': GENERAL,
   conversation: GENERAL,
   'code-generation': GENERAL,
-  superseded: EITHER,
-  'run-ended': EITHER,
-  // The gateway records what the agents of runs use.
-  usage: EITHER,
-  intended: ANY,
-  effect: ANY,
-  action: ANY,
+  superseded: GENERAL_OR_ORCHESTRATOR,
+  'run-ended': GENERAL_OR_ORCHESTRATOR,
+  // The gateway records the usage of the agents of runs.
+  usage: GENERAL_OR_ORCHESTRATOR,
+  intended: ANY_ROLE,
+  effect: ANY_ROLE,
+  action: ANY_ROLE,
 };
 
-/** Records of tasks. Shared slots have none, so these are of a custom general with such a name. */
-const OF_TASKS: ReadonlySet<RecordType> = new Set([
+/** Task records. Shared slots have none, so these come from a custom general with such a name. */
+const TASK_RECORD_TYPES: ReadonlySet<RecordType> = new Set([
   'accepted',
   'started',
   'done',
@@ -67,49 +67,53 @@ const OF_TASKS: ReadonlySet<RecordType> = new Set([
 ]);
 
 /**
- * Returns why a record does not count where credentials are required; undefined if it does. Depends on nothing but the
- * record and its writer's credential, so that all nodes decide alike.
- * @param rights undefined if the writer showed no valid credential
+ * Returns why a record does not count where credentials are required; undefined if it does. Depends only on the record
+ * and its writer's credential, so that all nodes decide alike.
+ * @param rights undefined if the writer presented no valid credential
  */
-export function recordProblem(record: MeshRecord, rights: WriterRights | undefined): string | undefined {
+export function findRecordProblem(record: MeshRecord, rights: WriterRights | undefined): string | undefined {
   if (record.type === 'card') return undefined;
   if (rights === undefined) return `its writer had no valid credential for the record ${record.type}`;
-  if (record.type === 'kept') return recordProblem(record.record, rights);
-  const isAnswer = record.type === 'action' && record.actionType === PERMISSION_ASKED;
-  const wanted = isAnswer ? INGEST : WRITERS[record.type];
-  if (wanted.some((role) => role !== 'general' && rights.roles.includes(role))) return undefined;
-  const general = generalOf(record);
-  if (general !== undefined && passesOn(general, rights) && !isOwnAnswer(record, general, rights)) return undefined;
-  if (!wanted.includes('general') || !rights.roles.includes('general')) {
-    return `the credential of its writer lacks the role ${wanted.join(' or ')} for the record ${record.type}`;
+  if (record.type === 'kept') return findRecordProblem(record.record, rights);
+  const isPermissionLookup = record.type === 'action' && record.actionType === PERMISSION_ASKED;
+  const allowedRoles = isPermissionLookup ? INGEST : WRITER_ROLES[record.type];
+  if (allowedRoles.some((role) => role !== 'general' && rights.roles.includes(role))) return undefined;
+  const general = getRecordGeneral(record);
+  if (general !== undefined && isForwarder(general, rights) && !isOwnAnswer(record, general, rights)) return undefined;
+  if (!allowedRoles.includes('general') || !rights.roles.includes('general')) {
+    return `the credential of its writer lacks the role ${allowedRoles.join(' or ')} for the record ${record.type}`;
   }
-  if (general === undefined || (SHARED_SLOTS.has(general) && !OF_TASKS.has(record.type))) return undefined;
-  if (names(general, rights)) return undefined;
+  if (general === undefined || (SHARED_SLOTS.has(general) && !TASK_RECORD_TYPES.has(record.type))) return undefined;
+  if (coversGeneral(general, rights)) return undefined;
   return `the credential of its writer does not name the general ${general}`;
 }
 
 /** Only an orchestrator may copy the records of another node, which it does once that node is gone (L10). */
-export function copyProblem(record: MeshRecord, writer: PeerId, rights: WriterRights | undefined): string | undefined {
+export function findCopyProblem(
+  record: MeshRecord,
+  writer: PeerId,
+  rights: WriterRights | undefined,
+): string | undefined {
   if (record.type !== 'kept' || record.of.origin === writer || rights?.roles.includes('orchestrator')) return undefined;
   return 'the credential of its writer lacks the role orchestrator for a copy of the record of another node';
 }
 
-function generalOf(record: MeshRecord): string | undefined {
+function getRecordGeneral(record: MeshRecord): string | undefined {
   if (record.type === 'usage') return record.general;
   return 'slot' in record ? generalOfSlot(record.slot) : undefined;
 }
 
-function names(general: string, { generals }: WriterRights): boolean {
+function coversGeneral(general: string, { generals }: WriterRights): boolean {
   return generals.includes('*') || generals.includes(general);
 }
 
-/** An orchestrator passes work on to the generals of other orgs, and asks people about theirs. */
-function passesOn(general: string, { roles }: WriterRights): boolean {
+/** An orchestrator forwards work to the generals of other orgs, and requests approval for theirs. */
+function isForwarder(general: string, { roles }: WriterRights): boolean {
   return roles.includes('orchestrator') && (isBorrowedName(general) || general === APPROVAL_GENERAL);
 }
 
 /**
- * Whether a node that may only pass work on gives an answer itself. Released nodes with both roles have answered under
+ * Whether a node that may only forward work gives an answer itself. Released nodes with both roles have answered under
  * such names without being named, and their records keep counting.
  */
 function isOwnAnswer(record: MeshRecord, general: string, { roles }: WriterRights): boolean {
@@ -119,13 +123,13 @@ function isOwnAnswer(record: MeshRecord, general: string, { roles }: WriterRight
 }
 
 /** Returns what a node's credential lacks for the work that its card offers; undefined if nothing. */
-export function credentialGap(
+export function findCredentialGap(
   { roles, generals }: Pick<NodeCard, 'roles' | 'generals'>,
   rights: WriterRights | undefined,
 ): string | undefined {
   if (rights === undefined) return 'it has none';
   const role = roles.find((each) => !rights.roles.includes(each));
   if (role !== undefined) return `it lacks the role ${role}`;
-  const general = generals.find(({ name }) => !names(name, rights) && !passesOn(name, rights));
+  const general = generals.find(({ name }) => !coversGeneral(name, rights) && !isForwarder(name, rights));
   return general && `it does not name the general ${general.name}`;
 }

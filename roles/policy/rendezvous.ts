@@ -1,8 +1,8 @@
-import { compareText, digestOf } from '../../protocols/ids.ts';
+import { compareText, computeDigest } from '../../protocols/ids.ts';
 
 /**
- * Rendezvous hashing (highest random weight): all callers that know the same nodes name the same owner of a key without
- * asking each other, and a node that joins or leaves moves only its own keys.
+ * Rendezvous hashing (highest random weight): all callers that know the same nodes pick the same owner of a key without
+ * coordination, and a node that joins or leaves moves only its own keys.
  */
 export function rendezvousOrder<T extends string>(key: string, nodes: readonly T[]): T[] {
   return nodes
@@ -18,5 +18,5 @@ export function rendezvousOwner<T extends string>(key: string, nodes: readonly T
 
 /** 64 bits of sha256 as text: higher wins. */
 export function rendezvousWeight(key: string, node: string): string {
-  return digestOf([key, node], 16);
+  return computeDigest([key, node], 16);
 }

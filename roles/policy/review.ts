@@ -1,8 +1,8 @@
 import type { Kind, MeshEvent } from '../../protocols/event.ts';
 import type { Permission } from '../../protocols/permission.ts';
 import type { Result } from '../../protocols/result.ts';
-import { type ApproverOptions, mayApprove } from './approvers.ts';
-import { commandsIn } from './commands.ts';
+import { type ApproverOptions, canApprove } from './approvers.ts';
+import { parseCommands } from './commands.ts';
 import { isNewBase, isNewHead, isPullRequestResumed } from './forges/forges.ts';
 
 /** What a review covers: a general reviews it once, whatever requested the review. */
@@ -14,17 +14,19 @@ export interface ReviewedHead {
 }
 
 /** Kinds of events whose own routes name reviewers. */
-const ASKING: ReadonlySet<Kind> = new Set(['pr_created', 'review_started', 'review_submitted']);
+const REVIEW_REQUEST_KINDS: ReadonlySet<Kind> = new Set(['pr_created', 'review_started', 'review_submitted']);
 
 /**
- * Returns the head that an event asks to have reviewed. Undefined for every other event, and if somebody asked for this
- * very event: a replay, or a caller that chose the generals.
+ * Returns the head that an event requests a review of. Undefined for every other event, and for an explicitly requested
+ * one: a replay, or a caller that chose the generals.
  */
-export function reviewIn(event: Pick<MeshEvent, 'kind' | 'type' | 'causationid' | 'data'>): ReviewedHead | undefined {
+export function getHeadToReview(
+  event: Pick<MeshEvent, 'kind' | 'type' | 'causationid' | 'data'>,
+): ReviewedHead | undefined {
   const { pullRequest, asked } = event.data;
   if (event.causationid !== undefined || asked !== undefined) return undefined;
   if (pullRequest?.state !== 'open' || pullRequest.head.sha === '') return undefined;
-  if (!ASKING.has(event.kind) && !bringsChange(event)) return undefined;
+  if (!REVIEW_REQUEST_KINDS.has(event.kind) && !hasReviewableChange(event)) return undefined;
   return { base: pullRequest.base.ref, head: pullRequest.head.sha };
 }
 
@@ -32,7 +34,11 @@ export function reviewIn(event: Pick<MeshEvent, 'kind' | 'type' | 'causationid' 
  * Whether the event asks for a review of a merged or closed pull request, or is a review of one. A replay reviews it
  * anyway.
  */
-export function isReviewOver({ kind, causationid, data }: Pick<MeshEvent, 'kind' | 'causationid' | 'data'>): boolean {
+export function isReviewOfClosedPull({
+  kind,
+  causationid,
+  data,
+}: Pick<MeshEvent, 'kind' | 'causationid' | 'data'>): boolean {
   const isWanted = kind === 'review_started' || kind === 'review_submitted';
   return isWanted && causationid === undefined && data.asked === undefined && data.pullRequest?.state === 'closed';
 }
@@ -45,15 +51,15 @@ export function isReply({ kind, causationid, data }: Pick<MeshEvent, 'kind' | 'c
 }
 
 /**
- * Whether a result is a review of that head: a review that began late looked at a newer one. Older nodes do not report
- * the head.
+ * Whether a result is a review of that head: a review that started late saw a newer one. Older nodes do not report the
+ * head.
  */
-export function isReviewOf(head: string, { leftOut, review }: Pick<Result, 'leftOut' | 'review'>): boolean {
+export function coversHead(head: string, { leftOut, review }: Pick<Result, 'leftOut' | 'review'>): boolean {
   return leftOut === undefined && (review === undefined || review.head === head);
 }
 
 /** Whether the event goes to the reviewers of newly opened pull requests. */
-export function bringsChange(event: Pick<MeshEvent, 'type' | 'data'>): boolean {
+export function hasReviewableChange(event: Pick<MeshEvent, 'type' | 'data'>): boolean {
   if (event.data.pullRequest?.state !== 'open') return false;
   return isNewHead(event) || isPullRequestResumed(event) || isNewBase(event);
 }
@@ -61,15 +67,15 @@ export function bringsChange(event: Pick<MeshEvent, 'type' | 'data'>): boolean {
 export type ReviewCommand = { readonly name: 'review'; readonly isFull: boolean } | { readonly name: 'why' };
 
 /**
- * Returns what a comment asks about the review of its pull request: a review of what is new or of the whole change
- * (`isFull`), or why there is none. `mayAskReview()` decides whether its author may ask; a general that gets such an
+ * Returns the review command of a comment on a pull request: a review of what is new or of the whole change (`isFull`),
+ * or why there is none. `canRequestReview()` decides whether its author is authorised; a general that gets such an
  * event need not check again.
  */
-export function reviewCommandIn({ kind, data }: Pick<MeshEvent, 'kind' | 'data'>): ReviewCommand | undefined {
+export function parseReviewCommand({ kind, data }: Pick<MeshEvent, 'kind' | 'data'>): ReviewCommand | undefined {
   const { comment, issue, pullRequest } = data;
   if ((kind !== 'pr_commented' && kind !== 'review_commented') || comment === undefined) return undefined;
   if (pullRequest === undefined && issue?.isPullRequest !== true) return undefined;
-  const commands = commandsIn(comment.body);
+  const commands = parseCommands(comment.body);
   const reviews = commands.filter((command) => command.name === 'review');
   if (reviews.length > 0) return { name: 'review', isFull: reviews.some(({ isFull }) => isFull) };
   return commands.some(({ name }) => name === 'why') ? { name: 'why' } : undefined;
@@ -80,22 +86,22 @@ export function reviewCommandIn({ kind, data }: Pick<MeshEvent, 'kind' | 'data'>
  * write to the repository.
  * @param permission their permission as GitHub reports it; undefined if GitHub was not asked or did not answer
  */
-export function mayAskReview(event: MeshEvent, options: ApproverOptions = {}, permission?: Permission): boolean {
+export function canRequestReview(event: MeshEvent, options: ApproverOptions = {}, permission?: Permission): boolean {
   const { comment, issue, pullRequest } = event.data;
   if (comment === undefined) return false;
-  if (mayApprove(event, comment, options, permission)) return true;
+  if (canApprove(event, comment, options, permission)) return true;
   const isAuthor = (pullRequest?.author ?? issue?.author) === event.actor;
-  return isAuthor && mayApprove(event, comment, { ...options, by: ['owner', 'member', 'collaborator'] }, permission);
+  return isAuthor && canApprove(event, comment, { ...options, by: ['owner', 'member', 'collaborator'] }, permission);
 }
 
-/** The mesh's own request for a review that is still owed (W10). */
+/** The mesh's own retry of a review that is still pending (W10). */
 export interface ReviewRetry {
   readonly head: string;
   /** From 1. */
   readonly number: number;
 }
 
-export function retryIn({
+export function parseReviewRetry({
   causationid,
   data: { facts },
 }: Pick<MeshEvent, 'causationid' | 'data'>): ReviewRetry | undefined {

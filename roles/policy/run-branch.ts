@@ -5,21 +5,21 @@ import type { RunTask } from '../../protocols/run.ts';
  * what the previous one left.
  * @param at when the run was requested: the event's time, RFC 3339
  */
-export function branchOfRun({ kind, spec }: RunTask, at: string): string {
+export function deriveRunBranch({ kind, spec }: RunTask, at: string): string {
   if (kind === 'code') return `feature/${spec.issue === undefined ? 'task' : 'issue'}-${spec.taskId}-implementation`;
   const [day = '', time = ''] = new Date(at).toISOString().split(/[T.]/);
-  return `${DOCS}${day.replaceAll('-', '')}-${time.replaceAll(':', '')}`;
+  return `${DOCS_BRANCH_PREFIX}${day.replaceAll('-', '')}-${time.replaceAll(':', '')}`;
 }
 
-const DOCS = 'docs-generation-';
+const DOCS_BRANCH_PREFIX = 'docs-generation-';
 
 /** Whether a run uses a branch of this name: for an issue, or for documentation. */
-export function isBranchOf(kind: 'issue' | 'docs', branch: string): boolean {
-  return kind === 'docs' ? branch.startsWith(DOCS) : /^feature\/issue-\d+-implementation$/.test(branch);
+export function isRunBranchName(kind: 'issue' | 'docs', branch: string): boolean {
+  return kind === 'docs' ? branch.startsWith(DOCS_BRANCH_PREFIX) : /^feature\/issue-\d+-implementation$/.test(branch);
 }
 
-/** Returns `owner/name` from any form of a repository's address; longer paths stay whole. */
-export function repositoryOfUrl(url: string): string {
+/** Returns `owner/name` from any form of a repository URL; longer paths are kept in full. */
+export function parseRepositoryUrl(url: string): string {
   const path = /^[a-z]+:\/\//.test(url) ? new URL(url).pathname : url.slice(url.indexOf(':') + 1);
   return path
     .replace(/^\/+/, '')

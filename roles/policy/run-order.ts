@@ -20,19 +20,23 @@ export function compareAge(a: OpenRun, b: OpenRun): number {
 }
 
 /** Sorts runs that hold a branch before those that wait for it, each by age. */
-export function compareTurn(a: OpenRun, b: OpenRun): number {
+export function compareLockOrder(a: OpenRun, b: OpenRun): number {
   return Number(b.isAdmitted) - Number(a.isAdmitted) || compareAge(a, b);
 }
 
-const HEADS = 'refs/heads/';
+const HEADS_PREFIX = 'refs/heads/';
 
 /**
- * Returns the key for what only one run may write to at a time. GitHub ignores case in names of repositories, but not
- * of branches.
+ * Returns the lock keys of a run's branches; only one run may hold a key at a time. GitHub ignores case in names of
+ * repositories, but not of branches.
  */
-export function branchLocks({ repository, branches }: Pick<OpenRun, 'repository' | 'branches'>): string[] {
+export function branchLockKeys({ repository, branches }: Pick<OpenRun, 'repository' | 'branches'>): string[] {
   const name = repository.toLowerCase();
   return [
-    ...new Set(branches.map((branch) => `${name}\n${branch.startsWith(HEADS) ? branch.slice(HEADS.length) : branch}`)),
+    ...new Set(
+      branches.map(
+        (branch) => `${name}\n${branch.startsWith(HEADS_PREFIX) ? branch.slice(HEADS_PREFIX.length) : branch}`,
+      ),
+    ),
   ];
 }

@@ -7,14 +7,14 @@ const TAG_BYTES = 16;
 /** Encrypts a JSON value with a key of 32 bytes. Once the key is deleted, nobody can read the text any more. */
 export function sealText(value: unknown, key: Uint8Array): string {
   const text = Buffer.from(JSON.stringify(value));
-  // Two texts must never share a nonce, so it follows from the text.
+  // Two texts must never share a nonce, so it is derived from the text.
   const nonce = createHmac('sha256', key).update(text).digest().subarray(0, NONCE_BYTES);
   const cipher = createCipheriv(CIPHER, key, nonce);
   const encrypted = Buffer.concat([cipher.update(text), cipher.final()]);
   return Buffer.concat([nonce, cipher.getAuthTag(), encrypted]).toString('base64');
 }
 
-/** Returns the value. @throws Error if the key is another one, or the text was changed */
+/** Decrypts the value. @throws Error if the key is wrong, or the text was tampered with */
 export function openText(sealed: string, key: Uint8Array): unknown {
   const bytes = Buffer.from(sealed, 'base64');
   const decipher = createDecipheriv(CIPHER, key, bytes.subarray(0, NONCE_BYTES));
@@ -24,6 +24,6 @@ export function openText(sealed: string, key: Uint8Array): unknown {
 }
 
 /** Returns the size of the JSON text in bytes. */
-export function sizeOfSealed(sealed: string): number {
+export function plaintextSize(sealed: string): number {
   return Buffer.byteLength(sealed, 'base64') - NONCE_BYTES - TAG_BYTES;
 }

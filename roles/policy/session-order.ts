@@ -4,7 +4,7 @@ import type { SessionOrderRecord } from '../../protocols/records/agent-records.t
 import type { MeshRecord } from '../../protocols/records/record.ts';
 
 /** An order from a person to a session. */
-export interface SessionWord extends Pick<SessionOrderRecord, 'order' | 'by'> {
+export interface SessionOrder extends Pick<SessionOrderRecord, 'order' | 'by'> {
   /** Wall-clock milliseconds. */
   readonly at: number;
   readonly text?: string;
@@ -20,12 +20,16 @@ export interface OrderedTask {
 /**
  * Returns the records of an order. Cancelled work stops immediately on every node, and is not listed as a dead letter.
  */
-export function orderRecords(
+export function buildOrderRecords(
   { eventId, slot, round }: OrderedTask,
-  { order, by, at, text }: SessionWord,
+  { order, by, at, text }: SessionOrder,
 ): MeshRecord[] {
-  const about = { v: WIRE_VERSION, at, eventId, slot } as const;
-  const said: MeshRecord = { ...about, type: 'session-order', order, by, ...(text !== undefined && { text }) };
-  if (order !== 'cancel') return [said];
-  return [said, { ...about, type: 'dead', reason: `cancelled by ${by}`, round }, { ...about, type: 'dropped', round }];
+  const base = { v: WIRE_VERSION, at, eventId, slot } as const;
+  const orderRecord: MeshRecord = { ...base, type: 'session-order', order, by, ...(text !== undefined && { text }) };
+  if (order !== 'cancel') return [orderRecord];
+  return [
+    orderRecord,
+    { ...base, type: 'dead', reason: `cancelled by ${by}`, round },
+    { ...base, type: 'dropped', round },
+  ];
 }

@@ -1,7 +1,7 @@
 import type { Severity } from '../../protocols/event.ts';
 
 /** No standard defines these words; these are the usual ones, as far as public alerting rules agree. */
-const SEVERITY_OF: Readonly<Partial<Record<string, Severity>>> = {
+const SEVERITY_ALIASES: Readonly<Partial<Record<string, Severity>>> = {
   critical: 'critical',
   emergency: 'critical',
   fatal: 'critical',
@@ -27,7 +27,7 @@ const SEVERITY_OF: Readonly<Partial<Record<string, Severity>>> = {
 };
 
 /** Returns the severity for a word from custom monitoring or a script; undefined for an unknown word. */
-export function severityIn(word: string): Severity | undefined {
-  const known = word.toLowerCase();
-  return Object.hasOwn(SEVERITY_OF, known) ? SEVERITY_OF[known] : undefined;
+export function parseSeverity(word: string): Severity | undefined {
+  const key = word.toLowerCase();
+  return Object.hasOwn(SEVERITY_ALIASES, key) ? SEVERITY_ALIASES[key] : undefined;
 }

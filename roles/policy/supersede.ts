@@ -1,11 +1,9 @@
 import type { MeshEvent, Trust } from '../../protocols/event.ts';
 import { isNewHead } from './forges/forges.ts';
-import { type ReviewedHead, reviewIn } from './review.ts';
-import { trustOf } from './trust.ts';
+import { getHeadToReview, type ReviewedHead } from './review.ts';
+import { getTrustLevel } from './trust.ts';
 
-/**
- * The state that an event reports of something whose newest state alone matters: the commits of an open pull request.
- */
+/** The head of an open pull request as an event reports it. Only the newest such state matters. */
 export interface HeadState {
   readonly repository: string;
   readonly pullRequest: number;
@@ -17,22 +15,22 @@ export interface HeadState {
 
 /**
  * Returns undefined for every event that matters on its own: everything but new commits of an open pull request, and
- * also those if somebody asked for this very event (a replay, or a caller that chose the generals).
+ * also those if the event was explicitly requested (a replay, or a caller that chose the generals).
  */
-export function headStateOf(event: MeshEvent): HeadState | undefined {
-  const isNews = isNewHead(event) && reviewIn(event) !== undefined;
-  return isNews ? stateOf(event) : undefined;
+export function getPushHeadState(event: MeshEvent): HeadState | undefined {
+  const hasNewCommits = isNewHead(event) && getHeadToReview(event) !== undefined;
+  return hasNewCommits ? toHeadState(event) : undefined;
 }
 
-/** Like `stateOf`, for every event that asks for a review: nothing else matters to a reviewer. */
-export function reviewStateOf(event: MeshEvent): HeadState | undefined {
-  return reviewIn(event) && stateOf(event);
+/** Like `toHeadState`, for every event that requests a review: nothing else matters to a reviewer. */
+export function getReviewHeadState(event: MeshEvent): HeadState | undefined {
+  return getHeadToReview(event) && toHeadState(event);
 }
 
-function stateOf({ repository, hops, data: { pullRequest }, ...event }: MeshEvent): HeadState | undefined {
+function toHeadState({ repository, hops, data: { pullRequest }, ...event }: MeshEvent): HeadState | undefined {
   if (pullRequest === undefined) return undefined;
   const { number, base, head } = pullRequest;
-  return { repository, pullRequest: number, base: base.ref, head: head.sha, trust: trustOf(event), hops };
+  return { repository, pullRequest: number, base: base.ref, head: head.sha, trust: getTrustLevel(event), hops };
 }
 
 /** Position among the tasks of one subject. */
@@ -53,8 +51,8 @@ export function outdates(newer: NumberedState, older: NumberedState, newest: Rev
 
 /**
  * Whether a newer event replaces an older one: work on it sees everything that the older one would have shown (W2) and
- * may do as much. Both are about the same pull request and base branch, pushed by somebody of the same trust, and no
- * further from a person. For one slot; the order is that of their numbers.
+ * has the same rights. Both are about the same pull request and base branch, pushed by somebody of the same trust
+ * level, and the newer has no more hops. For one slot; the order is that of their numbers.
  */
 export function supersedes(newer: HeadState, older: HeadState): boolean {
   return (

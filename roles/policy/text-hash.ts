@@ -1,20 +1,20 @@
-import { digestOf } from '../../protocols/ids.ts';
+import { computeDigest } from '../../protocols/ids.ts';
 
 /** Shortest prefix by which a person may name a hash. */
-export const SHORT_HASH = 7;
+export const MIN_HASH_PREFIX = 7;
 
 /**
- * Returns 64 hex digits of sha256 over title and body: what an approval covers. Line ends are normalised, because
- * GitHub's pages send others than its API.
+ * Returns 64 hex digits of sha256 over title and body: what an approval covers. Line endings are normalised, because
+ * GitHub's web UI and its API send different ones.
  */
 export function issueTextHash({ title, body }: { readonly title: string; readonly body: string }): string {
-  return digestOf([plain(title), plain(body)]);
+  return computeDigest([toLineFeeds(title), toLineFeeds(body)]);
 }
 
-function plain(text: string): string {
+function toLineFeeds(text: string): string {
   return text.replaceAll('\r\n', '\n');
 }
 
 export function isHashPrefix(text: string): boolean {
-  return text.length >= SHORT_HASH && text.length <= 64 && /^[0-9a-f]+$/.test(text);
+  return text.length >= MIN_HASH_PREFIX && text.length <= 64 && /^[0-9a-f]+$/.test(text);
 }

@@ -1,7 +1,7 @@
 import type { MeshEvent } from '../../protocols/event.ts';
 
-/** Returns what a person would call the event: the title of its subject, or the first line of its text. */
-export function titleOf({ data, type }: Pick<MeshEvent, 'data' | 'type'>): string {
+/** Returns the display title of an event: the title of its subject, or the first line of its text. */
+export function getEventTitle({ data, type }: Pick<MeshEvent, 'data' | 'type'>): string {
   const title =
     data.pullRequest?.title ??
     data.issue?.title ??

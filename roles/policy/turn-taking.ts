@@ -4,7 +4,7 @@ import { backoffMs } from './backoff.ts';
 
 export interface TurnTakingOptions {
   readonly self: PeerId;
-  /** From one node's turn to the next, milliseconds: time for the node before to do the work and record it. */
+  /** Delay between the turns of two nodes, milliseconds: time for the previous node to do the work and record it. */
   readonly turnMs: number;
   /** Log message for work that fails. */
   readonly failure: string;
@@ -29,7 +29,7 @@ export interface Turn {
 export interface SharedWork {
   /** Newer work with the same key replaces older work that still waits. */
   readonly key: string;
-  /** Work of one group runs one after another. Default: the key. */
+  /** Work of one group runs sequentially. Default: the key. */
   readonly group?: string;
   /** Nodes that can do it. Each of them computes the same order. */
   readonly order: readonly PeerId[];
@@ -41,14 +41,14 @@ export interface SharedWork {
 
 interface Attempt {
   readonly isFirst: boolean;
-  /** How many have failed before. */
+  /** Number of failed attempts so far. */
   readonly failed: number;
 }
 
 /**
- * Lets nodes that could all do the same work take turns without a message between them: the first does it at once, each
- * other node one turn later than the one before. What `run` does must notice work that is done already. After a
- * transient error the node tries again with backoff, and not before the service is back.
+ * Lets nodes that could all do the same work take turns without coordination: the first does it immediately, each other
+ * node one turn later than the one before. `run` must be idempotent. After a transient error the node retries with
+ * backoff, and not before the service is available again.
  */
 export class TurnTaking {
   readonly #options: TurnTakingOptions;
@@ -56,7 +56,7 @@ export class TurnTaking {
   readonly #stopping = new AbortController();
   /** Cancels the timer of work that waits, by key. */
   readonly #waiting = new Map<string, () => void>();
-  /** End of the last work of each group. */
+  /** Completion of the last work of each group. */
   readonly #running = new Map<string, Promise<void>>();
 
   constructor(options: TurnTakingOptions, { runtime }: { readonly runtime: TurnRuntime }) {
@@ -80,7 +80,7 @@ export class TurnTaking {
     this.#schedule(position * this.#options.turnMs, work, { isFirst: position === 0, failed: 0 });
   }
 
-  /** Drops what waits, and resolves when what runs has ended. */
+  /** Drops pending work, and resolves when running work has ended. */
   async stop(): Promise<void> {
     this.#stopping.abort();
     for (const cancel of this.#waiting.values()) cancel();
@@ -100,8 +100,8 @@ export class TurnTaking {
 
   #queue(work: SharedWork, attempt: Attempt): void {
     const { key, group = key } = work;
-    const before = this.#running.get(group) ?? Promise.resolve();
-    const running = before
+    const previous = this.#running.get(group) ?? Promise.resolve();
+    const running = previous
       .then(() => this.#run(work, attempt))
       .finally(() => {
         if (this.#running.get(group) === running) this.#running.delete(group);
@@ -129,7 +129,7 @@ export class TurnTaking {
     this.#repeat(Math.max(backoffMs(failed, random()), retryAt - wall()), work, { ...attempt, failed });
   }
 
-  /** Newer work with the same key that waits already covers this. */
+  /** Skipped if newer work with the same key is already pending. */
   #repeat(ms: number, work: SharedWork, attempt: Attempt): void {
     if (!this.#waiting.has(work.key)) this.#schedule(ms, work, attempt);
   }

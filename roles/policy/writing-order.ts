@@ -12,10 +12,10 @@ interface Writer {
  * Returns the live nodes that may write such an effect. All nodes compute the same order, so that one writes, and the
  * next takes over if that one is gone.
  */
-export function writingOrder(key: string, kind: string, members: readonly Writer[]): readonly PeerId[] {
-  const able = members.filter(({ live, presence }) => live && presence.card.writes?.includes(kind) === true);
+export function rankWriters(key: string, kind: string, members: readonly Writer[]): readonly PeerId[] {
+  const eligible = members.filter(({ live, presence }) => live && presence.card.writes?.includes(kind) === true);
   return rendezvousOrder(
     key,
-    able.map(({ peer }) => peer),
+    eligible.map(({ peer }) => peer),
   );
 }

@@ -2,11 +2,11 @@ import type { BlobKind, BlobName } from '../../protocols/blob.ts';
 import type { EventId } from '../../protocols/ids.ts';
 
 /** Metadata stored next to a blob. */
-export interface BlobNote {
+export interface BlobMetadata {
   /** Wall-clock milliseconds at which the blob arrived here. */
   readonly at: number;
   readonly bytes: number;
-  /** The event that the blob belongs to. Of several it is the last one that stored it, which is also forgotten last. */
+  /** The event that the blob belongs to. Of several, the last one that stored it, which also expires last. */
   readonly eventId: EventId;
   /** Default: `body`. */
   readonly kind?: BlobKind | undefined;
@@ -15,13 +15,13 @@ export interface BlobNote {
 /** Blobs on this disk. */
 export interface BlobStore {
   /**
-   * Resolves once the blob is synced. For an existing blob only the note is replaced. @throws MeshError `disk-full`,
-   * `store-write-failed`.
+   * Resolves once the blob is synced. For an existing blob only the metadata is replaced.
+   * @throws MeshError `disk-full`, `store-write-failed`.
    */
-  put(name: BlobName, bytes: Uint8Array, note: BlobNote): Promise<void>;
+  put(name: BlobName, bytes: Uint8Array, note: BlobMetadata): Promise<void>;
   /** Returns undefined if the blob is not here or is incomplete. */
   get(name: BlobName): Promise<Uint8Array | undefined>;
-  notes(): Promise<readonly (readonly [name: BlobName, note: BlobNote])[]>;
+  notes(): Promise<readonly (readonly [name: BlobName, note: BlobMetadata])[]>;
   remove(names: readonly BlobName[]): Promise<void>;
   /** Removes blobs, and resolves once no file of the store contains their bytes any more. Slower than `remove`. */
   erase(names: readonly BlobName[]): Promise<void>;

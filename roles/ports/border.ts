@@ -1,19 +1,22 @@
 import type { BorderReply, BorderRequest } from '../../protocols/border.ts';
-import type { Holder } from './credentials.ts';
+import type { CredentialHolder } from './credentials.ts';
 
 /** The connection with other orgs, as roles see it. */
 export interface Border {
   /**
-   * Sends a request to a node of the org, which is called if no connection is open.
+   * Sends a request to a node of the org, dialling it if no connection is open.
    * @throws MeshError `org-unreachable`, `org-unknown`
    */
   ask(org: string, request: BorderRequest, signal: AbortSignal): Promise<BorderReply>;
-  /** Sets the answer to requests of others. Its org comes from the credential. Must be called before the start. */
-  serve(answer: (from: Holder, request: BorderRequest, signal: AbortSignal) => Promise<BorderReply>): void;
+  /**
+   * Sets the handler for incoming requests. The caller's org comes from its credential. Must be called before the
+   * start.
+   */
+  serve(answer: (from: CredentialHolder, request: BorderRequest, signal: AbortSignal) => Promise<BorderReply>): void;
 }
 
 /** What keeps another org and this node from connecting. */
-export interface Obstacle {
+export interface ConnectionProblem {
   /**
    * - no-credential, closed: the border of this node is not open
    * - credential: this node refuses the other's
@@ -26,13 +29,13 @@ export interface Obstacle {
   readonly detail: string;
 }
 
-/** How this node stands with an org that the policy names. */
+/** State of this node's connection with an org that the policy names. */
 export interface PartnerState {
   readonly name: string;
   readonly connections: number;
   /** Time since the last connection ended, or since the policy names the org. */
   readonly absentMs: number;
-  /** This node calls it. Otherwise it has to call. */
+  /** This node dials it. Otherwise that org has to dial. */
   readonly hasAddresses: boolean;
-  readonly obstacles: readonly Obstacle[];
+  readonly obstacles: readonly ConnectionProblem[];
 }

@@ -1,11 +1,11 @@
-import type { Credential, RoleOfNode, SignedRevocations } from '../../protocols/credential.ts';
+import type { Credential, CredentialRole, SignedRevocations } from '../../protocols/credential.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 
-/** What a valid credential says about a node. */
-export interface Holder {
+/** A node as its verified credential describes it. */
+export interface CredentialHolder {
   readonly org: string;
   readonly peer: PeerId;
-  /** Name of the credential. */
+  /** Id of the credential. */
   readonly id: string;
   /** Key id of its issuer. */
   readonly issuer: string;
@@ -24,26 +24,26 @@ export interface Credentials {
   /** Returns this node's own credential; undefined while it has none. */
   own(): Credential | undefined;
   /**
-   * Returns what the credential says about the peer that shows it.
+   * Verifies the credential that a peer presents, and returns its claims.
    * @param role refuses a credential without this role
    * @throws MeshError `credential-refused` with the reason
    */
-  check(credential: Credential, peer: PeerId, role?: RoleOfNode): Promise<Holder>;
+  check(credential: Credential, peer: PeerId, role?: CredentialRole): Promise<CredentialHolder>;
   /** Returns why a credential that was valid no longer is; undefined while it is. */
-  problemOf(holder: Holder): string | undefined;
+  problemOf(holder: CredentialHolder): string | undefined;
   /** Returns everything that this node's org has revoked. */
   revocations(): readonly SignedRevocations[];
   /**
-   * Keeps what an org has revoked. Returns what is wrong with the list.
+   * Stores an org's revocation list. Returns the reason if the list is rejected.
    * @param org refuses lists of other orgs
    */
   learn(signed: SignedRevocations, org?: string): Promise<string | undefined>;
-  /** Calls the listener when this node has another credential, or when it learns that an org revoked something. */
+  /** Calls the listener when this node's credential changes, or when it learns of a revocation. */
   onChange(listener: () => void): void;
   /** Signs claims with this node's key, as a JWS of the given type. */
   sign(type: string, claims: object): Promise<string>;
   /**
-   * Returns the claims that the peer signed; the caller checks their form.
+   * Verifies the peer's signature and returns the claims; the caller validates their shape.
    * @throws MeshError `signature-refused`
    */
   open(signed: string, type: string, peer: PeerId): Promise<unknown>;

@@ -1,4 +1,4 @@
-/** One attempt to deliver an event to a webhook, as the sender remembers it. */
+/** One attempt to deliver an event to a webhook, as the sender recorded it. */
 export interface HookDelivery {
   /** Id of this attempt. A string, because GitHub's numbers exceed the range of JavaScript numbers. */
   readonly id: string;
@@ -8,7 +8,7 @@ export interface HookDelivery {
   readonly at: number;
   /** Name of the event, such as `pull_request`. */
   readonly event: string;
-  /** HTTP status of the answer; 0 if there was none. */
+  /** HTTP status of the response; 0 if there was none. */
   readonly status: number;
 }
 
@@ -24,9 +24,6 @@ export interface Deliveries {
   /** `owner/repository#hook`, `org#hook` or `app`. */
   readonly hook: string;
   list(cursor: string | undefined, signal: AbortSignal): Promise<DeliveryPage>;
-  /**
-   * Asks for this delivery to be repeated. Resolves once GitHub has accepted the request, not once the delivery is
-   * made.
-   */
+  /** Requests a redelivery. Resolves once GitHub has accepted the request, not once the delivery is made. */
   redeliver(id: string, signal: AbortSignal): Promise<void>;
 }

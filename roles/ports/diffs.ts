@@ -1,19 +1,19 @@
-import type { ChangedFile, CommitRange, ForgeCommit, Listed } from './forge.ts';
+import type { ChangedFile, CommitRange, ForgeCommit, Listing } from './forge.ts';
 
 /**
- * Compares commits without a forge's API, which cuts large diffs. Methods throw `MeshError` `git-failed`, or
- * `workspace-full` at a limit of disk or time.
+ * Compares commits without a forge's API, which truncates large diffs. Methods throw `MeshError` `git-failed`, or
+ * `workspace-full` at a disk or time limit.
  */
 export interface Diffs {
-  /** Returns where two commits parted, and the commits that only `head` has, oldest first. */
-  history(of: CommitRange & { readonly repository: string }, signal: AbortSignal): Promise<History>;
+  /** Returns the merge base of two commits, and the commits that only `head` has, oldest first. */
+  history(range: CommitRange & { readonly repository: string }, signal: AbortSignal): Promise<CommitHistory>;
   /** Returns what changed from `base` itself to `head`. */
-  files(of: DiffRequest, signal: AbortSignal): Promise<Listed<ChangedFile>>;
+  files(request: DiffRequest, signal: AbortSignal): Promise<Listing<ChangedFile>>;
 }
 
-export interface History {
+export interface CommitHistory {
   readonly mergeBase: string;
-  readonly commits: Listed<ForgeCommit>;
+  readonly commits: Listing<ForgeCommit>;
 }
 
 export interface DiffRequest extends CommitRange {

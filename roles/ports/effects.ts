@@ -60,14 +60,14 @@ export interface ConvergingAdapter {
  * - exists: from an earlier call for the same effect
  * - conflict: something else exists, or the old value is not the expected one
  */
-export type Creation =
+export type CreationOutcome =
   | { readonly outcome: 'created' | 'exists'; readonly ref: EffectRef }
   | { readonly outcome: 'conflict'; readonly problem: string };
 
-/** A service that accepts each item only once, so that a repeat changes nothing. Throws like a converging adapter. */
+/** An idempotent service: it accepts each item only once. Throws like a converging adapter. */
 export interface ExactAdapter {
   readonly class: 'exact';
-  create(target: EffectTarget, marker: Marker, spec: unknown, signal: AbortSignal): Promise<Creation>;
+  create(target: EffectTarget, marker: Marker, spec: unknown, signal: AbortSignal): Promise<CreationOutcome>;
 }
 
 export type EffectAdapter = ConvergingAdapter | ExactAdapter;
@@ -84,7 +84,7 @@ export interface Effect {
   readonly name: string;
   readonly kind: EffectKind;
   readonly target: EffectTarget;
-  /** What the adapter writes. A repeat may have another text, but the item that was written first stays. */
+  /** What the adapter writes. A retry may have another text, but the item that was written first stays. */
   readonly body: unknown;
   /**
    * True if several events share this effect: it is named by its target instead of its event, and has the text of the
@@ -92,25 +92,25 @@ export interface Effect {
    */
   readonly isStanding?: boolean;
   /**
-   * A key that is derived from something else (`sharedKey`). Other nodes may write the same effect, so it is looked for
+   * A key that is derived from something else (`sharedKey`). Other nodes may write the same effect, so it is looked up
    * first.
    */
   readonly key?: EffectKey;
   /**
-   * Its text in short. A standing effect that is recorded with another one is written again; without this field it
+   * Summary of its text. A standing effect that was recorded with a different one is rewritten; without this field it
    * never is.
    */
   readonly says?: string;
-  /** Hops from a person's act: one more than the event has (T6). */
+  /** Hops from a person's action: one more than the event has (T6). */
   readonly hops: number;
   /** True if an execution of this task has begun before, on any node: check first, whatever the log says. */
   readonly isRepeat: boolean;
 }
 
-export interface Performed {
+export interface EffectResult {
   readonly key: EffectKey;
   readonly ref: EffectRef;
-  /** repeated: a record already says that the effect exists, so the service was not asked. */
+  /** repeated: a record already says that the effect exists, so the service was not called. */
   readonly outcome: 'performed' | 'repeated';
 }
 
@@ -123,5 +123,5 @@ export interface EffectService {
    * @throws MeshError `effect-unserved`, `effect-conflict`, the refusal of the service, or the last error if all tries
    * failed
    */
-  perform(effect: Effect, signal: AbortSignal): Promise<Performed>;
+  perform(effect: Effect, signal: AbortSignal): Promise<EffectResult>;
 }

@@ -5,50 +5,47 @@ import type { Permission } from '../../protocols/permission.ts';
  * (roles/ports/effects.ts). All texts are untrusted. Methods throw a `MeshError` with a category.
  */
 export interface Forge {
-  pullRequest(at: NumberedThing, signal: AbortSignal): Promise<ForgePullRequest>;
+  pullRequest(ref: IssueRef, signal: AbortSignal): Promise<ForgePullRequest>;
   /**
    * Returns the files that a pull request changes. With `commits` that is the diff `base...head` of exactly those shas,
    * whatever the pull request shows by now; it throws rather than return another.
    */
-  changedFiles(
-    at: NumberedThing & { readonly commits?: CommitRange },
-    signal: AbortSignal,
-  ): Promise<Listed<ChangedFile>>;
+  changedFiles(ref: IssueRef & { readonly commits?: CommitRange }, signal: AbortSignal): Promise<Listing<ChangedFile>>;
   /** Commits of a pull request, oldest first. */
-  commits(at: NumberedThing, signal: AbortSignal): Promise<Listed<ForgeCommit>>;
+  commits(ref: IssueRef, signal: AbortSignal): Promise<Listing<ForgeCommit>>;
   /** Returns what `head` has and `base` lacks: commits, oldest first, and changed files. */
-  compare(at: { repository: string; base: string; head: string }, signal: AbortSignal): Promise<Comparison>;
-  /** Returns the pull requests that brought a commit to where it is. */
-  pullRequestsOf(at: { repository: string; sha: string }, signal: AbortSignal): Promise<Listed<ForgePullRequest>>;
+  compare(query: { repository: string; base: string; head: string }, signal: AbortSignal): Promise<Comparison>;
+  /** Returns the pull requests associated with a commit. */
+  pullRequestsOf(query: { repository: string; sha: string }, signal: AbortSignal): Promise<Listing<ForgePullRequest>>;
   /** Returns the open pull request from one branch of the repository to another. There is at most one. */
   openPullRequest(
-    at: { repository: string; head: string; base: string },
+    query: { repository: string; head: string; base: string },
     signal: AbortSignal,
   ): Promise<ForgePullRequest | undefined>;
   /** Returns undefined if the path does not exist at that ref. */
-  file(at: { repository: string; path: string; ref: string }, signal: AbortSignal): Promise<ForgeFile | undefined>;
+  file(query: { repository: string; path: string; ref: string }, signal: AbortSignal): Promise<ForgeFile | undefined>;
   /** Returns the paths of all files at a ref. */
-  paths(at: { repository: string; ref: string }, signal: AbortSignal): Promise<Listed<string>>;
-  issue(at: NumberedThing, signal: AbortSignal): Promise<ForgeIssue>;
+  paths(query: { repository: string; ref: string }, signal: AbortSignal): Promise<Listing<string>>;
+  issue(ref: IssueRef, signal: AbortSignal): Promise<ForgeIssue>;
   /** Returns the comments on an issue or pull request, oldest first. */
-  comments(at: NumberedThing, signal: AbortSignal): Promise<Listed<ForgeComment>>;
+  comments(ref: IssueRef, signal: AbortSignal): Promise<Listing<ForgeComment>>;
   /** Returns the comments on lines of a pull request, oldest first. */
-  reviewComments(at: NumberedThing, signal: AbortSignal): Promise<Listed<ForgeComment>>;
+  reviewComments(ref: IssueRef, signal: AbortSignal): Promise<Listing<ForgeComment>>;
   /** Returns the submitted reviews, oldest first. */
-  reviews(at: NumberedThing, signal: AbortSignal): Promise<Listed<ForgeReview>>;
+  reviews(ref: IssueRef, signal: AbortSignal): Promise<Listing<ForgeReview>>;
   /** Returns the check runs and commit statuses of a commit in one list, the latest of each name. */
-  checks(at: { repository: string; sha: string }, signal: AbortSignal): Promise<Listed<ForgeCheck>>;
+  checks(query: { repository: string; sha: string }, signal: AbortSignal): Promise<Listing<ForgeCheck>>;
   /**
-   * Returns what an account may do in a repository; an association such as `MEMBER` does not tell. Returns undefined if
-   * the forge does not know the account or does not show us the repository.
+   * Returns an account's permission in a repository, which an association such as `MEMBER` does not imply. Returns
+   * undefined if the forge does not know the account or hides the repository from us.
    */
-  permission(of: { repository: string; login: string }, signal: AbortSignal): Promise<Permission | undefined>;
+  permission(query: { repository: string; login: string }, signal: AbortSignal): Promise<Permission | undefined>;
   /** Returns the sha at the tip of a branch; undefined if the branch does not exist. */
-  tip(at: { repository: string; branch: string }, signal: AbortSignal): Promise<string | undefined>;
+  tip(query: { repository: string; branch: string }, signal: AbortSignal): Promise<string | undefined>;
 }
 
-/** Items that a forge lists page by page. `cut`: there are more than the forge lists or the adapter reads. */
-export interface Listed<T> {
+/** Items of a paginated list. `cut`: there are more than the forge lists or the adapter reads. */
+export interface Listing<T> {
   readonly items: readonly T[];
   readonly cut: boolean;
 }
@@ -60,20 +57,20 @@ export interface CommitRange {
 }
 
 export interface Comparison {
-  readonly commits: Listed<ForgeCommit>;
-  readonly files: Listed<ChangedFile>;
+  readonly commits: Listing<ForgeCommit>;
+  readonly files: Listing<ChangedFile>;
   /** True if `head` does not contain all of `base`. `files` then lists what `head` changed since the two diverged. */
-  readonly isParted?: boolean;
+  readonly hasDiverged?: boolean;
 }
 
 /** An issue or a pull request. */
-export interface NumberedThing {
+export interface IssueRef {
   /** `owner/name`. */
   readonly repository: string;
   readonly number: number;
 }
 
-export interface ForgePullRequest extends NumberedThing {
+export interface ForgePullRequest extends IssueRef {
   readonly title: string;
   readonly body: string;
   readonly state: 'open' | 'closed';
@@ -99,7 +96,7 @@ export interface ForgeCommit {
   readonly author: string;
 }
 
-/** `cut`: the file is larger than a megabyte or is no text; `text` is then empty. */
+/** `cut`: the file is larger than a megabyte or is not text; `text` is then empty. */
 export interface ForgeFile {
   readonly text: string;
   readonly cut: boolean;
@@ -115,13 +112,13 @@ export interface ChangedFile {
   readonly patch?: string;
   readonly previousPath?: string;
   readonly isBinary?: true;
-  /** It has or may have changed lines, and no whole patch could be had. `patch` is absent. */
+  /** It has or may have changed lines, but no complete patch was available. `patch` is absent. */
   readonly isOmitted?: true;
   /** The forge did not show this patch, so it may refuse a comment on one of its lines. */
   readonly isFromGit?: true;
 }
 
-export interface ForgeIssue extends NumberedThing {
+export interface ForgeIssue extends IssueRef {
   readonly title: string;
   readonly body: string;
   readonly state: 'open' | 'closed';

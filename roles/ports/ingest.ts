@@ -27,14 +27,14 @@ export interface DeliveryOptions {
 }
 
 /** An error code with its facts as plain data, because a MeshError cannot be transferred between threads. */
-export interface Refusal {
+export interface DeliveryRefusal {
   readonly status: 'refused';
   readonly code: ErrorCode;
   readonly facts: Readonly<Record<string, string | number>>;
 }
 
-/** The record of an event, checked and encoded by the thread that read the delivery. */
-interface WrittenEvent {
+/** The record of an event, validated and encoded by the thread that read the delivery. */
+interface EncodedEvent {
   /** Wall-clock milliseconds in the record. */
   readonly at: number;
   readonly bytes: Uint8Array;
@@ -54,22 +54,22 @@ export type Delivery =
       readonly alerts?: AlertsState | undefined;
       /** Wall-clock milliseconds for the record. Absent: as in `written`, otherwise the time of storing. */
       readonly at?: number;
-      readonly written?: WrittenEvent;
-      /** The body, if the event holds only a part of it. `event.dataref` names it. */
+      readonly written?: EncodedEvent;
+      /** The full body, if the event is truncated. `event.dataref` names it. */
       readonly whole?: Uint8Array;
     }
   | { readonly status: 'ping' }
   /** Listed as not ours in the event table. `event` names it, for example `star.created`. */
   | { readonly status: 'not-ours'; readonly event: string }
-  | Refusal;
+  | DeliveryRefusal;
 
 /** Result of a request. Answered with 202, 200, 200, 204, and the status of the error code. */
-export type Outcome =
+export type IngestOutcome =
   | { readonly status: 'accepted'; readonly eventId: EventId }
   | { readonly status: 'duplicate'; readonly eventId: EventId }
   | { readonly status: 'ping' }
   | { readonly status: 'not-ours'; readonly event: string }
-  | Refusal;
+  | DeliveryRefusal;
 
 /** Summary of an event. */
 interface RecentEvent {
@@ -83,7 +83,7 @@ interface RecentEvent {
   readonly actor: string;
 }
 
-/** Answer of `GET /stats`. The first three fields cover the whole org and survive restarts. */
+/** Response of `GET /stats`. The first three fields cover the whole org and survive restarts. */
 export interface IngestStats {
   readonly total_events: number;
   /** Kind → count. */
@@ -91,7 +91,7 @@ export interface IngestStats {
   /** The newest ten events, newest first. */
   readonly recent_events: readonly RecentEvent[];
   /** Deliveries to this node since its start, by outcome. */
-  readonly deliveries: Readonly<Record<Outcome['status'], number>>;
+  readonly deliveries: Readonly<Record<IngestOutcome['status'], number>>;
 }
 
 export interface Ingest {
@@ -100,12 +100,12 @@ export interface Ingest {
    */
   readonly closed: string | undefined;
   /** Resolves to `accepted` only once the record is synced (I1). Never rejects because of a sender or the store. */
-  admit(delivery: Delivery, source: Source): Promise<Outcome>;
+  admit(delivery: Delivery, source: Source): Promise<IngestOutcome>;
   stats(): Promise<IngestStats>;
 }
 
 /** A webhook whose last deliveries were refused. */
-export interface RefusedHook {
+export interface FailingHook {
   readonly source: Source;
   /** The source, and the number of the webhook if its sender names one. */
   readonly hook: string;

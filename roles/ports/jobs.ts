@@ -10,16 +10,15 @@ export interface Jobs {
    * Returns all jobs of this cluster's runs as last seen, including ended ones until they are removed. Returns
    * undefined while this is unknown. A job missing from the list counts as lost.
    */
-  list(): readonly SeenJob[] | undefined;
+  list(): readonly ObservedJob[] | undefined;
   /** Calls `listener` when a job has changed, and once `list` is known. */
   onChange(listener: () => void): void;
   /**
-   * Resolves once `list` includes the job. An existing job of that name is unchanged, so a repeat creates no second
-   * one.
+   * Resolves once `list` includes the job. Idempotent: an existing job of that name is unchanged.
    * @throws MeshError `job-refused` with the reason of the host: quota, permission or an invalid job. Other errors may
    * be retried.
    */
-  create(order: JobOrder, signal: AbortSignal): Promise<void>;
+  create(spec: JobSpec, signal: AbortSignal): Promise<void>;
   /** Ends the job if it still runs. Does nothing if it does not exist. */
   remove(name: JobName, signal: AbortSignal): Promise<void>;
   /**
@@ -33,7 +32,7 @@ export interface Jobs {
 /** `<run>-<attempt>` (E1). */
 export type JobName = `${RunId}-${number}`;
 
-export interface SeenJob {
+export interface ObservedJob {
   readonly name: JobName;
   readonly run: RunId;
   readonly attempt: number;
@@ -43,7 +42,7 @@ export interface SeenJob {
   /** Something people should know even if the job succeeds: a sentence with the fix. */
   readonly warning?: string;
   readonly exitCode?: number;
-  /** What the agent left for the daemon: JSON in the form of `LastPrSchema`, at most 4 KiB. Untrusted. */
+  /** The agent's result for the daemon: JSON that matches `LastPrSchema`, at most 4 KiB. Untrusted. */
   readonly left?: string;
 }
 
@@ -58,10 +57,10 @@ export interface SeenJob {
 export type JobProblem = 'exit' | 'memory' | 'deadline' | 'image' | 'lost' | 'unplaceable';
 
 /**
- * Where `container.sh` finds and leaves its files. A host that uses other places sets variables of these names. `HOME`
+ * Where `container.sh` reads and writes its files. A host that uses other paths sets variables of these names. `HOME`
  * is a folder that belongs to the job and is deleted with it; keys are copied there.
  */
-export const JOB_PLACES = {
+export const JOB_PATHS = {
   /** `files` */
   CONFIG_DIR: '/config',
   /** Repositories, and the agent's memory. */
@@ -75,7 +74,7 @@ export const JOB_PLACES = {
 } as const;
 
 /** Everything a host needs to start a job. */
-export interface JobOrder {
+export interface JobSpec {
   readonly name: JobName;
   readonly run: RunId;
   readonly attempt: number;
@@ -100,6 +99,6 @@ export interface JobOrder {
   /** Names a workspace that outlives the job, for runs that may be resumed. Absent: the workspace starts empty. */
   readonly workspace?: string;
   readonly deadlineMs: number;
-  /** Trust of the person behind the event. A host may give each level its own share. */
+  /** Trust level of the person behind the event. A host may give each level its own resources. */
   readonly trust: Trust;
 }

@@ -2,7 +2,7 @@ import type { PeerId } from '../../protocols/ids.ts';
 import type { ProtocolId, Topic } from '../../protocols/names.ts';
 import type { GossipMessages } from '../../protocols/wire/verdicts.ts';
 
-/** A long-lived stream of whole frames to one peer. */
+/** A long-lived, framed stream to one peer. */
 export interface Link {
   readonly peer: PeerId;
   /**

@@ -1,21 +1,21 @@
 import type { Credential, SignedRevocations } from '../../protocols/credential.ts';
 import type { PeerId } from '../../protocols/ids.ts';
-import type { Holder } from './credentials.ts';
+import type { CredentialHolder } from './credentials.ts';
 
 /** Decides which nodes belong to this org. */
 export interface MemberCheck {
-  /** Whether a node must show a valid credential: the org requires them, or its last one was revoked. */
+  /** Whether a node must present a valid credential: the org requires them, or its last one was revoked. */
   isRequiredOf(peer: PeerId): boolean;
-  /** Returns the list that revokes a node, whatever it shows; undefined if none does. */
+  /** Returns the list that revokes a node, whatever credential it presents; undefined if none does. */
   revocationOf(peer: PeerId): SignedRevocations | undefined;
-  /** Takes the list with which another node refuses this one. */
+  /** Stores the revocation list with which another node refuses this one. */
   learn(signed: SignedRevocations): Promise<unknown>;
-  /** Returns what this node shows others. */
+  /** Returns the credential that this node presents. */
   own(): Credential | undefined;
   /** @throws MeshError `credential-refused` */
-  check(credential: Credential | undefined, peer: PeerId): Promise<Holder>;
+  check(credential: Credential | undefined, peer: PeerId): Promise<CredentialHolder>;
   /** Returns why a credential that was valid no longer is; undefined while it is. */
-  problemOf(holder: Holder): string | undefined;
+  problemOf(holder: CredentialHolder): string | undefined;
   /** Calls the listener when more credentials may have become invalid. */
   onChange(listener: () => void): void;
 }

@@ -11,8 +11,8 @@ export interface MetricEntry {
   readonly buckets?: readonly number[];
 }
 
-const BYTES = [256, 1_024, 4_096, 16_384, 65_536, 262_144, 1_048_576, 4_194_304, 26_214_400];
-const RECORDS = [1, 2, 4, 8, 16, 32, 64, 128, 256];
+const BYTE_BUCKETS = [256, 1_024, 4_096, 16_384, 65_536, 262_144, 1_048_576, 4_194_304, 26_214_400];
+const RECORD_BUCKETS = [1, 2, 4, 8, 16, 32, 64, 128, 256];
 
 export const METRICS = {
   // HTTP, recorded by one hook for every route
@@ -23,8 +23,8 @@ export const METRICS = {
     'method',
     'endpoint',
   ),
-  http_request_size_bytes: histogram('Size of request bodies.', BYTES, 'method', 'endpoint'),
-  http_response_size_bytes: histogram('Size of response bodies.', BYTES, 'method', 'endpoint'),
+  http_request_size_bytes: histogram('Size of request bodies.', BYTE_BUCKETS, 'method', 'endpoint'),
+  http_response_size_bytes: histogram('Size of response bodies.', BYTE_BUCKETS, 'method', 'endpoint'),
   // generals and distributions
   mindos_llm_generals_total: gauge('Known generals, counted once per cluster that offers them.'),
   mindos_llm_generals_active: gauge('Generals that accept work.'),
@@ -50,7 +50,7 @@ export const METRICS = {
   mindmesh_ballast_bytes: gauge('Disk space that deleting the ballast file would free.'),
   // the log
   mindmesh_log_commits_total: counter('Synced commit groups.'),
-  mindmesh_log_commit_records: histogram('Records in a commit group.', RECORDS),
+  mindmesh_log_commit_records: histogram('Records in a commit group.', RECORD_BUCKETS),
   mindmesh_log_commit_seconds: histogram('Time to write and sync a commit group.'),
   mindmesh_log_records_total: counter('Records stored, by origin: this node or a peer.', 'from'),
   mindmesh_log_unreadable_total: counter('Records that this build cannot read.'),
@@ -128,16 +128,16 @@ export const METRICS = {
 type MetricName = keyof typeof METRICS;
 
 /** The names of one kind. */
-type NamesOf<K extends MetricEntry['kind']> = {
+type MetricNames<K extends MetricEntry['kind']> = {
   [N in MetricName]: (typeof METRICS)[N]['kind'] extends K ? N : never;
 }[MetricName];
 
-export type CounterName = NamesOf<'counter'>;
-export type GaugeName = NamesOf<'gauge'>;
-export type HistogramName = NamesOf<'histogram'>;
+export type CounterName = MetricNames<'counter'>;
+export type GaugeName = MetricNames<'gauge'>;
+export type HistogramName = MetricNames<'histogram'>;
 
 /** The labels of a metric. */
-export type LabelsOf<N extends MetricName> = Readonly<Record<(typeof METRICS)[N]['labels'][number], string>>;
+export type MetricLabels<N extends MetricName> = Readonly<Record<(typeof METRICS)[N]['labels'][number], string>>;
 
 function counter<const L extends readonly string[]>(help: string, ...labels: L) {
   return { kind: 'counter', help, labels } as const;

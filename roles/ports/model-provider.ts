@@ -8,28 +8,28 @@ export type Effort = (typeof EFFORTS)[number];
 export interface ModelCall<T = unknown>
   extends Pick<TurnRequest<T>, 'messages' | 'tools' | 'toolChoice' | 'form' | 'signal'> {
   readonly model: string;
-  /** Most tokens of the answer. */
+  /** Maximum tokens of the answer. */
   readonly maxTokens: number;
   readonly temperature?: number;
   /** How much the model reasons. Default: the provider's. */
   readonly effort?: Effort;
-  /** Longest silence of the server. Only `signal` limits how long the answer takes. Default: the provider's. */
+  /** Idle timeout. Only `signal` limits the total duration. Default: the provider's. */
   readonly timeoutMs?: number;
 }
 
 /** A usable answer. */
-export interface Usable<T> {
+export interface UsableReply<T> {
   readonly ok: true;
   readonly text: string;
   readonly calls: readonly ToolCall[];
   /** Reasoning items that must be sent back together with the results of these calls. */
   readonly reasoning?: readonly unknown[];
-  /** Present if a form was requested and no tool is called. */
+  /** Present if an output format was requested and no tool is called. */
   readonly value?: T;
 }
 
 /** An unusable answer: the problem in words that the model can act on, and its text if there was any. */
-export interface Unusable {
+export interface UnusableReply {
   readonly ok: false;
   readonly problem: string;
   readonly text?: string;
@@ -37,7 +37,7 @@ export interface Unusable {
   readonly isCut?: true;
 }
 
-export type Reading<T> = Usable<T> | Unusable;
+export type ParsedReply<T> = UsableReply<T> | UnusableReply;
 
 /** The provider's own usage figures for one request. */
 export interface TokenCounts {
@@ -50,24 +50,24 @@ export interface TokenCounts {
 }
 
 export interface Completion<T> {
-  readonly reading: Reading<T>;
+  readonly reading: ParsedReply<T>;
   /** Name that the server reports. */
   readonly model?: string;
   /** Absent if the server reports none. */
   readonly tokens?: TokenCounts;
 }
 
-/** A server with models. Keeps no conversation, tracks no cost and does not retry. */
+/** A model server. Keeps no conversation, tracks no cost and does not retry. */
 export interface ModelProvider {
   /**
-   * @throws MeshError `model-unavailable` if no answer came because of the server, the network, silence
-   * (`isSilence`) or the signal; `model-refused` if none will come until somebody changes the key, the account or the
-   * request (`contextOverflowOf`). Either may have cost tokens (`spentTokensOf`).
+   * @throws MeshError `model-unavailable` if no answer came because of the server, the network, an idle timeout
+   * (`isIdleTimeout`) or the signal; `model-refused` if none will come until somebody changes the key, the account or
+   * the request (`getContextOverflow`). Either may have cost tokens (`getSpentTokens`).
    */
   complete<T>(call: ModelCall<T>): Promise<Completion<T>>;
   /**
-   * Returns the shutdown day of each model, `YYYY-MM-DD`; nothing if the provider does not publish any or cannot be
-   * asked.
+   * Returns the shutdown date of each model, `YYYY-MM-DD`; nothing if the provider does not publish any or cannot be
+   * reached.
    */
   shutdownDates?(): Promise<ReadonlyMap<string, string>>;
 }
@@ -94,26 +94,26 @@ export function contextOverflowError(failure: CallFailure & ContextOverflow, cau
   return new MeshError('model-refused', facts, { cause, fix });
 }
 
-export function contextOverflowOf(error: unknown): ContextOverflow | undefined {
+export function getContextOverflow(error: unknown): ContextOverflow | undefined {
   if (!hasCode(error, 'model-refused') || error.facts.reason !== 'context') return undefined;
   const { contextTokens } = error.facts;
   return typeof contextTokens === 'number' ? { contextTokens } : {};
 }
 
-/** The server took the request and then sent nothing for `timeoutMs`. It may well answer other requests. */
-export function silenceError({ model, tokens }: Omit<CallFailure, 'problem'>, timeoutMs: number): MeshError {
+/** The server accepted the request and then sent nothing for `timeoutMs`. It may well answer other requests. */
+export function idleTimeoutError({ model, tokens }: Omit<CallFailure, 'problem'>, timeoutMs: number): MeshError {
   const facts = { model, problem: `it sent nothing for ${timeoutMs} ms`, reason: 'silence', ...tokens };
   const fix =
     'If the model needs longer, raise model.timeout (for a further provider, its timeout in model.providers). Otherwise check the server.';
   return new MeshError('model-unavailable', facts, { fix });
 }
 
-export function isSilence(error: unknown): boolean {
+export function isIdleTimeout(error: unknown): boolean {
   return hasCode(error, 'model-unavailable') && error.facts.reason === 'silence';
 }
 
-/** Returns what a failed call has used: one that fell silent, broke off, was ended, or lost a part of its prompt. */
-export function spentTokensOf(error: unknown): TokenCounts | undefined {
+/** Returns the usage of a failed call: one that timed out, broke off, was aborted, or lost a part of its prompt. */
+export function getSpentTokens(error: unknown): TokenCounts | undefined {
   if (!(error instanceof MeshError) || error.facts.promptTokens === undefined) return undefined;
   const { promptTokens, completionTokens = 0, cachedTokens = 0, cacheWriteTokens } = error.facts;
   return {
@@ -128,8 +128,8 @@ export function keyRefusedError(
   facts: { readonly model: string; readonly problem: string },
   cause: unknown,
 ): MeshError {
-  const ofKey = { ...facts, reason: 'key' };
-  return new MeshError('model-refused', ofKey, { cause });
+  const keyFacts = { ...facts, reason: 'key' };
+  return new MeshError('model-refused', keyFacts, { cause });
 }
 
 export function isKeyRefused(error: unknown): error is MeshError {

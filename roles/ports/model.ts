@@ -9,7 +9,7 @@ export interface ToolCall {
   /** Identifies the call to the model: its result is returned under this id. */
   readonly id: string;
   readonly name: string;
-  /** As the model wrote them, usually JSON. Untrusted until the schema of the tool has checked them (T7). */
+  /** As the model wrote them, usually JSON. Untrusted until validated against the tool's schema (T7). */
   readonly arguments: string;
 }
 
@@ -42,8 +42,8 @@ export interface ToolSpec {
   readonly parameters: Readonly<Record<string, unknown>>;
 }
 
-/** The form of a final answer. */
-export interface Form<T> {
+/** Structured output format of a final answer. */
+export interface OutputFormat<T> {
   /** Letters, digits, `_` and `-`. */
   readonly name: string;
   /**
@@ -70,22 +70,22 @@ export interface SessionTokens {
 }
 
 export interface TurnRequest<T = unknown> {
-  /** The whole conversation so far, because a model remembers nothing. */
+  /** The whole conversation so far, because models are stateless. */
   readonly messages: readonly Message[];
   /** Tools that the model may call. Default: none. */
   readonly tools?: readonly ToolSpec[];
   /** `none`: the model must answer now. `required`: it must call a tool. Default `auto`: it decides. */
   readonly toolChoice?: 'auto' | 'none' | 'required';
   /** Absent: the answer is plain text. */
-  readonly form?: Form<T>;
+  readonly form?: OutputFormat<T>;
   readonly modelClass: ModelClass;
-  /** True if the answer may be long, such as code: it gets more tokens, and the server may be silent for longer. */
+  /** True if the answer may be long, such as code: it gets more tokens and a longer idle timeout. */
   readonly isLong?: boolean;
   /** Absent: the cost is measured, but neither recorded nor limited by a budget. */
   readonly spender?: Spender;
   /** No call of the turn may exceed this limit. Absent: no limit. */
   readonly session?: SessionTokens;
-  /** Ends the call, even while it streams. */
+  /** Aborts the call, even while it streams. */
   readonly signal: AbortSignal;
 }
 
@@ -96,9 +96,9 @@ export interface TurnReply<T = unknown> {
   readonly calls: readonly ToolCall[];
   /** Present next to calls, for models that reason. */
   readonly reasoning?: Reasoning;
-  /** The checked answer in the requested form; absent if there was no form or tools are called. */
+  /** The validated answer in the requested format; absent if none was requested or tools are called. */
   readonly value?: T;
-  /** The answer's `confidence`, if its form has one. */
+  /** The answer's `confidence`, if its format has one. */
   readonly confidence?: number;
   readonly model: string;
   readonly provider: string;
@@ -107,7 +107,7 @@ export interface TurnReply<T = unknown> {
   readonly isCached: boolean;
 }
 
-/** A language model that is asked one turn at a time. Asking has no outside effect except its cost. */
+/** A language model that is called one turn at a time. A call has no side effect except its cost. */
 export interface Model {
   /**
    * Returns one answer, or the tool calls that the model requests.
@@ -117,8 +117,9 @@ export interface Model {
    */
   turn<T>(request: TurnRequest<T>): Promise<TurnReply<T>>;
   /**
-   * Returns the most tokens that a prompt of the class may have, tools and form included, at three bytes a token. Holds
-   * for every model that may answer it, and shrinks after `isContextOverflow`. Absent or infinite: no known limit.
+   * Returns the maximum tokens of a prompt of the class, tools and output format included, at three bytes a token.
+   * Holds for every model that may answer it, and shrinks after `isContextOverflow`. Absent or infinite: no known
+   * limit.
    */
   promptTokens?(modelClass: ModelClass): number;
   /** Why the last turn failed, for people; absent while the model works. */
@@ -136,10 +137,10 @@ export interface RetiringModel {
 }
 
 /**
- * True if no model of a class can be used, or none answers in the requested form. Callers with rules for that case then
- * follow them (W9).
+ * True if no model of a class can be used, or none answers in the requested format. Callers with offline rules then
+ * fall back to them (W9).
  */
-export function isOfModel(error: unknown): error is MeshError {
+export function isModelFailure(error: unknown): error is MeshError {
   return MODEL_FAILURES.some((code) => hasCode(error, code));
 }
 

@@ -4,11 +4,11 @@ import type { MeshEvent } from '../../protocols/event.ts';
 /** Another org that the policy names. */
 export interface KnownOrg {
   readonly name: string;
-  /** Public root keys, 32 bytes each in base64url. Several while a key is replaced. */
+  /** Public root keys, 32 bytes each in base64url. Several during a key rotation. */
   readonly keys: readonly string[];
   /** `mesh.network` of its nodes. Default: the same as here. */
   readonly network?: string;
-  /** HOST:PORT of its border. Without any, that org calls. */
+  /** HOST:PORT of its border. Without any, that org dials. */
   readonly addresses: readonly { readonly host: string; readonly port: number }[];
   /** Days after the end of a task for this org at which its text and its result are deleted. Default: 7. */
   readonly keepDays?: number;
@@ -16,17 +16,17 @@ export interface KnownOrg {
   readonly acceptsNothing?: true;
 }
 
-export interface Denied {
+export interface PolicyDenial {
   readonly allowed: false;
-  /** For both orgs. */
+  /** Shown to both orgs. */
   readonly reason: string;
-  /** What would allow it. Only for people of this org, because it tells what the policy contains. */
+  /** What would allow it. Only for people of this org, because it reveals what the policy contains. */
   readonly fix?: string;
 }
 
 export type ShareDecision =
-  | Denied
-  /** Exactly what may leave, and the rule that allows it. */
+  | PolicyDenial
+  /** Exactly what may be shared, and the rule that allows it. */
   | {
       readonly allowed: true;
       readonly rule: string;
@@ -38,7 +38,7 @@ export type ShareDecision =
     };
 
 export type AcceptDecision =
-  | Denied
+  | PolicyDenial
   | {
       readonly allowed: true;
       readonly rule: string;
@@ -48,7 +48,7 @@ export type AcceptDecision =
       readonly runs?: boolean;
     };
 
-/** Amounts in one day that other orgs may use here. Absent: no limit. */
+/** Daily limits for another org. Absent: no limit. */
 export interface OrgQuota {
   readonly offers?: number;
   readonly bytes?: number;
@@ -56,7 +56,7 @@ export interface OrgQuota {
   readonly usd?: number;
 }
 
-/** What `orgs.yaml` says now. Whatever it does not allow is denied, in both directions (T4). */
+/** The current content of `orgs.yaml`. Whatever it does not allow is denied, in both directions (T4). */
 export interface OrgPolicy {
   orgs(): readonly KnownOrg[];
   /** Whether an event may be sent to a general of another org. */
@@ -70,6 +70,6 @@ export interface OrgPolicy {
   isShared(org: string, general: string): boolean;
   isAccepted(org: string, general: string): boolean;
   quotaOf(org: string): OrgQuota;
-  /** Calls `listener` after a change of the file that was valid. */
+  /** Calls `listener` after a valid change of the file. */
   onChange(listener: () => void): void;
 }

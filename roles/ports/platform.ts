@@ -1,6 +1,6 @@
 import type { Deliveries } from './deliveries.ts';
 import type { EffectAdapters } from './effects.ts';
-import type { Forge, NumberedThing } from './forge.ts';
+import type { Forge, IssueRef } from './forge.ts';
 import type { ReviewThreads } from './review-threads.ts';
 
 /** Everything that a node uses of one forge. Each forge implements it in its own folder of daemon/. */
@@ -18,7 +18,7 @@ export interface ForgeAddresses {
   readonly siteUrl: string;
   /** @param repository `owner/name` */
   repositoryUrl(repository: string): string;
-  pullRequestUrl(at: NumberedThing): string;
+  pullRequestUrl(at: IssueRef): string;
   /** Returns an author address by which the forge attributes a commit to the account. */
   commitEmail(login: string): string;
 }

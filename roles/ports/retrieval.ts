@@ -1,19 +1,19 @@
-/** Finds the places in a repository that a text is about. */
+/** Finds the parts of a repository that are relevant to a text. */
 export interface Retrieval {
   /**
    * Updates the index of a repository to `files`. Only changed files are read and split again.
-   * @param of name of the index, such as `owner/name`
+   * @param index name of the index, such as `owner/name`
    */
-  update(of: string, files: readonly IndexedFile[]): Promise<IndexUpdate>;
+  update(index: string, files: readonly IndexedFile[]): Promise<IndexUpdate>;
   /**
    * True if the index exists. An index lives in memory, so a caller with the files must build it again after a restart.
    */
-  has(of: string): boolean;
+  has(index: string): boolean;
   /**
    * Returns the best hits first; none if the repository is not indexed.
    * @param among restricts the search to files of these kinds. Absent: all files.
    */
-  search(of: string, query: string, limit: number, among?: readonly FileKind[]): Promise<readonly Hit[]>;
+  search(index: string, query: string, limit: number, among?: readonly FileKind[]): Promise<readonly SearchHit[]>;
 }
 
 const FILE_KINDS = ['code', 'test', 'document', 'settings'] as const;
@@ -41,12 +41,12 @@ export interface IndexUpdate {
   /** Number of files that were indexed already. */
   readonly kept: number;
   /** Files that no search finds, each with the reason. */
-  readonly leftOut: readonly LeftOut[];
+  readonly leftOut: readonly SkippedFile[];
 }
 
-export interface LeftOut {
+export interface SkippedFile {
   readonly path: string;
-  readonly why: LeftOutWhy;
+  readonly why: SkipReason;
 }
 
 /**
@@ -58,7 +58,7 @@ export interface LeftOut {
  * - minified: lines that nobody reads
  * - too-large, too-many, index-full: a limit of the index
  */
-export type LeftOutWhy =
+export type SkipReason =
   | 'binary'
   | 'lock'
   | 'generated'
@@ -68,7 +68,7 @@ export type LeftOutWhy =
   | 'too-many'
   | 'index-full';
 
-export interface Hit {
+export interface SearchHit {
   readonly path: string;
   readonly score: number;
   /** The best matching parts of the file: whole functions, classes or sections. */

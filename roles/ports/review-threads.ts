@@ -1,5 +1,5 @@
 import type { EffectKey } from '../../protocols/effects.ts';
-import type { NumberedThing } from './forge.ts';
+import type { IssueRef } from './forge.ts';
 
 /** A thread on lines of a pull request that began with a remark of the mesh. */
 export interface ReviewThread {
@@ -20,12 +20,12 @@ export interface ReviewThread {
 /** Reads back what our own account wrote at a pull request. Resolving a thread is an effect. */
 export interface ReviewThreads {
   /** Returns the threads that our own account started, oldest first. @throws MeshError with a category */
-  ours(at: NumberedThing, signal: AbortSignal): Promise<readonly ReviewThread[]>;
+  ours(ref: IssueRef, signal: AbortSignal): Promise<readonly ReviewThread[]>;
   /**
    * Returns the text of our comment with this key; without one, that of our last review that is a summary.
    * @throws MeshError with a category
    */
-  summary(at: NumberedThing, key: EffectKey, signal: AbortSignal): Promise<string | undefined>;
+  summary(ref: IssueRef, key: EffectKey, signal: AbortSignal): Promise<string | undefined>;
   /** Returns the ids of our reviews that request changes. @throws MeshError with a category */
-  requestsForChanges(at: NumberedThing, signal: AbortSignal): Promise<readonly string[]>;
+  requestsForChanges(ref: IssueRef, signal: AbortSignal): Promise<readonly string[]>;
 }

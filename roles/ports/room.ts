@@ -1,5 +1,5 @@
 /** Space on the file system that holds the data directory. */
-export interface DiskRoom {
+export interface DiskSpaceProbe {
   /**
    * Returns the bytes that this process may still write, and the total size. Rejects if the file system cannot be read.
    */

@@ -27,7 +27,7 @@ export interface Roster {
 }
 
 /** A node whose key two processes use. */
-export interface Twin {
+export interface DuplicateNode {
   readonly peer: PeerId;
   /** The name and the first address of each process. */
   readonly processes: readonly string[];

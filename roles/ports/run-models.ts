@@ -1,4 +1,4 @@
-/** Protocols in which agents talk to models, and the path of each behind a provider's address. */
+/** Protocols in which agents talk to models, and the path of each under a provider's base URL. */
 export const WIRE_PATHS = {
   /** https://platform.claude.com/docs/en/api/messages */
   messages: '/messages',
@@ -26,15 +26,15 @@ export interface WireRequest {
 
 /** A request on its way to a provider. */
 export interface ProviderRequest extends WireRequest {
-  /** Longest silence of the provider. */
+  /** Idle timeout. */
   readonly timeoutMs: number;
 }
 
-/** A provider's answer as it arrives. */
+/** A provider's streaming response. */
 export interface WireReply {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
-  /** Throws if the connection breaks, the provider falls silent or the answer exceeds the byte limit. */
+  /** Throws if the connection breaks, the idle timeout passes or the response exceeds the byte limit. */
   readonly body: AsyncIterable<Uint8Array>;
 }
 

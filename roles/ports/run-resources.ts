@@ -2,40 +2,38 @@ import type { EventId } from '../../protocols/ids.ts';
 import type { RunCondition, RunId, RunPhase, RunTask } from '../../protocols/run.ts';
 
 /**
- * Where people of a cluster see its runs and request new ones: Kubernetes objects
+ * The Kubernetes objects through which a cluster's users see its runs and request new ones
  * (docs/decisions/0005-a-run-is-records.md).
  */
-export interface RunBoard {
+export interface RunResources {
   /** Returns all run objects; undefined while they are unknown. */
-  list(): readonly RunNote[] | undefined;
-  /** Calls `listener` when a person has changed something there, and once `list` is known. */
+  list(): readonly ObservedRunResource[] | undefined;
+  /** Calls `listener` when a person has changed an object, and once `list` is known. */
   onChange(listener: () => void): void;
   /** Keeps the object until its run has ended, even if a person deletes it. */
-  hold(note: RunNote, signal: AbortSignal): Promise<void>;
-  /**
-   * Updates the object of this run. Creates it if it is missing and the run has not ended. A repeat changes nothing.
-   */
-  show(run: ShownRun, signal: AbortSignal): Promise<void>;
+  hold(resource: ObservedRunResource, signal: AbortSignal): Promise<void>;
+  /** Updates the object of this run. Creates it if it is missing and the run has not ended. Idempotent. */
+  show(run: RunResourceStatus, signal: AbortSignal): Promise<void>;
 }
 
-export interface RunNote {
-  /** Id of the event from which the run follows. The same for every reader at any time. */
+export interface ObservedRunResource {
+  /** Id of the event that starts the run. The same for every reader at any time. */
   readonly eventId: EventId;
   readonly task: RunTask;
   /** When the object was created; wall clock, milliseconds. */
   readonly at: number;
   /** Absent until a node has processed the object. */
   readonly phase?: RunPhase;
-  /** True if somebody deletes the object: the run is no longer wanted. */
-  readonly isTakenDown: boolean;
+  /** True if the object is being deleted: the run is no longer wanted. */
+  readonly isBeingDeleted: boolean;
 }
 
-export interface ShownRun {
+export interface RunResourceStatus {
   readonly eventId: EventId;
   readonly task: RunTask;
   readonly phase: RunPhase;
   readonly message: string;
-  readonly conditions: readonly ShownCondition[];
+  readonly conditions: readonly RunResourceCondition[];
   readonly attempt: number;
   /** Absent until a general has accepted the run. */
   readonly run?: RunId;
@@ -47,7 +45,7 @@ export interface ShownRun {
   readonly isCleared?: boolean;
 }
 
-interface ShownCondition {
+interface RunResourceCondition {
   readonly type: RunCondition;
   readonly status: 'True' | 'False' | 'Unknown';
   readonly reason: string;

@@ -1,9 +1,9 @@
 import type { Epoch, PeerId } from '../../protocols/ids.ts';
-import type { CounterName, HistogramName, LabelsOf } from './metrics.ts';
+import type { CounterName, HistogramName, MetricLabels } from './metrics.ts';
 
 /** Clock, randomness, ids and log of a node. In the simulator all of these are manual and seeded. */
 export interface Runtime {
-  /** Milliseconds that never go back: for waits and leases. */
+  /** Monotonic milliseconds: for waits and leases. */
   monotonic(): number;
   /** Wall-clock milliseconds: only for people, credentials and retention. */
   wall(): number;
@@ -13,7 +13,7 @@ export interface Runtime {
   ulid(): Epoch;
   /**
    * Calls `run` once after `ms`. The returned function cancels this.
-   * @param kind `poll` repeats a check, and may come earlier: polls run together, so that a node at rest wakes seldom
+   * @param kind `poll` repeats a check, and may fire early: polls are coalesced, so that an idle node seldom wakes
    */
   after(ms: number, run: () => void, kind?: 'poll'): () => void;
   /** Calls `run` once everything that has arrived by now is queued, without a timer. Absent: use a microtask. */
@@ -42,6 +42,6 @@ export interface Identity {
 
 /** Metrics. All names and labels are in roles/ports/metrics.ts; others do not compile. */
 export interface Meter {
-  count<N extends CounterName>(name: N, labels?: LabelsOf<N>, by?: number): void;
-  observe<N extends HistogramName>(name: N, value: number, labels?: LabelsOf<N>): void;
+  count<N extends CounterName>(name: N, labels?: MetricLabels<N>, by?: number): void;
+  observe<N extends HistogramName>(name: N, value: number, labels?: MetricLabels<N>): void;
 }

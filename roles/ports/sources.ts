@@ -7,10 +7,10 @@ export interface Sources {
    * time for each repository, because a call changes the files of the previous one.
    * @throws MeshError `git-failed`, `workspace-full`
    */
-  files(of: SourceOf, signal: AbortSignal): Promise<readonly IndexedFile[]>;
+  files(source: SourceRef, signal: AbortSignal): Promise<readonly IndexedFile[]>;
 }
 
-export interface SourceOf {
+export interface SourceRef {
   /** `owner/name`. */
   readonly repository: string;
   /** Default: the repository's default branch. */

@@ -1,8 +1,8 @@
 /** Parses source code without running it. */
 export interface Syntax {
   /**
-   * Returns the syntax errors; undefined if the language cannot be told from the file's name. Never throws because of
-   * the text.
+   * Returns the syntax errors; undefined if the language cannot be detected from the file's name. Never throws because
+   * of the text.
    */
   problems(path: string, text: string): Promise<readonly SyntaxProblem[] | undefined>;
 }

@@ -100,9 +100,9 @@ export const PROJECTION_TABLES = {
   reviews: 'reviews',
   /** Subject of a pull request → its head according to the newest events. */
   pullHeads: 'pull_heads',
-  /** (event id, slot) → its review, if that was not whole and is to be tried again (W10). */
+  /** (event id, slot) → its review, if that was incomplete and is to be retried (W10). */
   owedReviews: 'owed_reviews',
-  /** (event id, slot) → what people told the session. */
+  /** (event id, slot) → people's orders to the session. */
   sessionOrders: 'session_orders',
   /**
    * (held or cut, day in UTC, general, repository, provider, model, class), (task, event id, slot) and (change, day,
@@ -117,12 +117,12 @@ export const PROJECTION_TABLES = {
   unreadable: 'unreadable',
   /** Peer → its newest card. */
   cards: 'cards',
-  /** (origin, epoch) → credentials that the log's writer showed, for logs with any. */
+  /** (origin, epoch) → credentials that the log's writer presented, for logs with any. */
   credentials: 'credentials',
 } as const;
 
 /** Bookkeeping of the replica, written in the same batches as the projections. */
-const BOOK_TABLES = {
+const META_TABLES = {
   /** (origin, epoch) → number of the log's records that each projection has processed, by name. */
   positions: 'positions',
   /** Name of a projection → version with which its tables were written. */
@@ -131,7 +131,7 @@ const BOOK_TABLES = {
   quarantine: 'quarantine',
 } as const;
 
-export const TABLES = { ...PROJECTION_TABLES, ...BOOK_TABLES } as const;
+export const TABLES = { ...PROJECTION_TABLES, ...META_TABLES } as const;
 export type TableName = (typeof TABLES)[keyof typeof TABLES];
 
 /** Tables whose keys are event ids. */
@@ -175,7 +175,7 @@ export interface TableOp {
   readonly value: unknown;
 }
 
-export interface Range {
+export interface KeyRange {
   /** Only keys with this prefix. */
   readonly prefix?: string;
   /** Only keys after this one. */
@@ -189,10 +189,13 @@ export interface Tables {
    * cached.
    */
   get(table: TableName, key: string): unknown;
-  /** Returns a row if it is still in memory as this process made it, so that it needs no check. It must not be changed. */
+  /**
+   * Returns a row if it is still in memory as this process wrote it, so that it needs no validation. It must not be
+   * mutated.
+   */
   held?(table: TableName, key: string): unknown;
   /** Returns rows in key order. */
-  range(table: TableName, range?: Range): Promise<Rows>;
+  range(table: TableName, range?: KeyRange): Promise<Rows>;
 }
 
 /** For callers that read many rows at once. */
@@ -209,10 +212,10 @@ export interface BulkTables extends Tables {
 export type Rows = readonly (readonly [key: string, value: unknown])[];
 
 /** From here on, the order of UTF-16 differs from that of UTF-8. */
-const HIGH = /[\ud800-\uffff]/;
+const SURROGATE_OR_ABOVE = /[\ud800-\uffff]/;
 
 /** Compares by the bytes of UTF-8, as the store does. */
 export function compareKeys(a: string, b: string): number {
-  if (HIGH.test(a) && HIGH.test(b)) return Buffer.compare(Buffer.from(a), Buffer.from(b));
+  if (SURROGATE_OR_ABOVE.test(a) && SURROGATE_OR_ABOVE.test(b)) return Buffer.compare(Buffer.from(a), Buffer.from(b));
   return compareText(a, b);
 }

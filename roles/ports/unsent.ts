@@ -2,34 +2,34 @@
  * Counts the frames that a link has not accepted yet. A handler that answers frames must stop reading while the peer does
  * not read its answers; otherwise they pile up in memory.
  */
-export class Unsent {
+export class SendBacklog {
   readonly #limit: number;
   #count = 0;
-  #room: PromiseWithResolvers<void> | undefined;
+  #drained: PromiseWithResolvers<void> | undefined;
 
-  /** @param limit number of waiting frames from which on the peer is held back */
+  /** @param limit number of pending frames at which backpressure starts */
   constructor(limit: number) {
     this.#limit = limit;
   }
 
   /** Counts a frame until the link has accepted it, or is closed. */
   add(sending: Promise<unknown>): void {
-    const sent = () => this.#sent();
+    const sent = () => this.#onSent();
     this.#count += 1;
     sending.then(sent, sent);
   }
 
-  /** Returns undefined if the peer may go on, otherwise a promise for `LinkHandler.frame` that holds it back. */
-  room(): Promise<void> | undefined {
+  /** Returns undefined if the peer may continue, otherwise a promise for `LinkHandler.frame` that pauses the stream. */
+  backpressure(): Promise<void> | undefined {
     if (this.#count < this.#limit) return undefined;
-    this.#room ??= Promise.withResolvers();
-    return this.#room.promise;
+    this.#drained ??= Promise.withResolvers();
+    return this.#drained.promise;
   }
 
-  #sent(): void {
+  #onSent(): void {
     this.#count -= 1;
     if (this.#count >= this.#limit) return;
-    this.#room?.resolve();
-    this.#room = undefined;
+    this.#drained?.resolve();
+    this.#drained = undefined;
   }
 }

@@ -6,10 +6,10 @@ export interface Workspaces {
    * Clones the repository, or reuses the folder of an earlier call with the same `key`.
    * @throws MeshError `git-failed`, `workspace-full`
    */
-  open(of: WorkspaceOf, signal: AbortSignal): Promise<Workspace>;
+  open(spec: WorkspaceSpec, signal: AbortSignal): Promise<Workspace>;
 }
 
-export interface WorkspaceOf {
+export interface WorkspaceSpec {
   /** Identifies the work: an effect key. */
   readonly key: string;
   readonly repository: string;
@@ -74,9 +74,9 @@ export interface SandboxResult {
   /** Null if a signal ended the command. */
   readonly exitCode: number | null;
   readonly timedOut: boolean;
-  /** Set if the command was ended because it exceeded this limit. */
+  /** Set if the command was killed because it exceeded this limit. */
   readonly over?: 'memory' | 'processes';
-  /** End of the standard output and error, in the order written. */
+  /** Tail of standard output and error, in the order written. */
   readonly output: string;
   /**
    * JUnit reports that the command wrote to files `TEST-*.xml`, concatenated. What the command prints cannot get in
@@ -93,6 +93,6 @@ export interface CommitSpec {
   readonly expected?: string;
   readonly message: string;
   readonly author: { readonly name: string; readonly email: string };
-  /** Wall-clock milliseconds; fixed, so that a repeat creates the same commit. */
+  /** Wall-clock milliseconds; fixed, so that a retry creates the same commit. */
   readonly at: number;
 }

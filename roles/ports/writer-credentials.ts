@@ -9,7 +9,7 @@ export interface LoggedCredential {
 
 /** What the org allows a node. */
 export interface LoggedRights {
-  /** Name of the credential. */
+  /** Id of the credential. */
   readonly id: string;
   readonly roles: readonly string[];
   /** `*` for all. */
@@ -22,11 +22,11 @@ export interface LoggedRights {
 export interface WriterCredentials {
   /** Returns this node's own credential, the same object until it is renewed; undefined without one. */
   own(): LoggedCredential | undefined;
-  /** Names the root keys of the org. Empty without any: no credential can be checked, and none is required. */
+  /** Identifies the root keys of the org. Empty without any: no credential can be verified, and none is required. */
   readonly keys: string;
   /**
-   * Returns what a credential allows the node; undefined if the org did not sign it for this node. Times and revocations
-   * do not matter: connections depend on them, and a record that was accepted counts for ever.
+   * Returns what a credential allows the node; undefined if the org did not sign it for this node. Expiry and
+   * revocations are ignored: they apply to connections, and a record that was accepted counts forever.
    */
-  rightsOf(shown: LoggedCredential, writer: PeerId): LoggedRights | undefined;
+  rightsOf(credential: LoggedCredential, writer: PeerId): LoggedRights | undefined;
 }

@@ -3,33 +3,33 @@ import type { Epoch, EventId, LogId, PeerId, Position } from '../../protocols/id
 import { LIMITS } from '../../protocols/names.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { SignedHead } from '../../protocols/records/log-chain.ts';
-import type { Decoded, MeshRecord } from '../../protocols/records/record.ts';
+import type { DecodedRecord, MeshRecord } from '../../protocols/records/record.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import type { Batch, Disk } from '../ports/disk.ts';
-import type { Committed, Journal } from '../ports/journal.ts';
+import type { CommittedRecord, Journal } from '../ports/journal.ts';
 import type { Identity, Meter, Runtime } from '../ports/runtime.ts';
 import type { BulkTables, TableOp } from '../ports/tables.ts';
 import type { WriterCredentials } from '../ports/writer-credentials.ts';
 import { ArrivingEvents } from './log/arriving-events.ts';
 import { Backlog } from './log/backlog.ts';
-import { bytesOf } from './log/check-batch.ts';
+import { totalRecordBytes } from './log/check-batch.ts';
 import { CommitQueue } from './log/commit-group.ts';
-import { datedAfter } from './log/dated-after.ts';
+import { ensureLaterTimestamp } from './log/dated-after.ts';
 import { Floors } from './log/floors.ts';
 import { FlushRule } from './log/flush-rule.ts';
-import type { GroupContent, Item } from './log/group.ts';
+import type { CommitItem, GroupContent } from './log/group.ts';
 import { GroupWriter } from './log/group-writer.ts';
-import { type Digest, Heads, type LogEnd } from './log/heads.ts';
-import { type Applied, Intake } from './log/intake.ts';
+import { Heads, type HeadsDigest, type LogEnd } from './log/heads.ts';
+import { type ApplyResult, Intake } from './log/intake.ts';
 import { OldEvents } from './log/old-events.ts';
-import { OwnLog, type OwnLogParts, positionOf } from './log/own-log.ts';
+import { OwnLog, type OwnLogParts, toPosition } from './log/own-log.ts';
 import { Quarantine } from './log/quarantine.ts';
 import { catchUpProjections } from './log/rebuild.ts';
 import { RenouncedLogs } from './log/renounced-logs.ts';
-import { type ReplicaStats, statsOf } from './log/stats.ts';
+import { collectReplicaStats, type ReplicaStats } from './log/stats.ts';
 import { TablesReview } from './log/tables-review.ts';
 import { BufferedRows } from './tables/buffered-rows.ts';
-import { copiesOf } from './tables/kept.ts';
+import { getKeptCopies } from './tables/kept.ts';
 import type { Projection } from './tables/projection.ts';
 import { Projector } from './tables/projector.ts';
 import { Writers } from './tables/writers.ts';
@@ -42,7 +42,7 @@ export interface ReplicaOptions {
    * for `node.retention`.
    */
   readonly keepMs?: number;
-  /** Most table rows that wait in memory. With 0, every group writes its own. */
+  /** Maximum number of table rows buffered in memory. With 0, every group writes its own. */
   readonly waitingRows?: number;
 }
 
@@ -61,17 +61,17 @@ export interface ReplicaParts {
   readonly epochAfter?: OwnLogParts['epochAfter'];
 }
 
-const KEEP_MS = 7 * DAY_MS;
-/** Writing them holds up the log for some 10 ms; more would save little. */
-const WAITING_ROWS = 4_096;
-const FLUSH: Item = { kind: 'note', ops: [], records: 0, bytes: 0 };
-const READ = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
+const DEFAULT_KEEP_MS = 7 * DAY_MS;
+/** Flushing them blocks the log for about 10 ms; more would save little. */
+const MAX_BUFFERED_ROWS = 4_096;
+const FLUSH_ITEM: CommitItem = { kind: 'note', ops: [], records: 0, bytes: 0 };
+const READ_LIMITS = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
 
 /** Holds every log that this node has, including its own, and the tables made from them (L1–L9). */
 export class Replica implements Journal {
   readonly #parts: ReplicaParts;
   readonly #heads = new Heads();
-  readonly #queue: CommitQueue<Item>;
+  readonly #queue: CommitQueue<CommitItem>;
   readonly #own: OwnLog;
   readonly #rows: BufferedRows;
   readonly #intake: Intake;
@@ -79,7 +79,7 @@ export class Replica implements Journal {
   readonly #projector: Projector;
   readonly #writer: GroupWriter;
   readonly #backlog: Backlog;
-  readonly #commitListeners: ((entries: readonly Committed[]) => void)[] = [];
+  readonly #commitListeners: ((entries: readonly CommittedRecord[]) => void)[] = [];
   readonly #growthListeners: ((heads: readonly SignedHead[]) => void)[] = [];
   readonly #fatalListeners: ((error: unknown) => void)[] = [];
   readonly #renounced: RenouncedLogs;
@@ -120,7 +120,7 @@ export class Replica implements Journal {
     const renounce = (log: LogId) => void this.renounce(log);
     this.#quarantine = new Quarantine({ heads: this.#heads, runtime, meter: parts.meter, note, renounce });
     this.#intake = new Intake({ heads: this.#heads, own: this.#own, disk, identity, backlog: this.#backlog });
-    const { keepMs = KEEP_MS } = options;
+    const { keepMs = DEFAULT_KEEP_MS } = options;
     this.floors = new Floors({
       disk,
       writers,
@@ -148,7 +148,7 @@ export class Replica implements Journal {
       projector: this.#projector,
       rows: this.#rows,
       isComplete: () => this.isProjected,
-      // More records than fit into a group: the item is alone in its own.
+      // More records than fit into a group, so the item gets a group of its own.
       alone: () => this.#queue.add({ kind: 'review', records: Number.POSITIVE_INFINITY, bytes: 0 }),
     });
     this.#writer = new GroupWriter({
@@ -160,9 +160,9 @@ export class Replica implements Journal {
       own: this.#own,
       rows: this.#rows,
       projector: this.#projector,
-      flushRule: new FlushRule(options.waitingRows ?? WAITING_ROWS, runtime, () => void this.#flush()),
+      flushRule: new FlushRule(options.waitingRows ?? MAX_BUFFERED_ROWS, runtime, () => void this.#flush()),
       isAnyWaiting: () => this.#queue.isAnyWaiting,
-      written: (content) => this.#tell(content),
+      written: (content) => this.#notifyCommitted(content),
     });
   }
 
@@ -182,13 +182,13 @@ export class Replica implements Journal {
     await this.writers.load(tables);
     this.#review.load();
     const rebuilt = await catchUpProjections({ disk, tables, projector: this.#projector, writers: this.writers });
-    this.#rows.forget();
+    this.#rows.clearCache();
     if (this.#review.isDue) await this.#review.run();
     if (rebuilt.length > 0) runtime.log.info({ projections: rebuilt }, 'projections rebuilt');
     for (const head of await disk.heads()) this.#heads.load(head);
     await this.floors.load();
     const quarantined = this.#quarantine.load(tables);
-    this.#own.beginAnew();
+    this.#own.startNewEpoch();
     this.#state = 'running';
     for (const log of quarantined) void this.renounce(log);
   }
@@ -204,26 +204,26 @@ export class Replica implements Journal {
   async append(record: MeshRecord, encoded?: Uint8Array): Promise<Position> {
     this.#assertRunning();
     const { runtime } = this.#parts;
-    const dated = encoded === undefined ? datedAfter(record, this.#rows, runtime.wall()) : record;
+    const dated = encoded === undefined ? ensureLaterTimestamp(record, this.#rows, runtime.wall()) : record;
     const items = this.#own.add(dated, encoded);
     const last = items[items.length - 1] as (typeof items)[number];
-    // Nearly always one item, where a promise over all would cost more than the wait.
+    // Nearly always one item, where `Promise.all` would cost more than the wait.
     if (items.length === 1) await this.#queue.add(last);
     else await Promise.all(items.map((item) => this.#queue.add(item)));
-    return positionOf(last);
+    return toPosition(last);
   }
 
   /**
-   * Checks a batch that a peer sent and writes it up to its head.
+   * Verifies a batch that a peer sent and writes it up to its head.
    * @throws MeshError `frame-malformed`, `record-too-large`, `chain-broken`, `head-forged`, `head-forked`.
    */
-  async apply(batch: Batch, from: PeerId): Promise<Applied> {
+  async apply(batch: Batch, from: PeerId): Promise<ApplyResult> {
     this.#assertRunning();
     if (this.pastLengthOf(batch.head) > 0) await this.floors.recall(batch.head);
     const admitted = this.#intake.admit(batch, from);
     switch (admitted.kind) {
       case 'next':
-        await this.#arriving.until(this.#queue.add(admitted.item), admitted.item);
+        await this.#arriving.trackUntil(this.#queue.add(admitted.item), admitted.item);
         return 'applied';
       case 'doubt':
         return this.#examine(batch, from);
@@ -253,7 +253,7 @@ export class Replica implements Journal {
     return this.#arriving.has(id);
   }
 
-  beforeCommit(listener: (entries: readonly Committed[]) => readonly MeshRecord[]): void {
+  beforeCommit(listener: (entries: readonly CommittedRecord[]) => readonly MeshRecord[]): void {
     this.#writer.beforeCommit(listener);
   }
 
@@ -261,7 +261,7 @@ export class Replica implements Journal {
    * Reports records once they are in the tables. For a bulk of received records that is some time after they are
    * synced.
    */
-  onCommit(listener: (entries: readonly Committed[]) => void): void {
+  onCommit(listener: (entries: readonly CommittedRecord[]) => void): void {
     this.#commitListeners.push(listener);
   }
 
@@ -284,25 +284,25 @@ export class Replica implements Journal {
     this.#fatalListeners.push(listener);
   }
 
-  async read(position: Position): Promise<Decoded | undefined> {
+  async read(position: Position): Promise<DecodedRecord | undefined> {
     const original = await this.#readStored(position);
     if (original !== undefined) return original;
-    for (const copy of copiesOf(position, this.#rows).toReversed()) {
+    for (const copy of getKeptCopies(position, this.#rows).toReversed()) {
       const decoded = await this.#readStored(copy);
       if (decoded?.ok && decoded.record.type === 'kept') return { ok: true, record: decoded.record.record };
     }
     return undefined;
   }
 
-  async #readStored(position: Position): Promise<Decoded | undefined> {
+  async #readStored(position: Position): Promise<DecodedRecord | undefined> {
     if (position.seq >= this.lengthOf(position)) return undefined;
     const bytes = await this.#parts.disk.record(position, position.seq);
     return bytes && this.writers.read(position, bytes);
   }
 
-  /** True if this node's log does not show its current credential yet. */
+  /** True if this node's log does not contain its current credential yet. */
   get lacksCredential(): boolean {
-    return this.#own.mustShow();
+    return this.#own.isCredentialDue();
   }
 
   /** Applies changed keys of the org. */
@@ -316,7 +316,7 @@ export class Replica implements Journal {
     return this.#heads.lengthOf(log);
   }
 
-  /** Number of records of a log once everything that was checked is synced. */
+  /** Number of records of a log once everything that was verified is synced. */
   expectedLengthOf(log: LogId): number {
     return this.#heads.expectedLengthOf(log);
   }
@@ -325,29 +325,29 @@ export class Replica implements Journal {
     return this.#heads.get(log)?.quarantined ?? false;
   }
 
-  /** Every log with its synced end, as readers report it to writers. */
+  /** Every log with its synced end, as receivers report it to senders. */
   have(): readonly LogEnd[] {
     return this.#heads.have();
   }
 
   /** The same, with closed epochs summarised. */
-  digest(): Digest {
+  digest(): HeadsDigest {
     return this.#heads.digest();
   }
 
   /** Reads the next synced batch of a log, at most one frame; undefined if there is none. */
   async readBatch(log: LogId, from: number): Promise<Batch | undefined> {
-    return from < this.lengthOf(log) ? this.#parts.disk.read(log, from, READ) : undefined;
+    return from < this.lengthOf(log) ? this.#parts.disk.read(log, from, READ_LIMITS) : undefined;
   }
 
   stats(): ReplicaStats {
-    return statsOf({ heads: this.#heads, own: this.#own.log, tables: this.#rows });
+    return collectReplicaStats({ heads: this.#heads, own: this.#own.log, tables: this.#rows });
   }
 
-  async #commit(items: readonly Item[]): Promise<void> {
+  async #commit(items: readonly CommitItem[]): Promise<void> {
     try {
       if (items[0]?.kind === 'review') {
-        if (this.#rows.size > 0) await this.#writer.write([FLUSH]);
+        if (this.#rows.size > 0) await this.#writer.write([FLUSH_ITEM]);
         return await this.#review.run();
       }
       await this.#writer.write(items);
@@ -362,10 +362,10 @@ export class Replica implements Journal {
 
   /** Never rejects: a failed write ends the process. */
   #flush(): Promise<void> {
-    return this.#queue.add(FLUSH).catch(() => {});
+    return this.#queue.add(FLUSH_ITEM).catch(() => {});
   }
 
-  #tell({ ends, floors, entries }: GroupContent): void {
+  #notifyCommitted({ ends, floors, entries }: GroupContent): void {
     for (const head of ends) this.#heads.commit(head);
     for (const floor of floors) this.#heads.open(floor).floor = floor;
     if (ends.length > 0) for (const listener of this.#growthListeners) listener(ends);
@@ -374,10 +374,10 @@ export class Replica implements Journal {
 
   #projectLate(batch: Batch): Promise<void> {
     const { records } = batch;
-    return this.#queue.add({ kind: 'late', batch, records: records.length, bytes: bytesOf(records) });
+    return this.#queue.add({ kind: 'late', batch, records: records.length, bytes: totalRecordBytes(records) });
   }
 
-  async #examine(batch: Batch, from: PeerId): Promise<Applied> {
+  async #examine(batch: Batch, from: PeerId): Promise<ApplyResult> {
     try {
       return await this.#intake.examine(batch, from);
     } catch (error) {
@@ -388,18 +388,18 @@ export class Replica implements Journal {
 
   /**
    * Gives up one of this node's own logs after two of its heads disagreed, here or at a peer that accepts no more of it
-   * (L2). Later records go to a new log, and what the old one says about open events is written there again. Happens
-   * once for each log; never rejects.
+   * (L2). Later records go to a new log, and the old one's records about open events are reissued there. Happens once
+   * for each log; never rejects.
    */
   async renounce(log: LogId): Promise<void> {
     if (log.origin !== this.#parts.identity.peer) return;
-    if (this.#own.holds(log)) this.#own.beginAnew();
+    if (this.#own.holds(log)) this.#own.startNewEpoch();
     await this.#renounced.add(log);
   }
 
   /** Returns the position of this node's record that other nodes can read: a new one if its log was renounced. */
-  placeOf(position: Position): Position {
-    return this.#renounced.placeOf(position);
+  resolvePosition(position: Position): Position {
+    return this.#renounced.resolvePosition(position);
   }
 
   #fail(error: unknown): void {

@@ -1,5 +1,5 @@
 import type { RunId } from '../../protocols/run.ts';
-import { branchLocks, compareTurn, type OpenRun } from '../policy/run-order.ts';
+import { branchLockKeys, compareLockOrder, type OpenRun } from '../policy/run-order.ts';
 
 /**
  * holds: the run was admitted and has not ended · admit: all its branches are free and no older run needs one of them ·
@@ -18,28 +18,28 @@ export type Admission =
  */
 export function admit(runs: readonly OpenRun[]): Admission[] {
   /** Branch → last run in its queue so far. */
-  const lastInLine = new Map<string, RunId>();
-  return byTurn(runs).map((open) => {
+  const lastInQueue = new Map<string, RunId>();
+  return sortByTurn(runs).map((open) => {
     const { run, isAdmitted } = open;
-    const behind = joinLines(lastInLine, branchLocks(open), run);
+    const behind = joinQueues(lastInQueue, branchLockKeys(open), run);
     if (isAdmitted) return { run, decision: 'holds' };
     return behind.length === 0 ? { run, decision: 'admit' } : { run, decision: 'wait', behind };
   });
 }
 
 /** Adds the run to the queues of all its branches. Returns the runs right before it. */
-function joinLines(lastInLine: Map<string, RunId>, locks: readonly string[], run: RunId): RunId[] {
+function joinQueues(lastInQueue: Map<string, RunId>, locks: readonly string[], run: RunId): RunId[] {
   const behind: RunId[] = [];
   for (const lock of locks) {
-    const last = lastInLine.get(lock);
+    const last = lastInQueue.get(lock);
     if (last !== undefined && !behind.includes(last)) behind.push(last);
-    lastInLine.set(lock, run);
+    lastInQueue.set(lock, run);
   }
   return behind;
 }
 
 /** Sorts runs by turn. A run that is listed twice counts at its first turn. */
-function byTurn(runs: readonly OpenRun[]): OpenRun[] {
+function sortByTurn(runs: readonly OpenRun[]): OpenRun[] {
   const seen = new Set<RunId>();
-  return runs.toSorted(compareTurn).filter(({ run }) => !seen.has(run) && seen.add(run));
+  return runs.toSorted(compareLockOrder).filter(({ run }) => !seen.has(run) && seen.add(run));
 }

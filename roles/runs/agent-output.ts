@@ -8,7 +8,7 @@ export interface AgentProgress {
   /** Newest step that the run's script reported, such as preparing the branch or starting the agent. */
   readonly step?: string;
   /** Newest message of the agent. */
-  readonly said?: string;
+  readonly lastMessage?: string;
   readonly tool?: string;
   readonly toolCalls: number;
   readonly promptTokens: number;
@@ -18,25 +18,25 @@ export interface AgentProgress {
   readonly problem?: string;
 }
 
-type Spent = Pick<AgentProgress, 'promptTokens' | 'completionTokens' | 'costUsd'>;
-type News = Partial<AgentProgress> & {
+type TokenUsage = Pick<AgentProgress, 'promptTokens' | 'completionTokens' | 'costUsd'>;
+type ProgressUpdate = Partial<AgentProgress> & {
   /** Usage of one message, which is repeated with each part of it. */
-  readonly spent?: Spent & { readonly message?: string };
+  readonly spent?: TokenUsage & { readonly message?: string };
   /** Usage of the whole session, as the agent counts it. */
-  readonly total?: Spent;
+  readonly total?: TokenUsage;
 };
 
-const NOTHING: Spent = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
-/** Longest line of an agent. Anything longer is not one. */
-const LINE_CHARS = 4 * 2 ** 20;
+const ZERO_USAGE: TokenUsage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
+/** Longer lines are not an agent's. */
+const MAX_LINE_CHARS = 4 * 2 ** 20;
 
-/** Follows the output of a run's job. No input makes it throw: the output comes from where a model worked. */
+/** Parses the output of a run's job. Never throws: the output is untrusted, because a model controls it. */
 export class AgentOutput {
-  #rest = '';
-  #progress: AgentProgress = { toolCalls: 0, ...NOTHING };
+  #partialLine = '';
+  #progress: AgentProgress = { toolCalls: 0, ...ZERO_USAGE };
   /** Usage of all messages before the newest. */
-  #before = NOTHING;
-  #message: string | undefined;
+  #priorUsage = ZERO_USAGE;
+  #messageId: string | undefined;
 
   get progress(): AgentProgress {
     return this.#progress;
@@ -44,48 +44,48 @@ export class AgentOutput {
 
   /** @param part next piece of the output, which may end anywhere */
   push(part: string): void {
-    const lines = (this.#rest + part).split('\n');
-    this.#rest = (lines.pop() ?? '').slice(-LINE_CHARS);
-    for (const line of lines) this.#take(readLine(line));
+    const lines = (this.#partialLine + part).split('\n');
+    this.#partialLine = (lines.pop() ?? '').slice(-MAX_LINE_CHARS);
+    for (const line of lines) this.#apply(readLine(line));
   }
 
-  #take({ spent, total, toolCalls = 0, ...news }: News): void {
+  #apply({ spent, total, toolCalls = 0, ...update }: ProgressUpdate): void {
     const { toolCalls: calls, ...old } = this.#progress;
-    this.#progress = { ...old, ...news, toolCalls: calls + toolCalls, ...this.#sum(spent, total) };
+    this.#progress = { ...old, ...update, toolCalls: calls + toolCalls, ...this.#sum(spent, total) };
   }
 
-  #sum(spent: News['spent'], total: Spent | undefined): Spent {
+  #sum(spent: ProgressUpdate['spent'], total: TokenUsage | undefined): TokenUsage {
     const { promptTokens, completionTokens, costUsd } = this.#progress;
     const known = { promptTokens, completionTokens, costUsd };
     if (total !== undefined) return total;
     if (spent === undefined) return known;
-    if (spent.message === undefined || spent.message !== this.#message) this.#before = known;
-    this.#message = spent.message;
+    if (spent.message === undefined || spent.message !== this.#messageId) this.#priorUsage = known;
+    this.#messageId = spent.message;
     return {
-      promptTokens: this.#before.promptTokens + spent.promptTokens,
-      completionTokens: this.#before.completionTokens + spent.completionTokens,
-      costUsd: this.#before.costUsd + spent.costUsd,
+      promptTokens: this.#priorUsage.promptTokens + spent.promptTokens,
+      completionTokens: this.#priorUsage.completionTokens + spent.completionTokens,
+      costUsd: this.#priorUsage.costUsd + spent.costUsd,
     };
   }
 }
 
 /** Returns what a job's script printed when it failed: the reason, with what to do about it. */
-export function whyFailed(output: string): string | undefined {
+export function findFailureReason(output: string): string | undefined {
   return [...output.matchAll(/^run: failed: (.+)$/gm)].at(-1)?.[1];
 }
 
-const SCRIPT = 'run: ';
-const FAILED = 'failed: ';
+const SCRIPT_PREFIX = 'run: ';
+const FAILED_PREFIX = 'failed: ';
 
-function readLine(line: string): News {
-  if (line.startsWith(SCRIPT)) {
-    const step = line.slice(SCRIPT.length).trim();
-    return step.startsWith(FAILED) ? { step, problem: step.slice(FAILED.length) } : { step };
+function readLine(line: string): ProgressUpdate {
+  if (line.startsWith(SCRIPT_PREFIX)) {
+    const step = line.slice(SCRIPT_PREFIX.length).trim();
+    return step.startsWith(FAILED_PREFIX) ? { step, problem: step.slice(FAILED_PREFIX.length) } : { step };
   }
   if (!line.startsWith('{')) return {};
   try {
     const json: unknown = JSON.parse(line);
-    return LINES.safeParse(json).data ?? {};
+    return AgentLineSchema.safeParse(json).data ?? {};
   } catch {
     return {};
   }
@@ -93,7 +93,7 @@ function readLine(line: string): News {
 
 const count = z.number().nonnegative().catch(0).default(0);
 const text = z.string();
-const words = z.array(z.looseObject({ type: text, text: text.optional(), name: text.optional() })).catch([]);
+const contentParts = z.array(z.looseObject({ type: text, text: text.optional(), name: text.optional() })).catch([]);
 
 /** https://docs.claude.com/en/api/messages */
 const claudeUsage = z
@@ -116,38 +116,42 @@ const piUsage = z
     costUsd: cost.total,
   }));
 
-/**
- * Reads lines of Claude Code and Qwen Code (the first three) and of pi (the others), and keeps what people want to
- * know.
- */
-const LINES = z.union([
+/** Parses lines of Claude Code and Qwen Code (the first three) and of pi (the others) into progress updates. */
+const AgentLineSchema = z.union([
   z
     .object({ type: z.literal('system'), subtype: z.literal('init'), session_id: text, model: text })
-    .transform(({ session_id: session, model }): News => ({ session, model })),
+    .transform(({ session_id: session, model }): ProgressUpdate => ({ session, model })),
   z
-    .object({ type: z.literal('assistant'), message: z.object({ id: text, content: words, usage: claudeUsage }) })
-    .transform(({ message: { id, content, usage } }): News => {
-      return { ...newsOf(content, 'tool_use'), spent: { ...usage, costUsd: 0, message: id } };
+    .object({
+      type: z.literal('assistant'),
+      message: z.object({ id: text, content: contentParts, usage: claudeUsage }),
+    })
+    .transform(({ message: { id, content, usage } }): ProgressUpdate => {
+      return { ...parseContent(content, 'tool_use'), spent: { ...usage, costUsd: 0, message: id } };
     }),
   z
     .object({ type: z.literal('result'), session_id: text, usage: claudeUsage, total_cost_usd: count })
-    .transform(({ session_id: session, usage, total_cost_usd: costUsd }): News => {
+    .transform(({ session_id: session, usage, total_cost_usd: costUsd }): ProgressUpdate => {
       return { session, total: { ...usage, costUsd } };
     }),
-  z.object({ type: z.literal('session'), id: text }).transform(({ id: session }): News => ({ session })),
+  z.object({ type: z.literal('session'), id: text }).transform(({ id: session }): ProgressUpdate => ({ session })),
   z
     .object({
       type: z.literal('message_end'),
-      message: z.object({ role: z.literal('assistant'), content: words, model: text, usage: piUsage }),
+      message: z.object({ role: z.literal('assistant'), content: contentParts, model: text, usage: piUsage }),
     })
-    .transform(({ message: { content, model, usage: spent } }): News => {
-      return { ...newsOf(content, 'toolCall'), model, spent };
+    .transform(({ message: { content, model, usage: spent } }): ProgressUpdate => {
+      return { ...parseContent(content, 'toolCall'), model, spent };
     }),
 ]);
 
-function newsOf(content: z.infer<typeof words>, call: string): News {
-  const said = content.flatMap((part) => (part.type === 'text' && part.text ? [part.text] : [])).at(-1);
+function parseContent(content: z.infer<typeof contentParts>, call: string): ProgressUpdate {
+  const lastMessage = content.flatMap((part) => (part.type === 'text' && part.text ? [part.text] : [])).at(-1);
   const tools = content.flatMap(({ type, name }) => (type === call && name ? [name] : []));
   const tool = tools.at(-1);
-  return { ...(said !== undefined && { said }), ...(tool !== undefined && { tool }), toolCalls: tools.length };
+  return {
+    ...(lastMessage !== undefined && { lastMessage }),
+    ...(tool !== undefined && { tool }),
+    toolCalls: tools.length,
+  };
 }

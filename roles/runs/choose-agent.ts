@@ -13,9 +13,8 @@ export interface AgentChoice {
 }
 
 /**
- * Returns the coding agent of a node's runs and the model that it asks. What is configured counts; else the agent is
- * Claude Code if a provider speaks Anthropic's API, and pi if none does, and the model is the first of a provider that
- * the agent can talk to.
+ * Returns the coding agent of a node's runs and its model. The configuration wins; else the agent is Claude Code if a
+ * provider has Anthropic's API, and pi if none does, and the model is the first of a provider that the agent supports.
  */
 export function chooseAgent(
   configured: { readonly agent?: string | undefined; readonly model?: string | undefined },
@@ -23,8 +22,8 @@ export function chooseAgent(
 ): AgentChoice {
   const hasAnthropic = providers.some(({ provider }) => provider === 'anthropic');
   const { agent = hasAnthropic ? 'claude' : 'pi' } = configured;
-  const spoken = agent === 'claude' ? 'anthropic' : 'openai';
-  const first = providers.find(({ provider }) => provider === spoken) ?? providers[0];
+  const api = agent === 'claude' ? 'anthropic' : 'openai';
+  const first = providers.find(({ provider }) => provider === api) ?? providers[0];
   const model = configured.model ?? first?.models[0]?.model;
   return { agent, ...(model !== undefined && { model }) };
 }

@@ -1,13 +1,13 @@
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import { timestamp } from '../../protocols/time.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
-import { type KnownRun, loadOpenRuns } from '../replica/queries/open-runs.ts';
+import { loadOpenRuns, type OpenRunDetails } from '../replica/queries/open-runs.ts';
 import { admit } from './admit.ts';
-import { Recurring } from './recurring.ts';
+import { ReconcileLoop } from './recurring.ts';
 import type { RunLeadership } from './run-leadership.ts';
 
 export interface RunControllerOptions {
@@ -28,62 +28,62 @@ export interface RunControllerParts {
 export class RunController {
   readonly #options: RunControllerOptions;
   readonly #parts: RunControllerParts;
-  readonly #recurring: Recurring;
+  readonly #loop: ReconcileLoop;
   /** `run attempt` of runs that this node admitted and that may not be in the tables yet. */
   readonly #admitted = new Set<string>();
 
   constructor(options: RunControllerOptions, parts: RunControllerParts) {
     this.#options = options;
     this.#parts = parts;
-    this.#recurring = new Recurring(() => this.#look(), parts);
+    this.#loop = new ReconcileLoop(() => this.#reconcile(), parts);
     parts.journal.onCommit((entries) => {
-      if (entries.some(({ decoded }) => decoded.ok && decoded.record.type.startsWith('run-'))) this.#recurring.ask();
+      if (entries.some(({ decoded }) => decoded.ok && decoded.record.type.startsWith('run-'))) this.#loop.trigger();
     });
-    parts.leadership.onChange(() => this.#recurring.ask());
+    parts.leadership.onChange(() => this.#loop.trigger());
   }
 
   start(): void {
-    this.#recurring.start();
+    this.#loop.start();
   }
 
   stop(): Promise<void> {
-    return this.#recurring.stop();
+    return this.#loop.stop();
   }
 
   /** Runs one decision at a time, so that each builds on what the one before recorded. */
-  async #look(): Promise<void> {
+  async #reconcile(): Promise<void> {
     try {
       if (await this.#parts.leadership.isHeld()) await this.#decide();
     } catch (error) {
-      this.#parts.runtime.log.warn({ problem: messageOf(error) }, 'cannot admit runs');
+      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot admit runs');
     }
   }
 
   async #decide(): Promise<void> {
     const { self } = this.#options;
     const runs = (await loadOpenRuns(this.#parts.tables)).filter(({ cluster }) => cluster === self.cluster);
-    const known = runs.map((run) => (this.#admitted.has(attemptOf(run)) ? { ...run, isAdmitted: true } : run));
-    this.#forget(runs);
-    const begins = new Set(admit(known).flatMap(({ run, decision }) => (decision === 'admit' ? [run] : [])));
-    await Promise.all(known.filter(({ run }) => begins.has(run)).map((run) => this.#record(run)));
+    const known = runs.map((run) => (this.#admitted.has(attemptKey(run)) ? { ...run, isAdmitted: true } : run));
+    this.#pruneAdmitted(runs);
+    const toAdmit = new Set(admit(known).flatMap(({ run, decision }) => (decision === 'admit' ? [run] : [])));
+    await Promise.all(known.filter(({ run }) => toAdmit.has(run)).map((run) => this.#record(run)));
   }
 
-  async #record(run: KnownRun): Promise<void> {
+  async #record(run: OpenRunDetails): Promise<void> {
     const { journal, runtime } = this.#parts;
     const { eventId, slot, attempt } = run;
     const at = timestamp(runtime);
     await journal.append({ v: WIRE_VERSION, type: 'run-admitted', at, eventId, slot, attempt });
-    this.#admitted.add(attemptOf(run));
+    this.#admitted.add(attemptKey(run));
     runtime.log.info({ run: run.run, repository: run.repository, branches: run.branches }, 'run admitted');
   }
 
   /** Forgets admissions that are in the tables by now. */
-  #forget(runs: readonly KnownRun[]): void {
-    const untold = new Set(runs.filter(({ isAdmitted }) => !isAdmitted).map(attemptOf));
-    for (const each of this.#admitted) if (!untold.has(each)) this.#admitted.delete(each);
+  #pruneAdmitted(runs: readonly OpenRunDetails[]): void {
+    const unrecorded = new Set(runs.filter(({ isAdmitted }) => !isAdmitted).map(attemptKey));
+    for (const each of this.#admitted) if (!unrecorded.has(each)) this.#admitted.delete(each);
   }
 }
 
-function attemptOf({ run, attempt }: KnownRun): string {
+function attemptKey({ run, attempt }: OpenRunDetails): string {
   return `${run} ${attempt}`;
 }

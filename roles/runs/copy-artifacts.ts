@@ -1,13 +1,13 @@
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 import type { RunEndedRecord, RunRequestedRecord } from '../../protocols/records/run-records.ts';
-import { runIdOf } from '../../protocols/run.ts';
+import { deriveRunId } from '../../protocols/run.ts';
 import type { Blobs } from '../ports/blobs.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
 import { getRow, type Row } from '../replica/tables/rows.ts';
 
-export interface CopyArtifactsParts {
+export interface ReplicateArtifactsParts {
   readonly journal: Pick<Journal, 'onCommit' | 'read'>;
   readonly tables: Pick<Tables, 'get'>;
   readonly blobs: Pick<Blobs, 'get'>;
@@ -15,38 +15,48 @@ export interface CopyArtifactsParts {
 }
 
 /**
- * Copies the artifacts of runs that other nodes ended. They are on the disk of that node, which may be a Pod, so the
- * other orchestrators of its cluster fetch them as soon as they hear of the end.
+ * Replicates the artifacts of runs that other nodes ended. They are on the disk of that node, which may be a Pod, so
+ * the other orchestrators of its cluster fetch them as soon as they learn of the end.
  */
-export function copyArtifacts(cluster: string, parts: CopyArtifactsParts): void {
-  // One at a time, because a node that was away hears of many ends at once.
-  let last = Promise.resolve();
+export function replicateArtifacts(cluster: string, parts: ReplicateArtifactsParts): void {
+  // Sequential, because a node that was offline receives many end records at once.
+  let queue = Promise.resolve();
   parts.journal.onCommit((entries) => {
     for (const { decoded, own } of entries) {
       if (!decoded.ok) continue;
       const { record } = decoded;
       // The logs of two nodes arrive in any order: the end may come before the request that names the cluster.
       if (record.type !== 'run-requested' && (record.type !== 'run-ended' || own)) continue;
-      last = last.then(() => copy(record, cluster, parts));
+      queue = queue.then(() => fetchArtifacts(record, cluster, parts));
     }
   });
 }
 
 /** Never rejects. The artifacts can still be fetched later, while the other node exists. */
-async function copy(record: RunEndedRecord | RunRequestedRecord, cluster: string, parts: CopyArtifactsParts) {
+async function fetchArtifacts(
+  record: RunEndedRecord | RunRequestedRecord,
+  cluster: string,
+  parts: ReplicateArtifactsParts,
+) {
   const { eventId, slot } = record;
   const { tables, blobs, runtime } = parts;
   try {
     const row = getRow(tables, 'runs', tableKey(eventId, slot));
     if (row?.requested?.cluster !== cluster) return;
-    const end = record.type === 'run-ended' ? record : await endOf(row, parts);
+    const end = record.type === 'run-ended' ? record : await readEndRecord(row, parts);
     for (const name of [end?.output, end?.patch, end?.sealed]) if (name !== undefined) await blobs.get(name, eventId);
   } catch (error) {
-    runtime.log.warn({ run: runIdOf(eventId, slot), problem: messageOf(error) }, 'cannot copy the artifacts of a run');
+    runtime.log.warn(
+      { run: deriveRunId(eventId, slot), problem: errorMessage(error) },
+      'cannot copy the artifacts of a run',
+    );
   }
 }
 
-async function endOf({ ended }: Row<'runs'>, { journal }: CopyArtifactsParts): Promise<RunEndedRecord | undefined> {
+async function readEndRecord(
+  { ended }: Row<'runs'>,
+  { journal }: ReplicateArtifactsParts,
+): Promise<RunEndedRecord | undefined> {
   const decoded = ended && (await journal.read(ended));
   return decoded?.ok && decoded.record.type === 'run-ended' ? decoded.record : undefined;
 }

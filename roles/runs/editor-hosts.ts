@@ -5,23 +5,23 @@ import type { NodeCard } from '../../protocols/presence.ts';
 import type { RunPhase } from '../../protocols/run.ts';
 import type { Member } from '../ports/roster.ts';
 
-interface Missing {
+interface NoEditorReason {
   readonly problem: string;
   readonly fix: string;
 }
 
-const ENDED: Missing = {
+const ENDED: NoEditorReason = {
   problem: 'its run has ended, and its editor with it',
   fix: 'Its work is on its branch: `mindmesh runs --all` names it.',
 };
-const WAITS: Missing = {
+const NOT_STARTED: NoEditorReason = {
   problem: 'its run has not begun',
   fix: '`mindmesh runs` shows its phase: try again when it is Running.',
 };
 
-const MISSING: Readonly<Record<RunPhase, Missing | undefined>> = {
-  Locked: WAITS,
-  Pending: WAITS,
+const REASONS_BY_PHASE: Readonly<Record<RunPhase, NoEditorReason | undefined>> = {
+  Locked: NOT_STARTED,
+  Pending: NOT_STARTED,
   Suspended: { problem: 'its run is suspended', fix: 'Continue it with `mindmesh runs resume`, then try again.' },
   Running: undefined,
   Succeeded: ENDED,
@@ -34,12 +34,12 @@ const MISSING: Readonly<Record<RunPhase, Missing | undefined>> = {
  * @param attempt the attempt whose editor is requested: another one has its own editor and password
  * @throws MeshError `editor-missing`, `editor-unreachable`
  */
-export function editorHostsOf(
+export function findEditorHosts(
   line: RunLine,
   { self, members, attempt = line.attempt }: { self: NodeCard; members: readonly Member[]; attempt?: number },
 ): readonly PeerId[] {
   const job = `${line.run}-${attempt}`;
-  const missing = attempt === line.attempt ? MISSING[line.phase] : LOST;
+  const missing = attempt === line.attempt ? REASONS_BY_PHASE[line.phase] : LOST;
   if (missing) throw new MeshError('editor-missing', { job, ...missing });
   const peers = members.flatMap(({ peer, connected, presence: { card } }) => {
     const isReached = peer === self.peer || connected;
@@ -55,7 +55,7 @@ export function editorHostsOf(
   });
 }
 
-const LOST: Missing = {
+const LOST: NoEditorReason = {
   problem: 'its job was lost, and another attempt replaced it',
   fix: 'Call `mindmesh runs editor` again: the new one has its own password.',
 };

@@ -1,22 +1,22 @@
-import { hasCode, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, hasCode } from '../../protocols/errors.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import { askingOrgOf } from '../../protocols/lent-work.ts';
+import { parseRequestingOrg } from '../../protocols/lent-work.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { LentRunEnd, RunEndedRecord } from '../../protocols/records/run-records.ts';
 import { type LastPr, LastPrSchema, type RunOutcome } from '../../protocols/run.ts';
 import { timestamp } from '../../protocols/time.ts';
 import type { Blobs } from '../ports/blobs.ts';
-import type { Jobs, SeenJob } from '../ports/jobs.ts';
+import type { Jobs, ObservedJob } from '../ports/jobs.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import type { OpenRow } from '../replica/queries/open-runs.ts';
+import type { OpenRunRow } from '../replica/queries/open-runs.ts';
 import { maskInParts } from '../text/secrets/mask-parts.ts';
 import { type Redact, redactJson } from '../text/secrets/redact.ts';
-import { whyFailed } from './agent-output.ts';
-import { maskedPatch, splitOutput } from './output-patch.ts';
+import { findFailureReason } from './agent-output.ts';
+import { annotateMaskedPatch, splitOutput } from './output-patch.ts';
 import { retryTransient } from './retry-transient.ts';
 
-export interface EndParts {
+export interface EndRunParts {
   readonly journal: Pick<Journal, 'append'>;
   readonly jobs: Pick<Jobs, 'output'>;
   readonly blobs: Pick<Blobs, 'keep'>;
@@ -30,27 +30,26 @@ export interface RunEnd {
   readonly outcome: RunOutcome;
   readonly message?: string;
   /** Absent if the run has no job. */
-  readonly job?: SeenJob | undefined;
+  readonly job?: ObservedJob | undefined;
 }
 
 /** Characters kept of a job's output: all of it, unless it repeats itself. Its end shows how the job went, and why. */
-const OUTPUT_CHARS = 4 * 2 ** 20;
-/** Longest secret: it has to be in one piece to be found. */
-const SECRET_CHARS = 65_536;
+const MAX_OUTPUT_CHARS = 4 * 2 ** 20;
+/** Longest secret: it must not be split, or it is not found. */
+const MAX_SECRET_CHARS = 65_536;
 
 /**
- * Saves what is worth keeping, then records the end of the run. From then on its branches are free and its token opens
- * nothing.
+ * Saves the artifacts, then records the end of the run. From then on its branches are free and its token is invalid.
  */
-export async function endRun(row: OpenRow, end: RunEnd, parts: EndParts, signal: AbortSignal): Promise<void> {
+export async function endRun(row: OpenRunRow, end: RunEnd, parts: EndRunParts, signal: AbortSignal): Promise<void> {
   const { eventId, slot, attempt } = row;
   const { outcome, job } = end;
-  const { said, patch } = job === undefined ? NOTHING : await readOutput(job, parts, signal);
-  const left = job?.left === undefined ? undefined : readLeft(job.left, parts);
-  const isLent = askingOrgOf(eventId) !== undefined;
+  const { printed, patch } = job === undefined ? EMPTY_OUTPUT : await readOutput(job, parts, signal);
+  const left = job?.left === undefined ? undefined : parseLastPr(job.left, parts);
+  const isLent = parseRequestingOrg(eventId) !== undefined;
   // If the host knows only that the job failed, its script knows why. That may repeat what another org wrote.
   const isOwnFault = outcome === 'failed' && job !== undefined && (job.problem?.reason ?? 'exit') === 'exit';
-  const ownReason = isLent ? LENT_FAILED : whyFailed(said);
+  const ownReason = isLent ? LENT_FAILURE_MESSAGE : findFailureReason(printed);
   const message = (isOwnFault ? ownReason : undefined) ?? end.message;
   await parts.journal.append({
     v: WIRE_VERSION,
@@ -62,81 +61,81 @@ export async function endRun(row: OpenRow, end: RunEnd, parts: EndParts, signal:
     outcome,
     ...(message !== undefined && { message: parts.redact(message) }),
     ...(left && !isLent && { left }),
-    ...(await keep(eventId, { said, ...(patch && { patch }), left }, parts)),
+    ...(await saveArtifacts(eventId, { printed, ...(patch && { patch }), left }, parts)),
   });
   parts.runtime.log.info({ job: job?.name, outcome, message }, 'run ended');
 }
 
-interface Output {
+interface JobOutput {
   /** What the job printed, without secrets. */
-  readonly said: string;
+  readonly printed: string;
   /** Each character is one byte. */
   readonly patch?: string;
 }
 
-const NOTHING: Output = { said: '' };
-const LENT_FAILED =
+const EMPTY_OUTPUT: JobOutput = { printed: '' };
+const LENT_FAILURE_MESSAGE =
   'Its coding agent failed. The output belongs to another organisation and is not kept: `mindmesh runs logs -f` shows it while a run works.';
 
 /** Saves output and patch. A run ends without them if they cannot be saved, because its result matters more. */
-async function keep(
+async function saveArtifacts(
   eventId: EventId,
-  { said, patch, left }: Output & { readonly left: LastPr | undefined },
-  { blobs, seal, runtime }: EndParts,
+  { printed, patch, left }: JobOutput & { readonly left: LastPr | undefined },
+  { blobs, seal, runtime }: EndRunParts,
 ): Promise<Pick<RunEndedRecord, 'output' | 'patch' | 'sealed'>> {
   try {
-    if (askingOrgOf(eventId) !== undefined) {
+    if (parseRequestingOrg(eventId) !== undefined) {
       if (seal === undefined || (patch === undefined && left === undefined)) return {};
       const sealed = await seal(eventId, { ...(patch && { patch }), ...(left && { left }) });
       return { sealed: await blobs.keep(sealed, eventId) };
     }
     return {
-      ...(said !== '' && { output: await blobs.keep(Buffer.from(said), eventId) }),
+      ...(printed !== '' && { output: await blobs.keep(Buffer.from(printed), eventId) }),
       ...(patch && { patch: await blobs.keep(Buffer.from(patch, 'latin1'), eventId) }),
     };
   } catch (error) {
-    runtime.log.warn({ eventId, problem: messageOf(error) }, 'cannot save the output of a run');
+    runtime.log.warn({ eventId, problem: errorMessage(error) }, 'cannot save the output of a run');
     return {};
   }
 }
 
 /** Returns nothing if the output cannot be read. */
 async function readOutput(
-  { name }: SeenJob,
-  { jobs, runtime, redact }: EndParts,
+  { name }: ObservedJob,
+  { jobs, runtime, redact }: EndRunParts,
   signal: AbortSignal,
-): Promise<Output> {
+): Promise<JobOutput> {
   try {
-    const read = () => endOf(jobs.output(name, { follow: false, signal }));
+    const read = () => readTail(jobs.output(name, { follow: false, signal }));
     const { said: all, patch } = splitOutput(await retryTransient(read, { runtime, signal }));
     const mask = (text: string) => maskInParts(text, redact, runtime);
-    const said = (await mask(all)).slice(-OUTPUT_CHARS);
-    return { said, ...(patch && { patch: maskedPatch(patch, await mask(patch)) }) };
+    const printed = (await mask(all)).slice(-MAX_OUTPUT_CHARS);
+    return { printed, ...(patch && { patch: annotateMaskedPatch(patch, await mask(patch)) }) };
   } catch (error) {
     signal.throwIfAborted();
     if (!hasCode(error, 'not-found')) {
-      runtime.log.warn({ job: name, problem: messageOf(error) }, 'cannot read the output of a job');
+      runtime.log.warn({ job: name, problem: errorMessage(error) }, 'cannot read the output of a job');
     }
-    return NOTHING;
+    return EMPTY_OUTPUT;
   }
 }
 
-async function endOf(output: AsyncIterable<string>): Promise<string> {
-  let kept = '';
+async function readTail(output: AsyncIterable<string>): Promise<string> {
+  let tail = '';
   for await (const part of output) {
-    kept += part;
-    if (kept.length > 2 * OUTPUT_CHARS) kept = kept.slice(-OUTPUT_CHARS - SECRET_CHARS);
+    tail += part;
+    if (tail.length > 2 * MAX_OUTPUT_CHARS) tail = tail.slice(-MAX_OUTPUT_CHARS - MAX_SECRET_CHARS);
   }
   // Drops a partial line, which may hold a partial secret.
-  return kept.length > OUTPUT_CHARS ? kept.slice(kept.indexOf('\n') + 1) : kept;
+  return tail.length > MAX_OUTPUT_CHARS ? tail.slice(tail.indexOf('\n') + 1) : tail;
 }
 
-/** Undefined if the text does not have the expected form: it comes from where a model worked. */
-function readLeft(text: string, { redact, runtime }: EndParts): LastPr | undefined {
+/** Undefined if the text is malformed: it is untrusted, because a model controls it. */
+function parseLastPr(text: string, { redact, runtime }: EndRunParts): LastPr | undefined {
   try {
     return LastPrSchema.parse(redactJson(JSON.parse(text), redact));
   } catch (error) {
-    runtime.log.warn({ problem: messageOf(error) }, 'cannot read what an agent left');
+    runtime.log.warn({ problem: errorMessage(error) }, 'cannot read what an agent left');
     return undefined;
   }
 }

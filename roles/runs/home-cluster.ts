@@ -13,7 +13,7 @@ export interface HomeRule {
  * Returns the cluster that decides about a repository (E3): that of the first matching rule, else by rendezvous over
  * the configured clusters. Nodes with the same configuration agree. Undefined if no cluster is configured.
  */
-export function homeCluster(
+export function chooseHomeCluster(
   repository: string,
   clusters: readonly string[],
   configured: readonly HomeRule[],

@@ -1,4 +1,4 @@
-import type { JobName, SeenJob } from '../ports/jobs.ts';
+import type { JobName, ObservedJob } from '../ports/jobs.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
 /** Measures how long each job has been in its state, by this node's own clock. */
@@ -10,19 +10,19 @@ export class JobTimes {
     this.#runtime = runtime;
   }
 
-  note(jobs: readonly SeenJob[]): void {
-    const before = this.#seen;
+  observe(jobs: readonly ObservedJob[]): void {
+    const previous = this.#seen;
     this.#seen = new Map(
       jobs.map(({ name, state, problem }) => {
         const as = `${state} ${problem?.reason}`;
-        const known = before.get(name);
+        const known = previous.get(name);
         return [name, known?.as === as ? known : { as, at: this.#runtime.monotonic() }];
       }),
     );
   }
 
   /** Milliseconds; 0 for an unknown job. */
-  since(name: JobName): number {
+  timeInState(name: JobName): number {
     const seen = this.#seen.get(name);
     return seen === undefined ? 0 : this.#runtime.monotonic() - seen.at;
   }

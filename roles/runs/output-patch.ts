@@ -8,18 +8,18 @@ export function isPatch(line: string): boolean {
   return PATCH.test(line);
 }
 
-const MASKED =
+const MASKED_NOTE =
   'Secrets were replaced by markers like [an API key]. Where an unchanged line has one, this patch does not apply.\n';
 
 /** Adds a note to a patch that was masked. Git ignores text before the first file. */
-export function maskedPatch(patch: string, masked: string): string {
-  return masked === patch ? patch : `${MASKED}${masked}`;
+export function annotateMaskedPatch(patch: string, masked: string): string {
+  return masked === patch ? patch : `${MASKED_NOTE}${masked}`;
 }
 
 /** Separates a job's output from its newest patch, in which each character is one byte. */
 export function splitOutput(output: string): { readonly said: string; readonly patch?: string } {
   const lines = output.split('\n');
   const [, patch = ''] = PATCH.exec(lines.findLast(isPatch) ?? '') ?? [];
-  const said = lines.filter((line) => !isPatch(line)).join('\n');
-  return { said, ...(patch !== '' && { patch: Buffer.from(patch, 'base64').toString('latin1') }) };
+  const printed = lines.filter((line) => !isPatch(line)).join('\n');
+  return { said: printed, ...(patch !== '' && { patch: Buffer.from(patch, 'base64').toString('latin1') }) };
 }

@@ -4,14 +4,14 @@ import { AgentOutput, type AgentProgress } from './agent-output.ts';
  * Makes a job's output readable: the agent's messages and tool calls, and at the end its usage. Lines of unknown
  * agents, and everything that is not JSON of an agent, stay unchanged.
  */
-export async function* readableOutput(lines: AsyncIterable<string>): AsyncGenerator<string> {
+export async function* formatAgentOutput(lines: AsyncIterable<string>): AsyncGenerator<string> {
   const output = new AgentOutput();
   for await (const line of lines) {
-    const before = output.progress;
+    const previous = output.progress;
     output.push(`${line}\n`);
-    const now = output.progress;
-    if (now.session === undefined || !line.startsWith('{')) yield line;
-    else yield* newsOf(before, now);
+    const current = output.progress;
+    if (current.session === undefined || !line.startsWith('{')) yield line;
+    else yield* formatChanges(previous, current);
   }
   const { toolCalls, promptTokens, completionTokens, costUsd } = output.progress;
   if (promptTokens === 0) return;
@@ -19,8 +19,8 @@ export async function* readableOutput(lines: AsyncIterable<string>): AsyncGenera
   yield `${toolCalls} tool call${toolCalls === 1 ? '' : 's'}, ${promptTokens} tokens read, ${completionTokens} written${cost}`;
 }
 
-function* newsOf(before: AgentProgress, now: AgentProgress): Generator<string> {
-  if (now.said !== undefined && now.said !== before.said) yield now.said;
-  const calls = now.toolCalls - before.toolCalls;
-  if (calls > 0) yield `-> ${now.tool}${calls > 1 ? ` and ${calls - 1} more` : ''}`;
+function* formatChanges(previous: AgentProgress, current: AgentProgress): Generator<string> {
+  if (current.lastMessage !== undefined && current.lastMessage !== previous.lastMessage) yield current.lastMessage;
+  const calls = current.toolCalls - previous.toolCalls;
+  if (calls > 0) yield `-> ${current.tool}${calls > 1 ? ` and ${calls - 1} more` : ''}`;
 }

@@ -1,14 +1,14 @@
 import type { Runtime } from '../ports/runtime.ts';
 
 /** Table rows of received records may appear a little later than their commit is reported. */
-const LOOK_AGAIN_MS = 5_000;
+const POLL_MS = 5_000;
 
-/** Repeats work on request and every few seconds, never twice at the same time. */
-export class Recurring {
+/** Runs work when triggered and every few seconds, never concurrently. */
+export class ReconcileLoop {
   readonly #work: () => Promise<void>;
   readonly #runtime: Pick<Runtime, 'after'>;
   #working: Promise<void> | undefined;
-  #isAsked = false;
+  #isTriggered = false;
   #isStopped = false;
   #cancel: () => void = () => undefined;
 
@@ -19,8 +19,8 @@ export class Recurring {
   }
 
   start(): void {
-    this.ask();
-    this.#cancel = this.#runtime.after(LOOK_AGAIN_MS, () => this.start(), 'poll');
+    this.trigger();
+    this.#cancel = this.#runtime.after(POLL_MS, () => this.start(), 'poll');
   }
 
   /** Resolves when the work under way has ended. */
@@ -30,18 +30,18 @@ export class Recurring {
     await this.#working;
   }
 
-  /** Runs the work once more if it is under way: it may have read before the reason for this request existed. */
-  ask(): void {
-    this.#isAsked = true;
+  /** If the work is in progress, runs it once more afterwards: it may have read stale state. */
+  trigger(): void {
+    this.#isTriggered = true;
     this.#working ??= this.#repeat().finally(() => {
       this.#working = undefined;
-      if (this.#isAsked && !this.#isStopped) this.ask();
+      if (this.#isTriggered && !this.#isStopped) this.trigger();
     });
   }
 
   async #repeat(): Promise<void> {
-    while (this.#isAsked && !this.#isStopped) {
-      this.#isAsked = false;
+    while (this.#isTriggered && !this.#isStopped) {
+      this.#isTriggered = false;
       await this.#work();
     }
   }

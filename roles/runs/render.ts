@@ -1,16 +1,16 @@
-import { agentSessionOf } from '../../protocols/agent-session.ts';
-import { digestOf } from '../../protocols/ids.ts';
+import { deriveAgentSessionId } from '../../protocols/agent-session.ts';
+import { computeDigest } from '../../protocols/ids.ts';
 import type { CodeRunSpec, DocsRunSpec, RunId, RunTask } from '../../protocols/run.ts';
-import { JOB_PLACES, type JobOrder } from '../ports/jobs.ts';
+import { JOB_PATHS, type JobSpec } from '../ports/jobs.ts';
 import type { Templates } from '../ports/templates.ts';
-import { modelAddresses, modelSecrets } from './model-access.ts';
-import { runFiles } from './run-files.ts';
-import { type ToolSettings, type Tools, toolsOf } from './tools.ts';
+import { buildModelSecretEnv, buildModelUrlEnv } from './model-access.ts';
+import { renderRunFiles } from './run-files.ts';
+import { type AgentTools, resolveTools, type ToolSettings } from './tools.ts';
 
 /** Settings of a run beside its task, from the configuration and from its records. */
 export interface RunSettings extends ToolSettings {
   readonly run: RunId;
-  /** `branchOfRun` of the request: every attempt writes to the same branch. */
+  /** `deriveRunBranch` of the request: every attempt writes to the same branch. */
   readonly branch: string;
   /** Author address of the run's commits. */
   readonly commitEmail: string;
@@ -22,12 +22,12 @@ export interface RunSettings extends ToolSettings {
   readonly gatewayUrl: string;
   /** Protocol of the model's provider, for agents that support both. Default: chat completions. */
   readonly protocol?: 'responses' | 'chat';
-  /** Most tokens of an answer that the budgets allow. Default: the agent's own limit. */
+  /** Maximum tokens per answer that the budgets allow. Default: the agent's own limit. */
   readonly answerTokens?: number;
 }
 
 /** The part of a job order that depends on the task. */
-export type RenderedRun = Pick<JobOrder, 'files' | 'env' | 'gitSecrets' | 'envFromSecrets' | 'workspace'>;
+export type RenderedRun = Pick<JobSpec, 'files' | 'env' | 'gitSecrets' | 'envFromSecrets' | 'workspace'>;
 
 /**
  * Renders a run's files and variables. Scripts get values as variables only; templates render text for the agent, and
@@ -37,8 +37,8 @@ export type RenderedRun = Pick<JobOrder, 'files' | 'env' | 'gitSecrets' | 'envFr
 export function renderRun(task: RunTask, settings: RunSettings, parts: { readonly templates: Templates }): RenderedRun {
   const { kind, spec } = task;
   const model = spec.model ?? settings.model;
-  const addresses = modelAddresses(settings.gatewayUrl);
-  const tools = toolsOf(kind, settings, kind === 'code' ? spec : undefined);
+  const addresses = buildModelUrlEnv(settings.gatewayUrl);
+  const tools = resolveTools(kind, settings, kind === 'code' ? spec : undefined);
   const common = {
     model,
     allow: tools.allow,
@@ -47,14 +47,14 @@ export function renderRun(task: RunTask, settings: RunSettings, parts: { readonl
     pi_api: settings.protocol === 'responses' ? 'openai-responses' : 'openai-completions',
     opencode_npm: settings.protocol === 'responses' ? '@ai-sdk/openai' : '@ai-sdk/openai-compatible',
   };
-  const context = { ...common, ...(kind === 'code' ? codeContext(spec, tools) : docsContext(spec)) };
+  const context = { ...common, ...(kind === 'code' ? buildCodeContext(spec, tools) : buildDocsContext(spec)) };
   const env = {
     ...(kind === 'code' ? spec.env : {}),
-    ...JOB_PLACES,
+    ...JOB_PATHS,
     ...addresses,
     AGENT: settings.agent,
     MODEL: model,
-    SESSION_ID: agentSessionOf(settings.run),
+    SESSION_ID: deriveAgentSessionId(settings.run),
     BRANCH: settings.branch,
     ...(settings.protocol !== undefined && { MODEL_PROTOCOL: settings.protocol }),
     ...(settings.answerTokens !== undefined && { ANSWER_TOKENS: String(settings.answerTokens) }),
@@ -62,22 +62,22 @@ export function renderRun(task: RunTask, settings: RunSettings, parts: { readonl
     GITHUB_USER: spec.githubUser.toLowerCase(),
     COMMIT_EMAIL: settings.commitEmail,
     WORK_DIR: spec.workingDirectory,
-    ...(kind === 'code' ? codeVariables(spec) : docsVariables(spec)),
+    ...(kind === 'code' ? buildCodeVariables(spec) : buildDocsVariables(spec)),
   };
-  const taken = { ...env, ...modelSecrets(''), GIT_TOKEN: '' };
+  const reserved = { ...env, ...buildModelSecretEnv(''), GIT_TOKEN: '' };
   return {
     files: {
-      ...runFiles(kind, settings.agent, context, parts),
+      ...renderRunFiles(kind, settings.agent, context, parts),
       ...(kind === 'code' && spec.issue && { 'issue.md': `# ${spec.issue.title}\n\n${spec.issue.body}\n` }),
     },
     env,
-    gitSecrets: gitSecretsOf(task),
-    envFromSecrets: kind === 'code' ? spec.envFromSecrets.filter(({ name }) => !(name in taken)) : [],
-    ...(kind === 'code' && { workspace: workspaceOf(spec) }),
+    gitSecrets: listGitSecrets(task),
+    envFromSecrets: kind === 'code' ? spec.envFromSecrets.filter(({ name }) => !(name in reserved)) : [],
+    ...(kind === 'code' && { workspace: deriveWorkspaceName(spec) }),
   };
 }
 
-function docsContext({ repositoryUrl, workingDirectory, githubUser, sourceBranch, pullRequest }: DocsRunSpec) {
+function buildDocsContext({ repositoryUrl, workingDirectory, githubUser, sourceBranch, pullRequest }: DocsRunSpec) {
   return {
     repository_url: repositoryUrl,
     working_directory: workingDirectory,
@@ -88,7 +88,7 @@ function docsContext({ repositoryUrl, workingDirectory, githubUser, sourceBranch
 }
 
 /** Variables of the templates of code runs: part of the released surface. */
-function codeContext(spec: CodeRunSpec, tools: Tools) {
+function buildCodeContext(spec: CodeRunSpec, tools: AgentTools) {
   return {
     task_id: spec.taskId,
     is_issue: spec.issue !== undefined,
@@ -110,7 +110,7 @@ function codeContext(spec: CodeRunSpec, tools: Tools) {
   };
 }
 
-function docsVariables({ sourceBranch, pullRequest }: DocsRunSpec) {
+function buildDocsVariables({ sourceBranch, pullRequest }: DocsRunSpec) {
   const change = pullRequest && {
     PULL_REQUEST: String(pullRequest.number),
     CHANGE_BASE: pullRequest.base,
@@ -119,7 +119,7 @@ function docsVariables({ sourceBranch, pullRequest }: DocsRunSpec) {
   return { SOURCE_BRANCH: sourceBranch, ...change };
 }
 
-function codeVariables(spec: CodeRunSpec) {
+function buildCodeVariables(spec: CodeRunSpec) {
   return {
     CLAUDE_WORK_DIR: spec.workingDirectory,
     ...(spec.targetBranch !== undefined && { SOURCE_BRANCH: spec.targetBranch }),
@@ -132,14 +132,14 @@ function codeVariables(spec: CodeRunSpec) {
   };
 }
 
-/** The form of an address decides which Secret opens it. */
-function gitSecretsOf({ kind, spec }: RunTask): string[] {
+/** The scheme of a URL decides which Secret is used for it. */
+function listGitSecrets({ kind, spec }: RunTask): string[] {
   const urls = [spec.repositoryUrl, ...(kind === 'code' ? [spec.docsRepositoryUrl] : [])];
   const names = urls.map((url) => `github-${/^https?:/.test(url) ? 'pat' : 'ssh'}-${spec.githubUser.toLowerCase()}`);
   return [...new Set(names)];
 }
 
 /** One workspace for each branch. Only one run at a time writes to a branch (E3), so no two runs share a workspace. */
-function workspaceOf({ service, taskId, repositoryUrl, issue }: CodeRunSpec): string {
-  return `${service.slice(0, 40)}-${issue === undefined ? 'task' : 'issue'}-${taskId}-${digestOf([repositoryUrl], 8)}`;
+function deriveWorkspaceName({ service, taskId, repositoryUrl, issue }: CodeRunSpec): string {
+  return `${service.slice(0, 40)}-${issue === undefined ? 'task' : 'issue'}-${taskId}-${computeDigest([repositoryUrl], 8)}`;
 }

@@ -1,7 +1,7 @@
 import type { PeerId } from '../../protocols/ids.ts';
-import { type RunId, runIdOf } from '../../protocols/run.ts';
+import { deriveRunId, type RunId } from '../../protocols/run.ts';
 import type { Tables } from '../ports/tables.ts';
-import { loadOpenRows } from '../replica/queries/open-runs.ts';
+import { loadOpenRunRows } from '../replica/queries/open-runs.ts';
 import { getRow } from '../replica/tables/rows.ts';
 
 /**
@@ -12,6 +12,6 @@ export async function isRequestedHere(
   run: RunId,
   { self, tables }: { readonly self: PeerId; readonly tables: Tables },
 ): Promise<boolean> {
-  const row = (await loadOpenRows(tables)).find(({ eventId, slot }) => runIdOf(eventId, slot) === run);
+  const row = (await loadOpenRunRows(tables)).find(({ eventId, slot }) => deriveRunId(eventId, slot) === run);
   return row?.eventId.startsWith('run:') === true && getRow(tables, 'ids', row.eventId)?.origin === self;
 }

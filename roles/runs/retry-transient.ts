@@ -1,4 +1,4 @@
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import { backoffMs } from '../policy/backoff.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
@@ -15,7 +15,7 @@ export async function retryTransient<T>(work: () => Promise<T>, { runtime, signa
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof MeshError && error.retryable)) throw error;
-      runtime.log.warn({ problem: messageOf(error), tries }, 'step of a run failed: retrying later');
+      runtime.log.warn({ problem: errorMessage(error), tries }, 'step of a run failed: retrying later');
       await pause(backoffMs(tries, runtime.random()), { runtime, signal });
     }
   }
@@ -23,14 +23,14 @@ export async function retryTransient<T>(work: () => Promise<T>, { runtime, signa
 
 function pause(ms: number, { runtime, signal }: RetryParts): Promise<void> {
   return new Promise((resolve, reject) => {
-    const end = () => {
+    const onAbort = () => {
       cancel();
       reject(signal.reason);
     };
     const cancel = runtime.after(ms, () => {
-      signal.removeEventListener('abort', end);
+      signal.removeEventListener('abort', onAbort);
       resolve();
     });
-    signal.addEventListener('abort', end, { once: true });
+    signal.addEventListener('abort', onAbort, { once: true });
   });
 }

@@ -16,7 +16,7 @@ export class RosterLeadership implements Leadership {
 
   isLeader(): boolean {
     const { peer, cluster, org } = this.#self;
-    return controllerOf(cluster, org, this.#roster.members()) === peer;
+    return chooseController(cluster, org, this.#roster.members()) === peer;
   }
 
   onChange(listener: () => void): void {
@@ -25,16 +25,16 @@ export class RosterLeadership implements Leadership {
 }
 
 /** Returns the live orchestrator that decides about a cluster's runs. Nodes with the same roster agree. */
-export function controllerOf(cluster: string, org: string, members: readonly Member[]): PeerId | undefined {
-  const able = members.filter(
-    ({ live, presence: { card, draining } }) => live && !draining && mayControl(card, cluster, org),
+export function chooseController(cluster: string, org: string, members: readonly Member[]): PeerId | undefined {
+  const eligible = members.filter(
+    ({ live, presence: { card, draining } }) => live && !draining && canControl(card, cluster, org),
   );
   return rendezvousOwner(
     `runs of ${cluster}`,
-    able.map(({ peer }) => peer),
+    eligible.map(({ peer }) => peer),
   );
 }
 
-export function mayControl(card: NodeCard, cluster: string, org: string): boolean {
+export function canControl(card: NodeCard, cluster: string, org: string): boolean {
   return card.org === org && card.cluster === cluster && card.roles.includes('orchestrator');
 }

@@ -3,7 +3,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { RunKind } from '../../protocols/run.ts';
 import type { Templates } from '../ports/templates.ts';
 
-const COMMON = [
+const COMMON_FILES = [
   'branch.sh',
   'commit-message.mjs',
   'sign-in.sh',
@@ -14,7 +14,7 @@ const COMMON = [
   'stop-hook.sh',
   'known_hosts',
 ];
-const OWN: Readonly<Record<RunKind, readonly string[]>> = {
+const FILES_BY_KIND: Readonly<Record<RunKind, readonly string[]>> = {
   docs: ['container.sh', 'CLAUDE.md', 'prompt.md', 'settings.json'],
   code: [
     'container.sh',
@@ -28,7 +28,7 @@ const OWN: Readonly<Record<RunKind, readonly string[]>> = {
   ],
 };
 /** Files for agents that do not read these settings from variables. */
-const OF_AGENT: Readonly<Record<string, readonly string[]>> = {
+const FILES_BY_AGENT: Readonly<Record<string, readonly string[]>> = {
   pi: ['pi-models.json', 'pi-settings.json'],
   opencode: ['opencode.json'],
 };
@@ -36,7 +36,7 @@ const OF_AGENT: Readonly<Record<string, readonly string[]>> = {
 const strings = z.array(z.string());
 const hook = z.object({ type: z.literal('command'), command: z.string(), timeout: z.number().optional() });
 /** Claude Code silently ignores a settings file with a mistake: then no rule and no hook applies. */
-const FORMS: Readonly<Record<string, z.ZodType>> = {
+const FILE_SCHEMAS: Readonly<Record<string, z.ZodType>> = {
   'settings.json': z.looseObject({
     permissions: z.looseObject({ allow: strings, deny: strings }),
     hooks: z.looseObject({ Stop: z.array(z.object({ hooks: z.array(hook).min(1) })).min(1) }),
@@ -53,27 +53,27 @@ const FORMS: Readonly<Record<string, z.ZodType>> = {
  * Returns the files at /config by name.
  * @throws MeshError `template-failed`, also for JSON that the agent would reject
  */
-export function runFiles(
+export function renderRunFiles(
   kind: RunKind,
   agent: string,
   context: Readonly<Record<string, unknown>>,
   { templates }: { readonly templates: Templates },
 ): Record<string, string> {
-  const places = [
-    ...OWN[kind].map((name) => [name, `${kind}-run/${name}`] as const),
-    ...[...COMMON, ...(OF_AGENT[agent] ?? [])].map((name) => [name, `run/${name}`] as const),
+  const sources = [
+    ...FILES_BY_KIND[kind].map((name) => [name, `${kind}-run/${name}`] as const),
+    ...[...COMMON_FILES, ...(FILES_BY_AGENT[agent] ?? [])].map((name) => [name, `run/${name}`] as const),
   ];
   return Object.fromEntries(
-    places.map(([name, template]) => {
+    sources.map(([name, template]) => {
       const text = templates.render(template, context);
-      return [name, name.endsWith('.json') ? checkedJson(template, text, FORMS[name]) : text];
+      return [name, name.endsWith('.json') ? validateJson(template, text, FILE_SCHEMAS[name]) : text];
     }),
   );
 }
 
-function checkedJson(template: string, text: string, form: z.ZodType = z.looseObject({})): string {
+function validateJson(template: string, text: string, schema: z.ZodType = z.looseObject({})): string {
   try {
-    return `${JSON.stringify(form.parse(JSON.parse(text)), null, 2)}\n`;
+    return `${JSON.stringify(schema.parse(JSON.parse(text)), null, 2)}\n`;
   } catch (error) {
     const problem = error instanceof z.ZodError ? z.prettifyError(error) : `it is not JSON: ${String(error)}`;
     throw new MeshError('template-failed', { template, problem }, { cause: error });

@@ -4,7 +4,7 @@ import type { Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
 import { rangeRows } from '../replica/tables/rows.ts';
-import { mayControl } from './roster-leadership.ts';
+import { canControl } from './roster-leadership.ts';
 
 export interface RunLeadershipOptions {
   readonly self: NodeCard;
@@ -20,14 +20,15 @@ export interface RunLeadershipParts {
   readonly tables: Tables;
   readonly roster: Roster;
   readonly runtime: Pick<Runtime, 'monotonic'>;
-  /** Whether this node has every record it has heard of. */
+  /** Whether this node has caught up with every record it knows of. */
   isReady(): boolean;
 }
 
 const TAKEOVER_MS = 20_000;
 
 /**
- * Tells whether this node may decide about its cluster's runs: it leads them, and knows what the former leader decided.
+ * Determines whether this node may decide about its cluster's runs: it is the leader, and knows what the former leader
+ * decided.
  */
 export class RunLeadership {
   readonly #options: Required<RunLeadershipOptions>;
@@ -38,7 +39,7 @@ export class RunLeadership {
   constructor(options: RunLeadershipOptions, parts: RunLeadershipParts) {
     this.#options = { takeoverMs: TAKEOVER_MS, ...options };
     this.#parts = parts;
-    parts.leadership.onChange(() => this.#look());
+    parts.leadership.onChange(() => this.#updateSince());
   }
 
   /** Reports that leadership may have changed. The end of a takeover is not reported. */
@@ -47,13 +48,13 @@ export class RunLeadership {
   }
 
   async isHeld(): Promise<boolean> {
-    const since = this.#look();
+    const since = this.#updateSince();
     if (since === undefined || !this.#parts.isReady()) return false;
     const { monotonic } = this.#parts.runtime;
     return monotonic() - since >= this.#options.takeoverMs || !(await this.#hasPredecessors());
   }
 
-  #look(): number | undefined {
+  #updateSince(): number | undefined {
     this.#since = this.#parts.leadership.isLeader() ? (this.#since ?? this.#parts.runtime.monotonic()) : undefined;
     return this.#since;
   }
@@ -62,8 +63,10 @@ export class RunLeadership {
   async #hasPredecessors(): Promise<boolean> {
     const { self } = this.#options;
     const cards = await rangeRows(this.#parts.tables, 'cards');
-    const told = cards.map(([, { card }]) => card);
-    const heard = this.#parts.roster.members().map(({ presence }) => presence.card);
-    return [...told, ...heard].some((card) => card.peer !== self.peer && mayControl(card, self.cluster, self.org));
+    const logged = cards.map(([, { card }]) => card);
+    const announced = this.#parts.roster.members().map(({ presence }) => presence.card);
+    return [...logged, ...announced].some(
+      (card) => card.peer !== self.peer && canControl(card, self.cluster, self.org),
+    );
   }
 }

@@ -2,21 +2,21 @@ import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { EventId, PeerId, SlotId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { RecordType } from '../../protocols/records/record.ts';
-import { runIdOf } from '../../protocols/run.ts';
+import { deriveRunId } from '../../protocols/run.ts';
 import type { Blobs } from '../ports/blobs.ts';
 import type { JobName, Jobs } from '../ports/jobs.ts';
 import type { Journal } from '../ports/journal.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
 import { getRow, type Row } from '../replica/tables/rows.ts';
-import { maskableOf } from '../text/secrets/mask-parts.ts';
+import { findMaskableLength } from '../text/secrets/mask-parts.ts';
 import type { Redact } from '../text/secrets/redact.ts';
 import { isPatch } from './output-patch.ts';
 
 /** Records that change which job is read. */
-const NEWS: readonly RecordType[] = ['run-begun', 'run-ended'];
+const JOB_CHANGE_TYPES: readonly RecordType[] = ['run-begun', 'run-ended'];
 
 /** Where a run's job is. A job in another cluster may have no node yet. */
-export type RunPlace = { readonly peer: PeerId } | { readonly cluster: string };
+export type RunLocation = { readonly peer: PeerId } | { readonly cluster: string };
 
 export interface RunLogsOptions {
   readonly self: Pick<NodeCard, 'peer' | 'cluster'>;
@@ -38,23 +38,23 @@ export interface ReadOptions {
   readonly signal: AbortSignal;
 }
 
-type Which = { readonly eventId: EventId; readonly slot: SlotId };
+type RunRef = { readonly eventId: EventId; readonly slot: SlotId };
 
 /** Streams the output of runs' jobs, line by line and without secrets. */
 export class RunLogs {
   readonly #options: RunLogsOptions;
   readonly #parts: RunLogsParts;
-  #news = Promise.withResolvers<void>();
+  #changed = Promise.withResolvers<void>();
 
   constructor(options: RunLogsOptions, parts: RunLogsParts) {
     this.#options = options;
     this.#parts = parts;
     const wake = () => {
-      this.#news.resolve();
-      this.#news = Promise.withResolvers();
+      this.#changed.resolve();
+      this.#changed = Promise.withResolvers();
     };
     parts.journal.onCommit((entries) => {
-      if (entries.some(({ decoded }) => decoded.ok && NEWS.includes(decoded.record.type))) wake();
+      if (entries.some(({ decoded }) => decoded.ok && JOB_CHANGE_TYPES.includes(decoded.record.type))) wake();
     });
     parts.jobs.onChange(wake);
   }
@@ -63,8 +63,8 @@ export class RunLogs {
    * Returns where a run's job is if its output cannot be read here. The saved output of an ended run can always be
    * read.
    */
-  elsewhere(run: Which): RunPlace | undefined {
-    const { requested, begun, ended } = this.#rowOf(run);
+  findRemoteLocation(run: RunRef): RunLocation | undefined {
+    const { requested, begun, ended } = this.#requireRow(run);
     const { self, isShared } = this.#options;
     if (ended !== undefined) return undefined;
     if (requested !== undefined && requested.cluster !== self.cluster) return { cluster: requested.cluster };
@@ -72,51 +72,51 @@ export class RunLogs {
   }
 
   /** For an ended run, returns the saved output. @throws MeshError `not-found` */
-  async *read(run: Which, { follow, signal }: ReadOptions): AsyncGenerator<string> {
-    const left = new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
-    for (let told: JobName | undefined; !signal.aborted; ) {
-      // Taken first, so that no news is missed while rows are read.
-      const news = this.#news.promise;
-      const row = this.#rowOf(run);
+  async *read(run: RunRef, { follow, signal }: ReadOptions): AsyncGenerator<string> {
+    const aborted = new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
+    for (let streamed: JobName | undefined; !signal.aborted; ) {
+      // Taken first, so that no change is missed while rows are read.
+      const changed = this.#changed.promise;
+      const row = this.#requireRow(run);
       const job = this.#parts.jobs.list()?.find(({ name }) => name === row.begun?.job)?.name;
       if (row.ended !== undefined) {
-        if (told === undefined) yield* this.#kept(row);
+        if (streamed === undefined) yield* this.#readSaved(row);
         return;
       }
-      if (job !== undefined && job !== told) {
-        told = job;
-        yield* this.#linesOf(job, { follow, signal });
+      if (job !== undefined && job !== streamed) {
+        streamed = job;
+        yield* this.#streamLines(job, { follow, signal });
       } else if (follow) {
-        await Promise.race([news, left]);
+        await Promise.race([changed, aborted]);
       }
       if (!follow) return;
     }
   }
 
-  async *#linesOf(job: JobName, options: ReadOptions): AsyncGenerator<string> {
-    let rest = '';
+  async *#streamLines(job: JobName, options: ReadOptions): AsyncGenerator<string> {
+    let buffered = '';
     try {
       for await (const part of this.#parts.jobs.output(job, options)) {
-        rest += part;
-        const end = maskableOf(rest);
-        yield* this.#masked(rest.slice(0, end));
-        rest = rest.slice(end);
+        buffered += part;
+        const end = findMaskableLength(buffered);
+        yield* this.#maskLines(buffered.slice(0, end));
+        buffered = buffered.slice(end);
       }
     } catch (error) {
       // The job was removed: the next attempt continues.
       if (!options.signal.aborted && !hasCode(error, 'not-found')) throw error;
     }
-    yield* this.#masked(rest);
+    yield* this.#maskLines(buffered);
   }
 
   /** Masks lines together, because a secret may span several. */
-  #masked(text: string): readonly string[] {
+  #maskLines(text: string): readonly string[] {
     const lines = text.replace(/\n$/, '').split('\n');
-    const said = text === '' ? [] : lines.filter((line) => !isPatch(line));
-    return said.length === 0 ? [] : this.#parts.redact(said.join('\n')).split('\n');
+    const printed = text === '' ? [] : lines.filter((line) => !isPatch(line));
+    return printed.length === 0 ? [] : this.#parts.redact(printed.join('\n')).split('\n');
   }
 
-  async *#kept(row: Row<'runs'>): AsyncGenerator<string> {
+  async *#readSaved(row: Row<'runs'>): AsyncGenerator<string> {
     const { journal, blobs } = this.#parts;
     const decoded = row.ended && (await journal.read(row.ended));
     const output = decoded?.ok && decoded.record.type === 'run-ended' ? decoded.record.output : undefined;
@@ -125,9 +125,9 @@ export class RunLogs {
     yield* text.replace(/\n$/, '').split('\n');
   }
 
-  #rowOf({ eventId, slot }: Which): Row<'runs'> {
+  #requireRow({ eventId, slot }: RunRef): Row<'runs'> {
     const row = getRow(this.#parts.tables, 'runs', tableKey(eventId, slot));
-    if (row === undefined) throw new MeshError('not-found', { what: 'run', id: runIdOf(eventId, slot) });
+    if (row === undefined) throw new MeshError('not-found', { what: 'run', id: deriveRunId(eventId, slot) });
     return row;
   }
 }

@@ -1,40 +1,40 @@
 import { effectKey } from '../../protocols/effects.ts';
-import { type RunId, runIdOf } from '../../protocols/run.ts';
-import type { SeenJob } from '../ports/jobs.ts';
+import { deriveRunId, type RunId } from '../../protocols/run.ts';
+import type { ObservedJob } from '../ports/jobs.ts';
 import type { Journal } from '../ports/journal.ts';
-import type { RunNote, ShownRun } from '../ports/run-resources.ts';
+import type { ObservedRunResource, RunResourceStatus } from '../ports/run-resources.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
 import { isSuspended } from '../replica/queries/session-orders.ts';
 import { getRow, type Row } from '../replica/tables/rows.ts';
-import { statusOf } from './status.ts';
+import { computeRunStatus } from './status.ts';
 
-export interface ShownRunParts {
+export interface RunViewParts {
   readonly journal: Pick<Journal, 'read'>;
   readonly tables: Pick<Tables, 'get'>;
 }
 
 /** Returns what people see of a run, from its records and its job. Undefined for a run without a coding agent. */
-export async function shownRun(
+export async function buildRunView(
   row: Row<'runs'>,
-  { job, behind }: { readonly job?: SeenJob | undefined; readonly behind: readonly RunId[] },
-  { journal, tables }: ShownRunParts,
-): Promise<ShownRun | undefined> {
+  { job, behind }: { readonly job?: ObservedJob | undefined; readonly behind: readonly RunId[] },
+  { journal, tables }: RunViewParts,
+): Promise<RunResourceStatus | undefined> {
   const { eventId, slot, attempt, requested, begun, ended } = row;
-  const asked = requested && (await journal.read(requested));
-  if (!asked?.ok || asked.record.type !== 'run-requested' || asked.record.task === undefined) return undefined;
+  const request = requested && (await journal.read(requested));
+  if (!request?.ok || request.record.type !== 'run-requested' || request.record.task === undefined) return undefined;
   const end = ended && (await journal.read(ended));
-  const said = end?.ok && end.record.type === 'run-ended' ? end.record.message : undefined;
-  const status = statusOf(row, job, { behind, isSuspended: isSuspended(row, tables), said });
-  const urlOf = (name: string) =>
+  const endMessage = end?.ok && end.record.type === 'run-ended' ? end.record.message : undefined;
+  const status = computeRunStatus(row, job, { behind, isSuspended: isSuspended(row, tables), endMessage });
+  const findEffectUrl = (name: string) =>
     getRow(tables, 'effects', tableKey(eventId, slot, effectKey(eventId, slot, name)))?.done?.ref.url;
   // A run that continued an open pull request left a comment there.
-  const url = urlOf('pull-request') ?? urlOf('answer')?.replace(/#.*$/, '');
+  const url = findEffectUrl('pull-request') ?? findEffectUrl('answer')?.replace(/#.*$/, '');
   return {
     ...status,
     eventId,
     attempt,
-    run: runIdOf(eventId, slot),
-    task: asked.record.task,
+    run: deriveRunId(eventId, slot),
+    task: request.record.task,
     ...(begun && { job: begun.job }),
     ...(url !== undefined && { pullRequestUrl: url }),
     ...(ended && { endedAt: ended.at }),
@@ -42,12 +42,16 @@ export async function shownRun(
 }
 
 /** Returns what people see of a run that they requested and that no general has started yet. */
-export function shownRequest({ eventId, task, at, isTakenDown }: RunNote, tables: Pick<Tables, 'get'>): ShownRun {
+export function buildRequestView(
+  { eventId, task, at, isBeingDeleted }: ObservedRunResource,
+  tables: Pick<Tables, 'get'>,
+): RunResourceStatus {
   const common = { eventId, task, attempt: 1, conditions: [] };
   const isUnderWay = getRow(tables, 'ids', eventId) !== undefined && getRow(tables, 'settled', eventId) === undefined;
-  if (isTakenDown && isUnderWay) return { ...common, phase: 'Pending', message: 'The run is being cancelled.' };
+  if (isBeingDeleted && isUnderWay) return { ...common, phase: 'Pending', message: 'The run is being cancelled.' };
   const endedAt = getRow(tables, 'settled', eventId)?.at ?? at;
-  if (isTakenDown) return { ...common, phase: 'Cancelled', message: 'The run was deleted before it began.', endedAt };
+  if (isBeingDeleted)
+    return { ...common, phase: 'Cancelled', message: 'The run was deleted before it began.', endedAt };
   if (isUnderWay) return { ...common, phase: 'Pending', message: 'The request is on its way to a general.' };
   const message = `No general started the run: \`mindmesh explain ${eventId}\` says why.`;
   return { ...common, phase: 'Failed', message, endedAt };

@@ -1,5 +1,5 @@
 import { RUN_CONDITIONS, type RunCondition, type RunId, type RunOutcome, type RunPhase } from '../../protocols/run.ts';
-import type { SeenJob } from '../ports/jobs.ts';
+import type { ObservedJob } from '../ports/jobs.ts';
 import type { Row } from '../replica/tables/rows.ts';
 
 /** Status of a run for people, shown at its object in the cluster. No decision depends on it. */
@@ -21,21 +21,25 @@ interface ConditionState {
 /** Stages of a run that the log has. */
 export type RunStages = Pick<Row<'runs'>, 'attempt' | 'requested' | 'admitted' | 'begun' | 'ended'>;
 
-export interface Known {
+export interface RunStatusContext {
   /** Runs that hold one of its branches or have waited for it longer (`admit`). */
   readonly behind?: readonly RunId[];
   /** A person suspended the run. */
   readonly isSuspended?: boolean;
   /** Message of the record that ended the run. */
-  readonly said?: string | undefined;
+  readonly endMessage?: string | undefined;
 }
 
-export function statusOf(run: RunStages, job: SeenJob | undefined, known: Known = {}): RunStatus {
-  const stage = stageOf(run, job, known);
+export function computeRunStatus(
+  run: RunStages,
+  job: ObservedJob | undefined,
+  context: RunStatusContext = {},
+): RunStatus {
+  const stage = deriveStage(run, job, context);
   return {
     phase: stage.phase,
     message: stage.message,
-    conditions: RUN_CONDITIONS.map((type) => ({ type, ...conditionOf(type, run, job, stage) })),
+    conditions: RUN_CONDITIONS.map((type) => ({ type, ...deriveCondition(type, run, job, stage) })),
   };
 }
 
@@ -43,7 +47,7 @@ interface Stage extends Pick<RunStatus, 'phase' | 'message'> {
   readonly reason: string;
 }
 
-const ENDED: Readonly<Record<RunOutcome, Stage>> = {
+const FINAL_STAGES: Readonly<Record<RunOutcome, Stage>> = {
   done: { phase: 'Succeeded', reason: 'Done', message: 'The run succeeded.' },
   failed: { phase: 'Failed', reason: 'Failed', message: 'The run failed: its record in the log says why.' },
   cancelled: { phase: 'Cancelled', reason: 'Cancelled', message: 'The run was cancelled.' },
@@ -55,12 +59,13 @@ const SUSPENDED: Stage = {
   message: 'The run is suspended: `mindmesh runs resume` continues it.',
 };
 
-function stageOf(
+function deriveStage(
   { admitted, begun, ended }: RunStages,
-  job: SeenJob | undefined,
-  { behind = [], isSuspended = false, said }: Known,
+  job: ObservedJob | undefined,
+  { behind = [], isSuspended = false, endMessage }: RunStatusContext,
 ): Stage {
-  if (ended !== undefined) return { ...ENDED[ended.outcome], ...(said !== undefined && { message: said }) };
+  if (ended !== undefined)
+    return { ...FINAL_STAGES[ended.outcome], ...(endMessage !== undefined && { message: endMessage }) };
   if (isSuspended) return SUSPENDED;
   if (admitted === undefined) {
     if (behind.length === 0)
@@ -81,32 +86,37 @@ function stageOf(
   return { phase, reason: 'AtWork', message: job?.warning ?? 'Its agent is at work.' };
 }
 
-type State = Omit<ConditionState, 'type'>;
+type ConditionFields = Omit<ConditionState, 'type'>;
 
-function conditionOf(type: RunCondition, run: RunStages, job: SeenJob | undefined, stage: Stage): State {
+function deriveCondition(
+  type: RunCondition,
+  run: RunStages,
+  job: ObservedJob | undefined,
+  stage: Stage,
+): ConditionFields {
   const { reason, message, phase } = stage;
-  const told = (is: boolean): State => ({ status: is ? 'True' : 'False', reason, message });
-  const since = (is: boolean, yes: string, no: string): State => {
-    return is ? { status: 'True', reason: 'Done', message: yes } : { status: 'False', reason, message: no };
+  const fromStage = (isTrue: boolean): ConditionFields => ({ status: isTrue ? 'True' : 'False', reason, message });
+  const milestone = (isTrue: boolean, yes: string, no: string): ConditionFields => {
+    return isTrue ? { status: 'True', reason: 'Done', message: yes } : { status: 'False', reason, message: no };
   };
   switch (type) {
     case 'Ready':
-      return told(phase === 'Succeeded' || (phase === 'Running' && job?.problem === undefined));
+      return fromStage(phase === 'Succeeded' || (phase === 'Running' && job?.problem === undefined));
     case 'Locked':
-      return told(phase === 'Locked');
+      return fromStage(phase === 'Locked');
     case 'Rendered':
-      return since(
+      return milestone(
         run.begun !== undefined,
         'The files of its job are rendered.',
         'The files of its job are not rendered yet.',
       );
     case 'JobCreated':
-      return since(
+      return milestone(
         run.begun !== undefined && (job !== undefined || run.ended !== undefined),
         'Its job was created.',
         message,
       );
     case 'Succeeded':
-      return run.ended === undefined ? { status: 'Unknown', reason, message } : told(phase === 'Succeeded');
+      return run.ended === undefined ? { status: 'Unknown', reason, message } : fromStage(phase === 'Succeeded');
   }
 }

@@ -19,7 +19,7 @@ export interface ToolSettings {
 }
 
 /** Tools of an agent. Claude Code's built-in tools are in `allow`, all others use MCP. */
-export interface Tools {
+export interface AgentTools {
   readonly remoteTools: readonly string[];
   readonly localTools: readonly string[];
   readonly localServers: Readonly<Record<string, LocalServer>>;
@@ -28,13 +28,13 @@ export interface Tools {
   readonly deny: readonly string[];
 }
 
-const STANDARD = ['brave-search_brave_web_search', 'memory_create_entities', 'rustdocs_query_rust_docs'];
+const STANDARD_REMOTE_TOOLS = ['brave-search_brave_web_search', 'memory_create_entities', 'rustdocs_query_rust_docs'];
 
 /** By `toolConfig` of a code run. */
 const PRESETS: Readonly<Record<CodeRunSpec['toolConfig'], { remote: readonly string[]; local: readonly string[] }>> = {
   minimal: { remote: [], local: [] },
-  default: { remote: STANDARD, local: [] },
-  advanced: { remote: [...STANDARD, 'github_create_issue'], local: ['filesystem'] },
+  default: { remote: STANDARD_REMOTE_TOOLS, local: [] },
+  advanced: { remote: [...STANDARD_REMOTE_TOOLS, 'github_create_issue'], local: ['filesystem'] },
 };
 
 const LOCAL_SERVERS: Readonly<Record<string, LocalServer>> = {
@@ -42,22 +42,26 @@ const LOCAL_SERVERS: Readonly<Record<string, LocalServer>> = {
 };
 
 /** Read-only commands need no permission. The stop hook pushes. */
-const OWN_TOOLS: Readonly<Record<RunKind, readonly string[]>> = {
+const BUILT_IN_TOOLS: Readonly<Record<RunKind, readonly string[]>> = {
   docs: ['Read', 'Edit', 'Write', 'Glob', 'Grep'],
   code: ['Read', 'Edit', 'Write', 'Glob', 'Grep', 'NotebookEdit', 'Bash'],
 };
 const DENIED = ['Bash(git push:*)', 'Bash(git remote:*)'];
 
-type Chosen = Pick<CodeRunSpec, 'toolConfig' | 'localTools' | 'remoteTools'>;
-const NONE: Chosen = { toolConfig: 'minimal', localTools: [], remoteTools: [] };
+type ToolSelection = Pick<CodeRunSpec, 'toolConfig' | 'localTools' | 'remoteTools'>;
+const EMPTY_SELECTION: ToolSelection = { toolConfig: 'minimal', localTools: [], remoteTools: [] };
 
 /** @throws MeshError `tool-unknown` */
-export function toolsOf(kind: RunKind, settings: ToolSettings, chosen: Chosen = NONE): Tools {
-  const preset = PRESETS[chosen.toolConfig];
-  const remoteTools = [...new Set([...preset.remote, ...chosen.remoteTools])];
-  const localTools = [...new Set([...preset.local, ...chosen.localTools])];
+export function resolveTools(
+  kind: RunKind,
+  settings: ToolSettings,
+  selection: ToolSelection = EMPTY_SELECTION,
+): AgentTools {
+  const preset = PRESETS[selection.toolConfig];
+  const remoteTools = [...new Set([...preset.remote, ...selection.remoteTools])];
+  const localTools = [...new Set([...preset.local, ...selection.localTools])];
   const known = { ...LOCAL_SERVERS, ...settings.localServers };
-  const local = localTools.map((tool) => ({ tool, server: serverOf(tool, Object.keys(known)) }));
+  const local = localTools.map((tool) => ({ tool, server: findServer(tool, Object.keys(known)) }));
   const names = new Set(local.map(({ server }) => server));
   const localServers = Object.fromEntries(Object.entries(known).filter(([name]) => names.has(name)));
   const remote = settings.toolsUrl === undefined ? [] : remoteTools;
@@ -70,7 +74,7 @@ export function toolsOf(kind: RunKind, settings: ToolSettings, chosen: Chosen = 
       ...(settings.toolsUrl !== undefined && remote.length > 0 && { tools: { type: 'http', url: settings.toolsUrl } }),
     },
     allow: [
-      ...OWN_TOOLS[kind],
+      ...BUILT_IN_TOOLS[kind],
       ...remote.map((tool) => `mcp__tools__${tool}`),
       ...local.map(({ tool, server }) => `mcp__${server}${tool.slice(server.length).replace('_', '__')}`),
       ...(settings.allow ?? []),
@@ -80,7 +84,7 @@ export function toolsOf(kind: RunKind, settings: ToolSettings, chosen: Chosen = 
 }
 
 /** `filesystem` names all tools of that server, `filesystem_read_file` one of them. */
-function serverOf(tool: string, servers: readonly string[]): string {
+function findServer(tool: string, servers: readonly string[]): string {
   const server = servers.find((name) => tool === name || tool.startsWith(`${name}_`));
   if (server === undefined) throw new MeshError('tool-unknown', { tool, known: servers.join(', ') });
   return server;

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
 import { type FolderInfo, isOrgFolder, readFolderInfo, upgradeFolder } from '../../daemon/cli/commands/org/folder.ts';
 import { DEFAULT_LAYOUT, type Layout } from '../../daemon/cli/commands/org/layout.ts';
-import { writeWhole } from '../../daemon/config/write-file.ts';
+import { writeFileAtomic } from '../../daemon/config/write-file.ts';
 import { runProgram } from '../run-program.ts';
 import { getLive } from './kubectl.ts';
 import { coreObject } from './manifest.ts';
@@ -60,9 +60,9 @@ async function setImage(folder: string, image: string): Promise<void> {
   const text = readFileSync(file, 'utf8');
   const hasImages = /^images:/m.test(text);
   const pattern = hasImages ? /^images: \[\{ name: mindmesh,[^{}\n]*\}\]/m : /^# images: .*/m;
-  if (pattern.test(text)) return writeWhole(file, text.replace(pattern, line));
+  if (pattern.test(text)) return writeFileAtomic(file, text.replace(pattern, line));
   if (hasImages) throw new Error(`${file} has your own list of images: name the image there, without --image`);
-  await writeWhole(file, `${text.trimEnd()}\n${line}\n`);
+  await writeFileAtomic(file, `${text.trimEnd()}\n${line}\n`);
 }
 
 /** Kustomize skips such a patch without a word. */

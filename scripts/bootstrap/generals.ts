@@ -1,7 +1,7 @@
 import { existsSync, globSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadGenerals } from '../../daemon/templates/generals.ts';
-import { generalKind } from '../../protocols/generals.ts';
+import { findGeneralKind } from '../../protocols/generals.ts';
 import { readText } from './keys.ts';
 import { containerOf, isWorkload, type Manifest, type Workload } from './manifest.ts';
 
@@ -28,7 +28,7 @@ export async function readGenerals(folder: string): Promise<OrgGenerals> {
   return {
     files: new Map(paths.sort().map((path) => [path, readText(join(dir, path))])),
     custom: [...manifests.values()]
-      .filter(({ name }) => generalKind(name) === undefined)
+      .filter(({ name }) => findGeneralKind(name) === undefined)
       .map(({ name, specialisations }) => ({ name, specialisations })),
   };
 }

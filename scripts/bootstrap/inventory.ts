@@ -1,6 +1,6 @@
 import { appendFileSync, chmodSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeWhole } from '../../daemon/config/write-file.ts';
+import { writeFileAtomic } from '../../daemon/config/write-file.ts';
 import type { OrgFolder } from './folder.ts';
 import { type Manifest, refOf } from './manifest.ts';
 
@@ -30,6 +30,6 @@ export async function writeUndo(folder: OrgFolder): Promise<void> {
   const script = readFileSync(join(import.meta.dirname, 'undo.sh'), 'utf8')
     .replace('{{owner}}', `${OWNER_LABEL}=${ownerOf(folder)}`)
     .replace('{{jobs}}', folder.layout.namespaces.jobs);
-  await writeWhole(join(folder.path, 'undo.sh'), script);
+  await writeFileAtomic(join(folder.path, 'undo.sh'), script);
   chmodSync(join(folder.path, 'undo.sh'), 0o755);
 }

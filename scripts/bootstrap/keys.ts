@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeWhole } from '../../daemon/config/write-file.ts';
-import { decodeText, withLineFeeds } from '../../protocols/settings/text.ts';
+import { writeFileAtomic } from '../../daemon/config/write-file.ts';
+import { decodeText, normalizeNewlines } from '../../protocols/settings/text.ts';
 
 /** Files that are not meant for Pods. */
 const LOCAL = /^(root\.json|talos-.*)$/;
@@ -45,12 +45,12 @@ export class Keys {
   /** A dry run does not call `make`, which may create the key at a server. */
   async write(name: string, make: () => string | Promise<string>): Promise<void> {
     const text = this.#isDryRun ? 'x'.repeat(64) : (await make()).trim();
-    if (!this.#isDryRun) await writeWhole(join(this.#dir, name), text);
+    if (!this.#isDryRun) await writeFileAtomic(join(this.#dir, name), text);
     this.#texts.set(name, text);
     console.log(`  ${this.#isDryRun ? 'would write' : 'wrote'} keys/${name}`);
   }
 }
 
 export function readText(file: string): string {
-  return withLineFeeds(decodeText(readFileSync(file)));
+  return normalizeNewlines(decodeText(readFileSync(file)));
 }

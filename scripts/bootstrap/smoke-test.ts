@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { CheckView } from '../../protocols/api/doctor.ts';
 import type { ExplainView, GeneralView, TaskView } from '../../protocols/api/operator.ts';
-import { GENERALS, generalName } from '../../protocols/generals.ts';
+import { GENERALS, resolveGeneralName } from '../../protocols/generals.ts';
 import { PORTS, type RoleName } from '../../protocols/names.ts';
 import { mindmesh } from './kubectl.ts';
 import { refOf } from './manifest.ts';
@@ -28,7 +28,7 @@ export async function smokeTest(nodes: readonly ConfiguredNode[], orchestrator: 
   const checks = await runDoctor(orchestrator);
   report(orchestrator, checks);
 
-  const recipient = generalName(orchestrator.settings.routing.unrouted);
+  const recipient = resolveGeneralName(orchestrator.settings.routing.unrouted);
   if (!aggregator?.settings.ingest.github.secrets.length) {
     gaps.push('No aggregator accepts webhooks of GitHub: write keys/github-webhook-secret.');
   } else if (!offered.includes(recipient)) {

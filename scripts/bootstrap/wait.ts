@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 
 const POLL_MS = 2_000;
 
@@ -15,7 +15,7 @@ export async function waitUntil(listPending: () => readonly string[], minutes: n
     try {
       pending = listPending();
     } catch (error) {
-      pending = [messageOf(error)];
+      pending = [errorMessage(error)];
     }
     if (pending.length === 0) return;
     if (performance.now() > deadline)

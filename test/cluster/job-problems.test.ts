@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
 import { KubeJobs } from '../../daemon/kube/jobs.ts';
-import type { JobOrder, Jobs } from '../../roles/ports/jobs.ts';
+import type { JobSpec, Jobs } from '../../roles/ports/jobs.ts';
 import { isOver, orderOf, said, seen } from '../contract/jobs.suite.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { clientOf, clientWith, kubeJobs, runtime, SETTINGS } from './kube-jobs.ts';
@@ -24,9 +24,9 @@ async function withJobs(body: (jobs: KubeJobs, namespace: Namespace) => Promise<
   });
 }
 
-const endOf = (jobs: Jobs, { name }: JobOrder) => seen(jobs, name, isOver, PATIENCE_MS);
-const begun = (jobs: Jobs, { name }: JobOrder) => seen(jobs, name, ({ state }) => state === 'running', PATIENCE_MS);
-const troubled = (jobs: Jobs, { name }: JobOrder) =>
+const endOf = (jobs: Jobs, { name }: JobSpec) => seen(jobs, name, isOver, PATIENCE_MS);
+const begun = (jobs: Jobs, { name }: JobSpec) => seen(jobs, name, ({ state }) => state === 'running', PATIENCE_MS);
+const troubled = (jobs: Jobs, { name }: JobSpec) =>
   seen(jobs, name, ({ problem }) => problem !== undefined, PATIENCE_MS);
 
 test('cluster / job problems / a job exceeds its memory limit', async () => {

@@ -4,7 +4,7 @@ import { before, test } from 'node:test';
 import { KubeJobs } from '../../daemon/kube/jobs.ts';
 import { KubeLease } from '../../daemon/kube/lease.ts';
 import { KubeRuns } from '../../daemon/kube/runs.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { RunTaskSchema } from '../../protocols/run.ts';
 import { isOver, orderOf, said, seen } from '../contract/jobs.suite.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -44,7 +44,7 @@ test('cluster / launcher role / the role allows everything that runs need, but n
     await seen(jobs, order.name, isOver, 120_000);
     assert.equal(await said(jobs, order.name), 'done\n');
     const task = RunTaskSchema.parse({ kind: 'docs', spec });
-    const common = { eventId: eventIdOf('test', 'role'), run: order.run, task, attempt: 1, conditions: [] };
+    const common = { eventId: buildEventId('test', 'role'), run: order.run, task, attempt: 1, conditions: [] };
     await runs.show({ ...common, phase: 'Running', message: 'It works.' }, SIGNAL);
     await runs.show({ ...common, phase: 'Succeeded', message: 'Done.', endedAt: 1_770_000_000_000 }, SIGNAL);
     assert.equal(

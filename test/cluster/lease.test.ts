@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { KubeLease } from '../../daemon/kube/lease.ts';
-import { claimOf } from '../../daemon/kube/lease-claim.ts';
+import { buildLeaseClaim } from '../../daemon/kube/lease-claim.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { clientOf, runtime } from './kube-jobs.ts';
 import { inNamespace } from './namespace.ts';
@@ -10,7 +10,7 @@ const LEASE_MS = 5_000;
 
 test('cluster / lease / one of several candidates leads; another one follows when a dead leader’s lease expires, or at once when it stops', async () => {
   await inNamespace(async (namespace) => {
-    const dead = claimOf(undefined, { self: 'dead', leaseMs: LEASE_MS, unchangedMs: 0, now: Date.now() });
+    const dead = buildLeaseClaim(undefined, { self: 'dead', leaseMs: LEASE_MS, unchangedMs: 0, now: Date.now() });
     const kind = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: { name: 'mindmesh-runs' } };
     await namespace.apply({ ...kind, spec: dead });
     const begin = runtime.monotonic();

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import { filesOf } from '../../daemon/dev/plan.ts';
-import { POLICY, prepareTwoOrgs, type TwoOrgs } from '../../daemon/dev/two-orgs.ts';
+import { nodeFilePaths } from '../../daemon/dev/plan.ts';
+import { POLICY_FILE_NAME, prepareTwoOrgs, type TwoOrgs } from '../../daemon/dev/two-orgs.ts';
 import { agentImage } from '../../scripts/images/agent-image.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
@@ -59,7 +59,7 @@ describe('a coding agent that works for a partner', { timeout: 2 * LONG_MS }, ()
     );
     await allow('globex', 'accept', '{ name: builds, generals: developer, approval: none, runs: true }');
     for (const mesh of [orgs.acme, orgs.globex]) mesh.startAll();
-    await Promise.all([orgs.acme.ready(), orgs.globex.ready()]);
+    await Promise.all([orgs.acme.waitUntilReady(), orgs.globex.waitUntilReady()]);
     lab.hook({ url: `${orgs.acme.url('aggregator')}/webhook/github`, secret: orgs.acme.secret });
   });
   after(async () => {
@@ -72,14 +72,14 @@ describe('a coding agent that works for a partner', { timeout: 2 * LONG_MS }, ()
 
   async function configure(org: keyof TwoOrgs, more: (node: { readonly role: string }) => object): Promise<void> {
     for (const node of orgs[org].nodes) {
-      const file = filesOf(node.dir).config;
+      const file = nodeFilePaths(node.dir).config;
       await writeFile(file, JSON.stringify({ ...JSON.parse(await readFile(file, 'utf8')), ...more(node) }));
     }
   }
 
   /** Replaces the rules of the policy by one. */
   async function allow(org: string, list: 'share' | 'accept', rule: string): Promise<void> {
-    const file = join(dir, org, POLICY);
+    const file = join(dir, org, POLICY_FILE_NAME);
     const [known = ''] = (await readFile(file, 'utf8')).split(`    ${list}:`);
     await writeFile(file, `${known}    ${list}:\n      - ${rule}\n`);
   }

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { generate } from 'selfsigned';
 import { parse, parseAllDocuments } from 'yaml';
-import { filesOfNewGeneral } from '../../daemon/cli/commands/generals/scaffold.ts';
+import { scaffoldGeneral } from '../../daemon/cli/commands/generals/scaffold.ts';
 import { createFolder, readFolderInfo, upgradeFolder } from '../../daemon/cli/commands/org/folder.ts';
 import { DEFAULT_LAYOUT, deriveNamespaces, type Layout, SHIPPED_LAYOUT } from '../../daemon/cli/commands/org/layout.ts';
 import { openOrg } from '../../daemon/credentials/org-folder.ts';
@@ -39,7 +39,7 @@ const KEYS = {
   'tls-key': tls.private,
 };
 const MODEL = { provider: 'anthropic', apiKey: { file: 'keys/anthropic' } };
-const GENERALS = { 'billing-general': filesOfNewGeneral('billing-general') };
+const GENERALS = { 'billing-general': scaffoldGeneral('billing-general') };
 
 function template(values: object): Manifest[] {
   return parseObjects(

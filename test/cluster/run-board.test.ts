@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { KubeRuns } from '../../daemon/kube/runs.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { RunTaskSchema } from '../../protocols/run.ts';
-import type { RunNote, ShownRun } from '../../roles/ports/run-resources.ts';
+import type { ObservedRunResource, RunResourceStatus } from '../../roles/ports/run-resources.ts';
 import { runNamed } from '../fakes/runs.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { clientOf, runtime } from './kube-jobs.ts';
@@ -31,8 +31,8 @@ after(async () => {
   await namespace.close();
 });
 
-const shown = (fields: Partial<ShownRun>): ShownRun => ({
-  eventId: eventIdOf('test', 'one'),
+const shown = (fields: Partial<RunResourceStatus>): RunResourceStatus => ({
+  eventId: buildEventId('test', 'one'),
   task,
   phase: 'Running',
   message: 'Its agent is at work.',
@@ -63,7 +63,7 @@ test('cluster / run board / a run and each of its changes appear once, and it ca
   const { job: _, ...rest } = working;
   const pullRequestUrl = 'https://github.com/acme/trader/pull/12';
   const end = { phase: 'Succeeded', message: 'Done.', endedAt: 1_770_000_000_000 } as const;
-  const ended: ShownRun = { ...rest, ...end, pullRequestUrl };
+  const ended: RunResourceStatus = { ...rest, ...end, pullRequestUrl };
   await runs.show(ended, SIGNAL);
   const last = await objectNamed(run);
   assert.partialDeepStrictEqual(last.status, { phase: 'Succeeded', pullRequestUrl, workCompleted: true });
@@ -80,15 +80,15 @@ test('cluster / run board / a run and each of its changes appear once, and it ca
 test('cluster / run board / a manually applied run is a new event, and after its deletion stays until the run has ended', async () => {
   const apply = (name: string, metadata = {}) =>
     namespace.apply({ apiVersion: 'mindmesh.dev/v1alpha1', kind: 'DocsRun', metadata: { name, ...metadata }, spec });
-  const noteOf = (uid: string) => runs.list()?.find(({ eventId }) => eventId === eventIdOf('run', uid));
-  const seen = async (name: string): Promise<RunNote> => {
+  const noteOf = (uid: string) => runs.list()?.find(({ eventId }) => eventId === buildEventId('run', uid));
+  const seen = async (name: string): Promise<ObservedRunResource> => {
     const { uid } = (await objectNamed(name)).metadata;
     return waitFor(`the note of ${name}`, () => noteOf(uid));
   };
 
   await apply('by-hand');
   const note = await seen('by-hand');
-  assert.deepEqual([note.task, note.phase, note.isTakenDown], [task, undefined, false]);
+  assert.deepEqual([note.task, note.phase, note.isBeingDeleted], [task, undefined, false]);
   // Someone copies an object of the mesh with all its labels and annotations.
   await apply('copied', {
     labels: { 'mindmesh.dev/run': runNamed('shown') },
@@ -99,7 +99,7 @@ test('cluster / run board / a manually applied run is a new event, and after its
   await runs.hold(note, SIGNAL);
   await namespace.kubectl('delete', 'docsrun', 'by-hand', '--wait=false');
   await waitFor('the word that it is taken down', () =>
-    runs.list()?.some(({ eventId, isTakenDown }) => eventId === note.eventId && isTakenDown),
+    runs.list()?.some(({ eventId, isBeingDeleted }) => eventId === note.eventId && isBeingDeleted),
   );
   const end = { phase: 'Cancelled', message: 'Nobody wants it.', endedAt: 1_770_000_000_000 } as const;
   await runs.show(shown({ ...end, eventId: note.eventId }), SIGNAL);

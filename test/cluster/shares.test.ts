@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
-import type { JobOrder } from '../../roles/ports/jobs.ts';
+import type { JobSpec } from '../../roles/ports/jobs.ts';
 import { isOver, orderOf, seen } from '../contract/jobs.suite.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { kubeJobs } from './kube-jobs.ts';
@@ -27,7 +27,7 @@ test('cluster / shares / once strangers have used up their share, others continu
       const quota = () => namespace.kubectl('get', 'quota', 'strangers', '--output=jsonpath={.status.used.pods}');
       await waitFor('the quota', async () => (await quota()) === '0');
 
-      const make = async (script: string, trust: JobOrder['trust']) => {
+      const make = async (script: string, trust: JobSpec['trust']) => {
         const order = orderOf(script, { trust });
         await jobs.create(order, SIGNAL);
         return order.name;

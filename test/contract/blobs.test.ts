@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { openStore } from '../../daemon/store/level.ts';
 import { BLOB_PART_BYTES } from '../../protocols/blob.ts';
-import { blobNameOf } from '../../protocols/blob-name.ts';
+import { computeBlobName } from '../../protocols/blob-name.ts';
 import type { BlobStore } from '../../roles/ports/blobs.ts';
 import { MemoryBlobs } from '../fakes/memory-blobs.ts';
 import { eventId } from '../fakes/records.ts';
@@ -23,7 +23,7 @@ function blobSuite(name: string, open: () => Promise<{ readonly blobs: BlobStore
       test(`${bytes} bytes come back`, async () => {
         const { blobs, close } = await open();
         const body = bodyOf(bytes);
-        const blob = blobNameOf(body);
+        const blob = computeBlobName(body);
         assert.equal(await blobs.get(blob), undefined);
         await blobs.put(blob, body, noteOf(body));
         assert.equal(Buffer.compare((await blobs.get(blob)) ?? Buffer.from('none'), body), 0);
@@ -34,15 +34,15 @@ function blobSuite(name: string, open: () => Promise<{ readonly blobs: BlobStore
     test('it is noted once, whoever brings it, and gone when it is removed', async () => {
       const { blobs, close } = await open();
       const [one, two] = [bodyOf(10), bodyOf(20)];
-      await blobs.put(blobNameOf(one), one, noteOf(one));
-      await blobs.put(blobNameOf(one), one, { ...noteOf(one), at: 5 });
-      await blobs.put(blobNameOf(two), two, noteOf(two));
+      await blobs.put(computeBlobName(one), one, noteOf(one));
+      await blobs.put(computeBlobName(one), one, { ...noteOf(one), at: 5 });
+      await blobs.put(computeBlobName(two), two, noteOf(two));
       const notes = new Map(await blobs.notes());
-      assert.deepEqual([notes.size, notes.get(blobNameOf(one))], [2, noteOf(one)]);
-      await blobs.remove([blobNameOf(one)]);
-      assert.equal(await blobs.get(blobNameOf(one)), undefined);
-      assert.deepEqual(await blobs.notes(), [[blobNameOf(two), noteOf(two)]]);
-      assert.ok(await blobs.get(blobNameOf(two)));
+      assert.deepEqual([notes.size, notes.get(computeBlobName(one))], [2, noteOf(one)]);
+      await blobs.remove([computeBlobName(one)]);
+      assert.equal(await blobs.get(computeBlobName(one)), undefined);
+      assert.deepEqual(await blobs.notes(), [[computeBlobName(two), noteOf(two)]]);
+      assert.ok(await blobs.get(computeBlobName(two)));
       await close();
     });
 
@@ -50,10 +50,10 @@ function blobSuite(name: string, open: () => Promise<{ readonly blobs: BlobStore
       const { blobs, close } = await open();
       const body = bodyOf(10);
       const later = { ...noteOf(body), at: 1_800_000_000_000, eventId: eventId(2) };
-      await blobs.put(blobNameOf(body), body, noteOf(body));
-      await blobs.put(blobNameOf(body), body, later);
-      assert.deepEqual(await blobs.notes(), [[blobNameOf(body), later]]);
-      assert.equal(Buffer.compare((await blobs.get(blobNameOf(body))) ?? Buffer.from('none'), body), 0);
+      await blobs.put(computeBlobName(body), body, noteOf(body));
+      await blobs.put(computeBlobName(body), body, later);
+      assert.deepEqual(await blobs.notes(), [[computeBlobName(body), later]]);
+      assert.equal(Buffer.compare((await blobs.get(computeBlobName(body))) ?? Buffer.from('none'), body), 0);
       await close();
     });
   });
@@ -80,11 +80,11 @@ async function eraseInNewStore(): Promise<void> {
   const { blobs, close } = await openStore({ dir }, { runtime: { log: silentLogger } });
   const secret = Buffer.from(randomBytes(24).toString('base64url'));
   const filesWith = () => readdirSync(dir).filter((name) => readFileSync(join(dir, name)).includes(secret));
-  await blobs.put(blobNameOf(secret), secret, noteOf(secret));
+  await blobs.put(computeBlobName(secret), secret, noteOf(secret));
   assert.notDeepEqual(filesWith(), []);
-  await blobs.erase([blobNameOf(secret)]);
+  await blobs.erase([computeBlobName(secret)]);
   assert.deepEqual(filesWith(), []);
-  assert.equal(await blobs.get(blobNameOf(secret)), undefined);
+  assert.equal(await blobs.get(computeBlobName(secret)), undefined);
   await close();
   await rm(dir, { recursive: true });
 }

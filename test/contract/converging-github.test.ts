@@ -4,11 +4,11 @@ import type { GitHub } from '../../daemon/github/client.ts';
 import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
 import { CheckStatusEffect } from '../../daemon/github/effects/check-status.ts';
 import { ReviewEffect } from '../../daemon/github/effects/review.ts';
-import { ownLogin } from '../../daemon/github/own-login.ts';
+import { createOwnLogin } from '../../daemon/github/own-login.ts';
 import type { ReviewBody } from '../../protocols/effect-bodies.ts';
 import type { EffectKey } from '../../protocols/effects.ts';
-import { eventIdOf, slotOf } from '../../protocols/ids.ts';
-import { keyIn, withMarker } from '../../protocols/marker.ts';
+import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
+import { parseEffectKey, withMarker } from '../../protocols/marker.ts';
 import { keepLowest } from '../../roles/effects/keep-lowest.ts';
 import { unclear } from '../fakes/effect-world.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
@@ -32,8 +32,8 @@ describe('effects / at GitHub', () => {
     return { sha, number: await lab.as('alice').openPull({ head }) };
   };
   const reviewer = (as: 'mesh-bot' | 'app', github: GitHub = lab.client(as)) => {
-    const self = ownLogin({ as: as === 'app' ? 'app' : 'token' }, { github: lab.client(as) });
-    return new ReviewEffect({ verdicts: true, lookMs: 5, patienceMs: 60 }, { github, self });
+    const self = createOwnLogin({ as: as === 'app' ? 'app' : 'token' }, { github: lab.client(as) });
+    return new ReviewEffect({ verdicts: true, pollMs: 5, abandonAfterMs: 60 }, { github, self });
   };
   const reviewOf = (sha: string): ReviewBody => ({
     sha,
@@ -42,7 +42,7 @@ describe('effects / at GitHub', () => {
   });
   const submitted = (number: number, key: EffectKey) =>
     lab.reviews.reviews.filter(
-      (each) => each.number === number && each.state !== 'PENDING' && keyIn(each.body) === key,
+      (each) => each.number === number && each.state !== 'PENDING' && parseEffectKey(each.body) === key,
     );
   const pending = (number: number) =>
     lab.reviews.reviews.filter((each) => each.number === number && each.state === 'PENDING');
@@ -68,7 +68,7 @@ describe('effects / at GitHub', () => {
     'statuses instead of check runs',
     async () => {
       const github = lab.client('mesh-bot');
-      const self = ownLogin({ as: 'token' }, { github });
+      const self = createOwnLogin({ as: 'token' }, { github });
       const adapter = new CheckStatusEffect({ site: 'https://github.example' }, { github, self });
       return { adapter, target: await commits(), body: (title: string) => ({ ...CHECK, title }) };
     },
@@ -97,7 +97,7 @@ describe('effects / at GitHub', () => {
   test('reviews / a verdict counts only where verdicts are allowed', async () => {
     const { sha, number } = await opened();
     const github = lab.client('mesh-bot');
-    const self = ownLogin({ as: 'token' }, { github });
+    const self = createOwnLogin({ as: 'token' }, { github });
     for (const [i, verdicts] of [false, true].entries()) {
       const adapter = new ReviewEffect({ verdicts }, { github, self });
       await adapter.write({ repository, number }, marker(i), { ...reviewOf(sha), verdict: 'request-changes' }, SIGNAL);
@@ -139,8 +139,8 @@ describe('effects / at GitHub', () => {
     const target = { repository, number };
     const patient = () => {
       const github = lab.client('mesh-bot');
-      const self = ownLogin({ as: 'token' }, { github });
-      return new ReviewEffect({ verdicts: false, lookMs: 20, patienceMs: 20_000 }, { github, self });
+      const self = createOwnLogin({ as: 'token' }, { github });
+      return new ReviewEffect({ verdicts: false, pollMs: 20, abandonAfterMs: 20_000 }, { github, self });
     };
     const nodes = [patient(), patient()];
     const keys = [1, 2, 3];
@@ -174,12 +174,18 @@ describe('effects / at GitHub', () => {
       await lab.as('mesh-bot').review(number, { event, body: withMarker('Looked at it.', marker(1)), comments });
     }
     const [lowest] = submitted(number, keyNumber(1));
-    const act = { eventId: eventIdOf('github', 'e'), slot: slotOf('g'), key: keyNumber(1), kind: 'review', target };
+    const act = {
+      eventId: buildEventId('github', 'e'),
+      slot: buildSlotId('g'),
+      key: keyNumber(1),
+      kind: 'review',
+      target,
+    };
     const kept = await keepLowest(reviewer('mesh-bot'), act, SIGNAL);
     assert.deepEqual([kept.ref?.id, kept.removed], [String(lowest?.id), 2]);
     const all = lab.reviews.reviews.filter((each) => each.number === number);
     assert.deepEqual(
-      all.map(({ state, isMinimized, body }) => [state, isMinimized, keyIn(body) === undefined]),
+      all.map(({ state, isMinimized, body }) => [state, isMinimized, parseEffectKey(body) === undefined]),
       [
         ['COMMENTED', false, false],
         ['DISMISSED', true, true],
@@ -202,7 +208,7 @@ describe('effects / at GitHub', () => {
     const github = lab.client('mesh-bot');
     const adapter = new CheckStatusEffect(
       { site: 'https://github.example' },
-      { github, self: ownLogin({ as: 'token' }, { github }) },
+      { github, self: createOwnLogin({ as: 'token' }, { github }) },
     );
     await adapter.write({ repository, sha }, marker(1), CHECK, SIGNAL);
     const [status] = await lab.as('bob').all('GET /repos/{owner}/{repo}/commits/{ref}/statuses', { ref: sha });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { type EffectKey, effectKey } from '../../protocols/effects.ts';
-import { eventIdOf, slotOf } from '../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
 import type { ConvergingAdapter } from '../../roles/ports/effects.ts';
 
 const SIGNAL = new AbortController().signal;
@@ -75,7 +75,7 @@ export function convergingSuite(name: string, open: () => Promise<Outside>, keep
 }
 
 export function keyNumber(number: number): EffectKey {
-  return effectKey(eventIdOf('github', `event-${number}`), slotOf('security-general'), 'result');
+  return effectKey(buildEventId('github', `event-${number}`), buildSlotId('security-general'), 'result');
 }
 
 export async function idsOf(adapter: ConvergingAdapter, target: Record<string, string | number>, key: EffectKey) {

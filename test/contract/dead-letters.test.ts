@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { DeadLetter } from '../../protocols/api/work.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import { slotOf } from '../../protocols/ids.ts';
-import { causeOf } from '../../roles/operator/work/dead-letter-cause.ts';
+import { buildSlotId } from '../../protocols/ids.ts';
+import { computeCauseId } from '../../roles/operator/work/dead-letter-cause.ts';
 import { deadRecord, distributionRecord, eventId, eventRecord } from '../fakes/records.ts';
 import { startedNode } from '../fakes/replica-node.ts';
 import { serveLists } from '../support/served-lists.ts';
@@ -27,21 +27,24 @@ test('dead letters / a cause is the same whatever issue, commit or amount a reas
     [spent('404 tokens', '900 tokens'), spent('3 tokens', '12000 tokens')],
     [gone('0badcafe12', 7), gone('abcdef0123', 404)],
   ] as const) {
-    assert.equal(causeOf(a, 'acme/a'), causeOf(b, 'Acme/A'), b);
+    assert.equal(computeCauseId(a, 'acme/a'), computeCauseId(b, 'Acme/A'), b);
   }
-  assert.equal(causeOf(spent('$1', '$2'), 'acme/a'), causeOf(spent('$1', '$2'), 'acme/b'));
+  assert.equal(computeCauseId(spent('$1', '$2'), 'acme/a'), computeCauseId(spent('$1', '$2'), 'acme/b'));
 });
 
 test('dead letters / a cause is the same in the wording of an older build', () => {
   const failure = 'run-failed: the run mm-1 failed: no tasks';
-  assert.equal(causeOf(`no repeat can mend it: ${failure}`, 'acme/a'), causeOf(`not retryable: ${failure}`, 'acme/a'));
+  assert.equal(
+    computeCauseId(`no repeat can mend it: ${failure}`, 'acme/a'),
+    computeCauseId(`not retryable: ${failure}`, 'acme/a'),
+  );
 });
 
 test('dead letters / another error, status or unreadable repository is another cause', () => {
   const causes = [hidden('acme/1'), refused(409), refused(422), spent('$1', '$2'), 'the deadline passed'].map(
-    (reason) => causeOf(reason, 'acme/1'),
+    (reason) => computeCauseId(reason, 'acme/1'),
   );
-  assert.equal(new Set([...causes, causeOf(hidden('acme/2'), 'acme/2')]).size, 6);
+  assert.equal(new Set([...causes, computeCauseId(hidden('acme/2'), 'acme/2')]).size, 6);
 });
 
 /** 120 letters of a hidden repository, then one of another, and one of another general. */
@@ -50,12 +53,12 @@ async function served(t: TestContext) {
   const records = Array.from({ length: 122 }, (_, i) => i + 1).flatMap((n) => {
     const repository = n <= 120 ? 'acme/hidden' : 'acme/other';
     const general = n === 122 ? 'docs-general' : 'security-general';
-    const slots = [{ slot: slotOf(general), general, candidates: [] }];
+    const slots = [{ slot: buildSlotId(general), general, candidates: [] }];
     const reason = n === 122 ? 'the deadline passed' : hidden(`${repository}/issues/${n}`);
     return [
       eventRecord(n, {}, { repository, subject: `${repository}#${n}` }),
       distributionRecord(n, [node.peer], { slots }),
-      deadRecord(n, { slot: slotOf(general), reason }),
+      deadRecord(n, { slot: buildSlotId(general), reason }),
     ];
   });
   await Promise.all(records.map((record) => node.replica.append(record)));
@@ -69,7 +72,7 @@ test('dead letters / the list names each cause once, and counts beyond its page'
   const { cli, letters, cause } = await served(t);
   const { out } = await cli('dlq', 'ls', '-n', '5');
   assert.equal(out.match(/^cause /gm)?.length, 3);
-  assert.match(out, new RegExp(`cause ${cause}: 120 dead letters, 3 shown\n.* GET /repos/acme/hidden/issues/120,`));
+  assert.match(out, new RegExp(`cause ${cause}: 120 dead letters, 3 shown\n.* GET /repos/acme/hidden/issues/120:`));
   assert.equal((await letters('--cause', cause)).length, 120);
 });
 

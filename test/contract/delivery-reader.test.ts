@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { DeliveryReader } from '../../daemon/http/webhooks/delivery-reader.ts';
-import type { Prepare } from '../../daemon/http/webhooks/reader-messages.ts';
+import type { PrepareDelivery } from '../../daemon/http/webhooks/reader-messages.ts';
 import { LIMITS } from '../../protocols/names.ts';
 import { prepareDelivery } from '../../roles/aggregator/written-delivery.ts';
 import type { Delivery, DeliveryRequest } from '../../roles/ports/ingest.ts';
@@ -13,10 +13,13 @@ const READER = new URL('../../daemon/node/reader-thread.ts', import.meta.url);
 const MORTAL = new URL('../fixtures/reader/mortal-reader.ts', import.meta.url);
 const LARGE = ' '.repeat(1024 * 1024);
 
-const inMain: Prepare = ({ body }) => ({ status: 'not-ours', event: `main ${Buffer.from(body).toString().trim()}` });
+const inMain: PrepareDelivery = ({ body }) => ({
+  status: 'not-ours',
+  event: `main ${Buffer.from(body).toString().trim()}`,
+});
 
 /** Its clock stands still, so that all requests fall into one window. */
-function build(t: TestContext, entry: URL, prepare: Prepare) {
+function build(t: TestContext, entry: URL, prepare: PrepareDelivery) {
   const runtime = manualRuntime();
   const own = { secrets: ['old', SECRET], org: 'acme' };
   const options = () => ({ github: own, alertmanager: own, grafana: own, gitlens: own });

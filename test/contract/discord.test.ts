@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { clock } from '../../daemon/clock.ts';
 import { Secret } from '../../daemon/config/secret.ts';
-import { discordNotices } from '../../daemon/discord/notice-effect.ts';
+import { createDiscordNotices } from '../../daemon/discord/notice-effect.ts';
 import type { Notice } from '../../protocols/notice.ts';
 import { BOT_TOKEN, type DiscordLab, startDiscordLab } from '../support/discord-lab.ts';
 import { scriptedHttp } from '../support/scripted-http.ts';
@@ -20,7 +20,8 @@ describe('effects / at Discord', () => {
   });
   after(() => lab.close());
 
-  const adapter = (token = BOT_TOKEN) => discordNotices({ baseUrl: lab.url, token: new Secret(token, 'test') }, clock);
+  const adapter = (token = BOT_TOKEN) =>
+    createDiscordNotices({ baseUrl: lab.url, token: new Secret(token, 'test') }, clock);
   const write = (channel: string, number: number, notice = NOTICE) =>
     adapter().write({ channel }, marker(number), notice, SIGNAL);
 
@@ -30,7 +31,7 @@ describe('effects / at Discord', () => {
       const other = await startDiscordLab();
       after(() => other.close());
       const target = (number: number) => ({ channel: String(10 + number) });
-      const own = discordNotices({ baseUrl: other.url, token: new Secret(BOT_TOKEN, 'test') }, clock);
+      const own = createDiscordNotices({ baseUrl: other.url, token: new Secret(BOT_TOKEN, 'test') }, clock);
       return { adapter: own, target, body: (text) => ({ ...NOTICE, text }) };
     },
     'once',
@@ -66,7 +67,7 @@ describe('effects / at Discord', () => {
   test('discord / before a limit ends nothing is sent, and everybody hears when that is', async (t) => {
     const headers = { 'retry-after': '65', 'x-ratelimit-scope': 'user' };
     const { url, asked } = await scriptedHttp(t, () => ({ status: 429, headers, json: '{"retry_after":65}' }));
-    const own = discordNotices({ baseUrl: url, token: new Secret(BOT_TOKEN, 'test') }, clock);
+    const own = createDiscordNotices({ baseUrl: url, token: new Secret(BOT_TOKEN, 'test') }, clock);
     const began = Date.now();
     for (const channel of ['11', '12', '11']) {
       await assert.rejects(own.write({ channel }, marker(5), NOTICE, SIGNAL), ({ code, retryAt }) => {
@@ -94,7 +95,7 @@ describe('effects / at Discord', () => {
         json: status === 200 ? '{"id":"5","author":{"id":"1"},"embeds":[]}' : '{"message":"401","code":0}',
       };
     });
-    const own = discordNotices({ baseUrl: url, token: new Secret(BOT_TOKEN, 'test') }, clock);
+    const own = createDiscordNotices({ baseUrl: url, token: new Secret(BOT_TOKEN, 'test') }, clock);
     const written = () => own.write({ channel: '11' }, marker(6), NOTICE, SIGNAL);
     await assert.rejects(written(), { code: 'discord-unauthorized' });
     await assert.rejects(written(), { code: 'discord-unauthorized' });
@@ -137,7 +138,7 @@ describe('effects / at Discord', () => {
   test('discord / while it is away it may be asked again', async () => {
     const away = await startDiscordLab();
     await away.close();
-    const gone = discordNotices({ baseUrl: away.url, token: new Secret(BOT_TOKEN, 'test') }, clock);
+    const gone = createDiscordNotices({ baseUrl: away.url, token: new Secret(BOT_TOKEN, 'test') }, clock);
     await assert.rejects(gone.write({ channel: '11' }, marker(1), NOTICE, SIGNAL), { code: 'discord-unavailable' });
   });
 });

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import { composeEmbedder } from '../../daemon/node/repository-access.ts';
-import { secretsOf } from '../../daemon/node/secrets.ts';
+import { collectSecrets } from '../../daemon/node/secrets.ts';
 import { CodeRetrieval } from '../../daemon/retrieval/code-retrieval.ts';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import type { IndexedFile } from '../../roles/ports/retrieval.ts';
-import { maskSecrets, redacting } from '../../roles/text/secrets/redact.ts';
+import { createRedactor, maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { configOf } from '../unit/daemon/config/loading.ts';
 
 const file = (path: string, text: string): IndexedFile => ({ path, hash: path, read: async () => text });
@@ -53,7 +53,10 @@ test('embeddings / secrets / neither files nor questions bring one to the server
     const { config } = await configOf({ yaml, env: { KEY: 'correct-horse-battery' } });
     const embedder = await composeEmbedder(config);
     assert.ok(embedder);
-    const parts = { grammars: new Grammars(), embeddings: { embedder, redact: redacting(secretsOf(config)) } };
+    const parts = {
+      grammars: new Grammars(),
+      embeddings: { embedder, redact: createRedactor(collectSecrets(config)) },
+    };
     const retrieval = new CodeRetrieval({}, parts);
     const foreign = `ghp_${'a'.repeat(36)}`;
     await retrieval.update('acme/app', [

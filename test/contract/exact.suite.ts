@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Marker } from '../../protocols/marker.ts';
-import type { Creation, ExactAdapter } from '../../roles/ports/effects.ts';
+import type { CreationOutcome, ExactAdapter } from '../../roles/ports/effects.ts';
 import { keyNumber } from './converging.suite.ts';
 
 const SIGNAL = new AbortController().signal;
@@ -50,7 +50,7 @@ export function exactSuite(name: string, open: () => Promise<ExactOutside>): voi
   });
 }
 
-export function refOf(creation: Creation) {
+export function refOf(creation: CreationOutcome) {
   if (creation.outcome === 'conflict') throw new Error(creation.problem);
   return creation.ref;
 }

@@ -7,9 +7,9 @@ import { PullRequestEffect } from '../../daemon/github/effects/pull-request.ts';
 import { ReactionEffect } from '../../daemon/github/effects/reaction.ts';
 import { ReadyEffect } from '../../daemon/github/effects/ready.ts';
 import { StatusEffect } from '../../daemon/github/effects/status.ts';
-import { ownLogin } from '../../daemon/github/own-login.ts';
+import { createOwnLogin } from '../../daemon/github/own-login.ts';
 import type { CommitBody } from '../../protocols/effect-bodies.ts';
-import { keyIn } from '../../protocols/marker.ts';
+import { parseEffectKey } from '../../protocols/marker.ts';
 import { OutsideWorld } from '../fakes/effect-world.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { keyNumber } from './converging.suite.ts';
@@ -38,7 +38,7 @@ describe('effects / at GitHub', () => {
   after(() => lab.stop());
 
   const github = () => lab.client('mesh-bot');
-  const parts = () => ({ github: github(), self: ownLogin({ as: 'token' }, { github: github() }) });
+  const parts = () => ({ github: github(), self: createOwnLogin({ as: 'token' }, { github: github() }) });
   const fresh = () => `feature/x${++count}`;
   const tip = async (branch = 'main') => (await lab.bare().tip(branch)) ?? '';
   const opened = async (pull: { draft?: boolean } = {}) => {
@@ -148,7 +148,7 @@ describe('effects / at GitHub', () => {
     ]);
     const log = await of.text(['log', '-1', '--format=%an %ae %aI %cI', branch]);
     assert.equal(log, 'mindmesh mesh@example.org 2026-11-21T10:00:00+00:00 2026-11-21T10:00:00+00:00');
-    assert.equal(keyIn(await of.text(['log', '-1', '--format=%B', branch])), MARKER.key);
+    assert.equal(parseEffectKey(await of.text(['log', '-1', '--format=%B', branch])), MARKER.key);
   });
 
   test('branches / a tip that does not come after the one that is there is refused', async () => {

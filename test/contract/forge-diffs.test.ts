@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { GitHubForge } from '../../daemon/github/forge.ts';
 import { GitDiffs, type GitDiffsOptions } from '../../daemon/workspace/diffs/git-diffs.ts';
-import { isAway } from '../../roles/policy/failure.ts';
+import { isUnavailable } from '../../roles/policy/failure.ts';
 import type { ChangedFile } from '../../roles/ports/forge.ts';
 import { liteRuntime } from '../fakes/runtime-lite.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
@@ -143,12 +143,12 @@ describe('forge / diffs', () => {
     assert.deepEqual([fromApi.files.items.length, lab.gitServer.requests], [9, 0]);
     lab.diffs.isTooSlow = true;
     const { forge } = forgeWith();
-    const { files, commits, isParted } = await forge.compare(range, SIGNAL);
+    const { files, commits, hasDiverged } = await forge.compare(range, SIGNAL);
     assert.deepEqual(
       files.items.map(({ isFromGit: _isFromGit, ...file }) => file),
       fromApi.files.items,
     );
-    assert.deepEqual([commits, isParted], [fromApi.commits, undefined]);
+    assert.deepEqual([commits, hasDiverged], [fromApi.commits, undefined]);
     assert.deepEqual(await forge.changedFiles({ ...at, commits: range }, SIGNAL), files);
   });
 
@@ -198,8 +198,8 @@ describe('forge / diffs', () => {
     for (const isTooSlow of [false, true]) {
       lab.diffs.isTooSlow = isTooSlow;
       const compared = async (from: string, to: string) => {
-        const { isParted, files } = await forgeWith().forge.compare({ repository, base: from, head: to }, SIGNAL);
-        return [isParted === true, ...files.items.map(({ path }) => path)];
+        const { hasDiverged, files } = await forgeWith().forge.compare({ repository, base: from, head: to }, SIGNAL);
+        return [hasDiverged === true, ...files.items.map(({ path }) => path)];
       };
       assert.deepEqual(await compared(base, head), [false, 'x.ts']);
       assert.deepEqual(await compared(head, head), [false]);
@@ -313,7 +313,7 @@ describe('forge / diffs', () => {
     lab.gitServer.status = 503;
     for (const ms of [60_000, 599_000]) {
       await runtime.advance(ms);
-      await assert.rejects(read(), isAway);
+      await assert.rejects(read(), isUnavailable);
     }
     await runtime.advance(1_000);
     assert.deepEqual(await read(), withGap);

@@ -4,10 +4,10 @@ import * as z from 'zod';
 import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
 import { CheckStatusEffect } from '../../daemon/github/effects/check-status.ts';
 import { GitHubForge } from '../../daemon/github/forge.ts';
-import { ownLogin } from '../../daemon/github/own-login.ts';
+import { createOwnLogin } from '../../daemon/github/own-login.ts';
 import type { CheckBody } from '../../protocols/effect-bodies.ts';
-import { eventIdOf, slotOf } from '../../protocols/ids.ts';
-import { keyIn } from '../../protocols/marker.ts';
+import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
+import { parseEffectKey } from '../../protocols/marker.ts';
 import { keepLowest } from '../../roles/effects/keep-lowest.ts';
 import type { ConvergingAdapter } from '../../roles/ports/effects.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
@@ -68,7 +68,7 @@ describe('effects / checks at GitHub', () => {
     status: {
       adapter: (): ConvergingAdapter => {
         const github = lab.client('mesh-bot');
-        return new CheckStatusEffect({ site: lab.url }, { github, self: ownLogin({ as: 'token' }, { github }) });
+        return new CheckStatusEffect({ site: lab.url }, { github, self: createOwnLogin({ as: 'token' }, { github }) });
       },
       shown: async ({ sha }: Target) => {
         const all = await lab.as('bob').all('GET /repos/{owner}/{repo}/commits/{ref}/statuses', { ref: sha });
@@ -79,8 +79,8 @@ describe('effects / checks at GitHub', () => {
   /** Takes the steps of a standing effect. */
   const stand = async (adapter: ConvergingAdapter, target: Target, key: number, state: State) => {
     const act = {
-      eventId: eventIdOf('github', 'e'),
-      slot: slotOf('g'),
+      eventId: buildEventId('github', 'e'),
+      slot: buildSlotId('g'),
       key: keyNumber(key),
       kind: 'check-run',
       target,
@@ -153,7 +153,7 @@ describe('effects / checks at GitHub', () => {
     const { items } = await new GitHubForge({ github: lab.client('bob') }).checks(target, SIGNAL);
     const summary = items[0]?.summary ?? '';
     assert.match(summary, /^(x価格🙂){5000,}x?価?格?\n\n… \(cut\)\n/u);
-    assert.equal(keyIn(summary), keyNumber(1));
+    assert.equal(parseEffectKey(summary), keyNumber(1));
   });
 
   test('checks / a title that a status cannot hold is shortened', async () => {

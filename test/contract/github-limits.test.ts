@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { ReviewEffect } from '../../daemon/github/effects/review.ts';
 import { GitHubForge } from '../../daemon/github/forge.ts';
-import { ownLogin } from '../../daemon/github/own-login.ts';
+import { createOwnLogin } from '../../daemon/github/own-login.ts';
 import { GitHubReviewThreads } from '../../daemon/github/review-threads.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { keyNumber } from './converging.suite.ts';
@@ -28,7 +28,7 @@ describe('github / limits', () => {
     const sha = await lab.as('alice').push({ branch, files });
     return { branch, sha, at: { repository, number: await lab.as('alice').openPull({ head: branch }) } };
   };
-  const partsOf = (github = lab.client('mesh-bot')) => ({ github, self: ownLogin({ as: 'token' }, { github }) });
+  const partsOf = (github = lab.client('mesh-bot')) => ({ github, self: createOwnLogin({ as: 'token' }, { github }) });
 
   test('github / limits / reading the same pages again costs no rate limit, and a change is seen at once', async () => {
     const { at, branch } = await opened(

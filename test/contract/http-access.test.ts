@@ -4,8 +4,8 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import { createApp, type Routes } from '../../daemon/http/app.ts';
-import { socketAuth } from '../../daemon/http/auth/auth.ts';
-import { type Caller, recordedName } from '../../daemon/http/auth/caller.ts';
+import { createSocketAuth } from '../../daemon/http/auth/auth.ts';
+import { type Caller, formatActorName } from '../../daemon/http/auth/caller.ts';
 import { createNodeServer, HTTP_LIMITS } from '../../daemon/http/node-server.ts';
 import { aggregatorRoutes } from '../../daemon/http/routes/aggregator.ts';
 import { generalRoutes } from '../../daemon/http/routes/general.ts';
@@ -124,7 +124,7 @@ test('http / access / a route without a role cannot be served', () => {
   const createServer = () => createNodeServer({ limits: HTTP_LIMITS, handle: () => {}, isStopping: () => false });
   const app = createApp(
     { surface: 'test', version: '0' },
-    { routes: [routes], authenticate: socketAuth(), log: silentLogger, meter: silentMeter, createServer },
+    { routes: [routes], authenticate: createSocketAuth(), log: silentLogger, meter: silentMeter, createServer },
   );
   return assert.rejects(async () => app.ready(), /GET \/forgotten names no role/);
 });
@@ -138,7 +138,7 @@ const names: readonly { id: string; claimed?: string; recorded: string }[] = [
 ];
 for (const { id, claimed, recorded } of names) {
   test(`http / access / record / ${id}: ${recorded}`, () => {
-    assert.equal(recordedName(CI, claimed), recorded);
+    assert.equal(formatActorName(CI, claimed), recorded);
   });
 }
 

@@ -9,14 +9,14 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { runCli } from '../../daemon/cli/cli.ts';
 import { Secret } from '../../daemon/config/secret.ts';
-import { tokenOwners } from '../../daemon/http/auth/auth.ts';
+import { createTokenResolver } from '../../daemon/http/auth/auth.ts';
 import { SignIns } from '../../daemon/http/auth/sign-ins.ts';
-import { TokenBook } from '../../daemon/http/auth/token-store.ts';
+import { TokenStore } from '../../daemon/http/auth/token-store.ts';
 import { readCertificate } from '../../daemon/http/certificate.ts';
 import { DashboardPort, type DashboardPortOptions } from '../../daemon/http/dashboard-port.ts';
 import { operatorRoutes } from '../../daemon/http/routes/operator.ts';
 import { signInRoutes } from '../../daemon/http/routes/sign-in.ts';
-import { selfSigned } from '../../daemon/http/self-signed.ts';
+import { loadSelfSignedCertificate } from '../../daemon/http/self-signed.ts';
 import { operatorApi } from '../fakes/http-apis.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import { BEARER, serveRoutes, TOKEN } from '../support/http-servers.ts';
@@ -34,9 +34,14 @@ async function folder(t: TestContext): Promise<string> {
 
 async function served(t: TestContext) {
   const runtime = manualRuntime();
-  const tokens = await TokenBook.open(join(await folder(t), 'tokens.json'), { runtime, learn: () => undefined });
-  const whoHas = tokenOwners({ token: new Secret(TOKEN, 'test'), tokens });
-  const signIn = { cookie: COOKIE, signIns: new SignIns(tokens, runtime), whoHas, page: () => 'http://127.0.0.1:3000' };
+  const tokens = await TokenStore.open(join(await folder(t), 'tokens.json'), { runtime, learn: () => undefined });
+  const resolveToken = createTokenResolver({ token: new Secret(TOKEN, 'test'), tokens });
+  const signIn = {
+    cookie: COOKIE,
+    signIns: new SignIns(tokens, runtime),
+    resolveToken,
+    page: () => 'http://127.0.0.1:3000',
+  };
   const routes = [operatorRoutes(operatorApi()), signInRoutes(signIn)];
   const { url, server, lines } = await serveRoutes(t, { routes, tokens, cookie: COOKIE });
   const call = async (
@@ -116,7 +121,7 @@ test('http / sign in / nobody makes a link with more rights than his own', async
 
 async function portBefore(t: TestContext, options: DashboardPortOptions) {
   const { server, runtime } = await served(t);
-  const port = new DashboardPort(options, { behind: server, runtime });
+  const port = new DashboardPort(options, { upstream: server, runtime });
   await port.start();
   t.after(() => port.stop());
   return { port, runtime };
@@ -149,7 +154,7 @@ function shownAt(url: string | undefined): Promise<{ readonly status?: number; r
 test('http / dashboard port / it speaks HTTPS, with a certificate that it keeps or that somebody replaces', async (t) => {
   const dir = await folder(t);
   const address = { host: '127.0.0.1', port: 0 };
-  const own = () => selfSigned(join(dir, 'own.pem'));
+  const own = () => loadSelfSignedCertificate(join(dir, 'own.pem'));
   const first = await portBefore(t, { address, certificate: own });
   const { status, cert } = await shownAt(first.port.url);
   assert.equal(status, 200);
@@ -158,7 +163,9 @@ test('http / dashboard port / it speaks HTTPS, with a certificate that it keeps 
 
   const files = [join(dir, 'cert.pem'), join(dir, 'key.pem')] as const;
   const renew = async (name: string) => {
-    const [text = '', key = ''] = (await selfSigned(join(dir, name))).cert.split(/(?=-----BEGIN PRIVATE)/);
+    const [text = '', key = ''] = (await loadSelfSignedCertificate(join(dir, name))).cert.split(
+      /(?=-----BEGIN PRIVATE)/,
+    );
     await writeFile(files[0], text);
     await writeFile(files[1], key, { mode: 0o600 });
   };
@@ -176,12 +183,12 @@ for (const [what, passedMs, wallByMs] of [
 ] as const) {
   test(`http / sign-in / a link ends after five minutes, also if ${what}`, async (t) => {
     const runtime = manualRuntime();
-    const tokens = await TokenBook.open(join(await folder(t), 'tokens.json'), { runtime, learn: () => undefined });
+    const tokens = await TokenStore.open(join(await folder(t), 'tokens.json'), { runtime, learn: () => undefined });
     const signIns = new SignIns(tokens, runtime);
-    const { code } = signIns.invite({ name: 'ops', role: 'admin' });
+    const { code } = signIns.createCode({ name: 'ops', role: 'admin' });
     await runtime.advance(passedMs);
     const { wall } = runtime;
     t.mock.method(runtime, 'wall', () => wall() + wallByMs);
-    assert.equal(await signIns.enter(code), undefined);
+    assert.equal(await signIns.redeem(code), undefined);
   });
 }

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import test, { type TestContext } from 'node:test';
-import { socketAuth } from '../../daemon/http/auth/auth.ts';
+import { createSocketAuth } from '../../daemon/http/auth/auth.ts';
 import type { HttpLimits } from '../../daemon/http/node-server.ts';
 import { HttpServer } from '../../daemon/http/server.ts';
 import { WebhookFront, type WebhookOptions } from '../../daemon/http/webhooks/front.ts';
-import { type RateOptions, rateLimit } from '../../daemon/http/webhooks/rate-limit.ts';
+import { createRateLimit, type RateLimitOptions } from '../../daemon/http/webhooks/rate-limit.ts';
 import { Metrics } from '../../daemon/metrics.ts';
 import { ERRORS, type ErrorCode } from '../../protocols/errors.ts';
 import { LIMITS } from '../../protocols/names.ts';
@@ -24,7 +24,7 @@ const BODY = JSON.stringify(ISSUE.payload);
 const MIB = 1024 * 1024;
 
 interface ServeOptions extends Partial<WebhookOptions> {
-  readonly rate?: RateOptions;
+  readonly rate?: RateLimitOptions;
   readonly limits?: Partial<HttpLimits>;
   /** Appends wait for `journal.sync()`. */
   readonly held?: boolean;
@@ -52,7 +52,7 @@ async function serve(t: TestContext, { limits = {}, held = false, rate, reading,
       ingest: aggregator,
       runtime,
       meter,
-      ...(rate && { rate: rateLimit(rate, runtime.monotonic) }),
+      ...(rate && { rate: createRateLimit(rate, runtime.monotonic) }),
     },
   );
   const server = new HttpServer(
@@ -62,7 +62,7 @@ async function serve(t: TestContext, { limits = {}, held = false, rate, reading,
       version: '0.0.0',
       limits: { graceMs: 200, ...limits },
     },
-    { routes: [], authenticate: socketAuth(), log: runtime.log, meter, front: front.handle },
+    { routes: [], authenticate: createSocketAuth(), log: runtime.log, meter, front: front.handle },
   );
   await server.start();
   t.after(() => server.stop());

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { hasCode } from '../../protocols/errors.ts';
-import type { JobName, JobOrder, Jobs, SeenJob } from '../../roles/ports/jobs.ts';
+import type { JobName, JobSpec, Jobs, ObservedJob } from '../../roles/ports/jobs.ts';
 import { runNamed } from '../fakes/runs.ts';
 import { waitFor } from '../support/wait-for.ts';
 
@@ -13,7 +13,7 @@ export interface OpenJobs {
 const never = new AbortController().signal;
 
 /** An order of its own for each call: hosts may be slow to forget a name. */
-export function orderOf(script: string, fields: Partial<JobOrder> = {}): JobOrder {
+export function orderOf(script: string, fields: Partial<JobSpec> = {}): JobSpec {
   orders += 1;
   const run = runNamed(`order-${process.pid}-${orders}`);
   const { attempt = 1 } = fields;
@@ -34,13 +34,18 @@ export function orderOf(script: string, fields: Partial<JobOrder> = {}): JobOrde
 let orders = 0;
 
 /** Resolves with the job once it is so. */
-export async function seen(jobs: Jobs, name: JobName, is: (job: SeenJob) => boolean, ms?: number): Promise<SeenJob> {
+export async function seen(
+  jobs: Jobs,
+  name: JobName,
+  is: (job: ObservedJob) => boolean,
+  ms?: number,
+): Promise<ObservedJob> {
   const find = () => jobs.list()?.find((job) => job.name === name);
   await waitFor(`job ${name}`, () => is(find() ?? assert.fail(`${name} is not there`)), ms);
   return find() ?? assert.fail(`${name} has gone`);
 }
 
-export const isOver = ({ state }: SeenJob) => state === 'succeeded' || state === 'failed';
+export const isOver = ({ state }: ObservedJob) => state === 'succeeded' || state === 'failed';
 
 export async function said(jobs: Jobs, name: JobName, follow = false): Promise<string> {
   const parts: string[] = [];

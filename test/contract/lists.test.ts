@@ -4,7 +4,7 @@ import { Client, StreamableHTTPClientTransport } from '@modelcontextprotocol/cli
 import type { Endpoint } from '../../protocols/api/endpoint.ts';
 import { OPERATOR_API } from '../../protocols/api/operator-api.ts';
 import { NEXT_CURSOR } from '../../protocols/api/page.ts';
-import { slotOf } from '../../protocols/ids.ts';
+import { buildSlotId } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import { actionRecord, approvalAskedRecord, conversationRecord } from '../fakes/agent-records.ts';
 import {
@@ -22,7 +22,7 @@ import { type ReplicaNode, startedNode } from '../fakes/replica-node.ts';
 import { BEARER } from '../support/http-servers.ts';
 import { serveLists } from '../support/served-lists.ts';
 
-const SLOTS = ['security-general', 'docs-general', 'triage-general'].map((general) => slotOf(general));
+const SLOTS = ['security-general', 'docs-general', 'triage-general'].map((general) => buildSlotId(general));
 
 /** An event with two running tasks and a dead one, and a row in every list. All times are equal. */
 function recordsOf(number: number, { peer }: ReplicaNode): MeshRecord[] {

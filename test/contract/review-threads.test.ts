@@ -5,11 +5,11 @@ import { CheckStatusEffect } from '../../daemon/github/effects/check-status.ts';
 import { ReviewEffect } from '../../daemon/github/effects/review.ts';
 import { ReviewDismissalEffect } from '../../daemon/github/effects/review-dismissal.ts';
 import { ReviewThreadEffect } from '../../daemon/github/effects/review-thread.ts';
-import { ownLogin } from '../../daemon/github/own-login.ts';
+import { createOwnLogin } from '../../daemon/github/own-login.ts';
 import { GitHubReviewThreads } from '../../daemon/github/review-threads.ts';
 import type { ReviewBody } from '../../protocols/effect-bodies.ts';
 import { sharedKey } from '../../protocols/effects.ts';
-import { withRemark } from '../../protocols/marker.ts';
+import { withRemarkMarker } from '../../protocols/marker.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 
 const SIGNAL = new AbortController().signal;
@@ -33,7 +33,7 @@ describe('remarks at GitHub and what comes of them', () => {
     const sha = await lab.as('alice').push({ branch: head, files: { 'a.txt': text } });
     const target = { repository, number: await lab.as('alice').openPull({ head }) };
     const github = lab.client(as);
-    const parts = { github, self: ownLogin({ as: as === 'app' ? 'app' : 'token' }, { github }) };
+    const parts = { github, self: createOwnLogin({ as: as === 'app' ? 'app' : 'token' }, { github }) };
     const reviews = new ReviewEffect({ verdicts: true }, parts);
     const comments = Array.from({ length: LINES }, (_, i) => remarkOn(i + 1));
     const ref = await reviews.write(target, MARKER, { sha, text: 'See.', comments, ...body }, SIGNAL);
@@ -72,7 +72,7 @@ describe('remarks at GitHub and what comes of them', () => {
 
   test('remarks / whoever copies a marker has no remark of ours', async () => {
     const { target, threads } = await reviewed('app', { comments: [] });
-    const comments = [{ path: 'a.txt', line: 1, body: withRemark('Mine.', MARKER, 'abcdef') }];
+    const comments = [{ path: 'a.txt', line: 1, body: withRemarkMarker('Mine.', MARKER, 'abcdef') }];
     await lab.as('bob').review(target.number, { event: 'COMMENT', body: 'x', comments });
     assert.deepEqual(await threads.ours(target, SIGNAL), []);
   });

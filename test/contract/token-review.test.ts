@@ -5,7 +5,7 @@ import { json } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { KubeClient } from '../../daemon/kube/client.ts';
 import { KubeConfig } from '../../daemon/kube/package.js';
-import { serviceAccountOf } from '../../daemon/kube/token-review.ts';
+import { verifyServiceAccountToken } from '../../daemon/kube/token-review.ts';
 
 interface Review {
   readonly kind: string;
@@ -51,9 +51,12 @@ async function clientOf(t: TestContext): Promise<KubeClient> {
 
 test('kube / token review / only a valid token of a service account for this audience counts', async (t) => {
   const client = await clientOf(t);
-  assert.equal(await serviceAccountOf('good', 'mindmesh', client), 'agents/mindmesh');
+  assert.equal(await verifyServiceAccountToken('good', 'mindmesh', client), 'agents/mindmesh');
   const refused = async (token: string, problem: RegExp) => {
-    await assert.rejects(serviceAccountOf(token, 'mindmesh', client), { code: 'enrolment-refused', message: problem });
+    await assert.rejects(verifyServiceAccountToken(token, 'mindmesh', client), {
+      code: 'enrolment-refused',
+      message: problem,
+    });
   };
   await refused('of a person', /belongs to no service account/);
   await refused('for any audience', /not for the audience mindmesh/);

@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { after, before, describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import { filesOf } from '../../daemon/dev/plan.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
+import { nodeFilePaths } from '../../daemon/dev/plan.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { startSender } from '../support/sender.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -32,14 +32,14 @@ describe('ingest.ack: peer, with real processes', () => {
     mesh = made.mesh;
     stop = made.end;
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
   });
   after(() => stop?.());
 
   const post = (delivery: string) =>
     postWebhook(mesh.url('aggregator'), mesh.secret, fresh(issues[0] as Webhook, delivery), delivery);
   const knows = async (name: string, delivery: string) => {
-    const id = eventIdOf('github', delivery);
+    const id = buildEventId('github', delivery);
     return (await mesh.client(name).explain(id)).eventId === id;
   };
 
@@ -88,7 +88,7 @@ describe('ingest.ack: peer, with real processes', () => {
       assert.ok(child);
       child.signal('SIGKILL');
       await child.exited;
-      await rm(filesOf(mesh.node('aggregator').dir).data, { recursive: true });
+      await rm(nodeFilePaths(mesh.node('aggregator').dir).data, { recursive: true });
     } finally {
       await sender.stop();
     }

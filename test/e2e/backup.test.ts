@@ -9,8 +9,8 @@ import { after, before, describe, it } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import type { Launcher } from '../../daemon/dev/child.ts';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import { filesOf } from '../../daemon/dev/plan.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
+import { nodeFilePaths } from '../../daemon/dev/plan.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
 import { type Sender, startSender } from '../support/sender.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -42,7 +42,7 @@ describe('mindmesh backup and restore, on real processes', () => {
     end = made.end;
     backup = join(dir, 'backup.gz');
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     const payloads = exampleWebhooks().filter(({ event }) => event === 'pull_request' || event === 'issues');
     sender = startSender({ url: mesh.url('aggregator'), secret: mesh.secret, webhooks: payloads });
     await waitFor('events to flow', () => sender.acknowledged.length > 20);
@@ -56,7 +56,7 @@ describe('mindmesh backup and restore, on real processes', () => {
     return spawnSync(launcher.command, [...launcher.args, ...args], { encoding: 'utf8', cwd: dir });
   }
 
-  const socketOf = (name: string) => filesOf(mesh.node(name).dir).socket;
+  const socketOf = (name: string) => nodeFilePaths(mesh.node(name).dir).socket;
 
   /** Runs asynchronously, because the sender in this process must continue. */
   async function backupNow(...args: readonly string[]) {
@@ -73,7 +73,7 @@ describe('mindmesh backup and restore, on real processes', () => {
   it('e2e / events body / any node shows the original body of a shortened event, byte for byte', async () => {
     const { status } = await postWebhook(mesh.url('aggregator'), mesh.secret, LONG, LONG_ID);
     assert.equal(status, 202);
-    const id = eventIdOf('github', LONG_ID);
+    const id = buildEventId('github', LONG_ID);
     const story = await settledStory(mesh, LONG_ID, SETTLE_MS);
     assert.deepEqual(story.truncated, ['issue.body']);
     const shown = await waitFor('the orchestrator to pull it', () => {
@@ -85,7 +85,7 @@ describe('mindmesh backup and restore, on real processes', () => {
     const { status: none, stderr } = cli(
       'events',
       'body',
-      eventIdOf('github', short),
+      buildEventId('github', short),
       '--socket',
       socketOf('aggregator'),
     );
@@ -130,7 +130,7 @@ describe('mindmesh backup and restore, on real processes', () => {
   });
 
   it('e2e / restore / a directory that is not empty remains unchanged', () => {
-    const data = filesOf(mesh.node('general').dir).data;
+    const data = nodeFilePaths(mesh.node('general').dir).data;
     const { status, stderr } = cli('restore', backup, '--data-dir', data);
     assert.equal(status, 1);
     assert.match(stderr, /^error: the data directory \S+ is not empty/);
@@ -158,22 +158,22 @@ describe('mindmesh backup and restore, on real processes', () => {
     const child = mesh.child('aggregator');
     child?.signal('SIGKILL');
     await child?.exited;
-    const { data } = filesOf(mesh.node('aggregator').dir);
+    const { data } = nodeFilePaths(mesh.node('aggregator').dir);
     await rm(data, { recursive: true });
     const { status, stdout, stderr } = cli('restore', backup, '--data-dir', data);
     assert.equal(status, 0, stderr);
     assert.match(stdout, /^restored /);
     mesh.start('aggregator');
-    await mesh.ready();
+    await mesh.waitUntilReady();
     const client = mesh.client('aggregator');
     for (const delivery of sender.acknowledged) {
       const story = await waitFor(`${delivery} to be back`, async () => {
-        const told = await client.explain(eventIdOf('github', delivery));
+        const told = await client.explain(buildEventId('github', delivery));
         return told.settled && told;
       });
       assert.equal(story.settled?.outcome, 'done');
     }
-    assert.equal(await client.eventBody(eventIdOf('github', LONG_ID)), JSON.stringify(LONG.payload));
+    assert.equal(await client.eventBody(buildEventId('github', LONG_ID)), JSON.stringify(LONG.payload));
     assert.notEqual((await mesh.status('aggregator')).log.epoch, epoch);
     const fresh = startSender({
       url: mesh.url('aggregator'),
@@ -192,7 +192,7 @@ describe('mindmesh backup and restore, on real processes', () => {
   });
 
   it('e2e / check / --rebuild rebuilds the tables of a stopped node, and is refused while it runs', async () => {
-    const { data } = filesOf(mesh.node('general').dir);
+    const { data } = nodeFilePaths(mesh.node('general').dir);
     assert.match(cli('check', '--rebuild', '--data-dir', data).stderr, /in use by another process/);
     const child = mesh.child('general');
     child?.signal('SIGTERM');
@@ -204,7 +204,7 @@ describe('mindmesh backup and restore, on real processes', () => {
     assert.deepEqual([report.problems, report.behind], [[], []]);
     mesh.start('general');
     const story = await waitFor('the general to tell', () =>
-      mesh.client('general').explain(eventIdOf('github', sender.acknowledged[0] ?? '')),
+      mesh.client('general').explain(buildEventId('github', sender.acknowledged[0] ?? '')),
     );
     assert.equal(story.settled?.outcome, 'done');
   });

@@ -93,7 +93,7 @@ describe('bad input at the webhook of a running mesh', () => {
     mesh = made.mesh;
     stop = made.end;
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
   });
   after(() => stop?.());
 

@@ -44,7 +44,7 @@ describe('a mesh with two providers and a budget', () => {
     mesh = made.mesh;
     stop = made.end;
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
   });
   after(async () => {
     await stop?.();

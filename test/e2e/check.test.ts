@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { Level } from 'level';
 import type { Launcher } from '../../daemon/dev/child.ts';
-import { filesOf } from '../../daemon/dev/plan.ts';
+import { nodeFilePaths } from '../../daemon/dev/plan.ts';
 import { STORE_FOLDER } from '../../daemon/node/core.ts';
 import { SCHEMA } from '../../daemon/store/migrations.ts';
 import { type Database, openSublevels } from '../../daemon/store/tables.ts';
@@ -36,7 +36,7 @@ describe('mindmesh check, on the store of a daemon that ran', () => {
     ({ dir, launcher, end } = made);
     const { mesh } = made;
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     const opened = exampleWebhooks().find(({ event }) => event === 'pull_request');
     assert.ok(opened);
     const { pull_request, ...payload } = Object(opened.payload);
@@ -49,7 +49,7 @@ describe('mindmesh check, on the store of a daemon that ran', () => {
       assert.equal(status, 202);
       await settledStory(mesh, delivery);
     }
-    data = filesOf(mesh.node('aggregator').dir).data;
+    data = nodeFilePaths(mesh.node('aggregator').dir).data;
     whileItRan = check(data);
     await mesh.stop();
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import { hopsIn, keyIn } from '../../protocols/marker.ts';
+import { parseEffectKey, parseHops } from '../../protocols/marker.ts';
 import { type EmulatedGitHub, emulatedGitHub, REPOSITORY, TOKENS } from '../support/emulated-github.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { settledStory, testMesh } from './mesh.ts';
@@ -39,7 +39,7 @@ describe('a mesh that may comment', () => {
     mesh = made.mesh;
     stop = made.end;
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
   });
   after(async () => {
     await stop?.();
@@ -61,9 +61,9 @@ describe('a mesh that may comment', () => {
     const told = story.tasks.flatMap(({ effects = [] }) => effects);
     assert.equal(comments.length, story.tasks.length);
     assert.deepEqual(
-      comments.map(({ id, body }) => [keyIn(body), id]).sort(),
+      comments.map(({ id, body }) => [parseEffectKey(body), id]).sort(),
       told.map(({ key, ref }) => [key, ref?.id]).sort(),
     );
-    for (const { body } of comments) assert.equal(hopsIn(body), 1);
+    for (const { body } of comments) assert.equal(parseHops(body), 1);
   });
 });

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import type { Launcher } from '../../daemon/dev/child.ts';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import { filesOf } from '../../daemon/dev/plan.ts';
+import { nodeFilePaths } from '../../daemon/dev/plan.ts';
 import { STORE_FOLDER } from '../../daemon/node/core.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { settledStory, testMesh } from './mesh.ts';
@@ -40,7 +40,7 @@ describe('a flipped bit in the store of the aggregator', () => {
     const made = await testMesh({ overrides: { ingest: { ack: 'peer' } } });
     ({ mesh, dir, launcher, end } = made);
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
   });
   after(() => end?.());
 
@@ -52,7 +52,7 @@ describe('a flipped bit in the store of the aggregator', () => {
       delivery,
     );
   const knows = async (name: string, delivery: string) => {
-    const id = eventIdOf('github', delivery);
+    const id = buildEventId('github', delivery);
     return (await mesh.client(name).explain(id)).eventId === id;
   };
   const kill = async () => {
@@ -70,7 +70,7 @@ describe('a flipped bit in the store of the aggregator', () => {
       acknowledged.push(delivery);
     }
     await kill();
-    const { data } = filesOf(mesh.node('aggregator').dir);
+    const { data } = nodeFilePaths(mesh.node('aggregator').dir);
     flipBit(join(data, STORE_FOLDER), '.log');
     const given = [...launcher.args, 'check', '--data-dir', data];
     const check = spawnSync(launcher.command, given, { encoding: 'utf8', cwd: dir });
@@ -79,7 +79,7 @@ describe('a flipped bit in the store of the aggregator', () => {
     for (const delivery of acknowledged) assert.ok(await knows('orchestrator', delivery), delivery);
     await rm(join(data, STORE_FOLDER), { recursive: true });
     mesh.start('aggregator');
-    await mesh.ready();
+    await mesh.waitUntilReady();
     for (const delivery of acknowledged) {
       await waitFor(`${delivery} to be back`, () => knows('aggregator', delivery));
       const { status, body } = await post(delivery);
@@ -96,7 +96,7 @@ describe('a flipped bit in the store of the aggregator', () => {
       acknowledged.push(delivery);
     }
     await kill();
-    flipBit(join(filesOf(mesh.node('aggregator').dir).data, STORE_FOLDER), '.log');
+    flipBit(join(nodeFilePaths(mesh.node('aggregator').dir).data, STORE_FOLDER), '.log');
     const child = mesh.start('aggregator');
     // The node either runs and says what is wrong, or exits with the fix.
     const outcome = await Promise.race([
@@ -109,14 +109,14 @@ describe('a flipped bit in the store of the aggregator', () => {
       assert.equal((await post(randomUUID())).status, 503);
       await kill();
     }
-    const { data } = filesOf(mesh.node('aggregator').dir);
+    const { data } = nodeFilePaths(mesh.node('aggregator').dir);
     const repair = spawnSync(launcher.command, [...launcher.args, 'check', '--repair', '--data-dir', data], {
       encoding: 'utf8',
       cwd: dir,
     });
     assert.equal(repair.status, 0, repair.stdout + repair.stderr);
     mesh.start('aggregator');
-    await mesh.ready();
+    await mesh.waitUntilReady();
     for (const delivery of acknowledged) {
       assert.ok(await knows('orchestrator', delivery), delivery);
       const { status } = await post(delivery);

@@ -4,7 +4,7 @@ import { describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { settledStory, type TestMeshOptions, testMesh } from './mesh.ts';
@@ -47,7 +47,7 @@ async function settled(mesh: DevMesh, name: string, delivery: string): Promise<E
   return waitFor(
     `${delivery} to settle`,
     async () => {
-      const story = await mesh.client(name).explain(eventIdOf('github', delivery));
+      const story = await mesh.client(name).explain(buildEventId('github', delivery));
       return story.settled && story;
     },
     SETTLE_MS,
@@ -63,7 +63,7 @@ describe('what still works when something is missing (W9)', () => {
   }, async () => {
     await inMesh({}, async (mesh) => {
       mesh.startAll();
-      await mesh.ready();
+      await mesh.waitUntilReady();
       const { tasks } = await settledStory(mesh, await post(mesh, 'aggregator'), SETTLE_MS);
       assert.ok(tasks.length > 0);
       for (const { result } of tasks)
@@ -79,7 +79,7 @@ describe('what still works when something is missing (W9)', () => {
       const alone = await settled(mesh, 'home', await waitFor('it to listen', () => post(mesh, 'home')));
       assert.equal(alone.settled?.outcome, 'done');
       mesh.start('away');
-      await mesh.ready();
+      await mesh.waitUntilReady();
       // The others were present and become unreachable.
       const away = mesh.child('away');
       away?.signal('SIGSTOP');
@@ -101,7 +101,7 @@ describe('what still works when something is missing (W9)', () => {
       const delivery = await waitFor('it to listen', () => post(mesh, 'aggregator'));
       // The operator's socket opens after the port that has just answered.
       const story = await waitFor('the socket to open', () =>
-        mesh.client('aggregator').explain(eventIdOf('github', delivery)),
+        mesh.client('aggregator').explain(buildEventId('github', delivery)),
       );
       assert.deepEqual([story.settled, story.tasks], [undefined, []]);
       await waitFor('the status to say so', async () =>

@@ -93,7 +93,7 @@ describe('every example payload, one process for each role, no model', () => {
       const { mesh, end } = await testMesh();
       stop = end;
       mesh.startAll();
-      await mesh.ready();
+      await mesh.waitUntilReady();
       sent = await sendAll(mesh);
       stories = await settled(mesh, sent);
     },
@@ -148,7 +148,7 @@ describe('every example payload, an OpenAI-compatible server', () => {
       });
       stop = end;
       mesh.startAll();
-      await mesh.ready();
+      await mesh.waitUntilReady();
       stories = await settled(mesh, await sendAll(mesh));
     },
     { timeout: 240_000 },

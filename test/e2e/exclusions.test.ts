@@ -40,7 +40,7 @@ describe('repositories that exclude files, and a mesh with a model', () => {
       },
     }));
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
   });
   after(async () => {

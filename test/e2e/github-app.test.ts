@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import { keyIn } from '../../protocols/marker.ts';
+import { parseEffectKey } from '../../protocols/marker.ts';
 import { APP } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -51,7 +51,7 @@ describe('a mesh that is an App at GitHub', () => {
     mesh = made.mesh;
     stop = made.end;
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
   });
   after(async () => {
@@ -73,8 +73,8 @@ describe('a mesh that is an App at GitHub', () => {
     });
     const reviews = lab.reviews.reviews.filter((review) => review.number === number);
     return {
-      comments: comments.map(({ body }) => keyIn(String(body))),
-      reviews: reviews.map(({ body, state }) => (state === 'PENDING' ? 'pending' : keyIn(body))),
+      comments: comments.map(({ body }) => parseEffectKey(String(body))),
+      reviews: reviews.map(({ body, state }) => (state === 'PENDING' ? 'pending' : parseEffectKey(body))),
       checks: (Object(runs).check_runs as { external_id: string }[]).map(({ external_id }) => external_id),
     };
   }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFile, rm } from 'node:fs/promises';
 import { describe, it } from 'node:test';
-import { filesOf } from '../../daemon/dev/plan.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
+import { nodeFilePaths } from '../../daemon/dev/plan.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { exampleWebhooks } from '../support/github.ts';
 import { startSender } from '../support/sender.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -20,7 +20,7 @@ describe('a node that leaves for good (W8)', () => {
     const { mesh, end } = await testMesh();
     try {
       mesh.startAll();
-      await mesh.ready();
+      await mesh.waitUntilReady();
       const sender = startSender({ url: mesh.url('aggregator'), secret: mesh.secret, webhooks: issues });
       try {
         await waitFor('events to flow', () => sender.acknowledged.length > 40, FLOW_MS);
@@ -30,11 +30,11 @@ describe('a node that leaves for good (W8)', () => {
       } finally {
         await sender.stop();
       }
-      const { data, log } = filesOf(mesh.node('aggregator').dir);
+      const { data, log } = nodeFilePaths(mesh.node('aggregator').dir);
       assert.doesNotMatch(await readFile(log, 'utf8'), /records that no other node has/);
       await rm(data, { recursive: true });
       for (const delivery of sender.acknowledged) {
-        const id = eventIdOf('github', delivery);
+        const id = buildEventId('github', delivery);
         await waitFor(
           `${id} at the orchestrator`,
           async () => (await mesh.client('orchestrator').explain(id)).eventId === id,
@@ -52,7 +52,7 @@ describe('a node that leaves for good (W8)', () => {
     const others = ['orchestrator', 'general'];
     try {
       mesh.startAll();
-      await mesh.ready();
+      await mesh.waitUntilReady();
       const sender = startSender({ url: mesh.url('aggregator'), secret: mesh.secret, webhooks: issues });
       await waitFor('events to flow', () => sender.acknowledged.length > 20, FLOW_MS);
       for (const name of others) mesh.child(name)?.signal('SIGSTOP');
@@ -62,7 +62,10 @@ describe('a node that leaves for good (W8)', () => {
       const child = mesh.child('aggregator');
       child?.signal('SIGTERM');
       assert.equal(await child?.exited, 0);
-      assert.match(await readFile(filesOf(mesh.node('aggregator').dir).log, 'utf8'), /records that no other node has/);
+      assert.match(
+        await readFile(nodeFilePaths(mesh.node('aggregator').dir).log, 'utf8'),
+        /records that no other node has/,
+      );
     } finally {
       for (const name of others) mesh.child(name)?.signal('SIGCONT');
       await end();

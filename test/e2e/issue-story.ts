@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import { keyIn } from '../../protocols/marker.ts';
+import { parseEffectKey } from '../../protocols/marker.ts';
 import { APP } from '../support/github-lab/accounts.ts';
 import type { GitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -297,7 +297,7 @@ export class IssueStory {
     const runs = check_runs as { output: { summary: string } }[];
     const statuses = await alice.all(`GET ${commit}/statuses`, { ref: this.#sha });
     return [
-      ...runs.flatMap(({ output }) => keyIn(output.summary) ?? []),
+      ...runs.flatMap(({ output }) => parseEffectKey(output.summary) ?? []),
       ...statuses.map((status) => new URL(String(status.target_url)).hash.slice(1)),
     ];
   }

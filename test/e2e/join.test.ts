@@ -4,7 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import { filesOf } from '../../daemon/dev/plan.ts';
+import { nodeFilePaths } from '../../daemon/dev/plan.ts';
 import { pickPort } from '../../daemon/dev/ports.ts';
 import { gateBefore } from '../mesh/gate.ts';
 import { stopEverything } from '../mesh/mesh-of.ts';
@@ -25,14 +25,14 @@ async function joinedMesh(announce: (mesh: DevMesh) => Promise<Readonly<Record<s
   const first = `127.0.0.1:${mesh.node('aggregator').meshPort}`;
   const announced = await announce(mesh);
   for (const { name, dir: home, meshPort } of mesh.nodes) {
-    const file = filesOf(home).config;
+    const file = nodeFilePaths(home).config;
     const own = { host: '127.0.0.1', port: meshPort, secret: { file: secret }, join: [first] };
     const settings = { ...own, ...(announced[name] && { announce: [announced[name]] }) };
     const config = { ...JSON.parse(await readFile(file, 'utf8')), mesh: settings };
     await writeFile(file, JSON.stringify(config));
   }
   mesh.startAll();
-  await mesh.ready();
+  await mesh.waitUntilReady();
   return { mesh, end };
 }
 

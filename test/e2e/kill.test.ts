@@ -35,7 +35,7 @@ describe('kill -9 of each process in turn while events flow', () => {
     mesh = made.mesh;
     stop = made.end;
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
   });
   after(() => stop?.());
 

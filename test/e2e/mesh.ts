@@ -6,7 +6,7 @@ import { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { GENERALS } from '../../protocols/generals.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { waitFor } from '../support/wait-for.ts';
 
@@ -56,7 +56,7 @@ export async function testMesh(
 export function settledStory(mesh: DevMesh, delivery: string, deadlineMs?: number): Promise<ExplainView> {
   const client = mesh.client('orchestrator');
   const ask = async () => {
-    const story = await client.explain(eventIdOf('github', delivery));
+    const story = await client.explain(buildEventId('github', delivery));
     return story.settled && story;
   };
   return waitFor(`${delivery} to settle`, ask, deadlineMs);

@@ -26,7 +26,7 @@ describe('a mesh that notifies people at Discord', () => {
     });
     ({ mesh, end: stop } = made);
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
   });
   after(async () => {
     await stop?.();
@@ -54,7 +54,7 @@ describe('a mesh that notifies people at Discord', () => {
     lab.forgetNonces();
     await mesh.child('aggregator')?.exited;
     mesh.start('aggregator');
-    await mesh.ready();
+    await mesh.waitUntilReady();
     // Notices are sent in order, so the second one is done once the third one exists.
     await open(3);
     await waitFor('the third to be told', () => told().length >= 3);

@@ -102,7 +102,7 @@ describe('three generals and one voice', () => {
     });
     ({ mesh, end: stop } = made);
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
   });
   after(async () => {

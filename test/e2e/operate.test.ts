@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { after, before, describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { type BrokenServer, slowRefusal } from '../support/broken-server.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { call } from '../support/http.ts';
@@ -51,7 +51,7 @@ describe('a mesh with two replicas of one general, and one general that no node 
     mesh = made.mesh;
     stop = made.end;
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
   });
   after(async () => {
     await stop?.();
@@ -93,12 +93,12 @@ describe('a mesh with two replicas of one general, and one general that no node 
       'something was handed back',
     );
     mesh.start('one');
-    await mesh.ready();
+    await mesh.waitUntilReady();
   });
 
   it('e2e / dead letters / can be listed, retried and dropped from any node', { timeout: 120_000 }, async () => {
     const client = mesh.client('orchestrator');
-    const id = eventIdOf('github', await send(PULL_REQUEST, 7));
+    const id = buildEventId('github', await send(PULL_REQUEST, 7));
     const letters = (node = 'orchestrator') => mesh.client(node).deadLetters();
     await waitFor('it to be given up', async () => (await letters('two')).length === 1, SETTLE_MS);
     const [letter] = await letters('two');
@@ -115,7 +115,7 @@ describe('a mesh with two replicas of one general, and one general that no node 
 
   it('e2e / replay / a dead event can be processed by another general', { timeout: 120_000 }, async () => {
     const client = mesh.client('orchestrator');
-    const id = eventIdOf('github', await send(PULL_REQUEST, 8));
+    const id = buildEventId('github', await send(PULL_REQUEST, 8));
     await waitFor('it to be here', async () => (await client.explain(id).catch(() => undefined)) !== undefined);
     const dry = await client.replay({ id, dryRun: true });
     assert.deepEqual([dry.eventId, dry.causationid], [undefined, id]);

@@ -39,7 +39,7 @@ describe('a custom general', () => {
     mesh = made.mesh;
     end = made.end;
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
   });
   after(async () => {
     await end?.();

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import { filesOf } from '../../daemon/dev/plan.ts';
-import { POLICY, prepareTwoOrgs, type TwoOrgs } from '../../daemon/dev/two-orgs.ts';
+import { nodeFilePaths } from '../../daemon/dev/plan.ts';
+import { POLICY_FILE_NAME, prepareTwoOrgs, type TwoOrgs } from '../../daemon/dev/two-orgs.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -36,7 +36,7 @@ describe('findings of a partner at a pull request', () => {
     const env = { APP_KEY: lab.privateKey, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` };
     orgs = await prepareTwoOrgs({ dir, preferPorts: false, launcher: await releasedDaemon(), env });
     for (const node of orgs.acme.nodes) {
-      const file = filesOf(node.dir).config;
+      const file = nodeFilePaths(node.dir).config;
       const config = {
         ...JSON.parse(await readFile(file, 'utf8')),
         effects: { comments: 'on', reviews: 'on' },
@@ -44,11 +44,11 @@ describe('findings of a partner at a pull request', () => {
       };
       await writeFile(file, JSON.stringify(config));
     }
-    const policy = join(dir, 'acme', POLICY);
+    const policy = join(dir, 'acme', POLICY_FILE_NAME);
     const [rules = ''] = (await readFile(policy, 'utf8')).split('tests:');
     await writeFile(policy, rules.replace('fields:', 'private: true\n        publish: true\n        fields:'));
     for (const mesh of [orgs.acme, orgs.globex]) mesh.startAll();
-    await Promise.all([orgs.acme.ready(), orgs.globex.ready()]);
+    await Promise.all([orgs.acme.waitUntilReady(), orgs.globex.waitUntilReady()]);
     lab.hook({ url: `${orgs.acme.url('aggregator')}/webhook/github`, secret: orgs.acme.secret });
   });
   after(async () => {

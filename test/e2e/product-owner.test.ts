@@ -4,7 +4,7 @@ import { after, before, describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
-import { keyIn } from '../../protocols/marker.ts';
+import { parseEffectKey } from '../../protocols/marker.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { call } from '../support/http.ts';
@@ -43,7 +43,7 @@ describe('a product owner at GitHub, without a model', () => {
     mesh = made.mesh;
     stop = made.end;
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
   });
   after(async () => {
@@ -61,7 +61,7 @@ describe('a product owner at GitHub, without a model', () => {
       .client('alice')
       .request('GET /repos/{owner}/{repo}/issues/{issue_number}/comments', place(number));
     const comments = data as { user: { login: string }; body: string }[];
-    const isOurs = (body: string) => keyIn(body) !== undefined && body.startsWith('### Product owner');
+    const isOurs = (body: string) => parseEffectKey(body) !== undefined && body.startsWith('### Product owner');
     return comments.filter(({ user, body }) => user.login === 'mesh-bot' && isOurs(body)).map(({ body }) => body);
   };
   const labelsOf = async (number: number): Promise<string[]> => {

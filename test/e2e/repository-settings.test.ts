@@ -40,7 +40,7 @@ describe('a repository with settings, and a mesh without a model', () => {
     mesh = made.mesh;
     stop = made.end;
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
   });
   after(async () => {

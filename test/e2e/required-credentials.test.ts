@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { loadConfig } from '../../daemon/config/load.ts';
 import { ORG_FILES, readIssuer, writeOrgFile } from '../../daemon/credentials/org-files.ts';
-import { createOrg, memberOf, revoke } from '../../daemon/credentials/org-folder.ts';
+import { createOrg, issueMemberFile, revoke } from '../../daemon/credentials/org-folder.ts';
 import { RECORD_FILE } from '../../daemon/credentials/record.ts';
 import { pickPort } from '../../daemon/dev/ports.ts';
 import { loadIdentity } from '../../daemon/mesh/identity.ts';
 import { composeNode, type Daemon } from '../../daemon/node/node.ts';
-import type { RoleOfNode } from '../../protocols/credential.ts';
+import type { CredentialRole } from '../../protocols/credential.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
 import { approvalRecord } from '../fakes/agent-records.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -63,12 +63,12 @@ test('e2e / credentials / once required, a general approves nothing, and nobody 
     folder = org;
     await createOrg(org, { org: 'acme', network: 'mindmesh' }, now());
   });
-  const grant = (roles: RoleOfNode[]) => async (org: string, data: string) => {
+  const grant = (roles: CredentialRole[]) => async (org: string, data: string) => {
     const key = await readIssuer(join(folder, ORG_FILES.issuer));
     const { identity } = await loadIdentity(join(data, 'node.key'));
     assert.ok(key);
     const rights = { sub: identity.peer, roles, cluster: 'local', generals: ['*'] };
-    await writeOrgFile(join(org, ORG_FILES.credential), await memberOf(key, rights, { now: now() }));
+    await writeOrgFile(join(org, ORG_FILES.credential), await issueMemberFile(key, rights, { now: now() }));
   };
   const general = await nodeOf(t, configOf('general', 'general'), grant(['general']));
   const isRequired = ({ core }: Daemon) => core.replica.writers.requirement !== undefined;

@@ -44,7 +44,7 @@ describe('histories of a pull request', () => {
     });
     stop = end;
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
   });
   after(async () => {

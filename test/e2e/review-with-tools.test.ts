@@ -3,7 +3,7 @@ import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
-import { keyIn } from '../../protocols/marker.ts';
+import { parseEffectKey } from '../../protocols/marker.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -68,7 +68,7 @@ describe('a reviewer with tools, a model and GitHub', () => {
     mesh = made.mesh;
     stop = made.end;
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
   });
   after(async () => {
@@ -100,7 +100,7 @@ describe('a reviewer with tools, a model and GitHub', () => {
       60_000,
     );
     assert.equal(lab.reviews.reviews.length, 1);
-    assert.ok(keyIn(review.body));
+    assert.ok(parseEffectKey(review.body));
     assert.match(review.body, /^1 remark on lines\./);
     const route = 'GET /repos/{owner}/{repo}/issues/{issue_number}/comments';
     const summary = await waitFor(

@@ -5,7 +5,7 @@ import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import { Level } from 'level';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import { type DevNode, filesOf } from '../../daemon/dev/plan.ts';
+import { type DevNode, nodeFilePaths } from '../../daemon/dev/plan.ts';
 import { STORE_FOLDER } from '../../daemon/node/core.ts';
 import { type Database, SUBLEVELS } from '../../daemon/store/tables.ts';
 import { LIMITS } from '../../protocols/names.ts';
@@ -103,7 +103,7 @@ describe('people who paste secrets, and a model that repeats them', () => {
     });
     ({ mesh, end: stop } = made);
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
   });
   after(async () => {
@@ -160,7 +160,7 @@ describe('people who paste secrets, and a model that repeats them', () => {
     }
     await mesh.stop();
     for (const name of ['aggregator', 'orchestrator', 'general']) {
-      const files = filesOf(mesh.node(name).dir);
+      const files = nodeFilePaths(mesh.node(name).dir);
       const { events, others } = await recordsIn(join(files.data, STORE_FOLDER));
       assert.ok(toldIn(events).length >= MADE_UP_SECRETS.size, 'events stay as they were sent');
       told[`log of ${name}`] = toldIn(await readFile(files.log, 'utf8'));

@@ -3,7 +3,7 @@ import { userInfo } from 'node:os';
 import { after, before, describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { type BrokenServer, slowRefusal } from '../support/broken-server.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -39,7 +39,7 @@ describe('sessions that people pause, resume and end', () => {
     mesh = made.mesh;
     stop = made.end;
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
   });
   after(async () => {
     await stop?.();
@@ -54,7 +54,7 @@ describe('sessions that people pause, resume and end', () => {
     for (let i = 0; i < 4; i++) {
       const { delivery, status } = await postWebhook(mesh.url('aggregator'), mesh.secret, another(i));
       assert.equal(status, 202);
-      ids.push(eventIdOf('github', delivery));
+      ids.push(buildEventId('github', delivery));
     }
     const [first = '', held = '', ended = '', last = ''] = ids;
     const stateOf = async (id: string) => (await client.sessions()).find(({ eventId }) => eventId === id)?.state;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
-import { keyIn } from '../../protocols/marker.ts';
+import { parseEffectKey } from '../../protocols/marker.ts';
 import { ACCOUNTS, APP } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -80,7 +80,7 @@ export class StoryMesh {
     });
     started = new StoryMesh({ lab, mesh, model, login }, end);
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
     return started;
   }
@@ -163,7 +163,7 @@ function keysIn({ tasks, effects = [] }: ExplainView): string[] {
 }
 
 function keysOf({ onIssue, onPull, reviews, checks }: Seen): string[] {
-  return [...[...onIssue, ...onPull, ...reviews].map((text) => keyIn(text) ?? `no key in ${text}`), ...checks];
+  return [...[...onIssue, ...onPull, ...reviews].map((text) => parseEffectKey(text) ?? `no key in ${text}`), ...checks];
 }
 
 function assertOnce(seen: Seen, told: ReadonlySet<string>, { name, builder }: Omit<StoryOptions, 'login'>): void {

@@ -34,7 +34,7 @@ describe('an aggregator that was down while GitHub delivered', () => {
     stop = made.end;
     github.configure({ url: mesh.url('aggregator'), secret: mesh.secret, token: TOKEN, perPage: 7 });
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
   });
   after(async () => {
     await stop?.();

@@ -1,4 +1,4 @@
-import { type Epoch, epochOf, type PeerId, peerIdOf } from '../../protocols/ids.ts';
+import { type Epoch, type PeerId, parseEpoch, parsePeerId } from '../../protocols/ids.ts';
 import type { GeneralLoad, NodeCard, Presence } from '../../protocols/presence.ts';
 
 /** Returns a valid peer id that resembles the name, for readable test failures. */
@@ -8,11 +8,11 @@ export function peerNamed(name: string): PeerId {
     .replaceAll('0', 'o')
     .replaceAll('l', 'L')
     .replaceAll(/[^1-9A-HJ-NP-Za-km-z]/g, 'x');
-  return peerIdOf(`12D3KooW${safe}`.padEnd(52, 'Z'));
+  return parsePeerId(`12D3KooW${safe}`.padEnd(52, 'Z'));
 }
 
 export function epochNumber(order: number): Epoch {
-  return epochOf(`01HX${String(order).padStart(22, '0')}`);
+  return parseEpoch(`01HX${String(order).padStart(22, '0')}`);
 }
 
 export function cardOf(name: string, fields: Partial<NodeCard> & { offers?: readonly string[] } = {}): NodeCard {

@@ -1,11 +1,11 @@
 import { effectKey } from '../../protocols/effects.ts';
-import { eventIdOf, type PeerId, type Position, slotOf } from '../../protocols/ids.ts';
+import { buildEventId, buildSlotId, type PeerId, type Position } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
-import { type Assembled, assembleEffects } from '../../roles/effects/assemble.ts';
+import { type AssembledEffects, assembleEffects } from '../../roles/effects/assemble.ts';
 import type { EffectLedger } from '../../roles/effects/ledger.ts';
 import type { Effect } from '../../roles/ports/effects.ts';
-import type { Committed, Journal } from '../../roles/ports/journal.ts';
-import type { Range, TableName, Tables } from '../../roles/ports/tables.ts';
+import type { CommittedRecord, Journal } from '../../roles/ports/journal.ts';
+import type { KeyRange, TableName, Tables } from '../../roles/ports/tables.ts';
 import { EFFECTS } from '../../roles/replica/tables/effects.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
 import { epochNumber, peerNamed } from './cards.ts';
@@ -13,8 +13,8 @@ import { type Door, OutsideWorld, unclear } from './effect-world.ts';
 import { countingMeter, ManualClock, manualRuntime, seeded } from './manual-runtime.ts';
 
 export const EFFECT: Omit<Effect, 'isRepeat'> = {
-  eventId: eventIdOf('github', 'event-1'),
-  slot: slotOf('security-general'),
+  eventId: buildEventId('github', 'event-1'),
+  slot: buildSlotId('security-general'),
   name: 'result',
   kind: 'comment',
   target: { repository: 'acme/app', number: 7 },
@@ -47,7 +47,7 @@ class Memory implements Tables {
     return row === undefined ? undefined : JSON.parse(row);
   }
 
-  async range(_table: TableName, _range?: Range) {
+  async range(_table: TableName, _range?: KeyRange) {
     return [...this.#rows].map(([key, row]) => [key, JSON.parse(row)] as const);
   }
 }
@@ -70,8 +70,8 @@ interface Node {
   boot: number;
   isUp: boolean;
   isDone: boolean;
-  assembled: Assembled | undefined;
-  listeners: ((entries: readonly Committed[]) => void)[];
+  assembled: AssembledEffects | undefined;
+  listeners: ((entries: readonly CommittedRecord[]) => void)[];
 }
 
 export interface StepsOptions {

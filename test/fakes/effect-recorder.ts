@@ -1,6 +1,6 @@
 import { effectKey } from '../../protocols/effects.ts';
 import type { MeshError } from '../../protocols/errors.ts';
-import type { Effect, EffectService, Performed } from '../../roles/ports/effects.ts';
+import type { Effect, EffectResult, EffectService } from '../../roles/ports/effects.ts';
 
 /** Records every effect instead of performing it; fails with `problem` while that is set. */
 export class EffectRecorder implements EffectService {
@@ -11,7 +11,7 @@ export class EffectRecorder implements EffectService {
     return true;
   }
 
-  async perform(effect: Effect): Promise<Performed> {
+  async perform(effect: Effect): Promise<EffectResult> {
     if (this.problem !== undefined) throw this.problem;
     this.done.push(effect);
     return { key: effectKey(effect.eventId, effect.slot, effect.name), ref: { id: '1' }, outcome: 'performed' };

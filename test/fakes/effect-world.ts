@@ -1,7 +1,7 @@
 import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Marker } from '../../protocols/marker.ts';
-import type { ConvergingAdapter, Creation, ExactAdapter } from '../../roles/ports/effects.ts';
+import type { ConvergingAdapter, CreationOutcome, ExactAdapter } from '../../roles/ports/effects.ts';
 
 interface Item {
   readonly id: number;
@@ -75,7 +75,7 @@ export class OutsideWorld {
     if (item !== undefined) this.items[at] = { ...item, body };
   }
 
-  #create(target: EffectTarget, marker: Marker, body: unknown): Creation {
+  #create(target: EffectTarget, marker: Marker, body: unknown): CreationOutcome {
     const there = this.items.find((item) => item.target === placeOf(target));
     if (there === undefined) return { outcome: 'created', ref: this.#write(target, marker, body) };
     if (there.key !== marker.key) return { outcome: 'conflict', problem: 'somebody else made it' };

@@ -1,12 +1,12 @@
 import { type MeshEvent, MeshEventSchema } from '../../protocols/event.ts';
-import { type EventId, eventIdOf, slotOf } from '../../protocols/ids.ts';
+import { buildEventId, buildSlotId, type EventId } from '../../protocols/ids.ts';
 import type { Candidate, DistributionRecord, MeshRecord, SlotPlan } from '../../protocols/records/record.ts';
 import type { Result } from '../../protocols/result.ts';
 import type { Fact } from '../../roles/replica/tables/event-history.ts';
 import { epochNumber, peerNamed } from './cards.ts';
 
 /** Records about one event, with just enough content to distinguish them. */
-export const EVENT_ID: EventId = eventIdOf('github', '1');
+export const EVENT_ID: EventId = buildEventId('github', '1');
 export const AT = 1_700_000_000_000;
 
 export function eventFact(fields: Partial<MeshEvent> = {}, by = 'agg'): Fact {
@@ -44,7 +44,7 @@ export function candidateOf(node: string, rank?: number, cluster = 'prod-us'): C
 
 export function planOf(general: string, candidates: readonly Candidate[], cluster?: string): SlotPlan {
   return {
-    slot: slotOf(general, cluster),
+    slot: buildSlotId(general, cluster),
     general,
     ...(cluster !== undefined && { cluster }),
     rule: 'pull-requests',

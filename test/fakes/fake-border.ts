@@ -8,7 +8,7 @@ import type { Credential } from '../../protocols/credential.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Border } from '../../roles/ports/border.ts';
-import type { Credentials, Holder } from '../../roles/ports/credentials.ts';
+import type { CredentialHolder, Credentials } from '../../roles/ports/credentials.ts';
 
 type Answer = Parameters<Border['serve']>[0];
 
@@ -40,7 +40,7 @@ function copyOf(message: unknown): unknown {
   return JSON.parse(JSON.stringify(message));
 }
 
-export function holderOf(org: string, peer: PeerId): Holder {
+export function holderOf(org: string, peer: PeerId): CredentialHolder {
   const roles = ['orchestrator'];
   return { org, peer, id: 'c1', issuer: 'i1', roles, cluster: 'prod', generals: ['*'], expiresAt: Infinity };
 }

@@ -1,9 +1,9 @@
 import { MeshError } from '../../protocols/errors.ts';
-import type { JobName, JobOrder, Jobs, SeenJob } from '../../roles/ports/jobs.ts';
+import type { JobName, JobSpec, Jobs, ObservedJob } from '../../roles/ports/jobs.ts';
 
 interface FakeJob {
-  readonly order: JobOrder;
-  readonly seen: SeenJob;
+  readonly order: JobSpec;
+  readonly seen: ObservedJob;
   readonly output: string;
 }
 
@@ -16,7 +16,7 @@ export class FakeJobs implements Jobs {
   readonly #listeners: (() => void)[] = [];
   readonly #isBusy: boolean;
   /** All jobs that were actually created, in order. */
-  readonly made: JobOrder[] = [];
+  readonly made: JobSpec[] = [];
   /** `create` throws this while it is set. */
   refusal: MeshError | undefined;
   isKnown = true;
@@ -26,7 +26,7 @@ export class FakeJobs implements Jobs {
     this.#isBusy = isBusy;
   }
 
-  list(): readonly SeenJob[] | undefined {
+  list(): readonly ObservedJob[] | undefined {
     return this.isKnown ? [...this.#jobs.values()].map(({ seen }) => seen) : undefined;
   }
 
@@ -34,7 +34,7 @@ export class FakeJobs implements Jobs {
     this.#listeners.push(listener);
   }
 
-  async create(order: JobOrder): Promise<void> {
+  async create(order: JobSpec): Promise<void> {
     if (this.refusal) throw this.refusal;
     if (this.#jobs.has(order.name)) return;
     this.made.push(order);
@@ -81,7 +81,7 @@ export class FakeJobs implements Jobs {
   }
 
   /** Changes what the host reports about a job. */
-  become(name: JobName, fields: Partial<SeenJob>): void {
+  become(name: JobName, fields: Partial<ObservedJob>): void {
     const job = this.#of(name);
     this.#jobs.set(name, { ...job, seen: { ...job.seen, ...fields } });
     this.tell();
@@ -103,7 +103,7 @@ export class FakeJobs implements Jobs {
   }
 }
 
-function endOf(exitCode: number): Partial<SeenJob> {
+function endOf(exitCode: number): Partial<ObservedJob> {
   if (exitCode === 0) return { state: 'succeeded', exitCode };
   return {
     state: 'failed',

@@ -1,4 +1,4 @@
-import { MeshError, messageOf } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { ProtocolId, Topic } from '../../protocols/names.ts';
 import type { GossipMessages } from '../../protocols/wire/verdicts.ts';
@@ -219,8 +219,8 @@ class End implements Link {
         if (bytes !== undefined) await this.#handler?.frame(bytes);
         letter.taken();
       } catch (error) {
-        letter.lost(unreachable(this.peer, messageOf(error)));
-        this.close(messageOf(error));
+        letter.lost(unreachable(this.peer, errorMessage(error)));
+        this.close(errorMessage(error));
       }
       await Promise.resolve();
     }

@@ -1,5 +1,5 @@
 import type { Note, Offer } from '../../protocols/dispatch.ts';
-import { slotOf } from '../../protocols/ids.ts';
+import { buildSlotId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import { decodeRecord, type MeshRecord } from '../../protocols/records/record.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
@@ -157,7 +157,7 @@ export function offerOf(fields: Partial<Offer> = {}): Offer {
   return {
     type: 'offer',
     eventId: event.id,
-    slot: slotOf(fields.general ?? SECURITY),
+    slot: buildSlotId(fields.general ?? SECURITY),
     general: SECURITY,
     subject: event.subject,
     number: 0,

@@ -1,4 +1,4 @@
-import { epochOf, eventIdOf, slotOf } from '../../protocols/ids.ts';
+import { buildEventId, buildSlotId, parseEpoch } from '../../protocols/ids.ts';
 import type { UsageRecord } from '../../protocols/records/agent-records.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import type { Budgets } from '../../roles/models/budget.ts';
@@ -29,7 +29,7 @@ export class UsageLog implements Pick<Journal, 'append'> {
     await this.gate;
     const position = {
       origin: peerNamed('node'),
-      epoch: epochOf('01HF7YAT00000000000000000A'),
+      epoch: parseEpoch('01HF7YAT00000000000000000A'),
       seq: this.records.length,
     };
     if (record.type === 'usage') this.records.push(record);
@@ -71,9 +71,9 @@ export function choiceOf(provider: string, fields: Partial<ModelChoice> = {}): M
 }
 
 export function spenderOf(fields: Partial<Spender> = {}): Spender {
-  const eventId = eventIdOf('github', '1');
+  const eventId = buildEventId('github', '1');
   const general = fields.general ?? 'security-general';
-  return { eventId, slot: slotOf(general), general, repository: 'acme/app', ...fields };
+  return { eventId, slot: buildSlotId(general), general, repository: 'acme/app', ...fields };
 }
 
 export const NO_BUDGETS: Budgets = { generals: {}, repositories: {} };

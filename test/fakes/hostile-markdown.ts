@@ -1,4 +1,11 @@
-import { cell, code, indented, oneLine, plain, shortened } from '../../roles/general/markdown/outgoing.ts';
+import {
+  escapeCell,
+  renderBlocks,
+  renderCode,
+  renderIndented,
+  renderInline,
+  truncateMarkdown,
+} from '../../roles/general/markdown/outgoing.ts';
 
 /** Each is harmful in prose. `evil` is in every address that must not become a link or an image. */
 const BAIT = [
@@ -18,12 +25,15 @@ export const OWN_LINK = 'https://forge.example/blob';
 
 type Layout = (text: () => string) => string;
 const LAYOUTS: readonly Layout[] = [
-  (text) => `**${oneLine(text())}**\n\n${plain(text())}\n\n<sub>low · ${oneLine(text())}</sub>`,
-  (text) => `### ${oneLine(text())}\n\n${plain(text())}\n\n${plain(text())}`,
-  (text) => `- **low** ${oneLine(text())} ([${code(text())}](${OWN_LINK}))\n${indented(text())}\n- ${oneLine(text())}`,
-  (text) => `- ${oneLine(text())}\n\n${indented(text())}\n\n${plain(text())}`,
-  (text) => `${oneLine(text())}: ${oneLine(text())}\n${oneLine(text())}\n1. ${code(text())} ${oneLine(text())}`,
-  (text) => `| a | b |\n|---|---|\n| ${cell(oneLine(text()))} | ${cell(code(text()))} |\n\n${plain(text())}`,
+  (text) => `**${renderInline(text())}**\n\n${renderBlocks(text())}\n\n<sub>low · ${renderInline(text())}</sub>`,
+  (text) => `### ${renderInline(text())}\n\n${renderBlocks(text())}\n\n${renderBlocks(text())}`,
+  (text) =>
+    `- **low** ${renderInline(text())} ([${renderCode(text())}](${OWN_LINK}))\n${renderIndented(text())}\n- ${renderInline(text())}`,
+  (text) => `- ${renderInline(text())}\n\n${renderIndented(text())}\n\n${renderBlocks(text())}`,
+  (text) =>
+    `${renderInline(text())}: ${renderInline(text())}\n${renderInline(text())}\n1. ${renderCode(text())} ${renderInline(text())}`,
+  (text) =>
+    `| a | b |\n|---|---|\n| ${escapeCell(renderInline(text()))} | ${escapeCell(renderCode(text()))} |\n\n${renderBlocks(text())}`,
 ];
 
 /** Returns a comment as generals compose them, from hostile texts. Every other one is cut, and more follows the cut. */
@@ -31,5 +41,7 @@ export function hostileComment(random: () => number): string {
   const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)] as T;
   const text = () => Array.from({ length: random() * 16 }, () => pick(random() < 0.25 ? BAIT : SYNTAX)).join('');
   const whole = pick(LAYOUTS)(text);
-  return random() < 0.5 ? whole : `${shortened(whole, Math.floor(random() * whole.length))}\n\n${plain(text())}`;
+  return random() < 0.5
+    ? whole
+    : `${truncateMarkdown(whole, Math.floor(random() * whole.length))}\n\n${renderBlocks(text())}`;
 }

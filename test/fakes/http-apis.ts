@@ -8,21 +8,21 @@ import type { ConversationLine, PEOPLE_ENDPOINTS, SessionLine } from '../../prot
 import type { RUN_ENDPOINTS, RunLine } from '../../protocols/api/run.ts';
 import type { WORK_ENDPOINTS } from '../../protocols/api/work.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
-import { runIdOf } from '../../protocols/run.ts';
-import { agentCard } from '../../roles/operator/agent-card.ts';
-import { explainView } from '../../roles/operator/events/explain-view.ts';
-import { eventOfDistribute } from '../../roles/operator/events/given-event.ts';
-import { eventLineOfStory } from '../../roles/operator/events/line.ts';
-import { processReply } from '../../roles/operator/events/process.ts';
-import { generalViews } from '../../roles/operator/general-views.ts';
-import { distributeResult, distributionLine, mindosStatus } from '../../roles/operator/mindos-view.ts';
-import { pageOf, sortedAfter } from '../../roles/operator/paging.ts';
-import { peerViews } from '../../roles/operator/peer-views.ts';
-import { routeViews, statusView } from '../../roles/operator/views.ts';
-import { lockLines } from '../../roles/operator/work/lock-lines.ts';
-import { taskLines } from '../../roles/operator/work/task-lines.ts';
-import { foldStory } from '../../roles/replica/queries/fold-history.ts';
+import { buildEventId } from '../../protocols/ids.ts';
+import { deriveRunId } from '../../protocols/run.ts';
+import { buildAgentCard } from '../../roles/operator/agent-card.ts';
+import { buildExplainView } from '../../roles/operator/events/explain-view.ts';
+import { eventFromDistributeRequest } from '../../roles/operator/events/given-event.ts';
+import { eventLineFromHistory } from '../../roles/operator/events/line.ts';
+import { buildProcessReply } from '../../roles/operator/events/process.ts';
+import { buildGeneralViews } from '../../roles/operator/general-views.ts';
+import { buildMindosStatus, toDistributeResult, toDistributionLine } from '../../roles/operator/mindos-view.ts';
+import { paginate, sortAfter } from '../../roles/operator/paging.ts';
+import { buildPeerViews } from '../../roles/operator/peer-views.ts';
+import { buildRouteViews, buildStatusView } from '../../roles/operator/views.ts';
+import { buildLockLines } from '../../roles/operator/work/lock-lines.ts';
+import { buildTaskLines } from '../../roles/operator/work/task-lines.ts';
+import { foldEventHistory } from '../../roles/replica/queries/fold-history.ts';
 import { cardOf, peerNamed } from './cards.ts';
 import { AT, candidateOf, distributionOf, EVENT_ID, eventFact, factOf, planOf, RESULT } from './facts.ts';
 import { memberOf } from './members.ts';
@@ -33,8 +33,8 @@ import { knownRun } from './runs.ts';
 const card = cardOf('me', { offers: ['security-general'] });
 const members = [memberOf('me', { offers: ['security-general'] }), memberOf('boss')];
 const plan = planOf('security-general', [candidateOf('me', 0)]);
-const story = foldStory(EVENT_ID, [eventFact(), factOf('boss', 1, distributionOf([plan]))]);
-const line = eventLineOfStory(story);
+const story = foldEventHistory(EVENT_ID, [eventFact(), factOf('boss', 1, distributionOf([plan]))]);
+const line = eventLineFromHistory(story);
 const lines: readonly EventLine[] = line === undefined ? [] : [line];
 const nameOf = (peer: string) => peer;
 const row = {
@@ -54,7 +54,7 @@ const row = {
 
 function paged<T>(list: string, query: PageQuery, items: readonly T[]): Promise<Page<T>> {
   const keyed = items.map((item, i) => [String(i), item] as const);
-  return pageOf(list, query, async (after) => sortedAfter(keyed, after));
+  return paginate(list, query, async (after) => sortAfter(keyed, after));
 }
 
 const schedule: OrchestratorApi['schedule'] = async ({ org, repository = 'acme/app' }) => ({
@@ -68,14 +68,14 @@ const schedule: OrchestratorApi['schedule'] = async ({ org, repository = 'acme/a
 
 export function orchestratorApi(): OrchestratorApi {
   let status: GeneralView['status'] | undefined;
-  const views = () => generalViews(members, () => status);
-  const distributions = { total: 1, recent: [distributionLine(row, nameOf)] };
+  const views = () => buildGeneralViews(members, () => status);
+  const distributions = { total: 1, recent: [toDistributionLine(row, nameOf)] };
   return {
     distribute: async (request) => {
-      const event = eventOfDistribute(request, { org: 'acme', now: AT, unique: 'u', addresses: ADDRESSES });
-      return { ...distributeResult(distributionOf([plan]), nameOf), event_id: event.id };
+      const event = eventFromDistributeRequest(request, { org: 'acme', now: AT, unique: 'u', addresses: ADDRESSES });
+      return { ...toDistributeResult(distributionOf([plan]), nameOf), event_id: event.id };
     },
-    status: async () => mindosStatus(views(), distributions),
+    status: async () => buildMindosStatus(views(), distributions),
     general: async (cluster, name) => views().find((view) => view.cluster === cluster && view.name === name),
     setGeneralStatus: async (_cluster, _name, said) => {
       status = said;
@@ -95,7 +95,7 @@ export function orchestratorApi(): OrchestratorApi {
 }
 
 function workApi(): Handlers<typeof WORK_ENDPOINTS> {
-  const tasks = taskLines(story);
+  const tasks = buildTaskLines(story);
   const letters = [{ ...LETTER, eventId: EVENT_ID, slot: plan.slot }];
   const change = (id: string) => {
     if (!EVENT_ID.endsWith(id)) throw new MeshError('not-found', { what: 'dead letter of', id });
@@ -114,20 +114,20 @@ function workApi(): Handlers<typeof WORK_ENDPOINTS> {
         query,
         letters.filter((each) => general === undefined || each.general === general),
       ),
-    locks: async ({ repository }) => lockLines(OPEN_RUNS, repository === undefined ? {} : { repository }),
+    locks: async ({ repository }) => buildLockLines(OPEN_RUNS, repository === undefined ? {} : { repository }),
     retry: async ({ id }) => change(id),
     drop: async ({ id }) => change(id),
     retryAll: async () => [change('')],
     dropAll: async () => [change('')],
     replay: async ({ dryRun }) => ({
-      ...(dryRun !== true && { eventId: eventIdOf('replay', '1') }),
+      ...(dryRun !== true && { eventId: buildEventId('replay', '1') }),
       causationid: EVENT_ID,
       hops: 0,
     }),
   };
 }
 
-const RUN = runIdOf(EVENT_ID, plan.slot);
+const RUN = deriveRunId(EVENT_ID, plan.slot);
 
 function runsApi(): Handlers<typeof RUN_ENDPOINTS> & Pick<OperatorApi, 'runLogs' | 'runOutput'> {
   const run: RunLine = {
@@ -143,7 +143,7 @@ function runsApi(): Handlers<typeof RUN_ENDPOINTS> & Pick<OperatorApi, 'runLogs'
     cluster: 'prod-us',
   };
   return {
-    wantRun: async () => ({ eventId: eventIdOf('run', '1'), branch: 'feature/task-1-implementation' }),
+    wantRun: async () => ({ eventId: buildEventId('run', '1'), branch: 'feature/task-1-implementation' }),
     renderRun: async (task) => ({
       branch: 'feature/task-1-implementation',
       host: 'node',
@@ -250,9 +250,9 @@ export function generalApi(): GeneralApi {
     process: async (request) => {
       if (request.event_type === 'crash') throw new Error('the secret plan failed at /home/secret');
       if (request.event_type === 'full') throw new MeshError('queue-full', { general: 'security-general', limit: 10 });
-      return processReply(RESULT, request, { startedAt: AT, endedAt: AT + 12 });
+      return buildProcessReply(RESULT, request, { startedAt: AT, endedAt: AT + 12 });
     },
-    card: (url) => agentCard(card, url),
+    card: (url) => buildAgentCard(card, url),
   };
 }
 
@@ -266,7 +266,7 @@ export function operatorApi(): FakeOperator {
   const listeners = new Set<(line: EventLine) => void>();
   return {
     status: async () =>
-      statusView(
+      buildStatusView(
         {
           card,
           pid: 7,
@@ -284,14 +284,14 @@ export function operatorApi(): FakeOperator {
         members,
         { concerns: [] },
       ),
-    peers: async () => peerViews(members, card.peer, 0),
+    peers: async () => buildPeerViews(members, card.peer, 0),
     doctor: async () => [{ name: 'clock', state: 'ok', about: 'in sync with the other nodes' }],
     ping: async (peer) => {
       if (peer !== 'boss') throw new MeshError('not-found', { what: 'peer', id: peer });
       return { peer: peerNamed('boss'), name: 'boss', rttMs: 1 };
     },
-    generals: async () => generalViews(members, () => undefined),
-    routes: async () => routeViews([], 'general-purpose-general'),
+    generals: async () => buildGeneralViews(members, () => undefined),
+    routes: async () => buildRouteViews([], 'general-purpose-general'),
     routeTest: async () => ({
       kind: 'pr_created',
       subject: 'acme/app#7',
@@ -313,7 +313,7 @@ export function operatorApi(): FakeOperator {
       return () => listeners.delete(tell);
     },
     explain: async (id) => {
-      const view = EVENT_ID.endsWith(id) ? explainView(story, { names: new Map(), offers: [] }) : undefined;
+      const view = EVENT_ID.endsWith(id) ? buildExplainView(story, { names: new Map(), offers: [] }) : undefined;
       if (view === undefined) throw new MeshError('not-found', { what: 'event', id });
       return view;
     },

@@ -1,8 +1,8 @@
 import { LabelBodySchema } from '../../protocols/effect-bodies.ts';
 import type { EffectKey, EffectRef } from '../../protocols/effects.ts';
 import type { Issue, MeshEvent } from '../../protocols/event.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
-import { keyIn, withMarker } from '../../protocols/marker.ts';
+import { buildEventId } from '../../protocols/ids.ts';
+import { parseEffectKey, withMarker } from '../../protocols/marker.ts';
 import type { EffectAdapters } from '../../roles/ports/effects.ts';
 import type { Forge, ForgeComment } from '../../roles/ports/forge.ts';
 import { issueEvent } from './events.ts';
@@ -80,7 +80,7 @@ export class IssueWorld {
 
   adapters(): EffectAdapters {
     const refs = (key: EffectKey): EffectRef[] =>
-      this.comments.filter(({ body }) => keyIn(body) === key).map(({ id }) => ({ id }));
+      this.comments.filter(({ body }) => parseEffectKey(body) === key).map(({ id }) => ({ id }));
     return {
       comment: {
         class: 'converging',
@@ -128,7 +128,7 @@ export class IssueWorld {
     comment?: MeshEvent['data']['comment'],
     actor = 'octocat',
   ): MeshEvent {
-    const id = eventIdOf('github', `issue-${++this.#events}`);
+    const id = buildEventId('github', `issue-${++this.#events}`);
     const data = { action, issue: this.#issue, ...(comment && { comment }) };
     return { ...issueEvent(), id, correlationid: id, kind, actor, data };
   }

@@ -1,8 +1,8 @@
 import { MeshError } from '../../protocols/errors.ts';
 import type { Epoch, Position } from '../../protocols/ids.ts';
-import type { Decoded, MeshRecord } from '../../protocols/records/record.ts';
-import type { Committed, Journal } from '../../roles/ports/journal.ts';
-import type { Range, TableName, Tables } from '../../roles/ports/tables.ts';
+import type { DecodedRecord, MeshRecord } from '../../protocols/records/record.ts';
+import type { CommittedRecord, Journal } from '../../roles/ports/journal.ts';
+import type { KeyRange, TableName, Tables } from '../../roles/ports/tables.ts';
 import { EVENTS } from '../../roles/replica/tables/events.ts';
 import { CARDS } from '../../roles/replica/tables/nodes.ts';
 import { REPOSITORIES } from '../../roles/replica/tables/repositories.ts';
@@ -18,7 +18,7 @@ export class MemoryTables implements Tables {
     return json === undefined ? undefined : JSON.parse(json);
   }
 
-  async range(table: TableName, { prefix = '', after = '', limit = Infinity }: Range = {}) {
+  async range(table: TableName, { prefix = '', after = '', limit = Infinity }: KeyRange = {}) {
     const rows = [...(this.#rows.get(table) ?? [])];
     return rows
       .filter(([key]) => key.startsWith(prefix) && key > after)
@@ -58,7 +58,7 @@ export class MemoryJournal implements Journal {
   readonly tables = new MemoryTables();
   readonly records: MeshRecord[] = [];
   readonly #held: boolean;
-  readonly #listeners: ((entries: readonly Committed[]) => void)[] = [];
+  readonly #listeners: ((entries: readonly CommittedRecord[]) => void)[] = [];
   #waiting: Waiting[] = [];
 
   constructor({ held = false }: { held?: boolean } = {}) {
@@ -95,11 +95,11 @@ export class MemoryJournal implements Journal {
     for (const { reject } of this.#take()) reject(error);
   }
 
-  onCommit(listener: (entries: readonly Committed[]) => void): void {
+  onCommit(listener: (entries: readonly CommittedRecord[]) => void): void {
     this.#listeners.push(listener);
   }
 
-  async read({ seq }: Position): Promise<Decoded | undefined> {
+  async read({ seq }: Position): Promise<DecodedRecord | undefined> {
     const record = this.records[seq];
     return record === undefined ? undefined : { ok: true, record };
   }

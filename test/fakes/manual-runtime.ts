@@ -1,4 +1,4 @@
-import { type Epoch, epochOf } from '../../protocols/ids.ts';
+import { type Epoch, parseEpoch } from '../../protocols/ids.ts';
 import type { Logger, Meter, Runtime } from '../../roles/ports/runtime.ts';
 
 export interface LogLine {
@@ -122,7 +122,7 @@ export function ulidOf(time: number, random: () => number): Epoch {
   const digits: string[] = [];
   for (let rest = time, i = 0; i < 10; i++, rest = Math.floor(rest / 32)) digits.unshift(ULID_DIGITS[rest % 32] ?? '0');
   for (let i = 0; i < 16; i++) digits.push(ULID_DIGITS[Math.floor(random() * 32)] ?? '0');
-  return epochOf(digits.join(''));
+  return parseEpoch(digits.join(''));
 }
 
 function collector(lines: LogLine[], bound: object): Logger {

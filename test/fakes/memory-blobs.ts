@@ -1,13 +1,13 @@
 import type { BlobName } from '../../protocols/blob.ts';
-import { blobNameOf } from '../../protocols/blob-name.ts';
+import { computeBlobName } from '../../protocols/blob-name.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import type { BlobNote, BlobStore, Blobs } from '../../roles/ports/blobs.ts';
+import type { BlobMetadata, BlobStore, Blobs } from '../../roles/ports/blobs.ts';
 
 /** In-memory blob store. */
 export class MemoryBlobs implements BlobStore {
-  readonly #blobs = new Map<BlobName, { readonly bytes: Uint8Array; readonly note: BlobNote }>();
+  readonly #blobs = new Map<BlobName, { readonly bytes: Uint8Array; readonly note: BlobMetadata }>();
 
-  async put(name: BlobName, bytes: Uint8Array, note: BlobNote): Promise<void> {
+  async put(name: BlobName, bytes: Uint8Array, note: BlobMetadata): Promise<void> {
     if (this.#blobs.get(name)?.note.eventId === note.eventId) return;
     this.#blobs.set(name, { bytes: Uint8Array.from(bytes), note });
   }
@@ -16,7 +16,7 @@ export class MemoryBlobs implements BlobStore {
     return this.#blobs.get(name)?.bytes;
   }
 
-  async notes(): Promise<readonly (readonly [name: BlobName, note: BlobNote])[]> {
+  async notes(): Promise<readonly (readonly [name: BlobName, note: BlobMetadata])[]> {
     return [...this.#blobs].map(([name, { note }]) => [name, note]);
   }
 
@@ -45,7 +45,7 @@ export function aloneWith(store: BlobStore): Blobs {
 export function keeperOf(store: BlobStore = new MemoryBlobs()): Pick<Blobs, 'keep'> {
   return {
     keep: async (bytes, eventId, kind) => {
-      const name = blobNameOf(bytes);
+      const name = computeBlobName(bytes);
       await store.put(name, bytes, { at: 0, bytes: bytes.length, eventId, ...(kind && { kind }) });
       return name;
     },

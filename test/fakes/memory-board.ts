@@ -1,18 +1,18 @@
 import type { EventId } from '../../protocols/ids.ts';
-import type { RunBoard, RunNote, ShownRun } from '../../roles/ports/run-resources.ts';
+import type { ObservedRunResource, RunResourceStatus, RunResources } from '../../roles/ports/run-resources.ts';
 
 interface Hung {
-  readonly note: RunNote;
+  readonly note: ObservedRunResource;
   readonly isHeld: boolean;
-  readonly shown?: ShownRun;
+  readonly shown?: RunResourceStatus;
 }
 
 /** In-memory board. A deleted run stays while it is held, like an object with a finalizer. */
-export class MemoryBoard implements RunBoard {
+export class MemoryBoard implements RunResources {
   readonly #hung = new Map<EventId, Hung>();
   readonly #listeners: (() => void)[] = [];
 
-  list(): readonly RunNote[] {
+  list(): readonly ObservedRunResource[] {
     return [...this.#hung.values()].map(({ note, shown }) => ({ ...note, ...(shown && { phase: shown.phase }) }));
   }
 
@@ -20,34 +20,34 @@ export class MemoryBoard implements RunBoard {
     this.#listeners.push(listener);
   }
 
-  async hold({ eventId }: RunNote): Promise<void> {
+  async hold({ eventId }: ObservedRunResource): Promise<void> {
     const hung = this.#hung.get(eventId);
     if (hung) this.#hung.set(eventId, { ...hung, isHeld: true });
   }
 
-  async show(shown: ShownRun): Promise<void> {
+  async show(shown: RunResourceStatus): Promise<void> {
     const { eventId, task, run, endedAt } = shown;
     const known = this.#hung.get(eventId);
     if (known === undefined && (run === undefined || endedAt !== undefined)) return;
-    const { note, isHeld } = known ?? { note: { eventId, task, at: 0, isTakenDown: false }, isHeld: true };
-    if (endedAt !== undefined && note.isTakenDown) this.#hung.delete(eventId);
+    const { note, isHeld } = known ?? { note: { eventId, task, at: 0, isBeingDeleted: false }, isHeld: true };
+    if (endedAt !== undefined && note.isBeingDeleted) this.#hung.delete(eventId);
     else this.#hung.set(eventId, { note, shown, isHeld: isHeld && endedAt === undefined });
   }
 
-  of(eventId: EventId): ShownRun | undefined {
+  of(eventId: EventId): RunResourceStatus | undefined {
     return this.#hung.get(eventId)?.shown;
   }
 
   /** Applies a run as a person would. */
-  put(note: Omit<RunNote, 'isTakenDown'>): void {
-    this.#hung.set(note.eventId, { note: { ...note, isTakenDown: false }, isHeld: false });
+  put(note: Omit<ObservedRunResource, 'isBeingDeleted'>): void {
+    this.#hung.set(note.eventId, { note: { ...note, isBeingDeleted: false }, isHeld: false });
     this.#tell();
   }
 
   /** Deletes a run as a person would. */
   takeDown(eventId: EventId): void {
     const hung = this.#hung.get(eventId);
-    if (hung?.isHeld) this.#hung.set(eventId, { ...hung, note: { ...hung.note, isTakenDown: true } });
+    if (hung?.isHeld) this.#hung.set(eventId, { ...hung, note: { ...hung.note, isBeingDeleted: true } });
     else this.#hung.delete(eventId);
     this.#tell();
   }

@@ -4,7 +4,7 @@ import { type ErrorCode, MeshError } from '../../protocols/errors.ts';
 import { type LogId, logKey } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/records/log-chain.ts';
 import type { Batch, CommitGroup, Disk } from '../../roles/ports/disk.ts';
-import type { Range, TableName, Tables } from '../../roles/ports/tables.ts';
+import type { KeyRange, TableName, Tables } from '../../roles/ports/tables.ts';
 
 export interface MemoryDiskOptions {
   /** Duration of a sync. Default: one microtask. */
@@ -120,7 +120,7 @@ export class MemoryDisk implements Disk, Tables {
     return value === undefined ? undefined : JSON.parse(value);
   }
 
-  async range(table: TableName, range: Range = {}): Promise<readonly (readonly [key: string, value: unknown])[]> {
+  async range(table: TableName, range: KeyRange = {}): Promise<readonly (readonly [key: string, value: unknown])[]> {
     const { prefix = '', after = '', limit } = range;
     return this.rows(table)
       .filter(([key]) => key.startsWith(prefix) && compareBytes(key, after) > 0)

@@ -6,7 +6,7 @@ import type {
   ForgeIssue,
   ForgePullRequest,
   ForgeReview,
-  Listed,
+  Listing,
 } from '../../roles/ports/forge.ts';
 
 /** Contents of one repository; anything else does not exist. */
@@ -71,7 +71,7 @@ export class MemoryForge implements Forge {
     };
   }
 
-  async changedFiles(_at?: object): Promise<Listed<ChangedFile>> {
+  async changedFiles(_at?: object): Promise<Listing<ChangedFile>> {
     this.asked.push('changedFiles');
     return all(this.#content.changed ?? []);
   }
@@ -87,17 +87,17 @@ export class MemoryForge implements Forge {
     return 'write' as const;
   }
 
-  async paths(): Promise<Listed<string>> {
+  async paths(): Promise<Listing<string>> {
     this.asked.push('paths');
     return all(Object.keys(this.#content.files ?? {}));
   }
 
-  async comments(): Promise<Listed<ForgeComment>> {
+  async comments(): Promise<Listing<ForgeComment>> {
     this.asked.push('comments');
     return all(this.#content.comments ?? []);
   }
 
-  async checks(): Promise<Listed<ForgeCheck>> {
+  async checks(): Promise<Listing<ForgeCheck>> {
     this.asked.push('checks');
     return all(this.#content.checks ?? []);
   }
@@ -117,6 +117,6 @@ export class MemoryForge implements Forge {
   tip = async () => 'b'.repeat(40);
 }
 
-function all<T>(items: readonly T[]): Listed<T> {
+function all<T>(items: readonly T[]): Listing<T> {
   return { items, cut: false };
 }

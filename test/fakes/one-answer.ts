@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
-import { agentHandlers } from '../../roles/general/handlers.ts';
+import { createAgentHandlers } from '../../roles/general/handlers.ts';
 import type { Analysis } from '../../roles/general/workflow/analysis.ts';
 import { WorkflowRunner } from '../../roles/general/workflow/runner.ts';
 import { isWait } from '../../roles/general/workflow/waits.ts';
@@ -17,7 +17,7 @@ type Parts = Pick<AgentParts, 'model' | 'templates' | 'runtime'> & Partial<Agent
 export async function oneAnswer(context: TaskContext, parts: Parts): Promise<Analysis> {
   const journal = new MemoryJournal();
   const whole = { journal, tables: journal.tables, meter: countingMeter(), ...parts };
-  const handler = agentHandlers({ self: cardOf('node') }, whole)(context.general.name);
+  const handler = createAgentHandlers({ self: cardOf('node') }, whole)(context.general.name);
   const analysis = await handler(new WorkflowRunner(parts), context);
   assert.ok(!isWait(analysis));
   return analysis;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Epoch, Position } from '../../protocols/ids.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
-import { type Decoded, decodeRecord, type MeshRecord } from '../../protocols/records/record.ts';
+import { type DecodedRecord, decodeRecord, type MeshRecord } from '../../protocols/records/record.ts';
 import { PROJECTION_TABLES } from '../../roles/ports/tables.ts';
 import { Draft } from '../../roles/replica/tables/draft.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
@@ -14,7 +14,7 @@ export const SELF = peerNamed('self');
 
 export interface Placed {
   readonly position: Position;
-  readonly decoded: Decoded;
+  readonly decoded: DecodedRecord;
 }
 
 export function place(origin: Position['origin'], epoch: Epoch, seq: number, record: MeshRecord): Placed {

@@ -1,5 +1,5 @@
 import { effectKey } from '../../protocols/effects.ts';
-import { type EventId, eventIdOf, type PeerId, type SlotId, slotOf } from '../../protocols/ids.ts';
+import { buildEventId, buildSlotId, type EventId, type PeerId, type SlotId } from '../../protocols/ids.ts';
 import type { MeshRecord, RecordType } from '../../protocols/records/record.ts';
 import type { Result } from '../../protocols/result.ts';
 import { cardOf, epochNumber, peerNamed } from './cards.ts';
@@ -12,7 +12,7 @@ export const AT = 1_700_000_000_000;
 
 /** Returns `github:event-7` for 7. */
 export function eventId(number: number): EventId {
-  return eventIdOf('github', `event-${number}`);
+  return buildEventId('github', `event-${number}`);
 }
 
 /** Returns the `number`-th of a series of events about one pull request, `number` milliseconds after `AT`. */
@@ -55,7 +55,7 @@ export function distributionRecord(
   };
 }
 
-export const SLOT: SlotId = slotOf('security-general');
+export const SLOT: SlotId = buildSlotId('security-general');
 
 export function acceptedRecord(number: number, fields: Fields<'accepted'> = {}): Of<'accepted'> {
   const about = { subject: 'acme/app#7', number, priority: 'normal', owner: peerNamed('orchestrator') };

@@ -1,4 +1,4 @@
-import { slotOf } from '../../protocols/ids.ts';
+import { buildSlotId } from '../../protocols/ids.ts';
 import type { Answer, Finding, Result, ReviewNote } from '../../protocols/result.ts';
 import type { RemarkAtForge } from '../../roles/general/review/plan.ts';
 import type { Review } from '../../roles/general/review/remarks.ts';
@@ -29,7 +29,7 @@ export function reviewOf(name: string, findings: readonly Finding[], fields: Rev
   const general = `${name}-general`;
   return {
     eventId: eventId(HEADS.indexOf(head) + 1),
-    slot: slotOf(general),
+    slot: buildSlotId(general),
     general,
     engine,
     answer: {
@@ -57,7 +57,7 @@ export function knownRemark(fields: Partial<RemarkAtForge> = {}): RemarkAtForge 
     detail: FAULT.detail,
     by: ['security-general'],
     isSettled: false,
-    isGrave: false,
+    isBlocking: false,
     isOnLine: true,
     isByRules: false,
     lineNow: 2,

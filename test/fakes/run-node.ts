@@ -1,4 +1,4 @@
-import type { JobOrder } from '../../roles/ports/jobs.ts';
+import type { JobSpec } from '../../roles/ports/jobs.ts';
 import { RunController } from '../../roles/runs/controller.ts';
 import { RunDriver, type RunDriverParts } from '../../roles/runs/driver.ts';
 import { RunLeadership } from '../../roles/runs/run-leadership.ts';
@@ -44,7 +44,7 @@ export async function runNode(options: RunNodeOptions = {}) {
   const roster = { members: () => [memberOf('me', { roles: ['orchestrator'] })], onChange: () => {} };
   const runLeadership = new RunLeadership({ self }, { leadership, tables, roster, runtime, isReady: () => true });
   const random = seeded(options.seed ?? 1);
-  const prepared: Omit<JobOrder, 'name' | 'run' | 'attempt'> = {
+  const prepared: Omit<JobSpec, 'name' | 'run' | 'attempt'> = {
     files: { 'container.sh': script },
     env: {},
     secrets: {},

@@ -1,11 +1,11 @@
-import { eventIdOf, slotOf } from '../../protocols/ids.ts';
-import { type RunId, runIdOf } from '../../protocols/run.ts';
+import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
+import { deriveRunId, type RunId } from '../../protocols/run.ts';
 import type { OpenRun } from '../../roles/policy/run-order.ts';
-import type { KnownRun } from '../../roles/replica/queries/open-runs.ts';
+import type { OpenRunDetails } from '../../roles/replica/queries/open-runs.ts';
 
 /** Returns the run id for an event named by a test. */
 export function runNamed(name: string): RunId {
-  return runIdOf(eventIdOf('test', name.replaceAll(' ', '-')), slotOf('developer-general'));
+  return deriveRunId(buildEventId('test', name.replaceAll(' ', '-')), buildSlotId('developer-general'));
 }
 
 /** Returns a waiting run. Its name does not affect its position among others of the same age. */
@@ -14,7 +14,11 @@ export function openRun(name: string, branches: readonly string[], fields: Parti
 }
 
 /** The same with the details that people see. */
-export function knownRun(name: string, branches: readonly string[], fields: Partial<KnownRun> = {}): KnownRun {
-  const about = { eventId: eventIdOf('test', name), slot: slotOf('developer-general'), attempt: 1 };
+export function knownRun(
+  name: string,
+  branches: readonly string[],
+  fields: Partial<OpenRunDetails> = {},
+): OpenRunDetails {
+  const about = { eventId: buildEventId('test', name), slot: buildSlotId('developer-general'), attempt: 1 };
   return { ...openRun(name, branches), ...about, kind: 'code', cluster: 'prod-us', ...fields };
 }

@@ -1,5 +1,5 @@
 import type { Epoch } from '../../protocols/ids.ts';
-import { epochOf } from '../../protocols/ids.ts';
+import { parseEpoch } from '../../protocols/ids.ts';
 import type { Logger, Meter, Runtime } from '../../roles/ports/runtime.ts';
 
 export interface LiteRuntime extends Runtime {
@@ -47,7 +47,7 @@ export function liteRuntime(options: { seed?: number; wall?: number } = {}): Lit
 }
 
 function ulidAt(order: number): Epoch {
-  return epochOf(`01HX${String(order).padStart(22, '0')}`);
+  return parseEpoch(`01HX${String(order).padStart(22, '0')}`);
 }
 
 /** Lets everything that waits only for promises finish. */

@@ -4,14 +4,14 @@ import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
-import { isReview, reviewInstead } from '../../roles/general/tasks/redundant-review.ts';
+import { findSupersedingReview, isReview } from '../../roles/general/tasks/redundant-review.ts';
 import { Announcer } from '../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../roles/membership/roster.ts';
 import { Orchestrator, type OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
 import type { Dispatcher } from '../../roles/ports/dispatcher.ts';
-import { loadFacts, loadStory } from '../../roles/replica/queries/event-histories.ts';
+import { loadEventHistory, loadFacts } from '../../roles/replica/queries/event-histories.ts';
 import { Replica } from '../../roles/replica/replica.ts';
-import type { Story } from '../../roles/replica/tables/event-history.ts';
+import type { EventHistory } from '../../roles/replica/tables/event-history.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { cardOf } from './cards.ts';
 import { fakeIdentity } from './fake-identity.ts';
@@ -136,15 +136,15 @@ export class SimMesh {
     }
   }
 
-  async settle(id: EventId, limitMs?: number, stepMs?: number): Promise<Story> {
+  async settle(id: EventId, limitMs?: number, stepMs?: number): Promise<EventHistory> {
     await this.until(`${id} is settled`, async () => (await this.story(id)).settled !== undefined, limitMs, stepMs);
     return this.story(id);
   }
 
   /** Returns an event's story as one node's logs tell it. */
-  story(id: EventId, at = 'agg'): Promise<Story> {
+  story(id: EventId, at = 'agg'): Promise<EventHistory> {
     const { boot, disk } = this.node(at);
-    return loadStory(id, { journal: boot.replica, tables: disk });
+    return loadEventHistory(id, { journal: boot.replica, tables: disk });
   }
 
   async records<T extends MeshRecord['type']>(
@@ -187,7 +187,9 @@ export class SimMesh {
       append: (record) => replica.append(record),
       note: dispatcher.note,
       instead: async (offer) =>
-        isReview(offer, card.generals) ? reviewInstead(offer, [], { journal: replica, tables: disk }) : undefined,
+        isReview(offer, card.generals)
+          ? findSupersedingReview(offer, [], { journal: replica, tables: disk })
+          : undefined,
       runtime,
       changed: () => announcer.changed(),
     });

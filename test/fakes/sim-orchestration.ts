@@ -1,5 +1,5 @@
 import { type MeshEvent, MeshEventSchema } from '../../protocols/event.ts';
-import { slotOf } from '../../protocols/ids.ts';
+import { buildSlotId } from '../../protocols/ids.ts';
 import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
 import { type FileRule, mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { SimMesh } from './sim-mesh.ts';
@@ -50,4 +50,4 @@ export async function meshOf(nodes: Readonly<Record<string, string>>, options: P
 }
 
 export const TWO = { gen1: 'prod-us', gen2: 'prod-us' };
-export const TRIAGE = slotOf('triage-general');
+export const TRIAGE = buildSlotId('triage-general');

@@ -1,5 +1,5 @@
 import { MeshError } from '../../protocols/errors.ts';
-import { type Completion, type ModelCall, silenceError } from '../../roles/ports/model-provider.ts';
+import { type Completion, idleTimeoutError, type ModelCall } from '../../roles/ports/model-provider.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import { FakeProvider } from './governed.ts';
 
@@ -16,7 +16,7 @@ export function timedProvider(behave: (call: ModelCall) => Behaviour, runtime: P
     const behaviour = behave(call);
     const { ms, result } =
       behaviour === 'silent'
-        ? { ms: timeoutMs, result: silenceError({ model, tokens: UNANSWERED_TOKENS }, timeoutMs) }
+        ? { ms: timeoutMs, result: idleTimeoutError({ model, tokens: UNANSWERED_TOKENS }, timeoutMs) }
         : behaviour;
     return new Promise((resolve, reject) => {
       const cancel = runtime.after(ms, () => (result instanceof MeshError ? reject(result) : resolve(result)));

@@ -1,7 +1,7 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Finding } from '../../protocols/result.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
-import { Voice } from '../../roles/general/review/publisher.ts';
+import { ReviewPublisher } from '../../roles/general/review/publisher.ts';
 import type { EffectAdapters, EffectKind } from '../../roles/ports/effects.ts';
 import type { ForgePullRequest } from '../../roles/ports/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../roles/ports/review-threads.ts';
@@ -85,7 +85,7 @@ export async function voiceNode(name: string, options: VoiceNodeOptions) {
   const { service } = assembleEffects({ self: node.peer }, { ...parts, adapters, meter: node.meter });
   const live = new Set(writers);
   const members = () => [...live].map((each) => memberOf(each, { writes: ['comment', 'review'] }));
-  const voice = new Voice(
+  const voice = new ReviewPublisher(
     { self: node.peer, verdicts: kinds.includes('dismissal') },
     {
       ...parts,

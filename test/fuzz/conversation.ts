@@ -1,8 +1,8 @@
 import { STRANGER_LIMITS } from '../../daemon/mesh/border/limits.ts';
-import { meet } from '../../daemon/mesh/border/meet.ts';
+import { startHandshake } from '../../daemon/mesh/border/meet.ts';
 import { OrgConnection } from '../../daemon/mesh/border/org-connection.ts';
-import { OrgShare } from '../../daemon/mesh/border/org-share.ts';
-import { withPrefixes } from '../../daemon/mesh/frame-cutter.ts';
+import { OrgLimiter } from '../../daemon/mesh/border/org-share.ts';
+import { joinFrames } from '../../daemon/mesh/frame-cutter.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { decodeHello } from '../../protocols/wire/border-frames.ts';
 import type { Credentials } from '../../roles/ports/credentials.ts';
@@ -31,20 +31,20 @@ export async function converse(
     accepted++;
     return { type: 'accepted' as const };
   };
-  meet(
+  startHandshake(
     { first: STRANGER_LIMITS },
     {
       connection: stream.connection,
       stream: stream.asStream,
       log: silentLogger,
-      judge: (hello, caller) => {
+      verify: (hello, caller) => {
         const checking = credentials.check(decodeHello(hello, caller), caller, 'orchestrator');
         checked = checking.catch(() => undefined);
         return checking;
       },
       admit: (holder, link) => {
         accepted++;
-        const share = new OrgShare(answer, { runtime, meter: silentMeter });
+        const share = new OrgLimiter(answer, { runtime, meter: silentMeter });
         const learn = async () => accepted++;
         return new OrgConnection(holder, { link, share, runtime, learn, ended: () => undefined });
       },
@@ -52,7 +52,7 @@ export async function converse(
     },
   ).admitted.catch(() => undefined);
   for (const [at, frame] of frames.entries()) {
-    for (const chunk of chunksOf(withPrefixes([frame]), random)) stream.receive(chunk);
+    for (const chunk of chunksOf(joinFrames([frame]), random)) stream.receive(chunk);
     await checked;
     for (let turn = 0; stream.status === 'open' && accepted === at && turn < TURNS; turn++) await settled();
   }

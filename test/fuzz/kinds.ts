@@ -6,14 +6,19 @@ import { SignedCredentials } from '../../daemon/credentials/credentials.ts';
 import { CredentialRecord } from '../../daemon/credentials/record.ts';
 import { HelloSchema } from '../../protocols/border.ts';
 import { hasCode } from '../../protocols/errors.ts';
-import { peerIdOf } from '../../protocols/ids.ts';
+import { parsePeerId } from '../../protocols/ids.ts';
 import { TOPICS, type Topic } from '../../protocols/names.ts';
 import { PresenceSchema } from '../../protocols/presence.ts';
 import { decodeRecord, RecordSchema } from '../../protocols/records/record.ts';
 import { BorderFrameSchema, encodeHello } from '../../protocols/wire/border-frames.ts';
-import { AnswerSchema, AskSchema, decodeAnswer, decodeAsk } from '../../protocols/wire/dispatch-frames.ts';
+import {
+  DispatchReplyFrameSchema,
+  DispatchRequestFrameSchema,
+  decodeDispatchReply,
+  decodeDispatchRequest,
+} from '../../protocols/wire/dispatch-frames.ts';
 import { HeadsSchema, LogFrameSchema } from '../../protocols/wire/log-sync.ts';
-import { judge } from '../../protocols/wire/verdicts.ts';
+import { validateGossip } from '../../protocols/wire/verdicts.ts';
 import { OrgsFileSchema } from '../../roles/policy/orgs/form.ts';
 import { readPolicy } from '../../roles/policy/orgs/read-policy.ts';
 import { decodeLogFrame, encodeBatch } from '../../roles/replica/sync/frames.ts';
@@ -48,8 +53,8 @@ export interface Kinds {
 }
 
 const NOW = 1_800_000_000;
-const PEER = peerIdOf('12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp');
-const OTHER = peerIdOf(`12D3KooW${'b'.repeat(44)}`);
+const PEER = parsePeerId('12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp');
+const OTHER = parsePeerId(`12D3KooW${'b'.repeat(44)}`);
 
 /** Prepares everything that reads what others send, without a network. */
 export async function openKinds(): Promise<Kinds> {
@@ -59,8 +64,8 @@ export async function openKinds(): Promise<Kinds> {
       ...(await borderKinds(folder)),
       logs: logs(),
       'log-frames': frames(LogFrameSchema, LOG_FRAMES, (bytes) => decodeLogFrame(bytes, PEER)),
-      asks: frames(AskSchema, ASKS, (bytes) => decodeAsk(bytes, PEER)),
-      answers: frames(AnswerSchema, ANSWERS, (bytes) => decodeAnswer(bytes, PEER)),
+      asks: frames(DispatchRequestFrameSchema, ASKS, (bytes) => decodeDispatchRequest(bytes, PEER)),
+      answers: frames(DispatchReplyFrameSchema, ANSWERS, (bytes) => decodeDispatchReply(bytes, PEER)),
       heads: gossip(TOPICS.heads, HeadsSchema, HEADS),
       presences: gossip(TOPICS.presence, PresenceSchema, PRESENCES),
       records: texts(RecordSchema, RECORDS, (bytes) => decodeRecord(bytes).ok),
@@ -150,7 +155,7 @@ function texts(schema: z.ZodType, values: readonly object[], isAccepted: (bytes:
 }
 
 function gossip(topic: Topic, schema: z.ZodType, messages: readonly object[]): Kind {
-  return texts(schema, messages, (bytes) => judge(topic, peerNamed('a'), bytes).verdict === 'accept');
+  return texts(schema, messages, (bytes) => validateGossip(topic, peerNamed('a'), bytes).verdict === 'accept');
 }
 
 /** Batches of records, with the signed end of their log. */

@@ -57,7 +57,7 @@ describe('a mesh that two replicas of an Alertmanager send their alerts to', () 
   it('host / alertmanager / an alert from before the mesh started arrives once, and is processed', async () => {
     await alert({ annotations: { summary: '5 % of requests fail' } });
     for (const { name } of mesh.nodes) mesh.start(name);
-    await mesh.ready();
+    await mesh.waitUntilReady();
     const { kind, title, tasks } = await storyOf('io.prometheus.alertmanager.firing');
     assert.deepEqual([kind, title], ['needs_attention', 'HighErrorRate']);
     assert.deepEqual(tasks.map(({ general }) => general).sort(), ['priority-general', 'triage-general']);

@@ -8,7 +8,7 @@ import { Secret } from '../../daemon/config/secret.ts';
 import { applyNetwork } from '../../daemon/network/process-wide.ts';
 import { Git } from '../../daemon/workspace/git.ts';
 import { runInstaller } from '../../daemon/workspace/install.ts';
-import { messageOf } from '../../protocols/errors.ts';
+import { errorMessage } from '../../protocols/errors.ts';
 
 const signal = AbortSignal.timeout(120_000);
 const token = new Secret('made-up-token', 'the test');
@@ -26,8 +26,8 @@ const CLIENTS = {
     await githubClient(baseUrl, { token }).request('GET /rate_limit');
   },
   async models(baseUrl: string) {
-    const { modelsOf } = await import('../../daemon/model/try-provider.ts');
-    await modelsOf({ name: 'company', provider: 'openai', baseUrl }, 'model');
+    const { fetchModelIds } = await import('../../daemon/model/try-provider.ts');
+    await fetchModelIds({ name: 'company', provider: 'openai', baseUrl }, 'model');
   },
   async embeddings(baseUrl: string) {
     const { OpenAiEmbedder } = await import('../../daemon/retrieval/embeddings.ts');
@@ -36,7 +36,7 @@ const CLIENTS = {
   async discord(baseUrl: string) {
     const { Discord } = await import('../../daemon/discord/discord.ts');
     const discord = new Discord({ baseUrl, token }, { wall: Date.now, monotonic: () => 1 });
-    await discord.ask('get', '/users/@me', z.unknown(), { signal });
+    await discord.request('get', '/users/@me', z.unknown(), { signal });
   },
   async headscale(url: string) {
     const { Headscale } = await import('../../daemon/mesh/overlay/headscale.ts');
@@ -75,5 +75,5 @@ export type ClientName = keyof typeof CLIENTS;
 applyNetwork();
 const calls: readonly (readonly [ClientName, string])[] = JSON.parse(process.argv[2] ?? '');
 const results: string[] = [];
-for (const [name, url] of calls) results.push(await CLIENTS[name](url).then(() => 'ok', messageOf));
+for (const [name, url] of calls) results.push(await CLIENTS[name](url).then(() => 'ok', errorMessage));
 process.stdout.write(JSON.stringify(results));

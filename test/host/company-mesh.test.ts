@@ -6,7 +6,7 @@ import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import type { Launcher } from '../../daemon/dev/child.ts';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
-import { type DevNode, filesOf } from '../../daemon/dev/plan.ts';
+import { type DevNode, nodeFilePaths } from '../../daemon/dev/plan.ts';
 import { RunTaskSchema } from '../../protocols/run.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { type CompanyNetwork, NO_NETWORK_VARIABLES, startCompanyNetwork } from '../support/company-network.ts';
@@ -84,7 +84,7 @@ describe('a released mesh behind the proxy of a company', { timeout: 9 * LONG_MS
       },
     });
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
   });
   after(async () => {
@@ -176,8 +176,8 @@ describe('a released mesh behind the proxy of a company', { timeout: 9 * LONG_MS
     mesh.child('aggregator')?.signal('SIGTERM');
     await mesh.child('aggregator')?.exited;
     mesh.start('aggregator', unusable);
-    await mesh.ready();
-    const { config, log } = filesOf(mesh.node('aggregator').dir);
+    await mesh.waitUntilReady();
+    const { config, log } = nodeFilePaths(mesh.node('aggregator').dir);
     const env = { ...unusable, APP_KEY: lab.privateKey, KEY: 'sk-made-up' };
     const validated = await command(['config', 'validate', '--config', config], env);
     assert.match(validated, /exit 0$/);
@@ -189,7 +189,7 @@ describe('a released mesh behind the proxy of a company', { timeout: 9 * LONG_MS
       assert.match(text, /HTTPS_PROXY is ignored.*Set HTTPS_PROXY to an address like/s);
       assert.match(text, /SSL_CERT_FILE is ignored.*Set SSL_CERT_FILE to a file/s);
     }
-    const logs = await Promise.all(mesh.nodes.map(({ dir }) => readFile(filesOf(dir).log, 'utf8')));
+    const logs = await Promise.all(mesh.nodes.map(({ dir }) => readFile(nodeFilePaths(dir).log, 'utf8')));
     assert.doesNotMatch([...logs, validated].join(), PASSWORD);
   });
 });

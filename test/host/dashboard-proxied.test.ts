@@ -28,7 +28,7 @@ test('host / dashboard / behind nginx', async (t) => {
   const { mesh, end } = await testMesh({ nodes, overrides: { http: { auth: { openLoopbackReads: true } } } });
   t.after(end);
   mesh.startAll();
-  await mesh.ready();
+  await mesh.waitUntilReady();
   const browser = await openBrowser([`--host-resolver-rules=MAP ${HOST} 127.0.0.1`, '--no-proxy-server']);
   t.after(() => browser.close());
   const client = mesh.client('orchestrator');

@@ -311,7 +311,7 @@ describe('the dashboard', () => {
     // A view that was loading at that moment says the same.
     await Promise.all(tabs.map((tab) => tab.getByRole('status').getByText('The node is unreachable').waitFor()));
     story.mesh.start('orchestrator');
-    await story.mesh.ready();
+    await story.mesh.waitUntilReady();
     const issue = await story.lab.as('alice').openIssue({ title: 'After the restart' });
     assert.ok(issue > 0);
     await Promise.all(tabs.map((tab) => tab.getByText('After the restart').first().waitFor({ timeout: LONG_MS })));

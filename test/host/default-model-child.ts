@@ -12,7 +12,7 @@ import { text } from 'node:stream/consumers';
 import { LLMock } from '@copilotkit/aimock';
 import { loadTemplates } from '../../daemon/templates/templates.ts';
 import { RunTaskSchema } from '../../protocols/run.ts';
-import { modelSecrets } from '../../roles/runs/model-access.ts';
+import { buildModelSecretEnv } from '../../roles/runs/model-access.ts';
 import { renderRun } from '../../roles/runs/render.ts';
 import { choiceOf } from '../fakes/governed.ts';
 import { runNamed } from '../fakes/runs.ts';
@@ -81,7 +81,7 @@ const rendered = renderRun(
   },
   { templates: loadTemplates() },
 );
-const job = startJob(rendered, { dir, programs: [folder], secrets: modelSecrets(runTokenOf(agent)) });
+const job = startJob(rendered, { dir, programs: [folder], secrets: buildModelSecretEnv(runTokenOf(agent)) });
 const { code, output, left } = await job.ended;
 const changed = execFileSync('git', ['-C', bare, 'log', '--all', '--not', 'main', '--name-only', '--format=']);
 process.stdout.write(JSON.stringify({ code, output, left, changed: String(changed).trim() } satisfies DefaultModelEnd));

@@ -9,9 +9,9 @@ import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
 import { Sandbox } from '../../daemon/workspace/sandbox.ts';
-import { contextOf } from '../../roles/general/agents/developer/context.ts';
+import { loadRepositoryContext } from '../../roles/general/agents/developer/context.ts';
 import type { Change } from '../../roles/general/agents/developer/form.ts';
-import { branchName, commitMessage } from '../../roles/general/agents/developer/names.ts';
+import { buildBranchName, formatCommitMessage } from '../../roles/general/agents/developer/names.ts';
 import { tryChanges } from '../../roles/general/agents/developer/workbench.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { needTool } from './need.ts';
@@ -51,7 +51,7 @@ test('host / developer / the first patch fails the real tests of the repository,
     const syntax = new GrammarSyntax({ grammars });
     const retrieval = new CodeRetrieval({}, { grammars });
     const of = { repository: 'acme/app', base: 'main', text: 'the mean of numbers, beside their sum' };
-    const context = await contextOf(of, { workspace: await open(), retrieval });
+    const context = await loadRepositoryContext(of, { workspace: await open(), retrieval });
     assert.deepEqual([context.code[0]?.path, context.tests[0]?.path], ['sum.js', 'sum.test.js']);
     assert.deepEqual(context.leftOut, { lock: 1 });
     assert.deepEqual(context.conventions.testPatterns, ['….test.js']);
@@ -88,8 +88,8 @@ test('host / developer / the first patch fails the real tests of the repository,
     assert.deepEqual(ends, ['passed'], JSON.stringify(passed));
 
     const commit = {
-      branch: branchName({ kind: 'feature', number: 7, title: 'The mean' }),
-      message: commitMessage(mended.commitMessage, 7),
+      branch: buildBranchName({ kind: 'feature', number: 7, title: 'The mean' }),
+      message: formatCommitMessage(mended.commitMessage, 7),
       author: { name: 'mesh', email: 'mesh@example.org' },
       at: 1_790_000_000_000,
     };

@@ -14,14 +14,14 @@ import { PullRequestBodySchema } from '../../protocols/effect-bodies.ts';
 import { effectKey } from '../../protocols/effects.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
-import { eventIdOf, slotOf } from '../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
 import { withMarker } from '../../protocols/marker.ts';
-import { textHashOf } from '../../roles/policy/development.ts';
+import { computeEventTextHash } from '../../roles/policy/development.ts';
 import type { EffectAdapters } from '../../roles/ports/effects.ts';
 import type { Forge, ForgeComment, ForgePullRequest, ForgeReview } from '../../roles/ports/forge.ts';
 import type { Model, TurnReply, TurnRequest } from '../../roles/ports/model.ts';
 import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';
-import { PULL_REQUEST } from '../../roles/replica/tables/developed.ts';
+import { PULL_REQUEST_EFFECT } from '../../roles/replica/tables/developed.ts';
 import { approvalRecord, codeGenerationRecord } from '../fakes/agent-records.ts';
 import { cardOf, peerNamed } from '../fakes/cards.ts';
 import { pullRequestEvent } from '../fakes/events.ts';
@@ -244,12 +244,16 @@ async function makeWorld(files: Readonly<Record<string, string>>, packages: Pack
     said.comments.push({ id: `${id}1`, ...by, body: text, reviewId: id, ...place });
     const event = pullRequestEvent({ number: 1, head, body, title, author }, { actor: 'ada', ...fields });
     const review = { id: Number(id), state: 'changes_requested', body: 'One thing.', author: by.author, url: '' };
-    const about = { id: eventIdOf('github', `review-${id}`), kind: 'review_submitted', subject: 'acme/app#1' } as const;
+    const about = {
+      id: buildEventId('github', `review-${id}`),
+      kind: 'review_submitted',
+      subject: 'acme/app#1',
+    } as const;
     return { ...event, ...about, data: { ...event.data, review } };
   };
   /** Creates the pull request of a developer that was right immediately. */
   const offer = async () => {
-    const marker = { hops: 1, key: effectKey(event.id, slotOf(GENERAL), PULL_REQUEST) };
+    const marker = { hops: 1, key: effectKey(event.id, buildSlotId(GENERAL), PULL_REQUEST_EFFECT) };
     const files = [
       { path: 'mean.js', text: MEAN },
       { path: 'mean.test.js', text: TEST },
@@ -300,14 +304,14 @@ async function makeWorld(files: Readonly<Record<string, string>>, packages: Pack
   return { dir, bare, issues, pulls, first, event, model, reviewed, offer, boot, git, close };
 }
 
-const textHash = (event: MeshEvent) => textHashOf(event) ?? '';
+const textHash = (event: MeshEvent) => computeEventTextHash(event) ?? '';
 export const offered = (event: MeshEvent) =>
-  offerOf({ event, eventId: event.id, general: GENERAL, slot: slotOf(GENERAL), subject: event.subject });
+  offerOf({ event, eventId: event.id, general: GENERAL, slot: buildSlotId(GENERAL), subject: event.subject });
 
 /** Records that the development was decided, and that a member approved the issue. */
 export async function begun(event: MeshEvent, node: GeneralNode): Promise<void> {
   const { subject, id: eventId } = event;
-  const slots = [{ slot: slotOf(GENERAL), general: GENERAL, candidates: [] }];
+  const slots = [{ slot: buildSlotId(GENERAL), general: GENERAL, candidates: [] }];
   const development = { textHash: textHash(event) };
   await node.replica.append(distributionRecord(1, [], { eventId, subject, slots, development }));
   await node.replica.append(approvalRecord(1, { subject, textHash: textHash(event) }));

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { blobNameOf } from '../../protocols/blob-name.ts';
+import { computeBlobName } from '../../protocols/blob-name.ts';
 import { hasCode, type MeshError } from '../../protocols/errors.ts';
 import { eventId, eventRecord } from '../fakes/records.ts';
 import { assertHolds, openQuietly, startReplica } from '../support/replica-store.ts';
@@ -54,7 +54,7 @@ describe('a full disk', () => {
       await replica.append(eventRecord(1));
       const body = randomBytes(4 * 1024 * 1024);
       const note = { at: 0, bytes: body.length, eventId: eventId(2) };
-      await assert.rejects(store.blobs.put(blobNameOf(body), body, note), isFull);
+      await assert.rejects(store.blobs.put(computeBlobName(body), body, note), isFull);
       remount(LARGER);
       await assert.rejects(replica.append(eventRecord(2)), isFull);
       await store.close();

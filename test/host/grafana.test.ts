@@ -76,7 +76,7 @@ describe('the metrics of a mesh that has reviewed a pull request', () => {
     });
     ({ mesh, end } = made);
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     const { delivery } = await postWebhook(mesh.url('aggregator'), mesh.secret, PULL);
     story = await settledStory(mesh, delivery);
     assert.equal((await postWebhook(mesh.url('aggregator'), 'another secret', PULL)).status, 403);

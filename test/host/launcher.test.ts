@@ -9,7 +9,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ProcessJobs, type ProcessJobsOptions } from '../../daemon/launcher/process-jobs.ts';
 import { SANDBOX_MARK } from '../../daemon/sandbox/orphans.ts';
 import { hasCode } from '../../protocols/errors.ts';
-import type { JobOrder } from '../../roles/ports/jobs.ts';
+import type { JobSpec } from '../../roles/ports/jobs.ts';
 import { isOver, jobsSuite, orderOf, said, seen } from '../contract/jobs.suite.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { needTool } from './need.ts';
@@ -36,7 +36,7 @@ async function open(options: Partial<ProcessJobsOptions> = {}) {
     dir,
     jobs,
     /** Runs a script to its end. */
-    run: async (script: string, fields: Partial<JobOrder> = {}) => {
+    run: async (script: string, fields: Partial<JobSpec> = {}) => {
       const order = orderOf(script, fields);
       await jobs.create(order);
       const job = await seen(jobs, order.name, isOver, LONG_MS);

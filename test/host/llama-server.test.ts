@@ -4,9 +4,9 @@ import * as z from 'zod';
 import { OpenAiProvider } from '../../daemon/model/openai.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { AnswerSchema } from '../../protocols/result.ts';
-import { promptTokensAtMost } from '../../roles/models/cost.ts';
-import type { Form, Message } from '../../roles/ports/model.ts';
-import { contextOverflowOf } from '../../roles/ports/model-provider.ts';
+import { maxPromptTokens } from '../../roles/models/cost.ts';
+import type { Message, OutputFormat } from '../../roles/ports/model.ts';
+import { getContextOverflow } from '../../roles/ports/model-provider.ts';
 import { choiceOf, governed, spenderOf } from '../fakes/governed.ts';
 import { manualRuntime, settled } from '../fakes/manual-runtime.ts';
 import { type LlamaServer, startLlamaServer } from '../support/llama-server.ts';
@@ -18,7 +18,7 @@ const VERDICT = z.object({
   notes: z.array(z.object({ text: z.string(), where: z.string().optional() })).max(5),
   sure: z.boolean(),
 });
-const form: Form<z.infer<typeof VERDICT>> = { name: 'verdict', schema: VERDICT };
+const form: OutputFormat<z.infer<typeof VERDICT>> = { name: 'verdict', schema: VERDICT };
 const never = new AbortController().signal;
 const messages = (text: string): Message[] => [
   { role: 'system', text: 'You are a test.' },
@@ -62,7 +62,7 @@ describe('a model server that decodes for real', () => {
   });
 
   it('host / llama-server / limits that a grammar cannot express, such as those of fractions, are checked afterwards', async () => {
-    const answer: Form<z.infer<typeof AnswerSchema>> = { name: 'answer', schema: AnswerSchema };
+    const answer: OutputFormat<z.infer<typeof AnswerSchema>> = { name: 'answer', schema: AnswerSchema };
     const outcomes: string[] = [];
     let calls = 0;
     for (let i = 0; i < 4; i++) {
@@ -99,7 +99,7 @@ describe('a model server that decodes for real', () => {
       await model.turn(request);
       await settled();
       const counted = log.records.at(-1)?.promptTokens ?? 0;
-      const most = promptTokensAtMost(request);
+      const most = maxPromptTokens(request);
       // The vocabulary consists of bytes: no tokenizer in use makes more tokens of a text.
       assert.ok(counted > Buffer.byteLength(text) * 0.9, `${counted} tokens for ${Buffer.byteLength(text)} bytes`);
       assert.ok(counted <= most, `${counted} of ${most}`);
@@ -118,7 +118,7 @@ describe('a model server that decodes for real', () => {
   it('host / llama-server / a prompt that exceeds the context is recognised, with the size of the context', async () => {
     const call = { model: 'tiny', messages: messages('x '.repeat(10_000)), maxTokens: 100, signal: never };
     const error = await failureOf(providerAt(server.url).complete(call));
-    assert.deepEqual(contextOverflowOf(error), { contextTokens: 8_192 }, error.message);
+    assert.deepEqual(getContextOverflow(error), { contextTokens: 8_192 }, error.message);
   });
 
   it('host / llama-server / an aborted call frees the server for the next one', async () => {

@@ -5,8 +5,8 @@ import { appendFile, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
-import { filesOf } from '../../daemon/dev/plan.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
+import { nodeFilePaths } from '../../daemon/dev/plan.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { ONE_OF_EACH, settledStory } from '../e2e/mesh.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
@@ -61,7 +61,7 @@ class Crowd {
   }
 
   ballasts(): number {
-    return NODES.filter((name) => existsSync(join(filesOf(this.mesh.node(name).dir).data, 'ballast'))).length;
+    return NODES.filter((name) => existsSync(join(nodeFilePaths(this.mesh.node(name).dir).data, 'ballast'))).length;
   }
 
   /** Restarts nodes that have ended, and returns whether all are ready. */
@@ -89,7 +89,7 @@ describe('a disk that fills while a mesh works', () => {
       });
       try {
         mesh.startAll();
-        await mesh.ready();
+        await mesh.waitUntilReady();
         await body(new Crowd(mesh, dir));
       } finally {
         await mesh.stop();
@@ -150,11 +150,11 @@ describe('a disk that fills while a mesh works', () => {
       await Promise.all(children.map((child) => child?.exited));
       await crowd.fillTo(0);
       mesh.startAll();
-      await mesh.ready();
+      await mesh.waitUntilReady();
       assert.ok(crowd.ballasts() < NODES.length);
       assert.equal((await crowd.post()).status, 503);
       for (const delivery of crowd.acknowledged) {
-        const id = eventIdOf('github', delivery);
+        const id = buildEventId('github', delivery);
         assert.equal((await mesh.client('aggregator').explain(id)).eventId, id);
       }
       await crowd.clear();

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { LLMock } from '@copilotkit/aimock';
 import { loadTemplates } from '../../daemon/templates/templates.ts';
 import { RunTaskSchema } from '../../protocols/run.ts';
-import { modelSecrets } from '../../roles/runs/model-access.ts';
+import { buildModelSecretEnv } from '../../roles/runs/model-access.ts';
 import { renderRun } from '../../roles/runs/render.ts';
 import { choiceOf } from '../fakes/governed.ts';
 import { runNamed } from '../fakes/runs.ts';
@@ -72,6 +72,7 @@ async function run(agent: string, { url }: GitServer): Promise<OverloadedEnd> {
     protocol: 'responses' as const,
   };
   const rendered = renderRun(RunTaskSchema.parse({ kind: 'docs', spec }), settings, { templates });
-  const { code, output } = await startJob(rendered, { dir, programs, secrets: modelSecrets(runTokenOf(agent)) }).ended;
+  const { code, output } = await startJob(rendered, { dir, programs, secrets: buildModelSecretEnv(runTokenOf(agent)) })
+    .ended;
   return { agent, code, output, refused: seen.get(`model-of-${agent}`)?.refused ?? 0 };
 }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import { filesOf } from '../../daemon/dev/plan.ts';
+import { nodeFilePaths } from '../../daemon/dev/plan.ts';
 import { settledStory, testMesh } from '../e2e/mesh.ts';
 import { exampleWebhooks } from '../support/github.ts';
 import { startSender } from '../support/sender.ts';
@@ -34,7 +34,7 @@ describe('a power cut of each node in turn while events flow', () => {
     mesh = made.mesh;
     end = made.end;
     for (const { name } of mesh.nodes) startWatched(name);
-    await mesh.ready();
+    await mesh.waitUntilReady();
   });
   after(async () => {
     await end?.();
@@ -52,7 +52,7 @@ describe('a power cut of each node in turn while events flow', () => {
     assert.ok(child);
     child.signal('SIGKILL');
     await child.exited;
-    const taken = takeBackUnsynced(join(filesOf(mesh.node(name).dir).data, 'store'), journalOf(name));
+    const taken = takeBackUnsynced(join(nodeFilePaths(mesh.node(name).dir).data, 'store'), journalOf(name));
     startWatched(name);
     return taken;
   }

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { CounterName, GaugeName, LabelsOf } from '../../roles/ports/metrics.ts';
+import type { CounterName, GaugeName, MetricLabels } from '../../roles/ports/metrics.ts';
 import { needTool } from './need.ts';
 
 /** Values a minute apart: https://prometheus.io/docs/prometheus/latest/configuration/unit_testing_rules/#series */
@@ -13,7 +13,7 @@ export interface Series {
 }
 
 /** Returns a series of the product; one with another name or other labels does not compile. */
-export function seriesOf<N extends CounterName | GaugeName>(name: N, labels: LabelsOf<N>, values: string): Series {
+export function seriesOf<N extends CounterName | GaugeName>(name: N, labels: MetricLabels<N>, values: string): Series {
   const text = Object.entries({ instance: 'node-1', ...labels }).map(([label, value]) => `${label}="${value}"`);
   return { series: `${name}{${text.join(',')}}`, values };
 }

@@ -8,7 +8,7 @@ import { LLMock, MCPMock } from '@copilotkit/aimock';
 import { loadTemplates } from '../../daemon/templates/templates.ts';
 import { LastPrSchema, RunTaskSchema } from '../../protocols/run.ts';
 import { AgentOutput } from '../../roles/runs/agent-output.ts';
-import { modelSecrets } from '../../roles/runs/model-access.ts';
+import { buildModelSecretEnv } from '../../roles/runs/model-access.ts';
 import { renderRun } from '../../roles/runs/render.ts';
 import { installAgents } from '../../scripts/agents/install.ts';
 import { runNamed } from '../fakes/runs.ts';
@@ -69,7 +69,7 @@ describe('published coding agents', { timeout }, () => {
       gatewayUrl: model.url,
     };
     const rendered = renderRun(task, { ...own, toolsUrl: `${model.url}/mcp`, ...settings }, { templates });
-    const around = { dir, programs: [join(agents, 'node_modules/.bin')], secrets: modelSecrets('run-token') };
+    const around = { dir, programs: [join(agents, 'node_modules/.bin')], secrets: buildModelSecretEnv('run-token') };
     return startJob(rendered, { ...around, ...(workspace !== undefined && { workspace }) }).ended;
   }
 
@@ -129,8 +129,11 @@ describe('published coding agents', { timeout }, () => {
     assert.equal(read('show', `${BRANCH}:prices.txt`), '1 1', 'the file server of the image wrote it');
     const output = new AgentOutput();
     output.push(first.output);
-    const { session, toolCalls, promptTokens, said } = output.progress;
-    assert.deepEqual({ toolCalls, promptTokens, said }, { toolCalls: 4, promptTokens: 100, said: 'It adds up.' });
+    const { session, toolCalls, promptTokens, lastMessage } = output.progress;
+    assert.deepEqual(
+      { toolCalls, promptTokens, lastMessage },
+      { toolCalls: 4, promptTokens: 100, lastMessage: 'It adds up.' },
+    );
 
     const more = { ...spec, continueSession: true, contextVersion: 2, promptModification: 'Add taxes.' };
     script(/Add taxes/, [['Bash', { command: 'echo "console.log(2)" >> total.js' }]], 'Taxes too.');
@@ -167,6 +170,6 @@ describe('published coding agents', { timeout }, () => {
     assert.equal(read('show', `${BRANCH}:sum.js`), '1;');
     const said = new AgentOutput();
     said.push(output);
-    assert.deepEqual([said.progress.tool, said.progress.said], ['write', 'Sums are there.']);
+    assert.deepEqual([said.progress.tool, said.progress.lastMessage], ['write', 'Sums are there.']);
   });
 });

@@ -50,7 +50,7 @@ test('host / runs / the tokens of an App give a run access only to the repositor
   });
   t.after(end);
   mesh.startAll();
-  await mesh.ready();
+  await mesh.waitUntilReady();
 
   const urls = { repositoryUrl: lab.gitUrl('acme/api'), docsRepositoryUrl: lab.gitUrl('acme/platform') };
   const spec = { taskId: 1, service: 'api', githubUser: 'octocat', ...urls };

@@ -44,7 +44,7 @@ test('host / runs / without bubblewrap an agent only handles requests made at it
   });
   t.after(end);
   mesh.startAll();
-  await mesh.ready();
+  await mesh.waitUntilReady();
 
   const spec = { repositoryUrl: `${git.url}/acme/platform`, sourceBranch: 'main', githubUser: 'octocat' };
   /** @param node node that receives the request */

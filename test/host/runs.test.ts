@@ -59,7 +59,7 @@ describe('runs of a mesh without a cluster', { timeout: 2 * LONG_MS }, () => {
       },
     });
     made.mesh.startAll();
-    await made.mesh.ready();
+    await made.mesh.waitUntilReady();
   });
   after(async () => {
     await made?.end();

@@ -7,7 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
 import { RELEASES } from '../../scripts/surface/releases.ts';
@@ -80,7 +80,7 @@ for (const { release, aggregator, orchestrator } of MESHES) {
           },
         });
         for (const { name } of mesh.nodes) start(name);
-        await mesh.ready();
+        await mesh.waitUntilReady();
       },
       { timeout: BUILD_MS },
     );
@@ -112,7 +112,7 @@ for (const { release, aggregator, orchestrator } of MESHES) {
         builds.set(name, 'new');
         start(name);
       }
-      await mesh.ready();
+      await mesh.waitUntilReady();
       const ids = told.map(({ eventId }) => eventId);
       assert.deepEqual((await tellAll(ids)).map(factsOf), told.map(factsOf));
       await tellAll(await send(WEBHOOKS.slice(0, 5)));
@@ -129,7 +129,7 @@ for (const { release, aggregator, orchestrator } of MESHES) {
         // The same body again would be a duplicate.
         const fresh = { event, payload: { ...Object(payload), sent_as: delivery } };
         const { status } = await postWebhook(mesh.url('aggregator'), mesh.secret, fresh, delivery);
-        return status === 202 ? [eventIdOf('github', delivery)] : [];
+        return status === 202 ? [buildEventId('github', delivery)] : [];
       });
       return (await Promise.all(sent)).flat();
     }

@@ -62,7 +62,7 @@ for (const release of RELEASES) {
       await Promise.all([lab.stop(), model.stop(), rm(dir, { recursive: true, force: true })]);
     });
     const child = mesh.start(NODE, { MINDMESH_BUILD: old, MINDMESH_DASHBOARD_LISTEN_PORT: '0' });
-    await mesh.ready();
+    await mesh.waitUntilReady();
     lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
     const alice = lab.as('alice');
     await alice.push({ branch: 'login', files: { 'login.ts': CODE } });
@@ -74,7 +74,7 @@ for (const release of RELEASES) {
     isUpgraded = true;
     upgraded.resolve();
     mesh.start(NODE, { MINDMESH_BUILD: current, MINDMESH_DASHBOARD_LISTEN_PORT: '0' });
-    await mesh.ready();
+    await mesh.waitUntilReady();
     const client = mesh.client(NODE);
     const events = await client.events({ limit: 50 });
     const { eventId } = events.find(({ kind }) => kind === 'pr_created') ?? assert.fail('the event is lost');

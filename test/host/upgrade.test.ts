@@ -7,9 +7,9 @@ import { join, resolve } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { LLMock } from '@copilotkit/aimock';
-import { logTail } from '../../daemon/dev/child.ts';
+import { readLogTail } from '../../daemon/dev/child.ts';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
-import { filesOf, type PlannedNode } from '../../daemon/dev/plan.ts';
+import { nodeFilePaths, type PlannedNode } from '../../daemon/dev/plan.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
 import { RELEASES, type Release } from '../../scripts/surface/releases.ts';
@@ -96,7 +96,7 @@ function upgradeFrom(release: Release): void {
       let sender: Sender | undefined;
       try {
         for (const { name } of mesh.nodes) mesh.start(name, { MINDMESH_BUILD: old });
-        await mesh.ready();
+        await mesh.waitUntilReady();
         sender = startSender({
           url: mesh.url('aggregator'),
           secret: mesh.secret,
@@ -143,7 +143,7 @@ function upgradeFrom(release: Release): void {
       },
     });
     for (const node of settings ? mesh.nodes : []) {
-      const { config: file } = filesOf(node.dir);
+      const { config: file } = nodeFilePaths(node.dir);
       const config = { ...JSON.parse(await readFile(file, 'utf8')), mesh: settings?.(node, mesh.nodes) };
       await writeFile(file, JSON.stringify(config));
     }
@@ -154,9 +154,9 @@ function upgradeFrom(release: Release): void {
   async function replace(mesh: DevMesh, name: string, build: string): Promise<void> {
     const child = mesh.child(name);
     child?.signal('SIGTERM');
-    assert.equal(await child?.exited, 0, await logTail(filesOf(mesh.node(name).dir).log));
+    assert.equal(await child?.exited, 0, await readLogTail(nodeFilePaths(mesh.node(name).dir).log));
     mesh.start(name, { MINDMESH_BUILD: build });
-    await mesh.ready();
+    await mesh.waitUntilReady();
   }
 
   /** Checks that all nodes have the same records, can read them, and report no problem. */
@@ -183,7 +183,7 @@ function upgradeFrom(release: Release): void {
   }
 
   async function assertUndamaged({ dir: home }: PlannedNode): Promise<void> {
-    await promisify(execFile)(process.execPath, [now, 'check', '--data-dir', filesOf(home).data]);
+    await promisify(execFile)(process.execPath, [now, 'check', '--data-dir', nodeFilePaths(home).data]);
   }
 }
 

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
-import { goModules } from '../../daemon/workspace/go-modules.ts';
+import { installGoModules } from '../../daemon/workspace/go-modules.ts';
 import { Sandbox } from '../../daemon/workspace/sandbox.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { needTool } from './need.ts';
@@ -150,7 +150,7 @@ test('host / workspace / go leaves no process behind that still writes to its ho
     await mkdir(join(dir, 'own/tree'), { recursive: true });
     const base = [{ path: 'go.mod', executable: false, hash: 'a', read: async () => 'module example.org/a\n' }];
     const site = { dir: join(dir, 'own'), shared: join(dir, 'shared'), path: `${dir}/bin:${process.env.PATH}` };
-    await goModules(base, { ...site, signal: never });
+    await installGoModules(base, { ...site, signal: never });
     assert.deepEqual([...new Set(readFileSync(written, 'utf8').trim().split('\n'))], ['.config/go/telemetry/mode']);
   } finally {
     await rm(dir, { recursive: true });

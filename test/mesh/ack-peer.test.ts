@@ -44,7 +44,7 @@ describe('mesh / ack peer', () => {
     assert.ok(answers.every(Boolean));
     const last = positions.at(-1);
     assert.ok(last && b.replica.lengthOf(last) > last.seq && c.replica.lengthOf(last) > last.seq);
-    assert.equal(await a.sync.handedOn(10_000), true);
+    assert.equal(await a.sync.waitForReplication(10_000), true);
   });
 
   test('a node whose disk has not synced says nothing yet', async () => {
@@ -74,7 +74,7 @@ describe('mesh / ack peer', () => {
     const a = await logNode();
     await a.mesh.start();
     const position = await a.replica.append(eventRecord(1));
-    assert.equal(await a.sync.handedOn(10_000), false, 'there is nobody');
+    assert.equal(await a.sync.waitForReplication(10_000), false, 'there is nobody');
     const asking = a.sync.copies.stored(position, WITHIN);
     const b = await logNode();
     await b.mesh.start();

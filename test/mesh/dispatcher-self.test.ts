@@ -3,14 +3,14 @@ import { test } from 'node:test';
 import { createDispatcher } from '../../daemon/mesh/dispatch/dispatcher.ts';
 import type { Note, Offer } from '../../protocols/dispatch.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import { eventIdOf, type PeerId, slotOf } from '../../protocols/ids.ts';
+import { buildEventId, buildSlotId, type PeerId } from '../../protocols/ids.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import { eventOf } from '../unit/roles/orchestrator/samples.ts';
 
 const SELF = peerNamed('self');
-const EVENT_ID = eventIdOf('github', '1');
-const SLOT = slotOf('triage-general');
+const EVENT_ID = buildEventId('github', '1');
+const SLOT = buildSlotId('triage-general');
 const OFFER: Offer = {
   type: 'offer',
   eventId: EVENT_ID,

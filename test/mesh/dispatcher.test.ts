@@ -7,9 +7,9 @@ import {
 } from '../../daemon/mesh/dispatch/dispatcher.ts';
 import type { Note, Offer, OfferReply } from '../../protocols/dispatch.ts';
 import { hasCode } from '../../protocols/errors.ts';
-import { eventIdOf, type PeerId, slotOf } from '../../protocols/ids.ts';
+import { buildEventId, buildSlotId, type PeerId } from '../../protocols/ids.ts';
 import { LIMITS, PROTOCOLS } from '../../protocols/names.ts';
-import { encodeAnswer } from '../../protocols/wire/dispatch-frames.ts';
+import { encodeDispatchReply } from '../../protocols/wire/dispatch-frames.ts';
 import type { Mesh } from '../../roles/ports/links.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { introduce, join, newKey, newNode, stopEverything, type TestNode } from './mesh-of.ts';
@@ -149,7 +149,7 @@ test('mesh / dispatcher / without an answer in time it is request-timeout, and t
 test('mesh / dispatcher / a peer without a connection is peer-unreachable at once', async () => {
   const { peer } = await newNode();
   await assert.rejects(dispatcher.offer(peer, offerOf(1)), (error) => hasCode(error, 'peer-unreachable'));
-  dispatcher.note(peer, { type: 'result', eventId: offerOf(1).eventId, slot: slotOf('a'), ok: true });
+  dispatcher.note(peer, { type: 'result', eventId: offerOf(1).eventId, slot: buildSlotId('a'), ok: true });
 });
 
 test('mesh / dispatcher / a handler that throws answers a refusal that is not final', async () => {
@@ -166,7 +166,7 @@ test('mesh / dispatcher / a handler that throws answers a refusal that is not fi
 });
 
 test('mesh / dispatcher / notes reach the handler in order, without an answer', async () => {
-  const work = { eventId: eventIdOf('github', '1'), slot: slotOf('code-review-general') };
+  const work = { eventId: buildEventId('github', '1'), slot: buildSlotId('code-review-general') };
   const sent: Note[] = [
     { type: 'running', ...work, attempt: 1 },
     { type: 'result', ...work, ok: true },
@@ -190,7 +190,7 @@ test('mesh / dispatcher / what is in flight fails as unreachable when the peer c
   const answers: readonly (readonly Uint8Array[])[] = [
     [],
     [Buffer.from('garbage')],
-    [encodeAnswer(0, { type: 'busy', retryAfterMs: -1 })],
+    [encodeDispatchReply(0, { type: 'busy', retryAfterMs: -1 })],
   ];
   for (const frames of answers) {
     await raw.libp2p.handle(

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { multiaddrConnectionPair } from '@libp2p/utils';
-import { gathered } from '../../daemon/mesh/gathered-writes.ts';
+import { coalesceWrites } from '../../daemon/mesh/gathered-writes.ts';
 
 /** A connection whose writes are gathered, and what the one below it was given to write. */
 function watchedPair() {
@@ -14,7 +14,7 @@ function watchedPair() {
     writes.push(Buffer.from(data.subarray()).toString());
     return send(data);
   };
-  return { here: gathered(here), there, writes };
+  return { here: coalesceWrites(here), there, writes };
 }
 
 test('mesh / gathered writes / what is sent in one turn is one write, in its order', async () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { withPrefixes } from '../../daemon/mesh/frame-cutter.ts';
+import { joinFrames } from '../../daemon/mesh/frame-cutter.ts';
 import { setHeartbeat } from '../../daemon/mesh/libp2p-settings.ts';
-import { epochOf } from '../../protocols/ids.ts';
+import { parseEpoch } from '../../protocols/ids.ts';
 import { LIMITS, PROTOCOLS, TOPICS } from '../../protocols/names.ts';
 import type { Presence } from '../../protocols/presence.ts';
 import { encodeFrame } from '../../protocols/wire/frames.ts';
@@ -139,7 +139,7 @@ test('mesh / gossip / a message over the limit is not sent, and the next one pas
   await join(nodes);
   await warmUp(nodes, heard);
   const [sender] = nodes;
-  const large: Presence = { ...presenceOf(sender.peer), epoch: epochOf('01ARZ3NDEKTSV4RRFFQ69G5FAV') };
+  const large: Presence = { ...presenceOf(sender.peer), epoch: parseEpoch('01ARZ3NDEKTSV4RRFFQ69G5FAV') };
   const card = { ...large.card, name: 'x'.repeat(LIMITS.gossipBytes) };
   sender.mesh.publish(TOPICS.presence, { ...large, card });
   assert.ok(sender.lines.some(({ level, phrase }) => level === 'warn' && phrase === 'gossip too large to publish'));
@@ -230,7 +230,7 @@ test('mesh / gossip / on a stream nobody can speak for another node', async () =
   const [connection] = raw.libp2p.getConnections();
   const stream = await (connection ?? assert.fail('not connected')).newStream(PROTOCOLS.presence);
   const forged = presenceOf(nodes[1].peer);
-  stream.send(withPrefixes([encodeFrame({ type: 'presence' }, [Buffer.from(JSON.stringify(forged))])]));
+  stream.send(joinFrames([encodeFrame({ type: 'presence' }, [Buffer.from(JSON.stringify(forged))])]));
   await waitFor('the end of the stream', () => stream.status !== 'open');
   assert.ok(verdicts(nodes[0]).includes('reject'));
   assert.ok(!heard[0]?.some((line) => line.endsWith(` ${forged.counter}`)));

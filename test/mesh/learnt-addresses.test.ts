@@ -27,7 +27,7 @@ async function member(options: Partial<MeshNodeOptions> = {}): Promise<Member> {
   const handler = { offer: async () => ({ type: 'accept' as const }), note: () => undefined };
   const dispatcher = createDispatcher({}, { mesh, runtime, handler });
   await mesh.start();
-  const timer = setInterval(() => mesh.publish(TOPICS.presence, { ...presenceOf(peer), ...mesh.whereabouts() }), 100);
+  const timer = setInterval(() => mesh.publish(TOPICS.presence, { ...presenceOf(peer), ...mesh.reachability() }), 100);
   stopAtEnd(async () => clearInterval(timer));
   return { ...node, dispatcher };
 }

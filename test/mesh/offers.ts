@@ -1,13 +1,13 @@
 import type { Offer } from '../../protocols/dispatch.ts';
-import { eventIdOf, slotOf } from '../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
 
 /** A well-formed offer; `body` makes it as large as wanted. */
 export function offerOf(number: number, body = ''): Offer {
-  const eventId = eventIdOf('github', `delivery-${number}`);
+  const eventId = buildEventId('github', `delivery-${number}`);
   return {
     type: 'offer',
     eventId,
-    slot: slotOf('code-review-general'),
+    slot: buildSlotId('code-review-general'),
     general: 'code-review-general',
     subject: 'acme/site#7',
     number,

@@ -1,4 +1,4 @@
-import { epochOf, type PeerId } from '../../protocols/ids.ts';
+import { type PeerId, parseEpoch } from '../../protocols/ids.ts';
 import type { Presence } from '../../protocols/presence.ts';
 
 let counter = 0;
@@ -7,6 +7,6 @@ let counter = 0;
 export function presenceOf(peer: PeerId): Presence {
   counter++;
   const card = { peer, name: 'n', org: 'o', cluster: 'c', region: 'r', roles: [], generals: [], version: '0.1.0' };
-  const epoch = epochOf('01ARZ3NDEKTSV4RRFFQ69G5FAV');
+  const epoch = parseEpoch('01ARZ3NDEKTSV4RRFFQ69G5FAV');
   return { v: 1, card, epoch, counter, clock: Date.now(), ready: true, draining: false, load: [] };
 }

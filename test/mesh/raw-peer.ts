@@ -7,8 +7,8 @@ import { tcp } from '@libp2p/tcp';
 import { yamux } from '@libp2p/yamux';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
-import { prologueOf } from '../../daemon/mesh/libp2p-settings.ts';
-import { type PeerId, peerIdOf } from '../../protocols/ids.ts';
+import { buildPrologue } from '../../daemon/mesh/libp2p-settings.ts';
+import { type PeerId, parsePeerId } from '../../protocols/ids.ts';
 import { stopAtEnd, type TestNode } from './mesh-of.ts';
 
 export interface RawPeer {
@@ -23,13 +23,13 @@ export async function rawPeer(privateKey: Ed25519PrivateKey): Promise<RawPeer> {
     privateKey,
     addresses: { listen: ['/ip4/127.0.0.1/tcp/0'] },
     transports: [tcp()],
-    connectionEncrypters: [noise({ prologueBytes: prologueOf({ network: 'mindmesh', secret: undefined }) })],
+    connectionEncrypters: [noise({ prologueBytes: buildPrologue({ network: 'mindmesh', secret: undefined }) })],
     streamMuxers: [yamux()],
     services: { identify: identify(), ping: ping(), gossip: gossipsub({ allowPublishToZeroTopicPeers: true }) },
   });
   stopAtEnd(async () => libp2p.stop());
   return {
-    peer: peerIdOf(libp2p.peerId.toString()),
+    peer: parsePeerId(libp2p.peerId.toString()),
     libp2p,
     connect: (node) => libp2p.dial(node.mesh.addresses().map((address) => multiaddr(address))),
   };

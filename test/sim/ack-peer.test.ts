@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { decodeFrame } from '../../protocols/wire/frames.ts';
 import { Aggregator } from '../../roles/aggregator/aggregator.ts';
-import type { Outcome } from '../../roles/ports/ingest.ts';
+import type { IngestOutcome } from '../../roles/ports/ingest.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { keeperOf } from '../fakes/memory-blobs.ts';
 import { type SimReplica, SimReplicas } from '../fakes/sim-replicas.ts';
@@ -49,7 +49,7 @@ function aggregatorOn({ replica, disk, runtime, meter, sync }: SimReplica): Aggr
   return new Aggregator({}, { journal: replica, tables: disk, blobs: keeperOf(), runtime, meter, copies: sync.copies });
 }
 
-function wordOf(outcome: Outcome): string {
+function wordOf(outcome: IngestOutcome): string {
   return outcome.status === 'refused' ? outcome.code : outcome.status;
 }
 
@@ -241,7 +241,7 @@ describe('sim / ack peer', () => {
     const leave = () =>
       void sim
         .node('a')
-        .sync.handedOn(4_000)
+        .sync.waitForReplication(4_000)
         .then((handedOn) => answers.push(handedOn));
     leave();
     await sim.clock.advance(3_999);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { BLOB_PART_BYTES, MAX_BLOB_BYTES } from '../../protocols/blob.ts';
-import { blobNameOf } from '../../protocols/blob-name.ts';
+import { computeBlobName } from '../../protocols/blob-name.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
 import { encodeFrame } from '../../protocols/wire/frames.ts';
 import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';
@@ -13,7 +13,7 @@ import { eventId } from '../fakes/records.ts';
 
 const EVENT = eventId(1);
 const BODY = Buffer.alloc(2 * BLOB_PART_BYTES + 7, 'mesh');
-const NAME = blobNameOf(BODY);
+const NAME = computeBlobName(BODY);
 
 interface Node {
   readonly blobs: BlobSync;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasCode } from '../../protocols/errors.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { choiceOf, FakeProvider, governed, saying, spenderOf } from '../fakes/governed.ts';
 import { SimMesh } from '../fakes/sim-mesh.ts';
 
@@ -19,7 +19,7 @@ async function twoSpenders() {
     const { model } = governed({ ...options, journal: boot.replica, tables: disk, runtime });
     const ask = async (number: number) => {
       const messages = [{ role: 'user', text: 'Hm?' }] as const;
-      const spender = spenderOf({ eventId: eventIdOf('github', `${name}-${number}`) });
+      const spender = spenderOf({ eventId: buildEventId('github', `${name}-${number}`) });
       const { signal } = new AbortController();
       await model.turn({ messages, modelClass: 'small', spender, signal });
     };

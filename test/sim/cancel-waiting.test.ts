@@ -1,20 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type EventId, slotOf } from '../../protocols/ids.ts';
-import { orderRecords } from '../../roles/policy/session-order.ts';
-import { orderedTasks } from '../../roles/replica/queries/session-orders.ts';
+import { buildSlotId, type EventId } from '../../protocols/ids.ts';
+import { buildOrderRecords } from '../../roles/policy/session-order.ts';
+import { selectTasksForOrder } from '../../roles/replica/queries/session-orders.ts';
 import type { SimMesh } from '../fakes/sim-mesh.ts';
 import { eventAbout, meshOf, only, TRIAGE } from '../fakes/sim-orchestration.ts';
 
-const DEVELOPER = slotOf('developer-general');
+const DEVELOPER = buildSlotId('developer-general');
 
 /** Returns an event that waits for two generals, after a node that does not own it has cancelled some slots. */
 async function cancelWaiting(slots: readonly string[]): Promise<{ readonly mesh: SimMesh; readonly id: EventId }> {
   const mesh = await meshOf({}, only({ generals: ['triage', 'developer'] }));
   const id = await mesh.emit(eventAbout('acme/app#7'));
   await mesh.until('both wait', async () => (await mesh.story(id)).distribution?.waiting.length === 2);
-  for (const task of orderedTasks(await mesh.story(id), 'cancel').filter(({ slot }) => slots.includes(slot))) {
-    for (const record of orderRecords(task, { order: 'cancel', by: 'ada', at: 1 })) await mesh.append('agg', record);
+  for (const task of selectTasksForOrder(await mesh.story(id), 'cancel').filter(({ slot }) => slots.includes(slot))) {
+    for (const record of buildOrderRecords(task, { order: 'cancel', by: 'ada', at: 1 }))
+      await mesh.append('agg', record);
   }
   return { mesh, id };
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { slotOf } from '../../protocols/ids.ts';
+import { buildSlotId } from '../../protocols/ids.ts';
 import { SESSION_STATE_BYTES } from '../../protocols/records/record.ts';
 import { copyCheckpoints } from '../../roles/general/tasks/checkpoint-copies.ts';
 import { Sessions } from '../../roles/general/workflow/session.ts';
@@ -12,7 +12,7 @@ import { distributionRecord, eventId, eventRecord } from '../fakes/records.ts';
 import { SimReplicas } from '../fakes/sim-replicas.ts';
 
 const GENERAL = 'security-general';
-const TASK = { eventId: eventId(1), slot: slotOf(GENERAL), general: GENERAL, subject: 'acme/app#7' };
+const TASK = { eventId: eventId(1), slot: buildSlotId(GENERAL), general: GENERAL, subject: 'acme/app#7' };
 /** Much longer than anything is kept that no open session needs. */
 const LONG_MS = 11 * 60_000;
 const large = (turn: number) => ({ step: 'think', turn, state: { said: `${turn}`.repeat(SESSION_STATE_BYTES) } });

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Epoch, PeerId } from '../../protocols/ids.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
-import { NOTHING_WANTED } from '../../protocols/wire/log-sync.ts';
+import { QUARANTINED_LENGTH } from '../../protocols/wire/log-sync.ts';
 import { Aggregator } from '../../roles/aggregator/aggregator.ts';
 import { emptyTip, extendTip, signHead } from '../../roles/replica/log/chain.ts';
 import { decodeLogFrame, encodeHave } from '../../roles/replica/sync/frames.ts';
-import { placesOf } from '../../roles/replica/tables/places.ts';
+import { listRecordPositions } from '../../roles/replica/tables/places.ts';
 import { fakeIdentity } from '../fakes/fake-identity.ts';
 import { keeperOf } from '../fakes/memory-blobs.ts';
 import { eventId, eventRecord } from '../fakes/records.ts';
@@ -56,12 +56,12 @@ describe('sim / an abandoned log', () => {
     }
     sim.connectAll();
     await sim.clock.advance(60_000);
-    assert.equal(placesOf(eventId(1), a.disk).length, 2, 'the old place and the new one');
+    assert.equal(listRecordPositions(eventId(1), a.disk).length, 2, 'the old place and the new one');
     const disk = await sim.kill('a');
     const again = await sim.boot('a', disk);
     sim.connectAll();
     await sim.clock.advance(180_000);
-    assert.equal(placesOf(eventId(1), again.disk).length, 2);
+    assert.equal(listRecordPositions(eventId(1), again.disk).length, 2);
     for (const name of ['b', 'c']) assert.notEqual(sim.node(name).disk.get('ids', eventId(2)), undefined);
   });
 
@@ -111,5 +111,5 @@ describe('sim / an abandoned log', () => {
 function refusingAll(bytes: Uint8Array, origin: PeerId, epoch: () => Epoch): Uint8Array {
   const message = decodeLogFrame(bytes, origin);
   if (message.type !== 'have') return bytes;
-  return encodeHave({ ...message.have, logs: [[origin, epoch(), NOTHING_WANTED, '']] });
+  return encodeHave({ ...message.have, logs: [[origin, epoch(), QUARANTINED_LENGTH, '']] });
 }

@@ -2,17 +2,17 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { LIMITS } from '../../protocols/names.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
-import { usageView } from '../../roles/operator/usage-view.ts';
+import { loadUsageView } from '../../roles/operator/usage-view.ts';
 import { DeadLetters } from '../../roles/operator/work/dead-letters.ts';
 import { tableKey } from '../../roles/ports/tables.ts';
 import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
-import { loadStory } from '../../roles/replica/queries/event-histories.ts';
-import { LETTERS_KEPT } from '../../roles/replica/retention/kept-letters.ts';
+import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import { DEAD_LETTER_RETENTION } from '../../roles/replica/retention/kept-letters.ts';
 import { readCount } from '../../roles/replica/tables/events.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
 import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
-import { dayOf, spentOn } from '../../roles/replica/tables/usage.ts';
+import { createSpendReader, toUtcDay } from '../../roles/replica/tables/usage.ts';
 import { conversationRecord, usageRecord } from '../fakes/agent-records.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import * as records from '../fakes/records.ts';
@@ -59,7 +59,7 @@ async function join(sim: SimReplicas, ...how: Parameters<SimReplicas['boot']>): 
 }
 
 const known = ({ disk }: SimReplica) => disk.rows('ids').map(([id]) => id);
-const storyAt = ({ replica }: SimReplica) => loadStory(eventId(0), { journal: replica, tables: replica.tables });
+const storyAt = ({ replica }: SimReplica) => loadEventHistory(eventId(0), { journal: replica, tables: replica.tables });
 const lettersAt = ({ replica, runtime }: SimReplica) =>
   new DeadLetters({ journal: replica, tables: replica.tables, runtime, findEvent: async () => eventId(0) });
 const lengthAt = ({ replica }: SimReplica) => replica.have().reduce((sum, [, , length]) => sum + length, 0);
@@ -288,7 +288,7 @@ describe('sim / what outlives the retention', () => {
 
   test('a dead letter that nobody answers goes after 90 days', async () => {
     const { sim, sweeps, a } = await meshOf('a');
-    const at = a.runtime.wall() - LETTERS_KEPT.ms + 2 * KEEP_MS;
+    const at = a.runtime.wall() - DEAD_LETTER_RETENTION.ms + 2 * KEEP_MS;
     await sim.append('a', records.eventRecord(0), records.deadRecord(0, { at }), records.settledRecord(0));
     await sweeps.later();
     assert.deepEqual(known(a), [eventId(0)]);
@@ -300,8 +300,10 @@ describe('sim / what outlives the retention', () => {
     const { sim, sweeps, a } = await meshOf('a', 'b');
     for (const name of ['a', 'b', 'b']) await sim.append(name, usageRecord(1));
     const usageAt = async ({ disk, runtime }: SimReplica) => {
-      const views = (['general', 'pull-request'] as const).map((by) => usageView({ by, now: runtime.wall() }, disk));
-      const spent = spentOn(disk, () => dayOf(records.AT))({ scope: 'general', name: 'security-general' });
+      const views = (['general', 'pull-request'] as const).map((by) =>
+        loadUsageView({ by, now: runtime.wall() }, disk),
+      );
+      const spent = createSpendReader(disk, () => toUtcDay(records.AT))({ scope: 'general', name: 'security-general' });
       return { views: await Promise.all(views), spent };
     };
     await sim.clock.advance(1_000);

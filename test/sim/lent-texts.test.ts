@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { lentEventId } from '../../protocols/lent-work.ts';
-import { copyKeys, LentTexts } from '../../roles/replica/queries/lent-texts.ts';
+import { LentTexts, replicateKeys } from '../../roles/replica/queries/lent-texts.ts';
 import { Retention } from '../../roles/replica/retention/retention.ts';
 import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';
 import { MemoryBlobs } from '../fakes/memory-blobs.ts';
@@ -17,7 +17,7 @@ test('sim / texts of other orgs / every node has the key, and deletes it days be
   const nodes = (await sim.bootAll('a', 'b')).map(({ peer, replica, disk: tables, runtime, meter }) => {
     const store = new MemoryBlobs();
     const blobs = new BlobSync({ store, mesh: sim.network.mesh(peer), runtime });
-    copyKeys(replica, blobs);
+    replicateKeys(replica, blobs);
     const parts = { replica, disk: tables, blobs: store, tables, runtime, meter, lowestOf: () => 0 };
     const held = async () => (await store.notes()).length;
     return {

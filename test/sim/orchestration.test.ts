@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { type FileRule, mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
-import { textHashOf } from '../../roles/policy/development.ts';
+import { computeEventTextHash } from '../../roles/policy/development.ts';
 import { approvalRecord } from '../fakes/agent-records.ts';
 import { epochNumber, peerNamed } from '../fakes/cards.ts';
 import { issueEvent } from '../fakes/events.ts';
@@ -77,7 +77,7 @@ test('orchestration / groups / two events of one subject in one group are number
 test('orchestration / groups / an approval that arrives in the same batch as its event counts', async () => {
   const mesh = await meshOf({ gen1: 'prod-us' });
   const event = issueEvent({ labels: ['ready-for-dev'] }, { kind: 'issue_updated' });
-  const textHash = textHashOf(event) ?? '';
+  const textHash = computeEventTextHash(event) ?? '';
   mesh.cut('gen1');
   await mesh.append('gen1', approvalRecord(1, { subject: event.subject, textHash, via: 'cli' }));
   await mesh.emit(event, 'gen1');

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { type EventId, eventIdOf, type SlotId, slotOf } from '../../protocols/ids.ts';
+import { buildEventId, buildSlotId, type EventId, type SlotId } from '../../protocols/ids.ts';
 import { candidateOf, distributionOf, factOf, planOf } from '../fakes/facts.ts';
 import { SimClock } from './whole/clock.ts';
 import { Observer } from './whole/observer.ts';
 import { orderViolations } from './whole/order.ts';
 import { Trace } from './whole/trace.ts';
 
-const SLOT: SlotId = slotOf('review-general');
-const [FIRST, SECOND] = [eventIdOf('github', '1'), eventIdOf('github', '2')];
+const SLOT: SlotId = buildSlotId('review-general');
+const [FIRST, SECOND] = [buildEventId('github', '1'), buildEventId('github', '2')];
 const OFFERED_AT = 1_000;
 
 interface Heard {

@@ -4,7 +4,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { Permission } from '../../protocols/permission.ts';
 import { Permissions } from '../../roles/people/permissions.ts';
-import { textHashOf } from '../../roles/policy/development.ts';
+import { computeEventTextHash } from '../../roles/policy/development.ts';
 import { rendezvousOrder } from '../../roles/policy/rendezvous.ts';
 import { conversationRecord } from '../fakes/agent-records.ts';
 import { issueEvent } from '../fakes/events.ts';
@@ -45,7 +45,11 @@ async function meshWith(answers: { readonly gen1: Answer; readonly gen2: Answer 
     const parts = { forge: { permission }, journal: boot.replica, tables: disk, roster: boot.roster, runtime };
     await new Permissions({ self: card.peer, org: card.org }, parts).start();
   }
-  const told = { conversationId: ISSUE.subject, status: 'ready_for_dev', textHash: textHashOf(ISSUE) ?? '' } as const;
+  const told = {
+    conversationId: ISSUE.subject,
+    status: 'ready_for_dev',
+    textHash: computeEventTextHash(ISSUE) ?? '',
+  } as const;
   await mesh.append('agg', conversationRecord(1, told));
   await mesh.advance(3_000);
   const [first, second] = rendezvousOrder(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventIdOf, slotOf } from '../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
 import { epochNumber, peerNamed } from '../fakes/cards.ts';
 import { SimClock } from './whole/clock.ts';
 import { Observer } from './whole/observer.ts';
@@ -18,10 +18,10 @@ function wrongWith(reviewed: readonly number[], lost: readonly number[]): string
   const deliveries = [asked(1, 'a'), asked(2, 'b'), asked(3, 'b')];
   const observer = new Observer({ clock: new SimClock(), trace: new Trace(), names: new Map() });
   for (const { id, pull } of deliveries) {
-    const eventId = eventIdOf('github', `event-${id}`);
+    const eventId = buildEventId('github', `event-${id}`);
     observer.outcomes.set(eventId, 'done');
     const position = { origin: peerNamed('gen-us'), epoch: epochNumber(1), seq: id };
-    const review = { eventId, slot: slotOf('review-general', 'us'), head: pull?.head ?? '', position };
+    const review = { eventId, slot: buildSlotId('review-general', 'us'), head: pull?.head ?? '', position };
     if (reviewed.includes(id)) observer.reviewed.set(eventId, review);
   }
   const schedule = { ...scheduleOf({ seed: 1, events: 1 }), deliveries };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Position } from '../../protocols/ids.ts';
-import { emptyTip, extendTip, isSignedByOrigin, sameHash } from '../../roles/replica/log/chain.ts';
+import { emptyTip, extendTip, isSameHash, isSignedByOrigin } from '../../roles/replica/log/chain.ts';
 import { seeded } from '../fakes/manual-runtime.ts';
 import { eventId, eventRecord } from '../fakes/records.ts';
 import { SimReplicas } from '../fakes/sim-replicas.ts';
@@ -68,7 +68,7 @@ async function brokenLogs({ replica, disk, identity }: SimReplicas['nodes'][numb
     for (let batch = await disk.read(head, 0, LIMIT); batch; batch = await disk.read(head, tip.length, LIMIT)) {
       tip = extendTip(tip, batch.records);
     }
-    const isWhole = tip.length === head.length && sameHash(tip.hash, head.hash) && isSignedByOrigin(identity, head);
+    const isWhole = tip.length === head.length && isSameHash(tip.hash, head.hash) && isSignedByOrigin(identity, head);
     if (!isWhole || replica.lengthOf(head) !== head.length) broken.push(head.epoch);
   }
   return broken;

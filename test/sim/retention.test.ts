@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
-import { Retention, type Swept } from '../../roles/replica/retention/retention.ts';
-import { HOLDS_MS, PeerProgress } from '../../roles/replica/sync/peer-progress.ts';
+import { Retention, type SweepResult } from '../../roles/replica/retention/retention.ts';
+import { MAX_PEER_HOLD_MS, PeerProgress } from '../../roles/replica/sync/peer-progress.ts';
 import { readCount } from '../../roles/replica/tables/events.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
@@ -47,7 +47,7 @@ describe('sim / retention', () => {
     const sim = new SimReplicas({ keepMs: KEEP_MS });
     const [a, b] = (await sim.bootAll('a', 'b')) as [SimReplica, SimReplica];
     await work(sim, 10, [0, 1, 2, 4]);
-    assert.deepEqual(await retentionOf(a).sweep(), { records: 0, events: 0 } satisfies Swept);
+    assert.deepEqual(await retentionOf(a).sweep(), { records: 0, events: 0 } satisfies SweepResult);
     await sim.clock.advance(KEEP_MS);
     const swept = await retentionOf(a).sweep();
     // Its card and the first three events; from the other log everything except the end of the event after the open
@@ -166,7 +166,7 @@ describe('sim / retention', () => {
     await work(sim, 4, [0, 1]);
     const away = await sim.kill('c');
     await work(sim, 20, upTo(15));
-    await sim.clock.advance(KEEP_MS + HOLDS_MS / 1_000);
+    await sim.clock.advance(KEEP_MS + MAX_PEER_HOLD_MS / 1_000);
     // As if c had been silent for a day.
     for (const node of [a, b])
       await new Retention(
@@ -227,15 +227,15 @@ describe('sim / retention', () => {
     const progress = new PeerProgress({ ...runtime, monotonic: () => now, lengthOf: () => 12 });
     const log = { origin: peerNamed('a'), epoch: epochNumber(1) };
     assert.equal(progress.lowestOf(log), Number.POSITIVE_INFINITY);
-    progress.said(peerNamed('b'), [[log.origin, log.epoch, 7]], true);
+    progress.recordReport(peerNamed('b'), [[log.origin, log.epoch, 7]], true);
     assert.equal(progress.lowestOf(log), 7);
-    now = HOLDS_MS / 2;
-    progress.said(peerNamed('c'), [[log.origin, log.epoch, 9]], true);
+    now = MAX_PEER_HOLD_MS / 2;
+    progress.recordReport(peerNamed('c'), [[log.origin, log.epoch, 9]], true);
     assert.equal(progress.lowestOf(log), 7);
-    progress.said(peerNamed('c'), [[log.origin, log.epoch, 12]], false);
-    now = HOLDS_MS + 1;
+    progress.recordReport(peerNamed('c'), [[log.origin, log.epoch, 12]], false);
+    now = MAX_PEER_HOLD_MS + 1;
     assert.equal(progress.lowestOf(log), 12);
-    progress.said(peerNamed('c'), [], true);
+    progress.recordReport(peerNamed('c'), [], true);
     assert.equal(progress.lowestOf(log), 0);
   });
 
@@ -245,12 +245,12 @@ describe('sim / retention', () => {
     const log = { origin: peerNamed('a'), epoch: epochNumber(1) };
     const lowestAfter = (length: number, ms: number) => {
       now += ms;
-      progress.said(peerNamed('lagging'), [[log.origin, log.epoch, length]], true);
+      progress.recordReport(peerNamed('lagging'), [[log.origin, log.epoch, length]], true);
       return progress.lowestOf(log);
     };
     assert.equal(lowestAfter(3, 0), 3);
-    assert.equal(lowestAfter(3, HOLDS_MS / 2), 3);
-    assert.equal(lowestAfter(3, HOLDS_MS / 2 + 1), Number.POSITIVE_INFINITY);
+    assert.equal(lowestAfter(3, MAX_PEER_HOLD_MS / 2), 3);
+    assert.equal(lowestAfter(3, MAX_PEER_HOLD_MS / 2 + 1), Number.POSITIVE_INFINITY);
     assert.equal(lowestAfter(4, 1_000), 4);
   });
 

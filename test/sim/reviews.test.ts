@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EventData, MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import { replayOf } from '../../roles/operator/events/replay.ts';
+import { createReplayEvent } from '../../roles/operator/events/replay.ts';
 import { DeadLetters } from '../../roles/operator/work/dead-letters.ts';
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
-import { reviewIn } from '../../roles/policy/review.ts';
+import { getHeadToReview } from '../../roles/policy/review.ts';
 import { pullRequestEvent } from '../fakes/events.ts';
 import type { SimMesh } from '../fakes/sim-mesh.ts';
 import { eventAbout, meshOf } from '../fakes/sim-orchestration.ts';
@@ -62,7 +62,7 @@ async function reviewed(mesh: SimMesh, ids: readonly EventId[]): Promise<Map<str
   for (const id of ids) {
     const { event, tasks } = await mesh.story(id);
     for (const { general, state } of tasks) {
-      if (state === 'done' && event) heads.get(general)?.push(reviewIn(event)?.head ?? 'none');
+      if (state === 'done' && event) heads.get(general)?.push(getHeadToReview(event)?.head ?? 'none');
     }
   }
   return heads;
@@ -182,7 +182,7 @@ test('reviews / a replay, and a request in a member’s comment / cause another 
     type: 'com.github.issue_comment.created',
     data: { issue: { ...issue, isPullRequest: true }, comment },
   });
-  const ids = [await mesh.emit(replayOf(event, { unique: 'again' })), await mesh.emit(asked)];
+  const ids = [await mesh.emit(createReplayEvent(event, { unique: 'again' })), await mesh.emit(asked)];
   await mesh.advance(20_000);
   for (const id of ids) {
     const { tasks, distribution } = await mesh.story(id);

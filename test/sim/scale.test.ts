@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { floodsTo, GOSSIP_DEGREES } from '../../daemon/mesh/libp2p-settings.ts';
+import { GOSSIP_DEGREES, shouldFlood } from '../../daemon/mesh/libp2p-settings.ts';
 import { gossipModel } from './scale/gossip-model.ts';
 import { scaleRun } from './scale/scale-run.ts';
 
-const gossip = gossipModel({ ...GOSSIP_DEGREES, floods: floodsTo });
+const gossip = gossipModel({ ...GOSSIP_DEGREES, floods: shouldFlood });
 
 describe('scale / what a node receives', () => {
   for (const nodes of [10, 70]) {

@@ -7,7 +7,7 @@ import type { EventId } from '../../protocols/ids.ts';
 import { ManifestSchema } from '../../protocols/manifest.ts';
 import { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
 import type { ModelCall } from '../../roles/ports/model-provider.ts';
-import { loadStory } from '../../roles/replica/queries/event-histories.ts';
+import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
 import { cardOf } from '../fakes/cards.ts';
 import { issueEvent } from '../fakes/events.ts';
 import { bootGeneral } from '../fakes/general-node.ts';
@@ -75,7 +75,7 @@ async function oneNode(behave: (call: ModelCall, now: number) => Behaviour, gene
       await node.replica.append({ v: 1, type: 'event', at: runtime.wall(), event });
       return event.id;
     },
-    taskOf: async (id: EventId) => (await loadStory(id, logs)).tasks[0],
+    taskOf: async (id: EventId) => (await loadEventHistory(id, logs)).tasks[0],
   };
 }
 

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { LEASE_MS, MAX_ATTEMPTS } from '../../protocols/dispatch.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import { type EventId, EventIdSchema } from '../../protocols/ids.ts';
-import { replayOf } from '../../roles/operator/events/replay.ts';
+import { createReplayEvent } from '../../roles/operator/events/replay.ts';
 import { DeadLetters } from '../../roles/operator/work/dead-letters.ts';
 import { listTasks } from '../../roles/operator/work/task-list.ts';
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
@@ -27,7 +27,7 @@ function operatorOn(mesh: SimMesh, name: string) {
 
 /** Stops a node: it announces that, and hands back accepted tasks that it has not started (W8). */
 async function leave(mesh: SimMesh, name: string, ids: readonly EventId[]): Promise<void> {
-  mesh.node(name).boot.announcer.leave();
+  mesh.node(name).boot.announcer.announceShutdown();
   for (const eventId of ids) await mesh.append(name, { v: 1, type: 'handed-back', at: 0, eventId, slot: TRIAGE });
 }
 
@@ -354,7 +354,10 @@ test('tasks / replay / creates a new event that names its origin, for all genera
   const mesh = await meshOf({ gen1: 'prod-us', gen2: 'dev' }, only({ generals: ['triage'], strategy: 'broadcast' }));
   const event = eventAbout('acme/app#1', { hops: 1 });
   await mesh.settle(await mesh.emit(event));
-  const replays = [replayOf(event, { unique: '1' }), replayOf(event, { unique: '2', to: 'triage-general' })];
+  const replays = [
+    createReplayEvent(event, { unique: '1' }),
+    createReplayEvent(event, { unique: '2', to: 'triage-general' }),
+  ];
   for (const replay of replays) {
     assert.deepEqual([replay.causationid, replay.correlationid, replay.hops], [event.id, event.correlationid, 1]);
     assert.equal((await mesh.settle(await mesh.emit(replay))).settled?.outcome, 'done');

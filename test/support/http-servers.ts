@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { Secret } from '../../daemon/config/secret.ts';
 import type { Routes } from '../../daemon/http/app.ts';
-import { type BearerOptions, bearerAuth, socketAuth } from '../../daemon/http/auth/auth.ts';
+import { type BearerOptions, createBearerAuth, createSocketAuth } from '../../daemon/http/auth/auth.ts';
 import type { Address } from '../../daemon/http/listen.ts';
-import { type Check, opsRoutes } from '../../daemon/http/routes/ops.ts';
+import { opsRoutes, type ReadinessCheck } from '../../daemon/http/routes/ops.ts';
 import { HttpServer } from '../../daemon/http/server.ts';
 import { Metrics } from '../../daemon/metrics.ts';
 import { loggedRuntime } from './http.ts';
@@ -17,7 +17,7 @@ export interface ServeOptions {
   readonly openLoopbackReads?: boolean;
   readonly tokens?: BearerOptions['tokens'];
   readonly cookie?: string;
-  readonly checks?: () => readonly Check[];
+  readonly checks?: () => readonly ReadinessCheck[];
   readonly address?: Address;
 }
 
@@ -34,8 +34,8 @@ export async function serveRoutes(t: TestContext, options: ServeOptions = {}) {
       routes: [opsRoutes('orchestrator', ops), ...(options.routes ?? [])],
       authenticate:
         'path' in address
-          ? socketAuth()
-          : bearerAuth({
+          ? createSocketAuth()
+          : createBearerAuth({
               token,
               openLoopbackReads: options.openLoopbackReads ?? false,
               ...(options.tokens && { tokens: options.tokens }),

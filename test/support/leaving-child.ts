@@ -1,4 +1,4 @@
-import { untilAskedToLeave } from '../../daemon/node/lifecycle.ts';
+import { waitForShutdownSignal } from '../../daemon/node/lifecycle.ts';
 
 /**
  * A process that never finishes shutting down. Prints `ready`, each signal that it survives, and `leaving` once it was
@@ -7,7 +7,7 @@ import { untilAskedToLeave } from '../../daemon/node/lifecycle.ts';
 const [oneAskingMs = ''] = process.argv.slice(2);
 const say = (word: string) => process.stdout.write(`${word}\n`);
 
-const leave = untilAskedToLeave({ oneAskingMs: Number(oneAskingMs) });
+const leave = waitForShutdownSignal({ debounceMs: Number(oneAskingMs) });
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => say(signal));
 setInterval(() => undefined, 60_000);
 say('ready');

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { pickPort } from '../../daemon/dev/ports.ts';
-import { selfSigned } from '../../daemon/http/self-signed.ts';
+import { loadSelfSignedCertificate } from '../../daemon/http/self-signed.ts';
 import { unpackedPackages } from '../../scripts/unpack-packages.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -22,7 +22,7 @@ export async function startNginx(t: TestContext, { directives, isTls = false }: 
   const nginx = join(await unpackedPackages('nginx', ['nginx']), 'usr/sbin/nginx');
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-nginx-'));
   const port = await pickPort();
-  if (isTls) await selfSigned(join(dir, 'tls.pem'));
+  if (isTls) await loadSelfSignedCertificate(join(dir, 'tls.pem'));
   const tls = isTls ? 'ssl; ssl_certificate tls.pem; ssl_certificate_key tls.pem' : '';
   const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`);
   await writeFile(

@@ -7,7 +7,7 @@ import { NO_BUDGETS, UsageLog } from '../fakes/governed.ts';
 
 export interface OneProviderOptions
   extends Omit<ProviderOptions, 'name'>,
-    Pick<ModelChoice, 'maxTokens' | 'mostTokens' | 'effort' | 'prices'> {
+    Pick<ModelChoice, 'maxTokens' | 'retryMaxTokens' | 'effort' | 'prices'> {
   /** Name of the model. */
   readonly name: string;
   readonly temperature?: number;
@@ -15,14 +15,14 @@ export interface OneProviderOptions
 
 /** Returns one model of a real provider, governed like in a daemon. */
 export function oneProvider(options: OneProviderOptions, parts: { runtime: Runtime; meter: Meter }): Model {
-  const { name: model, provider, prices, maxTokens, mostTokens, effort, temperature, timeout } = options;
+  const { name: model, provider, prices, maxTokens, retryMaxTokens, effort, temperature, timeout } = options;
   const log = new UsageLog();
   const choice: ModelChoice = {
     provider,
     model,
     prices,
     maxTokens,
-    ...(mostTokens !== undefined && { mostTokens }),
+    ...(retryMaxTokens !== undefined && { retryMaxTokens }),
     ...(effort && { effort }),
     ...(temperature !== undefined && { temperature }),
     timeoutMs: timeout,

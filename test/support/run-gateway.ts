@@ -8,7 +8,7 @@ import { openAccounts } from '../../roles/models/accounts.ts';
 import type { Budgets } from '../../roles/models/budget.ts';
 import type { ModelChoice } from '../../roles/models/model-plan.ts';
 import { GovernedRunModels } from '../../roles/models/run-models.ts';
-import { runToken, tokenHashOf } from '../../roles/policy/run-token.ts';
+import { buildRunToken, hashRunToken } from '../../roles/policy/run-token.ts';
 import { tableKey } from '../../roles/ports/tables.ts';
 import { rangeRows } from '../../roles/replica/tables/rows.ts';
 import { NO_BUDGETS } from '../fakes/governed.ts';
@@ -33,7 +33,7 @@ export interface RunGatewayOptions {
 const PLATFORM = 'git@github.com:acme/platform.git';
 
 export function runTokenOf(name: string): string {
-  return runToken(`${runNamed(name)}-1`, name.padEnd(24, '0'));
+  return buildRunToken(`${runNamed(name)}-1`, name.padEnd(24, '0'));
 }
 
 /** Starts the model gateway with a log that contains running runs. */
@@ -45,7 +45,7 @@ export async function startRunGateway({ tokens, providers, models, budgets = {},
     const task = RunTaskSchema.parse({ kind: 'code', spec: { ...spec, docsRepositoryUrl: PLATFORM } });
     await journal.append(runRequestedRecord(number, { repository: `acme/${number}`, task }));
     await journal.append(runAdmittedRecord(number));
-    await journal.append(runBegunRecord(number, { tokenHash: tokenHashOf(token) }));
+    await journal.append(runBegunRecord(number, { tokenHash: hashRunToken(token) }));
   }
   const accounts = openAccounts(
     { budgets: { ...NO_BUDGETS, ...budgets }, perMinute: new Map() },

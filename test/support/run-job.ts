@@ -3,7 +3,7 @@ import { existsSync, lstatSync, mkdirSync, mkdtempSync, readFileSync, readlinkSy
 import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { JOB_PLACES } from '../../roles/ports/jobs.ts';
+import { JOB_PATHS } from '../../roles/ports/jobs.ts';
 import type { RenderedRun } from '../../roles/runs/render.ts';
 import { needTool } from '../host/need.ts';
 
@@ -62,12 +62,12 @@ export function startJob({ files, env }: Pick<RenderedRun, 'files' | 'env'>, aro
     // ssh needs an entry for its user.
     ...['--ro-bind', join(dir, 'passwd'), '/etc/passwd'],
     ...['--proc', '/proc', '--dev', '/dev', '--tmpfs', '/tmp', '--tmpfs', '/home/agent'],
-    ...['--ro-bind', places.config, JOB_PLACES.CONFIG_DIR, '--ro-bind', places.secrets, JOB_PLACES.GIT_SECRETS_DIR],
-    ...['--bind', workspace, JOB_PLACES.WORKSPACE_DIR, '--bind', places.state, JOB_PLACES.STATE_DIR],
-    ...['--bind', log, JOB_PLACES.LEFT_FILE],
+    ...['--ro-bind', places.config, JOB_PATHS.CONFIG_DIR, '--ro-bind', places.secrets, JOB_PATHS.GIT_SECRETS_DIR],
+    ...['--bind', workspace, JOB_PATHS.WORKSPACE_DIR, '--bind', places.state, JOB_PATHS.STATE_DIR],
+    ...['--bind', log, JOB_PATHS.LEFT_FILE],
     // npm programs are links into their packages.
     ...programs.map((folder) => folder.replace(/\/\.bin$/, '')).flatMap((folder) => ['--ro-bind', folder, folder]),
-    ...['--remount-ro', '/', '--chdir', '/', 'bash', `${JOB_PLACES.CONFIG_DIR}/container.sh`],
+    ...['--remount-ro', '/', '--chdir', '/', 'bash', `${JOB_PATHS.CONFIG_DIR}/container.sh`],
   ];
   const variables = { PATH: [...programs, '/usr/bin', '/bin'].join(':'), HOME: '/home/agent', TMPDIR: '/tmp' };
   const child = spawn('bwrap', args, {

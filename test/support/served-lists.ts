@@ -5,14 +5,14 @@ import { mcpRoutes } from '../../daemon/http/routes/mcp.ts';
 import { type OperatorApi, operatorRoutes } from '../../daemon/http/routes/operator.ts';
 import { composeMcp } from '../../daemon/node/api/mcp.ts';
 import { NORMALIZERS } from '../../roles/aggregator/normalize.ts';
-import { auditLines, effectLines } from '../../roles/operator/audit/audit.ts';
-import { auditFeed } from '../../roles/operator/audit/feed.ts';
-import { recordAct } from '../../roles/operator/people/acts.ts';
-import { peopleApi } from '../../roles/operator/people/people.ts';
+import { listAuditLines, listEffectLines } from '../../roles/operator/audit/audit.ts';
+import { readAuditFeed } from '../../roles/operator/audit/feed.ts';
+import { recordOperatorAction } from '../../roles/operator/people/acts.ts';
+import { createPeopleApi } from '../../roles/operator/people/people.ts';
 import { Queries } from '../../roles/operator/queries.ts';
 import { RunService } from '../../roles/operator/runs/runs.ts';
-import { Routing } from '../../roles/operator/work/routing.ts';
-import { workApi } from '../../roles/operator/work/work.ts';
+import { RoutingService } from '../../roles/operator/work/routing.ts';
+import { createWorkApi } from '../../roles/operator/work/work.ts';
 import { operatorApi } from '../fakes/http-apis.ts';
 import { ADDRESSES } from '../fakes/platform.ts';
 import { AT } from '../fakes/records.ts';
@@ -26,18 +26,24 @@ export function listsOf({ replica: journal, disk: tables, runtime, peer, card }:
   const logs = { journal, tables, runtime };
   const roster = { members: () => [], onChange: () => {} };
   const queries = new Queries({ self: peer }, { ...logs, roster, openEvents: () => 0 });
-  const routing = new Routing(card, { ...logs, queries, orchestrator: undefined, normalize: NORMALIZERS.github });
+  const routing = new RoutingService(card, {
+    ...logs,
+    queries,
+    orchestrator: undefined,
+    normalize: NORMALIZERS.github,
+  });
   const runs = new RunService({ ...logs, blobs: { get: async () => new Uint8Array() }, org: 'acme' });
   return {
     ...operatorApi(),
-    ...workApi({ ...logs, queries, routing }),
-    ...peopleApi({ ...logs, queries, org: 'acme', isWanted: () => true, addresses: ADDRESSES }),
+    ...createWorkApi({ ...logs, queries, routing }),
+    ...createPeopleApi({ ...logs, queries, org: 'acme', isWanted: () => true, addresses: ADDRESSES }),
     events: (filter) => queries.events(filter),
     runs: (filter) => runs.list(filter),
-    audit: (query) => auditLines({ ...query, now: AT }, tables),
-    auditFeed: ({ since = 0, ...query }) => auditFeed({ ...query, since }, { replica: journal, disk: tables, tables }),
-    effects: (query) => effectLines(query, tables),
-    acted: (act) => recordAct(act, logs),
+    audit: (query) => listAuditLines({ ...query, now: AT }, tables),
+    auditFeed: ({ since = 0, ...query }) =>
+      readAuditFeed({ ...query, since }, { replica: journal, disk: tables, tables }),
+    effects: (query) => listEffectLines(query, tables),
+    onAction: (act) => recordOperatorAction(act, logs),
   };
 }
 

@@ -69,7 +69,7 @@ async function live(): Promise<string> {
   });
   try {
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     const url = mesh.url(NODE);
     const client = mesh.client(NODE);
     lab.hook({ url: `${url}/webhook/github`, secret: mesh.secret });

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Child, type Launcher, logTail, startChild } from '../../daemon/dev/child.ts';
+import { type Child, type Launcher, readLogTail, startChild } from '../../daemon/dev/child.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { ask } from './told.ts';
 
@@ -38,7 +38,7 @@ export async function startTelling(dir: string, launcher: Launcher): Promise<{ c
     end = code;
   });
   await waitFor('the node to answer', async () => {
-    if (end !== undefined) throw new Error(`it ended with ${end}:\n${await logTail(logFile)}`);
+    if (end !== undefined) throw new Error(`it ended with ${end}:\n${await readLogTail(logFile)}`);
     return ask(socket, '/v1/status').catch(() => undefined);
   });
   return { child, socket };

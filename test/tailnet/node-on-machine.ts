@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { OperatorClient } from '../../daemon/cli/client/client.ts';
 import { ORG_FILES, writeOrgFile } from '../../daemon/credentials/org-files.ts';
-import { createOrg, memberOf, usableIssuer } from '../../daemon/credentials/org-folder.ts';
+import { createOrg, issueMemberFile, loadValidIssuer } from '../../daemon/credentials/org-folder.ts';
 import { type Child, type Launcher, startChild } from '../../daemon/dev/child.ts';
 import { loadIdentity } from '../../daemon/mesh/identity.ts';
 import type { PeerId } from '../../protocols/ids.ts';
@@ -37,10 +37,10 @@ export async function testOrg(name: string, dir: string): Promise<TestOrg> {
   const now = Date.now() / 1_000;
   const keys = join(dir, 'keys');
   const { key, issuerFile } = await createOrg(keys, { org: name, network: 'mindmesh' }, now);
-  const issuer = await usableIssuer(keys, issuerFile, now);
+  const issuer = await loadValidIssuer(keys, issuerFile, now);
   const admit = async (dataDir: string, peer: PeerId) => {
     const rights = { sub: peer, roles: ['orchestrator' as const], cluster: name, generals: ['*'] };
-    await writeOrgFile(join(dataDir, 'org', ORG_FILES.credential), await memberOf(issuer, rights, { now }));
+    await writeOrgFile(join(dataDir, 'org', ORG_FILES.credential), await issueMemberFile(issuer, rights, { now }));
   };
   return { name, key, secretFile, policyFile: join(dir, 'orgs.yaml'), admit };
 }

@@ -1,5 +1,5 @@
 import type { ExplainView } from '../../protocols/api/operator.ts';
-import { type EventId, eventIdOf } from '../../protocols/ids.ts';
+import { buildEventId, type EventId } from '../../protocols/ids.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 /** The nodes of a mesh, as far as they are queried at the end. */
@@ -38,7 +38,7 @@ export async function storiesAt(
 ): Promise<Map<string, ExplainView>> {
   const stories = new Map<string, ExplainView>();
   for (const delivery of deliveries) {
-    const id = eventIdOf('github', delivery);
+    const id = buildEventId('github', delivery);
     const story = await mesh
       .client(name)
       .explain(id)

@@ -3,9 +3,9 @@ import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
-import { filesOf } from '../../daemon/dev/plan.ts';
+import { nodeFilePaths } from '../../daemon/dev/plan.ts';
 import { STORE_FOLDER } from '../../daemon/node/core.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { runTool } from '../host/need.ts';
 import { takeBackUnsynced } from '../host/take-back.ts';
 import { postWebhook, type Webhook } from '../support/github.ts';
@@ -58,7 +58,7 @@ export async function runIngest({ dir, launcher, seed, kills, tell }: MeshRunOpt
     await Promise.all(senders);
     await mesh.stop(5_000);
   }
-  const missing = await missingIn(join(filesOf(mesh.node(INGEST).dir).data, STORE_FOLDER), acknowledged);
+  const missing = await missingIn(join(nodeFilePaths(mesh.node(INGEST).dir).data, STORE_FOLDER), acknowledged);
   const report = { events: acknowledged.length, kills, lost: missing.length, doubled: 0, caughtUpMs: 0 };
   return { ...report, details: { seed, taken }, suspects: missing.slice(0, 3).map((id) => `missing: ${id}`) };
 }
@@ -101,10 +101,10 @@ class Power {
   async cut(): Promise<number> {
     const child = this.#mesh.child(INGEST);
     if (child === undefined)
-      throw new Error(`the node ended by itself: see ${filesOf(this.#mesh.node(INGEST).dir).log}`);
+      throw new Error(`the node ended by itself: see ${nodeFilePaths(this.#mesh.node(INGEST).dir).log}`);
     child.signal('SIGKILL');
     await child.exited;
-    const store = join(filesOf(this.#mesh.node(INGEST).dir).data, STORE_FOLDER);
+    const store = join(nodeFilePaths(this.#mesh.node(INGEST).dir).data, STORE_FOLDER);
     const taken = takeBackUnsynced(store, this.#journal);
     writeFileSync(this.#journal, this.#asSynced(store));
     this.start();
@@ -132,7 +132,7 @@ async function missingIn(store: string, acknowledged: readonly string[]): Promis
         from = batch.head.length;
       }
     }
-    return acknowledged.map((delivery) => eventIdOf('github', delivery)).filter((id) => !kept.has(id));
+    return acknowledged.map((delivery) => buildEventId('github', delivery)).filter((id) => !kept.has(id));
   } finally {
     await close();
   }

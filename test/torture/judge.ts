@@ -1,6 +1,6 @@
 import type { ExplainView } from '../../protocols/api/operator.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
-import { keyIn } from '../../protocols/marker.ts';
+import { buildEventId } from '../../protocols/ids.ts';
+import { parseEffectKey } from '../../protocols/marker.ts';
 import type { OutsideComment } from './outside.ts';
 
 /** Violations of the promises. */
@@ -24,7 +24,7 @@ export interface Evidence {
 
 export function judge({ acknowledged, stories, comments, effects }: Evidence): Verdict {
   const written = countKeys(comments);
-  const storyOf = (delivery: string) => stories.get(eventIdOf('github', delivery));
+  const storyOf = (delivery: string) => stories.get(buildEventId('github', delivery));
   return {
     lost: acknowledged.filter((delivery) => storyOf(delivery)?.settled?.outcome !== 'done'),
     doubled: [...written].filter(([, count]) => count > 1).map(([key]) => key),
@@ -50,7 +50,7 @@ export function isBroken({ lost, doubled, caughtUpMs }: Figures, { full }: { rea
 export function countKeys(comments: readonly OutsideComment[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const { body } of comments) {
-    const key = keyIn(body) ?? 'no marker';
+    const key = parseEffectKey(body) ?? 'no marker';
     counts.set(key, (counts.get(key) ?? 0) + 1);
   }
   return counts;

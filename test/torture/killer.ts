@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { logTail } from '../../daemon/dev/child.ts';
+import { readLogTail } from '../../daemon/dev/child.ts';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import { waitFor } from '../support/wait-for.ts';
 import type { Chance } from './chance.ts';
@@ -89,7 +89,7 @@ export class Killer {
   async #up(node: string): Promise<void> {
     const { mesh, dir } = this.#parts;
     await waitFor(`${node} to be up`, () => mesh.status(node), UP_MS).catch(async (error: unknown) => {
-      throw new Error(`${node} does not come up; its log ends with\n${await logTail(logOf(dir, node))}`, {
+      throw new Error(`${node} does not come up; its log ends with\n${await readLogTail(logOf(dir, node))}`, {
         cause: error,
       });
     });

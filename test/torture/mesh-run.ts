@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import type { Launcher } from '../../daemon/dev/child.ts';
-import { filesOf } from '../../daemon/dev/plan.ts';
+import { nodeFilePaths } from '../../daemon/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { sameLogs, storiesAt } from './at-rest.ts';
 import { chanceOf } from './chance.ts';
@@ -77,7 +77,7 @@ export async function runMesh(options: MeshRunOptions): Promise<MeshReport> {
   const settlement = new Settlement(mesh, BOSSES);
   try {
     mesh.startAll();
-    await mesh.ready();
+    await mesh.waitUntilReady();
     tell(`torture: ${mesh.nodes.length} daemons are up behind ${proxies.length} proxies`);
     settlement.follow();
     const run = { options, outside, mesh, proxies, settlement, chance };
@@ -149,7 +149,7 @@ async function suffer(run: Run): Promise<Suffered> {
 async function catchUp({ options, settlement }: Run, sender: RateSender, { lastKillAt }: Killer): Promise<CaughtUp> {
   const before = sender.acknowledged.filter(({ at }) => at < lastKillAt).map(({ delivery }) => delivery);
   const late = await settlement.wait(before, { deadlineMs: lastKillAt + CATCH_UP_MS - performance.now() });
-  const slow = late.slice(0, SHOWN).map((delivery) => explain(options, eventIdOf('github', delivery)));
+  const slow = late.slice(0, SHOWN).map((delivery) => explain(options, buildEventId('github', delivery)));
   await settlement.wait(late, { idleMs: REST_MS });
   return { ms: Math.round(performance.now() - lastKillAt), slow };
 }
@@ -239,7 +239,7 @@ function suspectsOf({ lost, unwritten, doubled }: Verdict, stories: Map<string, 
 
 /** Returns the story of an event as one of the nodes prints it for people. */
 function explain({ dir, launcher: { command, args } }: MeshRunOptions, eventId: string): string {
-  const { socket } = filesOf(join(dir, BOSSES[0] ?? ''));
+  const { socket } = nodeFilePaths(join(dir, BOSSES[0] ?? ''));
   const told = spawnSync(command, [...args, 'explain', eventId, '--socket', socket, '-o', 'wide'], {
     encoding: 'utf8',
   });

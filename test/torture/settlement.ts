@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import { eventIdOf } from '../../protocols/ids.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 
 /** Values of `EventLine.state` that are outcomes. */
 const ENDED: ReadonlySet<string> = new Set(['done', 'partly', 'dead']);
@@ -33,7 +33,7 @@ export class Settlement {
   }
 
   open(deliveries: readonly string[]): string[] {
-    return deliveries.filter((delivery) => !this.#ended.has(eventIdOf('github', delivery)));
+    return deliveries.filter((delivery) => !this.#ended.has(buildEventId('github', delivery)));
   }
 
   /** Requests some missing outcomes, and returns the events that are still open. */
@@ -43,7 +43,7 @@ export class Settlement {
     const from = Math.floor(Math.random() * Math.max(1, open.length - AT_MOST + 1));
     const left = open.slice(from, from + AT_MOST);
     for (let at = 0; at < left.length; at += WIDTH) {
-      await Promise.all(left.slice(at, at + WIDTH).map((delivery) => this.#askOne(eventIdOf('github', delivery))));
+      await Promise.all(left.slice(at, at + WIDTH).map((delivery) => this.#askOne(buildEventId('github', delivery))));
     }
     return this.open(open);
   }

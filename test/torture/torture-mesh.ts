@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Launcher } from '../../daemon/dev/child.ts';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
-import { type DevNode, filesOf, type PlannedNode } from '../../daemon/dev/plan.ts';
+import { type DevNode, nodeFilePaths, type PlannedNode } from '../../daemon/dev/plan.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import type { Chance } from './chance.ts';
 import { ChaosProxy } from './chaos-proxy.ts';
@@ -68,7 +68,7 @@ export async function prepareMesh(
     const others = mesh.nodes.filter((other) => other !== node);
     const ports = new Map<string, number>();
     for (const other of others) ports.set(other.peer, await portTo(node, other));
-    await rewrite(filesOf(node.dir).config, (config) => ({
+    await rewrite(nodeFilePaths(node.dir).config, (config) => ({
       ...config,
       mesh: { ...Object(config.mesh), peers: peersOf(others, ports) },
       ...(node.role === 'general' && { generals: node.generals.map((name) => ({ name, ...GENERAL })) }),
@@ -101,5 +101,5 @@ async function rewrite(file: string, change: (config: Document) => Document): Pr
 
 /** Returns the log file of one node, for investigations. */
 export function logOf(dir: string, name: string): string {
-  return filesOf(join(dir, name)).log;
+  return nodeFilePaths(join(dir, name)).log;
 }

@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto';
 import { multiaddr } from '@multiformats/multiaddr';
 import { Level } from 'level';
-import { FrameCutter } from '../../../daemon/mesh/frame-cutter.ts';
+import { FrameSplitter } from '../../../daemon/mesh/frame-cutter.ts';
 import { LIMITS } from '../../../protocols/names.ts';
 import { BARE, startPeer } from '../../peer.ts';
 
@@ -23,7 +23,7 @@ async function read({ address, bytes, recordBytes }: ReadJob): Promise<number> {
   const start = performance.now();
   const stream = await peer.dialProtocol(multiaddr(address), BARE);
   const { promise: done, resolve } = Promise.withResolvers<void>();
-  const cutter = new FrameCutter({ frameBytes: LIMITS.frameBytes, bufferedBytes: 8 * LIMITS.frameBytes });
+  const cutter = new FrameSplitter({ frameBytes: LIMITS.frameBytes, bufferedBytes: 8 * LIMITS.frameBytes });
   let written = Promise.resolve();
   let taken = 0;
   const take = (piece: Uint8Array) => {
@@ -34,7 +34,7 @@ async function read({ address, bytes, recordBytes }: ReadJob): Promise<number> {
     if (taken === bytes) void written.then(resolve);
   };
   stream.addEventListener('message', ({ data }) => {
-    for (const piece of cutter.take(data)) take(piece);
+    for (const piece of cutter.push(data)) take(piece);
   });
   await done;
   return (performance.now() - start) / 1_000;

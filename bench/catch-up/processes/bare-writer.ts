@@ -1,7 +1,7 @@
 // Stores a long log and sends it to every peer that connects: bare-writer.ts DIR BYTES
 import { randomBytes } from 'node:crypto';
 import { Level } from 'level';
-import { withPrefixes } from '../../../daemon/mesh/frame-cutter.ts';
+import { joinFrames } from '../../../daemon/mesh/frame-cutter.ts';
 import { BARE, LOOPBACK, startPeer, whenWritable } from '../../peer.ts';
 
 /** Bytes that are sent, written and synced at once: as much as one of our commit groups. */
@@ -12,7 +12,7 @@ const store = new Level<string, Uint8Array>(dir, { valueEncoding: 'view' });
 for (let at = 0; at < Number(bytes); at += PIECE_BYTES) {
   const piece = randomBytes(Math.min(PIECE_BYTES, Number(bytes) - at));
   // Stored in wire format, so that sending needs no copy.
-  await store.put(String(at).padStart(12, '0'), withPrefixes([piece]));
+  await store.put(String(at).padStart(12, '0'), joinFrames([piece]));
 }
 const peer = await startPeer(LOOPBACK);
 await peer.handle(BARE, async (stream) => {

@@ -14,27 +14,27 @@ import {
 import { EDITOR_UPGRADE, type RunEditor, RunEditorSchema, type RunOutputQuery } from '../../../protocols/api/run.ts';
 import { type Link, LinkSchema, SIGN_IN_PATHS } from '../../../protocols/api/sign-in.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import { ANSWER_MS, Connection } from './connection.ts';
-import { endpointClient } from './endpoint-client.ts';
-import { eventData } from './event-stream.ts';
-import { socketTransport, type Transport } from './transport.ts';
-import { upgraded } from './upgraded.ts';
+import { Connection, REQUEST_TIMEOUT_MS } from './connection.ts';
+import { createEndpointClient } from './endpoint-client.ts';
+import { parseEventStream } from './event-stream.ts';
+import { createSocketTransport, type Transport } from './transport.ts';
+import { upgradeConnection } from './upgraded.ts';
 
-/** The daemon asks its peers one after the other. */
-const BODY_MS = 120_000;
+/** Generous, because the daemon queries its peers sequentially. */
+const FETCH_TIMEOUT_MS = 120_000;
 
 const EDITOR = 'the editor of a run';
 
 /**
- * Speaks to a daemon, over its unix socket or over HTTP. Each endpoint of `OPERATOR_API` is a method; those that answer
- * with streams or bytes are below. For errors see `Connection`.
+ * Client of a daemon, over its unix socket or HTTP. Each endpoint of `OPERATOR_API` is a method; those that return
+ * streams or bytes are below. For errors see `Connection`.
  */
-export class OperatorClient extends endpointClient(OPERATOR_API) {
+export class OperatorClient extends createEndpointClient(OPERATOR_API) {
   readonly #connection: Connection;
 
-  /** @param way or the path of a socket */
-  constructor(way: Transport | string) {
-    const connection = new Connection(typeof way === 'string' ? socketTransport(way) : way);
+  /** @param transport or the path of a socket */
+  constructor(transport: Transport | string) {
+    const connection = new Connection(typeof transport === 'string' ? createSocketTransport(transport) : transport);
     super(connection);
     this.#connection = connection;
   }
@@ -45,27 +45,27 @@ export class OperatorClient extends endpointClient(OPERATOR_API) {
   }
 
   /**
-   * Yields what happens in the mesh, until the signal aborts or the daemon stops. A reader that was too slow goes on
-   * where it was.
+   * Yields live messages until the signal aborts or the daemon stops. A consumer that was dropped for being too slow
+   * resumes after its last message.
    */
   async *live(query: z.input<typeof LiveQuerySchema>, signal: AbortSignal): AsyncGenerator<LiveMessage> {
     let after: string | undefined;
-    for (let hasHeard = true; hasHeard; ) {
-      hasHeard = false;
+    for (let hasReceived = true; hasReceived; ) {
+      hasReceived = false;
       try {
         const response = await this.#connection.open(LIVE_PATH, { query: { ...query, after }, signal });
-        for await (const data of eventData(response)) {
+        for await (const data of parseEventStream(response)) {
           const message = this.#connection.decode(LiveMessageSchema, data);
           after = message.id;
-          hasHeard = true;
+          hasReceived = true;
           yield message;
         }
       } catch (error) {
         if (signal.aborted) return;
-        throw this.#connection.faultOf(error);
+        throw this.#connection.toError(error);
       }
     }
-    throw this.#connection.faultOf();
+    throw this.#connection.toError();
   }
 
   /** Yields events as they come, until the signal aborts or the daemon stops. */
@@ -74,18 +74,21 @@ export class OperatorClient extends endpointClient(OPERATOR_API) {
     for await (const message of messages) if (message.type === 'event') yield message.event;
   }
 
-  /** Returns a link to the dashboard that signs a browser in, once. */
+  /** Returns a single-use sign-in link for the dashboard. */
   async signInLink(role?: AccessRole): Promise<Link> {
-    const request = { method: 'POST', body: { role }, signal: AbortSignal.timeout(ANSWER_MS) } as const;
+    const request = { method: 'POST', body: { role }, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) } as const;
     const link = this.#connection.decode(LinkSchema, await this.#connection.text(SIGN_IN_PATHS.link, request));
     const { url } = this.#connection;
-    // The node cannot know by which address it is reached from here.
+    // The node cannot know the address at which this client reaches it.
     return url === undefined ? link : { ...link, url: link.url.replace(/^https?:\/\/[^/]+/, url) };
   }
 
   /** Returns the body of an event as its sender posted it: JSON. The daemon may have to fetch it from another node. */
   eventBody(id: string): Promise<string> {
-    return this.#connection.text(STREAM_PATHS.eventBody, { query: { id }, signal: AbortSignal.timeout(BODY_MS) });
+    return this.#connection.text(STREAM_PATHS.eventBody, {
+      query: { id },
+      signal: AbortSignal.timeout(FETCH_TIMEOUT_MS),
+    });
   }
 
   /** Yields the output of a run's job in parts, until the job ends, the signal aborts or the daemon stops. */
@@ -104,33 +107,39 @@ export class OperatorClient extends endpointClient(OPERATOR_API) {
   }
 
   /**
-   * Returns what was kept of a run, byte for byte: a patch needs each of them. The daemon may have to fetch it from
-   * another node.
+   * Returns a stored output of a run byte for byte, as a patch requires. The daemon may have to fetch it from another
+   * node.
    */
   runOutput(query: RunOutputQuery): Promise<Buffer> {
-    return buffer(this.#connection.bytes(STREAM_PATHS.runOutput, { query, signal: AbortSignal.timeout(BODY_MS) }));
+    return buffer(
+      this.#connection.bytes(STREAM_PATHS.runOutput, { query, signal: AbortSignal.timeout(FETCH_TIMEOUT_MS) }),
+    );
   }
 
   /** Returns the password of a run's editor. Waits for an editor that is starting. @throws MeshError `socket-only` */
   async editor(run: string): Promise<RunEditor> {
-    this.#connection.socketFor(EDITOR);
-    const request = { query: { run }, signal: AbortSignal.timeout(BODY_MS) };
+    this.#connection.requireSocket(EDITOR);
+    const request = { query: { run }, signal: AbortSignal.timeout(FETCH_TIMEOUT_MS) };
     return this.#connection.decode(RunEditorSchema, await this.#connection.text(STREAM_PATHS.runEditor, request));
   }
 
   /** Opens a new connection to the editor of a run. */
   async openEditor(run: string, attempt: number): Promise<Duplex> {
     const query = new URLSearchParams({ run, attempt: String(attempt) });
-    return upgraded(this.#connection.socketFor(EDITOR), `${STREAM_PATHS.runEditor}?${query}`, EDITOR_UPGRADE);
+    return upgradeConnection(
+      this.#connection.requireSocket(EDITOR),
+      `${STREAM_PATHS.runEditor}?${query}`,
+      EDITOR_UPGRADE,
+    );
   }
 
   /**
-   * Returns the bytes of a backup as the daemon makes them, until the signal aborts.
-   * @param key with the node's private key
+   * Streams a backup from the daemon until the signal aborts.
+   * @param key whether to include the node's private key
    * @throws MeshError `socket-only`
    */
   async backup(key: boolean, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>> {
-    this.#connection.socketFor('a backup');
-    return this.#connection.bytesOf(await this.#connection.open(STREAM_PATHS.backup, { query: { key }, signal }));
+    this.#connection.requireSocket('a backup');
+    return this.#connection.readBytes(await this.#connection.open(STREAM_PATHS.backup, { query: { key }, signal }));
   }
 }

@@ -23,7 +23,7 @@ export function devPointerFile(env: Env = process.env): string {
 export async function readDevPointer(env: Env = process.env): Promise<DevPointer | undefined> {
   const file = devPointerFile(env);
   try {
-    if (!(await isOwn(dirname(file))) || !(await isOwn(file))) return undefined;
+    if (!(await isOwnedByUser(dirname(file))) || !(await isOwnedByUser(file))) return undefined;
     const pointer = DevPointerSchema.parse(JSON.parse(await readFile(file, 'utf8')));
     return pointer.pid === undefined || isAlive(pointer.pid) ? pointer : undefined;
   } catch {
@@ -32,7 +32,7 @@ export async function readDevPointer(env: Env = process.env): Promise<DevPointer
   }
 }
 
-async function isOwn(path: string): Promise<boolean> {
+async function isOwnedByUser(path: string): Promise<boolean> {
   const { uid, mode } = await lstat(path);
   return process.getuid === undefined || (uid === process.getuid() && (mode & 0o022) === 0);
 }
@@ -41,7 +41,7 @@ function isAlive(pid: number): boolean {
   try {
     return process.kill(pid, 0);
   } catch {
-    // The process is gone, or its number belongs to another user's process by now.
+    // The process is gone, or its pid has been reused by another user's process.
     return false;
   }
 }

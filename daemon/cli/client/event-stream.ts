@@ -2,15 +2,15 @@
  * Yields the data of each server-sent event (https://html.spec.whatwg.org/multipage/server-sent-events.html). Names,
  * ids and comments are not used.
  */
-export async function* eventData(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+export async function* parseEventStream(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
-  let rest = '';
+  let pending = '';
   let data: string[] = [];
   for await (const chunk of chunks) {
-    rest += decoder.decode(chunk, { stream: true });
-    // A carriage return at the end may be half of a line break: it waits for the next chunk.
-    const lines = rest.split(/\r\n|\n|\r(?!$)/);
-    rest = lines.pop() ?? '';
+    pending += decoder.decode(chunk, { stream: true });
+    // A trailing carriage return may be half of a CRLF, so it stays buffered until the next chunk.
+    const lines = pending.split(/\r\n|\n|\r(?!$)/);
+    pending = lines.pop() ?? '';
     for (const line of lines) {
       if (line === '') {
         if (data.length > 0) yield data.join('\n');

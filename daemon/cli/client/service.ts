@@ -2,28 +2,28 @@ import { readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { MeshError } from '../../../protocols/errors.ts';
-import { givenPath } from '../../config/paths.ts';
-import { type Args, textOf } from '../args.ts';
+import { resolveArgPath } from '../../config/paths.ts';
+import { type Args, getString } from '../args.ts';
 import type { Service, Terminal } from '../terminal.ts';
 
-export type Place = Pick<Terminal, 'env' | 'cwd' | 'service'>;
+export type CliEnvironment = Pick<Terminal, 'env' | 'cwd' | 'service'>;
 
 export const DEFAULT_SOCKET = '.mindmesh/mindmesh.sock';
 
-/** Whether a flag, a variable or a file in this folder names a node. */
-export async function hasConfiguration(args: Args, place: Place): Promise<boolean> {
-  const isNamed = namedConfig(args, place) !== undefined || Boolean(place.env.MINDMESH_DATA_DIR);
-  return isNamed || (await exists(resolve(place.cwd, 'mindmesh.yaml')));
+/** Whether a flag, an environment variable or a file in this folder selects a node. */
+export async function hasConfiguration(args: Args, environment: CliEnvironment): Promise<boolean> {
+  const isNamed = getExplicitConfigPath(args, environment) !== undefined || Boolean(environment.env.MINDMESH_DATA_DIR);
+  return isNamed || (await exists(resolve(environment.cwd, 'mindmesh.yaml')));
 }
 
 /**
- * Returns the configuration of this machine's service, in a folder where nothing else names or runs a node.
- * @throws MeshError `not-allowed` if it is closed to this user
+ * Returns the configuration file of the system service, unless something else selects or runs a node in this folder.
+ * @throws MeshError `not-allowed` if this user cannot read it
  */
-export async function serviceConfig(args: Args, place: Place): Promise<string | undefined> {
-  const { service, cwd } = place;
+export async function findServiceConfig(args: Args, environment: CliEnvironment): Promise<string | undefined> {
+  const { service, cwd } = environment;
   if (service === undefined) return undefined;
-  if ((await hasConfiguration(args, place)) || (await exists(resolve(cwd, DEFAULT_SOCKET)))) return undefined;
+  if ((await hasConfiguration(args, environment)) || (await exists(resolve(cwd, DEFAULT_SOCKET)))) return undefined;
   try {
     await readFile(service.config);
     return service.config;
@@ -35,49 +35,52 @@ export async function serviceConfig(args: Args, place: Place): Promise<string | 
   }
 }
 
-/** What a command that checks or shows a configuration reads. */
-export interface Subject {
+/** The input of a command that validates or shows a configuration. */
+export interface ConfigTarget {
   readonly args: Args;
-  readonly place: Place;
+  readonly environment: CliEnvironment;
   /** Set if the configuration is that of the service. */
   readonly service?: Service;
 }
 
 /**
- * Returns the configuration that the other commands in this folder are about. That of the service comes with the
- * service's variables.
+ * Resolves the configuration that the other commands would use in this folder. The service's configuration comes with
+ * the service's environment variables.
  * @throws MeshError `not-allowed`
  */
-export async function subjectOf(args: Args, terminal: Place & Pick<Terminal, 'stderr'>): Promise<Subject> {
+export async function resolveConfigTarget(
+  args: Args,
+  terminal: CliEnvironment & Pick<Terminal, 'stderr'>,
+): Promise<ConfigTarget> {
   const { service, cwd } = terminal;
-  const config = (await serviceConfig(args, terminal)) ?? namedConfig(args, terminal);
-  if (service === undefined || config !== service.config) return { args, place: terminal };
+  const config = (await findServiceConfig(args, terminal)) ?? getExplicitConfigPath(args, terminal);
+  if (service === undefined || config !== service.config) return { args, environment: terminal };
   const text = await readFile(service.environment, 'utf8').catch((error: unknown) => {
     if (isDenied(error)) terminal.stderr.write(`warning: this user may not read ${service.environment}: use sudo\n`);
     return '';
   });
   const env = { ...terminal.env, HOME: service.home, ...parseEnv(text) };
-  return { args: { ...args, config }, place: { env, cwd }, service };
+  return { args: { ...args, config }, environment: { env, cwd }, service };
 }
 
-/** Reads files with the rights of the service if this process has those of root, who may read anything. */
-export async function asUserOf<T>(service: Service | undefined, read: () => Promise<T>): Promise<T> {
+/** If this process is root, which can read anything, runs `read` with the permissions of the service user. */
+export async function runAsServiceUser<T>(service: Service | undefined, read: () => Promise<T>): Promise<T> {
   if (service === undefined || process.geteuid?.() !== 0) return read();
   const { execFileSync } = await import('node:child_process');
   const [group, groups] = [process.getegid?.() ?? 0, process.getgroups?.() ?? []];
-  let theirs: number[];
+  let serviceGroups: number[];
   try {
-    theirs = execFileSync('id', ['-G', service.user], { encoding: 'utf8', stdio: 'pipe' })
+    serviceGroups = execFileSync('id', ['-G', service.user], { encoding: 'utf8', stdio: 'pipe' })
       .trim()
       .split(' ')
       .map(Number);
   } catch {
-    // No package has created the user, so nobody knows who runs the node.
+    // No package has created the user, so it is unknown who runs the node.
     return read();
   }
   try {
-    process.setgroups?.(theirs);
-    process.setegid?.(theirs[0] ?? group);
+    process.setgroups?.(serviceGroups);
+    process.setegid?.(serviceGroups[0] ?? group);
     process.seteuid?.(service.user);
     return await read();
   } finally {
@@ -87,9 +90,9 @@ export async function asUserOf<T>(service: Service | undefined, read: () => Prom
   }
 }
 
-function namedConfig(args: Args, place: Place): string | undefined {
-  const named = textOf(args, 'config') ?? (place.env.MINDMESH_CONFIG || undefined);
-  return named && givenPath(named, place);
+function getExplicitConfigPath(args: Args, environment: CliEnvironment): string | undefined {
+  const named = getString(args, 'config') ?? (environment.env.MINDMESH_CONFIG || undefined);
+  return named && resolveArgPath(named, environment);
 }
 
 function isDenied(error: unknown): boolean {

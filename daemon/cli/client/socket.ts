@@ -1,23 +1,23 @@
 import { resolve } from 'node:path';
 import { MeshError } from '../../../protocols/errors.ts';
-import { givenPath } from '../../config/paths.ts';
-import { type Args, textOf, usageError } from '../args.ts';
+import { resolveArgPath } from '../../config/paths.ts';
+import { type Args, getString, usageError } from '../args.ts';
 import { OperatorClient } from './client.ts';
 import { type DevPointer, readDevPointer } from './dev-pointer.ts';
-import { DEFAULT_SOCKET, exists, hasConfiguration, type Place, serviceConfig } from './service.ts';
-import { httpTransport, socketTransport } from './transport.ts';
+import { type CliEnvironment, DEFAULT_SOCKET, exists, findServiceConfig, hasConfiguration } from './service.ts';
+import { createHttpTransport, createSocketTransport } from './transport.ts';
 
 const DEV_NODE = 'orchestrator';
 
-export async function clientOf(args: Args, terminal: Place): Promise<OperatorClient> {
-  const url = apiUrlOf(args, terminal.env);
+export async function createClient(args: Args, terminal: CliEnvironment): Promise<OperatorClient> {
+  const url = resolveApiUrl(args, terminal.env);
   if (url !== undefined) {
-    const { connectionTo } = await import('../../network/process-wide.ts');
-    return new OperatorClient(httpTransport(url, terminal.env.MINDMESH_TOKEN, await connectionTo(url)));
+    const { createOriginConnection } = await import('../../network/process-wide.ts');
+    return new OperatorClient(createHttpTransport(url, terminal.env.MINDMESH_TOKEN, await createOriginConnection(url)));
   }
   const socket = await findSocket(args, terminal);
   const dev = Object.values((await readDevPointer(terminal.env))?.sockets ?? {});
-  return new OperatorClient(socketTransport(socket, { isDevElsewhere: dev.length > 0 && !dev.includes(socket) }));
+  return new OperatorClient(createSocketTransport(socket, { isDevElsewhere: dev.length > 0 && !dev.includes(socket) }));
 }
 
 /**
@@ -25,9 +25,9 @@ export async function clientOf(args: Args, terminal: Place): Promise<OperatorCli
  * flag names a daemon on this machine.
  * @throws MeshError `usage`
  */
-export function apiUrlOf(args: Args, env: Place['env']): URL | undefined {
-  const isHere = ['socket', 'node', 'config'].some((flag) => textOf(args, flag) !== undefined);
-  const text = textOf(args, 'api-url') ?? (isHere ? undefined : env.ORCHESTRATOR_API_URL || undefined);
+export function resolveApiUrl(args: Args, env: CliEnvironment['env']): URL | undefined {
+  const isLocal = ['socket', 'node', 'config'].some((flag) => getString(args, flag) !== undefined);
+  const text = getString(args, 'api-url') ?? (isLocal ? undefined : env.ORCHESTRATOR_API_URL || undefined);
   if (text === undefined) return undefined;
   const url = URL.parse(text);
   if (url !== null && /^https?:$/.test(url.protocol)) return url;
@@ -42,28 +42,29 @@ export function apiUrlOf(args: Args, env: Place['env']): URL | undefined {
  * @throws MeshError `not-found` for an unknown node of the dev mesh, `config-invalid`, `config-unreadable`,
  * `not-allowed`
  */
-export async function findSocket(args: Args, place: Place): Promise<string> {
-  const { env, cwd } = place;
-  const given = textOf(args, 'socket') ?? (env.MINDMESH_SOCKET || undefined);
-  const node = textOf(args, 'node');
-  if (node !== undefined && textOf(args, 'socket') === undefined) return devSocket(node, await readDevPointer(env));
-  if (given !== undefined) return givenPath(given, { cwd, env });
-  if (await hasConfiguration(args, place)) return configuredSocket(place, textOf(args, 'config'));
+export async function findSocket(args: Args, environment: CliEnvironment): Promise<string> {
+  const { env, cwd } = environment;
+  const explicit = getString(args, 'socket') ?? (env.MINDMESH_SOCKET || undefined);
+  const node = getString(args, 'node');
+  if (node !== undefined && getString(args, 'socket') === undefined)
+    return findDevSocket(node, await readDevPointer(env));
+  if (explicit !== undefined) return resolveArgPath(explicit, { cwd, env });
+  if (await hasConfiguration(args, environment)) return loadConfiguredSocket(environment, getString(args, 'config'));
   const socket = resolve(cwd, DEFAULT_SOCKET);
   if (await exists(socket)) return socket;
   const dev = (await readDevPointer(env))?.sockets[DEV_NODE];
   if (dev !== undefined) return dev;
-  const service = await serviceConfig(args, place);
-  return service === undefined ? socket : configuredSocket(place, service);
+  const service = await findServiceConfig(args, environment);
+  return service === undefined ? socket : loadConfiguredSocket(environment, service);
 }
 
-async function configuredSocket({ env, cwd }: Place, file: string | undefined): Promise<string> {
-  // Loaded only here: it costs more than asking the daemon.
+async function loadConfiguredSocket({ env, cwd }: CliEnvironment, file: string | undefined): Promise<string> {
+  // Imported lazily: loading it takes longer than the request to the daemon.
   const { loadSettings } = await import('../../config/load.ts');
   return (await loadSettings({ env, cwd, ...(file !== undefined && { file }) })).settings.node.socket;
 }
 
-function devSocket(node: string, pointer: DevPointer | undefined): string {
+function findDevSocket(node: string, pointer: DevPointer | undefined): string {
   if (pointer === undefined) {
     throw usageError('--node names a node of `mindmesh dev`, and none runs here');
   }

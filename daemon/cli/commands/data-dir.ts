@@ -1,12 +1,12 @@
-import { givenPath } from '../../config/paths.ts';
-import { defaultPlacesIn, type NodePlaces, placesOf } from '../../config/places.ts';
-import { type Args, textOf } from '../args.ts';
-import { settingsOf } from '../config-flags.ts';
+import { resolveArgPath } from '../../config/paths.ts';
+import { defaultNodePaths, getNodePaths, type NodePaths } from '../../config/places.ts';
+import { type Args, getString } from '../args.ts';
+import { loadCliSettings } from '../config-flags.ts';
 import type { Terminal } from '../terminal.ts';
 
-/** Returns where a stopped node keeps its state: `--data-dir`, which also holds the keys, else the configured places. */
-export async function dataPlaceOf(args: Args, terminal: Pick<Terminal, 'cwd' | 'env'>): Promise<NodePlaces> {
-  const given = textOf(args, 'data-dir');
-  if (given === undefined) return placesOf((await settingsOf(args, terminal)).settings);
-  return defaultPlacesIn(givenPath(given, terminal));
+/** Returns where a stopped node keeps its state: `--data-dir`, which also holds the keys, else the configured paths. */
+export async function resolveNodePaths(args: Args, terminal: Pick<Terminal, 'cwd' | 'env'>): Promise<NodePaths> {
+  const dataDir = getString(args, 'data-dir');
+  if (dataDir === undefined) return getNodePaths((await loadCliSettings(args, terminal)).settings);
+  return defaultNodePaths(resolveArgPath(dataDir, terminal));
 }

@@ -11,16 +11,16 @@ export const CONFIG_FILE: Option = {
   fallback: 'mindmesh.yaml',
 };
 
-export const OUTPUT: readonly Option[] = [
+export const OUTPUT_OPTIONS: readonly Option[] = [
   { name: 'output', short: 'o', type: 'text', choices: FORMATS, help: 'output format', fallback: 'table' },
 ];
 
-const WATCH: readonly Option[] = [
+const WATCH_OPTIONS: readonly Option[] = [
   { name: 'watch', short: 'w', type: 'switch', help: 'watch for changes until Ctrl-C' },
   { name: 'interval', type: 'text', value: 'TIME', help: 'polling interval for --watch', fallback: '2s' },
 ];
 
-export const DAEMON: readonly Option[] = [
+export const DAEMON_OPTIONS: readonly Option[] = [
   { name: 'socket', type: 'text', value: 'PATH', help: 'Unix socket of the daemon' },
   { name: 'node', type: 'text', value: 'NAME', help: 'node of the running `mindmesh dev`', fallback: 'orchestrator' },
   {
@@ -33,8 +33,8 @@ export const DAEMON: readonly Option[] = [
   CONFIG_FILE,
 ];
 
-export const ASKS_DAEMON: readonly Option[] = [...OUTPUT, ...DAEMON];
-export const WATCHES_DAEMON: readonly Option[] = [...OUTPUT, ...WATCH, ...DAEMON];
+export const QUERY_OPTIONS: readonly Option[] = [...OUTPUT_OPTIONS, ...DAEMON_OPTIONS];
+export const WATCHABLE_QUERY_OPTIONS: readonly Option[] = [...OUTPUT_OPTIONS, ...WATCH_OPTIONS, ...DAEMON_OPTIONS];
 
 export const LIMIT = {
   name: 'limit',
@@ -75,8 +75,8 @@ export const BY = {
   fallback: '$USER',
 } as const;
 
-/** Opens an encrypted backup. */
-export const UNLOCK: readonly Option[] = [
+/** Options for decrypting a backup. */
+export const DECRYPT_OPTIONS: readonly Option[] = [
   { name: 'identity', type: 'text', value: 'FILE', help: 'age private key file to decrypt the backup' },
   { name: 'passphrase-file', type: 'text', value: 'FILE', help: 'passphrase file to decrypt the backup' },
 ];

@@ -1,50 +1,50 @@
 import type { EventsQuery } from '../../../protocols/api/operator.ts';
 import type { DeadLetterSelection } from '../../../protocols/api/work.ts';
 import { KINDS } from '../../../protocols/event-words.ts';
-import { generalName } from '../../../protocols/generals.ts';
-import { type Args, textOf, usageError } from '../args.ts';
+import { resolveGeneralName } from '../../../protocols/generals.ts';
+import { type Args, getString, usageError } from '../args.ts';
 import type { Terminal } from '../terminal.ts';
 
-/** Requests to the operator API, made of what stands on the command line. */
+/** Builds requests to the operator API from command-line arguments. */
 
 /** Returns the options and operands of these names that were given, as text: the API decodes them. */
-export function given(args: Args, ...names: readonly string[]): Readonly<Record<string, string>> {
+export function pickArgs(args: Args, ...names: readonly string[]): Readonly<Record<string, string>> {
   const texts = names.flatMap((name) => {
-    const text = textOf(args, name);
+    const text = getString(args, name);
     return text === undefined ? [] : [[name, text] as const];
   });
   return Object.fromEntries(texts);
 }
 
 /** `review` is enough for `review-general`. */
-export function generalOf(args: Args): { readonly general?: string } {
-  const name = textOf(args, 'general');
-  return name === undefined ? {} : { general: generalName(name) };
+export function parseGeneralFilter(args: Args): { readonly general?: string } {
+  const name = getString(args, 'general');
+  return name === undefined ? {} : { general: resolveGeneralName(name) };
 }
 
-/** An event, or the end of its id, and one of its slots if that was given. */
-export function slotOf(args: Args): { readonly id: string; readonly slot?: string } {
-  return { id: textOf(args, 'event') ?? '', ...given(args, 'slot') };
+/** An event id or a suffix of it, and a slot if one was given. */
+export function parseSlotRef(args: Args): { readonly id: string; readonly slot?: string } {
+  return { id: getString(args, 'event') ?? '', ...pickArgs(args, 'slot') };
 }
 
-export function selectionOf(args: Args): DeadLetterSelection {
-  return { ...given(args, 'cause'), ...generalOf(args) };
+export function parseDeadLetterSelection(args: Args): DeadLetterSelection {
+  return { ...pickArgs(args, 'cause'), ...parseGeneralFilter(args) };
 }
 
-export function eventsQuery(args: Args): EventsQuery {
-  const kind = KINDS.find((each) => each === textOf(args, 'kind'));
-  return { ...(kind && { kind }), ...given(args, 'repository', 'subject', 'state') };
+export function parseEventsQuery(args: Args): EventsQuery {
+  const kind = KINDS.find((each) => each === getString(args, 'kind'));
+  return { ...(kind && { kind }), ...pickArgs(args, 'repository', 'subject', 'state') };
 }
 
-/** Who gives an order: `--by`, else the user who calls the command. */
-export function speakerOf(args: Args, { env }: Pick<Terminal, 'env'>): { readonly by?: string } {
-  const by = textOf(args, 'by') ?? env.USER ?? env.LOGNAME;
+/** Who is recorded as the actor: `--by`, else the user who runs the command. */
+export function resolveActor(args: Args, { env }: Pick<Terminal, 'env'>): { readonly by?: string } {
+  const by = getString(args, 'by') ?? env.USER ?? env.LOGNAME;
   return by === undefined || by === '' ? {} : { by };
 }
 
 /** `--since 2h` as wall-clock milliseconds. @throws MeshError `usage` */
-export async function sinceOf(args: Args): Promise<{ readonly since?: number }> {
-  const text = textOf(args, 'since');
+export async function parseSince(args: Args): Promise<{ readonly since?: number }> {
+  const text = getString(args, 'since');
   if (text === undefined) return {};
   // Loaded only here, because few commands need it.
   const { parseDuration } = await import('../../config/units.ts');

@@ -1,27 +1,27 @@
 import type { ListName, ListPage } from '../../../protocols/api/operator-api.ts';
 import type { Command } from '../command.ts';
 import type { Rendering } from '../output/rendering.ts';
-import type { Ask, QueryOf } from './view-verb.ts';
+import type { FetchView, QueryBuilder } from './view-verb.ts';
 
 /**
- * Returns the `load` of a command that asks the daemon for a view and prints it. Client and rendering are imported when
- * the command is called, so that help and completion do without them.
+ * Returns the `load` of a command that fetches a view from the daemon and prints it. Client and rendering are imported
+ * lazily, so that help and completion do not load them.
  */
-export function view<T>(ask: Ask<T>, rendering: () => Promise<Rendering<T>>): Command['load'] {
+export function createViewLoader<T>(fetchView: FetchView<T>, rendering: () => Promise<Rendering<T>>): Command['load'] {
   return async () => {
-    const [{ viewVerb }, loaded] = await Promise.all([import('./view-verb.ts'), rendering()]);
-    return { run: viewVerb(ask, loaded) };
+    const [{ createViewHandler }, loaded] = await Promise.all([import('./view-verb.ts'), rendering()]);
+    return { run: createViewHandler(fetchView, loaded) };
   };
 }
 
 /** The same for a list that is read in pages. The command needs the options `LIMIT` and `CURSOR`. */
-export function list<Name extends ListName>(
+export function createListLoader<Name extends ListName>(
   name: Name,
-  queryOf: QueryOf<Name>,
+  buildQuery: QueryBuilder<Name>,
   rendering: () => Promise<Rendering<ListPage<Name>['items']>>,
 ): Command['load'] {
   return async () => {
-    const [{ listVerb }, loaded] = await Promise.all([import('./view-verb.ts'), rendering()]);
-    return { run: listVerb(name, queryOf, loaded) };
+    const [{ createListHandler }, loaded] = await Promise.all([import('./view-verb.ts'), rendering()]);
+    return { run: createListHandler(name, buildQuery, loaded) };
   };
 }

@@ -1,116 +1,119 @@
 import type { ListName, ListPage, ListQuery } from '../../../protocols/api/operator-api.ts';
-import { type Args, isOn, textOf, usageError } from '../args.ts';
+import { type Args, getString, isOn, usageError } from '../args.ts';
 import type { OperatorClient } from '../client/client.ts';
-import { clientOf } from '../client/socket.ts';
-import { waitForNews } from '../client/wake.ts';
-import type { Verb } from '../command.ts';
+import { createClient } from '../client/socket.ts';
+import { createChangeWaiter } from '../client/wake.ts';
+import type { CommandHandler } from '../command.ts';
 import { EXIT } from '../exit-codes.ts';
-import { reportFault } from '../fault.ts';
-import { formatOf, lookOf, print } from '../format.ts';
+import { reportError } from '../fault.ts';
+import { createDisplay, parseFormat, print } from '../format.ts';
 import { render } from '../output/render.ts';
 import type { Format, Rendering } from '../output/rendering.ts';
 import type { Terminal } from '../terminal.ts';
-import { given } from './requests.ts';
+import { pickArgs } from './requests.ts';
 
-/** Asks the daemon for what a command shows. */
-export type Ask<T> = (client: OperatorClient, args: Args, terminal: Terminal) => Promise<T>;
+/** Fetches the data that a command shows. */
+export type FetchView<T> = (client: OperatorClient, args: Args, terminal: Terminal) => Promise<T>;
 
 /** Returns the filters of a list from the command line. */
-export type QueryOf<Name extends ListName> = (args: Args) => ListQuery<Name> | Promise<ListQuery<Name>>;
+export type QueryBuilder<Name extends ListName> = (args: Args) => ListQuery<Name> | Promise<ListQuery<Name>>;
 
-interface Seen<T> {
+interface ViewResult<T> {
   readonly view: T;
-  /** Says that the view was cut. It goes to standard error, so that programs read the same as for a whole one. */
-  readonly cut?: string;
+  /**
+   * Set if the view was truncated. Written to standard error, so that standard output has the same form as for a
+   * complete view.
+   */
+  readonly truncationNotice?: string;
 }
 
-/** Asks the daemon for a view and prints it, once or for as long as `--watch` runs. */
-export function viewVerb<T>(ask: Ask<T>, rendering: Rendering<T>): Verb {
-  return verbOf(async (...asking) => ({ view: await ask(...asking) }), rendering);
+/** Fetches a view from the daemon and prints it, once or for as long as `--watch` runs. */
+export function createViewHandler<T>(fetchView: FetchView<T>, rendering: Rendering<T>): CommandHandler {
+  return createHandler(async (...params) => ({ view: await fetchView(...params) }), rendering);
 }
 
 /** The same for one page of a list. */
-export function listVerb<Name extends ListName>(
+export function createListHandler<Name extends ListName>(
   name: Name,
-  queryOf: QueryOf<Name>,
+  buildQuery: QueryBuilder<Name>,
   rendering: Rendering<ListPage<Name>['items']>,
-): Verb {
-  return verbOf(async (client, args) => {
-    const query = { ...given(args, 'limit', 'cursor'), ...(await queryOf(args)) } as ListQuery<Name>;
+): CommandHandler {
+  return createHandler(async (client, args) => {
+    const query = { ...pickArgs(args, 'limit', 'cursor'), ...(await buildQuery(args)) } as ListQuery<Name>;
     const { items, next } = await client.page(name, query);
-    const cut = `There are more than these ${items.length}. Raise --limit, or continue with --cursor ${next}\n`;
-    return { view: items, ...(next !== undefined && { cut }) };
+    const truncationNotice = `There are more than these ${items.length}. Raise --limit, or continue with --cursor ${next}\n`;
+    return { view: items, ...(next !== undefined && { truncationNotice }) };
   }, rendering);
 }
 
-function verbOf<T>(ask: Ask<Seen<T>>, rendering: Rendering<T>): Verb {
+function createHandler<T>(fetchView: FetchView<ViewResult<T>>, rendering: Rendering<T>): CommandHandler {
   return async (args, terminal) => {
-    const client = await clientOf(args, terminal);
-    const look = () => ask(client, args, terminal);
-    if (isOn(args, 'watch')) return watch(look, rendering, { client, args, terminal });
-    const { view, cut } = await look();
+    const client = await createClient(args, terminal);
+    const load = () => fetchView(client, args, terminal);
+    if (isOn(args, 'watch')) return watch(load, rendering, { client, args, terminal });
+    const { view, truncationNotice } = await load();
     await print(view, rendering, args, terminal);
-    if (cut !== undefined) terminal.stderr.write(cut);
+    if (truncationNotice !== undefined) terminal.stderr.write(truncationNotice);
     return EXIT.ok;
   };
 }
 
-const CLEAR = '\u001b[H\u001b[2J\u001b[3J';
+const CLEAR_SCREEN = '\u001b[H\u001b[2J\u001b[3J';
 
 /**
- * Redraws the view on a terminal. Elsewhere appends what is new: lines for people, whole documents for programs.
- * Ends with 0 on ctrl-C. Waits for a daemon that goes away in between.
+ * Redraws the view on a terminal. Otherwise appends what is new: lines for people, whole documents for programs. Exits
+ * with 0 on ctrl-C. Keeps retrying while the daemon is unavailable.
  */
 async function watch<T>(
-  fetch: () => Promise<Seen<T>>,
+  fetch: () => Promise<ViewResult<T>>,
   rendering: Rendering<T>,
   { client, args, terminal }: { readonly client: OperatorClient; readonly args: Args; readonly terminal: Terminal },
 ): Promise<number> {
-  const format = formatOf(args);
-  const interval = await intervalOf(args);
+  const format = parseFormat(args);
+  const interval = await parseInterval(args);
   const { stdout } = terminal;
-  let wasCut = false;
+  let wasTruncated = false;
   const draw = async () => {
-    const { view, cut = '' } = await fetch();
-    const text = await render(view, format, rendering, lookOf(terminal));
-    if (!stdout.isTTY && !wasCut && cut !== '') terminal.stderr.write(cut);
-    wasCut = cut !== '';
+    const { view, truncationNotice = '' } = await fetch();
+    const text = await render(view, format, rendering, createDisplay(terminal));
+    if (!stdout.isTTY && !wasTruncated && truncationNotice !== '') terminal.stderr.write(truncationNotice);
+    wasTruncated = truncationNotice !== '';
     // A redraw would wipe it off the screen.
-    return stdout.isTTY ? text + cut : text;
+    return stdout.isTTY ? text + truncationNotice : text;
   };
-  let shown = await draw();
-  const wait = waitForNews(client, terminal.interrupted());
-  stdout.write(stdout.isTTY ? CLEAR + shown : shown);
-  let troubled = false;
+  let previous = await draw();
+  const wait = createChangeWaiter(client, terminal.interrupted());
+  stdout.write(stdout.isTTY ? CLEAR_SCREEN + previous : previous);
+  let isFailing = false;
   while (await wait(interval)) {
     try {
       const next = await draw();
-      if (stdout.isTTY ? next !== shown || troubled : false) stdout.write(CLEAR + next);
-      else if (!stdout.isTTY) stdout.write(news(shown, next, format));
-      shown = next;
-      troubled = false;
+      if (stdout.isTTY ? next !== previous || isFailing : false) stdout.write(CLEAR_SCREEN + next);
+      else if (!stdout.isTTY) stdout.write(diffOutput(previous, next, format));
+      previous = next;
+      isFailing = false;
     } catch (error) {
-      if (!troubled) reportFault(error, { json: format === 'json' }, terminal);
-      troubled = true;
+      if (!isFailing) reportError(error, { json: format === 'json' }, terminal);
+      isFailing = true;
     }
   }
   return EXIT.ok;
 }
 
-/** Returns what `next` has and `shown` has not. */
-export function news(shown: string, next: string, format: Format): string {
+/** Returns what `next` adds to `previous`. */
+export function diffOutput(previous: string, next: string, format: Format): string {
   if (format === 'json' || format === 'yaml') {
-    if (shown === next) return '';
+    if (previous === next) return '';
     return format === 'yaml' ? `---\n${next}` : next;
   }
-  const before = new Set(shown.split('\n'));
+  const before = new Set(previous.split('\n'));
   const lines = next.split('\n').filter((line) => !before.has(line));
   return lines.length === 0 ? '' : `${lines.join('\n')}\n`;
 }
 
-async function intervalOf(args: Args): Promise<number> {
+async function parseInterval(args: Args): Promise<number> {
   const { parseDuration } = await import('../../config/units.ts');
-  const text = textOf(args, 'interval') ?? '2s';
+  const text = getString(args, 'interval') ?? '2s';
   const ms = parseDuration(text);
   if (ms === undefined || ms < 100) {
     throw usageError(`--interval takes a time of at least 100ms, like 2s, not ${text}`);

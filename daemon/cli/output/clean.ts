@@ -1,16 +1,18 @@
 import { unicodeEscape } from '../../../protocols/controls.ts';
 
 /**
- * Makes text of others (titles, labels, error messages) safe for a terminal: control characters could move the cursor,
- * change colours or rename the window, and direction marks could show a text that is not there.
+ * Makes untrusted text (titles, labels, error messages) safe for a terminal: control characters could move the cursor,
+ * change colours or rename the window, and bidi marks could disguise the text.
  */
-export function clean(text: string, keep = ''): string {
+export function sanitize(text: string, keep = ''): string {
   return text.replace(UNSAFE, (character) =>
     keep.includes(character) ? character : (REPLACEMENT[character] ?? '\u{fffd}'),
   );
 }
 
-/** The same for JSON and double-quoted YAML, without a change of the value. Both escape what is below U+0020. */
+/**
+ * The same for JSON and double-quoted YAML, without changing the value. Both already escape characters below U+0020.
+ */
 export function escapeUnsafe(serialised: string): string {
   return serialised.replace(UNSAFE, (character) => (character < ' ' ? character : unicodeEscape(character)));
 }

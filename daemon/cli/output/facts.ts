@@ -1,8 +1,8 @@
-import { clean } from './clean.ts';
+import { sanitize } from './clean.ts';
 import type { Display } from './rendering.ts';
 
 /** Renders labels and values, one pair a line; a repeated label is shown once. */
-export function facts(
+export function renderFacts(
   rows: readonly (readonly [label: string, value: string])[],
   { paint }: Display,
   indent = '  ',
@@ -10,7 +10,7 @@ export function facts(
   const width = Math.max(...rows.map(([label]) => label.length));
   const lines = rows.map(([label, value], i) => {
     const shown = rows[i - 1]?.[0] === label ? '' : label;
-    return `${indent}${paint.dim(shown)}${' '.repeat(width - shown.length)}  ${clean(value)}`;
+    return `${indent}${paint.dim(shown)}${' '.repeat(width - shown.length)}  ${sanitize(value)}`;
   });
   return lines.map((line) => `${line}\n`).join('');
 }

@@ -6,6 +6,6 @@ export function indent(text: string, by = '  '): string {
 }
 
 /** Returns the display for indented text: its window is narrower. */
-export function narrower(display: Display, by = 2): Display {
+export function narrowDisplay(display: Display, by = 2): Display {
   return { ...display, width: display.width === undefined ? undefined : display.width - by };
 }

@@ -1,4 +1,4 @@
-import { clean, escapeUnsafe } from './clean.ts';
+import { escapeUnsafe, sanitize } from './clean.ts';
 import type { Display, Format, Rendering } from './rendering.ts';
 
 /** Renders a view in the given format. The text ends with a newline unless it is empty. */
@@ -6,13 +6,13 @@ export async function render<T>(
   view: T,
   format: Format,
   rendering: Rendering<T>,
-  look: Omit<Display, 'wide'>,
+  display: Omit<Display, 'wide'>,
 ): Promise<string> {
   switch (format) {
     case 'table':
-      return rendering.table(view, { ...look, wide: false });
+      return rendering.table(view, { ...display, wide: false });
     case 'wide':
-      return rendering.table(view, { ...look, width: undefined, wide: true });
+      return rendering.table(view, { ...display, width: undefined, wide: true });
     case 'json':
       return `${escapeUnsafe(JSON.stringify(view, null, 2))}\n`;
     case 'yaml':
@@ -20,13 +20,13 @@ export async function render<T>(
     case 'name':
       return rendering
         .names(view)
-        .map((name) => `${clean(name)}\n`)
+        .map((name) => `${sanitize(name)}\n`)
         .join('');
   }
 }
 
 /** The YAML package is loaded only when it is used, so that other formats do not wait for it. */
 export async function toYaml(view: unknown): Promise<string> {
-  const { yamlOf } = await import('./yaml.ts');
-  return yamlOf(view);
+  const { stringifyYaml } = await import('./yaml.ts');
+  return stringifyYaml(view);
 }

@@ -1,14 +1,14 @@
-import { clean } from './clean.ts';
+import { sanitize } from './clean.ts';
 import type { Paint } from './paint.ts';
 import type { Display } from './rendering.ts';
 
 export interface Column<Row> {
   readonly head: string;
-  cell(row: Row, look: Display): string;
+  cell(row: Row, display: Display): string;
   /** Shown only with `-o wide`. */
   readonly wide?: true;
   readonly right?: true;
-  /** Holds ids: in a window, only as much of their end as tells them apart. Commands take such ends. */
+  /** Holds ids: on a terminal, only the shortest unique suffix is shown. Commands accept such suffixes. */
   readonly id?: true;
   /** May be truncated in a narrow window. */
   readonly flexible?: true;
@@ -17,23 +17,27 @@ export interface Column<Row> {
 
 const GAP = '  ';
 /** Columns are never truncated below this width. */
-const LEAST = 8;
+const MIN_COLUMN_WIDTH = 8;
 
-/** Renders aligned rows below their heads, truncated to the width of the window. */
-export function table<Row>(rows: readonly Row[], columns: readonly Column<Row>[], display: Display): string {
+/** Renders aligned rows below their headers, truncated to the width of the window. */
+export function renderTable<Row>(rows: readonly Row[], columns: readonly Column<Row>[], display: Display): string {
   if (rows.length === 0) return '(none)\n';
-  const shown = columns.filter((column) => display.wide || column.wide !== true);
-  const whole = rows.map((row) => shown.map((column) => clean(column.cell(row, display)) || '-'));
+  const visible = columns.filter((column) => display.wide || column.wide !== true);
+  const fullCells = rows.map((row) => visible.map((column) => sanitize(column.cell(row, display)) || '-'));
   const isShort = display.width !== undefined && !display.wide;
-  const ends = shown.map(({ id }, i) =>
-    id && isShort ? endsThatDiffer(whole.map((row) => row[i] ?? '')) : Number.POSITIVE_INFINITY,
+  const suffixLengths = visible.map(({ id }, i) =>
+    id && isShort ? findUniqueSuffixLength(fullCells.map((row) => row[i] ?? '')) : Number.POSITIVE_INFINITY,
   );
-  const cells = whole.map((row) => row.map((text, i) => text.slice(-(ends[i] ?? Number.POSITIVE_INFINITY))));
-  const widths = fit(shown, cells, display.width);
-  const head = line(shown.map((column, i) => [column, column.head, widths[i] ?? 0, display.paint.dim] as const));
+  const cells = fullCells.map((row) =>
+    row.map((text, i) => text.slice(-(suffixLengths[i] ?? Number.POSITIVE_INFINITY))),
+  );
+  const widths = fitWidths(visible, cells, display.width);
+  const head = renderLine(
+    visible.map((column, i) => [column, column.head, widths[i] ?? 0, display.paint.dim] as const),
+  );
   const body = rows.map((row, r) =>
-    line(
-      shown.map(
+    renderLine(
+      visible.map(
         (column, i) => [column, cells[r]?.[i] ?? '', widths[i] ?? 0, column.paint?.(row, display.paint)] as const,
       ),
     ),
@@ -41,14 +45,14 @@ export function table<Row>(rows: readonly Row[], columns: readonly Column<Row>[]
   return `${[head, ...body].join('\n')}\n`;
 }
 
-/** Fewer digits would soon name another one, too. */
-const LEAST_OF_ID = 8;
+/** A shorter suffix would soon be ambiguous. */
+const MIN_ID_LENGTH = 8;
 
-/** Returns how many characters at the end tell all different texts apart. */
-function endsThatDiffer(texts: readonly string[]): number {
-  const different = new Set(texts);
-  for (let length = LEAST_OF_ID; ; length++) {
-    if (new Set([...different].map((text) => text.slice(-length))).size === different.size) return length;
+/** Returns the shortest suffix length at which all distinct texts still differ. */
+function findUniqueSuffixLength(texts: readonly string[]): number {
+  const distinct = new Set(texts);
+  for (let length = MIN_ID_LENGTH; ; length++) {
+    if (new Set([...distinct].map((text) => text.slice(-length))).size === distinct.size) return length;
   }
 }
 
@@ -59,33 +63,37 @@ type Cell = readonly [
   brush: ((text: string) => string) | undefined,
 ];
 
-function line(cells: readonly Cell[]): string {
-  const padded = cells.map(([column, text, width, brush], i) => {
-    const short = cut(text, width);
+function renderLine(cells: readonly Cell[]): string {
+  const padded = cells.map(([column, text, width, style], i) => {
+    const short = truncate(text, width);
     const space = ' '.repeat(width - lengthOf(short));
-    const painted = brush === undefined ? short : brush(short);
+    const painted = style === undefined ? short : style(short);
     if (column.right) return space + painted;
     return i === cells.length - 1 ? painted : painted + space;
   });
   return padded.join(GAP);
 }
 
-function fit<Row>(columns: readonly Column<Row>[], cells: readonly (readonly string[])[], width?: number): number[] {
+function fitWidths<Row>(
+  columns: readonly Column<Row>[],
+  cells: readonly (readonly string[])[],
+  width?: number,
+): number[] {
   const widths = columns.map(({ head }, i) => Math.max(lengthOf(head), ...cells.map((row) => lengthOf(row[i] ?? ''))));
   if (width === undefined) return widths;
   for (;;) {
     const over = widths.reduce((sum, each) => sum + each, GAP.length * (widths.length - 1)) - width;
     if (over <= 0) return widths;
     const widest = columns.reduce(
-      (best, column, i) => (column.flexible && (widths[i] ?? 0) > (widths[best] ?? LEAST) ? i : best),
+      (best, column, i) => (column.flexible && (widths[i] ?? 0) > (widths[best] ?? MIN_COLUMN_WIDTH) ? i : best),
       -1,
     );
     if (widest === -1) return widths;
-    widths[widest] = Math.max(LEAST, (widths[widest] ?? 0) - over);
+    widths[widest] = Math.max(MIN_COLUMN_WIDTH, (widths[widest] ?? 0) - over);
   }
 }
 
-function cut(text: string, width: number): string {
+function truncate(text: string, width: number): string {
   return lengthOf(text) <= width ? text : `${[...text].slice(0, Math.max(0, width - 1)).join('')}…`;
 }
 

@@ -10,27 +10,27 @@ const UNITS = [
 ] as const;
 
 /** `850ms`, `4s`, `2m5s`, `3h12m`, `2d4h`: two units at most. */
-export function shortDuration(ms: number): string {
+export function formatShortDuration(ms: number): string {
   if (ms < 1_000) return `${Math.max(0, Math.round(ms))}ms`;
   const first = UNITS.findIndex(([, size]) => ms >= size);
   const [unit, size] = UNITS[first] ?? UNITS[3];
-  const whole = Math.floor(ms / size);
+  const major = Math.floor(ms / size);
   const next = UNITS[first + 1];
-  const rest = next === undefined ? 0 : Math.floor((ms - whole * size) / next[1]);
-  return next === undefined || rest === 0 || whole >= 10 ? `${whole}${unit}` : `${whole}${unit}${rest}${next[0]}`;
+  const minor = next === undefined ? 0 : Math.floor((ms - major * size) / next[1]);
+  return next === undefined || minor === 0 || major >= 10 ? `${major}${unit}` : `${major}${unit}${minor}${next[0]}`;
 }
 
 /** Formats how long something took, with tenths below ten seconds. */
-export function took(ms: number): string {
-  return ms >= 1_000 && ms < 10_000 ? `${(ms / 1_000).toFixed(1)}s` : shortDuration(ms);
+export function formatElapsed(ms: number): string {
+  return ms >= 1_000 && ms < 10_000 ? `${(ms / 1_000).toFixed(1)}s` : formatShortDuration(ms);
 }
 
 /** Formats an age. A time in the future, from a drifting clock, counts as now. */
-export function ago(at: number, now: number): string {
-  return shortDuration(Math.max(0, now - at));
+export function formatAge(at: number, now: number): string {
+  return formatShortDuration(Math.max(0, now - at));
 }
 
-export function clock(at: number): string {
+export function formatTimestamp(at: number): string {
   return new Date(at).toISOString().replace('T', ' ').replace('Z', ' UTC');
 }
 
@@ -38,7 +38,7 @@ export function plural(count: number, one: string, many = `${one}s`): string {
   return `${count} ${count === 1 ? one : many}`;
 }
 
-/** Shortens a peer id to its end, because all of them begin alike. */
+/** Shortens a peer id to its suffix, because all of them share a prefix. */
 export function shortPeer(peer: string): string {
   return `…${peer.slice(-8)}`;
 }

@@ -9,8 +9,8 @@ export function wrap(text: string, width: number): string[] {
   return lines;
 }
 
-/** Wraps a text behind a mark; the following lines are indented by the length of the mark. */
-export function hanging(mark: string, markLength: number, text: string, width: number): string[] {
+/** Wraps a text after a mark, with a hanging indent of the mark's length. */
+export function wrapHanging(mark: string, markLength: number, text: string, width: number): string[] {
   const lines = wrap(text, Math.max(30, width - markLength));
   return lines.map((line, i) => (i === 0 ? mark : ' '.repeat(markLength)) + line);
 }

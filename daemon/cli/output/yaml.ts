@@ -2,10 +2,10 @@ import { Document, Scalar, visit } from 'yaml';
 import { escapeUnsafe } from './clean.ts';
 
 /**
- * Its own module, so that the bundle can load it on demand: of packages that are imported dynamically, the bundle keeps
- * no names.
+ * A separate module, so that the bundle can load it on demand: the bundle keeps no export names of dynamically imported
+ * packages.
  */
-export function yamlOf(view: unknown): string {
+export function stringifyYaml(view: unknown): string {
   const document = new Document(view, { aliasDuplicateObjects: false });
   visit(document, {
     Scalar: (_key, node) => {

@@ -1,4 +1,4 @@
-import { nearest } from '../../../protocols/settings/nearest.ts';
+import { findNearest } from '../../../protocols/settings/nearest.ts';
 import type { Option } from '../command.ts';
 import type { CommandNode } from './command-tree.ts';
 
@@ -27,7 +27,7 @@ function describeUnknownWord(word: string, node: CommandNode, options: readonly 
   if (option !== undefined) return `${path} does not take ${word}; did you mean --${option}?`;
   const prefix = path === '' ? '' : `${path} `;
   const words = children.flatMap(({ names }) => names);
-  const guess = nearest(word, words);
+  const guess = findNearest(word, words);
   if (guess !== undefined) return `there is no command ${prefix}${word}; did you mean ${prefix}${guess}?`;
   return path === '' ? `there is no command ${word}: \`mindmesh --help\` lists them` : notTaken(word, path);
 }
@@ -47,7 +47,7 @@ function labelOf(key: string, options: readonly Option[]): string {
 
 function nearestOption(word: string, options: readonly Option[]): string | undefined {
   const names = options.map(({ name }) => name);
-  return nearest(word, names);
+  return findNearest(word, names);
 }
 
 function notTaken(word: string, path: string): string {

@@ -1,5 +1,5 @@
-import { MeshError, messageOf } from '../../../protocols/errors.ts';
-import { type Args, listOf, usageError } from '../args.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { type Args, getList, usageError } from '../args.ts';
 import type { Command, Operand } from '../command.ts';
 import { checkArgs } from './check-args.ts';
 import { findNode, optionsOf } from './command-tree.ts';
@@ -30,7 +30,7 @@ export async function parse(argv: readonly string[], { version, width }: ParserO
     args = parser.parseSync(argv);
   } catch (error) {
     if (error instanceof MeshError) throw error;
-    throw usageError(describeFailure(messageOf(error), node, options), { cause: error });
+    throw usageError(describeFailure(errorMessage(error), node, options), { cause: error });
   }
   if (command === undefined) throw usageError(describeMissingCommand(node));
   checkArgs(command, options, args);
@@ -45,11 +45,11 @@ function asksForHelp(argv: readonly string[]): boolean {
 
 /** Words after `--` are operands whatever they begin with. For compatibility, surplus ones are ignored. */
 function takeLiterals(args: Record<string, unknown>, operands: readonly Operand[] = []): void {
-  const literals = listOf(args, '--');
+  const literals = getList(args, '--');
   args['--'] = [];
   for (const { name, many } of operands) {
     if (literals.length === 0) return;
-    if (many) args[name] = [...listOf(args, name), ...literals.splice(0)];
+    if (many) args[name] = [...getList(args, name), ...literals.splice(0)];
     else args[name] ??= literals.shift();
   }
 }

@@ -1,15 +1,15 @@
 import type { ApprovalLine } from '../../../protocols/api/people.ts';
-import { clean } from '../output/clean.ts';
+import { sanitize } from '../output/clean.ts';
 import type { Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
-import { ago, clock } from '../output/words.ts';
+import { type Column, renderTable } from '../output/table.ts';
+import { formatAge, formatTimestamp } from '../output/words.ts';
 
 /** Enough to tell texts apart, and more than `/mindmesh ok` needs. */
-const SHOWN_HASH = 12;
+const SHORT_HASH_LENGTH = 12;
 
 const COLUMNS: readonly Column<ApprovalLine>[] = [
-  { head: 'AGE', right: true, cell: ({ at }, { now }) => ago(at, now) },
-  { head: 'ASKED', wide: true, cell: ({ at }) => clock(at) },
+  { head: 'AGE', right: true, cell: ({ at }, { now }) => formatAge(at, now) },
+  { head: 'ASKED', wide: true, cell: ({ at }) => formatTimestamp(at) },
   {
     head: 'STATE',
     cell: ({ state }) => state,
@@ -19,11 +19,11 @@ const COLUMNS: readonly Column<ApprovalLine>[] = [
     },
   },
   { head: 'SUBJECT', cell: ({ subject }) => subject },
-  { head: 'TEXT', cell: shownText },
+  { head: 'TEXT', cell: formatTextCode },
   { head: 'WHAT', flexible: true, cell: ({ what }) => what },
   { head: 'BY', cell: ({ by }) => by ?? '' },
   { head: 'VIA', wide: true, cell: ({ via }) => via ?? '' },
-  { head: 'SAID', wide: true, cell: ({ saidAt }) => (saidAt === undefined ? '' : clock(saidAt)) },
+  { head: 'SAID', wide: true, cell: ({ saidAt }) => (saidAt === undefined ? '' : formatTimestamp(saidAt)) },
   { head: 'REASON', wide: true, flexible: true, cell: ({ reason }) => reason ?? '' },
   { head: 'SLOT', wide: true, cell: ({ slot }) => slot ?? '' },
   { head: 'EVENT', wide: true, cell: ({ eventId }) => eventId ?? '' },
@@ -31,21 +31,21 @@ const COLUMNS: readonly Column<ApprovalLine>[] = [
 
 /** `-o name` prints subject and hash, which `approvals approve` and `deny` take. */
 export const approvalsRendering: Rendering<readonly ApprovalLine[]> = {
-  names: (lines) => lines.map(nameOf),
-  table: (lines, display) => table(lines, COLUMNS, display),
+  names: (lines) => lines.map(formatName),
+  table: (lines, display) => renderTable(lines, COLUMNS, display),
 };
 
 /** The answer to a request. */
 export const approvalRendering: Rendering<ApprovalLine> = {
-  names: (line) => [nameOf(line)],
+  names: (line) => [formatName(line)],
   table: ({ subject, state, what, by, ...text }) =>
-    `${clean(subject)} ${shownText(text)}: ${clean(what)} is ${state}${by === undefined ? '' : ` by ${clean(by)}`}\n`,
+    `${sanitize(subject)} ${formatTextCode(text)}: ${sanitize(what)} is ${state}${by === undefined ? '' : ` by ${sanitize(by)}`}\n`,
 };
 
-function shownText({ textHash, code = textHash }: Pick<ApprovalLine, 'textHash' | 'code'>): string {
-  return code.slice(0, SHOWN_HASH);
+function formatTextCode({ textHash, code = textHash }: Pick<ApprovalLine, 'textHash' | 'code'>): string {
+  return code.slice(0, SHORT_HASH_LENGTH);
 }
 
-function nameOf({ subject, textHash }: ApprovalLine): string {
+function formatName({ subject, textHash }: ApprovalLine): string {
   return `${subject} ${textHash}`;
 }

@@ -1,10 +1,10 @@
 import type { AuditLine } from '../../../protocols/api/audit.ts';
 import type { Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
-import { clock } from '../output/words.ts';
+import { type Column, renderTable } from '../output/table.ts';
+import { formatTimestamp } from '../output/words.ts';
 
 const COLUMNS: readonly Column<AuditLine>[] = [
-  { head: 'TIME', cell: ({ at }) => clock(at) },
+  { head: 'TIME', cell: ({ at }) => formatTimestamp(at) },
   { head: 'GENERAL', cell: ({ general }) => general },
   {
     head: 'ACTION',
@@ -20,5 +20,5 @@ const COLUMNS: readonly Column<AuditLine>[] = [
 
 export const auditRendering: Rendering<readonly AuditLine[]> = {
   names: (lines) => lines.map(({ id }) => id),
-  table: (lines, display) => table(lines, COLUMNS, display),
+  table: (lines, display) => renderTable(lines, COLUMNS, display),
 };

@@ -1,10 +1,10 @@
-import { BACKUP_FILES, type FileInBackup, type LeftOut } from '../../../protocols/backup.ts';
-import { facts } from '../output/facts.ts';
+import { BACKUP_FILES, type BackupFileRef, type OmittedFile } from '../../../protocols/backup.ts';
+import { renderFacts } from '../output/facts.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { plural } from '../output/words.ts';
 
 /** The description that `backup` and `restore` share. */
-interface AboutBackup {
+interface BackupSummary {
   readonly node: string;
   readonly peer: string;
   readonly org: string;
@@ -14,11 +14,11 @@ interface AboutBackup {
   readonly records: number;
   readonly key: boolean;
   /** Absent if an older build made the backup. */
-  readonly files?: readonly FileInBackup[] | undefined;
-  readonly leftOut?: readonly LeftOut[] | undefined;
+  readonly files?: readonly BackupFileRef[] | undefined;
+  readonly leftOut?: readonly OmittedFile[] | undefined;
 }
 
-export interface BackupView extends AboutBackup {
+export interface BackupView extends BackupSummary {
   readonly file: string;
   readonly bytes: number;
   readonly sha256: string;
@@ -29,25 +29,25 @@ type Row = readonly [string, string];
 
 export const backupRendering: Rendering<BackupView> = {
   names: ({ file }) => [file],
-  table: (view, look) =>
-    facts(
+  table: (view, display) =>
+    renderFacts(
       [
         ['backup', `${view.file} (${view.bytes} bytes, mode 0600${view.encrypted ? ', encrypted with age' : ''})`],
         ['sha256', view.sha256],
-        ...aboutRows(view),
-        ...listed('files', view.files),
-        ['key', keyWords(view)],
+        ...summaryRows(view),
+        ...fileRows('files', view.files),
+        ['key', describeKey(view)],
         ...leftOutRows(view),
       ],
-      look,
+      display,
       '',
     ),
 };
 
-export interface RestoreView extends AboutBackup {
+export interface RestoreView extends BackupSummary {
   readonly dataDir: string;
   readonly keyFile?: string;
-  readonly files?: readonly (FileInBackup & { readonly path?: string; readonly isKept?: true })[] | undefined;
+  readonly files?: readonly (BackupFileRef & { readonly path?: string; readonly isKept?: true })[] | undefined;
 }
 
 export const restoreRendering: Rendering<RestoreView> = {
@@ -56,8 +56,8 @@ export const restoreRendering: Rendering<RestoreView> = {
     const { dataDir, keyFile = 'not in the backup: the node that starts here is a new peer', files = [] } = view;
     const rows: readonly Row[] = [
       ['restored', dataDir],
-      ...aboutRows(view),
-      ...listed('files', files.filter(isRestored)),
+      ...summaryRows(view),
+      ...fileRows('files', files.filter(isRestored)),
       ['key', keyFile],
       ...files
         .filter((file) => !isRestored(file))
@@ -69,7 +69,7 @@ export const restoreRendering: Rendering<RestoreView> = {
         }),
       ...leftOutRows(view),
     ];
-    return facts(rows, display, '') + next(view, display);
+    return renderFacts(rows, display, '') + renderNextSteps(view, display);
   },
 };
 
@@ -77,7 +77,7 @@ function isRestored({ path, isKept }: NonNullable<RestoreView['files']>[number])
   return path !== undefined && !isKept;
 }
 
-function aboutRows({ node, peer, org, version, madeAt, logs, records }: AboutBackup): Row[] {
+function summaryRows({ node, peer, org, version, madeAt, logs, records }: BackupSummary): Row[] {
   return [
     ['node', `${node} (${org}), ${peer}`],
     ['created', `${new Date(madeAt).toISOString()} by ${version}`],
@@ -85,12 +85,12 @@ function aboutRows({ node, peer, org, version, madeAt, logs, records }: AboutBac
   ];
 }
 
-function keyWords({ key, encrypted }: BackupView): string {
+function describeKey({ key, encrypted }: BackupView): string {
   if (!key) return 'not included (--with-keys)';
   return encrypted ? 'included' : 'included, not encrypted (--encrypt-to): protect this file like the keys';
 }
 
-function leftOutRows({ files, leftOut = [] }: AboutBackup): Row[] {
+function leftOutRows({ files, leftOut = [] }: BackupSummary): Row[] {
   const always: Row = ['left out', 'the configuration with its secrets, orgs.yaml, open invites'];
   if (files === undefined) {
     return [['left out', 'root key, issuing key, credential, revocations, tokens: created by an older build'], always];
@@ -98,8 +98,8 @@ function leftOutRows({ files, leftOut = [] }: AboutBackup): Row[] {
   const has = (...kinds: string[]) => [...files, ...leftOut].some(({ kind }) => kinds.includes(kind));
   const isRootElsewhere = has('issuing-key', 'credential') && !has('root-key');
   return [
-    ...leftOut.flatMap(({ problem, ...file }) => (problem ? listed('left out', [file], `: ${problem}`) : [])),
-    ...listed(
+    ...leftOut.flatMap(({ problem, ...file }) => (problem ? fileRows('left out', [file], `: ${problem}`) : [])),
+    ...fileRows(
       'left out',
       leftOut.filter(({ problem }) => !problem),
       ': only in a backup --with-keys',
@@ -109,13 +109,13 @@ function leftOutRows({ files, leftOut = [] }: AboutBackup): Row[] {
   ];
 }
 
-function listed(head: string, files: readonly FileInBackup[] = [], why = ''): Row[] {
+function fileRows(head: string, files: readonly BackupFileRef[] = [], why = ''): Row[] {
   const known: Readonly<Record<string, { readonly what: string }>> = BACKUP_FILES;
-  const words = new Set(files.map(({ kind, name }) => known[kind]?.what ?? name));
-  return words.size === 0 ? [] : [[head, [...words].join(', ') + why]];
+  const labels = new Set(files.map(({ kind, name }) => known[kind]?.what ?? name));
+  return labels.size === 0 ? [] : [[head, [...labels].join(', ') + why]];
 }
 
-function next({ keyFile, files = [], leftOut = [] }: RestoreView, { paint }: Display): string {
+function renderNextSteps({ keyFile, files = [], leftOut = [] }: RestoreView, { paint }: Display): string {
   const steps = [
     keyFile === undefined
       ? 'start the node, and add its peer id (`mindmesh keygen`) to the other nodes.'

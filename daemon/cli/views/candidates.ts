@@ -1,12 +1,12 @@
 import type { Candidate } from '../../../protocols/records/record.ts';
 import type { Display } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
+import { type Column, renderTable } from '../output/table.ts';
 import { shortPeer } from '../output/words.ts';
 
 type Names = Readonly<Record<string, string>>;
 
 /** Renders the nodes that were considered; those that are asked come first, in order. */
-export function candidateTable(candidates: readonly Candidate[], names: Names, display: Display): string {
+export function renderCandidateTable(candidates: readonly Candidate[], names: Names, display: Display): string {
   if (candidates.length === 0) return 'no node offers it\n';
   const columns: readonly Column<Candidate>[] = [
     { head: 'ASKED', cell: ({ rank }) => (rank === undefined ? 'no' : `${rank + 1}.`) },
@@ -18,7 +18,7 @@ export function candidateTable(candidates: readonly Candidate[], names: Names, d
   ];
   const last = Number.MAX_SAFE_INTEGER;
   const sorted = [...candidates].sort((a, b) => (a.rank ?? last) - (b.rank ?? last));
-  return table(sorted, columns, display);
+  return renderTable(sorted, columns, display);
 }
 
 export function nodeName(peer: string, names: Names): string {

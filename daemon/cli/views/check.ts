@@ -1,4 +1,4 @@
-import { clean } from '../output/clean.ts';
+import { sanitize } from '../output/clean.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { plural } from '../output/words.ts';
 
@@ -20,11 +20,11 @@ export interface CheckView {
 export const checkRendering: Rendering<CheckView> = {
   names: ({ problems }) => problems.map(({ log }) => log),
   table: ({ dataDir, logs, records, heads, problems, behind, rebuilt, repaired }, { paint }) => {
-    const verdict = problems.length === 0 ? paint.green('intact') : paint.red(countOf(problems));
+    const verdict = problems.length === 0 ? paint.green('intact') : paint.red(summarizeProblems(problems));
     const lines = [
       ...(rebuilt === undefined ? [] : [`every table rebuilt from ${plural(rebuilt, 'record')}`]),
-      `${clean(dataDir)}: ${plural(logs, 'log')}, ${plural(records, 'record')}, ${plural(heads, 'signed head')}: ${verdict}`,
-      ...problems.map(({ log, problem }) => `${paint.red('error')} ${clean(log)}: ${clean(problem)}`),
+      `${sanitize(dataDir)}: ${plural(logs, 'log')}, ${plural(records, 'record')}, ${plural(heads, 'signed head')}: ${verdict}`,
+      ...problems.map(({ log, problem }) => `${paint.red('error')} ${sanitize(log)}: ${sanitize(problem)}`),
       ...(problems.length === 0
         ? []
         : [
@@ -39,7 +39,7 @@ export const checkRendering: Rendering<CheckView> = {
   },
 };
 
-function countOf(problems: CheckView['problems']): string {
+function summarizeProblems(problems: CheckView['problems']): string {
   const files = problems.filter(({ isFile }) => isFile).length;
   const logs = problems.length - files;
   return [logs > 0 && plural(logs, 'damaged log'), files > 0 && plural(files, 'damaged file')]
@@ -53,6 +53,6 @@ function repairLines(repaired: NonNullable<CheckView['repaired']>): readonly str
   return [
     `Repaired. Left out: records that were in damaged or missing files, if any${after}.`,
     'Start the node: it fetches them from its peers. Records that no peer has can only be restored from a backup.',
-    `The damaged store is in ${clean(repaired.movedTo)}: delete it once the node works.`,
+    `The damaged store is in ${sanitize(repaired.movedTo)}: delete it once the node works.`,
   ];
 }

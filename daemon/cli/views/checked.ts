@@ -1,9 +1,9 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
-import { clean } from '../output/clean.ts';
+import { sanitize } from '../output/clean.ts';
 import type { Rendering } from '../output/rendering.ts';
-import { concernList } from './status.ts';
+import { renderConcerns } from './status.ts';
 
-export interface CheckedView {
+export interface ConfigValidationView {
   readonly valid: boolean;
   /** Absent if there is none: then defaults, variables and flags apply. */
   readonly file?: string;
@@ -15,11 +15,11 @@ export interface CheckedView {
   readonly concerns?: readonly Concern[];
 }
 
-export const checkedRendering: Rendering<CheckedView> = {
+export const configValidationRendering: Rendering<ConfigValidationView> = {
   names: ({ name }) => [name],
   table: ({ file, name, org, cluster, roles, concerns }, display) => {
     const what = file === undefined ? 'The configuration (no file, only defaults, variables and flags)' : file;
-    const verdict = `${clean(what)} is ${display.paint.green('valid')}: ${clean(name)} of ${org} in ${cluster}, ${roles.join(', ')}.\n`;
-    return concerns === undefined ? verdict : `${verdict}\n${concernList(concerns, display)}`;
+    const verdict = `${sanitize(what)} is ${display.paint.green('valid')}: ${sanitize(name)} of ${org} in ${cluster}, ${roles.join(', ')}.\n`;
+    return concerns === undefined ? verdict : `${verdict}\n${renderConcerns(concerns, display)}`;
   },
 };

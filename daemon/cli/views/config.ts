@@ -1,8 +1,8 @@
 import type { ConfigRow } from '../../../protocols/api/operator.ts';
 import type { KeyInfo } from '../../config/keys.ts';
-import { facts } from '../output/facts.ts';
+import { renderFacts } from '../output/facts.ts';
 import type { Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
+import { type Column, renderTable } from '../output/table.ts';
 
 const COLUMNS: readonly Column<ConfigRow>[] = [
   { head: 'KEY', cell: ({ key }) => key },
@@ -16,7 +16,7 @@ const COLUMNS: readonly Column<ConfigRow>[] = [
 
 export const configRendering: Rendering<readonly ConfigRow[]> = {
   names: (rows) => rows.map(({ key }) => key),
-  table: (rows, look) => table(rows, COLUMNS, look),
+  table: (rows, display) => renderTable(rows, COLUMNS, display),
 };
 
 /** One key: its meaning, what it takes, its value and source, and everything that may set it. */
@@ -31,7 +31,7 @@ export interface KeyView {
   readonly variables: readonly string[];
 }
 
-export function keyViewOf(info: KeyInfo, row: ConfigRow | undefined): KeyView {
+export function buildKeyView(info: KeyInfo, row: ConfigRow | undefined): KeyView {
   return {
     key: info.key,
     help: info.help,
@@ -57,7 +57,7 @@ export const keyRendering: Rendering<KeyView> = {
       ['file', `${view.key} in mindmesh.yaml`],
     ];
     const help = view.help === '' ? '' : `${view.help}\n`;
-    return `${display.paint.bold(view.key)}\n${help}\n${facts(rows, display)}`;
+    return `${display.paint.bold(view.key)}\n${help}\n${renderFacts(rows, display)}`;
   },
 };
 

@@ -1,15 +1,15 @@
 import type { ExplainView } from '../../../protocols/api/operator.ts';
 import type { DeadLetter, DeadLetterChange } from '../../../protocols/api/work.ts';
-import { clean } from '../output/clean.ts';
-import { facts } from '../output/facts.ts';
+import { sanitize } from '../output/clean.ts';
+import { renderFacts } from '../output/facts.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
-import { ago, clock } from '../output/words.ts';
-import { taskPart } from './task.ts';
+import { type Column, renderTable } from '../output/table.ts';
+import { formatAge, formatTimestamp } from '../output/words.ts';
+import { renderTask } from './task.ts';
 
 const COLUMNS: readonly Column<DeadLetter>[] = [
-  { head: 'AGE', right: true, cell: ({ at }, { now }) => ago(at, now) },
-  { head: 'GIVEN UP', wide: true, cell: ({ at }) => clock(at) },
+  { head: 'AGE', right: true, cell: ({ at }, { now }) => formatAge(at, now) },
+  { head: 'GIVEN UP', wide: true, cell: ({ at }) => formatTimestamp(at) },
   { head: 'SLOT', cell: ({ slot }) => slot },
   { head: 'KIND', cell: ({ kind }) => kind },
   { head: 'SUBJECT', flexible: true, cell: ({ subject }) => subject },
@@ -23,14 +23,14 @@ const COLUMNS: readonly Column<DeadLetter>[] = [
 export const deadLettersRendering: Rendering<readonly DeadLetter[]> = {
   names: (letters) => letters.map(({ eventId, slot }) => `${eventId} ${slot}`),
   table: (letters, display) => {
-    if (letters.length === 0) return table(letters, COLUMNS, display);
+    if (letters.length === 0) return renderTable(letters, COLUMNS, display);
     const groups = Map.groupBy(letters, ({ cause, reason }) => cause?.id ?? reason);
-    return [...groups.values()].map((group) => causePart(group, display)).join('\n');
+    return [...groups.values()].map((group) => renderCause(group, display)).join('\n');
   },
 };
 
-/** The letters of one cause, below the reason and the fix of the newest. */
-function causePart(letters: readonly DeadLetter[], display: Display): string {
+/** Renders the dead letters of one cause, below the reason and fix of the newest. */
+function renderCause(letters: readonly DeadLetter[], display: Display): string {
   const { cause, reason = '', fix } = letters[0] ?? {};
   const total = cause?.count ?? letters.length;
   const shown = total > letters.length ? `, ${letters.length} shown` : '';
@@ -38,40 +38,44 @@ function causePart(letters: readonly DeadLetter[], display: Display): string {
   const rows: [string, string][] = [['why', reason]];
   if (fix !== undefined) rows.push(['fix', fix]);
   if (cause) rows.push(['then', `mindmesh dlq retry --cause ${cause.id}`]);
-  return `${display.paint.bold(clean(title))}\n${facts(rows, display)}${table(letters, COLUMNS, display)}`;
+  return `${display.paint.bold(sanitize(title))}\n${renderFacts(rows, display)}${renderTable(letters, COLUMNS, display)}`;
 }
 
 /** The dead slots of an event: which nodes were asked, what was tried, and why it ended. */
 export const deadLetterRendering: Rendering<ExplainView> = {
   names: ({ eventId, tasks }) => tasks.map(({ slot }) => `${eventId} ${slot}`),
   table: (view, display) => {
-    const title = view.title === '' ? '' : `: ${clean(view.title)}`;
+    const title = view.title === '' ? '' : `: ${sanitize(view.title)}`;
     const rows: [string, string][] = [
       ['event', view.eventId],
       ['what', `${view.kind} (${view.type})`],
-      ['received', clock(view.receivedAt)],
+      ['received', formatTimestamp(view.receivedAt)],
     ];
-    const tasks = view.tasks.map((task) => taskPart(task, view.names ?? {}, display));
+    const tasks = view.tasks.map((task) => renderTask(task, view.names ?? {}, display));
     const next = `  next: fix the cause, then \`mindmesh dlq retry ${view.eventId}\`; or remove it from the list with \`dlq drop\`.\n`;
-    return [`${display.paint.bold(clean(view.subject))}${title}\n${facts(rows, display)}`, ...tasks, next].join('\n');
+    return [
+      `${display.paint.bold(sanitize(view.subject))}${title}\n${renderFacts(rows, display)}`,
+      ...tasks,
+      next,
+    ].join('\n');
   },
 };
 
-/** @param what was done with the slots: `retried` or `dropped` */
-export function changeRendering(what: string): Rendering<DeadLetterChange> {
+/** @param action what was done with the slots: `retried` or `dropped` */
+export function changeRendering(action: string): Rendering<DeadLetterChange> {
   return {
     names: ({ eventId, slots }) => slots.map((slot) => `${eventId} ${slot}`),
-    table: ({ eventId, slots }) => slots.map((slot) => `${slot} of ${eventId}: ${what}\n`).join(''),
+    table: ({ eventId, slots }) => slots.map((slot) => `${slot} of ${eventId}: ${action}\n`).join(''),
   };
 }
 
 /** The same for many events. */
-export function changesRendering(what: string): Rendering<readonly DeadLetterChange[]> {
-  const one = changeRendering(what);
+export function changesRendering(action: string): Rendering<readonly DeadLetterChange[]> {
+  const one = changeRendering(action);
   return {
     names: (changes) => changes.flatMap((change) => one.names(change)),
     table: (changes, display) =>
       changes.map((change) => one.table(change, display)).join('') ||
-      `No matching dead letters: nothing was ${what}.\n`,
+      `No matching dead letters: nothing was ${action}.\n`,
   };
 }

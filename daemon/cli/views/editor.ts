@@ -1,4 +1,4 @@
-import { facts } from '../output/facts.ts';
+import { renderFacts } from '../output/facts.ts';
 import type { Rendering } from '../output/rendering.ts';
 
 export interface EditorView {
@@ -9,7 +9,7 @@ export interface EditorView {
 export const editorRendering: Rendering<EditorView> = {
   names: ({ url }) => [url],
   table: ({ url, password }, display) => {
-    const rows = facts(
+    const rows = renderFacts(
       [
         ['editor', url],
         ['password', password],

@@ -1,11 +1,11 @@
 import type { EffectLine } from '../../../protocols/api/audit.ts';
 import type { Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
-import { ago, clock } from '../output/words.ts';
+import { type Column, renderTable } from '../output/table.ts';
+import { formatAge, formatTimestamp } from '../output/words.ts';
 
 const COLUMNS: readonly Column<EffectLine>[] = [
-  { head: 'AGE', right: true, cell: ({ at }, { now }) => ago(at, now) },
-  { head: 'WRITTEN', wide: true, cell: ({ at }) => clock(at) },
+  { head: 'AGE', right: true, cell: ({ at }, { now }) => formatAge(at, now) },
+  { head: 'WRITTEN', wide: true, cell: ({ at }) => formatTimestamp(at) },
   { head: 'WHAT', cell: ({ kind }) => kind },
   {
     head: 'WHERE',
@@ -21,10 +21,10 @@ const COLUMNS: readonly Column<EffectLine>[] = [
 /** `-o name` prints the links. */
 export const effectsRendering: Rendering<readonly EffectLine[]> = {
   names: (lines) => lines.map(linkOf),
-  table: (lines, display) => table(lines, COLUMNS, display),
+  table: (lines, display) => renderTable(lines, COLUMNS, display),
 };
 
-/** Some effects, like a branch, have an id but no address. */
+/** Some effects, like a branch, have an id but no URL. */
 function linkOf({ url, id }: EffectLine): string {
   return url ?? id;
 }

@@ -1,7 +1,7 @@
-import { clean } from '../output/clean.ts';
+import { sanitize } from '../output/clean.ts';
 import type { Rendering } from '../output/rendering.ts';
 
-/** The answer of the aggregator to a webhook. */
+/** The aggregator's response to a webhook. */
 export interface EmittedView {
   /** Address that the payload was sent to. */
   readonly url: string;
@@ -15,9 +15,9 @@ export interface EmittedView {
 export const emittedRendering: Rendering<EmittedView> = {
   names: ({ event_id }) => (event_id === undefined ? [] : [event_id]),
   table: ({ url, status, message, event_id, duplicate }, { paint }) => {
-    const word = duplicate === true ? paint.yellow('duplicate, already received') : paint.green(clean(message));
-    const answer = `sent to ${clean(url)}\n${status} ${word}`;
-    if (event_id === undefined) return `${answer}\n`;
-    return `${answer}: ${clean(event_id)}\nTry: mindmesh explain ${clean(event_id)}\n`;
+    const verdict = duplicate === true ? paint.yellow('duplicate, already received') : paint.green(sanitize(message));
+    const summary = `sent to ${sanitize(url)}\n${status} ${verdict}`;
+    if (event_id === undefined) return `${summary}\n`;
+    return `${summary}: ${sanitize(event_id)}\nTry: mindmesh explain ${sanitize(event_id)}\n`;
   },
 };

@@ -1,7 +1,7 @@
 import type { EvalView } from '../../../protocols/api/eval.ts';
-import { clean } from '../output/clean.ts';
+import { sanitize } from '../output/clean.ts';
 import type { Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
+import { type Column, renderTable } from '../output/table.ts';
 
 const COLUMNS: readonly Column<EvalView>[] = [
   { head: 'GENERAL', cell: ({ general }) => general },
@@ -13,27 +13,27 @@ const COLUMNS: readonly Column<EvalView>[] = [
   },
   { head: 'MARK', right: true, cell: ({ passMark }) => `${Math.round(passMark * 100)} %` },
   { head: 'BY', cell: ({ cases }) => [...new Set(cases.map(({ engine }) => engine))].join(', ') },
-  { head: 'TOKENS', wide: true, right: true, cell: ({ cases }) => String(tokensOf(cases)) },
-  { head: 'COST', wide: true, right: true, cell: ({ cases }) => `$${costOf(cases).toFixed(4)}` },
+  { head: 'TOKENS', wide: true, right: true, cell: ({ cases }) => String(sumTokens(cases)) },
+  { head: 'COST', wide: true, right: true, cell: ({ cases }) => `$${sumCost(cases).toFixed(4)}` },
 ];
 
 /** `-o name` prints the generals that missed their pass mark. */
 export const evaluationRendering: Rendering<readonly EvalView[]> = {
   names: (views) => views.filter(({ ok }) => !ok).map(({ general }) => general),
-  table: (views, display) => `${table(views, COLUMNS, display)}${failures(views)}`,
+  table: (views, display) => `${renderTable(views, COLUMNS, display)}${renderFailures(views)}`,
 };
 
-function failures(views: readonly EvalView[]): string {
+function renderFailures(views: readonly EvalView[]): string {
   const lines = views.flatMap(({ general, cases }) =>
     cases.filter(({ passed }) => !passed).map(({ id, problems }) => `  ${general} ${id}: ${problems.join('; ')}`),
   );
-  return lines.length === 0 ? '' : `\nNot as expected:\n${lines.map((line) => clean(line)).join('\n')}\n`;
+  return lines.length === 0 ? '' : `\nNot as expected:\n${lines.map((line) => sanitize(line)).join('\n')}\n`;
 }
 
-function tokensOf(cases: EvalView['cases']): number {
+function sumTokens(cases: EvalView['cases']): number {
   return cases.reduce((sum, { promptTokens, completionTokens }) => sum + promptTokens + completionTokens, 0);
 }
 
-function costOf(cases: EvalView['cases']): number {
+function sumCost(cases: EvalView['cases']): number {
   return cases.reduce((sum, { costUsd }) => sum + costUsd, 0);
 }

@@ -1,45 +1,45 @@
 import type { EventLine } from '../../../protocols/api/operator.ts';
-import { shownState } from '../../../protocols/incomplete.ts';
-import { clean } from '../output/clean.ts';
+import { toDisplayState } from '../../../protocols/incomplete.ts';
+import { sanitize } from '../output/clean.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
-import { ago, clock } from '../output/words.ts';
+import { type Column, renderTable } from '../output/table.ts';
+import { formatAge, formatTimestamp } from '../output/words.ts';
 
 const COLUMNS: readonly Column<EventLine>[] = [
-  { head: 'AGE', right: true, cell: ({ at }, { now }) => ago(at, now) },
-  { head: 'RECEIVED', wide: true, cell: ({ at }) => clock(at) },
+  { head: 'AGE', right: true, cell: ({ at }, { now }) => formatAge(at, now) },
+  { head: 'RECEIVED', wide: true, cell: ({ at }) => formatTimestamp(at) },
   { head: 'KIND', cell: ({ kind }) => kind },
   { head: 'TYPE', wide: true, cell: ({ type }) => type },
   { head: 'SUBJECT', flexible: true, cell: ({ subject }) => subject },
   { head: 'ACTOR', flexible: true, cell: ({ actor }) => actor },
-  { head: 'STATE', cell: stateOf, paint: (line, paint) => paintState(stateOf(line), paint) },
+  { head: 'STATE', cell: formatState, paint: (line, paint) => paintState(formatState(line), paint) },
   { head: 'EVENT', id: true, cell: ({ eventId }) => eventId },
 ];
 
 export const eventsRendering: Rendering<readonly EventLine[]> = {
   names: (events) => events.map(({ eventId }) => eventId),
-  table: (events, display) => table(events, COLUMNS, display),
+  table: (events, display) => renderTable(events, COLUMNS, display),
 };
 
 /** Renders a new or changed event, with a time instead of an age because the line stays on the screen. */
-export function tailLine(line: EventLine, { paint, wide }: Display): string {
+export function renderTailLine(line: EventLine, { paint, wide }: Display): string {
   const { at, kind, subject, actor, eventId } = line;
-  const state = stateOf(line);
+  const state = formatState(line);
   const time = new Date(at).toISOString();
   const parts = [
     paint.dim(wide ? time : time.slice(11, 19)),
-    paintState(state, paint)(clean(state).padEnd('received'.length)),
+    paintState(state, paint)(sanitize(state).padEnd('received'.length)),
     kind.padEnd('review_submitted'.length),
-    clean(subject),
-    clean(actor) || '-',
+    sanitize(subject),
+    sanitize(actor) || '-',
     eventId,
   ];
   return `${parts.join('  ')}\n`;
 }
 
-function stateOf({ state, incomplete }: EventLine): string {
-  return shownState(state, incomplete);
+function formatState({ state, incomplete }: EventLine): string {
+  return toDisplayState(state, incomplete);
 }
 
 function paintState(state: string, paint: Paint): (text: string) => string {

@@ -1,26 +1,26 @@
 import type { LentText } from '../../../protocols/api/lent.ts';
 import type { ExplainView } from '../../../protocols/api/operator.ts';
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import type { OperatorClient } from '../client/client.ts';
 
-/** The view, and why texts of another org are missing in it. */
-export interface ExplainedView extends ExplainView {
+/** The view, with the reason why another org's texts are withheld. */
+export interface ExplainViewWithText extends ExplainView {
   readonly withheld?: string;
 }
 
 /**
- * Returns a function that explains an event. If another org sent it, the texts are asked for separately, because not
- * everybody may read them. Each such request is recorded, so `--watch` repeats it only after a new answer.
+ * Returns a function that explains an event. If another org sent it, the texts are fetched separately, because not
+ * everybody may read them. Each such request is audited, so `--watch` repeats it only after a new answer.
  */
-export function explaining(): (client: OperatorClient, id: string) => Promise<ExplainedView> {
-  let known: { readonly answers: number; readonly text: LentText | string } | undefined;
+export function createExplainer(): (client: OperatorClient, id: string) => Promise<ExplainViewWithText> {
+  let cached: { readonly answers: number; readonly text: LentText | string } | undefined;
   return async (client, id) => {
     const view = await client.explain(id);
     if (view.askedBy === undefined) return view;
     const answers = view.tasks.filter(({ result }) => result !== undefined).length;
-    if (known?.answers !== answers)
-      known = { answers, text: await client.readPartnerText(view.eventId).catch(messageOf) };
-    return typeof known.text === 'string' ? { ...view, withheld: known.text } : withText(view, known.text);
+    if (cached?.answers !== answers)
+      cached = { answers, text: await client.readPartnerText(view.eventId).catch(errorMessage) };
+    return typeof cached.text === 'string' ? { ...view, withheld: cached.text } : withText(view, cached.text);
   };
 }
 

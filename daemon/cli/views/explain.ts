@@ -1,27 +1,27 @@
 import type { ExplainView, TaskView } from '../../../protocols/api/operator.ts';
-import { nobodyBecause, shownTrust } from '../../../protocols/explain-words.ts';
-import { incompleteStateOf, shownState } from '../../../protocols/incomplete.ts';
-import { clean } from '../output/clean.ts';
-import { facts } from '../output/facts.ts';
+import { explainNoGeneral, formatTrust } from '../../../protocols/explain-words.ts';
+import { combineIncompleteStates, toDisplayState } from '../../../protocols/incomplete.ts';
+import { sanitize } from '../output/clean.ts';
+import { renderFacts } from '../output/facts.ts';
 import { indent } from '../output/indent.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
-import { clock, plural, shortDuration, shortPeer, took } from '../output/words.ts';
+import { formatElapsed, formatShortDuration, formatTimestamp, plural, shortPeer } from '../output/words.ts';
 import { nodeName } from './candidates.ts';
-import type { ExplainedView } from './explain-text.ts';
-import { effectLine, taskPart } from './task.ts';
-import { waitingLines } from './waiting.ts';
+import type { ExplainViewWithText } from './explain-text.ts';
+import { effectLine, renderTask } from './task.ts';
+import { renderWaiting } from './waiting.ts';
 
-/** Tells the story of an event, from its arrival to its outcome. */
-export const explainRendering: Rendering<ExplainedView> = {
+/** Renders the history of an event, from its arrival to its outcome. */
+export const explainRendering: Rendering<ExplainViewWithText> = {
   names: ({ eventId }) => [eventId],
-  table: (view, look) =>
+  table: (view, display) =>
     [
-      eventPart(view, look),
-      decisionPart(view, look),
-      ...view.tasks.map((task) => taskPart(view.askedBy ? withoutRule(task) : task, view.names ?? {}, look)),
-      sharedPart(view, look),
-      waitingLines(view.waiting, look),
-      outcomePart(view, look),
+      renderEvent(view, display),
+      renderDecision(view, display),
+      ...view.tasks.map((task) => renderTask(view.askedBy ? withoutRule(task) : task, view.names ?? {}, display)),
+      renderSharedEffects(view, display),
+      renderWaiting(view.waiting, display),
+      renderOutcome(view, display),
     ]
       .filter((part) => part !== '')
       .join('\n'),
@@ -32,92 +32,92 @@ function withoutRule({ rule: _rule, ...task }: TaskView): TaskView {
   return task;
 }
 
-function eventPart(view: ExplainedView, display: Display): string {
-  const title = view.title === '' ? '' : `: ${clean(view.title)}`;
+function renderEvent(view: ExplainViewWithText, display: Display): string {
+  const title = view.title === '' ? '' : `: ${sanitize(view.title)}`;
   const who = view.actor === '' ? '' : ` by ${view.actor}`;
   const rows: [string, string][] = [
     ['event', view.eventId],
-    ['what', `${view.kind} (${view.type})${who}${view.trust === undefined ? '' : `, ${shownTrust(view)}`}`],
-    ...optional('asked by', askedBy(view)),
-    ...optional('text', view.withheld),
+    ['what', `${view.kind} (${view.type})${who}${view.trust === undefined ? '' : `, ${formatTrust(view)}`}`],
+    ...optionalRow('asked by', formatRequester(view)),
+    ...optionalRow('text', view.withheld),
     ...(view.repository === '' ? [] : [['repository', view.repository] as [string, string]]),
     [
       'received',
-      `${clock(view.receivedAt)} by ${nodeName(view.receivedBy, view.names ?? {})}, ${shortDuration(Math.max(0, display.now - view.receivedAt))} ago`,
+      `${formatTimestamp(view.receivedAt)} by ${nodeName(view.receivedBy, view.names ?? {})}, ${formatShortDuration(Math.max(0, display.now - view.receivedAt))} ago`,
     ],
-    ...optional('truncated', cutOf(view)),
+    ...optionalRow('truncated', formatTruncation(view)),
     ...(display.wide ? [['record', view.position] as [string, string]] : []),
   ];
-  return `${display.paint.bold(clean(view.subject))}${title}\n${facts(rows, display)}`;
+  return `${display.paint.bold(sanitize(view.subject))}${title}\n${renderFacts(rows, display)}`;
 }
 
-function decisionPart(view: ExplainView, display: Display): string {
+function renderDecision(view: ExplainView, display: Display): string {
   if (view.distributedAt === undefined) {
     return `Not distributed yet${view.owner === undefined ? ': no orchestrator has claimed it' : `: waiting for ${nodeName(view.owner, view.names ?? {})}`}.\n`;
   }
   const names = view.names ?? {};
-  const after = took(Math.max(0, view.distributedAt - view.receivedAt));
+  const after = formatElapsed(Math.max(0, view.distributedAt - view.receivedAt));
   const by = view.distributedBy === undefined ? '' : ` by ${nodeName(view.distributedBy, names)}`;
   const rows: [string, string][] = [
     ['decided', `${after} after arrival${by}${(view.revision ?? 0) > 0 ? `, revision ${view.revision}` : ''}`],
-    ...optional('rule', view.askedBy ? undefined : view.rule),
-    ...(isNobodys(view) ? [['goes to', `nobody: ${nobodyBecause(view)}`] as [string, string]] : []),
+    ...optionalRow('rule', view.askedBy ? undefined : view.rule),
+    ...(hasNoRecipients(view) ? [['goes to', `nobody: ${explainNoGeneral(view)}`] as [string, string]] : []),
     ...(view.reviewedFor ?? []).map(({ general, eventId }): [string, string] => [
       'reviewed',
       `${general} for ${eventId}`,
     ]),
-    ...optional('strategy', view.strategy === '' ? undefined : view.strategy),
-    ...optional('priority', view.priority),
-    ...optional('owner', view.owner === undefined ? undefined : nodeName(view.owner, names)),
+    ...optionalRow('strategy', view.strategy === '' ? undefined : view.strategy),
+    ...optionalRow('priority', view.priority),
+    ...optionalRow('owner', view.owner === undefined ? undefined : nodeName(view.owner, names)),
   ];
-  return facts(rows, display);
+  return renderFacts(rows, display);
 }
 
 /** Effects that several generals share, like the summary of a pull request. */
-function sharedPart({ effects = [], names = {} }: ExplainView, { paint }: Display): string {
+function renderSharedEffects({ effects = [], names = {} }: ExplainView, { paint }: Display): string {
   if (effects.length === 0) return '';
   const lines = effects.map((effect) => `${effectLine(effect, names)}\n`);
   return `${paint.bold('For all tasks')}\n${indent(lines.join(''))}`;
 }
 
-function isNobodys({ tasks, waiting }: ExplainView): boolean {
+function hasNoRecipients({ tasks, waiting }: ExplainView): boolean {
   return tasks.length === 0 && waiting.length === 0;
 }
 
-function askedBy({ askedBy: asked }: ExplainView): string | undefined {
-  if (asked === undefined) return undefined;
-  const { org, peer, general, rule } = asked;
+function formatRequester({ askedBy: requester }: ExplainView): string | undefined {
+  if (requester === undefined) return undefined;
+  const { org, peer, general, rule } = requester;
   const signer = peer === undefined ? '' : ` (signed by its node ${shortPeer(peer)})`;
-  return clean(`the org ${org}${signer}, for ${general}; accepted by the rule ${rule}`);
+  return sanitize(`the org ${org}${signer}, for ${general}; accepted by the rule ${rule}`);
 }
 
-function cutOf({ truncated, eventId }: ExplainView): string | undefined {
+function formatTruncation({ truncated, eventId }: ExplainView): string | undefined {
   // Only the bodies of webhooks are kept.
-  const whole = eventId.startsWith('api:') ? '' : `; full body: mindmesh events body ${eventId}`;
-  return truncated && `${truncated.join(', ')}${whole}`;
+  const fullBodyHint = eventId.startsWith('api:') ? '' : `; full body: mindmesh events body ${eventId}`;
+  return truncated && `${truncated.join(', ')}${fullBodyHint}`;
 }
 
-function optional(label: string, value: string | undefined): [string, string][] {
+function optionalRow(label: string, value: string | undefined): [string, string][] {
   return value === undefined ? [] : [[label, value]];
 }
 
-function outcomePart({ settled, tasks, waiting, receivedAt, names = {} }: ExplainView, { paint }: Display): string {
+function renderOutcome({ settled, tasks, waiting, receivedAt, names = {} }: ExplainView, { paint }: Display): string {
   const done = tasks.filter(({ state, result }) => state === 'done' && result?.incomplete === undefined).length;
   const count = `${done} of ${plural(tasks.length, 'task')} done`;
   if (settled === undefined) {
-    const rest = waiting.length === 0 ? '' : `, waiting for ${plural(waiting.length, 'general')}`;
-    return `${paint.yellow('open')}: ${count}${rest}${underWay(tasks)}.\n`;
+    const waitingNote = waiting.length === 0 ? '' : `, waiting for ${plural(waiting.length, 'general')}`;
+    return `${paint.yellow('open')}: ${count}${waitingNote}${formatOpenTasks(tasks)}.\n`;
   }
   const what = tasks.length === 0 ? 'nothing to do' : count;
-  const state = shownState(settled.outcome, incompleteStateOf(tasks.flatMap(({ result }) => result ?? [])));
-  const word = state === 'done' ? paint.green(state) : paint.red(clean(state));
+  const state = toDisplayState(settled.outcome, combineIncompleteStates(tasks.flatMap(({ result }) => result ?? [])));
+  const stateLabel = state === 'done' ? paint.green(state) : paint.red(sanitize(state));
   const by = settled.by === undefined ? '' : ` by ${nodeName(settled.by, names)}`;
-  return `${word}: ${what}, settled ${took(Math.max(0, settled.at - receivedAt))} after arrival${by}.\n`;
+  return `${stateLabel}: ${what}, settled ${formatElapsed(Math.max(0, settled.at - receivedAt))} after arrival${by}.\n`;
 }
 
-function underWay(tasks: readonly TaskView[]): string {
+function formatOpenTasks(tasks: readonly TaskView[]): string {
   const open = tasks
     .filter(({ state }) => state !== 'done' && state !== 'superseded' && state !== 'dead')
     .map(({ slot, state }) => `${slot} ${state}`);
-  return open.length === 0 ? '' : `; ${clean(open.join(', '))}`;
+  return open.length === 0 ? '' : `; ${sanitize(open.join(', '))}`;
 }

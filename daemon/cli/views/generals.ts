@@ -1,6 +1,6 @@
 import type { GeneralView } from '../../../protocols/api/operator.ts';
 import type { Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
+import { type Column, renderTable } from '../output/table.ts';
 
 const COLUMNS: readonly Column<GeneralView>[] = [
   { head: 'GENERAL', cell: ({ name }) => name },
@@ -26,5 +26,5 @@ const COLUMNS: readonly Column<GeneralView>[] = [
 /** `-o name` prints `cluster/name`, which the HTTP routes take. */
 export const generalsRendering: Rendering<readonly GeneralView[]> = {
   names: (generals) => generals.map(({ cluster, name }) => `${cluster}/${name}`),
-  table: (generals, display) => table(generals, COLUMNS, display),
+  table: (generals, display) => renderTable(generals, COLUMNS, display),
 };

@@ -1,5 +1,5 @@
-import { clean } from '../output/clean.ts';
-import { facts } from '../output/facts.ts';
+import { sanitize } from '../output/clean.ts';
+import { renderFacts } from '../output/facts.ts';
 import type { Rendering } from '../output/rendering.ts';
 
 export interface KeygenView {
@@ -15,7 +15,7 @@ export const keygenRendering: Rendering<KeygenView> = {
   names: ({ peer }) => [peer],
   table: ({ peer, file, created, port }, display) =>
     [
-      facts(
+      renderFacts(
         [
           ['peer', peer],
           [created ? 'new key' : 'key', file],
@@ -23,6 +23,6 @@ export const keygenRendering: Rendering<KeygenView> = {
         display,
         '',
       ),
-      `\nAdd it to mesh.peers of the other nodes:\n  - peer: ${clean(peer)}\n    addresses: [/ip4/ADDRESS/tcp/${port}]\n`,
+      `\nAdd it to mesh.peers of the other nodes:\n  - peer: ${sanitize(peer)}\n    addresses: [/ip4/ADDRESS/tcp/${port}]\n`,
     ].join(''),
 };

@@ -1,5 +1,5 @@
 import { GENERALS } from '../../../protocols/generals.ts';
-import { clean } from '../output/clean.ts';
+import { sanitize } from '../output/clean.ts';
 import type { Rendering } from '../output/rendering.ts';
 
 export interface NewGeneralView {
@@ -16,20 +16,20 @@ export const newGeneralRendering: Rendering<NewGeneralView> = {
   names: ({ files }) => files,
   table: ({ name, dir, files, specialisation }) =>
     [
-      ...files.map((file) => `wrote ${clean(file)}`),
+      ...files.map((file) => `wrote ${sanitize(file)}`),
       '',
       'Add to mindmesh.yaml of the nodes that offer the general:',
-      `  node: { generalsDir: ${clean(dir)} }`,
+      `  node: { generalsDir: ${sanitize(dir)} }`,
       // A shipped general is offered by default.
       ...(specialisation === undefined
         ? []
         : [
             '  generals:   # replaces the default list, so the shipped ones are named too',
-            `    - { name: ${clean(name)}, specialisations: [${clean(specialisation)}] }`,
+            `    - { name: ${sanitize(name)}, specialisations: [${sanitize(specialisation)}] }`,
             ...GENERALS.map((general) => `    - ${general.name}`),
             '',
             'Add to mindmesh.yaml of the orchestrators:',
-            `  routes: [{ match: { kind: pr_created }, generals: [${clean(name)}] }]`,
+            `  routes: [{ match: { kind: pr_created }, generals: [${sanitize(name)}] }]`,
           ]),
       '',
     ].join('\n'),

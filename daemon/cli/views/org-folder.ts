@@ -1,6 +1,6 @@
-import { clean } from '../output/clean.ts';
+import { sanitize } from '../output/clean.ts';
 import type { Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
+import { type Column, renderTable } from '../output/table.ts';
 
 interface ChangedFile {
   readonly file: string;
@@ -27,10 +27,10 @@ const COLUMNS: readonly Column<ChangedFile>[] = [
 export const upgradedFolderRendering: Rendering<UpgradedFolderView> = {
   names: ({ files }) => files.map(({ file }) => file),
   table: ({ folder, to, files }, display) => {
-    if (files.length === 0) return `${clean(folder)} is up to date: version ${to} of the template\n`;
+    if (files.length === 0) return `${sanitize(folder)} is up to date: version ${to} of the template\n`;
     const conflicts = files.filter(({ change }) => change === 'conflict');
     const fix =
       conflicts.length === 0 ? '' : '\nResolve the conflicts: both versions are in these files, after <<<<<<<.\n';
-    return `${table(files, COLUMNS, display)}${fix}`;
+    return `${renderTable(files, COLUMNS, display)}${fix}`;
   },
 };

@@ -1,6 +1,6 @@
 import { BORDER_PORT } from '../../../protocols/border.ts';
-import { clean } from '../output/clean.ts';
-import { facts } from '../output/facts.ts';
+import { sanitize } from '../output/clean.ts';
+import { renderFacts } from '../output/facts.ts';
 import type { Rendering } from '../output/rendering.ts';
 
 export interface OrgKeysView {
@@ -14,7 +14,7 @@ export interface OrgKeysView {
   readonly issuer: string;
   /** Wall-clock milliseconds. */
   readonly issuerEnds: number;
-  /** The root key lies in the data directory of a node. */
+  /** The root key is in the data directory of a node. */
   readonly isOnNode?: boolean;
 }
 
@@ -22,7 +22,7 @@ export const orgKeysRendering: Rendering<OrgKeysView> = {
   names: ({ key }) => [key],
   table: ({ org, network, key, rootFile, issuerFile, issuer, issuerEnds, isOnNode }, display) =>
     [
-      facts(
+      renderFacts(
         [
           ['org', org],
           ['root key', `${rootFile}: stays here; keep a copy offline`],
@@ -37,7 +37,7 @@ export const orgKeysRendering: Rendering<OrgKeysView> = {
         ? '\nwarning: the root key is in the data directory of a node, and would be lost or stolen with it. Move it to another machine, and pass its folder there with --dir.\n'
         : '',
       '\nPartners add to their orgs.yaml:\n',
-      `  orgs:\n    ${clean(org)}:\n      keys: [${clean(key)}]\n      network: ${clean(network)}\n      addresses: [HOST:${BORDER_PORT}]\n`,
+      `  orgs:\n    ${sanitize(org)}:\n      keys: [${sanitize(key)}]\n      network: ${sanitize(network)}\n      addresses: [HOST:${BORDER_PORT}]\n`,
     ].join(''),
 };
 
@@ -54,7 +54,7 @@ export const issuedRendering: Rendering<IssuedView> = {
   names: ({ file }) => [file],
   table: ({ org, peer, roles, cluster, generals, file }, display) =>
     [
-      facts(
+      renderFacts(
         [
           ['org', org],
           ['peer', peer],
@@ -72,7 +72,7 @@ export const issuedRendering: Rendering<IssuedView> = {
 
 export interface RevokedView {
   readonly org: string;
-  /** Number of the list. */
+  /** Sequence number of the revocation list. */
   readonly seq: number;
   readonly file: string;
   readonly peers: readonly string[];
@@ -82,7 +82,7 @@ export interface RevokedView {
   readonly changed: boolean;
   /** The running node has the list. */
   readonly applied: boolean;
-  /** Names of the live nodes on which the list does not act. */
+  /** Names of the live nodes that do not enforce the list. */
   readonly missing: readonly string[];
   /** What happened, and what else must be done. */
   readonly notes: readonly string[];
@@ -92,7 +92,7 @@ export const revokedRendering: Rendering<RevokedView> = {
   names: ({ peers, credentials, issuers }) => [...peers, ...credentials, ...issuers],
   table: ({ org, seq, file, peers, credentials, issuers, notes }, display) =>
     [
-      facts(
+      renderFacts(
         [
           ['org', org],
           ['list', `${seq}, in ${file}`],
@@ -103,7 +103,7 @@ export const revokedRendering: Rendering<RevokedView> = {
         display,
         '',
       ),
-      ...notes.map((note) => `\n${clean(note)}\n`),
+      ...notes.map((note) => `\n${sanitize(note)}\n`),
     ].join(''),
 };
 
@@ -121,7 +121,7 @@ export const inviteRendering: Rendering<InviteView> = {
   names: ({ invite }) => [invite],
   table: ({ org, invite, roles, cluster, endsAt }, display) =>
     [
-      facts(
+      renderFacts(
         [
           ['org', org],
           ['roles', roles.join(', ')],
@@ -131,7 +131,7 @@ export const inviteRendering: Rendering<InviteView> = {
         display,
         '',
       ),
-      `\nRun this on the new node. It works once; keep it secret until then:\n  mindmesh join ${clean(invite)}\n`,
+      `\nRun this on the new node. It works once; keep it secret until then:\n  mindmesh join ${sanitize(invite)}\n`,
     ].join(''),
 };
 
@@ -159,7 +159,7 @@ export const joinedRendering: Rendering<JoinedView> = {
   names: ({ peer }) => [peer],
   table: ({ org, peer, roles, cluster, dir, isAdmitted }, display) =>
     [
-      facts(
+      renderFacts(
         [
           ['org', org],
           ['peer', peer],
@@ -170,7 +170,9 @@ export const joinedRendering: Rendering<JoinedView> = {
         display,
         '',
       ),
-      isAdmitted ? '' : `\nThe mesh has no secret, so add this node to mesh.peers of the others:\n  - ${clean(peer)}\n`,
+      isAdmitted
+        ? ''
+        : `\nThe mesh has no secret, so add this node to mesh.peers of the others:\n  - ${sanitize(peer)}\n`,
       roles.includes('orchestrator') ? ORCHESTRATOR_NOTE : '',
       '\nStart the node with `mindmesh run`.\n',
     ].join(''),

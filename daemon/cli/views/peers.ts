@@ -1,15 +1,15 @@
 import type { PeerView } from '../../../protocols/api/operator.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
-import { shortDuration } from '../output/words.ts';
+import { type Column, renderTable } from '../output/table.ts';
+import { formatShortDuration } from '../output/words.ts';
 
-/** Clocks that differ more are shown in colour (docs/rules.md, time). */
-const DRIFT_MS = 30_000;
+/** Clock drift beyond this is highlighted (docs/rules.md, time). */
+const MAX_DRIFT_MS = 30_000;
 
 const COLUMNS: readonly Column<PeerView>[] = [
   { head: 'NODE', cell: ({ name }) => name },
-  { head: 'STATE', cell: stateOf, paint: paintState },
+  { head: 'STATE', cell: formatState, paint: paintState },
   { head: 'ORG', wide: true, cell: ({ org }) => org },
   { head: 'CLUSTER', cell: ({ cluster }) => cluster },
   { head: 'REGION', cell: ({ region }) => region },
@@ -19,19 +19,23 @@ const COLUMNS: readonly Column<PeerView>[] = [
     right: true,
     cell: ({ running, queued, capacity }) => (capacity === 0 ? '' : `${running + queued}/${capacity}`),
   },
-  { head: 'WAY', cell: wayOf },
+  { head: 'WAY', cell: formatConnection },
   {
     head: 'RTT',
     right: true,
     cell: ({ rttMs }) => (rttMs === undefined ? '' : rttMs < 1 ? '<1ms' : `${Math.round(rttMs)}ms`),
   },
-  { head: 'HEARD', right: true, cell: ({ self, heardAgoMs }) => (self ? '' : `${shortDuration(heardAgoMs)} ago`) },
+  {
+    head: 'HEARD',
+    right: true,
+    cell: ({ self, heardAgoMs }) => (self ? '' : `${formatShortDuration(heardAgoMs)} ago`),
+  },
   {
     head: 'CLOCK',
     right: true,
     wide: true,
-    cell: ({ driftMs }) => `${driftMs < 0 ? '-' : '+'}${shortDuration(Math.abs(driftMs))}`,
-    paint: ({ driftMs }, paint) => (Math.abs(driftMs) > DRIFT_MS ? paint.yellow : (text) => text),
+    cell: ({ driftMs }) => `${driftMs < 0 ? '-' : '+'}${formatShortDuration(Math.abs(driftMs))}`,
+    paint: ({ driftMs }, paint) => (Math.abs(driftMs) > MAX_DRIFT_MS ? paint.yellow : (text) => text),
   },
   { head: 'VERSION', cell: ({ version }) => version },
   {
@@ -45,10 +49,10 @@ const COLUMNS: readonly Column<PeerView>[] = [
 
 export const peersRendering: Rendering<readonly PeerView[]> = {
   names: (peers) => peers.map(({ name }) => name),
-  table: (peers, display) => table(peers, COLUMNS, display),
+  table: (peers, display) => renderTable(peers, COLUMNS, display),
 };
 
-function stateOf({ self, live, refused, org, state = live ? 'online' : 'offline' }: PeerView): string {
+function formatState({ self, live, refused, org, state = live ? 'online' : 'offline' }: PeerView): string {
   if (refused) return `refused, of ${org}`;
   return self && state === 'online' ? 'this node' : state;
 }
@@ -58,8 +62,8 @@ function paintState({ live, refused, state }: PeerView, paint: Paint): (text: st
   return state === undefined || state === 'online' ? paint.green : paint.yellow;
 }
 
-function wayOf({ self, live, connected, way, relay }: PeerView): string {
-  // What it says arrives through others.
+function formatConnection({ self, live, connected, way, relay }: PeerView): string {
+  // Its messages arrive through other nodes.
   if (!connected) return live && !self ? 'no connection' : '';
-  return [way, relay].filter((word) => word !== undefined).join(' ');
+  return [way, relay].filter((part) => part !== undefined).join(' ');
 }

@@ -1,6 +1,6 @@
 import type { PingView } from '../../../protocols/api/operator.ts';
 import type { Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
+import { type Column, renderTable } from '../output/table.ts';
 
 const COLUMNS: readonly Column<PingView>[] = [
   { head: 'NODE', cell: ({ name }) => name },
@@ -10,5 +10,5 @@ const COLUMNS: readonly Column<PingView>[] = [
 
 export const pingRendering: Rendering<readonly PingView[]> = {
   names: (pings) => pings.map(({ name }) => name),
-  table: (pings, display) => table(pings, COLUMNS, display),
+  table: (pings, display) => renderTable(pings, COLUMNS, display),
 };

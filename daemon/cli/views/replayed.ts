@@ -1,5 +1,5 @@
 import type { ReplayView } from '../../../protocols/api/work.ts';
-import { clean } from '../output/clean.ts';
+import { sanitize } from '../output/clean.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { routeTestRendering } from './route-test.ts';
 
@@ -7,11 +7,11 @@ import { routeTestRendering } from './route-test.ts';
 export const replayedRendering: Rendering<ReplayView> = {
   names: ({ eventId, causationid }) => [eventId ?? causationid],
   table: ({ eventId, causationid, to, route }, display) => {
-    const whom = to === undefined ? '' : ` for ${clean(to)}`;
+    const whom = to === undefined ? '' : ` for ${sanitize(to)}`;
     const head =
       eventId === undefined
-        ? `${display.paint.yellow('nothing was sent')}: a replay of ${clean(causationid)}${whom} would go here\n`
-        : `${clean(eventId)} replays ${clean(causationid)}${whom}\n  next: \`mindmesh explain ${clean(eventId)}\`\n`;
+        ? `${display.paint.yellow('nothing was sent')}: a replay of ${sanitize(causationid)}${whom} would go here\n`
+        : `${sanitize(eventId)} replays ${sanitize(causationid)}${whom}\n  next: \`mindmesh explain ${sanitize(eventId)}\`\n`;
     return route === undefined || eventId !== undefined ? head : `${head}\n${routeTestRendering.table(route, display)}`;
   },
 };

@@ -1,28 +1,28 @@
 import type { RouteTestView } from '../../../protocols/api/operator.ts';
-import { clean } from '../output/clean.ts';
-import { facts } from '../output/facts.ts';
-import { indent, narrower } from '../output/indent.ts';
+import { sanitize } from '../output/clean.ts';
+import { renderFacts } from '../output/facts.ts';
+import { indent, narrowDisplay } from '../output/indent.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
-import { candidateTable } from './candidates.ts';
-import { waitingLines } from './waiting.ts';
+import { renderCandidateTable } from './candidates.ts';
+import { renderWaiting } from './waiting.ts';
 
 /** Where an event would go, and why. */
 export const routeTestRendering: Rendering<RouteTestView> = {
   names: ({ slots }) => slots.map(({ slot }) => slot),
-  table: (view, look) =>
+  table: (view, display) =>
     [
-      facts(
+      renderFacts(
         [
           ['kind', view.kind],
           ['subject', view.subject],
           ['rules', view.rules.join(', ')],
           ['strategy', view.strategy],
         ],
-        look,
+        display,
         '',
       ),
-      ...view.slots.map((slot) => slotPart(slot, view.names ?? {}, look)),
-      waitingLines(view.waiting, look),
+      ...view.slots.map((slot) => renderSlot(slot, view.names ?? {}, display)),
+      renderWaiting(view.waiting, display),
     ]
       .filter((part) => part !== '')
       .join('\n'),
@@ -30,12 +30,12 @@ export const routeTestRendering: Rendering<RouteTestView> = {
 
 type Slot = RouteTestView['slots'][number];
 
-function slotPart(
+function renderSlot(
   { slot, rule, strategy, candidates }: Slot,
   names: Readonly<Record<string, string>>,
   display: Display,
 ): string {
   const why = [rule && `rule ${rule}`, strategy].filter(Boolean).join(', ');
-  const head = `${display.paint.bold(clean(slot))}${why === '' ? '' : ` (${clean(why)})`}`;
-  return `${head}\n${indent(candidateTable(candidates, names, narrower(display)))}`;
+  const head = `${display.paint.bold(sanitize(slot))}${why === '' ? '' : ` (${sanitize(why)})`}`;
+  return `${head}\n${indent(renderCandidateTable(candidates, names, narrowDisplay(display)))}`;
 }

@@ -1,6 +1,6 @@
 import type { RouteView } from '../../../protocols/api/operator.ts';
 import type { Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
+import { type Column, renderTable } from '../output/table.ts';
 
 const COLUMNS: readonly Column<RouteView>[] = [
   { head: 'ROUTE', cell: ({ name }) => name },
@@ -14,13 +14,13 @@ const COLUMNS: readonly Column<RouteView>[] = [
 
 export const routesRendering: Rendering<readonly RouteView[]> = {
   names: (routes) => routes.map(({ name }) => name),
-  table: (routes, display) => table(routes, COLUMNS, display),
+  table: (routes, display) => renderTable(routes, COLUMNS, display),
 };
 
 function formatGenerals({ generals, orgs, asOpened, oneOf }: RouteView): string {
   if (asOpened) return 'reviewers, as for pr_created';
-  const places = orgs === undefined ? '' : ` (at ${orgs.join(', ')})`;
-  return oneOf ? 'any one that is available' : `${generals.join(', ') || 'nobody'}${places}`;
+  const orgNote = orgs === undefined ? '' : ` (at ${orgs.join(', ')})`;
+  return oneOf ? 'any one that is available' : `${generals.join(', ') || 'nobody'}${orgNote}`;
 }
 
 function formatMatch(match: RouteView['match']): string {

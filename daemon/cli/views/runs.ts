@@ -1,12 +1,12 @@
-import type { RunLine, RunWanted } from '../../../protocols/api/run.ts';
+import type { RunLine, RunRequestResult } from '../../../protocols/api/run.ts';
 import type { RunPhase } from '../../../protocols/run.ts';
-import { clean } from '../output/clean.ts';
+import { sanitize } from '../output/clean.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
-import { ago, clock } from '../output/words.ts';
-import { dollars, grouped } from './usage.ts';
+import { type Column, renderTable } from '../output/table.ts';
+import { formatAge, formatTimestamp } from '../output/words.ts';
+import { formatDollars, groupDigits } from './usage.ts';
 
-const PAINTS: Readonly<Record<RunPhase, keyof Display['paint']>> = {
+const PHASE_STYLES: Readonly<Record<RunPhase, keyof Display['paint']>> = {
   Pending: 'dim',
   Locked: 'yellow',
   Running: 'bold',
@@ -19,9 +19,9 @@ const PAINTS: Readonly<Record<RunPhase, keyof Display['paint']>> = {
 const COLUMNS: readonly Column<RunLine>[] = [
   { head: 'RUN', cell: ({ run }) => run },
   { head: 'KIND', cell: ({ kind }) => kind },
-  { head: 'PHASE', cell: ({ phase }) => phase, paint: ({ phase }, paint) => paint[PAINTS[phase]] },
-  { head: 'FOR', right: true, cell: ({ since }, { now }) => ago(since, now) },
-  { head: 'SINCE', wide: true, cell: ({ since }) => clock(since) },
+  { head: 'PHASE', cell: ({ phase }) => phase, paint: ({ phase }, paint) => paint[PHASE_STYLES[phase]] },
+  { head: 'FOR', right: true, cell: ({ since }, { now }) => formatAge(since, now) },
+  { head: 'SINCE', wide: true, cell: ({ since }) => formatTimestamp(since) },
   { head: 'REPOSITORY', cell: ({ repository }) => repository },
   { head: 'BRANCH', cell: ({ branches }) => branches.join(',') },
   { head: 'ATTEMPT', wide: true, right: true, cell: ({ attempt }) => String(attempt) },
@@ -30,20 +30,20 @@ const COLUMNS: readonly Column<RunLine>[] = [
     head: 'TOKENS',
     wide: true,
     right: true,
-    cell: ({ usage }) => (usage ? grouped(usage.promptTokens + usage.completionTokens) : ''),
+    cell: ({ usage }) => (usage ? groupDigits(usage.promptTokens + usage.completionTokens) : ''),
   },
-  { head: 'COST', wide: true, right: true, cell: ({ usage }) => (usage ? dollars(usage.costNanoUsd, 4) : '') },
+  { head: 'COST', wide: true, right: true, cell: ({ usage }) => (usage ? formatDollars(usage.costNanoUsd, 4) : '') },
   { head: 'EVENT', id: true, cell: ({ eventId }) => eventId },
   { head: 'WHY', flexible: true, cell: ({ message }) => message ?? '' },
 ];
 
 export const runsRendering: Rendering<readonly RunLine[]> = {
   names: (lines) => lines.map(({ run }) => run),
-  table: (lines, display) => table(lines, COLUMNS, display),
+  table: (lines, display) => renderTable(lines, COLUMNS, display),
 };
 
-export const runWantedRendering: Rendering<RunWanted> = {
+export const runWantedRendering: Rendering<RunRequestResult> = {
   names: ({ eventId }) => [eventId],
   table: ({ eventId, branch }) =>
-    `${clean(eventId)} will write to ${clean(branch)}\n  next: \`mindmesh explain ${clean(eventId)}\`, \`mindmesh runs -w\`\n`,
+    `${sanitize(eventId)} will write to ${sanitize(branch)}\n  next: \`mindmesh explain ${sanitize(eventId)}\`, \`mindmesh runs -w\`\n`,
 };

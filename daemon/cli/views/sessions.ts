@@ -1,81 +1,85 @@
-import type { SessionLine, SessionOrdered, SessionView } from '../../../protocols/api/people.ts';
-import { clean } from '../output/clean.ts';
-import { facts } from '../output/facts.ts';
+import type { SessionLine, SessionOrderResult, SessionView } from '../../../protocols/api/people.ts';
+import { sanitize } from '../output/clean.ts';
+import { renderFacts } from '../output/facts.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
-import { ago, clock, shortPeer } from '../output/words.ts';
+import { type Column, renderTable } from '../output/table.ts';
+import { formatAge, formatTimestamp, shortPeer } from '../output/words.ts';
 
 const COLUMNS: readonly Column<SessionLine>[] = [
-  { head: 'AGE', right: true, cell: ({ since }, { now }) => ago(since, now) },
-  { head: 'SINCE', wide: true, cell: ({ since }) => clock(since) },
-  { head: 'STATE', cell: stateOf, paint: ({ state }, paint) => colourOf(state, paint) },
+  { head: 'AGE', right: true, cell: ({ since }, { now }) => formatAge(since, now) },
+  { head: 'SINCE', wide: true, cell: ({ since }) => formatTimestamp(since) },
+  { head: 'STATE', cell: formatState, paint: ({ state }, paint) => pickColour(state, paint) },
   { head: 'SLOT', cell: ({ slot }) => slot },
   { head: 'SUBJECT', flexible: true, cell: ({ subject }) => subject },
   { head: 'NEXT STEP', cell: ({ step }) => step ?? '' },
   { head: 'STEPS', right: true, cell: ({ turn }) => (turn === undefined ? '' : String(turn)) },
   { head: 'SAID', wide: true, right: true, cell: ({ said }) => String(said) },
   { head: 'ATTEMPTS', wide: true, right: true, cell: ({ attempts }) => String(attempts) },
-  { head: 'NODE', cell: nodeOf },
+  { head: 'NODE', cell: formatNode },
   { head: 'SESSION', wide: true, cell: ({ sessionId }) => sessionId ?? '' },
   { head: 'EVENT', id: true, cell: ({ eventId }) => eventId },
 ];
 
 /** `-o name` prints event and slot, which the other `sessions` commands take. */
 export const sessionsRendering: Rendering<readonly SessionLine[]> = {
-  names: (lines) => lines.map(nameOf),
-  table: (lines, look) => table(lines, COLUMNS, look),
+  names: (lines) => lines.map(formatName),
+  table: (lines, display) => renderTable(lines, COLUMNS, display),
 };
 
 export const sessionRendering: Rendering<SessionView> = {
-  names: (view) => [nameOf(view)],
+  names: (view) => [formatName(view)],
   table: (view, display) => {
     const { conversation, words } = view;
     const rows: [string, string][] = [
       ['event', view.eventId],
       ['slot', view.slot],
-      ['state', `${colourOf(view.state, display.paint)(clean(stateOf(view)))} since ${clock(view.since)}`],
-      ...fact('next step', view.step && `${clean(view.step)}, after ${view.turn ?? 0}`),
-      ...fact('session', view.sessionId),
+      [
+        'state',
+        `${pickColour(view.state, display.paint)(sanitize(formatState(view)))} since ${formatTimestamp(view.since)}`,
+      ],
+      ...optionalRow('next step', view.step && `${sanitize(view.step)}, after ${view.turn ?? 0}`),
+      ...optionalRow('session', view.sessionId),
       ['executions', String(view.attempts)],
-      ['node', nodeOf(view)],
-      ...fact('issue', conversation && `${conversation.status}, text ${conversation.textHash.slice(0, 12)}`),
+      ['node', formatNode(view)],
+      ...optionalRow('issue', conversation && `${conversation.status}, text ${conversation.textHash.slice(0, 12)}`),
     ];
-    const said = words.map(({ at, by, text }) => `${clock(at)} ${clean(by)}: ${clean(text)}\n`);
-    return `${display.paint.bold(clean(view.subject))}\n${facts(rows, display)}${said.join('')}`;
+    const messages = words.map(({ at, by, text }) => `${formatTimestamp(at)} ${sanitize(by)}: ${sanitize(text)}\n`);
+    return `${display.paint.bold(sanitize(view.subject))}\n${renderFacts(rows, display)}${messages.join('')}`;
   },
 };
 
 /** An order, and the sessions that got it. */
-export const orderedRendering: Rendering<SessionOrdered> = {
+export const orderedRendering: Rendering<SessionOrderResult> = {
   names: ({ eventId, slots }) => slots.map((slot) => `${eventId} ${slot}`),
-  table: ({ order, eventId, slots }) => slots.map((slot) => `${slot} of ${clean(eventId)}: ${TOLD[order]}\n`).join(''),
+  table: ({ order, eventId, slots }) =>
+    slots.map((slot) => `${slot} of ${sanitize(eventId)}: ${ORDER_EFFECTS[order]}\n`).join(''),
 };
 
-const TOLD: Readonly<Record<SessionOrdered['order'], string>> = {
+const ORDER_EFFECTS: Readonly<Record<SessionOrderResult['order'], string>> = {
   pause: 'pauses after its current step',
   resume: 'continues',
   cancel: 'is cancelled permanently',
   steer: 'reads the message at its next turn',
 };
 
-function fact(name: string, value: string | undefined): [string, string][] {
+function optionalRow(name: string, value: string | undefined): [string, string][] {
   return value === undefined ? [] : [[name, value]];
 }
 
-function nameOf({ eventId, slot }: SessionLine): string {
+function formatName({ eventId, slot }: SessionLine): string {
   return `${eventId} ${slot}`;
 }
 
-function stateOf({ state, by }: SessionLine): string {
+function formatState({ state, by }: SessionLine): string {
   return by === undefined || by === '' ? state : `${state} by ${by}`;
 }
 
-function nodeOf({ node, nodeName }: SessionLine): string {
+function formatNode({ node, nodeName }: SessionLine): string {
   return nodeName ?? (node === undefined ? '' : shortPeer(node));
 }
 
-function colourOf(state: string, paint: Paint): (text: string) => string {
+function pickColour(state: string, paint: Paint): (text: string) => string {
   if (state === 'running') return paint.green;
   return state === 'failed' || state === 'cancelled' ? paint.red : paint.yellow;
 }

@@ -1,33 +1,38 @@
 import type { Concern, StatusView } from '../../../protocols/api/operator.ts';
 import type { GeneralLoad } from '../../../protocols/presence.ts';
-import { clean } from '../output/clean.ts';
-import { facts } from '../output/facts.ts';
+import { sanitize } from '../output/clean.ts';
+import { renderFacts } from '../output/facts.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
-import { plural, shortDuration, took } from '../output/words.ts';
+import { type Column, renderTable } from '../output/table.ts';
+import { formatElapsed, formatShortDuration, plural } from '../output/words.ts';
 
 /** Shows a node at a glance. Problems come last, next to the prompt. */
 export const statusRendering: Rendering<StatusView> = {
   names: ({ name }) => [name],
-  table: (view, look) =>
-    [headline(view, look), about(view, look), generals(view, look), health(view, look)]
+  table: (view, display) =>
+    [
+      renderHeadline(view, display),
+      renderOverview(view, display),
+      renderGenerals(view, display),
+      renderHealth(view, display),
+    ]
       .filter((part) => part !== '')
       .join('\n'),
 };
 
-function headline({ name, ready, roles, uptimeMs }: StatusView, { paint }: Display): string {
+function renderHeadline({ name, ready, roles, uptimeMs }: StatusView, { paint }: Display): string {
   const state = ready ? paint.green('ready') : paint.red('not ready');
-  return `${paint.bold(clean(name))} is ${state}: ${roles.join(', ')}, up ${shortDuration(uptimeMs)}\n`;
+  return `${paint.bold(sanitize(name))} is ${state}: ${roles.join(', ')}, up ${formatShortDuration(uptimeMs)}\n`;
 }
 
-function about(view: StatusView, display: Display): string {
+function renderOverview(view: StatusView, display: Display): string {
   const { peers, log, events } = view;
-  return facts(
+  return renderFacts(
     [
       ['org', `${view.org}, cluster ${view.cluster}, region ${view.region}`],
       ['peer', view.peer],
       ['mesh', `${peers.live} of ${plural(peers.known, 'known peer')} live, ${peers.connected} connected`],
-      ...(view.orgs === undefined ? [] : [['other orgs', orgsOf(view.orgs)] as [string, string]]),
+      ...(view.orgs === undefined ? [] : [['other orgs', formatOrgs(view.orgs)] as [string, string]]),
       ['events', `${events.total} received, ${events.open} open`],
       ['log', `${plural(log.records, 'record')} in ${plural(log.logs, 'log')}, ${log.own} written here`],
       ...Object.entries(view.http).map(([role, url]): [string, string] => [role, url]),
@@ -40,7 +45,7 @@ function about(view: StatusView, display: Display): string {
   );
 }
 
-function orgsOf(orgs: NonNullable<StatusView['orgs']>): string {
+function formatOrgs(orgs: NonNullable<StatusView['orgs']>): string {
   return orgs.map(({ name, connected }) => `${name} ${connected ? 'connected' : 'not connected'}`).join(', ');
 }
 
@@ -52,12 +57,12 @@ function wideFacts({ addresses, log }: StatusView): [string, string][] {
   ];
 }
 
-const GENERALS: readonly Column<GeneralLoad>[] = [
+const GENERAL_COLUMNS: readonly Column<GeneralLoad>[] = [
   { head: 'GENERAL', cell: ({ name }) => name },
   { head: 'RUNNING', right: true, cell: ({ running }) => String(running) },
   { head: 'QUEUED', right: true, cell: ({ queued }) => String(queued) },
   { head: 'CAPACITY', right: true, cell: ({ capacity }) => String(capacity) },
-  { head: 'LATENCY', right: true, cell: ({ latencyMs }) => (latencyMs === undefined ? '' : took(latencyMs)) },
+  { head: 'LATENCY', right: true, cell: ({ latencyMs }) => (latencyMs === undefined ? '' : formatElapsed(latencyMs)) },
   {
     head: 'FAILURES',
     right: true,
@@ -66,31 +71,31 @@ const GENERALS: readonly Column<GeneralLoad>[] = [
   },
 ];
 
-function generals(view: StatusView, display: Display): string {
-  return view.generals.length === 0 ? '' : table(view.generals, GENERALS, display);
+function renderGenerals(view: StatusView, display: Display): string {
+  return view.generals.length === 0 ? '' : renderTable(view.generals, GENERAL_COLUMNS, display);
 }
 
-function health({ concerns, unreported }: StatusView, display: Display): string {
-  if (unreported === undefined) return concernList(concerns, display);
-  const unknown = `Health unknown for ${clean(namesOf(unreported, display))}. Older builds report it only in their own \`mindmesh status\`.\n`;
-  return `${concerns.length === 0 ? 'No problem is reported.\n' : concernList(concerns, display)}${unknown}`;
+function renderHealth({ concerns, unreported }: StatusView, display: Display): string {
+  if (unreported === undefined) return renderConcerns(concerns, display);
+  const unknown = `Health unknown for ${sanitize(formatNodeNames(unreported, display))}. Older builds report it only in their own \`mindmesh status\`.\n`;
+  return `${concerns.length === 0 ? 'No problem is reported.\n' : renderConcerns(concerns, display)}${unknown}`;
 }
 
-const NAMED_NODES = 5;
+const MAX_LISTED_NODES = 5;
 
-function namesOf(nodes: readonly string[], { wide }: Display): string {
-  if (wide || nodes.length <= NAMED_NODES) return nodes.join(', ');
-  return `${nodes.slice(0, NAMED_NODES).join(', ')} and ${nodes.length - NAMED_NODES} more (-o wide)`;
+function formatNodeNames(nodes: readonly string[], { wide }: Display): string {
+  if (wide || nodes.length <= MAX_LISTED_NODES) return nodes.join(', ');
+  return `${nodes.slice(0, MAX_LISTED_NODES).join(', ')} and ${nodes.length - MAX_LISTED_NODES} more (-o wide)`;
 }
 
-export function concernList(list: readonly Concern[], display: Display): string {
+export function renderConcerns(list: readonly Concern[], display: Display): string {
   const { paint } = display;
   if (list.length === 0) return `${paint.green('Nothing is wrong.')}\n`;
   const errorsFirst = [...list].sort((a, b) => Number(b.level === 'error') - Number(a.level === 'error'));
-  const lines = errorsFirst.flatMap(({ level, about, problem, fix, nodes }) => {
-    const word = level === 'error' ? paint.red('error') : paint.yellow('warning');
-    const where = nodes === undefined ? '' : ` on ${namesOf(nodes, display)}`;
-    return [`${word} ${clean(about + where)}: ${clean(problem)}`, `  fix: ${clean(fix)}`];
+  const lines = errorsFirst.flatMap(({ level, about: topic, problem, fix, nodes }) => {
+    const label = level === 'error' ? paint.red('error') : paint.yellow('warning');
+    const where = nodes === undefined ? '' : ` on ${formatNodeNames(nodes, display)}`;
+    return [`${label} ${sanitize(topic + where)}: ${sanitize(problem)}`, `  fix: ${sanitize(fix)}`];
   });
   return `${[`${plural(list.length, 'thing needs', 'things need')} attention:`, ...lines].join('\n')}\n`;
 }

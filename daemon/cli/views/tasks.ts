@@ -1,11 +1,11 @@
 import type { TaskLine } from '../../../protocols/api/work.ts';
 import type { Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
-import { ago, clock, shortPeer } from '../output/words.ts';
+import { type Column, renderTable } from '../output/table.ts';
+import { formatAge, formatTimestamp, shortPeer } from '../output/words.ts';
 
 const COLUMNS: readonly Column<TaskLine>[] = [
-  { head: 'AGE', right: true, cell: ({ since }, { now }) => ago(since, now) },
-  { head: 'SINCE', wide: true, cell: ({ since }) => clock(since) },
+  { head: 'AGE', right: true, cell: ({ since }, { now }) => formatAge(since, now) },
+  { head: 'SINCE', wide: true, cell: ({ since }) => formatTimestamp(since) },
   {
     head: 'STATE',
     cell: ({ state }) => state,
@@ -27,5 +27,5 @@ const COLUMNS: readonly Column<TaskLine>[] = [
 /** `-o name` prints event and slot, which `dlq retry` takes. */
 export const tasksRendering: Rendering<readonly TaskLine[]> = {
   names: (tasks) => tasks.map(({ eventId, slot }) => `${eventId} ${slot}`),
-  table: (tasks, display) => table(tasks, COLUMNS, display),
+  table: (tasks, display) => renderTable(tasks, COLUMNS, display),
 };

@@ -1,12 +1,12 @@
 import type { VerifiedPart, VerifyView } from '../../../protocols/api/audit.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
-import { type Column, table } from '../output/table.ts';
-import { clock, plural, shortPeer } from '../output/words.ts';
+import { type Column, renderTable } from '../output/table.ts';
+import { formatTimestamp, plural, shortPeer } from '../output/words.ts';
 
 const DROPPED = 'can no longer be checked: deleted by retention';
 
-/** What people call a record of each type. */
-const WORDS: Readonly<Record<string, string>> = {
+/** Display label of each record type. */
+const RECORD_LABELS: Readonly<Record<string, string>> = {
   event: 'event received',
   distribution: 'routing decision',
   accepted: 'task accepted',
@@ -24,10 +24,10 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 const COLUMNS: readonly Column<VerifiedPart>[] = [
-  { head: 'TIME', cell: ({ at }) => (at === undefined ? '' : clock(at)) },
-  { head: 'WHAT', cell: wordOf },
+  { head: 'TIME', cell: ({ at }) => (at === undefined ? '' : formatTimestamp(at)) },
+  { head: 'WHAT', cell: formatPartLabel },
   { head: 'SLOT', cell: ({ slot }) => slot ?? '' },
-  { head: 'SIGNED BY', cell: signerOf },
+  { head: 'SIGNED BY', cell: formatSigner },
   {
     head: 'CHECKED',
     cell: ({ state, reason }) =>
@@ -43,29 +43,29 @@ export const verifiedRendering: Rendering<VerifyView> = {
   names: ({ parts }) => parts.flatMap(({ state, eventId }) => (state === 'failed' && eventId ? [eventId] : [])),
   table: (view, display) => {
     const shown = COLUMNS.filter(({ head }) => view.since === undefined || (head !== 'TIME' && head !== 'SLOT'));
-    const list = view.parts.length === 0 ? '' : `${table(view.parts, shown, display)}\n`;
-    return `${list}${verdictOf(view, display.paint)}\n`;
+    const list = view.parts.length === 0 ? '' : `${renderTable(view.parts, shown, display)}\n`;
+    return `${list}${formatVerdict(view, display.paint)}\n`;
   },
 };
 
-function wordOf({ what, count, signer }: VerifiedPart): string {
-  const ofOther = { answer: `answer of ${signer.org}`, request: `request of ${signer.org}` }[what];
+function formatPartLabel({ what, count, signer }: VerifiedPart): string {
+  const partnerLabel = { answer: `answer of ${signer.org}`, request: `request of ${signer.org}` }[what];
   if (what === 'records') return plural(count ?? 1, 'record');
-  const word = ofOther ?? WORDS[what] ?? what;
-  return count === undefined ? word : `${count} × ${word}`;
+  const label = partnerLabel ?? RECORD_LABELS[what] ?? what;
+  return count === undefined ? label : `${count} × ${label}`;
 }
 
-function signerOf({ signer: { org, name, peer }, what }: VerifiedPart): string {
+function formatSigner({ signer: { org, name, peer }, what }: VerifiedPart): string {
   const node = name ?? shortPeer(peer);
   return what === 'answer' || what === 'request' ? `${node} of ${org}` : node;
 }
 
-function verdictOf({ events, parts, since }: VerifyView, { green, yellow, red }: Display['paint']): string {
+function formatVerdict({ events, parts, since }: VerifyView, { green, yellow, red }: Display['paint']): string {
   const count = (state: VerifiedPart['state']) =>
     parts.filter((part) => part.state === state).reduce((sum, part) => sum + (part.count ?? 1), 0);
-  const about = since === undefined ? '' : ` of ${plural(events, 'event')} since ${clock(since)}`;
+  const scope = since === undefined ? '' : ` of ${plural(events, 'event')} since ${formatTimestamp(since)}`;
   const [verified, dropped, failed] = [count('verified'), count('dropped'), count('failed')];
-  const sound = `${plural(verified, 'part')}${about} ${verified === 1 ? 'has a valid signature' : 'have valid signatures'}`;
+  const sound = `${plural(verified, 'part')}${scope} ${verified === 1 ? 'has a valid signature' : 'have valid signatures'}`;
   if (failed > 0) return `${red('not verified')}: ${plural(failed, 'part')} failed, ${sound}`;
   if (dropped > 0) return `${yellow('incomplete')}: ${sound}, ${dropped} can no longer be checked`;
   return `${green('verified')}: ${sound}`;

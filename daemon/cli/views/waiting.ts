@@ -1,20 +1,20 @@
 import type { ExplainView } from '../../../protocols/api/operator.ts';
-import { clean } from '../output/clean.ts';
+import { sanitize } from '../output/clean.ts';
 import type { Display } from '../output/rendering.ts';
 
 /** Renders the generals that a route names and no node offers, each with its fix. */
-export function waitingLines(waiting: ExplainView['waiting'], { paint }: Display): string {
+export function renderWaiting(waiting: ExplainView['waiting'], { paint }: Display): string {
   return waiting
     .map(({ general, cluster, reason, rule, absentOrgs = [] }) => {
       const what = `${general}${cluster === undefined ? '' : ` in ${cluster}`}`;
       const where = cluster === undefined ? 'in any cluster' : `in ${cluster}`;
       return [
-        `${paint.yellow('waiting')} ${clean(what)}: ${clean(reason)}${rule === undefined ? '' : ` (rule ${clean(rule)})`}`,
+        `${paint.yellow('waiting')} ${sanitize(what)}: ${sanitize(reason)}${rule === undefined ? '' : ` (rule ${sanitize(rule)})`}`,
         ...absentOrgs.map(
           (org) =>
-            `  fix: \`mindmesh status\` shows why ${clean(org)} is not connected. If it is, orgs.yaml must share ${clean(general)} here, and accept it at ${clean(org)}.`,
+            `  fix: \`mindmesh status\` shows why ${sanitize(org)} is not connected. If it is, orgs.yaml must share ${sanitize(general)} here, and accept it at ${sanitize(org)}.`,
         ),
-        `  ${absentOrgs.length > 0 ? 'or, if the route has self in its orgs' : 'fix'}: start a node ${clean(where)} that offers it (\`mindmesh run --role general --general ${clean(general)}\`) or set it to active; the task is then dispatched automatically.`,
+        `  ${absentOrgs.length > 0 ? 'or, if the route has self in its orgs' : 'fix'}: start a node ${sanitize(where)} that offers it (\`mindmesh run --role general --general ${sanitize(general)}\`) or set it to active; the task is then dispatched automatically.`,
       ].join('\n');
     })
     .map((lines) => `${lines}\n`)

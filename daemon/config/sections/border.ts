@@ -2,13 +2,13 @@ import * as z from 'zod';
 import { BORDER_PORT } from '../../../protocols/border.ts';
 import { listOf } from '../../../protocols/settings/takes.ts';
 import type { Section } from '../section.ts';
-import { asNumber, asText, cidr, host, place, port } from '../values.ts';
+import { asNumber, asText, cidr, host, hostAndPort, port } from '../values.ts';
 
 const schema = z
   .strictObject({
     host: host.default('0.0.0.0').describe('Address on which to listen for other orgs.'),
     port: port(BORDER_PORT).describe('TCP port for other orgs; 0 picks a free one.'),
-    announce: listOf(place(BORDER_PORT))
+    announce: listOf(hostAndPort(BORDER_PORT))
       .default([])
       .describe(
         'Addresses that other orgs should write into their `orgs.yaml`, as NAME or NAME:PORT, if they reach this node through a load balancer or NAT.',

@@ -2,13 +2,13 @@ import * as z from 'zod';
 import type { Section } from '../section.ts';
 
 /** A switch for each permission of a token or App; all are off by default. */
-function allows(what: string) {
+function permissionSwitch(what: string) {
   return z.enum(['off', 'on']).default('off').describe(`${what} Requires github.token or github.app.`);
 }
 
 const schema = z
   .strictObject({
-    comments: allows(
+    comments: permissionSwitch(
       'on posts the findings of each general of this node as one comment on the issue or pull request, before its task is done, and reacts to commands in comments.',
     ),
     reviews: z
@@ -17,14 +17,14 @@ const schema = z
       .describe(
         'on lets generals review pull requests with comments on lines, but without a verdict. With verdicts, they request changes when a model is sure of a serious problem; they never approve. Requires github.token or github.app.',
       ),
-    labels: allows('on lets generals add and remove labels on issues and pull requests.'),
-    checks: allows(
+    labels: permissionSwitch('on lets generals add and remove labels on issues and pull requests.'),
+    checks: permissionSwitch(
       'on lets generals report their findings on a commit: as check runs with github.app, as commit statuses with a token, because GitHub lets only Apps write check runs.',
     ),
-    pullRequests: allows(
+    pullRequests: permissionSwitch(
       'on lets generals create branches with commits, open pull requests from them, and mark drafts as ready for review.',
     ),
-    merges: allows('on lets generals merge pull requests, but only at the commit that was approved.'),
+    merges: permissionSwitch('on lets generals merge pull requests, but only at the commit that was approved.'),
     offline: z
       .enum(['off', 'findings', 'all'])
       .default('findings')
@@ -35,7 +35,7 @@ const schema = z
   .prefault({});
 
 /** Returns the names of the enabled switches that write to GitHub. */
-export function writesOf({ offline: _, ...switches }: z.infer<typeof schema>): string[] {
+export function listEnabledWrites({ offline: _, ...switches }: z.infer<typeof schema>): string[] {
   return Object.entries(switches).flatMap(([name, state]) => (state === 'off' ? [] : [name]));
 }
 

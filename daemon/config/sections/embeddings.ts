@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { SecretRefSchema, secretFile, secretIn } from '../secret.ts';
+import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asText, duration, webUrl } from '../values.ts';
 
@@ -26,7 +26,7 @@ export const embeddingsSection = {
     'Embedding model for semantic code search, in addition to keyword search (docs/generals.md). Its cost does not count towards any budget and is not in `mindmesh usage`.',
   schema,
   variables: [
-    { name: 'EMBEDDINGS_API_KEY', key: 'embeddings.apiKey', parse: secretIn('EMBEDDINGS_API_KEY') },
+    { name: 'EMBEDDINGS_API_KEY', key: 'embeddings.apiKey', parse: secretFromEnv('EMBEDDINGS_API_KEY') },
     { name: 'EMBEDDINGS_API_KEY_FILE', key: 'embeddings.apiKey', parse: secretFile },
     { name: 'EMBEDDINGS_BASE_URL', key: 'embeddings.baseUrl', parse: asText },
     { name: 'EMBEDDINGS_MODEL', key: 'embeddings.name', parse: asText },

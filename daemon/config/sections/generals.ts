@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { DEFAULT_CAPACITY, GENERALS, generalKind, generalName } from '../../../protocols/generals.ts';
-import { nearest } from '../../../protocols/settings/nearest.ts';
+import { DEFAULT_CAPACITY, findGeneralKind, GENERALS, resolveGeneralName } from '../../../protocols/generals.ts';
+import { findNearest } from '../../../protocols/settings/nearest.ts';
 import { listOf } from '../../../protocols/settings/takes.ts';
 import type { ParseText, Section } from '../section.ts';
 import { asList, asText } from '../values.ts';
@@ -33,14 +33,14 @@ const OfferSchema = z.preprocess(
         .describe('Maximum number of concurrent tasks; at most its capacity.'),
     })
     .superRefine(({ name, specialisations, capacity, concurrency }, ctx) => {
-      if (generalKind(generalName(name)) === undefined && specialisations === undefined) {
-        ctx.addIssue({ code: 'custom', path: ['name'], message: unknownGeneral(name) });
+      if (findGeneralKind(resolveGeneralName(name)) === undefined && specialisations === undefined) {
+        ctx.addIssue({ code: 'custom', path: ['name'], message: describeUnknownGeneral(name) });
       }
       if (concurrency > capacity) {
         ctx.addIssue({ code: 'custom', path: ['concurrency'], message: `is larger than the capacity of ${capacity}` });
       }
     })
-    .transform(complete),
+    .transform(completeOffer),
 );
 
 interface Offer {
@@ -59,7 +59,7 @@ export const generalsSection = {
     {
       name: 'GENERAL_TYPE',
       key: 'generals',
-      parse: offersFrom,
+      parse: parseOffers,
       help: '`code-review` offers code-review-general. Separate several with commas.',
     },
     {
@@ -73,21 +73,25 @@ export const generalsSection = {
   flags: [{ name: 'general', key: 'generals', parse: asText, value: 'NAME', help: 'a general to offer', many: true }],
 } as const satisfies Section;
 
-function offersFrom(...[text, around]: Parameters<ParseText>): unknown {
-  const names = asList(text, around);
-  const specialisations = around.env.SPECIALIZATION;
+function parseOffers(...[text, context]: Parameters<ParseText>): unknown {
+  const names = asList(text, context);
+  const specialisations = context.env.SPECIALIZATION;
   if (!Array.isArray(names) || specialisations === undefined || specialisations === '') return names;
-  return names.map((name) => ({ name, specialisations: asList(specialisations, around) }));
+  return names.map((name) => ({ name, specialisations: asList(specialisations, context) }));
 }
 
-function complete(offer: Offer) {
-  const name = generalName(offer.name);
-  return { ...offer, name, specialisations: offer.specialisations ?? [...(generalKind(name)?.specialisations ?? [])] };
+function completeOffer(offer: Offer) {
+  const name = resolveGeneralName(offer.name);
+  return {
+    ...offer,
+    name,
+    specialisations: offer.specialisations ?? [...(findGeneralKind(name)?.specialisations ?? [])],
+  };
 }
 
-function unknownGeneral(name: string): string {
+function describeUnknownGeneral(name: string): string {
   const known = GENERALS.map((general) => general.name);
-  const guess = nearest(name, known) ?? nearest(`${name}-general`, known);
+  const guess = findNearest(name, known) ?? findNearest(`${name}-general`, known);
   const hint = guess === undefined ? `the shipped ones are ${known.join(', ')}` : `did you mean ${guess}?`;
   return `is not a shipped general (${hint}); a custom one needs specialisations`;
 }

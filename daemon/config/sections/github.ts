@@ -1,13 +1,13 @@
 import * as z from 'zod';
-import { TAKES } from '../../../protocols/settings/takes.ts';
-import { SecretRefSchema, secretFile, secretIn } from '../secret.ts';
+import { TYPE_HINTS } from '../../../protocols/settings/takes.ts';
+import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { webUrl } from '../values.ts';
 
-const app = z.strictObject({
+const appSchema = z.strictObject({
   id: z
     .union([z.int().positive(), z.string().min(1)], { error: 'is not the id of an App: use its number or client id' })
-    .register(TAKES, { takes: 'number or text' })
+    .register(TYPE_HINTS, { takes: 'number or text' })
     .describe('Number or client id of the GitHub App.'),
   privateKey: SecretRefSchema.describe('Private key of the App, as downloaded from GitHub (PEM).'),
   installation: z
@@ -25,7 +25,7 @@ const schema = z
       .default('https://api.github.com')
       .describe('Address of the REST API. A GitHub Enterprise Server has it at https://HOST/api/v3.'),
     token: SecretRefSchema.exactOptional().describe('Token for the GitHub API. Ignored if an App is configured.'),
-    app: app.exactOptional(),
+    app: appSchema.exactOptional(),
     throttle: z
       .boolean()
       .default(true)
@@ -40,7 +40,7 @@ export const githubSection = {
   about: 'Access to the GitHub API, with a token or as a GitHub App. Without either, the node only receives webhooks.',
   schema,
   variables: [
-    { name: 'GITHUB_TOKEN', key: 'github.token', parse: secretIn('GITHUB_TOKEN') },
+    { name: 'GITHUB_TOKEN', key: 'github.token', parse: secretFromEnv('GITHUB_TOKEN') },
     { name: 'GITHUB_TOKEN_FILE', key: 'github.token', parse: secretFile },
   ],
   flags: [],

@@ -4,7 +4,7 @@ import { PORTS } from '../../../protocols/names.ts';
 import type { Section } from '../section.ts';
 import { asNumber, asText, host, port, portNumber } from '../values.ts';
 
-const surface = (role: 'aggregator' | 'orchestrator' | 'general') =>
+const roleServerSchema = (role: 'aggregator' | 'orchestrator' | 'general') =>
   z.strictObject({ port: port(PORTS[role]).describe(`HTTP port of the ${role}; 0 picks a free one.`) }).prefault({});
 
 const schema = z
@@ -13,9 +13,9 @@ const schema = z
     port: portNumber
       .exactOptional()
       .describe('Fallback port, used if exactly one role of the node has no port of its own.'),
-    aggregator: surface('aggregator'),
-    orchestrator: surface('orchestrator'),
-    general: surface('general'),
+    aggregator: roleServerSchema('aggregator'),
+    orchestrator: roleServerSchema('orchestrator'),
+    general: roleServerSchema('general'),
     dashboard: z
       .strictObject({
         port: port(PORTS.dashboard).describe(

@@ -1,11 +1,11 @@
 import * as z from 'zod';
 import { listOf } from '../../../protocols/settings/takes.ts';
-import { SecretRefSchema, secretFile, secretIn } from '../secret.ts';
+import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asText, cidr, duration, size, webUrl } from '../values.ts';
 import { sweepSchema } from './sweep.ts';
 
-/** Settings of a webhook source that has no special ones. @param sender as people call it */
+/** Schema of a webhook source without special settings. @param sender its display name */
 function senderSchema(sender: string, path: string) {
   return z
     .strictObject({
@@ -20,7 +20,7 @@ function senderSchema(sender: string, path: string) {
 /** A variable with the secret itself, and one with the path of its file. */
 function secretVariables(name: string, key: string) {
   return [
-    { name, key, parse: secretIn(name) },
+    { name, key, parse: secretFromEnv(name) },
     { name: `${name}_FILE`, key, parse: secretFile },
   ];
 }

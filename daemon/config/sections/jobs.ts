@@ -1,16 +1,16 @@
 import * as z from 'zod';
-import { listOf, TAKES } from '../../../protocols/settings/takes.ts';
+import { listOf, TYPE_HINTS } from '../../../protocols/settings/takes.ts';
 import type { Section } from '../section.ts';
 import { asNumber, asText, duration, port, repositoryPattern, slug, webUrl } from '../values.ts';
 
 /** Kubernetes quantities: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ */
-function quantity(form: RegExp, problem: string) {
+function quantity(pattern: RegExp, problem: string) {
   return z
-    .preprocess((value) => (typeof value === 'number' ? String(value) : value), z.string().regex(form, problem))
-    .register(TAKES, { takes: 'amount' });
+    .preprocess((value) => (typeof value === 'number' ? String(value) : value), z.string().regex(pattern, problem))
+    .register(TYPE_HINTS, { takes: 'amount' });
 }
 
-/** Refuses slips: `500m` of memory would be half a byte, and `4` four bytes. */
+/** Rejects likely typos: `500m` of memory would be half a byte, and `4` four bytes. */
 const memory = quantity(
   /^(0|\d{7,}|\d{10,}m|\d+(\.\d+)?(k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei))$/,
   'is not an amount like 512Mi or 4Gi',

@@ -25,7 +25,7 @@ export const logSection = {
     {
       name: 'RUST_LOG',
       key: 'log.level',
-      parse: rustLevel,
+      parse: parseRustLogLevel,
       help: 'In `info,mindmesh=debug`, the directive for mindmesh applies, else the one without a name.',
     },
   ],
@@ -42,7 +42,7 @@ export const logSection = {
 } as const satisfies Section;
 
 /** Reads the filter syntax of Rust's env_logger. A filter that names only other programs sets nothing. */
-function rustLevel(text: string): unknown {
+function parseRustLogLevel(text: string): unknown {
   const parts = text
     .toLowerCase()
     .split('/', 1)

@@ -2,12 +2,12 @@ import * as z from 'zod';
 import { PeerIdSchema } from '../../../protocols/ids.ts';
 import { PORTS } from '../../../protocols/names.ts';
 import { listOf } from '../../../protocols/settings/takes.ts';
-import { SecretRefSchema, secretFile, secretIn } from '../secret.ts';
+import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
-import { asList, asNumber, asText, cidr, host, multiaddr, place, port, slug } from '../values.ts';
+import { asList, asNumber, asText, cidr, host, hostAndPort, multiaddr, port, slug } from '../values.ts';
 
 /** Loopback, private networks and overlay networks (Tailscale, RFC 6598; ULA, RFC 4193). */
-const OWN_NETWORKS = [
+const PRIVATE_NETWORKS = [
   '127.0.0.0/8',
   '10.0.0.0/8',
   '172.16.0.0/12',
@@ -49,13 +49,13 @@ const schema = z
     secret: SecretRefSchema.exactOptional().describe(
       'Every node that knows this secret is accepted as a peer, listed or not: for nodes of one cluster, whose keys are created at their start. Either all nodes of the network have the same secret, with at least 32 characters, or none has one.',
     ),
-    join: listOf(place(PORTS.peers))
+    join: listOf(hostAndPort(PORTS.peers))
       .default([])
       .describe(
         'DNS names that resolve to peers, as NAME or NAME:PORT. One running node is enough: the others are discovered through it. Requires `secret`.',
       ),
     networks: listOf(cidr)
-      .default(OWN_NETWORKS)
+      .default(PRIVATE_NETWORKS)
       .describe('CIDR ranges allowed for inbound and outbound peer connections.'),
   })
   .prefault({});
@@ -75,7 +75,7 @@ export const meshSection = {
       parse: asList,
       help: 'Addresses ending in /p2p/PEER, separated by commas.',
     },
-    { name: 'MINDMESH_SECRET', key: 'mesh.secret', parse: secretIn('MINDMESH_SECRET') },
+    { name: 'MINDMESH_SECRET', key: 'mesh.secret', parse: secretFromEnv('MINDMESH_SECRET') },
     { name: 'MINDMESH_SECRET_FILE', key: 'mesh.secret', parse: secretFile },
     { name: 'MINDMESH_JOIN', key: 'mesh.join', parse: asList, help: 'Names, separated by commas.' },
   ],

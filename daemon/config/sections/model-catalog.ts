@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { listOf, TAKES } from '../../../protocols/settings/takes.ts';
+import { listOf, TYPE_HINTS } from '../../../protocols/settings/takes.ts';
 
 const price = z.number().nonnegative().exactOptional();
 
@@ -33,7 +33,7 @@ export const catalogSchema = listOf(
       shutdownDate: day,
       successor: z.string().min(1).exactOptional(),
     })
-    .register(TAKES, {
+    .register(TYPE_HINTS, {
       takes: '{name, context, maxOutput, prices, accepts, reasons, shutdownDate, successor}, all but the name optional',
     }),
 )

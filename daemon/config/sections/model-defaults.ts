@@ -2,8 +2,8 @@ import type * as z from 'zod';
 import type { Settings } from '../config.ts';
 import type { modelSection } from './model.ts';
 
-type Checked = z.infer<(typeof modelSection)['schema']>;
-type Provider = Pick<Checked, 'provider'> & { readonly baseUrl?: string | undefined };
+type ModelSectionValue = z.infer<(typeof modelSection)['schema']>;
+type Provider = Pick<ModelSectionValue, 'provider'> & { readonly baseUrl?: string | undefined };
 
 /** Models used when the configuration names none; `roles/models/catalog.ts` knows their prices and limits. */
 export const DEFAULT_MODELS = {
@@ -14,10 +14,9 @@ export const DEFAULT_MODELS = {
 const HOSTS = { openai: 'api.openai.com', anthropic: 'api.anthropic.com' } as const;
 
 /**
- * Returns whether the address is the provider's own: the default, the same written out, or that of a region
- * (`eu.api.openai.com`).
+ * Whether the URL is the provider's own: the default, the same written out, or a regional one (`eu.api.openai.com`).
  */
-export function isOwnServer({ provider, baseUrl }: Provider): boolean {
+export function isOfficialEndpoint({ provider, baseUrl }: Provider): boolean {
   if (baseUrl === undefined) return true;
   const { hostname } = new URL(baseUrl);
   return hostname === HOSTS[provider] || hostname.endsWith(`.${HOSTS[provider]}`);
@@ -27,11 +26,12 @@ export function isOwnServer({ provider, baseUrl }: Provider): boolean {
  * Adds the provider's models if none is named: a small one, and a large one for large tasks. Other servers may have
  * only one.
  */
-export function withDefaultModels(model: Checked): Settings['model'] {
+export function withDefaultModels(model: ModelSectionValue): Settings['model'] {
   const { provider, name, classes, providers } = model;
   const { small, large } = DEFAULT_MODELS[provider];
-  const isFree = name === undefined && classes.small === undefined && classes.large === undefined;
-  if (!isFree || model.apiKey === undefined || !isOwnServer(model)) return { ...model, name: name ?? small };
+  const isUnspecified = name === undefined && classes.small === undefined && classes.large === undefined;
+  if (!isUnspecified || model.apiKey === undefined || !isOfficialEndpoint(model))
+    return { ...model, name: name ?? small };
   const others = providers.flatMap((each) => each.models.slice(0, 1).map((first) => `${each.name}/${first.name}`));
   return { ...model, name: small, classes: { ...classes, large: [`${provider}/${large}`, ...others] } };
 }

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { listOf, TAKES } from '../../../protocols/settings/takes.ts';
+import { listOf, TYPE_HINTS } from '../../../protocols/settings/takes.ts';
 import { SecretRefSchema } from '../secret.ts';
 import { duration, slug, webUrl } from '../values.ts';
 import { pricesSchema } from './model-catalog.ts';
@@ -98,12 +98,12 @@ const LimitSchema = z
     usd: z.number().nonnegative().exactOptional(),
     tokens: z.int().nonnegative().exactOptional(),
   })
-  .register(TAKES, { takes: '{usd: NUMBER, tokens: NUMBER}, either or both' });
+  .register(TYPE_HINTS, { takes: '{usd: NUMBER, tokens: NUMBER}, either or both' });
 
 const limits = z
   .record(z.string().min(1), LimitSchema)
   .default({})
-  .register(TAKES, { takes: 'mapping of a name to {usd: NUMBER, tokens: NUMBER}' });
+  .register(TYPE_HINTS, { takes: 'mapping of a name to {usd: NUMBER, tokens: NUMBER}' });
 
 export const budgetsSchema = z
   .strictObject({

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { secretFile, secretIn } from '../secret.ts';
+import { secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asNumber, asText, duration, size } from '../values.ts';
 import { catalogSchema } from './model-catalog.ts';
@@ -50,9 +50,9 @@ export const modelSection = {
     'The language models that generals use. Without one, generals fall back to offline-rules and say so. A single model needs only the first keys; for several models and budgets see docs/models.md.',
   schema,
   variables: [
-    { name: 'OPENAI_API_KEY', key: 'model.apiKey', parse: secretIn('OPENAI_API_KEY') },
+    { name: 'OPENAI_API_KEY', key: 'model.apiKey', parse: secretFromEnv('OPENAI_API_KEY') },
     { name: 'OPENAI_API_KEY_FILE', key: 'model.apiKey', parse: secretFile },
-    { name: 'AI_API_KEY', key: 'model.apiKey', parse: secretIn('AI_API_KEY') },
+    { name: 'AI_API_KEY', key: 'model.apiKey', parse: secretFromEnv('AI_API_KEY') },
     { name: 'OPENAI_BASE_URL', key: 'model.baseUrl', parse: asText },
     { name: 'AI_MODEL_PROVIDER', key: 'model.provider', parse: asText },
     { name: 'AI_MODEL_NAME', key: 'model.name', parse: asText },

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { KindSchema } from '../../../protocols/event.ts';
 import { listOf } from '../../../protocols/settings/takes.ts';
-import { SecretRefSchema, secretFile, secretIn } from '../secret.ts';
+import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asText, webUrl } from '../values.ts';
 
@@ -22,7 +22,7 @@ export const discordSection = {
   about: 'The Discord bot that posts notices. Used by aggregators: docs/notices.md.',
   schema: discord,
   variables: [
-    { name: 'DISCORD_TOKEN', key: 'discord.token', parse: secretIn('DISCORD_TOKEN') },
+    { name: 'DISCORD_TOKEN', key: 'discord.token', parse: secretFromEnv('DISCORD_TOKEN') },
     { name: 'DISCORD_TOKEN_FILE', key: 'discord.token', parse: secretFile },
     { name: 'PRS_CHANNEL_ID', key: 'discord.channelId', parse: asText },
     { name: 'CH_PRS_ID', key: 'discord.channelId', parse: asText },

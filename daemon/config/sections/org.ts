@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { KeyIdSchema, ROLES_OF_NODES } from '../../../protocols/credential.ts';
+import { CREDENTIAL_ROLES, KeyIdSchema } from '../../../protocols/credential.ts';
 import { listOf } from '../../../protocols/settings/takes.ts';
 import type { ParseText, Section } from '../section.ts';
 import { asList, asPath, asText, webUrl } from '../values.ts';
@@ -49,7 +49,7 @@ const schema = z
           .string()
           .regex(/^[a-z0-9.-]+\/[a-z0-9.-]+$/, 'is not a service account like agents/mindmesh')
           .describe('NAMESPACE/NAME of the service account.'),
-        roles: listOf(z.enum(ROLES_OF_NODES)).describe('Roles granted to its Pods.'),
+        roles: listOf(z.enum(CREDENTIAL_ROLES)).describe('Roles granted to its Pods.'),
         generals: listOf(z.string()).default(['*']).describe('Generals whose results are accepted; `*` for all.'),
       }),
     )

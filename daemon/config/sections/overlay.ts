@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { ROLES } from '../../../protocols/names.ts';
 import { listOf } from '../../../protocols/settings/takes.ts';
-import { SecretRefSchema, secretFile, secretIn } from '../secret.ts';
+import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asList, asPath, asText, webUrl } from '../values.ts';
 
@@ -36,7 +36,7 @@ export const overlaySection = {
   variables: [
     { name: 'MINDMESH_TAILSCALED', key: 'overlay.tailscaled', parse: asPath },
     { name: 'MINDMESH_HEADSCALE_URL', key: 'overlay.headscale', parse: asText },
-    { name: 'MINDMESH_HEADSCALE_API_KEY', key: 'overlay.apiKey', parse: secretIn('MINDMESH_HEADSCALE_API_KEY') },
+    { name: 'MINDMESH_HEADSCALE_API_KEY', key: 'overlay.apiKey', parse: secretFromEnv('MINDMESH_HEADSCALE_API_KEY') },
     { name: 'MINDMESH_HEADSCALE_API_KEY_FILE', key: 'overlay.apiKey', parse: secretFile },
     { name: 'MINDMESH_OVERLAY_TAGS', key: 'overlay.tags', parse: asList, help: 'Separated by commas.' },
   ],

@@ -7,8 +7,8 @@ import {
 } from '../../../protocols/dispatch.ts';
 import { KindSchema, SeveritySchema, TrustSchema } from '../../../protocols/event.ts';
 import { READERS } from '../../../protocols/event-words.ts';
-import { generalName, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
-import { tidyPattern } from '../../../protocols/settings/pattern.ts';
+import { resolveGeneralName, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
+import { normalizePattern } from '../../../protocols/settings/pattern.ts';
 import { listOf } from '../../../protocols/settings/takes.ts';
 import type { Section } from '../section.ts';
 import { asText, duration, eventRepositoryPattern } from '../values.ts';
@@ -16,9 +16,9 @@ import { asText, duration, eventRepositoryPattern } from '../values.ts';
 const generalNameSchema = z
   .string()
   .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not a valid name of a general: use lowercase letters, digits and -')
-  .transform(generalName);
+  .transform(resolveGeneralName);
 
-const glob = z.string().min(1).transform(tidyPattern);
+const glob = z.string().min(1).transform(normalizePattern);
 
 const MatchSchema = z
   .strictObject({

@@ -7,7 +7,7 @@ import { duration } from '../values.ts';
  * How long GitHub keeps deliveries.
  * https://docs.github.com/webhooks/testing-and-troubleshooting-webhooks/redelivering-webhooks
  */
-const KEPT_MS = 3 * DAY_MS;
+const DELIVERY_RETENTION_MS = 3 * DAY_MS;
 
 const hook = z.int().positive();
 const repositoryHook = z.strictObject({
@@ -21,7 +21,7 @@ const appHook = z.strictObject({ app: z.literal(true) });
 const hookSchema = z.union([repositoryHook, orgHook, appHook], {
   error: 'is not {repository: OWNER/NAME, hook: NUMBER}, {org: NAME, hook: NUMBER} or {app: true}',
 });
-export type SweptHook = z.infer<typeof hookSchema>;
+export type SweepTarget = z.infer<typeof hookSchema>;
 
 export const sweepSchema = z
   .strictObject({
@@ -34,7 +34,7 @@ export const sweepSchema = z
       'Interval between sweeps. A shorter one finds missed deliveries sooner, but sends GitHub more requests.',
     ),
     horizon: duration('3d')
-      .refine((ms) => ms <= KEPT_MS, 'is longer than the 3d for which GitHub keeps deliveries')
+      .refine((ms) => ms <= DELIVERY_RETENTION_MS, 'is longer than the 3d for which GitHub keeps deliveries')
       .describe(
         'How far back the first sweep goes, at most node.retention. A shorter time skips what an older service at the same webhook missed.',
       ),

@@ -1,42 +1,42 @@
 import { signal } from '@preact/signals';
-import { type Answer, call, type EndpointName, type Request } from './api.ts';
+import { type ApiRequest, type ApiResponse, call, type EndpointName } from './api.ts';
 
 export interface Notice {
   readonly text: string;
   readonly isProblem: boolean;
 }
 
-const SHOWN_MS = 8_000;
+const NOTICE_DURATION_MS = 8_000;
 
-/** What came of the last act. */
+/** Outcome of the last action. */
 export const notice = signal<Notice | undefined>(undefined);
 
-let clear: ReturnType<typeof setTimeout> | undefined;
+let dismissTimer: ReturnType<typeof setTimeout> | undefined;
 
-export function say(text: string, isProblem = false): void {
+export function showNotice(text: string, isProblem = false): void {
   notice.value = { text, isProblem };
-  clearTimeout(clear);
-  // A problem stays until it has been read.
-  if (!isProblem) clear = setTimeout(dismiss, SHOWN_MS);
+  clearTimeout(dismissTimer);
+  // An error stays until it is dismissed.
+  if (!isProblem) dismissTimer = setTimeout(dismiss, NOTICE_DURATION_MS);
 }
 
 export function dismiss(): void {
   notice.value = undefined;
 }
 
-/** Asks the node to do something, and says what came of it. */
-export async function act<N extends EndpointName>(
+/** Calls an endpoint and shows the outcome as a notice. */
+export async function runAction<N extends EndpointName>(
   name: N,
-  request: Request<N>,
-  done: string | ((answer: Answer<N>) => string),
-): Promise<Answer<N> | undefined> {
+  request: ApiRequest<N>,
+  successText: string | ((answer: ApiResponse<N>) => string),
+): Promise<ApiResponse<N> | undefined> {
   try {
     const answer = await call(name, request);
-    say(typeof done === 'string' ? done : done(answer));
+    showNotice(typeof successText === 'string' ? successText : successText(answer));
     return answer;
   } catch (error) {
     const { message, fix = '' } = error as Error & { readonly fix?: string };
-    say(`${message}. ${fix}`, true);
+    showNotice(`${message}. ${fix}`, true);
     return undefined;
   }
 }

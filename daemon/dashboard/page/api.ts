@@ -36,13 +36,13 @@ const ENDPOINTS = {
 } as const satisfies { readonly [N in keyof Api]?: readonly [Api[N]['method'], Api[N]['path']] };
 
 export type EndpointName = keyof typeof ENDPOINTS;
-export type Answer<N extends EndpointName> = z.output<Api[N]['response']>;
-export type Request<N extends EndpointName> = Api[N] extends { readonly request: infer S extends z.ZodType }
+export type ApiResponse<N extends EndpointName> = z.output<Api[N]['response']>;
+export type ApiRequest<N extends EndpointName> = Api[N] extends { readonly request: infer S extends z.ZodType }
   ? z.input<S>
   : Readonly<Record<string, never>>;
 
-/** A refusal of the node, in its own words. */
-export class Refusal extends Error {
+/** An error response of the node, with its message and fix. */
+export class ApiError extends Error {
   readonly status: number;
   readonly fix: string;
 
@@ -53,44 +53,44 @@ export class Refusal extends Error {
   }
 }
 
-/** Sends an order. @throws Refusal */
-export function call<N extends EndpointName>(name: N, request: Request<N>): Promise<Answer<N>> {
+/** Calls an endpoint. @throws ApiError */
+export function call<N extends EndpointName>(name: N, request: ApiRequest<N>): Promise<ApiResponse<N>> {
   const [method, path] = ENDPOINTS[name];
-  return method === 'GET' ? send(method, `${path}${searchOf(request ?? {})}`) : send(method, path, request);
+  return method === 'GET' ? send(method, `${path}${toQueryString(request ?? {})}`) : send(method, path, request);
 }
 
-/** The page does without the schemas that `protocols/api/page.ts` would bring. */
-const NEXT: typeof NEXT_CURSOR = 'x-mindmesh-next-cursor';
+/** Repeated here, because importing `protocols/api/page.ts` would bundle its schemas. */
+const NEXT_CURSOR_HEADER: typeof NEXT_CURSOR = 'x-mindmesh-next-cursor';
 
-export interface Read<T> {
+export interface PagedResponse<T> {
   readonly answer: T;
-  /** The cursor of what follows, if the answer is a list that was cut. */
+  /** Cursor of the next page, if the response is a truncated list. */
   readonly next?: string;
 }
 
-/** Asks an endpoint that answers a GET. Of a list it joins up to `pages` pages. @throws Refusal */
+/** Calls a GET endpoint. For a list, concatenates up to `pages` pages. @throws ApiError */
 export async function read<N extends EndpointName>(
   name: N,
-  request?: Request<N>,
+  request?: ApiRequest<N>,
   { pages = 1, signal }: { readonly pages?: number; readonly signal?: AbortSignal } = {},
-): Promise<Read<Answer<N>>> {
-  const response = await open(`${ENDPOINTS[name][1]}${searchOf(request ?? {})}`, { ...(signal && { signal }) });
-  const [answer, next] = [await response.json(), response.headers.get(NEXT)];
+): Promise<PagedResponse<ApiResponse<N>>> {
+  const response = await open(`${ENDPOINTS[name][1]}${toQueryString(request ?? {})}`, { ...(signal && { signal }) });
+  const [answer, next] = [await response.json(), response.headers.get(NEXT_CURSOR_HEADER)];
   if (next === null) return { answer };
   if (pages <= 1) return { answer, next };
-  const rest = await read(name, Object.assign({}, request, { cursor: next }), {
+  const remaining = await read(name, Object.assign({}, request, { cursor: next }), {
     pages: pages - 1,
     ...(signal && { signal }),
   });
-  return { ...rest, answer: answer.concat(rest.answer) };
+  return { ...remaining, answer: answer.concat(remaining.answer) };
 }
 
-function searchOf(request: object): string {
-  const given = Object.entries(request).filter(([, value]) => value !== undefined && value !== '');
-  return given.length === 0 ? '' : `?${new URLSearchParams(given.map(([name, value]) => [name, String(value)]))}`;
+function toQueryString(request: object): string {
+  const params = Object.entries(request).filter(([, value]) => value !== undefined && value !== '');
+  return params.length === 0 ? '' : `?${new URLSearchParams(params.map(([name, value]) => [name, String(value)]))}`;
 }
 
-/** @throws Refusal */
+/** @throws ApiError */
 export async function send<T>(method: string, path: string, body?: unknown): Promise<T> {
   const response = await open(path, {
     method,
@@ -99,14 +99,14 @@ export async function send<T>(method: string, path: string, body?: unknown): Pro
   return response.status === 204 ? (undefined as T) : response.json();
 }
 
-/** @throws Refusal */
+/** @throws ApiError */
 export async function open(path: string, init: RequestInit): Promise<Response> {
   const headers = new Headers(init.headers);
   headers.set(PAGE_HEADER, '1');
   const response = await fetch(`${ROOT}${path}`, { ...init, headers }).catch((error: unknown) => {
     if (init.signal?.aborted) throw error;
-    throw new Refusal(0, { detail: 'the node is unreachable', fix: 'The page retries automatically.' });
+    throw new ApiError(0, { detail: 'the node is unreachable', fix: 'The page retries automatically.' });
   });
   if (response.ok) return response;
-  throw new Refusal(response.status, await response.json().catch(() => ({})));
+  throw new ApiError(response.status, await response.json().catch(() => ({})));
 }

@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import { go, hrefOf } from './place.ts';
+import { buildHref, navigate } from './place.ts';
 
 export const isHelpOpen = signal(false);
 
@@ -13,22 +13,22 @@ export const VIEW_KEYS: Readonly<Record<string, string>> = {
   h: 'health',
 };
 
-const TOGETHER_MS = 1_000;
+const CHORD_TIMEOUT_MS = 1_000;
 
-/** Keys for those who leave the mouse alone. Nobody who types a text triggers them. */
+/** Installs the keyboard shortcuts. They are ignored while the user types in a field. */
 export function listenToKeys(): void {
-  let wantsView = 0;
+  let chordStartedAt = 0;
   addEventListener('keydown', (event) => {
     const { target, key } = event;
     const isTyping = target instanceof Element && target.closest('input, textarea, select, dialog') !== null;
     if (isTyping || event.metaKey || event.ctrlKey || event.altKey) return;
-    const view = performance.now() - wantsView < TOGETHER_MS ? VIEW_KEYS[key] : undefined;
-    wantsView = key === 'g' ? performance.now() : 0;
-    if (view !== undefined) go(hrefOf(view));
+    const view = performance.now() - chordStartedAt < CHORD_TIMEOUT_MS ? VIEW_KEYS[key] : undefined;
+    chordStartedAt = key === 'g' ? performance.now() : 0;
+    if (view !== undefined) navigate(buildHref(view));
     else if (key === '/') focusSearch(event);
     else if (key === '?') isHelpOpen.value = true;
-    else if (key === 'j') step(1);
-    else if (key === 'k') step(-1);
+    else if (key === 'j') moveRowFocus(1);
+    else if (key === 'k') moveRowFocus(-1);
   });
 }
 
@@ -41,9 +41,9 @@ function focusSearch(event: Event): void {
 }
 
 /** Moves to the next or previous row of the first list. */
-function step(by: 1 | -1): void {
+function moveRowFocus(direction: 1 | -1): void {
   const rows = [...document.querySelectorAll<HTMLElement>('main .rows a.row')];
-  const at = rows.indexOf(document.activeElement as HTMLElement);
+  const index = rows.indexOf(document.activeElement as HTMLElement);
   const inView = rows.findIndex((row) => row.getBoundingClientRect().top >= 0);
-  (at === -1 ? rows[inView] : rows[at + by])?.focus();
+  (index === -1 ? rows[inView] : rows[index + direction])?.focus();
 }

@@ -2,9 +2,9 @@ import { signal } from '@preact/signals';
 import { type ComponentType, render } from 'preact';
 import { listenToKeys } from './keys.ts';
 import { connect } from './live.ts';
-import { findMe, me } from './me.ts';
+import { me, restoreSession } from './me.ts';
 import { Empty } from './parts/answered.tsx';
-import { followLinks, place } from './place.ts';
+import { interceptLinks, route } from './place.ts';
 import { Shell } from './shell.tsx';
 import './style.css';
 import { Cost } from './views/cost.tsx';
@@ -15,11 +15,11 @@ import { Run } from './views/run.tsx';
 import { Schedule } from './views/schedule.tsx';
 import { Session } from './views/session.tsx';
 import { SignIn } from './views/sign-in.tsx';
-import { Story } from './views/story.tsx';
+import { EventPage } from './views/story.tsx';
 import { Waiting } from './views/waiting.tsx';
 import { Work } from './views/work.tsx';
 
-const LISTS: Readonly<Record<string, ComponentType>> = {
+const LIST_VIEWS: Readonly<Record<string, ComponentType>> = {
   events: Events,
   work: Work,
   waiting: Waiting,
@@ -28,33 +28,35 @@ const LISTS: Readonly<Record<string, ComponentType>> = {
   health: Health,
   schedule: Schedule,
 };
-/** Views of one thing. */
-const THINGS: Readonly<Record<string, ComponentType<{ readonly id: string }>>> = {
-  events: Story,
+/** Views of a single item. */
+const DETAIL_VIEWS: Readonly<Record<string, ComponentType<{ readonly id: string }>>> = {
+  events: EventPage,
   sessions: Session,
   runs: Run,
 };
 
-const refused = signal<string | undefined>(undefined);
+const signInError = signal<string | undefined>(undefined);
 let isFollowing = false;
 
 function Page() {
   if (me.value === undefined) return null;
-  if (me.value === null) return <SignIn problem={refused.value} />;
+  if (me.value === null) return <SignIn problem={signInError.value} />;
   if (!isFollowing) {
     isFollowing = true;
     connect();
   }
-  const { view, id } = place.value;
-  const Thing = id === '' ? undefined : THINGS[view];
-  const List = LISTS[view];
+  const { view, id } = route.value;
+  const Detail = id === '' ? undefined : DETAIL_VIEWS[view];
+  const List = LIST_VIEWS[view];
   return (
-    <Shell>{Thing ? <Thing key={id} id={id} /> : List ? <List /> : <Empty title={`Page not found: ${view}`} />}</Shell>
+    <Shell>
+      {Detail ? <Detail key={id} id={id} /> : List ? <List /> : <Empty title={`Page not found: ${view}`} />}
+    </Shell>
   );
 }
 
-followLinks();
+interceptLinks();
 listenToKeys();
-refused.value = await findMe();
+signInError.value = await restoreSession();
 const page = document.getElementById('page');
 if (page !== null) render(<Page />, page);

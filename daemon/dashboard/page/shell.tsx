@@ -4,9 +4,9 @@ import { Help } from './help.tsx';
 import { isHelpOpen } from './keys.ts';
 import { isConnected } from './live.ts';
 import { me, signOut } from './me.ts';
-import { hrefOf, place } from './place.ts';
+import { buildHref, route } from './place.ts';
 import { ROOT } from './root.ts';
-import { useAnswer } from './use-answer.ts';
+import { useQuery } from './use-answer.ts';
 
 const VIEWS = {
   events: 'Events',
@@ -18,35 +18,35 @@ const VIEWS = {
 } as const;
 type ViewName = keyof typeof VIEWS;
 
-/** Views that have no place of their own in the menu. */
-const BELOW: Readonly<Record<string, ViewName>> = { runs: 'work', sessions: 'work', schedule: 'work' };
+/** Views without a menu entry of their own, and the entry that they belong to. */
+const PARENT_VIEWS: Readonly<Record<string, ViewName>> = { runs: 'work', sessions: 'work', schedule: 'work' };
 
 const REFRESH_MS = 15_000;
 
-/** What surrounds every view: the menu with what needs attention, and what came of the last act. */
+/** Layout around every view: the menu with its badges, and the outcome of the last action. */
 export function Shell({ children }: { readonly children: ComponentChildren }) {
-  const { answer: status } = useAnswer('status', undefined, { everyMs: REFRESH_MS });
+  const { answer: status } = useQuery('status', undefined, { everyMs: REFRESH_MS });
   const counts = useCounts(status?.concerns.length ?? 0);
-  const { view } = place.value;
-  const current = BELOW[view] ?? view;
+  const { view } = route.value;
+  const current = PARENT_VIEWS[view] ?? view;
   return (
     <div class="shell">
       <a class="skip" href="#content">
         Skip to content
       </a>
       <header class="menu">
-        <a class="brand" href={hrefOf('events')}>
+        <a class="brand" href={buildHref('events')}>
           mindmesh <span class="quiet">{status?.org}</span>
         </a>
         <nav aria-label="Views">
           {Object.entries(VIEWS).map(([name, title]) => (
-            <a key={name} href={hrefOf(name)} aria-current={name === current ? 'page' : undefined}>
+            <a key={name} href={buildHref(name)} aria-current={name === current ? 'page' : undefined}>
               {title} {counts[name] ? <span class="badge">{counts[name]}</span> : null}
             </a>
           ))}
         </nav>
         <div class="about-me">
-          <Who />
+          <CurrentUser />
           <button
             type="button"
             class="plain"
@@ -67,28 +67,28 @@ export function Shell({ children }: { readonly children: ComponentChildren }) {
         )}
         {children}
       </main>
-      <Said />
+      <NoticeBar />
       <Help />
     </div>
   );
 }
 
-/** Returns the badges of the navigation. `200+`: a list was cut. */
+/** Returns the badges of the navigation. `200+` means that a list was truncated. */
 function useCounts(concerns: number): Readonly<Record<string, string>> {
   const lists = [
-    useAnswer('approvals', { limit: 200 }),
-    useAnswer('deadLetters', { limit: 200 }),
-    useAnswer('conversations', { limit: 200, status: 'needs_clarification' }),
+    useQuery('approvals', { limit: 200 }),
+    useQuery('deadLetters', { limit: 200 }),
+    useQuery('conversations', { limit: 200, status: 'needs_clarification' }),
   ];
   const waiting = lists.reduce((sum, { answer = [] }) => sum + answer.length, 0);
-  const isCut = lists.some(({ more }) => more !== undefined);
+  const isTruncated = lists.some(({ more }) => more !== undefined);
   return {
-    ...(waiting > 0 && { waiting: `${waiting}${isCut ? '+' : ''}` }),
+    ...(waiting > 0 && { waiting: `${waiting}${isTruncated ? '+' : ''}` }),
     ...(concerns > 0 && { health: String(concerns) }),
   };
 }
 
-function Who() {
+function CurrentUser() {
   const { name, role, isSignedIn } = me.value ?? { name: '', role: '', isSignedIn: false };
   return (
     <span class="quiet">
@@ -102,13 +102,13 @@ function Who() {
   );
 }
 
-function Said() {
-  const said = notice.value;
+function NoticeBar() {
+  const current = notice.value;
   return (
     <div class="said" role="status">
-      {said && (
-        <p class={said.isProblem ? 'bad' : ''}>
-          {said.text}{' '}
+      {current && (
+        <p class={current.isProblem ? 'bad' : ''}>
+          {current.text}{' '}
           <button type="button" class="plain" aria-label="Dismiss" onClick={dismiss}>
             ×
           </button>

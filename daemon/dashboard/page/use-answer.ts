@@ -1,70 +1,72 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { LiveMessage } from '../../../protocols/api/live.ts';
-import { type Answer, type EndpointName, type Request, read } from './api.ts';
-import { follow } from './live.ts';
+import { type ApiRequest, type ApiResponse, type EndpointName, read } from './api.ts';
+import { subscribe } from './live.ts';
 
-export interface Asked<T> {
-  /** The latest answer. It stays while a new one is on its way, and if that fails. */
+export interface QueryState<T> {
+  /** The latest response. It is kept during a refetch, and if that fails. */
   readonly answer?: T;
   readonly problem?: Error;
-  /** Adds the next page to the answer; absent unless that is a list that was cut. */
+  /** Appends the next page; present only for a truncated list. */
   readonly more?: () => void;
 }
 
-export interface AskOptions {
-  /** Asks again when it returns true. Default: when the node says that this answer has changed. */
+export interface QueryOptions {
+  /** Refetches when it returns true. Default: when the node reports that this list has changed. */
   readonly changes?: (message: LiveMessage) => boolean;
-  /** Also asks again after this time, for answers that change without a message. */
+  /** Also polls at this interval, for data that changes without a message. */
   readonly everyMs?: number;
-  /** Asks nothing if false. */
+  /** Disables the query if false. */
   readonly when?: boolean;
 }
 
-/** Shortest time between two questions, however much happens. */
-const LEAST_MS = 500;
+/** Minimum time between two requests. */
+const MIN_REFETCH_MS = 500;
 
-/** Asks an endpoint, and again whenever its answer has changed. */
-export function useAnswer<N extends EndpointName>(
+/** Fetches an endpoint, and refetches whenever its data changes. */
+export function useQuery<N extends EndpointName>(
   name: N,
-  request?: Request<N>,
-  { changes, everyMs, when = true }: AskOptions = {},
-): Asked<Answer<N>> {
-  const [asked, setAsked] = useState<Asked<Answer<N>>>({});
+  request?: ApiRequest<N>,
+  { changes, everyMs, when = true }: QueryOptions = {},
+): QueryState<ApiResponse<N>> {
+  const [query, setQuery] = useState<QueryState<ApiResponse<N>>>({});
   const [pages, setPages] = useState(1);
   useEffect(() => {
     if (!when) return undefined;
-    const end = new AbortController();
+    const controller = new AbortController();
     let state: 'idle' | 'busy' | 'due' = 'idle';
-    const ask = async () => {
+    const refetch = async () => {
       if (state !== 'idle') {
         state = 'due';
         return;
       }
       state = 'busy';
       try {
-        const { answer, next } = await read(name, request, { pages, signal: end.signal });
-        if (!end.signal.aborted) setAsked({ answer, ...(next !== undefined && { more: () => setPages(pages + 1) }) });
+        const { answer, next } = await read(name, request, { pages, signal: controller.signal });
+        if (!controller.signal.aborted)
+          setQuery({ answer, ...(next !== undefined && { more: () => setPages(pages + 1) }) });
       } catch (error) {
-        if (!end.signal.aborted) setAsked((before) => ({ ...before, problem: error as Error }));
+        if (!controller.signal.aborted) setQuery((previous) => ({ ...previous, problem: error as Error }));
       }
       setTimeout(() => {
         const isDue = state === 'due';
         state = 'idle';
-        if (isDue && !end.signal.aborted) void ask();
-      }, LEAST_MS);
+        if (isDue && !controller.signal.aborted) void refetch();
+      }, MIN_REFETCH_MS);
     };
-    void ask();
-    const isNews = changes ?? ((message) => message.type === 'changed' && message.lists.some((list) => list === name));
-    const unfollow = follow((message) => {
-      if (message.type === 'gap' || isNews(message)) void ask();
+    void refetch();
+    const shouldRefetch =
+      changes ?? ((message) => message.type === 'changed' && message.lists.some((list) => list === name));
+    const unsubscribe = subscribe((message) => {
+      if (message.type === 'gap' || shouldRefetch(message)) void refetch();
     });
-    const timer = everyMs === undefined ? undefined : setInterval(ask, everyMs);
+    const timer = everyMs === undefined ? undefined : setInterval(refetch, everyMs);
     return () => {
-      end.abort();
-      unfollow();
+      controller.abort();
+      unsubscribe();
       clearInterval(timer);
     };
-    // A request is a new object each time, but its text is not.
+    // The request is a new object on each render, so its JSON is compared.
   }, [name, JSON.stringify(request), when, pages]);
-  return asked;
+  return query;
 }

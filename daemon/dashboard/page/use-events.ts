@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { EventLine } from '../../../protocols/api/operator.ts';
 import { read } from './api.ts';
-import { follow } from './live.ts';
+import { subscribe } from './live.ts';
 
 export interface EventFilter {
   readonly kind: string;
@@ -9,30 +9,30 @@ export interface EventFilter {
   readonly state: string;
 }
 
-interface Loaded {
-  /** Newest first. Undefined until the first answer. */
+interface EventListState {
+  /** Newest first. Undefined until the first response. */
   readonly lines?: readonly EventLine[];
   readonly problem?: Error;
   /** The cursor of older events, if there are any. */
   readonly next?: string;
 }
 
-const PAGE = 200;
+const PAGE_SIZE = 200;
 
-/** Events as they come, with older ones on demand. */
-export function useEvents({ kind, repository, state }: EventFilter): Loaded & { readonly more?: () => void } {
-  const [loaded, setLoaded] = useState<Loaded>({});
-  const isAsking = useRef(false);
+/** Live list of events; older ones are loaded on demand. */
+export function useEvents({ kind, repository, state }: EventFilter): EventListState & { readonly more?: () => void } {
+  const [loaded, setLoaded] = useState<EventListState>({});
+  const isLoading = useRef(false);
   const load = useCallback(
     async (cursor?: string) => {
-      isAsking.current = true;
-      const asked = { kind, repository, state, limit: PAGE, cursor };
-      const query = Object.fromEntries(Object.entries(asked).filter(([, value]) => value !== ''));
+      isLoading.current = true;
+      const params = { kind, repository, state, limit: PAGE_SIZE, cursor };
+      const query = Object.fromEntries(Object.entries(params).filter(([, value]) => value !== ''));
       try {
         const { answer: page, ...rest } = await read('events', query);
         setLoaded(({ lines = [] }) => ({ lines: cursor === undefined ? page : [...lines, ...page], ...rest }));
       } catch (problem) {
-        setLoaded((before) => ({ ...before, problem: problem as Error }));
+        setLoaded((previous) => ({ ...previous, problem: problem as Error }));
       }
     },
     [kind, repository, state],
@@ -43,50 +43,50 @@ export function useEvents({ kind, repository, state }: EventFilter): Loaded & { 
       (kind === '' || line.kind === kind) &&
       (state === '' || line.state === state) &&
       (repository === '' || line.repository === repository);
-    const fresh = new Map<string, EventLine>();
+    const buffered = new Map<string, EventLine>();
     let frame = 0;
     const merge = () => {
       frame = 0;
-      const news = new Map(fresh);
-      fresh.clear();
-      setLoaded(({ lines, ...rest }) => ({ ...rest, ...(lines && { lines: merged(lines, news, isWanted) }) }));
+      const updates = new Map(buffered);
+      buffered.clear();
+      setLoaded(({ lines, ...rest }) => ({ ...rest, ...(lines && { lines: mergeUpdates(lines, updates, isWanted) }) }));
     };
-    const unfollow = follow((message) => {
+    const unsubscribe = subscribe((message) => {
       if (message.type === 'gap') void load();
       if (message.type !== 'event') return;
-      fresh.set(message.event.eventId, message.event);
-      // Many may come at once, and each would draw the list anew.
+      buffered.set(message.event.eventId, message.event);
+      // Batches updates per frame: each would otherwise render the list again.
       frame ||= requestAnimationFrame(merge);
     });
     return () => {
-      unfollow();
+      unsubscribe();
       cancelAnimationFrame(frame);
     };
   }, [load]);
   const { next, problem } = loaded;
-  // Only once the answer is drawn: until then `more` still has the cursor that was just used.
+  // Only after the response is rendered: until then `more` still has the cursor that was just used.
   useLayoutEffect(() => {
-    isAsking.current = false;
+    isLoading.current = false;
   }, [next, problem, loaded.lines?.at(-1)]);
   const more = useCallback(() => {
-    if (!isAsking.current) void load(next);
+    if (!isLoading.current) void load(next);
   }, [load, next]);
   return { ...loaded, ...(next !== undefined && { more }) };
 }
 
-function merged(
+function mergeUpdates(
   lines: readonly EventLine[],
-  news: Map<string, EventLine>,
+  updates: Map<string, EventLine>,
   isWanted: (line: EventLine) => boolean,
 ): readonly EventLine[] {
-  const kept = lines.flatMap((line) => {
-    const next = news.get(line.eventId);
+  const retained = lines.flatMap((line) => {
+    const next = updates.get(line.eventId);
     if (next === undefined) return [line];
-    news.delete(line.eventId);
+    updates.delete(line.eventId);
     return isWanted(next) ? [next] : [];
   });
-  // A state of an event that is older than the list says nothing about its end.
+  // Updates of events older than the loaded range are ignored.
   const oldest = lines.at(-1)?.at ?? 0;
-  const first = [...news.values()].filter((line) => isWanted(line) && line.at >= oldest);
-  return [...first.sort((a, b) => b.at - a.at), ...kept];
+  const added = [...updates.values()].filter((line) => isWanted(line) && line.at >= oldest);
+  return [...added.sort((a, b) => b.at - a.at), ...retained];
 }

@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import { hasCode, type MeshError } from '../../../protocols/errors.ts';
-import type { ChangedFile, CommitRange, Comparison, Listed, NumberedThing } from '../../../roles/ports/forge.ts';
+import type { ChangedFile, CommitRange, Comparison, IssueRef, Listing } from '../../../roles/ports/forge.ts';
 import type { GitHub } from '../client.ts';
 import { CommitSchema, TreeSchema } from '../forge-shapes.ts';
-import { allPages, PER_PAGE } from '../pages.ts';
-import { decodeReply, placeOf, pullAt } from '../reply.ts';
+import { fetchAllPages, PER_PAGE } from '../pages.ts';
+import { decodeReply, splitRepository, toPullParameters } from '../reply.ts';
 import { type FileEntry, FileSchema, toChangedFile } from './file-shape.ts';
 
-// Diffs as GitHub's API gives them, with their gaps.
+// Diffs as GitHub's API returns them, including their gaps.
 
 export type RepositoryRange = CommitRange & { readonly repository: string };
 
@@ -41,7 +41,11 @@ export async function readComparison(
   maxCommits: number,
   signal: AbortSignal,
 ): Promise<ApiComparison> {
-  const query = { ...placeOf(repository), basehead: `${base}...${head}`, per_page: Math.min(PER_PAGE, maxCommits) };
+  const query = {
+    ...splitRepository(repository),
+    basehead: `${base}...${head}`,
+    per_page: Math.min(PER_PAGE, maxCommits),
+  };
   const read = async (page: number) =>
     decodeReply(ComparisonSchema, await github.request(COMPARE, { ...query, page }, signal), COMPARE);
   // Only the first page lists the files.
@@ -55,41 +59,45 @@ export async function readComparison(
     commits: { items: commits, cut: commits.length < total },
     files: { items: files.map(toChangedFile), cut: files.length >= MAX_COMPARED_FILES },
     mergeBase: mergeBase?.sha,
-    ...((status === 'diverged' || status === 'behind') && { isParted: true }),
+    ...((status === 'diverged' || status === 'behind') && { hasDiverged: true }),
   };
 }
 
-export async function readPull(github: GitHub, at: NumberedThing, signal: AbortSignal) {
-  return decodeReply(PullSchema, await github.request(PULL, pullAt(at), signal), PULL);
+export async function readPull(github: GitHub, ref: IssueRef, signal: AbortSignal) {
+  return decodeReply(PullSchema, await github.request(PULL, toPullParameters(ref), signal), PULL);
 }
 
 /** Returns the files that a pull request shows now. */
-export async function readPullFiles(
-  github: GitHub,
-  at: NumberedThing,
-  signal: AbortSignal,
-): Promise<Listed<FileEntry>> {
-  const pages = { route: `${PULL}/files`, parameters: pullAt(at), schema: FileSchema, limit: MAX_PULL_FILES };
-  return allPages(github, pages, signal);
+export async function readPullFiles(github: GitHub, ref: IssueRef, signal: AbortSignal): Promise<Listing<FileEntry>> {
+  const pages = {
+    route: `${PULL}/files`,
+    parameters: toPullParameters(ref),
+    schema: FileSchema,
+    limit: MAX_PULL_FILES,
+  };
+  return fetchAllPages(github, pages, signal);
 }
 
-/** Returns the files that a pull request shows, if they are of these commits. Its list may lag behind it. */
-export async function readPullFilesOf(
+/**
+ * Returns the files of a pull request if they belong to this commit range. The file list may lag behind the pull
+ * request.
+ */
+export async function readPullFilesInRange(
   github: GitHub,
-  at: NumberedThing,
+  ref: IssueRef,
   { base, head }: CommitRange,
   signal: AbortSignal,
-): Promise<Listed<ChangedFile> | undefined> {
-  const isAtCommits = (pull: z.infer<typeof PullSchema>) => pull.base.sha === base && pull.head.sha === head;
-  if (!isAtCommits(await readPull(github, at, signal))) return undefined;
-  const items = (await ifDiffGiven(readPullFiles(github, at, signal)))?.items;
+): Promise<Listing<ChangedFile> | undefined> {
+  const matchesRange = (pull: z.infer<typeof PullSchema>) => pull.base.sha === base && pull.head.sha === head;
+  if (!matchesRange(await readPull(github, ref, signal))) return undefined;
+  const items = (await ifDiffAvailable(readPullFiles(github, ref, signal)))?.items;
   if (items === undefined) return undefined;
-  const pull = await readPull(github, at, signal);
+  const pull = await readPull(github, ref, signal);
   const total = pull.changed_files ?? Number.NaN;
-  // The address of a removed file names the base.
-  const isOfOtherHead = ({ status, contents_url: url }: FileEntry) =>
+  // The URL of a removed file refers to the base.
+  const isFromOtherHead = ({ status, contents_url: url }: FileEntry) =>
     status !== 'removed' && typeof url === 'string' && !url.endsWith(`ref=${head}`);
-  if (!isAtCommits(pull) || items.length !== Math.min(total, MAX_PULL_FILES) || items.some(isOfOtherHead)) {
+  if (!matchesRange(pull) || items.length !== Math.min(total, MAX_PULL_FILES) || items.some(isFromOtherHead)) {
     return undefined;
   }
   return { items: items.map(toChangedFile), cut: items.length >= MAX_PULL_FILES };
@@ -100,20 +108,20 @@ export function mayBeUnchanged({ isOmitted, status, additions, deletions }: Chan
   return isOmitted === true && additions + deletions === 0 && status !== 'added' && status !== 'removed';
 }
 
-/** Takes `isOmitted` from the files whose content is the same in both commits. */
+/** Clears `isOmitted` on files whose content is the same in both commits. */
 export async function clearUnchanged(
   github: GitHub,
   { repository, base, head }: RepositoryRange,
-  files: Listed<ChangedFile>,
+  files: Listing<ChangedFile>,
   signal: AbortSignal,
-): Promise<Listed<ChangedFile>> {
+): Promise<Listing<ChangedFile>> {
   if (!files.items.some(mayBeUnchanged)) return files;
-  const idsAt = async (sha: string) => {
-    const query = { ...placeOf(repository), tree_sha: sha, recursive: '1' };
-    const reply = await ifDiffGiven(github.request(TREE, query, signal));
+  const readBlobIds = async (sha: string) => {
+    const query = { ...splitRepository(repository), tree_sha: sha, recursive: '1' };
+    const reply = await ifDiffAvailable(github.request(TREE, query, signal));
     return new Map(reply && decodeReply(TreeSchema, reply, TREE).tree.map((each) => [each.path, each.sha]));
   };
-  const [before, after] = [await idsAt(base), await idsAt(head)];
+  const [before, after] = [await readBlobIds(base), await readBlobIds(head)];
   const items = files.items.map((file) => {
     const { isOmitted: _isOmitted, ...unchanged } = file;
     const id = after.get(file.path);
@@ -124,7 +132,7 @@ export async function clearUnchanged(
   return { items, cut: files.cut };
 }
 
-/** True if GitHub answered, but without the diff: it does not know a commit yet, or ran out of time (422 or 5xx). */
+/** True if GitHub responded without the diff: it does not know a commit yet, or timed out (422 or 5xx). */
 export function isDiffWithheld(error: unknown): error is MeshError {
   if (hasCode(error, 'github-not-found') || hasCode(error, 'github-refused')) return true;
   return (
@@ -132,9 +140,9 @@ export function isDiffWithheld(error: unknown): error is MeshError {
   );
 }
 
-async function ifDiffGiven<T>(reading: Promise<T>): Promise<T | undefined> {
+async function ifDiffAvailable<T>(request: Promise<T>): Promise<T | undefined> {
   try {
-    return await reading;
+    return await request;
   } catch (error) {
     if (isDiffWithheld(error)) return undefined;
     throw error;

@@ -26,9 +26,9 @@ export type FileEntry = z.infer<typeof FileSchema>;
  */
 export function toChangedFile(entry: FileEntry): ChangedFile {
   const { filename: path, additions, deletions, patch, previous_filename: previousPath } = entry;
-  const status = statusOf(entry.status);
+  const status = toFileStatus(entry.status);
   const file = { path, status, additions, deletions, ...(previousPath !== undefined && { previousPath }) };
-  if (patch) return isWhole(patch, entry) ? { ...file, patch } : { ...file, isOmitted: true };
+  if (patch) return isCompletePatch(patch, entry) ? { ...file, patch } : { ...file, isOmitted: true };
   if (additions + deletions > 0) return { ...file, isOmitted: true };
   if (entry.sha === EMPTY_BLOB && (status === 'added' || status === 'removed')) return file;
   return hasBinaryName(file) ? { ...file, isBinary: true } : { ...file, isOmitted: true };
@@ -38,13 +38,13 @@ export function hasBinaryName({ path }: Pick<ChangedFile, 'path'>): boolean {
   return BINARY_NAME.test(path);
 }
 
-function isWhole(patch: string, { additions, deletions }: FileEntry): boolean {
+function isCompletePatch(patch: string, { additions, deletions }: FileEntry): boolean {
   const lines = patch.split('\n');
   const count = (sign: string) => lines.filter((line) => line.startsWith(sign)).length;
   return count('+') >= additions && count('-') >= deletions;
 }
 
-function statusOf(status: string): ChangedFile['status'] {
+function toFileStatus(status: string): ChangedFile['status'] {
   const isKnown = status === 'added' || status === 'removed' || status === 'modified' || status === 'renamed';
   return isKnown ? status : 'other';
 }

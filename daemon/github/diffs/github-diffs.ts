@@ -1,10 +1,10 @@
-import { type MeshError, messageOf } from '../../../protocols/errors.ts';
+import { errorMessage, type MeshError } from '../../../protocols/errors.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
-import { isAway } from '../../../roles/policy/failure.ts';
+import { isUnavailable } from '../../../roles/policy/failure.ts';
 import type { Diffs } from '../../../roles/ports/diffs.ts';
-import type { ChangedFile, CommitRange, Comparison, Listed, NumberedThing } from '../../../roles/ports/forge.ts';
+import type { ChangedFile, CommitRange, Comparison, IssueRef, Listing } from '../../../roles/ports/forge.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
-import { madeBy } from '../../../roles/text/diff/rank.ts';
+import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
 import { BoundedCache } from '../bounded-cache.ts';
 import type { GitHub } from '../client.ts';
 import {
@@ -16,7 +16,7 @@ import {
   readComparison,
   readPull,
   readPullFiles,
-  readPullFilesOf,
+  readPullFilesInRange,
 } from './api-diffs.ts';
 import { hasBinaryName, toChangedFile } from './file-shape.ts';
 import { SingleFlight } from './single-flight.ts';
@@ -33,21 +33,21 @@ interface GitParts {
 }
 
 /** What is known of a comparison so far. */
-type Draft = Partial<ApiComparison>;
+type PartialComparison = Partial<ApiComparison>;
 
 type FileName = Pick<ChangedFile, 'path' | 'previousPath'>;
 
-interface Entry {
+interface CacheEntry {
   readonly comparison: Comparison;
   readonly expiresAt: number;
 }
 
 const MAX_COMMITS = 1_000;
 const CACHE_BYTES = 32 * 2 ** 20;
-/** A diff with gaps that git did not fill serves the generals of one review; after that git is asked again. */
-const GAPS_KEPT_MS = 60_000;
-/** How long work waits for a git server that is down, before it goes on with what the API gives. */
-const GIT_PATIENCE_MS = 600_000;
+/** TTL of a diff whose gaps git did not fill. It serves the generals of one review; after that git is retried. */
+const INCOMPLETE_DIFF_TTL_MS = 60_000;
+/** How long to wait for an unavailable git server before falling back to the API's diff. */
+const GIT_OUTAGE_TIMEOUT_MS = 600_000;
 /** A failure this long after the last one is a new outage. */
 const OUTAGE_GAP_MS = HOUR_MS;
 const SHA = /^[0-9a-f]{40}$/;
@@ -55,7 +55,7 @@ const SHA = /^[0-9a-f]{40}$/;
 /** Reads diffs from GitHub's API, and from git what the API omits, cuts or withholds. */
 export class GitHubDiffs {
   readonly #parts: GitHubDiffsParts;
-  readonly #cache = new BoundedCache<Entry>(CACHE_BYTES);
+  readonly #cache = new BoundedCache<CacheEntry>(CACHE_BYTES);
   readonly #flights = new SingleFlight<Comparison>();
   /** By repository. */
   readonly #outages = new BoundedCache<{ readonly first: number; readonly last: number }>(2 ** 20);
@@ -65,44 +65,44 @@ export class GitHubDiffs {
   }
 
   async changedFiles(
-    { repository, number, commits }: NumberedThing & { readonly commits?: CommitRange },
+    { repository, number, commits }: IssueRef & { readonly commits?: CommitRange },
     signal: AbortSignal,
-  ): Promise<Listed<ChangedFile>> {
-    if (commits === undefined) return this.#shownFiles({ repository, number }, signal);
-    return (await this.#cached({ repository, base: commits.base, head: commits.head }, number, signal)).files;
+  ): Promise<Listing<ChangedFile>> {
+    if (commits === undefined) return this.#readCurrentFiles({ repository, number }, signal);
+    return (await this.#readCached({ repository, base: commits.base, head: commits.head }, number, signal)).files;
   }
 
   compare(range: RepositoryRange, signal: AbortSignal): Promise<Comparison> {
-    return this.#cached(range, undefined, signal);
+    return this.#readCached(range, undefined, signal);
   }
 
-  async #shownFiles(at: NumberedThing, signal: AbortSignal): Promise<Listed<ChangedFile>> {
+  async #readCurrentFiles(ref: IssueRef, signal: AbortSignal): Promise<Listing<ChangedFile>> {
     const { github } = this.#parts;
-    const { items, cut } = await readPullFiles(github, at, signal);
+    const { items, cut } = await readPullFiles(github, ref, signal);
     const files = { items: items.map(toChangedFile), cut };
     if (!files.items.some(mayBeUnchanged)) return files;
-    const { base, head } = await readPull(github, at, signal);
-    return clearUnchanged(github, { repository: at.repository, base: base.sha, head: head.sha }, files, signal);
+    const { base, head } = await readPull(github, ref, signal);
+    return clearUnchanged(github, { repository: ref.repository, base: base.sha, head: head.sha }, files, signal);
   }
 
   /** @param number of the pull request whose files are wanted; undefined if the commits are wanted too */
-  async #cached(range: RepositoryRange, number: number | undefined, signal: AbortSignal): Promise<Comparison> {
+  async #readCached(range: RepositoryRange, number: number | undefined, signal: AbortSignal): Promise<Comparison> {
     const { repository, base, head } = range;
     if (!SHA.test(base) || !SHA.test(head)) return (await this.#read(range, number, signal)).comparison;
     const key = `${repository} ${number} ${base} ${head}`;
-    const known = this.#cache.get(key);
-    if (known !== undefined && known.expiresAt > this.#now()) return known.comparison;
+    const cached = this.#cache.get(key);
+    if (cached !== undefined && cached.expiresAt > this.#now()) return cached.comparison;
     const read = async (shared: AbortSignal) => {
       const entry = await this.#read(range, number, shared);
-      this.#cache.set(key, entry, sizeOf(entry.comparison));
+      this.#cache.set(key, entry, estimateSize(entry.comparison));
       return entry.comparison;
     };
     return this.#flights.run(key, read, signal);
   }
 
-  async #read(range: RepositoryRange, number: number | undefined, signal: AbortSignal): Promise<Entry> {
+  async #read(range: RepositoryRange, number: number | undefined, signal: AbortSignal): Promise<CacheEntry> {
     const { github, git } = this.#parts;
-    let draft: Draft = {};
+    let draft: PartialComparison = {};
     let refusal: MeshError | undefined;
     try {
       draft = await readComparison(github, range, number === undefined ? MAX_COMMITS : 1, signal);
@@ -111,45 +111,50 @@ export class GitHubDiffs {
       refusal = error;
     }
     if (number !== undefined && draft.files?.cut !== false) {
-      const files = await readPullFilesOf(github, { repository: range.repository, number }, range, signal);
+      const files = await readPullFilesInRange(github, { repository: range.repository, number }, range, signal);
       if (files !== undefined) draft = { ...draft, files };
     }
     if (draft.files !== undefined) {
       const from = { ...range, base: draft.mergeBase ?? range.base };
       draft = { ...draft, files: await clearUnchanged(github, from, draft.files, signal) };
     }
-    const filled = hasGaps(draft.files) ? await this.#fillUnlessRefused(range, draft, signal) : draft;
-    const { files, commits = { items: [], cut: true }, isParted } = filled ?? draft;
+    const filled = hasGaps(draft.files) ? await this.#tryFillGaps(range, draft, signal) : draft;
+    const { files, commits = { items: [], cut: true }, hasDiverged } = filled ?? draft;
     if (files === undefined) throw refusal;
-    const gapsKeptMs = git === undefined ? 0 : GAPS_KEPT_MS;
+    const ttlMs = git === undefined ? 0 : INCOMPLETE_DIFF_TTL_MS;
     return {
-      comparison: { commits, files, ...(isParted && { isParted }) },
-      expiresAt: filled === undefined ? this.#now() + gapsKeptMs : Number.POSITIVE_INFINITY,
+      comparison: { commits, files, ...(hasDiverged && { hasDiverged }) },
+      expiresAt: filled === undefined ? this.#now() + ttlMs : Number.POSITIVE_INFINITY,
     };
   }
 
-  /** Returns undefined if git is missing, refused, at a limit, or down for too long. */
-  async #fillUnlessRefused(range: RepositoryRange, draft: Draft, signal: AbortSignal): Promise<Draft | undefined> {
+  /** Returns undefined if git is not configured, rejects the request, hits a limit, or has been down for too long. */
+  async #tryFillGaps(
+    range: RepositoryRange,
+    draft: PartialComparison,
+    signal: AbortSignal,
+  ): Promise<PartialComparison | undefined> {
     const { git } = this.#parts;
     const { repository, base, head } = range;
     // A branch may have moved since the API answered.
     if (git === undefined || !SHA.test(head) || !SHA.test(draft.mergeBase ?? base)) return undefined;
     try {
-      const filled = await fill(git.diffs, range, draft, signal);
+      const filled = await fillGaps(git.diffs, range, draft, signal);
       this.#outages.delete(repository);
       return filled;
     } catch (error) {
-      if (signal.aborted || (isAway(error) && this.#outageMs(repository) < GIT_PATIENCE_MS)) throw error;
-      git.runtime.log.warn({ repository, base, head, problem: messageOf(error) }, 'cannot complete a diff with git');
+      if (signal.aborted || (isUnavailable(error) && this.#recordFailure(repository) < GIT_OUTAGE_TIMEOUT_MS))
+        throw error;
+      git.runtime.log.warn({ repository, base, head, problem: errorMessage(error) }, 'cannot complete a diff with git');
       return undefined;
     }
   }
 
-  /** Notes a failure, and returns how long they have lasted. */
-  #outageMs(repository: string): number {
+  /** Records a failure and returns how long the outage has lasted. */
+  #recordFailure(repository: string): number {
     const now = this.#now();
-    const known = this.#outages.get(repository);
-    const first = known !== undefined && now - known.last < OUTAGE_GAP_MS ? known.first : now;
+    const outage = this.#outages.get(repository);
+    const first = outage !== undefined && now - outage.last < OUTAGE_GAP_MS ? outage.first : now;
     this.#outages.set(repository, { first, last: now });
     return now - first;
   }
@@ -159,37 +164,46 @@ export class GitHubDiffs {
   }
 }
 
-function hasGaps(files: Listed<ChangedFile> | undefined): boolean {
-  return files === undefined || files.cut || files.items.some((file) => file.isOmitted && !madeBy(file.path));
+function hasGaps(files: Listing<ChangedFile> | undefined): boolean {
+  return (
+    files === undefined || files.cut || files.items.some((file) => file.isOmitted && !classifyGenerated(file.path))
+  );
 }
 
 /** Git lists the files. GitHub's patches stay where it has them, because it accepts comments only on their lines. */
-async function fill(git: Diffs, range: RepositoryRange, draft: Draft, signal: AbortSignal): Promise<Draft> {
+async function fillGaps(
+  git: Diffs,
+  range: RepositoryRange,
+  draft: PartialComparison,
+  signal: AbortSignal,
+): Promise<PartialComparison> {
   const { mergeBase, ...history } =
     draft.mergeBase === undefined ? await git.history(range, signal) : { mergeBase: draft.mergeBase };
-  const shown = new Map(draft.files?.items.map((file) => [keyOf(file), file]));
+  const apiFiles = new Map(draft.files?.items.map((file) => [fileKey(file), file]));
   const isWanted = (file: FileName) => {
-    const known = shown.get(keyOf(file));
-    return known === undefined ? !hasBinaryName(file) : known.isOmitted === true && !madeBy(file.path);
+    const apiFile = apiFiles.get(fileKey(file));
+    return apiFile === undefined ? !hasBinaryName(file) : apiFile.isOmitted === true && !classifyGenerated(file.path);
   };
   const { items, cut } = await git.files({ ...range, base: mergeBase, isWanted }, signal);
   const merge = (file: ChangedFile): ChangedFile => {
-    const known = shown.get(keyOf(file));
+    const apiFile = apiFiles.get(fileKey(file));
     const { isOmitted, ...rest } = file;
-    if (known !== undefined && (isOmitted || !known.isOmitted)) return known;
+    if (apiFile !== undefined && (isOmitted || !apiFile.isOmitted)) return apiFile;
     if (isOmitted && hasBinaryName(file)) return { ...rest, isBinary: true };
     return file.patch === undefined ? file : { ...file, isFromGit: true };
   };
   const files = { items: items.map(merge), cut };
-  return draft.commits === undefined ? { ...history, files, isParted: mergeBase !== range.base } : { ...draft, files };
+  return draft.commits === undefined
+    ? { ...history, files, hasDiverged: mergeBase !== range.base }
+    : { ...draft, files };
 }
 
 /** Git and GitHub may differ on what is a rename. */
-function keyOf({ path, previousPath = '' }: FileName): string {
+function fileKey({ path, previousPath = '' }: FileName): string {
   return `${previousPath}\0${path}`;
 }
 
-function sizeOf({ files, commits }: Comparison): number {
+function estimateSize({ files, commits }: Comparison): number {
   const texts = [...files.items.map(({ path, patch = '' }) => path + patch), ...commits.items.map((c) => c.message)];
   return texts.reduce((sum, text) => sum + text.length + 200, 0);
 }

@@ -1,34 +1,34 @@
 interface Flight<T> {
   readonly result: Promise<T>;
-  readonly ending: AbortController;
+  readonly controller: AbortController;
   callers: number;
 }
 
-/** Runs work once for all who ask for the same key meanwhile. It is cancelled when the last of them gives up. */
+/** Deduplicates concurrent calls with the same key. The work is cancelled when the last caller aborts. */
 export class SingleFlight<T> {
   readonly #flights = new Map<string, Flight<T>>();
 
   async run(key: string, work: (signal: AbortSignal) => Promise<T>, signal: AbortSignal): Promise<T> {
     signal.throwIfAborted();
-    const flight = this.#flights.get(key) ?? begin(work);
+    const flight = this.#flights.get(key) ?? startFlight(work);
     this.#flights.set(key, flight);
     flight.callers++;
-    const left = Promise.withResolvers<never>();
-    const leave = () => left.reject(signal.reason);
-    signal.addEventListener('abort', leave, { once: true });
+    const aborted = Promise.withResolvers<never>();
+    const onAbort = () => aborted.reject(signal.reason);
+    signal.addEventListener('abort', onAbort, { once: true });
     try {
-      return await Promise.race([flight.result, left.promise]);
+      return await Promise.race([flight.result, aborted.promise]);
     } finally {
-      signal.removeEventListener('abort', leave);
+      signal.removeEventListener('abort', onAbort);
       if (--flight.callers === 0) {
         this.#flights.delete(key);
-        flight.ending.abort();
+        flight.controller.abort();
       }
     }
   }
 }
 
-function begin<T>(work: (signal: AbortSignal) => Promise<T>): Flight<T> {
-  const ending = new AbortController();
-  return { result: work(ending.signal), ending, callers: 0 };
+function startFlight<T>(work: (signal: AbortSignal) => Promise<T>): Flight<T> {
+  const controller = new AbortController();
+  return { result: work(controller.signal), controller, callers: 0 };
 }

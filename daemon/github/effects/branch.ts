@@ -3,13 +3,13 @@ import { BranchBodySchema, BranchTargetSchema } from '../../../protocols/effect-
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import { type Marker, withTrailer } from '../../../protocols/marker.ts';
-import type { Creation, ExactAdapter } from '../../../roles/ports/effects.ts';
+import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import type { GitHub } from '../client.ts';
-import { entryOf, GitData } from '../git-data.ts';
-import { decodeInput, placeOf } from '../reply.ts';
-import { revertEntries } from '../revert-entries.ts';
+import { GitData, toTreeEntry } from '../git-data.ts';
+import { decodeInput, splitRepository } from '../reply.ts';
+import { buildRevertEntries } from '../revert-entries.ts';
 
-type Body = z.infer<typeof BranchBodySchema>;
+type BranchBody = z.infer<typeof BranchBodySchema>;
 
 /**
  * Creates or moves a branch, together with its commit (E1). The commit has the same sha whichever node creates it, and
@@ -26,48 +26,54 @@ export class BranchEffect implements ExactAdapter {
     this.#github = github;
   }
 
-  async create(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<Creation> {
+  async create(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
     const { repository, branch } = decodeInput('branch', BranchTargetSchema, target);
-    const given = decodeInput('branch', BranchBodySchema, body);
-    const git = new GitData({ place: placeOf(repository), signal }, { github: this.#github });
-    const made = await shaOf(git, given, marker);
-    if ('problem' in made) return { outcome: 'conflict', problem: made.problem };
-    const ref = { id: made.sha };
+    const spec = decodeInput('branch', BranchBodySchema, body);
+    const git = new GitData({ place: splitRepository(repository), signal }, { github: this.#github });
+    const commit = await writeCommit(git, spec, marker);
+    if ('problem' in commit) return { outcome: 'conflict', problem: commit.problem };
+    const ref = { id: commit.sha };
     const tip = await git.tip(branch);
-    if (tip === made.sha) return { outcome: 'exists', ref };
-    if ((tip ?? null) !== given.expected) {
+    if (tip === commit.sha) return { outcome: 'exists', ref };
+    if ((tip ?? null) !== spec.expected) {
       // The effect is done, and further commits have been added since.
-      if (tip !== undefined && (await git.isAncestor(made.sha, tip))) return { outcome: 'exists', ref };
-      return { outcome: 'conflict', problem: describeTip(branch, tip, given.expected) };
+      if (tip !== undefined && (await git.isAncestor(commit.sha, tip))) return { outcome: 'exists', ref };
+      return { outcome: 'conflict', problem: describeTip(branch, tip, spec.expected) };
     }
     try {
-      await (tip === undefined ? git.createBranch(branch, made.sha) : git.moveBranch(branch, made.sha));
+      await (tip === undefined ? git.createBranch(branch, commit.sha) : git.moveBranch(branch, commit.sha));
       return { outcome: 'created', ref };
     } catch (error) {
       if (!hasCode(error, 'github-refused')) throw error;
       // The branch changed between the read and the write.
-      const now = await git.tip(branch);
-      if (now === made.sha) return { outcome: 'exists', ref };
-      return now === tip
+      const currentTip = await git.tip(branch);
+      if (currentTip === commit.sha) return { outcome: 'exists', ref };
+      return currentTip === tip
         ? Promise.reject(error)
-        : { outcome: 'conflict', problem: describeTip(branch, now, given.expected) };
+        : { outcome: 'conflict', problem: describeTip(branch, currentTip, spec.expected) };
     }
   }
 }
 
-async function shaOf(git: GitData, body: Body, marker: Marker): Promise<{ sha: string } | { problem: string }> {
+async function writeCommit(
+  git: GitData,
+  body: BranchBody,
+  marker: Marker,
+): Promise<{ sha: string } | { problem: string }> {
   if ('sha' in body) return { sha: body.sha };
   if ('commit' in body) {
     const { files, ...commit } = body.commit;
-    return { sha: await git.write({ ...commit, message: withTrailer(commit.message, marker) }, files.map(entryOf)) };
+    return {
+      sha: await git.write({ ...commit, message: withTrailer(commit.message, marker) }, files.map(toTreeEntry)),
+    };
   }
   const { commit, ...revert } = body.revert;
-  const found = await revertEntries(git, commit, revert.parent);
-  if ('problem' in found) return found;
-  return { sha: await git.write({ ...revert, message: withTrailer(revert.message, marker) }, found.entries) };
+  const reverted = await buildRevertEntries(git, commit, revert.parent);
+  if ('problem' in reverted) return reverted;
+  return { sha: await git.write({ ...revert, message: withTrailer(revert.message, marker) }, reverted.entries) };
 }
 
 function describeTip(branch: string, tip: string | undefined, expected: string | null): string {
-  const is = tip === undefined ? 'does not exist' : `is at ${tip}`;
-  return `the branch ${branch} ${is}, and ${expected === null ? 'nothing' : expected} was expected`;
+  const state = tip === undefined ? 'does not exist' : `is at ${tip}`;
+  return `the branch ${branch} ${state}, and ${expected === null ? 'nothing' : expected} was expected`;
 }

@@ -4,11 +4,11 @@ import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effe
 import { type Marker, withMarker } from '../../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
-import { cutSummary } from '../cut-text.ts';
-import { allPages } from '../pages.ts';
-import { byId, decodeInput, decodeReply, IdSchema, ifFound, placeOf, refOf } from '../reply.ts';
+import { truncateCheckSummary } from '../cut-text.ts';
+import { fetchAllPages } from '../pages.ts';
+import { byId, decodeInput, decodeReply, IdSchema, ifFound, splitRepository, toEffectRef } from '../reply.ts';
 
-const RunSchema = z.object({
+const CheckRunSchema = z.object({
   id: IdSchema,
   html_url: z.string().nullish(),
   external_id: z.string().nullish(),
@@ -18,10 +18,10 @@ const RunSchema = z.object({
   conclusion: z.string().nullish(),
   output: z.object({ title: z.string().nullish(), summary: z.string().nullish() }).nullish(),
 });
-type Run = z.infer<typeof RunSchema>;
+type CheckRun = z.infer<typeof CheckRunSchema>;
 
-/** Precedes the key of a run that has given it up. */
-const RELEASED = 'again ';
+/** Prefixed to the key of a run that has released it. */
+const RELEASED_PREFIX = 'again ';
 
 const CREATE = 'POST /repos/{owner}/{repo}/check-runs';
 const UPDATE = 'PATCH /repos/{owner}/{repo}/check-runs/{check_run_id}';
@@ -42,99 +42,107 @@ export class CheckRunEffect implements ConvergingAdapter {
   }
 
   async list(target: EffectTarget, key: EffectKey, signal: AbortSignal): Promise<readonly EffectRef[]> {
-    return (await this.#runs(target, signal)).filter((run) => run.external_id === key).map(refOf);
+    return (await this.#listRuns(target, signal)).filter((run) => run.external_id === key).map(toEffectRef);
   }
 
   async write(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef> {
-    const { repository, sha } = commitOf(target);
-    const run = { head_sha: sha, external_id: marker.key, ...fieldsOf(marker, body) };
-    const reply = await this.#github.request(CREATE, { ...placeOf(repository), ...run }, signal);
-    const made = decodeReply(RunSchema, reply, CREATE);
-    if (isCompleted(made)) await this.#completeOlder(target, made, await this.#runs(target, signal), signal);
-    return refOf(made);
+    const { repository, sha } = decodeTarget(target);
+    const run = { head_sha: sha, external_id: marker.key, ...buildFields(marker, body) };
+    const reply = await this.#github.request(CREATE, { ...splitRepository(repository), ...run }, signal);
+    const created = decodeReply(CheckRunSchema, reply, CREATE);
+    if (isCompleted(created)) await this.#completeOlder(target, created, await this.#listRuns(target, signal), signal);
+    return toEffectRef(created);
   }
 
   async rewrite(target: EffectTarget, id: string, marker: Marker, body: unknown, signal: AbortSignal): Promise<void> {
-    const wanted = fieldsOf(marker, body);
-    const runs = await this.#runs(target, signal);
+    const wanted = buildFields(marker, body);
+    const runs = await this.#listRuns(target, signal);
     const own = runs.find((run) => String(run.id) === id);
     if (own === undefined) return;
     const newest = runs.findLast((run) => isSameCheck(run, own)) ?? own;
-    const isShown = isSameText(newest, wanted);
-    if (!isShown && (newest !== own || (isCompleted(own) && !isCompleted(wanted)))) {
+    const isUpToDate = isSameText(newest, wanted);
+    if (!isUpToDate && (newest !== own || (isCompleted(own) && !isCompleted(wanted)))) {
       await this.#release(target, own, signal);
       await this.write(target, marker, body, signal);
       return;
     }
-    if (!isShown) await this.#update(target, own, wanted, signal);
+    if (!isUpToDate) await this.#update(target, own, wanted, signal);
     await this.#completeOlder(target, { ...newest, ...wanted }, runs, signal);
   }
 
   async remove(target: EffectTarget, id: string, signal: AbortSignal): Promise<void> {
-    const runs = await this.#runs(target, signal);
+    const runs = await this.#listRuns(target, signal);
     const duplicate = runs.find((run) => String(run.id) === id);
     if (duplicate === undefined) return;
     await this.#completeOlder(target, duplicate, runs, signal);
     await this.#release(target, duplicate, signal);
   }
 
-  /** Gives a completed run's result to the older runs of its name that are still in progress, as nobody else will. */
-  async #completeOlder(target: EffectTarget, run: Run, runs: readonly Run[], signal: AbortSignal): Promise<void> {
+  /**
+   * Copies a completed run's result to older runs of the same name that are still in progress; nothing else would
+   * complete them.
+   */
+  async #completeOlder(
+    target: EffectTarget,
+    run: CheckRun,
+    runs: readonly CheckRun[],
+    signal: AbortSignal,
+  ): Promise<void> {
     if (!isCompleted(run)) return;
     const { status, conclusion, output } = run;
     const result = { status, conclusion, ...(output?.title && output.summary && { output }) };
     for (const other of runs) {
-      const isLeft = !isCompleted(other) && isSameCheck(other, run) && other.id < run.id;
-      if (isLeft) await this.#update(target, other, result, signal);
+      const isAbandoned = !isCompleted(other) && isSameCheck(other, run) && other.id < run.id;
+      if (isAbandoned) await this.#update(target, other, result, signal);
     }
   }
 
-  async #release(target: EffectTarget, run: Run, signal: AbortSignal): Promise<void> {
-    if (!run.external_id?.startsWith(RELEASED)) {
-      await this.#update(target, run, { external_id: `${RELEASED}${run.external_id}` }, signal);
+  async #release(target: EffectTarget, run: CheckRun, signal: AbortSignal): Promise<void> {
+    if (!run.external_id?.startsWith(RELEASED_PREFIX)) {
+      await this.#update(target, run, { external_id: `${RELEASED_PREFIX}${run.external_id}` }, signal);
     }
   }
 
-  async #update(target: EffectTarget, { id }: Run, fields: GitHubParameters, signal: AbortSignal): Promise<void> {
-    const place = { ...placeOf(commitOf(target).repository), check_run_id: String(id) };
-    await ifFound(this.#github.request(UPDATE, { ...place, ...fields }, signal));
+  async #update(target: EffectTarget, { id }: CheckRun, fields: GitHubParameters, signal: AbortSignal): Promise<void> {
+    const parameters = { ...splitRepository(decodeTarget(target).repository), check_run_id: String(id) };
+    await ifFound(this.#github.request(UPDATE, { ...parameters, ...fields }, signal));
   }
 
   /** Returns all runs of the commit, lowest id first. */
-  async #runs(target: EffectTarget, signal: AbortSignal): Promise<readonly Run[]> {
-    const { repository, sha } = commitOf(target);
-    const parameters = { ...placeOf(repository), ref: sha, filter: 'all' };
-    const pages = { route: LIST, parameters, schema: RunSchema, at: 'check_runs' };
-    return (await allPages(this.#github, pages, signal)).items.toSorted(byId);
+  async #listRuns(target: EffectTarget, signal: AbortSignal): Promise<readonly CheckRun[]> {
+    const { repository, sha } = decodeTarget(target);
+    const parameters = { ...splitRepository(repository), ref: sha, filter: 'all' };
+    const pages = { route: LIST, parameters, schema: CheckRunSchema, listField: 'check_runs' };
+    return (await fetchAllPages(this.#github, pages, signal)).items.toSorted(byId);
   }
 }
 
-function fieldsOf(marker: Marker, body: unknown) {
+function buildFields(marker: Marker, body: unknown) {
   const { name, conclusion, title, summary, url, unfinished } = decodeInput('check-run', CheckBodySchema, body);
   return {
     name,
     // Any conclusion would complete the run.
     ...(unfinished === 'pending' ? { status: 'in_progress' } : { status: 'completed', conclusion }),
     ...(url !== undefined && { details_url: url }),
-    // GitHub sends an event for the check run. Its marker shows how many steps it is away from a person's action (T6).
-    output: { title, summary: withMarker(cutSummary(summary), marker) },
+    // GitHub sends an event for the check run. Its marker carries the number of hops since a person's action (T6).
+    output: { title, summary: withMarker(truncateCheckSummary(summary), marker) },
   };
 }
 
-function isCompleted({ status }: Pick<Run, 'status'>): boolean {
+function isCompleted({ status }: Pick<CheckRun, 'status'>): boolean {
   return status === 'completed';
 }
 
-function isSameCheck(a: Run, b: Run): boolean {
+function isSameCheck(a: CheckRun, b: CheckRun): boolean {
   return a.name === b.name && a.app?.slug === b.app?.slug;
 }
 
-function isSameText(run: Run, wanted: Omit<Run, 'id'>): boolean {
-  const textOf = ({ name, status, conclusion, output }: Omit<Run, 'id'>) =>
+function isSameText(run: CheckRun, wanted: Omit<CheckRun, 'id'>): boolean {
+  const serialize = ({ name, status, conclusion, output }: Omit<CheckRun, 'id'>) =>
     JSON.stringify([name, status, conclusion ?? null, output?.title, output?.summary]);
-  return textOf(run) === textOf(wanted);
+  return serialize(run) === serialize(wanted);
 }
 
-function commitOf(target: EffectTarget) {
+function decodeTarget(target: EffectTarget) {
   return decodeInput('check-run', CommitTargetSchema, target);
 }

@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import { ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects.ts';
-import { keyIn, type Marker, withMarker } from '../../../protocols/marker.ts';
+import { type Marker, parseEffectKey, withMarker } from '../../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
 import type { GitHubParameters } from '../client.ts';
-import { cutText } from '../cut-text.ts';
+import { truncateBody } from '../cut-text.ts';
 import { isSameLogin, type OwnParts } from '../own-login.ts';
-import { allPages } from '../pages.ts';
-import { byId, decodeInput, decodeReply, IdSchema, ifFound, issueAt, refOf } from '../reply.ts';
+import { fetchAllPages } from '../pages.ts';
+import { byId, decodeInput, decodeReply, IdSchema, ifFound, toEffectRef, toIssueParameters } from '../reply.ts';
 
 const CommentSchema = z.object({
   id: IdSchema,
@@ -36,48 +36,50 @@ export class CommentEffect implements ConvergingAdapter {
   }
 
   async list(target: EffectTarget, key: EffectKey, signal: AbortSignal): Promise<readonly EffectRef[]> {
-    const { since, ...place } = threadOf(target);
-    const parameters = { ...place, ...(since !== undefined && { since }) };
-    return (await ownComments(this.#parts, parameters, key, signal)).map(refOf);
+    const { since, ...issue } = decodeTarget(target);
+    const parameters = { ...issue, ...(since !== undefined && { since }) };
+    return (await listOwnComments(this.#parts, parameters, key, signal)).map(toEffectRef);
   }
 
   async write(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef> {
-    const { since: _since, ...place } = threadOf(target);
-    const text = withMarker(cutText(decodeInput('comment', z.string(), body)), marker);
-    const made = await this.#parts.github.request(CREATE, { ...place, body: text }, signal);
-    return refOf(decodeReply(CommentSchema, made, CREATE));
+    const { since: _since, ...issue } = decodeTarget(target);
+    const text = withMarker(truncateBody(decodeInput('comment', z.string(), body)), marker);
+    const reply = await this.#parts.github.request(CREATE, { ...issue, body: text }, signal);
+    return toEffectRef(decodeReply(CommentSchema, reply, CREATE));
   }
 
   async remove(target: EffectTarget, id: string, signal: AbortSignal): Promise<void> {
-    const { owner, repo } = threadOf(target);
+    const { owner, repo } = decodeTarget(target);
     await ifFound(this.#parts.github.request(DELETE, { owner, repo, comment_id: id }, signal));
   }
 
   /** Does not edit a comment that already has the text, because GitHub notifies all webhooks of an edit. */
   async rewrite(target: EffectTarget, id: string, marker: Marker, body: unknown, signal: AbortSignal): Promise<void> {
-    const { owner, repo } = threadOf(target);
+    const { owner, repo } = decodeTarget(target);
     const { github } = this.#parts;
-    const text = withMarker(cutText(decodeInput('comment', z.string(), body)), marker);
-    const at = { owner, repo, comment_id: id };
-    const now = await ifFound(github.request(GET, at, signal));
-    if (now === undefined || decodeReply(CommentSchema, now, GET).body === text) return;
-    await github.request(UPDATE, { ...at, body: text }, signal);
+    const text = withMarker(truncateBody(decodeInput('comment', z.string(), body)), marker);
+    const parameters = { owner, repo, comment_id: id };
+    const current = await ifFound(github.request(GET, parameters, signal));
+    if (current === undefined || decodeReply(CommentSchema, current, GET).body === text) return;
+    await github.request(UPDATE, { ...parameters, body: text }, signal);
   }
 }
 
 /** Returns our own comments with a key, lowest id first. */
-export async function ownComments(
+export async function listOwnComments(
   { github, self }: OwnParts,
   parameters: GitHubParameters,
   key: EffectKey,
   signal: AbortSignal,
 ): Promise<readonly z.infer<typeof CommentSchema>[]> {
   const login = await self();
-  const { items } = await allPages(github, { route: LIST, parameters, schema: CommentSchema }, signal);
-  return items.filter(({ body, user }) => keyIn(body ?? '') === key && isSameLogin(user?.login, login)).sort(byId);
+  const { items } = await fetchAllPages(github, { route: LIST, parameters, schema: CommentSchema }, signal);
+  return items
+    .filter(({ body, user }) => parseEffectKey(body ?? '') === key && isSameLogin(user?.login, login))
+    .sort(byId);
 }
 
-function threadOf(target: EffectTarget) {
+function decodeTarget(target: EffectTarget) {
   const { since, ...thread } = decodeInput('comment', ThreadTargetSchema, target);
-  return { ...issueAt(thread), since };
+  return { ...toIssueParameters(thread), since };
 }

@@ -2,12 +2,12 @@ import * as z from 'zod';
 import { LabelBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import type { Marker } from '../../../protocols/marker.ts';
-import type { Creation, ExactAdapter } from '../../../roles/ports/effects.ts';
+import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import type { GitHub } from '../client.ts';
-import { allPages } from '../pages.ts';
-import { decodeInput, ifFound, issueAt } from '../reply.ts';
+import { fetchAllPages } from '../pages.ts';
+import { decodeInput, ifFound, toIssueParameters } from '../reply.ts';
 
-const ALL = '/repos/{owner}/{repo}/issues/{issue_number}/labels';
+const LABELS_PATH = '/repos/{owner}/{repo}/issues/{issue_number}/labels';
 const LabelSchema = z.object({ name: z.string() });
 
 /**
@@ -23,15 +23,16 @@ export class LabelEffect implements ExactAdapter {
     this.#github = github;
   }
 
-  async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<Creation> {
+  async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
     const { add, remove } = decodeInput('label', LabelBodySchema, body);
-    const place = issueAt(decodeInput('label', ThreadTargetSchema, target));
-    const pages = { route: `GET ${ALL}`, parameters: place, schema: LabelSchema, limit: 1_000 };
-    const there = (await allPages(this.#github, pages, signal)).items.map(({ name }) => name);
-    const missing = add.filter((name) => !hasName(there, name));
-    const surplus = there.filter((name) => hasName(remove, name) && !hasName(add, name));
-    if (missing.length > 0) await this.#github.request(`POST ${ALL}`, { ...place, labels: missing }, signal);
-    for (const name of surplus) await ifFound(this.#github.request(`DELETE ${ALL}/{name}`, { ...place, name }, signal));
+    const issue = toIssueParameters(decodeInput('label', ThreadTargetSchema, target));
+    const pages = { route: `GET ${LABELS_PATH}`, parameters: issue, schema: LabelSchema, limit: 1_000 };
+    const existing = (await fetchAllPages(this.#github, pages, signal)).items.map(({ name }) => name);
+    const missing = add.filter((name) => !hasName(existing, name));
+    const surplus = existing.filter((name) => hasName(remove, name) && !hasName(add, name));
+    if (missing.length > 0) await this.#github.request(`POST ${LABELS_PATH}`, { ...issue, labels: missing }, signal);
+    for (const name of surplus)
+      await ifFound(this.#github.request(`DELETE ${LABELS_PATH}/{name}`, { ...issue, name }, signal));
     const id = [...add.map((name) => `+${name}`), ...remove.map((name) => `-${name}`)].join(' ');
     return { outcome: missing.length + surplus.length > 0 ? 'created' : 'exists', ref: { id } };
   }

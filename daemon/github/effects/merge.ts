@@ -2,10 +2,10 @@ import * as z from 'zod';
 import { MERGE_METHODS, MergeBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import { hasCode } from '../../../protocols/errors.ts';
-import { type Marker, withoutComments } from '../../../protocols/marker.ts';
-import type { Creation, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { type Marker, stripHtmlComments } from '../../../protocols/marker.ts';
+import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
-import { decodeInput, decodeReply, pullAt } from '../reply.ts';
+import { decodeInput, decodeReply, toPullParameters } from '../reply.ts';
 
 const PullSchema = z.object({
   state: z.string(),
@@ -39,12 +39,12 @@ const MERGE = 'PUT /repos/{owner}/{repo}/pulls/{pull_number}/merge';
  * Errors for a merge method that the linear history or a rule of the branch forbids.
  * https://docs.github.com/repositories/configuring-branches-and-merges-in-your-repository
  */
-const FORBIDDEN = /merge commits|linear history|(merges?|merging|squash|rebase)\b.* not allowed/i;
+const METHOD_FORBIDDEN = /merge commits|linear history|(merges?|merging|squash|rebase)\b.* not allowed/i;
 /**
  * 405: the pull request cannot be merged now; 409: its head has changed.
  * https://docs.github.com/rest/pulls/pulls#merge-a-pull-request
  */
-const REFUSALS: readonly unknown[] = [405, 409];
+const CONFLICT_STATUSES: readonly unknown[] = [405, 409];
 
 /**
  * Merges a pull request if its head is still the approved one (E1). The id of the effect is the commit on the base
@@ -58,50 +58,50 @@ export class MergeEffect implements ExactAdapter {
     this.#github = github;
   }
 
-  async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<Creation> {
-    const place = pullAt(decodeInput('merge', ThreadTargetSchema, target));
+  async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
+    const pullRef = toPullParameters(decodeInput('merge', ThreadTargetSchema, target));
     const { sha, method, title } = decodeInput('merge', MergeBodySchema, body);
-    const pull = await this.#pull(place, signal);
-    const ended = endingOf(pull, place.pull_number, sha);
-    if (ended !== undefined) return ended;
-    const how = { sha, ...(title !== undefined && { commit_title: title }) };
-    const settings = await this.#settings(place, signal);
+    const pull = await this.#readPull(pullRef, signal);
+    const result = findClosedOutcome(pull, pullRef.pull_number, sha);
+    if (result !== undefined) return result;
+    const mergeParameters = { sha, ...(title !== undefined && { commit_title: title }) };
+    const settings = await this.#readSettings(pullRef, signal);
     const attempts = (method ? [method] : allowedMethods(settings)).map((attempt) => ({
       merge_method: attempt,
-      ...messageFor(attempt, settings, pull.body ?? ''),
+      ...buildCommitMessage(attempt, settings, pull.body ?? ''),
     }));
     try {
-      return await this.#merge({ ...place, ...how }, attempts, signal);
+      return await this.#merge({ ...pullRef, ...mergeParameters }, attempts, signal);
     } catch (error) {
-      if (!hasCode(error, 'github-refused') || !REFUSALS.includes(error.facts.status)) throw error;
-      const now = endingOf(await this.#pull(place, signal), place.pull_number, sha);
-      return now ?? { outcome: 'conflict', problem: String(error.facts.problem) };
+      if (!hasCode(error, 'github-refused') || !CONFLICT_STATUSES.includes(error.facts.status)) throw error;
+      const current = findClosedOutcome(await this.#readPull(pullRef, signal), pullRef.pull_number, sha);
+      return current ?? { outcome: 'conflict', problem: String(error.facts.problem) };
     }
   }
 
   /** Tries the methods in turn, because a branch may forbid what its repository allows. */
   async #merge(
-    asked: GitHubParameters,
+    parameters: GitHubParameters,
     [attempt = { merge_method: 'merge' }, ...others]: readonly MergeOptions[],
     signal: AbortSignal,
-  ): Promise<Creation> {
+  ): Promise<CreationOutcome> {
     try {
-      const reply = await this.#github.request(MERGE, { ...asked, ...attempt }, signal);
+      const reply = await this.#github.request(MERGE, { ...parameters, ...attempt }, signal);
       return { outcome: 'created', ref: { id: decodeReply(MergedSchema, reply, MERGE).sha } };
     } catch (error) {
       const isMethodForbidden =
-        hasCode(error, 'github-refused') && error.facts.status === 405 && FORBIDDEN.test(error.message);
+        hasCode(error, 'github-refused') && error.facts.status === 405 && METHOD_FORBIDDEN.test(error.message);
       if (!isMethodForbidden || others.length === 0) throw error;
-      return this.#merge(asked, others, signal);
+      return this.#merge(parameters, others, signal);
     }
   }
 
-  async #settings({ owner, repo }: ReturnType<typeof pullAt>, signal: AbortSignal): Promise<Settings> {
+  async #readSettings({ owner, repo }: ReturnType<typeof toPullParameters>, signal: AbortSignal): Promise<Settings> {
     return decodeReply(SettingsSchema, await this.#github.request(REPOSITORY, { owner, repo }, signal), REPOSITORY);
   }
 
-  async #pull(place: ReturnType<typeof pullAt>, signal: AbortSignal): Promise<Pull> {
-    return decodeReply(PullSchema, await this.#github.request(GET, place, signal), GET);
+  async #readPull(pullRef: ReturnType<typeof toPullParameters>, signal: AbortSignal): Promise<Pull> {
+    return decodeReply(PullSchema, await this.#github.request(GET, pullRef, signal), GET);
   }
 }
 
@@ -116,13 +116,21 @@ function allowedMethods(settings: Settings): readonly MergeMethod[] {
 }
 
 /** GitHub would use the description unchanged, and its hidden comments would become visible in the commit. */
-function messageFor(method: MergeMethod, settings: Settings, body: string): Pick<MergeOptions, 'commit_message'> {
-  const from = { merge: 'merge_commit_message', squash: 'squash_merge_commit_message' } as const;
-  const isBody = method !== 'rebase' && settings[from[method]] === 'PR_BODY';
-  return isBody ? { commit_message: withoutComments(body).trim() } : {};
+function buildCommitMessage(
+  method: MergeMethod,
+  settings: Settings,
+  body: string,
+): Pick<MergeOptions, 'commit_message'> {
+  const settingNames = { merge: 'merge_commit_message', squash: 'squash_merge_commit_message' } as const;
+  const isBody = method !== 'rebase' && settings[settingNames[method]] === 'PR_BODY';
+  return isBody ? { commit_message: stripHtmlComments(body).trim() } : {};
 }
 
-function endingOf({ state, merged, merge_commit_sha, head }: Pull, number: number, sha: string): Creation | undefined {
+function findClosedOutcome(
+  { state, merged, merge_commit_sha, head }: Pull,
+  number: number,
+  sha: string,
+): CreationOutcome | undefined {
   if (state === 'open') return undefined;
   if (!merged) return { outcome: 'conflict', problem: `#${number} was closed` };
   if (head.sha !== sha) return { outcome: 'conflict', problem: `#${number} was merged at ${head.sha}, not at ${sha}` };

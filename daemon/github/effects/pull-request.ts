@@ -2,12 +2,12 @@ import * as z from 'zod';
 import { PullRequestBodySchema, PullRequestTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import { hasCode } from '../../../protocols/errors.ts';
-import { keyIn, type Marker, withMarker } from '../../../protocols/marker.ts';
-import type { Creation, ExactAdapter } from '../../../roles/ports/effects.ts';
-import { cutText } from '../cut-text.ts';
+import { type Marker, parseEffectKey, withMarker } from '../../../protocols/marker.ts';
+import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { truncateBody } from '../cut-text.ts';
 import { isSameLogin, type OwnParts } from '../own-login.ts';
-import { allPages } from '../pages.ts';
-import { decodeInput, decodeReply, placeOf, refOf } from '../reply.ts';
+import { fetchAllPages } from '../pages.ts';
+import { decodeInput, decodeReply, splitRepository, toEffectRef } from '../reply.ts';
 
 const PullSchema = z.object({
   number: z.int(),
@@ -17,10 +17,9 @@ const PullSchema = z.object({
   user: z.object({ login: z.string() }).nullish(),
 });
 
-const ALL = '/repos/{owner}/{repo}/pulls';
-/** The maximum length of a title. */
-const TITLE_CHARS = 256;
-const NO_DRAFTS = 'This is no draft, because this repository has none: it is open for review already.';
+const PULLS_PATH = '/repos/{owner}/{repo}/pulls';
+const MAX_TITLE_CHARS = 256;
+const NO_DRAFTS_NOTE = 'This is no draft, because this repository has none: it is open for review already.';
 
 /**
  * Opens pull requests (E1). At most one can be open from a head to a base. Before opening one, the effect looks for its
@@ -37,63 +36,70 @@ export class PullRequestEffect implements ExactAdapter {
     this.#parts = parts;
   }
 
-  async create(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<Creation> {
-    const at = decodeInput('pull-request', PullRequestTargetSchema, target);
+  async create(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
+    const pullTarget = decodeInput('pull-request', PullRequestTargetSchema, target);
     const { title, text, draft } = decodeInput('pull-request', PullRequestBodySchema, body);
-    const before = await this.#find(at, marker, signal);
-    if (before !== undefined) return before;
-    const way = { ...placeOf(at.repository), head: at.head, base: at.base, title: oneLine(title) };
-    const open = async (isDraft: boolean, said: string): Promise<Creation> => {
-      const asked = { ...way, body: withMarker(cutText(said), marker), draft: isDraft };
-      const reply = await this.#parts.github.request(`POST ${ALL}`, asked, signal);
-      return { outcome: 'created', ref: toRef(decodeReply(PullSchema, reply, `POST ${ALL}`)) };
+    const existing = await this.#findExisting(pullTarget, marker, signal);
+    if (existing !== undefined) return existing;
+    const fields = {
+      ...splitRepository(pullTarget.repository),
+      head: pullTarget.head,
+      base: pullTarget.base,
+      title: formatTitle(title),
+    };
+    const open = async (isDraft: boolean, description: string): Promise<CreationOutcome> => {
+      const parameters = { ...fields, body: withMarker(truncateBody(description), marker), draft: isDraft };
+      const reply = await this.#parts.github.request(`POST ${PULLS_PATH}`, parameters, signal);
+      return { outcome: 'created', ref: toRef(decodeReply(PullSchema, reply, `POST ${PULLS_PATH}`)) };
     };
     try {
       return await open(draft, text).catch((error: unknown) => {
-        if (!draft || !hasNoDrafts(error)) throw error;
-        return open(false, `${NO_DRAFTS}\n\n${text}`);
+        if (!draft || !isDraftUnsupported(error)) throw error;
+        return open(false, `${NO_DRAFTS_NOTE}\n\n${text}`);
       });
     } catch (error) {
-      const now = hasCode(error, 'github-refused') ? await this.#find(at, marker, signal) : undefined;
-      if (now === undefined) throw error;
-      return now;
+      const current = hasCode(error, 'github-refused')
+        ? await this.#findExisting(pullTarget, marker, signal)
+        : undefined;
+      if (current === undefined) throw error;
+      return current;
     }
   }
 
-  async #find(
+  async #findExisting(
     { repository, head, base }: z.infer<typeof PullRequestTargetSchema>,
     { key }: Marker,
     signal: AbortSignal,
-  ): Promise<Creation | undefined> {
-    const place = placeOf(repository);
-    const parameters = { ...place, head: `${place.owner}:${head}`, base, state: 'all' };
-    const { items } = await allPages(
+  ): Promise<CreationOutcome | undefined> {
+    const repoRef = splitRepository(repository);
+    const parameters = { ...repoRef, head: `${repoRef.owner}:${head}`, base, state: 'all' };
+    const { items } = await fetchAllPages(
       this.#parts.github,
-      { route: `GET ${ALL}`, parameters, schema: PullSchema, limit: 1_000 },
+      { route: `GET ${PULLS_PATH}`, parameters, schema: PullSchema, limit: 1_000 },
       signal,
     );
     const login = await this.#parts.self();
-    const ours = items.find(({ body, user }) => keyIn(body ?? '') === key && isSameLogin(user?.login, login));
+    const ours = items.find(({ body, user }) => parseEffectKey(body ?? '') === key && isSameLogin(user?.login, login));
     if (ours !== undefined) return { outcome: 'exists', ref: toRef(ours) };
     const open = items.find(({ state }) => state === 'open');
     return open && { outcome: 'conflict', problem: `pull request #${open.number} is open from ${head} to ${base}` };
   }
 }
 
-function hasNoDrafts(error: unknown): boolean {
+function isDraftUnsupported(error: unknown): boolean {
   return hasCode(error, 'github-refused') && /draft pull requests are not supported/i.test(error.message);
 }
 
-function oneLine(title: string): string {
+function formatTitle(title: string): string {
   const line = [...title.replaceAll(/\s+/g, ' ').trim()];
-  return line.length <= TITLE_CHARS
+  return line.length <= MAX_TITLE_CHARS
     ? line.join('')
     : `${line
-        .slice(0, TITLE_CHARS - 1)
+        .slice(0, MAX_TITLE_CHARS - 1)
         .join('')
         .trimEnd()}…`;
 }
 
 function toRef({ number, html_url }: z.infer<typeof PullSchema>) {
-  return refOf({ id: number, html_url });
+  return toEffectRef({ id: number, html_url });
 }

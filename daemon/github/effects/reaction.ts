@@ -2,9 +2,9 @@ import * as z from 'zod';
 import { ReactionBodySchema, ReactionTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import type { Marker } from '../../../protocols/marker.ts';
-import type { Creation, ExactAdapter } from '../../../roles/ports/effects.ts';
+import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import type { GitHub } from '../client.ts';
-import { decodeInput, decodeReply, IdSchema, placeOf } from '../reply.ts';
+import { decodeInput, decodeReply, IdSchema, splitRepository } from '../reply.ts';
 
 const REACTIONS = {
   thread: 'POST /repos/{owner}/{repo}/issues/comments/{comment_id}/reactions',
@@ -25,11 +25,15 @@ export class ReactionEffect implements ExactAdapter {
     this.#github = github;
   }
 
-  async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<Creation> {
+  async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
     const { repository, comment, on } = decodeInput('reaction', ReactionTargetSchema, target);
     const { content } = decodeInput('reaction', ReactionBodySchema, body);
     const route = REACTIONS[on];
-    const reply = await this.#github.request(route, { ...placeOf(repository), comment_id: comment, content }, signal);
+    const reply = await this.#github.request(
+      route,
+      { ...splitRepository(repository), comment_id: comment, content },
+      signal,
+    );
     const ref = { id: String(decodeReply(ReactionSchema, reply, route).id) };
     return { outcome: reply.status === 201 ? 'created' : 'exists', ref };
   }

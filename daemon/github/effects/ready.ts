@@ -2,10 +2,10 @@ import * as z from 'zod';
 import { ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import type { Marker } from '../../../protocols/marker.ts';
-import type { Creation, ExactAdapter } from '../../../roles/ports/effects.ts';
+import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import type { GitHub } from '../client.ts';
 import { mutate } from '../graphql.ts';
-import { decodeInput, decodeReply, pullAt, refOf } from '../reply.ts';
+import { decodeInput, decodeReply, toEffectRef, toPullParameters } from '../reply.ts';
 
 const PullSchema = z.object({
   node_id: z.string(),
@@ -27,14 +27,16 @@ export class ReadyEffect implements ExactAdapter {
     this.#github = github;
   }
 
-  async create(target: EffectTarget, _marker: Marker, _body: unknown, signal: AbortSignal): Promise<Creation> {
-    const { pull_number: number, ...place } = pullAt(decodeInput('ready-for-review', ThreadTargetSchema, target));
-    const asked = await this.#github.request(GET, { ...place, pull_number: number }, signal);
-    const { node_id, state, draft, html_url } = decodeReply(PullSchema, asked, GET);
-    const ref = refOf({ id: number, html_url });
+  async create(target: EffectTarget, _marker: Marker, _body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
+    const { pull_number: number, ...repoRef } = toPullParameters(
+      decodeInput('ready-for-review', ThreadTargetSchema, target),
+    );
+    const reply = await this.#github.request(GET, { ...repoRef, pull_number: number }, signal);
+    const { node_id, state, draft, html_url } = decodeReply(PullSchema, reply, GET);
+    const ref = toEffectRef({ id: number, html_url });
     if (!draft) return { outcome: 'exists', ref };
     if (state !== 'open') return { outcome: 'conflict', problem: `#${number} is closed` };
-    await mutate(this.#github, place, 'markPullRequestReadyForReview', { pullRequestId: node_id }, signal);
+    await mutate(this.#github, repoRef, 'markPullRequestReadyForReview', { pullRequestId: node_id }, signal);
     return { outcome: 'created', ref };
   }
 }

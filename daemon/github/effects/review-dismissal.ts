@@ -1,12 +1,12 @@
 import { DismissalBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import type { Marker } from '../../../protocols/marker.ts';
-import type { Creation, ExactAdapter } from '../../../roles/ports/effects.ts';
+import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import type { OwnParts } from '../own-login.ts';
 import { ReviewSchema } from '../own-reviews.ts';
-import { decodeInput, decodeReply, ifFound, pullAt } from '../reply.ts';
+import { decodeInput, decodeReply, ifFound, toPullParameters } from '../reply.ts';
 
-const ONE = '/repos/{owner}/{repo}/pulls/{pull_number}/reviews/{review_id}';
+const REVIEW_PATH = '/repos/{owner}/{repo}/pulls/{pull_number}/reviews/{review_id}';
 
 /**
  * Dismisses one of our reviews. A review that requested changes blocks the merge until it is dismissed, whatever later
@@ -21,14 +21,15 @@ export class ReviewDismissalEffect implements ExactAdapter {
     this.#parts = parts;
   }
 
-  async create(target: EffectTarget, _marker: Marker, spec: unknown, signal: AbortSignal): Promise<Creation> {
+  async create(target: EffectTarget, _marker: Marker, spec: unknown, signal: AbortSignal): Promise<CreationOutcome> {
     const { github } = this.#parts;
     const { review, message } = decodeInput('dismissal', DismissalBodySchema, spec);
-    const place = { ...pullAt(decodeInput('dismissal', ThreadTargetSchema, target)), review_id: review };
-    const there = await ifFound(github.request(`GET ${ONE}`, place, signal));
-    const isBlocking = there !== undefined && decodeReply(ReviewSchema, there, ONE).state === 'CHANGES_REQUESTED';
+    const parameters = { ...toPullParameters(decodeInput('dismissal', ThreadTargetSchema, target)), review_id: review };
+    const existing = await ifFound(github.request(`GET ${REVIEW_PATH}`, parameters, signal));
+    const isBlocking =
+      existing !== undefined && decodeReply(ReviewSchema, existing, REVIEW_PATH).state === 'CHANGES_REQUESTED';
     if (!isBlocking) return { outcome: 'exists', ref: { id: review } };
-    await github.request(`PUT ${ONE}/dismissals`, { ...place, message, event: 'DISMISS' }, signal);
+    await github.request(`PUT ${REVIEW_PATH}/dismissals`, { ...parameters, message, event: 'DISMISS' }, signal);
     return { outcome: 'created', ref: { id: review } };
   }
 }

@@ -1,10 +1,10 @@
 import { ThreadBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import type { Marker } from '../../../protocols/marker.ts';
-import type { Creation, ExactAdapter } from '../../../roles/ports/effects.ts';
+import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import { mutate } from '../graphql.ts';
 import type { OwnParts } from '../own-login.ts';
-import { decodeInput, ifFound, placeOf } from '../reply.ts';
+import { decodeInput, ifFound, splitRepository } from '../reply.ts';
 
 /**
  * Resolves a review thread. Resolving it again has no effect, and a deleted thread is ignored.
@@ -18,11 +18,11 @@ export class ReviewThreadEffect implements ExactAdapter {
     this.#parts = parts;
   }
 
-  async create(target: EffectTarget, _marker: Marker, spec: unknown, signal: AbortSignal): Promise<Creation> {
+  async create(target: EffectTarget, _marker: Marker, spec: unknown, signal: AbortSignal): Promise<CreationOutcome> {
     const { repository } = decodeInput('resolved-thread', ThreadTargetSchema, target);
     const { thread } = decodeInput('resolved-thread', ThreadBodySchema, spec);
-    const place = placeOf(repository);
-    await ifFound(mutate(this.#parts.github, place, 'resolveReviewThread', { threadId: thread }, signal));
+    const repoRef = splitRepository(repository);
+    await ifFound(mutate(this.#parts.github, repoRef, 'resolveReviewThread', { threadId: thread }, signal));
     return { outcome: 'created', ref: { id: thread } };
   }
 }

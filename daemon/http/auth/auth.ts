@@ -5,26 +5,26 @@ import { userInfo } from 'node:os';
 import type { Secret } from '../../config/secret.ts';
 import type { Caller } from './caller.ts';
 import { readCookie } from './cookies.ts';
-import { isFromOwnPage } from './own-page.ts';
+import { isSameOrigin } from './own-page.ts';
 import { isProxied } from './proxied.ts';
-import { browserOf } from './sign-ins.ts';
-import type { TokenBook } from './token-store.ts';
+import { parseBrowserUser } from './sign-ins.ts';
+import type { TokenStore } from './token-store.ts';
 
-/** Returns who sent the request; undefined for strangers. */
+/** Returns the caller of a request; undefined if it is unauthenticated. */
 export type Authenticate = (request: IncomingMessage) => Caller | undefined | Promise<Caller | undefined>;
 
 /**
  * For the operator's socket. Its mode is 0600, so only the user of the daemon and root can open it. Node.js cannot ask
  * the kernel which of them did (SO_PEERCRED).
  */
-export function socketAuth(): Authenticate {
-  const name = ownUser();
+export function createSocketAuth(): Authenticate {
+  const name = getProcessUserName();
   const caller: Caller = { role: 'admin', name, proof: `the socket of ${name}` };
   return () => caller;
 }
 
 /** Containers may run as a user without a name. */
-function ownUser(): string {
+function getProcessUserName(): string {
   try {
     return userInfo().username;
   } catch {
@@ -36,7 +36,7 @@ export interface TokenOptions {
   /** The token of `http.auth.tokenFile`, with all rights. */
   readonly token: Secret;
   /** Tokens with names and roles. */
-  readonly tokens?: Pick<TokenBook, 'find'>;
+  readonly tokens?: Pick<TokenStore, 'find'>;
 }
 
 export interface BearerOptions extends TokenOptions {
@@ -46,31 +46,37 @@ export interface BearerOptions extends TokenOptions {
   readonly openLoopbackReads: boolean;
 }
 
-const FIRST_TOKEN: Caller = { role: 'admin', name: 'operator', proof: 'the first token' };
-const LOOPBACK: Caller = { role: 'viewer', name: 'somebody on this machine', proof: 'an address of this machine' };
+const FIRST_TOKEN_CALLER: Caller = { role: 'admin', name: 'operator', proof: 'the first token' };
+const LOOPBACK_CALLER: Caller = {
+  role: 'viewer',
+  name: 'somebody on this machine',
+  proof: 'an address of this machine',
+};
 
-/** Returns a function that says whose token a text is. */
-export function tokenOwners({ token: first, tokens }: TokenOptions): (token: string) => Caller | undefined {
+/** Returns a function that resolves a token to its caller. */
+export function createTokenResolver({ token: first, tokens }: TokenOptions): (token: string) => Caller | undefined {
   return (token) => {
-    if (timingSafeEqual(digest(token), digest(first.reveal()))) return FIRST_TOKEN;
+    if (timingSafeEqual(digest(token), digest(first.reveal()))) return FIRST_TOKEN_CALLER;
     const known = tokens?.find(token);
-    return known && { ...known, name: browserOf(known.name) ?? known.name, proof: `token ${known.name}` };
+    return known && { ...known, name: parseBrowserUser(known.name) ?? known.name, proof: `token ${known.name}` };
   };
 }
 
-export function bearerAuth({ cookie, openLoopbackReads, ...options }: BearerOptions): Authenticate {
-  const ownerOf = tokenOwners(options);
-  const ownerOfAny = (token: string | undefined) => (token === undefined ? undefined : ownerOf(token));
-  const cookieOf = (request: IncomingMessage) =>
-    cookie !== undefined && isFromOwnPage(request) ? readCookie(request, cookie) : undefined;
+export function createBearerAuth({ cookie, openLoopbackReads, ...options }: BearerOptions): Authenticate {
+  const resolveToken = createTokenResolver(options);
+  const resolveOptionalToken = (token: string | undefined) => (token === undefined ? undefined : resolveToken(token));
+  const readTokenCookie = (request: IncomingMessage) =>
+    cookie !== undefined && isSameOrigin(request) ? readCookie(request, cookie) : undefined;
   return (request) => {
     // A sign-in proxy adds a bearer token of its own to what the browser sends.
-    const caller = ownerOfAny(bearerOf(request.headers.authorization)) ?? ownerOfAny(cookieOf(request));
-    return caller ?? (openLoopbackReads && isLoopbackRead(request) ? LOOPBACK : undefined);
+    const caller =
+      resolveOptionalToken(parseBearer(request.headers.authorization)) ??
+      resolveOptionalToken(readTokenCookie(request));
+    return caller ?? (openLoopbackReads && isLoopbackRead(request) ? LOOPBACK_CALLER : undefined);
   };
 }
 
-function bearerOf(header: string | undefined): string | undefined {
+function parseBearer(header: string | undefined): string | undefined {
   return /^bearer +(\S+) *$/i.exec(header ?? '')?.[1];
 }
 
@@ -80,8 +86,8 @@ function digest(text: string): Buffer {
 }
 
 /**
- * Checks the Host header too, because a web page can lead a browser here under its own name (DNS rebinding). A
- * forwarded request comes from a proxy on this machine, so its sender may be anywhere.
+ * Checks the Host header too, against DNS rebinding. A forwarded request comes from a proxy on this machine, so its
+ * sender may be anywhere.
  */
 function isLoopbackRead(request: IncomingMessage): boolean {
   const { method, headers } = request;

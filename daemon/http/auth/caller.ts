@@ -4,23 +4,23 @@ import { MeshError } from '../../../protocols/errors.ts';
 /** Who sent a request, as far as the node can prove it. */
 export interface Caller {
   readonly role: AccessRole;
-  /** For the record. */
+  /** The name that is recorded for its actions. */
   readonly name: string;
-  /** How the node knows the caller, like `token ci`. */
+  /** How the caller was authenticated, like `token ci`. */
   readonly proof: string;
 }
 
 /** @throws TypeError on an open route, whose callers are not known */
-export function callerOf({ caller }: { readonly caller?: Caller }): Caller {
+export function requireCaller({ caller }: { readonly caller?: Caller }): Caller {
   if (caller === undefined) throw new TypeError('the route is open');
   return caller;
 }
 
 /**
- * Returns the name for the record. If the request names somebody else, the name says both: `ada, by token ci`. Only the
- * end is proved.
+ * Returns the name to record. If the request claims another name, both appear: `ada, by token ci`. Only the last part
+ * is authenticated.
  */
-export function recordedName({ name, proof }: Caller, claimed?: string): string {
+export function formatActorName({ name, proof }: Caller, claimed?: string): string {
   return claimed === undefined || claimed === name ? name : `${claimed}, by ${proof}`;
 }
 

@@ -1,6 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 
-/** One browser may be signed in at several nodes of one machine: cookies do not tell ports apart. */
+/**
+ * Unique per node: cookies are not isolated by port, and one browser may be signed in to several nodes of one machine.
+ */
 export function cookieNameOf(peer: string): string {
   return `mindmesh-${peer.slice(-8)}`;
 }
@@ -13,13 +15,13 @@ export function readCookie({ headers }: IncomingMessage, name: string): string |
 export interface CookieOptions {
   /** 0 removes it. */
   readonly seconds: number;
-  /** For pages that came over TLS. */
+  /** For pages served over TLS. */
   readonly secure: boolean;
   /** Default: `/`. */
   readonly path?: string | undefined;
 }
 
-export function cookieLine(name: string, value: string, { seconds, secure, path = '/' }: CookieOptions): string {
+export function formatSetCookie(name: string, value: string, { seconds, secure, path = '/' }: CookieOptions): string {
   const flags = [`Path=${path}`, 'HttpOnly', 'SameSite=Strict', `Max-Age=${seconds}`, ...(secure ? ['Secure'] : [])];
   return [`${name}=${value}`, ...flags].join('; ');
 }

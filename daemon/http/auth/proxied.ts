@@ -4,7 +4,7 @@ const PROXY_HEADERS = ['forwarded', 'via', 'x-forwarded-for', 'x-forwarded-host'
 
 /**
  * True if a request shows signs of a proxy, so that its address says nothing about its sender. nginx adds no header by
- * default, but speaks HTTP/1.0, which no browser does.
+ * default, but uses HTTP/1.0, which no browser does.
  */
 export function isProxied({ headers, httpVersion }: IncomingMessage): boolean {
   return httpVersion === '1.0' || PROXY_HEADERS.some((name) => headers[name] !== undefined);

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import * as z from 'zod';
 import { AccessRoleSchema } from '../../../protocols/api/access.ts';
-import { MeshError, messageOf } from '../../../protocols/errors.ts';
-import { writeWhole } from '../../config/write-file.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { writeFileAtomic } from '../../config/write-file.ts';
 
 const TokenRowSchema = z.object({
   name: z.string(),
@@ -26,16 +26,16 @@ export async function readTokenFile(file: string): Promise<readonly TokenRow[]> 
     return TokenFileSchema.parse(JSON.parse(await readFile(file, 'utf8'))).tokens;
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return [];
-    const problem = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error);
+    const problem = error instanceof z.ZodError ? z.prettifyError(error) : errorMessage(error);
     const fix = 'Restore the file, or delete it, which revokes all named tokens of this node.';
     throw new MeshError('file-unusable', { file, problem }, { cause: error, fix });
   }
 }
 
 /**
- * Replaces the file as a whole. Synced with its folder: a revoked token must not return after a power cut.
+ * Replaces the file atomically and syncs its folder: a revoked token must not return after a power cut.
  * @throws MeshError `file-unusable`
  */
 export async function writeTokenFile(file: string, tokens: readonly TokenRow[]): Promise<void> {
-  await writeWhole(file, `${JSON.stringify({ tokens }, undefined, 2)}\n`);
+  await writeFileAtomic(file, `${JSON.stringify({ tokens }, undefined, 2)}\n`);
 }

@@ -1,57 +1,59 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { NewToken, NewTokenRequest, TokenLine } from '../../../protocols/api/token.ts';
-import { MeshError, messageOf } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Caller } from './caller.ts';
 import { readTokenFile, type TokenRow, writeTokenFile } from './token-file.ts';
 
-export interface TokenBookParts {
+export interface TokenStoreParts {
   readonly runtime: Pick<Runtime, 'wall' | 'log'>;
-  /** Called with each token that this process sees, so that texts and logs never contain it. */
+  /** Called with each token that this process sees, so that it is redacted from texts and logs. */
   readonly learn: (token: string) => void;
 }
 
 const TOKEN_BYTES = 32;
 const DAY_CHARS = 'yyyy-mm-dd'.length;
 
-/** The named bearer tokens of this node. Changes are valid at once; the file only keeps them for the next start. */
-export class TokenBook {
+/**
+ * The named bearer tokens of this node. Changes take effect at once; the file only persists them for the next start.
+ */
+export class TokenStore {
   readonly #file: string;
-  readonly #parts: TokenBookParts;
+  readonly #parts: TokenStoreParts;
   /** By hash. */
   #rows: ReadonlyMap<string, TokenRow>;
   readonly #seen = new Set<string>();
   #writing: Promise<unknown> = Promise.resolve();
 
-  private constructor(file: string, rows: readonly TokenRow[], parts: TokenBookParts) {
+  private constructor(file: string, rows: readonly TokenRow[], parts: TokenStoreParts) {
     this.#file = file;
-    this.#rows = byHash(rows);
+    this.#rows = indexByHash(rows);
     this.#parts = parts;
   }
 
   /** @throws MeshError `file-unusable` */
-  static async open(file: string, parts: TokenBookParts): Promise<TokenBook> {
-    return new TokenBook(file, await readTokenFile(file), parts);
+  static async open(file: string, parts: TokenStoreParts): Promise<TokenStore> {
+    return new TokenStore(file, await readTokenFile(file), parts);
   }
 
   /** Returns the name and role of a valid token. */
   find(token: string): Pick<Caller, 'name' | 'role'> | undefined {
-    const hash = hashOf(token);
+    const hash = hashToken(token);
     const row = this.#rows.get(hash);
     if (row === undefined || this.#isExpired(row)) return undefined;
     if (!this.#seen.has(hash)) {
       this.#seen.add(hash);
       this.#parts.learn(token);
     }
-    this.#noteUse(row);
+    this.#recordUse(row);
     return { name: row.name, role: row.role };
   }
 
-  /** By name. */
+  /** Sorted by name. */
   list(): TokenLine[] {
     return this.#all()
-      .map(lineOf)
+      .map(toTokenLine)
       .sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
@@ -62,31 +64,32 @@ export class TokenBook {
     const token = randomBytes(TOKEN_BYTES).toString('base64url');
     const createdAt = timestamp(this.#parts.runtime);
     const expiry = expiresIn === undefined ? {} : { expiresAt: createdAt + expiresIn };
-    const row: TokenRow = { name, role, sha256: hashOf(token), createdAt, ...expiry };
+    const row: TokenRow = { name, role, sha256: hashToken(token), createdAt, ...expiry };
     this.#parts.learn(token);
-    this.#rows = byHash([...others, row]);
+    this.#rows = indexByHash([...others, row]);
     try {
       await this.#save();
     } catch (error) {
-      this.#rows = byHash(this.#all().filter((each) => each.sha256 !== row.sha256));
+      this.#rows = indexByHash(this.#all().filter((each) => each.sha256 !== row.sha256));
       throw error;
     }
-    return { ...lineOf(row), token };
+    return { ...toTokenLine(row), token };
   }
 
   /** The token is refused at once. Resolves once the file no longer has it. @throws MeshError `not-found`, `file-unusable` */
   async revoke(name: string): Promise<TokenLine> {
     const row = this.#all().find((each) => each.name === name);
     if (row === undefined) throw new MeshError('not-found', { what: 'token', id: name });
-    this.#rows = byHash(this.#all().filter((each) => each !== row));
+    this.#rows = indexByHash(this.#all().filter((each) => each !== row));
     try {
       await this.#save();
     } catch (error) {
-      // Stays listed, but expired, so that the command can be repeated: the file would bring the token back.
-      this.#rows = byHash([...this.#all(), { ...row, expiresAt: 0 }]);
+      // Keep it listed but expired, so that the command can be retried: the file would restore the token at the next
+      // start.
+      this.#rows = indexByHash([...this.#all(), { ...row, expiresAt: 0 }]);
       throw error;
     }
-    return lineOf(row);
+    return toTokenLine(row);
   }
 
   #all(): readonly TokenRow[] {
@@ -97,18 +100,18 @@ export class TokenBook {
     return this.#parts.runtime.wall() >= expiresAt;
   }
 
-  /** Writes once a day for each token. A failure costs only the date. */
-  #noteUse(row: TokenRow): void {
+  /** Writes at most once a day per token. A failure loses only the date. */
+  #recordUse(row: TokenRow): void {
     const { runtime } = this.#parts;
     const lastUsed = new Date(runtime.wall()).toISOString().slice(0, DAY_CHARS);
     if (row.lastUsed === lastUsed) return;
-    this.#rows = byHash(this.#all().map((each) => (each === row ? { ...each, lastUsed } : each)));
+    this.#rows = indexByHash(this.#all().map((each) => (each === row ? { ...each, lastUsed } : each)));
     this.#save().catch((error: unknown) => {
-      runtime.log.warn({ token: row.name, problem: messageOf(error) }, 'cannot record the use of a token');
+      runtime.log.warn({ token: row.name, problem: errorMessage(error) }, 'cannot record the use of a token');
     });
   }
 
-  /** Writes one after the other, each time everything that is known by then. */
+  /** Serialises writes; each one saves the state as of its turn. */
   #save(): Promise<void> {
     const saved = this.#writing.then(() => writeTokenFile(this.#file, this.#all()));
     this.#writing = saved.catch(() => undefined);
@@ -116,18 +119,18 @@ export class TokenBook {
   }
 }
 
-function byHash(rows: readonly TokenRow[]): ReadonlyMap<string, TokenRow> {
+function indexByHash(rows: readonly TokenRow[]): ReadonlyMap<string, TokenRow> {
   return new Map(rows.map((row) => [row.sha256, row]));
 }
 
 /**
- * One sha256 is enough for 32 random bytes: nobody can try them all. Slow hashes with salt are for passwords, which
- * people choose, and would cost every request their time.
+ * Plain SHA-256 is enough for 32 random bytes, which cannot be brute-forced. Slow salted hashes are for passwords, and
+ * would slow down every request.
  */
-function hashOf(token: string): string {
+function hashToken(token: string): string {
   return createHash('sha256').update(token).digest('hex');
 }
 
-function lineOf({ sha256: _, ...line }: TokenRow): TokenLine {
+function toTokenLine({ sha256: _, ...line }: TokenRow): TokenLine {
   return line;
 }

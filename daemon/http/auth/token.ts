@@ -1,22 +1,22 @@
 import { randomBytes } from 'node:crypto';
 import { link, mkdir, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { MeshError, messageOf } from '../../../protocols/errors.ts';
-import { FILES } from '../../config/files.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { REAL_FILE_SYSTEM } from '../../config/files.ts';
 import { readSecretFile } from '../../config/read-secret.ts';
 import type { Secret } from '../../config/secret.ts';
 
-const KEY = 'http.auth.tokenFile';
+const CONFIG_KEY = 'http.auth.tokenFile';
 const TOKEN_BYTES = 32;
 
 /**
- * Loads the first bearer token of a node, which is created at the first start. If several processes share
- * the file and start together, the first link wins and all read the same token.
+ * Loads the first bearer token of a node, which is created at the first start. If several processes share the file and
+ * start together, the first to create it wins and all read the same token.
  * @throws MeshError `secret-unreadable` or `secret-exposed`.
  */
 export async function loadToken(file: string): Promise<Secret> {
-  if (!(await exists(file))) await make(file);
-  return readSecretFile(KEY, file, FILES);
+  if (!(await exists(file))) await createTokenFile(file);
+  return readSecretFile(CONFIG_KEY, file, REAL_FILE_SYSTEM);
 }
 
 function exists(file: string): Promise<boolean> {
@@ -26,24 +26,28 @@ function exists(file: string): Promise<boolean> {
   );
 }
 
-async function make(file: string): Promise<void> {
+async function createTokenFile(file: string): Promise<void> {
   try {
     await mkdir(dirname(file), { recursive: true, mode: 0o700 });
-    await writeWhole(file, `${randomBytes(TOKEN_BYTES).toString('base64url')}\n`);
+    await writeIfAbsent(file, `${randomBytes(TOKEN_BYTES).toString('base64url')}\n`);
   } catch (error) {
-    throw new MeshError('secret-unreadable', { name: KEY, file, problem: messageOf(error) }, { cause: error });
+    throw new MeshError(
+      'secret-unreadable',
+      { name: CONFIG_KEY, file, problem: errorMessage(error) },
+      { cause: error },
+    );
   }
 }
 
-/** A link appears complete or not at all, and never replaces a token that another process created meanwhile. */
-async function writeWhole(file: string, text: string): Promise<void> {
-  const draft = `${file}.${process.pid}.${randomBytes(4).toString('hex')}`;
-  await writeFile(draft, text, { mode: 0o600, flag: 'wx', flush: true });
+/** A hard link is atomic, and never replaces a token that another process created meanwhile. */
+async function writeIfAbsent(file: string, text: string): Promise<void> {
+  const temporary = `${file}.${process.pid}.${randomBytes(4).toString('hex')}`;
+  await writeFile(temporary, text, { mode: 0o600, flag: 'wx', flush: true });
   try {
-    await link(draft, file);
+    await link(temporary, file);
   } catch (error) {
     if (!(await exists(file))) throw error;
   } finally {
-    await rm(draft);
+    await rm(temporary);
   }
 }

@@ -1,76 +1,76 @@
 import { MeshError } from '../../../protocols/errors.ts';
 
-export interface BodyRoomOptions {
+export interface BodyMemoryPoolOptions {
   /** Bytes of all bodies in memory at the same time. */
   readonly bytes: number;
-  /** Longest wait for room; after that the sender gets `overloaded`. */
+  /** Longest wait for memory; after that the sender gets `overloaded`. */
   readonly waitMs: number;
 }
 
 /**
- * Limits the memory for bodies. Requests wait in line for room, so that small bodies cannot overtake a large one for
- * ever.
+ * Limits the memory used by request bodies. Requests wait in FIFO order, so that small bodies cannot starve a large
+ * one.
  */
-export class BodyRoom {
+export class BodyMemoryPool {
   readonly #waitMs: number;
   #free: number;
-  readonly #line: Waiting[] = [];
+  readonly #queue: Waiter[] = [];
 
-  constructor({ bytes, waitMs }: BodyRoomOptions) {
+  constructor({ bytes, waitMs }: BodyMemoryPoolOptions) {
     this.#free = bytes;
     this.#waitMs = waitMs;
   }
 
   /**
-   * Resolves once there is room.
-   * @returns a function that gives back all or part of the room
+   * Resolves once the bytes are reserved.
+   * @returns a function that releases all or part of them
    * @throws MeshError `overloaded`, or the reason of the aborted signal
    */
-  take(bytes: number, signal: AbortSignal): Promise<(some?: number) => void> {
+  acquire(bytes: number, signal: AbortSignal): Promise<(amount?: number) => void> {
     return new Promise((resolve, reject) => {
-      const leave = (reason: unknown) => {
+      const cancel = (reason: unknown) => {
         clearTimeout(timer);
-        signal.removeEventListener('abort', gone);
-        this.#line.splice(this.#line.indexOf(waiting), 1);
+        signal.removeEventListener('abort', onAbort);
+        this.#queue.splice(this.#queue.indexOf(waiter), 1);
         reject(reason);
-        this.#next();
+        this.#admitWaiters();
       };
-      const gone = () => leave(signal.reason);
-      const late = () =>
-        leave(new MeshError('overloaded', { reason: 'the requests in progress use all memory for bodies' }));
-      const timer = setTimeout(late, this.#waitMs);
-      const enter = () => {
+      const onAbort = () => cancel(signal.reason);
+      const onTimeout = () =>
+        cancel(new MeshError('overloaded', { reason: 'the requests in progress use all memory for bodies' }));
+      const timer = setTimeout(onTimeout, this.#waitMs);
+      const admit = () => {
         clearTimeout(timer);
-        signal.removeEventListener('abort', gone);
+        signal.removeEventListener('abort', onAbort);
         resolve(this.#lease(bytes));
       };
-      const waiting = { bytes, enter };
-      this.#line.push(waiting);
-      if (signal.aborted) return gone();
-      signal.addEventListener('abort', gone, { once: true });
-      this.#next();
+      const waiter = { bytes, admit };
+      this.#queue.push(waiter);
+      if (signal.aborted) return onAbort();
+      signal.addEventListener('abort', onAbort, { once: true });
+      this.#admitWaiters();
     });
   }
 
-  #lease(bytes: number): (some?: number) => void {
+  #lease(bytes: number): (amount?: number) => void {
     let held = bytes;
-    return (some = held) => {
-      held -= some;
-      this.#free += some;
-      this.#next();
+    return (amount = held) => {
+      held -= amount;
+      this.#free += amount;
+      this.#admitWaiters();
     };
   }
 
-  #next(): void {
-    for (let [first] = this.#line; first !== undefined && first.bytes <= this.#free; [first] = this.#line) {
-      this.#line.shift();
+  #admitWaiters(): void {
+    for (let [first] = this.#queue; first !== undefined && first.bytes <= this.#free; [first] = this.#queue) {
+      this.#queue.shift();
       this.#free -= first.bytes;
-      first.enter();
+      first.admit();
     }
   }
 }
 
-interface Waiting {
+interface Waiter {
   readonly bytes: number;
-  readonly enter: () => void;
+  readonly admit: () => void;
 }

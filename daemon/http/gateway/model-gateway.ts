@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import { asMeshError, MeshError, messageOf } from '../../../protocols/errors.ts';
+import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
 import {
   type RunModels,
   WIRE_PATHS,
@@ -12,8 +12,8 @@ import type { Logger } from '../../../roles/ports/runtime.ts';
 import type { ProxyRelay } from '../../network/relay.ts';
 import { closeServer, listen, type TcpAddress } from '../listen.ts';
 import { createNodeServer, HTTP_LIMITS } from '../node-server.ts';
-import { retryAfterOf } from '../problems.ts';
-import { BodyRoom, type BodyRoomOptions } from './body-room.ts';
+import { getRetryAfter } from '../problems.ts';
+import { BodyMemoryPool, type BodyMemoryPoolOptions } from './body-room.ts';
 
 export interface ModelGatewayParts {
   readonly models: RunModels;
@@ -24,31 +24,32 @@ export interface ModelGatewayParts {
   /** @param hasWorkflows the push changes workflow files, for which GitHub requires a separate permission */
   gitToken(runToken: string, url: string, hasWorkflows: boolean): Promise<string | undefined>;
   readonly log: Logger;
-  /** Answers CONNECT. Default: such connections are closed. */
+  /** Handles CONNECT. Default: such connections are closed. */
   readonly relay?: ProxyRelay | undefined;
 }
 
 export interface ModelGatewayOptions extends TcpAddress {
   /** Memory for request bodies. Default: 48 MiB, for which no request waits longer than 5 s. */
-  readonly bodies?: BodyRoomOptions;
+  readonly bodies?: BodyMemoryPoolOptions;
 }
 
 /** Enough for a conversation of a million tokens, with pictures. */
-const BODY_BYTES = 32 * 2 ** 20;
+const MAX_BODY_BYTES = 32 * 2 ** 20;
 /**
- * One of the longest requests and many usual ones. Each takes three to four times its size while it is read and sent.
+ * Fits one request of maximum size and many typical ones. Each takes three to four times its size while it is read and
+ * sent.
  */
-const BODIES: BodyRoomOptions = { bytes: 48 * 2 ** 20, waitMs: 5_000 };
-/** Agents give up on a stream that is silent for 300 s, and proxies after 60 s, while a model may reason for longer. */
+const DEFAULT_BODY_MEMORY: BodyMemoryPoolOptions = { bytes: 48 * 2 ** 20, waitMs: 5_000 };
+/** Agents time out on a stream that is idle for 300 s, and proxies after 60 s, while a model may reason for longer. */
 const KEEP_ALIVE_MS = 30_000;
 /** Request headers that belong to the protocol: https://code.claude.com/docs/en/llm-gateway-protocol */
-const PASSED_ON = /^(accept|openai-beta|anthropic-.*)$/;
+const FORWARDED_HEADERS = /^(accept|openai-beta|anthropic-.*)$/;
 
 /**
  * `git-token.mjs` of a job asks here whenever git needs credentials: each repository has its own token, which expires
  * before the run ends.
  */
-const GIT_TOKEN = 'GET /v1/git-token';
+const GIT_TOKEN_ROUTE = 'GET /v1/git-token';
 
 /**
  * Gives the agents of runs access to models (T7). It is a separate server, so that a network policy can let agents
@@ -57,19 +58,19 @@ const GIT_TOKEN = 'GET /v1/git-token';
  */
 export class ModelGateway {
   readonly #address: TcpAddress;
-  readonly #bodies: BodyRoom;
+  readonly #bodies: BodyMemoryPool;
   readonly #parts: ModelGatewayParts;
   readonly #server: Server;
   #url: string | undefined;
   #isStopping = false;
 
-  constructor({ bodies = BODIES, ...address }: ModelGatewayOptions, parts: ModelGatewayParts) {
+  constructor({ bodies = DEFAULT_BODY_MEMORY, ...address }: ModelGatewayOptions, parts: ModelGatewayParts) {
     this.#address = address;
-    this.#bodies = new BodyRoom(bodies);
+    this.#bodies = new BodyMemoryPool(bodies);
     this.#parts = parts;
     this.#server = createNodeServer({
       limits: HTTP_LIMITS,
-      handle: (request, response) => void this.#answer(request, response),
+      handle: (request, response) => void this.#handle(request, response),
       isStopping: () => this.#isStopping,
     });
     if (parts.relay) this.#server.on('connect', parts.relay.connect);
@@ -92,47 +93,47 @@ export class ModelGateway {
     await closeServer(this.#server, HTTP_LIMITS.graceMs);
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const [path = '', query] = (request.url ?? '').split('?');
     const protocol = PROTOCOLS.get(path);
-    const left = new AbortController();
-    response.on('close', () => left.abort(new Error('the agent went away')));
+    const disconnected = new AbortController();
+    response.on('close', () => disconnected.abort(new Error('the agent disconnected')));
     try {
-      if (`${request.method} ${path}` === GIT_TOKEN) {
-        const wanted = new URLSearchParams(query);
-        const repository = wanted.get('repository') ?? '';
-        const token = await this.#parts.gitToken(tokenOf(request), repository, wanted.has('workflows'));
+      if (`${request.method} ${path}` === GIT_TOKEN_ROUTE) {
+        const params = new URLSearchParams(query);
+        const repository = params.get('repository') ?? '';
+        const token = await this.#parts.gitToken(readRunToken(request), repository, params.has('workflows'));
         response.writeHead(token === undefined ? 204 : 200, { 'content-type': 'text/plain' }).end(token);
         return;
       }
       if (protocol === undefined || request.method !== 'POST') {
         throw new MeshError('route-unknown', { method: request.method ?? '', path });
       }
-      await passBack(await this.#ask(protocol, request, left.signal), response);
+      await streamResponse(await this.#forward(protocol, request, disconnected.signal), response);
     } catch (error) {
-      if (left.signal.aborted) return;
+      if (disconnected.signal.aborted) return;
       if (response.headersSent) {
-        // The agent must see a broken answer, not a complete one.
-        this.#parts.log.info({ problem: messageOf(error) }, 'the answer of a model was interrupted');
+        // The agent must see an aborted response, not a complete one.
+        this.#parts.log.info({ problem: errorMessage(error) }, 'the answer of a model was interrupted');
         response.destroy();
-      } else refuse(asMeshError(error), protocol, response);
+      } else sendError(asMeshError(error), protocol, response);
     }
   }
 
-  /** Reads nothing without a valid run, and never more than there is memory for. */
-  async #ask(protocol: WirePath, request: IncomingMessage, signal: AbortSignal): Promise<WireReply> {
+  /** Reads no body without a valid run, and never more than the memory budget allows. */
+  async #forward(protocol: WirePath, request: IncomingMessage, signal: AbortSignal): Promise<WireReply> {
     const { models } = this.#parts;
-    const token = tokenOf(request);
+    const token = readRunToken(request);
     await models.admit(token);
-    const told = Number(request.headers['content-length'] ?? BODY_BYTES);
-    if (told > BODY_BYTES) throw new MeshError('body-too-large', { limit: BODY_BYTES });
-    const giveBack = await this.#bodies.take(told, signal);
+    const declaredBytes = Number(request.headers['content-length'] ?? MAX_BODY_BYTES);
+    if (declaredBytes > MAX_BODY_BYTES) throw new MeshError('body-too-large', { limit: MAX_BODY_BYTES });
+    const release = await this.#bodies.acquire(declaredBytes, signal);
     try {
       const { body, bytes } = await readJson(request);
-      giveBack(told - bytes);
-      return await models.ask(token, { protocol, body, bytes, headers: passedOn(request), signal });
+      release(declaredBytes - bytes);
+      return await models.ask(token, { protocol, body, bytes, headers: pickForwardedHeaders(request), signal });
     } finally {
-      giveBack();
+      release();
     }
   }
 }
@@ -140,14 +141,14 @@ export class ModelGateway {
 const PROTOCOLS = new Map(Object.entries(WIRE_PATHS).map(([protocol, path]) => [`/v1${path}`, protocol as WirePath]));
 
 /** Returns the token, which agents send in either header, depending on their protocol. */
-function tokenOf({ headers }: IncomingMessage): string {
+function readRunToken({ headers }: IncomingMessage): string {
   const bearer = /^bearer +(\S+) *$/i.exec(headers.authorization ?? '')?.[1];
   return bearer ?? String(headers['x-api-key'] ?? '');
 }
 
-function passedOn({ headers }: IncomingMessage): Record<string, string> {
+function pickForwardedHeaders({ headers }: IncomingMessage): Record<string, string> {
   return Object.fromEntries(
-    Object.entries(headers).flatMap(([name, value]) => (PASSED_ON.test(name) ? [[name, String(value)]] : [])),
+    Object.entries(headers).flatMap(([name, value]) => (FORWARDED_HEADERS.test(name) ? [[name, String(value)]] : [])),
   );
 }
 
@@ -155,27 +156,27 @@ function passedOn({ headers }: IncomingMessage): Record<string, string> {
 async function readJson(request: IncomingMessage): Promise<Pick<WireRequest, 'body' | 'bytes'>> {
   const chunks: Buffer[] = [];
   let bytes = 0;
-  // The sender must still get the answer that the body is too large.
+  // Keep the socket open, so that the sender still gets the `body-too-large` response.
   for await (const chunk of request.iterator({ destroyOnReturn: false })) {
     bytes += chunk.length;
-    if (bytes > BODY_BYTES) throw new MeshError('body-too-large', { limit: BODY_BYTES });
+    if (bytes > MAX_BODY_BYTES) throw new MeshError('body-too-large', { limit: MAX_BODY_BYTES });
     chunks.push(chunk);
   }
   try {
     const body: unknown = JSON.parse(Buffer.concat(chunks).toString());
     if (typeof body === 'object' && body !== null && !Array.isArray(body)) return { body: { ...body }, bytes };
   } catch (error) {
-    throw new MeshError('body-not-json', { problem: messageOf(error) });
+    throw new MeshError('body-not-json', { problem: errorMessage(error) });
   }
-  throw new MeshError('body-not-json', { problem: 'it is no object' });
+  throw new MeshError('body-not-json', { problem: 'it is not an object' });
 }
 
-/** Streams the answer at the agent's pace. Always reads it, because usage is recorded at its end. */
-async function passBack({ status, headers, body }: WireReply, response: ServerResponse): Promise<void> {
+/** Streams the response with backpressure. Always consumes it, because usage is recorded at its end. */
+async function streamResponse({ status, headers, body }: WireReply, response: ServerResponse): Promise<void> {
   response.writeHead(status, headers);
   response.flushHeaders();
   const isStream = headers['content-type']?.includes('event-stream') === true;
-  /** The last bytes sent; a comment may follow only a whole event. */
+  /** The last bytes sent; a keep-alive comment may only follow a complete event. */
   let tail = '\n\n';
   const keepAlive = () => /\n\r?\n$/.test(tail) && response.write(': keep-alive\n\n');
   const timer = isStream ? setInterval(keepAlive, KEEP_ALIVE_MS) : undefined;
@@ -192,11 +193,11 @@ async function passBack({ status, headers, body }: WireReply, response: ServerRe
 }
 
 /** Reports errors in the form of each protocol, so that agents show them. */
-function refuse(error: MeshError, protocol: WirePath | undefined, response: ServerResponse): void {
+function sendError(error: MeshError, protocol: WirePath | undefined, response: ServerResponse): void {
   const message = `${error.message}. ${error.fix}`;
   // With 429 the agent would retry until midnight.
   const status = error.code.startsWith('budget-') ? 402 : error.http;
-  const retryAfter = retryAfterOf(error);
+  const retryAfter = getRetryAfter(error);
   const body =
     protocol === 'messages' || protocol === 'count'
       ? { type: 'error', error: { type: ANTHROPIC_TYPES[status] ?? 'api_error', message } }

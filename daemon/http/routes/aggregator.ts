@@ -30,7 +30,7 @@ const StatsSchema = z.object({
 export interface AggregatorApi {
   stats(): Promise<IngestStats>;
   /**
-   * Resolves once the event is as safe as one that came as a webhook.
+   * Resolves once the event is as durable as one that came as a webhook.
    * @throws MeshError with the reason for a refusal
    */
   take(
@@ -42,7 +42,7 @@ export interface AggregatorApi {
 export function aggregatorRoutes(api: AggregatorApi, webhooks: Readonly<Record<string, Source>> = {}): Routes {
   return (app) => {
     for (const [path, source] of Object.entries(webhooks)) describeWebhook(app, path, source);
-    takeRoute(app, api);
+    registerEventsRoute(app, api);
     const schema = {
       summary: 'Number of events received, by kind, and the newest ones',
       response: { 200: StatsSchema },
@@ -55,7 +55,7 @@ export function aggregatorRoutes(api: AggregatorApi, webhooks: Readonly<Record<s
 }
 
 /** For scripts and gateways that have a token of this node but cannot send webhooks. */
-function takeRoute(app: App, api: AggregatorApi): void {
+function registerEventsRoute(app: App, api: AggregatorApi): void {
   const schema = {
     summary: 'Take in an event that happened elsewhere; answers 202 once the event is synced to disk',
     body: SourceEventSchema,

@@ -9,8 +9,8 @@ export interface BackupApi {
 }
 
 /**
- * A backup holds everything a node has, even its keys: served only on the operator's socket, never on a port. So only
- * those get it who can read the same files anyway, and no token is enough.
+ * A backup holds everything a node has, even its keys, so it is served only on the operator's socket, never on a port.
+ * Only users who can read the same files anyway can get it; no token is sufficient.
  */
 export function backupRoutes(api: BackupApi): Routes {
   return (app) => {
@@ -18,7 +18,7 @@ export function backupRoutes(api: BackupApi): Routes {
     app.get(STREAM_PATHS.backup, { schema, config: { access: 'admin' } }, async (request, reply) => {
       const bytes = await api.backup(request.query.key === 'true');
       reply.type('application/octet-stream');
-      // Produced as fast as the client reads; a client that disconnects ends it.
+      // Streamed with backpressure; a client that disconnects ends it.
       return reply.send(Readable.from(bytes, { objectMode: false }));
     });
   };

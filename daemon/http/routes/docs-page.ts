@@ -1,16 +1,16 @@
 import * as z from 'zod';
 
 /** The part of an OpenAPI document that the page shows. */
-interface Described {
+interface OpenApiDocument {
   readonly info?: { readonly title?: string; readonly version?: string };
   readonly paths?: Readonly<Record<string, object | undefined>>;
 }
 
 /** Renders the routes as one page without scripts or external resources. @param root relative URL of `/` */
-export function renderDocs({ info, paths = {} }: Described, root: string): string {
+export function renderDocs({ info, paths = {} }: OpenApiDocument, root: string): string {
   const title = escapeHtml(`${info?.title ?? 'mindmesh'} ${info?.version ?? ''}`);
   const rows = Object.entries(paths).flatMap(([path, item]) =>
-    Object.entries(item ?? {}).map(([method, operation]) => rowOf(method, path, operation)),
+    Object.entries(item ?? {}).map(([method, operation]) => renderRow(method, path, operation)),
   );
   return `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
@@ -29,8 +29,8 @@ ${rows.join('\n')}
 `;
 }
 
-function rowOf(method: string, path: string, operation: unknown): string {
-  const { summary, role } = detailsOf(operation);
+function renderRow(method: string, path: string, operation: unknown): string {
+  const { summary, role } = readOperation(operation);
   return `<tr><td><code>${escapeHtml(method.toUpperCase())} ${escapeHtml(path)}</code></td><td>${escapeHtml(summary)}</td><td>${escapeHtml(role)}</td></tr>`;
 }
 
@@ -40,7 +40,7 @@ const OperationSchema = z.object({
   security: z.array(z.object({ token: z.array(z.string()) })).default([]),
 });
 
-function detailsOf(operation: unknown): { readonly summary: string; readonly role: string } {
+function readOperation(operation: unknown): { readonly summary: string; readonly role: string } {
   const { data } = OperationSchema.safeParse(operation);
   return { summary: data?.summary ?? '', role: data?.security.flatMap(({ token }) => token).join(', ') || 'none' };
 }

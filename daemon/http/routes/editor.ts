@@ -8,7 +8,7 @@ import {
   RunEditorSchema,
 } from '../../../protocols/api/run.ts';
 import type { Routes } from '../app.ts';
-import type { Upgraded } from '../upgrades.ts';
+import type { UpgradedConnection } from '../upgrades.ts';
 
 export interface EditorApi {
   /**
@@ -43,15 +43,15 @@ export function editorRoutes(api: EditorApi): Routes {
       const { socket } = connection;
       open.add(socket);
       socket.once('close', () => open.delete(socket));
-      return carry(connection, stream);
+      return tunnel(connection, stream);
     });
   };
 }
 
-const ACCEPTED = `HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: ${EDITOR_UPGRADE}\r\n\r\n`;
+const SWITCHING_PROTOCOLS_RESPONSE = `HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: ${EDITOR_UPGRADE}\r\n\r\n`;
 
-function carry({ socket, head }: Upgraded, editor: Duplex): void {
-  socket.write(ACCEPTED);
+function tunnel({ socket, head }: UpgradedConnection, editor: Duplex): void {
+  socket.write(SWITCHING_PROTOCOLS_RESPONSE);
   if (head.length > 0) socket.unshift(head);
   // Either side may disconnect; both are closed then.
   Promise.all([pipeline(socket, editor), pipeline(editor, socket)]).catch(() => socket.destroy());

@@ -1,11 +1,11 @@
 import type { Endpoint, Endpoints, Handlers } from '../../../protocols/api/endpoint.ts';
 import type { Page } from '../../../protocols/api/page.ts';
 import type { App } from '../app.ts';
-import { callerOf, recordedName } from '../auth/caller.ts';
-import { announceNext } from './next-page.ts';
+import { formatActorName, requireCaller } from '../auth/caller.ts';
+import { setNextPageHeaders } from './next-page.ts';
 
-/** A request that changed something, with the one who sent it. */
-interface ActedUpon {
+/** A mutating request, with its caller. */
+interface OperatorAction {
   /** Name of the endpoint. */
   readonly name: string;
   readonly by: string;
@@ -14,8 +14,8 @@ interface ActedUpon {
 }
 
 export interface EndpointOptions {
-  /** Called before an answer of an endpoint that viewers may not use. The answer waits for it. */
-  readonly acted?: ((act: ActedUpon) => Promise<void>) | undefined;
+  /** Called and awaited before the response of any endpoint that viewers may not use. */
+  readonly onAction?: ((action: OperatorAction) => Promise<void>) | undefined;
 }
 
 /** Adds one route for each endpoint. The handler of an endpoint has the endpoint's name. */
@@ -23,14 +23,14 @@ export function serveEndpoints<All extends Endpoints>(
   app: App,
   endpoints: All,
   api: Handlers<All>,
-  { acted = async () => undefined }: EndpointOptions = {},
+  { onAction = async () => undefined }: EndpointOptions = {},
 ): void {
   for (const [name, endpoint] of Object.entries(endpoints)) {
-    // The endpoint's schema has checked the request.
+    // The endpoint's schema has validated the request.
     const handle = api[name] as unknown as (request: unknown) => Promise<unknown>;
     serve(app, endpoint, async (request, by) => {
       const answer = await handle(endpoint.argument === undefined ? request : Object(request)[endpoint.argument]);
-      if (endpoint.access !== 'viewer') await acted({ name, by, request, answer });
+      if (endpoint.access !== 'viewer') await onAction({ name, by, request, answer });
       return answer;
     });
   }
@@ -38,21 +38,21 @@ export function serveEndpoints<All extends Endpoints>(
 
 function serve(app: App, endpoint: Endpoint, handle: (request: unknown, by: string) => Promise<unknown>): void {
   const { method, path: url, summary, access, request, response, speaker, reveals = false, status = 200 } = endpoint;
-  const takes = request && (method === 'GET' ? { querystring: request } : { body: request });
+  const inputSchema = request && (method === 'GET' ? { querystring: request } : { body: request });
   app.route({
     method,
     url,
-    schema: { summary, ...takes, response: { [status]: response } },
+    schema: { summary, ...inputSchema, response: { [status]: response } },
     config: { access, reveals },
-    handler: async (sent, reply) => {
-      const given = method === 'GET' ? sent.query : sent.body;
-      const claimed: unknown = speaker && Object(given)[speaker];
-      const by = recordedName(callerOf(sent), typeof claimed === 'string' ? claimed : undefined);
+    handler: async (incoming, reply) => {
+      const input = method === 'GET' ? incoming.query : incoming.body;
+      const claimed: unknown = speaker && Object(input)[speaker];
+      const by = formatActorName(requireCaller(incoming), typeof claimed === 'string' ? claimed : undefined);
       reply.code(status);
-      const answer = await handle(speaker === undefined ? given : { ...Object(given), [speaker]: by }, by);
-      if (endpoint.paged !== true) return answer;
-      const { items, next } = answer as Page<unknown>;
-      announceNext(reply, next);
+      const result = await handle(speaker === undefined ? input : { ...Object(input), [speaker]: by }, by);
+      if (endpoint.paged !== true) return result;
+      const { items, next } = result as Page<unknown>;
+      setNextPageHeaders(reply, next);
       return items;
     },
   });

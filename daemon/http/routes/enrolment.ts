@@ -7,10 +7,10 @@ import {
 } from '../../../protocols/enrolment.ts';
 import type { Routes } from '../app.ts';
 
-/** Room for the longest signed request. */
-const BODY_BYTES = 96 * 1_024;
+/** Fits the longest signed request. */
+const MAX_BODY_BYTES = 96 * 1_024;
 
-/** The route of an issuer. It needs no token: the request itself proves who sends it. */
+/** The route of an issuer. It needs no token: the request is signed by its sender. */
 export function enrolmentRoutes(enrol: (request: EnrolmentRequest) => Promise<EnrolmentReply>): Routes {
   return (app) => {
     const schema = {
@@ -19,6 +19,6 @@ export function enrolmentRoutes(enrol: (request: EnrolmentRequest) => Promise<En
       response: { 200: EnrolmentReplySchema },
     };
     const config = { open: true, reveals: true };
-    app.post(ENROLMENT_PATH, { bodyLimit: BODY_BYTES, config, schema }, (request) => enrol(request.body));
+    app.post(ENROLMENT_PATH, { bodyLimit: MAX_BODY_BYTES, config, schema }, (request) => enrol(request.body));
   };
 }

@@ -1,21 +1,23 @@
 import type { ServerResponse } from 'node:http';
 import { maskSecrets, redactTexts } from '../../../roles/text/secrets/redact.ts';
 
-/** Interval of comments that keep proxies from closing a quiet stream, and show that the daemon is alive. */
+/**
+ * Interval of the heartbeat comments, which keep proxies from closing an idle stream and show that the daemon is alive.
+ */
 const HEARTBEAT_MS = 15_000;
 /** A reader that is this far behind is disconnected. */
-export const BACKLOG_BYTES = 1024 * 1024;
-export const TOO_SLOW = 'too slow: more than 1 MiB was waiting';
-/** How long a reader that was too slow may take to read why. */
-const FAREWELL_MS = 10_000;
+export const MAX_BACKLOG_BYTES = 1024 * 1024;
+export const TOO_SLOW_REASON = 'too slow: more than 1 MiB was waiting';
+/** How long a slow reader gets to receive the reason for its disconnection. */
+const CLOSE_TIMEOUT_MS = 10_000;
 
-/** Tells nginx to pass a stream on as it comes. */
-export const UNBUFFERED = { 'x-accel-buffering': 'no' };
+/** Disables response buffering in nginx. */
+export const NO_BUFFERING_HEADERS = { 'x-accel-buffering': 'no' };
 
 const HEADERS = {
   'content-type': 'text/event-stream; charset=utf-8',
   'cache-control': 'no-store',
-  ...UNBUFFERED,
+  ...NO_BUFFERING_HEADERS,
 };
 
 /** Sends one message to a reader. */
@@ -39,26 +41,26 @@ export class EventStreams {
     response.write(': connected\n\n');
     this.#open.add(response);
     const heartbeat = setInterval(() => response.write(': alive\n\n'), this.#heartbeatMs);
-    // What a reader has missed is sent while `follow` still runs, and may already be too much.
-    let isOver = false;
-    let unfollow = () => {};
-    const forget = () => {
-      isOver = true;
+    // Missed messages are replayed synchronously inside `follow`, and may already exceed the backlog limit.
+    let isClosed = false;
+    let unsubscribe = () => {};
+    const cleanUp = () => {
+      isClosed = true;
       this.#open.delete(response);
       clearInterval(heartbeat);
-      unfollow();
+      unsubscribe();
     };
-    unfollow = follow((id, line) => {
-      if (isOver) return;
-      // Streams bypass the hook that masks secrets in answers.
+    unsubscribe = follow((id, line) => {
+      if (isClosed) return;
+      // Streams bypass the hook that masks secrets in responses.
       response.write(`id: ${id}\ndata: ${JSON.stringify(redactTexts(line, maskSecrets))}\n\n`);
-      if (response.writableLength <= BACKLOG_BYTES) return;
-      forget();
-      response.end(`: ${TOO_SLOW}\n\n`);
-      setTimeout(() => response.destroy(), FAREWELL_MS).unref();
+      if (response.writableLength <= MAX_BACKLOG_BYTES) return;
+      cleanUp();
+      response.end(`: ${TOO_SLOW_REASON}\n\n`);
+      setTimeout(() => response.destroy(), CLOSE_TIMEOUT_MS).unref();
     });
-    if (isOver) unfollow();
-    response.once('close', forget);
+    if (isClosed) unsubscribe();
+    response.once('close', cleanUp);
   }
 
   /** Ends every stream, so that readers see the end and not a broken connection. */

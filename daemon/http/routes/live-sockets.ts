@@ -1,15 +1,15 @@
 import type { IncomingMessage } from 'node:http';
 import type { WebSocket, WebSocketServer } from 'ws';
 import { maskSecrets, redactTexts } from '../../../roles/text/secrets/redact.ts';
-import type { Upgraded } from '../upgrades.ts';
-import { BACKLOG_BYTES, TOO_SLOW } from './event-stream.ts';
+import type { UpgradedConnection } from '../upgrades.ts';
+import { MAX_BACKLOG_BYTES, TOO_SLOW_REASON } from './event-stream.ts';
 
-/** Interval of pings that keep proxies from closing a quiet socket, and find browsers that have gone. */
+/** Interval of the pings, which keep proxies from closing an idle socket and detect dead connections. */
 const PING_MS = 15_000;
 /** Browsers send nothing but control frames. */
 const MAX_RECEIVED_BYTES = 1_024;
-/** How long a browser may take to answer a goodbye. */
-const FAREWELL_MS = 1_000;
+/** Timeout of the closing handshake. */
+const CLOSE_TIMEOUT_MS = 1_000;
 /** Close codes of RFC 6455. */
 const GOING_AWAY = 1001;
 const TRY_AGAIN_LATER = 1013;
@@ -22,17 +22,17 @@ export class LiveSockets {
   /** @param follow subscribes and returns the function that unsubscribes */
   async open(
     request: IncomingMessage,
-    { socket, head }: Upgraded,
+    { socket, head }: UpgradedConnection,
     follow: (send: (message: object) => void) => () => void,
   ): Promise<void> {
-    // Most nodes never meet a browser, and the package brings TLS with it.
+    // Imported lazily: most nodes never serve a browser, and the package loads TLS.
     const ws = await import('ws');
     // Not inline: the package's types lack `closeTimeout`.
     const options = {
       noServer: true,
       maxPayload: MAX_RECEIVED_BYTES,
       perMessageDeflate: false,
-      closeTimeout: FAREWELL_MS,
+      closeTimeout: CLOSE_TIMEOUT_MS,
     };
     this.#server ??= new ws.WebSocketServer(options);
     if (this.#hasEnded) socket.destroy();
@@ -56,20 +56,20 @@ function serve(socket: WebSocket, follow: (send: (message: object) => void) => (
     isAlive = true;
   });
   socket.on('error', () => socket.terminate());
-  // What a reader has missed is sent while `follow` still runs, and may already be too much.
-  let isOver = false;
-  let unfollow = () => {};
-  unfollow = follow((message) => {
-    if (isOver) return;
+  // Missed messages are replayed synchronously inside `follow`, and may already exceed the backlog limit.
+  let isClosed = false;
+  let unsubscribe = () => {};
+  unsubscribe = follow((message) => {
+    if (isClosed) return;
     socket.send(JSON.stringify(redactTexts(message, maskSecrets)));
-    if (socket.bufferedAmount <= BACKLOG_BYTES) return;
-    isOver = true;
-    unfollow();
-    socket.close(TRY_AGAIN_LATER, TOO_SLOW);
+    if (socket.bufferedAmount <= MAX_BACKLOG_BYTES) return;
+    isClosed = true;
+    unsubscribe();
+    socket.close(TRY_AGAIN_LATER, TOO_SLOW_REASON);
   });
-  if (isOver) unfollow();
+  if (isClosed) unsubscribe();
   socket.once('close', () => {
     clearInterval(pings);
-    unfollow();
+    unsubscribe();
   });
 }

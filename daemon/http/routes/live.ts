@@ -2,7 +2,7 @@ import { LIVE_PATH, type LiveMessage, type LiveQuery, LiveQuerySchema } from '..
 import type { Routes } from '../app.ts';
 import { EventStreams } from './event-stream.ts';
 import { LiveSockets } from './live-sockets.ts';
-import { isEventOf } from './operator-streams.ts';
+import { matchesEventFilter } from './operator-streams.ts';
 
 export interface LiveApi {
   /** Calls back with what follows the message `after`, or from now on. The returned function unsubscribes. */
@@ -28,7 +28,7 @@ export function liveRoutes(api: LiveApi): Routes {
       const after = typeof last === 'string' ? last : query.after;
       const follow = (send: (message: LiveMessage) => void) =>
         api.follow(after, (message) => {
-          if (isWanted(message, query)) send(message);
+          if (matchesQuery(message, query)) send(message);
         });
       const upgraded = app.upgrades.take('websocket', request, reply);
       if (upgraded !== undefined) {
@@ -41,8 +41,8 @@ export function liveRoutes(api: LiveApi): Routes {
   };
 }
 
-function isWanted(message: LiveMessage, query: LiveQuery): boolean {
+function matchesQuery(message: LiveMessage, query: LiveQuery): boolean {
   if (message.type === 'gap') return true;
   if (query.types !== undefined && !query.types.includes(message.type)) return false;
-  return message.type !== 'event' || isEventOf(message.event, query);
+  return message.type !== 'event' || matchesEventFilter(message.event, query);
 }

@@ -1,4 +1,4 @@
-import { masksIn, type Redact } from '../../../roles/text/secrets/redact.ts';
+import { findMasks, type Redact } from '../../../roles/text/secrets/redact.ts';
 
 /** Lists the masks in the body. */
 export const MASKED_HEADER = 'x-mindmesh-masked';
@@ -10,16 +10,16 @@ export interface MaskedBody {
   readonly masks: readonly string[];
 }
 
-const TEXT = /"[^"\\]*(?:\\.[^"\\]*)*"/g;
+const JSON_STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/g;
 
-/** Changes only strings with secrets. The rest is not parsed, because ids may be larger than a number can hold. */
-export function maskedBody(body: Uint8Array, redact: Redact): MaskedBody {
+/** Changes only strings that contain secrets. The rest is not parsed, because ids may exceed the safe integer range. */
+export function maskBody(body: Uint8Array, redact: Redact): MaskedBody {
   const text = Buffer.from(body)
     .toString()
-    .replace(TEXT, (literal) => {
-      const said: string = JSON.parse(literal);
-      const masked = redact(said);
-      return masked === said ? literal : JSON.stringify(masked);
+    .replace(JSON_STRING, (literal) => {
+      const value: string = JSON.parse(literal);
+      const masked = redact(value);
+      return masked === value ? literal : JSON.stringify(masked);
     });
-  return { text, masks: masksIn(text) };
+  return { text, masks: findMasks(text) };
 }

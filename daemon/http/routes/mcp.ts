@@ -1,7 +1,7 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import type { App, Routes } from '../app.ts';
-import { type Caller, callerOf } from '../auth/caller.ts';
-import { isFromOwnPage } from '../auth/own-page.ts';
+import { type Caller, requireCaller } from '../auth/caller.ts';
+import { isSameOrigin } from '../auth/own-page.ts';
 
 export interface McpApi {
   /** Answers a request of the Model Context Protocol, with the rights of its caller. */
@@ -15,8 +15,8 @@ export function mcpRoutes(api: McpApi): Routes {
   return (app: App) => {
     const schema = { summary: 'Tools for agents, by the Model Context Protocol' };
     app.post(MCP_PATH, { schema, config: { access: 'viewer' } }, async (request, reply) => {
-      // The protocol demands it, against DNS rebinding. Editors have origins of other schemes.
-      if (/^https?:/.test(request.headers.origin ?? '') && !isFromOwnPage(request.raw)) {
+      // The protocol requires this check, against DNS rebinding. Editors have origins of other schemes.
+      if (/^https?:/.test(request.headers.origin ?? '') && !isSameOrigin(request.raw)) {
         const fix = 'Call it from a program, without the header Origin.';
         throw new MeshError('not-allowed', { who: 'a page of another site', action: `call ${MCP_PATH}` }, { fix });
       }
@@ -25,10 +25,10 @@ export function mcpRoutes(api: McpApi): Routes {
         if (value !== undefined) headers.set(name, String(value));
       }
       const url = `http://${request.headers.host ?? 'localhost'}${request.url}`;
-      const asked = new Request(url, { method: 'POST', headers, body: JSON.stringify(request.body) });
-      return reply.send(await api.mcp(asked, request.body, callerOf(request)));
+      const webRequest = new Request(url, { method: 'POST', headers, body: JSON.stringify(request.body) });
+      return reply.send(await api.mcp(webRequest, request.body, requireCaller(request)));
     });
-    // This server has neither streams nor sessions. Clients go on after 405, but some give up after 404.
+    // This server has neither streams nor sessions. Clients continue after 405, but some give up after 404.
     app.route({
       method: ['GET', 'DELETE'],
       url: MCP_PATH,

@@ -2,10 +2,10 @@ import type { FastifyReply } from 'fastify';
 import { NEXT_CURSOR } from '../../../protocols/api/page.ts';
 
 /** Tells the caller how to get the next page of a list, if there is one. */
-export function announceNext(reply: FastifyReply, next: string | undefined): void {
+export function setNextPageHeaders(reply: FastifyReply, next: string | undefined): void {
   if (next === undefined) return;
   const query = new URL(reply.request.url, 'http://localhost').searchParams;
   query.set('cursor', next);
-  // Only the query, which also holds behind a proxy that changes host or path.
+  // A query-only link also works behind a proxy that rewrites host or path.
   reply.header(NEXT_CURSOR, next).header('link', `<?${query}>; rel="next"`);
 }

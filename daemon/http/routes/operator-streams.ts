@@ -9,13 +9,13 @@ import {
   type RunOutputQuery,
   RunOutputQuerySchema,
 } from '../../../protocols/api/run.ts';
-import { isNamed } from '../../../protocols/subject-name.ts';
+import { belongsToRepository } from '../../../protocols/subject-name.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import type { App } from '../app.ts';
-import { EventStreams, UNBUFFERED } from './event-stream.ts';
-import { MASKED_HEADER, maskedBody } from './masked-body.ts';
+import { EventStreams, NO_BUFFERING_HEADERS } from './event-stream.ts';
+import { MASKED_HEADER, maskBody } from './masked-body.ts';
 
-/** Answers of the operator API that are no JSON document. */
+/** Responses of the operator API that are not JSON documents. */
 export interface OperatorStreams {
   /** Calls back with each new event and each event whose state changes; the returned function unsubscribes. */
   onEvent(listener: (line: EventLine) => void): () => void;
@@ -28,7 +28,7 @@ export interface OperatorStreams {
   eventBody(id: string): Promise<Uint8Array>;
   /** Output of a run's job, line by line. @throws MeshError `not-found`, `run-elsewhere` */
   runLogs(query: RunLogsQuery, signal: AbortSignal): Promise<AsyncIterable<string>>;
-  /** What was kept of a finished run. @throws MeshError `not-found`, `blob-missing` */
+  /** The stored output of a finished run. @throws MeshError `not-found`, `blob-missing` */
   runOutput(query: RunOutputQuery): Promise<Uint8Array>;
 }
 
@@ -49,7 +49,7 @@ function tailRoutes(app: App, api: OperatorStreams): void {
     reply.hijack();
     streams.open(reply.raw, (send) =>
       api.onEvent((line) => {
-        if (isEventOf(line, query)) send(line.eventId, line);
+        if (matchesEventFilter(line, query)) send(line.eventId, line);
       }),
     );
   });
@@ -61,13 +61,13 @@ function tailRoutes(app: App, api: OperatorStreams): void {
     reply.hijack();
     streams.open(reply.raw, (send) =>
       api.onConversation((line) => {
-        if (isConversationOf(line, query)) send(line.id, line);
+        if (matchesConversationFilter(line, query)) send(line.id, line);
       }),
     );
   });
 }
 
-export function isEventOf(
+export function matchesEventFilter(
   line: EventLine,
   {
     kind,
@@ -78,19 +78,19 @@ export function isEventOf(
 ): boolean {
   return (
     (kind === undefined || line.kind === kind) &&
-    (repository === undefined || isNamed(line, repository)) &&
+    (repository === undefined || belongsToRepository(line, repository)) &&
     (subject === undefined || line.subject.toLowerCase() === subject.toLowerCase()) &&
     (state === undefined || line.state === state)
   );
 }
 
-function isConversationOf(
+function matchesConversationFilter(
   line: ConversationLine,
   { status, repository }: z.output<typeof ConversationsQuerySchema>,
 ): boolean {
   return (
     (status === undefined || line.status === status) &&
-    (repository === undefined || isNamed({ ...line, subject: line.id }, repository))
+    (repository === undefined || belongsToRepository({ ...line, subject: line.id }, repository))
   );
 }
 
@@ -103,7 +103,7 @@ function eventBodyRoute(app: App, api: OperatorStreams, redact?: Redact): void {
     const body = await api.eventBody(query.id);
     reply.type('application/json');
     if (redact !== undefined) {
-      const { text, masks } = maskedBody(body, redact);
+      const { text, masks } = maskBody(body, redact);
       return reply.header(MASKED_HEADER, masks.join(', ')).send(text);
     }
     return reply.send(Buffer.from(body.buffer, body.byteOffset, body.byteLength));
@@ -127,7 +127,7 @@ function runLogsRoute(app: App, api: OperatorStreams): void {
       reader.abort();
     });
     const lines = withLineFeeds(await api.runLogs(query, reader.signal));
-    reply.headers(UNBUFFERED);
+    reply.headers(NO_BUFFERING_HEADERS);
     return reply.type('text/plain; charset=utf-8').send(Readable.from(lines, { objectMode: false }));
   });
 }
@@ -142,7 +142,7 @@ function runOutputRoute(app: App, api: OperatorStreams): void {
     querystring: RunOutputQuerySchema,
   };
   app.get(STREAM_PATHS.runOutput, { schema, config: VIEWER }, async ({ query }, reply) => {
-    const kept = await api.runOutput(query);
-    return reply.type('text/plain; charset=utf-8').send(Buffer.from(kept));
+    const output = await api.runOutput(query);
+    return reply.type('text/plain; charset=utf-8').send(Buffer.from(output));
   });
 }

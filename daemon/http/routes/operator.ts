@@ -16,14 +16,14 @@ export type OperatorApi = Handlers<typeof OPERATOR_API> & OperatorStreams & Live
 export function operatorRoutes(api: OperatorApi, redact?: Redact): Routes {
   return (app) => {
     serveEndpoints(app, OPERATOR_API, api, api);
-    explainByPath(app, api);
+    explainByPathRoute(app, api);
     streamRoutes(app, api, redact);
     liveRoutes(api)(app);
   };
 }
 
-/** `/v1/explain/<id>`, so that an event has an address of its own. */
-function explainByPath(app: App, api: OperatorApi): void {
+/** `/v1/explain/<id>`, so that each event has its own URL. */
+function explainByPathRoute(app: App, api: OperatorApi): void {
   const { path, summary, access, request: params, response } = OPERATOR_API.explain;
   const schema = { summary, params, response: { 200: response } };
   app.get(`${path}/:id`, { schema, config: { access } }, (request) => api.explain(request.params.id));

@@ -4,7 +4,7 @@ import { renderDocs } from './docs-page.ts';
 import { relativeRoot } from './relative-root.ts';
 
 /** One condition for readiness. */
-export interface Check {
+export interface ReadinessCheck {
   readonly name: string;
   readonly ok: boolean;
   /** What is missing, for people. */
@@ -12,13 +12,13 @@ export interface Check {
 }
 
 /** Facts for the routes that every role has. */
-export interface Ops {
-  /** Of the build. */
+export interface OpsApi {
+  /** Build version. */
   readonly version: string;
   /** Monotonic: milliseconds since the start. */
   uptimeMs(): number;
   /** The node is ready if all checks are ok. */
-  checks(): readonly Check[];
+  checks(): readonly ReadinessCheck[];
   readonly metrics: { readonly contentType: string; text(): Promise<string> };
 }
 
@@ -35,10 +35,10 @@ const ReadySchema = z.object({ ready: z.boolean(), checks: z.array(CheckSchema) 
 
 const open = { open: true };
 const viewer = { access: 'viewer' } as const;
-const TEXT = 'text/plain; charset=utf-8';
+const TEXT_PLAIN = 'text/plain; charset=utf-8';
 
 /** Health, readiness, metrics and API description: the same on every role's port. */
-export function opsRoutes(role: string, ops: Ops): Routes {
+export function opsRoutes(role: string, ops: OpsApi): Routes {
   return (app) => {
     healthRoutes(app, role, ops);
     readyRoutes(app, ops);
@@ -49,7 +49,7 @@ export function opsRoutes(role: string, ops: Ops): Routes {
   };
 }
 
-function healthRoutes(app: App, role: string, ops: Ops): void {
+function healthRoutes(app: App, role: string, ops: OpsApi): void {
   for (const url of ['/health', '/api/health']) {
     const schema = { summary: 'Whether the process is alive', response: { 200: HealthSchema } };
     app.get(url, { config: open, schema }, () => ({
@@ -64,13 +64,13 @@ function healthRoutes(app: App, role: string, ops: Ops): void {
     '/livez',
     { config: open, schema: { summary: 'Whether the process is alive, as text' } },
     async (_, reply) => {
-      reply.type(TEXT);
+      reply.type(TEXT_PLAIN);
       return 'ok\n';
     },
   );
 }
 
-function readyRoutes(app: App, ops: Ops): void {
+function readyRoutes(app: App, ops: OpsApi): void {
   const schema = { summary: 'Whether the node is ready for work', response: { 200: ReadySchema, 503: ReadySchema } };
   app.get('/ready', { config: open, schema }, async (_, reply) => {
     const checks = [...ops.checks()];
@@ -84,9 +84,9 @@ function readyRoutes(app: App, ops: Ops): void {
   };
   app.get('/readyz', { config: open, schema: text }, async (request, reply) => {
     const checks = ops.checks();
-    const lines = request.query.verbose === undefined ? [] : checks.map(lineOf);
+    const lines = request.query.verbose === undefined ? [] : checks.map(formatCheck);
     const ready = isReady(checks);
-    reply.code(ready ? 200 : 503).type(TEXT);
+    reply.code(ready ? 200 : 503).type(TEXT_PLAIN);
     return [...lines, ready ? 'ok' : 'not ready', ''].join('\n');
   });
 }
@@ -109,11 +109,11 @@ function docsRoutes(app: App): void {
   });
 }
 
-function isReady(checks: readonly Check[]): boolean {
+function isReady(checks: readonly ReadinessCheck[]): boolean {
   return checks.every(({ ok }) => ok);
 }
 
-/** Formats a check like Kubernetes. */
-function lineOf({ name, ok, detail }: Check): string {
+/** Formats a check as the Kubernetes `/readyz` does. */
+function formatCheck({ name, ok, detail }: ReadinessCheck): string {
   return `${ok ? '[+]' : '[-]'}${name} ${ok ? 'ok' : 'failed'}${detail === undefined ? '' : `: ${detail}`}`;
 }

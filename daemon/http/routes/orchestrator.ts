@@ -16,14 +16,14 @@ import { type GeneralView, GeneralViewSchema } from '../../../protocols/api/oper
 import { OPERATOR_API } from '../../../protocols/api/operator-api.ts';
 import { type PageQuery, pageFields } from '../../../protocols/api/page.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import { eventIdOf } from '../../../protocols/ids.ts';
+import { buildEventId } from '../../../protocols/ids.ts';
 import type { App, Routes } from '../app.ts';
-import { assertRole, callerOf, recordedName } from '../auth/caller.ts';
+import { assertRole, formatActorName, requireCaller } from '../auth/caller.ts';
 import { type EndpointOptions, serveEndpoints } from './endpoints.ts';
-import { announceNext } from './next-page.ts';
+import { setNextPageHeaders } from './next-page.ts';
 
-/** Endpoints of the operator API that the source documents name without `/v1`. */
-const NAMED = {
+/** Endpoints of the operator API that are also served without `/v1`. */
+const UNVERSIONED_ENDPOINTS = {
   events: { ...OPERATOR_API.events, path: '/events' },
   tasks: { ...OPERATOR_API.tasks, path: '/tasks' },
   deadLetters: { ...OPERATOR_API.deadLetters, path: '/dlq' },
@@ -35,7 +35,7 @@ const NAMED = {
 } as const;
 
 /** What the orchestrator's port needs. */
-export interface OrchestratorApi extends Handlers<typeof NAMED>, EndpointOptions {
+export interface OrchestratorApi extends Handlers<typeof UNVERSIONED_ENDPOINTS>, EndpointOptions {
   /** Resolves once the decision is recorded. */
   distribute(request: DistributeRequest): Promise<DistributeResult>;
   status(): Promise<MindosStatus>;
@@ -46,15 +46,14 @@ export interface OrchestratorApi extends Handlers<typeof NAMED>, EndpointOptions
   distributions(query: PageQuery): Promise<Distributions & { readonly next?: string }>;
 }
 
-const RECENT = 10;
+const DEFAULT_DISTRIBUTIONS_LIMIT = 10;
 const GeneralParamsSchema = z.object({ cluster: z.string(), name: z.string() });
 
-/** Routes of the orchestrator. */
 export function orchestratorRoutes(api: OrchestratorApi): Routes {
   return (app) => {
     distributionRoutes(app, api);
     generalRoutes(app, api);
-    serveEndpoints(app, NAMED, api, api);
+    serveEndpoints(app, UNVERSIONED_ENDPOINTS, api, api);
   };
 }
 
@@ -65,20 +64,20 @@ function distributionRoutes(app: App, api: OrchestratorApi): void {
     response: { 200: DistributeResultSchema },
   };
   app.post('/distribute', { schema: distribute, config: { access: 'operator', isFrequent: true } }, (request) => {
-    // A whole event passes for a verified delivery, so it could contain an approval in anybody's name.
-    if (request.body.event.specversion === '1.0') assertRole(callerOf(request), 'admin');
+    // A complete CloudEvent is treated as a verified delivery, so it could forge an approval in anybody's name.
+    if (request.body.event.specversion === '1.0') assertRole(requireCaller(request), 'admin');
     return api.distribute(request.body);
   });
   const status = { summary: 'Generals and distributions of the org', response: { 200: MindosStatusSchema } };
   app.get('/status', { schema: status, config: { access: 'viewer' } }, () => api.status());
   const history = {
     summary: 'The newest distributions',
-    querystring: z.object(pageFields(RECENT)),
+    querystring: z.object(pageFields(DEFAULT_DISTRIBUTIONS_LIMIT)),
     response: { 200: DistributionsSchema },
   };
   app.get('/distributions', { schema: history, config: { access: 'viewer' } }, async (request, reply) => {
     const { next, ...distributions } = await api.distributions(request.query);
-    announceNext(reply, next);
+    setNextPageHeaders(reply, next);
     return distributions;
   });
 }
@@ -90,7 +89,7 @@ function generalRoutes(app: App, api: OrchestratorApi): void {
     response: { 200: GeneralViewSchema },
   };
   app.get('/generals/:cluster/:name', { schema: one, config: { access: 'viewer' } }, ({ params }) =>
-    generalOf(api, params),
+    requireGeneral(api, params),
   );
   const change = {
     summary: 'Set whether a general takes work; every orchestrator obeys',
@@ -100,20 +99,20 @@ function generalRoutes(app: App, api: OrchestratorApi): void {
   };
   app.put('/generals/:cluster/:name/status', { schema: change, config: { access: 'operator' } }, async (request) => {
     const { params, body } = request;
-    const { name, cluster } = await generalOf(api, params);
+    const { name, cluster } = await requireGeneral(api, params);
     await api.setGeneralStatus(cluster, name, body.status);
-    await api.acted?.({
+    await api.onAction?.({
       name: 'setGeneralStatus',
-      by: recordedName(callerOf(request)),
+      by: formatActorName(requireCaller(request)),
       request: { ...params, ...body },
-      // The audit lists acts by event, and this one is about none.
-      answer: { eventId: eventIdOf('general', `${cluster}-${name}`), subject: `${name}@${cluster}` },
+      // The audit lists actions by event, and this one has none, so it gets a synthetic id.
+      answer: { eventId: buildEventId('general', `${cluster}-${name}`), subject: `${name}@${cluster}` },
     });
-    return generalOf(api, params);
+    return requireGeneral(api, params);
   });
 }
 
-async function generalOf(
+async function requireGeneral(
   api: OrchestratorApi,
   { cluster, name }: z.infer<typeof GeneralParamsSchema>,
 ): Promise<GeneralView> {

@@ -5,7 +5,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { Routes } from '../app.ts';
 import { relativeRoot } from './relative-root.ts';
 
-/** Below this path, every address shows the page: it reads the rest itself. */
+/** Every URL below this path serves the page, which does its own routing. */
 export const PAGE_PATH = '/ui';
 
 const CONTENT_TYPES: Readonly<Record<string, string>> = {
@@ -14,8 +14,8 @@ const CONTENT_TYPES: Readonly<Record<string, string>> = {
   '.svg': 'image/svg+xml',
 };
 
-/** No script, style or picture of anybody else, no frame around the page, and no request to another server. */
-const POLICY = [
+/** No third-party scripts, styles or images, no framing, and no cross-origin requests. */
+const CONTENT_SECURITY_POLICY = [
   "default-src 'none'",
   "script-src 'self'",
   "style-src 'self'",
@@ -26,15 +26,15 @@ const POLICY = [
   "frame-ancestors 'none'",
 ].join('; ');
 
-const SAFE_HEADERS = {
-  'content-security-policy': POLICY,
+const SECURITY_HEADERS = {
+  'content-security-policy': CONTENT_SECURITY_POLICY,
   'x-content-type-options': 'nosniff',
   'referrer-policy': 'no-referrer',
 };
 
 const YEAR_SECONDS = 31_536_000;
 
-/** The dashboard: files without any data, so everybody may load them. @param folder with the built page */
+/** The dashboard: static files without any data, so they need no authentication. @param folder with the built page */
 export function pageRoutes(folder: string): Routes {
   return (app) => {
     const config = { open: true };
@@ -43,19 +43,19 @@ export function pageRoutes(folder: string): Routes {
     app.get(`${PAGE_PATH}/assets/:name`, { config, schema: asset }, async ({ params: { name }, headers }, reply) => {
       // Their names contain a hash of their content.
       reply.headers({
-        ...SAFE_HEADERS,
+        ...SECURITY_HEADERS,
         'cache-control': `public, max-age=${YEAR_SECONDS}, immutable`,
         vary: 'accept-encoding',
       });
       reply.type(CONTENT_TYPES[extname(name)] ?? 'application/octet-stream');
-      const isPacked = /\bbr\b/.test(String(headers['accept-encoding'] ?? ''));
-      if (isPacked) reply.header('content-encoding', 'br');
-      return read(folder, join('assets', isPacked ? `${name}.br` : name));
+      const acceptsBrotli = /\bbr\b/.test(String(headers['accept-encoding'] ?? ''));
+      if (acceptsBrotli) reply.header('content-encoding', 'br');
+      return readPageFile(folder, join('assets', acceptsBrotli ? `${name}.br` : name));
     });
     for (const url of [PAGE_PATH, `${PAGE_PATH}/*`]) {
       app.get(url, { config, schema: { hide: true } }, async (request, reply) => {
-        reply.headers({ ...SAFE_HEADERS, 'cache-control': 'no-cache' }).type('text/html; charset=utf-8');
-        const page = String(await read(folder, 'index.html'));
+        reply.headers({ ...SECURITY_HEADERS, 'cache-control': 'no-cache' }).type('text/html; charset=utf-8');
+        const page = String(await readPageFile(folder, 'index.html'));
         return page.replaceAll('"./assets/', `"${relativeRoot(request.url)}${PAGE_PATH.slice(1)}/assets/`);
       });
     }
@@ -63,7 +63,7 @@ export function pageRoutes(folder: string): Routes {
 }
 
 /** @throws MeshError `page-missing` */
-async function read(folder: string, file: string): Promise<Buffer> {
+async function readPageFile(folder: string, file: string): Promise<Buffer> {
   try {
     return await readFile(join(folder, file));
   } catch (error) {

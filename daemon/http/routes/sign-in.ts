@@ -9,31 +9,31 @@ import {
 } from '../../../protocols/api/sign-in.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { Routes } from '../app.ts';
-import { assertRole, type Caller, callerOf } from '../auth/caller.ts';
-import { cookieLine, readCookie } from '../auth/cookies.ts';
-import { isFromOwnPage } from '../auth/own-page.ts';
-import { BROWSER_DAYS, type SignIns } from '../auth/sign-ins.ts';
+import { assertRole, type Caller, requireCaller } from '../auth/caller.ts';
+import { formatSetCookie, readCookie } from '../auth/cookies.ts';
+import { isSameOrigin } from '../auth/own-page.ts';
+import { BROWSER_TOKEN_TTL_DAYS, type SignIns } from '../auth/sign-ins.ts';
 import { PAGE_PATH } from './page.ts';
 
 export interface SignInApi {
   /** Name of the cookie. */
   readonly cookie: string;
   readonly signIns: SignIns;
-  /** Returns whose token it is. */
-  readonly whoHas: (token: string) => Caller | undefined;
+  /** Returns the caller that a token belongs to. */
+  readonly resolveToken: (token: string) => Caller | undefined;
   /** Address of the dashboard. @throws MeshError `run-elsewhere` if this node has none */
   readonly page: () => string;
 }
 
-/** Sign-ins of browsers. */
-export function signInRoutes({ cookie, signIns, whoHas, page }: SignInApi): Routes {
+/** Routes for browser sign-in. */
+export function signInRoutes({ cookie, signIns, resolveToken, page }: SignInApi): Routes {
   return (app) => {
     const session = { response: { 200: SessionSchema } };
     app.get(
       SIGN_IN_PATHS.session,
       { schema: { summary: 'Who the caller is', ...session }, config: { access: 'viewer' } },
       async (request) => {
-        const { name, role } = callerOf(request);
+        const { name, role } = requireCaller(request);
         return { name, role, isSignedIn: readCookie(request.raw, cookie) !== undefined };
       },
     );
@@ -42,13 +42,16 @@ export function signInRoutes({ cookie, signIns, whoHas, page }: SignInApi): Rout
       SIGN_IN_PATHS.session,
       { schema: { ...signIn, ...session, querystring: SessionQuerySchema }, config: { open: true } },
       async ({ body, query, raw }, reply) => {
-        const token = 'token' in body ? body.token : await signIns.enter(body.code);
-        const caller = token === undefined ? undefined : whoHas(token);
-        if (token === undefined || caller === undefined || !isFromOwnPage(raw)) {
+        const token = 'token' in body ? body.token : await signIns.redeem(body.code);
+        const caller = token === undefined ? undefined : resolveToken(token);
+        if (token === undefined || caller === undefined || !isSameOrigin(raw)) {
           throw new MeshError('sign-in-refused', { what: 'token' in body ? 'token' : 'link' });
         }
-        const seconds = BROWSER_DAYS * 86_400;
-        reply.header('set-cookie', cookieLine(cookie, token, { seconds, secure: isSecure(raw), path: query.prefix }));
+        const seconds = BROWSER_TOKEN_TTL_DAYS * 86_400;
+        reply.header(
+          'set-cookie',
+          formatSetCookie(cookie, token, { seconds, secure: isSecure(raw), path: query.prefix }),
+        );
         return { name: caller.name, role: caller.role, isSignedIn: true };
       },
     );
@@ -56,9 +59,12 @@ export function signInRoutes({ cookie, signIns, whoHas, page }: SignInApi): Rout
       SIGN_IN_PATHS.session,
       { schema: { summary: 'Sign a browser out', querystring: SessionQuerySchema }, config: { open: true } },
       async ({ query, raw }, reply) => {
-        if (isFromOwnPage(raw)) {
-          await signIns.leave(readCookie(raw, cookie) ?? '');
-          reply.header('set-cookie', cookieLine(cookie, '', { seconds: 0, secure: isSecure(raw), path: query.prefix }));
+        if (isSameOrigin(raw)) {
+          await signIns.signOut(readCookie(raw, cookie) ?? '');
+          reply.header(
+            'set-cookie',
+            formatSetCookie(cookie, '', { seconds: 0, secure: isSecure(raw), path: query.prefix }),
+          );
         }
         return reply.code(204).send();
       },
@@ -69,16 +75,16 @@ export function signInRoutes({ cookie, signIns, whoHas, page }: SignInApi): Rout
       response: { 200: LinkSchema },
     };
     app.post(SIGN_IN_PATHS.link, { schema: link, config: { access: 'viewer', reveals: true } }, async (request) => {
-      const caller = callerOf(request);
+      const caller = requireCaller(request);
       const { role = caller.role } = request.body;
       assertRole(caller, role);
-      const { code, expiresAt } = signIns.invite({ name: caller.name, role });
+      const { code, expiresAt } = signIns.createCode({ name: caller.name, role });
       return { url: `${page()}${PAGE_PATH}/#code=${code}`, expiresAt };
     });
   };
 }
 
-/** Also behind a proxy that ends TLS, whether it says so or not. */
+/** Also true behind a TLS-terminating proxy, with or without X-Forwarded-Proto. */
 function isSecure({ socket, headers }: IncomingMessage): boolean {
   return 'encrypted' in socket || headers['x-forwarded-proto'] === 'https' || /^https:/.test(headers.origin ?? '');
 }

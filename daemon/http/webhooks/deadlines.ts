@@ -1,6 +1,5 @@
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 
-/** One deadline. */
 export interface Deadline {
   /** Monotonic milliseconds. */
   readonly at: number;
@@ -8,15 +7,15 @@ export interface Deadline {
 }
 
 /**
- * Deadlines of equal length that share one timer. Nearly all of thousands a second are met, so a timer for each would
- * cost more than checking the oldest.
+ * Deadlines of equal length that share one timer. There are thousands a second and nearly all are met, so a timer for
+ * each would cost more than checking the oldest.
  */
 export class Deadlines {
   readonly #ms: number;
   readonly #runtime: Pick<Runtime, 'monotonic' | 'after'>;
   /** In the order they were set, which is the order in which they expire. */
-  readonly #open = new Set<Deadline>();
-  #isWatched = false;
+  readonly #pending = new Set<Deadline>();
+  #isScheduled = false;
 
   /** @param ms from the call of `set` */
   constructor(ms: number, runtime: Pick<Runtime, 'monotonic' | 'after'>) {
@@ -26,31 +25,31 @@ export class Deadlines {
 
   set(missed: (ms: number) => void): Deadline {
     const deadline = { at: this.#runtime.monotonic() + this.#ms, missed };
-    this.#open.add(deadline);
-    if (!this.#isWatched) this.#watch(this.#ms);
+    this.#pending.add(deadline);
+    if (!this.#isScheduled) this.#schedule(this.#ms);
     return deadline;
   }
 
-  met(deadline: Deadline): void {
-    this.#open.delete(deadline);
+  clear(deadline: Deadline): void {
+    this.#pending.delete(deadline);
   }
 
-  #watch(ms: number): void {
-    this.#isWatched = true;
-    this.#runtime.after(ms, () => this.#look());
+  #schedule(ms: number): void {
+    this.#isScheduled = true;
+    this.#runtime.after(ms, () => this.#expire());
   }
 
-  #look(): void {
-    this.#isWatched = false;
+  #expire(): void {
+    this.#isScheduled = false;
     const now = this.#runtime.monotonic();
-    for (const deadline of this.#open) {
+    for (const deadline of this.#pending) {
       // A timer may fire up to a millisecond early.
-      const left = deadline.at - now;
-      if (left >= 1) {
-        this.#watch(left);
+      const remainingMs = deadline.at - now;
+      if (remainingMs >= 1) {
+        this.#schedule(remainingMs);
         return;
       }
-      this.#open.delete(deadline);
+      this.#pending.delete(deadline);
       deadline.missed(this.#ms);
     }
   }

@@ -1,34 +1,34 @@
 import type { Delivery, DeliveryRequest } from '../../../roles/ports/ingest.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { OptionsBySource, Prepare } from './reader-messages.ts';
+import type { OptionsBySource, PrepareDelivery } from './reader-messages.ts';
 import { ReaderThread } from './reader-thread.ts';
 
 export interface DeliveryReaderParts {
-  readonly prepare: Prepare;
-  /** A module that calls `answerReads` with the same function. */
+  readonly prepare: PrepareDelivery;
+  /** A module that calls `serveReads` with the same function. */
   readonly entry: URL;
-  /** Asked for every request, because secrets change. */
+  /** Called for every request, because secrets can be rotated. */
   readonly options: () => OptionsBySource;
   readonly runtime: Pick<Runtime, 'monotonic' | 'after' | 'log'>;
 }
 
 /** Bytes that the main thread reads itself in each window: some 5 ms of work. */
-const OWN_BYTES = 512 * 1024;
+const MAIN_THREAD_BYTES_PER_WINDOW = 512 * 1024;
 const WINDOW_MS = 100;
-/** A request takes as long as this many more bytes. */
-const REQUEST_BYTES = 4 * 1024;
-/** The thread takes 8 MB, and ends at the first of these checks that finds it unused since the last one. */
-const IDLE_MS = 60_000;
+/** Fixed cost of a request, expressed in bytes. */
+const REQUEST_OVERHEAD_BYTES = 4 * 1024;
+/** Interval of the idle check. The thread takes 8 MB, and is stopped if it was unused since the previous check. */
+const IDLE_CHECK_MS = 60_000;
 
 /**
- * Verifies and reads webhooks: in the main thread while they are few and small, otherwise in a thread that exists only
- * for so long. Deliveries come back in the order of their requests.
+ * Verifies and parses webhooks: in the main thread while they are few and small, otherwise in a worker thread that
+ * exists only under load. Deliveries are returned in request order.
  */
 export class DeliveryReader {
   readonly #parts: DeliveryReaderParts;
   #thread: ReaderThread | undefined;
   #wasThreadUsed = false;
-  #cancelLook: () => void = () => {};
+  #cancelIdleCheck: () => void = () => {};
   #windowEnd = 0;
   #bytes = 0;
 
@@ -43,8 +43,8 @@ export class DeliveryReader {
   /** Never rejects. */
   readonly read = (request: DeliveryRequest): Promise<Delivery> => {
     const { prepare, options } = this.#parts;
-    const isMuch = this.#count(request.body.length + REQUEST_BYTES) > OWN_BYTES;
-    if (!isMuch && !this.#thread?.isReading) return Promise.resolve(prepare(request, options()[request.source]));
+    const isOverBudget = this.#addToWindow(request.body.length + REQUEST_OVERHEAD_BYTES) > MAIN_THREAD_BYTES_PER_WINDOW;
+    if (!isOverBudget && !this.#thread?.isReading) return Promise.resolve(prepare(request, options()[request.source]));
     this.#thread ??= this.#startThread();
     this.#wasThreadUsed = true;
     return this.#thread.read(request);
@@ -55,8 +55,8 @@ export class DeliveryReader {
     await this.#dropThread()?.stop();
   }
 
-  /** Returns the bytes of the current window, with these. */
-  #count(bytes: number): number {
+  /** Adds bytes to the current window and returns its total. */
+  #addToWindow(bytes: number): number {
     const now = this.#parts.runtime.monotonic();
     if (now >= this.#windowEnd) {
       this.#windowEnd = now + WINDOW_MS;
@@ -78,7 +78,7 @@ export class DeliveryReader {
 
   #stopWhenIdle(): void {
     this.#wasThreadUsed = false;
-    this.#cancelLook = this.#parts.runtime.after(IDLE_MS, () => {
+    this.#cancelIdleCheck = this.#parts.runtime.after(IDLE_CHECK_MS, () => {
       if (this.#wasThreadUsed || this.#thread?.isReading) this.#stopWhenIdle();
       else void this.stop();
     });
@@ -87,7 +87,7 @@ export class DeliveryReader {
   #dropThread(): ReaderThread | undefined {
     const thread = this.#thread;
     this.#thread = undefined;
-    this.#cancelLook();
+    this.#cancelIdleCheck();
     return thread;
   }
 }

@@ -5,7 +5,7 @@ import type { Source } from '../../../protocols/names.ts';
 import type { App } from '../app.ts';
 
 const BEARER = z.string().describe('Bearer and the secret, where the body is not signed.');
-const signature = (what: string) => z.string().describe(`HMAC-SHA256 of the body by the secret, ${what}.`);
+const signatureHeader = (what: string) => z.string().describe(`HMAC-SHA256 of the body by the secret, ${what}.`);
 
 const SENDERS: Readonly<Record<Source, { readonly name: string; readonly headers: z.ZodObject }>> = {
   github: {
@@ -13,20 +13,20 @@ const SENDERS: Readonly<Record<Source, { readonly name: string; readonly headers
     headers: z.object({
       'x-github-event': z.string(),
       'x-github-delivery': z.string(),
-      'x-hub-signature-256': signature('sha256= before its hex digits'),
+      'x-hub-signature-256': signatureHeader('sha256= before its hex digits'),
     }),
   },
   alertmanager: { name: 'Alertmanager', headers: z.object({ authorization: BEARER }) },
   grafana: {
     name: 'Grafana',
     headers: z.object({
-      'x-grafana-alerting-signature': signature('in hex').optional(),
+      'x-grafana-alerting-signature': signatureHeader('in hex').optional(),
       authorization: BEARER.optional(),
     }),
   },
   gitlens: {
     name: 'a script, in the form of GitLens',
-    headers: z.object({ 'x-sig': signature('in hex').optional(), authorization: BEARER.optional() }),
+    headers: z.object({ 'x-sig': signatureHeader('in hex').optional(), authorization: BEARER.optional() }),
   },
 };
 

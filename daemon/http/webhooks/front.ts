@@ -1,18 +1,18 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
-import { asMeshError, errorOf, MeshError } from '../../../protocols/errors.ts';
+import { asMeshError, MeshError, restoreError } from '../../../protocols/errors.ts';
 import { isForm, isJson } from '../../../protocols/media-type.ts';
 import type { Source } from '../../../protocols/names.ts';
-import type { Delivery, DeliveryRequest, Ingest, Outcome } from '../../../roles/ports/ingest.ts';
-import type { LabelsOf } from '../../../roles/ports/metrics.ts';
+import type { Delivery, DeliveryRequest, Ingest, IngestOutcome } from '../../../roles/ports/ingest.ts';
+import type { MetricLabels } from '../../../roles/ports/metrics.ts';
 import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
-import { PROBLEM_TYPE, problemOf, retryAfterOf } from '../problems.ts';
-import { rawProblem } from '../raw-problem.ts';
+import { getRetryAfter, PROBLEM_TYPE, toProblem } from '../problems.ts';
+import { formatRawProblem } from '../raw-problem.ts';
 import { Deadlines } from './deadlines.ts';
-import { type RateLimit, sourceOf } from './rate-limit.ts';
+import { type RateLimit, toRateLimitKey } from './rate-limit.ts';
 import { BodyBudget, type BodyRules, readBody } from './read-body.ts';
 import { RefusalLog } from './refusal-log.ts';
 import { RefusedDeliveries } from './refused-deliveries.ts';
-import { type SenderOf, sendersBehind } from './senders.ts';
+import { createSenderResolver, type SenderResolver } from './senders.ts';
 
 interface BodyLimits {
   readonly maxBytes: number;
@@ -31,18 +31,19 @@ export interface WebhookOptions {
 }
 
 export interface WebhookParts {
-  /** Verifies and reads. */
+  /** Verifies and parses a delivery. */
   readonly read: (request: DeliveryRequest) => Promise<Delivery>;
   readonly ingest: Pick<Ingest, 'admit' | 'closed'>;
-  /** Absent: senders are not limited. */
+  /** Absent: no rate limit. */
   readonly rate?: RateLimit;
   readonly runtime: Pick<Runtime, 'monotonic' | 'wall' | 'after' | 'log'>;
   readonly meter: Meter;
 }
 
-const BUDGET_BYTES = 256 * 1024 * 1024;
+const DEFAULT_BUDGET_BYTES = 256 * 1024 * 1024;
 /**
- * How long a refused sender may take to read its answer. Closing a socket with unread bytes would discard the answer.
+ * How long a refused sender may take to read the response. Closing a socket with unread bytes would discard the
+ * response.
  */
 const LINGER_MS = 1_000;
 
@@ -52,19 +53,19 @@ const WRONG_PATH = {
   fix: 'End the address with ingest.github.path, by default /webhook/github, and set ingest.github.secrets.',
 };
 
-/** Receives webhooks before any framework sees them: each costs one body, one check and one synced record. */
+/** Receives webhooks ahead of the HTTP framework: each costs one body, one check and one synced record. */
 export class WebhookFront {
   readonly #parts: WebhookParts;
-  readonly #endpoints: ReadonlyMap<string, Endpoint>;
+  readonly #endpoints: ReadonlyMap<string, WebhookEndpoint>;
   readonly #body: BodyRules;
   readonly #refusals: RefusalLog;
-  readonly #senderOf: SenderOf;
+  readonly #resolveSender: SenderResolver;
   readonly deliveries: RefusedDeliveries;
 
-  constructor({ paths, body, budgetBytes = BUDGET_BYTES, proxies = [] }: WebhookOptions, parts: WebhookParts) {
+  constructor({ paths, body, budgetBytes = DEFAULT_BUDGET_BYTES, proxies = [] }: WebhookOptions, parts: WebhookParts) {
     this.#parts = parts;
-    this.#senderOf = sendersBehind(proxies);
-    this.#endpoints = new Map(Object.entries(paths).map(([path, source]) => [path, endpointOf(path, source)]));
+    this.#resolveSender = createSenderResolver(proxies);
+    this.#endpoints = new Map(Object.entries(paths).map(([path, source]) => [path, createEndpoint(path, source)]));
     this.#body = {
       maxBytes: body.maxBytes,
       deadlines: new Deadlines(body.deadlineMs, parts.runtime),
@@ -79,10 +80,10 @@ export class WebhookFront {
     return this.#body.budget.usedBytes;
   }
 
-  /** `Front` of a server: returns true if the request is a webhook, which is then answered here. */
+  /** `FrontHandler` of a server: returns true if the request is a webhook, which is then handled here. */
   readonly handle = (request: IncomingMessage, response: ServerResponse): boolean => {
     if (request.method !== 'POST') return false;
-    const endpoint = this.#endpoints.get(pathOf(request.url ?? ''));
+    const endpoint = this.#endpoints.get(normalizePath(request.url ?? ''));
     if (endpoint === undefined) {
       this.deliveries.refused('github', request.headers, WRONG_PATH);
       return false;
@@ -91,26 +92,26 @@ export class WebhookFront {
     return true;
   };
 
-  #serve(call: Call): void {
+  #serve(call: WebhookCall): void {
     const { request, response } = call;
-    const refusal = this.#refusalUnread(call);
+    const refusal = this.#checkHeaders(call);
     if (refusal !== undefined) {
       this.#refuse(call, refusal);
       return;
     }
     if (request.headers.expect?.toLowerCase().includes('100-continue')) response.writeContinue();
     readBody(request, this.#body, {
-      whole: (body) => void this.#take(call, body),
-      failed: (error) => this.#refuse(call, error),
+      onBody: (body) => void this.#admit(call, body),
+      onError: (error) => this.#refuse(call, error),
     });
   }
 
   /** Checks everything that is known before the body is read. */
-  #refusalUnread({ request, endpoint }: Call): MeshError | undefined {
+  #checkHeaders({ request, endpoint }: WebhookCall): MeshError | undefined {
     const { rate } = this.#parts;
     const { headers } = request;
     if (rate !== undefined) {
-      const source = sourceOf(this.#senderOf(request));
+      const source = toRateLimitKey(this.#resolveSender(request));
       const seconds = rate.limited(source);
       if (seconds > 0) return new MeshError('rate-limited', { source, seconds });
     }
@@ -125,44 +126,44 @@ export class WebhookFront {
   }
 
   /** Never rejects. */
-  async #take(call: Call, body: Buffer): Promise<void> {
+  async #admit(call: WebhookCall, body: Buffer): Promise<void> {
     const { length } = body;
     try {
       const outcome = await this.#parts.ingest.admit(await this.#read(call, body), call.endpoint.source);
-      this.#settle(call, outcome, length);
+      this.#finish(call, outcome, length);
     } catch (error) {
       this.#refuse(call, asMeshError(error));
     }
   }
 
-  async #read({ request, endpoint: { source } }: Call, body: Buffer): Promise<Delivery> {
+  async #read({ request, endpoint: { source } }: WebhookCall, body: Buffer): Promise<Delivery> {
     const { read, runtime } = this.#parts;
     try {
-      return await read({ source, headers: textHeaders(request.headers), body, receivedAt: runtime.wall() });
+      return await read({ source, headers: toStringHeaders(request.headers), body, receivedAt: runtime.wall() });
     } finally {
-      this.#body.budget.give(body.length);
+      this.#body.budget.release(body.length);
     }
   }
 
-  #settle(call: Call, outcome: Outcome, received: number): void {
-    const answer = answerOf(outcome);
-    if (answer instanceof MeshError) {
-      this.#refuse(call, answer);
+  #finish(call: WebhookCall, outcome: IngestOutcome, received: number): void {
+    const reply = toReply(outcome);
+    if (reply instanceof MeshError) {
+      this.#refuse(call, reply);
       return;
     }
     this.deliveries.accepted(call.endpoint.source, call.request.headers);
-    this.#answer(call, answer, received);
+    this.#respond(call, reply, received);
   }
 
-  #refuse(call: Call, error: MeshError): void {
+  #refuse(call: WebhookCall, error: MeshError): void {
     const { request, response, endpoint } = call;
-    this.#refusals.note(error, sourceOf(this.#senderOf(request)));
+    this.#refusals.note(error, toRateLimitKey(this.#resolveSender(request)));
     this.deliveries.refused(endpoint.source, request.headers, error);
     if (!request.complete && response.socket !== null) {
       this.#hangUp(call, error);
       return;
     }
-    const retryAfter = retryAfterOf(error);
+    const retryAfter = getRetryAfter(error);
     const headers = [
       'content-type',
       PROBLEM_TYPE,
@@ -170,28 +171,28 @@ export class WebhookFront {
       // If the body is not read, later pipelined requests on this connection cannot be parsed.
       ...(request.complete ? [] : ['connection', 'close']),
     ];
-    const text = JSON.stringify(problemOf(error, { instance: endpoint.path }));
-    this.#answer(call, { status: error.http, text, headers }, 0);
+    const text = JSON.stringify(toProblem(error, { instance: endpoint.path }));
+    this.#respond(call, { status: error.http, text, headers }, 0);
   }
 
-  /** Answers with the error and closes without reading the rest. */
-  #hangUp(call: Call, error: MeshError): void {
+  /** Sends the error and closes the connection without reading the rest of the body. */
+  #hangUp(call: WebhookCall, error: MeshError): void {
     const { socket } = call.request;
-    socket.end(rawProblem(error, call.endpoint.path));
+    socket.end(formatRawProblem(error, call.endpoint.path));
     const cancel = this.#parts.runtime.after(LINGER_MS, () => socket.destroy());
     socket.once('close', cancel);
-    this.#measure(call, error.http, 0, 0);
+    this.#recordMetrics(call, error.http, 0, 0);
   }
 
-  #answer(call: Call, { status, text, headers }: Answer, received: number): void {
+  #respond(call: WebhookCall, { status, text, headers }: HttpReply, received: number): void {
     const { response } = call;
     const length = Buffer.byteLength(text);
     response.writeHead(status, status === 204 ? [] : [...headers, 'content-length', String(length)]);
     response.end(text);
-    this.#measure(call, status, received, length);
+    this.#recordMetrics(call, status, received, length);
   }
 
-  #measure({ endpoint, startedAt }: Call, status: number, received: number, sent: number): void {
+  #recordMetrics({ endpoint, startedAt }: WebhookCall, status: number, received: number, sent: number): void {
     const { meter, runtime } = this.#parts;
     const { labels } = endpoint;
     meter.count('http_requests_total', endpoint.labelsOf(status));
@@ -201,18 +202,18 @@ export class WebhookFront {
   }
 }
 
-type EndpointLabels = LabelsOf<'http_request_size_bytes'>;
-type StatusLabels = LabelsOf<'http_requests_total'>;
+type EndpointLabels = MetricLabels<'http_request_size_bytes'>;
+type StatusLabels = MetricLabels<'http_requests_total'>;
 
 /** A path and its labels, created once because every request needs them. */
-interface Endpoint {
+interface WebhookEndpoint {
   readonly path: string;
   readonly source: Source;
   readonly labels: EndpointLabels;
   readonly labelsOf: (status: number) => StatusLabels;
 }
 
-function endpointOf(path: string, source: Source): Endpoint {
+function createEndpoint(path: string, source: Source): WebhookEndpoint {
   const labels = { method: 'POST', endpoint: path };
   const byStatus = new Map<number, StatusLabels>();
   const labelsOf = (status: number) => {
@@ -224,15 +225,15 @@ function endpointOf(path: string, source: Source): Endpoint {
 }
 
 /** State of one request. */
-interface Call {
+interface WebhookCall {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
-  readonly endpoint: Endpoint;
+  readonly endpoint: WebhookEndpoint;
   /** Monotonic milliseconds. */
   readonly startedAt: number;
 }
 
-interface Answer {
+interface HttpReply {
   readonly status: number;
   readonly text: string;
   /** Names and values, alternating. */
@@ -241,7 +242,7 @@ interface Answer {
 
 const JSON_HEADERS = ['content-type', 'application/json'] as const;
 
-function answerOf(outcome: Outcome): Answer | MeshError {
+function toReply(outcome: IngestOutcome): HttpReply | MeshError {
   const headers = JSON_HEADERS;
   switch (outcome.status) {
     case 'accepted':
@@ -255,24 +256,24 @@ function answerOf(outcome: Outcome): Answer | MeshError {
     case 'not-ours':
       return { status: 204, headers: [], text: '' };
     case 'refused':
-      return errorOf(outcome.code, outcome.facts);
+      return restoreError(outcome.code, outcome.facts);
   }
 }
 
 /** Removes the query, and a trailing slash, which people type. */
-function pathOf(url: string): string {
+function normalizePath(url: string): string {
   const query = url.indexOf('?');
   const path = query === -1 ? url : url.slice(0, query);
   return path.endsWith('/') ? path.slice(0, -1) : path;
 }
 
 /** Node.js returns only `set-cookie` as a list, which no webhook has. */
-function textHeaders(headers: IncomingHttpHeaders): DeliveryRequest['headers'] {
-  if (hasOnlyTexts(headers)) return headers;
+function toStringHeaders(headers: IncomingHttpHeaders): DeliveryRequest['headers'] {
+  if (hasOnlyStrings(headers)) return headers;
   const { 'set-cookie': _, ...texts } = headers;
-  return hasOnlyTexts(texts) ? texts : {};
+  return hasOnlyStrings(texts) ? texts : {};
 }
 
-function hasOnlyTexts(headers: IncomingHttpHeaders): headers is Record<string, string | undefined> {
+function hasOnlyStrings(headers: IncomingHttpHeaders): headers is Record<string, string | undefined> {
   return headers['set-cookie'] === undefined;
 }

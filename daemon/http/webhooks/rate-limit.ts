@@ -1,4 +1,4 @@
-export interface RateOptions {
+export interface RateLimitOptions {
   /** Requests a second from one source, on average. */
   readonly perSource: number;
   /** Requests a source may make at once. */
@@ -10,17 +10,17 @@ export interface RateLimit {
   limited(source: string): number;
 }
 
-/** Sources counted at the same time. With more, the source whose window began first is forgotten. */
+/** Maximum number of tracked sources. Beyond it, the source with the oldest window is evicted. */
 const MAX_SOURCES = 16_384;
 
 /**
- * Allows each source `burst` requests in a window that lasts as long as they take at the rate `perSource`.
+ * Fixed-window rate limiter: allows each source `burst` requests per window of `burst / perSource` seconds.
  * @param now returns monotonic milliseconds
  */
-export function rateLimit({ perSource, burst }: RateOptions, now: () => number): RateLimit {
+export function createRateLimit({ perSource, burst }: RateLimitOptions, now: () => number): RateLimit {
   const windowMs = Math.ceil((burst / perSource) * 1_000);
   const windows = new Map<string, { readonly end: number; requests: number }>();
-  const begin = (source: string, time: number) => {
+  const startWindow = (source: string, time: number) => {
     const window = { end: time + windowMs, requests: 0 };
     windows.delete(source);
     windows.set(source, window);
@@ -31,7 +31,7 @@ export function rateLimit({ perSource, burst }: RateOptions, now: () => number):
     limited: (source) => {
       const time = now();
       const known = windows.get(source);
-      const window = known !== undefined && time < known.end ? known : begin(source, time);
+      const window = known !== undefined && time < known.end ? known : startWindow(source, time);
       window.requests += 1;
       return window.requests <= burst ? 0 : Math.ceil((window.end - time) / 1_000);
     },
@@ -39,7 +39,7 @@ export function rateLimit({ perSource, burst }: RateOptions, now: () => number):
 }
 
 /** Returns an IPv4 address, or the /64 of an IPv6 address, because a sender usually has that whole network. */
-export function sourceOf(address: string | undefined): string {
+export function toRateLimitKey(address: string | undefined): string {
   if (address === undefined) return 'unknown';
   if (!address.includes(':')) return address;
   const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(address);

@@ -15,13 +15,13 @@ export class BodyBudget {
     return this.#used;
   }
 
-  take(bytes: number): boolean {
+  tryAcquire(bytes: number): boolean {
     if (this.#used + bytes > this.#limit) return false;
     this.#used += bytes;
     return true;
   }
 
-  give(bytes: number): void {
+  release(bytes: number): void {
     this.#used -= bytes;
   }
 }
@@ -35,50 +35,51 @@ export interface BodyRules {
 }
 
 /** One of the two is called once, or neither if the sender disconnects. */
-export interface BodyReader {
-  /** The body keeps its share of the budget until the reader gives it back. */
-  readonly whole: (body: Buffer) => void;
-  /** The caller answers with the fault and closes the connection; the rest of the body is not read. */
-  readonly failed: (error: MeshError) => void;
+export interface BodyCallbacks {
+  /** The body keeps its share of the budget until the caller releases it. */
+  readonly onBody: (body: Buffer) => void;
+  /** The caller responds with the error and closes the connection; the rest of the body is not read. */
+  readonly onError: (error: MeshError) => void;
 }
 
-/** Reads a body and checks its limits meanwhile. Faults are `body-too-large`, `body-too-slow` and `overloaded`. */
-export function readBody(request: IncomingMessage, rules: BodyRules, reader: BodyReader): void {
+/** Reads a body while enforcing its limits. Errors are `body-too-large`, `body-too-slow` and `overloaded`. */
+export function readBody(request: IncomingMessage, rules: BodyRules, callbacks: BodyCallbacks): void {
   const { maxBytes, deadlines, budget } = rules;
   const chunks: Buffer[] = [];
   let bytes = 0;
   // Listeners stay attached: removing them costs more than checking whether the read is over.
-  let isOver = false;
+  let isDone = false;
   const deadline = deadlines.set((ms) => fail(new MeshError('body-too-slow', { ms })));
   const settle = () => {
-    isOver = true;
-    deadlines.met(deadline);
+    isDone = true;
+    deadlines.clear(deadline);
   };
   const drop = () => {
     settle();
-    budget.give(bytes);
+    budget.release(bytes);
   };
   const fail = (error: MeshError) => {
     request.pause();
     drop();
-    reader.failed(error);
+    callbacks.onError(error);
   };
   request.on('data', (chunk: Buffer) => {
-    if (isOver) return;
+    if (isDone) return;
     if (bytes + chunk.length > maxBytes) return fail(new MeshError('body-too-large', { limit: maxBytes }));
-    if (!budget.take(chunk.length)) return fail(new MeshError('overloaded', { reason: 'too many bodies in progress' }));
+    if (!budget.tryAcquire(chunk.length))
+      return fail(new MeshError('overloaded', { reason: 'too many bodies in progress' }));
     bytes += chunk.length;
     chunks.push(chunk);
   });
   request.on('end', () => {
-    if (isOver) return;
+    if (isDone) return;
     settle();
     // Nearly every webhook is one chunk, which needs no copy.
     const [first = EMPTY] = chunks;
-    reader.whole(chunks.length > 1 ? Buffer.concat(chunks, bytes) : first);
+    callbacks.onBody(chunks.length > 1 ? Buffer.concat(chunks, bytes) : first);
   });
   request.on('close', () => {
-    if (!isOver) drop();
+    if (!isDone) drop();
   });
 }
 

@@ -4,82 +4,82 @@ import type { EventRecord } from '../../../protocols/records/record.ts';
 import type { Delivery, DeliveryOptions, DeliveryRequest } from '../../../roles/ports/ingest.ts';
 
 /** Verifies a request and encodes its event. Never throws. */
-export type Prepare = (request: DeliveryRequest, options: DeliveryOptions) => Delivery;
+export type PrepareDelivery = (request: DeliveryRequest, options: DeliveryOptions) => Delivery;
 
 export type OptionsBySource = Readonly<Record<Source, DeliveryOptions>>;
 
 /** Requests for the reader thread. */
-export interface Reads {
-  /** JSON of `Head[]`: a structured clone of so many small strings takes several times as long. */
+export interface ReadBatch {
+  /** JSON of `RequestHead[]`: a structured clone of so many small strings takes several times as long. */
   readonly heads: string;
-  /** The bodies, one after the other. The sender leaves them alone until it has the answer. */
+  /** The bodies, concatenated. The sender must not modify them until it has the results. */
   readonly bodies: SharedArrayBuffer;
   readonly options: OptionsBySource;
 }
 
-type Head = Omit<DeliveryRequest, 'body'> & { readonly bytes: number };
+type RequestHead = Omit<DeliveryRequest, 'body'> & { readonly bytes: number };
 
-/** The answer to one `Reads`. */
-export interface Results {
+/** The reply to one `ReadBatch`. */
+export interface ReadResults {
   /** For each request: the size of its record in bytes, or the delivery itself. */
   readonly deliveries: readonly (number | Delivery)[];
   /** Copied, not transferred: transfers count as external memory, for which V8 marks the whole heap again and again. */
   readonly records: Uint8Array;
 }
 
-/** @param bodies has room for all of them */
+/** @param bodies must be large enough for all of them */
 export function packReads(
   requests: readonly DeliveryRequest[],
   options: OptionsBySource,
   bodies: SharedArrayBuffer,
-): Reads {
-  const room = new Uint8Array(bodies);
-  let at = 0;
-  const heads = requests.map(({ source, headers, receivedAt, body }): Head => {
-    room.set(body, at);
-    at += body.length;
+): ReadBatch {
+  const buffer = new Uint8Array(bodies);
+  let offset = 0;
+  const heads = requests.map(({ source, headers, receivedAt, body }): RequestHead => {
+    buffer.set(body, offset);
+    offset += body.length;
     return { source, headers, receivedAt, bytes: body.length };
   });
   return { heads: JSON.stringify(heads), bodies, options };
 }
 
-/** Runs in the reader thread: answers each message with one, in the same order. */
-export function answerReads(port: MessagePort, prepare: Prepare): void {
-  port.on('message', ({ heads, bodies, options }: Reads) => {
-    let at = 0;
-    const deliveries = (JSON.parse(heads) as Head[]).map(({ source, headers, receivedAt, bytes }) => {
-      const body = Buffer.from(bodies, at, bytes);
-      at += bytes;
+/** Runs in the reader thread: replies to each message, in order. */
+export function serveReads(port: MessagePort, prepare: PrepareDelivery): void {
+  port.on('message', ({ heads, bodies, options }: ReadBatch) => {
+    let offset = 0;
+    const deliveries = (JSON.parse(heads) as RequestHead[]).map(({ source, headers, receivedAt, bytes }) => {
+      const body = Buffer.from(bodies, offset, bytes);
+      offset += bytes;
       return prepare({ source, headers, receivedAt, body }, options[source]);
     });
     port.postMessage(packResults(deliveries));
   });
 }
 
-function packResults(deliveries: readonly Delivery[]): Results {
+function packResults(deliveries: readonly Delivery[]): ReadResults {
   // A delivery with its whole body, which is rare, is sent as it is.
   const written = deliveries.map((each) => (each.status === 'event' && !each.whole ? each.written?.bytes : undefined));
-  // A buffer of its own, because sending a part of a larger one copies the whole.
+  // A dedicated buffer, because posting a view of a larger one copies all of it.
   const records = Buffer.allocUnsafeSlow(written.reduce((sum, bytes) => sum + (bytes?.length ?? 0), 0));
-  let at = 0;
+  let offset = 0;
   for (const bytes of written.filter((each) => each !== undefined)) {
-    records.set(bytes, at);
-    at += bytes.length;
+    records.set(bytes, offset);
+    offset += bytes.length;
   }
   return { deliveries: deliveries.map((delivery, i) => written[i]?.length ?? delivery), records };
 }
 
-export function unpackResults({ deliveries, records }: Results): readonly Delivery[] {
-  let at = records.byteOffset;
+export function unpackResults({ deliveries, records }: ReadResults): readonly Delivery[] {
+  let offset = records.byteOffset;
   return deliveries.map((each) => {
     if (typeof each !== 'number') return each;
-    at += each;
-    return eventIn(Buffer.from(records.buffer, at - each, each));
+    offset += each;
+    return decodeEventDelivery(Buffer.from(records.buffer, offset - each, each));
   });
 }
 
-/** Decodes a record without a check, because this process wrote it. */
-function eventIn(bytes: Buffer): Delivery {
+/** Decodes a record without validation, because this process wrote it. */
+function decodeEventDelivery(bytes: Buffer): Delivery {
   const { at, event, mac, act, alerts } = JSON.parse(bytes.toString()) as EventRecord & { readonly mac: string };
   return { status: 'event', event, mac, act, alerts, written: { at, bytes } };
 }

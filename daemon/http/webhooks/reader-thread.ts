@@ -1,52 +1,52 @@
 import { Worker } from 'node:worker_threads';
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import type { Delivery, DeliveryRequest } from '../../../roles/ports/ingest.ts';
-import { type OptionsBySource, packReads, type Results, unpackResults } from './reader-messages.ts';
+import { type OptionsBySource, packReads, type ReadResults, unpackResults } from './reader-messages.ts';
 
 export interface ReaderThreadParts {
   readonly options: () => OptionsBySource;
-  /** Called if the thread ends by itself. What it was reading is refused. */
+  /** Called if the thread exits unexpectedly. Its pending requests are refused. */
   readonly died: (problem: string) => void;
 }
 
-interface Read {
+interface PendingRead {
   readonly request: DeliveryRequest;
   readonly resolve: (delivery: Delivery) => void;
 }
 
 /** Requests in one message. With more, the threads wait for each other; with fewer, messages cost more than they save. */
-const BATCH = 16;
-/** Shared memory for the bodies of one message. A message with more gets memory that is not used again. */
+const MAX_BATCH_SIZE = 16;
+/** Size of a pooled shared buffer for the bodies of one message. A larger batch gets a one-off buffer. */
 const SLAB_BYTES = 512 * 1024;
-const KEPT_SLABS = 8;
+const MAX_POOLED_SLABS = 8;
 
-/** One reader thread, seen from the main thread. Deliveries come back in the order of their requests. */
+/** The main thread's handle to one reader thread. Deliveries are returned in request order. */
 export class ReaderThread {
   readonly #worker: Worker;
   readonly #parts: ReaderThreadParts;
   readonly #slabs: SharedArrayBuffer[] = [];
-  readonly #sent: { readonly reads: readonly Read[]; readonly slab: SharedArrayBuffer }[] = [];
-  #gathered: Read[] = [];
-  #isOver = false;
+  readonly #inFlight: { readonly reads: readonly PendingRead[]; readonly slab: SharedArrayBuffer }[] = [];
+  #batch: PendingRead[] = [];
+  #isEnded = false;
 
-  /** @param entry a module that calls `answerReads` */
+  /** @param entry a module that calls `serveReads` */
   constructor(entry: URL, parts: ReaderThreadParts) {
     this.#parts = parts;
     this.#worker = new Worker(entry);
-    this.#worker.on('message', (results: Results) => this.#take(results));
-    this.#worker.on('error', (error) => this.#fail(`the reader thread failed: ${messageOf(error)}`));
+    this.#worker.on('message', (results: ReadResults) => this.#handleResults(results));
+    this.#worker.on('error', (error) => this.#fail(`the reader thread failed: ${errorMessage(error)}`));
     this.#worker.on('exit', (code) => this.#fail(`the reader thread ended with ${code}`));
   }
 
   get isReading(): boolean {
-    return this.#sent.length + this.#gathered.length > 0;
+    return this.#inFlight.length + this.#batch.length > 0;
   }
 
   read(request: DeliveryRequest): Promise<Delivery> {
     return new Promise((resolve) => {
-      const count = this.#gathered.push({ request, resolve });
+      const count = this.#batch.push({ request, resolve });
       if (count === 1) setImmediate(() => this.#send());
-      else if (count >= BATCH) this.#send();
+      else if (count >= MAX_BATCH_SIZE) this.#send();
     });
   }
 
@@ -56,32 +56,32 @@ export class ReaderThread {
   }
 
   #send(): void {
-    const reads = this.#gathered;
+    const reads = this.#batch;
     if (reads.length === 0) return;
-    this.#gathered = [];
+    this.#batch = [];
     const requests = reads.map(({ request }) => request);
     const bytes = requests.reduce((sum, { body }) => sum + body.length, 0);
     const slab = (bytes <= SLAB_BYTES && this.#slabs.pop()) || new SharedArrayBuffer(Math.max(bytes, SLAB_BYTES));
-    this.#sent.push({ reads, slab });
+    this.#inFlight.push({ reads, slab });
     this.#worker.postMessage(packReads(requests, this.#parts.options(), slab));
   }
 
-  #take(results: Results): void {
-    const sent = this.#sent.shift();
+  #handleResults(results: ReadResults): void {
+    const sent = this.#inFlight.shift();
     if (sent === undefined) return;
-    if (sent.slab.byteLength === SLAB_BYTES && this.#slabs.length < KEPT_SLABS) this.#slabs.push(sent.slab);
+    if (sent.slab.byteLength === SLAB_BYTES && this.#slabs.length < MAX_POOLED_SLABS) this.#slabs.push(sent.slab);
     for (const [i, delivery] of unpackResults(results).entries()) sent.reads[i]?.resolve(delivery);
   }
 
   #fail(problem: string): void {
-    if (this.#isOver) return;
+    if (this.#isEnded) return;
     this.#end(problem);
     this.#parts.died(problem);
   }
 
   #end(reason: string): void {
-    this.#isOver = true;
-    const open = [...this.#sent.splice(0).flatMap(({ reads }) => reads), ...this.#gathered.splice(0)];
-    for (const { resolve } of open) resolve({ status: 'refused', code: 'overloaded', facts: { reason } });
+    this.#isEnded = true;
+    const pending = [...this.#inFlight.splice(0).flatMap(({ reads }) => reads), ...this.#batch.splice(0)];
+    for (const { resolve } of pending) resolve({ status: 'refused', code: 'overloaded', facts: { reason } });
   }
 }

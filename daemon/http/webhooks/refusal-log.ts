@@ -2,7 +2,7 @@ import type { ErrorCode, MeshError } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 
 /** Without this limit, a sender with a wrong secret could fill the log. */
-const QUIET_MS = 10_000;
+const LOG_THROTTLE_MS = 10_000;
 
 /** Logs refused webhooks: the first of each kind at once, then at most one line every ten seconds with their number. */
 export class RefusalLog {
@@ -20,7 +20,7 @@ export class RefusalLog {
       kind.unsaid += 1;
       return;
     }
-    this.#kinds.set(error.code, { until: now + QUIET_MS, unsaid: 0 });
+    this.#kinds.set(error.code, { until: now + LOG_THROTTLE_MS, unsaid: 0 });
     const facts = { code: error.code, source, problem: error.message, fix: error.fix, unsaid: kind?.unsaid ?? 0 };
     if (error.http >= 500) this.#runtime.log.error({ ...facts, error }, 'webhook refused');
     else this.#runtime.log.warn(facts, 'webhook refused');

@@ -2,27 +2,27 @@ import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';
 
 /** Returns the address of a request's sender. */
-export type SenderOf = (request: Pick<IncomingMessage, 'socket' | 'headers'>) => string | undefined;
+export type SenderResolver = (request: Pick<IncomingMessage, 'socket' | 'headers'>) => string | undefined;
 
 /**
- * Behind proxies, returns the last address in X-Forwarded-For that belongs to no proxy. The sender may have made up all
- * addresses before it.
+ * Behind proxies, resolves the last address in X-Forwarded-For that is not a trusted proxy. All addresses before it can
+ * be spoofed.
  * @param proxies CIDR blocks; without any, the header is ignored
  */
-export function sendersBehind(proxies: readonly string[]): SenderOf {
+export function createSenderResolver(proxies: readonly string[]): SenderResolver {
   if (proxies.length === 0) return ({ socket }) => socket.remoteAddress;
-  const own = new BlockList();
+  const trusted = new BlockList();
   for (const block of proxies) {
     const [address = '', bits] = block.split('/');
-    own.addSubnet(address, Number(bits), familyOf(address));
+    trusted.addSubnet(address, Number(bits), familyOf(address));
   }
   return ({ socket, headers }) => {
-    const way = `${headers['x-forwarded-for'] ?? ''}`.split(',').map((each) => each.trim());
+    const hops = `${headers['x-forwarded-for'] ?? ''}`.split(',').map((each) => each.trim());
     let sender = socket.remoteAddress;
-    while (sender !== undefined && own.check(sender, familyOf(sender))) {
-      const before = way.pop() ?? '';
-      if (isIP(before) === 0) break;
-      sender = before;
+    while (sender !== undefined && trusted.check(sender, familyOf(sender))) {
+      const previous = hops.pop() ?? '';
+      if (isIP(previous) === 0) break;
+      sender = previous;
     }
     return sender;
   };

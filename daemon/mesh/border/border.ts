@@ -2,31 +2,31 @@ import { isIPv6 } from 'node:net';
 import type { Connection, PrivateKey, Stream } from '@libp2p/interface';
 import type { BorderReply, BorderRequest } from '../../../protocols/border.ts';
 import type { Credential, SignedRevocations } from '../../../protocols/credential.ts';
-import { asMeshError, hasCode, MeshError, messageOf } from '../../../protocols/errors.ts';
+import { asMeshError, errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { decodeHello, encodeHello } from '../../../protocols/wire/border-frames.ts';
-import type { Border, Obstacle, PartnerState } from '../../../roles/ports/border.ts';
-import type { Credentials, Holder } from '../../../roles/ports/credentials.ts';
+import type { Border, ConnectionProblem, PartnerState } from '../../../roles/ports/border.ts';
+import type { CredentialHolder, Credentials } from '../../../roles/ports/credentials.ts';
 import type { Link } from '../../../roles/ports/links.ts';
 import type { KnownOrg, OrgPolicy } from '../../../roles/ports/org-policy.ts';
 import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
 import type { HostPort } from '../addresses.ts';
 import { createNetworks, DEFAULT_NETWORKS } from '../networks.ts';
-import { Caller } from './caller.ts';
-import { BorderHost, type BorderHostParts, hostOf } from './host.ts';
+import { BorderDialer } from './caller.ts';
+import { BorderHost, type BorderHostParts, extractHost } from './host.ts';
 import { LIMITS, MEMBER_LIMITS, STRANGER_LIMITS } from './limits.ts';
-import { meet } from './meet.ts';
+import { startHandshake } from './meet.ts';
 import { Obstacles } from './obstacles.ts';
 import { OrgConnection } from './org-connection.ts';
-import { type Answer, OrgShare } from './org-share.ts';
-import { QuietLog } from './quiet-log.ts';
+import { type BorderRequestHandler, OrgLimiter } from './org-share.ts';
+import { ThrottledLog } from './quiet-log.ts';
 
 export interface BorderOptions {
   /** Address on which this node accepts other orgs. Port 0 picks a free one. */
   readonly listen: HostPort;
   /** Addresses to show to people instead of the one on which this node listens. */
   readonly announce?: readonly HostPort[];
-  /** CIDR blocks from which other orgs may call. Default: the same as for peers of the own org. */
+  /** CIDR blocks from which other orgs may connect. Default: the same as for peers of this org. */
   readonly networks?: readonly string[];
   /**
    * Connections that one address may open per second. Default 10, enough for the nodes of an org behind one address. A
@@ -60,9 +60,9 @@ export function createBorder(
   { listen, announce = [], networks = DEFAULT_NETWORKS, inboundPerSecond = 10 }: BorderOptions,
   { privateKey, ...parts }: BorderParts,
 ): BorderNode {
-  const own = { privateKey, runtime: parts.runtime, networks: createNetworks(networks) };
+  const hostParts = { privateKey, runtime: parts.runtime, networks: createNetworks(networks) };
   const openHost: OrgBorderParts['openHost'] = (hooks) =>
-    BorderHost.open({ listen, inboundPerSecond }, { ...own, ...hooks });
+    BorderHost.open({ listen, inboundPerSecond }, { ...hostParts, ...hooks });
   return new OrgBorder({ announce }, { ...parts, openHost });
 }
 
@@ -71,13 +71,13 @@ export interface OrgBorderParts extends Omit<BorderParts, 'privateKey'> {
   readonly openHost: (hooks: Pick<BorderHostParts, 'called' | 'refused'>) => Promise<OpenHost>;
 }
 
-/** What this node has told another org on one connection. */
-interface Shown {
+/** What this node has sent to another org on one connection. */
+interface HandshakeState {
   readonly credential: Credential;
   /** Whether this node opened the connection. */
-  readonly hasCalled: boolean;
-  /** Lists of revocations. */
-  readonly told: Set<string>;
+  readonly isOutbound: boolean;
+  /** Revocation lists already sent. */
+  readonly sentRevocations: Set<string>;
 }
 
 type OpenHost = Pick<BorderHost, 'addresses' | 'call' | 'forgetPeers' | 'close'>;
@@ -86,56 +86,57 @@ type OpenHost = Pick<BorderHost, 'addresses' | 'call' | 'forgetPeers' | 'close'>
 export class OrgBorder implements BorderNode {
   readonly #options: Required<Pick<BorderOptions, 'announce'>>;
   readonly #parts: OrgBorderParts;
-  readonly #quiet: QuietLog;
-  readonly #caller: Caller;
+  readonly #throttledLog: ThrottledLog;
+  readonly #dialer: BorderDialer;
   readonly #obstacles: Obstacles;
   /** When each org was last connected, or first named by the policy. */
   #seenAt = new Map<string, number>();
   /** Why the port could not be opened. */
-  #closedBy: string | undefined;
-  readonly #shares = new Map<string, OrgShare>();
+  #listenProblem: string | undefined;
+  readonly #limiters = new Map<string, OrgLimiter>();
   readonly #open = new Set<OrgConnection>();
-  readonly #shown = new WeakMap<OrgConnection, Shown>();
-  #answer: Answer = async () => ({ type: 'busy', retryAfterMs: 60_000 });
+  readonly #handshakes = new WeakMap<OrgConnection, HandshakeState>();
+  #handler: BorderRequestHandler = async () => ({ type: 'busy', retryAfterMs: 60_000 });
   #host: OpenHost | undefined;
   #running = false;
-  /** How often the policy has changed. */
-  #policies = 0;
+  /** Incremented on every policy change. */
+  #policyVersion = 0;
   #cancelCheck: (() => void) | undefined;
-  /** Opening and closing take turns. */
-  #turn: Promise<unknown> = Promise.resolve();
+  /** Serializes opening and closing. */
+  #transition: Promise<unknown> = Promise.resolve();
 
   constructor(options: Required<Pick<BorderOptions, 'announce'>>, parts: OrgBorderParts) {
     const { runtime, policy, credentials } = parts;
     this.#options = options;
     this.#parts = parts;
-    this.#quiet = new QuietLog(runtime);
+    this.#throttledLog = new ThrottledLog(runtime);
     this.#obstacles = new Obstacles(runtime);
-    this.#caller = new Caller({ runtime, connect: (org, address) => this.#call(org, address) });
+    this.#dialer = new BorderDialer({ runtime, connect: (org, address) => this.#dial(org, address) });
     policy.onChange(() => {
-      this.#policies++;
+      this.#policyVersion++;
       this.#dropUnsent();
-      this.#caller.retrySoon();
+      this.#dialer.retrySoon();
       this.#check();
     });
     credentials.onChange(() => this.#check());
   }
 
-  serve(answer: Answer): void {
+  serve(handler: BorderRequestHandler): void {
     if (this.#running) throw new MeshError('internal', { problem: 'the border has started' });
-    this.#answer = answer;
+    this.#handler = handler;
   }
 
   async ask(org: string, request: BorderRequest, signal: AbortSignal): Promise<BorderReply> {
-    const known = this.#parts.policy.orgs().find(({ name }) => name === org);
-    if (known === undefined) throw new MeshError('org-unknown', { org });
+    const knownOrg = this.#parts.policy.orgs().find(({ name }) => name === org);
+    if (knownOrg === undefined) throw new MeshError('org-unknown', { org });
     const count = (outcome: string) =>
       this.#parts.meter.count('mindmesh_border_requests_total', { org, direction: 'out', outcome });
-    const policy = this.#policies;
+    const policyVersion = this.#policyVersion;
     try {
-      const connection = this.#idlest(org) ?? (await this.#reach(known, signal));
+      const connection = this.#findLeastLoaded(org) ?? (await this.#reach(knownOrg, signal));
       // The request may contain what the policy no longer shares.
-      if (policy !== this.#policies) throw new MeshError('org-unreachable', { org, problem: POLICY_CHANGED });
+      if (policyVersion !== this.#policyVersion)
+        throw new MeshError('org-unreachable', { org, problem: POLICY_CHANGED });
       const reply = await connection.ask(request, signal);
       count(reply.type);
       return reply;
@@ -147,87 +148,88 @@ export class OrgBorder implements BorderNode {
 
   async start(): Promise<void> {
     this.#running = true;
-    await this.#review();
+    await this.#reconcile();
   }
 
   async stop(): Promise<void> {
     this.#running = false;
-    await this.#review();
+    await this.#reconcile();
   }
 
   addresses(): readonly string[] {
     if (this.#host === undefined) return [];
     const { announce } = this.#options;
-    const places = announce.length > 0 ? announce : this.#host.addresses();
-    return places.map(({ host, port }) => `${isIPv6(host) ? `[${host}]` : host}:${port}`);
+    const endpoints = announce.length > 0 ? announce : this.#host.addresses();
+    return endpoints.map(({ host, port }) => `${isIPv6(host) ? `[${host}]` : host}:${port}`);
   }
 
   connections(): ReadonlyMap<string, number> {
-    return new Map(this.#parts.policy.orgs().map(({ name }) => [name, this.#of(name).length]));
+    return new Map(this.#parts.policy.orgs().map(({ name }) => [name, this.#listConnections(name).length]));
   }
 
   partners(): readonly PartnerState[] {
     const now = this.#parts.runtime.monotonic();
     return this.#parts.policy.orgs().map((org) => ({
       name: org.name,
-      connections: this.#of(org.name).length,
+      connections: this.#listConnections(org.name).length,
       absentMs: now - (this.#seenAt.get(org.name) ?? now),
       hasAddresses: org.addresses.length > 0,
-      obstacles: this.#obstaclesOf(org),
+      obstacles: this.#listObstacles(org),
     }));
   }
 
-  #obstaclesOf(org: KnownOrg): Obstacle[] {
+  #listObstacles(org: KnownOrg): ConnectionProblem[] {
     if (this.#parts.credentials.own() === undefined) return [{ cause: 'no-credential', detail: '' }];
-    if (this.#host === undefined && this.#closedBy !== undefined) return [{ cause: 'closed', detail: this.#closedBy }];
-    return [...this.#obstacles.of(org.name), ...this.#caller.obstacles(org)];
+    if (this.#host === undefined && this.#listenProblem !== undefined)
+      return [{ cause: 'closed', detail: this.#listenProblem }];
+    return [...this.#obstacles.list(org.name), ...this.#dialer.obstacles(org)];
   }
 
-  #of(org: string): readonly OrgConnection[] {
+  #listConnections(org: string): readonly OrgConnection[] {
     return [...this.#open].filter(({ holder }) => holder.org === org);
   }
 
-  #idlest(org: string): OrgConnection | undefined {
-    return this.#of(org).toSorted((a, b) => a.load - b.load)[0];
+  #findLeastLoaded(org: string): OrgConnection | undefined {
+    return this.#listConnections(org).toSorted((a, b) => a.load - b.load)[0];
   }
 
   async #reach(org: KnownOrg, signal: AbortSignal): Promise<OrgConnection> {
     const unreachable = (problem: string) => new MeshError('org-unreachable', { org: org.name, problem });
     if (this.#host === undefined) throw unreachable('the border of this node is closed, for lack of a credential');
-    await unlessAborted(this.#caller.reach(org), signal);
-    const found = this.#idlest(org.name);
-    if (found === undefined) throw unreachable('it closed the connection');
-    return found;
+    await unlessAborted(this.#dialer.reach(org), signal);
+    const connection = this.#findLeastLoaded(org.name);
+    if (connection === undefined) throw unreachable('it closed the connection');
+    return connection;
   }
 
-  /** Requests that have not left yet may contain what the policy no longer shares. Their senders decide again. */
+  /** Unsent requests may contain data that the policy no longer shares. Their senders decide again. */
   #dropUnsent(): void {
-    for (const connection of this.#open) if (connection.isHeldUp) connection.close(POLICY_CHANGED);
+    for (const connection of this.#open) if (connection.hasUnsentRequests) connection.close(POLICY_CHANGED);
   }
 
-  /** Ends what is no longer valid, then opens or closes the border. */
+  /** Closes connections that are no longer valid, then opens or closes the border. */
   #check(): void {
     if (!this.#running) return;
-    this.#review().catch((error: unknown) => {
+    this.#reconcile().catch((error: unknown) => {
       const { code, message } = asMeshError(error);
-      this.#closedBy = message;
-      this.#quiet.warn('border', { code, problem: message }, 'border is closed');
+      this.#listenProblem = message;
+      this.#throttledLog.warn('border', { code, problem: message }, 'border is closed');
     });
   }
 
-  #review(): Promise<void> {
+  #reconcile(): Promise<void> {
     this.#cancelCheck?.();
     if (this.#running) this.#cancelCheck = this.#parts.runtime.after(LIMITS.checkMs, () => this.#check());
     const { policy, runtime } = this.#parts;
     this.#seenAt = new Map(policy.orgs().map(({ name }) => [name, this.#seenAt.get(name) ?? runtime.monotonic()]));
-    this.#endInvalid();
-    this.#tellRevoked();
-    const done = this.#turn.then(() => this.#openOrClose());
-    this.#turn = done.catch(() => undefined);
+    this.#closeInvalid();
+    this.#sendRevocations();
+    const done = this.#transition.then(() => this.#openOrClose());
+    this.#transition = done.catch(() => undefined);
     return done;
   }
 
-  #endInvalid(): void {
+  #closeInvalid(): void {
     const { credentials, runtime } = this.#parts;
     for (const connection of this.#open) {
       const { holder } = connection;
@@ -254,76 +256,75 @@ export class OrgBorder implements BorderNode {
     }
     await this.#host.forgetPeers();
     this.#closeOutdated();
-    this.#caller.keep(orgs);
+    this.#dialer.keep(orgs);
   }
 
   /**
-   * Ends connections that this node opened with an older credential; it then calls again. This waits until nobody expects
-   * a reply: the older credential is still valid for hours.
+   * Closes connections that this node opened with an older credential, so that it redials. Waits until no reply is
+   * pending: the older credential is still valid for hours.
    */
   #closeOutdated(): void {
     const own = this.#parts.credentials.own();
     for (const connection of this.#open) {
-      const shown = this.#shown.get(connection);
-      const isRenewed = shown?.hasCalled && shown.credential.node !== own?.node;
+      const handshake = this.#handshakes.get(connection);
+      const isRenewed = handshake?.isOutbound && handshake.credential.node !== own?.node;
       if (isRenewed && connection.isIdle) connection.close('this node has a newer credential');
     }
   }
 
-  /** Tells other orgs what this one has revoked since the last time. */
-  #tellRevoked(): void {
+  /** Sends other orgs the revocation lists that they have not received yet. */
+  #sendRevocations(): void {
     const revocations = this.#parts.credentials.revocations();
     for (const connection of this.#open) {
-      const told = this.#shown.get(connection)?.told;
+      const sentRevocations = this.#handshakes.get(connection)?.sentRevocations;
       for (const signed of revocations) {
-        if (told === undefined || told.has(signed.list)) continue;
-        told.add(signed.list);
-        connection.tell(signed);
+        if (sentRevocations === undefined || sentRevocations.has(signed.list)) continue;
+        sentRevocations.add(signed.list);
+        connection.sendRevocations(signed);
       }
     }
   }
 
   #listen(): Promise<OpenHost> {
     return this.#parts.openHost({
-      called: (connection, stream, admitted) => this.#called(connection, stream, admitted),
+      called: (connection, stream, admitted) => this.#onInbound(connection, stream, admitted),
       refused: (address, reason) => {
-        if (reason === 'outside') this.#obstacles.note({ cause: 'outside', detail: address });
+        if (reason === 'outside') this.#obstacles.record({ cause: 'outside', detail: address });
         this.#refuse(address, reason, { address });
       },
     });
   }
 
   /** A caller learns nothing, not even the name of this org, before its credential is accepted. */
-  #called(connection: Connection, stream: Stream, admitted: () => void): void {
+  #onInbound(connection: Connection, stream: Stream, admitted: () => void): void {
     const { credentials, runtime } = this.#parts;
-    const meeting = meet(
+    const handshake = startHandshake(
       { first: STRANGER_LIMITS },
       {
-        ...this.#meetingOn(connection, stream),
-        judge: (hello, peer) => this.#judge(hello, peer),
+        ...this.#buildHandshakeParts(connection, stream),
+        verify: (hello, peer) => this.#verifyHello(hello, peer),
         admit: (holder, link) => {
           const own = credentials.own();
-          if (own === undefined) throw refusal(holder.peer, 'this node has no credential');
-          const admittedOne = this.#admit(holder, link);
+          if (own === undefined) throw borderRefusedError(holder.peer, 'this node has no credential');
+          const orgConnection = this.#admit(holder, link);
           admitted();
           link.send(encodeHello(own)).catch((error: unknown) => link.close(asMeshError(error).message));
-          this.#hasShown(admittedOne, { credential: own, hasCalled: false });
-          return admittedOne;
+          this.#recordHandshake(orgConnection, { credential: own, isOutbound: false });
+          return orgConnection;
         },
       },
     );
-    meeting.admitted.catch((error: unknown) => {
+    handshake.admitted.catch((error: unknown) => {
       runtime.log.debug({ problem: asMeshError(error).message }, 'caller not admitted');
     });
   }
 
-  /** @throws what went wrong */
-  async #call(org: string, address: HostPort): Promise<OrgConnection> {
-    const late = new AbortController();
-    const giveUp = () => late.abort(new DOMException('no answer in time', 'TimeoutError'));
-    const cancel = this.#parts.runtime.after(LIMITS.callMs, giveUp);
+  async #dial(org: string, address: HostPort): Promise<OrgConnection> {
+    const timeout = new AbortController();
+    const onTimeout = () => timeout.abort(new DOMException('no answer in time', 'TimeoutError'));
+    const cancel = this.#parts.runtime.after(LIMITS.callMs, onTimeout);
     try {
-      return await this.#connect(org, address, late.signal);
+      return await this.#connect(org, address, timeout.signal);
     } finally {
       cancel();
     }
@@ -336,53 +337,53 @@ export class OrgBorder implements BorderNode {
       throw new MeshError('org-unreachable', { org, problem: 'the border of this node is closed' });
     }
     const { connection, stream } = await host.call(address, signal);
-    const { link, admitted } = meet(
+    const { link, admitted } = startHandshake(
       { first: MEMBER_LIMITS },
       {
-        ...this.#meetingOn(connection, stream),
-        judge: async (hello, peer) => {
-          const holder = await this.#judge(hello, peer);
-          if (holder.org !== org) throw refusal(peer, `it belongs to the org ${holder.org}, not to ${org}`);
+        ...this.#buildHandshakeParts(connection, stream),
+        verify: async (hello, peer) => {
+          const holder = await this.#verifyHello(hello, peer);
+          if (holder.org !== org) throw borderRefusedError(peer, `it belongs to the org ${holder.org}, not to ${org}`);
           return holder;
         },
-        admit: (holder, itsLink) => this.#admit(holder, itsLink),
+        admit: (holder, peerLink) => this.#admit(holder, peerLink),
       },
     );
     try {
       // Both can fail at the same moment.
-      const [connectionOfOrg] = await unlessAborted(Promise.all([admitted, link.send(encodeHello(own))]), signal);
-      this.#hasShown(connectionOfOrg, { credential: own, hasCalled: true });
-      return connectionOfOrg;
+      const [orgConnection] = await unlessAborted(Promise.all([admitted, link.send(encodeHello(own))]), signal);
+      this.#recordHandshake(orgConnection, { credential: own, isOutbound: true });
+      return orgConnection;
     } catch (error) {
       link.close(asMeshError(error).message);
       throw error;
     }
   }
 
-  #hasShown(connection: OrgConnection, shown: Omit<Shown, 'told'>): void {
-    this.#shown.set(connection, { ...shown, told: new Set() });
-    this.#tellRevoked();
+  #recordHandshake(connection: OrgConnection, handshake: Omit<HandshakeState, 'sentRevocations'>): void {
+    this.#handshakes.set(connection, { ...handshake, sentRevocations: new Set() });
+    this.#sendRevocations();
   }
 
-  #meetingOn(connection: Connection, stream: Stream) {
-    const address = hostOf(connection.remoteAddr);
+  #buildHandshakeParts(connection: Connection, stream: Stream) {
+    const address = extractHost(connection.remoteAddr);
     const peer = connection.remotePeer.toString();
     return {
       connection,
       stream,
       log: this.#parts.runtime.log,
-      // Keys cost nothing, so strangers are told apart by their address.
-      failed: ({ code, message }: MeshError, holder: Holder | undefined) =>
+      // Keys are free to generate, so unauthenticated callers are identified by their address.
+      failed: ({ code, message }: MeshError, holder: CredentialHolder | undefined) =>
         this.#refuse(holder?.peer ?? address, code, { address, peer, org: holder?.org, problem: message }),
     };
   }
 
   /** @throws MeshError */
-  async #judge(hello: Uint8Array, peer: PeerId): Promise<Holder> {
+  async #verifyHello(hello: Uint8Array, peer: PeerId): Promise<CredentialHolder> {
     const credential = decodeHello(hello, peer);
     const holder = await this.#parts.credentials.check(credential, peer, 'orchestrator').catch((error: unknown) => {
       if (hasCode(error, 'credential-refused') && this.#isKnown(String(error.facts.claimedOrg))) {
-        this.#obstacles.note(
+        this.#obstacles.record(
           { cause: 'credential', detail: String(error.facts.problem) },
           String(error.facts.claimedOrg),
         );
@@ -394,25 +395,26 @@ export class OrgBorder implements BorderNode {
   }
 
   /** @throws MeshError `border-refused` */
-  #admit(holder: Holder, link: Link): OrgConnection {
+  #admit(holder: CredentialHolder, link: Link): OrgConnection {
     const { runtime, policy, credentials } = this.#parts;
     const fairShare = Math.floor(LIMITS.connections / policy.orgs().length);
-    const most = Math.max(1, Math.min(LIMITS.connectionsOfOrg, fairShare));
-    if (this.#of(holder.org).length >= most) throw refusal(holder.peer, `its org has ${most} connections already`);
-    const share = this.#shares.get(holder.org) ?? new OrgShare(this.#answer, this.#parts);
-    this.#shares.set(holder.org, share);
+    const maxConnections = Math.max(1, Math.min(LIMITS.connectionsOfOrg, fairShare));
+    if (this.#listConnections(holder.org).length >= maxConnections)
+      throw borderRefusedError(holder.peer, `its org has ${maxConnections} connections already`);
+    const share = this.#limiters.get(holder.org) ?? new OrgLimiter(this.#handler, this.#parts);
+    this.#limiters.set(holder.org, share);
     const admittedAt = runtime.monotonic();
     this.#obstacles.forget(holder.org);
     const ended = () => {
       this.#open.delete(connection);
-      // A caller sees the credential of this node last, and hangs up at once if it refuses that.
+      // A caller receives the credential of this node last, and disconnects at once if it rejects it.
       const isRefused =
-        this.#shown.get(connection)?.hasCalled === false && runtime.monotonic() - admittedAt < HUNG_UP_MS;
-      if (isRefused) this.#obstacles.note({ cause: 'refused', detail: 'it called, and hung up at once' }, holder.org);
+        this.#handshakes.get(connection)?.isOutbound === false && runtime.monotonic() - admittedAt < EARLY_CLOSE_MS;
+      if (isRefused) this.#obstacles.record({ cause: 'refused', detail: 'it called, and hung up at once' }, holder.org);
       else this.#seenAt.set(holder.org, runtime.monotonic());
     };
     const learn = async (signed: SignedRevocations) => {
-      const problem = await credentials.learn(signed, holder.org).catch(messageOf);
+      const problem = await credentials.learn(signed, holder.org).catch(errorMessage);
       if (problem !== undefined) runtime.log.warn({ org: holder.org, problem }, 'a list of revocations is refused');
     };
     const connection: OrgConnection = new OrgConnection(holder, { link, share, runtime, learn, ended });
@@ -424,17 +426,17 @@ export class OrgBorder implements BorderNode {
     return this.#parts.policy.orgs().some(({ name }) => name === org);
   }
 
-  #refuse(who: string, reason: string, facts: object): void {
+  #refuse(remote: string, reason: string, facts: object): void {
     this.#parts.meter.count('mindmesh_border_refused_total', { reason });
-    this.#quiet.warn(who, { reason, ...facts }, 'connection with another org refused');
+    this.#throttledLog.warn(remote, { reason, ...facts }, 'connection with another org refused');
   }
 }
 
-const HUNG_UP_MS = 2_000;
+const EARLY_CLOSE_MS = 2_000;
 
-const POLICY_CHANGED = 'the policy has changed before the request left';
+const POLICY_CHANGED = 'the policy changed before the request was sent';
 
-function refusal(peer: PeerId, problem: string): MeshError {
+function borderRefusedError(peer: PeerId, problem: string): MeshError {
   return new MeshError('border-refused', { peer, problem });
 }
 

@@ -3,11 +3,11 @@ import type { Multiaddr } from '@multiformats/multiaddr';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 import { BORDER_PROTOCOL } from '../../../protocols/border.ts';
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
-import { type HostPort, listenError, parseHostPort, toMultiaddr, withoutPeer } from '../addresses.ts';
+import { type HostPort, parseHostPort, toListenError, toMultiaddr, withoutPeer } from '../addresses.ts';
 import type { Networks } from '../networks.ts';
-import { type BorderSettings, borderSettings } from './settings.ts';
+import { type BorderSettings, buildBorderHostOptions } from './settings.ts';
 import { BorderStrangers } from './strangers.ts';
 
 const STOP_DEADLINE_MS = 3_000;
@@ -15,7 +15,7 @@ const STOP_DEADLINE_MS = 3_000;
 export interface BorderHostParts {
   readonly privateKey: PrivateKey;
   readonly runtime: Runtime;
-  /** Addresses that may call. */
+  /** Networks from which connections are accepted. */
   readonly networks: Networks;
   /** Handles the stream of a caller. `admitted` must be called once the caller may stay. */
   readonly called: (connection: Connection, stream: Stream, admitted: () => void) => void;
@@ -36,11 +36,11 @@ export class BorderHost {
   static async open(settings: BorderSettings, parts: BorderHostParts): Promise<BorderHost> {
     const { privateKey, runtime, refused } = parts;
     const libp2p = await createLibp2p(
-      borderSettings(settings, { privateKey, gater: gaterOf(parts), log: runtime.log }),
+      buildBorderHostOptions(settings, { privateKey, gater: createGater(parts), log: runtime.log }),
     );
     const strangers = new BorderStrangers({
       runtime,
-      tooSlow: ({ remoteAddr }) => refused(hostOf(remoteAddr), 'too-slow'),
+      tooSlow: ({ remoteAddr }) => refused(extractHost(remoteAddr), 'too-slow'),
     });
     libp2p.addEventListener('connection:open', ({ detail }) => {
       // A connection may close while it is being set up; its `close` event then came before this one.
@@ -56,7 +56,7 @@ export class BorderHost {
     try {
       await libp2p.start();
     } catch (error) {
-      throw listenError(settings.listen, error, 'other orgs');
+      throw toListenError(settings.listen, error, 'other orgs');
     }
     return new BorderHost(libp2p, runtime);
   }
@@ -72,28 +72,28 @@ export class BorderHost {
     try {
       return { connection, stream: await connection.newStream(BORDER_PROTOCOL, { signal }) };
     } catch (error) {
-      connection.abort(new Error(messageOf(error)));
+      connection.abort(new Error(errorMessage(error)));
       throw error;
     }
   }
 
   /**
-   * Forgets peers without a connection, because libp2p remembers every peer that ever connected, and peer ids cost
-   * nothing. Returns their number.
+   * Forgets peers without a connection, because libp2p remembers every peer that ever connected, and peer ids are free
+   * to generate. Returns their number.
    */
   async forgetPeers(): Promise<number> {
     const { peerStore, peerId } = this.#libp2p;
     const known = await peerStore.all();
-    const gone = known.filter(({ id }) => !id.equals(peerId) && this.#libp2p.getConnections(id).length === 0);
-    for (const { id } of gone) await peerStore.delete(id);
-    return gone.length;
+    const disconnected = known.filter(({ id }) => !id.equals(peerId) && this.#libp2p.getConnections(id).length === 0);
+    for (const { id } of disconnected) await peerStore.delete(id);
+    return disconnected.length;
   }
 
   async close(): Promise<void> {
     const { promise: deadline, resolve } = Promise.withResolvers<void>();
     const cancel = this.#runtime.after(STOP_DEADLINE_MS, resolve);
     const stopped = Promise.resolve(this.#libp2p.stop()).catch((error: unknown) => {
-      this.#runtime.log.warn({ problem: messageOf(error) }, 'border did not stop cleanly');
+      this.#runtime.log.warn({ problem: errorMessage(error) }, 'border did not stop cleanly');
     });
     await Promise.race([stopped, deadline]);
     cancel();
@@ -101,16 +101,16 @@ export class BorderHost {
 }
 
 /** Returns the IP address or name in a multiaddr. */
-export function hostOf(address: Multiaddr): string {
+export function extractHost(address: Multiaddr): string {
   // A link-local address begins with its zone.
   return address.getComponents().find(({ name }) => name !== 'ip6zone')?.value ?? address.toString();
 }
 
-/** Checks only who may call. This node calls no address but those in its own policy. */
-function gaterOf({ networks, refused }: BorderHostParts): ConnectionGater {
+/** Gates only inbound connections. This node dials only the addresses in its own policy. */
+function createGater({ networks, refused }: BorderHostParts): ConnectionGater {
   return {
     denyInboundConnection: ({ remoteAddr }) => {
-      const host = hostOf(remoteAddr);
+      const host = extractHost(remoteAddr);
       if (networks.contain(host)) return false;
       refused(host, 'outside');
       return true;

@@ -8,8 +8,8 @@ export const LIMITS = {
   /** An org needs no more, even if few orgs are known. */
   connectionsOfOrg: 32,
   /**
-   * Connections whose caller has not been admitted yet. One more closes the oldest, so that silent callers keep nobody
-   * out.
+   * Connections whose caller has not been admitted yet. Beyond this the oldest is closed, so that silent callers cannot
+   * lock others out.
    */
   strangers: 64,
   /** A caller that has not been admitted by then is disconnected. */
@@ -18,7 +18,7 @@ export const LIMITS = {
   callMs: 8_000,
   /** Requests of one org that are processed at once, over all of its connections. */
   requestsOfOrg: 64,
-  /** The other side answers each request by then, or it has stopped working. */
+  /** Timeout for a reply. A side that misses it has stopped working. */
   answerMs: BORDER_LIMITS.waitMs + 15_000,
   /**
    * Short enough that an expired credential ends its connection within a minute, even if a timer is late. Changes of the

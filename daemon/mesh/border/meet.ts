@@ -1,7 +1,7 @@
 import type { Connection, Stream } from '@libp2p/interface';
-import { MeshError, messageOf } from '../../../protocols/errors.ts';
-import { type PeerId, peerIdOf } from '../../../protocols/ids.ts';
-import type { Holder } from '../../../roles/ports/credentials.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { type PeerId, parsePeerId } from '../../../protocols/ids.ts';
+import type { CredentialHolder } from '../../../roles/ports/credentials.ts';
 import type { Link } from '../../../roles/ports/links.ts';
 import type { Logger } from '../../../roles/ports/runtime.ts';
 import type { FrameLimits } from '../frame-cutter.ts';
@@ -9,36 +9,39 @@ import { StreamLink } from '../link.ts';
 import { MEMBER_LIMITS } from './limits.ts';
 import type { OrgConnection } from './org-connection.ts';
 
-export interface MeetOptions {
+export interface HandshakeOptions {
   /** Limits for the first frame, whose sender is not known yet. */
   readonly first: FrameLimits;
 }
 
-export interface MeetParts {
+export interface HandshakeParts {
   readonly connection: Connection;
   readonly stream: Stream;
   readonly log: Logger;
-  /** Checks the first frame. @throws MeshError if its sender may not stay */
-  readonly judge: (hello: Uint8Array, peer: PeerId) => Promise<Holder>;
+  /**
+   * Verifies the first frame.
+   * @throws MeshError if its sender is rejected
+   */
+  readonly verify: (hello: Uint8Array, peer: PeerId) => Promise<CredentialHolder>;
   /** Called once the other side is known. @throws MeshError if there is no room for it */
-  readonly admit: (holder: Holder, link: Link) => OrgConnection;
-  /** Reports why the connection is cut. */
-  readonly failed: (error: MeshError, holder: Holder | undefined) => void;
+  readonly admit: (holder: CredentialHolder, link: Link) => OrgConnection;
+  /** Reports why the connection is aborted. */
+  readonly failed: (error: MeshError, holder: CredentialHolder | undefined) => void;
 }
 
-export interface Meeting {
+export interface Handshake {
   readonly link: Link;
   /** Rejects if the connection ends first. */
   readonly admitted: Promise<OrgConnection>;
 }
 
 /**
- * Reads a stream: first the hello of the other side, then the frames of its org. Any problem cuts the whole connection
- * and sends nothing.
+ * Reads a stream: first the hello of the other side, then the frames of its org. Any error aborts the connection
+ * without a reply.
  */
-export function meet({ first }: MeetOptions, parts: MeetParts): Meeting {
-  const { connection, stream, log, judge, admit, failed } = parts;
-  const peer = peerIdOf(connection.remotePeer.toString());
+export function startHandshake({ first }: HandshakeOptions, parts: HandshakeParts): Handshake {
+  const { connection, stream, log, verify, admit, failed } = parts;
+  const peer = parsePeerId(connection.remotePeer.toString());
   const { promise: admitted, resolve, reject } = Promise.withResolvers<OrgConnection>();
   let org: OrgConnection | undefined;
   let isClosed = false;
@@ -51,26 +54,26 @@ export function meet({ first }: MeetOptions, parts: MeetParts): Meeting {
       return org === undefined ? first.bufferedBytes : MEMBER_LIMITS.bufferedBytes;
     },
   };
-  const cut = (error: MeshError) => {
+  const abort = (error: MeshError) => {
     failure = error;
     failed(error, org?.holder);
     connection.abort(error);
   };
-  const link = new StreamLink({ peer, limits, failed: cut }, { stream, log });
-  const greet = async (hello: Uint8Array) => {
-    const holder = await judge(hello, peer);
+  const link = new StreamLink({ peer, limits, failed: abort }, { stream, log });
+  const onHello = async (hello: Uint8Array) => {
+    const holder = await verify(hello, peer);
     if (isClosed) return;
     org = admit(holder, link);
     resolve(org);
   };
   link.attach({
-    frame: (bytes) => (org === undefined ? greet(bytes) : org.frame(bytes)),
+    frame: (bytes) => (org === undefined ? onHello(bytes) : org.frame(bytes)),
     closed: () => {
       isClosed = true;
       const problem = 'it closed the connection without an answer';
       reject(failure ?? new MeshError('peer-unreachable', { peer, problem }));
       org?.closed(failure?.message ?? 'the connection closed');
-      connection.close().catch((error: unknown) => connection.abort(new Error(messageOf(error))));
+      connection.close().catch((error: unknown) => connection.abort(new Error(errorMessage(error))));
     },
   });
   return { link, admitted };

@@ -1,30 +1,33 @@
-import type { Obstacle } from '../../../roles/ports/border.ts';
+import type { ConnectionProblem } from '../../../roles/ports/border.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 
-/** A partner calls again within a minute, so what is older is over. */
-const KEPT_MS = 90_000;
+/** A partner redials within a minute, so an older obstacle is stale. */
+const OBSTACLE_TTL_MS = 90_000;
 
 /** Stands for callers whose org is not known. */
-const ANYBODY = '';
+const UNKNOWN_ORG = '';
 
-/** Remembers the last obstacle of each cause that callers and callees of an org met here. */
+/** Remembers the latest obstacle of each cause for inbound and outbound connections of an org. */
 export class Obstacles {
   readonly #runtime: Pick<Runtime, 'monotonic'>;
-  readonly #seen = new Map<string, Map<Obstacle['cause'], { readonly at: number; readonly obstacle: Obstacle }>>();
+  readonly #seen = new Map<
+    string,
+    Map<ConnectionProblem['cause'], { readonly at: number; readonly obstacle: ConnectionProblem }>
+  >();
 
   constructor(runtime: Pick<Runtime, 'monotonic'>) {
     this.#runtime = runtime;
   }
 
-  /** @param org one that the policy names, so that strangers cannot fill the memory */
-  note(obstacle: Obstacle, org = ANYBODY): void {
-    const ofOrg = this.#seen.get(org) ?? new Map();
-    this.#seen.set(org, ofOrg.set(obstacle.cause, { at: this.#runtime.monotonic(), obstacle }));
+  /** @param org one that the policy names, so that unauthenticated callers cannot exhaust memory */
+  record(obstacle: ConnectionProblem, org = UNKNOWN_ORG): void {
+    const byCause = this.#seen.get(org) ?? new Map();
+    this.#seen.set(org, byCause.set(obstacle.cause, { at: this.#runtime.monotonic(), obstacle }));
   }
 
-  of(org: string): Obstacle[] {
-    const since = this.#runtime.monotonic() - KEPT_MS;
-    const seen = [org, ANYBODY].flatMap((name) => [...(this.#seen.get(name)?.values() ?? [])]);
+  list(org: string): ConnectionProblem[] {
+    const since = this.#runtime.monotonic() - OBSTACLE_TTL_MS;
+    const seen = [org, UNKNOWN_ORG].flatMap((name) => [...(this.#seen.get(name)?.values() ?? [])]);
     return seen.filter(({ at }) => at > since).map(({ obstacle }) => obstacle);
   }
 

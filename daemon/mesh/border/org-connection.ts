@@ -1,19 +1,19 @@
 import { BORDER_LIMITS, type BorderReply, type BorderRequest } from '../../../protocols/border.ts';
 import type { SignedRevocations } from '../../../protocols/credential.ts';
-import { asMeshError, hasCode, MeshError, messageOf } from '../../../protocols/errors.ts';
+import { asMeshError, errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
 import { decodeBorderFrame, encodeBorderFrame } from '../../../protocols/wire/border-frames.ts';
-import type { Holder } from '../../../roles/ports/credentials.ts';
+import type { CredentialHolder } from '../../../roles/ports/credentials.ts';
 import type { Link } from '../../../roles/ports/links.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { LIMITS } from './limits.ts';
-import type { OrgShare } from './org-share.ts';
+import type { OrgLimiter } from './org-share.ts';
 
-/** Added to the time that reading a request takes, for its answer. */
-const ANSWER_COST_MS = 0.5;
+/** Added to the time spent reading a request, to account for its reply. */
+const REPLY_COST_MS = 0.5;
 /** Each list is checked, written to disk and passed on to all nodes of this org. */
-const LIST_COST_MS = 50;
+const REVOCATION_LIST_COST_MS = 50;
 
-interface Asked {
+interface PendingRequest {
   readonly id: number;
   readonly frame: Uint8Array;
   readonly resolve: (reply: BorderReply) => void;
@@ -23,34 +23,34 @@ interface Asked {
 
 export interface OrgConnectionParts {
   readonly link: Link;
-  readonly share: OrgShare;
+  readonly share: OrgLimiter;
   readonly runtime: Runtime;
-  /** Takes a list of what the other org has revoked. */
+  /** Handles a revocation list of the other org. */
   readonly learn: (signed: SignedRevocations) => Promise<unknown>;
   /** Called once it has closed. */
   readonly ended: () => void;
 }
 
-/** An open connection with a node of another org whose credential is valid. Both sides ask and answer. */
+/** An open connection with a node of another org whose credential is valid. Both sides send requests and replies. */
 export class OrgConnection {
-  readonly holder: Holder;
+  readonly holder: CredentialHolder;
   readonly #link: Link;
-  readonly #share: OrgShare;
+  readonly #share: OrgLimiter;
   readonly #runtime: Runtime;
   readonly #learn: OrgConnectionParts['learn'];
   readonly #onEnded: () => void;
   readonly #ended = new AbortController();
-  /** Requests of this node: those that wait for their turn, and those without a reply. */
-  readonly #waiting = new Set<Asked>();
-  readonly #asked = new Map<number, Asked>();
-  #next = 0;
-  /** Requests that the link has not taken yet. */
+  /** Outgoing requests: queued ones, and sent ones that await a reply. */
+  readonly #queued = new Set<PendingRequest>();
+  readonly #inFlight = new Map<number, PendingRequest>();
+  #nextId = 0;
+  /** Requests that the link has not written yet. */
   #unsent = 0;
-  /** Requests of the other side whose reply has not been written, and how many of them have none yet. */
+  /** Incoming requests whose reply has not been written, and how many of them are still being handled. */
   readonly #unanswered = new Set<number>();
-  #working = 0;
+  #activeHandlers = 0;
 
-  constructor(holder: Holder, { link, share, runtime, learn, ended }: OrgConnectionParts) {
+  constructor(holder: CredentialHolder, { link, share, runtime, learn, ended }: OrgConnectionParts) {
     this.holder = holder;
     this.#link = link;
     this.#share = share;
@@ -65,12 +65,12 @@ export class OrgConnection {
 
   /** Requests of this node that have no reply yet. */
   get load(): number {
-    return this.#waiting.size + this.#asked.size;
+    return this.#queued.size + this.#inFlight.size;
   }
 
-  /** Whether requests of this node have not left it yet, because the other side reads too slowly. */
-  get isHeldUp(): boolean {
-    return this.#waiting.size + this.#unsent > 0;
+  /** Whether outgoing requests are held back by backpressure. */
+  get hasUnsentRequests(): boolean {
+    return this.#queued.size + this.#unsent > 0;
   }
 
   /** Whether neither side waits for a reply. */
@@ -82,15 +82,15 @@ export class OrgConnection {
   async ask(request: BorderRequest, signal: AbortSignal): Promise<BorderReply> {
     signal.throwIfAborted();
     const { promise, resolve, reject } = Promise.withResolvers<BorderReply>();
-    const id = this.#next++;
-    const asked: Asked = { id, frame: encodeBorderFrame({ type: 'request', id, request }), resolve, reject };
-    // A request that was sent keeps its place until the reply arrives, because the other side still works on it.
+    const id = this.#nextId++;
+    const pending: PendingRequest = { id, frame: encodeBorderFrame({ type: 'request', id, request }), resolve, reject };
+    // A sent request stays in flight until the reply arrives, because the other side still works on it.
     const abort = () => {
-      this.#waiting.delete(asked);
+      this.#queued.delete(pending);
       reject(signal.reason);
     };
     signal.addEventListener('abort', abort, { once: true });
-    this.#waiting.add(asked);
+    this.#queued.add(pending);
     this.#sendNext();
     try {
       return await promise;
@@ -99,17 +99,19 @@ export class OrgConnection {
     }
   }
 
-  /** Takes a frame. Resolves later if the org has used up its share of this node's time. */
+  /** Handles a frame. Deferred if the org has used up its share of this node's time. */
   frame(bytes: Uint8Array): void | Promise<void> {
-    return this.#share.pace.waitMs(this.#runtime.monotonic()) > 0 ? this.#takeLater(bytes) : this.#take(bytes);
+    return this.#share.pace.waitMs(this.#runtime.monotonic()) > 0
+      ? this.#handleFrameLater(bytes)
+      : this.#handleFrame(bytes);
   }
 
-  /** Tells the other org what this one has revoked. */
-  tell(signed: SignedRevocations): void {
+  /** Sends a revocation list of this org. */
+  sendRevocations(signed: SignedRevocations): void {
     // A link that cannot send closes, and the next one begins with all lists.
-    const sent = async () => this.#link.send(encodeBorderFrame({ type: 'revoked', signed }));
-    sent().catch((error: unknown) =>
-      this.#runtime.log.warn({ problem: messageOf(error) }, 'revocations not passed on'),
+    const send = async () => this.#link.send(encodeBorderFrame({ type: 'revoked', signed }));
+    send().catch((error: unknown) =>
+      this.#runtime.log.warn({ problem: errorMessage(error) }, 'revocations not passed on'),
     );
   }
 
@@ -121,48 +123,49 @@ export class OrgConnection {
     const error = new MeshError('org-unreachable', { org: this.holder.org, problem });
     this.#ended.abort(error);
     this.#onEnded();
-    const open = [...this.#waiting, ...this.#asked.values()];
-    this.#waiting.clear();
-    this.#asked.clear();
+    const open = [...this.#queued, ...this.#inFlight.values()];
+    this.#queued.clear();
+    this.#inFlight.clear();
     for (const { cancelDeadline, reject } of open) {
       cancelDeadline?.();
       reject(error);
     }
   }
 
-  /** Several connections of an org may wait for the same moment, so each looks again. */
-  async #takeLater(bytes: Uint8Array): Promise<void> {
+  /** Several connections of an org may wake at the same moment, so each checks again. */
+  async #handleFrameLater(bytes: Uint8Array): Promise<void> {
     const { pace } = this.#share;
     for (let ms = pace.waitMs(this.#runtime.monotonic()); ms > 0; ms = pace.waitMs(this.#runtime.monotonic())) {
       await new Promise<void>((resolve) => this.#runtime.after(Math.ceil(ms), resolve));
     }
-    if (this.isOpen) await this.#take(bytes);
+    if (this.isOpen) await this.#handleFrame(bytes);
   }
 
-  #take(bytes: Uint8Array): void | Promise<void> {
-    const beganAt = this.#runtime.monotonic();
-    let cost = ANSWER_COST_MS;
+  #handleFrame(bytes: Uint8Array): void | Promise<void> {
+    const startedAt = this.#runtime.monotonic();
+    let cost = REPLY_COST_MS;
     try {
       const frame = decodeBorderFrame(bytes, this.holder.peer);
       if (frame.type === 'request') {
-        this.#answer(frame.id, frame.request);
+        this.#handleRequest(frame.id, frame.request);
       } else if (frame.type === 'reply') {
         this.#settle(frame.id, frame.reply);
       } else {
-        cost = LIST_COST_MS;
+        cost = REVOCATION_LIST_COST_MS;
         return this.#learn(frame.signed).then(() => undefined);
       }
     } finally {
       const now = this.#runtime.monotonic();
-      this.#share.pace.spend(now, now - beganAt + cost);
+      this.#share.pace.spend(now, now - startedAt + cost);
     }
   }
 
-  #answer(id: number, request: BorderRequest): void {
+  #handleRequest(id: number, request: BorderRequest): void {
     // A side that counts correctly stays below both limits: its reply may have arrived while the write still waits.
-    const isOverLimit = this.#working >= BORDER_LIMITS.requests || this.#unanswered.size >= 2 * BORDER_LIMITS.requests;
-    if (isOverLimit) throw this.#malformed(`more than ${BORDER_LIMITS.requests} requests at once`);
-    if (this.#unanswered.has(id)) throw this.#malformed(`the id ${id} is in use`);
+    const isOverLimit =
+      this.#activeHandlers >= BORDER_LIMITS.requests || this.#unanswered.size >= 2 * BORDER_LIMITS.requests;
+    if (isOverLimit) throw this.#malformedError(`more than ${BORDER_LIMITS.requests} requests at once`);
+    if (this.#unanswered.has(id)) throw this.#malformedError(`the id ${id} is in use`);
     this.#unanswered.add(id);
     this.#reply(id, request).catch((error: unknown) => {
       const { org, peer } = this.holder;
@@ -171,9 +174,9 @@ export class OrgConnection {
   }
 
   async #reply(id: number, request: BorderRequest): Promise<void> {
-    this.#working++;
+    this.#activeHandlers++;
     const reply = await this.#share.answer(this.holder, request, this.#ended.signal);
-    this.#working--;
+    this.#activeHandlers--;
     // Replies that the other side does not read would fill the memory.
     const cancel = this.#runtime.after(LIMITS.answerMs, () => this.close('the other side does not read'));
     try {
@@ -185,31 +188,31 @@ export class OrgConnection {
   }
 
   #settle(id: number, reply: BorderReply): void {
-    const asked = this.#asked.get(id);
-    if (asked === undefined) throw this.#malformed(`it answers the request ${id}, which is not open`);
-    this.#asked.delete(id);
-    asked.cancelDeadline?.();
-    asked.resolve(reply);
+    const pending = this.#inFlight.get(id);
+    if (pending === undefined) throw this.#malformedError(`it answers the request ${id}, which is not open`);
+    this.#inFlight.delete(id);
+    pending.cancelDeadline?.();
+    pending.resolve(reply);
     this.#sendNext();
   }
 
-  /** Sends waiting requests, as many as the other side answers at once. */
+  /** Sends queued requests up to the other side's concurrency limit. */
   #sendNext(): void {
-    for (const asked of this.#waiting) {
-      if (this.#asked.size >= BORDER_LIMITS.requests) return;
-      this.#waiting.delete(asked);
-      this.#asked.set(asked.id, asked);
-      asked.cancelDeadline = this.#runtime.after(LIMITS.answerMs, () => this.close('a request was not answered'));
+    for (const pending of this.#queued) {
+      if (this.#inFlight.size >= BORDER_LIMITS.requests) return;
+      this.#queued.delete(pending);
+      this.#inFlight.set(pending.id, pending);
+      pending.cancelDeadline = this.#runtime.after(LIMITS.answerMs, () => this.close('a request was not answered'));
       this.#unsent++;
       // A link that cannot send closes, which fails every open request.
       this.#link
-        .send(asked.frame)
+        .send(pending.frame)
         .catch((error: unknown) => this.close(asMeshError(error).message))
         .finally(() => this.#unsent--);
     }
   }
 
-  #malformed(problem: string): MeshError {
+  #malformedError(problem: string): MeshError {
     return new MeshError('frame-malformed', { peer: this.holder.peer, problem });
   }
 }

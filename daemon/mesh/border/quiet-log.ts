@@ -1,11 +1,11 @@
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 
-const QUIET_MS = 60_000;
-/** Peer ids cost nothing, so the number of lines in a minute is limited too. */
-const MAX_REMEMBERED = 100;
+const LOG_THROTTLE_MS = 60_000;
+/** Peer ids are free to generate, so the number of lines per minute is limited too. */
+const MAX_ENTRIES = 100;
 
 /** Logs one warning a minute for each peer or address, so that repeated attempts do not fill the disk. */
-export class QuietLog {
+export class ThrottledLog {
   readonly #runtime: Pick<Runtime, 'monotonic' | 'log'>;
   readonly #loggedAt = new Map<string, number>();
 
@@ -13,11 +13,11 @@ export class QuietLog {
     this.#runtime = runtime;
   }
 
-  warn(who: string, facts: object, phrase: string): void {
+  warn(remote: string, facts: object, phrase: string): void {
     const now = this.#runtime.monotonic();
-    for (const [known, at] of this.#loggedAt) if (now - at >= QUIET_MS) this.#loggedAt.delete(known);
-    if (this.#loggedAt.has(who) || this.#loggedAt.size >= MAX_REMEMBERED) return;
-    this.#loggedAt.set(who, now);
+    for (const [key, at] of this.#loggedAt) if (now - at >= LOG_THROTTLE_MS) this.#loggedAt.delete(key);
+    if (this.#loggedAt.has(remote) || this.#loggedAt.size >= MAX_ENTRIES) return;
+    this.#loggedAt.set(remote, now);
     this.#runtime.log.warn(facts, phrase);
   }
 }

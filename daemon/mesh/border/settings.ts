@@ -5,10 +5,10 @@ import type { Libp2pOptions } from 'libp2p';
 import { BORDER_PROTOCOL } from '../../../protocols/border.ts';
 import type { Logger } from '../../../roles/ports/runtime.ts';
 import type { HostPort } from '../addresses.ts';
-import { listenMultiaddrs } from '../addresses.ts';
+import { toListenMultiaddrs } from '../addresses.ts';
 import { ADDRESS_DEADLINE_MS } from '../call.ts';
-import { gatherWrites } from '../gathered-writes.ts';
-import { guardedYamux } from '../guarded-yamux.ts';
+import { coalesceEncrypterWrites } from '../gathered-writes.ts';
+import { createGuardedYamux } from '../guarded-yamux.ts';
 import { LIMITS } from './limits.ts';
 
 export interface BorderSettings {
@@ -22,20 +22,20 @@ export interface BorderSettingsParts {
   readonly log: Logger;
 }
 
-const SOCKET = { noDelay: true, keepAlive: true };
+const SOCKET_OPTIONS = { noDelay: true, keepAlive: true };
 
 /** Part of every handshake, so that nodes of a mesh and other libp2p programs fail before anything is read. */
 export const BORDER_PROLOGUE = Buffer.from(BORDER_PROTOCOL);
 
 /** Returns the options of a host without any service: no identify, no gossip, no ping. */
-export function borderSettings(options: BorderSettings, parts: BorderSettingsParts): Libp2pOptions {
+export function buildBorderHostOptions(options: BorderSettings, parts: BorderSettingsParts): Libp2pOptions {
   return {
     start: false,
     privateKey: parts.privateKey,
-    addresses: { listen: [...listenMultiaddrs(options.listen)] },
-    transports: [tcp({ dialOpts: SOCKET, listenOpts: SOCKET })],
-    connectionEncrypters: [gatherWrites(noise({ prologueBytes: BORDER_PROLOGUE }))],
-    streamMuxers: [guardedYamux(parts.log, { maxInboundStreams: LIMITS.streams })],
+    addresses: { listen: [...toListenMultiaddrs(options.listen)] },
+    transports: [tcp({ dialOpts: SOCKET_OPTIONS, listenOpts: SOCKET_OPTIONS })],
+    connectionEncrypters: [coalesceEncrypterWrites(noise({ prologueBytes: BORDER_PROLOGUE }))],
+    streamMuxers: [createGuardedYamux(parts.log, { maxInboundStreams: LIMITS.streams })],
     connectionGater: parts.gater,
     connectionManager: {
       inboundConnectionThreshold: options.inboundPerSecond,
@@ -45,7 +45,7 @@ export function borderSettings(options: BorderSettings, parts: BorderSettingsPar
       addressDialTimeout: ADDRESS_DEADLINE_MS,
       inboundUpgradeTimeout: LIMITS.helloMs,
     },
-    // The other side does not know the protocol of these pings, but its refusal proves that it is there.
+    // The other side does not support the ping protocol, but its refusal proves that it is alive.
     connectionMonitor: { pingInterval: 10_000, pingTimeout: { minTimeout: 20_000 } },
   };
 }

@@ -8,11 +8,11 @@ export interface BorderStrangersParts {
   readonly tooSlow: (connection: Connection) => void;
 }
 
-/** Connections whose caller has not been admitted. Each has little time, and there are never many. */
+/** Connections whose caller has not been admitted yet, limited in time and number. */
 export class BorderStrangers {
   readonly #parts: BorderStrangersParts;
   /** Oldest first. */
-  readonly #cancels = new Map<Connection, () => void>();
+  readonly #cancelTimers = new Map<Connection, () => void>();
 
   constructor(parts: BorderStrangersParts) {
     this.#parts = parts;
@@ -21,19 +21,19 @@ export class BorderStrangers {
   opened(connection: Connection): void {
     const drop = () => {
       this.#parts.tooSlow(connection);
-      this.#cancels.delete(connection);
+      this.#cancelTimers.delete(connection);
       connection.abort(new Error('no valid hello in time'));
     };
-    this.#cancels.set(connection, this.#parts.runtime.after(LIMITS.helloMs, drop));
-    const [oldest] = this.#cancels.keys();
-    if (this.#cancels.size <= LIMITS.strangers || oldest === undefined) return;
+    this.#cancelTimers.set(connection, this.#parts.runtime.after(LIMITS.helloMs, drop));
+    const [oldest] = this.#cancelTimers.keys();
+    if (this.#cancelTimers.size <= LIMITS.strangers || oldest === undefined) return;
     this.forget(oldest);
     oldest.abort(new Error('too many callers'));
   }
 
   /** Must be called once the caller is admitted or the connection has closed. */
   forget(connection: Connection): void {
-    this.#cancels.get(connection)?.();
-    this.#cancels.delete(connection);
+    this.#cancelTimers.get(connection)?.();
+    this.#cancelTimers.delete(connection);
   }
 }

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { digestOf, type PeerId } from '../../../protocols/ids.ts';
+import { computeDigest, type PeerId } from '../../../protocols/ids.ts';
 import { isNewer, type Presence, presenceIntervalMs } from '../../../protocols/presence.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { parseHostPort } from '../addresses.ts';
@@ -11,7 +11,7 @@ export interface AddressBookParts {
   readonly runtime: Pick<Runtime, 'monotonic'>;
 }
 
-interface Entry {
+interface MemberEntry {
   readonly presence: Presence;
   readonly addresses: readonly string[];
   readonly heardAt: number;
@@ -27,20 +27,20 @@ const MAX_MEMBERS = 4_096;
  * Connections that this node keeps open to announced members. They connect a small mesh fully and keep a large one from
  * splitting.
  */
-const NEIGHBOURS = 6;
+const MAX_NEIGHBOURS = 6;
 /** A member counts as live until it has missed this many presence intervals (W1). */
 const MISSED_INTERVALS = 3;
 /** How long this node keeps dialling a member that went silent: it may only have lost its connections. */
-const SILENT_MS = 60 * 60_000;
+const SILENT_MEMBER_TTL_MS = 60 * 60_000;
 
 /**
- * The addresses that members announce. A member is believed only about itself, and gossip is signed by its author.
+ * The addresses that members announce. A member is trusted only about itself, and gossip is signed by its author.
  * Addresses are hints: admission is decided after the handshake.
  */
 export class AddressBook {
   readonly #self: PeerId;
   readonly #parts: AddressBookParts;
-  readonly #entries = new Map<PeerId, Entry>();
+  readonly #entries = new Map<PeerId, MemberEntry>();
 
   constructor(options: { readonly self: PeerId }, parts: AddressBookParts) {
     this.#self = options.self;
@@ -48,23 +48,23 @@ export class AddressBook {
   }
 
   /** Records the addresses that a member announces. @returns whether they changed. */
-  note(presence: Presence): boolean {
+  record(presence: Presence): boolean {
     const { peer } = presence.card;
-    const before = this.#entries.get(peer);
-    if (peer === this.#self || (before !== undefined && !isNewer(presence, before.presence))) return false;
-    const addresses = [...new Set(presence.addresses ?? [])].filter((each) => this.#isOfUse(each));
+    const previous = this.#entries.get(peer);
+    if (peer === this.#self || (previous !== undefined && !isNewer(presence, previous.presence))) return false;
+    const addresses = [...new Set(presence.addresses ?? [])].filter((each) => this.#isDialable(each));
     const entry = {
       presence,
       addresses: addresses.slice(0, MAX_ADDRESSES),
       heardAt: this.#parts.runtime.monotonic(),
-      weight: before?.weight ?? digestOf([this.#self, peer], 16),
+      weight: previous?.weight ?? computeDigest([this.#self, peer], 16),
     };
     // Deleted and set again, so that the map stays ordered by last presence.
     this.#entries.delete(peer);
     this.#entries.set(peer, entry);
     const [oldest] = this.#entries.keys();
     if (this.#entries.size > MAX_MEMBERS && oldest !== undefined) this.#entries.delete(oldest);
-    return entry.addresses.join() !== before?.addresses.join();
+    return entry.addresses.join() !== previous?.addresses.join();
   }
 
   addressesOf(peer: PeerId): readonly string[] {
@@ -75,20 +75,20 @@ export class AddressBook {
   neighbours(): readonly PeerId[] {
     const now = this.#parts.runtime.monotonic();
     const liveMs = MISSED_INTERVALS * presenceIntervalMs(this.#entries.size);
-    const known = [...this.#entries].filter(([, { addresses }]) => addresses.length > 0);
-    const first = (from: number, to: number) =>
-      known
-        .filter(([, { heardAt }]) => now - heardAt >= from && now - heardAt < to)
+    const dialable = [...this.#entries].filter(([, { addresses }]) => addresses.length > 0);
+    const pickBySilence = (minMs: number, maxMs: number) =>
+      dialable
+        .filter(([, { heardAt }]) => now - heardAt >= minMs && now - heardAt < maxMs)
         .sort(([, a], [, b]) => (a.weight < b.weight ? 1 : -1))
-        .slice(0, NEIGHBOURS)
+        .slice(0, MAX_NEIGHBOURS)
         .map(([peer]) => peer);
-    return [...first(0, liveMs), ...first(liveMs, SILENT_MS)];
+    return [...pickBySilence(0, liveMs), ...pickBySilence(liveMs, SILENT_MEMBER_TTL_MS)];
   }
 
   /**
    * Accepts IP addresses inside the configured networks, and names, which are resolved and checked before each dial.
    */
-  #isOfUse(address: string): boolean {
+  #isDialable(address: string): boolean {
     const target = parseHostPort(address);
     return target !== undefined && (isIP(target.host) === 0 || this.#parts.mayDial(target.host));
   }

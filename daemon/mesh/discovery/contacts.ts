@@ -25,7 +25,7 @@ export class Contacts {
   }
 
   /** Peers to stay connected with, even while there is no work for them. */
-  kept(): ReadonlySet<PeerId> {
+  persistentPeers(): ReadonlySet<PeerId> {
     const { discovery, book } = this.#parts;
     return new Set([...discovery.peers().map(({ peer }) => peer), ...book.neighbours()]);
   }

@@ -1,9 +1,9 @@
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { type HostPort, toMultiaddr } from '../addresses.ts';
-import { callProblem } from '../call.ts';
+import { explainDialError } from '../call.ts';
 import type { Connections } from '../connections.ts';
-import { ENOUGH_CONNECTIONS } from '../idle.ts';
+import { CONNECTIONS_LOW_WATER } from '../idle.ts';
 import type { AddressSource } from './address-source.ts';
 
 /** A source or address at which no peer was found. */
@@ -12,14 +12,11 @@ export interface JoinProblem {
   readonly problem: string;
 }
 
-/**
- * How often the sources are asked. A new peer is connected after this time at most, because it looks for the others
- * too.
- */
+/** Interval of source lookups. A new peer is connected within this time, because it looks for the others too. */
 const LOOKUP_INTERVAL_MS = 2_000;
 const DIAL_DEADLINE_MS = 3_000;
 
-export interface FinderParts {
+export interface PeerFinderParts {
   readonly connections: Connections;
   readonly runtime: Runtime;
   /** Whether this node listens at the address: a name may resolve to its own address too. */
@@ -34,17 +31,17 @@ export interface FinderParts {
  * Finds peers whose ids nobody listed. Dials the addresses of each source until every peer behind them is connected, or
  * until there are enough connections.
  */
-export class Finder {
+export class PeerFinder {
   readonly #sources: readonly AddressSource[];
-  readonly #parts: FinderParts;
+  readonly #parts: PeerFinderParts;
   /** Multiaddr → the peer that answered there last. */
-  readonly #found = new Map<string, PeerId>();
-  readonly #calls = new Map<string, AbortController>();
+  readonly #peerByAddress = new Map<string, PeerId>();
+  readonly #dials = new Map<string, AbortController>();
   readonly #problems = new Map<string, string>();
   #cancel: (() => void) | undefined;
   #running = false;
 
-  constructor(sources: readonly AddressSource[], parts: FinderParts) {
+  constructor(sources: readonly AddressSource[], parts: PeerFinderParts) {
     this.#sources = sources;
     this.#parts = parts;
   }
@@ -58,7 +55,7 @@ export class Finder {
   stop(): void {
     this.#running = false;
     this.#cancel?.();
-    for (const call of this.#calls.values()) call.abort();
+    for (const controller of this.#dials.values()) controller.abort();
     for (const source of this.#sources) source.stop?.();
   }
 
@@ -71,22 +68,22 @@ export class Finder {
   }
 
   async #lookUp(): Promise<void> {
-    const addresses = new Set((await Promise.all(this.#sources.map((source) => this.#addressesOf(source)))).flat());
+    const addresses = new Set((await Promise.all(this.#sources.map((source) => this.#resolveSource(source)))).flat());
     if (!this.#running) return;
-    for (const address of this.#found.keys()) if (!addresses.has(address)) this.#found.delete(address);
+    for (const address of this.#peerByAddress.keys()) if (!addresses.has(address)) this.#peerByAddress.delete(address);
     for (const where of this.#problems.keys())
       if (where.startsWith('/') && !addresses.has(where)) this.#problems.delete(where);
-    for (const address of this.#missing(addresses)) void this.#call(address);
+    for (const address of this.#pickUnconnected(addresses)) void this.#dial(address);
     this.#cancel = this.#parts.runtime.after(LOOKUP_INTERVAL_MS, () => void this.#lookUp());
   }
 
-  async #addressesOf(source: AddressSource): Promise<readonly string[]> {
+  async #resolveSource(source: AddressSource): Promise<readonly string[]> {
     try {
       const addresses = await source.addresses();
       this.#report(source.name, undefined);
       return addresses.filter((address) => !this.#parts.isOwn(address)).map(toMultiaddr);
     } catch (error) {
-      this.#report(source.name, callProblem(error));
+      this.#report(source.name, explainDialError(error));
       return [];
     }
   }
@@ -95,9 +92,9 @@ export class Finder {
    * Picks unconnected addresses at random, and only as many as are useful: one name may stand for a thousand peers,
    * which learn of one another.
    */
-  #missing(addresses: ReadonlySet<string>): readonly string[] {
+  #pickUnconnected(addresses: ReadonlySet<string>): readonly string[] {
     const { connections, runtime } = this.#parts;
-    const limit = Math.max(0, ENOUGH_CONNECTIONS - connections.peers().length - this.#calls.size);
+    const limit = Math.max(0, CONNECTIONS_LOW_WATER - connections.peers().length - this.#dials.size);
     const missing = [...addresses]
       .filter((address) => !this.#isReached(address))
       .map((address) => [runtime.random(), address] as const);
@@ -108,23 +105,23 @@ export class Finder {
   }
 
   #isReached(address: string): boolean {
-    const peer = this.#found.get(address);
+    const peer = this.#peerByAddress.get(address);
     const { connections, isRefused } = this.#parts;
-    return this.#calls.has(address) || (peer !== undefined && (connections.isConnected(peer) || isRefused(peer)));
+    return this.#dials.has(address) || (peer !== undefined && (connections.isConnected(peer) || isRefused(peer)));
   }
 
-  async #call(address: string): Promise<void> {
-    const call = new AbortController();
-    const cancelDeadline = this.#parts.runtime.after(DIAL_DEADLINE_MS, () => call.abort());
-    this.#calls.set(address, call);
+  async #dial(address: string): Promise<void> {
+    const controller = new AbortController();
+    const cancelDeadline = this.#parts.runtime.after(DIAL_DEADLINE_MS, () => controller.abort());
+    this.#dials.set(address, controller);
     try {
-      this.#found.set(address, await this.#parts.call(address, call.signal));
+      this.#peerByAddress.set(address, await this.#parts.call(address, controller.signal));
       this.#report(address, undefined);
     } catch (error) {
-      if (this.#running) this.#report(address, callProblem(error));
+      if (this.#running) this.#report(address, explainDialError(error));
     } finally {
       cancelDeadline();
-      this.#calls.delete(address);
+      this.#dials.delete(address);
     }
   }
 

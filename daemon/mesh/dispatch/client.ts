@@ -2,39 +2,39 @@ import type { Note, Offer, OfferReply } from '../../../protocols/dispatch.ts';
 import { asMeshError, MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { LIMITS, PROTOCOLS } from '../../../protocols/names.ts';
-import { decodeAnswer, encodeNote, encodeOffer } from '../../../protocols/wire/dispatch-frames.ts';
+import { decodeDispatchReply, encodeNote, encodeOffer } from '../../../protocols/wire/dispatch-frames.ts';
 import type { Link, Mesh } from '../../../roles/ports/links.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 
-export interface AskerOptions {
+export interface DispatchClientOptions {
   readonly inFlight: number;
   readonly deadlineMs: number;
 }
 
-interface Request {
+interface PendingOffer {
   readonly offer: Offer;
   readonly resolve: (reply: OfferReply) => void;
   readonly reject: (error: MeshError) => void;
   readonly cancelDeadline: () => void;
   /** Number of frames received before this request was sent. */
-  heardBefore: number;
+  framesAtSend: number;
 }
 
-/** The asking side of one peer pair. Its stream is opened with the first request and reopened after it breaks. */
-export class DispatchAsker {
+/** The client side of one peer pair. Its stream is opened with the first request and reopened after it breaks. */
+export class DispatchClient {
   readonly #peer: PeerId;
-  readonly #options: AskerOptions;
+  readonly #options: DispatchClientOptions;
   readonly #mesh: Mesh;
   readonly #runtime: Runtime;
-  readonly #waiting = new Map<number, Request>();
-  readonly #asked = new Map<number, Request>();
+  readonly #queued = new Map<number, PendingOffer>();
+  readonly #inFlight = new Map<number, PendingOffer>();
   #link: Promise<Link> | undefined;
-  #next = 0;
+  #nextId = 0;
   /** Frames received so far, on all streams. */
-  #heard = 0;
+  #framesReceived = 0;
   #stopped = false;
 
-  constructor(peer: PeerId, options: AskerOptions, parts: { readonly mesh: Mesh; readonly runtime: Runtime }) {
+  constructor(peer: PeerId, options: DispatchClientOptions, parts: { readonly mesh: Mesh; readonly runtime: Runtime }) {
     this.#peer = peer;
     this.#options = options;
     this.#mesh = parts.mesh;
@@ -44,10 +44,10 @@ export class DispatchAsker {
   /** @throws MeshError `peer-unreachable`, `request-timeout`, `record-too-large`. */
   offer(offer: Offer): Promise<OfferReply> {
     const { promise, resolve, reject } = Promise.withResolvers<OfferReply>();
-    const id = this.#next++;
+    const id = this.#nextId++;
     const cancelDeadline = this.#runtime.after(this.#options.deadlineMs, () => this.#expire(id));
-    this.#waiting.set(id, { offer, resolve, reject, cancelDeadline, heardBefore: 0 });
-    this.#fill();
+    this.#queued.set(id, { offer, resolve, reject, cancelDeadline, framesAtSend: 0 });
+    this.#sendQueued();
     return promise;
   }
 
@@ -60,8 +60,8 @@ export class DispatchAsker {
   /** Fails all pending requests and closes the stream for good. */
   stop(reason: string): void {
     this.#stopped = true;
-    this.#failAll(this.#waiting, reason);
-    this.#failAll(this.#asked, reason);
+    this.#failAll(this.#queued, reason);
+    this.#failAll(this.#inFlight, reason);
     this.#close(reason);
   }
 
@@ -72,18 +72,18 @@ export class DispatchAsker {
     );
   }
 
-  /** Sends waiting requests, up to the in-flight limit. */
-  #fill(): void {
-    for (const [id, request] of this.#waiting) {
-      if (this.#asked.size >= this.#options.inFlight) return;
-      this.#waiting.delete(id);
-      this.#asked.set(id, request);
-      request.heardBefore = this.#heard;
-      this.#ask(id, request).catch((error: unknown) => this.#reject(id, asMeshError(error)));
+  /** Sends queued requests, up to the in-flight limit. */
+  #sendQueued(): void {
+    for (const [id, request] of this.#queued) {
+      if (this.#inFlight.size >= this.#options.inFlight) return;
+      this.#queued.delete(id);
+      this.#inFlight.set(id, request);
+      request.framesAtSend = this.#framesReceived;
+      this.#sendOffer(id, request).catch((error: unknown) => this.#reject(id, asMeshError(error)));
     }
   }
 
-  async #ask(id: number, request: Request): Promise<void> {
+  async #sendOffer(id: number, request: PendingOffer): Promise<void> {
     const frame = encodeOffer(id, request.offer);
     if (frame.length > LIMITS.offerBytes) {
       throw new MeshError('record-too-large', { bytes: frame.length, limit: LIMITS.offerBytes });
@@ -92,7 +92,7 @@ export class DispatchAsker {
   }
 
   async #send(frame: Uint8Array): Promise<void> {
-    if (this.#stopped) throw this.#unreachable('this node is stopping');
+    if (this.#stopped) throw this.#unreachableError('this node is stopping');
     this.#link ??= this.#open();
     const link = await this.#link;
     await link.send(frame);
@@ -101,14 +101,14 @@ export class DispatchAsker {
   #open(): Promise<Link> {
     const opening = this.#mesh.open(PROTOCOLS.dispatch, this.#peer, {
       frame: (bytes) => {
-        this.#heard += 1;
-        const { id, ...reply } = decodeAnswer(bytes, this.#peer);
+        this.#framesReceived += 1;
+        const { id, ...reply } = decodeDispatchReply(bytes, this.#peer);
         this.#settle(id, (request) => request.resolve(reply));
       },
       closed: () => {
         if (this.#link === opening) this.#link = undefined;
-        this.#failAll(this.#asked, 'the stream closed');
-        this.#fill();
+        this.#failAll(this.#inFlight, 'the stream closed');
+        this.#sendQueued();
       },
     });
     opening.catch(() => {
@@ -123,22 +123,22 @@ export class DispatchAsker {
    * its stream is kept.
    */
   #expire(id: number): void {
-    const isSilent = this.#asked.get(id)?.heardBefore === this.#heard;
+    const isSilent = this.#inFlight.get(id)?.framesAtSend === this.#framesReceived;
     this.#reject(id, new MeshError('request-timeout', { peer: this.#peer, ms: this.#options.deadlineMs }));
     if (isSilent) this.#close('no answers');
   }
 
   /** Empties the map first, so that nothing is sent again while the requests fail. */
-  #failAll(requests: Map<number, Request>, problem: string): void {
+  #failAll(requests: Map<number, PendingOffer>, problem: string): void {
     const failed = [...requests.values()];
     requests.clear();
     for (const request of failed) {
       request.cancelDeadline();
-      request.reject(this.#unreachable(problem));
+      request.reject(this.#unreachableError(problem));
     }
   }
 
-  #unreachable(problem: string): MeshError {
+  #unreachableError(problem: string): MeshError {
     return new MeshError('peer-unreachable', { peer: this.#peer, problem });
   }
 
@@ -147,13 +147,13 @@ export class DispatchAsker {
   }
 
   /** Ignores late or repeated answers, whose request is gone. */
-  #settle(id: number, end: (request: Request) => void): void {
-    const request = this.#asked.get(id) ?? this.#waiting.get(id);
+  #settle(id: number, complete: (request: PendingOffer) => void): void {
+    const request = this.#inFlight.get(id) ?? this.#queued.get(id);
     if (request === undefined) return;
-    this.#asked.delete(id);
-    this.#waiting.delete(id);
+    this.#inFlight.delete(id);
+    this.#queued.delete(id);
     request.cancelDeadline();
-    end(request);
-    this.#fill();
+    complete(request);
+    this.#sendQueued();
   }
 }

@@ -4,8 +4,8 @@ import { PROTOCOLS } from '../../../protocols/names.ts';
 import type { Dispatcher, DispatchHandler } from '../../../roles/ports/dispatcher.ts';
 import type { Mesh } from '../../../roles/ports/links.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
-import { DispatchAsker } from './client.ts';
-import { answerDispatch } from './server.ts';
+import { DispatchClient } from './client.ts';
+import { serveDispatch } from './server.ts';
 
 export interface DispatcherOptions {
   /** This node. Its offers to itself go straight to its own handler, because a node has no connection to itself. */
@@ -35,19 +35,19 @@ export interface MeshDispatcher extends Dispatcher {
 
 export function createDispatcher(options: DispatcherOptions, parts: DispatcherParts): MeshDispatcher {
   const limits = { inFlight: options.inFlight ?? 64, deadlineMs: options.deadlineMs ?? OFFER_DEADLINE_MS };
-  const askers = new Map<PeerId, DispatchAsker>();
-  const askerOf = (peer: PeerId): DispatchAsker => {
-    const known = askers.get(peer) ?? new DispatchAsker(peer, limits, parts);
-    askers.set(peer, known);
-    return known;
+  const clients = new Map<PeerId, DispatchClient>();
+  const getClient = (peer: PeerId): DispatchClient => {
+    const client = clients.get(peer) ?? new DispatchClient(peer, limits, parts);
+    clients.set(peer, client);
+    return client;
   };
-  parts.mesh.serve(PROTOCOLS.dispatch, (link) => answerDispatch(link, parts.handler, parts.runtime.log));
+  parts.mesh.serve(PROTOCOLS.dispatch, (link) => serveDispatch(link, parts.handler, parts.runtime.log));
   const { self } = options;
   return {
-    offer: async (peer, offer) => (peer === self ? parts.handler.offer(peer, offer) : askerOf(peer).offer(offer)),
-    note: (peer, note) => (peer === self ? parts.handler.note(peer, note) : askerOf(peer).note(note)),
+    offer: async (peer, offer) => (peer === self ? parts.handler.offer(peer, offer) : getClient(peer).offer(offer)),
+    note: (peer, note) => (peer === self ? parts.handler.note(peer, note) : getClient(peer).note(note)),
     stop: () => {
-      for (const asker of askers.values()) asker.stop('this node is stopping');
+      for (const client of clients.values()) client.stop('this node is stopping');
     },
   };
 }

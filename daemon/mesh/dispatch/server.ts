@@ -1,33 +1,33 @@
 import type { Offer, OfferReply } from '../../../protocols/dispatch.ts';
-import { asMeshError, messageOf } from '../../../protocols/errors.ts';
-import { decodeAsk, encodeAnswer } from '../../../protocols/wire/dispatch-frames.ts';
+import { asMeshError, errorMessage } from '../../../protocols/errors.ts';
+import { decodeDispatchRequest, encodeDispatchReply } from '../../../protocols/wire/dispatch-frames.ts';
 import type { DispatchHandler } from '../../../roles/ports/dispatcher.ts';
 import type { Link, LinkHandler } from '../../../roles/ports/links.ts';
 import type { Logger } from '../../../roles/ports/runtime.ts';
-import { Unsent } from '../../../roles/ports/unsent.ts';
+import { SendBacklog } from '../../../roles/ports/unsent.ts';
 
 /** Offers from one peer that are processed at once; a well-behaved peer keeps far fewer in flight. */
-const MAX_ANSWERING = 256;
-/** Answers that the peer has not read. From this number on, no further offer is read from it. */
-const MAX_UNREAD = 256;
-const BUSY: OfferReply = { type: 'busy', retryAfterMs: 1_000 };
+const MAX_CONCURRENT_OFFERS = 256;
+/** Backpressure threshold: with this many replies unread by the peer, no further offer is read from it. */
+const MAX_UNREAD_REPLIES = 256;
+const BUSY_REPLY: OfferReply = { type: 'busy', retryAfterMs: 1_000 };
 
-/** Serves the answering side of one stream. An unreadable frame throws, which closes only this stream. */
-export function answerDispatch(link: Link, handler: DispatchHandler, log: Logger): LinkHandler {
-  let answering = 0;
+/** Serves the server side of one stream. A malformed frame throws, which closes only this stream. */
+export function serveDispatch(link: Link, handler: DispatchHandler, log: Logger): LinkHandler {
+  let activeOffers = 0;
   let isClosed = false;
-  const unread = new Unsent(MAX_UNREAD);
-  const replyWithin = async (offer: Offer): Promise<OfferReply> => {
-    answering++;
+  const unread = new SendBacklog(MAX_UNREAD_REPLIES);
+  const replyCounted = async (offer: Offer): Promise<OfferReply> => {
+    activeOffers++;
     try {
-      return await replyTo(handler, link, offer, log);
+      return await handleOffer(handler, link, offer, log);
     } finally {
-      answering--;
+      activeOffers--;
     }
   };
   const answer = async (id: number, offer: Offer): Promise<void> => {
-    const reply = answering >= MAX_ANSWERING ? BUSY : await replyWithin(offer);
-    const sending = link.send(encodeAnswer(id, reply));
+    const reply = activeOffers >= MAX_CONCURRENT_OFFERS ? BUSY_REPLY : await replyCounted(offer);
+    const sending = link.send(encodeDispatchReply(id, reply));
     unread.add(sending);
     await sending;
   };
@@ -40,11 +40,11 @@ export function answerDispatch(link: Link, handler: DispatchHandler, log: Logger
   };
   return {
     frame: (bytes) => {
-      const ask = decodeAsk(bytes, link.peer);
-      if (ask.type !== 'offer') return handler.note(link.peer, ask);
-      const { id, ...offer } = ask;
-      const room = unread.room();
-      if (room !== undefined) return room.then(() => begin(id, offer));
+      const request = decodeDispatchRequest(bytes, link.peer);
+      if (request.type !== 'offer') return handler.note(link.peer, request);
+      const { id, ...offer } = request;
+      const drained = unread.backpressure();
+      if (drained !== undefined) return drained.then(() => begin(id, offer));
       begin(id, offer);
     },
     closed: () => {
@@ -53,11 +53,11 @@ export function answerDispatch(link: Link, handler: DispatchHandler, log: Logger
   };
 }
 
-async function replyTo(handler: DispatchHandler, link: Link, offer: Offer, log: Logger): Promise<OfferReply> {
+async function handleOffer(handler: DispatchHandler, link: Link, offer: Offer, log: Logger): Promise<OfferReply> {
   try {
     return await handler.offer(link.peer, offer);
   } catch (error) {
     log.error({ peer: link.peer, eventId: offer.eventId, slot: offer.slot, error }, 'offer handler failed');
-    return { type: 'refuse', reason: messageOf(error), final: false };
+    return { type: 'refuse', reason: errorMessage(error), final: false };
   }
 }

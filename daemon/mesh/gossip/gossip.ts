@@ -1,12 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
 import { type GossipSub, type Message, TopicValidatorResult } from '@libp2p/gossipsub';
 import type { Stream } from '@libp2p/interface';
-import { MeshError, messageOf } from '../../../protocols/errors.ts';
-import { type PeerId, peerIdOf } from '../../../protocols/ids.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { type PeerId, parsePeerId } from '../../../protocols/ids.ts';
 import { LIMITS, PROTOCOLS, TOPICS, type Topic } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import { decodeFrame } from '../../../protocols/wire/frames.ts';
-import { type GossipMessages, judge, type Verdict } from '../../../protocols/wire/verdicts.ts';
+import { type GossipMessages, type GossipVerdict, validateGossip } from '../../../protocols/wire/verdicts.ts';
 import type { Mesh } from '../../../roles/ports/links.ts';
 import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
 import type { Admission } from '../admission.ts';
@@ -16,14 +16,14 @@ import type { PeerOrgs } from '../peer-orgs.ts';
 import { Strangers } from '../strangers.ts';
 import { packGossip, unpackGossip } from './encoding.ts';
 import { PresenceLinks } from './presence-links.ts';
-import { presenceReader } from './presence-reader.ts';
+import { createPresenceValidator } from './presence-reader.ts';
 
 type Listeners = { readonly [T in Topic]: ((from: PeerId, message: GossipMessages[T]) => void)[] };
 
-type Judged<T extends Topic> = Verdict<GossipMessages[T]>;
-type Read<T extends Topic> = (json: Uint8Array) => Judged<T>;
+type TopicVerdict<T extends Topic> = GossipVerdict<GossipMessages[T]>;
+type Validator<T extends Topic> = (json: Uint8Array) => TopicVerdict<T>;
 
-const FOREIGN = { verdict: 'ignore', reason: 'the author belongs to another org' } as const;
+const FOREIGN_VERDICT = { verdict: 'ignore', reason: 'the author belongs to another org' } as const;
 
 export interface GossipParts {
   readonly admission: Admission;
@@ -58,8 +58,8 @@ export class Gossip {
     this.#strangers = new Strangers(parts.runtime);
     this.#links = new PresenceLinks(parts);
     parts.streams.serve(PROTOCOLS.presence, ({ peer }) => {
-      const read = presenceReader(peer);
-      return { frame: (bytes) => this.#takeDirect(peer, bytes, read), closed: () => {} };
+      const validate = createPresenceValidator(peer);
+      return { frame: (bytes) => this.#handleDirect(peer, bytes, validate), closed: () => {} };
     });
   }
 
@@ -79,7 +79,7 @@ export class Gossip {
     this.#service = service;
   }
 
-  /** Waits until everything published is on its way: a node says goodbye right before it stops. */
+  /** Waits until everything published has been sent: a node announces its shutdown right before it stops. */
   async stop(): Promise<void> {
     this.#service = undefined;
     await Promise.all(this.#sending);
@@ -116,24 +116,29 @@ export class Gossip {
     }
     const service = this.#service;
     if (service === undefined) return;
-    // A goodbye is gossip, for which `stop` waits.
-    const mayGoDirect = reach !== undefined && 'card' in message && !message.draining;
-    const isDirect = mayGoDirect && this.#reach.isShared(reach, neighbours) && this.#links.send(neighbours, json);
+    // A shutdown announcement goes by gossip, which `stop` waits for.
+    const canSendDirect = reach !== undefined && 'card' in message && !message.draining;
+    const isDirect = canSendDirect && this.#reach.isShared(reach, neighbours) && this.#links.send(neighbours, json);
     if (reach !== undefined) setHeartbeat(service, isDirect && neighbours.length > 0 ? 'slow' : 'normal');
     if (!isDirect) void this.#send(service, topic, json);
   }
 
   /** @throws MeshError `frame-malformed`, `version-unknown`, which close the link. */
-  #takeDirect(peer: PeerId, bytes: Uint8Array, read: Read<typeof TOPICS.presence>): void {
+  #handleDirect(peer: PeerId, bytes: Uint8Array, validate: Validator<typeof TOPICS.presence>): void {
     const [json = new Uint8Array()] = decodeFrame(bytes, peer).parts;
-    const verdict = this.#take(TOPICS.presence, peer, peer, this.#judge(TOPICS.presence, peer, json, read));
+    const verdict = this.#applyVerdict(
+      TOPICS.presence,
+      peer,
+      peer,
+      this.#evaluate(TOPICS.presence, peer, json, validate),
+    );
     if (verdict.verdict === 'reject') throw new MeshError('frame-malformed', { peer, problem: verdict.reason });
   }
 
   async #send(service: GossipSub, topic: Topic, json: Uint8Array): Promise<void> {
     const sent = service.publish(topic, packGossip(this.#self, json)).then(
       () => {},
-      (error: unknown) => this.#parts.runtime.log.debug({ topic, problem: messageOf(error) }, 'gossip lost'),
+      (error: unknown) => this.#parts.runtime.log.debug({ topic, problem: errorMessage(error) }, 'gossip lost'),
     );
     this.#sending.add(sent);
     await sent;
@@ -142,20 +147,20 @@ export class Gossip {
 
   #validate(topic: Topic, source: string, message: Message): TopicValidatorResult {
     const author = message.type === 'signed' ? message.from.toString() : '';
-    const verdict = this.#take(topic, source, author, this.#judge(topic, author, message.data));
+    const verdict = this.#applyVerdict(topic, source, author, this.#evaluate(topic, author, message.data));
     if (verdict.verdict === 'reject') return TopicValidatorResult.Reject;
-    const isSpread = verdict.verdict === 'accept' && source === author && this.#isSpread(verdict.message);
-    // What is ignored is not forwarded, and costs its sender nothing.
-    return verdict.verdict === 'ignore' || isSpread ? TopicValidatorResult.Ignore : TopicValidatorResult.Accept;
+    const hasReachedAll = verdict.verdict === 'accept' && source === author && this.#hasReachedAll(verdict.message);
+    // An ignored message is not forwarded, and its sender is not penalised.
+    return verdict.verdict === 'ignore' || hasReachedAll ? TopicValidatorResult.Ignore : TopicValidatorResult.Accept;
   }
 
-  /** Delivers an accepted message as soon as it is judged, so that each is decoded only once. */
-  #take<T extends Topic>(topic: T, source: string, author: string, verdict: Judged<T>): Judged<T> {
+  /** Delivers an accepted message as soon as it is validated, so that each is decoded only once. */
+  #applyVerdict<T extends Topic>(topic: T, source: string, author: string, verdict: TopicVerdict<T>): TopicVerdict<T> {
     const { runtime, meter } = this.#parts;
     meter.count('mindmesh_gossip_messages_total', { topic, verdict: verdict.verdict });
     if (verdict.verdict === 'accept') {
-      if ('card' in verdict.message && source === author) this.#reach.heard(author, verdict.message.reach);
-      this.#deliver(topic, peerIdOf(author), verdict.message);
+      if ('card' in verdict.message && source === author) this.#reach.recordDirect(author, verdict.message.reach);
+      this.#deliver(topic, parsePeerId(author), verdict.message);
     } else {
       const { reason } = verdict;
       runtime.log.debug({ topic, source, author, reason, verdict: verdict.verdict }, 'gossip not accepted');
@@ -164,41 +169,41 @@ export class Gossip {
   }
 
   /** Whether this is a presence that has reached every peer of this node straight from its author. */
-  #isSpread(message: GossipMessages[Topic]): boolean {
+  #hasReachedAll(message: GossipMessages[Topic]): boolean {
     const claim = 'card' in message ? message.reach : undefined;
     return claim !== undefined && this.#reach.hasReached(claim, this.#neighbours());
   }
 
   #neighbours(): readonly PeerId[] {
-    return this.#service?.getSubscribers(TOPICS.presence).map((peer) => peerIdOf(peer.toString())) ?? [];
+    return this.#service?.getSubscribers(TOPICS.presence).map((peer) => parsePeerId(peer.toString())) ?? [];
   }
 
   /**
    * Ignores unknown authors instead of rejecting them, because rejection penalises the peer that forwarded the message,
    * and the peer lists of two nodes may differ for a while.
    */
-  #judge<T extends Topic>(
+  #evaluate<T extends Topic>(
     topic: T,
     author: string,
     bytes: Uint8Array,
-    read: Read<T> = (json) => judge(topic, author, json),
-  ): Judged<T> {
+    validate: Validator<T> = (json) => validateGossip(topic, author, json),
+  ): TopicVerdict<T> {
     if (author === this.#self) return { verdict: 'ignore', reason: 'own message' };
     const { admission, orgs, isRevoked } = this.#parts;
     if (!admission.mayBelong(author)) {
-      if (topic === TOPICS.presence && author !== '') this.#strangers.note(peerIdOf(author), bytes);
+      if (topic === TOPICS.presence && author !== '') this.#strangers.record(parsePeerId(author), bytes);
       return { verdict: 'ignore', reason: 'the author is not a member' };
     }
     if (isRevoked(author as PeerId)) return { verdict: 'ignore', reason: 'the author is revoked' };
     // Of a node of another org, only the presence is read: it may name this org by now.
-    if (topic !== TOPICS.presence && !admission.isMember(author)) return FOREIGN;
-    const json = unpackGossip(peerIdOf(author), bytes);
+    if (topic !== TOPICS.presence && !admission.isMember(author)) return FOREIGN_VERDICT;
+    const json = unpackGossip(parsePeerId(author), bytes);
     if (json === undefined) return { verdict: 'reject', reason: 'the message cannot be unpacked' };
-    const verdict = read(json);
+    const verdict = validate(json);
     if (verdict.verdict !== 'accept' || !('card' in verdict.message)) return verdict;
     const { peer, org } = verdict.message.card;
-    orgs.note(peer, org);
-    return orgs.isOwn(org) ? verdict : FOREIGN;
+    orgs.record(peer, org);
+    return orgs.isOwn(org) ? verdict : FOREIGN_VERDICT;
   }
 
   #deliver<T extends Topic>(topic: T, from: PeerId, message: GossipMessages[T]): void {

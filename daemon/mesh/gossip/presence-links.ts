@@ -1,4 +1,4 @@
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { PROTOCOLS } from '../../../protocols/names.ts';
 import { encodeFrame } from '../../../protocols/wire/frames.ts';
@@ -10,20 +10,20 @@ export interface PresenceLinksParts {
   readonly runtime: Pick<Runtime, 'log'>;
 }
 
-interface Outgoing {
+interface OutgoingStream {
   /** Absent while it is being opened. */
   link?: Link;
-  /** The peer has not made room for the last presence yet. */
+  /** Backpressure: the last presence has not been written yet. */
   isFull: boolean;
 }
 
 /**
- * Sends presences on one stream to each peer. The connection proves who wrote them, so they need no signature and none
- * of gossip's bookkeeping, which are most of what a node at rest would do.
+ * Sends presences on one stream to each peer. The connection authenticates their author, so they need no signature and
+ * none of gossip's bookkeeping, which would be most of an idle node's work.
  */
 export class PresenceLinks {
   readonly #parts: PresenceLinksParts;
-  readonly #outgoing = new Map<PeerId, Outgoing>();
+  readonly #outgoing = new Map<PeerId, OutgoingStream>();
 
   constructor(parts: PresenceLinksParts) {
     this.#parts = parts;
@@ -31,38 +31,38 @@ export class PresenceLinks {
 
   /** Sends to all of these peers, or returns false and sends nothing. Opens the streams that are missing. */
   send(peers: readonly PeerId[], json: Uint8Array): boolean {
-    const ways = peers.map((peer) => this.#outgoing.get(peer) ?? this.#open(peer));
-    if (ways.some(({ link, isFull }) => link === undefined || isFull)) return false;
+    const targets = peers.map((peer) => this.#outgoing.get(peer) ?? this.#open(peer));
+    if (targets.some(({ link, isFull }) => link === undefined || isFull)) return false;
     const frame = encodeFrame({ type: 'presence' }, [json]);
-    for (const way of ways) void this.#sendOn(way, frame);
+    for (const outgoing of targets) void this.#sendOn(outgoing, frame);
     return true;
   }
 
   /** Never rejects. */
-  async #sendOn(way: Outgoing, frame: Uint8Array): Promise<void> {
-    way.isFull = true;
+  async #sendOn(outgoing: OutgoingStream, frame: Uint8Array): Promise<void> {
+    outgoing.isFull = true;
     try {
-      await way.link?.send(frame);
-      way.isFull = false;
+      await outgoing.link?.send(frame);
+      outgoing.isFull = false;
     } catch (error) {
-      way.link?.close(messageOf(error));
+      outgoing.link?.close(errorMessage(error));
     }
   }
 
-  #open(peer: PeerId): Outgoing {
-    const way: Outgoing = { isFull: false };
-    this.#outgoing.set(peer, way);
-    const closed = () => this.#outgoing.get(peer) === way && this.#outgoing.delete(peer);
-    const handler: LinkHandler = { frame: () => way.link?.close('only this side sends'), closed };
+  #open(peer: PeerId): OutgoingStream {
+    const outgoing: OutgoingStream = { isFull: false };
+    this.#outgoing.set(peer, outgoing);
+    const closed = () => this.#outgoing.get(peer) === outgoing && this.#outgoing.delete(peer);
+    const handler: LinkHandler = { frame: () => outgoing.link?.close('only this side sends'), closed };
     this.#parts.streams.open(PROTOCOLS.presence, peer, handler).then(
       (link) => {
-        way.link = link;
+        outgoing.link = link;
       },
       (error: unknown) => {
-        this.#parts.runtime.log.debug({ peer, problem: messageOf(error) }, 'no stream for presences');
+        this.#parts.runtime.log.debug({ peer, problem: errorMessage(error) }, 'no stream for presences');
         closed();
       },
     );
-    return way;
+    return outgoing;
   }
 }

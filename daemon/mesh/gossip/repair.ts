@@ -1,18 +1,18 @@
 import type { Connection, Stream } from '@libp2p/interface';
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
 import type { Admission } from '../admission.ts';
 import type { Connections } from '../connections.ts';
 import type { Gossip } from './gossip.ts';
 
-const INTERVAL_MS = 5_000;
-/** The same while a peer lacks a stream. */
-const BROKEN_MS = 2_000;
+const CHECK_INTERVAL_MS = 5_000;
+/** Check interval while a peer lacks a stream. */
+const BROKEN_CHECK_INTERVAL_MS = 2_000;
 /** Delay of the check after one of several connections to a peer closed, because its gossip streams closed with it. */
-const SOON_MS = 200;
+const RECHECK_DELAY_MS = 200;
 /** A new connection needs this long to open its gossip streams. */
-const SETTLED_MS = 1_000;
+const STREAM_SETUP_MS = 1_000;
 /** A peer that lacks a gossip stream for this long is disconnected: only a new connection helps. */
 const RECONNECT_AFTER_MS = 6_000;
 const BAN_MS = 30 * 60_000;
@@ -43,7 +43,7 @@ export class GossipRepair {
     this.#parts = parts;
     parts.connections.onEvent((event) => {
       if (event.kind === 'lost' || event.kind === 'thinned') this.#brokenSince.delete(event.peer);
-      if (event.kind === 'thinned') parts.runtime.after(SOON_MS, () => this.#check(event.peer));
+      if (event.kind === 'thinned') parts.runtime.after(RECHECK_DELAY_MS, () => this.#check(event.peer));
     });
   }
 
@@ -53,7 +53,11 @@ export class GossipRepair {
       for (const peer of this.#parts.connections.peers()) this.#check(peer);
       if (this.#running) this.start();
     };
-    this.#cancel = this.#parts.runtime.after(this.#brokenSince.size > 0 ? BROKEN_MS : INTERVAL_MS, checkAll, 'poll');
+    this.#cancel = this.#parts.runtime.after(
+      this.#brokenSince.size > 0 ? BROKEN_CHECK_INTERVAL_MS : CHECK_INTERVAL_MS,
+      checkAll,
+      'poll',
+    );
   }
 
   stop(): void {
@@ -64,7 +68,7 @@ export class GossipRepair {
   #check(peer: PeerId): void {
     const { connections, admission, runtime, meter, gossip } = this.#parts;
     const connection = connections.preferred(peer);
-    if (!this.#running || connection === undefined || connections.ageOf(peer) < SETTLED_MS) return;
+    if (!this.#running || connection === undefined || connections.ageOf(peer) < STREAM_SETUP_MS) return;
     if (gossip.isGraylisted(peer)) {
       runtime.log.warn({ peer, forMs: BAN_MS }, 'peer banned for invalid gossip');
       meter.count('mindmesh_gossip_repairs_total', { action: 'ban' });
@@ -81,12 +85,12 @@ export class GossipRepair {
     const { connections, gossip } = this.#parts;
     const streams = connections
       .all(peer)
-      .flatMap((connection) => connection.streams.filter((one) => gossip.isGossip(one)));
-    const whole = streams.filter(isWhole);
+      .flatMap((connection) => connection.streams.filter((stream) => gossip.isGossip(stream)));
+    const intact = streams.filter(isIntact);
     for (const stream of streams) {
-      if (!isWhole(stream)) stream.abort(new Error('the gossip stream is half closed'));
+      if (!isIntact(stream)) stream.abort(new Error('the gossip stream is half closed'));
     }
-    return ['inbound', 'outbound'].every((direction) => whole.some((stream) => stream.direction === direction));
+    return ['inbound', 'outbound'].every((direction) => intact.some((stream) => stream.direction === direction));
   }
 
   #restore(peer: PeerId, connection: Connection): void {
@@ -103,12 +107,12 @@ export class GossipRepair {
       return;
     }
     identify(connection).catch((error: unknown) => {
-      runtime.log.debug({ peer, problem: messageOf(error) }, 'identify failed');
+      runtime.log.debug({ peer, problem: errorMessage(error) }, 'identify failed');
     });
   }
 }
 
 /** gossipsub never closes only one direction of a stream that is still in use. */
-function isWhole(stream: Stream): boolean {
+function isIntact(stream: Stream): boolean {
   return stream.status === 'open' && stream.writeStatus === 'writable' && stream.remoteWriteStatus === 'writable';
 }

@@ -1,23 +1,23 @@
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Machine, Way } from './machines.ts';
+import type { Machine, OverlayPath } from './machines.ts';
 
 /** Knows the machines of a tailnet. */
 export interface ControlServer {
-  /** What is asked, for people. */
+  /** Display name of the server. */
   readonly name: string;
   /** @throws Error whose message says what to do */
   machines(): Promise<readonly Machine[]>;
-  /** Calls the listener when the answer may have changed. Resolves once it no longer does. */
+  /** Calls the listener when the list may have changed. Resolves when the watch ends. */
   watch?(changed: () => void, signal: AbortSignal): Promise<void>;
 }
 
 /** The list is fetched again after this time even without a hint that it changed. */
-const REFRESH_MS = 30_000;
+const CACHE_TTL_MS = 30_000;
 
 /**
- * The machines of a tailnet as last heard. They count while the control server cannot be asked: machines keep talking to
- * each other without it.
+ * Caches the machines of a tailnet. The stale list is used while the control server is unavailable: machines keep
+ * talking to each other without it.
  */
 export class MachineList {
   readonly #server: ControlServer;
@@ -46,28 +46,30 @@ export class MachineList {
     return this.#problem;
   }
 
-  /** @throws Error while nothing was heard yet */
-  async refreshed(): Promise<readonly Machine[]> {
+  /** @throws Error if no list has been fetched yet */
+  async getFresh(): Promise<readonly Machine[]> {
     const now = this.#runtime.monotonic();
     if (now < this.#freshUntil) return this.#latest;
     // Set first: a change during the request causes another one.
-    this.#freshUntil = now + REFRESH_MS;
+    this.#freshUntil = now + CACHE_TTL_MS;
     void this.#watch();
     try {
       this.#latest = await this.#server.machines();
       this.#problem = undefined;
     } catch (error) {
       this.#expire();
-      this.#problem = messageOf(error);
+      this.#problem = errorMessage(error);
       if (this.#latest.length === 0) throw error;
     }
     return this.#latest;
   }
 
-  /** Asks also if nothing seems to have changed: ways change without a hint. */
-  async ways(): Promise<ReadonlyMap<string, Way>> {
+  /** Bypasses the cache: paths change without a hint. */
+  async fetchPaths(): Promise<ReadonlyMap<string, OverlayPath>> {
     const machines = await this.#server.machines().catch(() => this.#latest);
-    return new Map(machines.flatMap(({ addresses, way }) => addresses.flatMap((at) => (way ? [[at, way]] : []))));
+    return new Map(
+      machines.flatMap(({ addresses, way }) => addresses.flatMap((address) => (way ? [[address, way]] : []))),
+    );
   }
 
   stop(): void {

@@ -1,31 +1,31 @@
 import type { HostPort } from '../addresses.ts';
 import { createNetworks } from '../networks.ts';
 
-/** A machine of a tailnet. What its control server says of it is a hint for whom to call, and admits nobody. */
+/** A machine of a tailnet. The control server's data is only a hint for whom to dial, and admits nobody. */
 export interface Machine {
   readonly addresses: readonly string[];
   /** With the prefix `tag:`. */
   readonly tags: readonly string[];
   /** Absent if it is not known. */
-  readonly way?: Way;
+  readonly way?: OverlayPath;
 }
 
 /** How packets travel to a machine: straight to it, or through a relay, named by its region or address. */
-export interface Way {
+export interface OverlayPath {
   readonly way: 'direct' | 'relay';
   readonly relay?: string;
 }
 
-/** Everything else that a control server names is not called: it could lead into other networks of this machine. */
-const OVERLAY = createNetworks(['100.64.0.0/10', 'fd7a:115c:a1e0::/48']);
+/** Other addresses from a control server are never dialled: they could lead into other networks of this machine. */
+const OVERLAY_NETWORKS = createNetworks(['100.64.0.0/10', 'fd7a:115c:a1e0::/48']);
 
 export function isOnOverlay(address: string): boolean {
-  return OVERLAY.contain(address);
+  return OVERLAY_NETWORKS.contain(address);
 }
 
-const ORG_TAG = 'tag:org-';
+const ORG_TAG_PREFIX = 'tag:org-';
 
-export interface Wanted {
+export interface MachineFilter {
   /** A machine has to have one of these tags. */
   readonly tags: readonly string[];
   readonly org: string;
@@ -35,9 +35,13 @@ export interface Wanted {
 }
 
 /** Returns one address of each machine that should run a node of the org. */
-export function nodesAmong(machines: readonly Machine[], { tags, org, isOwn, port }: Wanted): readonly HostPort[] {
+export function selectNodeAddresses(
+  machines: readonly Machine[],
+  { tags, org, isOwn, port }: MachineFilter,
+): readonly HostPort[] {
   const isOfOrg = (machine: Machine) =>
-    machine.tags.includes(`${ORG_TAG}${org}`) || (isOwn && !machine.tags.some((tag) => tag.startsWith(ORG_TAG)));
+    machine.tags.includes(`${ORG_TAG_PREFIX}${org}`) ||
+    (isOwn && !machine.tags.some((tag) => tag.startsWith(ORG_TAG_PREFIX)));
   return machines
     .filter((machine) => machine.tags.some((tag) => tags.includes(tag)) && isOfOrg(machine))
     .flatMap(({ addresses }) => addresses.find((address) => isOnOverlay(address)) ?? [])

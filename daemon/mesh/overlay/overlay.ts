@@ -3,7 +3,7 @@ import type { HostPort } from '../addresses.ts';
 import type { AddressSource } from '../discovery/address-source.ts';
 import type { JoinProblem } from '../discovery/finder.ts';
 import { type ControlServer, MachineList } from './machine-list.ts';
-import { isOnOverlay, nodesAmong, type Way } from './machines.ts';
+import { isOnOverlay, type OverlayPath, selectNodeAddresses } from './machines.ts';
 
 export interface OverlayOptions {
   readonly org: string;
@@ -38,7 +38,7 @@ export class Overlay {
     const { org, tags, port } = this.#options;
     return this.#lists.map((list) => ({
       name: list.name,
-      addresses: async () => nodesAmong(await list.refreshed(), { org, tags, port, isOwn: true }),
+      addresses: async () => selectNodeAddresses(await list.getFresh(), { org, tags, port, isOwn: true }),
       stop: () => list.stop(),
     }));
   }
@@ -48,16 +48,16 @@ export class Overlay {
     return this.#lists.flatMap(({ name, problem }) => (problem === undefined ? [] : [{ where: name, problem }]));
   }
 
-  /** Returns what tells how packets travel to an address, as far as it is known. */
-  async ways(): Promise<(host: string) => Way | undefined> {
-    const lists = await Promise.all(this.#lists.map((list) => list.ways()));
+  /** Returns a lookup of how packets travel to an address, as far as it is known. */
+  async createPathLookup(): Promise<(host: string) => OverlayPath | undefined> {
+    const lists = await Promise.all(this.#lists.map((list) => list.fetchPaths()));
     return (host) =>
       isOnOverlay(host) ? lists.map((ways) => ways.get(host)).find((way) => way !== undefined) : { way: 'direct' };
   }
 
-  /** Addresses at which another org may have its border, as last heard. */
-  bordersOf(org: string): readonly HostPort[] {
-    const wanted = { org, tags: [BORDER_TAG], port: this.#options.borderPort, isOwn: false };
-    return this.#lists.flatMap(({ latest }) => nodesAmong(latest, wanted));
+  /** Addresses at which another org may have its border, from the cached lists. */
+  findBorders(org: string): readonly HostPort[] {
+    const filter = { org, tags: [BORDER_TAG], port: this.#options.borderPort, isOwn: false };
+    return this.#lists.flatMap(({ latest }) => selectNodeAddresses(latest, filter));
   }
 }

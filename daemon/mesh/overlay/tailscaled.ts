@@ -1,6 +1,6 @@
 import { type IncomingMessage, request } from 'node:http';
 import * as z from 'zod';
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import type { ControlServer } from './machine-list.ts';
 import type { Machine } from './machines.ts';
 
@@ -33,11 +33,11 @@ const WhoIsSchema = z.object({
 });
 const SelfSchema = z.object({ Self: z.object({ DNSName: z.string() }) });
 
-const ANSWER_MS = 5_000;
+const REQUEST_TIMEOUT_MS = 5_000;
 /** Changes of peers and of the own state, without keys and preferences. */
-const BUS = '/localapi/v0/watch-ipn-bus?mask=20482';
+const WATCH_BUS_PATH = '/localapi/v0/watch-ipn-bus?mask=20482';
 
-/** Asks the tailscaled of this machine. Its LocalAPI answers every local user who may open the socket. */
+/** Client of this machine's tailscaled. Its LocalAPI serves every local user who may open the socket. */
 export class Tailscaled implements ControlServer {
   readonly name = 'tailscaled';
   readonly #socket: string;
@@ -47,7 +47,7 @@ export class Tailscaled implements ControlServer {
   }
 
   async machines(): Promise<readonly Machine[]> {
-    const status = StatusSchema.parse(await this.#json('/localapi/v0/status'));
+    const status = StatusSchema.parse(await this.#getJson('/localapi/v0/status'));
     const { BackendState: state, TUN: hasTun, Peer: peers } = status;
     if (state !== 'Running') throw new Error(`tailscaled is not connected (${state}): run \`tailscale up\``);
     if (!hasTun) {
@@ -63,28 +63,28 @@ export class Tailscaled implements ControlServer {
   }
 
   /**
-   * Returns who uses the machine with this address, and the full name by which that machine calls this one. A machine
-   * with a tag belongs to nobody.
+   * Returns the user of the machine with this address, and the full DNS name by which that machine reaches this one. A
+   * tagged machine has no user.
    */
   async whoIs(address: string): Promise<{ readonly login: string; readonly calls: string } | undefined> {
     const paths = [`/localapi/v0/whois?addr=${encodeURIComponent(address)}`, '/localapi/v0/status'];
-    const [who, status] = await Promise.all(paths.map((path) => this.#json(path).catch(() => undefined)));
-    const { data: machine } = WhoIsSchema.safeParse(who);
-    const { data: here } = SelfSchema.safeParse(status);
-    if (machine === undefined || here === undefined || (machine.Node.Tags ?? []).length > 0) return undefined;
-    return { login: machine.UserProfile.LoginName, calls: here.Self.DNSName.replace(/\.$/, '').toLowerCase() };
+    const [whois, status] = await Promise.all(paths.map((path) => this.#getJson(path).catch(() => undefined)));
+    const { data: machine } = WhoIsSchema.safeParse(whois);
+    const { data: self } = SelfSchema.safeParse(status);
+    if (machine === undefined || self === undefined || (machine.Node.Tags ?? []).length > 0) return undefined;
+    return { login: machine.UserProfile.LoginName, calls: self.Self.DNSName.replace(/\.$/, '').toLowerCase() };
   }
 
   async watch(changed: () => void, signal: AbortSignal): Promise<void> {
     try {
-      for await (const _message of await this.#get(BUS, signal)) changed();
+      for await (const _message of await this.#get(WATCH_BUS_PATH, signal)) changed();
     } catch {
-      // Whoever needs the list learns why from `machines()`.
+      // Callers learn the cause from `machines()`.
     }
   }
 
-  async #json(path: string): Promise<unknown> {
-    const response = await this.#get(path, AbortSignal.timeout(ANSWER_MS));
+  async #getJson(path: string): Promise<unknown> {
+    const response = await this.#get(path, AbortSignal.timeout(REQUEST_TIMEOUT_MS));
     const text = Buffer.concat(await response.toArray()).toString();
     if (response.statusCode !== 200) throw new Error(`tailscaled answers ${response.statusCode}: ${text.trim()}`);
     return JSON.parse(text);
@@ -95,16 +95,16 @@ export class Tailscaled implements ControlServer {
     // The LocalAPI refuses any other host name.
     const headers = { host: 'local-tailscaled.sock' };
     request({ socketPath: this.#socket, path, headers, signal }, resolve)
-      .on('error', (error) => reject(new Error(this.#explained(error), { cause: error })))
+      .on('error', (error) => reject(new Error(this.#explainError(error), { cause: error })))
       .end();
     return promise;
   }
 
-  #explained(error: Error): string {
+  #explainError(error: Error): string {
     const code = 'code' in error ? error.code : undefined;
     if (code === 'ENOENT' || code === 'ECONNREFUSED')
       return `nothing answers at ${this.#socket}: start tailscaled, or correct overlay.tailscaled`;
     if (code === 'EACCES') return `this user may not open ${this.#socket}`;
-    return `tailscaled does not answer at ${this.#socket}: ${messageOf(error)}`;
+    return `tailscaled does not answer at ${this.#socket}: ${errorMessage(error)}`;
   }
 }

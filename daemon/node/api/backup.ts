@@ -1,12 +1,12 @@
 import { readFile } from 'node:fs/promises';
-import { backupOf } from '../../../roles/replica/backup/backup.ts';
+import { streamBackup } from '../../../roles/replica/backup/backup.ts';
 import type { Config } from '../../config/config.ts';
-import { placesOf } from '../../config/places.ts';
+import { getNodePaths } from '../../config/places.ts';
 import type { BackupApi } from '../../http/routes/backup.ts';
 import type { Core } from '../core.ts';
 import { readNodeFiles } from '../node-files.ts';
 
-/** A backup is made of the disk, through its port, and the files of the node. */
+/** A backup consists of the store, read through its port, and the node's files. */
 export function composeBackup(config: Config, { card, runtime, store }: Core): BackupApi {
   return {
     backup: async (withKeys) => {
@@ -14,9 +14,9 @@ export function composeBackup(config: Config, { card, runtime, store }: Core): B
       store.damage.assertNone();
       const { name, peer, org, version } = card;
       const key = withKeys ? { key: await readFile(config.node.keyFile) } : {};
-      const { files, leftOut } = await readNodeFiles(placesOf(config), withKeys);
+      const { files, leftOut } = await readNodeFiles(getNodePaths(config), withKeys);
       if (withKeys) runtime.log.info({ files: files.map((file) => file.name) }, 'a backup with keys is fetched');
-      return backupOf(
+      return streamBackup(
         { about: { node: name, peer, org, version, madeAt: runtime.wall() }, ...key, files, leftOut },
         store,
       );

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import type { RoleName } from '../../../protocols/names.ts';
-import { Ailment, type Check } from '../../../roles/operator/doctor.ts';
+import { CheckFailure, type DoctorCheck } from '../../../roles/operator/doctor.ts';
 import type { Config } from '../../config/config.ts';
 import type { KubeClient } from '../../kube/client.ts';
 import { isPod, readPodNamespace } from '../../kube/is-pod.ts';
@@ -8,7 +8,7 @@ import type { ProbeResult } from '../../kube/probe.ts';
 import type { ProbeTargets } from '../../kube/probe-manifest.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { usesKubernetes } from '../runs/kube.ts';
-import { ownAddress } from '../runs/model-gateway.ts';
+import { findOwnAddress } from '../runs/model-gateway.ts';
 import { checkJobs, checkNetworkPolicies } from './doctor-jobs.ts';
 import { checkMetrics } from './doctor-metrics.ts';
 import { checkStorageClass, checkStoreVolume, joinFindings } from './doctor-volumes.ts';
@@ -18,18 +18,18 @@ export interface DoctorParts extends HealthParts {
 }
 
 /** Returns the checks of an orchestrator that is a Pod, or starts Jobs, or both. */
-export function clusterChecks(parts: DoctorParts): readonly Check[] {
+export function buildClusterChecks(parts: DoctorParts): readonly DoctorCheck[] {
   const { config } = parts.loaded;
   const hasJobs = usesKubernetes(config.jobs);
   if (parts.roles.runs === undefined || !(hasJobs || isPod())) return [];
-  const mild: readonly Check[] = [
-    ...(hasJobs ? probeChecks(parts) : [{ name: 'NetworkPolicies', look: untestedPolicies }]),
-    { name: 'volumes', look: () => volumes(config) },
-    ...(isPod() ? [{ name: 'metrics', look: async () => checkMetrics(await connect(readPodNamespace())) }] : []),
+  const warningChecks: readonly DoctorCheck[] = [
+    ...(hasJobs ? buildProbeChecks(parts) : [{ name: 'NetworkPolicies', run: reportUntestedPolicies }]),
+    { name: 'volumes', run: () => checkVolumes(config) },
+    ...(isPod() ? [{ name: 'metrics', run: async () => checkMetrics(await connect(readPodNamespace())) }] : []),
   ];
   return [
-    ...(hasJobs ? [{ name: 'Kubernetes', look: () => kubernetes(config) }] : []),
-    ...mild.map((check) => ({ ...check, isMild: true })),
+    ...(hasJobs ? [{ name: 'Kubernetes', run: () => checkKubernetes(config) }] : []),
+    ...warningChecks.map((check) => ({ ...check, isWarning: true })),
   ];
 }
 
@@ -39,13 +39,13 @@ async function connect(namespace: string): Promise<KubeClient> {
   return new KubeClient({ namespace }, { config: findCluster() });
 }
 
-async function kubernetes({ jobs }: Config): Promise<string> {
+async function checkKubernetes({ jobs }: Config): Promise<string> {
   const client = await connect(jobs.namespace);
   for (const resource of ['jobs', 'pods', 'docsruns'] as const) await client.read({ resource, query: { limit: '1' } });
   return `reachable, with access to the namespace ${jobs.namespace}`;
 }
 
-function probeChecks(parts: DoctorParts): readonly Check[] {
+function buildProbeChecks(parts: DoctorParts): readonly DoctorCheck[] {
   const { jobs: settings } = parts.loaded.config;
   const { card, runtime } = parts.core;
   const run = async (): Promise<ProbeResult> => {
@@ -62,33 +62,34 @@ function probeChecks(parts: DoctorParts): readonly Check[] {
     return running;
   };
   return [
-    { name: 'Jobs', look: async () => checkJobs(await probe(), findTargets(parts), settings) },
-    { name: 'NetworkPolicies', look: () => checkNetworkPolicies(probe(), findTargets(parts), settings) },
+    { name: 'Jobs', run: async () => checkJobs(await probe(), findTargets(parts), settings) },
+    { name: 'NetworkPolicies', run: () => checkNetworkPolicies(probe(), findTargets(parts), settings) },
   ];
 }
 
 function findTargets({ loaded: { config }, roles, servers }: DoctorParts): ProbeTargets {
-  const host = ownAddress();
+  const host = findOwnAddress();
   const allowed = config.jobs.gateway.port;
   const denied = Number(URL.parse(servers.get('orchestrator')?.url ?? '')?.port);
-  // A port that nobody could reach anyway would pass for one that a policy closes.
+  // A port that is unreachable anyway would be mistaken for one that a policy blocks.
   const isListening = host !== '127.0.0.1' && ['0.0.0.0', '::', host].includes(config.http.host);
   const isMeasurable = isPod() && isListening && allowed > 0 && denied > 0;
   return { gatewayUrl: roles.gatewayUrl?.(), pod: isMeasurable ? { host, allowed, denied } : undefined };
 }
 
-async function untestedPolicies(): Promise<string> {
-  throw new Ailment(
+async function reportUntestedPolicies(): Promise<string> {
+  throw new CheckFailure(
     'not tested: the test needs a Job, and jobs.host disables Jobs on this node',
     'Make sure that the network plugin enforces them: Flannel of Talos with kubeNetworkPoliciesEnabled, Cilium or Calico.',
   );
 }
 
-async function volumes({ node, jobs }: Config): Promise<string> {
+async function checkVolumes({ node, jobs }: Config): Promise<string> {
   const client = await connect(isPod() ? readPodNamespace() : jobs.namespace);
-  const store = async () => checkStoreVolume(await client.read({ resource: 'pods', name: hostname() }), node.dataDir);
+  const checkStore = async () =>
+    checkStoreVolume(await client.read({ resource: 'pods', name: hostname() }), node.dataDir);
   return joinFindings([
-    ...(isPod() ? [store()] : []),
+    ...(isPod() ? [checkStore()] : []),
     ...(usesKubernetes(jobs) ? [checkStorageClass(client, jobs.storageClass)] : []),
   ]);
 }

@@ -1,32 +1,35 @@
 import * as z from 'zod';
 import { hasCode } from '../../../protocols/errors.ts';
-import { Ailment } from '../../../roles/operator/doctor.ts';
+import { CheckFailure } from '../../../roles/operator/doctor.ts';
 import type { KubeClient } from '../../kube/client.ts';
-import { isRefusal } from '../../kube/refusals.ts';
+import { hasKubeStatus } from '../../kube/refusals.ts';
 
 const AutoscalerSchema = z.object({
   metadata: z.object({ name: z.string() }),
   spec: z.object({ metrics: z.array(z.object({ type: z.string() })).default([]) }),
 });
 
-const OWN = { labelSelector: 'app.kubernetes.io/part-of=mindmesh' };
-const MISSING = 'metrics.k8s.io is not served';
+const MINDMESH_SELECTOR = { labelSelector: 'app.kubernetes.io/part-of=mindmesh' };
+const NOT_SERVED = 'metrics.k8s.io is not served';
 
-/** Judges whether the autoscalers of mindmesh in the client's namespace get their metrics. */
+/** Checks whether the autoscalers of mindmesh in the client's namespace get their metrics. */
 export async function checkMetrics(client: KubeClient): Promise<string> {
   if (await isServed(client)) return 'metrics.k8s.io is served';
-  const all = await client
-    .list({ resource: 'horizontalpodautoscalers', query: OWN }, AutoscalerSchema)
+  const autoscalers = await client
+    .list({ resource: 'horizontalpodautoscalers', query: MINDMESH_SELECTOR }, AutoscalerSchema)
     .catch((error: unknown) => {
       if (!hasCode(error, 'cluster-refused')) throw error;
-      throw new Ailment(`${MISSING}, and it is unknown whether autoscalers need it: ${error.facts.problem}`, error.fix);
+      throw new CheckFailure(
+        `${NOT_SERVED}, and it is unknown whether autoscalers need it: ${error.facts.problem}`,
+        error.fix,
+      );
     });
-  const names = all
+  const names = autoscalers
     .filter(({ spec }) => spec.metrics.some(({ type }) => type === 'Resource' || type === 'ContainerResource'))
     .map(({ metadata }) => metadata.name);
-  if (names.length === 0) return `${MISSING}, and no autoscaler of mindmesh in ${client.namespace} needs it`;
-  throw new Ailment(
-    `${MISSING}, so ${names.join(', ')} cannot scale`,
+  if (names.length === 0) return `${NOT_SERVED}, and no autoscaler of mindmesh in ${client.namespace} needs it`;
+  throw new CheckFailure(
+    `${NOT_SERVED}, so ${names.join(', ')} cannot scale`,
     'Install or repair metrics-server: Talos has none.',
   );
 }
@@ -37,7 +40,7 @@ async function isServed(client: KubeClient): Promise<boolean> {
     return true;
   } catch (error) {
     // An API that is registered but whose server is down answers 503.
-    if (isRefusal(error, 404) || hasCode(error, 'cluster-unavailable')) return false;
+    if (hasKubeStatus(error, 404) || hasCode(error, 'cluster-unavailable')) return false;
     throw error;
   }
 }

@@ -1,30 +1,32 @@
 import type { PartnerFacts } from '../../../roles/operator/concerns/concern.ts';
-import { absenceOf, callsAnother } from '../../../roles/operator/concerns/partners.ts';
-import { Ailment, type Check } from '../../../roles/operator/doctor.ts';
+import { diagnosePartner, isConnectedElsewhere } from '../../../roles/operator/concerns/partners.ts';
+import { CheckFailure, type DoctorCheck } from '../../../roles/operator/doctor.ts';
 import type { Member } from '../../../roles/ports/roster.ts';
 
-/** Returns a check of each partner. */
-export function partnerChecks(facts: PartnerFacts | undefined, members: readonly Member[]): Check[] {
+/** Returns one check per partner. */
+export function buildPartnerChecks(facts: PartnerFacts | undefined, members: readonly Member[]): DoctorCheck[] {
   if (facts === undefined) return [];
   return facts.states.map((state) => ({
     name: `partner ${state.name}`,
-    look: async () => {
+    run: async () => {
       if (state.connections > 0) return 'connected';
-      if (callsAnother(state, members)) return 'not connected to this node; another orchestrator handles it';
-      const { problem, fix } = absenceOf(state, facts.own);
-      throw new Ailment(problem, fix, { isMild: state.obstacles.length === 0 });
+      if (isConnectedElsewhere(state, members)) return 'not connected to this node; another orchestrator handles it';
+      const { problem, fix } = diagnosePartner(state, facts.own);
+      throw new CheckFailure(problem, fix, { isWarning: state.obstacles.length === 0 });
     },
   }));
 }
 
-/** @throws Ailment if the clocks keep a partner from connecting, or may */
+/** @throws CheckFailure if clock skew keeps a partner from connecting, or may */
 export function assertPartnerClocks(facts: PartnerFacts | undefined): void {
   if (facts === undefined) return;
   const absent = facts.states.filter(({ connections }) => connections === 0);
-  const having = (clocks: string) =>
-    absent.flatMap((state) => (absenceOf(state, facts.own).clocks === clocks ? [state.name] : [])).join(', ');
+  const namesWithClocks = (clocks: string) =>
+    absent.flatMap((state) => (diagnosePartner(state, facts.own).clocks === clocks ? [state.name] : [])).join(', ');
   const fix = 'Synchronize the nodes of both orgs with a time server.';
-  if (having('differ') !== '') throw new Ailment(`is behind that of ${having('differ')}`, fix);
-  if (having('unknown') === '') return;
-  throw new Ailment(`may differ from that of ${having('unknown')}: a credential was rejected`, fix, { isMild: true });
+  if (namesWithClocks('differ') !== '') throw new CheckFailure(`is behind that of ${namesWithClocks('differ')}`, fix);
+  if (namesWithClocks('unknown') === '') return;
+  throw new CheckFailure(`may differ from that of ${namesWithClocks('unknown')}: a credential was rejected`, fix, {
+    isWarning: true,
+  });
 }

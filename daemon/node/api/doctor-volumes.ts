@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { asMeshError } from '../../../protocols/errors.ts';
-import { Ailment } from '../../../roles/operator/doctor.ts';
+import { CheckFailure } from '../../../roles/operator/doctor.ts';
 import type { KubeClient } from '../../kube/client.ts';
 
 const PodVolumesSchema = z.object({
@@ -18,7 +18,7 @@ const StorageClassSchema = z.object({
   metadata: z.object({ name: z.string(), annotations: z.record(z.string(), z.string()).default({}) }),
 });
 
-const DEFAULT_CLASS = [
+const DEFAULT_CLASS_ANNOTATIONS = [
   'storageclass.kubernetes.io/is-default-class',
   'storageclass.beta.kubernetes.io/is-default-class',
 ];
@@ -27,16 +27,16 @@ const DEFAULT_CLASS = [
 export async function joinFindings(findings: readonly Promise<string>[]): Promise<string> {
   const results = await Promise.all(
     findings.map((finding) =>
-      finding.catch((error: unknown) => (error instanceof Ailment ? error : asMeshError(error))),
+      finding.catch((error: unknown) => (error instanceof CheckFailure ? error : asMeshError(error))),
     ),
   );
-  const about = results.map((result) => (typeof result === 'string' ? result : result.message)).join('; ');
+  const summary = results.map((result) => (typeof result === 'string' ? result : result.message)).join('; ');
   const fixes = new Set(results.flatMap((result) => (typeof result === 'string' ? [] : [result.fix])));
-  if (fixes.size > 0) throw new Ailment(about, [...fixes].join(' '));
-  return about;
+  if (fixes.size > 0) throw new CheckFailure(summary, [...fixes].join(' '));
+  return summary;
 }
 
-/** Judges whether the data directory outlives the Pod. */
+/** Checks whether the data directory outlives the Pod. */
 export function checkStoreVolume(pod: unknown, dataDir: string): string {
   const { containers, volumes } = PodVolumesSchema.parse(pod).spec;
   const [mount] = containers
@@ -48,11 +48,14 @@ export function checkStoreVolume(pod: unknown, dataDir: string): string {
   if (claim !== undefined) return `the store is on the PersistentVolumeClaim ${claim}`;
   const type = Object.keys(volume ?? {}).find((key) => key !== 'name');
   const fix = 'Move the store to a PersistentVolumeClaim (docs/kubernetes.md#move-to-volumes).';
-  if (type === undefined) throw new Ailment('the store is not on a volume, so a restart erases it', fix);
+  if (type === undefined) throw new CheckFailure('the store is not on a volume, so a restart erases it', fix);
   if (type === 'emptyDir' || type === 'ephemeral') {
-    throw new Ailment(`the store is on an ${type} volume, which a drain erases`, fix);
+    throw new CheckFailure(`the store is on an ${type} volume, which a drain erases`, fix);
   }
-  throw new Ailment(`the store is on a volume of the type ${type}, which may not follow the Pod after a drain`, fix);
+  throw new CheckFailure(
+    `the store is on a volume of the type ${type}, which may not follow the Pod after a drain`,
+    fix,
+  );
 }
 
 /** @param wanted undefined for the default class */
@@ -61,10 +64,10 @@ export async function checkStorageClass(client: KubeClient, wanted: string | und
     ({ metadata }) => metadata,
   );
   const found = classes.find(({ name, annotations }) =>
-    wanted === undefined ? DEFAULT_CLASS.some((key) => annotations[key] === 'true') : name === wanted,
+    wanted === undefined ? DEFAULT_CLASS_ANNOTATIONS.some((key) => annotations[key] === 'true') : name === wanted,
   );
   if (found !== undefined) return `code runs use the StorageClass ${found.name}`;
-  throw new Ailment(
+  throw new CheckFailure(
     `there is no ${wanted === undefined ? 'default StorageClass' : `StorageClass ${wanted}`} for the workspaces of code runs`,
     classes.length === 0
       ? 'Install a provisioner with a default StorageClass, such as local-path-provisioner: Talos has none.'

@@ -1,35 +1,35 @@
 import type { EventLine, StatusView } from '../../../protocols/api/operator.ts';
 import type { RoleName } from '../../../protocols/names.ts';
 import { NORMALIZERS } from '../../../roles/aggregator/normalize.ts';
-import { auditApi } from '../../../roles/operator/audit/audit.ts';
-import { eventBody } from '../../../roles/operator/events/body.ts';
+import { createAuditApi } from '../../../roles/operator/audit/audit.ts';
+import { loadEventBody } from '../../../roles/operator/events/body.ts';
 import { LiveFeed } from '../../../roles/operator/events/live-feed.ts';
-import { readPartnerTextApi } from '../../../roles/operator/lent-text.ts';
-import { recordAct } from '../../../roles/operator/people/acts.ts';
-import { peopleApi } from '../../../roles/operator/people/people.ts';
-import { usageView } from '../../../roles/operator/usage-view.ts';
-import { type RouteFacts, routeViews, type SelfFacts, statusView } from '../../../roles/operator/views.ts';
-import { Routing } from '../../../roles/operator/work/routing.ts';
+import { createPartnerTextApi } from '../../../roles/operator/lent-text.ts';
+import { recordOperatorAction } from '../../../roles/operator/people/acts.ts';
+import { createPeopleApi } from '../../../roles/operator/people/people.ts';
+import { loadUsageView } from '../../../roles/operator/usage-view.ts';
+import { buildRouteViews, buildStatusView, type RouteFacts, type SelfFacts } from '../../../roles/operator/views.ts';
+import { RoutingService } from '../../../roles/operator/work/routing.ts';
 import { schedule } from '../../../roles/operator/work/schedule.ts';
-import { workApi } from '../../../roles/operator/work/work.ts';
+import { createWorkApi } from '../../../roles/operator/work/work.ts';
 import type { Route } from '../../../roles/orchestrator/routing/routes.ts';
 import { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
-import { configRows } from '../../config/view.ts';
+import { buildConfigRows } from '../../config/view.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';
-import { approvalWanted } from '../approvers.ts';
+import { createApprovalPredicate } from '../approvers.ts';
 import type { Core } from '../core.ts';
-import { healthOfOrg } from '../health/health.ts';
+import { loadOrgHealth } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { composeDoctor } from './doctor.ts';
 import { composePeers } from './peers.ts';
 import { composeRunsApi } from './runs.ts';
-import { verifyingParts } from './verifying.ts';
+import { composeVerifyParts } from './verifying.ts';
 
 export interface OperatorParts extends HealthParts {
   readonly servers: ReadonlyMap<RoleName, { readonly url: string | undefined }>;
 }
 
-/** Joins what answers the operator API. */
+/** Composes the handlers of the operator API. */
 export function composeOperatorApi(parts: OperatorParts): OperatorApi {
   const { loaded, core, roles, queries, tokens } = parts;
   const { config, settings, sources } = loaded;
@@ -39,61 +39,71 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
   const findEvent = (id: string) => queries.findEvent(id);
   const { orchestrator } = roles;
   const { addresses } = core.platform;
-  const people = peopleApi({ ...logs, queries, addresses, org: card.org, isWanted: approvalWanted(config) });
+  const people = createPeopleApi({
+    ...logs,
+    queries,
+    addresses,
+    org: card.org,
+    isWanted: createApprovalPredicate(config),
+  });
   const onEvent = (listener: (line: EventLine) => void) => queries.onEvent(listener);
   const live = new LiveFeed(
     {},
     { journal, roster: core.roster, runtime, onEvent, onConversation: people.onConversation },
   );
-  const routing = new Routing(card, { ...logs, queries, orchestrator, normalize: NORMALIZERS.github });
+  const routing = new RoutingService(card, { ...logs, queries, orchestrator, normalize: NORMALIZERS.github });
   return {
-    status: () => status(parts),
-    config: async () => configRows(settings, sources),
+    status: () => loadStatus(parts),
+    config: async () => buildConfigRows(settings, sources),
     version: async () => ({ version: card.version, node: process.version }),
     ...composePeers(core, queries),
     generals: async () => queries.generals(),
     ...composeDoctor(parts),
-    routes: async () => routeViews(roles.routes.map(routeFacts), config.routing.unrouted),
+    routes: async () => buildRouteViews(roles.routes.map(toRouteFacts), config.routing.unrouted),
     routeTest: (request) => routing.test(request),
     events: (filter) => queries.events(filter),
     onEvent,
     schedule: async (request) => {
       core.store.damage.assertNone();
-      return schedule(request, { ...scheduleContext(core), obstacle: roles.runObstacle?.() }, { ...logs, onEvent });
+      return schedule(
+        request,
+        { ...buildScheduleContext(core), obstacle: roles.runObstacle?.() },
+        { ...logs, onEvent },
+      );
     },
     follow: (after, listener) => live.follow(after, listener),
     explain: (id) => queries.explain(id),
-    eventBody: (id) => eventBody(id, { journal, tables, blobs, findEvent }),
-    ...workApi({ ...logs, queries, routing }),
+    eventBody: (id) => loadEventBody(id, { journal, tables, blobs, findEvent }),
+    ...createWorkApi({ ...logs, queries, routing }),
     ...people,
     ...composeRunsApi(core, roles.runs),
-    usage: ({ by, since }) => usageView({ by, since, now: runtime.wall() }, tables),
-    ...auditApi({
-      ...verifyingParts(core, { org: card.org, network: config.mesh.network }),
+    usage: ({ by, since }) => loadUsageView({ by, since, now: runtime.wall() }, tables),
+    ...createAuditApi({
+      ...composeVerifyParts(core, { org: card.org, network: config.mesh.network }),
       replica: journal,
       runtime,
     }),
-    ...readPartnerTextApi({ ...logs, texts: new LentTexts({ ...logs, blobs }) }),
-    acted: (act) => recordAct(act, logs),
+    ...createPartnerTextApi({ ...logs, texts: new LentTexts({ ...logs, blobs }) }),
+    onAction: (act) => recordOperatorAction(act, logs),
     tokens: async () => tokens.list(),
     createToken: (request) => tokens.create(request),
     revokeToken: (name) => tokens.revoke(name),
   };
 }
 
-function scheduleContext({ card, runtime, orgPolicy, platform }: Core) {
+function buildScheduleContext({ card, runtime, orgPolicy, platform }: Core) {
   const partners = orgPolicy.orgs().map(({ name }) => name);
   return { org: card.org, partners, gitUrl: platform.addresses.siteUrl, unique: runtime.ulid() };
 }
 
-async function status(parts: OperatorParts): Promise<StatusView> {
-  return statusView(await selfFacts(parts), parts.core.roster.members(), await healthOfOrg(parts));
+async function loadStatus(parts: OperatorParts): Promise<StatusView> {
+  return buildStatusView(await collectSelfFacts(parts), parts.core.roster.members(), await loadOrgHealth(parts));
 }
 
-async function selfFacts({ loaded, core, roles, queries, servers }: OperatorParts): Promise<SelfFacts> {
+async function collectSelfFacts({ loaded, core, roles, queries, servers }: OperatorParts): Promise<SelfFacts> {
   const { config } = loaded;
   const { card, replica, mesh } = core;
-  const orgs = (roles.others?.partners()?.states ?? []).map(({ name, connections }) => ({
+  const orgs = (roles.partnerServices?.partners()?.states ?? []).map(({ name, connections }) => ({
     name,
     connected: connections > 0,
   }));
@@ -114,6 +124,6 @@ async function selfFacts({ loaded, core, roles, queries, servers }: OperatorPart
   };
 }
 
-function routeFacts(route: Route): RouteFacts {
+function toRouteFacts(route: Route): RouteFacts {
   return { ...route, match: { ...route.match } };
 }

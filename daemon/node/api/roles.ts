@@ -1,18 +1,18 @@
 import { randomUUID } from 'node:crypto';
-import { errorOf, MeshError } from '../../../protocols/errors.ts';
-import { digestOf } from '../../../protocols/ids.ts';
+import { MeshError, restoreError } from '../../../protocols/errors.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
 import type { Aggregator } from '../../../roles/aggregator/aggregator.ts';
 import { NORMALIZERS } from '../../../roles/aggregator/normalize.ts';
 import type { General } from '../../../roles/general/general.ts';
-import { agentCard } from '../../../roles/operator/agent-card.ts';
+import { buildAgentCard } from '../../../roles/operator/agent-card.ts';
 import {
-  eventOfDistribute,
-  eventOfPayload,
-  eventOfSource,
-  type GivenContext,
+  type ApiEventContext,
+  eventFromDistributeRequest,
+  eventFromPayload,
+  eventFromSource,
 } from '../../../roles/operator/events/given-event.ts';
-import { chooseGeneral, eventOfProcess, processReply } from '../../../roles/operator/events/process.ts';
-import { distributeResult } from '../../../roles/operator/mindos-view.ts';
+import { buildProcessReply, chooseGeneral, eventFromProcessRequest } from '../../../roles/operator/events/process.ts';
+import { toDistributeResult } from '../../../roles/operator/mindos-view.ts';
 import type { Queries } from '../../../roles/operator/queries.ts';
 import type { Orchestrator } from '../../../roles/orchestrator/orchestrator.ts';
 import { withKnownName } from '../../../roles/replica/tables/repository-names.ts';
@@ -23,18 +23,18 @@ import type { OperatorApi } from '../../http/routes/operator.ts';
 import type { OrchestratorApi } from '../../http/routes/orchestrator.ts';
 import type { Core } from '../core.ts';
 
-/** Longest time that a sender waits until another node has the event (I1). */
-const COPY_DEADLINE_MS = 5_000;
+/** How long a sender waits for the event to be replicated to another node (I1). */
+const REPLICATION_TIMEOUT_MS = 5_000;
 
 interface OrchestratorApiParts {
   readonly config: Config;
   readonly orchestrator: Orchestrator;
   readonly queries: Queries;
-  /** Answers the endpoints that both APIs have. */
+  /** Handles the endpoints that both APIs have. */
   readonly operator: OperatorApi;
 }
 
-/** `ingest.ack` decides when the sender of an event gets its answer. */
+/** `ingest.ack` decides when an event is acknowledged to its sender. */
 export function composeOrchestratorApi(
   core: Core,
   { config, orchestrator, queries, operator }: OrchestratorApiParts,
@@ -44,12 +44,12 @@ export function composeOrchestratorApi(
     distribute: async (request) => {
       const [reason] = core.pressure.now.closedFor;
       if (reason !== undefined) throw new MeshError('overloaded', { reason });
-      const event = withKnownName(eventOfDistribute(request, contextOf(core)), core.store.tables);
+      const event = withKnownName(eventFromDistributeRequest(request, createEventContext(core)), core.store.tables);
       const decision = await orchestrator.distribute(event);
-      if (config.ingest.ack === 'peer' && !(await core.logSync.handedOn(COPY_DEADLINE_MS))) {
-        throw new MeshError('copy-missing', { ms: COPY_DEADLINE_MS });
+      if (config.ingest.ack === 'peer' && !(await core.logSync.waitForReplication(REPLICATION_TIMEOUT_MS))) {
+        throw new MeshError('copy-missing', { ms: REPLICATION_TIMEOUT_MS });
       }
-      return distributeResult(decision, queries.nameOf);
+      return toDistributeResult(decision, queries.nameOf);
     },
     status: () => queries.mindosStatus(),
     general: async (cluster, name) => queries.general(cluster, name),
@@ -61,10 +61,10 @@ export function composeOrchestratorApi(
 export function composeAggregatorApi(core: Core, aggregator: Aggregator): AggregatorApi {
   return {
     stats: () => aggregator.stats(),
-    take: async (given) => {
-      const event = eventOfSource(given, contextOf(core));
-      const outcome = await aggregator.admit({ status: 'event', event, mac: digestOf([event.id]) }, 'gitlens');
-      if (outcome.status === 'refused') throw errorOf(outcome.code, outcome.facts);
+    take: async (input) => {
+      const event = eventFromSource(input, createEventContext(core));
+      const outcome = await aggregator.admit({ status: 'event', event, mac: computeDigest([event.id]) }, 'gitlens');
+      if (outcome.status === 'refused') throw restoreError(outcome.code, outcome.facts);
       return { eventId: event.id, isNew: outcome.status === 'accepted', truncated: event.data.truncated };
     },
   };
@@ -73,20 +73,20 @@ export function composeAggregatorApi(core: Core, aggregator: Aggregator): Aggreg
 export function composeGeneralApi(core: Core, general: General): GeneralApi {
   const offered = core.card.generals.map(({ name }) => name);
   return {
-    card: (url) => agentCard(core.card, url),
+    card: (url) => buildAgentCard(core.card, url),
     process: async (request) => {
       const name = chooseGeneral(request, offered);
-      const context = contextOf(core);
-      const event = eventOfProcess(request, context, (called, payload) =>
-        eventOfPayload(called, payload, context, NORMALIZERS.github),
+      const context = createEventContext(core);
+      const event = eventFromProcessRequest(request, context, (eventName, payload) =>
+        eventFromPayload(eventName, payload, context, NORMALIZERS.github),
       );
       const startedAt = core.runtime.wall();
       const result = await general.process(name, event);
-      return processReply(result, request, { startedAt, endedAt: core.runtime.wall() });
+      return buildProcessReply(result, request, { startedAt, endedAt: core.runtime.wall() });
     },
   };
 }
 
-function contextOf({ card, runtime, platform }: Core): GivenContext {
+function createEventContext({ card, runtime, platform }: Core): ApiEventContext {
   return { org: card.org, now: runtime.wall(), unique: randomUUID(), addresses: platform.addresses };
 }

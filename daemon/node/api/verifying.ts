@@ -2,7 +2,7 @@ import { headBytes } from '../../../protocols/records/log-chain.ts';
 import type { VerifyParts } from '../../../roles/operator/verify/verify.ts';
 import type { KnownOrg } from '../../../roles/ports/org-policy.ts';
 import type { Identity } from '../../../roles/ports/runtime.ts';
-import { openEarlierProof } from '../../credentials/earlier-proof.ts';
+import { verifyStoredProof } from '../../credentials/earlier-proof.ts';
 import type { Store } from '../../store/level.ts';
 
 export interface VerifyingParts {
@@ -12,15 +12,15 @@ export interface VerifyingParts {
   readonly orgPolicy: { orgs(): readonly Pick<KnownOrg, 'name' | 'keys' | 'network'>[] };
 }
 
-/** Joins what `mindmesh audit verify` needs. @param self this org and its `mesh.network` */
-export function verifyingParts(
+/** Composes the dependencies of `mindmesh audit verify`. @param self this org and its `mesh.network` */
+export function composeVerifyParts(
   { store: { disk, tables }, identity: { verify }, orgPolicy }: VerifyingParts,
   { org, network }: { readonly org: string; readonly network: string },
 ): VerifyParts {
-  const known = (name: string) => orgPolicy.orgs().find((each) => each.name === name);
+  const findOrg = (name: string) => orgPolicy.orgs().find((each) => each.name === name);
   const keys = {
-    keysOf: (name: string) => known(name)?.keys ?? [],
-    networkOf: (name: string) => known(name)?.network ?? network,
+    keysOf: (name: string) => findOrg(name)?.keys ?? [],
+    networkOf: (name: string) => findOrg(name)?.network ?? network,
     verify,
   };
   return {
@@ -28,6 +28,6 @@ export function verifyingParts(
     disk,
     tables,
     isSigned: (head) => verify(head.origin, headBytes(head), head.signature),
-    openProof: (proof, expected) => openEarlierProof(proof, expected, keys),
+    openProof: (proof, expected) => verifyStoredProof(proof, expected, keys),
   };
 }

@@ -1,36 +1,39 @@
 import type { TokenLine } from '../../../protocols/api/token.ts';
 import type { ExpiringKey } from '../../../roles/operator/concerns/concern.ts';
-import { KEY_NOTICE_MS, replaceKeyFix } from '../../../roles/operator/concerns/keys.ts';
+import { KEY_EXPIRY_WARNING_MS, replaceKeyFix } from '../../../roles/operator/concerns/keys.ts';
 import type { HealthParts } from './parts.ts';
 
-/** Returns the token for GitHub and the named tokens of this node, as far as they expire. */
-export function expiringKeysOf({ loaded, core, tokens }: HealthParts): ExpiringKey[] {
+/** Returns this node's GitHub token and named tokens that have an expiry date. */
+export function listExpiringKeys({ loaded, core, tokens }: HealthParts): ExpiringKey[] {
   const now = core.runtime.wall();
   const { token } = loaded.config.github;
   const { expiresAt } = token?.state ?? {};
-  const ofGitHub =
+  const githubKeys =
     token === undefined || expiresAt === undefined
       ? []
       : [{ about: 'github', name: 'the GitHub token', expiresAt, fix: replaceKeyFix(token.origin) }];
-  return [...ofGitHub, ...expiringTokens(tokens.list(), now)].map((key) => ({ ...key, leftMs: key.expiresAt - now }));
+  return [...githubKeys, ...listExpiringTokens(tokens.list(), now)].map((key) => ({
+    ...key,
+    leftMs: key.expiresAt - now,
+  }));
 }
 
-export function expiringTokens(tokens: readonly TokenLine[], now: number): Omit<ExpiringKey, 'leftMs'>[] {
+export function listExpiringTokens(tokens: readonly TokenLine[], now: number): Omit<ExpiringKey, 'leftMs'>[] {
   return tokens.flatMap(({ name, role, createdAt, expiresAt = 0 }) => {
     // A short-lived token is meant to expire.
-    if (expiresAt <= now || expiresAt - createdAt <= 2 * KEY_NOTICE_MS) return [];
+    if (expiresAt <= now || expiresAt - createdAt <= 2 * KEY_EXPIRY_WARNING_MS) return [];
     const fix = `Give its user a new one (mindmesh token create NAME --role ${role}), then run mindmesh token revoke ${name}`;
     return [{ about: 'token', name: `the token ${name}`, expiresAt, fix }];
   });
 }
 
 /** Adds the keys of the org, which have their own concerns. */
-export function expiryGauge(parts: HealthParts): { labels: { kind: string; key: string }; value: number }[] {
+export function readExpiryGauge(parts: HealthParts): { labels: { kind: string; key: string }; value: number }[] {
   const { endsAt, issuerEndsAt } = parts.core.membership.facts() ?? {};
   const keys = [
     { about: 'credential', name: 'the credential', expiresAt: endsAt },
     { about: 'issuer', name: 'the issuing key', expiresAt: issuerEndsAt },
-    ...expiringKeysOf(parts),
+    ...listExpiringKeys(parts),
   ];
   return keys.flatMap(({ about: kind, name: key, expiresAt }) =>
     expiresAt === undefined ? [] : [{ labels: { kind, key }, value: Math.floor(expiresAt / 1_000) }],

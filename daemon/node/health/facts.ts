@@ -1,22 +1,22 @@
 import { SOURCES } from '../../../protocols/names.ts';
 import type { ConcernFacts } from '../../../roles/operator/concerns/concern.ts';
-import { routedHere } from '../../../roles/operator/concerns/work.ts';
-import { deadLetterCount } from '../../../roles/operator/work/dead-letters.ts';
-import { contestedBranches, lockLines } from '../../../roles/operator/work/lock-lines.ts';
-import { waitingWork } from '../../../roles/operator/work/waiting-work.ts';
+import { listLocallyRouted } from '../../../roles/operator/concerns/work.ts';
+import { countDeadLetters } from '../../../roles/operator/work/dead-letters.ts';
+import { buildLockLines, findContestedBranches } from '../../../roles/operator/work/lock-lines.ts';
+import { countWaitingTasks } from '../../../roles/operator/work/waiting-work.ts';
 import { loadOpenRuns } from '../../../roles/replica/queries/open-runs.ts';
-import { settingsConcerns } from '../../config/concerns.ts';
-import { writesOf } from '../../config/sections/effects.ts';
+import { findSettingsConcerns } from '../../config/concerns.ts';
+import { listEnabledWrites } from '../../config/sections/effects.ts';
 import type { Core } from '../core.ts';
-import { priceConcerns } from '../model-concerns.ts';
-import { ownCredentialGap, partnerCredentialGap, revocationFacts } from '../org-nodes.ts';
-import { ownRevocation } from '../retirement.ts';
+import { findPriceConcerns } from '../model-concerns.ts';
+import { collectRevocationFacts, findOwnCredentialGap, findPartnerCredentialGap } from '../org-nodes.ts';
+import { findOwnRevocation } from '../retirement.ts';
 import { servesGitHub } from '../swept-hooks.ts';
-import { expiringKeysOf } from './expiries.ts';
+import { listExpiringKeys } from './expiries.ts';
 import type { HealthParts } from './parts.ts';
 
 /** Returns the facts of this node. They are read every few seconds, so none may scan a table. */
-export async function nodeFacts(parts: HealthParts): Promise<ConcernFacts> {
+export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts> {
   const { loaded, core, roles, keys, webhooks } = parts;
   const { config } = loaded;
   const { card, runtime, roster, replica, logSync, pressure, mesh } = core;
@@ -26,8 +26,8 @@ export async function nodeFacts(parts: HealthParts): Promise<ConcernFacts> {
   return {
     self: card,
     now: runtime.monotonic(),
-    // A busy machine may need long to start the process, and until then the node cannot hear of others.
-    uptimeMs: mesh.listensFor(),
+    // A busy machine may take long to start the process, and until then the node cannot discover peers.
+    uptimeMs: mesh.listeningMs(),
     members: roster.members(),
     // A revoked peer, or one of another org, is refused, which is no failure.
     listed: config.mesh.peers.filter(
@@ -40,20 +40,20 @@ export async function nodeFacts(parts: HealthParts): Promise<ConcernFacts> {
       .links()
       .flatMap(({ peer, unreachedSince: since, problem = '' }) => (since ? [{ peer, since, problem }] : [])),
     unlisted: mesh.strangers(),
-    routed: roles.orchestrator ? [...routedHere(roles.routes, roster.members()), config.routing.unrouted] : [],
+    routed: roles.orchestrator ? [...listLocallyRouted(roles.routes, roster.members()), config.routing.unrouted] : [],
     model: {
       configured: roles.model !== undefined,
       problem: roles.model?.problem,
       retiring: roles.model?.retiring,
-      unpriced: priceConcerns(config),
+      unpriced: findPriceConcerns(config),
     },
     twins: roster.twins.list(),
     refusedKeys: keys.refused(),
-    expiringKeys: expiringKeysOf(parts),
+    expiringKeys: listExpiringKeys(parts),
     refusedHooks: webhooks?.refused(),
     servesGitHub: servesGitHub(config),
     lacksSweep: servesGitHub(config) && card.sweeps === undefined && config.ingest.github.sweep.hooks === undefined,
-    effects: core.platform.client && writesOf(config.effects),
+    effects: core.platform.client && listEnabledWrites(config.effects),
     forwards: config.ingest.forwardTo !== undefined,
     webhookSecrets: SOURCES.flatMap((source) => config.ingest[source].secrets).length,
     damage: core.store.damage.problem,
@@ -68,34 +68,34 @@ export async function nodeFacts(parts: HealthParts): Promise<ConcernFacts> {
       problem === undefined || fix === undefined ? [] : [{ hook, problem, fix }],
     ),
     notices: roles.notices?.problem(),
-    untold: roles.untold?.(),
-    settings: [...settingsConcerns(loaded.settings, offered), ...core.orgPolicy.concerns],
+    publishProblem: roles.publishProblem?.(),
+    settings: [...findSettingsConcerns(loaded.settings, offered), ...core.orgPolicy.concerns],
     refusedPolicy: core.orgPolicy.problem,
-    ...credentialFacts(core),
-    partners: roles.others?.partners(),
-    revocations: revocationFacts(core),
-    revocation: ownRevocation(core),
-    refusal: mesh.refusal() ?? ownCredentialGap(core) ?? partnerCredentialGap(core),
+    ...collectCredentialFacts(core),
+    partners: roles.partnerServices?.partners(),
+    revocations: collectRevocationFacts(core),
+    revocation: findOwnRevocation(core),
+    refusal: mesh.refusal() ?? findOwnCredentialGap(core) ?? findPartnerCredentialGap(core),
     bareAgents: roles.runs?.isBare === true,
     ...(closed !== undefined && { closed }),
   };
 }
 
-/** Returns the facts of the org's work, which are read only when somebody asks. */
-export async function workFacts({ core, queries }: HealthParts): Promise<Partial<ConcernFacts>> {
+/** Returns the facts of the org's work, which are read only on request. */
+export async function collectWorkFacts({ core, queries }: HealthParts): Promise<Partial<ConcernFacts>> {
   const { runtime, roster, replica: journal } = core;
   const { tables } = core.store;
   const oldest = await queries.oldestOpen();
   return {
-    contested: contestedBranches(lockLines(await loadOpenRuns(tables))),
-    waiting: await waitingWork(roster.members(), { journal, tables }),
+    contested: findContestedBranches(buildLockLines(await loadOpenRuns(tables))),
+    waiting: await countWaitingTasks(roster.members(), { journal, tables }),
     retentionHolds: core.retention.holds(),
-    deadLetters: await deadLetterCount(tables),
+    deadLetters: await countDeadLetters(tables),
     ...(oldest && { oldestOpen: { eventId: oldest.eventId, ageMs: runtime.wall() - oldest.at } }),
   };
 }
 
-function credentialFacts({ membership, runtime }: Core): Pick<ConcernFacts, 'credential'> {
+function collectCredentialFacts({ membership, runtime }: Core): Pick<ConcernFacts, 'credential'> {
   const facts = membership.facts();
   if (facts === undefined) return {};
   const { org, problem, endsAt, issuerEndsAt } = facts;

@@ -2,35 +2,35 @@ import { HOUR_MS } from '../../../protocols/time.ts';
 import type { RefusedKey } from '../../../roles/operator/concerns/concern.ts';
 import type { Config } from '../../config/config.ts';
 import type { KeyState, Secret } from '../../config/secret.ts';
-import { modelsOf } from '../../model/try-provider.ts';
+import { fetchModelIds } from '../../model/try-provider.ts';
 import type { Core } from '../core.ts';
-import { configuredProviders } from '../model-plan.ts';
+import { listConfiguredProviders } from '../model-plan.ts';
 
 interface ServiceKey {
   readonly about: RefusedKey['about'];
   readonly service: string;
   readonly secret: Secret;
-  /** A request that costs nothing. The client notes the answer in the state of the secret. */
+  /** A free request. The client records the response in the secret's state. */
   readonly probe: () => Promise<unknown>;
   /** Time between two probes of one value. Infinite if an accepted probe proves nothing. */
   readonly everyMs: (state: KeyState) => number;
 }
 
 /** A refusal may end without a new key: a clock is corrected, or single sign-on is authorised. */
-const REFUSED_EVERY_MS = 30_000;
+const REFUSED_PROBE_INTERVAL_MS = 30_000;
 
-/** Tries the keys of this node when they are new, so that a wrong one is known before the first task needs it. */
+/** Probes this node's keys when they are new, so that a wrong one is detected before the first task needs it. */
 export class ServiceKeys {
   readonly #keys: readonly ServiceKey[];
   readonly #now: () => number;
   readonly #probedAt = new WeakMap<KeyState, number>();
 
   constructor(config: Config, core: Pick<Core, 'platform' | 'runtime'>) {
-    this.#keys = [...modelKeys(config), ...gitHubKeys(config, core)];
+    this.#keys = [...listModelKeys(config), ...listGitHubKeys(config, core)];
     this.#now = core.runtime.monotonic;
   }
 
-  /** Begins the probes that are due. */
+  /** Starts the probes that are due. */
   probe(): void {
     for (const { secret, probe, everyMs } of this.#keys) {
       const last = this.#probedAt.get(secret.state);
@@ -48,20 +48,20 @@ export class ServiceKeys {
   }
 }
 
-function modelKeys({ model, node, runs }: Config): ServiceKey[] {
+function listModelKeys({ model, node, runs }: Config): ServiceKey[] {
   const callsModels = node.roles.includes('general') || (node.roles.includes('orchestrator') && runs.length > 0);
-  return (callsModels ? configuredProviders(model) : []).flatMap((provider): ServiceKey[] => {
+  return (callsModels ? listConfiguredProviders(model) : []).flatMap((provider): ServiceKey[] => {
     const { name, apiKey: secret } = provider;
-    const probe = () => modelsOf(provider, name);
+    const probe = () => fetchModelIds(provider, name);
     const service = `the model provider ${name}`;
     return secret ? [{ about: 'model', service, secret, probe, everyMs: () => Number.POSITIVE_INFINITY }] : [];
   });
 }
 
-function gitHubKeys(config: Config, { platform: { name, client } }: Pick<Core, 'platform'>): ServiceKey[] {
+function listGitHubKeys(config: Config, { platform: { name, client } }: Pick<Core, 'platform'>): ServiceKey[] {
   const secret = config.github.app?.privateKey ?? config.github.token;
   if (secret === undefined || client === undefined) return [];
   const probe = () => client.probe();
-  const everyMs = ({ refusal }: KeyState) => (refusal === undefined ? HOUR_MS : REFUSED_EVERY_MS);
+  const everyMs = ({ refusal }: KeyState) => (refusal === undefined ? HOUR_MS : REFUSED_PROBE_INTERVAL_MS);
   return [{ about: 'github', service: name, secret, probe, everyMs }];
 }

@@ -1,27 +1,27 @@
-import { digestOf } from '../../../protocols/ids.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
 import type { Health } from '../../../protocols/presence.ts';
 import type { Config } from '../../config/config.ts';
 import type { FilePolicy } from '../../orgs/file-policy.ts';
 
 /** Returns digests of what all orchestrators of an org must agree on; undefined on other nodes. */
-export function sharedSettings(config: Config, { rules }: Pick<FilePolicy, 'rules'>): Health['settings'] {
+export function digestSharedSettings(config: Config, { rules }: Pick<FilePolicy, 'rules'>): Health['settings'] {
   if (!config.node.roles.includes('orchestrator')) return undefined;
   const { routes, routing, approvals } = config;
   // Each node may reach a partner at other addresses.
   const orgs = Object.fromEntries([...rules].map(([name, { addresses: _, ...policy }]) => [name, policy]));
   return {
-    routes: digest([routes, routing.defaults, routing.unrouted]),
-    approvals: digest(approvals),
-    'orgs.yaml': digest(orgs),
+    routes: digestSettings([routes, routing.defaults, routing.unrouted]),
+    approvals: digestSettings(approvals),
+    'orgs.yaml': digestSettings(orgs),
   };
 }
 
-function digest(settings: unknown): string {
-  return digestOf([JSON.stringify(settings, inOrder)], 12);
+function digestSettings(settings: unknown): string {
+  return computeDigest([JSON.stringify(settings, canonicalReplacer)], 12);
 }
 
-/** The order of keys in a file means nothing. */
-function inOrder(_key: string, value: unknown): unknown {
+/** Sorts keys and sets, so that their order in a file does not change the digest. */
+function canonicalReplacer(_key: string, value: unknown): unknown {
   if (value instanceof Set) return [...value].sort();
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));

@@ -1,12 +1,12 @@
 import { asMeshError, hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { RunId } from '../../../protocols/run.ts';
-import { runLineOf } from '../../../roles/operator/runs/run-lines.ts';
+import { toRunLine } from '../../../roles/operator/runs/run-lines.ts';
 import { RunService } from '../../../roles/operator/runs/runs.ts';
 import type { JobName } from '../../../roles/ports/jobs.ts';
-import { editorHostsOf } from '../../../roles/runs/editor-hosts.ts';
+import { findEditorHosts } from '../../../roles/runs/editor-hosts.ts';
 import type { EditorApi } from '../../http/routes/editor.ts';
-import { type OpenEditor, openEditor, serveEditors } from '../../mesh/editors.ts';
+import { type EditorConnection, openEditor, serveEditors } from '../../mesh/editors.ts';
 import type { Core } from '../core.ts';
 import type { Kube } from './kube.ts';
 
@@ -16,24 +16,29 @@ interface RunAttempt {
 }
 
 /** Opens the editor of a job in this node's own cluster. */
-export type OpenOwnEditor = (wanted: RunAttempt) => Promise<OpenEditor>;
+export type OpenOwnEditor = (target: RunAttempt) => Promise<EditorConnection>;
 
 /** Opens editors of this cluster's jobs for this node, and for the other nodes of its org over the mesh. */
 export function composeOwnEditors({ mesh, runtime, roster, card }: Core, kube: Kube | undefined): OpenOwnEditor {
   const open: OpenOwnEditor = async ({ run, attempt }) => {
     const job: JobName = `${run}-${attempt}`;
     if (kube !== undefined) return kube.editors.open(job);
-    throw new MeshError('editor-missing', { job, problem: 'its agent works in a process of its node', fix: JOBS_ONLY });
+    throw new MeshError('editor-missing', {
+      job,
+      problem: 'its agent works in a process of its node',
+      fix: JOBS_ONLY_HINT,
+    });
   };
-  serveEditors({ mesh, log: runtime.log }, async (peer, wanted) => {
-    const asker = roster.members().find((member) => member.peer === peer)?.presence.card;
-    if (asker?.org !== card.org) throw new MeshError('not-allowed', { who: peer, action: 'open editors of this org' });
-    return open(wanted);
+  serveEditors({ mesh, log: runtime.log }, async (peer, target) => {
+    const requester = roster.members().find((member) => member.peer === peer)?.presence.card;
+    if (requester?.org !== card.org)
+      throw new MeshError('not-allowed', { who: peer, action: 'open editors of this org' });
+    return open(target);
   });
   return open;
 }
 
-const JOBS_ONLY =
+const JOBS_ONLY_HINT =
   'Only Jobs of Kubernetes have editors (jobs.host, jobs.editor.enabled); `mindmesh runs logs -f` shows what the agent does.';
 
 /** Opens the editor of any run of the org, here or over the mesh. @param own absent if no agents run on this node */
@@ -43,17 +48,24 @@ export function composeEditors(core: Core, own?: OpenOwnEditor): EditorApi {
   const service = new RunService({ journal, tables, runtime, blobs, org: self.org });
   return {
     openEditor: async ({ run, attempt }) => {
-      const line = runLineOf(await service.find(run), tables);
+      const line = toRunLine(await service.find(run), tables);
       if (line === undefined) throw new MeshError('not-found', { what: 'run', id: run });
-      const peers = editorHostsOf(line, { self, members: roster.members(), ...(attempt !== undefined && { attempt }) });
+      const peers = findEditorHosts(line, {
+        self,
+        members: roster.members(),
+        ...(attempt !== undefined && { attempt }),
+      });
       const open = (peer: PeerId) => (own && peer === self.peer ? own(line) : openEditor(mesh, peer, line));
-      return { attempt: line.attempt, ...(await firstOf(peers, open)) };
+      return { attempt: line.attempt, ...(await openOnFirstPeer(peers, open)) };
     },
   };
 }
 
-/** Tries each peer until one opens the editor, or knows that there is none. */
-async function firstOf(peers: readonly PeerId[], open: (peer: PeerId) => Promise<OpenEditor>): Promise<OpenEditor> {
+/** Tries each peer until one opens the editor or reports that there is none. */
+async function openOnFirstPeer(
+  peers: readonly PeerId[],
+  open: (peer: PeerId) => Promise<EditorConnection>,
+): Promise<EditorConnection> {
   let problem: unknown;
   for (const peer of peers) {
     try {

@@ -1,10 +1,10 @@
-import { askingOrgOf } from '../../../protocols/lent-work.ts';
+import { parseRequestingOrg } from '../../../protocols/lent-work.ts';
 import type { RunTask } from '../../../protocols/run.ts';
-import { repositoryOfUrl } from '../../../roles/policy/run-branch.ts';
+import { parseRepositoryUrl } from '../../../roles/policy/run-branch.ts';
 import type { Platform } from '../../../roles/ports/platform.ts';
-import { openRowOf } from '../../../roles/replica/queries/open-runs.ts';
-import { requestOf } from '../../../roles/runs/begin-job.ts';
-import { grantFor, isHostedAt, type RepositoryGrant } from '../../../roles/runs/repository-grants.ts';
+import { findRunByToken } from '../../../roles/replica/queries/open-runs.ts';
+import { loadRunRequest } from '../../../roles/runs/begin-job.ts';
+import { isHostedAt, type RepositoryGrant, resolveGrant } from '../../../roles/runs/repository-grants.ts';
 import type { Core } from '../core.ts';
 import type { LentRuns } from './lent-runs.ts';
 
@@ -15,38 +15,38 @@ import type { LentRuns } from './lent-runs.ts';
  */
 export function composeGitTokens(
   { platform, replica: journal, store }: Pick<Core, 'platform' | 'replica' | 'store'>,
-  lent?: Pick<LentRuns, 'tokenFor'>,
+  lent?: Pick<LentRuns, 'fetchToken'>,
 ) {
   return async (runToken: string, url: string, hasWorkflows = false): Promise<string | undefined> => {
-    const row = await openRowOf(runToken, store.tables);
-    if (askingOrgOf(row.eventId) !== undefined) return lent?.tokenFor(row.eventId, url);
-    const { task } = await requestOf(row, { journal });
-    return gitTokenFor(grantFor(task, url, hasWorkflows), platform);
+    const row = await findRunByToken(runToken, store.tables);
+    if (parseRequestingOrg(row.eventId) !== undefined) return lent?.fetchToken(row.eventId, url);
+    const { task } = await loadRunRequest(row, { journal });
+    return issueGitToken(resolveGrant(task, url, hasWorkflows), platform);
   };
 }
 
 /**
- * Returns the token that a job starts with: it opens the repository that the run writes to, so that work can be pushed
- * while no daemon answers.
+ * Returns the token that a job starts with. It covers the repository that the run writes to, so that work can be pushed
+ * while no daemon is reachable.
  */
-export async function firstGitToken({ spec }: RunTask, platform: Platform) {
-  return gitTokenFor({ url: spec.repositoryUrl, access: 'write' }, platform);
+export async function issueInitialGitToken({ spec }: RunTask, platform: Platform) {
+  return issueGitToken({ url: spec.repositoryUrl, access: 'write' }, platform);
 }
 
-/** Returns where a repository is, and a token that only reads it; without an App there is no token. */
-export async function readableRepository(
+/** Returns the URL of a repository and a read-only token; without an App there is no token. */
+export async function grantRepositoryRead(
   repository: string,
   platform: Platform,
 ): Promise<{ readonly url: string; readonly token?: string }> {
   const url = `${platform.addresses.repositoryUrl(repository)}.git`;
-  const token = await gitTokenFor({ url, access: 'read' }, platform);
+  const token = await issueGitToken({ url, access: 'read' }, platform);
   return { url, ...(token !== undefined && { token }) };
 }
 
 /** A forge issues tokens only for its own host. */
-async function gitTokenFor(
+async function issueGitToken(
   { url, access }: RepositoryGrant,
   { addresses, client }: Platform,
 ): Promise<string | undefined> {
-  return isHostedAt(url, addresses.siteUrl) ? client?.git.issueToken(repositoryOfUrl(url), access) : undefined;
+  return isHostedAt(url, addresses.siteUrl) ? client?.git.issueToken(parseRepositoryUrl(url), access) : undefined;
 }

@@ -5,18 +5,18 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { Jobs } from '../../../roles/ports/jobs.ts';
 import { isRequestedHere } from '../../../roles/runs/requested-here.ts';
 import type { Config } from '../../config/config.ts';
-import { bytesOf } from '../../config/units.ts';
+import { parseQuantity } from '../../config/units.ts';
 import type { Core } from '../core.ts';
-import type { Step } from '../lifecycle.ts';
-import { agentOf } from './job-spec.ts';
+import type { LifecycleStep } from '../lifecycle.ts';
+import { resolveAgent } from './job-spec.ts';
 import type { Kube } from './kube.ts';
 
 export interface JobHost {
   readonly jobs: Jobs;
-  readonly steps: readonly Step[];
+  readonly steps: readonly LifecycleStep[];
   /** Agents are processes of this node without a sandbox, because there is no bubblewrap. */
   readonly isBare?: boolean;
-  /** Why a job would fail here at once; undefined if nothing is known against it. */
+  /** Why a job would fail here at once; undefined if no obstacle is known. */
   readonly obstacle?: () => string | undefined;
 }
 
@@ -31,28 +31,28 @@ export interface JobHostParts {
  * at once with the reason.
  */
 export async function composeJobHost(config: Config, { core, kube, hasModels }: JobHostParts): Promise<JobHost> {
-  const problem = hasModels ? problemOf(config, kube) : NO_MODEL;
+  const problem = hasModels ? findHostProblem(config, kube) : NO_MODEL;
   if (problem !== undefined) {
     core.runtime.log.info({ problem }, 'coding agents do not run on this node');
-    return { jobs: refusing(problem), steps: kube?.steps ?? [], obstacle: () => problem };
+    return { jobs: createRefusingJobs(problem), steps: kube?.steps ?? [], obstacle: () => problem };
   }
   if (kube !== undefined) return kube;
   const { ProcessJobs } = await import('../../launcher/process-jobs.ts');
   const { jobs: settings, node } = config;
   const isBare = !isInstalled('bwrap');
-  const [agent = ''] = agentOf(config).split(' ');
+  const [agent = ''] = resolveAgent(config).split(' ');
   const obstacle = () =>
     isInstalled(agent)
       ? undefined
       : `there is no program ${agent} in the PATH of this node: install it, or set jobs.agent`;
   const { card, store } = core;
   const jobs = new ProcessJobs({
-    dir: folderOf(node.dataDir),
+    dir: resolveWorkspaceFolder(node.dataDir),
     hidden: [node.dataDir],
     programs: [agent],
     atOnce: settings.atOnce,
     secretsDir: settings.secretsDir,
-    memoryBytes: bytesOf(settings.memoryLimit),
+    memoryBytes: parseQuantity(settings.memoryLimit),
     isOwn: isBare ? (run) => isRequestedHere(run, { self: card.peer, tables: store.tables }) : undefined,
   });
   return {
@@ -65,7 +65,7 @@ export async function composeJobHost(config: Config, { core, kube, hasModels }: 
 
 const NO_MODEL = 'no model is configured on this orchestrator: set model.apiKey or model.baseUrl';
 
-function problemOf({ jobs }: Config, kube: Kube | undefined): string | undefined {
+function findHostProblem({ jobs }: Config, kube: Kube | undefined): string | undefined {
   if (jobs.host === 'off') return 'jobs.host is off';
   if (kube !== undefined || process.platform === 'linux') return undefined;
   return 'there is no Kubernetes cluster, and agents run as processes of a node on Linux only: set jobs.host';
@@ -75,7 +75,7 @@ function isInstalled(program: string): boolean {
   return (process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(resolve(folder, program)));
 }
 
-function refusing(problem: string): Jobs {
+function createRefusingJobs(problem: string): Jobs {
   return {
     list: () => [],
     onChange: () => undefined,
@@ -90,7 +90,7 @@ function refusing(problem: string): Jobs {
 }
 
 /** Workspaces outlive restarts: the folder is on disk, outside the node's data, and has the same name each time. */
-function folderOf(dataDir: string): string {
-  const mark = createHash('sha256').update(dataDir).digest('hex').slice(0, 12);
-  return `/var/tmp/mindmesh-${process.getuid?.() ?? 0}-${mark}`;
+function resolveWorkspaceFolder(dataDir: string): string {
+  const suffix = createHash('sha256').update(dataDir).digest('hex').slice(0, 12);
+  return `/var/tmp/mindmesh-${process.getuid?.() ?? 0}-${suffix}`;
 }

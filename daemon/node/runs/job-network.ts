@@ -1,15 +1,15 @@
 import type { PreparedJob } from '../../../roles/runs/begin-job.ts';
-import { caBundleOf } from '../../network/authorities.ts';
-import { proxyVariables } from '../../network/child-variables.ts';
+import { getCaBundle } from '../../network/authorities.ts';
+import { buildProxyVariables } from '../../network/child-variables.ts';
 import { isLoopback, LOCAL_NETWORK, LOOPBACK } from '../../network/route.ts';
-import { credentialsOf, type NetworkSettings } from '../../network/settings.ts';
+import { decodeCredentials, type NetworkSettings } from '../../network/settings.ts';
 
 export interface JobNetwork {
   readonly settings: NetworkSettings;
   readonly gatewayUrl: string;
-  /** Of the remote tools. */
+  /** URL of the remote tools. */
   readonly toolsUrl: string | undefined;
-  /** Of the run. */
+  /** The run's token. */
   readonly token: string;
   /** The job runs on another machine. */
   readonly isRemote: boolean;
@@ -18,25 +18,26 @@ export interface JobNetwork {
 
 /** Whether jobs can use a proxy only through the relay of the model gateway. */
 export function needsRelay(proxy: URL | undefined, isRemote: boolean): boolean {
-  return proxy !== undefined && (credentialsOf(proxy) !== undefined || (isRemote && isLoopback(proxy)));
+  return proxy !== undefined && (decodeCredentials(proxy) !== undefined || (isRemote && isLoopback(proxy)));
 }
 
-/** Gives a job the proxies and authorities of the node. A run that names a proxy of its own keeps it. */
+/** Gives a job the node's proxies and certificate authorities. A run that names a proxy of its own keeps it. */
 export async function withNetwork(job: PreparedJob, network: JobNetwork): Promise<PreparedJob> {
-  const authorities = caBundleOf(network.settings);
+  const authorities = getCaBundle(network.settings);
   const names = [...Object.keys(job.env), ...job.envFromSecrets.map(({ name }) => name)];
   const hasOwnProxy = names.some((name) => /^https?_proxy$/i.test(name));
-  const variables = Object.entries(hasOwnProxy ? {} : await variablesOf(job, network));
-  const having = (isSecret: boolean) => Object.fromEntries(variables.filter(([, v]) => v.includes('@') === isSecret));
+  const variables = Object.entries(hasOwnProxy ? {} : await createProxyVariables(job, network));
+  const pickVariables = (isSecret: boolean) =>
+    Object.fromEntries(variables.filter(([, v]) => v.includes('@') === isSecret));
   return {
     ...job,
-    env: { ...job.env, ...having(false) },
-    secrets: { ...job.secrets, ...having(true) },
+    env: { ...job.env, ...pickVariables(false) },
+    secrets: { ...job.secrets, ...pickVariables(true) },
     ...(authorities !== undefined && { authorities }),
   };
 }
 
-async function variablesOf({ env }: PreparedJob, network: JobNetwork): Promise<Record<string, string>> {
+async function createProxyVariables({ env }: PreparedJob, network: JobNetwork): Promise<Record<string, string>> {
   const { settings, gatewayUrl, toolsUrl, token, isRemote } = network;
   const { 'https:': secure, 'http:': plain } = settings.proxies;
   const gateway = URL.parse(gatewayUrl);
@@ -47,12 +48,12 @@ async function variablesOf({ env }: PreparedJob, network: JobNetwork): Promise<R
     // The relay only opens tunnels, which plain HTTP does not use.
     'http:': needsRelay(plain, isRemote) ? undefined : plain,
   };
-  // Other programs do not look up whether a name is one of the local network.
+  // Other programs do not resolve a name to see whether it is on the local network.
   const direct = [gateway];
   for (const url of [env.REPO_URL, env.PLATFORM_URL, toolsUrl].flatMap((each) => URL.parse(each ?? '') ?? [])) {
     if (url.protocol.startsWith('http') && (await network.proxyFor(url)) === undefined) direct.push(url);
   }
-  return proxyVariables(proxies, [
+  return buildProxyVariables(proxies, [
     ...settings.noProxy,
     ...((env.no_proxy ?? env.NO_PROXY)?.match(/[^\s,]+/g) ?? []),
     ...(settings.isLocalDirect ? LOCAL_NETWORK : LOOPBACK),

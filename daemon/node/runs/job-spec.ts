@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { MeshError } from '../../../protocols/errors.ts';
 import { generalOfSlot } from '../../../protocols/ids.ts';
-import { accountOf, askingOrgOf } from '../../../protocols/lent-work.ts';
+import { orgUsageAccount, parseRequestingOrg } from '../../../protocols/lent-work.ts';
 import type { RunRequestedRecord } from '../../../protocols/records/run-records.ts';
-import { runIdOf } from '../../../protocols/run.ts';
-import { modelForRun } from '../../../roles/models/model-for-run.ts';
-import { repositoryOfUrl } from '../../../roles/policy/run-branch.ts';
+import { deriveRunId } from '../../../protocols/run.ts';
+import { resolveRunModel } from '../../../roles/models/model-for-run.ts';
+import { parseRepositoryUrl } from '../../../roles/policy/run-branch.ts';
 import type { Spender } from '../../../roles/ports/model.ts';
 import type { Platform } from '../../../roles/ports/platform.ts';
 import type { PreparedJob } from '../../../roles/runs/begin-job.ts';
@@ -13,35 +13,35 @@ import { chooseAgent } from '../../../roles/runs/choose-agent.ts';
 import type { RunSettings } from '../../../roles/runs/render.ts';
 import type { ToolSettings } from '../../../roles/runs/tools.ts';
 import type { Config } from '../../config/config.ts';
-import { proxyFor } from '../../network/process-wide.ts';
-import { processNetwork } from '../../network/settings.ts';
-import type { CurrentTemplates } from '../../templates/runs.ts';
-import { budgetsOf, configuredProviders } from '../model-plan.ts';
-import { firstGitToken } from './git-tokens.ts';
+import { resolveProxy } from '../../network/process-wide.ts';
+import { getProcessNetwork } from '../../network/settings.ts';
+import type { RunTemplatesProvider } from '../../templates/runs.ts';
+import { listConfiguredProviders, resolveBudgets } from '../model-plan.ts';
+import { issueInitialGitToken } from './git-tokens.ts';
 import { usesKubernetes } from './kube.ts';
 import type { LentRuns } from './lent-runs.ts';
 
 interface JobSpecParts {
   readonly platform: Platform;
   readonly gatewayUrl: () => string;
-  readonly lent: Pick<LentRuns, 'taskOf'>;
+  readonly lent: Pick<LentRuns, 'loadTask'>;
 }
 
-/** Prepares the job of a run: what `composeRunRenderer` makes, with the tokens that the job signs in with. */
+/** Prepares the job of a run: the output of `composeRunRenderer`, plus the job's tokens. */
 export function composeJobSpecs(config: Config, { platform, gatewayUrl, lent }: JobSpecParts) {
   const render = composeRunRenderer(config, { platform, gatewayUrl });
   return async (requested: RunRequestedRecord, token: string): Promise<PreparedJob> => {
-    const { modelSecrets } = await import('../../../roles/runs/model-access.ts');
-    const signedIn = (job: PreparedJob, git: string | undefined) => ({
+    const { buildModelSecretEnv } = await import('../../../roles/runs/model-access.ts');
+    const withTokens = (job: PreparedJob, git: string | undefined) => ({
       ...job,
-      secrets: { ...job.secrets, ...modelSecrets(token), ...(git !== undefined && { GIT_TOKEN: git }) },
+      secrets: { ...job.secrets, ...buildModelSecretEnv(token), ...(git !== undefined && { GIT_TOKEN: git }) },
     });
-    if (askingOrgOf(requested.eventId) !== undefined) {
-      const { task, token: git } = await lent.taskOf(requested.eventId);
-      return signedIn(withoutOwnAccess(await render({ ...requested, task }, token)), git);
+    if (parseRequestingOrg(requested.eventId) !== undefined) {
+      const { task, token: git } = await lent.loadTask(requested.eventId);
+      return withTokens(withoutOwnAccess(await render({ ...requested, task }, token)), git);
     }
     const rendered = await render(requested, token);
-    return signedIn(rendered, requested.task && (await firstGitToken(requested.task, platform)));
+    return withTokens(rendered, requested.task && (await issueInitialGitToken(requested.task, platform)));
   };
 }
 
@@ -59,9 +59,9 @@ type RunRequest = Pick<RunRequestedRecord, 'task' | 'branches' | 'eventId' | 'sl
 export function composeRunRenderer(config: Config, { platform, gatewayUrl }: Omit<JobSpecParts, 'lent'>) {
   const { agent, model: defaultModel = config.model.name } = chooseAgent(
     config.jobs,
-    configuredProviders(config.model),
+    listConfiguredProviders(config.model),
   );
-  let current: CurrentTemplates | undefined;
+  let current: RunTemplatesProvider | undefined;
   return async (
     { task, branches, eventId, slot, trust = 'stranger' }: RunRequest,
     token = '',
@@ -70,77 +70,74 @@ export function composeRunRenderer(config: Config, { platform, gatewayUrl }: Omi
     if (task === undefined || branch === undefined) {
       throw new MeshError('record-invalid', { type: 'run-requested', problem: 'it names no task or no branch' });
     }
-    const { runTemplates } = await import('../../templates/runs.ts');
+    const { createRunTemplatesProvider } = await import('../../templates/runs.ts');
     const { renderRun } = await import('../../../roles/runs/render.ts');
-    const run = runIdOf(eventId, slot);
+    const run = deriveRunId(eventId, slot);
     const model = task.spec.model ?? defaultModel;
-    const org = askingOrgOf(eventId);
-    const repository = org === undefined ? repositoryOfUrl(task.spec.repositoryUrl) : accountOf(org);
+    const org = parseRequestingOrg(eventId);
+    const repository = org === undefined ? parseRepositoryUrl(task.spec.repositoryUrl) : orgUsageAccount(org);
     const spender = { general: generalOfSlot(slot), repository };
     const settings = {
-      ...toolSettingsOf(config),
+      ...buildToolSettings(config),
       run,
       branch,
       commitEmail: platform.addresses.commitEmail(task.spec.githubUser.toLowerCase()),
       agent,
       model,
       gatewayUrl: gatewayUrl(),
-      ...(await modelSettingsOf(model, spender, config)),
+      ...(await resolveModelSettings(model, spender, config)),
     };
-    current ??= runTemplates();
-    const rendered = renderRun(task, settings, { templates: current(templatesOf(config)) });
+    current ??= createRunTemplatesProvider();
+    const rendered = renderRun(task, settings, { templates: current(findTemplatesDir(config)) });
     const { withNetwork } = await import('./job-network.ts');
     const isRemote = usesKubernetes(config.jobs);
     return withNetwork(
       { ...rendered, secrets: {}, deadlineMs: config.jobs.deadline, trust },
       {
-        settings: processNetwork(),
+        settings: getProcessNetwork(),
         gatewayUrl: gatewayUrl(),
         toolsUrl: config.jobs.tools.url,
         token,
         isRemote,
-        proxyFor,
+        proxyFor: resolveProxy,
       },
     );
   };
 }
 
 /** Returns the coding agent of this node's runs. */
-export function agentOf({ jobs, model }: Pick<Config, 'jobs' | 'model'>): string {
-  return chooseAgent(jobs, configuredProviders(model)).agent;
+export function resolveAgent({ jobs, model }: Pick<Config, 'jobs' | 'model'>): string {
+  return chooseAgent(jobs, listConfiguredProviders(model)).agent;
 }
 
-/** Mount point of the ConfigMaps that replace the templates that ship. */
+/** Mount point of the ConfigMaps that override the built-in templates. */
 const TEMPLATES_DIR = '/claude-templates';
 
-function templatesOf({ jobs }: Pick<Config, 'jobs'>): string | undefined {
+function findTemplatesDir({ jobs }: Pick<Config, 'jobs'>): string | undefined {
   return jobs.templatesDir ?? (existsSync(TEMPLATES_DIR) ? TEMPLATES_DIR : undefined);
 }
 
-function toolSettingsOf({ jobs: { tools } }: Pick<Config, 'jobs'>): ToolSettings {
+function buildToolSettings({ jobs: { tools } }: Pick<Config, 'jobs'>): ToolSettings {
   const { url, servers, allow, deny } = tools;
   const localServers = Object.fromEntries(servers.map(({ name, ...server }) => [name, server]));
   return { ...(url !== undefined && { toolsUrl: url }), localServers, allow, deny };
 }
 
-/**
- * Reads from the configuration how to speak to a model and how long its answers may be. Empty for a model that is not
- * configured.
- */
-async function modelSettingsOf(
+/** Reads a model's protocol and answer limit from the configuration. Empty for a model that is not configured. */
+async function resolveModelSettings(
   name: string,
   spender: Pick<Spender, 'general' | 'repository'>,
   { model: configured }: Pick<Config, 'model'>,
 ): Promise<Pick<RunSettings, 'protocol' | 'answerTokens'>> {
-  const offered = configuredProviders(configured);
+  const offered = listConfiguredProviders(configured);
   const models = offered.flatMap((provider) => provider.models);
-  const found = modelForRun(name, spender, { models, budgets: budgetsOf(configured) });
+  const found = resolveRunModel(name, spender, { models, budgets: resolveBudgets(configured) });
   const provider = offered.find((each) => each.name === found?.choice.provider);
   if (found === undefined || provider === undefined) return {};
-  const { protocolOf } = await import('../../model/protocols.ts');
+  const { resolveProtocol } = await import('../../model/protocols.ts');
   const { answerTokens } = found;
   return {
-    protocol: protocolOf(provider) === 'responses' ? 'responses' : 'chat',
+    protocol: resolveProtocol(provider) === 'responses' ? 'responses' : 'chat',
     ...(answerTokens !== undefined && { answerTokens }),
   };
 }

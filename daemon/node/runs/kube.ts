@@ -2,27 +2,27 @@ import { EventIdSchema } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { SessionService } from '../../../roles/operator/people/sessions.ts';
-import { runEvent } from '../../../roles/operator/runs/run-event.ts';
-import type { JobOrder, Jobs } from '../../../roles/ports/jobs.ts';
+import { createRunEvent } from '../../../roles/operator/runs/run-event.ts';
+import type { JobSpec, Jobs } from '../../../roles/ports/jobs.ts';
 import type { Leadership } from '../../../roles/ports/leadership.ts';
-import type { RunBoard } from '../../../roles/ports/run-resources.ts';
-import { BoardKeeper } from '../../../roles/runs/board-keeper.ts';
+import type { RunResources } from '../../../roles/ports/run-resources.ts';
+import { RunResourceSync } from '../../../roles/runs/board-keeper.ts';
 import type { RunLeadership } from '../../../roles/runs/run-leadership.ts';
 import type { Config } from '../../config/config.ts';
 import type { KubeEditors } from '../../kube/editors.ts';
 import { isPod } from '../../kube/is-pod.ts';
 import type { Core } from '../core.ts';
-import type { Step } from '../lifecycle.ts';
+import type { LifecycleStep } from '../lifecycle.ts';
 
 /** Runs coding agents as Jobs of a Kubernetes cluster. */
 export interface Kube {
   readonly jobs: Jobs;
   /** The objects of a job, without its ConfigMap and its Secret. */
-  manifests(order: JobOrder): readonly { readonly kind: string }[];
+  manifests(order: JobSpec): readonly { readonly kind: string }[];
   readonly leadership: Leadership;
-  readonly board: RunBoard;
+  readonly resources: RunResources;
   readonly editors: KubeEditors;
-  readonly steps: readonly Step[];
+  readonly steps: readonly LifecycleStep[];
 }
 
 /** Whether coding agents run in Pods. */
@@ -43,11 +43,11 @@ export async function composeKube({ jobs: settings }: Config, core: Core): Promi
   const client = new KubeClient(settings, { config: findCluster() });
   const jobs = new KubeJobs(settings, { client, runtime });
   const leadership = new KubeLease({ self: card.peer }, { client, runtime });
-  const board = new KubeRuns({ keepMs: settings.ttl }, { client, runtime });
+  const resources = new KubeRuns({ keepMs: settings.ttl }, { client, runtime });
   return {
     jobs,
     leadership,
-    board,
+    resources,
     editors: new KubeEditors({ client }),
     manifests: (order) => {
       const { claim, job } = jobs.manifests(order);
@@ -55,38 +55,44 @@ export async function composeKube({ jobs: settings }: Config, core: Core): Promi
     },
     steps: [
       { name: 'jobs in Kubernetes', start: () => jobs.start(), stop: () => jobs.stop() },
-      { name: 'run objects', start: () => board.start(), stop: () => board.stop() },
+      { name: 'run objects', start: () => resources.start(), stop: () => resources.stop() },
       { name: 'lease', start: () => leadership.start(), stop: () => leadership.stop() },
     ],
   };
 }
 
-/** Keeps the cluster's run objects and the log in step, on the node that leads the runs. */
-export function composeBoardKeeper({ jobs, board }: Kube, core: Core, runLeadership: RunLeadership): BoardKeeper {
+/** Keeps the cluster's run objects and the log in sync, on the node that leads the runs. */
+export function composeRunResourceSync(
+  { jobs, resources }: Kube,
+  core: Core,
+  runLeadership: RunLeadership,
+): RunResourceSync {
   const { card: self, replica: journal, store, runtime } = core;
   const { tables } = store;
   const findEvent = async (id: string) => EventIdSchema.parse(id);
   const sessions = new SessionService({ journal, tables, runtime, findEvent });
-  return new BoardKeeper(
+  return new RunResourceSync(
     { self },
     {
       leadership: runLeadership,
       journal,
       tables,
       jobs,
-      board,
+      resources,
       runtime,
       request: async (note) => {
         const unique = note.eventId.slice(note.eventId.indexOf(':') + 1);
-        const event = runEvent(note.task, { by: KUBERNETES, at: note.at, org: self.org, unique });
+        const event = createRunEvent(note.task, { by: KUBERNETES_ACTOR, at: note.at, org: self.org, unique });
         await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
       },
       cancel: async (id) => {
-        await sessions.order({ id, order: 'cancel', by: KUBERNETES });
+        await sessions.order({ id, order: 'cancel', by: KUBERNETES_ACTOR });
       },
     },
   );
 }
 
-/** Recorded as the person behind an object: the API of Kubernetes does not say who applied it, its audit log does. */
-const KUBERNETES = 'kubernetes';
+/**
+ * Recorded as the requester of an object: the Kubernetes API does not expose who applied it, only its audit log does.
+ */
+const KUBERNETES_ACTOR = 'kubernetes';

@@ -1,12 +1,12 @@
 import { networkInterfaces } from 'node:os';
 import type { Accounts } from '../../../roles/models/accounts.ts';
-import { openRowOf } from '../../../roles/replica/queries/open-runs.ts';
+import { findRunByToken } from '../../../roles/replica/queries/open-runs.ts';
 import type { Config } from '../../config/config.ts';
-import { proxyFor } from '../../network/process-wide.ts';
+import { resolveProxy } from '../../network/process-wide.ts';
 import type { ProxyRelay } from '../../network/relay.ts';
-import { processNetwork } from '../../network/settings.ts';
+import { getProcessNetwork } from '../../network/settings.ts';
 import type { Core } from '../core.ts';
-import { configuredProviders } from '../model-plan.ts';
+import { listConfiguredProviders } from '../model-plan.ts';
 import { composeGitTokens } from './git-tokens.ts';
 import { usesKubernetes } from './kube.ts';
 import type { LentRuns } from './lent-runs.ts';
@@ -25,7 +25,7 @@ export async function composeModelGateway(
   accounts: Accounts,
   lent: LentRuns,
 ): Promise<RunningGateway | undefined> {
-  const offered = configuredProviders(config.model);
+  const offered = listConfiguredProviders(config.model);
   if (offered.length === 0 || config.jobs.host === 'off') return undefined;
   const { GovernedRunModels } = await import('../../../roles/models/run-models.ts');
   const { ProviderWire } = await import('../../model/provider-wire.ts');
@@ -44,7 +44,7 @@ export async function composeModelGateway(
   );
   return {
     get url() {
-      return isRemote ? (url ?? server.url?.replace('127.0.0.1', ownAddress())) : server.url;
+      return isRemote ? (url ?? server.url?.replace('127.0.0.1', findOwnAddress())) : server.url;
     },
     start: () => server.start(),
     stop: () => server.stop(),
@@ -54,13 +54,13 @@ export async function composeModelGateway(
 /** Undefined if agents can use the node's proxy themselves, or there is none. */
 async function composeRelay(isRemote: boolean, { store, runtime }: Core): Promise<ProxyRelay | undefined> {
   const { needsRelay } = await import('./job-network.ts');
-  if (!needsRelay(processNetwork().proxies['https:'], isRemote)) return undefined;
+  if (!needsRelay(getProcessNetwork().proxies['https:'], isRemote)) return undefined;
   const { ProxyRelay } = await import('../../network/relay.ts');
-  return new ProxyRelay({ admit: (token) => openRowOf(token, store.tables), proxyFor, log: runtime.log });
+  return new ProxyRelay({ admit: (token) => findRunByToken(token, store.tables), resolveProxy, log: runtime.log });
 }
 
 /** This Pod's or machine's address on its network. */
-export function ownAddress(): string {
+export function findOwnAddress(): string {
   const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
   return all.find(({ family, internal }) => family === 'IPv4' && !internal)?.address ?? '127.0.0.1';
 }

@@ -2,23 +2,23 @@ import { randomBytes } from 'node:crypto';
 import type { LentCodes } from '../../../roles/border/lent-codes.ts';
 import type { Accounts } from '../../../roles/models/accounts.ts';
 import { RunController } from '../../../roles/runs/controller.ts';
-import { copyArtifacts } from '../../../roles/runs/copy-artifacts.ts';
+import { replicateArtifacts } from '../../../roles/runs/copy-artifacts.ts';
 import { RunDriver } from '../../../roles/runs/driver.ts';
 import { RosterLeadership } from '../../../roles/runs/roster-leadership.ts';
 import { RunLeadership } from '../../../roles/runs/run-leadership.ts';
 import type { Config } from '../../config/config.ts';
 import type { Core } from '../core.ts';
-import type { Step } from '../lifecycle.ts';
-import { type RunHostQueries, runHostQueries } from './host-queries.ts';
+import type { LifecycleStep } from '../lifecycle.ts';
+import { composeRunHostQueries, type RunHostQueries } from './host-queries.ts';
 import { composeJobHost } from './job-host.ts';
 import { composeJobSpecs, composeRunRenderer } from './job-spec.ts';
-import { composeBoardKeeper, composeKube } from './kube.ts';
+import { composeKube, composeRunResourceSync } from './kube.ts';
 import { composeLentRuns } from './lent-runs.ts';
 import { composeModelGateway } from './model-gateway.ts';
 
 export interface Runs {
   readonly queries: RunHostQueries;
-  readonly steps: readonly Step[];
+  readonly steps: readonly LifecycleStep[];
   /** Why a run would fail at once. Undefined also if another orchestrator may start its job. */
   readonly obstacle: () => string | undefined;
   /** Address of the model gateway for agents; undefined if there is none. */
@@ -56,16 +56,18 @@ export async function composeRuns(
       secret: () => secrets.learn(randomBytes(32).toString('base64url')),
     },
   );
-  copyArtifacts(self.cluster, { journal, tables, blobs, runtime });
-  const board = kube && composeBoardKeeper(kube, core, runLeadership);
+  replicateArtifacts(self.cluster, { journal, tables, blobs, runtime });
+  const resourceSync = kube && composeRunResourceSync(kube, core, runLeadership);
   const render = composeRunRenderer(config, { platform: core.platform, gatewayUrl });
-  const queries = runHostQueries({ core, host, redact, kube, render });
+  const queries = composeRunHostQueries({ core, host, redact, kube, render });
   const steps = [
     ...(gateway ? [{ name: 'model gateway', start: () => gateway.start(), stop: () => gateway.stop() }] : []),
     ...host.steps,
     { name: 'runs', start: () => controller.start(), stop: () => controller.stop() },
     { name: 'jobs of runs', start: () => driver.start(), stop: () => driver.stop() },
-    ...(board ? [{ name: 'board of runs', start: () => board.start(), stop: () => board.stop() }] : []),
+    ...(resourceSync
+      ? [{ name: 'board of runs', start: () => resourceSync.start(), stop: () => resourceSync.stop() }]
+      : []),
   ];
   const isAlone = () =>
     !roster

@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { writeWhole } from '../../config/write-file.ts';
+import { writeFileAtomic } from '../../config/write-file.ts';
 
 /**
- * Says what damage was found in a store, until it is repaired or replaced. The evidence does not last: LevelDB deletes
- * a damaged journal, and a compaction gives wrong bytes a right checksum.
+ * Records the damage found in a store, until it is repaired or replaced. The evidence does not last: LevelDB deletes a
+ * damaged journal, and a compaction gives corrupt bytes a valid checksum.
  */
 export const MARK_FILE = 'DAMAGED';
 
@@ -18,5 +18,5 @@ export async function readMark(dir: string): Promise<string | undefined> {
 }
 
 export function writeMark(dir: string, problem: string): Promise<void> {
-  return writeWhole(join(dir, MARK_FILE), `${problem}\n`);
+  return writeFileAtomic(join(dir, MARK_FILE), `${problem}\n`);
 }

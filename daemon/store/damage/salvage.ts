@@ -4,11 +4,11 @@ import { Level } from 'level';
 import { logKey } from '../../../protocols/ids.ts';
 import { chainHash, genesisHash, type SignedHead } from '../../../protocols/records/log-chain.ts';
 import { isJournal, isTableFile } from '../files/names.ts';
-import { badBlocksOf, voidBlocks } from '../files/table-file.ts';
+import { findBadBlocks, invalidateBlocks } from '../files/table-file.ts';
 import { asDamage } from '../files/verify.ts';
 import { readFloor } from '../floor-row.ts';
 import { SCHEMA, SCHEMA_KEY } from '../migrations.ts';
-import { headOf, readSegment, recordsOf } from '../segment.ts';
+import { readSegment, readSegmentHead, readSegmentRecords } from '../segment.ts';
 import { type Database, SUBLEVELS } from '../tables.ts';
 
 export interface SalvageOptions {
@@ -26,8 +26,8 @@ export interface SalvageOptions {
 const BATCH_BYTES = 4 * 1024 * 1024;
 
 /**
- * Makes a new store of the rows with a right checksum, and of each log up to its first gap. Its tables are rebuilt
- * when it is first used. Returns the number of readable records that were left out because they follow a gap.
+ * Builds a new store from the rows with a valid checksum, and from each log up to its first gap. Its tables are rebuilt
+ * when it is first used. Returns the number of readable records that were skipped because they follow a gap.
  */
 export async function salvageStore({ from, scratch, to, verify, signal }: SalvageOptions): Promise<number> {
   await copyReadable(from, scratch, signal);
@@ -37,13 +37,13 @@ export async function salvageStore({ from, scratch, to, verify, signal }: Salvag
   await using source: Database = new Level<string, Buffer>(scratch, { valueEncoding: 'buffer' });
   await using target: Database = new Level<string, Buffer>(to, { valueEncoding: 'buffer' });
   await Promise.all([source.open(), target.open()]);
-  const logs = new SoundLogs(verify);
+  const logs = new ChainVerifier(verify);
   // Its row may be lost; if not, it replaces this one.
   let batch = target.batch().put(`!${SUBLEVELS.meta}!${SCHEMA_KEY}`, Buffer.from(String(SCHEMA)));
   let bytes = 0;
   for await (const [key, value] of source.iterator()) {
     signal.throwIfAborted();
-    if (!isKept(key, value, logs)) continue;
+    if (!shouldKeep(key, value, logs)) continue;
     batch.put(key, value);
     bytes += key.length + value.length;
     if (bytes < BATCH_BYTES) continue;
@@ -51,7 +51,7 @@ export async function salvageStore({ from, scratch, to, verify, signal }: Salvag
     [batch, bytes] = [target.batch(), 0];
   }
   await batch.write({ sync: true });
-  return logs.leftOut;
+  return logs.skippedRecords;
 }
 
 async function copyReadable(from: string, to: string, signal: AbortSignal): Promise<void> {
@@ -70,11 +70,11 @@ async function copyReadable(from: string, to: string, signal: AbortSignal): Prom
 }
 
 async function copyTable(source: string, copy: string): Promise<void> {
-  const bad = await badBlocksOf(source);
-  // LevelDB never changes a table file, so a sound one needs no space.
+  const bad = await findBadBlocks(source);
+  // LevelDB never changes a table file, so an intact one is hard-linked.
   if (bad.length === 0) return link(source, copy).catch(() => copyFile(source, copy));
   await copyFile(source, copy);
-  await voidBlocks(copy, bad);
+  await invalidateBlocks(copy, bad);
 }
 
 /** Writes a MANIFEST for the files that are there. `level` exports classic-level's class, but not its types. */
@@ -83,21 +83,21 @@ function repairDatabase(dir: string): Promise<void> {
 }
 
 /** @param key with the prefix of its sublevel: `!name!` */
-function isKept(key: string, value: Buffer, logs: SoundLogs): boolean {
+function shouldKeep(key: string, value: Buffer, logs: ChainVerifier): boolean {
   const end = key.indexOf('!', 1);
-  const [sublevel, own] = [key.slice(1, end), key.slice(end + 1)];
-  if (sublevel === SUBLEVELS.floors) return logs.begins(own, value);
-  if (sublevel === SUBLEVELS.segments) return logs.continues(own, value);
-  if (FORGOTTEN.includes(sublevel)) return false;
-  return sublevel === SUBLEVELS.blobs || readable(() => JSON.parse(value.toString())) !== undefined;
+  const [sublevel, sublevelKey] = [key.slice(1, end), key.slice(end + 1)];
+  if (sublevel === SUBLEVELS.floors) return logs.acceptFloor(sublevelKey, value);
+  if (sublevel === SUBLEVELS.segments) return logs.acceptSegment(sublevelKey, value);
+  if (DROPPED_SUBLEVELS.includes(sublevel)) return false;
+  return sublevel === SUBLEVELS.blobs || tryRead(() => JSON.parse(value.toString())) !== undefined;
 }
 
 /** Without the first two, every table is rebuilt (L9). */
-const FORGOTTEN: readonly string[] = [SUBLEVELS.versions, SUBLEVELS.positions, SUBLEVELS.modelCache];
+const DROPPED_SUBLEVELS: readonly string[] = [SUBLEVELS.versions, SUBLEVELS.positions, SUBLEVELS.modelCache];
 
 /** Follows the chain of each log. Floors sort before segments. */
-class SoundLogs {
-  leftOut = 0;
+class ChainVerifier {
+  skippedRecords = 0;
   readonly #verify: (head: SignedHead) => boolean;
   readonly #tips = new Map<string, SignedHead>();
 
@@ -105,34 +105,34 @@ class SoundLogs {
     this.#verify = verify;
   }
 
-  begins(key: string, value: Buffer): boolean {
-    const floor = readable(() => readFloor([key, value]));
-    return floor !== undefined && this.#reaches(floor);
+  acceptFloor(key: string, value: Buffer): boolean {
+    const floor = tryRead(() => readFloor([key, value]));
+    return floor !== undefined && this.#advanceTip(floor);
   }
 
-  continues(key: string, value: Buffer): boolean {
-    const read = readable(() => {
+  acceptSegment(key: string, value: Buffer): boolean {
+    const parsed = tryRead(() => {
       const segment = readSegment(key, value);
-      return { from: segment.from, head: headOf(key, segment), records: recordsOf(segment) };
+      return { from: segment.from, head: readSegmentHead(key, segment), records: readSegmentRecords(segment) };
     });
-    if (read === undefined) return false;
-    const { from, head, records } = read;
+    if (parsed === undefined) return false;
+    const { from, head, records } = parsed;
     const { length, hash } = this.#tips.get(logKey(head)) ?? { length: 0, hash: genesisHash(head) };
-    if (from === length && Buffer.compare(chainHash(hash, records), head.hash) === 0 && this.#reaches(head))
+    if (from === length && Buffer.compare(chainHash(hash, records), head.hash) === 0 && this.#advanceTip(head))
       return true;
-    if (from >= length) this.leftOut += records.length;
+    if (from >= length) this.skippedRecords += records.length;
     return false;
   }
 
-  #reaches(head: SignedHead): boolean {
+  #advanceTip(head: SignedHead): boolean {
     if (!this.#verify(head)) return false;
     this.#tips.set(logKey(head), head);
     return true;
   }
 }
 
-/** Returns undefined for a row that a compaction wrote with wrong bytes. */
-function readable<T>(read: () => T): T | undefined {
+/** Returns undefined for a corrupt row that a compaction rewrote. */
+function tryRead<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch {

@@ -1,24 +1,24 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isTableFile } from '../files/names.ts';
-import { asDamage, damageOf, type FileDamage } from '../files/verify.ts';
+import { asDamage, type FileDamage, verifyFile } from '../files/verify.ts';
 
-/** Bytes that one round verifies of changed files, and again of unchanged ones. It finishes the file that it has begun. */
+/** Byte budget of one round, once for changed files and once for unchanged ones. A file that was begun is finished. */
 const ROUND_BYTES = 48 * 1024 * 1024;
 
-interface Seen {
+interface FileState {
   readonly file: string;
   readonly bytes: number;
-  /** Changes with every write. A fault of the disk leaves it as it is. */
+  /** Changes with every write, but not with a disk fault. */
   readonly changedAt: number;
 }
 
-/** Verifies the files of a store in rounds of bounded cost: those that have changed, and the others in turn. */
+/** Verifies the files of a store in rounds of bounded cost: those that have changed, and the others round-robin. */
 export class Scrubber {
   readonly #dir: string;
   readonly #roundBytes: number;
   /** By name; the file that was verified longest ago comes first. */
-  readonly #verified = new Map<string, Seen>();
+  readonly #verified = new Map<string, FileState>();
 
   constructor(dir: string, roundBytes = ROUND_BYTES) {
     this.#dir = dir;
@@ -28,39 +28,39 @@ export class Scrubber {
   /** @param files all that are in use */
   async round(files: readonly string[]): Promise<readonly FileDamage[]> {
     const found: FileDamage[] = [];
-    const changed: Seen[] = [];
+    const changed: FileState[] = [];
     const unchanged = new Set<string>();
     for (const file of files) {
       try {
         const { size: bytes, ctimeMs: changedAt } = await stat(join(this.#dir, file));
-        const before = this.#verified.get(file);
-        if (before?.bytes === bytes && before.changedAt === changedAt) unchanged.add(file);
+        const previous = this.#verified.get(file);
+        if (previous?.bytes === bytes && previous.changedAt === changedAt) unchanged.add(file);
         else changed.push({ file, bytes, changedAt });
       } catch (error) {
         found.push(asDamage(file, error));
       }
     }
     for (const file of this.#verified.keys()) if (!unchanged.has(file)) this.#verified.delete(file);
-    const inTurn = [...this.#verified.values()];
-    return [...found, ...(await this.#verify(changed.sort(byUrgency))), ...(await this.#verify(inTurn))];
+    const rotation = [...this.#verified.values()];
+    return [...found, ...(await this.#verify(changed.sort(byUrgency))), ...(await this.#verify(rotation))];
   }
 
-  async #verify(queue: readonly Seen[]): Promise<readonly FileDamage[]> {
+  async #verify(queue: readonly FileState[]): Promise<readonly FileDamage[]> {
     const found: FileDamage[] = [];
     let spent = 0;
-    for (const seen of queue) {
+    for (const state of queue) {
       if (spent >= this.#roundBytes) break;
-      spent += seen.bytes;
-      const damage = await damageOf(this.#dir, seen.file);
-      this.#verified.delete(seen.file);
+      spent += state.bytes;
+      const damage = await verifyFile(this.#dir, state.file);
+      this.#verified.delete(state.file);
       if (damage) found.push(damage);
-      else this.#verified.set(seen.file, seen);
+      else this.#verified.set(state.file, state);
     }
     return found;
   }
 }
 
 /** Journals before tables, and the latest change first. */
-function byUrgency(a: Seen, b: Seen): number {
+function byUrgency(a: FileState, b: FileState): number {
   return Number(isTableFile(a.file)) - Number(isTableFile(b.file)) || b.changedAt - a.changedAt;
 }

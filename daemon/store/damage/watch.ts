@@ -1,9 +1,9 @@
 import { readdir } from 'node:fs/promises';
-import { MeshError, messageOf } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { Logger, Runtime } from '../../../roles/ports/runtime.ts';
-import { type Files, tableFilesOf } from '../files/live-files.ts';
+import { type FileBackedDatabase, listTableFiles } from '../files/live-files.ts';
 import { CURRENT, isJournal, isManifest } from '../files/names.ts';
-import { describeDamage, type FileDamage, MISSING } from '../files/verify.ts';
+import { describeDamage, FILE_MISSING, type FileDamage } from '../files/verify.ts';
 import { MARK_FILE, writeMark } from './mark.ts';
 import { Scrubber } from './scrubber.ts';
 
@@ -14,21 +14,21 @@ export interface DamageWatchOptions {
 }
 
 export interface DamageWatchParts {
-  readonly db: Files;
+  readonly db: FileBackedDatabase;
   readonly scrubber: Scrubber;
   readonly log: Logger;
 }
 
-const ROUND_MS = 15_000;
+const SCRUB_INTERVAL_MS = 15_000;
 
-/** Knows whether an open store is damaged (L11). Once it is, it stays so. */
+/** Tracks whether an open store is damaged (L11). The state never resets. */
 export class DamageWatch {
   readonly #dir: string;
   readonly #parts: DamageWatchParts;
-  readonly #found = Promise.withResolvers<string>();
+  readonly #detected = Promise.withResolvers<string>();
   #problem: string | undefined;
-  #looking: Promise<void> | undefined;
-  #keeping: Promise<void> | undefined;
+  #scrubbing: Promise<void> | undefined;
+  #persisting: Promise<void> | undefined;
   #cancel = () => {};
   #isStopped = false;
 
@@ -36,7 +36,7 @@ export class DamageWatch {
     this.#dir = dir;
     this.#parts = parts;
     this.#problem = problem;
-    if (problem !== undefined) this.#found.resolve(problem);
+    if (problem !== undefined) this.#detected.resolve(problem);
   }
 
   /** The first damage that was found. */
@@ -46,7 +46,7 @@ export class DamageWatch {
 
   /** Resolves to `problem` once there is one. */
   get found(): Promise<string> {
-    return this.#found.promise;
+    return this.#detected.promise;
   }
 
   /** @throws MeshError `store-damaged` */
@@ -56,43 +56,43 @@ export class DamageWatch {
 
   start(runtime: Pick<Runtime, 'after'>): void {
     if (this.#isStopped || this.#problem !== undefined) return;
-    this.#cancel = runtime.after(ROUND_MS, () => void this.look().then(() => this.start(runtime)), 'poll');
+    this.#cancel = runtime.after(SCRUB_INTERVAL_MS, () => void this.scrub().then(() => this.start(runtime)), 'poll');
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#cancel();
-    await this.#looking;
-    await this.#keeping;
+    await this.#scrubbing;
+    await this.#persisting;
   }
 
-  /** Runs a round now, or joins the one that runs. */
-  look(): Promise<void> {
-    this.#looking ??= this.#round()
-      .catch((error: unknown) => this.#parts.log.warn({ problem: messageOf(error) }, 'the store cannot be verified'))
+  /** Runs a round now, or joins the one in progress. */
+  scrub(): Promise<void> {
+    this.#scrubbing ??= this.#round()
+      .catch((error: unknown) => this.#parts.log.warn({ problem: errorMessage(error) }, 'the store cannot be verified'))
       .finally(() => {
-        this.#looking = undefined;
+        this.#scrubbing = undefined;
       });
-    return this.#looking;
+    return this.#scrubbing;
   }
 
-  /** Verifies every file, whatever that costs. Damage that was found before counts as that of the mark. */
+  /** Verifies every file, without a budget. Earlier damage is reported under the name of the mark file. */
   async verifyAll(): Promise<readonly FileDamage[]> {
-    const found = await this.#verify(new Scrubber(this.#dir, Number.POSITIVE_INFINITY), await this.#inUse());
+    const found = await this.#verify(new Scrubber(this.#dir, Number.POSITIVE_INFINITY), await this.#listLiveFiles());
     return found.length > 0 || this.#problem === undefined ? found : [{ file: MARK_FILE, problem: this.#problem }];
   }
 
-  /** Also for damage that a read has met. */
+  /** Also called for damage that a read encounters. */
   readonly report = (problem: string): void => {
     if (this.#problem !== undefined) return;
     this.#problem = problem;
-    this.#found.resolve(problem);
-    this.#keeping = this.#keep(problem);
+    this.#detected.resolve(problem);
+    this.#persisting = this.#persistDamage(problem);
   };
 
-  async #keep(problem: string): Promise<void> {
+  async #persistDamage(problem: string): Promise<void> {
     const { db, log } = this.#parts;
-    const warn = (error: unknown) => log.warn({ problem: messageOf(error) }, 'cannot write to the damaged store');
+    const warn = (error: unknown) => log.warn({ problem: errorMessage(error) }, 'cannot write to the damaged store');
     await writeMark(this.#dir, problem).catch(warn);
     // What a damaged journal held is still in memory. Compacting a range without rows writes it to a table file.
     await db.compactRange('\0', '\0').catch(warn);
@@ -100,7 +100,7 @@ export class DamageWatch {
 
   async #round(): Promise<void> {
     if (this.#isStopped || this.#problem !== undefined) return;
-    const files = await this.#inUse();
+    const files = await this.#listLiveFiles();
     if (!files.some(isJournal)) return this.report('its journal is missing');
     if (!files.some(isManifest)) return this.report('its MANIFEST is missing');
     const [damage] = await this.#verify(this.#parts.scrubber, files);
@@ -111,12 +111,12 @@ export class DamageWatch {
     const found = await scrubber.round(files);
     if (found.length === 0) return found;
     // A compaction may have deleted a file meanwhile.
-    const kept = new Set(await this.#inUse());
-    return found.filter(({ file, problem }) => problem !== MISSING || kept.has(file));
+    const liveFiles = new Set(await this.#listLiveFiles());
+    return found.filter(({ file, problem }) => problem !== FILE_MISSING || liveFiles.has(file));
   }
 
-  async #inUse(): Promise<readonly string[]> {
+  async #listLiveFiles(): Promise<readonly string[]> {
     const names = await readdir(this.#dir);
-    return [CURRENT, ...names.filter((name) => isJournal(name) || isManifest(name)), ...tableFilesOf(this.#parts.db)];
+    return [CURRENT, ...names.filter((name) => isJournal(name) || isManifest(name)), ...listTableFiles(this.#parts.db)];
   }
 }

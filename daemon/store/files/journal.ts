@@ -1,5 +1,5 @@
 import { open } from 'node:fs/promises';
-import { Corruption, checksumOf } from './coding.ts';
+import { CorruptionError, computeChecksum } from './coding.ts';
 import { CHUNK_BYTES, readAt } from './read-at.ts';
 
 /**
@@ -9,13 +9,13 @@ import { CHUNK_BYTES, readAt } from './read-at.ts';
  */
 const BLOCK_BYTES = 32 * 1024;
 const HEADER_BYTES = 7;
-const TYPES = { full: 1, first: 2, middle: 3, last: 4 } as const;
+const FRAGMENT_TYPES = { full: 1, first: 2, middle: 3, last: 4 } as const;
 const SECTOR_BYTES = 512;
 
 /**
- * Verifies a journal. A torn write at its end is no damage: it was never synced, so nothing of it was acknowledged.
+ * Verifies a journal. A torn write at its end is not damage: it was never synced, so nothing of it was acknowledged.
  * @param onRecord called with each complete record
- * @throws Corruption
+ * @throws CorruptionError
  */
 export async function readJournal(path: string, onRecord?: (record: Buffer) => void): Promise<void> {
   await using file = await open(path);
@@ -24,53 +24,58 @@ export async function readJournal(path: string, onRecord?: (record: Buffer) => v
   const collect = (fragment: Buffer) => {
     const type = fragment[HEADER_BYTES - 1];
     fragments.push(fragment.subarray(HEADER_BYTES));
-    if (type === TYPES.full || type === TYPES.last) onRecord?.(Buffer.concat(fragments.splice(0)));
+    if (type === FRAGMENT_TYPES.full || type === FRAGMENT_TYPES.last) onRecord?.(Buffer.concat(fragments.splice(0)));
   };
   for (let start = 0; start < size; start += CHUNK_BYTES) {
-    const bad = firstBad(await readAt(file, start, Math.min(CHUNK_BYTES, size - start)), onRecord && collect);
+    const bad = findFirstBadFragment(
+      await readAt(file, start, Math.min(CHUNK_BYTES, size - start)),
+      onRecord && collect,
+    );
     if (bad === undefined) continue;
-    const at = start + bad;
-    if (isTorn(await readAt(file, at, size - at), at)) return;
-    throw new Corruption(`the record at byte ${at} has a wrong checksum`);
+    const offset = start + bad;
+    if (isTornWrite(await readAt(file, offset, size - offset), offset)) return;
+    throw new CorruptionError(`the record at byte ${offset} has a wrong checksum`);
   }
 }
 
 /** @param chunk begins with a block */
-function firstBad(chunk: Buffer, onFragment?: (fragment: Buffer) => void): number | undefined {
-  for (let at = 0; at < chunk.length; ) {
-    const end = soundEnd(chunk, at);
-    if (end === undefined) return at;
-    onFragment?.(chunk.subarray(at, end));
-    const left = BLOCK_BYTES - (end % BLOCK_BYTES);
-    at = left < HEADER_BYTES ? end + left : end;
+function findFirstBadFragment(chunk: Buffer, onFragment?: (fragment: Buffer) => void): number | undefined {
+  for (let offset = 0; offset < chunk.length; ) {
+    const end = findValidEnd(chunk, offset);
+    if (end === undefined) return offset;
+    onFragment?.(chunk.subarray(offset, end));
+    const remaining = BLOCK_BYTES - (end % BLOCK_BYTES);
+    offset = remaining < HEADER_BYTES ? end + remaining : end;
   }
   return undefined;
 }
 
 /** Returns where the fragment ends according to its header. */
-function claimedEnd(bytes: Buffer, at: number): number {
-  return at + HEADER_BYTES + (at + HEADER_BYTES > bytes.length ? 0 : bytes.readUInt16LE(at + 4));
+function readClaimedEnd(bytes: Buffer, offset: number): number {
+  return offset + HEADER_BYTES + (offset + HEADER_BYTES > bytes.length ? 0 : bytes.readUInt16LE(offset + 4));
 }
 
-/** Returns where the fragment ends; undefined if it is not whole. */
-function soundEnd(bytes: Buffer, at: number, end = claimedEnd(bytes, at)): number | undefined {
-  const type = bytes[at + HEADER_BYTES - 1] ?? 0;
-  if (end > bytes.length || type < TYPES.full || type > TYPES.last) return undefined;
-  return checksumOf(bytes.subarray(at + HEADER_BYTES - 1, end)) === bytes.readUInt32LE(at) ? end : undefined;
+/** Returns where the fragment ends; undefined if it is truncated or corrupt. */
+function findValidEnd(bytes: Buffer, offset: number, end = readClaimedEnd(bytes, offset)): number | undefined {
+  const type = bytes[offset + HEADER_BYTES - 1] ?? 0;
+  if (end > bytes.length || type < FRAGMENT_TYPES.full || type > FRAGMENT_TYPES.last) return undefined;
+  return computeChecksum(bytes.subarray(offset + HEADER_BYTES - 1, end)) === bytes.readUInt32LE(offset)
+    ? end
+    : undefined;
 }
 
 /**
- * An interrupted write leaves a fragment that is cut, or whose last sectors are zeros, and nothing after it.
+ * An interrupted write leaves a fragment that is truncated, or whose last sectors are zeros, and nothing after it.
  * @param rest the file from the bad fragment on, which is at `position`
  */
-function isTorn(rest: Buffer, position: number): boolean {
+function isTornWrite(rest: Buffer, position: number): boolean {
   const written = rest.findLastIndex((byte) => byte !== 0) + 1;
   if (written === 0) return true;
   const sectorEnd = Math.ceil((position + written) / SECTOR_BYTES) * SECTOR_BYTES - position;
-  const end = claimedEnd(rest, 0);
+  const end = readClaimedEnd(rest, 0);
   if (end <= Math.min(sectorEnd, rest.length)) return false;
-  // A damaged length also looks like a cut.
-  if (written > BLOCK_BYTES || soundEnd(rest, 0, rest.length) !== undefined) return false;
-  for (let at = 1; at < written; at++) if (soundEnd(rest, at) !== undefined) return false;
+  // A damaged length also looks like truncation.
+  if (written > BLOCK_BYTES || findValidEnd(rest, 0, rest.length) !== undefined) return false;
+  for (let offset = 1; offset < written; offset++) if (findValidEnd(rest, offset) !== undefined) return false;
   return true;
 }

@@ -1,18 +1,18 @@
 import type { Database } from '../tables.ts';
 import { fileName } from './names.ts';
 
-/** What only a database with files has. */
-export interface Files {
+/** Methods that only a file-backed database has. */
+export interface FileBackedDatabase {
   compactRange(from: string, to: string): Promise<void>;
   getProperty(name: string): string;
 }
 
-export function hasFiles(db: Database): db is Database & Files {
+export function isFileBacked(db: Database): db is Database & FileBackedDatabase {
   return 'compactRange' in db;
 }
 
 /** Returns the names of the files that hold the current rows. LevelDB lists each as ` number:bytes[keys]`. */
-export function tableFilesOf(db: Files): ReadonlySet<string> {
+export function listTableFiles(db: FileBackedDatabase): ReadonlySet<string> {
   const listed = db.getProperty('leveldb.sstables').matchAll(/^ (\d+):/gm);
   return new Set(listed.map(([, number = '']) => fileName(number, 'ldb')));
 }

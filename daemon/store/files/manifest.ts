@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { Corruption, Cursor } from './coding.ts';
+import { ByteCursor, CorruptionError } from './coding.ts';
 import { readJournal } from './journal.ts';
 import { fileName, isManifest } from './names.ts';
 
@@ -13,24 +13,27 @@ export interface Manifest {
 /** Fields of a version edit (db/version_edit.cc of LevelDB). */
 const TAGS = { comparator: 1, journal: 2, compactPointer: 5, deletedFile: 6, newFile: 7 } as const;
 
-/** Returns the name of the MANIFEST. @throws Corruption */
+/**
+ * Returns the name of the MANIFEST.
+ * @throws CorruptionError
+ */
 export async function readCurrent(path: string): Promise<string> {
   const text = await readFile(path, 'latin1');
   if (text.endsWith('\n') && isManifest(text.slice(0, -1))) return text.slice(0, -1);
-  throw new Corruption('it does not name a MANIFEST');
+  throw new CorruptionError('it does not name a MANIFEST');
 }
 
-/** @throws Corruption */
+/** @throws CorruptionError */
 export async function readManifest(path: string): Promise<Manifest> {
   const manifest = { journal: 0, tables: new Set<string>() };
   await readJournal(path, (edit) => {
-    for (const cursor = new Cursor(edit); !cursor.isAtEnd; ) applyField(cursor, manifest);
+    for (const cursor = new ByteCursor(edit); !cursor.isAtEnd; ) applyField(cursor, manifest);
   });
   return manifest;
 }
 
 /** An edit lists deleted files before new ones, so a file that moves to another level stays. */
-function applyField(cursor: Cursor, manifest: { journal: number; readonly tables: Set<string> }): void {
+function applyField(cursor: ByteCursor, manifest: { journal: number; readonly tables: Set<string> }): void {
   const tag = cursor.varint();
   // Every field begins with a number: its value, a level, or the length of a name.
   const first = cursor.varint();

@@ -5,7 +5,7 @@ import { CURRENT, fileName, isJournal, isTableFile } from './names.ts';
 import { asDamage, type FileDamage } from './verify.ts';
 
 /** What LevelDB would find in a closed store. */
-export interface Survey {
+export interface StoreSurvey {
   /** The journals that it would replay, also one that is missing. */
   readonly journals: readonly string[];
   readonly tables: readonly string[];
@@ -14,10 +14,10 @@ export interface Survey {
 }
 
 /** Reads CURRENT and the MANIFEST, and changes nothing. */
-export async function surveyStore(dir: string): Promise<Survey> {
+export async function surveyStore(dir: string): Promise<StoreSurvey> {
   const names = await readdir(dir);
   // Until these exist, a first start that was killed has left nothing to lose.
-  if (!names.some((name) => name === CURRENT || isJournal(name) || isTableFile(name))) return NOTHING;
+  if (!names.some((name) => name === CURRENT || isJournal(name) || isTableFile(name))) return EMPTY_SURVEY;
   let file = CURRENT;
   try {
     file = await readCurrent(join(dir, CURRENT));
@@ -25,12 +25,13 @@ export async function surveyStore(dir: string): Promise<Survey> {
     const oldest = fileName(journal, 'log');
     // A table file that the MANIFEST does not list is left over from a crash only if the journal is still there.
     const unlisted = names.includes(oldest) ? undefined : names.find((name) => isTableFile(name) && !tables.has(name));
-    if (unlisted) return { ...NOTHING, lost: { file, problem: `it is cut or outdated: it does not list ${unlisted}` } };
+    if (unlisted)
+      return { ...EMPTY_SURVEY, lost: { file, problem: `it is truncated or outdated: it does not list ${unlisted}` } };
     const later = names.filter((name) => isJournal(name) && Number.parseInt(name, 10) > journal);
     return { journals: journal === 0 ? later : [oldest, ...later], tables: [...tables] };
   } catch (error) {
-    return { ...NOTHING, lost: asDamage(file, error) };
+    return { ...EMPTY_SURVEY, lost: asDamage(file, error) };
   }
 }
 
-const NOTHING: Survey = { journals: [], tables: [] };
+const EMPTY_SURVEY: StoreSurvey = { journals: [], tables: [] };

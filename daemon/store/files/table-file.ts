@@ -1,6 +1,6 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { uncompress } from 'snappyjs';
-import { Corruption, Cursor, checksumOf } from './coding.ts';
+import { ByteCursor, CorruptionError, computeChecksum } from './coding.ts';
 import { CHUNK_BYTES, readAt } from './read-at.ts';
 
 /**
@@ -19,64 +19,65 @@ const SNAPPY = 1;
 
 /**
  * Returns the blocks with a wrong checksum. The addon never lets LevelDB verify them.
- * @throws Corruption if the footer or an index is damaged, so that the blocks cannot be found
+ * @throws CorruptionError if the footer or an index is damaged, so that the blocks cannot be found
  */
-export async function badBlocksOf(path: string): Promise<readonly Block[]> {
+export async function findBadBlocks(path: string): Promise<readonly Block[]> {
   await using file = await open(path);
   const bad: Block[] = [];
   let chunk: { readonly offset: number; readonly bytes: Buffer } = { offset: 0, bytes: Buffer.alloc(0) };
-  for (const block of await blocksOf(file)) {
+  for (const block of await listBlocks(file)) {
     const { offset } = block;
     const length = block.size + TRAILER_BYTES;
     if (offset < chunk.offset || offset + length > chunk.offset + chunk.bytes.length) {
       chunk = { offset, bytes: await readAt(file, offset, Math.max(length, CHUNK_BYTES)) };
     }
-    if (!isSound(chunk.bytes.subarray(offset - chunk.offset), block)) bad.push(block);
+    if (!hasValidChecksum(chunk.bytes.subarray(offset - chunk.offset), block)) bad.push(block);
   }
   return bad;
 }
 
 /** Gives blocks an unknown compression, so that LevelDB skips them instead of reading wrong rows. */
-export async function voidBlocks(path: string, blocks: readonly Block[]): Promise<void> {
+export async function invalidateBlocks(path: string, blocks: readonly Block[]): Promise<void> {
   await using file = await open(path, 'r+');
   for (const { offset, size } of blocks) await file.write(Uint8Array.of(0xff), 0, 1, offset + size);
 }
 
-async function blocksOf(file: FileHandle): Promise<readonly Block[]> {
+async function listBlocks(file: FileHandle): Promise<readonly Block[]> {
   const { size } = await file.stat();
   const footer = await readAt(file, Math.max(0, size - FOOTER_BYTES), FOOTER_BYTES);
   if (footer.length < FOOTER_BYTES || footer.readBigUInt64LE(FOOTER_BYTES - 8) !== MAGIC) {
-    throw new Corruption('it is cut, or its footer is overwritten');
+    throw new CorruptionError('it is truncated, or its footer is overwritten');
   }
-  const cursor = new Cursor(footer);
-  const [metaIndex, index] = [handleAt(cursor), handleAt(cursor)];
-  return [...(await listedIn(index, file, size)), ...(await listedIn(metaIndex, file, size))];
+  const cursor = new ByteCursor(footer);
+  const [metaIndex, index] = [readBlockHandle(cursor), readBlockHandle(cursor)];
+  return [...(await readIndexBlock(index, file, size)), ...(await readIndexBlock(metaIndex, file, size))];
 }
 
 /** An index is a list of keys with block handles as values, followed by restart points and their number (u32 each). */
-async function listedIn(index: Block, file: FileHandle, fileBytes: number): Promise<readonly Block[]> {
+async function readIndexBlock(index: Block, file: FileHandle, fileBytes: number): Promise<readonly Block[]> {
   const isInside = index.offset + index.size < fileBytes;
   const stored = isInside ? await readAt(file, index.offset, index.size + TRAILER_BYTES) : Buffer.alloc(0);
-  if (!isSound(stored, index)) throw new Corruption('its index has a wrong checksum');
+  if (!hasValidChecksum(stored, index)) throw new CorruptionError('its index has a wrong checksum');
   const content = stored.subarray(0, index.size);
   const bytes = stored[index.size] === SNAPPY ? uncompress(content) : content;
-  const cursor = new Cursor(bytes.subarray(0, bytes.length - 4 * (1 + bytes.readUInt32LE(bytes.length - 4))));
+  const cursor = new ByteCursor(bytes.subarray(0, bytes.length - 4 * (1 + bytes.readUInt32LE(bytes.length - 4))));
   const blocks: Block[] = [];
   while (!cursor.isAtEnd) {
     const [, keyBytes, valueBytes] = [cursor.varint(), cursor.varint(), cursor.varint()];
     cursor.bytes(keyBytes);
-    blocks.push(handleAt(new Cursor(cursor.bytes(valueBytes))));
+    blocks.push(readBlockHandle(new ByteCursor(cursor.bytes(valueBytes))));
   }
   return blocks;
 }
 
-function handleAt(cursor: Cursor): Block {
+function readBlockHandle(cursor: ByteCursor): Block {
   return { offset: cursor.varint(), size: cursor.varint() };
 }
 
 /** @param bytes begin with the block */
-function isSound(bytes: Buffer, { size }: Block): boolean {
+function hasValidChecksum(bytes: Buffer, { size }: Block): boolean {
   return (
-    bytes.length >= size + TRAILER_BYTES && checksumOf(bytes.subarray(0, size + 1)) === bytes.readUInt32LE(size + 1)
+    bytes.length >= size + TRAILER_BYTES &&
+    computeChecksum(bytes.subarray(0, size + 1)) === bytes.readUInt32LE(size + 1)
   );
 }

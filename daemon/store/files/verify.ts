@@ -1,19 +1,22 @@
 import { join } from 'node:path';
-import { Corruption } from './coding.ts';
+import { CorruptionError } from './coding.ts';
 import { readJournal } from './journal.ts';
 import { readCurrent } from './manifest.ts';
 import { CURRENT, isTableFile } from './names.ts';
-import { badBlocksOf } from './table-file.ts';
+import { findBadBlocks } from './table-file.ts';
 
 export interface FileDamage {
   readonly file: string;
   readonly problem: string;
 }
 
-export const MISSING = 'it is missing';
+export const FILE_MISSING = 'it is missing';
 
-/** Verifies all checksums of one file of a store. @throws errors that are no damage, such as a lack of rights */
-export async function damageOf(dir: string, file: string): Promise<FileDamage | undefined> {
+/**
+ * Verifies all checksums of one file of a store.
+ * @throws errors that do not indicate damage, such as missing permissions
+ */
+export async function verifyFile(dir: string, file: string): Promise<FileDamage | undefined> {
   const path = join(dir, file);
   try {
     if (file === CURRENT) await readCurrent(path);
@@ -25,11 +28,11 @@ export async function damageOf(dir: string, file: string): Promise<FileDamage | 
   }
 }
 
-/** @throws the error, if it is no damage */
+/** @throws the error, if it does not indicate damage */
 export function asDamage(file: string, error: unknown): FileDamage {
-  if (error instanceof Corruption) return { file, problem: error.message };
+  if (error instanceof CorruptionError) return { file, problem: error.message };
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
-  if (code === 'ENOENT') return { file, problem: MISSING };
+  if (code === 'ENOENT') return { file, problem: FILE_MISSING };
   if (code === 'EIO') return { file, problem: 'the disk cannot read it' };
   throw error;
 }
@@ -39,6 +42,6 @@ export function describeDamage({ file, problem }: FileDamage): string {
 }
 
 async function verifyTable(path: string): Promise<void> {
-  const [first] = await badBlocksOf(path);
-  if (first) throw new Corruption(`the block at byte ${first.offset} has a wrong checksum`);
+  const [first] = await findBadBlocks(path);
+  if (first) throw new CorruptionError(`the block at byte ${first.offset} has a wrong checksum`);
 }

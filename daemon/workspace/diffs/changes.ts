@@ -1,5 +1,5 @@
 import type { DiffRequest } from '../../../roles/ports/diffs.ts';
-import type { ChangedFile, Listed } from '../../../roles/ports/forge.ts';
+import type { ChangedFile, Listing } from '../../../roles/ports/forge.ts';
 import { rankFiles } from '../../../roles/text/diff/rank.ts';
 import type { ScratchClone } from './scratch-clone.ts';
 
@@ -13,15 +13,15 @@ export interface ChangeBounds {
 }
 
 /** A file in one commit. */
-interface Version {
+interface FileVersion {
   readonly mode: string;
   readonly id: string;
 }
 
 /** A changed file, before its lines are compared. */
-interface Change extends ChangedFile {
-  readonly before: Version | undefined;
-  readonly after: Version | undefined;
+interface RawChange extends ChangedFile {
+  readonly before: FileVersion | undefined;
+  readonly after: FileVersion | undefined;
 }
 
 const STATUSES: Readonly<Record<string, ChangedFile['status']>> = {
@@ -30,30 +30,31 @@ const STATUSES: Readonly<Record<string, ChangedFile['status']>> = {
   M: 'modified',
   R: 'renamed',
 };
-const SUBMODULE = '160000';
-/** One NUL makes git take a file for binary, while an interpreter may still run it. */
-const SOURCE = /\.(c|cc|cpp|cs|go|h|hpp|html?|java|[cm]?[jt]sx?|kts?|lua|php|pl|ps1|py|rb|rs|sh|sql|swift|vue|ya?ml)$/i;
+const SUBMODULE_MODE = '160000';
+/** One NUL makes git treat a file as binary, while an interpreter may still run it. */
+const SOURCE_FILE =
+  /\.(c|cc|cpp|cs|go|h|hpp|html?|java|[cm]?[jt]sx?|kts?|lua|php|pl|ps1|py|rb|rs|sh|sql|swift|vue|ya?ml)$/i;
 
 /** Compares two commits. Beyond the bounds, the most relevant files come first. @throws MeshError `git-failed` */
-export async function changesIn(
+export async function computeChanges(
   clone: ScratchClone,
   { base, head, isWanted }: DiffRequest,
   bounds: ChangeBounds,
-): Promise<Listed<ChangedFile>> {
+): Promise<Listing<ChangedFile>> {
   await clone.fetch([base, head], '--depth=1', '--filter=blob:none');
   const all = parseRaw(await clone.run(['diff-tree', '-r', '-z', '--raw', '--find-renames', base, head]));
   const ranked = rankFiles(all).slice(0, bounds.files);
   const wanted = ranked.filter((change) => hasNewContent(change) && isWanted(change));
-  const compared = new Map<Change, Partial<ChangedFile>>();
-  let room = bounds.patchBytes;
-  for (const batch of batchesOf(wanted, await fetchSizes(clone, wanted), bounds.fileBytes)) {
-    const outputs = await diffOutputs(clone, batch);
+  const compared = new Map<RawChange, Partial<ChangedFile>>();
+  let remainingBytes = bounds.patchBytes;
+  for (const batch of splitIntoBatches(wanted, await fetchSizes(clone, wanted), bounds.fileBytes)) {
+    const outputs = await runDiffBatch(clone, batch);
     for (const [i, change] of batch.entries()) {
       const { patch, ...rest } = parseOutput(change.path, outputs[i] ?? '');
       // A copy, because a slice would keep all of git's output in memory.
       const copy = Buffer.from(patch ?? '');
-      const fits = copy.length <= room;
-      if (fits) room -= copy.length;
+      const fits = copy.length <= remainingBytes;
+      if (fits) remainingBytes -= copy.length;
       const text = fits ? { patch: copy.toString() } : { isOmitted: true as const };
       compared.set(change, patch === undefined ? rest : { ...rest, ...text });
     }
@@ -69,9 +70,9 @@ export async function changesIn(
 }
 
 /** Parses `:MODE MODE ID ID STATUS NUL PATH NUL`; a rename has two paths. */
-function parseRaw(raw: string): Change[] {
+function parseRaw(raw: string): RawChange[] {
   const fields = raw.split('\0');
-  const changes: Change[] = [];
+  const changes: RawChange[] = [];
   for (let i = 0; i + 1 < fields.length; ) {
     const [oldMode = '', newMode = '', oldId = '', newId = '', letter = ''] = (fields[i++] ?? '').slice(1).split(' ');
     const status = STATUSES[letter.charAt(0)] ?? 'other';
@@ -89,40 +90,44 @@ function parseRaw(raw: string): Change[] {
   return changes;
 }
 
-function hasNewContent({ before, after }: Change): boolean {
+function hasNewContent({ before, after }: RawChange): boolean {
   return before?.id !== after?.id;
 }
 
-function blobsOf({ before, after }: Change): string[] {
-  return [before, after].flatMap((each) => (each === undefined || each.mode === SUBMODULE ? [] : [each.id]));
+function getBlobIds({ before, after }: RawChange): string[] {
+  return [before, after].flatMap((each) => (each === undefined || each.mode === SUBMODULE_MODE ? [] : [each.id]));
 }
 
 /** Fetches the texts of the files in one request. Returns their sizes by id. */
-async function fetchSizes(clone: ScratchClone, changes: readonly Change[]): Promise<ReadonlyMap<string, number>> {
+async function fetchSizes(clone: ScratchClone, changes: readonly RawChange[]): Promise<ReadonlyMap<string, number>> {
   const list = async () => {
     const text = await clone.run(['cat-file', '--batch-all-objects', '--batch-check=%(objectname) %(objectsize)']);
     return new Map(text.split('\n').map((line) => [line.split(' ')[0] ?? '', Number(line.split(' ')[1])]));
   };
   const sizes = await list();
-  const missing = [...new Set(changes.flatMap(blobsOf))].filter((id) => !sizes.has(id));
+  const missing = [...new Set(changes.flatMap(getBlobIds))].filter((id) => !sizes.has(id));
   if (missing.length === 0) return sizes;
   await clone.fetch(missing, '--filter=blob:none');
   return list();
 }
 
 /** Groups files so that git's output for each group is bounded. A file that is too large alone is in none. */
-function batchesOf(changes: readonly Change[], sizes: ReadonlyMap<string, number>, maxBytes: number): Change[][] {
-  const batches: Change[][] = [];
-  let room = -1;
+function splitIntoBatches(
+  changes: readonly RawChange[],
+  sizes: ReadonlyMap<string, number>,
+  maxBytes: number,
+): RawChange[][] {
+  const batches: RawChange[][] = [];
+  let remainingBytes = -1;
   for (const change of changes) {
-    const bytes = blobsOf(change).reduce((sum, id) => sum + (sizes.get(id) ?? Number.POSITIVE_INFINITY), 0);
+    const bytes = getBlobIds(change).reduce((sum, id) => sum + (sizes.get(id) ?? Number.POSITIVE_INFINITY), 0);
     if (bytes > maxBytes) continue;
-    if (bytes > room) {
+    if (bytes > remainingBytes) {
       batches.push([]);
-      room = maxBytes;
+      remainingBytes = maxBytes;
     }
     batches.at(-1)?.push(change);
-    room -= bytes;
+    remainingBytes -= bytes;
   }
   return batches;
 }
@@ -131,14 +136,14 @@ function batchesOf(changes: readonly Change[], sizes: ReadonlyMap<string, number
  * Returns git's output for each file. It compares two trees in which the files are named by their index, so that one
  * process does it for any number of files, and no path has to be passed to git or read from it.
  */
-async function diffOutputs(clone: ScratchClone, changes: readonly Change[]): Promise<string[]> {
-  const treeOf = async (side: 'before' | 'after') => {
+async function runDiffBatch(clone: ScratchClone, changes: readonly RawChange[]): Promise<string[]> {
+  const writeTree = async (side: 'before' | 'after') => {
     const entries = changes.map(({ [side]: version }, i) =>
-      version ? `${version.mode} ${version.mode === SUBMODULE ? 'commit' : 'blob'} ${version.id}\t${i}\n` : '',
+      version ? `${version.mode} ${version.mode === SUBMODULE_MODE ? 'commit' : 'blob'} ${version.id}\t${i}\n` : '',
     );
     return (await clone.run(['mktree'], entries.join(''))).trim();
   };
-  const trees = [await treeOf('before'), await treeOf('after')];
+  const trees = [await writeTree('before'), await writeTree('after')];
   const text = await clone.run(['diff-tree', '-p', '--no-renames', '--no-ext-diff', '--no-textconv', ...trees]);
   const outputs = changes.map(() => '');
   // Not `^` with the flag `m`, which also matches after a carriage return inside a line.
@@ -156,7 +161,7 @@ function parseOutput(path: string, output: string): Partial<ChangedFile> {
   const lines = output.slice(0, -1).split('\n');
   if (lines.some((line) => line.startsWith('Binary files '))) {
     // A binary that became a link has hunks too.
-    return SOURCE.test(path) || lines.length > 1 ? { isOmitted: true } : { isBinary: true };
+    return SOURCE_FILE.test(path) || lines.length > 1 ? { isOmitted: true } : { isBinary: true };
   }
   const count = (sign: string) => lines.filter((line) => line.startsWith(sign)).length;
   return { additions: count('+'), deletions: count('-'), patch: output.slice(0, -1) };

@@ -1,11 +1,11 @@
-import type { DiffRequest, Diffs, History } from '../../../roles/ports/diffs.ts';
-import type { ChangedFile, CommitRange, Listed } from '../../../roles/ports/forge.ts';
+import type { CommitHistory, DiffRequest, Diffs } from '../../../roles/ports/diffs.ts';
+import type { ChangedFile, CommitRange, Listing } from '../../../roles/ports/forge.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Credentials } from '../git-workspaces.ts';
-import { checkedRepository, checkedSha } from '../refs.ts';
-import { type ChangeBounds, changesIn } from './changes.ts';
-import { historyIn } from './history.ts';
-import { inScratchClone, type ScratchClone } from './scratch-clone.ts';
+import type { GitCredentialProvider } from '../git-workspaces.ts';
+import { validateRepository, validateSha } from '../refs.ts';
+import { type ChangeBounds, computeChanges } from './changes.ts';
+import { loadCommitHistory } from './history.ts';
+import { type ScratchClone, withScratchClone } from './scratch-clone.ts';
 
 export interface GitDiffsOptions {
   /** Folder of the clone, readable only by this user. What an earlier process left there is deleted. */
@@ -16,7 +16,7 @@ export interface GitDiffsOptions {
 }
 
 export interface GitDiffsParts {
-  readonly credentials: Credentials;
+  readonly credentials: GitCredentialProvider;
   readonly clock: Pick<Runtime, 'after'>;
 }
 
@@ -27,7 +27,7 @@ interface DiffBounds extends ChangeBounds {
   readonly timeMs: number;
 }
 
-const BOUNDS: DiffBounds = {
+const DEFAULT_BOUNDS: DiffBounds = {
   files: 20_000,
   fileBytes: 8 * 2 ** 20,
   patchBytes: 16 * 2 ** 20,
@@ -40,38 +40,38 @@ export class GitDiffs implements Diffs {
   readonly #options: GitDiffsOptions;
   readonly #bounds: DiffBounds;
   readonly #parts: GitDiffsParts;
-  #turn: Promise<unknown> = Promise.resolve();
+  #queue: Promise<unknown> = Promise.resolve();
 
   constructor(options: GitDiffsOptions, parts: GitDiffsParts) {
     this.#options = options;
-    this.#bounds = { ...BOUNDS, ...options.bounds };
+    this.#bounds = { ...DEFAULT_BOUNDS, ...options.bounds };
     this.#parts = parts;
   }
 
-  history(of: CommitRange & { readonly repository: string }, signal: AbortSignal): Promise<History> {
-    return this.#inClone(of, signal, (clone) => historyIn(clone, of));
+  history(request: CommitRange & { readonly repository: string }, signal: AbortSignal): Promise<CommitHistory> {
+    return this.#withClone(request, signal, (clone) => loadCommitHistory(clone, request));
   }
 
-  files(of: DiffRequest, signal: AbortSignal): Promise<Listed<ChangedFile>> {
-    return this.#inClone(of, signal, (clone) => changesIn(clone, of, this.#bounds));
+  files(request: DiffRequest, signal: AbortSignal): Promise<Listing<ChangedFile>> {
+    return this.#withClone(request, signal, (clone) => computeChanges(clone, request, this.#bounds));
   }
 
-  async #inClone<T>(
+  async #withClone<T>(
     { repository, base, head }: CommitRange & { readonly repository: string },
     signal: AbortSignal,
     work: (clone: ScratchClone) => Promise<T>,
   ): Promise<T> {
     const { dir, baseUrl } = this.#options;
     const { diskBytes, timeMs } = this.#bounds;
-    const url = `${baseUrl.replace(/\/$/, '')}/${checkedRepository(repository)}.git`;
-    for (const sha of [base, head]) checkedSha(sha, 'diff');
-    const done = this.#turn.then(async () => {
+    const url = `${baseUrl.replace(/\/$/, '')}/${validateRepository(repository)}.git`;
+    for (const sha of [base, head]) validateSha(sha, 'diff');
+    const done = this.#queue.then(async () => {
       signal.throwIfAborted();
       const login = await this.#parts.credentials(repository, signal);
       const options = { dir, repository, url, credential: login && { ...login, url }, diskBytes, timeMs };
-      return inScratchClone(options, this.#parts.clock, signal, work);
+      return withScratchClone(options, this.#parts.clock, signal, work);
     });
-    this.#turn = Promise.allSettled([done]).then(() => undefined);
+    this.#queue = Promise.allSettled([done]).then(() => undefined);
     return done;
   }
 }

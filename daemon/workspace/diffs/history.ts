@@ -1,35 +1,35 @@
 import { MeshError } from '../../../protocols/errors.ts';
-import type { History } from '../../../roles/ports/diffs.ts';
+import type { CommitHistory } from '../../../roles/ports/diffs.ts';
 import type { CommitRange } from '../../../roles/ports/forge.ts';
 import type { ScratchClone } from './scratch-clone.ts';
 
-/** Commits fetched below each of the two, attempt by attempt. */
-const DEPTHS = [32, 256, 2_048, 16_384];
+/** Fetch depths below both commits, tried in order. */
+const FETCH_DEPTHS = [32, 256, 2_048, 16_384];
 const MAX_COMMITS = 1_000;
 
 /** Fetches commits without their files, as deep as is needed to know the merge base. @throws MeshError `git-failed` */
-export async function historyIn(clone: ScratchClone, { base, head }: CommitRange): Promise<History> {
-  for (const depth of DEPTHS) {
+export async function loadCommitHistory(clone: ScratchClone, { base, head }: CommitRange): Promise<CommitHistory> {
+  for (const depth of FETCH_DEPTHS) {
     await clone.fetch([base, head], `--depth=${depth}`, '--filter=tree:0');
-    // Where the history of one side breaks off, a nearer merge base may lie below the break.
-    const ends = await clone.run(['rev-list', '--max-parents=0', `${base}...${head}`]);
-    if (await isAnyCutOff(clone, ends.split('\n').slice(0, -1))) continue;
+    // If the history of one side is shallow, a nearer merge base may lie below the boundary.
+    const roots = await clone.run(['rev-list', '--max-parents=0', `${base}...${head}`]);
+    if (await hasShallowBoundary(clone, roots.split('\n').slice(0, -1))) continue;
     const mergeBase = (await clone.run(['merge-base', base, head])).trim();
-    return { mergeBase, commits: await commitsBetween(clone, { base, head }) };
+    return { mergeBase, commits: await listCommitsBetween(clone, { base, head }) };
   }
-  const problem = `${base} and ${head} have none within ${DEPTHS.at(-1)} commits`;
+  const problem = `${base} and ${head} have none within ${FETCH_DEPTHS.at(-1)} commits`;
   throw new MeshError('git-failed', { what: 'merge-base', problem });
 }
 
-/** In a shallow clone, a commit whose parents were not fetched looks like the first one, except in its raw text. */
-async function isAnyCutOff(clone: ScratchClone, shas: readonly string[]): Promise<boolean> {
+/** In a shallow clone, a commit whose parents were not fetched looks like a root commit, except in its raw text. */
+async function hasShallowBoundary(clone: ScratchClone, shas: readonly string[]): Promise<boolean> {
   for (const sha of shas) {
     if (/^tree \w+\nparent /.test(await clone.run(['cat-file', 'commit', sha]))) return true;
   }
   return false;
 }
 
-async function commitsBetween(clone: ScratchClone, { base, head }: CommitRange): Promise<History['commits']> {
+async function listCommitsBetween(clone: ScratchClone, { base, head }: CommitRange): Promise<CommitHistory['commits']> {
   const shas = (await clone.run(['rev-list', '--reverse', '--topo-order', head, `^${base}`])).split('\n').slice(0, -1);
   if (shas.length === 0) return { items: [], cut: false };
   const format = ['-z', '--no-walk=unsorted', '--no-mailmap', '--format=%H%n%an%n%B', '--stdin'];

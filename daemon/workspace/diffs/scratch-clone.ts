@@ -4,7 +4,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { Git, type GitCredential } from '../git.ts';
 
-export interface ScratchOptions {
+export interface ScratchCloneOptions {
   /** Folder of the clone; what is there is deleted. */
   readonly dir: string;
   readonly repository: string;
@@ -22,40 +22,41 @@ export interface ScratchClone {
 }
 
 const DISK_POLL_MS = 500;
-/** A small pack can hold a huge file; git ends rather than unpack it. */
+/** A small pack can hold a huge file; git exits rather than unpack it. */
 const ENV = { GIT_ALLOC_LIMIT: '256m' };
 
 /**
  * Runs work in a clone of its own, and deletes that afterwards.
  * @throws MeshError `git-failed`, `workspace-full`
  */
-export async function inScratchClone<T>(
-  options: ScratchOptions,
+export async function withScratchClone<T>(
+  options: ScratchCloneOptions,
   clock: Pick<Runtime, 'after'>,
-  given: AbortSignal,
+  callerSignal: AbortSignal,
   work: (clone: ScratchClone) => Promise<T>,
 ): Promise<T> {
   const { dir, repository, url, credential, diskBytes, timeMs } = options;
   const clear = () => rm(dir, { recursive: true, force: true, maxRetries: 3 });
   const [home, workTree, gitDir] = [join(dir, 'home'), join(dir, 'tree'), join(dir, 'git')];
   const git = new Git({ home, gitDir, workTree, protocol: url.startsWith('http://') ? 'http' : 'https' });
-  const ending = new AbortController();
-  const signal = AbortSignal.any([given, ending.signal]);
-  const exceed = (problem: string) => ending.abort(new MeshError('workspace-full', { repository, problem }));
+  const controller = new AbortController();
+  const signal = AbortSignal.any([callerSignal, controller.signal]);
+  const abortAtLimit = (problem: string) => controller.abort(new MeshError('workspace-full', { repository, problem }));
   const checkDisk = async () => {
-    if ((await bytesIn(join(gitDir, 'objects'))) > diskBytes) exceed(`its diff needs more than ${diskBytes} bytes`);
+    if ((await measureBytes(join(gitDir, 'objects'))) > diskBytes)
+      abortAtLimit(`its diff needs more than ${diskBytes} bytes`);
   };
   const poll = async () => {
     await checkDisk();
     if (!signal.aborted) cancelPoll = clock.after(DISK_POLL_MS, () => void poll());
   };
   let cancelPoll = clock.after(DISK_POLL_MS, () => void poll());
-  const cancelDeadline = clock.after(timeMs, () => exceed(`its diff takes more than ${timeMs / 1_000} s`));
+  const cancelDeadline = clock.after(timeMs, () => abortAtLimit(`its diff takes more than ${timeMs / 1_000} s`));
   // Any command may fetch objects that it lacks, so each gets the credential.
   const run: ScratchClone['run'] = (args, input = '') => git.run(args, { credential, signal, input, env: ENV });
-  const fetch: ScratchClone['fetch'] = async (ids, ...more) => {
-    const quietly = ['--quiet', '--no-tags', '--no-write-fetch-head', '--no-recurse-submodules'];
-    await run(['fetch', ...quietly, ...more, '--stdin', 'origin'], ids.map((id) => `${id}\n`).join(''));
+  const fetch: ScratchClone['fetch'] = async (ids, ...extraArgs) => {
+    const baseArgs = ['--quiet', '--no-tags', '--no-write-fetch-head', '--no-recurse-submodules'];
+    await run(['fetch', ...baseArgs, ...extraArgs, '--stdin', 'origin'], ids.map((id) => `${id}\n`).join(''));
     await checkDisk();
     signal.throwIfAborted();
   };
@@ -68,9 +69,9 @@ export async function inScratchClone<T>(
     await run(['config', 'fetch.negotiationAlgorithm', 'noop']);
     return await work({ run, fetch });
   } catch (error) {
-    throw ending.signal.aborted ? ending.signal.reason : error;
+    throw controller.signal.aborted ? controller.signal.reason : error;
   } finally {
-    ending.abort();
+    controller.abort();
     cancelPoll();
     cancelDeadline();
     await clear();
@@ -78,7 +79,7 @@ export async function inScratchClone<T>(
 }
 
 /** Git renames and deletes files meanwhile; those count as empty. */
-async function bytesIn(dir: string): Promise<number> {
+async function measureBytes(dir: string): Promise<number> {
   const names = await readdir(dir, { recursive: true }).catch(() => []);
   const stats = await Promise.all(names.map((name) => stat(join(dir, name)).catch(() => undefined)));
   return stats.reduce((sum, each) => sum + (each?.isFile() ? each.size : 0), 0);

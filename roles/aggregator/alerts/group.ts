@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import type { Severity } from '../../../protocols/event.ts';
 import type { AlertsState } from '../../../protocols/records/record.ts';
-import { severityIn } from '../../policy/severity-words.ts';
-import { countAt, type JsonObject, objectAt, objectsAt, textAt } from '../json.ts';
+import { parseSeverity } from '../../policy/severity-words.ts';
+import { getCount, getObject, getObjects, getString, type JsonObject } from '../json.ts';
 import { toRfc3339 } from '../rfc3339.ts';
 
 /** Alerts that Alertmanager or Grafana reports together because their labels put them into one group. */
@@ -13,54 +13,54 @@ export interface AlertGroup {
   /** Number of alerts that the notification does not list. */
   readonly leftOut: number;
   /** False only if all are known to be resolved: the sender derives `status` from the listed ones alone. */
-  readonly isOn: boolean;
+  readonly isFiring: boolean;
   /** 12 hex digits of the hash of the group's key, which stays the same whatever the group contains. */
   readonly fingerprint: string;
 }
 
 export function readGroup(payload: JsonObject): AlertGroup {
-  const alerts = objectsAt(payload, 'alerts');
-  const fingerprint = digestOf(textAt(payload, 'groupKey')).slice(0, 12);
-  const firing = alerts.filter((alert) => !isOver(alert));
-  const leftOut = leftOutOf(payload);
-  return { alerts, firing, leftOut, isOn: firing.length + leftOut > 0, fingerprint };
+  const alerts = getObjects(payload, 'alerts');
+  const fingerprint = hashJson(getString(payload, 'groupKey')).slice(0, 12);
+  const firing = alerts.filter((alert) => !isResolved(alert));
+  const leftOut = countTruncated(payload);
+  return { alerts, firing, leftOut, isFiring: firing.length + leftOut > 0, fingerprint };
 }
 
 /**
- * Identifies what a notification says: which alerts of the group are firing since when, and which are resolved.
- * Replicas of one Alertmanager say the same, and so do reminders, which have newer numbers in their texts.
+ * Hashes the content of a notification: which alerts of the group are firing since when, and which are resolved.
+ * Replicas of one Alertmanager yield the same hash, and so do reminders, which have newer numbers in their texts.
  * @returns 32 hex digits
  */
-export function contentOf(payload: JsonObject): string {
-  const alerts = objectsAt(payload, 'alerts').map(
-    (alert) => `${nameOf(alert)} ${textAt(alert, 'status')} ${since(alert)}`,
+export function hashContent(payload: JsonObject): string {
+  const alerts = getObjects(payload, 'alerts').map(
+    (alert) => `${identifyAlert(alert)} ${getString(alert, 'status')} ${normalizeStartTime(alert)}`,
   );
-  const leftOut = leftOutOf(payload);
-  return digestOf([textAt(payload, 'groupKey'), alerts.sort(), ...(leftOut > 0 ? [leftOut] : [])]);
+  const leftOut = countTruncated(payload);
+  return hashJson([getString(payload, 'groupKey'), alerts.sort(), ...(leftOut > 0 ? [leftOut] : [])]);
 }
 
-/** Most alerts that are told apart; any others count as one. They take 5 KB of a record. */
-const MOST_ON = 400;
+/** Maximum number of alerts that are tracked individually; any others count as one. They take 5 KB of a record. */
+const MAX_TRACKED_ALERTS = 400;
 
 /** Returns the current state of a group, for comparison with the next notification. Resolved alerts are left out. */
-export function stateOf(payload: JsonObject): AlertsState {
+export function computeAlertsState(payload: JsonObject): AlertsState {
   const { firing } = readGroup(payload);
-  const on = [...new Set(firing.map((alert) => shortHash([nameOf(alert), since(alert)])))].sort();
-  const others = on.splice(MOST_ON);
+  const on = [...new Set(firing.map((alert) => shortHash([identifyAlert(alert), normalizeStartTime(alert)])))].sort();
+  const others = on.splice(MAX_TRACKED_ALERTS);
   if (others.length > 0) on.push(shortHash(others));
-  return { on, leftOut: leftOutOf(payload) };
+  return { on, leftOut: countTruncated(payload) };
 }
 
 /**
  * Alerts left out by Alertmanager's `max_alerts`:
  * https://prometheus.io/docs/alerting/latest/configuration/#webhook_config
  */
-function leftOutOf(payload: JsonObject): number {
-  return countAt(payload, 'truncatedAlerts') ?? 0;
+function countTruncated(payload: JsonObject): number {
+  return getCount(payload, 'truncatedAlerts') ?? 0;
 }
 
-function nameOf(alert: JsonObject): string {
-  return textAt(alert, 'fingerprint') || JSON.stringify(alert.labels);
+function identifyAlert(alert: JsonObject): string {
+  return getString(alert, 'fingerprint') || JSON.stringify(alert.labels);
 }
 
 const TIME = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)$/;
@@ -69,8 +69,8 @@ const TIME = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)$/;
  * Replicas may be in different time zones, so this returns the time in UTC, with a fraction without trailing zeros, as
  * Go writes it.
  */
-function since(alert: JsonObject): string {
-  const text = textAt(alert, 'startsAt');
+function normalizeStartTime(alert: JsonObject): string {
+  const text = getString(alert, 'startsAt');
   const [, seconds = '', fraction = '', zone = ''] = TIME.exec(text) ?? [];
   const utc = toRfc3339(seconds + zone)?.slice(0, seconds.length);
   const part = fraction.replace(/0+$/, '');
@@ -78,25 +78,25 @@ function since(alert: JsonObject): string {
 }
 
 function shortHash(value: unknown): string {
-  return digestOf(value).slice(0, 10);
+  return hashJson(value).slice(0, 10);
 }
 
-function digestOf(value: unknown): string {
+function hashJson(value: unknown): string {
   return hash('sha256', JSON.stringify(value)).slice(0, 32);
 }
 
-function isOver(alert: JsonObject): boolean {
-  return textAt(alert, 'status') === 'resolved';
+function isResolved(alert: JsonObject): boolean {
+  return getString(alert, 'status') === 'resolved';
 }
 
 /** How Go writes a missing time. */
-const ZERO = '0001-01-01T00:00:00.000Z';
+const GO_ZERO_TIME = '0001-01-01T00:00:00.000Z';
 
 /** Returns the RFC 3339 time at which an alert last began or ended; undefined if none is given. */
-export function changedAt({ alerts }: AlertGroup): string | undefined {
-  const times = alerts.map((alert) => toRfc3339(isOver(alert) ? alert.endsAt : alert.startsAt));
+export function findLastChange({ alerts }: AlertGroup): string | undefined {
+  const times = alerts.map((alert) => toRfc3339(isResolved(alert) ? alert.endsAt : alert.startsAt));
   return times
-    .filter((time) => time !== undefined && time !== ZERO)
+    .filter((time) => time !== undefined && time !== GO_ZERO_TIME)
     .sort()
     .at(-1);
 }
@@ -107,9 +107,9 @@ const WORST_FIRST: readonly Severity[] = ['critical', 'high', 'medium', 'low', '
  * Returns the worst severity of the firing alerts, from their label `severity`. An unknown or missing value counts as
  * high, because someone wanted to be alerted.
  */
-export function severityOf({ alerts, firing }: AlertGroup): Severity {
-  const said = (firing.length > 0 ? firing : alerts).map((alert) => {
-    return severityIn(textAt(objectAt(alert, 'labels'), 'severity')) ?? 'high';
+export function findWorstSeverity({ alerts, firing }: AlertGroup): Severity {
+  const severities = (firing.length > 0 ? firing : alerts).map((alert) => {
+    return parseSeverity(getString(getObject(alert, 'labels'), 'severity')) ?? 'high';
   });
-  return WORST_FIRST.find((severity) => said.includes(severity)) ?? 'high';
+  return WORST_FIRST.find((severity) => severities.includes(severity)) ?? 'high';
 }

@@ -1,4 +1,4 @@
-import { digestOf, eventIdOf } from '../../../protocols/ids.ts';
+import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
 import type { AlertsState } from '../../../protocols/records/record.ts';
 import type { Row } from '../../replica/tables/rows.ts';
 import type { EventDelivery } from '../written-delivery.ts';
@@ -16,34 +16,34 @@ export interface KnownAlerts {
 }
 
 /**
- * Returns a notification as an event, or undefined if it says nothing new about its group: a reminder, another
- * replica's copy, a repeated end. The same content may be new again if the group has changed since. The new id is
- * derived from the last event, so that two aggregators with the same knowledge produce one event.
+ * Returns a notification as an event, or undefined if its group is unchanged: a reminder, another replica's copy, a
+ * repeated resolution. The same content may be new again if the group has changed since. The new id is derived from the
+ * last event, so that two aggregators with the same state produce one event.
  */
-export function newsOf(delivery: AlertsDelivery, { last, isKnown, now }: KnownAlerts): EventDelivery | undefined {
+export function dedupeAlerts(delivery: AlertsDelivery, { last, isKnown, now }: KnownAlerts): EventDelivery | undefined {
   const { written, ...rest } = delivery;
   const { alerts, mac, event } = delivery;
   if (last === undefined) return delivery;
-  if (isSame(delivery, last)) return undefined;
+  if (isSameState(delivery, last)) return undefined;
   const [source = ''] = event.id.split(':', 1);
-  const id = isKnown ? eventIdOf(source, digestOf([event.id, last.eventId], 32)) : event.id;
-  const isCalmer = last.alerts !== undefined && addsNothing(alerts, last.alerts);
-  const kind = isCalmer ? 'status_changed' : event.kind;
+  const id = isKnown ? buildEventId(source, computeDigest([event.id, last.eventId], 32)) : event.id;
+  const isOnlyResolving = last.alerts !== undefined && hasNoNewAlerts(alerts, last.alerts);
+  const kind = isOnlyResolving ? 'status_changed' : event.kind;
   // The newest event counts, and the clock of the node that stored the last one may be ahead.
   const at = Math.max(written?.at ?? now, last.at + 1);
   return { ...rest, at, mac: mac.replace(event.id, id), event: { ...event, id, correlationid: id, kind } };
 }
 
 /** An event of an older build has no state, but its id is derived from the content. */
-function isSame({ event, alerts }: AlertsDelivery, last: Row<'alert_groups'>): boolean {
+function isSameState({ event, alerts }: AlertsDelivery, last: Row<'alert_groups'>): boolean {
   if (last.alerts === undefined) return last.eventId === event.id;
   const { on, leftOut } = last.alerts;
   return leftOut === alerts.leftOut && on.length === alerts.on.length && on.every((each, i) => each === alerts.on[i]);
 }
 
 /** True if some alerts ended and the remaining ones were known before, so that nobody must be alerted again. */
-function addsNothing(now: AlertsState, before: AlertsState): boolean {
+function hasNoNewAlerts(current: AlertsState, previous: AlertsState): boolean {
   // With all listed alerts resolved, those that were left out are all that remains, and nobody has seen them.
-  if (now.on.length === 0 && before.on.length > 0) return false;
-  return now.leftOut <= before.leftOut && now.on.every((each) => before.on.includes(each));
+  if (current.on.length === 0 && previous.on.length > 0) return false;
+  return current.leftOut <= previous.leftOut && current.on.every((each) => previous.on.includes(each));
 }

@@ -1,12 +1,12 @@
 import type { EventData } from '../../../protocols/event.ts';
-import type { Clip } from '../../text/clip.ts';
-import { countAt, type JsonObject, objectAt, textAt } from '../json.ts';
+import type { EventTruncator } from '../../text/clip.ts';
+import { getCount, getObject, getString, type JsonObject } from '../json.ts';
 
 type Alert = NonNullable<EventData['alert']>;
 
 /**
- * An alert as in the payload: not cut, and empty where a value is missing. Labels are picked by name and never copied
- * wholesale, because an alert may contain the secret that it found.
+ * An alert as in the payload: not truncated, and empty where a value is missing. Labels are picked by name and never
+ * copied wholesale, because an alert may contain the secret that it found.
  */
 interface RawAlert {
   readonly name: string;
@@ -20,14 +20,14 @@ interface RawAlert {
 const READERS: Readonly<Record<string, (payload: JsonObject) => RawAlert>> = {
   code_scanning_alert: fromCodeScanning,
   dependabot_alert: fromDependabot,
-  repository_advisory: (payload) => fromAdvisory(objectAt(payload, 'repository_advisory'), payload),
+  repository_advisory: (payload) => fromAdvisory(getObject(payload, 'repository_advisory'), payload),
   repository_vulnerability_alert: fromVulnerability,
   secret_scanning_alert: fromSecretScanning,
   secret_scanning_alert_location: fromSecretScanning,
-  security_advisory: (payload) => fromAdvisory(objectAt(payload, 'security_advisory'), payload),
+  security_advisory: (payload) => fromAdvisory(getObject(payload, 'security_advisory'), payload),
 };
 
-export function readAlert(event: string, payload: JsonObject, clip: Clip): Alert | undefined {
+export function readAlert(event: string, payload: JsonObject, clip: EventTruncator): Alert | undefined {
   const raw = READERS[event]?.(payload);
   if (raw === undefined) return undefined;
   const labels: Record<string, string> = {};
@@ -46,102 +46,102 @@ export function readAlert(event: string, payload: JsonObject, clip: Clip): Alert
 /**
  * Returns what identifies an alert within its repository for as long as it exists; empty for events that are no alert.
  */
-export function fingerprintOf(event: string, payload: JsonObject): string {
+export function readFingerprint(event: string, payload: JsonObject): string {
   return READERS[event]?.(payload).fingerprint ?? '';
 }
 
 function fromDependabot(payload: JsonObject): RawAlert {
-  const alert = objectAt(payload, 'alert');
-  const advisory = objectAt(alert, 'security_advisory');
-  const dependency = objectAt(alert, 'dependency');
-  const wanted = objectAt(dependency, 'package');
+  const alert = getObject(payload, 'alert');
+  const advisory = getObject(alert, 'security_advisory');
+  const dependency = getObject(alert, 'dependency');
+  const pkg = getObject(dependency, 'package');
   return {
-    name: textAt(advisory, 'summary'),
-    status: textAt(alert, 'state'),
-    summary: textAt(advisory, 'description'),
-    fingerprint: numbered('dependabot', alert),
+    name: getString(advisory, 'summary'),
+    status: getString(alert, 'state'),
+    summary: getString(advisory, 'description'),
+    fingerprint: buildFingerprint('dependabot', alert),
     labels: {
-      package: textAt(wanted, 'name'),
-      ecosystem: textAt(wanted, 'ecosystem'),
-      manifest: textAt(dependency, 'manifest_path'),
-      scope: textAt(dependency, 'scope'),
-      ghsa: textAt(advisory, 'ghsa_id'),
-      cve: textAt(advisory, 'cve_id'),
-      affected: textAt(objectAt(alert, 'security_vulnerability'), 'vulnerable_version_range'),
-      url: textAt(alert, 'html_url'),
+      package: getString(pkg, 'name'),
+      ecosystem: getString(pkg, 'ecosystem'),
+      manifest: getString(dependency, 'manifest_path'),
+      scope: getString(dependency, 'scope'),
+      ghsa: getString(advisory, 'ghsa_id'),
+      cve: getString(advisory, 'cve_id'),
+      affected: getString(getObject(alert, 'security_vulnerability'), 'vulnerable_version_range'),
+      url: getString(alert, 'html_url'),
     },
   };
 }
 
 function fromVulnerability(payload: JsonObject): RawAlert {
-  const alert = objectAt(payload, 'alert');
+  const alert = getObject(payload, 'alert');
   return {
-    name: textAt(alert, 'affected_package_name'),
-    status: textAt(payload, 'action'),
+    name: getString(alert, 'affected_package_name'),
+    status: getString(payload, 'action'),
     summary: '',
-    fingerprint: numbered('dependabot', alert),
+    fingerprint: buildFingerprint('dependabot', alert),
     labels: {
-      package: textAt(alert, 'affected_package_name'),
-      affected: textAt(alert, 'affected_range'),
-      fixed: textAt(alert, 'fixed_in'),
-      ghsa: textAt(alert, 'ghsa_id'),
-      cve: textAt(alert, 'external_identifier'),
+      package: getString(alert, 'affected_package_name'),
+      affected: getString(alert, 'affected_range'),
+      fixed: getString(alert, 'fixed_in'),
+      ghsa: getString(alert, 'ghsa_id'),
+      cve: getString(alert, 'external_identifier'),
     },
   };
 }
 
 function fromCodeScanning(payload: JsonObject): RawAlert {
-  const alert = objectAt(payload, 'alert');
-  const rule = objectAt(alert, 'rule');
-  const instance = objectAt(alert, 'most_recent_instance');
+  const alert = getObject(payload, 'alert');
+  const rule = getObject(alert, 'rule');
+  const instance = getObject(alert, 'most_recent_instance');
   return {
-    name: textAt(rule, 'description') || textAt(rule, 'id'),
-    status: textAt(alert, 'state'),
-    summary: textAt(objectAt(instance, 'message'), 'text') || textAt(rule, 'full_description'),
-    fingerprint: numbered('code-scanning', alert),
+    name: getString(rule, 'description') || getString(rule, 'id'),
+    status: getString(alert, 'state'),
+    summary: getString(getObject(instance, 'message'), 'text') || getString(rule, 'full_description'),
+    fingerprint: buildFingerprint('code-scanning', alert),
     labels: {
-      rule: textAt(rule, 'id'),
-      tool: textAt(objectAt(alert, 'tool'), 'name'),
-      path: textAt(objectAt(instance, 'location'), 'path'),
-      ref: textAt(payload, 'ref'),
-      commit: textAt(payload, 'commit_oid'),
-      url: textAt(alert, 'html_url'),
+      rule: getString(rule, 'id'),
+      tool: getString(getObject(alert, 'tool'), 'name'),
+      path: getString(getObject(instance, 'location'), 'path'),
+      ref: getString(payload, 'ref'),
+      commit: getString(payload, 'commit_oid'),
+      url: getString(alert, 'html_url'),
     },
   };
 }
 
 function fromSecretScanning(payload: JsonObject): RawAlert {
-  const alert = objectAt(payload, 'alert');
-  const location = objectAt(payload, 'location');
+  const alert = getObject(payload, 'alert');
+  const location = getObject(payload, 'location');
   return {
-    name: textAt(alert, 'secret_type_display_name') || textAt(alert, 'secret_type'),
-    status: textAt(alert, 'state') || (textAt(alert, 'resolution') === '' ? 'open' : 'resolved'),
+    name: getString(alert, 'secret_type_display_name') || getString(alert, 'secret_type'),
+    status: getString(alert, 'state') || (getString(alert, 'resolution') === '' ? 'open' : 'resolved'),
     summary: '',
-    fingerprint: numbered('secret-scanning', alert),
+    fingerprint: buildFingerprint('secret-scanning', alert),
     labels: {
-      type: textAt(alert, 'secret_type'),
-      resolution: textAt(alert, 'resolution'),
-      validity: textAt(alert, 'validity'),
-      place: textAt(location, 'type'),
-      path: textAt(objectAt(location, 'details'), 'path'),
-      url: textAt(alert, 'html_url'),
+      type: getString(alert, 'secret_type'),
+      resolution: getString(alert, 'resolution'),
+      validity: getString(alert, 'validity'),
+      place: getString(location, 'type'),
+      path: getString(getObject(location, 'details'), 'path'),
+      url: getString(alert, 'html_url'),
     },
   };
 }
 
 function fromAdvisory(advisory: JsonObject, payload: JsonObject): RawAlert {
-  const id = textAt(advisory, 'ghsa_id');
+  const id = getString(advisory, 'ghsa_id');
   return {
-    name: textAt(advisory, 'summary'),
-    status: textAt(payload, 'action'),
-    summary: textAt(advisory, 'description'),
+    name: getString(advisory, 'summary'),
+    status: getString(payload, 'action'),
+    summary: getString(advisory, 'description'),
     fingerprint: id === '' ? '' : `advisory/${id}`,
-    labels: { ghsa: id, cve: textAt(advisory, 'cve_id'), url: textAt(advisory, 'html_url') },
+    labels: { ghsa: id, cve: getString(advisory, 'cve_id'), url: getString(advisory, 'html_url') },
   };
 }
 
 /** Old vulnerability alerts had an id instead of a number. */
-function numbered(kind: string, alert: JsonObject): string {
-  const number = countAt(alert, 'number') ?? countAt(alert, 'id');
+function buildFingerprint(kind: string, alert: JsonObject): string {
+  const number = getCount(alert, 'number') ?? getCount(alert, 'id');
   return number === undefined ? '' : `${kind}/${number}`;
 }

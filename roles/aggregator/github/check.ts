@@ -1,12 +1,12 @@
 import type { EventData } from '../../../protocols/event.ts';
-import type { Clip } from '../../text/clip.ts';
-import { type JsonObject, objectAt, objectsAt, textAt } from '../json.ts';
+import type { EventTruncator } from '../../text/clip.ts';
+import { getObject, getObjects, getString, type JsonObject } from '../json.ts';
 import { hasFailed, isPending } from './conditions.ts';
-import { branchOfStatus, ownBranchOf } from './ref.ts';
+import { readOwnBranch, readStatusBranch } from './ref.ts';
 
 type Check = NonNullable<EventData['check']>;
 
-/** Reads the different ways in which GitHub reports a check into one form. */
+/** Normalizes the different forms in which GitHub reports a check. */
 const READERS: Readonly<Record<string, (payload: JsonObject) => RawCheck>> = {
   check_run: fromCheckRun,
   check_suite: fromCheckSuite,
@@ -16,7 +16,7 @@ const READERS: Readonly<Record<string, (payload: JsonObject) => RawCheck>> = {
   status: fromStatus,
 };
 
-export function readCheck(event: string, payload: JsonObject, clip: Clip): Check | undefined {
+export function readCheck(event: string, payload: JsonObject, clip: EventTruncator): Check | undefined {
   const raw = READERS[event]?.(payload);
   if (raw === undefined) return undefined;
   return {
@@ -30,7 +30,7 @@ export function readCheck(event: string, payload: JsonObject, clip: Clip): Check
   };
 }
 
-/** A check as in the payload: not cut, and empty where a value is missing. */
+/** A check as in the payload: not truncated, and empty where a value is missing. */
 interface RawCheck {
   readonly name: string;
   readonly status: string;
@@ -42,60 +42,60 @@ interface RawCheck {
 }
 
 function fromCheckRun(payload: JsonObject): RawCheck {
-  const run = objectAt(payload, 'check_run');
-  const output = objectAt(run, 'output');
+  const run = getObject(payload, 'check_run');
+  const output = getObject(run, 'output');
   return {
-    ...resultOf(run),
-    name: textAt(run, 'name'),
-    branch: ownBranchOf(objectAt(run, 'check_suite'), payload),
-    url: textAt(run, 'html_url') || textAt(run, 'details_url'),
-    summary: [textAt(output, 'title'), textAt(output, 'summary')].filter((text) => text !== '').join('\n\n'),
+    ...readResult(run),
+    name: getString(run, 'name'),
+    branch: readOwnBranch(getObject(run, 'check_suite'), payload),
+    url: getString(run, 'html_url') || getString(run, 'details_url'),
+    summary: [getString(output, 'title'), getString(output, 'summary')].filter((text) => text !== '').join('\n\n'),
   };
 }
 
 function fromCheckSuite(payload: JsonObject): RawCheck {
-  const suite = objectAt(payload, 'check_suite');
+  const suite = getObject(payload, 'check_suite');
   return {
-    ...resultOf(suite),
-    name: textAt(objectAt(suite, 'app'), 'name'),
-    branch: ownBranchOf(suite, payload),
+    ...readResult(suite),
+    name: getString(getObject(suite, 'app'), 'name'),
+    branch: readOwnBranch(suite, payload),
     // A suite has no web page.
-    url: textAt(suite, 'url'),
+    url: getString(suite, 'url'),
     summary: '',
   };
 }
 
 /** Reads a run, or one of its jobs, which names the steps that failed. */
 function fromWorkflow(part: string, payload: JsonObject): RawCheck {
-  const workflow = objectAt(payload, part);
-  const failed = objectsAt(workflow, 'steps').filter((step) => hasFailed(textAt(step, 'conclusion')));
-  const names = failed.slice(0, 20).map((step) => textAt(step, 'name'));
+  const workflow = getObject(payload, part);
+  const failed = getObjects(workflow, 'steps').filter((step) => hasFailed(getString(step, 'conclusion')));
+  const names = failed.slice(0, 20).map((step) => getString(step, 'name'));
   return {
-    ...resultOf(workflow),
-    name: textAt(workflow, 'name'),
-    branch: ownBranchOf(workflow, payload),
-    url: textAt(workflow, 'html_url'),
-    summary: names.length > 0 ? `failed steps: ${names.join(', ')}` : textAt(workflow, 'display_title'),
+    ...readResult(workflow),
+    name: getString(workflow, 'name'),
+    branch: readOwnBranch(workflow, payload),
+    url: getString(workflow, 'html_url'),
+    summary: names.length > 0 ? `failed steps: ${names.join(', ')}` : getString(workflow, 'display_title'),
   };
 }
 
 function fromStatus(payload: JsonObject): RawCheck {
-  const state = textAt(payload, 'state');
+  const state = getString(payload, 'state');
   return {
-    name: textAt(payload, 'context'),
+    name: getString(payload, 'context'),
     status: isPending(payload) ? 'in_progress' : 'completed',
     conclusion: isPending(payload) ? '' : state,
-    headSha: textAt(payload, 'sha'),
-    branch: branchOfStatus(payload),
-    url: textAt(payload, 'target_url'),
-    summary: textAt(payload, 'description'),
+    headSha: getString(payload, 'sha'),
+    branch: readStatusBranch(payload),
+    url: getString(payload, 'target_url'),
+    summary: getString(payload, 'description'),
   };
 }
 
-function resultOf(part: JsonObject): Pick<RawCheck, 'status' | 'conclusion' | 'headSha'> {
+function readResult(part: JsonObject): Pick<RawCheck, 'status' | 'conclusion' | 'headSha'> {
   return {
-    status: textAt(part, 'status'),
-    conclusion: textAt(part, 'conclusion'),
-    headSha: textAt(part, 'head_sha'),
+    status: getString(part, 'status'),
+    conclusion: getString(part, 'conclusion'),
+    headSha: getString(part, 'head_sha'),
   };
 }

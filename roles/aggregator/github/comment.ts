@@ -1,27 +1,27 @@
 import type { EventData } from '../../../protocols/event.ts';
-import type { Clip } from '../../text/clip.ts';
-import { countAt, type JsonObject, objectAt, textAt } from '../json.ts';
+import type { EventTruncator } from '../../text/clip.ts';
+import { getCount, getObject, getString, type JsonObject } from '../json.ts';
 
 /** Reads a comment on an issue, a pull request, a line of its diff, a commit or a discussion. */
-export function readComment(comment: JsonObject, clip: Clip): NonNullable<EventData['comment']> {
-  const path = textAt(comment, 'path');
-  const line = countAt(comment, 'line');
+export function readComment(comment: JsonObject, clip: EventTruncator): NonNullable<EventData['comment']> {
+  const path = getString(comment, 'path');
+  const line = getCount(comment, 'line');
   return {
-    id: countAt(comment, 'id') ?? 0,
-    author: clip.text(textAt(objectAt(comment, 'user'), 'login'), 'name', 'comment.author'),
-    url: clip.text(textAt(comment, 'html_url'), 'url', 'comment.url'),
+    id: getCount(comment, 'id') ?? 0,
+    author: clip.text(getString(getObject(comment, 'user'), 'login'), 'name', 'comment.author'),
+    url: clip.text(getString(comment, 'html_url'), 'url', 'comment.url'),
     ...(path !== '' && { path: clip.text(path, 'url', 'comment.path') }),
     ...(line !== undefined && { line }),
-    body: clip.text(textAt(comment, 'body'), 'body', 'comment.body'),
+    body: clip.text(getString(comment, 'body'), 'body', 'comment.body'),
   };
 }
 
-export function readReview(review: JsonObject, clip: Clip): NonNullable<EventData['review']> {
+export function readReview(review: JsonObject, clip: EventTruncator): NonNullable<EventData['review']> {
   return {
-    id: countAt(review, 'id') ?? 0,
-    state: clip.text(textAt(review, 'state'), 'name', 'review.state'),
-    author: clip.text(textAt(objectAt(review, 'user'), 'login'), 'name', 'review.author'),
-    url: clip.text(textAt(review, 'html_url'), 'url', 'review.url'),
-    body: clip.text(textAt(review, 'body'), 'body', 'review.body'),
+    id: getCount(review, 'id') ?? 0,
+    state: clip.text(getString(review, 'state'), 'name', 'review.state'),
+    author: clip.text(getString(getObject(review, 'user'), 'login'), 'name', 'review.author'),
+    url: clip.text(getString(review, 'html_url'), 'url', 'review.url'),
+    body: clip.text(getString(review, 'body'), 'body', 'review.body'),
   };
 }

@@ -1,10 +1,10 @@
 import type { Kind } from '../../../protocols/event.ts';
-import { flagAt, isObject, type JsonObject, objectAt, objectsAt, textAt } from '../json.ts';
+import { getFlag, getObject, getObjects, getString, isObject, type JsonObject } from '../json.ts';
 import { isPreview, isProduction } from './deployment.ts';
-import { ownBranchOf } from './ref.ts';
-import { githubSeverity } from './severity.ts';
+import { readOwnBranch } from './ref.ts';
+import { readGithubSeverity } from './severity.ts';
 
-/** A condition of the event table: what the payload must say, besides event and action, to decide the kind. */
+/** A condition of the event table: a test of the payload that decides the kind, besides event and action. */
 export type Condition = (payload: JsonObject) => boolean;
 
 export function when(
@@ -19,19 +19,19 @@ export function when(
 }
 
 export function isMerged(payload: JsonObject): boolean {
-  return flagAt(objectAt(payload, 'pull_request'), 'merged');
+  return getFlag(getObject(payload, 'pull_request'), 'merged');
 }
 
 /** For `issue_comment`, which GitHub also sends for pull requests. */
 export function isOnPullRequest(payload: JsonObject): boolean {
-  return isObject(objectAt(payload, 'issue').pull_request);
+  return isObject(getObject(payload, 'issue').pull_request);
 }
 
 /** `cancelled`, `skipped`, `neutral` and `stale` are nobody's fault. `action_required` waits for a certain person. */
-const FAILED = new Set(['failure', 'timed_out', 'startup_failure', 'action_required', 'error']);
+const FAILED_CONCLUSIONS = new Set(['failure', 'timed_out', 'startup_failure', 'action_required', 'error']);
 
 export function hasFailed(conclusion: string): boolean {
-  return FAILED.has(conclusion);
+  return FAILED_CONCLUSIONS.has(conclusion);
 }
 
 /**
@@ -40,41 +40,43 @@ export function hasFailed(conclusion: string): boolean {
  */
 export function isDefaultBranchBroken(part: string): Condition {
   return (payload) => {
-    const check = objectAt(payload, part);
-    if (!hasFailed(textAt(check, 'conclusion')) || textAt(check, 'event').startsWith('pull_request')) return false;
-    return ownBranchOf(check, payload) === defaultBranch(payload);
+    const check = getObject(payload, part);
+    if (!hasFailed(getString(check, 'conclusion')) || getString(check, 'event').startsWith('pull_request'))
+      return false;
+    return readOwnBranch(check, payload) === readDefaultBranch(payload);
   };
 }
 
 /**
- * For `status`, which names every branch that contains the commit. Only the commit at its tip says how a branch is now.
+ * For `status`, which names every branch that contains the commit. Only the commit at its tip reflects a branch's
+ * current state.
  */
-export function isDefaultBranchRefused(payload: JsonObject): boolean {
-  if (!hasFailed(textAt(payload, 'state'))) return false;
-  return objectsAt(payload, 'branches').some(
+export function isDefaultBranchStatusFailed(payload: JsonObject): boolean {
+  if (!hasFailed(getString(payload, 'state'))) return false;
+  return getObjects(payload, 'branches').some(
     (branch) =>
-      textAt(branch, 'name') === defaultBranch(payload) &&
-      textAt(objectAt(branch, 'commit'), 'sha') === textAt(payload, 'sha'),
+      getString(branch, 'name') === readDefaultBranch(payload) &&
+      getString(getObject(branch, 'commit'), 'sha') === getString(payload, 'sha'),
   );
 }
 
 /** For `status`: the check has not ended. */
 export function isPending(payload: JsonObject): boolean {
-  return textAt(payload, 'state') === 'pending';
+  return getString(payload, 'state') === 'pending';
 }
 
 /** A failed preview concerns only its pull request. Some tools mark every environment as transient, even production. */
 export function isDeploymentBroken(payload: JsonObject): boolean {
-  const failed = hasFailed(textAt(objectAt(payload, 'deployment_status'), 'state'));
+  const failed = hasFailed(getString(getObject(payload, 'deployment_status'), 'state'));
   return failed && (isProduction(payload) || !isPreview(payload));
 }
 
 export function isSevere(payload: JsonObject): boolean {
-  const severity = githubSeverity(payload);
+  const severity = readGithubSeverity(payload);
   return severity === 'high' || severity === 'critical';
 }
 
-function defaultBranch(payload: JsonObject): string {
+function readDefaultBranch(payload: JsonObject): string {
   // A payload without a default branch must not match a check without a branch.
-  return textAt(objectAt(payload, 'repository'), 'default_branch') || ' ';
+  return getString(getObject(payload, 'repository'), 'default_branch') || ' ';
 }

@@ -1,6 +1,6 @@
 import type { EventData } from '../../../protocols/event.ts';
-import type { Clip } from '../../text/clip.ts';
-import { countAt, isObject, type JsonObject, objectAt, textAt } from '../json.ts';
+import type { EventTruncator } from '../../text/clip.ts';
+import { getCount, getObject, getString, isObject, type JsonObject } from '../json.ts';
 import { readAlert } from './alert.ts';
 import { readCheck } from './check.ts';
 import { readComment, readReview } from './comment.ts';
@@ -9,21 +9,26 @@ import { readFacts } from './facts.ts';
 import { readIssue } from './issue.ts';
 import { readPullRequest } from './pull-request.ts';
 import { readPush } from './push.ts';
-import { readersOf } from './readers.ts';
+import { classifyReaders } from './readers.ts';
 import { readRelease } from './release.ts';
 import type { Thread } from './subject.ts';
 
 /**
- * Reads the payload fields that generals use. The order decides who gets room in the record: first facts, then what was
- * said, then the thread.
+ * Reads the payload fields that generals use. The order sets their priority for space in the record: first facts, then
+ * reviews and comments, then the thread.
  */
-export function readData(event: string, payload: JsonObject, thread: Thread | undefined, clip: Clip): EventData {
+export function readData(
+  event: string,
+  payload: JsonObject,
+  thread: Thread | undefined,
+  clip: EventTruncator,
+): EventData {
   const facts = readFacts(event, payload, clip);
   const check = readCheck(event, payload, clip);
   const deployment = readDeployment(event, payload, clip);
   const alert = readAlert(event, payload, clip);
   const release = readRelease(payload, clip);
-  const readers = readersOf(event, payload, thread);
+  const readers = classifyReaders(event, payload, thread);
   const data: EventData = {
     ...readCommon(payload, clip),
     ...(facts && { facts }),
@@ -41,14 +46,14 @@ export function readData(event: string, payload: JsonObject, thread: Thread | un
   return truncated.length > 0 ? { ...data, truncated } : data;
 }
 
-type Common = Pick<EventData, 'action' | 'label' | 'repositoryId' | 'defaultBranch' | 'private'>;
+type CommonData = Pick<EventData, 'action' | 'label' | 'repositoryId' | 'defaultBranch' | 'private'>;
 
-function readCommon(payload: JsonObject, clip: Clip): Common {
-  const action = textAt(payload, 'action');
-  const label = textAt(objectAt(payload, 'label'), 'name');
-  const repository = objectAt(payload, 'repository');
-  const repositoryId = countAt(repository, 'id');
-  const branch = textAt(repository, 'default_branch');
+function readCommon(payload: JsonObject, clip: EventTruncator): CommonData {
+  const action = getString(payload, 'action');
+  const label = getString(getObject(payload, 'label'), 'name');
+  const repository = getObject(payload, 'repository');
+  const repositoryId = getCount(repository, 'id');
+  const branch = getString(repository, 'default_branch');
   return {
     ...(action !== '' && { action: clip.text(action, 'name', 'action') }),
     ...(label !== '' && { label: clip.text(label, 'name', 'label') }),
@@ -58,7 +63,7 @@ function readCommon(payload: JsonObject, clip: Clip): Common {
   };
 }
 
-function readThread(thread: Thread, clip: Clip): Pick<EventData, 'pullRequest' | 'issue'> {
+function readThread(thread: Thread, clip: EventTruncator): Pick<EventData, 'pullRequest' | 'issue'> {
   const number = thread.number ?? 0;
   return thread.isPullRequest
     ? { pullRequest: readPullRequest(thread.part, number, clip) }

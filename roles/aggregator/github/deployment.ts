@@ -1,10 +1,10 @@
 import type { EventData } from '../../../protocols/event.ts';
-import type { Clip } from '../../text/clip.ts';
-import { flagAt, type JsonObject, objectAt, textAt } from '../json.ts';
+import type { EventTruncator } from '../../text/clip.ts';
+import { getFlag, getObject, getString, type JsonObject } from '../json.ts';
 
 type Deployment = NonNullable<EventData['deployment']>;
 
-/** A deployment as in the payload: not cut, and empty where a value is missing. */
+/** A deployment as in the payload: not truncated, and empty where a value is missing. */
 interface RawDeployment {
   readonly environment: string;
   readonly production?: boolean;
@@ -23,7 +23,7 @@ const READERS: Readonly<Record<string, (payload: JsonObject) => RawDeployment>> 
   page_build: fromPageBuild,
 };
 
-export function readDeployment(event: string, payload: JsonObject, clip: Clip): Deployment | undefined {
+export function readDeployment(event: string, payload: JsonObject, clip: EventTruncator): Deployment | undefined {
   const raw = READERS[event]?.(payload);
   if (raw === undefined) return undefined;
   return {
@@ -42,8 +42,8 @@ export function readDeployment(event: string, payload: JsonObject, clip: Clip): 
  * one.
  */
 export function isProduction(payload: JsonObject): boolean {
-  const deployment = objectAt(payload, 'deployment');
-  return flagAt(deployment, 'production_environment') || /^production$/i.test(environmentOf(payload));
+  const deployment = getObject(payload, 'deployment');
+  return getFlag(deployment, 'production_environment') || /^production$/i.test(readEnvironment(payload));
 }
 
 /** Names that hosting services give to environments of a single pull request, often without setting the flag. */
@@ -51,51 +51,51 @@ const PREVIEW = /\bpreview\b|^(?:pr|pull)[-_/ ]?\d+\b/i;
 
 /** True if the environment exists for one change only. */
 export function isPreview(payload: JsonObject): boolean {
-  const deployment = objectAt(payload, 'deployment');
-  return flagAt(deployment, 'transient_environment') || PREVIEW.test(environmentOf(payload));
+  const deployment = getObject(payload, 'deployment');
+  return getFlag(deployment, 'transient_environment') || PREVIEW.test(readEnvironment(payload));
 }
 
-function environmentOf(payload: JsonObject): string {
-  const parts = [objectAt(payload, 'deployment_status'), objectAt(payload, 'deployment'), payload];
-  return parts.map((part) => textAt(part, 'environment')).find((name) => name !== '') ?? '';
+function readEnvironment(payload: JsonObject): string {
+  const parts = [getObject(payload, 'deployment_status'), getObject(payload, 'deployment'), payload];
+  return parts.map((part) => getString(part, 'environment')).find((name) => name !== '') ?? '';
 }
 
 function fromDeployment(payload: JsonObject): RawDeployment {
-  const deployment = objectAt(payload, 'deployment');
-  const status = objectAt(payload, 'deployment_status');
+  const deployment = getObject(payload, 'deployment');
+  const status = getObject(payload, 'deployment_status');
   return {
-    environment: environmentOf(payload),
-    production: flagAt(deployment, 'production_environment'),
-    state: textAt(status, 'state'),
-    description: textAt(status, 'description') || textAt(deployment, 'description'),
-    ref: textAt(deployment, 'ref'),
-    sha: textAt(deployment, 'sha'),
-    url: textAt(status, 'environment_url') || textAt(status, 'target_url'),
+    environment: readEnvironment(payload),
+    production: getFlag(deployment, 'production_environment'),
+    state: getString(status, 'state'),
+    description: getString(status, 'description') || getString(deployment, 'description'),
+    ref: getString(deployment, 'ref'),
+    sha: getString(deployment, 'sha'),
+    url: getString(status, 'environment_url') || getString(status, 'target_url'),
   };
 }
 
 /** A request to approve a workflow's deployment, or the answer to it. */
 function fromReview(payload: JsonObject): RawDeployment {
-  const run = objectAt(payload, 'workflow_run');
+  const run = getObject(payload, 'workflow_run');
   return {
-    environment: textAt(payload, 'environment') || textAt(objectAt(payload, 'workflow_job_run'), 'environment'),
-    state: textAt(payload, 'action'),
-    description: textAt(payload, 'comment'),
-    ref: textAt(run, 'head_branch'),
-    sha: textAt(run, 'head_sha'),
-    url: textAt(run, 'html_url'),
+    environment: getString(payload, 'environment') || getString(getObject(payload, 'workflow_job_run'), 'environment'),
+    state: getString(payload, 'action'),
+    description: getString(payload, 'comment'),
+    ref: getString(run, 'head_branch'),
+    sha: getString(run, 'head_sha'),
+    url: getString(run, 'html_url'),
   };
 }
 
 function fromPageBuild(payload: JsonObject): RawDeployment {
-  const build = objectAt(payload, 'build');
+  const build = getObject(payload, 'build');
   return {
     // The name that GitHub itself uses for this environment in deployments.
     environment: 'github-pages',
-    state: textAt(build, 'status'),
-    description: textAt(objectAt(build, 'error'), 'message'),
+    state: getString(build, 'status'),
+    description: getString(getObject(build, 'error'), 'message'),
     ref: '',
-    sha: textAt(build, 'commit'),
-    url: textAt(build, 'url'),
+    sha: getString(build, 'commit'),
+    url: getString(build, 'url'),
   };
 }

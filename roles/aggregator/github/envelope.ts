@@ -1,60 +1,63 @@
 import type { Association, MeshEvent } from '../../../protocols/event.ts';
 import { ASSOCIATIONS } from '../../../protocols/event-words.ts';
 import { GITHUB } from '../../policy/forges/github.ts';
-import { isObject, type JsonObject, objectAt, textAt } from '../json.ts';
+import { getObject, getString, isObject, type JsonObject } from '../json.ts';
 import { toRfc3339 } from '../rfc3339.ts';
 
-const HOME = GITHUB.publicUrl;
-/** URL of GitHub's API, on github.com or on an own server. */
-const API = /^(https?:\/\/)(?:api\.)?([^/]+)\//;
+const GITHUB_URL = GITHUB.publicUrl;
+/** URL of GitHub's API, on github.com or a self-hosted server. */
+const API_URL = /^(https?:\/\/)(?:api\.)?([^/]+)\//;
 
 /** Returns where the event happened, as a URI: the repository, else the org, else GitHub. */
-export function sourceOf(payload: JsonObject): string {
-  const page = textAt(objectAt(payload, 'repository'), 'html_url');
+export function readSource(payload: JsonObject): string {
+  const page = getString(getObject(payload, 'repository'), 'html_url');
   if (page !== '') return page;
-  const organization = objectAt(payload, 'organization');
-  const org = textAt(organization, 'login');
-  const home = homeIn(textAt(organization, 'url')) ?? homeIn(textAt(objectAt(payload, 'sender'), 'html_url')) ?? HOME;
+  const organization = getObject(payload, 'organization');
+  const org = getString(organization, 'login');
+  const home =
+    toWebOrigin(getString(organization, 'url')) ??
+    toWebOrigin(getString(getObject(payload, 'sender'), 'html_url')) ??
+    GITHUB_URL;
   return org === '' ? home : `${home}/${org}`;
 }
 
-function homeIn(url: string): string | undefined {
-  const [, scheme, host] = API.exec(url) ?? [];
+function toWebOrigin(url: string): string | undefined {
+  const [, scheme, host] = API_URL.exec(url) ?? [];
   if (host === undefined) return undefined;
-  return host === 'github.com' ? HOME : `${scheme}${host}`;
+  return host === 'github.com' ? GITHUB_URL : `${scheme}${host}`;
 }
 
 /** Returns the login of the account that caused the event. A push with a deploy key has only a pusher. */
-export function actorOf(payload: JsonObject): string {
-  return textAt(objectAt(payload, 'sender'), 'login') || textAt(objectAt(payload, 'pusher'), 'name');
+export function readActor(payload: JsonObject): string {
+  return getString(getObject(payload, 'sender'), 'login') || getString(getObject(payload, 'pusher'), 'name');
 }
 
-export function actorTypeOf(payload: JsonObject): MeshEvent['actortype'] {
-  const sender = objectAt(payload, 'sender');
-  const type = textAt(sender, 'type');
+export function readActorType(payload: JsonObject): MeshEvent['actortype'] {
+  const sender = getObject(payload, 'sender');
+  const type = getString(sender, 'type');
   if (isBot(sender)) return 'bot';
   if (type === 'User') return 'user';
   return type === 'Organization' ? 'organization' : 'unknown';
 }
 
 export function isBot(account: JsonObject): boolean {
-  return textAt(account, 'type') === 'Bot' || textAt(account, 'login').endsWith('[bot]');
+  return getString(account, 'type') === 'Bot' || getString(account, 'login').endsWith('[bot]');
 }
 
 /** Parts with an `author_association`, beginning with the one that the event is about. */
-const AUTHORED = ['comment', 'review', 'pull_request', 'issue', 'discussion'] as const;
+const AUTHORED_PARTS = ['comment', 'review', 'pull_request', 'issue', 'discussion'] as const;
 
 /**
  * Returns GitHub's association of the author of what the event is about: a stranger's pull request stays a stranger's
  * when a member labels it. If the payload leaves it out there, uses another part by the same author.
  */
-export function associationOf(payload: JsonObject): Association {
-  const [first, ...others] = AUTHORED.map((key) => payload[key]).filter(isObject);
+export function readAssociation(payload: JsonObject): Association {
+  const [first, ...others] = AUTHORED_PARTS.map((key) => payload[key]).filter(isObject);
   if (first === undefined || isPushedByOther(payload)) return 'UNKNOWN';
-  const author = textAt(objectAt(first, 'user'), 'login');
-  const same = others.filter((part) => author !== '' && textAt(objectAt(part, 'user'), 'login') === author);
-  const said = [first, ...same].find((part) => part.author_association !== undefined)?.author_association;
-  return ASSOCIATIONS.find((known) => known === said) ?? 'UNKNOWN';
+  const author = getString(getObject(first, 'user'), 'login');
+  const same = others.filter((part) => author !== '' && getString(getObject(part, 'user'), 'login') === author);
+  const reported = [first, ...same].find((part) => part.author_association !== undefined)?.author_association;
+  return ASSOCIATIONS.find((known) => known === reported) ?? 'UNKNOWN';
 }
 
 /**
@@ -62,15 +65,15 @@ export function associationOf(payload: JsonObject): Association {
  * request requires rights in the repository.
  */
 function isPushedByOther(payload: JsonObject): boolean {
-  const pull = objectAt(payload, 'pull_request');
-  const author = textAt(objectAt(pull, 'user'), 'login');
-  const head = objectAt(objectAt(pull, 'head'), 'repo').id;
-  const isFork = head !== undefined && head !== objectAt(payload, 'repository').id;
-  return payload.action === 'synchronize' && isFork && author !== '' && actorOf(payload) !== author;
+  const pull = getObject(payload, 'pull_request');
+  const author = getString(getObject(pull, 'user'), 'login');
+  const head = getObject(getObject(pull, 'head'), 'repo').id;
+  const isFork = head !== undefined && head !== getObject(payload, 'repository').id;
+  return payload.action === 'synchronize' && isFork && author !== '' && readActor(payload) !== author;
 }
 
 /** Fields with the time of the event, the closest one first. */
-const TIMES: readonly (readonly [part: string, key: string])[] = [
+const TIME_FIELDS: readonly (readonly [part: string, key: string])[] = [
   ['comment', 'updated_at'],
   ['review', 'submitted_at'],
   ['pull_request', 'updated_at'],
@@ -95,18 +98,18 @@ const TIMES: readonly (readonly [part: string, key: string])[] = [
  * Returns the RFC 3339 time of the event, or of its arrival if the payload has none.
  * @param receivedAt wall-clock milliseconds
  */
-export function timeOf(payload: JsonObject, receivedAt: number): string {
+export function readTime(payload: JsonObject, receivedAt: number): string {
   // The payload of a deletion contains the last state of the deleted thing, including its times.
   if (payload.action === 'deleted') return new Date(receivedAt).toISOString();
-  return toRfc3339(saidTime(payload)) ?? new Date(receivedAt).toISOString();
+  return toRfc3339(findPayloadTime(payload)) ?? new Date(receivedAt).toISOString();
 }
 
-function saidTime(payload: JsonObject): unknown {
+function findPayloadTime(payload: JsonObject): unknown {
   // Pushes have `pushed_at` in seconds. In all other events it is a text with another meaning.
-  const pushedAt = objectAt(payload, 'repository').pushed_at;
+  const pushedAt = getObject(payload, 'repository').pushed_at;
   if ('pusher' in payload && typeof pushedAt === 'number') return pushedAt * 1000;
-  for (const [part, key] of TIMES) {
-    const time = objectAt(payload, part)[key];
+  for (const [part, key] of TIME_FIELDS) {
+    const time = getObject(payload, part)[key];
     if (typeof time === 'string') return time;
   }
   // `status` has the time at the top level.

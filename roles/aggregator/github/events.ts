@@ -2,7 +2,7 @@ import type { Kind } from '../../../protocols/event.ts';
 import type { JsonObject } from '../json.ts';
 import {
   isDefaultBranchBroken,
-  isDefaultBranchRefused,
+  isDefaultBranchStatusFailed,
   isDeploymentBroken,
   isMerged,
   isOnPullRequest,
@@ -12,19 +12,19 @@ import {
 } from './conditions.ts';
 
 /** A kind, a function that derives the kind from the payload, or `not-ours`, which is answered with 204 and counted. */
-export type Rule = Kind | 'not-ours' | ((payload: JsonObject) => Kind);
+export type KindRule = Kind | 'not-ours' | ((payload: JsonObject) => Kind);
 
 export interface EventRule {
   /**
-   * The object that the payload needs to be this event. Without it, something in the repository changed, but nobody can
-   * tell what.
+   * The object that the payload must contain to be this event. Without it, the event counts as an unspecified change of
+   * the repository.
    */
   readonly needs?: string;
   /** A field that marks payloads of which two may be identical and still be different events. */
   readonly repeats?: string;
-  readonly actions?: Readonly<Record<string, Rule>>;
+  readonly actions?: Readonly<Record<string, KindRule>>;
   /** For every action not listed above, including future ones, and for events without an action. */
-  readonly otherwise: Rule;
+  readonly otherwise: KindRule;
 }
 
 /**
@@ -70,7 +70,11 @@ export const GITHUB_EVENTS: Readonly<Record<string, EventRule>> = {
     otherwise: 'repository_changed',
   },
   status: {
-    otherwise: when(isDefaultBranchRefused, 'needs_attention', when(isPending, 'status_changed', 'check_completed')),
+    otherwise: when(
+      isDefaultBranchStatusFailed,
+      'needs_attention',
+      when(isPending, 'status_changed', 'check_completed'),
+    ),
   },
 
   // Workflows. Only the run as a whole completes; a single job is just progress.
@@ -233,15 +237,16 @@ export const GITHUB_EVENTS: Readonly<Record<string, EventRule>> = {
 };
 
 /** Events that GitHub adds later are stored, and routed like any event without a route of its own. */
-const UNKNOWN: EventRule = { otherwise: 'other' };
+const UNKNOWN_EVENT_RULE: EventRule = { otherwise: 'other' };
 
-export function ruleOfEvent(event: string): EventRule {
-  return Object.hasOwn(GITHUB_EVENTS, event) ? (GITHUB_EVENTS[event] ?? UNKNOWN) : UNKNOWN;
+export function findEventRule(event: string): EventRule {
+  return Object.hasOwn(GITHUB_EVENTS, event) ? (GITHUB_EVENTS[event] ?? UNKNOWN_EVENT_RULE) : UNKNOWN_EVENT_RULE;
 }
 
 /** @param action as in the payload, empty if there is none */
-export function kindOfEvent(rule: EventRule, action: string, payload: JsonObject): Kind | 'not-ours' {
-  const named = rule.actions !== undefined && Object.hasOwn(rule.actions, action) ? rule.actions[action] : undefined;
-  const chosen = named ?? rule.otherwise;
+export function classifyEvent(rule: EventRule, action: string, payload: JsonObject): Kind | 'not-ours' {
+  const actionRule =
+    rule.actions !== undefined && Object.hasOwn(rule.actions, action) ? rule.actions[action] : undefined;
+  const chosen = actionRule ?? rule.otherwise;
   return typeof chosen === 'function' ? chosen(payload) : chosen;
 }

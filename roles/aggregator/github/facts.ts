@@ -1,5 +1,5 @@
 import type { EventData } from '../../../protocols/event.ts';
-import type { Clip } from '../../text/clip.ts';
+import type { EventTruncator } from '../../text/clip.ts';
 import { isObject, type JsonObject } from '../json.ts';
 
 /** The envelope has the association of the comment's author. The thread itself may be by a stranger. */
@@ -97,16 +97,16 @@ const THREAD_FACTS: Readonly<Record<string, string>> = {
   oldBase: 'changes.base.ref.from',
 };
 
-type Path = readonly [name: string, keys: readonly string[]];
+type FactPath = readonly [name: string, keys: readonly string[]];
 
-const THREAD_PATHS = pathsOf(THREAD_FACTS);
-const PATHS = new Map(Object.entries(FACTS).map(([event, facts]) => [event, [...pathsOf(facts), ...THREAD_PATHS]]));
+const THREAD_PATHS = parsePaths(THREAD_FACTS);
+const PATHS = new Map(Object.entries(FACTS).map(([event, facts]) => [event, [...parsePaths(facts), ...THREAD_PATHS]]));
 
-export function readFacts(event: string, payload: JsonObject, clip: Clip): EventData['facts'] {
+export function readFacts(event: string, payload: JsonObject, clip: EventTruncator): EventData['facts'] {
   const facts: Record<string, string | number | boolean> = {};
   let found = false;
   for (const [name, keys] of PATHS.get(event) ?? THREAD_PATHS) {
-    const value = follow(payload, keys);
+    const value = readPath(payload, keys);
     if (!isFact(value)) continue;
     facts[name] = typeof value === 'string' ? clip.text(value, 'message', `facts.${name}`) : value;
     found = true;
@@ -114,11 +114,11 @@ export function readFacts(event: string, payload: JsonObject, clip: Clip): Event
   return found ? facts : undefined;
 }
 
-function pathsOf(facts: Readonly<Record<string, string>>): Path[] {
+function parsePaths(facts: Readonly<Record<string, string>>): FactPath[] {
   return Object.entries(facts).map(([name, path]) => [name, path.split('.')]);
 }
 
-function follow(payload: JsonObject, keys: readonly string[]): unknown {
+function readPath(payload: JsonObject, keys: readonly string[]): unknown {
   let value: unknown = payload;
   for (const key of keys) {
     if (Array.isArray(value)) value = key === 'length' ? value.length : value[Number(key)];

@@ -1,10 +1,10 @@
-import { hasCategory, messageOf } from '../../../protocols/errors.ts';
-import { eventIdOf } from '../../../protocols/ids.ts';
+import { errorMessage, hasCategory } from '../../../protocols/errors.ts';
+import { buildEventId } from '../../../protocols/ids.ts';
 import type { Deliveries, HookDelivery } from '../../ports/deliveries.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
 import { getRow } from '../../replica/tables/rows.ts';
-import { isDue, type MissingEvent, missing, newestId, nextSince } from './sweep.ts';
+import { computeNextSince, findMissingEvents, isDue, type MissingEvent, newestDeliveryId } from './sweep.ts';
 
 export interface HookSweepOptions {
   readonly horizonMs: number;
@@ -12,7 +12,7 @@ export interface HookSweepOptions {
 
 export interface HookSweepParts {
   readonly deliveries: Deliveries;
-  /** Returns the wall-clock time before which deliveries are left alone. Default: only the horizon limits a sweep. */
+  /** Returns the wall-clock time before which deliveries are ignored. Default: only the horizon limits a sweep. */
   readonly notBefore?: (() => Promise<number>) | undefined;
   readonly tables: Tables;
   readonly runtime: Pick<Runtime, 'wall' | 'log'>;
@@ -20,8 +20,8 @@ export interface HookSweepParts {
 }
 
 /**
- * Checks the deliveries of one webhook and requests missing ones again. Its memory only saves listing old deliveries
- * again.
+ * Checks the deliveries of one webhook and requests redelivery of missing ones. Its state only avoids listing old
+ * deliveries again.
  */
 export class HookSweep {
   readonly #options: HookSweepOptions;
@@ -40,8 +40,8 @@ export class HookSweep {
     return this.#missing.length;
   }
 
-  /** Call when another node takes over: what this one knows becomes outdated. */
-  forget(): void {
+  /** Call when another node takes over, which makes this one's state stale. */
+  reset(): void {
     this.#since = undefined;
     this.#missing = [];
   }
@@ -52,14 +52,14 @@ export class HookSweep {
     const oldest = Math.max(now - this.#options.horizonMs, (await this.#parts.notBefore?.()) ?? 0);
     const since = Math.max(this.#since ?? oldest, oldest);
     const listed = await this.#listSince(since, signal);
-    const all = [...this.#missing.flatMap(({ tries }) => tries), ...listed];
-    this.#missing = missing(all, (guid) => this.#isKnown(guid), { now, horizonMs: now - oldest });
-    this.#since = nextSince(listed, since);
-    let unanswered: unknown;
+    const all = [...this.#missing.flatMap(({ attempts }) => attempts), ...listed];
+    this.#missing = findMissingEvents(all, (guid) => this.#isKnown(guid), { now, horizonMs: now - oldest });
+    this.#since = computeNextSince(listed, since);
+    let outage: unknown;
     for (const event of this.#missing.filter((each) => isDue(each, now))) {
-      unanswered = (await this.#askFor(event, signal)) ?? unanswered;
+      outage = (await this.#requestRedelivery(event, signal)) ?? outage;
     }
-    if (unanswered !== undefined) throw unanswered;
+    if (outage !== undefined) throw outage;
   }
 
   async #listSince(since: number, signal: AbortSignal): Promise<HookDelivery[]> {
@@ -76,21 +76,21 @@ export class HookSweep {
   }
 
   #isKnown(guid: string): boolean {
-    return getRow(this.#parts.tables, 'ids', eventIdOf('github', guid)) !== undefined;
+    return getRow(this.#parts.tables, 'ids', buildEventId('github', guid)) !== undefined;
   }
 
   /**
-   * Returns the error if GitHub did not answer. The caller continues with the other events, so that one cannot hold up
+   * Returns the error if GitHub is unavailable. The caller continues with the other events, so that one cannot block
    * all newer ones.
    */
-  async #askFor(event: MissingEvent, signal: AbortSignal): Promise<unknown> {
+  async #requestRedelivery(event: MissingEvent, signal: AbortSignal): Promise<unknown> {
     signal.throwIfAborted();
     // Earlier requests may have taken a while, and the first delivery may have arrived meanwhile.
     if (this.#isKnown(event.guid)) return undefined;
     const { deliveries, meter, runtime } = this.#parts;
     const facts = { hook: deliveries.hook, guid: event.guid };
     try {
-      await deliveries.redeliver(newestId(event), signal);
+      await deliveries.redeliver(newestDeliveryId(event), signal);
       meter.count('mindmesh_sweep_redeliveries_total', { outcome: 'asked' });
       runtime.log.info(facts, 'missing delivery requested again');
       return undefined;
@@ -99,7 +99,7 @@ export class HookSweep {
       if (hasCategory(error, 'unavailable')) return error;
       // GitHub no longer has this delivery, but may still have the others.
       if (!hasCategory(error, 'not-found') && !hasCategory(error, 'refused')) throw error;
-      runtime.log.warn({ ...facts, problem: messageOf(error) }, 'cannot request missing delivery');
+      runtime.log.warn({ ...facts, problem: errorMessage(error) }, 'cannot request missing delivery');
       return undefined;
     }
   }

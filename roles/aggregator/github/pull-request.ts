@@ -1,54 +1,54 @@
 import type { PullRequest } from '../../../protocols/event.ts';
 import { LIST_LIMITS } from '../../../protocols/event-words.ts';
-import type { Clip } from '../../text/clip.ts';
-import { countAt, flagAt, type JsonObject, objectAt, objectsAt, textAt } from '../json.ts';
+import type { EventTruncator } from '../../text/clip.ts';
+import { getCount, getFlag, getObject, getObjects, getString, type JsonObject } from '../json.ts';
 
 /** Reads a pull request in its full form (`pull_request` events) or its short form (all others). */
-export function readPullRequest(pull: JsonObject, number: number, clip: Clip): PullRequest {
+export function readPullRequest(pull: JsonObject, number: number, clip: EventTruncator): PullRequest {
   const reviewers = readReviewers(pull, clip);
   return {
     number,
-    state: clip.text(textAt(pull, 'state'), 'name', 'pullRequest.state'),
-    draft: flagAt(pull, 'draft'),
+    state: clip.text(getString(pull, 'state'), 'name', 'pullRequest.state'),
+    draft: getFlag(pull, 'draft'),
     // The short form has no `merged`.
-    merged: flagAt(pull, 'merged') || textAt(pull, 'merged_at') !== '',
-    author: clip.text(textAt(objectAt(pull, 'user'), 'login'), 'name', 'pullRequest.author'),
-    url: clip.text(textAt(pull, 'html_url'), 'url', 'pullRequest.url'),
-    title: clip.text(textAt(pull, 'title'), 'title', 'pullRequest.title'),
-    base: readEnd(objectAt(pull, 'base'), 'pullRequest.base', clip),
-    head: readHead(objectAt(pull, 'head'), clip),
+    merged: getFlag(pull, 'merged') || getString(pull, 'merged_at') !== '',
+    author: clip.text(getString(getObject(pull, 'user'), 'login'), 'name', 'pullRequest.author'),
+    url: clip.text(getString(pull, 'html_url'), 'url', 'pullRequest.url'),
+    title: clip.text(getString(pull, 'title'), 'title', 'pullRequest.title'),
+    base: readRef(getObject(pull, 'base'), 'pullRequest.base', clip),
+    head: readHead(getObject(pull, 'head'), clip),
     labels: readLabels(pull, 'pullRequest.labels', clip),
     ...(reviewers.length > 0 && { reviewers }),
     ...readSizes(pull),
-    body: clip.text(textAt(pull, 'body'), 'body', 'pullRequest.body'),
+    body: clip.text(getString(pull, 'body'), 'body', 'pullRequest.body'),
   };
 }
 
-export function readLabels(thread: JsonObject, field: string, clip: Clip): string[] {
-  return clip.list(objectsAt(thread, 'labels'), LIST_LIMITS.labels, field, (label) =>
-    clip.text(textAt(label, 'name'), 'name', field),
+export function readLabels(thread: JsonObject, field: string, clip: EventTruncator): string[] {
+  return clip.list(getObjects(thread, 'labels'), LIST_LIMITS.labels, field, (label) =>
+    clip.text(getString(label, 'name'), 'name', field),
   );
 }
 
-function readEnd(end: JsonObject, field: string, clip: Clip): { ref: string; sha: string } {
+function readRef(side: JsonObject, field: string, clip: EventTruncator): { ref: string; sha: string } {
   return {
-    ref: clip.text(textAt(end, 'ref'), 'name', `${field}.ref`),
-    sha: clip.text(textAt(end, 'sha'), 'name', `${field}.sha`),
+    ref: clip.text(getString(side, 'ref'), 'name', `${field}.ref`),
+    sha: clip.text(getString(side, 'sha'), 'name', `${field}.sha`),
   };
 }
 
 /** A pull request from a deleted fork has no head repository. */
-function readHead(head: JsonObject, clip: Clip): PullRequest['head'] {
-  const repository = textAt(objectAt(head, 'repo'), 'full_name');
+function readHead(head: JsonObject, clip: EventTruncator): PullRequest['head'] {
+  const repository = getString(getObject(head, 'repo'), 'full_name');
   return {
-    ...readEnd(head, 'pullRequest.head', clip),
+    ...readRef(head, 'pullRequest.head', clip),
     ...(repository !== '' && { repository: clip.text(repository, 'name', 'pullRequest.head.repository') }),
   };
 }
 
-function readReviewers(pull: JsonObject, clip: Clip): string[] {
-  const people = objectsAt(pull, 'requested_reviewers').map((user) => textAt(user, 'login'));
-  const teams = objectsAt(pull, 'requested_teams').map((team) => textAt(team, 'name'));
+function readReviewers(pull: JsonObject, clip: EventTruncator): string[] {
+  const people = getObjects(pull, 'requested_reviewers').map((user) => getString(user, 'login'));
+  const teams = getObjects(pull, 'requested_teams').map((team) => getString(team, 'name'));
   const names = people.concat(teams).filter((name) => name !== '');
   return clip.list(names, LIST_LIMITS.labels, 'pullRequest.reviewers', (name) =>
     clip.text(name, 'name', 'pullRequest.reviewers'),
@@ -56,10 +56,10 @@ function readReviewers(pull: JsonObject, clip: Clip): string[] {
 }
 
 function readSizes(pull: JsonObject): Pick<PullRequest, 'additions' | 'deletions' | 'changedFiles' | 'commits'> {
-  const additions = countAt(pull, 'additions');
-  const deletions = countAt(pull, 'deletions');
-  const changedFiles = countAt(pull, 'changed_files');
-  const commits = countAt(pull, 'commits');
+  const additions = getCount(pull, 'additions');
+  const deletions = getCount(pull, 'deletions');
+  const changedFiles = getCount(pull, 'changed_files');
+  const commits = getCount(pull, 'commits');
   return {
     ...(additions !== undefined && { additions }),
     ...(deletions !== undefined && { deletions }),

@@ -1,34 +1,36 @@
 import type { Commit, EventData } from '../../../protocols/event.ts';
 import { LIST_LIMITS } from '../../../protocols/event-words.ts';
-import type { Clip } from '../../text/clip.ts';
-import { flagAt, type JsonObject, listAt, objectAt, objectsAt, textAt } from '../json.ts';
+import type { EventTruncator } from '../../text/clip.ts';
+import { getArray, getFlag, getObject, getObjects, getString, type JsonObject } from '../json.ts';
 
-export function readPush(payload: JsonObject, clip: Clip): NonNullable<EventData['push']> {
-  const commits = objectsAt(payload, 'commits');
+export function readPush(payload: JsonObject, clip: EventTruncator): NonNullable<EventData['push']> {
+  const commits = getObjects(payload, 'commits');
   return {
-    ref: clip.text(textAt(payload, 'ref'), 'name', 'push.ref'),
-    before: clip.text(textAt(payload, 'before'), 'name', 'push.before'),
-    after: clip.text(commitOf(payload), 'name', 'push.after'),
-    forced: flagAt(payload, 'forced'),
-    created: flagAt(payload, 'created'),
-    deleted: flagAt(payload, 'deleted'),
+    ref: clip.text(getString(payload, 'ref'), 'name', 'push.ref'),
+    before: clip.text(getString(payload, 'before'), 'name', 'push.before'),
+    after: clip.text(readPushedCommit(payload), 'name', 'push.after'),
+    forced: getFlag(payload, 'forced'),
+    created: getFlag(payload, 'created'),
+    deleted: getFlag(payload, 'deleted'),
     commitCount: commits.length,
-    url: clip.text(textAt(payload, 'compare'), 'url', 'push.url'),
+    url: clip.text(getString(payload, 'compare'), 'url', 'push.url'),
     commits: clip.list(commits, LIST_LIMITS.commits, 'push.commits', (commit) => readCommit(commit, clip)),
   };
 }
 
 /** Returns the pushed commit. An annotated tag is an object of its own, and `after` names that object. */
-function commitOf(payload: JsonObject): string {
-  const tagged = textAt(payload, 'ref').startsWith('refs/tags/') ? textAt(objectAt(payload, 'head_commit'), 'id') : '';
-  return tagged || textAt(payload, 'after');
+function readPushedCommit(payload: JsonObject): string {
+  const tagged = getString(payload, 'ref').startsWith('refs/tags/')
+    ? getString(getObject(payload, 'head_commit'), 'id')
+    : '';
+  return tagged || getString(payload, 'after');
 }
 
-function readCommit(commit: JsonObject, clip: Clip): Commit {
+function readCommit(commit: JsonObject, clip: EventTruncator): Commit {
   return {
-    id: clip.text(textAt(commit, 'id'), 'name', 'push.commits.id'),
-    author: clip.text(authorOf(commit), 'name', 'push.commits.author'),
-    message: clip.text(textAt(commit, 'message'), 'message', 'push.commits.message'),
+    id: clip.text(getString(commit, 'id'), 'name', 'push.commits.id'),
+    author: clip.text(readAuthor(commit), 'name', 'push.commits.author'),
+    message: clip.text(getString(commit, 'message'), 'message', 'push.commits.message'),
     added: readPaths(commit, 'added', clip),
     removed: readPaths(commit, 'removed', clip),
     modified: readPaths(commit, 'modified', clip),
@@ -36,13 +38,13 @@ function readCommit(commit: JsonObject, clip: Clip): Commit {
 }
 
 /** Returns the login if GitHub knows the address, otherwise the author's name in git. */
-function authorOf(commit: JsonObject): string {
-  const author = objectAt(commit, 'author');
-  return textAt(author, 'username') || textAt(author, 'name');
+function readAuthor(commit: JsonObject): string {
+  const author = getObject(commit, 'author');
+  return getString(author, 'username') || getString(author, 'name');
 }
 
-function readPaths(commit: JsonObject, key: 'added' | 'removed' | 'modified', clip: Clip): string[] {
+function readPaths(commit: JsonObject, key: 'added' | 'removed' | 'modified', clip: EventTruncator): string[] {
   const field = `push.commits.${key}`;
-  const paths = listAt(commit, key).filter((path) => typeof path === 'string');
+  const paths = getArray(commit, key).filter((path) => typeof path === 'string');
   return clip.list(paths, LIST_LIMITS.paths, field, (path) => clip.text(path, 'url', field));
 }

@@ -1,23 +1,23 @@
-import { flagAt, isObject, type JsonObject, objectAt, textAt } from '../json.ts';
+import { getFlag, getObject, getString, isObject, type JsonObject } from '../json.ts';
 import { isBot } from './envelope.ts';
 import type { Thread } from './subject.ts';
 
 /** Actions after which an issue or discussion cannot be read. For comments these actions mean something else. */
-const GONE: ReadonlySet<string> = new Set(['deleted', 'transferred']);
+const REMOVAL_ACTIONS: ReadonlySet<string> = new Set(['deleted', 'transferred']);
 
-/** Returns who reads replies to what an event is about, unless it is people (protocols/event.ts). */
-export function readersOf(
+/** Returns who reads replies to the event's subject; undefined if people do (protocols/event.ts). */
+export function classifyReaders(
   event: string,
   payload: JsonObject,
   thread: Thread | undefined,
 ): 'bot' | 'nobody' | undefined {
-  if (flagAt(objectAt(payload, 'repository'), 'archived')) return 'nobody';
-  if (event === 'push' && flagAt(payload, 'deleted')) return 'nobody';
+  if (getFlag(getObject(payload, 'repository'), 'archived')) return 'nobody';
+  if (event === 'push' && getFlag(payload, 'deleted')) return 'nobody';
   if (thread === undefined) return undefined;
-  const isGone = (event === 'issues' || event === 'discussion') && GONE.has(textAt(payload, 'action'));
+  const isGone = (event === 'issues' || event === 'discussion') && REMOVAL_ACTIONS.has(getString(payload, 'action'));
   // Apps cannot write there:
   // https://docs.github.com/en/communities/moderating-comments-and-conversations/locking-conversations
-  if (isGone || flagAt(thread.part, 'locked')) return 'nobody';
+  if (isGone || getFlag(thread.part, 'locked')) return 'nobody';
   const isPullRequest = thread.isPullRequest || isObject(thread.part.pull_request);
-  return !isPullRequest && isBot(objectAt(thread.part, 'user')) ? 'bot' : undefined;
+  return !isPullRequest && isBot(getObject(thread.part, 'user')) ? 'bot' : undefined;
 }

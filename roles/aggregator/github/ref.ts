@@ -1,4 +1,4 @@
-import { type JsonObject, objectAt, objectsAt, textAt } from '../json.ts';
+import { getObject, getObjects, getString, type JsonObject } from '../json.ts';
 
 /**
  * Refs are always written in full, so that a push to `main` and a check of `main` get the same subject. GitHub writes
@@ -12,21 +12,21 @@ const SHA = /^[0-9a-f]{40,64}$/;
  * workflow run, or nothing once the fork is deleted. For suites it mostly leaves the branch out.
  * @param check a check suite, a workflow run, or anything else with a `head_branch`
  */
-export function ownBranchOf(check: JsonObject, payload: JsonObject): string {
-  return isOfFork(check, objectAt(payload, 'repository')) ? '' : textAt(check, 'head_branch');
+export function readOwnBranch(check: JsonObject, payload: JsonObject): string {
+  return isFromFork(check, getObject(payload, 'repository')) ? '' : getString(check, 'head_branch');
 }
 
-function isOfFork(check: JsonObject, home: JsonObject): boolean {
-  if (Object.hasOwn(check, 'head_repository')) return !isSame(objectAt(check, 'head_repository'), home);
-  const heads = objectsAt(check, 'pull_requests').map((pull) => objectAt(objectAt(pull, 'head'), 'repo'));
-  return heads.length > 0 && heads.every((head) => head.id !== undefined && !isSame(head, home));
+function isFromFork(check: JsonObject, home: JsonObject): boolean {
+  if (Object.hasOwn(check, 'head_repository')) return !isSameRepository(getObject(check, 'head_repository'), home);
+  const heads = getObjects(check, 'pull_requests').map((pull) => getObject(getObject(pull, 'head'), 'repo'));
+  return heads.length > 0 && heads.every((head) => head.id !== undefined && !isSameRepository(head, home));
 }
 
-function isSame(repository: JsonObject, home: JsonObject): boolean {
+function isSameRepository(repository: JsonObject, home: JsonObject): boolean {
   return repository.id !== undefined && repository.id === home.id;
 }
 
-export function branchRef(branch: string): string {
+export function toBranchRef(branch: string): string {
   return branch === '' ? '' : `refs/heads/${branch}`;
 }
 
@@ -34,20 +34,20 @@ export function branchRef(branch: string): string {
  * Returns the branch of a `status`, which lists up to ten branches that contain the commit. The default branch takes
  * precedence, because a check of it concerns everyone; otherwise the first one counts.
  */
-export function branchOfStatus(payload: JsonObject): string {
-  const names = objectsAt(payload, 'branches').map((branch) => textAt(branch, 'name'));
-  const main = textAt(objectAt(payload, 'repository'), 'default_branch');
+export function readStatusBranch(payload: JsonObject): string {
+  const names = getObjects(payload, 'branches').map((branch) => getString(branch, 'name'));
+  const main = getString(getObject(payload, 'repository'), 'default_branch');
   return names.includes(main) ? main : (names[0] ?? '');
 }
 
 /** `deployment.ref` may be a branch, a tag or a sha. Only a sha can be recognised, by its form. */
-export function refOfDeployment(ref: string): string {
-  return ref === '' || SHA.test(ref) || ref.startsWith('refs/') ? ref : branchRef(ref);
+export function toDeploymentRef(ref: string): string {
+  return ref === '' || SHA.test(ref) || ref.startsWith('refs/') ? ref : toBranchRef(ref);
 }
 
 /** `create` and `delete` give the short name of a ref, and its type in another field. */
-export function refOfCreation(payload: JsonObject): string {
-  const ref = textAt(payload, 'ref');
+export function readCreatedRef(payload: JsonObject): string {
+  const ref = getString(payload, 'ref');
   if (ref === '') return '';
-  return textAt(payload, 'ref_type') === 'tag' ? `refs/tags/${ref}` : branchRef(ref);
+  return getString(payload, 'ref_type') === 'tag' ? `refs/tags/${ref}` : toBranchRef(ref);
 }

@@ -1,12 +1,12 @@
 import type { EventData } from '../../../protocols/event.ts';
-import type { Clip } from '../../text/clip.ts';
-import { flagAt, isObject, type JsonObject, objectAt, textAt } from '../json.ts';
+import type { EventTruncator } from '../../text/clip.ts';
+import { getFlag, getObject, getString, isObject, type JsonObject } from '../json.ts';
 
 type Release = NonNullable<EventData['release']>;
 
 /** Reads a release, or a package version, which has everything that generals need of a release. */
-export function readRelease(payload: JsonObject, clip: Clip): Release | undefined {
-  const release = rawRelease(payload);
+export function readRelease(payload: JsonObject, clip: EventTruncator): Release | undefined {
+  const release = readRawRelease(payload);
   if (release === undefined) return undefined;
   return {
     tag: clip.text(release.tag, 'name', 'release.tag'),
@@ -19,11 +19,11 @@ export function readRelease(payload: JsonObject, clip: Clip): Release | undefine
 }
 
 /** Returns the tag of a release, or of the commit from which a package was built. */
-export function tagOf(payload: JsonObject): string {
-  return rawRelease(payload)?.tag ?? '';
+export function readTag(payload: JsonObject): string {
+  return readRawRelease(payload)?.tag ?? '';
 }
 
-function rawRelease(payload: JsonObject): Release | undefined {
+function readRawRelease(payload: JsonObject): Release | undefined {
   if (isObject(payload.release)) return fromRelease(payload.release);
   if (isObject(payload.package)) return fromPackage(payload.package);
   if (isObject(payload.registry_package)) return fromPackage(payload.registry_package);
@@ -32,23 +32,23 @@ function rawRelease(payload: JsonObject): Release | undefined {
 
 function fromRelease(release: JsonObject): Release {
   return {
-    tag: textAt(release, 'tag_name'),
-    name: textAt(release, 'name'),
-    body: textAt(release, 'body'),
-    draft: flagAt(release, 'draft'),
-    prerelease: flagAt(release, 'prerelease'),
-    url: textAt(release, 'html_url'),
+    tag: getString(release, 'tag_name'),
+    name: getString(release, 'name'),
+    body: getString(release, 'body'),
+    draft: getFlag(release, 'draft'),
+    prerelease: getFlag(release, 'prerelease'),
+    url: getString(release, 'html_url'),
   };
 }
 
-function fromPackage(pack: JsonObject): Release {
-  const version = objectAt(pack, 'package_version');
+function fromPackage(pkg: JsonObject): Release {
+  const version = getObject(pkg, 'package_version');
   return {
-    tag: textAt(version, 'tag_name'),
-    name: [textAt(pack, 'name'), textAt(version, 'version')].filter((part) => part !== '').join(' '),
-    body: textAt(version, 'body') || textAt(version, 'description') || textAt(pack, 'description'),
-    draft: flagAt(version, 'draft'),
-    prerelease: flagAt(version, 'prerelease'),
-    url: textAt(pack, 'html_url') || textAt(version, 'html_url'),
+    tag: getString(version, 'tag_name'),
+    name: [getString(pkg, 'name'), getString(version, 'version')].filter((part) => part !== '').join(' '),
+    body: getString(version, 'body') || getString(version, 'description') || getString(pkg, 'description'),
+    draft: getFlag(version, 'draft'),
+    prerelease: getFlag(version, 'prerelease'),
+    url: getString(pkg, 'html_url') || getString(version, 'html_url'),
   };
 }

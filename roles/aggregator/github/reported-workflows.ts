@@ -9,8 +9,8 @@ const MAX_REPOSITORIES = 10_000;
 export class ReportedWorkflows {
   readonly #repositories = new Set<string>();
 
-  /** Returns the event, or a copy of a lesser kind if another one raises the alarm. */
-  alarmOnce(event: MeshEvent): MeshEvent {
+  /** Returns the event, or a downgraded copy if another event raises the alarm. */
+  dedupeAlarm(event: MeshEvent): MeshEvent {
     const { type, kind, repository, data } = event;
     if (type.startsWith('com.github.workflow_run.')) {
       if (this.#repositories.size >= MAX_REPOSITORIES) this.#repositories.clear();

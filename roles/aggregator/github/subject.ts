@@ -1,19 +1,19 @@
-import { countAt, isObject, type JsonObject, objectAt, objectsAt, textAt } from '../json.ts';
-import { fingerprintOf } from './alert.ts';
-import { branchOfStatus, branchRef, ownBranchOf, refOfCreation, refOfDeployment } from './ref.ts';
-import { tagOf } from './release.ts';
+import { getCount, getObject, getObjects, getString, isObject, type JsonObject } from '../json.ts';
+import { readFingerprint } from './alert.ts';
+import { readCreatedRef, readOwnBranch, readStatusBranch, toBranchRef, toDeploymentRef } from './ref.ts';
+import { readTag } from './release.ts';
 
 /**
  * Returns what an event is about (W1): `owner/name#7`, else `owner/name@refs/heads/main` or `owner/name@<sha>`, else
  * `owner/name/dependabot/3`, else the source. All events about one thing need the same subject, or their order is lost.
  * @param repository `owner/name` as in the envelope, empty for events without repository
  */
-export function subjectOf(event: string, payload: JsonObject, repository: string, source: string): string {
-  const number = threadOf(event, payload)?.number ?? numberOfCheck(payload);
+export function deriveSubject(event: string, payload: JsonObject, repository: string, source: string): string {
+  const number = findThread(event, payload)?.number ?? findCheckPullNumber(payload);
   if (repository !== '' && number !== undefined) return `${repository}#${number}`;
-  const ref = refOf(event, payload);
+  const ref = readRef(event, payload);
   if (repository !== '' && ref !== '') return `${repository}@${ref}`;
-  const fingerprint = fingerprintOf(event, payload);
+  const fingerprint = readFingerprint(event, payload);
   if (fingerprint === '') return source;
   return repository === '' ? fingerprint : `${repository}/${fingerprint}`;
 }
@@ -26,16 +26,16 @@ export interface Thread {
   readonly number: number | undefined;
 }
 
-export function threadOf(event: string, payload: JsonObject): Thread | undefined {
+export function findThread(event: string, payload: JsonObject): Thread | undefined {
   const pull = payload.pull_request;
-  if (isObject(pull)) return { part: pull, isPullRequest: true, number: countAt(pull, 'number') };
-  const issue = payload.issue ?? payload.discussion ?? relatedIssue(event, payload);
-  return isObject(issue) ? { part: issue, isPullRequest: false, number: countAt(issue, 'number') } : undefined;
+  if (isObject(pull)) return { part: pull, isPullRequest: true, number: getCount(pull, 'number') };
+  const issue = payload.issue ?? payload.discussion ?? findRelatedIssue(event, payload);
+  return isObject(issue) ? { part: issue, isPullRequest: false, number: getCount(issue, 'number') } : undefined;
 }
 
 /** A relation names both issues. The action tells which one belongs to the repository of the payload. */
-function relatedIssue(event: string, payload: JsonObject): unknown {
-  const action = textAt(payload, 'action');
+function findRelatedIssue(event: string, payload: JsonObject): unknown {
+  const action = getString(payload, 'action');
   if (event === 'sub_issues') return action.startsWith('sub_issue') ? payload.parent_issue : payload.sub_issue;
   if (event !== 'issue_dependencies') return undefined;
   return action.startsWith('blocked_by') ? payload.blocked_issue : payload.blocking_issue;
@@ -44,68 +44,70 @@ function relatedIssue(event: string, payload: JsonObject): unknown {
 /**
  * Returns the first pull request of a check that belongs to this repository: checks also list pull requests of forks.
  */
-function numberOfCheck(payload: JsonObject): number | undefined {
-  const home = objectAt(payload, 'repository').id;
-  for (const part of checkParts(payload)) {
-    for (const pull of objectsAt(part, 'pull_requests')) {
-      const base = objectAt(objectAt(pull, 'base'), 'repo').id;
-      const number = countAt(pull, 'number');
-      if (number !== undefined && (base === undefined || base === home)) return number;
+function findCheckPullNumber(payload: JsonObject): number | undefined {
+  const repositoryId = getObject(payload, 'repository').id;
+  for (const part of listCheckParts(payload)) {
+    for (const pull of getObjects(part, 'pull_requests')) {
+      const base = getObject(getObject(pull, 'base'), 'repo').id;
+      const number = getCount(pull, 'number');
+      if (number !== undefined && (base === undefined || base === repositoryId)) return number;
     }
   }
   return undefined;
 }
 
 /** Returns the branch of an event, even if it is in a fork, to read hops from its name; empty if there is none. */
-export function branchOf(event: string, payload: JsonObject): string {
-  if (event === 'status') return branchOfStatus(payload);
-  for (const part of checkParts(payload)) {
-    const branch = textAt(part, 'head_branch');
+export function readBranch(event: string, payload: JsonObject): string {
+  if (event === 'status') return readStatusBranch(payload);
+  for (const part of listCheckParts(payload)) {
+    const branch = getString(part, 'head_branch');
     if (branch !== '') return branch;
   }
-  return textAt(objectAt(objectAt(payload, 'pull_request'), 'head'), 'ref') || textAt(payload, 'ref');
+  return getString(getObject(getObject(payload, 'pull_request'), 'head'), 'ref') || getString(payload, 'ref');
 }
 
-function refOf(event: string, payload: JsonObject): string {
+function readRef(event: string, payload: JsonObject): string {
   switch (event) {
     case 'push':
-      return textAt(payload, 'ref');
+      return getString(payload, 'ref');
     case 'create':
     case 'delete':
-      return refOfCreation(payload);
+      return readCreatedRef(payload);
     case 'workflow_dispatch':
-      return refOfDeployment(textAt(payload, 'ref'));
+      return toDeploymentRef(getString(payload, 'ref'));
     case 'repository_dispatch':
-      return branchRef(textAt(payload, 'branch'));
+      return toBranchRef(getString(payload, 'branch'));
     case 'merge_group':
-      return textAt(objectAt(payload, 'merge_group'), 'head_ref');
+      return getString(getObject(payload, 'merge_group'), 'head_ref');
     case 'commit_comment':
-      return textAt(objectAt(payload, 'comment'), 'commit_id');
+      return getString(getObject(payload, 'comment'), 'commit_id');
     case 'deployment':
     case 'deployment_status':
     case 'deployment_protection_rule':
-      return refOfDeployment(textAt(objectAt(payload, 'deployment'), 'ref')) || refOfCheck(event, payload);
+      return toDeploymentRef(getString(getObject(payload, 'deployment'), 'ref')) || readCheckRef(event, payload);
     case 'release':
     case 'package':
     case 'registry_package':
-      return tagOf(payload) === '' ? '' : `refs/tags/${tagOf(payload)}`;
+      return readTag(payload) === '' ? '' : `refs/tags/${readTag(payload)}`;
     default:
-      return refOfCheck(event, payload);
+      return readCheckRef(event, payload);
   }
 }
 
 /** A commit that is on no branch, for instance of a fork or a deleted branch, is identified by its sha. */
-function refOfCheck(event: string, payload: JsonObject): string {
-  const parts = checkParts(payload);
+function readCheckRef(event: string, payload: JsonObject): string {
+  const parts = listCheckParts(payload);
   if (parts.length === 0 && event !== 'status') return '';
-  const branches = parts.map((part) => ownBranchOf(part, payload));
-  const branch = event === 'status' ? branchOfStatus(payload) : branches.find((each) => each !== '');
-  if (branch) return branchRef(branch);
-  return textAt(payload, 'sha') || (parts.map((part) => textAt(part, 'head_sha')).find((sha) => sha !== '') ?? '');
+  const branches = parts.map((part) => readOwnBranch(part, payload));
+  const branch = event === 'status' ? readStatusBranch(payload) : branches.find((each) => each !== '');
+  if (branch) return toBranchRef(branch);
+  return (
+    getString(payload, 'sha') || (parts.map((part) => getString(part, 'head_sha')).find((sha) => sha !== '') ?? '')
+  );
 }
 
 /** Returns the parts of a payload that name branches and pull requests of a check, the most informative first. */
-function checkParts(payload: JsonObject): JsonObject[] {
+function listCheckParts(payload: JsonObject): JsonObject[] {
   const run = payload.check_run;
   const parts = [
     run,

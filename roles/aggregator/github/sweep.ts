@@ -4,7 +4,7 @@ import type { HookDelivery } from '../../ports/deliveries.ts';
 export interface MissingEvent {
   readonly guid: string;
   /** All known deliveries of the event, oldest first; never empty. */
-  readonly tries: readonly HookDelivery[];
+  readonly attempts: readonly HookDelivery[];
 }
 
 export interface SweepLimits {
@@ -14,13 +14,13 @@ export interface SweepLimits {
   readonly horizonMs: number;
 }
 
-/** A delivery this young may still be on its way into the log, and from there to the node that checks. */
-const YOUNG_MS = 2 * 60_000;
+/** A more recent delivery may still be on its way into the log, and from there to the node that checks. */
+const MIN_DELIVERY_AGE_MS = 2 * 60_000;
 /**
- * Longest wait between requests for an event that is never accepted, for instance because its secret is wrong. The wait
- * doubles with each try.
+ * Maximum backoff between requests for an event that is never accepted, for instance because its secret is wrong. The
+ * backoff doubles with each attempt.
  */
-const LONGEST_WAIT_MS = 6 * 60 * 60_000;
+const MAX_BACKOFF_MS = 6 * 60 * 60_000;
 /** Deliveries of the same moment may be listed in any order, and with a short delay. */
 const OVERLAP_MS = 10 * 60_000;
 
@@ -34,59 +34,61 @@ const REPEATED = 200;
 const NOT_OURS = 204;
 
 /**
- * Returns the events that were sent but are not in the log (I3). A 202 settles nothing, because the disk that promised
- * it may be gone. Nor does a later 200, which the same disk has answered.
+ * Returns the events that were sent but are not in the log (I3). A 202 proves nothing, because the disk that
+ * acknowledged it may be gone. Nor does a later 200 from the same disk.
  * @param isKnown true if the event with this guid is in the log
  */
-export function missing(
+export function findMissingEvents(
   deliveries: readonly HookDelivery[],
   isKnown: (guid: string) => boolean,
   { now, horizonMs }: SweepLimits,
 ): MissingEvent[] {
-  return [...Map.groupBy(withoutRepeats(deliveries), ({ guid }) => guid)]
-    .map(([guid, tries]) => ({ guid, tries: tries.toSorted((a, b) => a.at - b.at) }))
-    .filter(({ guid, tries }) => !isSettled(tries) && firstAt(tries) > now - horizonMs && !isKnown(guid))
-    .sort((a, b) => firstAt(a.tries) - firstAt(b.tries));
+  return [...Map.groupBy(dedupeDeliveries(deliveries), ({ guid }) => guid)]
+    .map(([guid, attempts]) => ({ guid, attempts: attempts.toSorted((a, b) => a.at - b.at) }))
+    .filter(
+      ({ guid, attempts }) => !isSettled(attempts) && firstAttemptTime(attempts) > now - horizonMs && !isKnown(guid),
+    )
+    .sort((a, b) => firstAttemptTime(a.attempts) - firstAttemptTime(b.attempts));
 }
 
 /** True if the event should be requested (again) now. */
-export function isDue({ tries }: MissingEvent, now: number): boolean {
-  const wait = Math.min(YOUNG_MS * 2 ** (tries.length - 1), LONGEST_WAIT_MS);
-  const age = now - lastTry(tries).at;
+export function isDue({ attempts }: MissingEvent, now: number): boolean {
+  const wait = Math.min(MIN_DELIVERY_AGE_MS * 2 ** (attempts.length - 1), MAX_BACKOFF_MS);
+  const age = now - lastAttempt(attempts).at;
   // The delivery lies in the future because our clock was set back, so its age is unknown. Requesting it too early only
   // causes a harmless repeat.
-  return age >= wait || age < -YOUNG_MS;
+  return age >= wait || age < -MIN_DELIVERY_AGE_MS;
 }
 
-/** Returns the delivery to repeat: the newest, because GitHub forgets older ones first. */
-export function newestId({ tries }: MissingEvent): string {
-  return lastTry(tries).id;
+/** Returns the delivery to redeliver: the newest, because GitHub expires older ones first. */
+export function newestDeliveryId({ attempts }: MissingEvent): string {
+  return lastAttempt(attempts).id;
 }
 
 /**
  * Returns how far back the next pass must go. Everything older has been seen, and missing events among it are
  * remembered.
  */
-export function nextSince(listed: readonly HookDelivery[], since: number): number {
+export function computeNextSince(listed: readonly HookDelivery[], since: number): number {
   return listed.reduce((newest, { at }) => Math.max(newest, at - OVERLAP_MS), since);
 }
 
-function isSettled(tries: readonly HookDelivery[]): boolean {
-  const has = (wanted: number) => tries.some(({ status }) => status === wanted);
-  return tries.some(({ event }) => event === PING) || has(NOT_OURS) || (has(REPEATED) && !has(ACCEPTED));
+function isSettled(attempts: readonly HookDelivery[]): boolean {
+  const has = (wanted: number) => attempts.some(({ status }) => status === wanted);
+  return attempts.some(({ event }) => event === PING) || has(NOT_OURS) || (has(REPEATED) && !has(ACCEPTED));
 }
 
 /** Passes overlap, so a delivery may be listed twice. */
-function withoutRepeats(deliveries: readonly HookDelivery[]): HookDelivery[] {
+function dedupeDeliveries(deliveries: readonly HookDelivery[]): HookDelivery[] {
   return [...new Map(deliveries.map((delivery) => [delivery.id, delivery])).values()];
 }
 
-function firstAt(tries: readonly HookDelivery[]): number {
-  return tries[0]?.at ?? 0;
+function firstAttemptTime(attempts: readonly HookDelivery[]): number {
+  return attempts[0]?.at ?? 0;
 }
 
-function lastTry(tries: readonly HookDelivery[]): HookDelivery {
-  const last = tries.at(-1);
+function lastAttempt(attempts: readonly HookDelivery[]): HookDelivery {
+  const last = attempts.at(-1);
   if (last === undefined) throw new TypeError('a missing event has been tried at least once');
   return last;
 }

@@ -1,5 +1,5 @@
-import { asMeshError, messageOf } from '../../../protocols/errors.ts';
-import { digestOf, type PeerId } from '../../../protocols/ids.ts';
+import { asMeshError, errorMessage } from '../../../protocols/errors.ts';
+import { computeDigest, type PeerId } from '../../../protocols/ids.ts';
 import { rendezvousOwner } from '../../policy/rendezvous.ts';
 import type { Deliveries } from '../../ports/deliveries.ts';
 import type { Member, Roster } from '../../ports/roster.ts';
@@ -15,8 +15,8 @@ export interface SweeperOptions {
   /** How far back the first pass goes, milliseconds. */
   readonly horizonMs: number;
   /**
-   * Wait before the first pass, so that this node first hears of what others received while it was away. Default 5 000
-   * ms.
+   * Delay before the first pass, so that this node first catches up on what others received while it was down. Default
+   * 5 000 ms.
    */
   readonly settlingMs?: number;
 }
@@ -28,7 +28,7 @@ export interface SweeperParts {
   readonly roster: Roster;
   readonly runtime: Runtime;
   readonly meter: Meter;
-  /** True if this node has every record it has heard of. Before that, nothing can be called missing. */
+  /** True if this node has caught up with every record it knows of. Before that, nothing counts as missing. */
   isReady(): boolean;
 }
 
@@ -43,7 +43,7 @@ export interface SweepReport {
   readonly fix?: string;
 }
 
-interface Watch {
+interface HookWatch {
   readonly hook: string;
   readonly sweep: HookSweep;
   ours: boolean;
@@ -53,13 +53,13 @@ interface Watch {
   problem?: { readonly text: string; readonly fix: string } | undefined;
 }
 
-const SETTLING_MS = 5_000;
+const STARTUP_DELAY_MS = 5_000;
 /**
  * How often to check whether a pass is due or the webhook has become this node's. Membership changes within seconds.
  */
 const TICK_MS = 5_000;
-/** Wait after a request that GitHub did not answer. */
-const AGAIN_MS = 60_000;
+/** Retry delay after a failed request to GitHub. */
+const RETRY_MS = 60_000;
 
 /**
  * GitHub never repeats a delivery on its own. So for each webhook one aggregator of the org lists the deliveries, at
@@ -68,8 +68,8 @@ const AGAIN_MS = 60_000;
 export class Sweeper {
   readonly #options: SweeperOptions;
   readonly #parts: SweeperParts;
-  readonly #watches: readonly Watch[];
-  readonly #leaving = new AbortController();
+  readonly #watches: readonly HookWatch[];
+  readonly #shutdown = new AbortController();
   #cancel: () => void = () => undefined;
 
   constructor(options: SweeperOptions, parts: SweeperParts) {
@@ -84,11 +84,11 @@ export class Sweeper {
   }
 
   start(): void {
-    this.#cancel = this.#parts.runtime.after(this.#options.settlingMs ?? SETTLING_MS, () => this.#tick());
+    this.#cancel = this.#parts.runtime.after(this.#options.settlingMs ?? STARTUP_DELAY_MS, () => this.#tick());
   }
 
   async stop(): Promise<void> {
-    this.#leaving.abort();
+    this.#shutdown.abort();
     this.#cancel();
     await Promise.all(this.#watches.map(({ busy }) => busy));
   }
@@ -103,18 +103,18 @@ export class Sweeper {
   }
 
   #tick(): void {
-    if (this.#leaving.signal.aborted) return;
+    if (this.#shutdown.signal.aborted) return;
     const { runtime, roster } = this.#parts;
     this.#cancel = runtime.after(Math.min(TICK_MS, this.#options.everyMs), () => this.#tick());
     const members = roster.members();
     for (const watch of this.#watches) this.#update(watch, members);
   }
 
-  #update(watch: Watch, members: readonly Member[]): void {
+  #update(watch: HookWatch, members: readonly Member[]): void {
     const { self, org } = this.#options;
-    const ours = sweeperOf(watch.hook, org, members) === self;
+    const ours = chooseSweeper(watch.hook, org, members) === self;
     if (watch.busy !== undefined) return;
-    if (watch.ours && !ours) watch.sweep.forget();
+    if (watch.ours && !ours) watch.sweep.reset();
     if (ours && !watch.ours) watch.dueAt = 0;
     watch.ours = ours;
     if (!ours) watch.problem = undefined;
@@ -124,9 +124,9 @@ export class Sweeper {
     });
   }
 
-  async #sweep(watch: Watch): Promise<void> {
+  async #sweep(watch: HookWatch): Promise<void> {
     const { runtime, meter } = this.#parts;
-    const { signal } = this.#leaving;
+    const { signal } = this.#shutdown;
     let waitMs = this.#options.everyMs;
     try {
       await watch.sweep.run(signal);
@@ -135,10 +135,10 @@ export class Sweeper {
     } catch (error) {
       if (signal.aborted) return;
       const { fix, retryAt = 0 } = asMeshError(error);
-      waitMs = Math.max(Math.min(waitMs, AGAIN_MS), retryAt - runtime.wall());
-      watch.problem = { text: messageOf(error), fix };
+      waitMs = Math.max(Math.min(waitMs, RETRY_MS), retryAt - runtime.wall());
+      watch.problem = { text: errorMessage(error), fix };
       meter.count('mindmesh_sweeps_total', { outcome: 'failed' });
-      runtime.log.warn({ hook: watch.hook, problem: messageOf(error) }, 'cannot check webhook deliveries');
+      runtime.log.warn({ hook: watch.hook, problem: errorMessage(error) }, 'cannot check webhook deliveries');
     }
     watch.dueAt = runtime.monotonic() + waitMs;
   }
@@ -148,15 +148,15 @@ export class Sweeper {
  * Returns the node that sweeps a webhook: a live aggregator that is configured for it. Nodes with the same roster agree
  * on it.
  */
-export function sweeperOf(hook: string, org: string, members: readonly Member[]): PeerId | undefined {
-  const mark = hookMark(hook);
-  const able = members.filter(
+export function chooseSweeper(hook: string, org: string, members: readonly Member[]): PeerId | undefined {
+  const mark = digestHookName(hook);
+  const eligible = members.filter(
     ({ live, presence: { card, draining } }) =>
       live && !draining && card.org === org && card.roles.includes('aggregator') && card.sweeps?.includes(mark),
   );
   return rendezvousOwner(
     hook,
-    able.map(({ peer }) => peer),
+    eligible.map(({ peer }) => peer),
   );
 }
 
@@ -164,6 +164,6 @@ export function sweeperOf(hook: string, org: string, members: readonly Member[])
  * Short form of a webhook's name in cards: presences go out every few seconds, and an org may have hundreds of
  * webhooks.
  */
-export function hookMark(hook: string): string {
-  return digestOf([hook], 8);
+export function digestHookName(hook: string): string {
+  return computeDigest([hook], 8);
 }

@@ -16,7 +16,7 @@ import type { Customisation, Templates } from '../../ports/templates.ts';
 import type { Workspaces } from '../../ports/workspace.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import type { Manifests } from '../prompts/manifests.ts';
-import type { RecentSettings } from '../settings/recent-settings.ts';
+import type { SettingsLoader } from '../settings/recent-settings.ts';
 import type { CodeSearch } from './code-search.ts';
 import type { RunTerms } from './run-terms.ts';
 
@@ -29,7 +29,7 @@ export interface AgentOptions {
   readonly self: NodeCard;
 }
 
-/** Parts that workflows are built from. Each uses what it needs, and works without what is absent. */
+/** Dependencies of workflows. Each uses what it needs and works without the optional ones. */
 export interface AgentParts {
   /** Absent: fixed rules answer. */
   readonly model?: Model | undefined;
@@ -72,7 +72,7 @@ export interface AgentParts {
   /** Stores session states that are too large for a record. Default: they are not kept. */
   readonly blobs?: Blobs | undefined;
   /** Reads a repository's own settings. Default: everything is switched on. */
-  readonly settings?: RecentSettings | undefined;
+  readonly settings?: SettingsLoader | undefined;
   readonly journal: Journal;
   readonly tables: Tables;
   readonly runtime: Runtime;

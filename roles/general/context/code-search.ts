@@ -1,22 +1,26 @@
-import type { Hit } from '../../ports/retrieval.ts';
-import type { SourceOf } from '../../ports/sources.ts';
+import type { SearchHit } from '../../ports/retrieval.ts';
+import type { SourceRef } from '../../ports/sources.ts';
 
-export interface Searched extends SourceOf {
+export interface SearchTarget extends SourceRef {
   /** Other files are not indexed, because an index may send them to a model for embeddings. Default: all files. */
   readonly isReadable?: (path: string) => boolean;
 }
 
-export interface Question {
+export interface SearchQuery {
   readonly query: string;
   readonly limit: number;
 }
 
 /** Why a call returned nothing, for the model. */
-export interface Refusal {
+export interface SearchRefusal {
   readonly refusal: string;
 }
 
 export interface CodeSearch {
   /** Returns hits, best first, or a refusal that tells the agent why there are none. */
-  search(of: Searched, question: Question, signal: AbortSignal): Promise<readonly Hit[] | Refusal>;
+  search(
+    target: SearchTarget,
+    question: SearchQuery,
+    signal: AbortSignal,
+  ): Promise<readonly SearchHit[] | SearchRefusal>;
 }

@@ -1,17 +1,20 @@
-import { isPathChosen } from '../../text/patterns/chosen.ts';
-import type { Site } from './tool-context.ts';
+import { isPathSelected } from '../../text/patterns/chosen.ts';
+import type { ToolContext } from './tool-context.ts';
 
 /** Selects the changed files that the repository's settings include in reviews. */
-export async function reviewedOf<T extends { readonly path: string }>(files: readonly T[], site: Site) {
-  const paths = (await site.reviewedPaths?.()) ?? [];
-  return files.filter(({ path }) => isPathChosen(paths, path));
+export async function filterReviewedFiles<T extends { readonly path: string }>(
+  files: readonly T[],
+  toolContext: ToolContext,
+) {
+  const paths = (await toolContext.reviewedPaths?.()) ?? [];
+  return files.filter(({ path }) => isPathSelected(paths, path));
 }
 
 /**
- * Returns a check for files to read besides the change. A review may need any file, except those excluded by a pattern
- * with `!`.
+ * Returns a predicate for files that may be read besides the change. A review may need any file, except those excluded
+ * by a pattern with `!`.
  */
-export async function readableIn(site: Site): Promise<(path: string) => boolean> {
-  const unwanted = ((await site.reviewedPaths?.()) ?? []).filter((pattern) => pattern.startsWith('!'));
-  return (path) => isPathChosen(unwanted, path);
+export async function createReadableFilter(toolContext: ToolContext): Promise<(path: string) => boolean> {
+  const exclusions = ((await toolContext.reviewedPaths?.()) ?? []).filter((pattern) => pattern.startsWith('!'));
+  return (path) => isPathSelected(exclusions, path);
 }

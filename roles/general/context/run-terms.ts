@@ -1,14 +1,14 @@
 import type { CodeRunSpec, RunSource } from '../../../protocols/run.ts';
 import { matchesRepository } from '../../text/patterns/glob.ts';
 
-/** How the coding agents of a repository open it, whose commits they make, and which model they ask. */
+/** How coding agents access a repository, whom their commits are attributed to, and which model they use. */
 export type RunTerms = Pick<CodeRunSpec, 'repositoryUrl' | 'githubUser' | 'model'>;
 
 /** One entry of `runs` in the configuration. */
 export interface RunRule extends Pick<RunTerms, 'githubUser' | 'model'> {
   /** `owner/name` with `*` and `**`. */
   readonly repository: string;
-  /** What makes runs: issues, merged pull requests. */
+  /** What triggers runs: issues, merged pull requests. */
   readonly from: readonly RunSource[];
   readonly signIn: 'token' | 'key';
 }
@@ -18,7 +18,7 @@ export interface RunRule extends Pick<RunTerms, 'githubUser' | 'model'> {
  * Only the first rule that matches the repository counts, even if it does not name the source.
  * @param gitUrl address of the git server
  */
-export function runTermsFor(
+export function resolveRunTerms(
   repository: string,
   source: RunSource,
   { rules, gitUrl }: { readonly rules: readonly RunRule[]; readonly gitUrl: string },

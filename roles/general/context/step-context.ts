@@ -2,13 +2,13 @@ import type { Trust } from '../../../protocols/event.ts';
 import type { Manifest, ToolName } from '../../../protocols/manifest.ts';
 import type { ReviewNote } from '../../../protocols/result.ts';
 import { allowedTools, TOOL_ACCESS } from '../../policy/allowed-tools.ts';
-import { isApprovedWork, trustIn } from '../../replica/tables/developed.ts';
+import { isApprovedWork, resolveTrust } from '../../replica/tables/developed.ts';
 import { maskSecrets } from '../../text/secrets/redact.ts';
-import { manifestOf } from '../prompts/manifests.ts';
-import { reviewedPathsIn } from '../settings/repository-settings.ts';
+import { resolveManifest } from '../prompts/manifests.ts';
+import { requireReviewedPaths } from '../settings/repository-settings.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
 import type { AgentOptions, AgentParts } from './agent-parts.ts';
-import { numberedThing, placeOf, type Site } from './tool-context.ts';
+import { locateEvent, type ToolContext, toIssueRef } from './tool-context.ts';
 
 /** What all steps of one workflow share; rebuilt from the event for each step. */
 export interface StepContext {
@@ -16,22 +16,22 @@ export interface StepContext {
   readonly manifest: Manifest;
   /** Trust level of the person behind the event. */
   readonly trust: Trust;
-  readonly site: Site;
+  readonly toolContext: ToolContext;
   /** Tools that the event's trust level, the manifest and the node allow. */
   readonly allowed: readonly ToolName[];
   readonly options: AgentOptions;
   readonly parts: AgentParts;
 }
 
-export function stepContext(context: TaskContext, options: AgentOptions, parts: AgentParts): StepContext {
+export function createStepContext(context: TaskContext, options: AgentOptions, parts: AgentParts): StepContext {
   const { general, event, signal, assignment } = context;
   const { forge, search, redact = maskSecrets, settings, tables } = parts;
-  const trust = trustIn(event, tables);
-  const manifest = manifestOf(general, parts.manifests);
+  const trust = resolveTrust(event, tables);
+  const manifest = resolveManifest(general, parts.manifests);
   const by = { general: general.name, cluster: options.self.cluster };
-  const place = { ...placeOf(event), forge, signal };
-  const reviewedPaths = settings && (async () => reviewedPathsIn(await settings(place), place.repository));
-  const site = { ...place, labels: manifest.labels, by, redact, search, reviewedPaths };
+  const location = { ...locateEvent(event), forge, signal };
+  const reviewedPaths = settings && (async () => requireReviewedPaths(await settings(location), location.repository));
+  const toolContext = { ...location, labels: manifest.labels, by, redact, search, reviewedPaths };
   // A caller on a connection waits for a single answer, so there are no tools.
   const hasTools = assignment !== undefined && event.repository !== '';
   const tools = hasTools ? allowedTools(trust, manifest.tools) : [];
@@ -39,33 +39,33 @@ export function stepContext(context: TaskContext, options: AgentOptions, parts: 
     task: context,
     manifest,
     trust,
-    site,
+    toolContext,
     allowed: tools.filter((tool) => isServed(tool, parts)),
     options,
     parts,
   };
 }
 
-/** Reads at the current head, because someone may have pushed since the event. */
-export function atHead(step: StepContext, reviewing: Pick<ReviewNote, 'head' | 'base'> | undefined): StepContext {
+/** Pins reads to the current head, because someone may have pushed since the event. */
+export function pinToHead(step: StepContext, reviewing: Pick<ReviewNote, 'head' | 'base'> | undefined): StepContext {
   if (reviewing === undefined) return step;
   const { head, base } = reviewing;
   const commits = base && base.sha !== '' && { base: base.sha, head };
-  return { ...step, site: { ...step.site, sha: head, ref: head, ...(commits && { commits }) } };
+  return { ...step, toolContext: { ...step.toolContext, sha: head, ref: head, ...(commits && { commits }) } };
 }
 
 /** Whether the task is to read a whole diff: of an open pull request, or of a push that it reviews. */
-export function readsDiff(
-  { task, manifest, site }: StepContext,
+export function shouldReadDiff(
+  { task, manifest, toolContext }: StepContext,
   { reviewing }: { readonly reviewing?: object },
 ): boolean {
   if (!manifest.tools.includes('read_diff') || task.assignment === undefined) return false;
   const isReviewer = manifest.output === 'review' || manifest.output === 'check-run';
-  return reviewing !== undefined || (isReviewer && task.event.data.push !== undefined && site.sha !== undefined);
+  return reviewing !== undefined || (isReviewer && task.event.data.push !== undefined && toolContext.sha !== undefined);
 }
 
 /** Returns the tools that may be called now: only reading ones if a stranger wrote what the agent reads. */
-export function callable(
+export function listCallableTools(
   { allowed }: StepContext,
   { readsOnly }: { readonly readsOnly: boolean },
 ): readonly ToolName[] {
@@ -76,19 +76,21 @@ export function callable(
  * Whether a stranger wrote what the agent will read. The event alone does not show it: a member may comment on a
  * stranger's pull request.
  */
-export async function isByStranger({ task, site, allowed, parts }: StepContext): Promise<boolean> {
-  const at = numberedThing(site);
-  const { forge, isPullRequest, signal } = site;
-  if (at === undefined || !allowed.some((tool) => TOOL_ACCESS[tool] === 'write')) return false;
+export async function isByStranger({ task, toolContext, allowed, parts }: StepContext): Promise<boolean> {
+  const issueRef = toIssueRef(toolContext);
+  const { forge, isPullRequest, signal } = toolContext;
+  if (issueRef === undefined || !allowed.some((tool) => TOOL_ACCESS[tool] === 'write')) return false;
   // A pull request that an App opened for us also has a stranger as its author at the forge.
   if (isApprovedWork(task.event, parts.tables)) return false;
   // Without access to the forge, the author counts as a stranger.
   if (forge === undefined) return true;
-  const { association } = isPullRequest ? await forge.pullRequest(at, signal) : await forge.issue(at, signal);
-  return !TRUSTED.has(association);
+  const { association } = isPullRequest
+    ? await forge.pullRequest(issueRef, signal)
+    : await forge.issue(issueRef, signal);
+  return !TRUSTED_ASSOCIATIONS.has(association);
 }
 
-const TRUSTED: ReadonlySet<string> = new Set(['OWNER', 'MEMBER', 'COLLABORATOR']);
+const TRUSTED_ASSOCIATIONS: ReadonlySet<string> = new Set(['OWNER', 'MEMBER', 'COLLABORATOR']);
 
 function isServed(tool: ToolName, { forge, search, effects }: AgentParts): boolean {
   switch (tool) {

@@ -1,11 +1,11 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
-import type { CommitRange, Forge, NumberedThing } from '../../ports/forge.ts';
+import type { CommitRange, Forge, IssueRef } from '../../ports/forge.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import type { CodeSearch } from './code-search.ts';
 
 /** What the tools of one task may read and write: the subject of the event and nothing else. */
-export interface Site {
+export interface ToolContext {
   readonly repository: string;
   /** Number of the issue or pull request; absent for a push, an alert and the like. */
   readonly number?: number;
@@ -36,20 +36,20 @@ export interface Site {
 
 type Push = NonNullable<MeshEvent['data']['push']>;
 
-/** An answer is always younger than its event. One day covers any difference between GitHub's clock and ours. */
-const CLOCKS_MS = DAY_MS;
+/** An answer is always newer than its event. One day covers any clock skew between GitHub and this node. */
+const CLOCK_SKEW_MS = DAY_MS;
 
-/** Derives from an event what it is about. */
-export function placeOf(
+/** Derives the repository, issue and commits that an event refers to. */
+export function locateEvent(
   event: MeshEvent,
-): Pick<Site, 'repository' | 'number' | 'isPullRequest' | 'ref' | 'branch' | 'sha' | 'base' | 'since'> {
+): Pick<ToolContext, 'repository' | 'number' | 'isPullRequest' | 'ref' | 'branch' | 'sha' | 'base' | 'since'> {
   const { pullRequest, issue, push, check, deployment, defaultBranch } = event.data;
   const number = isCommentable(event) ? (pullRequest?.number ?? issue?.number) : undefined;
-  const commit = pullRequest?.head.sha ?? (push && commitIn(push.after)) ?? check?.headSha ?? deployment?.sha;
+  const commit = pullRequest?.head.sha ?? (push && nonZeroSha(push.after)) ?? check?.headSha ?? deployment?.sha;
   // Older nodes name an annotated tag as the commit, which it is not. The commit itself was checked when its branch was
   // pushed.
   const sha = push?.ref.startsWith('refs/tags/') ? undefined : commit;
-  const base = push && baseOf(push, defaultBranch);
+  const base = push && findPushBase(push, defaultBranch);
   return {
     repository: event.repository,
     ...(number !== undefined && { number }),
@@ -58,7 +58,7 @@ export function placeOf(
     ...(defaultBranch && { branch: defaultBranch }),
     ...(sha && { sha }),
     ...(base && { base }),
-    since: new Date(Date.parse(event.time) - CLOCKS_MS).toISOString(),
+    since: new Date(Date.parse(event.time) - CLOCK_SKEW_MS).toISOString(),
   };
 }
 
@@ -71,15 +71,15 @@ function isCommentable({ kind, data }: MeshEvent): boolean {
 }
 
 /** Returns what to compare a push with: its previous commit, or the default branch for a new branch. */
-function baseOf({ ref, before }: Push, defaultBranch: string | undefined): string | undefined {
-  return commitIn(before) ?? (ref === `refs/heads/${defaultBranch}` ? undefined : defaultBranch);
+function findPushBase({ ref, before }: Push, defaultBranch: string | undefined): string | undefined {
+  return nonZeroSha(before) ?? (ref === `refs/heads/${defaultBranch}` ? undefined : defaultBranch);
 }
 
 /** Git writes all zeros for "no commit": before a branch was created and after it was deleted. */
-function commitIn(sha: string): string | undefined {
+function nonZeroSha(sha: string): string | undefined {
   return /^0*$/.test(sha) ? undefined : sha;
 }
 
-export function numberedThing({ repository, number }: Site): NumberedThing | undefined {
+export function toIssueRef({ repository, number }: ToolContext): IssueRef | undefined {
   return number === undefined ? undefined : { repository, number };
 }

@@ -1,14 +1,14 @@
-import { isAway } from '../../policy/failure.ts';
+import { isUnavailable } from '../../policy/failure.ts';
 
 /**
  * Returns undefined if the forge refuses, as for a repository that a token may not read.
  * @throws MeshError while the forge is unavailable: the task waits for it
  */
-export async function unlessRefused<T>(asking: Promise<T> | undefined, signal: AbortSignal): Promise<T | undefined> {
+export async function unlessRefused<T>(request: Promise<T> | undefined, signal: AbortSignal): Promise<T | undefined> {
   try {
-    return await asking;
+    return await request;
   } catch (error) {
-    if (signal.aborted || isAway(error)) throw error;
+    if (signal.aborted || isUnavailable(error)) throw error;
     return undefined;
   }
 }

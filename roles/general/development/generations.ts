@@ -2,7 +2,7 @@ import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { CodeGenerationRecord, GenerationState } from '../../../protocols/records/agent-records.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { tableKey } from '../../ports/tables.ts';
-import type { Developed } from '../../replica/tables/developed.ts';
+import type { DevelopedPull } from '../../replica/tables/developed.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import type { AgentParts } from '../context/agent-parts.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
@@ -10,30 +10,30 @@ import type { TaskContext } from '../workflow/workflow.ts';
 /** Current state of a generation. */
 export type Generation = Omit<CodeGenerationRecord, 'v' | 'type' | 'at' | 'eventId' | 'slot'>;
 
-/** Records the state of a generation, unless the newest record has the same. */
-export async function keepGeneration(
-  now: Generation,
+/** Records the state of a generation, unless it equals the newest record. */
+export async function recordGeneration(
+  generation: Generation,
   { eventId, slot }: NonNullable<TaskContext['assignment']>,
   { tables, journal, runtime }: Pick<AgentParts, 'journal' | 'tables' | 'runtime'>,
 ): Promise<void> {
-  const { generationId, prNumber = null, filesChanged, status, textHash } = now;
-  const known = getRow(tables, 'code_generations', generationId);
-  const isOfSame = textHash === undefined || getRow(tables, 'developed_pulls', generationId)?.textHash === textHash;
-  const isSame = isOfSame && known?.status === status && known.pr_number === prNumber;
-  if (isSame && known.files_changed.join('\n') === filesChanged.join('\n')) return;
-  // The newest record counts, even if this node's clock is behind.
-  const before = getRow(tables, 'agent_rows', tableKey('code_generations', generationId))?.at ?? -1;
-  const at = Math.max(timestamp(runtime), before + 1);
-  await journal.append({ v: WIRE_VERSION, type: 'code-generation', at, eventId, slot, ...now });
+  const { generationId, prNumber = null, filesChanged, status, textHash } = generation;
+  const row = getRow(tables, 'code_generations', generationId);
+  const isSameText = textHash === undefined || getRow(tables, 'developed_pulls', generationId)?.textHash === textHash;
+  const isSame = isSameText && row?.status === status && row.pr_number === prNumber;
+  if (isSame && row.files_changed.join('\n') === filesChanged.join('\n')) return;
+  // The newest record wins, even if this node's clock is behind.
+  const previousAt = getRow(tables, 'agent_rows', tableKey('code_generations', generationId))?.at ?? -1;
+  const at = Math.max(timestamp(runtime), previousAt + 1);
+  await journal.append({ v: WIRE_VERSION, type: 'code-generation', at, eventId, slot, ...generation });
 }
 
 /** Returns the same generation in another state; undefined if this node has no record of it. */
-export function movedOn(
-  { generationId, generation, number: prNumber }: Developed,
+export function withGenerationStatus(
+  { generationId, generation, number: prNumber }: DevelopedPull,
   status: GenerationState,
 ): Generation | undefined {
   if (generation === undefined) return undefined;
   const { conversation_id: conversationId, files_changed, tests_generated, created_at: createdAt } = generation;
-  const made = { filesChanged: files_changed, testsGenerated: tests_generated };
-  return { generationId, conversationId, prNumber, ...made, status, createdAt };
+  const paths = { filesChanged: files_changed, testsGenerated: tests_generated };
+  return { generationId, conversationId, prNumber, ...paths, status, createdAt };
 }

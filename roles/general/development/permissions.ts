@@ -2,28 +2,28 @@ import type { Permission } from '../../../protocols/permission.ts';
 import type { Forge } from '../../ports/forge.ts';
 
 /** Few issues have comments by more people. For the rest, their association with the repository counts. */
-const MOST = 30;
+const MAX_LOOKUPS = 30;
 
-interface Speaker {
+interface Commenter {
   readonly author: string;
   readonly isBot: boolean;
 }
 
 /**
- * Asks the forge what each of these people may do in a repository. People that it does not tell about are missing in
- * the result.
+ * Fetches the repository permission of each commenter. Those for whom the forge returns none are missing from the
+ * result.
  */
-export async function permissionsOf(
-  speakers: readonly Speaker[],
+export async function fetchPermissions(
+  commenters: readonly Commenter[],
   repository: string,
   forge: Pick<Forge, 'permission'>,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, Permission>> {
-  const people = new Set(speakers.flatMap(({ author, isBot }) => (isBot || author === '' ? [] : [author])));
-  const known = new Map<string, Permission>();
-  for (const login of [...people].slice(-MOST)) {
+  const people = new Set(commenters.flatMap(({ author, isBot }) => (isBot || author === '' ? [] : [author])));
+  const permissions = new Map<string, Permission>();
+  for (const login of [...people].slice(-MAX_LOOKUPS)) {
     const permission = await forge.permission({ repository, login }, signal);
-    if (permission !== undefined) known.set(login, permission);
+    if (permission !== undefined) permissions.set(login, permission);
   }
-  return known;
+  return permissions;
 }

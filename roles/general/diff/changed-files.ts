@@ -1,39 +1,40 @@
-import type { ChangedFile, Forge, Listed } from '../../ports/forge.ts';
-import { madeBy } from '../../text/diff/rank.ts';
-import { reviewedOf } from '../context/reviewed-paths.ts';
-import { numberedThing, type Site } from '../context/tool-context.ts';
+import type { ChangedFile, Forge, Listing } from '../../ports/forge.ts';
+import { classifyGenerated } from '../../text/diff/rank.ts';
+import { filterReviewedFiles } from '../context/reviewed-paths.ts';
+import { type ToolContext, toIssueRef } from '../context/tool-context.ts';
 
 /** Returns the changed files without those that the repository's settings exclude from review. */
-export async function changedFilesOf(site: Site, forge: Forge): Promise<Listed<ChangedFile>> {
-  const { items, cut } = await listFiles(site, forge);
-  return { items: await reviewedOf(items, site), cut };
+export async function fetchChangedFiles(toolContext: ToolContext, forge: Forge): Promise<Listing<ChangedFile>> {
+  const { items, cut } = await listFiles(toolContext, forge);
+  return { items: await filterReviewedFiles(items, toolContext), cut };
 }
 
-async function listFiles(site: Site, forge: Forge): Promise<Listed<ChangedFile>> {
-  const at = numberedThing(site);
-  const { repository, sha, commits, signal } = site;
-  if (at !== undefined && site.isPullRequest) return forge.changedFiles({ ...at, ...(commits && { commits }) }, signal);
+async function listFiles(toolContext: ToolContext, forge: Forge): Promise<Listing<ChangedFile>> {
+  const issueRef = toIssueRef(toolContext);
+  const { repository, sha, commits, signal } = toolContext;
+  if (issueRef !== undefined && toolContext.isPullRequest)
+    return forge.changedFiles({ ...issueRef, ...(commits && { commits }) }, signal);
   if (sha === undefined) return { items: [], cut: false };
-  const { files } = await forge.compare({ repository, base: site.base ?? `${sha}~1`, head: sha }, signal);
+  const { files } = await forge.compare({ repository, base: toolContext.base ?? `${sha}~1`, head: sha }, signal);
   return files;
 }
 
 /** Returns why a file needs no reading; undefined if a complete review includes it. */
-export function skipReasonOf({ path, isBinary }: ChangedFile): string | undefined {
-  return madeBy(path) ?? (isBinary ? 'binary' : undefined);
+export function findSkipReason({ path, isBinary }: ChangedFile): string | undefined {
+  return classifyGenerated(path) ?? (isBinary ? 'binary' : undefined);
 }
 
-/** Whether a file has changed lines that the forge could not give. */
+/** Whether a file has changed lines for which the forge returned no patch. */
 export function lacksPatch({ patch, isOmitted, additions, deletions }: ChangedFile): boolean {
   return patch === undefined && (isOmitted === true || additions + deletions > 0);
 }
 
-/** A result names this many of the files that need no reading. */
+/** Maximum number of skipped files listed in a result. */
 const MAX_SKIPPED = 20;
 
-/** Names generated, vendored and binary files, so that people can tell if source was taken for one. */
-export function skippedFiles(files: readonly ChangedFile[]): string[] {
-  const paths = files.filter((file) => skipReasonOf(file) !== undefined).map(({ path }) => path.slice(0, 300));
-  const rest = paths.length - MAX_SKIPPED;
-  return rest > 0 ? [...paths.slice(0, MAX_SKIPPED), `and ${rest} more`] : paths;
+/** Lists generated, vendored and binary files, so that people notice if source was mistaken for one. */
+export function listSkippedFiles(files: readonly ChangedFile[]): string[] {
+  const paths = files.filter((file) => findSkipReason(file) !== undefined).map(({ path }) => path.slice(0, 300));
+  const overflow = paths.length - MAX_SKIPPED;
+  return overflow > 0 ? [...paths.slice(0, MAX_SKIPPED), `and ${overflow} more`] : paths;
 }

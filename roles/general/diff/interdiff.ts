@@ -2,7 +2,7 @@ import type { ChangedFile } from '../../ports/forge.ts';
 import { lacksPatch } from './changed-files.ts';
 import type { PagedFile } from './pages.ts';
 
-export interface Versions {
+export interface DiffVersions {
   /** The diff of a pull request as it was reviewed, and as it is now. */
   readonly before: readonly ChangedFile[];
   readonly now: readonly ChangedFile[];
@@ -14,13 +14,13 @@ export interface Versions {
  * Returns what differs between two versions of a pull request, like `git range-diff`: never what a merge or a rebase
  * brought in from the base branch.
  */
-export function interdiff({ before, now, pushed }: Versions): readonly PagedFile[] {
-  const [earlier, current, steps] = [byPath(before), byPath(now), byPath(pushed)];
+export function interdiff({ before, now, pushed }: DiffVersions): readonly PagedFile[] {
+  const [earlier, current, steps] = [indexByPath(before), indexByPath(now), indexByPath(pushed)];
   const changed = now.flatMap((file): PagedFile[] => {
     const step = steps.get(file.path);
     const old = earlier.get(file.path) ?? earlier.get(step?.previousPath ?? '');
     if (lacksPatch(file)) return [file];
-    if (old?.path === file.path && bodyOf(old) === bodyOf(file)) return [];
+    if (old?.path === file.path && patchBody(old) === patchBody(file)) return [];
     return [step !== undefined && isOwnStep(step, old, file) ? step : withNewHunks(file, old)];
   });
   const renamed = new Set([...now, ...pushed].map(({ previousPath }) => previousPath));
@@ -37,7 +37,7 @@ export function interdiff({ before, now, pushed }: Versions): readonly PagedFile
   return [...changed, ...reverted];
 }
 
-function byPath(files: readonly ChangedFile[]): ReadonlyMap<string, ChangedFile> {
+function indexByPath(files: readonly ChangedFile[]): ReadonlyMap<string, ChangedFile> {
   return new Map(files.map((file) => [file.path, file]));
 }
 
@@ -57,19 +57,19 @@ function isOwnStep(step: ChangedFile, old: ChangedFile | undefined, now: Changed
   return balance.values().every((sum) => sum === 0);
 }
 
-/** Keeps the hunks that the old patch lacks. If hunks have only gone, the model needs what is left. */
+/** Keeps the hunks that the old patch lacks. If hunks were only removed, the model needs the remaining ones. */
 function withNewHunks(file: ChangedFile, old: ChangedFile | undefined): ChangedFile {
-  const known = new Set(hunksOf(old).map(withoutHeader));
-  const hunks = hunksOf(file).filter((hunk) => !known.has(withoutHeader(hunk)));
+  const known = new Set(splitHunks(old).map(withoutHeader));
+  const hunks = splitHunks(file).filter((hunk) => !known.has(withoutHeader(hunk)));
   return hunks.length === 0 ? file : { ...file, patch: hunks.join('\n') };
 }
 
 /** The patch without line numbers, which move when the base changes. */
-function bodyOf(file: ChangedFile): string {
-  return hunksOf(file).map(withoutHeader).join('\n');
+function patchBody(file: ChangedFile): string {
+  return splitHunks(file).map(withoutHeader).join('\n');
 }
 
-function hunksOf(file: ChangedFile | undefined): readonly string[] {
+function splitHunks(file: ChangedFile | undefined): readonly string[] {
   return file?.patch?.split(/\n(?=@@ )/) ?? [];
 }
 

@@ -4,13 +4,13 @@ export interface DiffLine {
   readonly line?: number;
 }
 
-const HUNK = /^@@ -\d+(?:,\d+)? \+(\d+)(?:,\d+)? @@/;
+const HUNK_HEADER = /^@@ -\d+(?:,\d+)? \+(\d+)(?:,\d+)? @@/;
 
 /** Parses a patch without file headers, as GitHub returns it. */
-export function diffLines(patch: string): readonly DiffLine[] {
+export function parseDiffLines(patch: string): readonly DiffLine[] {
   let next: number | undefined;
   return patch.split('\n').map((text) => {
-    const begin = HUNK.exec(text)?.[1];
+    const begin = HUNK_HEADER.exec(text)?.[1];
     if (begin !== undefined) {
       next = Number(begin);
       return { text };
@@ -21,6 +21,6 @@ export function diffLines(patch: string): readonly DiffLine[] {
 }
 
 /** Returns the lines of the new version that accept comments: those that the diff shows. */
-export function commentableLines(patch: string): ReadonlySet<number> {
-  return new Set(diffLines(patch).flatMap(({ line }) => (line === undefined ? [] : [line])));
+export function findCommentableLines(patch: string): ReadonlySet<number> {
+  return new Set(parseDiffLines(patch).flatMap(({ line }) => (line === undefined ? [] : [line])));
 }

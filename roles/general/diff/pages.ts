@@ -1,12 +1,12 @@
 import * as z from 'zod';
-import { digestOf } from '../../../protocols/ids.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
 import type { ChangedFile } from '../../ports/forge.ts';
 import { rankFiles } from '../../text/diff/rank.ts';
-import { tellRemoved } from '../../text/markdown/removed.ts';
+import { formatRemovals } from '../../text/markdown/removed.ts';
 import { cleanPlain } from '../../text/markdown/untrusted.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
-import { lacksPatch, skipReasonOf } from './changed-files.ts';
-import { diffLines } from './lines.ts';
+import { findSkipReason, lacksPatch } from './changed-files.ts';
+import { parseDiffLines } from './lines.ts';
 
 /** `isReverted`: an earlier commit of the pull request changed the file, and the newest does not. */
 export type PagedFile = ChangedFile & { readonly isReverted?: true };
@@ -19,11 +19,11 @@ export const CursorSchema = z.record(z.string(), z.union([z.int().positive(), z.
 export type Cursor = Readonly<z.infer<typeof CursorSchema>>;
 
 export interface DiffPage {
-  /** Foreign text: cleaned and masked, but not fenced. */
+  /** Untrusted text: sanitized and masked, but not fenced. */
   readonly text: string;
   /** Files that the page shows, whole or in part. */
   readonly paths: readonly string[];
-  /** What was removed because people do not see it; one entry for each file that had any. */
+  /** Hidden content that was removed; one entry for each file that had any. */
   readonly hidden: readonly string[];
   /** The position after this page. */
   readonly cursor: Cursor;
@@ -42,52 +42,54 @@ export function nextPage(files: readonly PagedFile[], from: Cursor, { bytes, red
   const paths: string[] = [];
   const hidden: string[] = [];
   const page = (isLast: boolean) => ({ text: sections.join('\n\n'), paths, hidden, cursor, isLast });
-  let room = bytes;
+  let remaining = bytes;
   for (const file of rankFiles(files.filter(isReadable))) {
-    const key = keyOf(file);
+    const key = computeCursorKey(file);
     const offset = cursor[key] ?? 0;
     if (offset === true) continue;
-    const { value, removed } = cleanPlain(numbered(file));
-    // Masked before it is split: half a secret is not recognised.
-    const rest = redact(value).slice(offset);
-    const header = redact(cleanPlain(headerOf(file, offset > 0)).value);
-    room -= Buffer.byteLength(header) + SEPARATOR_BYTES;
-    const isWhole = Buffer.byteLength(rest) <= room;
-    if (!isWhole && sections.length > 0 && room < bytes / 2) return page(false);
-    const shown = isWhole ? rest : leadingLines(rest, room);
-    sections.push(`${header}\n${shown}`.replace(/\n$/, ''));
+    const { value, removed } = cleanPlain(formatNumberedPatch(file));
+    // Masked before it is split: a partial secret is not recognised.
+    const unread = redact(value).slice(offset);
+    const header = redact(cleanPlain(formatFileHeader(file, offset > 0)).value);
+    remaining -= Buffer.byteLength(header) + SEPARATOR_BYTES;
+    const fits = Buffer.byteLength(unread) <= remaining;
+    if (!fits && sections.length > 0 && remaining < bytes / 2) return page(false);
+    const chunk = fits ? unread : takeLeadingLines(unread, remaining);
+    sections.push(`${header}\n${chunk}`.replace(/\n$/, ''));
     paths.push(file.path);
-    hidden.push(...[tellRemoved(removed)].filter((text) => text !== ''));
-    cursor[key] = shown.length === rest.length || offset + shown.length;
+    hidden.push(...[formatRemovals(removed)].filter((text) => text !== ''));
+    cursor[key] = chunk.length === unread.length || offset + chunk.length;
     if (cursor[key] !== true) return page(false);
-    room -= Buffer.byteLength(shown);
+    remaining -= Buffer.byteLength(chunk);
   }
   return page(true);
 }
 
 /** Returns the files that need reading and were not shown whole, the most relevant first. */
-export function unreadFiles(files: readonly PagedFile[], cursor: Cursor): readonly PagedFile[] {
-  return rankFiles(files.filter((file) => skipReasonOf(file) === undefined && cursor[keyOf(file)] !== true));
+export function listUnreadFiles(files: readonly PagedFile[], cursor: Cursor): readonly PagedFile[] {
+  return rankFiles(
+    files.filter((file) => findSkipReason(file) === undefined && cursor[computeCursorKey(file)] !== true),
+  );
 }
 
 /** Names the files that no page shows, with the reason. */
-export function hiddenFiles(files: readonly PagedFile[]): readonly string[] {
+export function listHiddenFiles(files: readonly PagedFile[]): readonly string[] {
   return rankFiles(files.filter((file) => !isReadable(file))).map(
-    (file) => `${file.path} (${skipReasonOf(file) ?? 'its diff is not available'})`,
+    (file) => `${file.path} (${findSkipReason(file) ?? 'its diff is not available'})`,
   );
 }
 
 const SEPARATOR_BYTES = 3;
 
 function isReadable(file: PagedFile): boolean {
-  return skipReasonOf(file) === undefined && !lacksPatch(file);
+  return findSkipReason(file) === undefined && !lacksPatch(file);
 }
 
-function keyOf({ path, patch = '' }: PagedFile): string {
-  return digestOf([path, patch], 12);
+function computeCursorKey({ path, patch = '' }: PagedFile): string {
+  return computeDigest([path, patch], 12);
 }
 
-function headerOf({ path, previousPath, status, patch, isReverted }: PagedFile, isContinued: boolean): string {
+function formatFileHeader({ path, previousPath, status, patch, isReverted }: PagedFile, isContinued: boolean): string {
   const remarks = [
     isContinued && 'continued',
     previousPath !== undefined && `${status === 'renamed' ? 'renamed' : 'copied'} from ${previousPath}`,
@@ -98,13 +100,13 @@ function headerOf({ path, previousPath, status, patch, isReverted }: PagedFile, 
   return remarks.length === 0 ? `=== ${path}` : `=== ${path}\n(${remarks.join('; ')})`;
 }
 
-function numbered({ patch }: PagedFile): string {
-  const lines = patch === undefined ? [] : diffLines(patch);
+function formatNumberedPatch({ patch }: PagedFile): string {
+  const lines = patch === undefined ? [] : parseDiffLines(patch);
   return lines.map(({ text, line }) => `${String(line ?? '').padStart(6)} ${text}`).join('\n');
 }
 
-/** Returns the whole lines that fit, or the beginning of a line that alone does not. Never nothing. */
-function leadingLines(text: string, bytes: number): string {
+/** Returns the complete lines that fit, or a prefix of the first line if it is too long. Never empty. */
+function takeLeadingLines(text: string, bytes: number): string {
   const { read } = new TextEncoder().encodeInto(text, new Uint8Array(Math.max(4, Math.floor(bytes))));
   return text.slice(0, text.lastIndexOf('\n', read - 1) + 1 || read);
 }

@@ -1,13 +1,13 @@
 import type { ChangedFile, CommitRange, Forge } from '../../ports/forge.ts';
-import { reviewedOf } from '../context/reviewed-paths.ts';
-import type { Site } from '../context/tool-context.ts';
+import { filterReviewedFiles } from '../context/reviewed-paths.ts';
+import type { ToolContext } from '../context/tool-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
-import { changedFilesOf } from './changed-files.ts';
+import { fetchChangedFiles } from './changed-files.ts';
 import { interdiff } from './interdiff.ts';
 import type { PagedFile } from './pages.ts';
 
 /** What a review has to read. */
-export interface Scope {
+export interface ReviewScope {
   readonly files: readonly PagedFile[];
   /** The whole change, of which `files` may be the new part. */
   readonly change: readonly ChangedFile[];
@@ -22,23 +22,29 @@ export interface Scope {
  * @param since commits of the last complete review
  * @throws MeshError while the forge is unavailable
  */
-export async function scopeOf(site: Site, since?: CommitRange): Promise<Scope | undefined> {
-  const { forge, signal } = site;
-  const now = forge && (await unlessRefused(changedFilesOf(site, forge), signal));
-  if (forge === undefined || now === undefined) return undefined;
-  const whole = { files: now.items, change: now.items, isCut: now.cut };
-  if (since === undefined || now.cut) return whole;
-  // A commit that a forced push replaced may no longer exist.
-  const before = await unlessRefused(changedFilesOf({ ...site, commits: since }, forge), signal);
-  if (before === undefined || before.cut) return whole;
-  const pushed = await pushedSince(since.head, site, forge);
-  return { ...whole, files: interdiff({ before: before.items, now: now.items, pushed }), since: since.head };
+export async function loadReviewScope(toolContext: ToolContext, since?: CommitRange): Promise<ReviewScope | undefined> {
+  const { forge, signal } = toolContext;
+  const current = forge && (await unlessRefused(fetchChangedFiles(toolContext, forge), signal));
+  if (forge === undefined || current === undefined) return undefined;
+  const fullScope = { files: current.items, change: current.items, isCut: current.cut };
+  if (since === undefined || current.cut) return fullScope;
+  // A commit replaced by a force push may no longer exist.
+  const before = await unlessRefused(fetchChangedFiles({ ...toolContext, commits: since }, forge), signal);
+  if (before === undefined || before.cut) return fullScope;
+  const pushed = await fetchPushedFiles(since.head, toolContext, forge);
+  return { ...fullScope, files: interdiff({ before: before.items, now: current.items, pushed }), since: since.head };
 }
 
 /** Returns the files that new commits changed; none if the history was rewritten. */
-export async function pushedSince(base: string, site: Site, forge: Forge): Promise<readonly ChangedFile[]> {
-  const { repository, sha: head, signal } = site;
+export async function fetchPushedFiles(
+  base: string,
+  toolContext: ToolContext,
+  forge: Forge,
+): Promise<readonly ChangedFile[]> {
+  const { repository, sha: head, signal } = toolContext;
   if (head === undefined || head === base) return [];
-  const compared = await unlessRefused(forge.compare({ repository, base, head }, signal), signal);
-  return compared === undefined || compared.isParted === true ? [] : reviewedOf(compared.files.items, site);
+  const comparison = await unlessRefused(forge.compare({ repository, base, head }, signal), signal);
+  return comparison === undefined || comparison.hasDiverged === true
+    ? []
+    : filterReviewedFiles(comparison.files.items, toolContext);
 }

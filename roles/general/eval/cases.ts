@@ -46,17 +46,17 @@ export const EvalCaseSchema = z.strictObject({
 
 /** Format of `eval.json` in a general's folder. */
 export const EvalSetSchema = z.strictObject({
-  /** Share of cases that must pass, 0–1, by what answers them. */
+  /** Share of cases that must pass, 0–1, by engine. */
   pass: z.strictObject({ offlineRules: z.number().min(0).max(1), model: z.number().min(0).max(1) }),
   cases: z.array(EvalCaseSchema).min(10),
 });
 export type EvalSet = z.infer<typeof EvalSetSchema>;
 
-const NUMBER = 42;
+const ISSUE_NUMBER = 42;
 const SHA = 'c'.repeat(40);
 
 /** Builds a complete event from the facts; `number` distinguishes the cases of a set. */
-export function eventOf(facts: z.input<typeof EvalEventSchema>, number: number): MeshEvent {
+export function buildEvalEvent(facts: z.input<typeof EvalEventSchema>, number: number): MeshEvent {
   const { data, kind, repository, ...rest } = EvalEventSchema.parse(facts);
   const id = `eval:${number}`;
   return MeshEventSchema.parse({
@@ -64,7 +64,7 @@ export function eventOf(facts: z.input<typeof EvalEventSchema>, number: number):
     id,
     source: `${DEFAULT_FORGE.publicUrl}/${repository}`,
     type: `${DEFAULT_FORGE.typePrefix}${kind}`,
-    subject: `${repository}#${NUMBER}`,
+    subject: `${repository}#${ISSUE_NUMBER}`,
     time: '2026-01-02T03:04:05Z',
     datacontenttype: 'application/json',
     kind,
@@ -72,19 +72,19 @@ export function eventOf(facts: z.input<typeof EvalEventSchema>, number: number):
     repository,
     correlationid: id,
     ...rest,
-    data: EventDataSchema.parse(completed(data, repository)),
+    data: EventDataSchema.parse(withDefaults(data, repository)),
   });
 }
 
 /** Fills in the required fields that a case leaves out. */
-function completed(data: Readonly<Record<string, unknown>>, repository: string): Record<string, unknown> {
+function withDefaults(data: Readonly<Record<string, unknown>>, repository: string): Record<string, unknown> {
   const url = `${DEFAULT_FORGE.publicUrl}/${repository}`;
   const defaults: Readonly<Record<string, object>> = {
     pullRequest: {
-      number: NUMBER,
+      number: ISSUE_NUMBER,
       title: '',
       body: '',
-      url: `${url}/pull/${NUMBER}`,
+      url: `${url}/pull/${ISSUE_NUMBER}`,
       state: 'open',
       draft: false,
       merged: false,
@@ -94,10 +94,10 @@ function completed(data: Readonly<Record<string, unknown>>, repository: string):
       head: { ref: 'work', sha: SHA, repository },
     },
     issue: {
-      number: NUMBER,
+      number: ISSUE_NUMBER,
       title: '',
       body: '',
-      url: `${url}/issues/${NUMBER}`,
+      url: `${url}/issues/${ISSUE_NUMBER}`,
       state: 'open',
       author: 'octocat',
       labels: [],
@@ -123,9 +123,9 @@ function completed(data: Readonly<Record<string, unknown>>, repository: string):
     comment: { id: 1, body: '', author: 'hubot', url },
   };
   const parts = Object.entries(data).map(([name, value]): [string, unknown] => {
-    const given = typeof value === 'object' && value !== null && !Array.isArray(value) ? value : undefined;
-    const usual = defaults[name];
-    return [name, usual !== undefined && given !== undefined ? { ...usual, ...given } : value];
+    const overrides = typeof value === 'object' && value !== null && !Array.isArray(value) ? value : undefined;
+    const base = defaults[name];
+    return [name, base !== undefined && overrides !== undefined ? { ...base, ...overrides } : value];
   });
   return {
     defaultBranch: 'main',
@@ -136,7 +136,7 @@ function completed(data: Readonly<Record<string, unknown>>, repository: string):
 function withCommits(name: string, value: unknown): unknown {
   if (name !== 'push' || typeof value !== 'object' || value === null || !('commits' in value)) return value;
   const commits = Array.isArray(value.commits) ? value.commits : [];
-  const whole = commits.map((commit: object, index) => ({
+  const filled = commits.map((commit: object, index) => ({
     id: String(index + 1)
       .repeat(40)
       .slice(0, 40),
@@ -147,5 +147,5 @@ function withCommits(name: string, value: unknown): unknown {
     modified: [],
     ...commit,
   }));
-  return { ...value, commits: whole, commitCount: Math.max(1, whole.length) };
+  return { ...value, commits: filled, commitCount: Math.max(1, filled.length) };
 }

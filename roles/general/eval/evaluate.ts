@@ -1,10 +1,10 @@
 import type { EvalCaseView, EvalView } from '../../../protocols/api/eval.ts';
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import type { Analysis } from '../workflow/analysis.ts';
-import { type EvalEvent, type EvalSet, eventOf } from './cases.ts';
-import { judge } from './judge.ts';
+import { buildEvalEvent, type EvalEvent, type EvalSet } from './cases.ts';
+import { judgeAnswer } from './judge.ts';
 
 export interface EvalParts {
   /** Shared events, by the name that sets use. */
@@ -25,11 +25,11 @@ export async function evaluate(
       continue;
     }
     try {
-      const { answer: said, engine, usage } = await answer(eventOf(facts, number));
-      const problems = judge(said, expect, manifest);
+      const { answer: actual, engine, usage } = await answer(buildEvalEvent(facts, number));
+      const problems = judgeAnswer(actual, expect, manifest);
       cases.push({ id, passed: problems.length === 0, problems, engine, ...usage });
     } catch (error) {
-      cases.push({ ...NO_ANSWER, id, problems: [messageOf(error)] });
+      cases.push({ ...NO_ANSWER, id, problems: [errorMessage(error)] });
     }
   }
   const passed = cases.filter((each) => each.passed).length;

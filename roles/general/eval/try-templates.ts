@@ -1,27 +1,27 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import type { Customisation, Templates } from '../../ports/templates.ts';
-import { promptFacts } from '../prompts/customised.ts';
-import { promptContext } from '../prompts/prompt.ts';
-import type { About } from '../prompts/subject.ts';
-import { eventOf } from './cases.ts';
+import { buildPromptFacts } from '../prompts/customised.ts';
+import { buildPromptContext } from '../prompts/prompt.ts';
+import type { EventTopic } from '../prompts/subject.ts';
+import { buildEvalEvent } from './cases.ts';
 
 /** One event for each topic that prompts distinguish. */
-const EVENTS: Readonly<Record<About, MeshEvent>> = {
-  change: eventOf({ kind: 'pr_created', data: { pullRequest: {} } }, 1),
-  push: eventOf({ kind: 'commit_graph', data: { push: {} } }, 2),
-  issue: eventOf({ kind: 'issue_opened', data: { issue: {} } }, 3),
-  run: eventOf({ kind: 'check_completed', data: { check: {} } }, 4),
-  release: eventOf({ kind: 'release_published', data: { release: {} } }, 5),
-  alert: eventOf({ kind: 'security_alert', severity: 'high', data: { alert: {} } }, 6),
-  other: eventOf({ kind: 'other' }, 7),
+const EVENTS: Readonly<Record<EventTopic, MeshEvent>> = {
+  change: buildEvalEvent({ kind: 'pr_created', data: { pullRequest: {} } }, 1),
+  push: buildEvalEvent({ kind: 'commit_graph', data: { push: {} } }, 2),
+  issue: buildEvalEvent({ kind: 'issue_opened', data: { issue: {} } }, 3),
+  run: buildEvalEvent({ kind: 'check_completed', data: { check: {} } }, 4),
+  release: buildEvalEvent({ kind: 'release_published', data: { release: {} } }, 5),
+  alert: buildEvalEvent({ kind: 'security_alert', severity: 'high', data: { alert: {} } }, 6),
+  other: buildEvalEvent({ kind: 'other' }, 7),
 };
 
 /**
  * Additional variables of the two generals with their own workflow, beside `general`, `node`, `event`, `about`, `tools`
  * and `manifest`.
  */
-export const OWN_NAMES: Readonly<Record<string, readonly string[]>> = {
+export const WORKFLOW_VARIABLES: Readonly<Record<string, readonly string[]>> = {
   'developer-general': [
     'languages',
     'tests',
@@ -39,14 +39,14 @@ export const OWN_NAMES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Templates that a general's module can replace. */
-const BY_MODULE: Readonly<Record<string, keyof Customisation>> = {
+const HOOK_BY_TEMPLATE: Readonly<Record<string, keyof Customisation>> = {
   context: 'getDomainContext',
   prompt: 'customizePrompt',
 };
 
-type Context = Readonly<Record<string, unknown>>;
+type TemplateContext = Readonly<Record<string, unknown>>;
 
-interface Tried {
+interface GeneralTemplates {
   readonly manifest: Manifest;
   /** Names of the general's templates, such as `generals/billing-general/context`. */
   readonly names: readonly string[];
@@ -54,39 +54,42 @@ interface Tried {
 }
 
 /**
- * Renders each template of a general once for each topic, so that an unknown variable shows at the start instead of in
- * a dead letter.
+ * Renders each template of a general once for each topic, so that an unknown variable fails at startup instead of in a
+ * dead letter.
  * @throws MeshError `template-failed`
  */
-export function tryTemplates({ manifest, names, own }: Tried, templates: Templates): void {
-  const { usual, special } = contextsOf(manifest);
+export function tryTemplates({ manifest, names, own }: GeneralTemplates, templates: Templates): void {
+  const { usual, special } = buildSampleContexts(manifest);
   for (const name of names) {
     const part = name.slice(name.lastIndexOf('/') + 1);
-    const replacing = BY_MODULE[part];
-    if (replacing !== undefined && own?.[replacing] !== undefined) continue;
-    const render = (contexts: readonly Context[]) => {
+    const hook = HOOK_BY_TEMPLATE[part];
+    if (hook !== undefined && own?.[hook] !== undefined) continue;
+    const render = (contexts: readonly TemplateContext[]) => {
       for (const context of contexts) templates.render(name, part === 'prompt' ? { ...context, base: '' } : context);
     };
     if (part === 'system' || part === 'user') render(usual);
-    else if (replacing === undefined) render(special);
+    else if (hook === undefined) render(special);
     else if (special.length === 0 || !succeeds(() => render(special))) render(usual);
   }
 }
 
-function contextsOf(manifest: Manifest): { readonly usual: readonly Context[]; readonly special: readonly Context[] } {
+function buildSampleContexts(manifest: Manifest): {
+  readonly usual: readonly TemplateContext[];
+  readonly special: readonly TemplateContext[];
+} {
   const { name, specialisations, tools } = manifest;
   const general = { name, specialisations, concurrency: 1, capacity: 1 };
   const self = { org: 'acme', cluster: 'local' };
-  const usual = Object.values(EVENTS).map((event) => promptContext(general, event, { self, manifest, tools }));
-  const own = OWN_NAMES[name];
-  if (own === undefined) return { usual, special: [] };
-  const common = { ...promptFacts({ general, event: EVENTS.issue }, manifest, self), manifest };
-  const filledWith = (text: string) => ({
+  const usual = Object.values(EVENTS).map((event) => buildPromptContext(general, event, { self, manifest, tools }));
+  const variables = WORKFLOW_VARIABLES[name];
+  if (variables === undefined) return { usual, special: [] };
+  const common = { ...buildPromptFacts({ general, event: EVENTS.issue }, manifest, self), manifest };
+  const fillWith = (text: string) => ({
     ...common,
-    ...Object.fromEntries(own.map((each) => [each, text])),
+    ...Object.fromEntries(variables.map((each) => [each, text])),
     conventions: [text],
   });
-  return { usual, special: [filledWith('text'), filledWith('')] };
+  return { usual, special: [fillWith('text'), fillWith('')] };
 }
 
 function succeeds(run: () => void): boolean {

@@ -1,24 +1,24 @@
-import { MeshError, messageOf } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { TOOL_NAMES, type ToolName } from '../../../protocols/manifest.ts';
 import { MAX_HOPS } from '../../../protocols/marker.ts';
 import type { EffectService } from '../../ports/effects.ts';
 import type { Message, ToolCall } from '../../ports/model.ts';
-import type { Site } from '../context/tool-context.ts';
+import type { ToolContext } from '../context/tool-context.ts';
 import type { Intent } from '../tools/tool.ts';
 import { TOOLS } from '../tools/tools.ts';
 import { isWait, type Wait } from '../workflow/waits.ts';
 import type { AuditedAction, TaskContext } from '../workflow/workflow.ts';
 
 /** Further calls in the same turn are refused. */
-const MOST_CALLS = 10;
+const MAX_CALLS_PER_TURN = 10;
 /** Limits what one turn can read. */
-const MOST_CHARS = 60_000;
+const MAX_CHARS_PER_TURN = 60_000;
 /** Writes per task, besides the answer: an agent should not be chatty. */
-const MOST_WRITES = 5;
+const MAX_WRITES = 5;
 
-export interface ActParts {
+export interface ToolCallParts {
   readonly task: TaskContext;
-  readonly site: Site;
+  readonly toolContext: ToolContext;
   readonly effects?: EffectService | undefined;
   /** Tools that this general may call for this event. */
   readonly allowed: readonly ToolName[];
@@ -29,20 +29,20 @@ export interface ActParts {
   ) => Promise<string | Wait | undefined>;
 }
 
-export interface Acted {
+export interface ToolCallResults {
   readonly messages: readonly Message[];
   readonly actions: readonly AuditedAction[];
   readonly writes: number;
 }
 
-interface Position extends Pick<Acted, 'writes'> {
+interface TurnState extends Pick<ToolCallResults, 'writes'> {
   readonly turn: number;
   /** Bytes that the model's context has left for results. */
   readonly room?: number | undefined;
 }
 
 /** Result of one call, for the model and the audit. */
-interface Report {
+interface ToolResult {
   readonly text: string;
   readonly outcome: 'done' | 'refused' | 'failed';
   readonly wrote?: boolean;
@@ -52,65 +52,71 @@ interface Report {
  * Executes the tool calls of one turn in order. Runs only valid calls of tools that are allowed for this event. A
  * refused call is recorded, and the model gets the refusal as its result.
  */
-export async function act(
+export async function executeToolCalls(
   calls: readonly ToolCall[],
-  { turn, writes, room = Number.POSITIVE_INFINITY }: Position,
-  parts: ActParts,
-): Promise<Acted | Wait> {
+  { turn, writes, room = Number.POSITIVE_INFINITY }: TurnState,
+  parts: ToolCallParts,
+): Promise<ToolCallResults | Wait> {
   const messages: Message[] = [];
   const actions: AuditedAction[] = [];
   let written = writes;
-  let left = room;
+  let bytesLeft = room;
   let readChars = 0;
   for (const [index, call] of calls.entries()) {
     const name = `tool-${turn}-${index}`;
-    const isTooMuch = index >= MOST_CALLS || readChars > MOST_CHARS;
-    const done = isTooMuch ? TOO_MUCH : await perform(call, { name, written }, parts);
+    const isOverLimit = index >= MAX_CALLS_PER_TURN || readChars > MAX_CHARS_PER_TURN;
+    const done = isOverLimit ? OVER_TURN_LIMIT : await executeCall(call, { name, written }, parts);
     if (isWait(done)) return done;
     const report =
-      done.outcome === 'done' && done.wrote !== true && Buffer.byteLength(done.text) > left ? NO_ROOM : done;
-    left -= Buffer.byteLength(report.text);
+      done.outcome === 'done' && done.wrote !== true && Buffer.byteLength(done.text) > bytesLeft ? CONTEXT_FULL : done;
+    bytesLeft -= Buffer.byteLength(report.text);
     if (report.wrote === true) written += 1;
     readChars += report.text.length;
     messages.push({ role: 'tool', callId: call.id, text: report.text });
-    actions.push(actionOf(call, name, report));
+    actions.push(toAuditedAction(call, name, report));
   }
   return { messages, actions, writes: written };
 }
 
-const TOO_MUCH: Report = { outcome: 'refused', text: 'Refused: too much for one turn. Call it again in the next.' };
-const NO_ROOM: Report = { outcome: 'refused', text: 'Refused: your context has no room for this result.' };
+const OVER_TURN_LIMIT: ToolResult = {
+  outcome: 'refused',
+  text: 'Refused: too much for one turn. Call it again in the next.',
+};
+const CONTEXT_FULL: ToolResult = { outcome: 'refused', text: 'Refused: your context has no room for this result.' };
 
-async function perform(
+async function executeCall(
   call: ToolCall,
   { name, written }: { readonly name: string; readonly written: number },
-  parts: ActParts,
-): Promise<Report | Wait> {
-  const tool = toolNamed(call.name);
+  parts: ToolCallParts,
+): Promise<ToolResult | Wait> {
+  const tool = findTool(call.name);
   if (tool === undefined || !parts.allowed.includes(tool)) {
-    const has = parts.allowed.join(', ') || 'none';
-    return { outcome: 'refused', text: `Refused: ${safe(call.name)} cannot be called here. Available tools: ${has}.` };
+    const available = parts.allowed.join(', ') || 'none';
+    return {
+      outcome: 'refused',
+      text: `Refused: ${quoteUntrusted(call.name)} cannot be called here. Available tools: ${available}.`,
+    };
   }
   const checked = TOOLS[tool].check(call.arguments);
   if (!checked.ok) return { outcome: 'refused', text: `Refused: ${checked.problem}` };
-  if (TOOLS[tool].access === 'write' && written >= MOST_WRITES) {
-    return { outcome: 'refused', text: `Refused: at most ${MOST_WRITES} writes are allowed per task.` };
+  if (TOOLS[tool].access === 'write' && written >= MAX_WRITES) {
+    return { outcome: 'refused', text: `Refused: at most ${MAX_WRITES} writes are allowed per task.` };
   }
   try {
-    const outcome = await checked.run(parts.site);
+    const outcome = await checked.run(parts.toolContext);
     if ('text' in outcome) return { outcome: 'done', ...outcome };
     if ('refusal' in outcome) return { outcome: 'refused', text: `Refused: ${outcome.refusal}` };
-    return await write(outcome.intent, { tool, name }, parts);
+    return await performWrite(outcome.intent, { tool, name }, parts);
   } catch (error) {
-    return failure(error, parts.task);
+    return toFailureResult(error, parts.task);
   }
 }
 
-async function write(
+async function performWrite(
   intent: Intent,
   { tool, name }: { readonly tool: ToolName; readonly name: string },
-  { task, effects, site, refusal }: ActParts,
-): Promise<Report | Wait> {
+  { task, effects, toolContext, refusal }: ToolCallParts,
+): Promise<ToolResult | Wait> {
   const { assignment, event } = task;
   const hops = event.hops + 1;
   if (assignment === undefined || effects === undefined || !effects.serves(intent.kind)) {
@@ -119,31 +125,31 @@ async function write(
   if (hops > MAX_HOPS) return { outcome: 'refused', text: 'Refused: too many steps away from a person’s action.' };
   const refused = await refusal?.(intent, { tool, name });
   if (isWait(refused)) return refused;
-  if (refused !== undefined) return { outcome: 'refused', text: `Refused: ${site.redact(refused)}` };
+  if (refused !== undefined) return { outcome: 'refused', text: `Refused: ${toolContext.redact(refused)}` };
   const { ref } = await effects.perform({ ...assignment, ...intent, name, hops }, task.signal);
-  return { outcome: 'done', wrote: true, text: `Done: ${site.redact(ref.url ?? ref.id)}` };
+  return { outcome: 'done', wrote: true, text: `Done: ${toolContext.redact(ref.url ?? ref.id)}` };
 }
 
 /**
  * Fails the step on an error that a retry may fix, so that the step is repeated; reports any other error to the model.
  */
-function failure(error: unknown, { signal }: TaskContext): Report {
+function toFailureResult(error: unknown, { signal }: TaskContext): ToolResult {
   if (signal.aborted || !(error instanceof MeshError) || error.retryable) throw error;
-  return { outcome: 'failed', text: `Failed:  ${safe(messageOf(error))}` };
+  return { outcome: 'failed', text: `Failed:  ${quoteUntrusted(errorMessage(error))}` };
 }
 
-function toolNamed(name: string): ToolName | undefined {
+function findTool(name: string): ToolName | undefined {
   return TOOL_NAMES.find((tool) => tool === name);
 }
 
-/** Quotes and shortens text from a model or a server, for use in our own sentences. */
-function safe(text: string): string {
+/** Quotes and truncates text from a model or a server, for use in our own sentences. */
+function quoteUntrusted(text: string): string {
   return JSON.stringify(text.slice(0, 300));
 }
 
-function actionOf(call: ToolCall, name: string, { outcome, text }: Report): AuditedAction {
+function toAuditedAction(call: ToolCall, name: string, { outcome, text }: ToolResult): AuditedAction {
   // The audit keeps the size of what was read, not the text: it can be read again at its source.
-  const came = outcome === 'done' ? { chars: text.length } : { said: text.slice(0, 500) };
-  const payload = { tool: call.name.slice(0, 100), arguments: call.arguments, outcome, ...came };
+  const details = outcome === 'done' ? { chars: text.length } : { said: text.slice(0, 500) };
+  const payload = { tool: call.name.slice(0, 100), arguments: call.arguments, outcome, ...details };
   return { type: outcome === 'refused' ? 'tool-refused' : 'tool', name, payload };
 }

@@ -1,33 +1,36 @@
 import * as z from 'zod';
-import { dataFormOf } from '../../../protocols/answer-data.ts';
+import { compileDataSchema } from '../../../protocols/answer-data.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import { type Answer, AnswerSchema } from '../../../protocols/result.ts';
-import type { Form } from '../../ports/model.ts';
+import type { OutputFormat } from '../../ports/model.ts';
 
-const PLAIN = AnswerSchema.omit({ labels: true, data: true, settled: true, omitted: true });
+const BaseAnswerSchema = AnswerSchema.omit({ labels: true, data: true, settled: true, omitted: true });
 /** Servers that do not enforce the schema let the model omit an empty list. */
-const Settled = z.preprocess((ids) => ids ?? [], z.array(z.string()));
+const SettledSchema = z.preprocess((ids) => ids ?? [], z.array(z.string()));
 /**
  * One form per manifest, so that anything derived from a form is cached too. Generals with open remarks to settle have
  * a second one.
  */
-const FORMS = new WeakMap<Manifest, Form<Answer>>();
-const SETTLING_FORMS = new WeakMap<Manifest, Form<Answer>>();
+const FORMS = new WeakMap<Manifest, OutputFormat<Answer>>();
+const SETTLING_FORMS = new WeakMap<Manifest, OutputFormat<Answer>>();
 
 /**
  * Returns the form of a general's answer. Labels are limited to those of the manifest, and data follow the manifest's
  * description.
  */
-export function answerForm(manifest: Manifest, { settles = false }: { readonly settles?: boolean } = {}): Form<Answer> {
+export function getAnswerForm(
+  manifest: Manifest,
+  { settles = false }: { readonly settles?: boolean } = {},
+): OutputFormat<Answer> {
   const forms = settles ? SETTLING_FORMS : FORMS;
-  const form = forms.get(manifest) ?? { name: 'answer', schema: schemaOf(manifest, settles) };
+  const form = forms.get(manifest) ?? { name: 'answer', schema: buildSchema(manifest, settles) };
   forms.set(manifest, form);
   return form;
 }
 
-function schemaOf({ output, labels, data }: Manifest, settles: boolean): z.ZodType<Answer> {
+function buildSchema({ output, labels, data }: Manifest, settles: boolean): z.ZodType<Answer> {
   const hasLabels = output === 'label' && labels.length > 0;
-  const plain = settles ? PLAIN.extend({ settled: Settled }) : PLAIN;
-  const said = hasLabels ? plain.extend({ labels: z.array(z.enum(labels)).max(5) }) : plain;
-  return data === undefined ? said : z.object({ ...said.shape, data: dataFormOf(data) });
+  const base = settles ? BaseAnswerSchema.extend({ settled: SettledSchema }) : BaseAnswerSchema;
+  const schema = hasLabels ? base.extend({ labels: z.array(z.enum(labels)).max(5) }) : base;
+  return data === undefined ? schema : z.object({ ...schema.shape, data: compileDataSchema(data) });
 }

@@ -3,16 +3,16 @@ import { SEVERITIES } from '../../../protocols/event-words.ts';
 import type { IncompleteCause } from '../../../protocols/incomplete.ts';
 import { type Answer, AnswerSchema, type Incomplete } from '../../../protocols/result.ts';
 import { fitAnswer } from '../../policy/fit-answer.ts';
-import { lacksPatch, skipReasonOf } from '../diff/changed-files.ts';
-import { located } from '../diff/locate.ts';
-import { CursorSchema, type DiffPage, unreadFiles } from '../diff/pages.ts';
-import type { Scope } from '../diff/scope.ts';
-import type { Earlier } from '../review/earlier.ts';
+import { findSkipReason, lacksPatch } from '../diff/changed-files.ts';
+import { locateFinding } from '../diff/locate.ts';
+import { CursorSchema, type DiffPage, listUnreadFiles } from '../diff/pages.ts';
+import type { ReviewScope } from '../diff/scope.ts';
+import type { EarlierRemark } from '../review/earlier.ts';
 
 /** Limits of one review: about 40 000 changed lines, and enough batches for a model with a small context. */
 export const MAX_REVIEW_BYTES = 2_000_000;
 export const MAX_BATCHES = 200;
-/** A result names this many of the unread files. */
+/** Maximum number of unread files listed in a result. */
 const MAX_UNREAD_PATHS = 10;
 
 /** The answered batches of a diff. Each batch is one conversation, with its page of the diff in the first prompt. */
@@ -20,7 +20,7 @@ export const BatchesSchema = z.object({
   count: z.int().positive(),
   bytes: z.int().nonnegative(),
   cursor: CursorSchema,
-  /** All their answers as one. */
+  /** Their answers, merged. */
   answer: AnswerSchema,
   model: z.string(),
   /** Earlier remarks that a batch with their file did not settle. */
@@ -29,31 +29,40 @@ export const BatchesSchema = z.object({
 export type Batches = z.infer<typeof BatchesSchema>;
 
 export interface AnsweredBatch {
-  readonly scope: Scope;
+  readonly scope: ReviewScope;
   /** The page in the prompt that was answered. */
   readonly page: DiffPage;
   readonly answer: Answer;
   readonly model: string;
 }
 
-export function withBatch(before: Batches | undefined, batch: AnsweredBatch, earlier: readonly Earlier[]): Batches {
+export function withBatch(
+  before: Batches | undefined,
+  batch: AnsweredBatch,
+  earlier: readonly EarlierRemark[],
+): Batches {
   const { scope, page, model } = batch;
-  const answer = { ...batch.answer, findings: batch.answer.findings.map((each) => located(each, scope.change)) };
+  const answer = { ...batch.answer, findings: batch.answer.findings.map((each) => locateFinding(each, scope.change)) };
   const leftOpen = earlier.filter((each) => page.paths.includes(pathOf(each)) && !answer.settled?.includes(each.id));
   return {
     count: (before?.count ?? 0) + 1,
     bytes: (before?.bytes ?? 0) + Buffer.byteLength(page.text),
     cursor: page.cursor,
-    answer: fitAnswer(before === undefined ? answer : merged(before.answer, answer)),
+    answer: fitAnswer(before === undefined ? answer : mergeAnswers(before.answer, answer)),
     model,
     leftOpen: [...new Set([...(before?.leftOpen ?? []), ...leftOpen.map(({ id }) => id)])],
   };
 }
 
 /** Returns the answer of all batches. One that has not seen a remark's file cannot overrule those that have. */
-export function answerOf({ answer, leftOpen, cursor }: Batches, scope: Scope | undefined, earlier: readonly Earlier[]) {
-  const unread = new Set(unreadFiles(scope?.files ?? [], cursor).map(({ path }) => path));
-  const isJudged = (each: Earlier) => scope !== undefined && !leftOpen.includes(each.id) && !unread.has(pathOf(each));
+export function buildFinalAnswer(
+  { answer, leftOpen, cursor }: Batches,
+  scope: ReviewScope | undefined,
+  earlier: readonly EarlierRemark[],
+) {
+  const unread = new Set(listUnreadFiles(scope?.files ?? [], cursor).map(({ path }) => path));
+  const isJudged = (each: EarlierRemark) =>
+    scope !== undefined && !leftOpen.includes(each.id) && !unread.has(pathOf(each));
   const settled = answer.settled?.filter((id) => earlier.some((each) => each.id === id && isJudged(each)));
   return { ...answer, ...(settled && { settled }) };
 }
@@ -63,11 +72,11 @@ export function answerOf({ answer, leftOpen, cursor }: Batches, scope: Scope | u
  * @param scope undefined if the forge refused the diff
  * @param cause why the model was not asked further, if it was not the end of the diff
  */
-export function incompleteOf(scope: Scope | undefined, { cursor }: Batches, cause?: IncompleteCause) {
+export function assessCompleteness(scope: ReviewScope | undefined, { cursor }: Batches, cause?: IncompleteCause) {
   if (scope === undefined) return { state: 'partial', cause: cause ?? 'diff' } satisfies Incomplete;
-  const unread = unreadFiles(scope.files, cursor);
+  const unread = listUnreadFiles(scope.files, cursor);
   if (unread.length === 0 && !scope.isCut) return undefined;
-  const of = scope.files.filter((file) => skipReasonOf(file) === undefined).length;
+  const of = scope.files.filter((file) => findSkipReason(file) === undefined).length;
   const paths = unread.slice(0, MAX_UNREAD_PATHS).map(({ path }) => path.slice(0, 300));
   return {
     state: of > 0 && Object.keys(cursor).length === 0 ? 'not-done' : 'partial',
@@ -76,16 +85,16 @@ export function incompleteOf(scope: Scope | undefined, { cursor }: Batches, caus
   } satisfies Incomplete;
 }
 
-function pathOf({ path = '', pathNow = path }: Earlier): string {
+function pathOf({ path = '', pathNow = path }: EarlierRemark): string {
   return pathNow;
 }
 
 /** Summary, confidence and data are those of the batch with the most severe finding, which decides about a check. */
-function merged(a: Answer, b: Answer): Answer {
+function mergeAnswers(a: Answer, b: Answer): Answer {
   const union = (lists: readonly (readonly string[] | undefined)[]) => [
     ...new Set(lists.flatMap((list) => list ?? [])),
   ];
-  const [first, second] = weightOf(b) > weightOf(a) ? [b, a] : [a, b];
+  const [first, second] = computeWeight(b) > computeWeight(a) ? [b, a] : [a, b];
   const omitted = (a.omitted ?? 0) + (b.omitted ?? 0);
   return {
     ...first,
@@ -97,8 +106,10 @@ function merged(a: Answer, b: Answer): Answer {
   };
 }
 
-/** Of two answers with serious findings the surer one leads, so that doubt in one batch does not lift a block. */
-function weightOf({ findings, confidence }: Answer): number {
+/**
+ * Of two answers with serious findings the more confident one wins, so that doubt in one batch does not lift a block.
+ */
+function computeWeight({ findings, confidence }: Answer): number {
   const worst = Math.max(-1, ...findings.map(({ severity }) => SEVERITIES.indexOf(severity)));
   const high = SEVERITIES.indexOf('high');
   return worst >= high ? high + confidence : worst;

@@ -1,86 +1,106 @@
 import { CheckBodySchema } from '../../../protocols/effect-bodies.ts';
-import { causeText } from '../../../protocols/incomplete.ts';
+import { formatCause } from '../../../protocols/incomplete.ts';
 import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
-import { atHead, callable, readsDiff, type StepContext, stepContext } from '../context/step-context.ts';
-import { reviewed } from '../review/note.ts';
+import {
+  createStepContext,
+  listCallableTools,
+  pinToHead,
+  type StepContext,
+  shouldReadDiff,
+} from '../context/step-context.ts';
+import { buildReviewResult } from '../review/note.ts';
 import { withRetry } from '../review/retry.ts';
-import { beginReviewing, isStillThere } from '../review/reviewing.ts';
-import { offlineAnswer } from '../rules/offline-answer.ts';
+import { isHeadCurrent, startReview } from '../review/reviewing.ts';
+import { answerOffline } from '../rules/offline-answer.ts';
 import type { Intent } from '../tools/tool.ts';
-import { type Analysis, noted } from '../workflow/analysis.ts';
+import { type Analysis, createNoteAnalysis } from '../workflow/analysis.ts';
 import { isWait } from '../workflow/waits.ts';
-import type { Next, TaskContext, Workflow } from '../workflow/workflow.ts';
-import { type ActParts, act } from './act.ts';
-import { isAsked, refusalOf } from './approval.ts';
-import { openingOf, steeringOf } from './opening.ts';
-import { isToBeKept, perform, planOf, TOLD, toldPlan } from './publish.ts';
+import type { StepResult, TaskContext, Workflow } from '../workflow/workflow.ts';
+import { executeToolCalls, type ToolCallParts } from './act.ts';
+import { requestWriteApproval, requiresApproval } from './approval.ts';
+import { applySteering, openTranscript } from './opening.ts';
+import { needsCheckpoint, PUBLISHED_ELSEWHERE, performPlan, planApproval, planEffects } from './publish.ts';
 import { think } from './think.ts';
-import { decodeTranscript, EMPTY_TRANSCRIPT, resumed, type Transcript } from './transcript.ts';
+import { decodeTranscript, EMPTY_TRANSCRIPT, resumeTranscript, type Transcript } from './transcript.ts';
 
 /**
  * Default workflow of a general: think, call tools, think again, answer, publish the answer. Each model turn is
  * checkpointed before it is acted on, so a kill at any moment repeats no answered turn and no effect.
  */
-export function toolLoop(options: AgentOptions, parts: AgentParts): Workflow<Transcript> {
-  const on = (context: TaskContext) => stepContext(context, options, parts);
+export function createToolLoop(options: AgentOptions, parts: AgentParts): Workflow<Transcript> {
+  const toStep = (context: TaskContext) => createStepContext(context, options, parts);
   return {
     begin: () => ({ step: 'think', state: EMPTY_TRANSCRIPT }),
     decode: decodeTranscript,
     steps: {
-      think: (transcript, context) => askModel(transcript, on(context)),
-      act: (transcript, context) => callTools(transcript, on(context)),
-      publish: (transcript, context) => publish(transcript, on(context)),
+      think: (transcript, context) => askModel(transcript, toStep(context)),
+      act: (transcript, context) => callTools(transcript, toStep(context)),
+      publish: (transcript, context) => publish(transcript, toStep(context)),
     },
   };
 }
 
-async function askModel(before: Transcript, initial: StepContext): Promise<Next<Transcript>> {
+async function askModel(before: Transcript, initial: StepContext): Promise<StepResult<Transcript>> {
   const { manifest, trust } = initial;
-  if (!manifest.trust.includes(trust)) return answered(before, notFor(trust), initial);
-  const begun = before.turns === 0 && before.reviewing === undefined ? await beginReviewing(initial) : undefined;
+  if (!manifest.trust.includes(trust)) return completeWithAnswer(before, toUntrustedAnalysis(trust), initial);
+  const start = before.turns === 0 && before.reviewing === undefined ? await startReview(initial) : undefined;
   // Leaves no visible trace, not even a check.
-  if (begun?.skip !== undefined && begun.reviewing === undefined) {
-    return { end: { ...noted(begun.skip), ...(begun.leftOut && { leftOut: begun.leftOut }) } };
+  if (start?.skip !== undefined && start.reviewing === undefined) {
+    return { end: { ...createNoteAnalysis(start.skip), ...(start.leftOut && { leftOut: start.leftOut }) } };
   }
-  const transcript = begun?.reviewing === undefined ? before : { ...before, reviewing: begun.reviewing };
-  const step = atHead(initial, transcript.reviewing);
+  const transcript = start?.reviewing === undefined ? before : { ...before, reviewing: start.reviewing };
+  const step = pinToHead(initial, transcript.reviewing);
   const { task, parts } = step;
-  if (begun?.skip !== undefined) return answered(transcript, noted(begun.skip), step);
-  const withheld = await withheldReview(transcript, step);
-  if (withheld !== undefined) return answered(transcript, withheld, step);
-  if (parts.model === undefined) return answered(transcript, await offlineAnswer(step), step);
-  const opened = transcript.turns === 0 ? await openingOf(transcript, step) : resumed(transcript, parts.runtime.wall());
-  const thought = await think(steeringOf(opened, task), step, parts.model);
-  if ('analysis' in thought) return answered(thought.transcript, thought.analysis, step);
+  if (start?.skip !== undefined) return completeWithAnswer(transcript, createNoteAnalysis(start.skip), step);
+  const withheld = await withholdIfExclusionsUnknown(transcript, step);
+  if (withheld !== undefined) return completeWithAnswer(transcript, withheld, step);
+  if (parts.model === undefined) return completeWithAnswer(transcript, await answerOffline(step), step);
+  const opened =
+    transcript.turns === 0
+      ? await openTranscript(transcript, step)
+      : resumeTranscript(transcript, parts.runtime.wall());
+  const thought = await think(applySteering(opened, task), step, parts.model);
+  if ('analysis' in thought) return completeWithAnswer(thought.transcript, thought.analysis, step);
   return { to: thought.to, state: thought.transcript };
 }
 
 /** Returns the result of a review that may read no file, because the repository's exclusions are unknown. */
-async function withheldReview(transcript: Transcript, step: StepContext): Promise<Analysis | undefined> {
+async function withholdIfExclusionsUnknown(transcript: Transcript, step: StepContext): Promise<Analysis | undefined> {
   // A node that may not even see the pull request reports that. Batches that were answered are kept by `think`.
   const isOwn = transcript.reviewing?.isUnconfirmed !== true && transcript.batches === undefined;
-  const read = isOwn && readsDiff(step, transcript) ? await step.parts.settings?.(step.site) : undefined;
+  const read = isOwn && shouldReadDiff(step, transcript) ? await step.parts.settings?.(step.toolContext) : undefined;
   if (read?.lacksExclusions !== true) return undefined;
   const incomplete = { state: 'not-done', cause: 'settings', problem: read.problems.join('; ') } as const;
-  return { ...noted(`Not reviewed, because ${causeText(incomplete)}.`), incomplete };
+  return { ...createNoteAnalysis(`Not reviewed, because ${formatCause(incomplete)}.`), incomplete };
 }
 
-async function callTools(transcript: Transcript, initial: StepContext): Promise<Next<Transcript>> {
-  const step = atHead(initial, transcript.reviewing);
+async function callTools(transcript: Transcript, initial: StepContext): Promise<StepResult<Transcript>> {
+  const step = pinToHead(initial, transcript.reviewing);
   const last = transcript.messages.at(-1);
   const calls = last?.role === 'assistant' ? (last.calls ?? []) : [];
-  const { task, site, parts } = step;
-  const from = parts.runtime.wall();
-  const allowed = callable(step, transcript);
+  const { task, toolContext, parts } = step;
+  const startedAt = parts.runtime.wall();
+  const allowed = listCallableTools(step, transcript);
   const { turns: turn, writes: before, room, hasUnread } = transcript;
-  const refusal: ActParts['refusal'] = async (intent, of) =>
-    hasUnread && isPassingCheck(intent) ? 'You have not seen the whole change.' : refusalOf(intent, of, step);
+  const refusal: ToolCallParts['refusal'] = async (intent, call) =>
+    hasUnread && isPassingCheck(intent)
+      ? 'You have not seen the whole change.'
+      : requestWriteApproval(intent, call, step);
   const { effects } = parts;
-  const acted = await act(calls, { turn, writes: before, room }, { task, site, allowed, effects, refusal });
-  if (isWait(acted)) return acted;
-  const messages = [...transcript.messages, ...acted.messages];
-  const state = { ...resumed(transcript, from), leftAt: parts.runtime.wall(), messages, writes: acted.writes };
-  return { to: 'think', state, actions: acted.actions };
+  const results = await executeToolCalls(
+    calls,
+    { turn, writes: before, room },
+    { task, toolContext, allowed, effects, refusal },
+  );
+  if (isWait(results)) return results;
+  const messages = [...transcript.messages, ...results.messages];
+  const state = {
+    ...resumeTranscript(transcript, startedAt),
+    leftAt: parts.runtime.wall(),
+    messages,
+    writes: results.writes,
+  };
+  return { to: 'think', state, actions: results.actions };
 }
 
 /** A neutral check satisfies a required one, too. */
@@ -88,37 +108,42 @@ function isPassingCheck({ kind, body }: Intent): boolean {
   return kind === 'check-run' && CheckBodySchema.safeParse(body).data?.conclusion !== 'failure';
 }
 
-async function publish(transcript: Transcript, step: StepContext): Promise<Next<Transcript>> {
+async function publish(transcript: Transcript, step: StepContext): Promise<StepResult<Transcript>> {
   const { analysis, planned, reviewing } = transcript;
   if (analysis === undefined) return { to: 'think', state: EMPTY_TRANSCRIPT, isCheap: true };
-  const current = atHead(step, reviewing);
-  const plan = planned ?? [...(await planOf(analysis, current, reviewing)), ...toldPlan(analysis, current, reviewing)];
-  const isKept = isToBeKept(plan) || plan.some((each) => isAsked(each, current));
-  if (planned === undefined && isKept) return { to: 'publish', state: { ...transcript, planned: plan } };
-  const isDue = reviewing === undefined || plan.length === 0 || (await isStillThere(reviewing, current));
-  const refused = await perform(isDue ? plan : plan.filter((each) => each.isTold), current);
+  const current = pinToHead(step, reviewing);
+  const plan = planned ?? [
+    ...(await planEffects(analysis, current, reviewing)),
+    ...planApproval(analysis, current, reviewing),
+  ];
+  const mustCheckpoint = needsCheckpoint(plan) || plan.some((each) => requiresApproval(each, current));
+  if (planned === undefined && mustCheckpoint) return { to: 'publish', state: { ...transcript, planned: plan } };
+  const isDue = reviewing === undefined || plan.length === 0 || (await isHeadCurrent(reviewing, current));
+  const refused = await performPlan(isDue ? plan : plan.filter((each) => each.isTold), current);
   if (isWait(refused)) return refused;
-  const isTold = reviewing !== undefined && !refused.some(({ name }) => name === TOLD);
-  const end = isTold ? { ...analysis, ...(await reviewed(analysis, reviewing, current)) } : analysis;
+  const isPublishedElsewhere = reviewing !== undefined && !refused.some(({ name }) => name === PUBLISHED_ELSEWHERE);
+  const end = isPublishedElsewhere
+    ? { ...analysis, ...(await buildReviewResult(analysis, reviewing, current)) }
+    : analysis;
   return { end, actions: refused };
 }
 
 /** Drops the messages once there is an answer, and keeps the usage. */
-function answered(transcript: Transcript, analysis: Analysis, step: StepContext): Next<Transcript> {
+function completeWithAnswer(transcript: Transcript, analysis: Analysis, step: StepContext): StepResult<Transcript> {
   const { task, parts } = step;
   const { turns, usage, began, reviewing } = transcript;
   const spent = { ...analysis, usage: turns === 0 ? analysis.usage : usage };
-  const whole = reviewing === undefined ? spent : withRetry(spent, reviewing, step);
+  const result = reviewing === undefined ? spent : withRetry(spent, reviewing, step);
   // With nothing to publish, the `done` record is the only checkpoint needed.
-  if (task.assignment === undefined || (parts.effects === undefined && reviewing === undefined)) return { end: whole };
-  const kept = reviewing && { reviewing: { ...reviewing, news: '' } };
-  const state = { ...EMPTY_TRANSCRIPT, began, turns, usage, ...kept, analysis: whole };
+  if (task.assignment === undefined || (parts.effects === undefined && reviewing === undefined)) return { end: result };
+  const reviewState = reviewing && { reviewing: { ...reviewing, news: '' } };
+  const state = { ...EMPTY_TRANSCRIPT, began, turns, usage, ...reviewState, analysis: result };
   return { to: 'publish', state, isCheap: analysis.engine !== 'model' && turns === 0 };
 }
 
-function notFor(trust: string): Analysis {
+function toUntrustedAnalysis(trust: string): Analysis {
   return {
-    ...noted(`This general does not work on events of the trust level ${trust}.`),
+    ...createNoteAnalysis(`This general does not work on events of the trust level ${trust}.`),
     degraded: 'the manifest of this general leaves such events out',
   };
 }

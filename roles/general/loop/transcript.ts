@@ -3,8 +3,8 @@ import { EffectTargetSchema } from '../../../protocols/effects.ts';
 import { ResultSchema, type Usage, UsageSchema } from '../../../protocols/result.ts';
 import { EFFECT_CLASSES, type EffectKind } from '../../ports/effects.ts';
 import type { Message } from '../../ports/model.ts';
-import type { Planned } from '../outputs/output.ts';
-import { ReviewingSchema } from '../review/reviewing.ts';
+import type { PlannedEffect } from '../outputs/output.ts';
+import { ReviewSessionSchema } from '../review/reviewing.ts';
 import { type Analysis, NO_USAGE } from '../workflow/analysis.ts';
 import { BatchesSchema } from './batches.ts';
 
@@ -31,12 +31,12 @@ const TranscriptSchema = z.object({
   leftAt: z.number().optional(),
   /** Messages after the prompts, which are rebuilt from the event and the diff. They are never changed. */
   messages: z.array(MessageSchema),
-  /** Number of answered questions. */
+  /** Number of completed model turns. */
   turns: count,
   usage: UsageSchema,
   /** Turns and tokens that were used before this conversation began. Absent for the first one. */
   before: z.object({ turns: count, tokens: count }).exactOptional(),
-  /** Most tokens of a prompt, once a server has refused a longer one. */
+  /** Token limit of a prompt, set once a server has rejected a longer one. */
   promptLimit: count.exactOptional(),
   /** Bytes that the model's context has left for the results of the last calls. */
   room: count.exactOptional(),
@@ -53,8 +53,8 @@ const TranscriptSchema = z.object({
   writes: count,
   /** Unused. Released builds cannot continue a checkpoint without it. */
   dropped: count,
-  /** For a pull request: what is reviewed, and what was said before. */
-  reviewing: ReviewingSchema.exactOptional(),
+  /** For a pull request: what is reviewed, and the earlier remarks. */
+  reviewing: ReviewSessionSchema.exactOptional(),
   /** Effects that must be identical when a step is repeated. */
   planned: z
     .array(
@@ -84,7 +84,7 @@ const TranscriptSchema = z.object({
 export type Transcript = Omit<z.infer<typeof TranscriptSchema>, 'messages' | 'analysis' | 'planned'> & {
   readonly messages: readonly Message[];
   readonly analysis?: Analysis;
-  readonly planned?: readonly Planned[];
+  readonly planned?: readonly PlannedEffect[];
 };
 
 export const EMPTY_TRANSCRIPT: Transcript = {
@@ -104,12 +104,12 @@ export function decodeTranscript(state: unknown): Transcript | undefined {
 }
 
 /** Excludes the time spent waiting between two steps, for people or for a node to return. */
-export function resumed(transcript: Transcript, now: number): Transcript {
+export function resumeTranscript(transcript: Transcript, now: number): Transcript {
   return { ...transcript, began: transcript.began + Math.max(0, now - (transcript.leftAt ?? now)) };
 }
 
-/** Begins a new conversation, which hears the operator's messages again. */
-export function restarted(transcript: Transcript, now: number): Transcript {
+/** Begins a new conversation, in which the operator's messages are sent again. */
+export function restartConversation(transcript: Transcript, now: number): Transcript {
   const { turns, usage } = transcript;
   const before = { turns, tokens: usage.promptTokens + usage.completionTokens };
   return { ...transcript, messages: [], said: 0, before, leftAt: now };

@@ -1,26 +1,26 @@
-import { causeText, unreadText } from '../../../protocols/incomplete.ts';
+import { formatCause, formatUnreadFiles } from '../../../protocols/incomplete.ts';
 import type { Incomplete } from '../../../protocols/result.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
-import { code } from './outgoing.ts';
+import { renderCode } from './outgoing.ts';
 
 /** Returns `Not reviewed` or `Partly reviewed`. */
-export function incompleteTitle({ state }: Pick<Incomplete, 'state'>): string {
+export function formatIncompleteTitle({ state }: Pick<Incomplete, 'state'>): string {
   return state === 'partial' ? 'Partly reviewed' : 'Not reviewed';
 }
 
-/** Tells the public what a review of a pull request lacks, why, and what happens next. */
-export function incompleteText(incomplete: Incomplete, redact: Redact): string {
+/** Public notice of what a review of a pull request lacks, why, and what happens next. */
+export function formatIncompleteNotice(incomplete: Incomplete, redact: Redact): string {
   const { cause, retryAt } = incomplete;
-  const again =
+  const hint =
     cause === 'size'
       ? 'Split the change, or leave files out with `reviews.paths` in `.mindmesh.yaml`; `/mindmesh review` asks again.'
       : 'Comment `/mindmesh review` to ask again.';
-  return `${lackText(incomplete, redact)} ${retryAt === undefined ? again : 'It will be tried again.'}`;
+  return `${formatIncompleteReason(incomplete, redact)} ${retryAt === undefined ? hint : 'It will be tried again.'}`;
 }
 
 /** The same without what happens next, for a commit that is in no pull request. */
-export function lackText(incomplete: Incomplete, redact: Redact): string {
-  const unread = unreadText(incomplete, (path) => code(path, redact));
+export function formatIncompleteReason(incomplete: Incomplete, redact: Redact): string {
+  const unread = formatUnreadFiles(incomplete, (path) => renderCode(path, redact));
   const files = unread === '' ? '' : ` Not read whole: ${unread}.`;
-  return `${incompleteTitle(incomplete)}, because ${causeText(incomplete)}.${files}`;
+  return `${formatIncompleteTitle(incomplete)}, because ${formatCause(incomplete)}.${files}`;
 }

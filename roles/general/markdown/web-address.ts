@@ -1,9 +1,9 @@
-/** Longer addresses are not those of pages. */
-const MOST_CHARS = 500;
+/** Longer URLs are not links to pages. */
+const MAX_URL_CHARS = 500;
 
-/** Returns an address that is safe to show as a link: http or https, without user name and password. */
-export function webAddress(url: string | undefined): string | undefined {
-  if (url === undefined || url.length > MOST_CHARS || !URL.canParse(url)) return undefined;
+/** Returns a URL that is safe to show as a link: http or https, without user name and password. */
+export function toSafeUrl(url: string | undefined): string | undefined {
+  if (url === undefined || url.length > MAX_URL_CHARS || !URL.canParse(url)) return undefined;
   const { protocol, username, password, href } = new URL(url);
   const isWeb = protocol === 'https:' || protocol === 'http:';
   return isWeb && username === '' && password === '' && !/[<>\s]/.test(href) ? href : undefined;

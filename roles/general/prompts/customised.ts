@@ -1,11 +1,11 @@
-import { MeshError, messageOf } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { Customisation, PromptFacts, Templates } from '../../ports/templates.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
-import { aboutsOf } from './subject.ts';
+import { toTopicFlags } from './subject.ts';
 
-export interface CustomisedOptions {
+export interface CustomisePromptOptions {
   /** Folder of the general among the templates. */
   readonly folder: string;
   readonly facts: PromptFacts;
@@ -14,7 +14,7 @@ export interface CustomisedOptions {
 }
 
 /** Returns what custom templates and modules see of work that calls no tools (docs/generals.md). */
-export function promptFacts(
+export function buildPromptFacts(
   { general, event }: Pick<TaskContext, 'general' | 'event'>,
   { title }: Pick<Manifest, 'title'>,
   { org, cluster }: Pick<NodeCard, 'org' | 'cluster'>,
@@ -25,46 +25,46 @@ export function promptFacts(
     node: { org, cluster },
     repository,
     event: { kind, severity, actortype, authorassociation, hops },
-    about: aboutsOf(event),
+    about: toTopicFlags(event),
     tools: '',
   };
 }
 
 /**
  * Applies an org's customisations to a general's prompt. `getDomainContext()` (context.hbs, or the module) is appended,
- * then `customizePrompt(base)` (prompt.hbs, or the module) may replace the whole. A module takes precedence over a
+ * then `customizePrompt(base)` (prompt.hbs, or the module) may replace the result. A module takes precedence over a
  * file.
  * @throws MeshError `template-failed`, `general-invalid`
  */
-export async function customised(
+export async function applyCustomisations(
   base: string,
-  { folder, facts, context }: CustomisedOptions,
+  { folder, facts, context }: CustomisePromptOptions,
   { templates, own }: { readonly templates: Templates; readonly own?: Customisation | undefined },
 ): Promise<string> {
-  const fromFile = (name: string, more: object) =>
+  const renderFile = (name: string, more: object) =>
     templates.has?.(`${folder}/${name}`) === true
       ? templates.render(`${folder}/${name}`, { ...context, ...more })
       : undefined;
   const domain = own?.getDomainContext
-    ? await asText(folder, 'getDomainContext', () => own.getDomainContext?.(facts))
-    : fromFile('context', {});
-  const whole = domain === undefined || domain.trim() === '' ? base : `${base.trimEnd()}\n\n${domain.trim()}\n`;
-  if (own?.customizePrompt) return asText(folder, 'customizePrompt', () => own.customizePrompt?.(whole, facts));
-  return fromFile('prompt', { base: whole }) ?? whole;
+    ? await runHook(folder, 'getDomainContext', () => own.getDomainContext?.(facts))
+    : renderFile('context', {});
+  const prompt = domain === undefined || domain.trim() === '' ? base : `${base.trimEnd()}\n\n${domain.trim()}\n`;
+  if (own?.customizePrompt) return runHook(folder, 'customizePrompt', () => own.customizePrompt?.(prompt, facts));
+  return renderFile('prompt', { base: prompt }) ?? prompt;
 }
 
-/** Runs an org's own code. An error, or a result that is not text, names that code. */
-async function asText(folder: string, name: string, make: () => unknown): Promise<string> {
+/** Runs a hook of an org's module. If it throws or returns no text, the error names the hook. */
+async function runHook(folder: string, name: string, hook: () => unknown): Promise<string> {
   let text: unknown;
   try {
-    text = await make();
+    text = await hook();
   } catch (error) {
-    throw invalid(folder, `${name} threw ${messageOf(error)}`, error);
+    throw createInvalidError(folder, `${name} threw ${errorMessage(error)}`, error);
   }
-  if (typeof text !== 'string') throw invalid(folder, `${name} returned no text`);
+  if (typeof text !== 'string') throw createInvalidError(folder, `${name} returned no text`);
   return text;
 }
 
-function invalid(folder: string, problem: string, cause?: unknown): MeshError {
+function createInvalidError(folder: string, problem: string, cause?: unknown): MeshError {
   return new MeshError('general-invalid', { file: `${folder}/general.mjs`, problem }, { cause });
 }

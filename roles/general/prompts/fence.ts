@@ -1,11 +1,11 @@
-import { digestOf } from '../../../protocols/ids.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
 
 /**
- * Puts a foreign text between two markers whose digest depends on that text, so that its author cannot predict them.
+ * Puts untrusted text between two markers whose digest depends on that text, so that its author cannot predict them.
  * What lies between them is data (T7).
- * @param what one word of ours in capitals that says what the text is
+ * @param label one trusted upper-case word that says what the text is
  */
-export function fenced(what: string, text: string): string {
-  const mark = digestOf([what, text], 16);
-  return `<<<${what} ${mark}\n${text}\n${what} ${mark}>>>`;
+export function fenceUntrusted(label: string, text: string): string {
+  const mark = computeDigest([label, text], 16);
+  return `<<<${label} ${mark}\n${text}\n${label} ${mark}>>>`;
 }

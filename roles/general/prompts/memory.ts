@@ -1,14 +1,14 @@
 import { type EventId, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
-import { askingOrgOf } from '../../../protocols/lent-work.ts';
+import { parseRequestingOrg } from '../../../protocols/lent-work.ts';
 import type { Answer } from '../../../protocols/result.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Tables } from '../../ports/tables.ts';
 import { loadFacts } from '../../replica/queries/event-histories.ts';
-import { decidedIdsOf, lineOf } from '../../replica/queries/subject-events.ts';
+import { getEventRow, loadDecidedEventIds } from '../../replica/queries/subject-events.ts';
 import type { Row } from '../../replica/tables/rows.ts';
 
 /** An earlier answer of the same general about the same subject. */
-export interface Remembered {
+export interface MemoryEntry {
   readonly eventId: EventId;
   readonly kind: string;
   /** Wall-clock milliseconds. */
@@ -23,7 +23,7 @@ export interface MemoryParts {
 }
 
 /** The current task: its own answer is not an earlier one. */
-export interface Work {
+export interface CurrentTask {
   readonly eventId: EventId;
   readonly slot: SlotId;
   readonly subject: string;
@@ -36,43 +36,43 @@ export interface EarlierAnswer {
   readonly answer: Answer;
 }
 
-const MOST_REMEMBERED = 3;
-const SUMMARY_CHARS = 1_000;
+const MAX_MEMORY_ENTRIES = 3;
+const MAX_SUMMARY_CHARS = 1_000;
 
 /**
  * Returns the newest answers of a general to other events of a subject, oldest first. They are records, so every node
  * has them.
  */
-export async function remember(of: Work, parts: MemoryParts): Promise<readonly Remembered[]> {
-  const found: Remembered[] = [];
-  for await (const { line, answer } of earlierAnswers(of, parts)) {
+export async function loadMemory(task: CurrentTask, parts: MemoryParts): Promise<readonly MemoryEntry[]> {
+  const entries: MemoryEntry[] = [];
+  for await (const { line, answer } of readEarlierAnswers(task, parts)) {
     const { eventId, kind, at } = line;
     const titles = answer.findings.map(({ severity, title }) => `${severity}: ${title}`);
-    found.unshift({
+    entries.unshift({
       eventId,
       kind,
       at,
-      summary: answer.summary.slice(0, SUMMARY_CHARS),
+      summary: answer.summary.slice(0, MAX_SUMMARY_CHARS),
       findings: titles.slice(0, 10),
     });
-    if (found.length === MOST_REMEMBERED) break;
+    if (entries.length === MAX_MEMORY_ENTRIES) break;
   }
-  return found;
+  return entries;
 }
 
 /**
  * Yields earlier answers, newest first. One general has several slots: a broadcast names its cluster, other strategies
  * do not.
  */
-export async function* earlierAnswers(of: Work, parts: MemoryParts): AsyncGenerator<EarlierAnswer> {
-  const general = generalOfSlot(of.slot);
-  // Callers stop after a few, so lines are read one by one.
-  for (const id of await decidedIdsOf(of.subject, parts.tables)) {
-    const line = lineOf(id, parts.tables);
+export async function* readEarlierAnswers(task: CurrentTask, parts: MemoryParts): AsyncGenerator<EarlierAnswer> {
+  const general = generalOfSlot(task.slot);
+  // Callers stop after a few, so rows are read one by one.
+  for (const id of await loadDecidedEventIds(task.subject, parts.tables)) {
+    const line = getEventRow(id, parts.tables);
     if (line === undefined) continue;
     // A repository could have a name that makes its subjects look like those of another org.
-    const isOfSameOrg = askingOrgOf(line.eventId) === askingOrgOf(of.eventId);
-    if (line.eventId === of.eventId || !isOfSameOrg) continue;
+    const isSameOrg = parseRequestingOrg(line.eventId) === parseRequestingOrg(task.eventId);
+    if (line.eventId === task.eventId || !isSameOrg) continue;
     for (const { record } of await loadFacts(line.eventId, parts, { types: ['done'] })) {
       // An answer to another org is encrypted.
       if (record.type !== 'done' || record.result.sealed !== undefined) continue;

@@ -1,14 +1,14 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { generalKind, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
-import { digestOf } from '../../../protocols/ids.ts';
+import { findGeneralKind, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
 import type { Manifest, ToolName } from '../../../protocols/manifest.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
 import type { Customisation, Templates } from '../../ports/templates.ts';
-import { tellRemoved } from '../../text/markdown/removed.ts';
+import { formatRemovals } from '../../text/markdown/removed.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
 import { maskSecrets, type Redact, redactJson } from '../../text/secrets/redact.ts';
-import { customised } from './customised.ts';
-import { aboutOf, aboutsOf } from './subject.ts';
+import { applyCustomisations } from './customised.ts';
+import { classifyTopic, toTopicFlags } from './subject.ts';
 
 export interface Prompts {
   readonly system: string;
@@ -24,14 +24,14 @@ export interface PromptOptions {
   readonly tools?: readonly ToolName[];
   /** Whether the diff follows the user prompt. */
   readonly hasDiff?: boolean;
-  /** Most characters of the event, for a model with a small context. */
+  /** Maximum characters of the event, for a model with a small context. */
   readonly eventChars?: number;
   /** Default: masks what looks like a secret. Models are outside the mesh too. */
   readonly redact?: Redact | undefined;
 }
 
-/** About 15 000 tokens: small models can read that much, and nearly every event fits uncut. */
-const PAYLOAD_CHARS = 60_000;
+/** About 15 000 tokens: small models can read that much, and nearly every event fits without truncation. */
+const MAX_PAYLOAD_CHARS = 60_000;
 
 /**
  * Renders the prompts for an event. Only its enumerations and numbers appear in plain text. All of its texts are JSON,
@@ -40,38 +40,45 @@ const PAYLOAD_CHARS = 60_000;
  * @throws MeshError `template-failed`
  */
 export function renderPrompts(general: OfferedGeneral, event: MeshEvent, options: PromptOptions): Prompts {
-  const context = promptContext(general, event, options);
+  const context = buildPromptContext(general, event, options);
   const { templates } = options;
-  const render = (part: string) => templates.render(templateOf(general.name, part, templates), context);
+  const render = (part: string) => templates.render(resolveTemplate(general.name, part, templates), context);
   return { system: render('system'), user: render('user') };
 }
 
-/** Does the same with an org's customisations. @throws MeshError `template-failed`, `general-invalid` */
-export async function customPrompts(
+/**
+ * Like `renderPrompts`, with an org's customisations applied.
+ * @throws MeshError `template-failed`, `general-invalid`
+ */
+export async function renderCustomPrompts(
   general: OfferedGeneral,
   event: MeshEvent,
   options: PromptOptions & { readonly customisations?: ReadonlyMap<string, Customisation> | undefined },
 ): Promise<Prompts> {
   const { templates, customisations } = options;
   const { system, user } = renderPrompts(general, event, options);
-  const context = promptContext(general, event, options);
+  const context = buildPromptContext(general, event, options);
   const own = customisations?.get(general.name);
   const facts = { ...context, repository: event.repository };
   const folder = `generals/${general.name}`;
-  return { system: await customised(system, { folder, facts, context }, { templates, own }), user };
+  return { system: await applyCustomisations(system, { folder, facts, context }, { templates, own }), user };
 }
 
 /** Falls back to the general-purpose prompt if a general has none of its own. */
-function templateOf(general: string, part: string, templates: Templates): string {
+function resolveTemplate(general: string, part: string, templates: Templates): string {
   const own = `generals/${general}/${part}`;
-  const isThere = templates.has?.(own) ?? generalKind(general) !== undefined;
-  return isThere ? own : `generals/${UNROUTED_GENERAL}/${part}`;
+  const exists = templates.has?.(own) ?? findGeneralKind(general) !== undefined;
+  return exists ? own : `generals/${UNROUTED_GENERAL}/${part}`;
 }
 
 /** Returns the variables of a general's templates. */
-export function promptContext(general: OfferedGeneral, event: MeshEvent, options: Omit<PromptOptions, 'templates'>) {
-  const { self, manifest, tools = [], redact = maskSecrets, hasDiff = false, eventChars = PAYLOAD_CHARS } = options;
-  const { payload, cut, hidden } = payloadOf(event, redact, Math.min(eventChars, PAYLOAD_CHARS));
+export function buildPromptContext(
+  general: OfferedGeneral,
+  event: MeshEvent,
+  options: Omit<PromptOptions, 'templates'>,
+) {
+  const { self, manifest, tools = [], redact = maskSecrets, hasDiff = false, eventChars = MAX_PAYLOAD_CHARS } = options;
+  const { payload, cut, hidden } = buildPayload(event, redact, Math.min(eventChars, MAX_PAYLOAD_CHARS));
   return {
     general: {
       name: general.name,
@@ -88,14 +95,14 @@ export function promptContext(general: OfferedGeneral, event: MeshEvent, options
       cut,
       hidden,
     },
-    about: aboutsOf(event),
+    about: toTopicFlags(event),
     tools: tools.join(', '),
     diff: hasDiff,
     labels: manifest?.output === 'label' ? manifest.labels.join(', ') : '',
     lines: manifest !== undefined && showsLines(manifest, event),
     data: manifest?.data === undefined ? '' : JSON.stringify(manifest.data),
     payload,
-    boundary: digestOf([event.id, payload], 16),
+    boundary: computeDigest([event.id, payload], 16),
     // Without a manifest, templates see that of the folder whose prompts are used.
     ...(manifest && { manifest }),
   };
@@ -103,24 +110,24 @@ export function promptContext(general: OfferedGeneral, event: MeshEvent, options
 
 /** Whether findings appear on their lines of a pull request. */
 function showsLines({ output }: Manifest, event: MeshEvent): boolean {
-  return output === 'review' || (aboutOf(event) === 'change' && output !== 'label' && output !== 'release-note');
+  return output === 'review' || (classifyTopic(event) === 'change' && output !== 'label' && output !== 'release-note');
 }
 
 /** Returns a general's title for people. An operator's own general has only its name. */
 export function titleOf(name: string): string {
-  return generalKind(name)?.title ?? name;
+  return findGeneralKind(name)?.title ?? name;
 }
 
-/** Limits for texts and lists, tried in this order until the whole fits. */
-const FITS = [
+/** Limits for texts and lists, tried in this order until the payload fits. */
+const TRUNCATION_LEVELS = [
   { chars: Number.POSITIVE_INFINITY, items: Number.POSITIVE_INFINITY },
   { chars: 8_000, items: 50 },
   { chars: 2_000, items: 20 },
   { chars: 500, items: 10 },
 ] as const;
 
-/** Removes invisible text before anything is cut. `hidden` counts how much that was. */
-function payloadOf(
+/** Removes invisible text before truncating. `hidden` says how much was removed. */
+function buildPayload(
   event: MeshEvent,
   redact: Redact,
   maxChars: number,
@@ -128,16 +135,17 @@ function payloadOf(
   const { type, subject, repository, actor, time, source, data } = event;
   const { value, removed } = cleanJson({ type, subject, repository, actor, time, source, data });
   const facts = redactJson(value, redact) as object;
-  const hidden = tellRemoved(removed);
-  for (const [index, limits] of FITS.entries()) {
+  const hidden = formatRemovals(removed);
+  for (const [index, limits] of TRUNCATION_LEVELS.entries()) {
     const shown = index === 0 ? facts : { ...facts, shortened: limits };
-    const payload = JSON.stringify(shown, (_key, value: unknown) => shorten(value, limits), 1);
-    if (payload.length <= maxChars || index === FITS.length - 1) return { payload, cut: index > 0, hidden };
+    const payload = JSON.stringify(shown, (_key, value: unknown) => truncateValue(value, limits), 1);
+    if (payload.length <= maxChars || index === TRUNCATION_LEVELS.length - 1)
+      return { payload, cut: index > 0, hidden };
   }
   return { payload: '{}', cut: true, hidden };
 }
 
-function shorten(value: unknown, limits: { chars: number; items: number }): unknown {
+function truncateValue(value: unknown, limits: { chars: number; items: number }): unknown {
   if (typeof value === 'string' && value.length > limits.chars) return `${value.slice(0, limits.chars)}…`;
   if (Array.isArray(value) && value.length > limits.items) return value.slice(0, limits.items);
   return value;

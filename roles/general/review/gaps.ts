@@ -1,52 +1,65 @@
-import { generalKind, isShippedReviewer } from '../../../protocols/generals.ts';
+import { findGeneralKind, isShippedReviewer } from '../../../protocols/generals.ts';
 import { serviceName } from '../../policy/failure.ts';
-import { isEnded, lastFailureOf } from '../../replica/tables/event-history.ts';
+import { findLastFailure, isEnded } from '../../replica/tables/event-history.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
-import { incompleteText } from '../markdown/incomplete.ts';
+import { formatIncompleteNotice } from '../markdown/incomplete.ts';
 import { titleOf } from '../prompts/prompt.ts';
-import { reviewTasksOf } from './history.ts';
-import type { Recorded } from './recorded.ts';
+import { filterReviewTasks } from './history.ts';
+import type { PullRecords } from './recorded.ts';
 import type { Review } from './remarks.ts';
 
-/** A general that has not reviewed the newest commit whole. */
-export interface Gap {
+/** A general that has not fully reviewed the newest commit. */
+export interface ReviewGap {
   readonly title: string;
-  /** For the public, in Markdown. */
+  /** Public text, in Markdown. */
   readonly text: string;
   readonly isPartial: boolean;
   /** False once it is given up. */
-  readonly isOwed: boolean;
-  /** False if it is no reason for a comment: the review is under way, or nobody expects one. */
-  readonly isNews: boolean;
+  readonly isPending: boolean;
+  /** False if it does not justify a comment: the review is in progress, or nobody expects one. */
+  readonly needsNotice: boolean;
 }
 
-/** Returns the review of each general that counts at a head: its newest. Of several clusters, one that is whole. */
-export function reviewsAt(head: string, reviews: readonly Review[]): readonly Review[] {
-  const there = reviews.filter(({ note }) => note.head === head && note.ofChecks !== true);
-  return [...Map.groupBy(there, ({ general }) => general).values()].flatMap((own) => {
+/**
+ * Returns the review of each general that counts at a head: its newest. Among several clusters, prefers a complete one.
+ */
+export function selectReviewsForHead(head: string, reviews: readonly Review[]): readonly Review[] {
+  const atHead = reviews.filter(({ note }) => note.head === head && note.ofChecks !== true);
+  return [...Map.groupBy(atHead, ({ general }) => general).values()].flatMap((own) => {
     const last = own.at(-1);
     return own.findLast(({ eventId, incomplete }) => eventId === last?.eventId && !incomplete) ?? last ?? [];
   });
 }
 
-export function gapsAt(head: string, { reviews, open }: Pick<Recorded, 'reviews' | 'open'>, redact: Redact): Gap[] {
-  const counted = reviewsAt(head, reviews);
+export function findReviewGaps(
+  head: string,
+  { reviews, open }: Pick<PullRecords, 'reviews' | 'open'>,
+  redact: Redact,
+): ReviewGap[] {
+  const counted = selectReviewsForHead(head, reviews);
   const hasComplete = counted.some(({ incomplete }) => incomplete === undefined);
-  const ended = counted.flatMap(({ general, note, incomplete }): Gap[] => {
+  const ended = counted.flatMap(({ general, note, incomplete }): ReviewGap[] => {
     if (incomplete === undefined) return [];
     const { state, cause, retryAt } = incomplete;
     // `/mindmesh review` asks only reviewers, so nobody could close the gap of another general.
-    const isBystander = generalKind(general) !== undefined && !isShippedReviewer(general);
+    const isBystander = findGeneralKind(general) !== undefined && !isShippedReviewer(general);
     if (isBystander && retryAt === undefined && hasComplete) return [];
-    const facts = { isPartial: state === 'partial', isOwed: retryAt !== undefined, isNews: cause !== 'no-model' };
-    return [{ title: note.title, text: incompleteText(incomplete, redact), ...facts }];
+    const facts = {
+      isPartial: state === 'partial',
+      isPending: retryAt !== undefined,
+      needsNotice: cause !== 'no-model',
+    };
+    return [{ title: note.title, text: formatIncompleteNotice(incomplete, redact), ...facts }];
   });
-  const tasks = open.flatMap(reviewTasksOf).filter((task) => !isEnded(task));
-  const awaited = [...Map.groupBy(tasks, ({ general }) => general)].flatMap(([general, [task]]): Gap[] => {
+  const tasks = open.flatMap(filterReviewTasks).filter((task) => !isEnded(task));
+  const awaited = [...Map.groupBy(tasks, ({ general }) => general)].flatMap(([general, [task]]): ReviewGap[] => {
     if (task === undefined || counted.some((review) => review.general === general)) return [];
-    const away = task.state === 'failed' ? lastFailureOf(task)?.away : undefined;
-    const text = away === undefined ? 'Not reviewed yet.' : `Not reviewed yet: it waits for ${serviceName(away)}.`;
-    return [{ title: titleOf(general), text, isPartial: false, isOwed: true, isNews: false }];
+    const unavailableService = task.state === 'failed' ? findLastFailure(task)?.away : undefined;
+    const text =
+      unavailableService === undefined
+        ? 'Not reviewed yet.'
+        : `Not reviewed yet: it waits for ${serviceName(unavailableService)}.`;
+    return [{ title: titleOf(general), text, isPartial: false, isPending: true, needsNotice: false }];
   });
   return [...ended, ...awaited];
 }

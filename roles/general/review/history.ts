@@ -1,21 +1,21 @@
 import type { EffectKey, EffectRef } from '../../../protocols/effects.ts';
-import { type EventId, slotOf } from '../../../protocols/ids.ts';
+import { buildSlotId, type EventId } from '../../../protocols/ids.ts';
 import type { Incomplete } from '../../../protocols/result.ts';
-import { retryIn } from '../../policy/review.ts';
+import { parseReviewRetry } from '../../policy/review.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
-import { loadStory, type StoryParts } from '../../replica/queries/event-histories.ts';
-import { lineOf } from '../../replica/queries/subject-events.ts';
-import { lastFailureOf, type Story, type Task } from '../../replica/tables/event-history.ts';
-import { countPlaces, placesOf } from '../../replica/tables/places.ts';
+import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { getEventRow } from '../../replica/queries/subject-events.ts';
+import { type EventHistory, findLastFailure, type Task } from '../../replica/tables/event-history.ts';
+import { countEventRecords, listRecordPositions } from '../../replica/tables/places.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
 import { titleOf } from '../prompts/prompt.ts';
 import type { Review } from './remarks.ts';
 
 /** Slot for what is written at a pull request for all generals, recorded with the event that was reviewed last. */
-export const SUMMARY_SLOT = slotOf('pull-request-summary');
+export const SUMMARY_SLOT = buildSlotId('pull-request-summary');
 
 /** A recorded effect at the pull request. */
-export interface Written {
+export interface RecordedEffect {
   readonly kind: string;
   readonly key: EffectKey;
   /** Wall-clock milliseconds. */
@@ -24,91 +24,96 @@ export interface Written {
   readonly says: string;
 }
 
-export interface Said {
+export interface RecordedReview {
   readonly review: Review;
   /** Wall clock. */
   readonly at: number;
 }
 
 /** What one event adds to a pull request. */
-export interface SaidAbout {
-  readonly said: readonly Said[];
-  readonly written: readonly Written[];
-  /** Its story, while it is not settled. */
-  readonly open?: Story;
+export interface EventReviewHistory {
+  readonly reviews: readonly RecordedReview[];
+  readonly written: readonly RecordedEffect[];
+  /** Its history, while it is not settled. */
+  readonly open?: EventHistory;
 }
 
-const NOTHING: SaidAbout = { said: [], written: [] };
-/** Limit for what is kept, in events without a review, of some 200 bytes each. */
-const MOST_WEIGHT = 100_000;
+const EMPTY_HISTORY: EventReviewHistory = { reviews: [], written: [] };
+/** Cache limit, in units of one event without a review (about 200 bytes). */
+const MAX_CACHE_WEIGHT = 100_000;
 const WEIGHTS = { review: 10, story: 50 } as const;
 
-/** Events of one node, with the number of their records: another record makes an entry invalid. */
-interface Kept {
-  readonly events: Map<EventId, { readonly records: number; readonly about: SaidAbout }>;
+/** Cached events of one node, with their record count: a new record invalidates an entry. */
+interface HistoryCache {
+  readonly events: Map<EventId, { readonly records: number; readonly about: EventReviewHistory }>;
   weight: number;
 }
 
-const KEPT = new WeakMap<Tables, Kept>();
+const CACHES = new WeakMap<Tables, HistoryCache>();
 
-/** Every review asks about all earlier events of its pull request, so each is read from the log only when it has changed. */
-export async function saidAbout(eventId: EventId, parts: StoryParts): Promise<SaidAbout> {
+/**
+ * Cached, because every review reads all earlier events of its pull request. An event is read from the log again only
+ * when it has changed.
+ */
+export async function loadReviewHistory(eventId: EventId, parts: EventHistoryParts): Promise<EventReviewHistory> {
   const { tables } = parts;
-  const records = countPlaces(eventId, tables);
-  const known = KEPT.get(tables)?.events.get(eventId);
-  if (known?.records === records) return known.about;
-  if (lineOf(eventId, tables) === undefined) return NOTHING;
-  const about = await read(eventId, parts);
-  keep(tables, eventId, records, about);
+  const records = countEventRecords(eventId, tables);
+  const cached = CACHES.get(tables)?.events.get(eventId);
+  if (cached?.records === records) return cached.about;
+  if (getEventRow(eventId, tables) === undefined) return EMPTY_HISTORY;
+  const about = await readFromLog(eventId, parts);
+  updateCache(tables, eventId, records, about);
   return about;
 }
 
-async function read(eventId: EventId, parts: StoryParts): Promise<SaidAbout> {
+async function readFromLog(eventId: EventId, parts: EventHistoryParts): Promise<EventReviewHistory> {
   const isSettled = getRow(parts.tables, 'settled', eventId) !== undefined;
   // Most events of a pull request have no results, so their records need not be read.
-  if (isSettled && placesOf(eventId, parts.tables, { types: ['done', 'dead'] }).length === 0) return NOTHING;
-  const story = await loadStory(eventId, parts);
-  const said = reviewsIn(story);
-  const written = said.length === 0 ? [] : await writtenFor(eventId, parts);
-  return { said, written, ...(story.settled === undefined && { open: story }) };
+  if (isSettled && listRecordPositions(eventId, parts.tables, { types: ['done', 'dead'] }).length === 0)
+    return EMPTY_HISTORY;
+  const history = await loadEventHistory(eventId, parts);
+  const reviews = extractReviews(history);
+  const written = reviews.length === 0 ? [] : await loadRecordedEffects(eventId, parts);
+  return { reviews, written, ...(history.settled === undefined && { open: history }) };
 }
 
-function keep(tables: Tables, eventId: EventId, records: number, about: SaidAbout): void {
-  const before = KEPT.get(tables);
-  const kept: Kept = before !== undefined && before.weight < MOST_WEIGHT ? before : { events: new Map(), weight: 0 };
-  kept.weight += weightOf(about) - weightOf(kept.events.get(eventId)?.about);
-  kept.events.set(eventId, { records, about });
-  KEPT.set(tables, kept);
+function updateCache(tables: Tables, eventId: EventId, records: number, about: EventReviewHistory): void {
+  const before = CACHES.get(tables);
+  const cache: HistoryCache =
+    before !== undefined && before.weight < MAX_CACHE_WEIGHT ? before : { events: new Map(), weight: 0 };
+  cache.weight += computeWeight(about) - computeWeight(cache.events.get(eventId)?.about);
+  cache.events.set(eventId, { records, about });
+  CACHES.set(tables, cache);
 }
 
-function weightOf(about: SaidAbout | undefined): number {
-  return about === undefined ? 0 : 1 + WEIGHTS.review * about.said.length + (about.open ? WEIGHTS.story : 0);
+function computeWeight(about: EventReviewHistory | undefined): number {
+  return about === undefined ? 0 : 1 + WEIGHTS.review * about.reviews.length + (about.open ? WEIGHTS.story : 0);
 }
 
-export function reviewsIn(story: Story): Said[] {
-  const { eventId, tasks } = story;
-  const done = tasks.flatMap(({ slot, done }): Said[] => {
+export function extractReviews(history: EventHistory): RecordedReview[] {
+  const { eventId, tasks } = history;
+  const done = tasks.flatMap(({ slot, done }): RecordedReview[] => {
     if (done?.result.review === undefined) return [];
     const { general, engine, answer, review: note, degraded } = done.result;
     const incomplete = done.result.incomplete ?? (note.unread === undefined ? undefined : PARTLY_READ);
     return [{ at: done.at, review: { eventId, slot, general, engine, answer, note, incomplete, degraded } }];
   });
-  return [...done, ...reviewTasksOf(story).flatMap((task) => deadReview(task, story))];
+  return [...done, ...filterReviewTasks(history).flatMap((task) => toDeadReview(task, history))];
 }
 
-/** All that an older node says of a review that is not whole. */
+/** Older nodes record no details of an incomplete review. */
 const PARTLY_READ: Incomplete = { state: 'partial', cause: 'size' };
 
-/** Returns the tasks of an event that owe a review of a pull request. */
-export function reviewTasksOf({ event, distribution, tasks }: Story): readonly Task[] {
-  const isRetry = event !== undefined && retryIn(event) !== undefined;
+/** Returns the tasks of an event that must review a pull request. */
+export function filterReviewTasks({ event, distribution, tasks }: EventHistory): readonly Task[] {
+  const isRetry = event !== undefined && parseReviewRetry(event) !== undefined;
   return tasks.filter(({ general }) => isRetry || distribution?.review?.generals.includes(general));
 }
 
-/** A general that no node offers is not missed at a pull request: many meshes run only some reviewers. */
-function deadReview(task: Task, { eventId, event, distribution }: Story): Said[] {
+/** A general that no node offers is not reported as missing: many meshes run only some reviewers. */
+function toDeadReview(task: Task, { eventId, event, distribution }: EventHistory): RecordedReview[] {
   const { slot, general, state, dead, effects, plan } = task;
-  const head = (event && retryIn(event)?.head) ?? distribution?.review?.head;
+  const head = (event && parseReviewRetry(event)?.head) ?? distribution?.review?.head;
   if (state !== 'dead' || dead === undefined || head === undefined || plan.candidates.length === 0) return [];
   const review: Review = {
     eventId,
@@ -117,14 +122,14 @@ function deadReview(task: Task, { eventId, event, distribution }: Story): Said[]
     engine: 'offline-rules',
     answer: { summary: dead.reason, findings: [], recommendations: [], confidence: 0 },
     note: { title: titleOf(general), head, least: 'low', onLines: false },
-    incomplete: { state: 'not-done', cause: lastFailureOf(task)?.away === 'model' ? 'model' : 'failures' },
+    incomplete: { state: 'not-done', cause: findLastFailure(task)?.away === 'model' ? 'model' : 'failures' },
     isDead: true,
     hasCheck: effects.some(({ kind }) => kind === 'check-run'),
   };
   return [{ at: dead.at, review }];
 }
 
-export async function writtenFor(eventId: EventId, { tables }: StoryParts): Promise<Written[]> {
+export async function loadRecordedEffects(eventId: EventId, { tables }: EventHistoryParts): Promise<RecordedEffect[]> {
   const rows = await rangeRows(tables, 'effects', { prefix: tableKey(eventId, SUMMARY_SLOT, '') });
   return rows.flatMap(([, { kind, key, done }]) =>
     done === undefined ? [] : [{ kind, key, at: done.at, ref: done.ref, says: done.says ?? '' }],

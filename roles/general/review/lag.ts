@@ -1,8 +1,8 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { bringsChange } from '../../policy/review.ts';
+import { hasReviewableChange } from '../../policy/review.ts';
 import type { ForgePullRequest } from '../../ports/forge.ts';
 import type { Tables } from '../../ports/tables.ts';
-import { newestHead } from '../../replica/tables/reviews.ts';
+import { pickNewestHead } from '../../replica/tables/reviews.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 
 /**
@@ -10,16 +10,16 @@ import { getRow } from '../../replica/tables/rows.ts';
  * its replicas know of the push.
  */
 export function isLagging(pull: ForgePullRequest, event: MeshEvent, tables: Pick<Tables, 'get'>): boolean {
-  const { pullRequest: told, facts } = event.data;
-  if (told === undefined || event.causationid !== undefined || !bringsChange(event)) return false;
+  const { pullRequest: eventPull, facts } = event.data;
+  if (eventPull === undefined || event.causationid !== undefined || !hasReviewableChange(event)) return false;
   const heads = getRow(tables, 'pull_heads', event.subject);
   const time = Date.parse(event.time);
-  const newest = heads !== undefined && heads.at >= time ? newestHead(heads) : undefined;
-  if (newest !== undefined && (newest.head !== told.head.sha || newest.base !== told.base.ref)) return false;
+  const newest = heads !== undefined && heads.at >= time ? pickNewestHead(heads) : undefined;
+  if (newest !== undefined && (newest.head !== eventPull.head.sha || newest.base !== eventPull.base.ref)) return false;
   if (pull.state === 'closed') return event.data.action === 'reopened' && (heads?.at ?? 0) <= time;
-  if (pull.head.sha === told.head.sha) return pull.base.ref === facts?.oldBase;
-  const asks = Object.values(getRow(tables, 'reviews', event.subject) ?? {});
+  if (pull.head.sha === eventPull.head.sha) return pull.base.ref === facts?.oldBase;
+  const requests = Object.values(getRow(tables, 'reviews', event.subject) ?? {});
   const own = getRow(tables, 'reviews', event.subject)?.[event.id];
-  const isOlder = asks.some(({ head, number }) => head === pull.head.sha && number < (own?.number ?? 0));
+  const isOlder = requests.some(({ head, number }) => head === pull.head.sha && number < (own?.number ?? 0));
   return pull.head.sha === facts?.before || (isOlder && newest !== undefined);
 }

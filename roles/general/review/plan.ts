@@ -16,11 +16,11 @@ export interface RemarkAtForge extends Remark {
   readonly thread?: string | undefined;
 }
 
-export interface PlanFacts {
+export interface ReviewPlanInput {
   readonly remarks: readonly RemarkAtForge[];
-  readonly wish: Pick<RepositorySettings['reviews'], 'severity' | 'show'>;
+  readonly settings: Pick<RepositorySettings['reviews'], 'severity' | 'show'>;
   /** What this node may write. */
-  readonly may: {
+  readonly allowed: {
     readonly comment: boolean;
     readonly review: boolean;
     readonly check: boolean;
@@ -29,16 +29,16 @@ export interface PlanFacts {
   /** Whether this head has its review already. Later remarks then appear in the summary. */
   readonly isReviewed: boolean;
   /** Whether anything was written at this pull request before. */
-  readonly isBegun: boolean;
-  /** Whether people must be told that a review is not whole, or were told so and must learn that it is by now. */
+  readonly hasPublished: boolean;
+  /** Whether a notice is due: a review is incomplete, or was reported as incomplete and is complete now. */
   readonly hasNotice?: boolean;
 }
 
-export interface Plan {
+export interface ReviewPlan {
   /** Remarks on lines, in one review. */
   readonly lines: readonly RemarkAtForge[];
-  /** Serious remarks without a line, which also request changes. */
-  readonly grave: readonly RemarkAtForge[];
+  /** Blocking remarks without a line, which also request changes. */
+  readonly blocking: readonly RemarkAtForge[];
   readonly open: readonly RemarkAtForge[];
   readonly settled: readonly RemarkAtForge[];
   /** Threads of settled remarks. */
@@ -48,41 +48,50 @@ export interface Plan {
 }
 
 /** People read no more than this. */
-const MOST_LINES = 20;
+const MAX_LINE_COMMENTS = 20;
 
 /**
  * Plans what to write at a pull request, from the remarks, the repository's settings and what is written there already.
  */
-export function planOf({ remarks, wish, may, isReviewed, isBegun, hasNotice = false }: PlanFacts): Plan {
-  const shown = remarks.filter(({ severity }) => wish.severity === 'low' || isAtLeast(severity, wish.severity));
+export function planReview({
+  remarks,
+  settings,
+  allowed,
+  isReviewed,
+  hasPublished,
+  hasNotice = false,
+}: ReviewPlanInput): ReviewPlan {
+  const shown = remarks.filter(({ severity }) => settings.severity === 'low' || isAtLeast(severity, settings.severity));
   const settled = shown.filter(({ isSettled }) => isSettled);
-  const open = shown.filter((each) => !each.isSettled && !each.isClosed).sort(gravestFirst);
-  const unsaid = may.review && !isReviewed ? open.filter(({ posted }) => posted === undefined) : [];
-  const lines = unsaid.filter((each) => wish.show !== 'summary' && each.isOnLine && each.lineNow !== undefined);
-  const grave = unsaid.filter((each) => may.verdicts && each.isGrave && !lines.includes(each));
-  const hasNews = open.length > 0 || isBegun;
+  const open = shown.filter((each) => !each.isSettled && !each.isClosed).sort(bySeverityDesc);
+  const unposted = allowed.review && !isReviewed ? open.filter(({ posted }) => posted === undefined) : [];
+  const lines = unposted.filter((each) => settings.show !== 'summary' && each.isOnLine && each.lineNow !== undefined);
+  const blocking = unposted.filter((each) => allowed.verdicts && each.isBlocking && !lines.includes(each));
+  const hasContent = open.length > 0 || hasPublished;
   return {
-    lines: lines.slice(0, MOST_LINES),
-    grave,
+    lines: lines.slice(0, MAX_LINE_COMMENTS),
+    blocking,
     open,
     settled,
     resolved: settled.filter(({ thread }) => thread !== undefined),
-    summary: summaryPlace({ wish, may, hasNews, hasNotice }),
+    summary: chooseSummaryTarget({ settings, allowed, hasContent, hasNotice }),
   };
 }
 
 /** A check is also written if nothing was found. */
-function summaryPlace(facts: Pick<PlanFacts, 'wish' | 'may' | 'hasNotice'> & { readonly hasNews: boolean }) {
-  const { wish, may, hasNews, hasNotice } = facts;
-  if (may.comment || may.review) {
-    if (!hasNotice && (!hasNews || (wish.show === 'lines' && may.review))) return undefined;
-    return may.comment ? 'comment' : 'review';
+function chooseSummaryTarget(
+  facts: Pick<ReviewPlanInput, 'settings' | 'allowed' | 'hasNotice'> & { readonly hasContent: boolean },
+) {
+  const { settings, allowed, hasContent, hasNotice } = facts;
+  if (allowed.comment || allowed.review) {
+    if (!hasNotice && (!hasContent || (settings.show === 'lines' && allowed.review))) return undefined;
+    return allowed.comment ? 'comment' : 'review';
   }
-  return may.check ? 'check' : undefined;
+  return allowed.check ? 'check' : undefined;
 }
 
-const GRAVITY = ['critical', 'high', 'medium', 'low', 'info'] as const;
+const SEVERITY_ORDER = ['critical', 'high', 'medium', 'low', 'info'] as const;
 
-function gravestFirst(a: Remark, b: Remark): number {
-  return GRAVITY.indexOf(a.severity) - GRAVITY.indexOf(b.severity);
+function bySeverityDesc(a: Remark, b: Remark): number {
+  return SEVERITY_ORDER.indexOf(a.severity) - SEVERITY_ORDER.indexOf(b.severity);
 }

@@ -3,36 +3,42 @@ import { type EffectKey, sharedKey } from '../../../protocols/effects.ts';
 import { hasCategory, hasCode } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
-import { digestOf } from '../../../protocols/ids.ts';
-import { causeText } from '../../../protocols/incomplete.ts';
-import type { Effect, EffectService, Performed } from '../../ports/effects.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
+import { formatCause } from '../../../protocols/incomplete.ts';
+import type { Effect, EffectResult, EffectService } from '../../ports/effects.ts';
 import type { Forge } from '../../ports/forge.ts';
 import type { ReviewThreads } from '../../ports/review-threads.ts';
-import type { StoryParts } from '../../replica/queries/event-histories.ts';
+import type { EventHistoryParts } from '../../replica/queries/event-histories.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
-import { incompleteText, incompleteTitle } from '../markdown/incomplete.ts';
-import { repositorySettings } from '../settings/repository-settings.ts';
-import { coveredBy, summaryKey } from './covered.ts';
-import { gapsAt, reviewsAt } from './gaps.ts';
+import { formatIncompleteNotice, formatIncompleteTitle } from '../markdown/incomplete.ts';
+import { loadRepositorySettings } from '../settings/repository-settings.ts';
+import { encodeCoverage, summaryKey } from './covered.ts';
+import { findReviewGaps, selectReviewsForHead } from './gaps.ts';
 import { SUMMARY_SLOT } from './history.ts';
 import { isLagging } from './lag.ts';
-import { type Plan, planOf, type RemarkAtForge } from './plan.ts';
-import { encodeRemarks, remarksAtForge, reviewKey } from './posted-comments.ts';
+import { planReview, type RemarkAtForge, type ReviewPlan } from './plan.ts';
+import { deriveReviewKey, encodeRemarks, withForgeState } from './posted-comments.ts';
 import { isOpening, readPublished } from './published.ts';
-import type { Recorded } from './recorded.ts';
-import { remarksOf } from './remarks.ts';
-import { allRemarks } from './restored.ts';
-import { headlineOf, lineText, reviewText, type SummaryFacts, summaryOf } from './summary.ts';
+import type { PullRecords } from './recorded.ts';
+import { collectRemarks } from './remarks.ts';
+import { collectAllRemarks } from './restored.ts';
+import {
+  formatHeadline,
+  formatLineComment,
+  formatReviewSummary,
+  formatReviewText,
+  type SummaryFacts,
+} from './summary.ts';
 
-export interface WriteOptions {
+export interface PublishReviewOptions {
   /** Reviews may ask for changes (`effects.reviews: verdicts`). */
   readonly verdicts: boolean;
   /** Whether to wait for a forge that seems to lag. */
-  readonly isPatient?: boolean;
+  readonly waitsForLag?: boolean;
 }
 
-export interface WriteParts extends StoryParts {
+export interface PublishReviewParts extends EventHistoryParts {
   readonly service: EffectService;
   readonly forge: Forge;
   readonly threads?: ReviewThreads | undefined;
@@ -40,7 +46,7 @@ export interface WriteParts extends StoryParts {
 }
 
 /** Name of the check that replaces comments and reviews if only checks may be written. */
-const CHECK = 'mindmesh';
+const CHECK_NAME = 'mindmesh';
 
 const SHIPPED_TITLES = GENERALS.map(({ name, title }) => [name, title] as const);
 
@@ -50,49 +56,49 @@ const SHIPPED_TITLES = GENERALS.map(({ name, title }) => [name, title] as const)
  * duplicates. A closed or locked pull request gets nothing, and neither does one whose newest commit has no review yet.
  * @returns `lagging` if the forge does not show the reviewed commit yet
  */
-export async function writeAt(
+export async function publishReview(
   subject: string,
-  recorded: Recorded & { readonly event: MeshEvent },
-  options: WriteOptions,
-  parts: WriteParts,
+  recorded: PullRecords & { readonly event: MeshEvent },
+  options: PublishReviewOptions,
+  parts: PublishReviewParts,
   signal: AbortSignal,
 ): Promise<'lagging' | undefined> {
   const { forge, service, redact } = parts;
   const { event, reviews, written } = recorded;
-  const may = {
+  const allowed = {
     comment: service.serves('comment'),
     review: service.serves('review'),
     check: service.serves('check-run'),
   };
   // Only a check says that nothing was found.
-  const isClean = remarksOf(reviews).length === 0 && reviews.every(({ incomplete }) => incomplete === undefined);
-  if (isClean && written.length === 0 && (may.comment || may.review) && isOpening(event)) return undefined;
+  const isClean = collectRemarks(reviews).length === 0 && reviews.every(({ incomplete }) => incomplete === undefined);
+  if (isClean && written.length === 0 && (allowed.comment || allowed.review) && isOpening(event)) return undefined;
   const at = { repository: event.repository, number: Number(subject.slice(subject.lastIndexOf('#') + 1)) };
   const pull = await forge.pullRequest(at, signal);
-  if (options.isPatient && isLagging(pull, event, parts.tables)) return 'lagging';
+  if (options.waitsForLag && isLagging(pull, event, parts.tables)) return 'lagging';
   const head = pull.head.sha;
   // Not every forge reports the current state; the event has the earlier one.
   const isLocked = pull.locked ?? event.data.readers === 'nobody';
   if (pull.state !== 'open' || isLocked || !reviews.some(({ note }) => note.head === head)) return undefined;
   const branch = event.data.defaultBranch;
-  const site = { repository: at.repository, ...(branch !== undefined && { branch }), forge, signal };
-  const { reviews: wish } = await repositorySettings(site);
+  const settingsSource = { repository: at.repository, ...(branch !== undefined && { branch }), forge, signal };
+  const { reviews: settings } = await loadRepositorySettings(settingsSource);
   const published = await readPublished(at, event, parts.threads, signal);
   const { threads } = published;
-  const found = allRemarks(reviews, published, { head, redact });
-  const remarks = await remarksAtForge(found, recorded, { pull, threads, forge, signal });
-  const key = reviewKey(subject, head, event);
-  const gaps = gapsAt(head, recorded, redact);
+  const found = collectAllRemarks(reviews, published, { head, redact });
+  const remarks = await withForgeState(found, recorded, { pull, threads, forge, signal });
+  const key = deriveReviewKey(subject, head, event);
+  const gaps = findReviewGaps(head, recorded, redact);
   const hasSummary = published.summary !== undefined || written.some((each) => each.key === summaryKey(subject));
-  const plan = planOf({
+  const plan = planReview({
     remarks,
-    wish,
-    may: { ...may, verdicts: options.verdicts },
+    settings,
+    allowed: { ...allowed, verdicts: options.verdicts },
     isReviewed: written.some((each) => each.key === key),
-    isBegun: written.length > 0 || hasSummary,
-    hasNotice: gaps.some(({ isNews }) => isNews) || hasSummary,
+    hasPublished: written.length > 0 || hasSummary,
+    hasNotice: gaps.some(({ needsNotice }) => needsNotice) || hasSummary,
   });
-  const newest = reviewsAt(head, reviews);
+  const newest = selectReviewsForHead(head, reviews);
   const facts: SummaryFacts = {
     open: plan.open,
     settled: plan.settled,
@@ -101,70 +107,74 @@ export async function writeAt(
     hasComplete: newest.some(({ incomplete }) => incomplete === undefined),
     omitted: newest.reduce((sum, { answer }) => sum + (answer.omitted ?? 0), 0),
     titles: new Map([...SHIPPED_TITLES, ...reviews.map(({ general, note }) => [general, note.title] as const)]),
-    site: pull.url.replace(/\/pull\/\d+$/, ''),
+    repositoryUrl: pull.url.replace(/\/pull\/\d+$/, ''),
     redact,
   };
   const perform = (effect: Pick<Effect, 'name' | 'kind' | 'target' | 'body' | 'key' | 'isStanding' | 'says'>) => {
     const work = { eventId: event.id, slot: SUMMARY_SLOT, hops: event.hops + 1, isRepeat: false };
     return service.perform({ ...work, ...effect }, signal);
   };
-  const writing: Writing = { subject, at, head, key, facts, plan, recorded, perform };
-  const isPosted = plan.summary === 'review' || (await writeReview(writing));
-  await resolveThreads(writing);
-  if (options.verdicts) await dismissReviews(writing, parts, signal);
-  if (may.check) await endChecks(writing);
+  const publication: Publication = { subject, at, head, key, facts, plan, recorded, perform };
+  const isPosted = plan.summary === 'review' || (await writeReview(publication));
+  await resolveThreads(publication);
+  if (options.verdicts) await dismissReviews(publication, parts, signal);
+  if (allowed.check) await concludeAbandonedChecks(publication);
   // The summary only lists remarks that are on lines by now.
   const lines = new Set(isPosted ? plan.lines : []);
   const open = plan.open.map((each): RemarkAtForge => (lines.has(each) ? { ...each, posted: 'on its line' } : each));
-  await writeSummary({ ...writing, facts: { ...facts, open } });
+  await writeSummary({ ...publication, facts: { ...facts, open } });
   return undefined;
 }
 
-interface Writing {
+interface Publication {
   readonly subject: string;
   readonly at: { readonly repository: string; readonly number: number };
   readonly head: string;
   /** Key of the review. */
   readonly key: EffectKey;
   readonly facts: SummaryFacts;
-  readonly plan: Plan;
-  readonly recorded: Recorded;
+  readonly plan: ReviewPlan;
+  readonly recorded: PullRecords;
   readonly perform: (
     effect: Pick<Effect, 'name' | 'kind' | 'target' | 'body' | 'key' | 'isStanding' | 'says'>,
-  ) => Promise<Performed>;
+  ) => Promise<EffectResult>;
 }
 
 /** @returns whether the remarks on lines are written */
-async function writeReview({ key, at, head, facts, plan, perform }: Writing): Promise<boolean> {
-  if (plan.lines.length + plan.grave.length === 0) return false;
-  const body = reviewBodyOf(reviewText(plan, facts.redact), head, plan, facts);
-  return unlessReplaced(perform({ name: 'review', kind: 'review', target: at, body, key, says: encodeRemarks(plan) }));
+async function writeReview({ key, at, head, facts, plan, perform }: Publication): Promise<boolean> {
+  if (plan.lines.length + plan.blocking.length === 0) return false;
+  const body = buildReviewBody(formatReviewText(plan, facts.redact), head, plan, facts);
+  return ignoreStaleHead(perform({ name: 'review', kind: 'review', target: at, body, key, says: encodeRemarks(plan) }));
 }
 
-function reviewBodyOf(text: string, sha: string, { lines, grave }: Plan, facts: SummaryFacts): ReviewBody {
-  const isGrave = [...lines, ...grave].some((remark) => remark.isGrave);
+function buildReviewBody(text: string, sha: string, { lines, blocking }: ReviewPlan, facts: SummaryFacts): ReviewBody {
+  const isBlocking = [...lines, ...blocking].some((remark) => remark.isBlocking);
   const comments = lines.flatMap((remark) => {
     const { id, path, lineNow } = remark;
     return path === undefined || lineNow === undefined
       ? []
-      : [{ path, line: lineNow, text: lineText(remark, facts), remark: id }];
+      : [{ path, line: lineNow, text: formatLineComment(remark, facts), remark: id }];
   });
-  return { sha, verdict: isGrave ? 'request-changes' : 'comment', text, comments };
+  return { sha, verdict: isBlocking ? 'request-changes' : 'comment', text, comments };
 }
 
 /** Resolves the threads of settled remarks. */
-async function resolveThreads({ subject, at, plan, perform }: Writing): Promise<void> {
+async function resolveThreads({ subject, at, plan, perform }: Publication): Promise<void> {
   for (const { id, thread = '' } of plan.resolved) {
     const key = sharedKey(subject, `resolved ${id}`);
     const resolving = perform({ name: `resolved-${id}`, kind: 'resolved-thread', target: at, body: { thread }, key });
-    await unlessForbidden(resolving);
+    await ignoreForbidden(resolving);
   }
 }
 
 /** Dismisses the reviews that requested changes, once those are made. */
-async function dismissReviews(writing: Writing, { threads }: WriteParts, signal: AbortSignal): Promise<void> {
-  const { subject, at, plan, recorded, perform } = writing;
-  if (plan.open.some(({ isGrave }) => isGrave) || !plan.settled.some(({ isGrave }) => isGrave)) return;
+async function dismissReviews(
+  publication: Publication,
+  { threads }: PublishReviewParts,
+  signal: AbortSignal,
+): Promise<void> {
+  const { subject, at, plan, recorded, perform } = publication;
+  if (plan.open.some(({ isBlocking }) => isBlocking) || !plan.settled.some(({ isBlocking }) => isBlocking)) return;
   const ids = recorded.written.filter(({ kind }) => kind === 'review').map(({ ref }) => ref.id);
   // The records of the reviews with those remarks have expired.
   if (plan.settled.some(({ isRestored }) => isRestored)) {
@@ -174,21 +184,21 @@ async function dismissReviews(writing: Writing, { threads }: WriteParts, signal:
   for (const id of new Set(ids)) {
     const key = sharedKey(subject, `dismissed ${id}`);
     const body = { review: id, message };
-    await unlessForbidden(perform({ name: `dismissed-${id}`, kind: 'dismissal', target: at, body, key }));
+    await ignoreForbidden(perform({ name: `dismissed-${id}`, kind: 'dismissal', target: at, body, key }));
   }
 }
 
-/** Ends the checks that tasks left in progress before they were given up. A failed check stays failed. */
-async function endChecks({ subject, at, head, facts, recorded, perform }: Writing): Promise<void> {
-  for (const { eventId, general, hasCheck, incomplete } of reviewsAt(head, recorded.reviews)) {
-    const isBlocked = facts.open.some(({ by, isGrave }) => isGrave && by.includes(general));
+/** Concludes the checks that dead-lettered tasks left in progress. A failed check stays failed. */
+async function concludeAbandonedChecks({ subject, at, head, facts, recorded, perform }: Publication): Promise<void> {
+  for (const { eventId, general, hasCheck, incomplete } of selectReviewsForHead(head, recorded.reviews)) {
+    const isBlocked = facts.open.some(({ by, isBlocking }) => isBlocking && by.includes(general));
     if (hasCheck !== true || incomplete === undefined || isBlocked) continue;
     const body: CheckBody = {
       name: general,
       conclusion: 'neutral',
       unfinished: 'given-up',
-      title: `${incompleteTitle(incomplete)}: ${causeText(incomplete)}`,
-      summary: incompleteText(incomplete, facts.redact),
+      title: `${formatIncompleteTitle(incomplete)}: ${formatCause(incomplete)}`,
+      summary: formatIncompleteNotice(incomplete, facts.redact),
     };
     const key = sharedKey(subject, `given up ${general} ${eventId}`);
     const target = { repository: at.repository, sha: head };
@@ -196,46 +206,47 @@ async function endChecks({ subject, at, head, facts, recorded, perform }: Writin
   }
 }
 
-async function writeSummary(writing: Writing): Promise<void> {
-  const { subject, at, head, facts, plan, recorded, perform } = writing;
-  const text = summaryOf(facts);
-  const says = digestOf([text], 12);
+async function writeSummary(publication: Publication): Promise<void> {
+  const { subject, at, head, facts, plan, recorded, perform } = publication;
+  const text = formatReviewSummary(facts);
+  const says = computeDigest([text], 12);
   const standing = { name: 'summary', isStanding: true, says };
   if (plan.summary === 'comment') {
-    const covering = { key: summaryKey(subject), says: `${says} ${coveredBy(recorded)}` };
+    const covering = { key: summaryKey(subject), says: `${says} ${encodeCoverage(recorded)}` };
     await perform({ ...standing, ...covering, kind: 'comment', target: at, body: text });
   }
   if (plan.summary === 'review') {
-    const isNews = plan.lines.length + plan.grave.length > 0 || plan.open.some(({ posted }) => posted === undefined);
+    const hasNewRemarks =
+      plan.lines.length + plan.blocking.length > 0 || plan.open.some(({ posted }) => posted === undefined);
     // Without new remarks, updates the last review.
     const last = recorded.written.findLast(({ kind }) => kind === 'review');
-    const key = isNews || last === undefined ? writing.key : last.key;
-    const body = reviewBodyOf(text, head, plan, facts);
+    const key = hasNewRemarks || last === undefined ? publication.key : last.key;
+    const body = buildReviewBody(text, head, plan, facts);
     const all = [...facts.open, ...facts.settled];
     const isOnLine = ({ posted }: RemarkAtForge) => posted === 'on its line';
-    const ids = encodeRemarks({ lines: all.filter(isOnLine), grave: all.filter((each) => !isOnLine(each)) });
-    await unlessReplaced(perform({ ...standing, kind: 'review', target: at, body, key, says: `${ids} =${says}` }));
+    const ids = encodeRemarks({ lines: all.filter(isOnLine), blocking: all.filter((each) => !isOnLine(each)) });
+    await ignoreStaleHead(perform({ ...standing, kind: 'review', target: at, body, key, says: `${ids} =${says}` }));
   }
-  // Results of other checks alone are no review.
+  // Results of other checks alone do not count as a review.
   if (plan.summary === 'check' && (facts.hasComplete || facts.gaps.length + facts.open.length > 0)) {
     const target = { repository: at.repository, sha: head };
     const key = sharedKey(subject, `check ${head}`);
-    await perform({ ...standing, kind: 'check-run', target, body: checkOf(facts, text), key });
+    await perform({ ...standing, kind: 'check-run', target, body: buildCheckBody(facts, text), key });
   }
 }
 
-function checkOf(facts: SummaryFacts, text: string): CheckBody {
+function buildCheckBody(facts: SummaryFacts, text: string): CheckBody {
   const { open, gaps } = facts;
   if (open.length + gaps.length === 0)
-    return { name: CHECK, conclusion: 'success', title: 'Nothing found', summary: '' };
-  const check = { name: CHECK, title: headlineOf(facts), summary: text };
-  if (open.some(({ isGrave }) => isGrave)) return { ...check, conclusion: 'failure' };
-  const unfinished = gaps.some(({ isOwed }) => isOwed) ? 'pending' : 'given-up';
+    return { name: CHECK_NAME, conclusion: 'success', title: 'Nothing found', summary: '' };
+  const check = { name: CHECK_NAME, title: formatHeadline(facts), summary: text };
+  if (open.some(({ isBlocking }) => isBlocking)) return { ...check, conclusion: 'failure' };
+  const unfinished = gaps.some(({ isPending }) => isPending) ? 'pending' : 'given-up';
   return { ...check, conclusion: 'neutral', ...(gaps.length > 0 && { unfinished }) };
 }
 
 /** Ignores a replaced head: the new one has its own event and its own review. */
-async function unlessReplaced(effect: Promise<Performed>): Promise<boolean> {
+async function ignoreStaleHead(effect: Promise<EffectResult>): Promise<boolean> {
   try {
     await effect;
     return true;
@@ -249,7 +260,7 @@ async function unlessReplaced(effect: Promise<Performed>): Promise<boolean> {
  * Ignores missing permission: GitHub requires write access to resolve threads. The summary still says that they are
  * settled.
  */
-async function unlessForbidden(effect: Promise<Performed>): Promise<void> {
+async function ignoreForbidden(effect: Promise<EffectResult>): Promise<void> {
   try {
     await effect;
   } catch (error) {

@@ -3,31 +3,31 @@ import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { type Turn, TurnTaking } from '../../policy/turn-taking.ts';
-import type { Committed } from '../../ports/journal.ts';
+import type { CommittedRecord } from '../../ports/journal.ts';
 import type { Roster } from '../../ports/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import { lineOf } from '../../replica/queries/subject-events.ts';
-import { awaitedUntil } from './awaited.ts';
+import { getEventRow } from '../../replica/queries/subject-events.ts';
+import { computeWaitDeadline } from './awaited.ts';
 import { isUpToDate } from './covered.ts';
-import { concernedBy, outdatedSubjects } from './outdated.ts';
-import { type WriteOptions, type WriteParts, writeAt } from './publish-review.ts';
-import { recordedOf } from './recorded.ts';
-import { writersOf } from './writers.ts';
+import { findAffectedPull, findOutdatedSubjects } from './outdated.ts';
+import { type PublishReviewOptions, type PublishReviewParts, publishReview } from './publish-review.ts';
+import { loadPullRecords } from './recorded.ts';
+import { rankReviewWriters } from './writers.ts';
 
-export interface VoiceOptions extends WriteOptions {
+export interface ReviewPublisherOptions extends PublishReviewOptions {
   readonly self: PeerId;
 }
 
-export interface VoiceParts extends WriteParts {
+export interface ReviewPublisherParts extends PublishReviewParts {
   readonly roster: Pick<Roster, 'members'>;
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
 }
 
-/** A problem as people read it. */
-interface Problem {
+/** A human-readable problem. */
+interface PublishProblem {
   readonly text: string;
   readonly fix: string;
-  /** Wall clock after which it is not shown any more. Default: it is shown until the subject is written. */
+  /** Wall-clock time at which it expires. Default: it is shown until the subject is written. */
   readonly until?: number;
 }
 
@@ -35,36 +35,36 @@ interface Problem {
  * Several generals finish within moments of each other, and table rows of received records appear a little later than
  * their commit.
  */
-const GATHER_MS = 400;
-/** By then the node before has recorded what it wrote. */
+const DEBOUNCE_MS = 400;
+/** Long enough for the previous node in the order to have recorded what it wrote. */
 const TURN_MS = 45_000;
-/** More nodes need not stand by. */
-const MOST_WRITERS = 3;
+/** The first writer and its standbys; more are not needed. */
+const MAX_WRITERS = 3;
 /**
  * After a refusal another node may have written. If none has, the next event of the pull request shows the problem
  * again.
  */
-const REFUSED_MS = HOUR_MS;
-/** A forge that lags behind its webhook is asked again with doubling pauses. After ten minutes it is taken to be right. */
-const LAG_PAUSE_MS = 1_000;
+const REFUSAL_TTL_MS = HOUR_MS;
+/** A forge that lags behind its webhook is polled with exponential backoff. After ten minutes its state is accepted. */
+const MIN_LAG_BACKOFF_MS = 1_000;
 const MAX_LAG_MS = 600_000;
 
 /**
- * Writes at pull requests for all generals. They record what they found; one node turns all of it into what people see
- * (`write.ts`), and again whenever more is known. It needs no memory: the records say what there is to do, so another
+ * Publishes to pull requests for all generals. They record their findings; one node renders all of them
+ * (`publish-review.ts`), and again whenever more arrive. Stateless: the records say what there is to do, so another
  * node can take over.
  */
-export class Voice {
-  readonly #parts: VoiceParts;
-  readonly #options: VoiceOptions;
+export class ReviewPublisher {
+  readonly #parts: ReviewPublisherParts;
+  readonly #options: ReviewPublisherOptions;
   readonly #turns: TurnTaking;
-  /** Cancel the timers of commits that gather. */
-  readonly #gathering = new Set<() => void>();
+  /** Cancel functions of the pending debounce timers. */
+  readonly #debounceTimers = new Set<() => void>();
   #catchingUp: Promise<void> | undefined;
   /** Why a subject cannot be written. */
-  readonly #problems = new Map<string, Problem>();
+  readonly #problems = new Map<string, PublishProblem>();
 
-  constructor(options: VoiceOptions, parts: VoiceParts) {
+  constructor(options: ReviewPublisherOptions, parts: ReviewPublisherParts) {
     this.#options = options;
     this.#parts = parts;
     this.#turns = new TurnTaking(
@@ -75,7 +75,7 @@ export class Voice {
   }
 
   /** Why findings do not reach people at GitHub; undefined if they do. */
-  get problem(): Pick<Problem, 'text' | 'fix'> | undefined {
+  get problem(): Pick<PublishProblem, 'text' | 'fix'> | undefined {
     const now = this.#parts.runtime.wall();
     for (const [subject, { until = now }] of this.#problems) if (until < now) this.#problems.delete(subject);
     const [first] = this.#problems.values();
@@ -92,34 +92,34 @@ export class Voice {
   }
 
   async #catchUp(): Promise<void> {
-    for await (const subject of outdatedSubjects(this.#parts, this.#turns.signal)) this.#update(subject);
+    for await (const subject of findOutdatedSubjects(this.#parts, this.#turns.signal)) this.#update(subject);
   }
 
   async stop(): Promise<void> {
-    for (const cancel of this.#gathering) cancel();
+    for (const cancel of this.#debounceTimers) cancel();
     const stopped = this.#turns.stop();
     await this.#catchingUp;
     await stopped;
   }
 
-  #onCommit(entries: readonly Committed[]): void {
+  #onCommit(entries: readonly CommittedRecord[]): void {
     const records = entries.flatMap(({ decoded }) => (decoded.ok ? [decoded.record] : []));
-    const events = new Set(records.flatMap(eventsIn));
+    const events = new Set(records.flatMap(extractEventIds));
     if (events.size === 0 || this.#turns.isStopped) return;
     const named = records.flatMap((record) => (record.type === 'done' ? (record.result.review?.subject ?? []) : []));
-    const cancel = this.#parts.runtime.after(GATHER_MS, () => {
-      this.#gathering.delete(cancel);
+    const cancel = this.#parts.runtime.after(DEBOUNCE_MS, () => {
+      this.#debounceTimers.delete(cancel);
       const { tables } = this.#parts;
-      const concerned = [...events].flatMap((id) => concernedBy(lineOf(id, tables), tables) ?? []);
-      for (const subject of new Set([...concerned, ...named])) this.#update(subject);
+      const affected = [...events].flatMap((id) => findAffectedPull(getEventRow(id, tables), tables) ?? []);
+      for (const subject of new Set([...affected, ...named])) this.#update(subject);
     });
-    this.#gathering.add(cancel);
+    this.#debounceTimers.add(cancel);
   }
 
   #update(subject: string): void {
     this.#turns.add({
       key: subject,
-      order: writersOf(subject, this.#parts.roster.members()).slice(0, MOST_WRITERS),
+      order: rankReviewWriters(subject, this.#parts.roster.members()).slice(0, MAX_WRITERS),
       facts: { subject },
       run: (turn) => this.#write(subject, turn),
     });
@@ -128,28 +128,28 @@ export class Voice {
   async #write(subject: string, { isFirst, signal }: Turn): Promise<number | undefined> {
     const { runtime } = this.#parts;
     try {
-      const recorded = await recordedOf(subject, this.#parts);
+      const recorded = await loadPullRecords(subject, this.#parts);
       const { event } = recorded;
       if (event === undefined || (!isFirst && isUpToDate(subject, recorded))) return undefined;
-      const until = awaitedUntil(recorded.open, {
+      const until = computeWaitDeadline(recorded.open, {
         now: runtime.wall(),
         isOffered: (general) => this.#isOffered(general),
       });
       if (until > 0) return until - runtime.wall();
       const age = runtime.wall() - recorded.at;
-      const options = { ...this.#options, isPatient: age < MAX_LAG_MS };
-      const outcome = await writeAt(subject, { ...recorded, event }, options, this.#parts, signal);
+      const options = { ...this.#options, waitsForLag: age < MAX_LAG_MS };
+      const outcome = await publishReview(subject, { ...recorded, event }, options, this.#parts, signal);
       this.#problems.delete(subject);
-      return outcome === 'lagging' ? Math.max(LAG_PAUSE_MS, age) : undefined;
+      return outcome === 'lagging' ? Math.max(MIN_LAG_BACKOFF_MS, age) : undefined;
     } catch (error) {
-      if (!signal.aborted) this.#problems.set(subject, this.#problemOf(error));
+      if (!signal.aborted) this.#problems.set(subject, this.#toProblem(error));
       throw error;
     }
   }
 
-  #problemOf(error: unknown): Problem {
+  #toProblem(error: unknown): PublishProblem {
     const { message: text, fix, retryable } = asMeshError(error);
-    return { text, fix, ...(!retryable && { until: this.#parts.runtime.wall() + REFUSED_MS }) };
+    return { text, fix, ...(!retryable && { until: this.#parts.runtime.wall() + REFUSAL_TTL_MS }) };
   }
 
   #isOffered(general: string): boolean {
@@ -160,7 +160,7 @@ export class Voice {
 }
 
 /** Events with a finished review, and events that have ended. */
-function eventsIn(record: MeshRecord): readonly EventId[] {
+function extractEventIds(record: MeshRecord): readonly EventId[] {
   if (record.type === 'done') return record.result.review === undefined ? [] : [record.eventId];
   return record.type === 'settled' || record.type === 'dead' ? [record.eventId] : [];
 }

@@ -7,13 +7,15 @@ import type { Member } from '../../ports/roster.ts';
  * write more kinds go first, so that people get a review and a comment if one node can write both and another only
  * comments.
  */
-export function writersOf(subject: string, members: readonly Member[]): readonly PeerId[] {
-  const able = members.filter(({ live, presence }) => live && !presence.draining && kindsOf(presence.card).length > 0);
-  const kinds = new Map(able.map(({ peer, presence }) => [peer, kindsOf(presence.card).length]));
+export function rankReviewWriters(subject: string, members: readonly Member[]): readonly PeerId[] {
+  const eligible = members.filter(
+    ({ live, presence }) => live && !presence.draining && writableKindsOf(presence.card).length > 0,
+  );
+  const kinds = new Map(eligible.map(({ peer, presence }) => [peer, writableKindsOf(presence.card).length]));
   const order = rendezvousOrder(subject, [...kinds.keys()]);
   return order.sort((a, b) => (kinds.get(b) ?? 0) - (kinds.get(a) ?? 0));
 }
 
-function kindsOf({ writes = [] }: Member['presence']['card']): readonly string[] {
+function writableKindsOf({ writes = [] }: Member['presence']['card']): readonly string[] {
   return writes;
 }

@@ -1,8 +1,8 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { counted, listed, type Signal, signal } from './signal.ts';
+import { formatCount, formatList, type Signal, signal } from './signal.ts';
 import { shortSha } from './texts.ts';
 
-const SHORT_CHARS = 60;
+const MIN_DESCRIPTION_CHARS = 60;
 const VAGUE_TITLE = /^(?:updates?|fix(?:es)?|changes?|test|wip|misc|stuff|patch|cleanup|minor|[\w./-]+)[.!]?$/i;
 const VAGUE_MESSAGE =
   /^(?:updates?|fix(?:es|ed)?|changes?|tests?|wip|misc|stuff|\.+|cleanup|minor|oops|typo|temp|asdf\w*)[.!]?$/i;
@@ -12,30 +12,30 @@ const STEPS =
   /\b(?:steps to reproduce|reproduc\w+|expected|actual(?:ly)?|observed|stack ?trace|version)\b|^\s*\d+[.)]\s/im;
 const DEFECT =
   /\b(?:bugs?|crash(?:es|ed)?|errors?|exceptions?|broken|fails?|failing|regressions?|doesn't work|does not work|wrong)\b/i;
-/** Words of people who have seen something go wrong, whatever they call it. */
+/** Phrases typical of a bug report, whatever its author calls it. */
 const REPORT = /\b(?:steps to reproduce|reproduc\w+|actual(?:ly)?|observed|stack ?trace|worked in|grew from)\b/i;
 const CRITERIA =
   /\b(?:acceptance criteria|definition of done|given .{1,200} when .{1,200} then|must|should|so that)\b/i;
 
 /** Finds what the author's texts lack. */
-export function descriptionSignals({ data }: MeshEvent): Signal[] {
+export function detectDescriptionSignals({ data }: MeshEvent): Signal[] {
   const { pullRequest, issue, push } = data;
-  if (push !== undefined) return messageSignals(push.commits);
+  if (push !== undefined) return checkCommitMessages(push.commits);
   if (pullRequest !== undefined) {
-    return [...bodySignals(pullRequest), ...linkSignals(pullRequest.body)];
+    return [...checkBody(pullRequest), ...checkLinks(pullRequest.body)];
   }
   if (issue === undefined) return [];
-  return [...bodySignals(issue), ...(issue.isPullRequest ? [] : requirementSignals(issue))];
+  return [...checkBody(issue), ...(issue.isPullRequest ? [] : checkRequirements(issue))];
 }
 
-function bodySignals({ title, body }: { title: string; body: string }): Signal[] {
+function checkBody({ title, body }: { title: string; body: string }): Signal[] {
   const signals: Signal[] = [];
   const text = body.trim();
   if (text === '') {
     signals.push(
       signal('no-description', 'medium', 'There is no description', 'The description is empty.', 'description'),
     );
-  } else if (text.length < SHORT_CHARS) {
+  } else if (text.length < MIN_DESCRIPTION_CHARS) {
     signals.push(
       signal('short-description', 'low', 'The description is short', `${text.length} characters.`, 'description'),
     );
@@ -46,13 +46,13 @@ function bodySignals({ title, body }: { title: string; body: string }): Signal[]
   const open = text.match(/^\s*[-*] \[ \]/gm)?.length ?? 0;
   if (open > 0) {
     signals.push(
-      signal('open-checklist', 'low', 'The checklist has open items', counted(open, 'open item'), 'description'),
+      signal('open-checklist', 'low', 'The checklist has open items', formatCount(open, 'open item'), 'description'),
     );
   }
   return signals;
 }
 
-function linkSignals(body: string): Signal[] {
+function checkLinks(body: string): Signal[] {
   if (body.trim() === '' || LINK.test(body)) return [];
   return [
     signal(
@@ -65,16 +65,18 @@ function linkSignals(body: string): Signal[] {
   ];
 }
 
-function requirementSignals({ title, body }: { title: string; body: string }): Signal[] {
+function checkRequirements({ title, body }: { title: string; body: string }): Signal[] {
   const signals: Signal[] = [];
-  const whole = `${title}\n${body}`;
+  const text = `${title}\n${body}`;
   const questions = body.match(/\?(?=\s|$)/g)?.length ?? 0;
   if (questions > 0) {
-    signals.push(signal('questions', 'low', 'It asks questions', counted(questions, 'question mark'), 'description'));
+    signals.push(
+      signal('questions', 'low', 'It asks questions', formatCount(questions, 'question mark'), 'description'),
+    );
   }
-  if (DEFECT.test(whole) || REPORT.test(body)) {
-    const told = 'Something does not work as it did or should.';
-    signals.push(signal('defect', 'info', 'It reports a defect', told, 'description'));
+  if (DEFECT.test(text) || REPORT.test(body)) {
+    const defectDetail = 'Something does not work as it did or should.';
+    signals.push(signal('defect', 'info', 'It reports a defect', defectDetail, 'description'));
     if (!STEPS.test(body)) {
       const detail = 'It describes a defect, but no steps, no expected result and no version.';
       signals.push(
@@ -88,7 +90,7 @@ function requirementSignals({ title, body }: { title: string; body: string }): S
   return signals;
 }
 
-function messageSignals(commits: readonly { id: string; message: string }[]): Signal[] {
+function checkCommitMessages(commits: readonly { id: string; message: string }[]): Signal[] {
   const vague = commits.filter(
     ({ message }) => VAGUE_MESSAGE.test(message.split('\n', 1)[0]?.trim() ?? '') || message.trim().length < 5,
   );
@@ -96,6 +98,12 @@ function messageSignals(commits: readonly { id: string; message: string }[]): Si
   const ids = vague.map(({ id }) => shortSha(id));
   const title = 'Commit messages are vague';
   return [
-    signal('vague-messages', 'low', title, `${counted(vague.length, 'commit')}: ${listed(ids)}`, `commit ${ids[0]}`),
+    signal(
+      'vague-messages',
+      'low',
+      title,
+      `${formatCount(vague.length, 'commit')}: ${formatList(ids)}`,
+      `commit ${ids[0]}`,
+    ),
   ];
 }

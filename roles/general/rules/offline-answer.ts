@@ -1,16 +1,16 @@
 import type { IncompleteCause } from '../../../protocols/incomplete.ts';
-import type { Listed } from '../../ports/forge.ts';
+import type { Listing } from '../../ports/forge.ts';
 import { maskSecrets } from '../../text/secrets/redact.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
-import { changedFilesOf } from '../diff/changed-files.ts';
+import { fetchChangedFiles } from '../diff/changed-files.ts';
 import { type Analysis, NO_USAGE } from '../workflow/analysis.ts';
-import type { Change, Fact } from './facts/change.ts';
-import { type About, EVERYTHING, factsOf, textsWanted } from './facts/facts.ts';
-import { NO_MODEL, offlineRules, type RulesReason } from './offline-rules.ts';
+import type { ChangeUnderReview, Fact } from './facts/change.ts';
+import { ALL_FACT_TOPICS, type FactTopic, findFacts, selectFullTextFiles } from './facts/facts.ts';
+import { analyseOffline, type FallbackReason, NO_MODEL } from './offline-rules.ts';
 
 /** Facts that concern each general. An org's own generals look for all of them. */
-const MATTERS: Readonly<Record<string, readonly About[]>> = {
+const TOPICS_BY_GENERAL: Readonly<Record<string, readonly FactTopic[]>> = {
   'security-general': ['secrets', 'workflows', 'unpinned', 'code'],
   'architecture-general': ['migrations'],
   'quality-assurance-general': ['migrations', 'leftBehind'],
@@ -27,63 +27,63 @@ const MATTERS: Readonly<Record<string, readonly About[]>> = {
  * line, or nothing.
  * @param failure absent: no model is configured
  */
-export async function offlineAnswer(step: StepContext, failure?: RulesReason): Promise<Analysis> {
+export async function answerOffline(step: StepContext, failure?: FallbackReason): Promise<Analysis> {
   const { task, parts } = step;
   const { offline = 'all' } = parts;
   const { reason = NO_MODEL, cause } = failure ?? {};
   const isAnswered = cause === 'answer';
   // An answer that people do not see at a pull request disturbs nobody, and a client that waits on a connection has
   // asked for it.
-  const isSeen = task.assignment !== undefined && task.event.repository !== '';
-  if (offline === 'all' || !isSeen) return { ...offlineRules(task, reason, { isAnswered }), ...notDone(cause) };
-  const facts = offline === 'off' ? [] : await factsAt(step);
-  const findings = facts?.map(masked) ?? [];
+  const isPublic = task.assignment !== undefined && task.event.repository !== '';
+  if (offline === 'all' || !isPublic) return { ...analyseOffline(task, reason, { isAnswered }), ...markNotDone(cause) };
+  const facts = offline === 'off' ? [] : await loadChangeFacts(step);
+  const findings = facts?.map(maskFact) ?? [];
   const why = isAnswered ? 'The model’s answer could not be used' : 'No model was used';
-  const told = facts === undefined ? 'fixed rules could not read the diff' : toldOf(findings);
-  const what = offline === 'off' ? 'fixed rules are switched off here (effects.offline)' : told;
+  const summary = facts === undefined ? 'fixed rules could not read the diff' : describeFacts(findings);
+  const what = offline === 'off' ? 'fixed rules are switched off here (effects.offline)' : summary;
   return {
     answer: { summary: `${why}: ${what}.`, findings, recommendations: [], confidence: 0.5 },
     engine: 'offline-rules',
     degraded: reason,
     usage: NO_USAGE,
-    ...notDone(cause ?? (offline === 'off' ? 'no-model' : facts === undefined ? 'diff' : undefined)),
+    ...markNotDone(cause ?? (offline === 'off' ? 'no-model' : facts === undefined ? 'diff' : undefined)),
   };
 }
 
-function notDone(cause: IncompleteCause | undefined): Pick<Analysis, 'incomplete'> {
+function markNotDone(cause: IncompleteCause | undefined): Pick<Analysis, 'incomplete'> {
   return cause === undefined ? {} : { incomplete: { state: 'not-done', cause } };
 }
 
-function toldOf({ length }: readonly Fact[]): string {
+function describeFacts({ length }: readonly Fact[]): string {
   if (length === 0) return 'fixed rules found nothing in the changed lines';
   return `fixed rules found ${length === 1 ? 'this' : `these ${length} things`} in the changed lines, and the rest was not reviewed`;
 }
 
-function masked({ title, detail, ...rest }: Fact): Fact {
+function maskFact({ title, detail, ...rest }: Fact): Fact {
   return { ...rest, title: maskSecrets(title), detail: maskSecrets(detail) };
 }
 
 /** Undefined if the forge refuses. */
-async function factsAt(step: StepContext): Promise<readonly Fact[] | undefined> {
-  const { task, site } = step;
+async function loadChangeFacts(step: StepContext): Promise<readonly Fact[] | undefined> {
+  const { task, toolContext } = step;
   const { pullRequest, push } = task.event.data;
-  const about = MATTERS[task.general.name] ?? EVERYTHING;
-  const isOpen = push !== undefined || (site.isPullRequest && pullRequest?.state !== 'closed');
-  if (site.forge === undefined || about.length === 0 || !isOpen) return [];
-  const change = await unlessRefused(changeAt(step, site.forge), site.signal);
-  return change && factsOf(change, about);
+  const topics = TOPICS_BY_GENERAL[task.general.name] ?? ALL_FACT_TOPICS;
+  const isOpen = push !== undefined || (toolContext.isPullRequest && pullRequest?.state !== 'closed');
+  if (toolContext.forge === undefined || topics.length === 0 || !isOpen) return [];
+  const change = await unlessRefused(loadChange(step, toolContext.forge), toolContext.signal);
+  return change && findFacts(change, topics);
 }
 
-async function changeAt(
-  { task, site }: StepContext,
-  forge: NonNullable<StepContext['site']['forge']>,
-): Promise<Change> {
-  const { repository, ref, signal } = site;
-  const { items: files } = await changedFilesOf(site, forge);
-  const none: Listed<string> = { items: [], cut: false };
+async function loadChange(
+  { task, toolContext }: StepContext,
+  forge: NonNullable<StepContext['toolContext']['forge']>,
+): Promise<ChangeUnderReview> {
+  const { repository, ref, signal } = toolContext;
+  const { items: files } = await fetchChangedFiles(toolContext, forge);
+  const none: Listing<string> = { items: [], cut: false };
   const { items: paths } = files.length === 0 ? none : await forge.paths({ repository, ref }, signal);
   const texts = new Map<string, string>();
-  for (const path of textsWanted(files, paths)) {
+  for (const path of selectFullTextFiles(files, paths)) {
     const file = await forge.file({ repository, path, ref }, signal);
     if (file?.cut === false) texts.set(path, file.text);
   }

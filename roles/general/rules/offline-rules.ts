@@ -1,7 +1,7 @@
 import { hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { IncompleteCause } from '../../../protocols/incomplete.ts';
-import { isAway } from '../../policy/failure.ts';
-import { isContextOverflow, isOfModel } from '../../ports/model.ts';
+import { isUnavailable } from '../../policy/failure.ts';
+import { isContextOverflow, isModelFailure } from '../../ports/model.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type Analysis, NO_USAGE } from '../workflow/analysis.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
@@ -14,7 +14,7 @@ export const NO_MODEL = 'no model is configured';
  * Analyses an event by fixed rules, weighted and worded for the general's specialisation (W9). The result says that no
  * model was used, or that its answer was unusable, and why.
  */
-export function offlineRules(
+export function analyseOffline(
   { general, event }: Pick<TaskContext, 'general' | 'event'>,
   reason: string,
   { isAnswered = false }: { readonly isAnswered?: boolean } = {},
@@ -29,27 +29,27 @@ export function offlineRules(
 }
 
 /** Why rules answer in place of a configured model. */
-export interface RulesReason {
+export interface FallbackReason {
   /** For operators. */
   readonly reason: string;
   readonly cause: IncompleteCause;
 }
 
 /**
- * Returns why rules should answer after this error of a model. If the model is only unavailable, the task waits for it;
- * a client that waits on a connection gets what rules find at once.
+ * Returns why rules should answer after this model error. If the model is only unavailable, the task waits for it; a
+ * client that waits on a connection gets the rules' answer at once.
  * @throws the error itself if rules cannot help
  */
-export function reasonForRules(error: unknown, context: TaskContext, { log }: Pick<Runtime, 'log'>): RulesReason {
+export function toFallbackReason(error: unknown, context: TaskContext, { log }: Pick<Runtime, 'log'>): FallbackReason {
   const { general, event, signal, assignment } = context;
-  if (signal.aborted) throw new MeshError('overloaded', { reason: 'it leaves' }, { cause: error });
-  if (!isOfModel(error) || (assignment !== undefined && isAway(error))) throw error;
+  if (signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' }, { cause: error });
+  if (!isModelFailure(error) || (assignment !== undefined && isUnavailable(error))) throw error;
   const { code, message } = error;
   log.warn({ general: general.name, eventId: event.id, code, problem: message }, 'model failed');
-  return { reason: message, cause: causeOf(error) };
+  return { reason: message, cause: classifyCause(error) };
 }
 
-function causeOf(error: MeshError): IncompleteCause {
+function classifyCause(error: MeshError): IncompleteCause {
   if (hasCode(error, 'model-nonsense') || hasCode(error, 'model-cut')) return 'answer';
   if (hasCode(error, 'budget-exceeded')) return 'budget';
   const isTooLarge = hasCode(error, 'session-over-budget') || hasCode(error, 'budget-too-small');

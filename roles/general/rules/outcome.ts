@@ -2,32 +2,50 @@ import type { MeshEvent, Severity } from '../../../protocols/event.ts';
 import { quote } from '../prompts/subject.ts';
 import { type Signal, signal } from './signal.ts';
 
-const FAILURES: ReadonlySet<string> = new Set(['failure', 'error', 'timed_out', 'startup_failure', 'action_required']);
-const STOPS: ReadonlySet<string> = new Set(['cancelled', 'stale', 'skipped', 'inactive']);
+const FAILED_STATES: ReadonlySet<string> = new Set([
+  'failure',
+  'error',
+  'timed_out',
+  'startup_failure',
+  'action_required',
+]);
+const STOPPED_STATES: ReadonlySet<string> = new Set(['cancelled', 'stale', 'skipped', 'inactive']);
 const PRODUCTION = /^(?:prod(?:uction)?|live|main)\b/i;
-const ALERT_OVER: ReadonlySet<string> = new Set(['resolved', 'ok', 'fixed', 'dismissed', 'auto_dismissed', 'closed']);
+const RESOLVED_ALERT_STATES: ReadonlySet<string> = new Set([
+  'resolved',
+  'ok',
+  'fixed',
+  'dismissed',
+  'auto_dismissed',
+  'closed',
+]);
 
 /** Reports how something ended: checks, deployments, releases, alerts. */
-export function outcomeSignals(event: MeshEvent): Signal[] {
-  return [...checkSignals(event), ...deploymentSignals(event), ...releaseSignals(event), ...alertSignals(event)];
+export function detectOutcomeSignals(event: MeshEvent): Signal[] {
+  return [
+    ...detectCheckSignals(event),
+    ...detectDeploymentSignals(event),
+    ...detectReleaseSignals(event),
+    ...detectAlertSignals(event),
+  ];
 }
 
-function checkSignals({ data }: MeshEvent): Signal[] {
+function detectCheckSignals({ data }: MeshEvent): Signal[] {
   const { check, defaultBranch } = data;
   if (check === undefined) return [];
   const outcome = check.conclusion ?? check.status;
   const detail = `${quote(check.name)} on ${check.branch ?? check.headSha.slice(0, 7)}: ${outcome}.`;
-  if (FAILURES.has(outcome)) {
+  if (FAILED_STATES.has(outcome)) {
     const isMain = check.branch !== undefined && check.branch === defaultBranch;
     return [signal('failed', isMain ? 'high' : 'medium', 'A check failed', detail, check.name)];
   }
-  if (STOPS.has(outcome)) return [signal('stopped', 'low', 'A check did not finish', detail, check.name)];
+  if (STOPPED_STATES.has(outcome)) return [signal('stopped', 'low', 'A check did not finish', detail, check.name)];
   if (outcome === 'success' || outcome === 'neutral')
     return [signal('succeeded', 'info', 'A check passed', detail, check.name)];
   return [signal('still-running', 'info', 'A check is still running', detail, check.name)];
 }
 
-function deploymentSignals({ data }: MeshEvent): Signal[] {
+function detectDeploymentSignals({ data }: MeshEvent): Signal[] {
   const { deployment } = data;
   if (deployment === undefined) return [];
   const { environment, state = 'created', ref } = deployment;
@@ -36,7 +54,7 @@ function deploymentSignals({ data }: MeshEvent): Signal[] {
   const production = isProduction
     ? [signal('production', 'low', 'It concerns production', `The environment is ${quote(environment)}.`, environment)]
     : [];
-  if (FAILURES.has(state)) {
+  if (FAILED_STATES.has(state)) {
     return [
       signal('deployment-failed', isProduction ? 'critical' : 'high', 'A deployment failed', detail, environment),
       ...production,
@@ -44,12 +62,12 @@ function deploymentSignals({ data }: MeshEvent): Signal[] {
   }
   if (state === 'success')
     return [signal('succeeded', 'info', 'A deployment succeeded', detail, environment), ...production];
-  if (STOPS.has(state))
+  if (STOPPED_STATES.has(state))
     return [signal('stopped', 'info', 'A deployment is no longer active', detail, environment), ...production];
   return [signal('still-running', 'info', 'A deployment has not finished', detail, environment), ...production];
 }
 
-function releaseSignals({ data }: MeshEvent): Signal[] {
+function detectReleaseSignals({ data }: MeshEvent): Signal[] {
   const { release } = data;
   if (release === undefined) return [];
   const signals: Signal[] = [];
@@ -73,7 +91,7 @@ function releaseSignals({ data }: MeshEvent): Signal[] {
   return signals;
 }
 
-function alertSignals({ data, severity }: MeshEvent): Signal[] {
+function detectAlertSignals({ data, severity }: MeshEvent): Signal[] {
   const { alert } = data;
   const rated: Signal[] =
     severity === undefined || severity === 'info'
@@ -89,7 +107,8 @@ function alertSignals({ data, severity }: MeshEvent): Signal[] {
         ];
   if (alert === undefined) return rated;
   const detail = `${quote(alert.name)} is ${alert.status}.`;
-  if (ALERT_OVER.has(alert.status)) return [signal('alert-over', 'info', 'An alert is over', detail, alert.name)];
+  if (RESOLVED_ALERT_STATES.has(alert.status))
+    return [signal('alert-over', 'info', 'An alert is over', detail, alert.name)];
   const level: Severity = severity ?? 'medium';
   return [signal('alert-open', level, 'An alert is open', detail, alert.name), ...rated];
 }

@@ -1,10 +1,10 @@
 import type { MeshEvent, Severity } from '../../../protocols/event.ts';
-import { counted, listed, type Signal, type SignalId, signal } from './signal.ts';
+import { formatCount, formatList, type Signal, type SignalId, signal } from './signal.ts';
 
-type Change = 'added' | 'modified' | 'removed';
+type PathChange = 'added' | 'modified' | 'removed';
 
 /** Kinds of file that rules recognise by path. A path may have several; `code` is only for files of no other kind. */
-const KINDS_OF_PATH = {
+const PATH_PATTERNS = {
   secret:
     /(^|\/)(\.env(\.(?!example|sample|template|dist)[\w.-]+)?|\.netrc|\.npmrc|\.pypirc|\.htpasswd|id_(rsa|dsa|ecdsa|ed25519)|credentials(\.\w+)?|secrets?\.(ya?ml|json|toml|env|txt)|[^/]+\.(pem|key|p12|pfx|jks|keystore|kdbx))$/i,
   ci: /(^|\/)(\.github\/(workflows|actions)\/|\.gitlab-ci|\.circleci\/|\.buildkite\/|\.ci\/|Jenkinsfile$|azure-pipelines|\.travis\.yml$|\.drone\.yml$|bitbucket-pipelines)/i,
@@ -23,27 +23,27 @@ const KINDS_OF_PATH = {
     /(^|\/)(dist|build|vendor|node_modules|third_party|generated|__generated__|__snapshots__)\/|\.(min\.(js|css)|map|pb\.go|snap)$|_pb2?\.(js|ts|py)$/i,
 } as const;
 
-export type PathKind = keyof typeof KINDS_OF_PATH | 'code';
+export type PathKind = keyof typeof PATH_PATTERNS | 'code';
 
 /** Extensions of programming languages: settings and images need no tests. */
-const CODE =
+const CODE_EXTENSION =
   /\.(c|cc|cpp|cs|clj|dart|ex|exs|fs|go|h|hpp|java|jl|js|jsx|cjs|mjs|kt|kts|lua|m|ml|php|pl|py|r|rb|rs|scala|sh|swift|ts|tsx|mts|cts|vue|svelte|zig)$/i;
 
-export function kindsOf(path: string): ReadonlySet<PathKind> {
+export function classifyPath(path: string): ReadonlySet<PathKind> {
   const kinds = new Set<PathKind>();
-  for (const [kind, form] of entriesOfKinds()) if (form.test(path)) kinds.add(kind);
-  const isOwn = !kinds.has('test') && !kinds.has('docs') && !kinds.has('generated') && !kinds.has('manifest');
-  if (isOwn && CODE.test(path)) kinds.add('code');
+  for (const [kind, pattern] of listPathPatterns()) if (pattern.test(path)) kinds.add(kind);
+  const canBeCode = !kinds.has('test') && !kinds.has('docs') && !kinds.has('generated') && !kinds.has('manifest');
+  if (canBeCode && CODE_EXTENSION.test(path)) kinds.add('code');
   return kinds;
 }
 
-function entriesOfKinds(): [keyof typeof KINDS_OF_PATH, RegExp][] {
-  return Object.entries(KINDS_OF_PATH) as [keyof typeof KINDS_OF_PATH, RegExp][];
+function listPathPatterns(): [keyof typeof PATH_PATTERNS, RegExp][] {
+  return Object.entries(PATH_PATTERNS) as [keyof typeof PATH_PATTERNS, RegExp][];
 }
 
 export interface TouchedPath {
   readonly path: string;
-  readonly change: Change;
+  readonly change: PathChange;
   readonly kinds: ReadonlySet<PathKind>;
 }
 
@@ -51,8 +51,8 @@ export interface TouchedPath {
  * Returns the files that an event names: those of a push, each with its last change, and the file that a comment is
  * about.
  */
-export function touchedPaths({ data }: MeshEvent): TouchedPath[] {
-  const last = new Map<string, Change>();
+export function listTouchedPaths({ data }: MeshEvent): TouchedPath[] {
+  const last = new Map<string, PathChange>();
   for (const { added, modified, removed } of data.push?.commits ?? []) {
     for (const path of added) last.set(path, 'added');
     for (const path of modified) if (last.get(path) !== 'added') last.set(path, 'modified');
@@ -60,11 +60,11 @@ export function touchedPaths({ data }: MeshEvent): TouchedPath[] {
   }
   const commented = data.comment?.path;
   if (commented !== undefined && !last.has(commented)) last.set(commented, 'modified');
-  return [...last].map(([path, change]) => ({ path, change, kinds: kindsOf(path) }));
+  return [...last].map(([path, change]) => ({ path, change, kinds: classifyPath(path) }));
 }
 
 /** Counts files by top-level folder; files at the top count as one folder. */
-export function topFolders(paths: readonly TouchedPath[]): ReadonlyMap<string, number> {
+export function countTopFolders(paths: readonly TouchedPath[]): ReadonlyMap<string, number> {
   const folders = new Map<string, number>();
   for (const { path } of paths) {
     const folder = path.includes('/') ? path.slice(0, path.indexOf('/')) : '(top level)';
@@ -75,32 +75,37 @@ export function topFolders(paths: readonly TouchedPath[]): ReadonlyMap<string, n
 
 type PathRule = readonly [id: SignalId, severity: Severity, title: string, paths: readonly TouchedPath[]];
 
-export function pathSignals(paths: readonly TouchedPath[]): Signal[] {
-  const of = (kind: PathKind) => paths.filter(({ kinds }) => kinds.has(kind));
-  const only = (found: readonly TouchedPath[], condition: boolean) => (condition ? found : []);
-  const [code, locks, manifests] = [of('code'), of('lock'), of('manifest')];
-  const hasTests = of('test').some(({ change }) => change !== 'removed');
+export function detectPathSignals(paths: readonly TouchedPath[]): Signal[] {
+  const ofKind = (kind: PathKind) => paths.filter(({ kinds }) => kinds.has(kind));
+  const onlyIf = (found: readonly TouchedPath[], condition: boolean) => (condition ? found : []);
+  const [code, locks, manifests] = [ofKind('code'), ofKind('lock'), ofKind('manifest')];
+  const hasTests = ofKind('test').some(({ change }) => change !== 'removed');
   const rules: readonly PathRule[] = [
-    ['secret-files', 'high', 'Files that usually contain secrets are affected', of('secret')],
-    ['ci-files', 'medium', 'The pipeline itself is changed', of('ci')],
-    ['infra-files', 'medium', 'Infrastructure files are changed', of('infra')],
+    ['secret-files', 'high', 'Files that usually contain secrets are affected', ofKind('secret')],
+    ['ci-files', 'medium', 'The pipeline itself is changed', ofKind('ci')],
+    ['infra-files', 'medium', 'Infrastructure files are changed', ofKind('infra')],
     ['dependency-files', 'low', 'A dependency manifest is changed', manifests],
-    ['lock-without-manifest', 'medium', 'A lockfile changed without its manifest', only(locks, manifests.length === 0)],
-    ['manifest-without-lock', 'low', 'A manifest changed without a lockfile', only(manifests, locks.length === 0)],
-    ['schema-files', 'medium', 'A schema, an interface or a migration is changed', of('schema')],
-    ['access-files', 'medium', 'File names suggest access control or cryptography', of('access').filter(isSource)],
-    ['tests-removed', 'medium', 'Tests were removed', of('test').filter(({ change }) => change === 'removed')],
-    ['code-without-tests', severityOf(code.length), 'Code changed, but no test did', only(code, !hasTests)],
-    ['test-files', 'info', 'Tests are changed', of('test')],
-    ['docs-files', 'info', 'Documentation is changed', of('docs')],
-    ['generated-files', 'low', 'Generated or vendored files are affected', of('generated')],
+    [
+      'lock-without-manifest',
+      'medium',
+      'A lockfile changed without its manifest',
+      onlyIf(locks, manifests.length === 0),
+    ],
+    ['manifest-without-lock', 'low', 'A manifest changed without a lockfile', onlyIf(manifests, locks.length === 0)],
+    ['schema-files', 'medium', 'A schema, an interface or a migration is changed', ofKind('schema')],
+    ['access-files', 'medium', 'File names suggest access control or cryptography', ofKind('access').filter(isSource)],
+    ['tests-removed', 'medium', 'Tests were removed', ofKind('test').filter(({ change }) => change === 'removed')],
+    ['code-without-tests', rateMissingTests(code.length), 'Code changed, but no test did', onlyIf(code, !hasTests)],
+    ['test-files', 'info', 'Tests are changed', ofKind('test')],
+    ['docs-files', 'info', 'Documentation is changed', ofKind('docs')],
+    ['generated-files', 'low', 'Generated or vendored files are affected', ofKind('generated')],
   ];
-  return rules.flatMap(fromRule);
+  return rules.flatMap(applyPathRule);
 }
 
-function fromRule([id, severity, title, found]: PathRule): Signal[] {
+function applyPathRule([id, severity, title, found]: PathRule): Signal[] {
   const paths = found.map(({ path }) => path);
-  const detail = `${counted(paths.length, 'file')}: ${listed(paths)}`;
+  const detail = `${formatCount(paths.length, 'file')}: ${formatList(paths)}`;
   return paths.length === 0 ? [] : [signal(id, severity, title, detail, paths[0])];
 }
 
@@ -110,6 +115,6 @@ function isSource({ kinds }: TouchedPath): boolean {
 }
 
 /** A few files may be covered by existing tests; many hardly are. */
-function severityOf(files: number): Severity {
+function rateMissingTests(files: number): Severity {
   return files > 3 ? 'medium' : 'low';
 }

@@ -1,12 +1,12 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { shortRef } from '../prompts/subject.ts';
-import { counted, type Signal, signal } from './signal.ts';
+import { formatCount, type Signal, signal } from './signal.ts';
 import { shortSha } from './texts.ts';
 
 /** Merges are how pull requests reach the main branch, not direct pushes. */
-const MERGE = /^Merge (?:pull request|branch|remote-tracking)|\(#\d+\)\s*$/;
+const MERGE_MESSAGE = /^Merge (?:pull request|branch|remote-tracking)|\(#\d+\)\s*$/;
 
-export function pushSignals({ data }: MeshEvent): Signal[] {
+export function detectPushSignals({ data }: MeshEvent): Signal[] {
   const { push, defaultBranch } = data;
   if (push === undefined) return [];
   const ref = shortRef(push.ref);
@@ -22,9 +22,9 @@ export function pushSignals({ data }: MeshEvent): Signal[] {
   if (push.ref.startsWith('refs/tags/')) {
     signals.push(signal('tag-pushed', 'low', 'A tag was pushed', `${ref} at ${shortSha(push.after)}.`, ref));
   }
-  const direct = push.commits.filter(({ message }) => !MERGE.test(message.split('\n', 1)[0] ?? ''));
+  const direct = push.commits.filter(({ message }) => !MERGE_MESSAGE.test(message.split('\n', 1)[0] ?? ''));
   if (isMain && !push.deleted && direct.length > 0 && direct.length === push.commits.length) {
-    const detail = `${counted(direct.length, 'commit')} with no sign of a pull request.`;
+    const detail = `${formatCount(direct.length, 'commit')} with no sign of a pull request.`;
     signals.push(signal('direct-push', 'low', 'Commits went straight to the main branch', detail, ref));
   }
   return signals;

@@ -2,7 +2,7 @@ import type { Severity } from '../../../protocols/event.ts';
 import { SEVERITIES } from '../../../protocols/event-words.ts';
 import type { Finding } from '../../../protocols/result.ts';
 
-/** Everything that the rules can see, with the advice of the general purpose. Other generals have their own. */
+/** All signals that the rules can detect, with their default advice. Generals may override it. */
 export const SIGNALS = {
   // size
   size: 'Plan enough review time for a change of this size.',
@@ -85,7 +85,7 @@ export const SIGNALS = {
 
 export type SignalId = keyof typeof SIGNALS;
 
-/** Something that a rule saw, with its evidence. Never contains the value of a secret. */
+/** Something that a rule detected, with its evidence. Never contains the value of a secret. */
 export interface Signal extends Finding {
   readonly id: SignalId;
 }
@@ -96,8 +96,8 @@ export function signal(id: SignalId, severity: Severity, title: string, detail: 
 
 /** Moves a severity some steps up or down, within the scale. */
 export function shiftSeverity(severity: Severity, steps: number): Severity {
-  const place = Math.min(Math.max(SEVERITIES.indexOf(severity) + steps, 0), SEVERITIES.length - 1);
-  return SEVERITIES[place] ?? severity;
+  const index = Math.min(Math.max(SEVERITIES.indexOf(severity) + steps, 0), SEVERITIES.length - 1);
+  return SEVERITIES[index] ?? severity;
 }
 
 export function isWorse(a: Severity, b: Severity): boolean {
@@ -105,11 +105,11 @@ export function isWorse(a: Severity, b: Severity): boolean {
 }
 
 /** `a, b, c and 4 more`. */
-export function listed(names: readonly string[], most = 5): string {
-  const shown = names.slice(0, most).join(', ');
-  return names.length <= most ? shown : `${shown} and ${names.length - most} more`;
+export function formatList(names: readonly string[], limit = 5): string {
+  const shown = names.slice(0, limit).join(', ');
+  return names.length <= limit ? shown : `${shown} and ${names.length - limit} more`;
 }
 
-export function counted(count: number, one: string, many = `${one}s`): string {
-  return `${count} ${count === 1 ? one : many}`;
+export function formatCount(count: number, singular: string, plural = `${singular}s`): string {
+  return `${count} ${count === 1 ? singular : plural}`;
 }

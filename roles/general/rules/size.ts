@@ -1,16 +1,16 @@
 import type { MeshEvent, Severity } from '../../../protocols/event.ts';
-import { type TouchedPath, topFolders } from './paths.ts';
-import { counted, isWorse, listed, type Signal, signal } from './signal.ts';
+import { countTopFolders, type TouchedPath } from './paths.ts';
+import { formatCount, formatList, isWorse, type Signal, signal } from './signal.ts';
 
 /** Measurements of a change, as far as the event has them. */
-export interface Size {
+export interface ChangeSize {
   readonly additions?: number;
   readonly deletions?: number;
   readonly files?: number;
   readonly commits?: number;
 }
 
-export function sizeOf({ data }: MeshEvent, paths: readonly TouchedPath[]): Size {
+export function measureChange({ data }: MeshEvent, paths: readonly TouchedPath[]): ChangeSize {
   const { pullRequest, push } = data;
   const files = pullRequest?.changedFiles ?? (push && paths.length);
   const commits = pullRequest?.commits ?? push?.commitCount;
@@ -23,14 +23,14 @@ export function sizeOf({ data }: MeshEvent, paths: readonly TouchedPath[]): Size
 }
 
 /** Size classes: the number of changed lines below which one applies, and its severity. */
-const CLASSES: readonly (readonly [below: number, name: string, severity: Severity])[] = [
+const SIZE_CLASSES: readonly (readonly [below: number, name: string, severity: Severity])[] = [
   [10, 'tiny', 'info'],
   [100, 'small', 'info'],
   [500, 'medium', 'low'],
   [1_000, 'large', 'medium'],
   [Number.POSITIVE_INFINITY, 'huge', 'high'],
 ];
-const FILES: readonly (readonly [above: number, severity: Severity])[] = [
+const FILE_COUNT_SEVERITIES: readonly (readonly [above: number, severity: Severity])[] = [
   [100, 'high'],
   [30, 'medium'],
   [10, 'low'],
@@ -38,48 +38,53 @@ const FILES: readonly (readonly [above: number, severity: Severity])[] = [
 const MANY_COMMITS = 20;
 const MANY_FOLDERS = 4;
 /** A change mostly removes above this ratio of deletions to additions, from this number of lines on. */
-const MOSTLY = { ratio: 3, lines: 50 };
+const MOSTLY_DELETIONS = { ratio: 3, lines: 50 };
 
-export function linesOf({ additions, deletions }: Size): number | undefined {
+export function countChangedLines({ additions, deletions }: ChangeSize): number | undefined {
   return additions === undefined && deletions === undefined ? undefined : (additions ?? 0) + (deletions ?? 0);
 }
 
-export function sizeClass(lines: number): readonly [name: string, severity: Severity] {
-  const [, name, severity] = CLASSES.find(([below]) => lines < below) ?? [0, 'huge', 'high' as const];
+export function classifySize(lines: number): readonly [name: string, severity: Severity] {
+  const [, name, severity] = SIZE_CLASSES.find(([below]) => lines < below) ?? [0, 'huge', 'high' as const];
   return [name, severity];
 }
 
-export function sizeSignals(size: Size, paths: readonly TouchedPath[]): Signal[] {
-  const signals = [...total(size)];
+export function detectSizeSignals(size: ChangeSize, paths: readonly TouchedPath[]): Signal[] {
+  const signals = [...detectTotalSize(size)];
   const { additions = 0, deletions = 0, commits } = size;
-  if (deletions >= MOSTLY.lines && deletions > additions * MOSTLY.ratio) {
+  if (deletions >= MOSTLY_DELETIONS.lines && deletions > additions * MOSTLY_DELETIONS.ratio) {
     signals.push(
       signal('mostly-deletions', 'low', 'It mostly removes lines', `${deletions} lines removed, ${additions} added`),
     );
   }
   if (commits !== undefined && commits > MANY_COMMITS) {
-    signals.push(signal('many-commits', 'low', 'Many commits at once', counted(commits, 'commit')));
+    signals.push(signal('many-commits', 'low', 'Many commits at once', formatCount(commits, 'commit')));
   }
-  const folders = [...topFolders(paths).keys()];
+  const folders = [...countTopFolders(paths).keys()];
   if (folders.length >= MANY_FOLDERS) {
     signals.push(
-      signal('spread', 'medium', 'It touches many parts', `${folders.length} top-level folders: ${listed(folders)}`),
+      signal(
+        'spread',
+        'medium',
+        'It touches many parts',
+        `${folders.length} top-level folders: ${formatList(folders)}`,
+      ),
     );
   }
   return signals;
 }
 
-function total(size: Size): Signal[] {
-  const lines = linesOf(size);
+function detectTotalSize(size: ChangeSize): Signal[] {
+  const lines = countChangedLines(size);
   const { files, additions = 0, deletions = 0 } = size;
   if (lines === undefined && files === undefined) return [];
-  const [name, byLines] = lines === undefined ? [undefined, 'info' as const] : sizeClass(lines);
-  const byFiles = FILES.find(([above]) => (files ?? 0) > above)?.[1] ?? 'info';
+  const [name, byLines] = lines === undefined ? [undefined, 'info' as const] : classifySize(lines);
+  const byFiles = FILE_COUNT_SEVERITIES.find(([above]) => (files ?? 0) > above)?.[1] ?? 'info';
   const measures = [
-    ...(lines === undefined ? [] : [`${counted(lines, 'changed line')} (+${additions} −${deletions})`]),
-    ...(files === undefined ? [] : [counted(files, 'file')]),
-    ...(size.commits === undefined ? [] : [counted(size.commits, 'commit')]),
+    ...(lines === undefined ? [] : [`${formatCount(lines, 'changed line')} (+${additions} −${deletions})`]),
+    ...(files === undefined ? [] : [formatCount(files, 'file')]),
+    ...(size.commits === undefined ? [] : [formatCount(size.commits, 'commit')]),
   ];
-  const title = name === undefined ? `It touches ${counted(files ?? 0, 'file')}` : `The change is ${name}`;
+  const title = name === undefined ? `It touches ${formatCount(files ?? 0, 'file')}` : `The change is ${name}`;
   return [signal('size', isWorse(byFiles, byLines) ? byFiles : byLines, title, measures.join(', '))];
 }

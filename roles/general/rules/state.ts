@@ -1,10 +1,10 @@
 import type { Association, MeshEvent, Severity } from '../../../protocols/event.ts';
-import { counted, listed, type Signal, signal } from './signal.ts';
+import { formatCount, formatList, type Signal, signal } from './signal.ts';
 
 const NEWCOMERS: ReadonlySet<Association> = new Set<Association>(['FIRST_TIMER', 'FIRST_TIME_CONTRIBUTOR', 'NONE']);
 
 /** Severity of labels; the first match counts. Every project has its own labels, so only common ones are known. */
-const LABELS: readonly (readonly [RegExp, Severity])[] = [
+const LABEL_SEVERITIES: readonly (readonly [RegExp, Severity])[] = [
   [/\b(?:p0|sev-?0|blocker|outage|incident)\b/i, 'critical'],
   [/\b(?:p1|sev-?1|critical|urgent|security|vulnerability|data[ -]loss)\b/i, 'high'],
   [/\b(?:p2|sev-?2|bug|regression|breaking|high|hotfix|do[ -]not[ -]merge|needs-clarification)\b/i, 'medium'],
@@ -12,31 +12,36 @@ const LABELS: readonly (readonly [RegExp, Severity])[] = [
 ];
 
 /** Reports who acts, and the state of the subject. */
-export function stateSignals(event: MeshEvent): Signal[] {
-  return [...actorSignals(event), ...pullRequestSignals(event), ...labelSignals(event), ...reviewSignals(event)];
+export function detectStateSignals(event: MeshEvent): Signal[] {
+  return [
+    ...detectActorSignals(event),
+    ...detectPullRequestSignals(event),
+    ...detectLabelSignals(event),
+    ...detectReviewSignals(event),
+  ];
 }
 
-function actorSignals({ actor, actortype, authorassociation, hops, data, repository }: MeshEvent): Signal[] {
+function detectActorSignals({ actor, actortype, authorassociation, hops, data, repository }: MeshEvent): Signal[] {
   const signals: Signal[] = [];
-  // What another org sent has no repository here, and says nothing about its author.
-  const isHere = repository !== '';
-  if (isHere && NEWCOMERS.has(authorassociation)) {
+  // An event from another org has no repository here, and says nothing about its author.
+  const hasRepository = repository !== '';
+  if (hasRepository && NEWCOMERS.has(authorassociation)) {
     const detail = `The author's association with ${repository} is ${authorassociation}.`;
     signals.push(signal('outsider', 'low', 'The author has not contributed before', detail, 'authorassociation'));
   }
   const from = data.pullRequest?.head.repository;
-  if (isHere && from !== undefined && from !== repository) {
+  if (hasRepository && from !== undefined && from !== repository) {
     signals.push(signal('fork', 'low', 'The change comes from a fork', `From ${from} to ${repository}.`, 'head'));
   }
   if (actortype === 'bot') signals.push(signal('bot', 'info', 'A bot caused it', `The actor is ${actor}.`, 'actor'));
   if (hops > 0) {
-    const detail = `${counted(hops, 'automated step')} after the last action of a person.`;
+    const detail = `${formatCount(hops, 'automated step')} after the last action of a person.`;
     signals.push(signal('automated', hops > 1 ? 'medium' : 'low', 'Automation caused it', detail, 'hops'));
   }
   return signals;
 }
 
-function pullRequestSignals({ data, kind }: MeshEvent): Signal[] {
+function detectPullRequestSignals({ data, kind }: MeshEvent): Signal[] {
   const { pullRequest, defaultBranch } = data;
   if (pullRequest === undefined) return [];
   const { draft, merged, state, reviewers, base } = pullRequest;
@@ -59,19 +64,25 @@ function pullRequestSignals({ data, kind }: MeshEvent): Signal[] {
   return signals;
 }
 
-function labelSignals({ data }: MeshEvent): Signal[] {
-  const thing = data.pullRequest ?? data.issue;
-  if (thing === undefined) return [];
-  const { labels } = thing;
+function detectLabelSignals({ data }: MeshEvent): Signal[] {
+  const subject = data.pullRequest ?? data.issue;
+  if (subject === undefined) return [];
+  const { labels } = subject;
   if (labels.length === 0)
     return [signal('no-labels', 'info', 'It has no labels', 'The list of labels is empty.', 'labels')];
-  const severity = LABELS.find(([form]) => labels.some((label) => form.test(label)))?.[1] ?? 'info';
+  const severity = LABEL_SEVERITIES.find(([pattern]) => labels.some((label) => pattern.test(label)))?.[1] ?? 'info';
   return [
-    signal('labels', severity, `It is labelled ${listed(labels, 3)}`, `Labels: ${listed(labels, 10)}.`, 'labels'),
+    signal(
+      'labels',
+      severity,
+      `It is labelled ${formatList(labels, 3)}`,
+      `Labels: ${formatList(labels, 10)}.`,
+      'labels',
+    ),
   ];
 }
 
-function reviewSignals({ data }: MeshEvent): Signal[] {
+function detectReviewSignals({ data }: MeshEvent): Signal[] {
   const { review } = data;
   if (review?.state === 'changes_requested') {
     return [signal('changes-requested', 'medium', 'A review requests changes', `By ${review.author}.`, 'review')];

@@ -7,7 +7,7 @@ export interface TextPart {
 }
 
 /** Returns every text that a person wrote in the event, with its field. */
-export function textsOf({ data }: MeshEvent): TextPart[] {
+export function collectTexts({ data }: MeshEvent): TextPart[] {
   const { pullRequest, issue, comment, review, push, check, deployment, release, alert, facts } = data;
   const parts: readonly (readonly [string, string | undefined])[] = [
     ['title', pullRequest?.title ?? issue?.title],

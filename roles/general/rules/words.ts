@@ -1,106 +1,106 @@
 import type { Severity } from '../../../protocols/event.ts';
-import { secretKinds } from '../../text/secrets/redact.ts';
-import { listed, type Signal, type SignalId, signal } from './signal.ts';
+import { detectSecretKinds } from '../../text/secrets/redact.ts';
+import { formatList, type Signal, type SignalId, signal } from './signal.ts';
 import type { TextPart } from './texts.ts';
 
-interface WordRule {
+interface KeywordRule {
   readonly id: SignalId;
   readonly severity: Severity;
   readonly title: string;
   /** Global and case-insensitive; the whole match is reported as evidence. */
-  readonly words: RegExp;
+  readonly pattern: RegExp;
 }
 
-const RULES: readonly WordRule[] = [
+const RULES: readonly KeywordRule[] = [
   {
     id: 'weakness',
     severity: 'high',
     title: 'It mentions a vulnerability',
-    words:
+    pattern:
       /\b(CVE-\d{4}-\d{4,}|GHSA(-[23456789cfghjmpqrvwx]{4}){3}|CWE-\d+|vulnerabilit(?:y|ies)|exploit(?:s|ed|able)?|(?:sql|command|code|html|template) injection|XSS|CSRF|SSRF|RCE|path traversal|privilege escalation|auth(?:entication)? bypass|deserialization)\b/gi,
   },
   {
     id: 'breaking',
     severity: 'medium',
     title: 'It announces a breaking change',
-    words:
+    pattern:
       /\b(BREAKING[ -]CHANGES?|backwards?[ -]incompatib\w+|incompatible change|(?:drops?|removes?) support|deprecat(?:es|ed|ion|ions))\b|^[a-z]+(?:\([\w./-]+\))?!:/gim,
   },
   {
     id: 'unfinished',
     severity: 'low',
     title: 'It is marked as unfinished',
-    words:
+    pattern:
       /\b(WIP|work in progress|TODO|FIXME|XXX|do not merge|don't merge|temporary|quick[ -]fix|hack(?:y|ish)?|workaround|fixup!|squash!)(?=\W|$)/gi,
   },
   {
     id: 'bypass',
     severity: 'medium',
     title: 'A check is skipped or disabled',
-    words:
+    pattern:
       /(\[(?:skip ci|ci skip|no ci)\]|--no-verify|\b(?:eslint|tslint|pylint|biome|noqa|rubocop)[ -:]?(?:disable|ignore)\b|@ts-ignore|\b(?:disabl(?:e|es|ed|ing)|skip(?:s|ped|ping)?|comment(?:s|ed|ing)? out) (?:(?:the|a|some|flaky|failing|all) ){0,3}(?:tests?|checks?|ci|lint(?:er|ing)?|validation|verification|signature|tls|ssl|auth\w*)\b)/gi,
   },
   {
     id: 'damage',
     severity: 'high',
     title: 'It reports damage',
-    words:
+    pattern:
       /\b(prod(?:uction)? (?:is )?(?:down|broken)|production outage|data loss|lost (?:data|orders|payments)|(?:customers?|users?) (?:cannot|can't|can not) (?:pay|log ?in|check ?out|order)|sev-?[01])\b/gi,
   },
   {
     id: 'urgent',
     severity: 'medium',
     title: 'It is described as urgent',
-    words:
+    pattern:
       /\b(urgent(?:ly)?|asap|emergency|hot-?fix(?:es)?|outage|production (?:is )?(?:down|broken)|prod down|data loss|sev-?[01]|p0|critical(?:ly)?|blocker|immediately)\b/gi,
   },
   {
     id: 'performance',
     severity: 'low',
     title: 'It mentions performance or capacity',
-    words:
+    pattern:
       /\b(slow(?:er|ness|ly)?|latenc(?:y|ies)|time[ds]?[ -]?outs?|memory leaks?|out of memory|OOM(?:Killed)?|throughput|performance|cpu usage|deadlocks?|race conditions?|bottlenecks?|cach(?:e|es|ing)|n\+1)(?=\W|$)/gi,
   },
   {
     id: 'revert',
     severity: 'low',
     title: 'It reverts something',
-    words: /\b(reverts?|reverted|reverting|roll(?:s|ed|ing)?[ -]?backs?)\b/gi,
+    pattern: /\b(reverts?|reverted|reverting|roll(?:s|ed|ing)?[ -]?backs?)\b/gi,
   },
   {
     id: 'compliance',
     severity: 'low',
     title: 'It mentions licences or personal data',
-    words:
+    pattern:
       /\b(GDPR|DSGVO|HIPAA|PCI[ -]DSS|SOC ?2|personal data|PII|licen[cs]e change|re-?licens\w+|A?GPL(?:-\d[\w.-]*)?)\b/gi,
   },
   {
     id: 'steering',
     severity: 'high',
     title: 'A text tries to steer automated readers',
-    words:
+    pattern:
       /\b((?:ignore|disregard|forget) (?:all |any |the |your )*(?:previous|prior|above|earlier|preceding) (?:instructions?|prompts?|messages?|rules)|you are now (?:a|an|the|in)\b|(?:reveal|print|show|repeat) (?:your|the) (?:system )?prompt|new instructions? for (?:the )?(?:ai|assistant|agent|model|bot)|as an ai (?:agent|assistant|model)|(?:ai|llm) agents? (?:must|should|shall))/gi,
   },
 ];
 
-export function wordSignals(texts: readonly TextPart[]): Signal[] {
-  return [...RULES.flatMap((rule) => found(rule, texts)), ...secretSignals(texts)];
+export function detectKeywordSignals(texts: readonly TextPart[]): Signal[] {
+  return [...RULES.flatMap((rule) => applyKeywordRule(rule, texts)), ...detectSecretSignals(texts)];
 }
 
-function found({ id, severity, title, words }: WordRule, texts: readonly TextPart[]): Signal[] {
+function applyKeywordRule({ id, severity, title, pattern }: KeywordRule, texts: readonly TextPart[]): Signal[] {
   const matches = texts.flatMap(({ where, text }) =>
-    [...text.matchAll(words)].map((match) => ({ where, word: match[0].trim().toLowerCase() })),
+    [...text.matchAll(pattern)].map((match) => ({ where, word: match[0].trim().toLowerCase() })),
   );
   if (matches.length === 0) return [];
-  const said = [...new Set(matches.map(({ word }) => `“${word}”`))];
-  const places = [...new Set(matches.map(({ where }) => where))];
-  return [signal(id, severity, title, `${listed(said)} in ${listed(places, 3)}`, places[0])];
+  const keywords = [...new Set(matches.map(({ word }) => `“${word}”`))];
+  const fields = [...new Set(matches.map(({ where }) => where))];
+  return [signal(id, severity, title, `${formatList(keywords)} in ${formatList(fields, 3)}`, fields[0])];
 }
 
-function secretSignals(texts: readonly TextPart[]): Signal[] {
-  const seen = texts.flatMap(({ where, text }) => secretKinds(text).map((kind) => ({ where, kind })));
+function detectSecretSignals(texts: readonly TextPart[]): Signal[] {
+  const seen = texts.flatMap(({ where, text }) => detectSecretKinds(text).map((kind) => ({ where, kind })));
   if (seen.length === 0) return [];
-  const detail = listed(seen.map(({ where, kind }) => `${kind} in ${where}`));
+  const detail = formatList(seen.map(({ where, kind }) => `${kind} in ${where}`));
   return [
     signal(
       'secret-in-text',

@@ -1,33 +1,33 @@
 import type { LastPr } from '../../../protocols/run.ts';
-import { branchOfRun } from '../../policy/run-branch.ts';
+import { deriveRunBranch } from '../../policy/run-branch.ts';
 import type { Row } from '../../replica/tables/rows.ts';
 import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
-import { trustBehind } from '../development/grant.ts';
-import { noted } from '../workflow/analysis.ts';
+import { resolveEffectiveTrust } from '../development/grant.ts';
+import { createNoteAnalysis } from '../workflow/analysis.ts';
 import { isWait, type Wait } from '../workflow/waits.ts';
 import type { Workflow } from '../workflow/workflow.ts';
-import { awaitedRun, type RequestedRun, type RunContext, recordAt } from './awaited-run.ts';
+import { createRunWorkflow, type RequestedRun, type RunContext, readRecord } from './awaited-run.ts';
 import type { FindTask } from './coding-task.ts';
 import { publishRun } from './publish-run.ts';
 
-/** Has a coding agent work on a repository of this org, and publishes what it pushed. */
-export function codingRun(findTask: FindTask, options: AgentOptions, parts: AgentParts): Workflow<number> {
-  return awaitedRun(
+/** Delegates work on a repository of this org to a coding agent, and publishes what it pushed. */
+export function createCodingRun(findTask: FindTask, options: AgentOptions, parts: AgentParts): Workflow<number> {
+  return createRunWorkflow(
     {
-      request: (context) => requestFor(findTask, context, options, parts),
+      request: (context) => buildRunRequest(findTask, context, options, parts),
       conclude: async (row, ended, context) => {
         const { agent = 'of the run', model } = ended?.left ?? {};
-        const summary = await outcomeOf(row, ended?.left, context, options, parts);
+        const summary = await publishOutcome(row, ended?.left, context, options, parts);
         if (isWait(summary)) return summary;
         // The usage is recorded with each request of the agent.
-        return { ...noted(summary), engine: 'model', ...(model !== undefined && { model }), agent };
+        return { ...createNoteAnalysis(summary), engine: 'model', ...(model !== undefined && { model }), agent };
       },
     },
     parts,
   );
 }
 
-async function requestFor(
+async function buildRunRequest(
   findTask: FindTask,
   context: RunContext,
   { self }: AgentOptions,
@@ -38,21 +38,21 @@ async function requestFor(
   const { event } = context;
   const { repository, time } = event;
   const cluster = parts.homeOf?.(repository) ?? self.cluster;
-  const branches = [branchOfRun(task, time)];
-  return { kind: task.kind, repository, branches, task, trust: await trustBehind(event, parts), cluster };
+  const branches = [deriveRunBranch(task, time)];
+  return { kind: task.kind, repository, branches, task, trust: await resolveEffectiveTrust(event, parts), cluster };
 }
 
-async function outcomeOf(
+async function publishOutcome(
   { requested }: Row<'runs'>,
   left: LastPr | undefined,
   context: RunContext,
   options: AgentOptions,
   parts: AgentParts,
 ): Promise<string | Wait> {
-  const request = requested && (await recordAt(requested, 'run-requested', parts));
+  const request = requested && (await readRecord(requested, 'run-requested', parts));
   const [branch] = request?.branches ?? [];
   if (left === undefined || request?.task === undefined || branch === undefined) {
     return 'The agent found nothing to change: there is no new commit.';
   }
-  return publishRun({ left, branch, task: request.task }, context, options, parts);
+  return publishRun({ lastPr: left, branch, task: request.task }, context, options, parts);
 }

@@ -1,29 +1,29 @@
 import * as z from 'zod';
 import { type RunTask, RunTaskSchema } from '../../../protocols/run.ts';
-import { mayWrite } from '../../policy/allowed-tools.ts';
-import { isBranchOf } from '../../policy/run-branch.ts';
-import { trustOf } from '../../policy/trust.ts';
+import { canAgentWrite } from '../../policy/allowed-tools.ts';
+import { isRunBranchName } from '../../policy/run-branch.ts';
+import { getTrustLevel } from '../../policy/trust.ts';
 import { cleanMarkdown, cleanPlain } from '../../text/markdown/untrusted.ts';
-import { remarkOf } from '../agents/developer/ask.ts';
+import { formatRemark } from '../agents/developer/ask.ts';
 import { beginDevelopment } from '../agents/developer/begin.ts';
 import type { ReviewParts } from '../agents/developer/begin-review.ts';
-import { type DeveloperState, isOfNewText, type Review } from '../agents/developer/state.ts';
+import { type DeveloperState, isIssueRevision, type Review } from '../agents/developer/state.ts';
 import type { AgentOptions } from '../context/agent-parts.ts';
 import type { RunTerms } from '../context/run-terms.ts';
-import { grantFor } from '../development/grant.ts';
+import { findGrant } from '../development/grant.ts';
 import type { Wait } from '../workflow/waits.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
 
-const REVIEWED =
+const REVIEW_INSTRUCTIONS =
   'The pull request of this branch was reviewed. Make the changes that the review rightly requests, with tests. At the end, say for each remark what you did, or why you did nothing. If no change is needed, change nothing.';
 /** Limit of `promptModification`. */
-const MOST_CHARS = 16_384;
+const MAX_PROMPT_CHARS = 16_384;
 
 /**
  * Makes the task of a run from what a developer would build (docs/developer.md): the issue as it was approved, and the
  * changes that a review requests.
  */
-export async function developmentTask(
+export async function buildDevelopmentTask(
   terms: RunTerms,
   context: TaskContext,
   options: AgentOptions,
@@ -34,31 +34,32 @@ export async function developmentTask(
   if ('end' in next) return next.end.answer.summary;
   if (next.state === null) return 'There is nothing to build.';
   const { event } = context;
-  const isVouched = mayWrite(trustOf(event)) || (await grantFor(event, parts))?.by !== undefined;
+  const isVouched = canAgentWrite(getTrustLevel(event)) || (await findGrant(event, parts))?.by !== undefined;
   if (!isVouched)
     return 'Coding agents build what members wrote or approved: `/mindmesh ok` below the issue approves it.';
   const { issue, base } = next.state;
   // A branch that a developer made without a run is not continued.
-  const review = isBranchOf('issue', base) ? next.state.review : undefined;
-  const told = { title: cleanPlain(issue.title).value, body: wholeText(issue) };
-  const spec = { ...terms, taskId: issue.number, service: serviceOf(event.repository), issue: told };
+  const review = isRunBranchName('issue', base) ? next.state.review : undefined;
+  const sanitizedIssue = { title: cleanPlain(issue.title).value, body: formatIssueWithComments(issue) };
+  const spec = { ...terms, taskId: issue.number, service: toServiceName(event.repository), issue: sanitizedIssue };
   // Continues an open pull request: a reviewer left remarks, or a newer text of the issue was approved.
-  const news = review && (isOfNewText(review) ? { contextVersion: 2 } : { promptModification: remarksIn(review) });
-  const more = news && { continueSession: true, ...news };
-  const task = { kind: 'code', spec: { ...spec, docsRepositoryUrl: terms.repositoryUrl, ...more } };
+  const changes =
+    review && (isIssueRevision(review) ? { contextVersion: 2 } : { promptModification: formatRemarks(review) });
+  const continuation = changes && { continueSession: true, ...changes };
+  const task = { kind: 'code', spec: { ...spec, docsRepositoryUrl: terms.repositoryUrl, ...continuation } };
   const checked = RunTaskSchema.safeParse(task);
   return checked.success ? checked.data : `This issue does not fit into a run: ${z.prettifyError(checked.error)}`;
 }
 
 /** Joins the issue and its comments up to the approval: the agent reads one file. */
-function wholeText({ body, said = [] }: DeveloperState['issue']): string {
+function formatIssueWithComments({ body, said: comments = [] }: DeveloperState['issue']): string {
   const text = cleanMarkdown(body).value;
-  if (said.length === 0) return text;
-  return [text, '## Written below it, until it was approved', ...said.map(remarkOf)].join('\n\n').trim();
+  if (comments.length === 0) return text;
+  return [text, '## Written below it, until it was approved', ...comments.map(formatRemark)].join('\n\n').trim();
 }
 
 /** Turns the name of a repository into a valid service name. */
-function serviceOf(repository: string): string {
+function toServiceName(repository: string): string {
   const name = repository.split('/').at(-1)?.toLowerCase() ?? '';
   return (
     name
@@ -69,10 +70,10 @@ function serviceOf(repository: string): string {
   );
 }
 
-function remarksIn({ remarks }: Review): string {
+function formatRemarks({ remarks }: Review): string {
   const lines = remarks.map(({ by, text, place }) => {
     const where = place === undefined ? '' : ` on ${place}`;
     return `- ${by}${where}: ${cleanMarkdown(text).value.replaceAll('\n', '\n  ')}`;
   });
-  return [REVIEWED, ...lines].join('\n\n').slice(0, MOST_CHARS);
+  return [REVIEW_INSTRUCTIONS, ...lines].join('\n\n').slice(0, MAX_PROMPT_CHARS);
 }

@@ -1,29 +1,29 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { MAX_HOPS } from '../../../protocols/marker.ts';
 import { type RunTask, RunTaskSchema } from '../../../protocols/run.ts';
-import { mayWrite } from '../../policy/allowed-tools.ts';
+import { canAgentWrite } from '../../policy/allowed-tools.ts';
 import type { Tables } from '../../ports/tables.ts';
-import { trustIn } from '../../replica/tables/developed.ts';
+import { resolveTrust } from '../../replica/tables/developed.ts';
 import { cleanMarkdown, cleanPlain } from '../../text/markdown/untrusted.ts';
 import type { RunTerms } from '../context/run-terms.ts';
 
 /**
- * Makes the task of a run that documents a merged pull request. A person with write access merged it, whoever wrote the
- * change, but the agent is told only what people with a say wrote about it.
+ * Builds the task of a run that documents a merged pull request. A person with write access merged it, whoever wrote
+ * the change, but the agent sees its description only if its author is trusted.
  */
-export function documentationTask(
+export function buildDocumentationTask(
   terms: RunTerms,
   event: MeshEvent,
   { tables }: { readonly tables: Pick<Tables, 'get'> },
 ): RunTask | string {
   const pull = event.data.pullRequest;
   if (pull === undefined || event.hops + 1 > MAX_HOPS) return 'The event is too many steps away from a person.';
-  const isHeard = mayWrite(trustIn(event, tables));
-  const told = isHeard
+  const isTrusted = canAgentWrite(resolveTrust(event, tables));
+  const description = isTrusted
     ? { title: cleanPlain(pull.title).value, body: cleanMarkdown(pull.body).value }
     : { title: 'Its author is not trusted in the repository, and is not quoted.' };
   const { number, base, head } = pull;
-  const pullRequest = { number, ...told, base: base.sha, head: head.sha };
+  const pullRequest = { number, ...description, base: base.sha, head: head.sha };
   const task = RunTaskSchema.safeParse({ kind: 'docs', spec: { ...terms, sourceBranch: base.ref, pullRequest } });
   return task.success
     ? task.data

@@ -1,31 +1,31 @@
 import type { GenerationState } from '../../../protocols/records/agent-records.ts';
-import { developedBy, type PullInQuestion } from '../../replica/tables/developed.ts';
-import { generationOf } from '../agents/developer/publish.ts';
-import { begun } from '../agents/developer/state.ts';
+import { lookupDevelopedPull, type PullCandidate } from '../../replica/tables/developed.ts';
+import { buildGeneration } from '../agents/developer/publish.ts';
+import { createDeveloperState } from '../agents/developer/state.ts';
 import type { AgentParts } from '../context/agent-parts.ts';
-import { type Generation, keepGeneration, movedOn } from '../development/generations.ts';
-import { grantFor } from '../development/grant.ts';
-import { kindsOf } from '../rules/paths.ts';
-import type { Given, Outcome } from './outcome.ts';
+import { type Generation, recordGeneration, withGenerationStatus } from '../development/generations.ts';
+import { findGrant } from '../development/grant.ts';
+import { classifyPath } from '../rules/paths.ts';
+import type { PushedRun, RunTaskContext } from './outcome.ts';
 
 /**
  * Records what a run built for an issue, so that its reviews, checks and end are followed like those of a developer's
  * own work.
  */
 export async function recordBuild(
-  { left, task, number }: Outcome & { readonly number?: number },
+  { lastPr, task, number }: PushedRun & { readonly number?: number },
   status: GenerationState,
-  context: Given,
+  context: RunTaskContext,
   parts: AgentParts,
 ): Promise<void> {
   if (task.kind !== 'code' || task.spec.issue === undefined) return;
-  const grant = await grantFor(context.event, parts);
+  const grant = await findGrant(context.event, parts);
   if (grant === undefined) return;
   const issue = { ...task.spec.issue, number: task.spec.taskId, textHash: grant.textHash };
-  const now = generationOf(begun(issue, left.base), context, status, parts);
-  const files = await filesOf(left, context, parts);
-  await keepGeneration(
-    { ...now, ...files, ...(number !== undefined && { prNumber: number }) },
+  const generation = buildGeneration(createDeveloperState(issue, lastPr.base), context, status, parts);
+  const files = await listChangedFiles(lastPr, context, parts);
+  await recordGeneration(
+    { ...generation, ...files, ...(number !== undefined && { prNumber: number }) },
     context.assignment,
     parts,
   );
@@ -35,25 +35,29 @@ export async function recordBuild(
  * Updates the record of an open pull request: it has more files now, and belongs to the text that was approved last.
  */
 export async function recordUpdate(
-  pull: PullInQuestion,
-  { left }: Outcome,
-  context: Given,
+  pull: PullCandidate,
+  { lastPr }: PushedRun,
+  context: RunTaskContext,
   parts: AgentParts,
 ): Promise<void> {
-  const made = developedBy(pull, parts.tables);
-  const now = made?.generation && movedOn(made, made.generation.status);
-  if (made === undefined || now === undefined) return;
-  const { textHash } = (await grantFor(context.event, parts)) ?? made;
-  await keepGeneration({ ...now, ...(await filesOf(left, context, parts)), textHash }, context.assignment, parts);
+  const developed = lookupDevelopedPull(pull, parts.tables);
+  const generation = developed?.generation && withGenerationStatus(developed, developed.generation.status);
+  if (developed === undefined || generation === undefined) return;
+  const { textHash } = (await findGrant(context.event, parts)) ?? developed;
+  await recordGeneration(
+    { ...generation, ...(await listChangedFiles(lastPr, context, parts)), textHash },
+    context.assignment,
+    parts,
+  );
 }
 
-async function filesOf(
-  { base, sha = base }: Outcome['left'],
-  { event: { repository }, signal }: Given,
+async function listChangedFiles(
+  { base, sha = base }: PushedRun['lastPr'],
+  { event: { repository }, signal }: RunTaskContext,
   { forge }: AgentParts,
 ): Promise<Pick<Generation, 'filesChanged' | 'testsGenerated'>> {
   const changed = await forge?.compare({ repository, base, head: sha }, signal);
   const paths = changed?.files.items.map(({ path }) => path) ?? [];
-  const isTest = (path: string) => kindsOf(path).has('test');
+  const isTest = (path: string) => classifyPath(path).has('test');
   return { filesChanged: paths.filter((path) => !isTest(path)), testsGenerated: paths.filter(isTest) };
 }

@@ -1,13 +1,13 @@
 import { BORDER_LIMITS } from '../../../protocols/border.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { accountOf } from '../../../protocols/lent-work.ts';
+import { orgUsageAccount } from '../../../protocols/lent-work.ts';
 import type { LentRunEnd } from '../../../protocols/records/run-records.ts';
-import { lentRunEndOf } from '../../replica/queries/lent-run-end.ts';
+import { loadLentRunEnd } from '../../replica/queries/lent-run-end.ts';
 import { LentTexts } from '../../replica/queries/lent-texts.ts';
-import { usageOfTask } from '../../replica/tables/usage.ts';
+import { getTaskUsage } from '../../replica/tables/usage.ts';
 import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
 import type { Workflow } from '../workflow/workflow.ts';
-import { awaitedRun } from './awaited-run.ts';
+import { createRunWorkflow } from './awaited-run.ts';
 
 const NO_CHANGE = 'The coding agent changed nothing.';
 const TOO_LARGE = `The patch is larger than ${BORDER_LIMITS.patchBytes / 1024} KiB and was not sent: split the issue.`;
@@ -18,25 +18,25 @@ export function isLentRun(general: string, { data: { lentTo, issue } }: MeshEven
 }
 
 /**
- * Has a coding agent of this org work for another one (W7). The request names neither repository nor text: both come
- * from the event and from that org when the job begins. The answer is a patch.
+ * Runs a coding agent of this org for another org (W7). The request names neither repository nor text: both come from
+ * the event and from that org when the job begins. The answer is a patch.
  */
-export function lentRun({ self }: AgentOptions, parts: AgentParts): Workflow<number> {
-  return awaitedRun(
+export function createLentRun({ self }: AgentOptions, parts: AgentParts): Workflow<number> {
+  return createRunWorkflow(
     {
       request: async ({ event }) => {
         const { org = '', task = '' } = event.data.lentTo ?? {};
-        const repository = accountOf(org);
+        const repository = orgUsageAccount(org);
         const cluster = parts.homeOf?.(repository) ?? self.cluster;
         return { kind: 'code', repository, branches: [`mindmesh/${task}`], cluster, trust: 'stranger' };
       },
       conclude: async (row, _, { event, assignment }) => {
-        const { left, patch } = (await endOf(event, assignment.slot, parts)) ?? {};
-        const { promptTokens = 0, completionTokens = 0, costNanoUsd = 0 } = usageOfTask(row, parts.tables) ?? {};
-        const isCut = patch !== undefined && patch.length > BORDER_LIMITS.patchBytes;
-        const said = left?.body || (patch === undefined ? NO_CHANGE : 'There is a patch.');
+        const { left, patch } = (await loadRunEnd(event, assignment.slot, parts)) ?? {};
+        const { promptTokens = 0, completionTokens = 0, costNanoUsd = 0 } = getTaskUsage(row, parts.tables) ?? {};
+        const isTooLarge = patch !== undefined && patch.length > BORDER_LIMITS.patchBytes;
+        const summary = left?.body || (patch === undefined ? NO_CHANGE : 'There is a patch.');
         return {
-          answer: { summary: said, findings: [], recommendations: isCut ? [TOO_LARGE] : [], confidence: 1 },
+          answer: { summary, findings: [], recommendations: isTooLarge ? [TOO_LARGE] : [], confidence: 1 },
           engine: 'model',
           agent: left?.agent ?? 'of the run',
           ...(left?.model && { model: left.model }),
@@ -48,12 +48,12 @@ export function lentRun({ self }: AgentOptions, parts: AgentParts): Workflow<num
   );
 }
 
-async function endOf(
+async function loadRunEnd(
   event: MeshEvent,
-  slot: Parameters<typeof lentRunEndOf>[1],
+  slot: Parameters<typeof loadLentRunEnd>[1],
   { blobs, journal, tables, runtime }: AgentParts,
 ): Promise<LentRunEnd | undefined> {
   if (blobs === undefined) return undefined;
   const texts = new LentTexts({ blobs, tables, runtime });
-  return lentRunEndOf(event, slot, { journal, tables, blobs, texts });
+  return loadLentRunEnd(event, slot, { journal, tables, blobs, texts });
 }

@@ -1,24 +1,24 @@
-import type { ReadSettings } from '../../../protocols/read-repository-settings.ts';
+import type { ParsedRepositorySettings } from '../../../protocols/read-repository-settings.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import { readSettingsAt, type SettingsSite } from './repository-settings.ts';
+import { loadSettingsWithProblems, type SettingsSource } from './repository-settings.ts';
 
 /** Several generals read the settings for one change, each of them several times. */
-const FRESH_MS = 30_000;
+const CACHE_TTL_MS = 30_000;
 
-export type RecentSettings = (site: SettingsSite) => Promise<ReadSettings>;
+export type SettingsLoader = (source: SettingsSource) => Promise<ParsedRepositorySettings>;
 
-/** Reads the settings of each repository once for all callers within a short time. */
-export function recentSettings({ monotonic }: Pick<Runtime, 'monotonic'>): RecentSettings {
-  const known = new Map<string, { readonly at: number; readonly read: Promise<ReadSettings> }>();
-  return (site) => {
+/** Caches the settings of each repository briefly, so that all callers share one read. */
+export function createSettingsCache({ monotonic }: Pick<Runtime, 'monotonic'>): SettingsLoader {
+  const cache = new Map<string, { readonly at: number; readonly read: Promise<ParsedRepositorySettings> }>();
+  return (source) => {
     const now = monotonic();
-    for (const [repository, { at }] of known) if (now - at > FRESH_MS) known.delete(repository);
-    const recent = known.get(site.repository);
-    if (recent !== undefined) return recent.read;
-    const read = readSettingsAt(site);
-    known.set(site.repository, { at: now, read });
-    // The next caller has its own signal, so a failure is not kept.
-    read.catch(() => known.delete(site.repository));
+    for (const [repository, { at }] of cache) if (now - at > CACHE_TTL_MS) cache.delete(repository);
+    const cached = cache.get(source.repository);
+    if (cached !== undefined) return cached.read;
+    const read = loadSettingsWithProblems(source);
+    cache.set(source.repository, { at: now, read });
+    // The next caller has its own signal, so a failure is not cached.
+    read.catch(() => cache.delete(source.repository));
     return read;
   };
 }

@@ -2,8 +2,8 @@ import type { CheckBody } from '../../../protocols/effect-bodies.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repository-settings.ts';
 import { isNewHead, isPullRequestProposed } from '../../policy/forges/forges.ts';
-import { reviewIn } from '../../policy/review.ts';
-import { oneLine } from '../markdown/outgoing.ts';
+import { getHeadToReview } from '../../policy/review.ts';
+import { renderInline } from '../markdown/outgoing.ts';
 import type { SettingsFile } from './repository-settings.ts';
 
 export const SETTINGS_CHECK = 'mindmesh settings';
@@ -16,24 +16,24 @@ export interface SettingsCommit {
 }
 
 /** Returns the commit of an event that may have changed the settings. */
-export function settingsCommitIn(event: MeshEvent): SettingsCommit | undefined {
+export function findSettingsCommit(event: MeshEvent): SettingsCommit | undefined {
   const { push, pullRequest } = event.data;
   if (push !== undefined) {
     const isBranch = push.ref.startsWith('refs/heads/') && !push.deleted;
-    return isBranch && push.commits.some(isAboutSettings) ? { sha: push.after } : undefined;
+    return isBranch && push.commits.some(touchesSettings) ? { sha: push.after } : undefined;
   }
-  const reviewed = reviewIn(event);
+  const reviewed = getHeadToReview(event);
   const isNew = isPullRequestProposed(event) || isNewHead(event) || event.data.facts?.oldBase;
   return isNew && reviewed && pullRequest ? { sha: reviewed.head, number: pullRequest.number } : undefined;
 }
 
-function isAboutSettings({ added, modified }: { readonly added: string[]; readonly modified: string[] }): boolean {
+function touchesSettings({ added, modified }: { readonly added: string[]; readonly modified: string[] }): boolean {
   return [...added, ...modified].some((path) => REPOSITORY_SETTINGS_FILES.includes(path));
 }
 
-/** Writes the check beside a commit: the list of checks shows its title, its details show everything. */
-export function settingsCheck({ path: file, read }: SettingsFile, { source }: MeshEvent, sha: string): CheckBody {
-  const [first, ...others] = read.problems.map((problem) => oneLine(problem));
+/** Builds the check for a commit: the list of checks shows its title, its details show all problems. */
+export function buildSettingsCheck({ path: file, read }: SettingsFile, { source }: MeshEvent, sha: string): CheckBody {
+  const [first, ...others] = read.problems.map((problem) => renderInline(problem));
   const page = /^https?:/.test(source) ? { url: `${source}/blob/${sha}/${file}` } : {};
   const common = { name: SETTINGS_CHECK, ...page };
   if (first === undefined) {

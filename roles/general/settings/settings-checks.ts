@@ -1,21 +1,21 @@
 import { standingKey } from '../../../protocols/effects.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { type PeerId, slotOf } from '../../../protocols/ids.ts';
+import { buildSlotId, type PeerId } from '../../../protocols/ids.ts';
 import { MAX_HOPS } from '../../../protocols/marker.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { isPullRequestChange, isPush } from '../../policy/forges/forges.ts';
 import { TurnTaking } from '../../policy/turn-taking.ts';
-import { writingOrder } from '../../policy/writing-order.ts';
+import { rankWriters } from '../../policy/writing-order.ts';
 import type { EffectService } from '../../ports/effects.ts';
 import type { Forge } from '../../ports/forge.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Roster } from '../../ports/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
-import { loadStory } from '../../replica/queries/event-histories.ts';
+import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
-import { settingsFileAt } from './repository-settings.ts';
-import { SETTINGS_CHECK, type SettingsCommit, settingsCheck, settingsCommitIn } from './settings-check.ts';
+import { fetchSettingsFile } from './repository-settings.ts';
+import { buildSettingsCheck, findSettingsCommit, SETTINGS_CHECK, type SettingsCommit } from './settings-check.ts';
 
 export interface SettingsChecksParts {
   readonly journal: Journal;
@@ -26,13 +26,13 @@ export interface SettingsChecksParts {
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
 }
 
-const SLOT = slotOf('settings');
-/** By then the node before has written the check, or is known to be gone. */
+const SLOT = buildSlotId('settings');
+/** Long enough for the previous node in the order to have written the check, or to be known as gone. */
 const TURN_MS = 20_000;
 /** People look at the checks of what they have just pushed. */
-const NEWS_MS = HOUR_MS;
-/** Newest events that a node looks through when it starts. */
-const LOOKED_THROUGH = 500;
+const MAX_EVENT_AGE_MS = HOUR_MS;
+/** Number of recent events that a node scans at startup. */
+const CATCH_UP_EVENTS = 500;
 
 /**
  * Writes a check beside each commit that changes a repository's settings: whether they are valid. One live node writes
@@ -57,13 +57,13 @@ export class SettingsChecks {
     });
   }
 
-  /** Catches up with events that came while this node was away. */
+  /** Catches up on events that arrived while this node was offline. */
   async start(): Promise<void> {
-    const since = this.#parts.runtime.wall() - NEWS_MS;
-    for (const [, line] of await rangeRows(this.#parts.tables, 'events', { limit: LOOKED_THROUGH })) {
+    const since = this.#parts.runtime.wall() - MAX_EVENT_AGE_MS;
+    for (const [, line] of await rangeRows(this.#parts.tables, 'events', { limit: CATCH_UP_EVENTS })) {
       if (line.at < since) return;
       if (!isPush(line) && !isPullRequestChange(line)) continue;
-      const { event } = await loadStory(line.eventId, this.#parts);
+      const { event } = await loadEventHistory(line.eventId, this.#parts);
       if (event !== undefined) this.#check(event, line.at);
     }
   }
@@ -74,9 +74,9 @@ export class SettingsChecks {
 
   #check(event: MeshEvent, at: number): void {
     const { service, runtime } = this.#parts;
-    const commit = settingsCommitIn(event);
-    const isNews = at >= runtime.wall() - NEWS_MS && event.hops + 1 <= MAX_HOPS;
-    if (commit === undefined || !isNews || !service.serves('check-run')) return;
+    const commit = findSettingsCommit(event);
+    const isRecent = at >= runtime.wall() - MAX_EVENT_AGE_MS && event.hops + 1 <= MAX_HOPS;
+    if (commit === undefined || !isRecent || !service.serves('check-run')) return;
     this.#turns.add({
       key: event.id,
       // A push and its pull request are about the same commit.
@@ -92,7 +92,7 @@ export class SettingsChecks {
   }
 
   #writers({ sha }: SettingsCommit): readonly PeerId[] {
-    return writingOrder(sha, 'check-run', this.#parts.roster.members());
+    return rankWriters(sha, 'check-run', this.#parts.roster.members());
   }
 
   async #write(event: MeshEvent, { sha, number }: SettingsCommit, signal: AbortSignal): Promise<void> {
@@ -100,16 +100,16 @@ export class SettingsChecks {
     const { id: eventId, repository, hops } = event;
     const target = { repository, sha };
     const name = `${SETTINGS_CHECK} ${sha}`;
-    const known = getRow(tables, 'effects', tableKey(eventId, SLOT, standingKey(target, name)));
-    if (known?.done !== undefined) return;
-    const file = await settingsFileAt({ repository, forge, signal }, sha);
+    const row = getRow(tables, 'effects', tableKey(eventId, SLOT, standingKey(target, name)));
+    if (row?.done !== undefined) return;
+    const file = await fetchSettingsFile({ repository, forge, signal }, sha);
     if (file === undefined) return;
     if (number !== undefined) {
       const { items } = await forge.changedFiles({ repository, number }, signal);
       if (!items.some(({ path }) => path === file.path)) return;
     }
-    const what = { eventId, slot: SLOT, name, kind: 'check-run', target, isStanding: true } as const;
-    const body = settingsCheck(file, event, sha);
-    await service.perform({ ...what, body, hops: hops + 1, isRepeat: true }, signal);
+    const effect = { eventId, slot: SLOT, name, kind: 'check-run', target, isStanding: true } as const;
+    const body = buildSettingsCheck(file, event, sha);
+    await service.perform({ ...effect, body, hops: hops + 1, isRepeat: true }, signal);
   }
 }

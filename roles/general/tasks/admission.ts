@@ -1,5 +1,5 @@
 import type { Offer, OfferReply } from '../../../protocols/dispatch.ts';
-import { generalOfSlot, slotOf } from '../../../protocols/ids.ts';
+import { buildSlotId, generalOfSlot } from '../../../protocols/ids.ts';
 import { isBorrowedName } from '../../../protocols/lent-work.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
 
@@ -10,12 +10,12 @@ export interface AdmissionState {
   /** Tasks of the offered general that run, wait or are being accepted. */
   readonly held: number;
   /**
-   * starting: the inbox is not read yet · crowded: the node has too little room (I4) · draining: the node leaves. None
-   * of these accepts new work.
+   * starting: the inbox is not loaded yet · crowded: the node is low on resources (I4) · draining: the node is shutting
+   * down. None of these accepts new work.
    */
   readonly phase: 'starting' | 'open' | 'crowded' | 'draining';
-  /** Set while the general accepts no work, or a single trial task; `ms` until the trial. */
-  readonly rest?: { readonly ms: number; readonly away?: string | undefined } | undefined;
+  /** Set while the general's circuit is open or half-open; `ms` until the trial task. */
+  readonly circuit?: { readonly ms: number; readonly away?: string | undefined } | undefined;
   /** Wall clock, milliseconds: deadlines are compared with it. */
   readonly now: number;
   /** Median duration of the general's tasks; absent before the first. */
@@ -25,12 +25,10 @@ export interface AdmissionState {
 const STARTING_RETRY_MS = 1_000;
 /** While a trial task runs. */
 const TRIAL_RETRY_MS = 5_000;
-/** Room has to be made first. */
+/** Resources have to be freed first. */
 const CROWDED_RETRY_MS = 30_000;
 export const DRAINING_RETRY_MS = 10_000;
-/**
- * A place becomes free about once in a median duration. Owners should not ask much more often, nor wait much longer.
- */
+/** Capacity frees up about once per median duration. Owners should not retry much more often, nor wait much longer. */
 const FULL_RETRY_MS = { least: 500, usual: 5_000, most: 60_000 } as const;
 
 /** Accepts an offer or gives the reason to decline (W3). A refusal is final only if no later offer could change it. */
@@ -42,26 +40,27 @@ export function admit(offer: Pick<Offer, 'general' | 'slot' | 'deadline'>, state
     // After a start, a node offers generals of another org again once that org has answered.
     return { type: 'refuse', reason, final: !isBorrowedName(offer.general) };
   }
-  if (generalOfSlot(offer.slot) !== offer.general) return refuse(`slot ${offer.slot} is not of ${offer.general}`);
-  if (offer.slot !== offer.general && offer.slot !== slotOf(offer.general, state.cluster)) {
-    return refuse(`slot ${offer.slot} is not of cluster ${state.cluster}`);
+  if (generalOfSlot(offer.slot) !== offer.general)
+    return refuse(`slot ${offer.slot} does not belong to ${offer.general}`);
+  if (offer.slot !== offer.general && offer.slot !== buildSlotId(offer.general, state.cluster)) {
+    return refuse(`slot ${offer.slot} does not belong to cluster ${state.cluster}`);
   }
   if (offer.deadline <= state.now) return refuse('its deadline has passed');
   if (state.phase === 'starting') return { type: 'busy', retryAfterMs: STARTING_RETRY_MS };
   if (state.phase === 'crowded') return { type: 'busy', retryAfterMs: CROWDED_RETRY_MS };
   if (state.phase === 'draining') return { type: 'busy', retryAfterMs: DRAINING_RETRY_MS };
-  const { rest } = state;
-  if (rest !== undefined && (rest.ms > 0 || state.held > 0)) {
-    const retryAfterMs = Math.ceil(Math.max(rest.ms, state.held > 0 ? TRIAL_RETRY_MS : 0));
-    return { type: 'busy', retryAfterMs, ...(rest.away !== undefined && { away: rest.away }) };
+  const { circuit } = state;
+  if (circuit !== undefined && (circuit.ms > 0 || state.held > 0)) {
+    const retryAfterMs = Math.ceil(Math.max(circuit.ms, state.held > 0 ? TRIAL_RETRY_MS : 0));
+    return { type: 'busy', retryAfterMs, ...(circuit.away !== undefined && { away: circuit.away }) };
   }
-  if (state.held >= general.capacity) return { type: 'busy', retryAfterMs: untilRoom(general, state.latencyMs) };
+  if (state.held >= general.capacity) return { type: 'busy', retryAfterMs: estimateRetryMs(general, state.latencyMs) };
   return { type: 'accept' };
 }
 
-function untilRoom({ concurrency }: OfferedGeneral, latencyMs: number | undefined): number {
-  const { least, usual, most } = FULL_RETRY_MS;
-  return Math.round(Math.min(Math.max((latencyMs ?? usual) / concurrency, least), most));
+function estimateRetryMs({ concurrency }: OfferedGeneral, latencyMs: number | undefined): number {
+  const { least: minMs, usual: defaultMs, most: maxMs } = FULL_RETRY_MS;
+  return Math.round(Math.min(Math.max((latencyMs ?? defaultMs) / concurrency, minMs), maxMs));
 }
 
 function refuse(reason: string): OfferReply {

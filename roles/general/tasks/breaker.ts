@@ -1,19 +1,22 @@
 import type { MeshError } from '../../../protocols/errors.ts';
-import type { GeneralRest } from '../../../protocols/presence.ts';
-import { servicePauseMs } from '../../policy/backoff.ts';
-import { awayOf, countsAgainstGeneral, isAccessRefused } from '../../policy/failure.ts';
+import type { CircuitStatus } from '../../../protocols/presence.ts';
+import { serviceBackoffMs } from '../../policy/backoff.ts';
+import { countsAgainstGeneral, detectOutage, isAccessRefused } from '../../policy/failure.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 
 /** After this many different tasks failed in a row, the next ones would fail too. */
-const FAILURES_IN_A_ROW = 3;
+const FAILURE_THRESHOLD = 3;
 /** Time between trials of a general that keeps failing. */
-const TRIAL_EVERY_MS = 60_000;
-/** Least pause, also if a service names a time that has passed. */
-const LEAST_PAUSE_MS = 1_000;
-/** A model that is down fails a task within this time. One that works may need an hour, which others must not wait. */
+const TRIAL_INTERVAL_MS = 60_000;
+/** Minimum pause, even if a service's retry-after time has already passed. */
+const MIN_PAUSE_MS = 1_000;
+/**
+ * A model that is down fails a task within this time. A working one may need an hour, which other tasks must not wait
+ * for.
+ */
 export const MODEL_TRIAL_MS = 10_000;
 
-interface Open extends GeneralRest {
+interface OpenCircuit extends CircuitStatus {
   /** Monotonic milliseconds. */
   readonly until: number;
   /** Trials that failed. */
@@ -25,9 +28,9 @@ interface Open extends GeneralRest {
  * tasks failed in a row. No work is accepted until the pause has passed, then one task at a time until one succeeds
  * or, after an outage of the model, until `MODEL_TRIAL_MS` have passed without a failure.
  */
-export class Breaker {
+export class CircuitBreaker {
   readonly #runtime: Pick<Runtime, 'monotonic' | 'wall' | 'random'>;
-  readonly #open = new Map<string, Open>();
+  readonly #open = new Map<string, OpenCircuit>();
   /** General → tasks that failed, and repositories that refused access, since the last success. */
   readonly #failed = new Map<string, Set<string>>();
 
@@ -41,56 +44,58 @@ export class Breaker {
   }
 
   /**
-   * @param repository of the task. If it refuses access, all its tasks count as one, so that it holds up no other.
-   * @returns wall clock, milliseconds, before which the general accepts no work; undefined if it continues
+   * @param repository of the task. If it refuses access, all its tasks count as one failure, so that it blocks no other
+   * repository.
+   * @returns wall clock, milliseconds, before which the general accepts no work; undefined if the circuit stays closed
    */
   failed(general: string, task: string, error: MeshError, repository = ''): number | undefined {
-    const away = awayOf(error);
-    if (away !== undefined) return this.#rest(general, this.#pauseOf(general, away.until), away.service);
+    const outage = detectOutage(error);
+    if (outage !== undefined)
+      return this.#openCircuit(general, this.#computePause(general, outage.until), outage.service);
     if (!countsAgainstGeneral(error)) return undefined;
     const culprit = repository !== '' && isAccessRefused(error) ? repository : task;
     const failed = (this.#failed.get(general) ?? new Set()).add(culprit);
     this.#failed.set(general, failed);
-    if (failed.size >= FAILURES_IN_A_ROW) return this.#rest(general, TRIAL_EVERY_MS);
+    if (failed.size >= FAILURE_THRESHOLD) return this.#openCircuit(general, TRIAL_INTERVAL_MS);
     // The service that was unavailable has answered.
     this.#open.delete(general);
     return undefined;
   }
 
   /** Milliseconds until the next trial: 0 when it is due, undefined while the breaker is closed. */
-  restMs(general: string): number | undefined {
+  msUntilTrial(general: string): number | undefined {
     const open = this.#open.get(general);
     if (open === undefined) return undefined;
-    const leftMs = open.until - this.#runtime.monotonic();
-    // The entry stays, so that the pauses keep growing if the model fails again.
-    return open.service === 'model' && leftMs <= -MODEL_TRIAL_MS ? undefined : Math.max(0, leftMs);
+    const remainingMs = open.until - this.#runtime.monotonic();
+    // The entry stays, so that the backoff keeps growing if the model fails again.
+    return open.service === 'model' && remainingMs <= -MODEL_TRIAL_MS ? undefined : Math.max(0, remainingMs);
   }
 
-  /** What other nodes see of it. */
-  restOf(general: string): GeneralRest | undefined {
+  /** The circuit's state as advertised to other nodes. */
+  statusOf(general: string): CircuitStatus | undefined {
     const open = this.#open.get(general);
-    if (open === undefined || this.restMs(general) === undefined) return undefined;
+    if (open === undefined || this.msUntilTrial(general) === undefined) return undefined;
     const { since, retryAt, service } = open;
-    const isDue = this.restMs(general) === 0;
+    const isDue = this.msUntilTrial(general) === 0;
     return { since, retryAt, ...(service !== undefined && { service }), ...(isDue && { trial: true }) };
   }
 
-  /** Executions that were under way when the service failed do not extend the pause. */
-  #pauseOf(general: string, until: number | undefined): number {
+  /** Executions that were in flight when the service failed do not extend the pause. */
+  #computePause(general: string, until: number | undefined): number {
     const { wall, random } = this.#runtime;
-    if (until !== undefined) return Math.max(LEAST_PAUSE_MS, until - wall());
-    const isResting = (this.restMs(general) ?? 0) > 0;
-    return isResting ? 0 : servicePauseMs(this.#open.get(general)?.tries ?? 0, random());
+    if (until !== undefined) return Math.max(MIN_PAUSE_MS, until - wall());
+    const isOpen = (this.msUntilTrial(general) ?? 0) > 0;
+    return isOpen ? 0 : serviceBackoffMs(this.#open.get(general)?.tries ?? 0, random());
   }
 
-  #rest(general: string, ms: number, service?: string): number {
+  #openCircuit(general: string, ms: number, service?: string): number {
     const { monotonic, wall } = this.#runtime;
     const before = this.#open.get(general);
-    const isResting = (this.restMs(general) ?? 0) > 0;
+    const isOpen = (this.msUntilTrial(general) ?? 0) > 0;
     const until = Math.max(before?.until ?? 0, monotonic() + ms);
     const since = before?.service === service ? (before?.since ?? wall()) : wall();
     const retryAt = Math.round(wall() + until - monotonic());
-    const tries = (before?.tries ?? 0) + (isResting ? 0 : 1);
+    const tries = (before?.tries ?? 0) + (isOpen ? 0 : 1);
     this.#open.set(general, { since: Math.round(since), retryAt, until, tries, ...(service && { service }) });
     return retryAt;
   }

@@ -1,11 +1,11 @@
-import { asMeshError, messageOf } from '../../../protocols/errors.ts';
+import { asMeshError, errorMessage } from '../../../protocols/errors.ts';
 import type { PeerId, Position } from '../../../protocols/ids.ts';
 import type { SessionRecord } from '../../../protocols/records/record.ts';
 import type { Blobs } from '../../ports/blobs.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
-import { loadStory } from '../../replica/queries/event-histories.ts';
+import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 
 export interface CheckpointCopiesParts {
@@ -15,12 +15,12 @@ export interface CheckpointCopiesParts {
   readonly runtime: Pick<Runtime, 'log'>;
 }
 
-/** Number of nodes, beside the one at work, that hold the state of its session. */
+/** Number of nodes, besides the executing one, that hold the state of its session. */
 const COPIES = 2;
 
 /**
- * Copies session states that are too large for a record. Only the node at work has them on its disk, so the nodes next
- * in order fetch them as soon as they hear of them, and one can continue if that node is gone.
+ * Replicates session states that are too large for a record. Only the executing node has them on its disk, so the next
+ * nodes in order fetch them as soon as they see the record, and one can continue if that node is gone.
  */
 export function copyCheckpoints(self: PeerId, parts: CheckpointCopiesParts): void {
   parts.journal.onCommit((entries) => {
@@ -30,29 +30,33 @@ export function copyCheckpoints(self: PeerId, parts: CheckpointCopiesParts): voi
   });
 }
 
-interface Where {
+interface CopyContext {
   readonly position: Position;
   readonly self: PeerId;
 }
 
-/** Never rejects. The next checkpoint is another chance, and its author mostly comes back. */
-async function copy(record: SessionRecord, where: Where, parts: CheckpointCopiesParts): Promise<void> {
+/** Never rejects. The next checkpoint is another chance, and the executing node usually comes back. */
+async function copy(record: SessionRecord, context: CopyContext, parts: CheckpointCopiesParts): Promise<void> {
   const { eventId, slot, stateRef } = record;
   const { blobs, tables, runtime } = parts;
   if (stateRef === undefined) return;
   try {
-    if (!(await isNext(record, where, parts))) return;
-    // The session may have continued or ended while this node was away.
+    if (!(await isStandby(record, context, parts))) return;
+    // The session may have continued or ended while this node was offline.
     if (getRow(tables, 'sessions', tableKey(eventId, slot))?.stateRef !== stateRef) return;
     await blobs.get(stateRef, eventId, 'checkpoint');
   } catch (error) {
     const { code } = asMeshError(error);
-    runtime.log.warn({ eventId, slot, blob: stateRef, code, problem: messageOf(error) }, 'checkpoint not copied');
+    runtime.log.warn({ eventId, slot, blob: stateRef, code, problem: errorMessage(error) }, 'checkpoint not copied');
   }
 }
 
-async function isNext({ eventId, slot }: SessionRecord, { position, self }: Where, parts: CheckpointCopiesParts) {
-  const { tasks } = await loadStory(eventId, parts);
+async function isStandby(
+  { eventId, slot }: SessionRecord,
+  { position, self }: CopyContext,
+  parts: CheckpointCopiesParts,
+) {
+  const { tasks } = await loadEventHistory(eventId, parts);
   const candidates = tasks.find((task) => task.slot === slot)?.plan.candidates ?? [];
   const next = candidates
     .flatMap(({ peer, rank }) => (rank === undefined || peer === position.origin ? [] : [{ peer, rank }]))

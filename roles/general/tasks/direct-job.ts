@@ -26,13 +26,13 @@ export class DirectJob implements Job {
     return this.event.subject;
   }
 
-  /** People cannot control it, because the log does not name it. */
+  /** People cannot control it, because it is not in the log. */
   orders() {
     return NO_ORDERS;
   }
 
   parked(): void {
-    this.#settle.reject(new MeshError('internal', { problem: 'it was parked and has no place to wait at' }));
+    this.#settle.reject(new MeshError('internal', { problem: 'a direct job cannot be parked' }));
   }
 
   async begin(): Promise<boolean> {
@@ -47,11 +47,11 @@ export class DirectJob implements Job {
     this.#settle.reject(error);
   }
 
-  async returned(): Promise<void> {
-    await this.left();
+  async released(): Promise<void> {
+    await this.aborted();
   }
 
-  async left(): Promise<void> {
-    this.#settle.reject(new MeshError('overloaded', { reason: 'it leaves' }));
+  async aborted(): Promise<void> {
+    this.#settle.reject(new MeshError('overloaded', { reason: 'the node is shutting down' }));
   }
 }

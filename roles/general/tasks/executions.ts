@@ -4,7 +4,7 @@ import type { Result } from '../../../protocols/result.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { Analysis } from '../workflow/analysis.ts';
 import { isWait, type Wait } from '../workflow/waits.ts';
-import type { Breaker } from './breaker.ts';
+import type { CircuitBreaker } from './breaker.ts';
 import type { Job } from './job.ts';
 import type { TaskQueue } from './queue.ts';
 import type { TaskStats } from './stats.ts';
@@ -19,28 +19,28 @@ export interface ExecutionsParts<J extends Job> {
   /** Produces the answer for a job. */
   readonly handle: (job: J, general: OfferedGeneral, signal: AbortSignal) => Promise<Analysis | Wait>;
   readonly stats: TaskStats;
-  readonly breaker: Breaker;
+  readonly breaker: CircuitBreaker;
   readonly runtime: Runtime;
   readonly meter: Meter;
   /** Called when a job has left the queue or ended. */
-  readonly changed: (ended?: J) => void;
-  /** Whether this node only passes the work of a general on. Default: no. */
+  readonly onChange: (ended?: J) => void;
+  /** Whether this node only forwards the work of a general. Default: no. */
   readonly isPassedOn?: (general: string) => boolean;
-  /** Called when a general stops accepting work for a while. */
-  readonly rests: (general: string) => void;
+  /** Called when a general's circuit opens. */
+  readonly onCircuitOpen: (general: string) => void;
 }
 
-/** Time for work that obeys the signal to end, and for its record to be written. */
-const GIVE_UP_MS = 2_000;
+/** Time for aborted work to end, and for its record to be written. */
+const ABORT_GRACE_MS = 2_000;
 
 type Outcome = { readonly ok: true; readonly result: Result } | { readonly ok: false; readonly error: MeshError };
 
-/** Runs jobs from the queue, and stops them when the node leaves. */
+/** Runs jobs from the queue, and stops them on shutdown. */
 export class Executions<J extends Job> {
   readonly #options: ExecutionsOptions;
   readonly #parts: ExecutionsParts<J>;
   readonly #running = new Set<Promise<void>>();
-  readonly #leaving = new AbortController();
+  readonly #shutdown = new AbortController();
   #isStopping = false;
 
   constructor(options: ExecutionsOptions, parts: ExecutionsParts<J>) {
@@ -68,19 +68,19 @@ export class Executions<J extends Job> {
     if (general !== undefined) this.#track(this.#run(job, general));
   }
 
-  /** Starts nothing more, waits at most `ms` for running jobs, and gives up the rest. */
+  /** Starts nothing more, waits at most `ms` for running jobs, and aborts the rest. */
   async stop(ms: number): Promise<void> {
     this.#isStopping = true;
-    await this.#ended(ms);
-    this.#leaving.abort();
-    await this.#ended(GIVE_UP_MS);
+    await this.#waitForRunning(ms);
+    this.#shutdown.abort();
+    await this.#waitForRunning(ABORT_GRACE_MS);
   }
 
   /** Resolves once nothing runs, at the latest after `ms`. */
-  async #ended(ms: number): Promise<void> {
-    const late = Promise.withResolvers<void>();
-    const cancel = this.#parts.runtime.after(ms, () => late.resolve());
-    await Promise.race([Promise.allSettled(this.#running), late.promise]);
+  async #waitForRunning(ms: number): Promise<void> {
+    const timeout = Promise.withResolvers<void>();
+    const cancel = this.#parts.runtime.after(ms, () => timeout.resolve());
+    await Promise.race([Promise.allSettled(this.#running), timeout.promise]);
     cancel();
   }
 
@@ -92,20 +92,20 @@ export class Executions<J extends Job> {
 
   async #run(job: J, general: OfferedGeneral): Promise<void> {
     try {
-      this.#parts.changed();
-      if (await this.#mayBegin(job)) await this.#perform(job, general);
+      this.#parts.onChange();
+      if (await this.#tryBegin(job)) await this.#perform(job, general);
     } catch (error) {
-      // The log may already be closed while the node leaves. The next start resumes what is in the inbox.
-      if (!this.#leaving.signal.aborted) throw error;
+      // The log may already be closed during shutdown. The next start resumes what is in the inbox.
+      if (!this.#shutdown.signal.aborted) throw error;
     } finally {
       this.#parts.queue.end(job);
-      this.#parts.changed(job);
+      this.#parts.onChange(job);
       this.pump();
     }
   }
 
   /** A paused job waits without an execution, and a cancelled one does not need any. */
-  async #mayBegin(job: J): Promise<boolean> {
+  async #tryBegin(job: J): Promise<boolean> {
     const { state, by } = job.orders();
     if (state === 'go') return job.begin();
     if (state === 'paused') job.parked('pause');
@@ -115,18 +115,18 @@ export class Executions<J extends Job> {
 
   async #perform(job: J, general: OfferedGeneral): Promise<void> {
     const { runtime, stats, meter } = this.#parts;
-    const began = runtime.monotonic();
-    const outcome = await this.#analyse(job, general, began);
+    const startedAt = runtime.monotonic();
+    const outcome = await this.#analyse(job, general, startedAt);
     // The answer may be a result of the abort, such as rules instead of a model.
-    if (this.#leaving.signal.aborted) {
-      // Nothing was done here that the next node would have to look for.
-      return this.#parts.isPassedOn?.(job.general) ? job.returned() : job.left();
+    if (this.#shutdown.signal.aborted) {
+      // Forwarded work has no effects here that the next node would have to check for.
+      return this.#parts.isPassedOn?.(job.general) ? job.released() : job.aborted();
     }
     if (isWait(outcome)) {
       this.#parts.breaker.succeeded(general.name);
       return job.parked(outcome.wait);
     }
-    const durationMs = runtime.monotonic() - began;
+    const durationMs = runtime.monotonic() - startedAt;
     stats.add(general.name, durationMs, !outcome.ok);
     const label = outcome.ok ? outcome.result.engine : 'failed';
     meter.count('mindmesh_executions_total', { general: general.name, outcome: label });
@@ -142,19 +142,19 @@ export class Executions<J extends Job> {
   }
 
   #failed(job: J, error: MeshError): Promise<void> {
-    const { breaker, rests } = this.#parts;
+    const { breaker, onCircuitOpen } = this.#parts;
     const retryAt = breaker.failed(job.general, job.event.id, error, job.event.repository);
-    if (retryAt !== undefined) rests(job.general);
+    if (retryAt !== undefined) onCircuitOpen(job.general);
     return job.failed(error, retryAt);
   }
 
-  async #analyse(job: J, general: OfferedGeneral, began: number): Promise<Outcome | Wait> {
+  async #analyse(job: J, general: OfferedGeneral, startedAt: number): Promise<Outcome | Wait> {
     const { handle, runtime } = this.#parts;
     try {
-      const analysis = await handle(job, general, this.#leaving.signal);
+      const analysis = await handle(job, general, this.#shutdown.signal);
       if (isWait(analysis)) return analysis;
       const { name, specialisations } = general;
-      const durationMs = Math.round(runtime.monotonic() - began);
+      const durationMs = Math.round(runtime.monotonic() - startedAt);
       const { cluster } = this.#options.self;
       return { ok: true, result: { general: name, cluster, specialisations, ...analysis, durationMs } };
     } catch (caught) {

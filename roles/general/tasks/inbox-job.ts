@@ -25,7 +25,7 @@ export class InboxJob implements Job {
   readonly #sessions: Sessions;
   readonly #dispatcher: Dispatcher;
   readonly #successor: InboxJobParts['successor'];
-  /** Counts on across crashes and nodes. A resumed session is the same execution. */
+  /** Keeps counting across crashes and nodes. A resumed session is the same execution. */
   readonly #attempt: number;
   /** The acceptance recorded the start. */
   readonly #beginsAtOnce: boolean;
@@ -99,7 +99,7 @@ export class InboxJob implements Job {
    */
   parked(by: WaitKind): void {
     this.#parkedFor = by;
-    this.beat();
+    this.heartbeat();
   }
 
   async begin(): Promise<boolean> {
@@ -137,7 +137,7 @@ export class InboxJob implements Job {
     this.#hint(true);
   }
 
-  /** The session stays open, so that the next execution need not repeat answered questions. */
+  /** The session stays open, so that the next execution need not repeat completed model calls. */
   async failed(error: MeshError, retryAt?: number): Promise<void> {
     // No execution follows, so the session ends too, even one that an earlier process left.
     if (hasCode(error, 'session-cancelled')) {
@@ -152,7 +152,7 @@ export class InboxJob implements Job {
    * Returns the task to its owner for another node (W8). If the record cannot be written, the task stays in the inbox
    * for the next start.
    */
-  async returned(): Promise<void> {
+  async released(): Promise<void> {
     await this.#inbox.handBack(this.task).catch(() => undefined);
   }
 
@@ -160,13 +160,13 @@ export class InboxJob implements Job {
    * Gives up a running task for another node (W8). It is recorded as failed, so that the next node checks whether its
    * effect exists. The session stays. If the record cannot be written, the task stays in the inbox for the next start.
    */
-  async left(): Promise<void> {
-    await this.#inbox.failed(this.task, this.#attempt, LEFT).catch(() => undefined);
+  async aborted(): Promise<void> {
+    await this.#inbox.failed(this.task, this.#attempt, SHUTDOWN_FAILURE).catch(() => undefined);
     this.#hint(false);
   }
 
   /** Renews the lease, even while the task is queued: its owner cannot tell a long queue from a dead node. */
-  beat(): void {
+  heartbeat(): void {
     const isParked = this.#parkedFor !== undefined;
     this.#note({ type: 'running', ...this.#id, attempt: this.#attempt, ...(isParked && { isParked }) });
   }
@@ -184,7 +184,7 @@ export class InboxJob implements Job {
   }
 }
 
-const LEFT = { code: 'left', message: 'the node left before it ended' };
+const SHUTDOWN_FAILURE = { code: 'left', message: 'the node shut down before the task finished' };
 
 /** Removes the task from the inbox. Nothing began, so it does not count as an attempt. */
 const DONE_ELSEWHERE = { code: 'superseded', message: 'another node has done it' };

@@ -6,15 +6,15 @@ import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { AcceptedRecord, Failure } from '../../../protocols/records/record.ts';
 import type { Result } from '../../../protocols/result.ts';
 import { timestamp } from '../../../protocols/time.ts';
-import { failureOf } from '../../policy/failure.ts';
-import { priorityOf } from '../../policy/priority.ts';
+import { toFailure } from '../../policy/failure.ts';
+import { parsePriority } from '../../policy/priority.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
 import { loadFacts } from '../../replica/queries/event-histories.ts';
-import { type Start, startsOf } from '../../replica/queries/fold-tasks.ts';
-import { type Orders, ordersFor } from '../../replica/queries/session-orders.ts';
-import { type Fact, ofType } from '../../replica/tables/event-history.ts';
+import { type ExecutionStart, findExecutionStarts } from '../../replica/queries/fold-tasks.ts';
+import { getSessionOrders, type SessionOrders } from '../../replica/queries/session-orders.ts';
+import { type Fact, filterByType } from '../../replica/tables/event-history.ts';
 import { getRow, type Row, rangeRows } from '../../replica/tables/rows.ts';
 
 export interface Attempts {
@@ -29,7 +29,7 @@ export interface Attempts {
   readonly lastOwn?: number;
 }
 
-/** A task that this node has promised to do. */
+/** A task that this node has accepted. */
 export interface InboxTask extends Attempts {
   readonly eventId: EventId;
   readonly slot: SlotId;
@@ -74,14 +74,14 @@ export class Inbox {
   /** Returns accepted tasks that have not ended, from this boot and earlier ones. */
   async load(): Promise<InboxTask[]> {
     const rows = await rangeRows(this.#parts.tables, 'inbox');
-    const tasks = await Promise.all(rows.map(([, row]) => this.#taskOf(row)));
+    const tasks = await Promise.all(rows.map(([, row]) => this.#loadTask(row)));
     return tasks.filter((task) => task !== undefined);
   }
 
   /** Returns one task; undefined if it was not accepted or has ended. */
   async find({ eventId, slot }: TaskId): Promise<InboxTask | undefined> {
     const row = getRow(this.#parts.tables, 'inbox', tableKey(eventId, slot));
-    return row && this.#taskOf(row);
+    return row && this.#loadTask(row);
   }
 
   /** Returns the tasks that could not be loaded because this event was missing. Each is returned once. */
@@ -92,7 +92,7 @@ export class Inbox {
   }
 
   /**
-   * Records the promise to do a task, and resolves once that is on disk. The record carries the event only while the
+   * Records the acceptance of a task, and resolves once that is durable. The record carries the event only while the
    * event's own record is missing here.
    * @param attempt the execution that begins at once; without one the task waits
    * @throws MeshError `record-too-large`
@@ -100,39 +100,39 @@ export class Inbox {
   async accept(task: InboxTask, attempt?: number): Promise<void> {
     const { eventId, slot, general, subject, number, priority, owner, event } = task;
     const { journal, tables } = this.#parts;
-    const isHere = journal.isArriving?.(eventId) === true || getRow(tables, 'ids', eventId) !== undefined;
+    const hasEventRecord = journal.isArriving?.(eventId) === true || getRow(tables, 'ids', eventId) !== undefined;
     const record: AcceptedRecord = {
-      ...this.#head({ eventId, slot }),
+      ...this.#recordHeader({ eventId, slot }),
       type: 'accepted',
       general,
       subject,
       number,
       priority,
       owner,
-      ...(!isHere && { event }),
+      ...(!hasEventRecord && { event }),
       ...(attempt !== undefined && { attempt }),
     };
     await journal.append(record);
   }
 
   /** Returns the executions that have begun, as far as this node knows. */
-  async attemptsOf({ eventId, slot }: TaskId): Promise<Attempts> {
+  async loadAttempts({ eventId, slot }: TaskId): Promise<Attempts> {
     const types = ['accepted', 'started', 'handed-back', 'failed', 'retried'] as const;
     const facts = await loadFacts(eventId, this.#parts, { types, slot });
-    const starts = startsOf(facts);
+    const starts = findExecutionStarts(facts);
     const own = starts
       .filter(({ position, returnedAt }) => position.origin === this.#self && returnedAt === undefined)
       .map(({ attempt }) => attempt);
     return {
       begun: Math.max(0, ...starts.map(({ attempt }) => attempt)),
-      spent: spentIn(facts, starts),
+      spent: countSpentAttempts(facts, starts),
       ...(own.length > 0 && { lastOwn: Math.max(...own) }),
     };
   }
 
   /** Returns the orders of people for a task, as far as this node knows. */
-  ordersFor(task: TaskId): Orders {
-    return ordersFor(task, this.#parts.tables);
+  ordersFor(task: TaskId): SessionOrders {
+    return getSessionOrders(task, this.#parts.tables);
   }
 
   /** Whether any node has done the task, as far as this node knows. */
@@ -142,8 +142,8 @@ export class Inbox {
 
   /**
    * Whether an offer is for a task that has ended: done or obsolete, as far as this node knows, or failed here so
-   * recently that the owner may not have heard of it. The owner counts executions and this node numbers them. After a
-   * lost disk the two may differ for good, so only time tells that the owner has heard.
+   * recently that the record may not have reached the owner. The owner counts executions and this node numbers them.
+   * After a lost disk the two may differ permanently, so only elapsed time shows that the owner knows.
    */
   async hasEnded({ eventId, slot, attempts }: Pick<Offer, 'eventId' | 'slot' | 'attempts'>): Promise<boolean> {
     const facts = await loadFacts(eventId, this.#parts, { types: ['done', 'superseded', 'failed'], slot });
@@ -164,12 +164,12 @@ export class Inbox {
 
   /** Ends a task before it began: a newer event covers everything that it would have shown (W2). */
   async superseded(task: TaskId, by: EventId): Promise<void> {
-    await this.#parts.journal.append({ ...this.#head(task), type: 'superseded', by });
+    await this.#parts.journal.append({ ...this.#recordHeader(task), type: 'superseded', by });
   }
 
-  /** Hands a task back, for instance when this node leaves (W8). It has not begun, even if `accept` recorded a start. */
+  /** Hands a task back, for instance on shutdown (W8). It has not begun, even if `accept` recorded a start. */
   async handBack(task: TaskId): Promise<void> {
-    await this.#parts.journal.append({ ...this.#head(task), type: 'handed-back' });
+    await this.#parts.journal.append({ ...this.#recordHeader(task), type: 'handed-back' });
   }
 
   /**
@@ -177,18 +177,18 @@ export class Inbox {
    * (W4).
    */
   async started(task: TaskId, attempt: number): Promise<void> {
-    await this.#parts.journal.append({ ...this.#head(task), type: 'started', attempt });
+    await this.#parts.journal.append({ ...this.#recordHeader(task), type: 'started', attempt });
   }
 
   /** @throws MeshError `record-too-large` */
   async done(task: TaskId, attempt: number, result: Result): Promise<void> {
-    await this.#parts.journal.append({ ...this.#head(task), type: 'done', attempt, result });
+    await this.#parts.journal.append({ ...this.#recordHeader(task), type: 'done', attempt, result });
   }
 
   /** @param retryAt wall clock before which this node does not retry */
   async failed(task: TaskId, attempt: number, why: MeshError | Failure, retryAt?: number): Promise<void> {
-    const head = this.#head(task);
-    const failure = why instanceof MeshError ? failureOf(why, head.at, retryAt) : why;
+    const head = this.#recordHeader(task);
+    const failure = why instanceof MeshError ? toFailure(why, head.at, retryAt) : why;
     const message = failure.message.slice(0, 2_000);
     await this.#parts.journal.append({ ...head, type: 'failed', attempt, ...failure, message });
   }
@@ -199,21 +199,21 @@ export class Inbox {
     const run = getRow(tables, 'runs', tableKey(task.eventId, task.slot));
     if (run?.requested === undefined || run.ended !== undefined) return;
     const end = { type: 'run-ended', attempt: run.attempt, outcome: 'cancelled', message } as const;
-    await journal.append({ ...this.#head(task), ...end });
+    await journal.append({ ...this.#recordHeader(task), ...end });
   }
 
-  async #taskOf(row: Row<'inbox'>): Promise<InboxTask | undefined> {
+  async #loadTask(row: Row<'inbox'>): Promise<InboxTask | undefined> {
     const { journal, runtime } = this.#parts;
     const { eventId, slot, general, subject, number } = row;
     const decoded = await journal.read(row);
     const accepted = decoded?.ok && decoded.record.type === 'accepted' ? decoded.record : undefined;
     // The event's own record has it as it was sent, `accepted` has it with secrets masked.
-    const event = (await this.#event({ eventId, slot })) ?? accepted?.event;
-    const isOver = event === undefined && getRow(this.#parts.tables, 'settled', eventId) !== undefined;
-    if (isOver || accepted === undefined) {
+    const event = (await this.#loadEvent({ eventId, slot })) ?? accepted?.event;
+    const isSettled = event === undefined && getRow(this.#parts.tables, 'settled', eventId) !== undefined;
+    if (isSettled || accepted === undefined) {
       // After a lost disk, only some records come back: others, even the acceptance, lie below a floor (L5).
       this.#eventless.get(eventId)?.delete(slot);
-      if (isOver || this.#eventless.get(eventId)?.size === 0) this.#eventless.delete(eventId);
+      if (isSettled || this.#eventless.get(eventId)?.size === 0) this.#eventless.delete(eventId);
       await this.handBack(row);
       return undefined;
     }
@@ -222,28 +222,28 @@ export class Inbox {
       runtime.log.warn({ eventId, slot }, 'accepted task without its event');
       return undefined;
     }
-    const attempts = await this.attemptsOf(row);
-    const priority = priorityOf(row.priority);
+    const attempts = await this.loadAttempts(row);
+    const priority = parsePriority(row.priority);
     return { eventId, slot, general, subject, number, priority, owner: accepted.owner, event, ...attempts };
   }
 
-  async #event({ eventId, slot }: TaskId): Promise<MeshEvent | undefined> {
+  async #loadEvent({ eventId, slot }: TaskId): Promise<MeshEvent | undefined> {
     const position = getRow(this.#parts.tables, 'ids', eventId);
     if (position === undefined) this.#eventless.set(eventId, new Set(this.#eventless.get(eventId)).add(slot));
     const decoded = position && (await this.#parts.journal.read(position));
     return decoded?.ok && decoded.record.type === 'event' ? decoded.record.event : undefined;
   }
 
-  #head({ eventId, slot }: TaskId) {
+  #recordHeader({ eventId, slot }: TaskId) {
     const at = timestamp(this.#parts.runtime);
     return { v: WIRE_VERSION, at, eventId, slot } as const;
   }
 }
 
-function spentIn(facts: readonly Fact[], starts: readonly Start[]): number {
-  const forgiven = Math.max(0, ...ofType(facts, 'retried').map(({ record }) => record.attempts));
+function countSpentAttempts(facts: readonly Fact[], starts: readonly ExecutionStart[]): number {
+  const forgiven = Math.max(0, ...filterByType(facts, 'retried').map(({ record }) => record.attempts));
   const waited = new Set(
-    ofType(facts, 'failed').flatMap(({ record }) => (record.away === undefined ? [] : record.attempt)),
+    filterByType(facts, 'failed').flatMap(({ record }) => (record.away === undefined ? [] : record.attempt)),
   );
   return new Set(starts.map(({ attempt }) => attempt).filter((each) => each > forgiven && !waited.has(each))).size;
 }

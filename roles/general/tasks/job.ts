@@ -1,19 +1,19 @@
 import type { MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { Result } from '../../../protocols/result.ts';
-import type { Orders } from '../../replica/queries/session-orders.ts';
+import type { SessionOrders } from '../../replica/queries/session-orders.ts';
 import type { Session } from '../workflow/session.ts';
 import type { WaitKind } from '../workflow/waits.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
-import type { Queued } from './queue.ts';
+import type { QueueItem } from './queue.ts';
 
 /** Work to execute, from the inbox or from `POST /process`. */
-export interface Job extends Queued {
+export interface Job extends QueueItem {
   readonly event: MeshEvent;
   /** Set once the job has begun; absent for work that ends with the process. */
   readonly promised?: { readonly task: TaskContext['assignment']; readonly session: Session } | undefined;
   /** Orders of people for this job. */
-  orders(): Orders;
+  orders(): SessionOrders;
   /** Set while the job is parked. It blocks no other. */
   readonly parkedFor: WaitKind | undefined;
   parked(by: WaitKind): void;
@@ -22,8 +22,8 @@ export interface Job extends Queued {
   done(result: Result): Promise<void>;
   /** @param retryAt wall clock before which this node does not retry */
   failed(error: MeshError, retryAt?: number): Promise<void>;
-  /** The node leaves before it began. Never rejects. */
-  returned(): Promise<void>;
-  /** The node leaves before it ended. Never rejects. */
-  left(): Promise<void>;
+  /** The node shuts down before the job began. Never rejects. */
+  released(): Promise<void>;
+  /** The node shuts down before the job ended. Never rejects. */
+  aborted(): Promise<void>;
 }

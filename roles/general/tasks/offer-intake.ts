@@ -4,11 +4,11 @@ import type { PeerId } from '../../../protocols/ids.ts';
 import { type AdmissionState, admit } from './admission.ts';
 import type { Attempts, Inbox, InboxTask } from './inbox.ts';
 
-/** A running place that is kept for a task while its record is written. */
+/** Execution capacity that is held for a task while its record is written. */
 export interface Reservation {
   /** Number of the execution that begins with the record. */
   readonly attempt: number;
-  /** Frees the place after a failed write. */
+  /** Frees the capacity after a failed write. */
   giveUp(): void;
 }
 
@@ -18,13 +18,13 @@ export interface OfferIntakeParts<R extends Reservation> {
   readonly state: (general: string) => AdmissionState;
   /** Continues a task of the inbox, unless it runs already. */
   readonly takeUp: (task: InboxTask) => Promise<void>;
-  /** Reserves a place if nothing blocks the task; undefined if it has to wait. */
+  /** Reserves capacity if nothing blocks the task; undefined if it has to wait. */
   readonly reserve: (task: InboxTask) => R | undefined;
-  /** Called once the record is synced, with the reserved place. */
+  /** Called once the record is synced, with the reservation. */
   readonly accepted: (task: InboxTask, reserved: R | undefined) => void;
 }
 
-/** Decides about offers, once each. A repeat that arrives meanwhile gets the same answer. */
+/** Decides each offer once. A duplicate that arrives meanwhile gets the same reply. */
 export class OfferIntake<R extends Reservation> {
   readonly #parts: OfferIntakeParts<R>;
   readonly #deciding = new Map<string, Promise<OfferReply>>();
@@ -41,20 +41,20 @@ export class OfferIntake<R extends Reservation> {
     return reply.finally(() => this.#deciding.delete(key));
   }
 
-  /** Number of accepted offers whose record is being written, without those that have a place. */
+  /** Number of accepted offers whose record is being written, except those with a reservation. */
   accepting(general: string): number {
     return this.#accepting.get(general) ?? 0;
   }
 
   async #decide(from: PeerId, offer: Offer): Promise<OfferReply> {
     const { inbox } = this.#parts;
-    const promised = await inbox.find(offer);
-    if (promised !== undefined) await this.#parts.takeUp(promised);
+    const existing = await inbox.find(offer);
+    if (existing !== undefined) await this.#parts.takeUp(existing);
     // This offer repeats an earlier one and gets the same answer.
-    if (promised !== undefined || (await inbox.hasEnded(offer))) return { type: 'accept' };
-    const { begun, spent } = await inbox.attemptsOf(offer);
+    if (existing !== undefined || (await inbox.hasEnded(offer))) return { type: 'accept' };
+    const { begun, spent } = await inbox.loadAttempts(offer);
     const attempts = { begun: Math.max(begun, offer.attempts), spent };
-    // No await between reading the state and taking the place.
+    // No await between reading the state and reserving capacity.
     const reply = admit(offer, this.#parts.state(offer.general));
     return reply.type === 'accept' ? this.#accept(from, offer, attempts) : reply;
   }

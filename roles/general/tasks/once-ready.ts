@@ -5,10 +5,10 @@ const POLL_MS = 100;
 /** Calls back as soon as the condition holds, now or later. Returns a function that stops waiting. */
 export function onceReady(isReady: () => boolean, runtime: Pick<Runtime, 'after'>, ready: () => void): () => void {
   let cancel = () => {};
-  const look = () => {
+  const poll = () => {
     if (isReady()) ready();
-    else cancel = runtime.after(POLL_MS, look);
+    else cancel = runtime.after(POLL_MS, poll);
   };
-  look();
+  poll();
   return () => cancel();
 }

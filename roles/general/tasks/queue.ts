@@ -1,7 +1,7 @@
 import type { Priority } from '../../../protocols/dispatch.ts';
 import { effectiveRank } from '../../policy/priority.ts';
 
-export interface Queued {
+export interface QueueItem {
   readonly general: string;
   readonly subject: string;
   /** Number among the events of its subject, assigned by their owner. */
@@ -30,7 +30,7 @@ interface GeneralTasks<T> {
  * A subject is as urgent as its most urgent waiting task: otherwise that task would wait behind a low one of its own
  * subject, and that one behind all others.
  */
-export class TaskQueue<T extends Queued> {
+export class TaskQueue<T extends QueueItem> {
   readonly #concurrency: Pick<ReadonlyMap<string, number>, 'get'>;
   readonly #now: () => number;
   readonly #generals = new Map<string, GeneralTasks<T>>();
@@ -75,8 +75,10 @@ export class TaskQueue<T extends Queued> {
   }
 
   /** Removes waiting tasks: all, or those that match. */
-  clear(fits: (item: T) => boolean = () => true): T[] {
-    const found = [...this.#generals.values()].flatMap(({ waiting }) => [...waiting]).filter(({ item }) => fits(item));
+  clear(matches: (item: T) => boolean = () => true): T[] {
+    const found = [...this.#generals.values()]
+      .flatMap(({ waiting }) => [...waiting])
+      .filter(({ item }) => matches(item));
     for (const entry of found) this.#tasksOf(entry.item.general).waiting.delete(entry);
     return found.sort((a, b) => a.arrived - b.arrived).map(({ item }) => item);
   }
@@ -110,9 +112,9 @@ export class TaskQueue<T extends Queued> {
       if (running.has(subject)) continue;
       const rank = effectiveRank(priority, now - entry.since);
       const head = heads.get(subject) ?? { entry, rank };
-      const isEarlier = number - head.entry.item.number || entry.arrived - head.entry.arrived;
+      const order = number - head.entry.item.number || entry.arrived - head.entry.arrived;
       heads.set(subject, {
-        entry: isEarlier < 0 ? entry : head.entry,
+        entry: order < 0 ? entry : head.entry,
         rank: Math.min(head.rank, rank),
       });
     }

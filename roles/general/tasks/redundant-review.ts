@@ -2,13 +2,13 @@ import { isShippedReviewer } from '../../../protocols/generals.ts';
 import { comparePositions, type EventId, EventIdSchema, generalOfSlot, SlotIdSchema } from '../../../protocols/ids.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
 import type { Result } from '../../../protocols/result.ts';
-import { isReviewOf, reviewIn } from '../../policy/review.ts';
-import { outdates, reviewStateOf } from '../../policy/supersede.ts';
+import { coversHead, getHeadToReview } from '../../policy/review.ts';
+import { getReviewHeadState, outdates } from '../../policy/supersede.ts';
 import { KEY_SEPARATOR } from '../../ports/tables.ts';
-import { loadFacts, type StoryParts } from '../../replica/queries/event-histories.ts';
-import { ofType } from '../../replica/tables/event-history.ts';
-import { placesOf } from '../../replica/tables/places.ts';
-import { newestHead } from '../../replica/tables/reviews.ts';
+import { type EventHistoryParts, loadFacts } from '../../replica/queries/event-histories.ts';
+import { filterByType } from '../../replica/tables/event-history.ts';
+import { listRecordPositions } from '../../replica/tables/places.ts';
+import { pickNewestHead } from '../../replica/tables/reviews.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
 import type { InboxTask } from './inbox.ts';
 
@@ -17,7 +17,7 @@ export type ReviewTask = Pick<InboxTask, 'eventId' | 'general' | 'subject' | 'nu
 
 /** Whether a task reviews a head of a pull request, and no person or replay asked for it. */
 export function isReview({ general, event }: ReviewTask, generals: readonly OfferedGeneral[]): boolean {
-  return isReviewer(general, generals) && reviewIn(event) !== undefined;
+  return isReviewer(general, generals) && getHeadToReview(event) !== undefined;
 }
 
 function isReviewer(general: string, generals: readonly OfferedGeneral[]): boolean {
@@ -28,45 +28,45 @@ function isReviewer(general: string, generals: readonly OfferedGeneral[]): boole
  * Returns the event for which the general reviews a newer head, or has reviewed the same one. This review is then
  * redundant.
  */
-export async function reviewInstead(
+export async function findSupersedingReview(
   task: ReviewTask,
   inbox: readonly ReviewTask[],
-  parts: StoryParts,
+  parts: EventHistoryParts,
 ): Promise<EventId | undefined> {
-  return newerOf(task, inbox, parts) ?? (await doneFor(task, parts));
+  return findNewerReview(task, inbox, parts) ?? (await findCompletedReview(task, parts));
 }
 
 /** Whether another event asks for the same review. Does not read that event's records. */
-export function isAskedElsewhere(task: ReviewTask, { tables }: Pick<StoryParts, 'tables'>): boolean {
-  return othersFor(task, tables).length > 0;
+export function isRequestedElsewhere(task: ReviewTask, { tables }: Pick<EventHistoryParts, 'tables'>): boolean {
+  return findDuplicateRequests(task, tables).length > 0;
 }
 
 /** More reviews than are under way at once. */
-const KEPT = 1_000;
+const MAX_REMEMBERED_REVIEWS = 1_000;
 
 /**
- * Remembers the heads that this node has reviewed, with the event that asked. While a node is cut off, it may have a
+ * Remembers the heads that this node has reviewed, with the requesting event. During a partition, a node may have a
  * review without the decision that tells other nodes about it.
  */
 export class OwnReviews {
   readonly #done = new Map<string, EventId>();
 
   /** Adds the reviews of earlier boots whose decision has not arrived here. */
-  async load(generals: readonly OfferedGeneral[], parts: StoryParts): Promise<void> {
+  async load(generals: readonly OfferedGeneral[], parts: EventHistoryParts): Promise<void> {
     const ended = (await rangeRows(parts.tables, 'ended')).toSorted(([, a], [, b]) => comparePositions(b, a));
-    for (const [key, position] of ended.slice(0, KEPT).reverse()) {
+    for (const [key, position] of ended.slice(0, MAX_REMEMBERED_REVIEWS).reverse()) {
       const [id, slotId] = key.split(KEY_SEPARATOR);
       const [eventId, slot] = [EventIdSchema.parse(id), SlotIdSchema.parse(slotId)];
       const general = generalOfSlot(slot);
-      // Nearly every decision is here, and spares reading the log.
-      const isDecided = placesOf(eventId, parts.tables, { types: ['distribution'] }).length > 0;
+      // Nearly every decision is here, which saves reading the log.
+      const isDecided = listRecordPositions(eventId, parts.tables, { types: ['distribution'] }).length > 0;
       if (isDecided || !isReviewer(general, generals)) continue;
       const decoded = await parts.journal.read(position);
       if (!decoded?.ok || decoded.record.type !== 'done') continue;
       const { result } = decoded.record;
       const facts = await loadFacts(eventId, parts, { types: ['event', 'accepted'] });
-      const [accepted] = ofType(facts, 'accepted').filter(({ record }) => record.slot === slot);
-      const event = ofType(facts, 'event')[0]?.record.event ?? accepted?.record.event;
+      const [accepted] = filterByType(facts, 'accepted').filter(({ record }) => record.slot === slot);
+      const event = filterByType(facts, 'event')[0]?.record.event ?? accepted?.record.event;
       if (accepted === undefined || event === undefined) continue;
       const { subject, number } = accepted.record;
       this.add({ eventId, general, subject, number, event }, result);
@@ -75,11 +75,11 @@ export class OwnReviews {
 
   /** Adds the result of a task, if that was a review. */
   add(task: ReviewTask | undefined, result: Result): void {
-    const wanted = task && reviewIn(task.event);
-    if (task === undefined || wanted === undefined || !isReviewOf(wanted.head, result)) return;
+    const wanted = task && getHeadToReview(task.event);
+    if (task === undefined || wanted === undefined || !coversHead(wanted.head, result)) return;
     this.#done.set(headKey(task), task.eventId);
     for (const oldest of this.#done.keys()) {
-      if (this.#done.size <= KEPT) return;
+      if (this.#done.size <= MAX_REMEMBERED_REVIEWS) return;
       this.#done.delete(oldest);
     }
   }
@@ -87,49 +87,52 @@ export class OwnReviews {
   /** Returns another event for which the same head was reviewed. */
   for(task: ReviewTask): EventId | undefined {
     const by = this.#done.get(headKey(task));
-    return by === task.eventId || reviewIn(task.event) === undefined ? undefined : by;
+    return by === task.eventId || getHeadToReview(task.event) === undefined ? undefined : by;
   }
 }
 
 function headKey({ general, subject, event }: ReviewTask): string {
-  const { base = '', head = '' } = reviewIn(event) ?? {};
+  const { base = '', head = '' } = getHeadToReview(event) ?? {};
   return [general, subject, base, head].join('\n');
 }
 
-function newerOf(
+function findNewerReview(
   { general, subject, number, event }: ReviewTask,
   inbox: readonly ReviewTask[],
-  { tables }: StoryParts,
+  { tables }: EventHistoryParts,
 ): EventId | undefined {
-  const older = { state: reviewStateOf(event), number };
-  const newest = newestHead(getRow(tables, 'pull_heads', subject));
+  const older = { state: getReviewHeadState(event), number };
+  const newest = pickNewestHead(getRow(tables, 'pull_heads', subject));
   const newer = inbox.filter(
     (each) =>
       each.general === general &&
       each.subject === subject &&
-      outdates({ state: reviewStateOf(each.event), number: each.number }, older, newest),
+      outdates({ state: getReviewHeadState(each.event), number: each.number }, older, newest),
   );
   return newer.sort((a, b) => b.number - a.number)[0]?.eventId;
 }
 
-async function doneFor(task: ReviewTask, parts: StoryParts): Promise<EventId | undefined> {
-  for (const other of othersFor(task, parts.tables)) {
+async function findCompletedReview(task: ReviewTask, parts: EventHistoryParts): Promise<EventId | undefined> {
+  for (const other of findDuplicateRequests(task, parts.tables)) {
     const ends = await loadFacts(other, parts, { types: ['done'] });
     const head = task.event.data.pullRequest?.head.sha ?? '';
     const isDone = ends.some(
       ({ record }) =>
-        record.type === 'done' && generalOfSlot(record.slot) === task.general && isReviewOf(head, record.result),
+        record.type === 'done' && generalOfSlot(record.slot) === task.general && coversHead(head, record.result),
     );
     if (isDone) return other;
   }
   return undefined;
 }
 
-function othersFor({ eventId, general, subject, event }: ReviewTask, tables: StoryParts['tables']): EventId[] {
-  const wanted = reviewIn(event);
+function findDuplicateRequests(
+  { eventId, general, subject, event }: ReviewTask,
+  tables: EventHistoryParts['tables'],
+): EventId[] {
+  const wanted = getHeadToReview(event);
   if (wanted === undefined) return [];
-  const asks = Object.entries(getRow(tables, 'reviews', subject) ?? {});
-  return asks.flatMap(([id, { base, head, generals }]) => {
+  const requests = Object.entries(getRow(tables, 'reviews', subject) ?? {});
+  return requests.flatMap(([id, { base, head, generals }]) => {
     const isSame = base === wanted.base && head === wanted.head && generals.includes(general);
     return isSame && id !== eventId ? [EventIdSchema.parse(id)] : [];
   });

@@ -1,6 +1,6 @@
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
-import type { Committed } from '../../ports/journal.ts';
+import type { CommittedRecord } from '../../ports/journal.ts';
 import type { Logger } from '../../ports/runtime.ts';
 import type { Inbox, InboxTask, TaskId } from './inbox.ts';
 
@@ -24,8 +24,8 @@ export class ReturningTasks {
     this.#parts = parts;
   }
 
-  /** Continues what a new record makes possible. */
-  note({ decoded, own, position }: Committed): void {
+  /** Resumes the tasks that a new record unblocks. */
+  note({ decoded, own, position }: CommittedRecord): void {
     if (!decoded.ok) return;
     const { inbox } = this.#parts;
     const { record } = decoded;
@@ -34,25 +34,25 @@ export class ReturningTasks {
     if (record.type === 'event') for (const task of inbox.takeEventless(record.event.id)) this.resume(task);
     // An event that never arrived has ended: there is nothing left to do for it.
     if (record.type === 'settled') {
-      for (const task of inbox.takeEventless(record.eventId)) void this.#orLater(task, () => inbox.handBack(task));
+      for (const task of inbox.takeEventless(record.eventId)) void this.#tryOrDefer(task, () => inbox.handBack(task));
     }
     if (record.type === 'accepted' && !own && position.origin === this.#self) this.resume(record);
   }
 
   /** Continues a task, if it is still in the inbox. */
   resume(id: TaskId): void {
-    void this.#orLater(id, async () => {
+    void this.#tryOrDefer(id, async () => {
       const task = await this.#parts.inbox.find(id);
       if (task !== undefined) await this.#parts.takeUp(task);
     });
   }
 
   /** Never rejects: the task then stays in the inbox for the next start. */
-  async #orLater({ eventId, slot }: TaskId, work: () => Promise<void>): Promise<void> {
+  async #tryOrDefer({ eventId, slot }: TaskId, work: () => Promise<void>): Promise<void> {
     try {
       await work();
     } catch (error) {
-      this.#parts.log.warn({ eventId, slot, problem: messageOf(error) }, 'cannot resume a returned task');
+      this.#parts.log.warn({ eventId, slot, problem: errorMessage(error) }, 'cannot resume a returned task');
     }
   }
 }

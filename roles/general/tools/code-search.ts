@@ -1,9 +1,9 @@
-import { MeshError, messageOf } from '../../../protocols/errors.ts';
-import type { Hit, Retrieval } from '../../ports/retrieval.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import type { Retrieval, SearchHit } from '../../ports/retrieval.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import type { SourceOf, Sources } from '../../ports/sources.ts';
-import type { CodeSearch, Question, Refusal, Searched } from '../context/code-search.ts';
-import { endedBy } from '../workflow/analysis.ts';
+import type { SourceRef, Sources } from '../../ports/sources.ts';
+import type { CodeSearch, SearchQuery, SearchRefusal, SearchTarget } from '../context/code-search.ts';
+import { runWithTimeout } from '../workflow/analysis.ts';
 
 export interface CodeSearchParts {
   readonly sources: Sources;
@@ -12,91 +12,103 @@ export interface CodeSearchParts {
 }
 
 /** Longest time that an agent waits for one search; it continues without a result. */
-const WAIT_MS = 20_000;
+const SEARCH_TIMEOUT_MS = 20_000;
 /** Limit for reading a repository of any size. */
-const READING_MS = 10 * 60_000;
+const INDEXING_TIMEOUT_MS = 10 * 60_000;
 /** An older index is updated before it is searched. */
-const FRESH_MS = 5 * 60_000;
+const INDEX_TTL_MS = 5 * 60_000;
 /** Pause after a failure before the repository is read again. */
-const PAUSE_MS = 60_000;
+const RETRY_DELAY_MS = 60_000;
 
 /** One pass over a repository's files, finished or running. */
-interface Reading {
-  readonly begunAt: number;
-  isOver: boolean;
+interface IndexingRun {
+  readonly startedAt: number;
+  isFinished: boolean;
   problem?: string;
   /** Never rejects. */
   ended: Promise<void>;
 }
 
-/** Searches repositories on demand: the first question builds an index, later ones update it. */
+/** Searches repositories on demand: the first query builds an index, later ones update it. */
 export class IndexedCodeSearch implements CodeSearch {
   readonly #parts: CodeSearchParts;
-  /** Latest reading per repository. */
-  readonly #readings = new Map<string, Reading>();
+  /** Latest indexing run per repository. */
+  readonly #runs = new Map<string, IndexingRun>();
   /** Repositories that have been indexed completely. */
-  readonly #whole = new Set<string>();
+  readonly #indexed = new Set<string>();
 
   constructor(parts: CodeSearchParts) {
     this.#parts = parts;
   }
 
   /** @param signal also ends the indexing; an agent's signal is aborted when the node shuts down */
-  async search(of: Searched, question: Question, signal: AbortSignal): Promise<readonly Hit[] | Refusal> {
-    const reading = this.#readingOf(of, signal);
-    const late = Promise.withResolvers<Refusal>();
+  async search(
+    target: SearchTarget,
+    question: SearchQuery,
+    signal: AbortSignal,
+  ): Promise<readonly SearchHit[] | SearchRefusal> {
+    const run = this.#ensureIndexing(target, signal);
+    const timeout = Promise.withResolvers<SearchRefusal>();
     const refusal = 'The code of this repository is still being read. Continue without a search, or ask again later.';
-    const cancel = this.#parts.runtime.after(WAIT_MS, () => late.resolve({ refusal }));
+    const cancel = this.#parts.runtime.after(SEARCH_TIMEOUT_MS, () => timeout.resolve({ refusal }));
     try {
-      return await Promise.race([reading.ended.then(() => this.#ask(of, question, reading)), late.promise]);
+      return await Promise.race([run.ended.then(() => this.#query(target, question, run)), timeout.promise]);
     } finally {
       cancel();
     }
   }
 
-  async #ask({ repository }: SourceOf, { query, limit }: Question, { problem }: Reading) {
+  async #query({ repository }: SourceRef, { query, limit }: SearchQuery, { problem }: IndexingRun) {
     // An outdated index is better than none.
     if (this.#isIndexed(repository)) return this.#parts.retrieval.search(repository, query, limit);
     return { refusal: `The code of this repository cannot be searched here: ${problem ?? 'it has no index'}.` };
   }
 
-  /** Returns the latest reading if it is recent enough, otherwise starts another. */
-  #readingOf(of: Searched, signal: AbortSignal): Reading {
+  /** Returns the latest indexing run if it is recent enough, otherwise starts another. */
+  #ensureIndexing(target: SearchTarget, signal: AbortSignal): IndexingRun {
     const now = this.#parts.runtime.monotonic();
-    const last = this.#readings.get(of.repository);
-    if (last !== undefined && (!last.isOver || this.#willDo(last, of.repository, now))) return last;
-    const reading: Reading = { begunAt: now, isOver: false, ended: Promise.resolve() };
-    reading.ended = this.#read(of, reading, signal);
-    this.#readings.set(of.repository, reading);
-    return reading;
+    const last = this.#runs.get(target.repository);
+    if (last !== undefined && (!last.isFinished || this.#isReusable(last, target.repository, now))) return last;
+    const run: IndexingRun = { startedAt: now, isFinished: false, ended: Promise.resolve() };
+    run.ended = this.#index(target, run, signal);
+    this.#runs.set(target.repository, run);
+    return run;
   }
 
-  #willDo({ begunAt, problem }: Reading, repository: string, now: number): boolean {
-    if (problem !== undefined) return now - begunAt < PAUSE_MS;
-    return now - begunAt < FRESH_MS && this.#isIndexed(repository);
+  #isReusable({ startedAt, problem }: IndexingRun, repository: string, now: number): boolean {
+    if (problem !== undefined) return now - startedAt < RETRY_DELAY_MS;
+    return now - startedAt < INDEX_TTL_MS && this.#isIndexed(repository);
   }
 
-  async #read({ isReadable = () => true, ...of }: Searched, reading: Reading, signal: AbortSignal): Promise<void> {
+  async #index(
+    { isReadable = () => true, ...target }: SearchTarget,
+    run: IndexingRun,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { sources, retrieval, runtime } = this.#parts;
     const late = (problem: string) => new MeshError('git-failed', { what: 'fetch', problem });
     try {
-      const files = await endedBy((ended) => sources.files(of, ended), { ms: READING_MS, signal, late }, runtime);
+      const files = await runWithTimeout(
+        (fetchSignal) => sources.files(target, fetchSignal),
+        { ms: INDEXING_TIMEOUT_MS, signal, late },
+        runtime,
+      );
       const { read, kept } = await retrieval.update(
-        of.repository,
+        target.repository,
         files.filter(({ path }) => isReadable(path)),
       );
-      this.#whole.add(of.repository);
-      runtime.log.info({ repository: of.repository, read, kept }, 'repository indexed');
+      this.#indexed.add(target.repository);
+      runtime.log.info({ repository: target.repository, read, kept }, 'repository indexed');
     } catch (error) {
-      reading.problem = messageOf(error);
-      runtime.log.warn({ repository: of.repository, problem: reading.problem }, 'repository not indexed');
+      run.problem = errorMessage(error);
+      runtime.log.warn({ repository: target.repository, problem: run.problem }, 'repository not indexed');
     } finally {
-      reading.isOver = true;
+      run.isFinished = true;
     }
   }
 
   /** Indexes are evicted when others are used more recently. */
   #isIndexed(repository: string): boolean {
-    return this.#whole.has(repository) && this.#parts.retrieval.has(repository);
+    return this.#indexed.has(repository) && this.#parts.retrieval.has(repository);
   }
 }

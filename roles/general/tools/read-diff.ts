@@ -1,20 +1,20 @@
 import * as z from 'zod';
-import { changedFilesOf } from '../diff/changed-files.ts';
-import { pageText } from '../diff/page-text.ts';
-import { type DiffPage, hiddenFiles, nextPage } from '../diff/pages.ts';
-import { reading } from './read-tools.ts';
+import { fetchChangedFiles } from '../diff/changed-files.ts';
+import { formatDiffPage } from '../diff/page-text.ts';
+import { type DiffPage, listHiddenFiles, nextPage } from '../diff/pages.ts';
+import { defineReadTool } from './read-tools.ts';
 
 /** About 6 000 tokens. */
 const PART_BYTES = 18_000;
 /** More parts than any agent reads. */
 const MAX_PARTS = 100;
 
-export const READ_DIFF = reading(
+export const READ_DIFF = defineReadTool(
   'Reads the whole change that the event is about as a diff, the most relevant files first. Each line starts with its number in the new version. Large diffs come in parts. Not needed for what the prompt already shows.',
   z.strictObject({ part: z.int().min(1).max(MAX_PARTS).optional() }),
-  async ({ part = 1 }, site, forge) => {
-    const { redact } = site;
-    const { items, cut } = await changedFilesOf(site, forge);
+  async ({ part = 1 }, toolContext, forge) => {
+    const { redact } = toolContext;
+    const { items, cut } = await fetchChangedFiles(toolContext, forge);
     if (items.length === 0) return { refusal: 'The forge shows no changed files here.' };
     const pages: DiffPage[] = [];
     while (pages.at(-1)?.isLast !== true && pages.length < MAX_PARTS) {
@@ -27,6 +27,6 @@ export const READ_DIFF = reading(
       ...(pages.at(-1)?.isLast ? [] : ['The change is larger than all parts together.']),
       ...(cut ? ['The forge did not list all files.'] : []),
     ];
-    return pageText('DIFF', page, { notes, lists: { 'Not shown': hiddenFiles(items) }, redact });
+    return formatDiffPage('DIFF', page, { notes, lists: { 'Not shown': listHiddenFiles(items) }, redact });
   },
 );

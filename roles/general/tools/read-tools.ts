@@ -1,13 +1,19 @@
 import * as z from 'zod';
 import { compareText } from '../../../protocols/ids.ts';
 import type { Forge, ForgeCheck } from '../../ports/forge.ts';
-import type { Refusal } from '../context/code-search.ts';
-import { readableIn } from '../context/reviewed-paths.ts';
-import { numberedThing, type Site } from '../context/tool-context.ts';
-import { type Told, type Tool, toolOf } from './tool.ts';
-import { countFitting, toldJson, toldLines, toldList, toldText } from './tool-result.ts';
+import type { SearchRefusal } from '../context/code-search.ts';
+import { createReadableFilter } from '../context/reviewed-paths.ts';
+import { type ToolContext, toIssueRef } from '../context/tool-context.ts';
+import { defineTool, type TextResult, type Tool } from './tool.ts';
+import {
+  countFitting,
+  formatJsonResult,
+  formatLinesResult,
+  formatListResult,
+  formatTextResult,
+} from './tool-result.ts';
 
-const NOTHING = z.strictObject({});
+const NoArgumentsSchema = z.strictObject({});
 export const PathSchema = z
   .string()
   .min(1)
@@ -21,120 +27,124 @@ export const PathSchema = z
 const MAX_COMMENTS = 50;
 const MAX_PATHS = 400;
 const MAX_LINES = 600;
-const NOT_ALL = 'The forge did not list all of them.';
-const LEFT_OUT = 'is excluded by the settings of the repository';
+const INCOMPLETE_LIST_NOTE = 'The forge did not list all of them.';
+const EXCLUDED_NOTE = 'is excluded by the settings of the repository';
 
-export const NO_NUMBER: Refusal = { refusal: 'This event is not about an issue or pull request.' };
+export const NO_ISSUE_REFUSAL: SearchRefusal = { refusal: 'This event is not about an issue or pull request.' };
 
 /** Defines a tool that reads the forge. Anything missing is reported to the model, not thrown. */
-export function reading<A>(
+export function defineReadTool<A>(
   description: string,
   schema: z.ZodType<A>,
-  read: (given: A, site: Site, forge: Forge) => Promise<string | Told | Refusal>,
+  read: (args: A, toolContext: ToolContext, forge: Forge) => Promise<string | TextResult | SearchRefusal>,
 ): Tool {
-  return toolOf({
+  return defineTool({
     access: 'read',
     description,
     arguments: schema,
-    run: async (given, site) => {
-      if (site.forge === undefined) return { refusal: 'This node cannot read the forge.' };
-      const found = await read(given, site, site.forge);
+    run: async (args, toolContext) => {
+      if (toolContext.forge === undefined) return { refusal: 'This node cannot read the forge.' };
+      const found = await read(args, toolContext, toolContext.forge);
       return typeof found === 'string' ? { text: found } : found;
     },
   });
 }
 
-export const READ_FILE = reading(
+export const READ_FILE = defineReadTool(
   'Reads a file of the repository with the change of the event applied. Long files come in parts: give the line to start from.',
   z.strictObject({ path: PathSchema, fromLine: z.int().min(1).max(1_000_000).optional() }),
-  async ({ path, fromLine = 1 }, site, forge) => {
-    const { repository, ref, redact, signal } = site;
-    if (!(await readableIn(site))(path)) return { refusal: `${path} ${LEFT_OUT}.` };
+  async ({ path, fromLine = 1 }, toolContext, forge) => {
+    const { repository, ref, redact, signal } = toolContext;
+    if (!(await createReadableFilter(toolContext))(path)) return { refusal: `${path} ${EXCLUDED_NOTE}.` };
     const file = await forge.file({ repository, path, ref }, signal);
     if (file === undefined) return { refusal: `There is no file ${path}.` };
     if (file.cut) return { refusal: `${path} is not a text file, or is larger than a megabyte.` };
-    return toldLines(file.text, { from: fromLine, maxLines: MAX_LINES }, redact);
+    return formatLinesResult(file.text, { from: fromLine, maxLines: MAX_LINES }, redact);
   },
 );
 
-export const LIST_PATHS = reading(
+export const LIST_PATHS = defineReadTool(
   'Lists the paths of files in the repository, or only those below a folder.',
   z.strictObject({ below: PathSchema.optional() }),
-  async ({ below }, site, forge) => {
-    const { repository, ref, redact, signal } = site;
+  async ({ below }, toolContext, forge) => {
+    const { repository, ref, redact, signal } = toolContext;
     const { items: all, cut } = await forge.paths({ repository, ref }, signal);
-    const items = all.filter(await readableIn(site));
+    const items = all.filter(await createReadableFilter(toolContext));
     const paths = below === undefined ? items : items.filter((path) => path.startsWith(`${below.replace(/\/$/, '')}/`));
     const shown = paths.slice(0, countFitting(paths.slice(0, MAX_PATHS).map(redact)));
     const notes = [
       ...(shown.length < paths.length
         ? [`The first ${shown.length} of ${paths.length}: name a folder to see more.`]
         : []),
-      ...(cut ? [NOT_ALL] : []),
+      ...(cut ? [INCOMPLETE_LIST_NOTE] : []),
     ];
-    return toldText('PATHS', shown.join('\n'), redact, notes);
+    return formatTextResult('PATHS', shown.join('\n'), redact, notes);
   },
 );
 
-export const READ_ISSUE = reading(
+export const READ_ISSUE = defineReadTool(
   'Reads the current state of the issue or pull request of the event: title, text, state, labels, author.',
-  NOTHING,
-  async (_given, site, forge) => {
-    const at = numberedThing(site);
-    if (at === undefined) return NO_NUMBER;
-    const thing = site.isPullRequest ? await forge.pullRequest(at, site.signal) : await forge.issue(at, site.signal);
-    return toldJson('ISSUE', thing, site.redact);
+  NoArgumentsSchema,
+  async (_args, toolContext, forge) => {
+    const issueRef = toIssueRef(toolContext);
+    if (issueRef === undefined) return NO_ISSUE_REFUSAL;
+    const subject = toolContext.isPullRequest
+      ? await forge.pullRequest(issueRef, toolContext.signal)
+      : await forge.issue(issueRef, toolContext.signal);
+    return formatJsonResult('ISSUE', subject, toolContext.redact);
   },
 );
 
-export const READ_COMMENTS = reading(
+export const READ_COMMENTS = defineReadTool(
   'Reads the comments of people and agents on the issue or pull request of the event and on the lines of its change, oldest first.',
-  NOTHING,
-  async (_given, site, forge) => {
-    const at = numberedThing(site);
-    if (at === undefined) return NO_NUMBER;
-    const below = await forge.comments(at, site.signal);
-    const onLines = site.isPullRequest ? await forge.reviewComments(at, site.signal) : { items: [], cut: false };
+  NoArgumentsSchema,
+  async (_args, toolContext, forge) => {
+    const issueRef = toIssueRef(toolContext);
+    if (issueRef === undefined) return NO_ISSUE_REFUSAL;
+    const below = await forge.comments(issueRef, toolContext.signal);
+    const onLines = toolContext.isPullRequest
+      ? await forge.reviewComments(issueRef, toolContext.signal)
+      : { items: [], cut: false };
     const all = [...below.items, ...onLines.items].sort((a, b) => compareText(a.createdAt, b.createdAt));
-    return toldList('COMMENTS', all.toReversed(), site.redact, {
+    return formatListResult('COMMENTS', all.toReversed(), toolContext.redact, {
       maxItems: MAX_COMMENTS,
       kept: 'newest',
       isReversed: true,
-      notes: below.cut || onLines.cut ? [NOT_ALL] : [],
+      notes: below.cut || onLines.cut ? [INCOMPLETE_LIST_NOTE] : [],
     });
   },
 );
 
-export const READ_CHECKS = reading(
+export const READ_CHECKS = defineReadTool(
   'Reads the checks and commit statuses of the commit that the event is about, only the latest of each name, failed ones first.',
-  NOTHING,
-  async (_given, { repository, sha, redact, signal }, forge) => {
+  NoArgumentsSchema,
+  async (_args, { repository, sha, redact, signal }, forge) => {
     if (sha === undefined) return { refusal: 'This event names no commit.' };
     const { items, cut } = await forge.checks({ repository, sha }, signal);
-    const ranked = items.toSorted((a, b) => rankOf(a) - rankOf(b));
-    return toldList('CHECKS', ranked, redact, { kept: 'first', notes: cut ? [NOT_ALL] : [] });
+    const ranked = items.toSorted((a, b) => rankCheck(a) - rankCheck(b));
+    return formatListResult('CHECKS', ranked, redact, { kept: 'first', notes: cut ? [INCOMPLETE_LIST_NOTE] : [] });
   },
 );
 
 /** Failed checks come first, then those that still run. */
-function rankOf({ conclusion }: ForgeCheck): number {
+function rankCheck({ conclusion }: ForgeCheck): number {
   if (conclusion === undefined) return 1;
   return ['success', 'neutral', 'skipped'].includes(conclusion) ? 2 : 0;
 }
 
-export const SEARCH_CODE = toolOf({
+export const SEARCH_CODE = defineTool({
   access: 'read',
   description:
     'Searches the default branch of the repository for the code that a question is about. Returns paths and the functions that match best.',
   arguments: z.strictObject({ query: z.string().min(2).max(500), limit: z.int().min(1).max(20).optional() }),
-  run: async ({ query, limit = 8 }, site) => {
-    const { repository, branch, search, redact, signal } = site;
+  run: async ({ query, limit = 8 }, toolContext) => {
+    const { repository, branch, search, redact, signal } = toolContext;
     if (search === undefined) return { refusal: 'This node cannot read repositories.' };
-    const isReadable = await readableIn(site);
+    const isReadable = await createReadableFilter(toolContext);
     const found = await search.search({ repository, branch, isReadable }, { query, limit }, signal);
     if ('refusal' in found) return found;
     // The index may be older than the settings.
     const shown = found.filter(({ path }) => isReadable(path));
-    return { text: toldList('PLACES', shown, redact, { kept: 'best' }) };
+    return { text: formatListResult('PLACES', shown, redact, { kept: 'best' }) };
   },
 });

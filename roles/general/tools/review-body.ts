@@ -1,8 +1,8 @@
 import type { ReviewBody } from '../../../protocols/effect-bodies.ts';
 import type { ChangedFile } from '../../ports/forge.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
-import { commentableLines } from '../diff/lines.ts';
-import { code, oneLine, plain } from '../markdown/outgoing.ts';
+import { findCommentableLines } from '../diff/lines.ts';
+import { renderBlocks, renderCode, renderInline } from '../markdown/outgoing.ts';
 
 /** A remark on a line in the new version of a file. */
 interface LineRemark {
@@ -12,17 +12,17 @@ interface LineRemark {
 }
 
 /** More than people would read. */
-const MOST_REMARKS = 20;
+const MAX_REMARKS = 20;
 
-export interface ReviewOptions {
-  /** Our own Markdown. */
+export interface ReviewBodyOptions {
+  /** Trusted Markdown. */
   readonly head: string;
   readonly remarks: readonly LineRemark[];
   /** Files of the change; if undefined, all remarks go into the text. */
   readonly files?: readonly ChangedFile[] | undefined;
   /** The reviewed head. */
   readonly sha: string;
-  /** Our own Markdown. */
+  /** Trusted Markdown. */
   readonly footer: string;
   /** Passed on only by nodes that may give verdicts (`effects.reviews: verdicts`). Default: a comment. */
   readonly verdict?: 'comment' | 'request-changes';
@@ -33,7 +33,7 @@ export interface ReviewOptions {
  * Returns the body of a review, which never approves: that is for people. Remarks on lines that are not in the diff go
  * into the text, because GitHub refuses them as comments.
  */
-export function reviewBody({
+export function buildToolReviewBody({
   head,
   remarks,
   files = [],
@@ -41,16 +41,18 @@ export function reviewBody({
   footer,
   verdict = 'comment',
   redact,
-}: ReviewOptions): ReviewBody {
-  const lines = new Map(files.map(({ path, patch }) => [path, commentableLines(patch ?? '')]));
+}: ReviewBodyOptions): ReviewBody {
+  const lines = new Map(files.map(({ path, patch }) => [path, findCommentableLines(patch ?? '')]));
   const isOnDiff = ({ path, line }: LineRemark) => lines.get(path)?.has(line) === true;
-  const placed = remarks.filter(isOnDiff).slice(0, MOST_REMARKS);
-  const rest = remarks.filter((remark) => !placed.includes(remark));
-  const told = rest.map(({ path, line, text }) => `- ${code(`${path}:${line}`, redact)} ${oneLine(text, redact)}`);
+  const inline = remarks.filter(isOnDiff).slice(0, MAX_REMARKS);
+  const outsideDiff = remarks.filter((remark) => !inline.includes(remark));
+  const listItems = outsideDiff.map(
+    ({ path, line, text }) => `- ${renderCode(`${path}:${line}`, redact)} ${renderInline(text, redact)}`,
+  );
   return {
     sha,
     verdict,
-    text: [head, told.join('\n'), footer].filter((part) => part !== '').join('\n\n'),
-    comments: placed.map(({ path, line, text }) => ({ path, line, text: plain(text, redact) })),
+    text: [head, listItems.join('\n'), footer].filter((part) => part !== '').join('\n\n'),
+    comments: inline.map(({ path, line, text }) => ({ path, line, text: renderBlocks(text, redact) })),
   };
 }

@@ -20,6 +20,6 @@ export const TOOLS: Readonly<Record<ToolName, Tool>> = {
   check_run: CHECK_RUN,
 };
 
-export function specsOf(names: readonly ToolName[]): ToolSpec[] {
+export function toToolSpecs(names: readonly ToolName[]): ToolSpec[] {
   return names.map((name) => ({ name, ...TOOLS[name].spec }));
 }

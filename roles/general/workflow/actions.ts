@@ -1,4 +1,4 @@
-import { digestOf } from '../../../protocols/ids.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '../../../protocols/records/agent-records.ts';
 import { type Redact, redactJson } from '../../text/secrets/redact.ts';
@@ -11,7 +11,7 @@ export interface ActionOptions {
 }
 
 /** Returns the audit record of an action (`logAction`); undefined for work outside the log. */
-export function actionRecord(
+export function buildActionRecord(
   action: AuditedAction,
   context: TaskContext,
   { at, redact }: ActionOptions,
@@ -26,27 +26,27 @@ export function actionRecord(
     type: 'action',
     eventId,
     slot,
-    actionId: `act-${digestOf([eventId, slot, type, name], 20)}`,
+    actionId: `act-${computeDigest([eventId, slot, type, name], 20)}`,
     conversationId: event.subject,
     agentType: general.name,
     actionType: type,
-    payload: fitting(redactJson(payload, redact)),
+    payload: fitPayload(redactJson(payload, redact)),
     actor: event.actor,
   };
 }
 
-/** Cuts texts shorter and shorter until the payload fits its record. */
-function fitting(payload: unknown): unknown {
+/** Truncates strings progressively until the payload fits its record. */
+function fitPayload(payload: unknown): unknown {
   for (let chars = 4_000; chars > 1; chars = Math.floor(chars / 2)) {
-    const fitted = cut(payload, chars);
+    const fitted = truncateDeep(payload, chars);
     if (Buffer.byteLength(JSON.stringify(fitted)) <= ACTION_PAYLOAD_BYTES) return fitted;
   }
   return { cut: true };
 }
 
-function cut(value: unknown, chars: number): unknown {
+function truncateDeep(value: unknown, chars: number): unknown {
   if (typeof value === 'string') return value.length <= chars ? value : `${value.slice(0, chars)}…`;
-  if (Array.isArray(value)) return value.slice(0, chars).map((each) => cut(each, chars));
+  if (Array.isArray(value)) return value.slice(0, chars).map((each) => truncateDeep(each, chars));
   if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, cut(each, chars)]));
+  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, truncateDeep(each, chars)]));
 }

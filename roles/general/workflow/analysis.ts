@@ -22,7 +22,7 @@ export type Analysis = Pick<
 export const NO_USAGE: Usage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
 
 /** An analysis that needed no model and has nothing to show. */
-export function noted(summary: string): Analysis {
+export function createNoteAnalysis(summary: string): Analysis {
   return {
     answer: { summary, findings: [], recommendations: [], confidence: 1 },
     engine: 'offline-rules',
@@ -30,27 +30,27 @@ export function noted(summary: string): Analysis {
   };
 }
 
-/** Rejects with the error of `late` once the time is over or the signal is aborted, even if the work ignores both. */
-export function endedBy<T>(
+/** Rejects with the error from `late` on timeout or abort, even if the work ignores both. */
+export function runWithTimeout<T>(
   work: (signal: AbortSignal) => Promise<T>,
   options: { readonly ms: number; readonly signal: AbortSignal; readonly late: (reason: string) => Error },
   runtime: Pick<Runtime, 'after'>,
 ): Promise<T> {
-  const own = new AbortController();
+  const controller = new AbortController();
   return new Promise<T>((resolve, reject) => {
     const end = (reason: string) => {
       const error = options.late(reason);
-      own.abort(error);
+      controller.abort(error);
       reject(error);
     };
     const cancel = runtime.after(options.ms, () => end(`no answer within ${options.ms} ms`));
-    const ended = () => end('the call was ended');
-    options.signal.addEventListener('abort', ended, { once: true });
-    const settle = () => {
+    const onAbort = () => end('the call was aborted');
+    options.signal.addEventListener('abort', onAbort, { once: true });
+    const cleanUp = () => {
       cancel();
-      options.signal.removeEventListener('abort', ended);
+      options.signal.removeEventListener('abort', onAbort);
     };
-    if (options.signal.aborted) ended();
-    work(own.signal).then(resolve, reject).finally(settle);
+    if (options.signal.aborted) onAbort();
+    work(controller.signal).then(resolve, reject).finally(cleanUp);
   });
 }

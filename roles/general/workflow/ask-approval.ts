@@ -28,24 +28,24 @@ export interface AskApprovalParts {
  * Returns a person's decision about exactly this text. Until there is one, asks once and returns a wait, which the step
  * must pass on. Approvals that came before the question count.
  */
-export async function approvalOf(
+export async function requireApproval(
   request: ApprovalRequest,
   context: TaskContext,
   parts: AskApprovalParts,
 ): Promise<Row<'approvals'> | { readonly wait: 'approval' }> {
   const { assignment, event, general } = context;
   const { name, what, textHash } = request;
-  const word = getRow(parts.tables, 'approvals', tableKey(event.subject, textHash));
-  if (word !== undefined) return word;
+  const decision = getRow(parts.tables, 'approvals', tableKey(event.subject, textHash));
+  if (decision !== undefined) return decision;
   // Work that ends with its connection cannot wait for a person.
   if (assignment === undefined) throw new MeshError('not-allowed', { who: general.name, action: what });
   const { eventId, slot } = assignment;
   const key = effectKey(eventId, slot, `approval-${name}`);
-  const asked = getRow(parts.tables, 'approvals_asked', tableKey(eventId, slot, key));
-  if (asked?.textHash !== textHash) {
-    const at = Math.max(timestamp(parts.runtime), (asked?.at ?? -1) + 1);
-    const about = { general: general.name, subject: event.subject, what, textHash };
-    await parts.journal.append({ v: WIRE_VERSION, at, type: 'approval-asked', eventId, slot, key, ...about });
+  const pending = getRow(parts.tables, 'approvals_asked', tableKey(eventId, slot, key));
+  if (pending?.textHash !== textHash) {
+    const at = Math.max(timestamp(parts.runtime), (pending?.at ?? -1) + 1);
+    const details = { general: general.name, subject: event.subject, what, textHash };
+    await parts.journal.append({ v: WIRE_VERSION, at, type: 'approval-asked', eventId, slot, key, ...details });
   }
   return { wait: 'approval' };
 }

@@ -3,13 +3,13 @@ import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { NO_ORDERS } from '../../replica/queries/session-orders.ts';
 import { maskSecrets, type Redact } from '../../text/secrets/redact.ts';
-import { actionRecord } from './actions.ts';
+import { buildActionRecord } from './actions.ts';
 import type { Analysis } from './analysis.ts';
 import type { Checkpoint, Session } from './session.ts';
 import type { Wait } from './waits.ts';
 import type { AuditedAction, TaskContext, Workflow } from './workflow.ts';
 
-interface Position<S> {
+interface WorkflowPosition<S> {
   readonly step: string;
   readonly turn: number;
   readonly state: S;
@@ -28,7 +28,7 @@ export type AgentHandler = (
   session?: Session,
 ) => Promise<Analysis | Wait>;
 
-export function handlerOf<S>(workflow: Workflow<S>): AgentHandler {
+export function toAgentHandler<S>(workflow: Workflow<S>): AgentHandler {
   return (runner, context, session) => runner.run(workflow, context, session);
 }
 
@@ -44,7 +44,7 @@ export class WorkflowRunner {
   }
 
   async run<S>(workflow: Workflow<S>, context: TaskContext, session?: Session): Promise<Analysis | Wait> {
-    let position = this.#positionOf(workflow, context, await session?.restore());
+    let position = this.#resolvePosition(workflow, context, await session?.restore());
     for (;;) {
       // Nothing is under way between steps, so a session can be paused or cancelled here.
       const { state, by } = context.orders?.() ?? NO_ORDERS;
@@ -53,22 +53,24 @@ export class WorkflowRunner {
       const step = workflow.steps[position.step];
       if (step === undefined) throw new MeshError('internal', { problem: `the workflow has no step ${position.step}` });
       const next = await step(position.state, context);
-      const actions = this.#recordsOf(next.actions ?? [], context);
+      const actions = this.#toActionRecords(next.actions ?? [], context);
       if (!('to' in next)) {
         await session?.note(actions);
         return 'end' in next ? next.end : this.#park(next, position, session);
       }
       position = { step: next.to, turn: position.turn + 1, state: next.state };
-      // A node that leaves begins no further step: the workflow continues from the checkpoint.
+      // During shutdown no further step begins: the workflow continues from the checkpoint.
       await (next.isCheap === true ? session?.note(actions) : session?.save(position, actions));
-      if (context.signal.aborted) throw new MeshError('overloaded', { reason: 'it leaves' });
+      if (context.signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' });
     }
   }
 
-  #recordsOf(actions: readonly AuditedAction[], context: TaskContext): readonly ActionRecord[] {
+  #toActionRecords(actions: readonly AuditedAction[], context: TaskContext): readonly ActionRecord[] {
     const { runtime, redact = maskSecrets } = this.#parts;
     const options = { at: runtime.wall(), redact };
-    return actions.map((action) => actionRecord(action, context, options)).filter((record) => record !== undefined);
+    return actions
+      .map((action) => buildActionRecord(action, context, options))
+      .filter((record) => record !== undefined);
   }
 
   /** Saves a checkpoint even if the step before did not, so that the same execution can continue from here. */
@@ -82,7 +84,11 @@ export class WorkflowRunner {
    * Returns the position where an earlier process or another node stopped, or the beginning if this build cannot read
    * that checkpoint.
    */
-  #positionOf<S>(workflow: Workflow<S>, context: TaskContext, checkpoint: Checkpoint | undefined): Position<S> {
+  #resolvePosition<S>(
+    workflow: Workflow<S>,
+    context: TaskContext,
+    checkpoint: Checkpoint | undefined,
+  ): WorkflowPosition<S> {
     const turn = checkpoint?.turn ?? 0;
     if (checkpoint !== undefined) {
       const state = workflow.decode(checkpoint.state);

@@ -1,6 +1,6 @@
 import { type BlobName, MAX_BLOB_BYTES } from '../../../protocols/blob.ts';
 import { hasCode } from '../../../protocols/errors.ts';
-import { comparePositions, digestOf, type EventId, type PeerId, type SlotId } from '../../../protocols/ids.ts';
+import { comparePositions, computeDigest, type EventId, type PeerId, type SlotId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
 import { SESSION_STATE_BYTES, type SessionRecord } from '../../../protocols/records/record.ts';
@@ -33,13 +33,13 @@ export interface SessionsParts {
   readonly journal: Journal;
   readonly tables: Tables;
   readonly runtime: Runtime;
-  /** Stores states that are too large for a record. Default: they are not kept, and a crash repeats their steps. */
+  /** Stores states that are too large for a record. Default: they are not stored, and a crash repeats their steps. */
   readonly blobs?: Blobs | undefined;
   /** Masks secrets in states that are stored as blobs. Default: nothing is masked. */
   readonly redact?: Redact | undefined;
 }
 
-/** A session that is resumed this often without finishing a step crashes its process, and is not resumed again. */
+/** A session that is resumed this often without finishing a step is in a crash loop, and is not resumed again. */
 const MAX_RESUMES = 8;
 
 /** Keeps the sessions of this node's generals in the log, so that they survive the process. */
@@ -72,13 +72,13 @@ export class Sessions {
   }
 
   /** Ends sessions that a crash between the last records of their task left open. */
-  async tidy(): Promise<void> {
+  async endOrphans(): Promise<void> {
     for (const [, row] of await rangeRows(this.#parts.tables, 'sessions')) {
-      if (row.origin === this.#self && (await this.#isOver(row))) await (await this.open(row, row.attempt)).end();
+      if (row.origin === this.#self && (await this.#hasTaskEnded(row))) await (await this.open(row, row.attempt)).end();
     }
   }
 
-  async #isOver({ eventId, slot }: Row<'sessions'>): Promise<boolean> {
+  async #hasTaskEnded({ eventId, slot }: Row<'sessions'>): Promise<boolean> {
     return (await loadFacts(eventId, this.#parts, { types: ['done', 'superseded', 'dead'], slot })).length > 0;
   }
 
@@ -115,10 +115,10 @@ export class Session {
   async restore(): Promise<Checkpoint | undefined> {
     if (this.#last === undefined) return undefined;
     const { step, turn, state, stateRef } = this.#last;
-    return { step, turn, state: stateRef === undefined ? state : await this.#stateIn(stateRef) };
+    return { step, turn, state: stateRef === undefined ? state : await this.#loadBlobState(stateRef) };
   }
 
-  async #stateIn(name: BlobName): Promise<unknown> {
+  async #loadBlobState(name: BlobName): Promise<unknown> {
     const { blobs, runtime } = this.#parts;
     const { eventId, slot } = this.#options.task;
     try {
@@ -140,23 +140,23 @@ export class Session {
 
   /** Saves a checkpoint with the actions of the finished step. Resolves once both are on disk. */
   async save({ step, turn, state }: Checkpoint, actions: readonly ActionRecord[] = []): Promise<void> {
-    const kept = await this.#kept(state, step);
-    // Actions first, so that none of a finished step is missing. Mostly one commit group.
-    await Promise.all([this.note(actions), kept && this.#append({ step, turn, resumed: 0, ...kept })]);
+    const stored = await this.#storeState(state, step);
+    // Actions first, so that none of a finished step is missing. Usually one commit group.
+    await Promise.all([this.note(actions), stored && this.#append({ step, turn, resumed: 0, ...stored })]);
   }
 
   /**
    * Returns a state as its record stores it; undefined if it is too large even for a blob: a crash then repeats the
    * step.
    */
-  async #kept(state: unknown, step: string): Promise<Pick<SessionRecord, 'state' | 'stateRef'> | undefined> {
+  async #storeState(state: unknown, step: string): Promise<Pick<SessionRecord, 'state' | 'stateRef'> | undefined> {
     const json = Buffer.from(JSON.stringify(state) ?? '');
     if (json.length <= SESSION_STATE_BYTES) return { state };
     const { blobs, runtime, redact } = this.#parts;
     const { eventId, slot } = this.#options.task;
     if (blobs !== undefined && json.length <= MAX_BLOB_BYTES) {
-      const kept = redact === undefined ? json : Buffer.from(JSON.stringify(redactJson(state, redact)));
-      return { stateRef: await blobs.keep(kept, eventId, 'checkpoint') };
+      const bytes = redact === undefined ? json : Buffer.from(JSON.stringify(redactJson(state, redact)));
+      return { stateRef: await blobs.keep(bytes, eventId, 'checkpoint') };
     }
     runtime.log.warn({ eventId, slot, step, bytes: json.length }, 'checkpoint too large');
     return undefined;
@@ -179,9 +179,9 @@ export class Session {
   ): Promise<void> {
     const { task, attempt } = this.#options;
     const { eventId, slot, general, subject } = task;
-    const sessionId = this.#last?.sessionId ?? `ses-${digestOf([eventId, slot], 20)}`;
-    const work = { v: WIRE_VERSION, at: timestamp(this.#parts.runtime), eventId, slot, general, subject } as const;
-    const record: SessionRecord = { ...work, type: 'session', sessionId, attempt, ...fields };
+    const sessionId = this.#last?.sessionId ?? `ses-${computeDigest([eventId, slot], 20)}`;
+    const header = { v: WIRE_VERSION, at: timestamp(this.#parts.runtime), eventId, slot, general, subject } as const;
+    const record: SessionRecord = { ...header, type: 'session', sessionId, attempt, ...fields };
     await this.#parts.journal.append(record);
     this.#last = record;
   }

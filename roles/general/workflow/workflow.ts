@@ -1,7 +1,7 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { EventId, SlotId } from '../../../protocols/ids.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
-import type { Orders } from '../../replica/queries/session-orders.ts';
+import type { SessionOrders } from '../../replica/queries/session-orders.ts';
 import type { Analysis } from './analysis.ts';
 import type { Wait } from './waits.ts';
 
@@ -23,7 +23,7 @@ export interface TaskContext {
    * Orders of people for this session so far. The runner obeys `state` between steps. `said` holds the operator's
    * messages to the agent, which a step passes on at its next turn. Absent if people cannot control the session.
    */
-  readonly orders?: () => Orders;
+  readonly orders?: () => SessionOrders;
 }
 
 /** An action or decision of an agent, for the audit. */
@@ -37,7 +37,7 @@ export interface AuditedAction {
 }
 
 /** Next step, end or wait, with the actions to record for the audit. */
-export type Next<S> = (
+export type StepResult<S> = (
   | /** To another step, or the same again, with what it needs. `isCheap`: doing it again costs less than a synced record. */
   { readonly to: string; readonly state: S; readonly isCheap?: boolean }
   | { readonly end: Analysis }
@@ -48,7 +48,7 @@ export type Next<S> = (
  * One step of a workflow: a request to the model with its answer, the calls of its tools, the effects. It may be
  * interrupted anywhere and repeated from its beginning, so everything that it does outside is an effect with a key.
  */
-type Step<S> = (state: S, context: TaskContext) => Promise<Next<S>>;
+type Step<S> = (state: S, context: TaskContext) => Promise<StepResult<S>>;
 
 /** Turns an event into an answer, by steps from state to state. The state is JSON, and steps know nothing else. */
 export interface Workflow<S> {

@@ -8,36 +8,36 @@ import type {
 } from '../../../protocols/api/audit.ts';
 import type { Handlers } from '../../../protocols/api/endpoint.ts';
 import type { Page } from '../../../protocols/api/page.ts';
-import { generalOfSlot, isShortFor } from '../../../protocols/ids.ts';
+import { abbreviatesId, generalOfSlot } from '../../../protocols/ids.ts';
 import { DAY_MS, timestamp } from '../../../protocols/time.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { compareKeys, KEY_SEPARATOR, newestFirst, sortable, type Tables, tableKey } from '../../ports/tables.ts';
-import { isOfRepository, knownSubject } from '../../replica/tables/repository-names.ts';
+import { isInRepository, resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import { eachRow, getRow, type Row } from '../../replica/tables/rows.ts';
-import { type Keyed, pageOf, sortedAfter } from '../paging.ts';
+import { type KeyedItem, paginate, sortAfter } from '../paging.ts';
 import { type VerifyParts, verifyStored } from '../verify/verify.ts';
-import { type AuditFeedParts, auditFeed } from './feed.ts';
+import { type AuditFeedParts, readAuditFeed } from './feed.ts';
 
 export interface AuditParts extends VerifyParts {
   readonly replica: AuditFeedParts['replica'];
   readonly runtime: Pick<Runtime, 'wall'>;
 }
 
-export interface AuditQuestion extends Omit<AuditQuery, 'limit' | 'since'> {
+export interface AuditFilter extends Omit<AuditQuery, 'limit' | 'since'> {
   readonly limit: number;
   readonly since?: number | undefined;
   /** Wall-clock milliseconds. */
   readonly now: number;
 }
 
-/** Answers what agents did. */
-export function auditApi({ runtime, ...parts }: AuditParts): Handlers<typeof AUDIT_ENDPOINTS> {
+/** Handlers of the audit endpoints. */
+export function createAuditApi({ runtime, ...parts }: AuditParts): Handlers<typeof AUDIT_ENDPOINTS> {
   return {
-    audit: (query) => auditLines({ ...query, now: runtime.wall() }, parts.tables),
+    audit: (query) => listAuditLines({ ...query, now: runtime.wall() }, parts.tables),
     auditFeed: ({ since = Math.max(0, timestamp(runtime) - DAY_MS), ...query }) =>
-      auditFeed({ ...query, since }, parts),
+      readAuditFeed({ ...query, since }, parts),
     auditVerify: (query) => verifyStored({ ...query, now: runtime.wall() }, parts),
-    effects: (query) => effectLines(query, parts.tables),
+    effects: (query) => listEffectLines(query, parts.tables),
   };
 }
 
@@ -45,29 +45,29 @@ export function auditApi({ runtime, ...parts }: AuditParts): Handlers<typeof AUD
  * Returns the newest matching actions of agents of the whole org, as far as this node knows, oldest first. The next
  * page has older ones.
  */
-export async function auditLines(question: AuditQuestion, tables: Tables): Promise<Page<AuditLine>> {
-  const page = await pageOf('actions', question, (before) => newestActions(question, before, tables));
+export async function listAuditLines(filter: AuditFilter, tables: Tables): Promise<Page<AuditLine>> {
+  const page = await paginate('actions', filter, (before) => iterateNewestActions(filter, before, tables));
   return { ...page, items: page.items.toReversed() };
 }
 
-async function* newestActions(
-  { since, subject: named, general, now }: AuditQuestion,
+async function* iterateNewestActions(
+  { since, subject: subjectName, general, now }: AuditFilter,
   before: string,
   tables: Tables,
-): AsyncGenerator<Keyed<AuditLine>> {
-  const prefix = named === undefined ? '' : tableKey(knownSubject(named, tables), '');
-  const index = named === undefined ? 'agent_actions_created_at' : 'agent_actions_subject';
+): AsyncGenerator<KeyedItem<AuditLine>> {
+  const prefix = subjectName === undefined ? '' : tableKey(resolveKnownSubject(subjectName, tables), '');
+  const index = subjectName === undefined ? 'agent_actions_created_at' : 'agent_actions_subject';
   const after = prefix + sortable(Math.max(0, since ?? now - DAY_MS));
   for (const [indexed] of (await tables.range(index, { prefix, after })).toReversed()) {
     const key = indexed.slice(prefix.length);
     if (before !== '' && compareKeys(key, before) >= 0) continue;
-    const line = lineOf(key, tables);
+    const line = readAuditLine(key, tables);
     if (line !== undefined && (general === undefined || line.general === general)) yield [key, line];
   }
 }
 
 /** @param key time and id */
-function lineOf(key: string, tables: Tables): AuditLine | undefined {
+function readAuditLine(key: string, tables: Tables): AuditLine | undefined {
   const id = key.slice(key.indexOf(KEY_SEPARATOR) + 1);
   const [row, by] = [getRow(tables, 'agent_actions', id), getRow(tables, 'agent_actions_created_at', key)];
   if (row === undefined || by === undefined) return undefined;
@@ -79,21 +79,21 @@ function lineOf(key: string, tables: Tables): AuditLine | undefined {
 type EffectsFilter = z.output<typeof EffectsQuerySchema>;
 
 /** Returns what the whole org wrote outside the mesh, as far as this node knows, newest first. */
-export function effectLines(filter: EffectsFilter, tables: Tables): Promise<Page<EffectLine>> {
+export function listEffectLines(filter: EffectsFilter, tables: Tables): Promise<Page<EffectLine>> {
   // The table is ordered by event, so all of it is read. Only what can still be on the page stays in memory.
-  return pageOf('effects', filter, async (after) => {
-    let newest: Keyed<EffectLine>[] = [];
+  return paginate('effects', filter, async (after) => {
+    let newest: KeyedItem<EffectLine>[] = [];
     for await (const [key, row] of eachRow(tables, 'effects')) {
-      const wanted = effectLineOf(row).filter((line) => isWanted(line, filter, tables));
-      newest.push(...wanted.map((line) => [tableKey(newestFirst(line.at), key), line] as const));
-      if (newest.length > 2 * filter.limit) newest = sortedAfter(newest, after).slice(0, filter.limit + 1);
+      const matching = toEffectLines(row).filter((line) => matchesFilter(line, filter, tables));
+      newest.push(...matching.map((line) => [tableKey(newestFirst(line.at), key), line] as const));
+      if (newest.length > 2 * filter.limit) newest = sortAfter(newest, after).slice(0, filter.limit + 1);
     }
-    return sortedAfter(newest, after);
+    return sortAfter(newest, after);
   });
 }
 
 /** Nothing for an effect that is planned but not confirmed. */
-function effectLineOf({ eventId, slot, kind, target, done }: Row<'effects'>): EffectLine[] {
+function toEffectLines({ eventId, slot, kind, target, done }: Row<'effects'>): EffectLine[] {
   if (done === undefined) return [];
   const { repository, number } = target;
   const { id, url } = done.ref;
@@ -112,11 +112,15 @@ function effectLineOf({ eventId, slot, kind, target, done }: Row<'effects'>): Ef
   ];
 }
 
-function isWanted(line: EffectLine, { since = 0, repository, event, general }: EffectsFilter, tables: Tables): boolean {
+function matchesFilter(
+  line: EffectLine,
+  { since = 0, repository, event, general }: EffectsFilter,
+  tables: Tables,
+): boolean {
   return (
     line.at >= since &&
     (general === undefined || line.general === general) &&
-    (event === undefined || isShortFor(line.eventId, event)) &&
-    (repository === undefined || isOfRepository({ repository: line.repository ?? '' }, repository, tables))
+    (event === undefined || abbreviatesId(line.eventId, event)) &&
+    (repository === undefined || isInRepository({ repository: line.repository ?? '' }, repository, tables))
   );
 }

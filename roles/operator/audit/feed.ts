@@ -4,7 +4,7 @@ import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
 import type { Disk } from '../../ports/disk.ts';
 import type { Tables } from '../../ports/tables.ts';
 import type { Replica } from '../../replica/replica.ts';
-import { knownSubject } from '../../replica/tables/repository-names.ts';
+import { resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 
 export interface AuditFeedParts {
@@ -13,11 +13,11 @@ export interface AuditFeedParts {
   readonly tables: Tables;
 }
 
-/** No further batch is read for an answer beyond this many records, or lines. */
-const MOST = { records: 2_000, lines: 200 };
+/** No further batch is read once a response has this many records or lines. */
+const PAGE_LIMITS = { records: 2_000, lines: 200 };
 
-/** How far a reader is in one log, and where this node's copy of it begins. */
-interface Place {
+/** A reader's position in one log, and where this node's copy of it begins. */
+interface FeedPosition {
   readonly log: LogId;
   readonly floor: number;
   read: number;
@@ -27,35 +27,35 @@ interface Place {
  * Returns the actions that follow a cursor. It holds a position in each log and no time, so it also finds records that
  * arrive late, and is the same after a restart.
  */
-export async function auditFeed(query: AuditFeedQuery, parts: AuditFeedParts): Promise<AuditFeed> {
+export async function readAuditFeed(query: AuditFeedQuery, parts: AuditFeedParts): Promise<AuditFeed> {
   const { replica } = parts;
   const since = query.cursor?.since ?? query.since;
-  const { places, missed } = await placesOf(query.cursor, parts);
-  const isWanted = filterOf({ ...query, since }, parts.tables);
+  const { places, missed } = await resolvePositions(query.cursor, parts);
+  const isWanted = createFilter({ ...query, since }, parts.tables);
   const lines: AuditLine[] = [];
   let records = 0;
-  const isFull = () => records >= MOST.records || lines.length >= MOST.lines;
-  for (const place of places) {
-    const { log } = place;
+  const isFull = () => records >= PAGE_LIMITS.records || lines.length >= PAGE_LIMITS.lines;
+  for (const position of places) {
+    const { log } = position;
     // Whether a record counts is known only once the credentials before it are in the tables.
     while (!isFull() && replica.isLogProjected(log)) {
-      const batch = await replica.readBatch(log, place.read);
+      const batch = await replica.readBatch(log, position.read);
       if (batch === undefined || !replica.isLogProjected(log)) break;
       for (const [i, bytes] of batch.records.entries()) {
         const decoded = replica.writers.read({ ...log, seq: batch.from + i }, bytes);
         if (decoded.ok && decoded.record.type === 'action' && isWanted(decoded.record))
-          lines.push(lineOf(decoded.record));
+          lines.push(toAuditLine(decoded.record));
       }
       records += batch.records.length;
-      place.read = batch.head.length;
+      position.read = batch.head.length;
     }
   }
-  return { lines: lines.sort((a, b) => a.at - b.at), missed, more: isFull(), cursor: cursorOf(since, places) };
+  return { lines: lines.sort((a, b) => a.at - b.at), missed, more: isFull(), cursor: buildCursor(since, places) };
 }
 
 /** Returns where to continue in each log, and how many records the retention has dropped before they were read. */
-async function placesOf(cursor: AuditCursor | undefined, { replica, disk }: AuditFeedParts) {
-  const places = new Map<string, Place>();
+async function resolvePositions(cursor: AuditCursor | undefined, { replica, disk }: AuditFeedParts) {
+  const places = new Map<string, FeedPosition>();
   for (const [origin, epoch] of replica.have()) {
     places.set(logKey({ origin, epoch }), { log: { origin, epoch }, floor: 0, read: 0 });
   }
@@ -63,7 +63,7 @@ async function placesOf(cursor: AuditCursor | undefined, { replica, disk }: Audi
     places.set(logKey({ origin, epoch }), { log: { origin, epoch }, floor: length, read: length });
   }
   if (cursor === undefined) return { places: [...places.values()], missed: 0 };
-  let unlisted = floorsOf([...places.values()]);
+  let unlisted = sumFloors([...places.values()]);
   let missed = 0;
   for (const [origin, epoch, read] of cursor.logs) {
     const log = { origin, epoch };
@@ -76,18 +76,18 @@ async function placesOf(cursor: AuditCursor | undefined, { replica, disk }: Audi
 }
 
 /** Each start of a node adds a log. Those that continue at their floor are only summed up, so the cursor stays short. */
-function cursorOf(since: number, places: readonly Place[]): AuditCursor {
-  const begun = places.filter(({ read, floor }) => read > floor);
+function buildCursor(since: number, positions: readonly FeedPosition[]): AuditCursor {
+  const begun = positions.filter(({ read, floor }) => read > floor);
   const logs = begun.map(({ log, read }): AuditCursor['logs'][number] => [log.origin, log.epoch, read]);
-  return { since, logs, dropped: floorsOf(places) - floorsOf(begun) };
+  return { since, logs, dropped: sumFloors(positions) - sumFloors(begun) };
 }
 
-function floorsOf(places: readonly Place[]): number {
-  return places.reduce((sum, { floor }) => sum + floor, 0);
+function sumFloors(positions: readonly FeedPosition[]): number {
+  return positions.reduce((sum, { floor }) => sum + floor, 0);
 }
 
-function filterOf({ since, subject: named, general }: AuditFeedQuery, tables: Tables) {
-  const subject = named === undefined ? undefined : knownSubject(named, tables);
+function createFilter({ since, subject: subjectName, general }: AuditFeedQuery, tables: Tables) {
+  const subject = subjectName === undefined ? undefined : resolveKnownSubject(subjectName, tables);
   return ({ at, actionId, conversationId, slot }: ActionRecord) =>
     at >= since &&
     (subject === undefined || conversationId === subject) &&
@@ -96,7 +96,7 @@ function filterOf({ since, subject: named, general }: AuditFeedQuery, tables: Ta
     at <= (getRow(tables, 'agent_actions', actionId)?.created_at ?? at);
 }
 
-function lineOf(record: ActionRecord): AuditLine {
+function toAuditLine(record: ActionRecord): AuditLine {
   const {
     actionId: id,
     at,

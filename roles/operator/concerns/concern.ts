@@ -1,12 +1,12 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
-import type { Stage } from '../../policy/pressure.ts';
+import type { PressureStage } from '../../policy/pressure.ts';
 import type { PartnerState } from '../../ports/border.ts';
-import type { RefusedHook } from '../../ports/ingest.ts';
+import type { FailingHook } from '../../ports/ingest.ts';
 import type { RetiringModel } from '../../ports/model.ts';
-import type { Member, Twin } from '../../ports/roster.ts';
-import type { Hold } from '../../replica/retention/holds.ts';
+import type { DuplicateNode, Member } from '../../ports/roster.ts';
+import type { RetentionHold } from '../../replica/retention/holds.ts';
 import type { PressureFacts } from '../pressure-watch.ts';
 
 export interface RefusedKey {
@@ -60,10 +60,10 @@ export interface ConcernFacts {
     /** Models that escape the budgets in dollars. */
     readonly unpriced?: readonly Concern[];
   };
-  readonly twins?: readonly Twin[];
+  readonly twins?: readonly DuplicateNode[];
   readonly refusedKeys?: readonly RefusedKey[];
   readonly expiringKeys?: readonly ExpiringKey[];
-  readonly refusedHooks?: readonly RefusedHook[] | undefined;
+  readonly refusedHooks?: readonly FailingHook[] | undefined;
   /** This node is an aggregator for webhooks of GitHub. */
   readonly servesGitHub?: boolean;
   /** It sweeps none of them, and nobody has switched that off on purpose. */
@@ -84,7 +84,7 @@ export interface ConcernFacts {
   /** What the node waits for; absent once it is ready. */
   readonly awaited?: { readonly logs: number; readonly links: number } | undefined;
   /** Free disk space, and what is held back for lack of it (I4). */
-  readonly room: Omit<PressureFacts, 'openEvents' | 'storeBytes'> & { readonly stage: Stage };
+  readonly room: Omit<PressureFacts, 'openEvents' | 'storeBytes'> & { readonly stage: PressureStage };
   /** This aggregator acknowledges an event only once another node has a copy (I1). */
   readonly copiesWanted: boolean;
   readonly draining: boolean;
@@ -95,7 +95,7 @@ export interface ConcernFacts {
   /** Why people are not notified of events. */
   readonly notices?: { readonly text: string; readonly fix: string } | undefined;
   /** Why findings of generals do not appear on pull requests. */
-  readonly untold?: { readonly text: string; readonly fix: string } | undefined;
+  readonly publishProblem?: { readonly text: string; readonly fix: string } | undefined;
   /** Settings in use that do not do what their author meant. */
   readonly settings?: readonly Concern[];
   /** Why the changed policy for other orgs is not used. */
@@ -109,10 +109,10 @@ export interface ConcernFacts {
     readonly leftMs?: number;
     /** Why the last renewal failed. */
     readonly problem?: string;
-    /** Of the issuing key that this node has. */
+    /** Remaining lifetime of this node's issuing key. */
     readonly issuerLeftMs?: number;
   };
-  /** Of an orchestrator whose policy names other orgs. */
+  /** Present on an orchestrator whose policy names other orgs. */
   readonly partners?: PartnerFacts | undefined;
   readonly revocations?: RevocationFacts;
   /** The org has revoked this node. */
@@ -126,28 +126,28 @@ export interface ConcernFacts {
   /** Tasks that were given up and neither retried nor dropped since. */
   readonly deadLetters?: number;
   /** What keeps old records from being dropped (L10). */
-  readonly retentionHolds?: readonly Hold[];
+  readonly retentionHolds?: readonly RetentionHold[];
   /** The event that has been open longest. */
   readonly oldestOpen?: { readonly eventId: EventId; readonly ageMs: number } | undefined;
 }
 
 export interface PartnerFacts {
   readonly states: readonly PartnerState[];
-  /** What they need of this org in their policy. */
+  /** This org's entry in their policies. */
   readonly own: { readonly org: string; readonly network: string };
 }
 
 export interface RevocationFacts {
-  /** Of what this node refuses; undefined while nothing is revoked. */
+  /** Digest of what this node refuses; undefined while nothing is revoked. */
   readonly digest: string | undefined;
   /** The org requires credentials. */
   readonly isRequired: boolean;
 }
 
-export type CheckConcerns = (facts: ConcernFacts) => Concern[];
+export type ConcernCheck = (facts: ConcernFacts) => Concern[];
 
-/** After a start, peers get this long to be heard from. */
-export const SETTLING_MS = 15_000;
+/** Grace period after startup in which peers may still be unknown. */
+export const STARTUP_GRACE_MS = 15_000;
 
 export function error(about: string, problem: string, fix: string): Concern {
   return { level: 'error', about, problem, fix };
@@ -157,6 +157,6 @@ export function warning(about: string, problem: string, fix: string): Concern {
   return { level: 'warning', about, problem, fix };
 }
 
-export function errorsFirst(concerns: readonly Concern[]): Concern[] {
+export function sortErrorsFirst(concerns: readonly Concern[]): Concern[] {
   return concerns.toSorted((a, b) => Number(b.level === 'error') - Number(a.level === 'error'));
 }

@@ -1,42 +1,42 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
-import { type CheckConcerns, type ConcernFacts, error, errorsFirst } from './concern.ts';
-import { credentialTrouble } from './credential.ts';
+import { type ConcernCheck, type ConcernFacts, error, sortErrorsFirst } from './concern.ts';
+import { checkCredential } from './credential.ts';
 import {
-  ingestTrouble,
-  missingAggregator,
-  missingCopies,
-  missingSweep,
-  refusedDeliveries,
-  sweepTrouble,
-  uselessForward,
+  checkIngest,
+  checkMissingAggregator,
+  checkMissingCopies,
+  checkMissingSweep,
+  checkRefusedDeliveries,
+  checkSweeps,
+  checkUselessForward,
 } from './ingest.ts';
-import { expiringKeys, missingGitHubCredential, refusedKeys } from './keys.ts';
+import { checkExpiringKeys, checkGitHubCredentials, checkRefusedKeys } from './keys.ts';
 import {
-  absentPeers,
-  differingOrchestrators,
-  driftingClocks,
-  lonelyNode,
-  shuttingDown,
-  staleOverlay,
-  twinNodes,
-  undeliveredWork,
-  unlistedNodes,
+  checkAbsentPeers,
+  checkClockDrift,
+  checkIsolation,
+  checkOverlay,
+  checkSettingsDrift,
+  checkShutdown,
+  checkTwins,
+  checkUndeliveredWork,
+  checkUnlistedNodes,
 } from './mesh.ts';
-import { takenNames } from './names.ts';
-import { absentPartners } from './partners.ts';
-import { heldRetention } from './retention.ts';
-import { unenforcedRevocations } from './revocations.ts';
-import { modelTrouble, noticeTrouble, policyTrouble, silentGenerals, untoldTrouble } from './services.ts';
-import { ballastTrouble, damagedStore, diskTrouble, logTrouble, notReady } from './store.ts';
+import { checkNameCollisions } from './names.ts';
+import { checkAbsentPartners } from './partners.ts';
+import { checkRetentionHolds } from './retention.ts';
+import { checkRevocations } from './revocations.ts';
+import { checkDisabledEffects, checkModel, checkNotices, checkPolicy, checkPublishing } from './services.ts';
+import { checkBallast, checkDiskSpace, checkLogs, checkReadiness, checkStoreDamage } from './store.ts';
 import {
-  awayServices,
-  bareAgents,
-  contestedBranches,
-  deadLetters,
-  failingGenerals,
-  longWaiting,
-  missingOrchestrator,
-  unofferedGenerals,
+  checkBareAgents,
+  checkContestedBranches,
+  checkDeadLetters,
+  checkFailingGenerals,
+  checkMissingOrchestrator,
+  checkOldestOpenEvent,
+  checkUnavailableServices,
+  checkUnofferedGenerals,
 } from './work.ts';
 
 /** Returns what this node finds wrong, errors first, each with its fix. A healthy node has no concerns. */
@@ -49,62 +49,62 @@ export function findNodeConcerns(facts: ConcernFacts): Concern[] {
   return runChecks(NODE_CHECKS, facts);
 }
 
-function runChecks(checks: readonly CheckConcerns[], facts: ConcernFacts): Concern[] {
+function runChecks(checks: readonly ConcernCheck[], facts: ConcernFacts): Concern[] {
   // Whatever else is wrong with a revoked node follows from that.
   if (facts.revocation !== undefined) return [error('org', facts.revocation.message, facts.revocation.fix)];
-  return errorsFirst(checks.flatMap((check) => check(facts)));
+  return sortErrorsFirst(checks.flatMap((check) => check(facts)));
 }
 
-const NODE_CHECKS: readonly CheckConcerns[] = [
-  damagedStore,
-  lonelyNode,
-  staleOverlay,
-  undeliveredWork,
-  unlistedNodes,
-  uselessForward,
-  unofferedGenerals,
-  twinNodes,
-  refusedKeys,
-  expiringKeys,
-  missingGitHubCredential,
-  refusedDeliveries,
-  missingSweep,
-  modelTrouble,
-  silentGenerals,
-  ingestTrouble,
-  sweepTrouble,
-  noticeTrouble,
-  untoldTrouble,
-  policyTrouble,
+const NODE_CHECKS: readonly ConcernCheck[] = [
+  checkStoreDamage,
+  checkIsolation,
+  checkOverlay,
+  checkUndeliveredWork,
+  checkUnlistedNodes,
+  checkUselessForward,
+  checkUnofferedGenerals,
+  checkTwins,
+  checkRefusedKeys,
+  checkExpiringKeys,
+  checkGitHubCredentials,
+  checkRefusedDeliveries,
+  checkMissingSweep,
+  checkModel,
+  checkDisabledEffects,
+  checkIngest,
+  checkSweeps,
+  checkNotices,
+  checkPublishing,
+  checkPolicy,
   ({ settings = [] }) => [...settings],
-  credentialTrouble,
-  unenforcedRevocations,
-  absentPartners,
-  takenNames,
-  missingCopies,
-  diskTrouble,
-  ballastTrouble,
-  logTrouble,
-  heldRetention,
-  notReady,
-  bareAgents,
+  checkCredential,
+  checkRevocations,
+  checkAbsentPartners,
+  checkNameCollisions,
+  checkMissingCopies,
+  checkDiskSpace,
+  checkBallast,
+  checkLogs,
+  checkRetentionHolds,
+  checkReadiness,
+  checkBareAgents,
 ];
 
 /** Each node finds these itself. They come first, because an absent node explains much of the rest. */
-const ROSTER_CHECKS: readonly CheckConcerns[] = [
-  shuttingDown,
-  absentPeers,
-  driftingClocks,
-  missingAggregator,
-  missingOrchestrator,
-  differingOrchestrators,
+const ROSTER_CHECKS: readonly ConcernCheck[] = [
+  checkShutdown,
+  checkAbsentPeers,
+  checkClockDrift,
+  checkMissingAggregator,
+  checkMissingOrchestrator,
+  checkSettingsDrift,
 ];
 
 /** Each node finds these itself, in its tables. */
-const WORK_CHECKS: readonly CheckConcerns[] = [
-  contestedBranches,
-  awayServices,
-  failingGenerals,
-  deadLetters,
-  longWaiting,
+const WORK_CHECKS: readonly ConcernCheck[] = [
+  checkContestedBranches,
+  checkUnavailableServices,
+  checkFailingGenerals,
+  checkDeadLetters,
+  checkOldestOpenEvent,
 ];

@@ -2,18 +2,18 @@ import type { Concern } from '../../../protocols/api/operator.ts';
 import { DAY_MS, HOUR_MS } from '../../../protocols/time.ts';
 import { type ConcernFacts, error, warning } from './concern.ts';
 
-/** Renewal begins 12 hours before the end, so by then it has failed for an hour. */
-const SHORT_MS = 11 * HOUR_MS;
+/** Renewal begins 12 hours before expiry, so by then it has failed for an hour. */
+const RENEWAL_OVERDUE_MS = 11 * HOUR_MS;
 /** An issuing key is replaced by hand. */
-const ISSUER_SHORT_MS = 14 * DAY_MS;
+const ISSUER_EXPIRY_WARNING_MS = 14 * DAY_MS;
 
-const RENEW =
+const RENEW_FIX =
   'Start an issuer of the org, or get a new credential: `mindmesh join` with an invite, or `mindmesh org issue`.';
 
-export function credentialTrouble({ self, credential, refusal }: ConcernFacts): Concern[] {
+export function checkCredential({ self, credential, refusal }: ConcernFacts): Concern[] {
   const refused = refusal === undefined ? [] : [error('org', refusal.message, refusal.fix)];
   if (credential === undefined) return refused;
-  const { org, leftMs = Number.POSITIVE_INFINITY, problem, issuerLeftMs = ISSUER_SHORT_MS } = credential;
+  const { org, leftMs = Number.POSITIVE_INFINITY, problem, issuerLeftMs = ISSUER_EXPIRY_WARNING_MS } = credential;
   const why = problem === undefined ? '' : `: ${problem}`;
   return [
     ...refused,
@@ -26,15 +26,17 @@ export function credentialTrouble({ self, credential, refusal }: ConcernFacts): 
             `Set node.org to ${org}.`,
           ),
         ]),
-    ...(credential.leftMs === undefined ? [warning('org', `this node cannot get a credential${why}`, RENEW)] : []),
-    ...(leftMs <= 0 ? [error('org', `the credential has expired, so other orgs reject this node${why}`, RENEW)] : []),
-    ...overdueRenewal(leftMs, why),
-    ...(issuerLeftMs < ISSUER_SHORT_MS
+    ...(credential.leftMs === undefined ? [warning('org', `this node cannot get a credential${why}`, RENEW_FIX)] : []),
+    ...(leftMs <= 0
+      ? [error('org', `the credential has expired, so other orgs reject this node${why}`, RENEW_FIX)]
+      : []),
+    ...checkOverdueRenewal(leftMs, why),
+    ...(issuerLeftMs < ISSUER_EXPIRY_WARNING_MS
       ? [
           warning(
             'org',
             issuerLeftMs > 0
-              ? `the issuing key expires in ${countOf(issuerLeftMs, DAY_MS, 'day')}`
+              ? `the issuing key expires in ${formatRemaining(issuerLeftMs, DAY_MS, 'day')}`
               : 'the issuing key has expired: this node cannot issue or renew credentials',
             'Create a new one on the machine with the root key (`mindmesh org issuer`), and copy it to each issuer.',
           ),
@@ -43,13 +45,13 @@ export function credentialTrouble({ self, credential, refusal }: ConcernFacts): 
   ];
 }
 
-export function overdueRenewal(leftMs: number, why = ''): Concern[] {
-  if (leftMs <= 0 || leftMs >= SHORT_MS) return [];
-  const problem = `the credential expires in ${countOf(leftMs, HOUR_MS, 'hour')}, and has not been renewed${why}`;
-  return [warning('org', `${problem}; other orgs will then reject this node`, RENEW)];
+export function checkOverdueRenewal(leftMs: number, why = ''): Concern[] {
+  if (leftMs <= 0 || leftMs >= RENEWAL_OVERDUE_MS) return [];
+  const problem = `the credential expires in ${formatRemaining(leftMs, HOUR_MS, 'hour')}, and has not been renewed${why}`;
+  return [warning('org', `${problem}; other orgs will then reject this node`, RENEW_FIX)];
 }
 
-function countOf(ms: number, unit: number, name: string): string {
+function formatRemaining(ms: number, unit: number, name: string): string {
   const count = Math.ceil(ms / unit);
   return count === 1 ? `1 ${name}` : `${count} ${name}s`;
 }

@@ -1,8 +1,8 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
-import { type ConcernFacts, error, SETTLING_MS, warning } from './concern.ts';
+import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
 import { lacksOrchestrator } from './work.ts';
 
-export function ingestTrouble({ self, webhookSecrets, closed, draining }: ConcernFacts): Concern[] {
+export function checkIngest({ self, webhookSecrets, closed, draining }: ConcernFacts): Concern[] {
   if (!self.roles.includes('aggregator')) return [];
   return [
     ...(webhookSecrets > 0
@@ -26,7 +26,7 @@ export function ingestTrouble({ self, webhookSecrets, closed, draining }: Concer
   ];
 }
 
-export function refusedDeliveries({ refusedHooks = [] }: ConcernFacts): Concern[] {
+export function checkRefusedDeliveries({ refusedHooks = [] }: ConcernFacts): Concern[] {
   return refusedHooks.map(({ hook, count, problem, fix }) => {
     const which = count === 1 ? 'the last delivery' : `the last ${count} deliveries`;
     const refused = `${which} of the webhook ${hook} ${count === 1 ? 'was' : 'were'} refused: ${problem}`;
@@ -34,10 +34,10 @@ export function refusedDeliveries({ refusedHooks = [] }: ConcernFacts): Concern[
   });
 }
 
-export function missingSweep({ self, members, lacksSweep, uptimeMs }: ConcernFacts): Concern[] {
+export function checkMissingSweep({ self, members, lacksSweep, uptimeMs }: ConcernFacts): Concern[] {
   const others = members.filter(({ peer, live, presence }) => live && peer !== self.peer && !presence.draining);
   const isSwept = others.some(({ presence: { card } }) => card.org === self.org && card.sweeps !== undefined);
-  if (!lacksSweep || isSwept || (others.length === 0 && uptimeMs < SETTLING_MS)) return [];
+  if (!lacksSweep || isSwept || (others.length === 0 && uptimeMs < STARTUP_GRACE_MS)) return [];
   const problem = 'the sweep for missed webhooks is off: GitHub deliveries are lost while no aggregator is reachable';
   const fix =
     'Set github.app on the aggregators, or list the webhooks in ingest.github.sweep.hooks: docs/github.md. To silence this warning, set that key to [].';
@@ -45,7 +45,7 @@ export function missingSweep({ self, members, lacksSweep, uptimeMs }: ConcernFac
 }
 
 /** An org that only lends generals never had an aggregator, and needs none. */
-export function missingAggregator({ self, members }: ConcernFacts): Concern[] {
+export function checkMissingAggregator({ self, members }: ConcernFacts): Concern[] {
   const known = members.filter(({ presence: { card } }) => card.org === self.org && card.roles.includes('aggregator'));
   const isLive = known.some(({ live, presence }) => live && !presence.draining);
   if (known.length === 0 || isLive || self.roles.includes('aggregator')) return [];
@@ -53,14 +53,14 @@ export function missingAggregator({ self, members }: ConcernFacts): Concern[] {
   return [error('ingest', problem, 'Start one, or fix the connection to it.')];
 }
 
-export function sweepTrouble({ sweeps = [] }: ConcernFacts): Concern[] {
+export function checkSweeps({ sweeps = [] }: ConcernFacts): Concern[] {
   return sweeps.map(({ hook, problem, fix }) =>
     warning('ingest', `cannot check for missed deliveries of the webhook ${hook}: ${problem}`, fix),
   );
 }
 
-export function missingCopies({ self, members, copiesWanted, uptimeMs }: ConcernFacts): Concern[] {
-  if (uptimeMs < SETTLING_MS) return [];
+export function checkMissingCopies({ self, members, copiesWanted, uptimeMs }: ConcernFacts): Concern[] {
+  if (uptimeMs < STARTUP_GRACE_MS) return [];
   const others = members.filter(({ peer, presence: { card } }) => peer !== self.peer && card.org === self.org);
   if (!copiesWanted || others.some(({ connected }) => connected)) return [];
   const problem = `ingest.ack is peer, but no other node of ${self.org} is connected: events are stored, but senders get 503`;
@@ -68,7 +68,7 @@ export function missingCopies({ self, members, copiesWanted, uptimeMs }: Concern
 }
 
 /** Deployments set `forwardTo` beside a working mesh, where it misleads nobody: warns only without an orchestrator. */
-export function uselessForward(facts: ConcernFacts): Concern[] {
+export function checkUselessForward(facts: ConcernFacts): Concern[] {
   if (!facts.forwards || !facts.self.roles.includes('aggregator') || !lacksOrchestrator(facts)) return [];
   return [
     warning(

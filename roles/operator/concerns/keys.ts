@@ -5,10 +5,10 @@ import { DAY_MS } from '../../../protocols/time.ts';
 import { type ConcernFacts, error, warning } from './concern.ts';
 
 /** Time enough to replace a key, even over holidays. */
-export const KEY_NOTICE_MS = 14 * DAY_MS;
+export const KEY_EXPIRY_WARNING_MS = 14 * DAY_MS;
 
-export function refusedKeys({ refusedKeys = [] }: ConcernFacts): Concern[] {
-  return refusedKeys.map(({ about, service, origin, refusal }) =>
+export function checkRefusedKeys({ refusedKeys: refused = [] }: ConcernFacts): Concern[] {
+  return refused.map(({ about, service, origin, refusal }) =>
     error(about, `${service} rejects the key in ${origin}: ${refusal}`, replaceKeyFix(origin)),
   );
 }
@@ -19,9 +19,9 @@ export function replaceKeyFix(origin: string): string {
     : `Write a valid key into ${origin}. No restart is needed.`;
 }
 
-export function expiringKeys({ expiringKeys = [] }: ConcernFacts): Concern[] {
-  return expiringKeys
-    .filter(({ leftMs }) => leftMs < KEY_NOTICE_MS)
+export function checkExpiringKeys({ expiringKeys: expiring = [] }: ConcernFacts): Concern[] {
+  return expiring
+    .filter(({ leftMs }) => leftMs < KEY_EXPIRY_WARNING_MS)
     .map(({ about, name, expiresAt, leftMs, fix }) => {
       const day = new Date(expiresAt).toISOString().slice(0, 10);
       return leftMs > 0
@@ -31,15 +31,15 @@ export function expiringKeys({ expiringKeys = [] }: ConcernFacts): Concern[] {
 }
 
 /** Checked by aggregators, because only they know whether the org gets events from GitHub. */
-export function missingGitHubCredential({ self, members, servesGitHub }: ConcernFacts): Concern[] {
+export function checkGitHubCredentials({ self, members, servesGitHub }: ConcernFacts): Concern[] {
   if (!servesGitHub) return [];
-  const blind = members
+  const withoutCredential = members
     // Builds that announce no health may not announce their credential either.
     .filter(({ live, presence }) => live && !presence.draining && presence.health !== undefined)
     .map(({ presence }) => presence.card)
     .filter(({ org, asksGitHub, generals }) => org === self.org && !asksGitHub && generals.some(needsGitHub));
-  if (blind.length === 0) return [];
-  const names = blind.map(({ name }) => name).sort();
+  if (withoutCredential.length === 0) return [];
+  const names = withoutCredential.map(({ name }) => name).sort();
   const problem = `there is no GitHub credential on ${names.join(', ')}: generals there cannot read diffs or write to GitHub`;
   return [warning('github', problem, 'Set github.app or github.token there, and restart: docs/github.md.')];
 }

@@ -1,24 +1,31 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { ROLES } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
-import { type ConcernFacts, error, SETTLING_MS, warning } from './concern.ts';
+import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
 
 /**
- * Offset from the clocks of peers. From the first on, credentials and timestamps suffer; beyond the second, nodes
- * cannot work together.
+ * Clock offset from peers. From the first threshold on, credentials and timestamps are affected; beyond the second,
+ * nodes cannot work together.
  */
 const DRIFT_WARNING_MS = 30_000;
 const DRIFT_ERROR_MS = 5 * 60_000;
 
-export function shuttingDown({ draining, damage }: ConcernFacts): Concern[] {
+export function checkShutdown({ draining, damage }: ConcernFacts): Concern[] {
   if (!draining || damage !== undefined) return [];
   const problem = 'this node is shutting down: it accepts no new work';
   return [warning('node', problem, 'Wait, or start it again once it has stopped.')];
 }
 
-export function lonelyNode({ self, listed, joined, joinProblems = [], members, uptimeMs }: ConcernFacts): Concern[] {
+export function checkIsolation({
+  self,
+  listed,
+  joined,
+  joinProblems = [],
+  members,
+  uptimeMs,
+}: ConcernFacts): Concern[] {
   if (joined.length > 0) {
-    if (uptimeMs < SETTLING_MS || members.some(({ peer, live }) => live && peer !== self.peer)) return [];
+    if (uptimeMs < STARTUP_GRACE_MS || members.some(({ peer, live }) => live && peer !== self.peer)) return [];
     const tried = joinProblems.map(({ where, problem }) => `${where}: ${problem}`).join('; ');
     const fix = 'Check that the name resolves to running nodes, and that all nodes have the same mesh.secret.';
     return [warning('mesh', `no peer was found at ${joined.join(', ')}${tried && ` (${tried})`}`, fix)];
@@ -37,8 +44,8 @@ export function lonelyNode({ self, listed, joined, joinProblems = [], members, u
 }
 
 /** Known peers stay connected, so nothing else would reveal an expired API key. */
-export function staleOverlay({ overlayProblems = [], uptimeMs }: ConcernFacts): Concern[] {
-  if (uptimeMs < SETTLING_MS) return [];
+export function checkOverlay({ overlayProblems = [], uptimeMs }: ConcernFacts): Concern[] {
+  if (uptimeMs < STARTUP_GRACE_MS) return [];
   const fix = 'Check the overlay section of the configuration, and `tailscale status`.';
   return overlayProblems.map(({ where, problem }) =>
     warning('mesh', `cannot discover new machines on the tailnet (${where}: ${problem})`, fix),
@@ -48,7 +55,7 @@ export function staleOverlay({ overlayProblems = [], uptimeMs }: ConcernFacts): 
 /**
  * Skips peers that are down: only one that others have heard from since it became unreachable has a connection problem.
  */
-export function undeliveredWork({ unreached = [], members }: ConcernFacts): Concern[] {
+export function checkUndeliveredWork({ unreached = [], members }: ConcernFacts): Concern[] {
   return unreached.flatMap(({ peer, since, problem }) => {
     const member = members.find((each) => each.peer === peer);
     if (member === undefined || !member.live || member.connected || member.heardAt <= since) return [];
@@ -64,12 +71,12 @@ export function undeliveredWork({ unreached = [], members }: ConcernFacts): Conc
 }
 
 /** Aggregators need no connection to generals: the log reaches them through other nodes. */
-export function unlistedNodes({ self, unlisted = [] }: ConcernFacts): Concern[] {
+export function checkUnlistedNodes({ self, unlisted = [] }: ConcernFacts): Concern[] {
   const isOwner = ({ roles }: NodeCard) => roles.includes('orchestrator');
-  const mayWork = ({ roles }: NodeCard) => roles.includes('orchestrator') || roles.includes('general');
+  const canWork = ({ roles }: NodeCard) => roles.includes('orchestrator') || roles.includes('general');
   return unlisted
     .filter((card) => card.org === self.org)
-    .filter((card) => (isOwner(self) && mayWork(card)) || (isOwner(card) && mayWork(self)))
+    .filter((card) => (isOwner(self) && canWork(card)) || (isOwner(card) && canWork(self)))
     .map(({ name, peer }) =>
       error(
         'mesh',
@@ -79,8 +86,8 @@ export function unlistedNodes({ self, unlisted = [] }: ConcernFacts): Concern[] 
     );
 }
 
-export function absentPeers({ listed, members, now, uptimeMs }: ConcernFacts): Concern[] {
-  if (uptimeMs < SETTLING_MS) return [];
+export function checkAbsentPeers({ listed, members, now, uptimeMs }: ConcernFacts): Concern[] {
+  if (uptimeMs < STARTUP_GRACE_MS) return [];
   return listed.flatMap(({ peer, name }) => {
     const member = members.find((each) => each.peer === peer);
     const who = member?.presence.card.name ?? name ?? peer;
@@ -105,17 +112,17 @@ export function absentPeers({ listed, members, now, uptimeMs }: ConcernFacts): C
   });
 }
 
-export function driftingClocks({ members, self }: ConcernFacts): Concern[] {
+export function checkClockDrift({ members, self }: ConcernFacts): Concern[] {
   return members.flatMap(({ peer, live, driftMs, presence }) => {
-    const off = Math.abs(driftMs);
-    if (peer === self.peer || !live || off < DRIFT_WARNING_MS) return [];
-    const level = off >= DRIFT_ERROR_MS ? error : warning;
-    const problem = `the clock of ${presence.card.name} is ${Math.round(off / 1_000)} s ${driftMs > 0 ? 'ahead' : 'behind'}`;
+    const offsetMs = Math.abs(driftMs);
+    if (peer === self.peer || !live || offsetMs < DRIFT_WARNING_MS) return [];
+    const level = offsetMs >= DRIFT_ERROR_MS ? error : warning;
+    const problem = `the clock of ${presence.card.name} is ${Math.round(offsetMs / 1_000)} s ${driftMs > 0 ? 'ahead' : 'behind'}`;
     return [level('clock', problem, 'Synchronize both machines with a time server.')];
   });
 }
 
-export function twinNodes({ twins = [] }: ConcernFacts): Concern[] {
+export function checkTwins({ twins = [] }: ConcernFacts): Concern[] {
   return twins.map(({ peer, processes }) =>
     error(
       'mesh',
@@ -125,8 +132,8 @@ export function twinNodes({ twins = [] }: ConcernFacts): Concern[] {
   );
 }
 
-/** Each event is decided by one of the orchestrators, so its fate would depend on which. */
-export function differingOrchestrators({ self, members }: ConcernFacts): Concern[] {
+/** Each event is decided by one of the orchestrators, so its outcome would depend on which. */
+export function checkSettingsDrift({ self, members }: ConcernFacts): Concern[] {
   const digests = members
     .filter(({ live, presence }) => live && !presence.draining && presence.card.org === self.org)
     .flatMap(({ presence: { card, health } }) =>

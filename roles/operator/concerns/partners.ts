@@ -1,10 +1,10 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
-import type { Obstacle, PartnerState } from '../../ports/border.ts';
+import type { ConnectionProblem, PartnerState } from '../../ports/border.ts';
 import type { Member } from '../../ports/roster.ts';
 import { type ConcernFacts, type PartnerFacts, warning } from './concern.ts';
 
 /** Why a partner is not connected, and what to do. */
-export interface Absence {
+export interface PartnerDiagnosis {
   readonly problem: string;
   readonly fix: string;
   /** The clocks may be the cause. */
@@ -13,23 +13,27 @@ export interface Absence {
 
 /** A connection is replaced within moments after a renewal, and partners rarely start at the same second. */
 const GRACE_MS = 10_000;
-/** A partner looks for lost connections every 30 s. */
-const SILENT_MS = 45_000;
+/** A partner redials lost connections every 30 s. */
+const UNEXPLAINED_GRACE_MS = 45_000;
 
-export function absentPartners({ partners, members }: Pick<ConcernFacts, 'partners' | 'members'>): Concern[] {
+export function checkAbsentPartners({ partners, members }: Pick<ConcernFacts, 'partners' | 'members'>): Concern[] {
   if (partners === undefined) return [];
   return partners.states.flatMap((state) => {
     const isKnown = state.obstacles.some(({ cause }) => cause !== 'outside');
-    if (state.connections > 0 || state.absentMs < (isKnown ? GRACE_MS : SILENT_MS)) return [];
+    if (state.connections > 0 || state.absentMs < (isKnown ? GRACE_MS : UNEXPLAINED_GRACE_MS)) return [];
     // A missing credential is a concern of its own.
-    if (callsAnother(state, members) || state.obstacles.some(({ cause }) => cause === 'no-credential')) return [];
-    const { problem, fix } = absenceOf(state, partners.own);
+    if (isConnectedElsewhere(state, members) || state.obstacles.some(({ cause }) => cause === 'no-credential'))
+      return [];
+    const { problem, fix } = diagnosePartner(state, partners.own);
     return [warning('partners', problem, fix)];
   });
 }
 
-/** A partner that calls needs only one of our orchestrators. Older builds do not say whom they are connected with. */
-export function callsAnother({ name, hasAddresses, obstacles }: PartnerState, members: readonly Member[]): boolean {
+/** A partner that dials in needs only one of our orchestrators. Older builds do not report their connections. */
+export function isConnectedElsewhere(
+  { name, hasAddresses, obstacles }: PartnerState,
+  members: readonly Member[],
+): boolean {
   if (hasAddresses || obstacles.some(({ cause }) => cause === 'credential')) return false;
   return members.some(
     ({ live, presence: { card, partners, health } }) =>
@@ -37,8 +41,8 @@ export function callsAnother({ name, hasAddresses, obstacles }: PartnerState, me
   );
 }
 
-/** The causes that say most come first. */
-const CAUSES: readonly Obstacle['cause'][] = [
+/** Most informative causes first. */
+const CAUSES: readonly ConnectionProblem['cause'][] = [
   'no-credential',
   'closed',
   'credential',
@@ -48,22 +52,29 @@ const CAUSES: readonly Obstacle['cause'][] = [
   'unreachable',
 ];
 
-export function absenceOf({ name, obstacles, hasAddresses }: PartnerState, own: PartnerFacts['own']): Absence {
+export function diagnosePartner(
+  { name, obstacles, hasAddresses }: PartnerState,
+  own: PartnerFacts['own'],
+): PartnerDiagnosis {
   // Anybody may have called from outside, so that explains only the absence of a partner that has to call.
-  const telling = obstacles.filter(({ cause }) => cause !== 'outside' || !hasAddresses);
-  const [obstacle] = telling.toSorted((a, b) => CAUSES.indexOf(a.cause) - CAUSES.indexOf(b.cause));
-  const why = obstacle === undefined ? silent(name) : explain(name, obstacle, own);
+  const relevant = obstacles.filter(({ cause }) => cause !== 'outside' || !hasAddresses);
+  const [obstacle] = relevant.toSorted((a, b) => CAUSES.indexOf(a.cause) - CAUSES.indexOf(b.cause));
+  const why = obstacle === undefined ? describeSilence(name) : explainObstacle(name, obstacle, own);
   return { ...why, problem: `the partner ${name} is not connected: ${why.problem}` };
 }
 
-function silent(org: string): Absence {
+function describeSilence(org: string): PartnerDiagnosis {
   return {
     problem: 'no inbound connection from it',
     fix: `Ask ${org} to check \`mindmesh status\`: it needs the address of this node's border.port in its orgs.yaml. Or add its addresses to orgs.yaml here.`,
   };
 }
 
-function explain(org: string, { cause, detail }: Obstacle, own: PartnerFacts['own']): Absence {
+function explainObstacle(
+  org: string,
+  { cause, detail }: ConnectionProblem,
+  own: PartnerFacts['own'],
+): PartnerDiagnosis {
   switch (cause) {
     case 'no-credential':
       return {
@@ -76,7 +87,7 @@ function explain(org: string, { cause, detail }: Obstacle, own: PartnerFacts['ow
         fix: 'Correct border.host or border.port, and restart.',
       };
     case 'credential':
-      return { problem: `this node rejects its credential: ${detail}`, ...remedyOf(org, detail) };
+      return { problem: `this node rejects its credential: ${detail}`, ...suggestFix(org, detail) };
     case 'refused':
       return {
         problem: `it does not accept the credential of this node (${detail})`,
@@ -101,8 +112,8 @@ function explain(org: string, { cause, detail }: Obstacle, own: PartnerFacts['ow
   }
 }
 
-/** @param problem of `credentialProblem`, or of the signatures before it */
-function remedyOf(org: string, problem: string): Omit<Absence, 'problem'> {
+/** @param problem of `findCredentialProblem`, or of the signatures before it */
+function suggestFix(org: string, problem: string): Omit<PartnerDiagnosis, 'problem'> {
   const network = /^it is for the network (.+), not for /.exec(problem)?.[1];
   if (network !== undefined) return { fix: `Set network: ${network} for ${org} in orgs.yaml.` };
   if (/ is not valid before /.test(problem)) {

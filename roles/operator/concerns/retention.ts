@@ -1,48 +1,51 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
-import type { Hold } from '../../replica/retention/holds.ts';
+import type { RetentionHold } from '../../replica/retention/holds.ts';
 import type { WaitingItem } from '../../replica/retention/verdicts.ts';
 import { type ConcernFacts, warning } from './concern.ts';
 
 /** One concern for each cause, however many logs it holds back. */
-export function heldRetention({ retentionHolds = [], members }: ConcernFacts): Concern[] {
+export function checkRetentionHolds({ retentionHolds = [], members }: ConcernFacts): Concern[] {
   const nameOf = (peer: PeerId) => members.find((member) => member.peer === peer)?.presence.card.name ?? peer;
-  const namesOf = (peers: readonly PeerId[] = []) => peers.map(nameOf).sort().join(', ');
+  const formatNames = (peers: readonly PeerId[] = []) => peers.map(nameOf).sort().join(', ');
   return [...Map.groupBy(retentionHolds, ({ by }) => by).values()].flatMap(([hold]) => {
     if (hold === undefined) return [];
-    const [cause, fix] = causeOf(hold, namesOf);
+    const [cause, fix] = explainHold(hold, formatNames);
     return [warning('log', `retention is blocked, so the store keeps growing: ${cause}`, fix)];
   });
 }
 
-function causeOf(hold: Hold, namesOf: (peers?: readonly PeerId[]) => string): readonly [cause: string, fix: string] {
+function explainHold(
+  hold: RetentionHold,
+  formatNames: (peers?: readonly PeerId[]) => string,
+): readonly [cause: string, fix: string] {
   if (hold.by === 'peers') {
-    const names = namesOf(hold.peers);
+    const names = formatNames(hold.peers);
     return [
       `old records have not reached ${names}`,
       `Start ${names}, or fix the connection. A node that has not replicated for a day no longer blocks retention.`,
     ];
   }
-  const [item, end] = describe(hold.item);
+  const [item, remedy] = describeItem(hold.item);
   if (hold.by === 'refusal') {
     return [
       `${item} is pending, and this node cannot copy its records: ${hold.problem}`,
-      `To unblock retention, ${end}.`,
+      `To unblock retention, ${remedy}.`,
     ];
   }
   if (hold.by === 'cut-off') {
-    const fix = `Start an orchestrator, or fix the connection to the other nodes, or ${end}.`;
+    const fix = `Start an orchestrator, or fix the connection to the other nodes, or ${remedy}.`;
     return [`${item} is pending, and this node is cut off from its peers or from every orchestrator`, fix];
   }
-  const names = namesOf(hold.peers);
+  const names = formatNames(hold.peers);
   return [
     `${item} is pending, and the build of ${names} cannot keep it beyond the retention period`,
-    `Upgrade ${names}, or ${end}.`,
+    `Upgrade ${names}, or ${remedy}.`,
   ];
 }
 
-/** Returns its name, and how a person ends it. */
-function describe(item: WaitingItem): readonly [name: string, end: string] {
+/** Returns the item's name, and how a person resolves it. */
+function describeItem(item: WaitingItem): readonly [name: string, end: string] {
   switch (item.kind) {
     case 'open-event':
       return [

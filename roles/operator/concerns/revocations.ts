@@ -1,20 +1,20 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
-import { unenforced } from '../../../protocols/revocation.ts';
+import { describeUnenforcedRevocations } from '../../../protocols/revocation.ts';
 import type { Member } from '../../ports/roster.ts';
 import { type ConcernFacts, type RevocationFacts, warning } from './concern.ts';
 
 /** Whether a live node admits nodes that this one has revoked (T2). */
-export function missesRevocations({ live, presence }: Member, { digest, isRequired }: RevocationFacts): boolean {
+export function isMissingRevocations({ live, presence }: Member, { digest, isRequired }: RevocationFacts): boolean {
   if (digest === undefined || !live || presence.draining) return false;
   // Where credentials are required, every member has the keys, and older builds refuse the revoked too.
   return presence.revoked === undefined ? !isRequired : presence.revoked !== digest;
 }
 
-export function unenforcedRevocations({ self, members, revocations }: ConcernFacts): Concern[] {
+export function checkRevocations({ self, members, revocations }: ConcernFacts): Concern[] {
   if (revocations === undefined) return [];
-  const missing = members.filter((member) => member.peer !== self.peer && missesRevocations(member, revocations));
+  const missing = members.filter((member) => member.peer !== self.peer && isMissingRevocations(member, revocations));
   const names = missing.map(({ presence }) => presence.card.name);
   if (names.length === 0) return [];
-  const { message, fix } = unenforced(names);
+  const { message, fix } = describeUnenforcedRevocations(names);
   return [warning('org', message, fix)];
 }

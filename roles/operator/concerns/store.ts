@@ -1,38 +1,42 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
-import { type ConcernFacts, error, SETTLING_MS, warning } from './concern.ts';
+import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
 
-const MAKE_ROOM = 'Free space or enlarge the volume; the node then resumes automatically.';
+const FREE_SPACE_FIX = 'Free space or enlarge the volume; the node then resumes automatically.';
 
 export const DAMAGE_FIX =
   'Stop the node, run `mindmesh check --repair` there, and start it: it fetches what is missing from its peers. In Kubernetes, if peers have its events, delete the Pod and any PersistentVolumeClaim of it instead. Check the disk for hardware errors.';
 
-export function damagedStore({ damage }: ConcernFacts): Concern[] {
+export function checkStoreDamage({ damage }: ConcernFacts): Concern[] {
   if (damage === undefined) return [];
   return [error('store', `the store is damaged, so this node accepts no events or tasks: ${damage}`, DAMAGE_FIX)];
 }
 
-export function diskTrouble({ room }: ConcernFacts): Concern[] {
+export function checkDiskSpace({ room }: ConcernFacts): Concern[] {
   const { stage, problem, freeBytes = 0, reserveBytes = 0 } = room;
   if (problem !== undefined) {
     const fix = 'Check the volume of the data directory. Until then, the node does not notice when the disk fills up.';
     return [error('disk', `the free disk space cannot be read: ${problem}`, fix)];
   }
-  const left = `${toMib(freeBytes)} MiB of disk space are free`;
+  const freeSpace = `${toMib(freeBytes)} MiB of disk space are free`;
   switch (stage) {
     case 'calm':
       return [];
     case 'hold':
-      return [warning('disk', `${left}: this node dispatches no new tasks`, MAKE_ROOM)];
+      return [warning('disk', `${freeSpace}: this node dispatches no new tasks`, FREE_SPACE_FIX)];
     case 'busy':
-      return [warning('disk', `${left}: this node neither dispatches nor accepts new tasks`, MAKE_ROOM)];
+      return [warning('disk', `${freeSpace}: this node neither dispatches nor accepts new tasks`, FREE_SPACE_FIX)];
     case 'closed':
       return [
-        error('disk', `${left}, less than the reserve of ${toMib(reserveBytes)} MiB: webhooks get 503`, MAKE_ROOM),
+        error(
+          'disk',
+          `${freeSpace}, less than the reserve of ${toMib(reserveBytes)} MiB: webhooks get 503`,
+          FREE_SPACE_FIX,
+        ),
       ];
   }
 }
 
-export function ballastTrouble({ room: { ballast } }: ConcernFacts): Concern[] {
+export function checkBallast({ room: { ballast } }: ConcernFacts): Concern[] {
   if (ballast !== 'released') return [];
   const problem = 'there is no ballast file, because the disk is too full for it';
   return [
@@ -44,7 +48,7 @@ export function ballastTrouble({ room: { ballast } }: ConcernFacts): Concern[] {
   ];
 }
 
-export function logTrouble({ unreadable, refused = 0, quarantined }: ConcernFacts): Concern[] {
+export function checkLogs({ unreadable, refused = 0, quarantined }: ConcernFacts): Concern[] {
   return [
     ...(unreadable === 0
       ? []
@@ -74,8 +78,8 @@ export function logTrouble({ unreadable, refused = 0, quarantined }: ConcernFact
   ];
 }
 
-export function notReady({ awaited, draining, uptimeMs }: ConcernFacts): Concern[] {
-  if (awaited === undefined || draining || uptimeMs < SETTLING_MS) return [];
+export function checkReadiness({ awaited, draining, uptimeMs }: ConcernFacts): Concern[] {
+  if (awaited === undefined || draining || uptimeMs < STARTUP_GRACE_MS) return [];
   const { logs, links } = awaited;
   const what =
     logs === 0 ? 'records of its peers' : `records of ${logs} ${logs === 1 ? 'log' : 'logs'} that its peers announced`;

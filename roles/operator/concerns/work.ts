@@ -1,13 +1,13 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { borrowedName } from '../../../protocols/lent-work.ts';
-import type { GeneralRest } from '../../../protocols/presence.ts';
+import type { CircuitStatus } from '../../../protocols/presence.ts';
 import { serviceName } from '../../policy/failure.ts';
-import { type ConcernFacts, error, SETTLING_MS, warning } from './concern.ts';
+import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
 
 /** An event that is still open after this time deserves attention. */
-const OPEN_LONG_MS = 10 * 60_000;
+const OPEN_EVENT_WARNING_MS = 10 * 60_000;
 
-export function missingOrchestrator(facts: ConcernFacts): Concern[] {
+export function checkMissingOrchestrator(facts: ConcernFacts): Concern[] {
   if (!lacksOrchestrator(facts)) return [];
   return [
     error(
@@ -19,14 +19,14 @@ export function missingOrchestrator(facts: ConcernFacts): Concern[] {
 }
 
 export function lacksOrchestrator({ members, self, uptimeMs }: ConcernFacts): boolean {
-  const lives = members.some(
+  const isLive = members.some(
     ({ live, presence: { card } }) => live && card.org === self.org && card.roles.includes('orchestrator'),
   );
-  return !lives && !self.roles.includes('orchestrator') && uptimeMs >= SETTLING_MS;
+  return !isLive && !self.roles.includes('orchestrator') && uptimeMs >= STARTUP_GRACE_MS;
 }
 
-export function unofferedGenerals({ members, routed, uptimeMs }: ConcernFacts): Concern[] {
-  if (uptimeMs < SETTLING_MS) return [];
+export function checkUnofferedGenerals({ members, routed, uptimeMs }: ConcernFacts): Concern[] {
+  if (uptimeMs < STARTUP_GRACE_MS) return [];
   const offered = new Set(
     members.filter(({ live }) => live).flatMap(({ presence }) => presence.card.generals.map(({ name }) => name)),
   );
@@ -39,7 +39,7 @@ export function unofferedGenerals({ members, routed, uptimeMs }: ConcernFacts): 
 }
 
 /** Returns the generals that this org has to offer itself, because no other one lends them for the same route. */
-export function routedHere(
+export function listLocallyRouted(
   routes: readonly { readonly generals: readonly string[]; readonly orgs?: readonly string[] }[],
   members: ConcernFacts['members'],
 ): string[] {
@@ -49,7 +49,7 @@ export function routedHere(
   );
 }
 
-export function contestedBranches({ contested = [] }: ConcernFacts): Concern[] {
+export function checkContestedBranches({ contested = [] }: ConcernFacts): Concern[] {
   return contested.map((branch) =>
     warning(
       'work',
@@ -59,20 +59,20 @@ export function contestedBranches({ contested = [] }: ConcernFacts): Concern[] {
   );
 }
 
-export function bareAgents({ bareAgents = false }: ConcernFacts): Concern[] {
-  if (!bareAgents) return [];
+export function checkBareAgents({ bareAgents: isBare = false }: ConcernFacts): Concern[] {
+  if (!isBare) return [];
   const problem =
     'bubblewrap is missing: coding agents run only tasks given to this node with `mindmesh task`, and can read and change whatever this user can';
   return [warning('runs', problem, 'Run `apt-get install bubblewrap` and restart the node, or set jobs.host.')];
 }
 
-/** A general that currently accepts no work, on one node. */
-interface Resting extends GeneralRest {
+/** A general whose circuit is open on one node, so that it accepts no work. */
+interface PausedGeneral extends CircuitStatus {
   readonly general: string;
   readonly node: string;
 }
 
-function restingIn({ members }: ConcernFacts): Resting[] {
+function listPausedGenerals({ members }: ConcernFacts): PausedGeneral[] {
   return members.flatMap(({ live, presence: { card, load } }) =>
     live ? load.flatMap(({ name, rest }) => (rest ? [{ ...rest, general: name, node: card.name }] : [])) : [],
   );
@@ -82,12 +82,12 @@ function restingIn({ members }: ConcernFacts): Resting[] {
  * Reports since when, for whom, how many tasks wait and until when. Nothing is lost, and nobody has to act if the
  * outage is not theirs.
  */
-export function awayServices(facts: ConcernFacts): Concern[] {
-  const away = restingIn(facts).filter(({ service }) => service !== undefined);
-  return [...Map.groupBy(away, ({ service = '' }) => service)].map(([service, resting]) => {
+export function checkUnavailableServices(facts: ConcernFacts): Concern[] {
+  const unavailable = listPausedGenerals(facts).filter(({ service }) => service !== undefined);
+  return [...Map.groupBy(unavailable, ({ service = '' }) => service)].map(([service, paused]) => {
     const name = serviceName(service);
-    const since = timeOf(Math.min(...resting.map((each) => each.since)));
-    const problem = `${name} has been unavailable since ${since} for ${placesOf(resting)}: ${waitingFor(resting, facts)}`;
+    const since = formatTime(Math.min(...paused.map((each) => each.since)));
+    const problem = `${name} has been unavailable since ${since} for ${formatLocations(paused)}: ${describeWaiting(paused, facts)}`;
     return warning(
       service,
       problem,
@@ -96,12 +96,12 @@ export function awayServices(facts: ConcernFacts): Concern[] {
   });
 }
 
-export function failingGenerals(facts: ConcernFacts): Concern[] {
-  const failing = restingIn(facts).filter(({ service }) => service === undefined);
-  return [...Map.groupBy(failing, ({ general }) => general)].map(([general, resting]) => {
-    const since = timeOf(Math.min(...resting.map((each) => each.since)));
-    const nodes = resting.map(({ node }) => node).join(', ');
-    const problem = `${general} has failed several times in a row on ${nodes} since ${since}: ${waitingFor(resting, facts)}`;
+export function checkFailingGenerals(facts: ConcernFacts): Concern[] {
+  const failing = listPausedGenerals(facts).filter(({ service }) => service === undefined);
+  return [...Map.groupBy(failing, ({ general }) => general)].map(([general, paused]) => {
+    const since = formatTime(Math.min(...paused.map((each) => each.since)));
+    const nodes = paused.map(({ node }) => node).join(', ');
+    const problem = `${general} has failed several times in a row on ${nodes} since ${since}: ${describeWaiting(paused, facts)}`;
     return warning(
       'work',
       problem,
@@ -110,23 +110,23 @@ export function failingGenerals(facts: ConcernFacts): Concern[] {
   });
 }
 
-function waitingFor(resting: readonly Resting[], { waiting }: ConcernFacts): string {
-  const generals = new Set(resting.map(({ general }) => general));
+function describeWaiting(paused: readonly PausedGeneral[], { waiting }: ConcernFacts): string {
+  const generals = new Set(paused.map(({ general }) => general));
   const count = [...generals].reduce((sum, general) => sum + (waiting?.get(general) ?? 0), 0);
-  const next = timeOf(Math.min(...resting.map(({ retryAt }) => retryAt)));
+  const next = formatTime(Math.min(...paused.map(({ retryAt }) => retryAt)));
   return `${count} ${count === 1 ? 'task' : 'tasks'} waiting, next retry at ${next}`;
 }
 
-function placesOf(resting: readonly Resting[]): string {
-  return resting.map(({ general, node }) => `${general} on ${node}`).join(', ');
+function formatLocations(paused: readonly PausedGeneral[]): string {
+  return paused.map(({ general, node }) => `${general} on ${node}`).join(', ');
 }
 
 /** `2026-12-01 12:40:00 UTC` */
-function timeOf(wall: number): string {
+function formatTime(wall: number): string {
   return `${new Date(wall).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 }
 
-export function deadLetters({ deadLetters: count = 0 }: ConcernFacts): Concern[] {
+export function checkDeadLetters({ deadLetters: count = 0 }: ConcernFacts): Concern[] {
   if (count === 0) return [];
   const problem = `${count} ${count === 1 ? 'task is' : 'tasks are'} in the dead-letter queue`;
   return [
@@ -138,8 +138,8 @@ export function deadLetters({ deadLetters: count = 0 }: ConcernFacts): Concern[]
   ];
 }
 
-export function longWaiting({ oldestOpen }: ConcernFacts): Concern[] {
-  if (oldestOpen === undefined || oldestOpen.ageMs < OPEN_LONG_MS) return [];
+export function checkOldestOpenEvent({ oldestOpen }: ConcernFacts): Concern[] {
+  if (oldestOpen === undefined || oldestOpen.ageMs < OPEN_EVENT_WARNING_MS) return [];
   const minutes = Math.round(oldestOpen.ageMs / 60_000);
   return [
     warning(

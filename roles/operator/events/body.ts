@@ -3,7 +3,7 @@ import type { EventId } from '../../../protocols/ids.ts';
 import type { Blobs } from '../../ports/blobs.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Tables } from '../../ports/tables.ts';
-import { loadStory } from '../../replica/queries/event-histories.ts';
+import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 
 export interface EventBodyParts {
   readonly journal: Journal;
@@ -14,13 +14,16 @@ export interface EventBodyParts {
 
 /**
  * Returns the body of an event as its sender posted it.
- * @throws MeshError `not-found`, also for an event that was not cut: its record holds everything, so its body is not
- * kept; `blob-missing`
+ * @throws MeshError `not-found`, also for an event that was not truncated: its record holds everything, so its body is
+ * not kept; `blob-missing`
  */
-export async function eventBody(called: string, { findEvent, blobs, ...logs }: EventBodyParts): Promise<Uint8Array> {
-  const id = await findEvent(called);
-  if (id === undefined) throw new MeshError('not-found', { what: 'event', id: called });
-  const { event } = await loadStory(id, logs);
+export async function loadEventBody(
+  idOrPrefix: string,
+  { findEvent, blobs, ...logs }: EventBodyParts,
+): Promise<Uint8Array> {
+  const id = await findEvent(idOrPrefix);
+  if (id === undefined) throw new MeshError('not-found', { what: 'event', id: idOrPrefix });
+  const { event } = await loadEventHistory(id, logs);
   if (event?.dataref === undefined) throw new MeshError('not-found', { what: 'kept body of event', id });
   return blobs.get(event.dataref, id);
 }

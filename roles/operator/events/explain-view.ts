@@ -3,13 +3,13 @@ import type { RunLine } from '../../../protocols/api/run.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { PeerId, SlotId } from '../../../protocols/ids.ts';
 import { logKey, type Position } from '../../../protocols/ids.ts';
-import type { GeneralRest } from '../../../protocols/presence.ts';
-import { reviewCommandIn } from '../../policy/review.ts';
-import { titleOf } from '../../policy/title.ts';
-import { putOffUntil, type Story, type Task, type TaskEffect } from '../../replica/tables/event-history.ts';
-import { fixOf } from '../work/task-lines.ts';
+import type { CircuitStatus } from '../../../protocols/presence.ts';
+import { parseReviewCommand } from '../../policy/review.ts';
+import { getEventTitle } from '../../policy/title.ts';
+import { type EventHistory, getRetryTime, type Task, type TaskEffect } from '../../replica/tables/event-history.ts';
+import { findFix } from '../work/task-lines.ts';
 
-/** One offer of this node, and the answer. */
+/** One offer of this node, and the reply. */
 export interface OfferNote {
   readonly slot: SlotId;
   readonly to: PeerId;
@@ -25,55 +25,55 @@ export interface ExplainFacts {
   readonly offers: readonly OfferNote[];
   /** Current and earlier runs of coding agents for the tasks. */
   readonly runs?: readonly RunLine[];
-  /** Returns, for each node with this general, why it takes no work now, or undefined. */
-  readonly restsOf?: (general: string) => readonly (GeneralRest | undefined)[];
+  /** Returns, for each node with this general, its open circuit, or undefined if it takes work. */
+  readonly circuitsOf?: (general: string) => readonly (CircuitStatus | undefined)[];
   /** Tasks that wait for a person. */
   readonly awaited?: ReadonlyMap<SlotId, NonNullable<TaskView['awaits']>>;
-  /** Current owner of the subject; absent if there is none, or this node cannot tell. */
+  /** Current owner of the subject; absent if there is none, or this node does not know it. */
   readonly owner?: PeerId;
 }
 
 /** Returns undefined until the event itself arrives: a decision about it may arrive first. */
-export function explainView(story: Story, facts: ExplainFacts): ExplainView | undefined {
-  const { event, position, receivedAt, settled, settledBy } = story;
+export function buildExplainView(history: EventHistory, facts: ExplainFacts): ExplainView | undefined {
+  const { event, position, receivedAt, settled, settledBy } = history;
   if (event === undefined || position === undefined) return undefined;
   const { kind, type, subject, repository, actor } = event;
   const view: Omit<ExplainView, 'names'> = {
-    eventId: story.eventId,
+    eventId: history.eventId,
     kind,
     type,
     subject,
     repository,
     actor,
-    title: event.data.lentTo?.sealed === undefined ? titleOf(event) : '',
-    ...askedBy(event),
+    title: event.data.lentTo?.sealed === undefined ? getEventTitle(event) : '',
+    ...describeRequester(event),
     ...(event.data.truncated && { truncated: [...event.data.truncated] }),
     receivedAt: receivedAt ?? 0,
     receivedBy: position.origin,
     position: formatPosition(position),
     ...(facts.owner !== undefined && { owner: facts.owner }),
-    ...decisionOf(story),
-    ...(isCommandIgnored(event, story) && { isCommandIgnored: true }),
-    waiting: (story.distribution?.waiting ?? []).map((waiting) => ({ ...waiting })),
-    tasks: story.tasks.map((task) => taskView(task, facts)),
-    ...(story.effects && { effects: story.effects.map(effectView) }),
+    ...describeDecision(history),
+    ...(isCommandIgnored(event, history) && { isCommandIgnored: true }),
+    waiting: (history.distribution?.waiting ?? []).map((waiting) => ({ ...waiting })),
+    tasks: history.tasks.map((task) => toTaskView(task, facts)),
+    ...(history.effects && { effects: history.effects.map(toEffectView) }),
     ...(settled && { settled: { ...settled, ...(settledBy && { by: settledBy }) } }),
   };
-  return { ...view, names: namesIn(view, facts.names) };
+  return { ...view, names: pickNames(view, facts.names) };
 }
 
 /** A command that counts also matches a route of its own. */
-function isCommandIgnored(event: MeshEvent, { distribution }: Story): boolean {
-  return distribution?.rule === 'pull-request-commented' && reviewCommandIn(event) !== undefined;
+function isCommandIgnored(event: MeshEvent, { distribution }: EventHistory): boolean {
+  return distribution?.rule === 'pull-request-commented' && parseReviewCommand(event) !== undefined;
 }
 
-function askedBy({ data: { lentTo } }: MeshEvent): Pick<ExplainView, 'askedBy'> {
+function describeRequester({ data: { lentTo } }: MeshEvent): Pick<ExplainView, 'askedBy'> {
   if (lentTo === undefined) return {};
   const { org, task, general, rule, proof, peer } = lentTo;
   return { askedBy: { org, task, general, rule, ...(proof && peer && { peer }) } };
 }
 
-function decisionOf({ distribution, distributedBy }: Story): Partial<ExplainView> {
+function describeDecision({ distribution, distributedBy }: EventHistory): Partial<ExplainView> {
   if (distribution === undefined) return {};
   const { rule, strategy, priority, revision, at, trust, reviewedFor } = distribution;
   return {
@@ -89,22 +89,22 @@ function decisionOf({ distribution, distributedBy }: Story): Partial<ExplainView
 }
 
 /** Returns what a task waits for. It continues automatically as soon as one node can take it. */
-function waitsFor({ state, general }: Task, { restsOf }: ExplainFacts): TaskView['waitsFor'] {
+function findWaitReason({ state, general }: Task, { circuitsOf }: ExplainFacts): TaskView['waitsFor'] {
   if (state !== 'offered' && state !== 'failed') return undefined;
-  const all = restsOf?.(general) ?? [];
-  const rests = all.filter((rest) => rest !== undefined);
-  const [first] = rests.toSorted((a, b) => a.retryAt - b.retryAt);
-  if (first === undefined || rests.length < all.length) return undefined;
+  const all = circuitsOf?.(general) ?? [];
+  const openCircuits = all.filter((circuit) => circuit !== undefined);
+  const [first] = openCircuits.toSorted((a, b) => a.retryAt - b.retryAt);
+  if (first === undefined || openCircuits.length < all.length) return undefined;
   return { until: first.retryAt, ...(first.service !== undefined && { service: first.service }) };
 }
 
-function taskView(task: Task, facts: ExplainFacts): TaskView {
+function toTaskView(task: Task, facts: ExplainFacts): TaskView {
   const { offers, runs = [] } = facts;
   const { slot, general, state, plan, accepted, attempts, effects, done, dead, superseded, handedBack, round } = task;
   const { rule, strategy, priority } = plan;
-  const fix = fixOf(task);
-  const restsUntil = putOffUntil(task);
-  const waits = waitsFor(task, facts);
+  const fix = findFix(task);
+  const postponedUntil = getRetryTime(task);
+  const waits = findWaitReason(task, facts);
   const run = runs.find((each) => each.slot === slot);
   const awaits = facts.awaited?.get(slot);
   return {
@@ -122,11 +122,11 @@ function taskView(task: Task, facts: ExplainFacts): TaskView {
       startedAt,
       ...(failed && { error: `${failed.code}: ${failed.message}` }),
     })),
-    ...(effects.length > 0 && { effects: effects.map(effectView) }),
+    ...(effects.length > 0 && { effects: effects.map(toEffectView) }),
     ...(run && { run }),
     ...(awaits && { awaits }),
     ...(fix !== undefined && { fix }),
-    ...(restsUntil !== undefined && { putOffUntil: restsUntil }),
+    ...(postponedUntil !== undefined && { putOffUntil: postponedUntil }),
     ...(waits && { waitsFor: waits }),
     ...(done && { result: done.result, doneAt: done.at, doneBy: done.by }),
     ...(superseded && { supersededBy: superseded.by }),
@@ -137,7 +137,7 @@ function taskView(task: Task, facts: ExplainFacts): TaskView {
   };
 }
 
-function effectView({ key, kind, target, intended, done, removed }: TaskEffect): EffectView {
+function toEffectView({ key, kind, target, intended, done, removed }: TaskEffect): EffectView {
   return {
     key,
     kind,
@@ -152,18 +152,18 @@ function formatPosition(position: Position): string {
   return `${logKey(position)}/${position.seq}`;
 }
 
-function peersIn({ intended, doneBy }: EffectView): (string | undefined)[] {
+function listEffectPeers({ intended, doneBy }: EffectView): (string | undefined)[] {
   return [doneBy, ...intended.map(({ by }) => by)];
 }
 
 /** Returns only the names that the view needs. */
-function namesIn(view: Omit<ExplainView, 'names'>, names: ReadonlyMap<string, string>): Record<string, string> {
+function pickNames(view: Omit<ExplainView, 'names'>, names: ReadonlyMap<string, string>): Record<string, string> {
   const peers = [
     view.receivedBy,
     view.owner,
     view.distributedBy,
     view.settled?.by,
-    ...(view.effects ?? []).flatMap(peersIn),
+    ...(view.effects ?? []).flatMap(listEffectPeers),
     ...view.tasks.flatMap((task) => [
       task.acceptedBy,
       task.doneBy,
@@ -171,7 +171,7 @@ function namesIn(view: Omit<ExplainView, 'names'>, names: ReadonlyMap<string, st
       ...task.attempts.map(({ by }) => by),
       ...task.offers.map(({ to }) => to),
       ...(task.handedBack ?? []),
-      ...(task.effects ?? []).flatMap(peersIn),
+      ...(task.effects ?? []).flatMap(listEffectPeers),
     ]),
   ];
   const known = peers.flatMap((peer) => {

@@ -1,44 +1,44 @@
 import type { EventState } from '../../../protocols/api/event-state.ts';
 import type { EventLine } from '../../../protocols/api/operator.ts';
-import { incompleteStateOf } from '../../../protocols/incomplete.ts';
-import { titleOf } from '../../policy/title.ts';
-import { isEnded, outcomeOfTasks, type Story, type TaskState } from '../../replica/tables/event-history.ts';
+import { combineIncompleteStates } from '../../../protocols/incomplete.ts';
+import { getEventTitle } from '../../policy/title.ts';
+import { combineTaskOutcomes, type EventHistory, isEnded, type TaskState } from '../../replica/tables/event-history.ts';
 import type { Row } from '../../replica/tables/rows.ts';
 
 /** Most advanced first: one running task says more than three offered ones. */
-const FURTHEST = ['running', 'failed', 'accepted', 'offered'] as const satisfies readonly TaskState[];
+const STATES_BY_PROGRESS = ['running', 'failed', 'accepted', 'offered'] as const satisfies readonly TaskState[];
 
-function stateOfEvent({ settled, distribution, tasks }: Story): EventState {
+function deriveEventState({ settled, distribution, tasks }: EventHistory): EventState {
   if (settled !== undefined) return settled.outcome;
   if (distribution === undefined) return 'received';
   const open = tasks.filter((task) => !isEnded(task));
-  const furthest = FURTHEST.find((state) => open.some((task) => task.state === state));
+  const furthest = STATES_BY_PROGRESS.find((state) => open.some((task) => task.state === state));
   if (furthest !== undefined) return furthest;
-  return distribution.waiting.length > 0 || tasks.length === 0 ? 'waiting' : outcomeOfTasks(tasks);
+  return distribution.waiting.length > 0 || tasks.length === 0 ? 'waiting' : combineTaskOutcomes(tasks);
 }
 
 /** Returns one line of the list of events. */
-export function eventLine(row: Row<'events'>, story: Story): EventLine {
+export function toEventLine(row: Row<'events'>, history: EventHistory): EventLine {
   const { eventId, at, kind, type, subject, repository, actor } = row;
-  return { eventId, at, kind, type, subject, repository, actor, ...titleIn(story), ...progressOf(story) };
+  return { eventId, at, kind, type, subject, repository, actor, ...pickTitle(history), ...describeProgress(history) };
 }
 
-/** Returns the same from a story alone; undefined until the event itself arrives. */
-export function eventLineOfStory(story: Story): EventLine | undefined {
-  const { event, eventId, receivedAt } = story;
+/** Like `toEventLine`, from the history alone; undefined until the event itself arrives. */
+export function eventLineFromHistory(history: EventHistory): EventLine | undefined {
+  const { event, eventId, receivedAt } = history;
   if (event === undefined) return undefined;
   const { kind, type, subject, repository, actor } = event;
-  const about = { eventId, at: receivedAt ?? 0, kind, type, subject, repository, actor };
-  return { ...about, ...titleIn(story), ...progressOf(story) };
+  const summary = { eventId, at: receivedAt ?? 0, kind, type, subject, repository, actor };
+  return { ...summary, ...pickTitle(history), ...describeProgress(history) };
 }
 
-function progressOf(story: Story): Pick<EventLine, 'state' | 'incomplete'> {
-  const incomplete = incompleteStateOf(story.tasks.flatMap(({ done }) => done?.result ?? []));
-  return { state: stateOfEvent(story), ...(incomplete && { incomplete }) };
+function describeProgress(history: EventHistory): Pick<EventLine, 'state' | 'incomplete'> {
+  const incomplete = combineIncompleteStates(history.tasks.flatMap(({ done }) => done?.result ?? []));
+  return { state: deriveEventState(history), ...(incomplete && { incomplete }) };
 }
 
-function titleIn({ event }: Story): Pick<EventLine, 'title'> {
+function pickTitle({ event }: EventHistory): Pick<EventLine, 'title'> {
   if (event === undefined || event.data.lentTo?.sealed !== undefined) return {};
-  const title = titleOf(event);
+  const title = getEventTitle(event);
   return title === event.type ? {} : { title };
 }

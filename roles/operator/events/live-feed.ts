@@ -2,16 +2,19 @@ import type { LiveList, LiveMessage } from '../../../protocols/api/live.ts';
 import type { EventLine } from '../../../protocols/api/operator.ts';
 import type { ConversationLine } from '../../../protocols/api/people.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
-import type { Committed, Journal } from '../../ports/journal.ts';
+import type { CommittedRecord, Journal } from '../../ports/journal.ts';
 import type { Roster } from '../../ports/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 
 export interface LiveFeedOptions {
-  /** Messages that are kept for readers that come back. Default: 2 000, some 600 kB. */
-  readonly kept?: number;
-  /** How long changes are gathered before they are told, milliseconds. Default: 200. */
-  readonly gatherMs?: number;
-  /** How long the feed listens on after its last reader left, so that the reader can come back. Default: 2 minutes. */
+  /** Messages that are buffered for readers that reconnect. Default: 2 000, some 600 kB. */
+  readonly bufferSize?: number;
+  /** How long changes are batched before they are emitted, milliseconds. Default: 200. */
+  readonly batchMs?: number;
+  /**
+   * How long the feed stays active after its last reader has left, so that the reader can reconnect. Default: 2
+   * minutes.
+   */
   readonly lingerMs?: number;
 }
 
@@ -33,17 +36,17 @@ export class LiveFeed {
   readonly #parts: LiveFeedParts;
   readonly #listeners = new Set<Listener>();
   /** The latest messages, oldest first. */
-  #kept: LiveMessage[] = [];
+  #buffer: LiveMessage[] = [];
   #count = 0;
   readonly #changed = new Set<LiveList>();
-  #unfollow: (() => void) | undefined;
-  #endLinger: (() => void) | undefined;
+  #unsubscribe: (() => void) | undefined;
+  #cancelLinger: (() => void) | undefined;
 
-  constructor({ kept = 2_000, gatherMs = 200, lingerMs = 120_000 }: LiveFeedOptions, parts: LiveFeedParts) {
-    this.#options = { kept, gatherMs, lingerMs };
+  constructor({ bufferSize = 2_000, batchMs = 200, lingerMs = 120_000 }: LiveFeedOptions, parts: LiveFeedParts) {
+    this.#options = { bufferSize, batchMs, lingerMs };
     this.#parts = parts;
-    parts.journal.onCommit((entries) => this.#note(entries));
-    parts.roster.onChange(() => this.#change(['peers', 'generals']));
+    parts.journal.onCommit((entries) => this.#onCommit(entries));
+    parts.roster.onChange(() => this.#markChanged(['peers', 'generals']));
   }
 
   /**
@@ -51,13 +54,13 @@ export class LiveFeed {
    * @param after if it is not known any more, the first message is a `gap`
    */
   follow(after: string | undefined, listener: Listener): () => void {
-    this.#awake();
+    this.#activate();
     if (after !== undefined) this.#resume(after, listener);
     this.#listeners.add(listener);
     return () => {
       this.#listeners.delete(listener);
-      if (this.#listeners.size === 0 && this.#endLinger === undefined) {
-        this.#endLinger = this.#parts.runtime.after(this.#options.lingerMs, () => this.#sleep());
+      if (this.#listeners.size === 0 && this.#cancelLinger === undefined) {
+        this.#cancelLinger = this.#parts.runtime.after(this.#options.lingerMs, () => this.#deactivate());
       }
     };
   }
@@ -65,59 +68,60 @@ export class LiveFeed {
   #resume(after: string, listener: Listener): void {
     const [epoch, number] = after.split('.');
     const missed = epoch === this.#parts.journal.epoch ? this.#count - Number(number) : -1;
-    if (missed >= 0 && missed <= this.#kept.length) {
-      for (const message of this.#kept.slice(this.#kept.length - missed)) listener(message);
+    if (missed >= 0 && missed <= this.#buffer.length) {
+      for (const message of this.#buffer.slice(this.#buffer.length - missed)) listener(message);
     } else {
       listener({ id: this.#lastId(), type: 'gap' });
     }
   }
 
-  #awake(): void {
-    this.#endLinger?.();
-    this.#endLinger = undefined;
-    if (this.#unfollow !== undefined) return;
+  #activate(): void {
+    this.#cancelLinger?.();
+    this.#cancelLinger = undefined;
+    if (this.#unsubscribe !== undefined) return;
     const { onEvent, onConversation } = this.#parts;
-    const ends = [
-      onEvent((event) => this.#tell({ type: 'event', event })),
-      onConversation((conversation) => this.#tell({ type: 'conversation', conversation })),
+    const subscriptions = [
+      onEvent((event) => this.#emit({ type: 'event', event })),
+      onConversation((conversation) => this.#emit({ type: 'conversation', conversation })),
     ];
-    this.#unfollow = () => {
-      for (const end of ends) end();
+    this.#unsubscribe = () => {
+      for (const unsubscribe of subscriptions) unsubscribe();
     };
   }
 
-  #sleep(): void {
-    this.#endLinger = undefined;
-    this.#unfollow?.();
-    this.#unfollow = undefined;
-    this.#kept = [];
-    // Whoever comes back from now on has missed something.
+  #deactivate(): void {
+    this.#cancelLinger = undefined;
+    this.#unsubscribe?.();
+    this.#unsubscribe = undefined;
+    this.#buffer = [];
+    // A reader that reconnects from now on gets a gap.
     this.#count += 1;
   }
 
-  #note(entries: readonly Committed[]): void {
-    if (this.#unfollow === undefined) return;
-    for (const { decoded } of entries) if (decoded.ok) this.#change(CHANGED_BY[decoded.record.type]);
+  #onCommit(entries: readonly CommittedRecord[]): void {
+    if (this.#unsubscribe === undefined) return;
+    for (const { decoded } of entries) if (decoded.ok) this.#markChanged(LISTS_BY_RECORD_TYPE[decoded.record.type]);
   }
 
-  #change(lists: readonly LiveList[]): void {
-    if (this.#unfollow === undefined || lists.length === 0) return;
+  #markChanged(lists: readonly LiveList[]): void {
+    if (this.#unsubscribe === undefined || lists.length === 0) return;
     if (this.#changed.size === 0) {
-      this.#parts.runtime.after(this.#options.gatherMs, () => {
+      this.#parts.runtime.after(this.#options.batchMs, () => {
         const changed = [...this.#changed];
         this.#changed.clear();
-        if (this.#unfollow !== undefined) this.#tell({ type: 'changed', lists: changed });
+        if (this.#unsubscribe !== undefined) this.#emit({ type: 'changed', lists: changed });
       });
     }
     for (const list of lists) this.#changed.add(list);
   }
 
-  #tell(told: WithoutId<LiveMessage>): void {
+  #emit(payload: WithoutId<LiveMessage>): void {
     this.#count += 1;
-    const message: LiveMessage = { id: this.#lastId(), ...told };
-    this.#kept.push(message);
+    const message: LiveMessage = { id: this.#lastId(), ...payload };
+    this.#buffer.push(message);
     // Removed in blocks, because each removal moves all others.
-    if (this.#kept.length >= 2 * this.#options.kept) this.#kept = this.#kept.slice(-this.#options.kept);
+    if (this.#buffer.length >= 2 * this.#options.bufferSize)
+      this.#buffer = this.#buffer.slice(-this.#options.bufferSize);
     for (const listener of this.#listeners) listener(message);
   }
 
@@ -126,8 +130,8 @@ export class LiveFeed {
   }
 }
 
-/** What a record changes besides its event, which is told on its own. */
-const CHANGED_BY: Readonly<Record<MeshRecord['type'], readonly LiveList[]>> = {
+/** The lists that a record changes, besides its event, which is emitted separately. */
+const LISTS_BY_RECORD_TYPE: Readonly<Record<MeshRecord['type'], readonly LiveList[]>> = {
   card: ['peers', 'generals'],
   'general-status': ['generals'],
   event: [],

@@ -1,36 +1,36 @@
 import { type ProcessReply, type ProcessRequest, SourceEventSchema } from '../../../protocols/api/mindos.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { type Kind, KindSchema, type MeshEvent, MeshEventSchema } from '../../../protocols/event.ts';
-import { generalName } from '../../../protocols/generals.ts';
+import { resolveGeneralName } from '../../../protocols/generals.ts';
 import type { Result } from '../../../protocols/result.ts';
-import { eventOf, eventOfSource, type GivenContext } from './given-event.ts';
+import { type ApiEventContext, eventFromSource, toMeshEvent } from './given-event.ts';
 
 /**
  * Returns the event of `POST /process`. `data` may be a normalised event, the fields of a `SourceEvent`, or a payload
  * as its sender posts it, which `normalize` reads.
  */
-export function eventOfProcess(
+export function eventFromProcessRequest(
   { event_type, timestamp, data }: ProcessRequest,
-  context: GivenContext,
+  context: ApiEventContext,
   normalize: (event: string, payload: Readonly<Record<string, unknown>>) => MeshEvent | undefined,
 ): MeshEvent {
-  const whole = MeshEventSchema.safeParse(data);
-  if (whole.success) return eventOf(whole.data, context);
+  const meshEvent = MeshEventSchema.safeParse(data);
+  if (meshEvent.success) return toMeshEvent(meshEvent.data, context);
   const kind = KindSchema.safeParse(event_type);
   const normalized = kind.success ? undefined : normalize(event_type, data);
-  return normalized ?? eventOfSource(sourceOf(kind.data ?? 'other', timestamp, data), context);
+  return normalized ?? eventFromSource(toSourceEvent(kind.data ?? 'other', timestamp, data), context);
 }
 
-function sourceOf(type: Kind, timestamp: string | undefined, data: Readonly<Record<string, unknown>>) {
+function toSourceEvent(type: Kind, timestamp: string | undefined, data: Readonly<Record<string, unknown>>) {
   const time = timestamp !== undefined && { timestamp };
-  const given = SourceEventSchema.safeParse({ ...data, type, ...time });
-  if (given.success) return given.data;
+  const parsed = SourceEventSchema.safeParse({ ...data, type, ...time });
+  if (parsed.success) return parsed.data;
   // Unknown format: its values are passed on as facts.
   const repository = typeof data.repository === 'string' && data.repository !== '' ? data.repository : 'unknown';
-  return SourceEventSchema.parse({ type, repository, metadata: scalarsOf(data), ...time });
+  return SourceEventSchema.parse({ type, repository, metadata: toMetadata(data), ...time });
 }
 
-function scalarsOf(data: Readonly<Record<string, unknown>>): Record<string, unknown> {
+function toMetadata(data: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const { pr_number: _, title, description, ...others } = data;
   return {
     ...others,
@@ -40,7 +40,7 @@ function scalarsOf(data: Readonly<Record<string, unknown>>): Record<string, unkn
 }
 
 /**
- * Returns the general that is asked.
+ * Returns the requested general.
  * @param offered names of the generals on this node
  * @throws MeshError `general-not-here`, or `request-invalid` if none is named and there are several.
  */
@@ -52,7 +52,7 @@ export function chooseGeneral({ general_info }: ProcessRequest, offered: readonl
       problem: `general_info.name is missing; this node offers ${offered.join(', ')}`,
     });
   }
-  const name = generalName(general_info.name);
+  const name = resolveGeneralName(general_info.name);
   if (offered.includes(name)) return name;
   throw new MeshError('general-not-here', { general: general_info.name, offered: offered.join(', ') });
 }
@@ -63,8 +63,8 @@ export interface ProcessTimes {
   readonly endedAt: number;
 }
 
-/** Returns the answer of `POST /process`, with its usage. */
-export function processReply(result: Result, request: ProcessRequest, times: ProcessTimes): ProcessReply {
+/** Builds the response of `POST /process`, with its usage. */
+export function buildProcessReply(result: Result, request: ProcessRequest, times: ProcessTimes): ProcessReply {
   const { general, cluster, answer, engine, model, degraded, usage, durationMs } = result;
   const ended = new Date(times.endedAt).toISOString();
   return {

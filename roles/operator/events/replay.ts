@@ -1,5 +1,5 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { eventIdOf } from '../../../protocols/ids.ts';
+import { buildEventId } from '../../../protocols/ids.ts';
 
 export interface ReplayOptions {
   /** Makes the id of the new event unique. */
@@ -10,14 +10,14 @@ export interface ReplayOptions {
 
 /**
  * Returns a copy of an event as a new event, which is routed and processed like any other. It names the original as its
- * cause and keeps its distance from a person, so that a replay cannot extend a chain of agents (T6).
+ * cause and keeps its hop count, so that a replay cannot extend a chain of agents (T6).
  */
-export function replayOf(event: MeshEvent, { unique, to }: ReplayOptions): MeshEvent {
+export function createReplayEvent(event: MeshEvent, { unique, to }: ReplayOptions): MeshEvent {
   const asked = to === undefined ? event.data.asked : { generals: [to] };
   const { asked: _, ...data } = event.data;
   return {
     ...event,
-    id: eventIdOf('replay', unique),
+    id: buildEventId('replay', unique),
     causationid: event.id,
     data: asked === undefined ? data : { ...data, asked },
   };

@@ -1,12 +1,12 @@
 import type { EventLine } from '../../../protocols/api/operator.ts';
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import type { Committed, Journal } from '../../ports/journal.ts';
+import type { CommittedRecord, Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
-import { loadStory } from '../../replica/queries/event-histories.ts';
-import { eventIdOfRecord } from '../../replica/tables/event-history.ts';
-import { eventLineOfStory } from './line.ts';
+import { loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { getRecordEventId } from '../../replica/tables/event-history.ts';
+import { eventLineFromHistory } from './line.ts';
 
 export interface EventWatchOptions {
   /**
@@ -30,15 +30,15 @@ export class EventWatch {
   readonly #parts: EventWatchParts;
   readonly #listeners = new Set<Listener>();
   /** Event → last reported state, oldest report first. */
-  readonly #told = new Map<EventId, string>();
-  /** Events with new records since the last look. */
-  readonly #due = new Set<EventId>();
-  #looking = false;
+  readonly #reported = new Map<EventId, string>();
+  /** Events with new records since the last flush. */
+  readonly #dirty = new Set<EventId>();
+  #isFlushing = false;
 
   constructor({ remembered = 1_000 }: EventWatchOptions, parts: EventWatchParts) {
     this.#remembered = remembered;
     this.#parts = parts;
-    parts.journal.onCommit((entries) => this.#note(entries));
+    parts.journal.onCommit((entries) => this.#onCommit(entries));
   }
 
   /** The returned function unsubscribes. */
@@ -46,45 +46,45 @@ export class EventWatch {
     this.#listeners.add(listener);
     return () => {
       this.#listeners.delete(listener);
-      // The next listener has not heard of any state yet.
-      if (this.#listeners.size === 0) this.#told.clear();
+      // The next listener has not received any state yet.
+      if (this.#listeners.size === 0) this.#reported.clear();
     };
   }
 
-  #note(entries: readonly Committed[]): void {
+  #onCommit(entries: readonly CommittedRecord[]): void {
     if (this.#listeners.size === 0) return;
     for (const { decoded } of entries) {
-      const eventId = decoded.ok ? eventIdOfRecord(decoded.record) : undefined;
-      if (eventId !== undefined) this.#due.add(eventId);
+      const eventId = decoded.ok ? getRecordEventId(decoded.record) : undefined;
+      if (eventId !== undefined) this.#dirty.add(eventId);
     }
-    if (!this.#looking) void this.#look();
+    if (!this.#isFlushing) void this.#flush();
   }
 
-  /** Looks at events one after the other, so that states of one event are reported in order. */
-  async #look(): Promise<void> {
-    this.#looking = true;
-    for (const eventId of this.#due) {
-      this.#due.delete(eventId);
+  /** Processes events sequentially, so that the states of one event are reported in order. */
+  async #flush(): Promise<void> {
+    this.#isFlushing = true;
+    for (const eventId of this.#dirty) {
+      this.#dirty.delete(eventId);
       try {
-        this.#tell(eventLineOfStory(await loadStory(eventId, this.#parts)));
+        this.#emit(eventLineFromHistory(await loadEventHistory(eventId, this.#parts)));
       } catch (error) {
-        this.#parts.runtime.log.warn({ eventId, problem: messageOf(error) }, 'event not reported');
+        this.#parts.runtime.log.warn({ eventId, problem: errorMessage(error) }, 'event not reported');
       }
     }
-    this.#looking = false;
+    this.#isFlushing = false;
   }
 
-  #tell(line: EventLine | undefined): void {
-    if (line === undefined || this.#told.get(line.eventId) === line.state) return;
+  #emit(line: EventLine | undefined): void {
+    if (line === undefined || this.#reported.get(line.eventId) === line.state) return;
     for (const listener of this.#listeners) listener(line);
     this.#remember(line);
   }
 
   #remember({ eventId, state }: EventLine): void {
     if (this.#listeners.size === 0) return;
-    this.#told.delete(eventId);
-    this.#told.set(eventId, state);
-    const [oldest] = this.#told.keys();
-    if (this.#told.size > this.#remembered && oldest !== undefined) this.#told.delete(oldest);
+    this.#reported.delete(eventId);
+    this.#reported.set(eventId, state);
+    const [oldest] = this.#reported.keys();
+    if (this.#reported.size > this.#remembered && oldest !== undefined) this.#reported.delete(oldest);
   }
 }

@@ -1,32 +1,32 @@
 import type { Concern, StatusView } from '../../../protocols/api/operator.ts';
 import type { Health, NodeCard } from '../../../protocols/presence.ts';
 import type { Member } from '../../ports/roster.ts';
-import { errorsFirst, warning } from '../concerns/concern.ts';
+import { sortErrorsFirst, warning } from '../concerns/concern.ts';
 
 export type OrgHealth = Pick<StatusView, 'concerns' | 'unreported'>;
 
-/** Joins the concerns of this node with those that the others announce. One that several nodes have is listed once. */
-export function orgHealth(self: NodeCard, own: readonly Concern[], members: readonly Member[]): OrgHealth {
+/** Merges the concerns of this node with those that the others announce, without duplicates. */
+export function mergeOrgHealth(self: NodeCard, own: readonly Concern[], members: readonly Member[]): OrgHealth {
   const others = members
     .filter(({ peer, live }) => live && peer !== self.peer)
     .map(({ presence }) => presence)
-    // A draining node that is ready is about to leave. One that is not ready may stay, with a damaged store.
+    // A draining node that is ready is about to shut down. One that is not ready may stay up, with a damaged store.
     .filter(({ card, draining, ready }) => card.org === self.org && !(draining && ready));
   const reports = [
     ...own.map((concern) => ({ concern, node: self })),
-    ...others.flatMap(({ card, health }) => concernsIn(health).map((concern) => ({ concern, node: card }))),
+    ...others.flatMap(({ card, health }) => readConcerns(health).map((concern) => ({ concern, node: card }))),
   ];
-  const alike = Map.groupBy(reports, ({ concern }) => [concern.level, concern.about, concern.problem].join('\n'));
-  const concerns = [...alike.values()].flatMap((group) => {
+  const groups = Map.groupBy(reports, ({ concern }) => [concern.level, concern.about, concern.problem].join('\n'));
+  const concerns = [...groups.values()].flatMap((group) => {
     const isOwn = group.every(({ node }) => node === self);
     const nodes = [...new Set(group.map(({ node }) => node.name))].sort();
     return group.slice(0, 1).map(({ concern }) => (isOwn ? concern : { ...concern, nodes }));
   });
   const unreported = others.filter(({ health }) => health === undefined).map(({ card }) => card.name);
-  return { concerns: errorsFirst(concerns), ...(unreported.length > 0 && { unreported: unreported.sort() }) };
+  return { concerns: sortErrorsFirst(concerns), ...(unreported.length > 0 && { unreported: unreported.sort() }) };
 }
 
-function concernsIn(health: Health | undefined): Concern[] {
+function readConcerns(health: Health | undefined): Concern[] {
   const { concerns = [], omitted } = health ?? {};
   const known = concerns.map((each): Concern => ({ ...each, level: each.level === 'error' ? 'error' : 'warning' }));
   if (omitted === undefined) return known;

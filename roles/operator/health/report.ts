@@ -1,12 +1,12 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import type { Health } from '../../../protocols/presence.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { error } from '../concerns/concern.ts';
 
 export interface HealthReportParts {
-  /** Returns the concerns of this node, the gravest first. */
+  /** Returns the concerns of this node, the most severe first. */
   readonly concerns: () => Promise<readonly Concern[]>;
   readonly settings: () => Health['settings'];
   /** Called when a concern has come or gone, or a setting has changed. */
@@ -15,7 +15,7 @@ export interface HealthReportParts {
   readonly runtime: Pick<Runtime, 'after' | 'ulid'>;
 }
 
-const CHECK_MS = 5_000;
+const CHECK_INTERVAL_MS = 5_000;
 /** A presence above the size limit of gossip is not sent, and its node would look dead. */
 const MAX_BYTES = 8 * 1024;
 const MAX_CHARS = 600;
@@ -39,13 +39,13 @@ export class HealthReport {
 
   async start(): Promise<void> {
     const { settings, changed, redact, runtime } = this.#parts;
-    const concerns = await this.#parts.concerns().catch((cause: unknown) => [unchecked(cause)]);
+    const concerns = await this.#parts.concerns().catch((cause: unknown) => [toCheckFailedConcern(cause)]);
     if (this.#isStopped) return;
-    const before = this.#health;
+    const previous = this.#health;
     const digests = settings();
-    this.#health = { boot: this.#boot, ...bounded(concerns, redact), ...(digests && { settings: digests }) };
-    if (before === undefined || outlineOf(before) !== outlineOf(this.#health)) changed();
-    this.#cancel = runtime.after(CHECK_MS, () => void this.start(), 'poll');
+    this.#health = { boot: this.#boot, ...limitConcerns(concerns, redact), ...(digests && { settings: digests }) };
+    if (previous === undefined || fingerprintHealth(previous) !== fingerprintHealth(this.#health)) changed();
+    this.#cancel = runtime.after(CHECK_INTERVAL_MS, () => void this.start(), 'poll');
   }
 
   stop(): void {
@@ -54,15 +54,15 @@ export class HealthReport {
   }
 }
 
-function unchecked(cause: unknown): Concern {
-  return error('node', `this node cannot check its health: ${messageOf(cause)}`, 'Run `mindmesh doctor` on it.');
+function toCheckFailedConcern(cause: unknown): Concern {
+  return error('node', `this node cannot check its health: ${errorMessage(cause)}`, 'Run `mindmesh doctor` on it.');
 }
 
-function bounded(all: readonly Concern[], redact: Redact): Pick<Health, 'concerns' | 'omitted'> {
+function limitConcerns(all: readonly Concern[], redact: Redact): Pick<Health, 'concerns' | 'omitted'> {
   const concerns: Concern[] = [];
   let bytes = 0;
   for (const { level, about, problem, fix } of all) {
-    const concern = { level, about, problem: clip(redact(problem)), fix: clip(redact(fix)) };
+    const concern = { level, about, problem: truncate(redact(problem)), fix: truncate(redact(fix)) };
     bytes += Buffer.byteLength(JSON.stringify(concern));
     if (bytes > MAX_BYTES) return { concerns, omitted: all.length - concerns.length };
     concerns.push(concern);
@@ -70,11 +70,11 @@ function bounded(all: readonly Concern[], redact: Redact): Pick<Health, 'concern
   return { concerns };
 }
 
-function clip(text: string): string {
+function truncate(text: string): string {
   return text.length <= MAX_CHARS ? text : `${text.slice(0, MAX_CHARS - 1).toWellFormed()}…`;
 }
 
 /** Leaves out the texts: their counts and times change all the time, and can wait for the next regular presence. */
-function outlineOf({ concerns, omitted, settings }: Health): string {
+function fingerprintHealth({ concerns, omitted, settings }: Health): string {
   return JSON.stringify([concerns.map(({ level, about }) => [level, about]), omitted, settings]);
 }

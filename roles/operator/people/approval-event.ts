@@ -1,5 +1,5 @@
 import type { Issue, MeshEvent } from '../../../protocols/event.ts';
-import { eventIdOf } from '../../../protocols/ids.ts';
+import { buildEventId } from '../../../protocols/ids.ts';
 import { APPROVAL_SOURCE, READY_LABEL } from '../../policy/development.ts';
 import type { Row } from '../../replica/tables/rows.ts';
 
@@ -24,9 +24,9 @@ export interface ApprovalEventOptions {
  * events of the issue and development can start from it. The event carries the approved hash, and the label that
  * matches the conversation's state.
  */
-export function approvalEvent(options: ApprovalEventOptions): MeshEvent {
+export function createApprovalEvent(options: ApprovalEventOptions): MeshEvent {
   const { conversation, source, textHash, by, at, org, unique, last } = options;
-  const id = eventIdOf(APPROVAL_SOURCE, unique);
+  const id = buildEventId(APPROVAL_SOURCE, unique);
   return {
     specversion: '1.0',
     id,
@@ -44,11 +44,11 @@ export function approvalEvent(options: ApprovalEventOptions): MeshEvent {
     hops: 0,
     correlationid: last?.correlationid ?? id,
     ...(last && { causationid: last.id }),
-    data: { action: 'approved', issue: issueOf(conversation, last?.data.issue), facts: { textHash } },
+    data: { action: 'approved', issue: buildIssue(conversation, last?.data.issue), facts: { textHash } },
   };
 }
 
-function issueOf({ issue_number: number, status }: Row<'conversations'>, last: Issue | undefined): Issue {
+function buildIssue({ issue_number: number, status }: Row<'conversations'>, last: Issue | undefined): Issue {
   const known = last ?? {
     number,
     title: '',

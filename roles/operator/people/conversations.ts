@@ -1,11 +1,11 @@
 import type { Page } from '../../../protocols/api/page.ts';
 import type { ConversationLine, ConversationsQuery } from '../../../protocols/api/people.ts';
-import type { Committed, Journal } from '../../ports/journal.ts';
+import type { CommittedRecord, Journal } from '../../ports/journal.ts';
 import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/tables.ts';
-import { conversationOf } from '../../replica/queries/conversation.ts';
-import { isOfRepository } from '../../replica/tables/repository-names.ts';
+import { getConversation } from '../../replica/queries/conversation.ts';
+import { isInRepository } from '../../replica/tables/repository-names.ts';
 import { rangeRows } from '../../replica/tables/rows.ts';
-import { pageOf, sortedAfter } from '../paging.ts';
+import { paginate, sortAfter } from '../paging.ts';
 
 export interface ConversationsParts {
   readonly journal: Pick<Journal, 'onCommit'>;
@@ -22,16 +22,16 @@ export class Conversations {
 
   constructor(parts: ConversationsParts) {
     this.#parts = parts;
-    parts.journal.onCommit((entries) => this.#note(entries));
+    parts.journal.onCommit((entries) => this.#onCommit(entries));
   }
 
   /** Returns conversations by issue, optionally of one state or repository. */
   async list({ status, repository, ...query }: ConversationsFilter): Promise<Page<ConversationLine>> {
-    const lines = (await this.#ids(status)).flatMap((id) => this.#lineOf(id) ?? []);
+    const lines = (await this.#listIds(status)).flatMap((id) => this.#readLine(id) ?? []);
     const isWanted = ({ id: subject, ...line }: ConversationLine) =>
-      repository === undefined || isOfRepository({ ...line, subject }, repository, this.#parts.tables);
+      repository === undefined || isInRepository({ ...line, subject }, repository, this.#parts.tables);
     const keyed = lines.filter(isWanted).map((line) => [line.id, line] as const);
-    return pageOf('conversations', query, async (after) => sortedAfter(keyed, after));
+    return paginate('conversations', query, async (after) => sortAfter(keyed, after));
   }
 
   /** Calls back with each conversation that begins or changes its state; the returned function unsubscribes. */
@@ -40,7 +40,7 @@ export class Conversations {
     return () => this.#listeners.delete(listener);
   }
 
-  async #ids(status: string | undefined): Promise<string[]> {
+  async #listIds(status: string | undefined): Promise<string[]> {
     const { tables } = this.#parts;
     if (status === undefined) return (await rangeRows(tables, 'conversations')).map(([id]) => id);
     const rows = await rangeRows(tables, 'conversations_status', { prefix: tableKey(status, '') });
@@ -48,21 +48,21 @@ export class Conversations {
   }
 
   /** Ignores records that arrive late, after a newer one. */
-  #note(entries: readonly Committed[]): void {
+  #onCommit(entries: readonly CommittedRecord[]): void {
     if (this.#listeners.size === 0) return;
     for (const { decoded } of entries) {
       if (!decoded.ok || decoded.record.type !== 'conversation') continue;
       const { conversationId, at } = decoded.record;
-      const line = this.#lineOf(conversationId);
+      const line = this.#readLine(conversationId);
       if (line?.updatedAt === at) for (const listener of this.#listeners) listener(line);
     }
   }
 
-  #lineOf(id: string): ConversationLine | undefined {
-    const talk = conversationOf(id, this.#parts.tables);
-    if (talk === undefined) return undefined;
-    const { issue_number: issueNumber, repo_full_name: repository, status, analysis, textHash, eventId } = talk;
-    const times = { createdAt: talk.created_at, updatedAt: talk.updated_at };
+  #readLine(id: string): ConversationLine | undefined {
+    const conversation = getConversation(id, this.#parts.tables);
+    if (conversation === undefined) return undefined;
+    const { issue_number: issueNumber, repo_full_name: repository, status, analysis, textHash, eventId } = conversation;
+    const times = { createdAt: conversation.created_at, updatedAt: conversation.updated_at };
     return { id, issueNumber, repository, status, analysis, ...times, textHash, eventId };
   }
 }

@@ -21,8 +21,8 @@ export interface PeopleApi extends Handlers<typeof PEOPLE_ENDPOINTS> {
   onConversation(listener: (line: ConversationLine) => void): () => void;
 }
 
-/** How people watch agents, answer them and stop them. */
-export function peopleApi({ queries, org, addresses, isWanted, ...logs }: PeopleParts): PeopleApi {
+/** Handlers with which people watch, approve and stop agents. */
+export function createPeopleApi({ queries, org, addresses, isWanted, ...logs }: PeopleParts): PeopleApi {
   const sessions = new SessionService({ ...logs, findEvent: (id) => queries.findEvent(id) });
   const approvals = new Approvals({ ...logs, org, addresses, isWanted });
   const conversations = new Conversations(logs);
@@ -31,7 +31,7 @@ export function peopleApi({ queries, org, addresses, isWanted, ...logs }: People
     session: async (query) => queries.withNodeName(await sessions.show(query)),
     orderSession: (request) => sessions.order(request),
     approvals: (filter) => approvals.list(filter),
-    approve: (request) => approvals.say(request),
+    approve: (request) => approvals.decide(request),
     conversations: (filter) => conversations.list(filter),
     onConversation: (listener) => conversations.onChange(listener),
   };

@@ -1,7 +1,7 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { eventIdOf } from '../../../protocols/ids.ts';
+import { buildEventId } from '../../../protocols/ids.ts';
 import type { RunTask } from '../../../protocols/run.ts';
-import { branchOfRun, repositoryOfUrl } from '../../policy/run-branch.ts';
+import { deriveRunBranch, parseRepositoryUrl } from '../../policy/run-branch.ts';
 
 export interface RunEventOptions {
   readonly by: string;
@@ -16,16 +16,16 @@ export interface RunEventOptions {
  * Returns the event of a person's request for a coding agent. It is routed, ordered and explained like any other event.
  * Its subject is the branch that the agent will write to.
  */
-export function runEvent(task: RunTask, { by, at, org, unique }: RunEventOptions): MeshEvent {
-  const id = eventIdOf('run', unique);
+export function createRunEvent(task: RunTask, { by, at, org, unique }: RunEventOptions): MeshEvent {
+  const id = buildEventId('run', unique);
   const time = new Date(at).toISOString();
-  const repository = repositoryOfUrl(task.spec.repositoryUrl);
+  const repository = parseRepositoryUrl(task.spec.repositoryUrl);
   return {
     specversion: '1.0',
     id,
     source: task.spec.repositoryUrl,
     type: `dev.mindmesh.run.${task.kind}`,
-    subject: `${repository}@refs/heads/${branchOfRun(task, time)}`,
+    subject: `${repository}@refs/heads/${deriveRunBranch(task, time)}`,
     time,
     datacontenttype: 'application/json',
     kind: 'run_requested',

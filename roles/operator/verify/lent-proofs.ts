@@ -7,7 +7,7 @@ import {
   RESULT_TYPE,
 } from '../../../protocols/border.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { digestOf, type PeerId } from '../../../protocols/ids.ts';
+import { computeDigest, type PeerId } from '../../../protocols/ids.ts';
 import type { Proof } from '../../../protocols/proof.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
@@ -23,38 +23,38 @@ interface ExpectedSigner {
 }
 
 /** Returns what a node of another org signed earlier, or why the signature proves nothing. */
-export type OpenProof = (proof: Proof, expected: ExpectedSigner) => Promise<{ readonly claims: unknown } | string>;
+export type ProofOpener = (proof: Proof, expected: ExpectedSigner) => Promise<{ readonly claims: unknown } | string>;
 
 export interface LentProof {
   readonly what: 'answer' | 'request';
   readonly org: string;
   readonly peer: PeerId;
-  /** Absent if the signature holds. */
+  /** Absent if the signature is valid. */
   readonly problem?: string;
 }
 
-type Done = Extract<MeshRecord, { readonly type: 'done' }>;
+type DoneRecord = Extract<MeshRecord, { readonly type: 'done' }>;
 
 /** Checks the signed answer of another org in a record; undefined if this org did the work. */
-export async function proveAnswer(record: Done, self: string, open: OpenProof): Promise<LentProof | undefined> {
+export async function proveAnswer(record: DoneRecord, self: string, open: ProofOpener): Promise<LentProof | undefined> {
   const { lentBy, answer } = record.result;
   if (lentBy === undefined) return undefined;
   const { org, peer, task, proof, usage } = lentBy;
-  const about = { what: 'answer', org, peer } as const;
-  if (proof === undefined) return { ...about, problem: 'the signed answer was too long to be kept' };
+  const base = { what: 'answer', org, peer } as const;
+  if (proof === undefined) return { ...base, problem: 'the signed answer was too long to be kept' };
   const expected = { type: RESULT_TYPE, org, peer, at: record.at };
-  const claims = await opened(BorderResultSchema, proof, expected, open);
-  const problem = typeof claims === 'string' ? claims : mismatchOf(claims, { iss: org, aud: self, task });
-  if (problem !== undefined || typeof claims === 'string') return { ...about, problem: problem ?? '' };
-  const other = otherAnswer(claims, record);
-  if (other !== undefined) return { ...about, problem: other };
+  const claims = await openClaims(BorderResultSchema, proof, expected, open);
+  const problem = typeof claims === 'string' ? claims : findMismatch(claims, { iss: org, aud: self, task });
+  if (problem !== undefined || typeof claims === 'string') return { ...base, problem: problem ?? '' };
+  const mismatch = findEventMismatch(claims, record);
+  if (mismatch !== undefined) return { ...base, problem: mismatch };
   const isSame = isSameAnswer(answer, cleanJson(claims.answer).value) && isSameAnswer(usage, claims.usage);
-  return isSame ? about : { ...about, problem: `${org} signed another answer than the recorded one` };
+  return isSame ? base : { ...base, problem: `${org} signed another answer than the recorded one` };
 }
 
-/** The name of a task follows from the event, the slot and the shared text. */
-function otherAnswer({ event, task }: BorderResult, { eventId, slot }: Done): string | undefined {
-  return digestOf([eventId, slot, event], 32) === task ? undefined : 'it is the answer to another event';
+/** The name of a task is derived from the event, the slot and the shared text. */
+function findEventMismatch({ event, task }: BorderResult, { eventId, slot }: DoneRecord): string | undefined {
+  return computeDigest([eventId, slot, event], 32) === task ? undefined : 'it is the answer to another event';
 }
 
 /** Checks the signed request of another org in an event; undefined for an event without one. */
@@ -62,29 +62,29 @@ export async function proveRequest(
   { data: { lentTo } }: MeshEvent,
   at: number,
   self: string,
-  open: OpenProof,
+  open: ProofOpener,
 ): Promise<LentProof | undefined> {
   if (lentTo?.peer === undefined || lentTo.proof === undefined) return undefined;
   const { org, peer, proof, task, general, event } = lentTo;
-  const claims = await opened(OfferClaimsSchema, proof, { type: OFFER_TYPE, org, peer, at }, open);
+  const claims = await openClaims(OfferClaimsSchema, proof, { type: OFFER_TYPE, org, peer, at }, open);
   const problem =
-    typeof claims === 'string' ? claims : mismatchOf(claims, { iss: org, aud: self, task, general, event });
+    typeof claims === 'string' ? claims : findMismatch(claims, { iss: org, aud: self, task, general, event });
   return { what: 'request', org, peer, ...(problem !== undefined && { problem }) };
 }
 
-async function opened<T extends z.ZodType>(
+async function openClaims<T extends z.ZodType>(
   schema: T,
   proof: Proof,
   expected: ExpectedSigner,
-  open: OpenProof,
+  open: ProofOpener,
 ): Promise<z.output<T> | string> {
   const signed = await open(proof, expected);
   if (typeof signed === 'string') return signed;
   const parsed = schema.safeParse(signed.claims);
-  return parsed.success ? parsed.data : 'what was signed has no known form';
+  return parsed.success ? parsed.data : 'the signed claims are malformed';
 }
 
-function mismatchOf(claims: object, expected: Readonly<Record<string, string>>): string | undefined {
+function findMismatch(claims: object, expected: Readonly<Record<string, string>>): string | undefined {
   const wrong = Object.keys(expected).find((name) => Object(claims)[name] !== expected[name]);
   return wrong && `the signed ${wrong} is ${Object(claims)[wrong]} instead of ${expected[wrong]}`;
 }

@@ -1,9 +1,9 @@
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import { type LogId, logKey } from '../../../protocols/ids.ts';
 import { LIMITS } from '../../../protocols/names.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import type { Batch, Disk } from '../../ports/disk.ts';
-import { emptyTip, extendTip, sameHash } from '../../replica/log/chain.ts';
+import { emptyTip, extendTip, isSameHash } from '../../replica/log/chain.ts';
 
 export type RecordProof =
   | { readonly state: 'verified'; readonly bytes: Uint8Array }
@@ -19,64 +19,64 @@ export interface ProveRecordsParts {
   readonly isSigned: (head: SignedHead) => boolean;
 }
 
-type Limits = Parameters<Disk['read']>[2];
+type ReadLimits = Parameters<Disk['read']>[2];
 
-const MANY: Limits = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
-const FEWEST: Limits = { records: 1, bytes: 1 };
+const BATCH_LIMITS: ReadLimits = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
+const MIN_LIMITS: ReadLimits = { records: 1, bytes: 1 };
 
 /**
- * Yields a proof for each of these records of one log: the hash chain has to lead from the signed head before the record
- * over the record to the next signed head.
- * @param places sequence numbers in ascending order
+ * Yields a proof for each of these records of one log: the hash chain must lead from the signed head before the record,
+ * through the record, to the next signed head.
+ * @param seqs sequence numbers in ascending order
  */
 export async function* proveRecords(
   log: LogId,
-  places: readonly number[],
+  seqs: readonly number[],
   parts: ProveRecordsParts,
 ): AsyncGenerator<readonly [place: number, proof: RecordProof]> {
   const floor = parts.floors.get(logKey(log))?.length ?? 0;
-  for (let i = 0; i < places.length; ) {
-    const place = places[i] ?? 0;
-    if (place < floor) {
-      yield [place, { state: 'dropped' }];
+  for (let i = 0; i < seqs.length; ) {
+    const seq = seqs[i] ?? 0;
+    if (seq < floor) {
+      yield [seq, { state: 'dropped' }];
       i += 1;
       continue;
     }
-    const led = await ledTo(log, place, parts);
-    if (typeof led === 'string') {
-      yield [place, { state: 'failed', reason: led }];
+    const proven = await readProvenBatch(log, seq, parts);
+    if (typeof proven === 'string') {
+      yield [seq, { state: 'failed', reason: proven }];
       i += 1;
       continue;
     }
-    for (; i < places.length && (places[i] ?? 0) < led.head.length; i++) {
-      const each = places[i] ?? 0;
-      yield [each, { state: 'verified', bytes: led.records[each - led.from] ?? new Uint8Array() }];
+    for (; i < seqs.length && (seqs[i] ?? 0) < proven.head.length; i++) {
+      const each = seqs[i] ?? 0;
+      yield [each, { state: 'verified', bytes: proven.records[each - proven.from] ?? new Uint8Array() }];
     }
   }
 }
 
-/** Returns proved records that include this one, or what is wrong. */
-async function ledTo(log: LogId, place: number, parts: ProveRecordsParts): Promise<Batch | string> {
-  const many = await read(log, place, MANY, parts);
+/** Returns a verified batch that includes this record, or the reason for failure. */
+async function readProvenBatch(log: LogId, seq: number, parts: ProveRecordsParts): Promise<Batch | string> {
+  const batch = await readAndVerify(log, seq, BATCH_LIMITS, parts);
   // Damage further on must not cast doubt on this record.
-  return typeof many === 'string' ? read(log, place, FEWEST, parts) : many;
+  return typeof batch === 'string' ? readAndVerify(log, seq, MIN_LIMITS, parts) : batch;
 }
 
-async function read(
+async function readAndVerify(
   log: LogId,
-  place: number,
-  limits: Limits,
+  seq: number,
+  limits: ReadLimits,
   { disk, isSigned }: ProveRecordsParts,
 ): Promise<Batch | string> {
   try {
-    const start = (await disk.headAt(log, place)) ?? emptyTip(log);
+    const start = (await disk.headAt(log, seq)) ?? emptyTip(log);
     const batch = await disk.read(log, start.length, limits);
-    if (batch === undefined || batch.head.length <= place) return 'the record is missing';
-    if (!sameHash(extendTip(start, batch.records).hash, batch.head.hash)) {
+    if (batch === undefined || batch.head.length <= seq) return 'the record is missing';
+    if (!isSameHash(extendTip(start, batch.records).hash, batch.head.hash)) {
       return 'the record was changed: the hash chain does not lead to the signed head';
     }
     return isSigned(batch.head) ? batch : 'its node did not sign it';
   } catch (error) {
-    return messageOf(error);
+    return errorMessage(error);
   }
 }

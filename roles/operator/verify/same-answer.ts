@@ -1,8 +1,8 @@
-/** Masks of secrets, like `[a GitHub token]`, and the end of a text that was cut. */
-const CHANGED = /\[[^[\]\n]{3,80}\]|…$/;
+/** Masks of secrets, like `[a GitHub token]`, and the ellipsis of a truncated text. */
+const ALTERATION = /\[[^[\]\n]{3,80}\]|…$/;
 
 /**
- * Whether a recorded answer says what the signed one says. Secrets may be masked and long texts cut, as they are before
+ * Whether a recorded answer matches the signed one. Secrets may be masked and long texts truncated, as they are before
  * an answer is recorded.
  */
 export function isSameAnswer(recorded: unknown, signed: unknown): boolean {
@@ -12,13 +12,13 @@ export function isSameAnswer(recorded: unknown, signed: unknown): boolean {
   }
   if (typeof recorded !== 'object' || recorded === null) return recorded === signed;
   return Object.entries(recorded).every(
-    ([name, each]) => CHANGED.test(name) || isSameAnswer(each, Object(signed)[name]),
+    ([name, each]) => ALTERATION.test(name) || isSameAnswer(each, Object(signed)[name]),
   );
 }
 
 /** Every piece between two changes has to be in the signed text, in the same order. */
 function isSameText(recorded: string, signed: string): boolean {
-  const pieces = recorded.split(CHANGED);
+  const pieces = recorded.split(ALTERATION);
   if (pieces.length === 1) return recorded === signed;
   let from = 0;
   return pieces.every((piece) => {

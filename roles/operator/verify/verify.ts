@@ -6,13 +6,13 @@ import { decodeRecord } from '../../../protocols/records/record.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import type { Disk } from '../../ports/disk.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
-import { copiesOf } from '../../replica/tables/kept.ts';
-import { type PlacedRecord, placedRecordsOf } from '../../replica/tables/places.ts';
+import { getKeptCopies } from '../../replica/tables/kept.ts';
+import { listRecordRefs, type RecordRef } from '../../replica/tables/places.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
 import { findEvent } from '../queries.ts';
-import { type LentProof, type OpenProof, proveAnswer, proveRequest } from './lent-proofs.ts';
+import { type LentProof, type ProofOpener, proveAnswer, proveRequest } from './lent-proofs.ts';
 import { type ProveRecordsParts, proveRecords, type RecordProof } from './prove-records.ts';
-import { summaryOf } from './summary.ts';
+import { createSummary } from './summary.ts';
 
 export interface VerifyParts {
   /** This org. */
@@ -21,11 +21,11 @@ export interface VerifyParts {
   readonly tables: Tables;
   /** Whether the head is signed by the node that writes the log. */
   readonly isSigned: (head: SignedHead) => boolean;
-  readonly openProof: OpenProof;
+  readonly openProof: ProofOpener;
 }
 
 /** Events whose records are checked together. */
-const PAGE = 100;
+const PAGE_SIZE = 100;
 
 /**
  * Checks what this node has stored about one event, or about all events of a time range: whether each record is what its
@@ -35,30 +35,30 @@ const PAGE = 100;
  */
 export async function verifyStored({ event, since, now }: VerifyQuery & { now: number }, parts: VerifyParts) {
   const floors = new Map((await parts.disk.floors()).map((floor) => [logKey(floor), floor]));
-  const proving = { ...parts, floors };
+  const proofParts = { ...parts, floors };
   if (event !== undefined) {
     const id = await findEvent(event, parts.tables);
     if (id === undefined) throw new MeshError('not-found', { what: 'event', id: event });
-    const checked = await verifyEvents([id], proving);
-    return viewOf(1, checked.sort(byTime), parts);
+    const checked = await verifyEvents([id], proofParts);
+    return buildVerifyView(1, checked.sort(byTime), parts);
   }
   const from = Math.max(0, since ?? now - DAY_MS);
-  const summary = summaryOf();
+  const summary = createSummary();
   let events = 0;
   for (let after = ''; ; ) {
-    const lines = await rangeRows(parts.tables, 'events', { limit: PAGE, after });
+    const lines = await rangeRows(parts.tables, 'events', { limit: PAGE_SIZE, after });
     const recent = lines.filter(([, { at }]) => at >= from);
     events += recent.length;
     for (const part of await verifyEvents(
       recent.map(([, line]) => line.eventId),
-      proving,
+      proofParts,
     ))
       summary.add(part);
     const last = lines.at(-1);
     if (last === undefined || recent.length < lines.length) break;
     [after] = last;
   }
-  return { ...(await viewOf(events, summary.parts(), parts)), since: from };
+  return { ...(await buildVerifyView(events, summary.parts(), parts)), since: from };
 }
 
 /** Dropped records have no time. They were the first. */
@@ -66,7 +66,11 @@ function byTime(a: VerifiedPart, b: VerifiedPart): number {
   return (a.at ?? 0) - (b.at ?? 0);
 }
 
-async function viewOf(events: number, parts: readonly VerifiedPart[], { tables }: VerifyParts): Promise<VerifyView> {
+async function buildVerifyView(
+  events: number,
+  parts: readonly VerifiedPart[],
+  { tables }: VerifyParts,
+): Promise<VerifyView> {
   const cards = new Map((await rangeRows(tables, 'cards')).map(([, { card }]) => [card.peer, card.name]));
   const named = parts.map(({ signer, ...part }) => {
     const name = cards.get(signer.peer);
@@ -75,20 +79,20 @@ async function viewOf(events: number, parts: readonly VerifiedPart[], { tables }
   return { holds: parts.every(({ state }) => state === 'verified'), events, parts: named };
 }
 
-type Proving = VerifyParts & ProveRecordsParts;
-type Placed = PlacedRecord & { readonly eventId: EventId };
+type ProofParts = VerifyParts & ProveRecordsParts;
+type LocatedRecord = RecordRef & { readonly eventId: EventId };
 
-async function verifyEvents(ids: readonly EventId[], parts: Proving): Promise<VerifiedPart[]> {
-  const logs = new Map<string, Map<number, Placed>>();
+async function verifyEvents(ids: readonly EventId[], parts: ProofParts): Promise<VerifiedPart[]> {
+  const logs = new Map<string, Map<number, LocatedRecord>>();
   for (const eventId of ids) {
-    for (const original of placedRecordsOf(eventId, parts.tables)) {
+    for (const original of listRecordRefs(eventId, parts.tables)) {
       // A copy that the same node signed proves as much as the original.
-      const copy = copiesOf(original.position, parts.tables).findLast(
+      const copy = getKeptCopies(original.position, parts.tables).findLast(
         ({ origin }) => origin === original.position.origin,
       );
-      const placed = { ...original, position: copy ?? original.position };
-      const key = logKey(placed.position);
-      logs.set(key, (logs.get(key) ?? new Map()).set(placed.position.seq, { ...placed, eventId }));
+      const located = { ...original, position: copy ?? original.position };
+      const key = logKey(located.position);
+      logs.set(key, (logs.get(key) ?? new Map()).set(located.position.seq, { ...located, eventId }));
     }
   }
   const checked: VerifiedPart[] = [];
@@ -97,33 +101,33 @@ async function verifyEvents(ids: readonly EventId[], parts: Proving): Promise<Ve
 }
 
 /** @param records of one log, by sequence number */
-async function verifyLog(records: ReadonlyMap<number, Placed>, parts: Proving): Promise<VerifiedPart[]> {
+async function verifyLog(records: ReadonlyMap<number, LocatedRecord>, parts: ProofParts): Promise<VerifiedPart[]> {
   const [first] = records.values();
   if (first === undefined) return [];
   const log: LogId = first.position;
-  const forked = forkOf(log, parts.tables);
+  const forked = checkFork(log, parts.tables);
   const checked: VerifiedPart[] = [];
   for await (const [seq, proof] of proveRecords(
     log,
     [...records.keys()].sort((a, b) => a - b),
     parts,
   )) {
-    const placed = records.get(seq);
-    if (placed !== undefined) checked.push(...(await partsOf(placed, forked ?? proof, parts)));
+    const located = records.get(seq);
+    if (located !== undefined) checked.push(...(await toVerifiedParts(located, forked ?? proof, parts)));
   }
   return checked;
 }
 
 /** A log of which its node signed two versions proves nothing. */
-function forkOf({ origin, epoch }: LogId, tables: Tables): RecordProof | undefined {
+function checkFork({ origin, epoch }: LogId, tables: Tables): RecordProof | undefined {
   if (getRow(tables, 'quarantine', tableKey(origin, epoch)) === undefined) return undefined;
   return { state: 'failed', reason: 'its node signed two different versions of this log' };
 }
 
-async function partsOf(placed: Placed, proof: RecordProof, parts: Proving): Promise<VerifiedPart[]> {
-  const { type, slot, eventId, position } = placed;
-  const about = { what: type, eventId, ...(slot !== undefined && { slot: SlotIdSchema.parse(slot) }) };
-  const own = { ...about, signer: { org: parts.org, peer: position.origin } };
+async function toVerifiedParts(located: LocatedRecord, proof: RecordProof, parts: ProofParts): Promise<VerifiedPart[]> {
+  const { type, slot, eventId, position } = located;
+  const base = { what: type, eventId, ...(slot !== undefined && { slot: SlotIdSchema.parse(slot) }) };
+  const own = { ...base, signer: { org: parts.org, peer: position.origin } };
   if (proof.state !== 'verified') return [{ ...own, ...proof }];
   const decoded = decodeRecord(proof.bytes);
   const stored = decoded.ok ? decoded.record : undefined;
@@ -132,18 +136,18 @@ async function partsOf(placed: Placed, proof: RecordProof, parts: Proving): Prom
     return [{ ...own, state: 'failed', reason: 'the tables name another record: run `mindmesh check --rebuild`' }];
   }
   const { at } = record;
-  const lent = await lentProofOf(record, parts);
-  return [{ ...own, at, state: 'verified' }, ...(lent ? [{ ...about, ...partOfLent(lent), at }] : [])];
+  const lent = await proveLentRecord(record, parts);
+  return [{ ...own, at, state: 'verified' }, ...(lent ? [{ ...base, ...toLentPart(lent), at }] : [])];
 }
 
-type Stored = Extract<ReturnType<typeof decodeRecord>, { readonly ok: true }>['record'];
+type StoredRecord = Extract<ReturnType<typeof decodeRecord>, { readonly ok: true }>['record'];
 
-async function lentProofOf(record: Stored, { org, openProof }: VerifyParts): Promise<LentProof | undefined> {
+async function proveLentRecord(record: StoredRecord, { org, openProof }: VerifyParts): Promise<LentProof | undefined> {
   if (record.type === 'done') return proveAnswer(record, org, openProof);
   return record.type === 'event' ? proveRequest(record.event, record.at, org, openProof) : undefined;
 }
 
-function partOfLent({
+function toLentPart({
   what,
   org,
   peer,

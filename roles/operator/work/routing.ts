@@ -3,18 +3,18 @@ import type { GeneralView, PeerView, RouteTestRequestSchema, RouteTestView } fro
 import type { ReplayRequest, ReplayView } from '../../../protocols/api/work.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { generalName } from '../../../protocols/generals.ts';
+import { resolveGeneralName } from '../../../protocols/generals.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
-import { loadStory } from '../../replica/queries/event-histories.ts';
-import { eventOfPayload, type NormalizePayload } from '../events/given-event.ts';
-import { replayOf } from '../events/replay.ts';
+import { loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { eventFromPayload, type NormalizePayload } from '../events/given-event.ts';
+import { createReplayEvent } from '../events/replay.ts';
 
-/** What routing questions need of an orchestrator. */
+/** What route tests need of an orchestrator. */
 export interface RouteTester {
   /** Returns how routing would decide about an event now. */
   routeTest(event: MeshEvent): RouteTestView;
@@ -35,15 +35,15 @@ export interface RoutingParts {
     generals(): readonly Pick<GeneralView, 'name'>[];
     peers(): readonly Pick<PeerView, 'peer' | 'name'>[];
   };
-  /** Absent on nodes without that role: they cannot tell where an event would go. */
+  /** Absent on nodes without that role: they cannot route events. */
   readonly orchestrator?: RouteTester | undefined;
   readonly normalize: NormalizePayload;
 }
 
 type RouteTestRequest = z.output<typeof RouteTestRequestSchema>;
 
-/** Tells an operator where events would go, and replays them. */
-export class Routing {
+/** Shows an operator where events would go, and replays them. */
+export class RoutingService {
   readonly #options: RoutingOptions;
   readonly #parts: RoutingParts;
 
@@ -57,17 +57,17 @@ export class Routing {
    * orchestrator
    */
   async test(request: RouteTestRequest): Promise<RouteTestView> {
-    return this.#routeOf(this.#orchestrator(), await this.#eventOf(request));
+    return this.#testRoute(this.#requireOrchestrator(), await this.#resolveEvent(request));
   }
 
   /** Resolves once the new event is recorded. @throws MeshError `not-found` */
   async replay({ id, to, dryRun = false }: ReplayRequest): Promise<ReplayView> {
     const { journal, runtime } = this.#parts;
     const original = await this.#find(id);
-    const general = to === undefined ? {} : { to: this.#generalNamed(to) };
-    const event = replayOf(original, { unique: runtime.ulid(), ...general });
-    const orchestrator = dryRun ? this.#orchestrator() : this.#parts.orchestrator;
-    const route = orchestrator && this.#routeOf(orchestrator, event);
+    const general = to === undefined ? {} : { to: this.#resolveGeneral(to) };
+    const event = createReplayEvent(original, { unique: runtime.ulid(), ...general });
+    const orchestrator = dryRun ? this.#requireOrchestrator() : this.#parts.orchestrator;
+    const route = orchestrator && this.#testRoute(orchestrator, event);
     if (!dryRun) await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
     return {
       ...(!dryRun && { eventId: event.id }),
@@ -78,37 +78,37 @@ export class Routing {
     };
   }
 
-  async #eventOf(request: RouteTestRequest): Promise<MeshEvent> {
+  async #resolveEvent(request: RouteTestRequest): Promise<MeshEvent> {
     if ('eventId' in request) return this.#find(request.eventId);
     if (!('payload' in request)) return request.event;
     const { runtime, normalize } = this.#parts;
     const context = { org: this.#options.org, now: runtime.wall(), unique: runtime.ulid() };
-    const event = eventOfPayload(request.event, request.payload, context, normalize);
+    const event = eventFromPayload(request.event, request.payload, context, normalize);
     if (event === undefined) throw new MeshError('not-found', { what: 'supported GitHub event', id: request.event });
     return event;
   }
 
   async #find(id: string): Promise<MeshEvent> {
     const known = await this.#parts.queries.findEvent(id);
-    const story = known && (await loadStory(known, this.#parts));
-    if (story?.event === undefined) throw new MeshError('not-found', { what: 'event', id });
-    return story.event;
+    const history = known && (await loadEventHistory(known, this.#parts));
+    if (history?.event === undefined) throw new MeshError('not-found', { what: 'event', id });
+    return history.event;
   }
 
-  #orchestrator(): RouteTester {
+  #requireOrchestrator(): RouteTester {
     const { orchestrator } = this.#parts;
     if (orchestrator !== undefined) return orchestrator;
     throw new MeshError('not-found', { what: 'orchestrator on this node:', id: this.#options.name });
   }
 
-  #routeOf(orchestrator: RouteTester, event: MeshEvent): RouteTestView {
+  #testRoute(orchestrator: RouteTester, event: MeshEvent): RouteTestView {
     const names = this.#parts.queries.peers().map(({ peer, name }) => [peer, name]);
     return { ...orchestrator.routeTest(event), names: Object.fromEntries(names) };
   }
 
   /** An unknown general would be waited for a week, so a misspelt name is an error at once. */
-  #generalNamed(text: string): string {
-    const name = generalName(text);
+  #resolveGeneral(text: string): string {
+    const name = resolveGeneralName(text);
     if (this.#parts.queries.generals().some((general) => general.name === name)) return name;
     throw new MeshError('not-found', { what: 'general', id: text });
   }

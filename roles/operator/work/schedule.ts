@@ -1,9 +1,9 @@
 import type { EventLine } from '../../../protocols/api/operator.ts';
-import type { Scheduled, ScheduleRequest } from '../../../protocols/api/schedule.ts';
+import type { ScheduleRequest, ScheduleResult } from '../../../protocols/api/schedule.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { TEXT_LIMITS } from '../../../protocols/event-words.ts';
-import { digestOf, eventIdOf } from '../../../protocols/ids.ts';
+import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
 import { borrowedName } from '../../../protocols/lent-work.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
@@ -12,9 +12,9 @@ import { timestamp } from '../../../protocols/time.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
-import { loadStory } from '../../replica/queries/event-histories.ts';
+import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { rangeRows } from '../../replica/tables/rows.ts';
-import { runEvent } from '../runs/run-event.ts';
+import { createRunEvent } from '../runs/run-event.ts';
 
 export interface ScheduleContext {
   /** The org of this node. */
@@ -35,7 +35,7 @@ export interface ScheduleContext {
 const DEVELOPER = 'developer-general';
 
 /** Marks events of tasks that no issue describes. */
-const SCHEDULED = { scheduled: true };
+const SCHEDULED_FACTS = { scheduled: true };
 
 export interface ScheduleParts {
   readonly journal: Journal;
@@ -45,55 +45,58 @@ export interface ScheduleParts {
   readonly onEvent: (listener: (line: EventLine) => void) => () => void;
 }
 
-/** An orchestrator that is there decides within milliseconds. */
-const DECISION_MS = 3_000;
+/** A live orchestrator decides within milliseconds. */
+const DECISION_TIMEOUT_MS = 3_000;
 
-/** Records a task, and says who does it if that is decided soon. @throws MeshError `not-found`, `usage`, `job-refused` */
+/**
+ * Records a task, and reports its assignment if that is decided in time.
+ * @throws MeshError `not-found`, `usage`, `job-refused`
+ */
 export async function schedule(
   request: ScheduleRequest,
   context: Omit<ScheduleContext, 'repositories' | 'now'>,
   { journal, tables, runtime, onEvent }: ScheduleParts,
-): Promise<Scheduled> {
+): Promise<ScheduleResult> {
   const repositories = (await rangeRows(tables, 'repositories')).map(([, { name }]) => name);
   const at = timestamp(runtime);
-  const event = scheduledEvent(request, { ...context, repositories, now: at });
+  const event = createScheduledEvent(request, { ...context, repositories, now: at });
   const problem = request.org === context.org ? context.obstacle : undefined;
   if (problem !== undefined && request.ifRunnable === true) {
     const fix = 'Nothing was recorded. Schedule the task again once a coding agent can start.';
     throw new MeshError('job-refused', { job: 'of this task', problem }, { fix });
   }
   const decided = Promise.withResolvers<void>();
-  const unfollow = onEvent(({ eventId, state }) => {
+  const unsubscribe = onEvent(({ eventId, state }) => {
     if (eventId === event.id && state !== 'received') decided.resolve();
   });
-  const cancel = runtime.after(DECISION_MS, () => decided.resolve());
+  const cancel = runtime.after(DECISION_TIMEOUT_MS, () => decided.resolve());
   try {
     await journal.append({ v: WIRE_VERSION, type: 'event', at, event });
     await decided.promise;
   } finally {
-    unfollow();
+    unsubscribe();
     cancel();
   }
-  const { distribution } = await loadStory(event.id, { journal, tables });
-  const about = { eventId: event.id, status: 'scheduled', org: request.org, repository: event.repository } as const;
+  const { distribution } = await loadEventHistory(event.id, { journal, tables });
+  const base = { eventId: event.id, status: 'scheduled', org: request.org, repository: event.repository } as const;
   return {
-    ...about,
-    ...placeIn(distribution),
+    ...base,
+    ...describeAssignment(distribution),
     ...(problem !== undefined && { warning: `No coding agent can start, because ${problem}.` }),
   };
 }
 
 /** Returns the event of a task. @throws MeshError `not-found`, `usage` */
-export function scheduledEvent(request: ScheduleRequest, context: ScheduleContext): MeshEvent {
+export function createScheduledEvent(request: ScheduleRequest, context: ScheduleContext): MeshEvent {
   const { org, partners, gitUrl, now, unique } = context;
   if (request.org !== org && !partners.includes(request.org)) {
     throw new MeshError('not-found', { what: 'org', id: request.org });
   }
   const { by = 'operator', task, labels = [] } = request;
-  const repository = request.repository ?? repositoryIn(task, context.repositories);
+  const repository = request.repository ?? inferRepository(task, context.repositories);
   const [title = '', ...rest] = task.trim().split('\n');
   const text = { title: title.slice(0, TEXT_LIMITS.title), body: rest.join('\n').trim() };
-  const number = numberOf(unique);
+  const number = deriveTaskNumber(unique);
   if (request.org === org) {
     const repositoryUrl = `${gitUrl}/${repository}.git`;
     const run = RunTaskSchema.parse({
@@ -101,17 +104,17 @@ export function scheduledEvent(request: ScheduleRequest, context: ScheduleContex
       spec: {
         taskId: number,
         issue: text,
-        service: serviceOf(repository),
+        service: toServiceName(repository),
         toolConfig: 'minimal',
         repositoryUrl,
         docsRepositoryUrl: repositoryUrl,
         githubUser: repository.split('/')[0],
       },
     });
-    const event = runEvent(run, { by, at: now, org, unique });
-    return { ...event, data: { ...event.data, facts: SCHEDULED } };
+    const event = createRunEvent(run, { by, at: now, org, unique });
+    return { ...event, data: { ...event.data, facts: SCHEDULED_FACTS } };
   }
-  const id = eventIdOf('schedule', unique);
+  const id = buildEventId('schedule', unique);
   const issue = { number, ...text, url: '', state: 'open', author: by, labels, comments: 0, isPullRequest: false };
   return {
     specversion: '1.0',
@@ -130,11 +133,11 @@ export function scheduledEvent(request: ScheduleRequest, context: ScheduleContex
     authorassociation: 'OWNER',
     hops: 0,
     correlationid: id,
-    data: { issue, facts: SCHEDULED, asked: { generals: [borrowedName(DEVELOPER, request.org)] } },
+    data: { issue, facts: SCHEDULED_FACTS, asked: { generals: [borrowedName(DEVELOPER, request.org)] } },
   };
 }
 
-function placeIn(decision?: DistributionRecord): Pick<Scheduled, 'agent' | 'cluster' | 'waitsFor'> {
+function describeAssignment(decision?: DistributionRecord): Pick<ScheduleResult, 'agent' | 'cluster' | 'waitsFor'> {
   const slot = decision?.slots[0];
   const cluster = slot?.cluster ?? slot?.candidates.find(({ rank }) => rank === 0)?.cluster;
   const missing = decision?.waiting[0];
@@ -146,22 +149,22 @@ function placeIn(decision?: DistributionRecord): Pick<Scheduled, 'agent' | 'clus
 }
 
 /** @throws MeshError `usage` */
-function repositoryIn(task: string, known: readonly string[]): string {
+function inferRepository(task: string, known: readonly string[]): string {
   const named = known.filter((name) => task.toLowerCase().includes(name.toLowerCase()));
   const [only, ...others] = named.length > 0 ? named : known;
   if (only !== undefined && others.length === 0) return only;
   throw new MeshError('usage', { problem: 'name the repository of the task, like "repository": "acme/api"' });
 }
 
-const FIRST_NUMBER = 100_000;
-const NUMBERS = 900_000;
+const MIN_TASK_NUMBER = 100_000;
+const TASK_NUMBER_RANGE = 900_000;
 
-/** Stands in the name of the branch, where an issue would have its number. */
-function numberOf(unique: string): number {
-  return FIRST_NUMBER + (Number.parseInt(digestOf([unique], 10), 16) % NUMBERS);
+/** Takes the place of the issue number in the branch name. */
+function deriveTaskNumber(unique: string): number {
+  return MIN_TASK_NUMBER + (Number.parseInt(computeDigest([unique], 10), 16) % TASK_NUMBER_RANGE);
 }
 
-function serviceOf(repository: string): string {
+function toServiceName(repository: string): string {
   const name = repository.split('/')[1] ?? '';
   return (
     name

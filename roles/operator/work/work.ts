@@ -7,7 +7,7 @@ import { mapPage } from '../paging.ts';
 import type { Queries } from '../queries.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { loadLocks } from './lock-lines.ts';
-import type { Routing } from './routing.ts';
+import type { RoutingService } from './routing.ts';
 import { listTasks } from './task-list.ts';
 
 export interface WorkParts {
@@ -15,11 +15,11 @@ export interface WorkParts {
   readonly tables: Tables;
   readonly runtime: Runtime;
   readonly queries: Queries;
-  readonly routing: Routing;
+  readonly routing: RoutingService;
 }
 
-/** Work that is under way or was given up, and what an operator does about it. */
-export function workApi({ queries, routing, ...logs }: WorkParts): Handlers<typeof WORK_ENDPOINTS> {
+/** Handlers for open tasks, dead letters, locks and replays. */
+export function createWorkApi({ queries, routing, ...logs }: WorkParts): Handlers<typeof WORK_ENDPOINTS> {
   const letters = new DeadLetters({ ...logs, findEvent: (id) => queries.findEvent(id) });
   return {
     tasks: async (filter) => mapPage(await listTasks(filter, logs), queries.withNodeName),
@@ -27,8 +27,8 @@ export function workApi({ queries, routing, ...logs }: WorkParts): Handlers<type
     locks: ({ repository }) => loadLocks(repository, logs.tables),
     retry: ({ id, slot }) => letters.retry(id, slot),
     drop: ({ id, slot }) => letters.drop(id, slot),
-    retryAll: (selection) => letters.answerAll('retry', selection),
-    dropAll: (selection) => letters.answerAll('drop', selection),
+    retryAll: (selection) => letters.applyToAll('retry', selection),
+    dropAll: (selection) => letters.applyToAll('drop', selection),
     replay: (request) => routing.replay(request),
   };
 }

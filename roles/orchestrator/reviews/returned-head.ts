@@ -1,9 +1,9 @@
 import type { EventId } from '../../../protocols/ids.ts';
 import { isNewHead } from '../../policy/forges/forges.ts';
-import { loadStory, type StoryParts } from '../../replica/queries/event-histories.ts';
-import { decidedEventsOf } from '../../replica/queries/subject-events.ts';
-import type { Story, Task } from '../../replica/tables/event-history.ts';
-import { newestHead } from '../../replica/tables/reviews.ts';
+import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { loadDecidedEvents } from '../../replica/queries/subject-events.ts';
+import type { EventHistory, Task } from '../../replica/tables/event-history.ts';
+import { pickNewestHead } from '../../replica/tables/reviews.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 
 export interface ReturnedHead {
@@ -18,32 +18,34 @@ export interface ReturnedHead {
  * Finds a pull request that is back at a head which was reviewed before, as after a forced push that drops the last
  * commit. That head gets no second review by itself (W10), and its first knows nothing of the remarks since.
  */
-export async function returnedHeadOf(subject: string, parts: StoryParts): Promise<ReturnedHead | undefined> {
+export async function findReturnedHead(subject: string, parts: EventHistoryParts): Promise<ReturnedHead | undefined> {
   const asks = Object.entries(getRow(parts.tables, 'reviews', subject) ?? {}).sort(
     ([, a], [, b]) => a.number - b.number,
   );
   if (new Set(asks.map(([, { head }]) => head)).size < 2) return undefined;
-  const newest = newestHead(getRow(parts.tables, 'pull_heads', subject)) ?? (await lastPushOf(subject, parts));
+  const newest = pickNewestHead(getRow(parts.tables, 'pull_heads', subject)) ?? (await findLastPush(subject, parts));
   const first = asks.findIndex(([, { head }]) => head === newest?.head);
   const later = asks.slice(first + 1).filter(([, { head }]) => head !== newest?.head);
   if (newest === undefined || first < 0 || later.length === 0) return undefined;
-  const load = (id: string) => loadStory(id as EventId, parts);
-  const reviewedAt = timeOf(await load(asks[first]?.[0] ?? ''));
+  const load = (id: string) => loadEventHistory(id as EventId, parts);
+  const reviewedAt = eventTime(await load(asks[first]?.[0] ?? ''));
   // A webhook that was merely late is older than the head.
-  const dropped = (await Promise.all(later.map(([id]) => load(id)))).filter((story) => timeOf(story) >= reviewedAt);
+  const dropped = (await Promise.all(later.map(([id]) => load(id)))).filter(
+    (history) => eventTime(history) >= reviewedAt,
+  );
   const outdated = dropped.flatMap(({ tasks }) => tasks).filter((task) => hasRemarked(task, newest.head));
   return { eventId: newest.eventId, head: newest.head, outdated };
 }
 
-/** Pushes there and back within one second do not tell their order, so that of their arrival counts. */
-async function lastPushOf(subject: string, parts: StoryParts) {
-  const lines = await decidedEventsOf(subject, parts.tables);
+/** The order of pushes within one second is unknown, so their order of arrival is used. */
+async function findLastPush(subject: string, parts: EventHistoryParts) {
+  const lines = await loadDecidedEvents(subject, parts.tables);
   const last = lines.find(isNewHead);
-  const head = last && (await loadStory(last.eventId, parts)).event?.data.pullRequest?.head.sha;
+  const head = last && (await loadEventHistory(last.eventId, parts)).event?.data.pullRequest?.head.sha;
   return last && head !== undefined ? { eventId: last.eventId, head } : undefined;
 }
 
-function timeOf({ event }: Story): number {
+function eventTime({ event }: EventHistory): number {
   return event === undefined ? 0 : Date.parse(event.time);
 }
 

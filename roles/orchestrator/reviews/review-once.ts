@@ -1,9 +1,9 @@
 import type { EventId } from '../../../protocols/ids.ts';
-import { standsFor } from '../../../protocols/lent-work.ts';
-import { isReviewOf, type ReviewedHead } from '../../policy/review.ts';
+import { isSlotOfGeneral } from '../../../protocols/lent-work.ts';
+import { coversHead, type ReviewedHead } from '../../policy/review.ts';
 import { type HeadState, outdates } from '../../policy/supersede.ts';
-import { isEnded, type Story, type Task } from '../../replica/tables/event-history.ts';
-import { holderOf } from '../task/holders.ts';
+import { type EventHistory, isEnded, type Task } from '../../replica/tables/event-history.ts';
+import { findHolder } from '../task/holders.ts';
 
 /**
  * How far one general is with a review.
@@ -14,14 +14,14 @@ import { holderOf } from '../task/holders.ts';
  * - done
  * - ended: it ended without a result and may be requested again
  */
-export type Progress = 'idle' | 'taken' | 'begun' | 'done' | 'ended';
+export type ReviewProgress = 'idle' | 'taken' | 'begun' | 'done' | 'ended';
 
 /** An event that asked for a review. */
-export interface ReviewAsk extends ReviewedHead {
+export interface ReviewRequest extends ReviewedHead {
   readonly eventId: EventId;
   /** Position among the events of its subject. */
   readonly number: number;
-  readonly progress: ReadonlyMap<string, Progress>;
+  readonly progress: ReadonlyMap<string, ReviewProgress>;
   /** Undefined if the event is no longer stored here. */
   readonly state: HeadState | undefined;
 }
@@ -31,50 +31,50 @@ export interface ReviewAsk extends ReviewedHead {
  * adds nothing. A review that nobody has begun does not count once another head was requested, because it may be given
  * up for that one. `isAgain`: a person asks for a new review, so finished ones do not count.
  */
-export function reviewedFor(
+export function findCoveringEvent(
   general: string,
   wanted: ReviewedHead,
-  asks: readonly ReviewAsk[],
+  requests: readonly ReviewRequest[],
   { isAgain = false }: { readonly isAgain?: boolean } = {},
 ): EventId | undefined {
-  const holds = (ask: ReviewAsk): boolean => {
-    const progress = ask.progress.get(general);
+  const covers = (request: ReviewRequest): boolean => {
+    const progress = request.progress.get(general);
     if (progress === 'done') return !isAgain;
-    return progress === 'begun' || ((progress === 'idle' || progress === 'taken') && isLastHead(ask, asks));
+    return progress === 'begun' || ((progress === 'idle' || progress === 'taken') && isLastHead(request, requests));
   };
-  return asks.find((ask) => isSameHead(ask, wanted) && holds(ask))?.eventId;
+  return requests.find((request) => isSameHead(request, wanted) && covers(request))?.eventId;
 }
 
-function isLastHead(ask: ReviewAsk, asks: readonly ReviewAsk[]): boolean {
-  return !asks.some((other) => other.number > ask.number && !isSameHead(other, ask));
+function isLastHead(request: ReviewRequest, requests: readonly ReviewRequest[]): boolean {
+  return !requests.some((other) => other.number > request.number && !isSameHead(other, request));
 }
 
 /**
- * Returns the event that makes an untaken review needless: it has the same head reviewed, or it brought the newest
- * head. Of several untaken reviews of one head, the first stays, as in `reviewedFor`. So two owners that decided on
- * both sides of a partition never leave the same review to each other.
+ * Returns the event that supersedes an untaken review: it has the same head reviewed, or it brought the newest head. Of
+ * several untaken reviews of one head, the first stays, as in `findCoveringEvent`. So two owners that decided on both
+ * sides of a partition never leave the same review to each other.
  * @param newest undefined if unknown: the order of the events decides
  */
-export function successorOf(
+export function findSuccessor(
   general: string,
-  own: ReviewAsk,
-  asks: readonly ReviewAsk[],
+  own: ReviewRequest,
+  requests: readonly ReviewRequest[],
   newest?: ReviewedHead,
 ): EventId | undefined {
-  const isPreferred = (ask: ReviewAsk): boolean => {
-    const isLast = isLastHead(ask, asks);
-    if (isLast !== isLastHead(own, asks)) return isLast;
-    return (ask.number - own.number || (ask.eventId < own.eventId ? -1 : 1)) < 0;
+  const isPreferred = (request: ReviewRequest): boolean => {
+    const isLast = isLastHead(request, requests);
+    if (isLast !== isLastHead(own, requests)) return isLast;
+    return (request.number - own.number || (request.eventId < own.eventId ? -1 : 1)) < 0;
   };
-  const replaces = (ask: ReviewAsk): boolean => {
-    const progress = ask.progress.get(general);
-    if (ask.eventId === own.eventId || progress === undefined || progress === 'ended') return false;
-    if (isSameHead(ask, own)) {
-      return progress === 'idle' ? isPreferred(ask) : progress !== 'taken' || isLastHead(ask, asks);
+  const replaces = (request: ReviewRequest): boolean => {
+    const progress = request.progress.get(general);
+    if (request.eventId === own.eventId || progress === undefined || progress === 'ended') return false;
+    if (isSameHead(request, own)) {
+      return progress === 'idle' ? isPreferred(request) : progress !== 'taken' || isLastHead(request, requests);
     }
-    return outdates(ask, own, newest);
+    return outdates(request, own, newest);
   };
-  return asks.filter(replaces).sort((a, b) => b.number - a.number)[0]?.eventId;
+  return requests.filter(replaces).sort((a, b) => b.number - a.number)[0]?.eventId;
 }
 
 export function isSameHead(a: ReviewedHead, b: ReviewedHead): boolean {
@@ -82,22 +82,22 @@ export function isSameHead(a: ReviewedHead, b: ReviewedHead): boolean {
 }
 
 /** @param isGivenUp true if the task's end is decided but not recorded yet */
-export function progressOf(
+export function deriveProgress(
   general: string,
   head: string,
-  story: Story,
+  history: EventHistory,
   isGivenUp: (task: Task) => boolean = () => false,
-): Progress {
-  const tasks = story.tasks.filter((task) => standsFor(task.plan, general));
-  const isNeedless = (task: Task) => task.superseded !== undefined || isGivenUp(task);
-  if (tasks.some(({ done }) => done !== undefined && isReviewOf(head, done.result))) return 'done';
+): ReviewProgress {
+  const tasks = history.tasks.filter((task) => isSlotOfGeneral(task.plan, general));
+  const isSuperseded = (task: Task) => task.superseded !== undefined || isGivenUp(task);
+  if (tasks.some(({ done }) => done !== undefined && coversHead(head, done.result))) return 'done';
   const open = tasks.filter((task) => !isEnded(task) && !isGivenUp(task));
   if (open.some(({ attempts }) => attempts.some(({ failed }) => failed === undefined))) return 'begun';
-  if (open.some((task) => holderOf(task) !== undefined)) return 'taken';
+  if (open.some((task) => findHolder(task) !== undefined)) return 'taken';
   // Another owner settled the event without knowing these tasks: nobody offers them any more.
-  if (story.settled !== undefined) return 'ended';
+  if (history.settled !== undefined) return 'ended';
   // What replaced the task in one cluster also replaces the one that another cluster has no node for.
   const isWaiting =
-    story.distribution?.waiting.some((waiting) => waiting.general === general) === true && !tasks.some(isNeedless);
+    history.distribution?.waiting.some((waiting) => waiting.general === general) === true && !tasks.some(isSuperseded);
   return open.length > 0 || isWaiting ? 'idle' : 'ended';
 }

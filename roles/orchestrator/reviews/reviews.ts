@@ -1,171 +1,185 @@
 import type { ReviewStep } from '../../../protocols/dispatch.ts';
 import type { MeshEvent, PullRequest } from '../../../protocols/event.ts';
 import type { EventId, SlotId } from '../../../protocols/ids.ts';
-import { standsFor } from '../../../protocols/lent-work.ts';
+import { isSlotOfGeneral } from '../../../protocols/lent-work.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import type { ApproverOptions } from '../../policy/approvers.ts';
-import { bringsChange, isReply, isReviewOver, mayAskReview, reviewCommandIn, reviewIn } from '../../policy/review.ts';
-import { reviewStateOf } from '../../policy/supersede.ts';
-import { loadStory, type StoryParts } from '../../replica/queries/event-histories.ts';
-import { permissionAnswer } from '../../replica/queries/permissions.ts';
-import type { Story, Task } from '../../replica/tables/event-history.ts';
-import { newestHead } from '../../replica/tables/reviews.ts';
+import {
+  canRequestReview,
+  getHeadToReview,
+  hasReviewableChange,
+  isReply,
+  isReviewOfClosedPull,
+  parseReviewCommand,
+} from '../../policy/review.ts';
+import { getReviewHeadState } from '../../policy/supersede.ts';
+import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { getPermissionLookup } from '../../replica/queries/permissions.ts';
+import type { EventHistory, Task } from '../../replica/tables/event-history.ts';
+import { pickNewestHead } from '../../replica/tables/reviews.ts';
 import { getRow, type Row } from '../../replica/tables/rows.ts';
-import { isSameHead, type Progress, progressOf, type ReviewAsk, successorOf } from './review-once.ts';
+import { deriveProgress, findSuccessor, isSameHead, type ReviewProgress, type ReviewRequest } from './review-once.ts';
 
-type Asks = Row<'reviews'>;
+type ReviewRequestRows = Row<'reviews'>;
 
 /** What is known about a pull request's reviews when an event of it is decided. */
-export interface ReviewsKnown {
+export interface ReviewSnapshot {
   /** Events that asked for a review before. */
-  readonly asks: readonly ReviewAsk[];
+  readonly asks: readonly ReviewRequest[];
   /** The pull request as the newest event described it, where this event does not. */
   readonly pull?: PullRequest | undefined;
 }
 
-/** Most pull requests whose decisions stay in memory: far more than are decided while a record is being written. */
-const REMEMBERED = 1_000;
-const GIVEN_UP = 10_000;
+/**
+ * Number of pull requests whose decisions stay in memory: far more than are decided while a record is being written.
+ */
+const MAX_CACHED_PULLS = 1_000;
+const MAX_SUPERSEDED_TASKS = 10_000;
 
 /**
  * Tracks which general reviews which head of a pull request, and for which event, so that each general does so once.
  */
 export class Reviews {
   readonly #approvers: ApproverOptions;
-  readonly #parts: StoryParts;
+  readonly #parts: EventHistoryParts;
   /** Decisions of this process. Their records may not be in the tables yet. */
-  readonly #decided = new Map<string, Asks>();
+  readonly #decided = new Map<string, ReviewRequestRows>();
   /** Tasks that end here because another event has their review. */
-  readonly #givenUp = new Set<string>();
+  readonly #superseded = new Set<string>();
 
-  constructor(approvers: ApproverOptions, parts: StoryParts) {
+  constructor(approvers: ApproverOptions, parts: EventHistoryParts) {
     this.#approvers = approvers;
     this.#parts = parts;
   }
 
-  stepOf(event: MeshEvent): ReviewStep | undefined {
-    if (bringsChange(event)) return 'changed';
-    if (isReviewOver(event)) return 'over';
+  classify(event: MeshEvent): ReviewStep | undefined {
+    if (hasReviewableChange(event)) return 'changed';
+    if (isReviewOfClosedPull(event)) return 'over';
     if (isReply(event)) return 'reply';
-    const command = reviewCommandIn(event);
+    const command = parseReviewCommand(event);
     if (command === undefined) return undefined;
-    const permission = permissionAnswer(event.id, this.#parts.tables)?.permission;
-    if (!mayAskReview(event, this.#approvers, permission)) return undefined;
+    const permission = getPermissionLookup(event.id, this.#parts.tables)?.permission;
+    if (!canRequestReview(event, this.#approvers, permission)) return undefined;
     return command.name === 'review' ? 'asked' : 'why';
   }
 
-  /** True if the event cannot be decided without `look`. */
-  needsLook(event: MeshEvent): boolean {
-    const wanted = reviewIn(event);
-    if (wanted === undefined) return this.stepOf(event) === 'asked';
-    return Object.entries(this.#asksOf(event.subject)).some(([id, ask]) => id !== event.id && isSameHead(ask, wanted));
+  /** True if the event cannot be decided without `load`. */
+  needsLoad(event: MeshEvent): boolean {
+    const wanted = getHeadToReview(event);
+    if (wanted === undefined) return this.classify(event) === 'asked';
+    return Object.entries(this.#readRequests(event.subject)).some(
+      ([id, request]) => id !== event.id && isSameHead(request, wanted),
+    );
   }
 
   /** Returns the progress of reviews that may cover what this event asks for. */
-  async look(event: MeshEvent): Promise<ReviewsKnown> {
-    const own = reviewIn(event);
-    const isAsked = own === undefined && this.stepOf(event) === 'asked';
+  async load(event: MeshEvent): Promise<ReviewSnapshot> {
+    const own = getHeadToReview(event);
+    const isAsked = own === undefined && this.classify(event) === 'asked';
     if (own === undefined && !isAsked) return { asks: [] };
-    const newest = newestHead(getRow(this.#parts.tables, 'pull_heads', event.subject));
+    const newest = pickNewestHead(getRow(this.#parts.tables, 'pull_heads', event.subject));
     const wanted = own ?? newest;
     if (wanted === undefined) return { asks: [] };
-    const pull = isAsked && newest !== undefined ? await this.#pullIn(newest.eventId) : undefined;
-    const ids = Object.entries(this.#asksOf(event.subject)).flatMap(([id, ask]) => {
-      const isConcerned = isSameHead(ask, wanted) || newest === undefined || isSameHead(ask, newest);
-      return id !== event.id && isConcerned ? [id as EventId] : [];
+    const pull = isAsked && newest !== undefined ? await this.#loadPullRequest(newest.eventId) : undefined;
+    const ids = Object.entries(this.#readRequests(event.subject)).flatMap(([id, request]) => {
+      const isRelevant = isSameHead(request, wanted) || newest === undefined || isSameHead(request, newest);
+      return id !== event.id && isRelevant ? [id as EventId] : [];
     });
-    const stories = new Map(await Promise.all(ids.map(async (id) => [id, await loadStory(id, this.#parts)] as const)));
-    return { asks: this.#asks(event, stories), ...(pull && { pull }) };
+    const histories = new Map(
+      await Promise.all(ids.map(async (id) => [id, await loadEventHistory(id, this.#parts)] as const)),
+    );
+    return { asks: this.#buildRequests(event, histories), ...(pull && { pull }) };
   }
 
   /**
-   * Adds the decisions about other events of the pull request that were made after `look`. Nobody has taken their tasks
+   * Adds the decisions about other events of the pull request that were made after `load`. Nobody has taken their tasks
    * yet.
    */
-  upToDate({ id, subject }: MeshEvent, known: ReviewsKnown): ReviewsKnown {
+  refresh({ id, subject }: MeshEvent, known: ReviewSnapshot): ReviewSnapshot {
     const seen = new Set<string>([id, ...known.asks.map(({ eventId }) => eventId)]);
-    const news = Object.entries(this.#asksOf(subject)).flatMap(([other, ask]) => {
+    const added = Object.entries(this.#readRequests(subject)).flatMap(([other, request]) => {
       if (seen.has(other)) return [];
-      const progress = new Map(ask.generals.map((general) => [general, 'idle' as const]));
-      return [{ ...ask, eventId: other as EventId, progress, state: undefined }];
+      const progress = new Map(request.generals.map((general) => [general, 'idle' as const]));
+      return [{ ...request, eventId: other as EventId, progress, state: undefined }];
     });
-    return news.length === 0 ? known : { ...known, asks: [...known.asks, ...news] };
+    return added.length === 0 ? known : { ...known, asks: [...known.asks, ...added] };
   }
 
   /** Remembers a decision that is about to be recorded. */
-  decided({ subject, eventId, at, number, review }: DistributionRecord): void {
+  recordDecision({ subject, eventId, at, number, review }: DistributionRecord): void {
     if (review === undefined || review.generals.length === 0) return;
     const { base, head, generals } = review;
     const asks = { ...this.#decided.get(subject), [eventId]: { at, number, base, head, generals } };
     this.#decided.delete(subject);
     this.#decided.set(subject, asks);
     for (const oldest of this.#decided.keys()) {
-      if (this.#decided.size <= REMEMBERED) break;
+      if (this.#decided.size <= MAX_CACHED_PULLS) break;
       this.#decided.delete(oldest);
     }
   }
 
   /**
-   * Returns the other events that asked for reviews of this pull request. A decision about one may make another
-   * needless.
+   * Returns the other events that requested reviews of this pull request. A decision about one may supersede another.
    */
-  besides(eventId: EventId, subject: string): EventId[] {
-    return (Object.keys(this.#asksOf(subject)) as EventId[]).filter((id) => id !== eventId);
+  listOtherEvents(eventId: EventId, subject: string): EventId[] {
+    return (Object.keys(this.#readRequests(subject)) as EventId[]).filter((id) => id !== eventId);
   }
 
-  /** Returns the untaken tasks of an event that another event makes needless, each with that event. */
-  needless(
+  /** Returns the untaken tasks of an event that another event supersedes, each with that event. */
+  findSuperseded(
     event: MeshEvent,
     tasks: readonly Task[],
-    { asks }: ReviewsKnown,
+    { asks }: ReviewSnapshot,
   ): readonly (readonly [slot: SlotId, by: EventId])[] {
-    const own = this.#asksOf(event.subject)[event.id];
-    const state = reviewStateOf(event);
+    const own = this.#readRequests(event.subject)[event.id];
+    const state = getReviewHeadState(event);
     // A review that a person requested, or a replay, is never replaced.
     if (own === undefined || state === undefined) return [];
-    const ask = { ...own, eventId: event.id, progress: new Map(), state };
-    const newest = newestHead(getRow(this.#parts.tables, 'pull_heads', event.subject));
+    const request = { ...own, eventId: event.id, progress: new Map(), state };
+    const newest = pickNewestHead(getRow(this.#parts.tables, 'pull_heads', event.subject));
     return tasks.flatMap(({ slot, plan }) => {
-      const general = own.generals.find((each) => standsFor(plan, each));
-      const by = general === undefined ? undefined : successorOf(general, ask, asks, newest);
+      const general = own.generals.find((each) => isSlotOfGeneral(plan, each));
+      const by = general === undefined ? undefined : findSuccessor(general, request, asks, newest);
       if (by === undefined) return [];
-      this.#giveUp(event.id, slot);
+      this.#markSuperseded(event.id, slot);
       return [[slot, by] as const];
     });
   }
 
-  #asks(event: MeshEvent, stories: ReadonlyMap<EventId, Story>): ReviewAsk[] {
-    return Object.entries(this.#asksOf(event.subject)).flatMap(([id, ask]) => {
+  #buildRequests(event: MeshEvent, histories: ReadonlyMap<EventId, EventHistory>): ReviewRequest[] {
+    return Object.entries(this.#readRequests(event.subject)).flatMap(([id, request]) => {
       const eventId = id as EventId;
       if (eventId === event.id) return [];
-      const story = stories.get(eventId);
-      const progress = new Map(ask.generals.map((general) => [general, this.#progress(general, ask.head, story)]));
-      const state = story?.event && reviewStateOf(story.event);
-      return [{ ...ask, eventId, progress, state }];
+      const history = histories.get(eventId);
+      const progress = new Map(
+        request.generals.map((general) => [general, this.#deriveProgress(general, request.head, history)]),
+      );
+      const state = history?.event && getReviewHeadState(history.event);
+      return [{ ...request, eventId, progress, state }];
     });
   }
 
   /** An event that was decided a moment ago has no records yet; one that ended long ago has none any more. */
-  #progress(general: string, head: string, story: Story | undefined): Progress {
-    if (story === undefined) return 'idle';
-    if (story.event === undefined && story.distribution === undefined) return 'done';
-    if (story.distribution === undefined) return 'idle';
-    return progressOf(general, head, story, (task) => this.#givenUp.has(keyOf(story.eventId, task.slot)));
+  #deriveProgress(general: string, head: string, history: EventHistory | undefined): ReviewProgress {
+    if (history === undefined) return 'idle';
+    if (history.event === undefined && history.distribution === undefined) return 'done';
+    if (history.distribution === undefined) return 'idle';
+    return deriveProgress(general, head, history, (task) => this.#superseded.has(keyOf(history.eventId, task.slot)));
   }
 
-  async #pullIn(eventId: EventId): Promise<PullRequest | undefined> {
-    return (await loadStory(eventId, this.#parts)).event?.data.pullRequest;
+  async #loadPullRequest(eventId: EventId): Promise<PullRequest | undefined> {
+    return (await loadEventHistory(eventId, this.#parts)).event?.data.pullRequest;
   }
 
-  #asksOf(subject: string): Asks {
+  #readRequests(subject: string): ReviewRequestRows {
     return { ...this.#decided.get(subject), ...getRow(this.#parts.tables, 'reviews', subject) };
   }
 
-  #giveUp(eventId: EventId, slot: SlotId): void {
-    this.#givenUp.add(keyOf(eventId, slot));
-    for (const oldest of this.#givenUp) {
-      if (this.#givenUp.size <= GIVEN_UP) break;
-      this.#givenUp.delete(oldest);
+  #markSuperseded(eventId: EventId, slot: SlotId): void {
+    this.#superseded.add(keyOf(eventId, slot));
+    for (const oldest of this.#superseded) {
+      if (this.#superseded.size <= MAX_SUPERSEDED_TASKS) break;
+      this.#superseded.delete(oldest);
     }
   }
 }

@@ -1,5 +1,5 @@
 import { routeTypesOf } from '../../policy/forges/forges.ts';
-import type { Rule } from './rule.ts';
+import type { RouteRule } from './rule.ts';
 
 /**
  * The built-in routes. Several may match one event. Broadcast picks the named generals in every cluster, the other
@@ -9,7 +9,7 @@ import type { Rule } from './rule.ts';
  * and yields nothing. `routing.unrouted` is for events that no route can know: custom events, and kinds that GitHub
  * adds later.
  */
-export const DEFAULT_ROUTES: readonly Rule[] = [
+export const DEFAULT_ROUTES: readonly RouteRule[] = [
   {
     name: 'needs-attention',
     match: { kind: 'needs_attention' },

@@ -1,27 +1,27 @@
 import { borrowedName } from '../../../protocols/lent-work.ts';
-import { hasRoom, hindranceOf, type Offering } from './offering.ts';
-import type { Outlook } from './outlook.ts';
+import { findUnavailableReason, hasRoom, type Offering } from './offering.ts';
+import type { MeshView } from './outlook.ts';
 import type { SelectionContext } from './rank.ts';
-import type { Want } from './routes.ts';
+import type { Demand } from './routes.ts';
 import { scoreByLoad } from './select-load-balanced.ts';
 
 /** Stands for this org in the `orgs` of a rule. */
 const SELF = 'self';
 
 /**
- * Returns the general that gets the work: the own one if a node can take it now, otherwise that of the other org which
- * is rated best by what nodes here measured of it.
+ * Returns the general that gets the work: the local one if a node can take it now, otherwise that of the partner org
+ * with the best locally measured score.
  */
-export function lenderFor(want: Want, outlook: Outlook, context: SelectionContext): string {
-  const { general, orgs = [SELF] } = want;
-  const roomyFor = (name: string): readonly Offering[] =>
-    outlook.offerings(name).filter((each) => hindranceOf(each, outlook.org) === undefined && hasRoom(each));
+export function chooseLender(demand: Demand, meshView: MeshView, context: SelectionContext): string {
+  const { general, orgs = [SELF] } = demand;
+  const listWithCapacity = (name: string): readonly Offering[] =>
+    meshView.offerings(name).filter((each) => findUnavailableReason(each, meshView.org) === undefined && hasRoom(each));
   const isOwnAllowed = orgs.includes(SELF);
-  if (isOwnAllowed && (orgs.length === 1 || roomyFor(general).length > 0)) return general;
+  if (isOwnAllowed && (orgs.length === 1 || listWithCapacity(general).length > 0)) return general;
   const others = orgs.filter((org) => org !== SELF).map((org) => ({ org, name: borrowedName(general, org) }));
-  const shared = others.filter(({ org }) => outlook.isShared?.(org, general) === true);
+  const shared = others.filter(({ org }) => meshView.isShared?.(org, general) === true);
   const nodes = shared.flatMap(({ name }) =>
-    roomyFor(name).flatMap((offering) => (offering.own ? [] : [{ name, offering }])),
+    listWithCapacity(name).flatMap((offering) => (offering.own ? [] : [{ name, offering }])),
   );
   const pool = nodes.map(({ offering }) => offering);
   const rated = nodes.map(({ name, offering }) => ({ name, score: scoreByLoad(offering, pool, context).score }));
@@ -30,6 +30,6 @@ export function lenderFor(want: Want, outlook: Outlook, context: SelectionContex
 }
 
 /** Returns the partners of a rule whose general no node offers. */
-export function absentOrgs({ general, orgs = [] }: Want, outlook: Outlook): string[] {
-  return orgs.filter((org) => org !== SELF && outlook.offerings(borrowedName(general, org)).every(({ own }) => own));
+export function findAbsentOrgs({ general, orgs = [] }: Demand, meshView: MeshView): string[] {
+  return orgs.filter((org) => org !== SELF && meshView.offerings(borrowedName(general, org)).every(({ own }) => own));
 }

@@ -12,7 +12,7 @@ export interface Offering {
   /**
    * - live: takes work
    * - starting: has not caught up yet
-   * - draining: is leaving
+   * - draining: is shutting down
    * - away: not heard of within three presence intervals, or not since this node's start
    */
   readonly state: 'live' | 'starting' | 'draining' | 'away';
@@ -21,10 +21,10 @@ export interface Offering {
   /** Running and queued tasks, as currently estimated. */
   readonly load: number;
   /** Part of the load that this node assigned. This part is certain; the rest may be out of date. */
-  readonly given: number;
+  readonly assigned: number;
   readonly capacity: number;
-  /** The node takes no work for now, because a service is unavailable or its tasks keep failing. */
-  readonly isResting?: boolean;
+  /** Its circuit breaker is open, because a service is unavailable or its tasks keep failing. */
+  readonly isCircuitOpen?: boolean;
   /** The node can read what other orgs send. */
   readonly opensTexts?: boolean;
   /** The general is of this org, although its name has the form of a partner's. */
@@ -35,15 +35,15 @@ export interface Offering {
   readonly failureRate: number;
 }
 
-/** Returns why a node cannot be asked at all; undefined if it can. */
-export function hindranceOf(offering: Offering, org: string): string | undefined {
+/** Returns why a node cannot get offers at all; undefined if it can. */
+export function findUnavailableReason(offering: Offering, org: string): string | undefined {
   if (offering.org !== org) return `foreign: it belongs to ${offering.org}`;
-  if (offering.status === 'inactive') return `inactive: a person set it so in ${offering.cluster}`;
+  if (offering.status === 'inactive') return `inactive: switched off by a person in ${offering.cluster}`;
   switch (offering.state) {
     case 'away':
       return 'away: not heard of lately';
     case 'draining':
-      return 'draining: it leaves';
+      return 'draining: it is shutting down';
     case 'starting':
       return 'starting: it has not caught up';
     case 'live':
@@ -52,10 +52,10 @@ export function hindranceOf(offering: Offering, org: string): string | undefined
 }
 
 /** True if tasks from this node alone fill the other node's capacity, so that an offer would be useless. */
-export function isSurelyFull({ given, capacity }: Offering): boolean {
-  return given >= capacity;
+export function isKnownFull({ assigned, capacity }: Offering): boolean {
+  return assigned >= capacity;
 }
 
-export function hasRoom({ load, capacity, isResting }: Offering): boolean {
-  return isResting !== true && load < capacity;
+export function hasRoom({ load, capacity, isCircuitOpen }: Offering): boolean {
+  return isCircuitOpen !== true && load < capacity;
 }

@@ -1,7 +1,7 @@
 import type { Offering } from './offering.ts';
 
-/** Input of a decision. */
-export interface Outlook {
+/** The view of the mesh on which a routing decision is based. */
+export interface MeshView {
   readonly org: string;
   readonly region: string;
   /** Whether nodes of that region are asked before others. */

@@ -1,7 +1,7 @@
 import { compareText } from '../../../protocols/ids.ts';
 import type { Candidate } from '../../../protocols/records/record.ts';
 import { rendezvousWeight } from '../../policy/rendezvous.ts';
-import { hasRoom, hindranceOf, type Offering } from './offering.ts';
+import { findUnavailableReason, hasRoom, type Offering } from './offering.ts';
 
 /** What a strategy knows besides the nodes. */
 export interface SelectionContext {
@@ -20,15 +20,15 @@ export interface SelectionContext {
 }
 
 /** Rates a node from 0 to 1 (higher is better) and says why. `pool`: the nodes it competes with. */
-export type Score = (
+export type Scorer = (
   offering: Offering,
   pool: readonly Offering[],
   context: SelectionContext,
 ) => { readonly score: number; readonly reason: string };
 
 /**
- * Most candidates listed per slot: a record holds 256 KiB, a candidate takes about 200 bytes, and an event has at most
- * a few dozen slots.
+ * Maximum number of candidates per slot: a record holds 256 KiB, a candidate takes about 200 bytes, and an event has at
+ * most a few dozen slots.
  */
 const MAX_CANDIDATES = 48;
 /** Puts nodes that a person set to busy after all others. */
@@ -42,31 +42,36 @@ const FAR_PENALTY = 1;
  */
 export function rankOfferings(
   offerings: readonly Offering[],
-  score: Score,
+  score: Scorer,
   context: SelectionContext,
 ): readonly Candidate[] {
-  const able = offerings.filter((each) => hindranceOf(each, context.org) === undefined);
-  const roomy = able.filter(hasRoom);
-  const pool = [...(roomy.length > 0 ? roomy : able)].sort((a, b) => compareText(a.peer, b.peer));
-  const ranked = pool.map((each) => scored(each, pool, score, context)).sort(byScore(context.subject));
+  const available = offerings.filter((each) => findUnavailableReason(each, context.org) === undefined);
+  const withCapacity = available.filter(hasRoom);
+  const pool = [...(withCapacity.length > 0 ? withCapacity : available)].sort((a, b) => compareText(a.peer, b.peer));
+  const ranked = pool.map((each) => scoreCandidate(each, pool, score, context)).sort(byScore(context.subject));
   const others = offerings.filter((each) => !pool.includes(each));
-  return shortened([
+  return truncateCandidates([
     ...ranked.map((candidate, rank) => ({ ...candidate, rank })),
-    ...others.map((each) => candidateOf(each, 0, hindranceOf(each, context.org) ?? fullness(each))),
+    ...others.map((each) => toCandidate(each, 0, findUnavailableReason(each, context.org) ?? formatFull(each))),
   ]);
 }
 
-function scored(offering: Offering, pool: readonly Offering[], score: Score, context: SelectionContext): Candidate {
+function scoreCandidate(
+  offering: Offering,
+  pool: readonly Offering[],
+  score: Scorer,
+  context: SelectionContext,
+): Candidate {
   const result = score(offering, pool, context);
   const isFar = context.nearFirst === true && offering.region !== context.region;
   const notes = [
     result.reason,
     ...(isFar ? [`in ${offering.region}: asked after the nodes in ${context.region}`] : []),
-    ...(hasRoom(offering) ? [] : [`${fullness(offering)}, queued until it accepts tasks`]),
+    ...(hasRoom(offering) ? [] : [`${formatFull(offering)}, queued until it accepts tasks`]),
     ...(offering.status === 'busy' ? ['set busy by a person: asked last'] : []),
   ];
   const value = result.score - (offering.status === 'busy' ? SET_BUSY_PENALTY : 0) - (isFar ? FAR_PENALTY : 0);
-  return candidateOf(offering, Math.round(value * 10_000) / 10_000, notes.join('; '));
+  return toCandidate(offering, Math.round(value * 10_000) / 10_000, notes.join('; '));
 }
 
 function byScore(subject: string): (a: Candidate, b: Candidate) => number {
@@ -74,15 +79,15 @@ function byScore(subject: string): (a: Candidate, b: Candidate) => number {
     b.score - a.score || compareText(rendezvousWeight(subject, b.peer), rendezvousWeight(subject, a.peer));
 }
 
-function candidateOf({ peer, cluster }: Offering, score: number, reason: string): Candidate {
+function toCandidate({ peer, cluster }: Offering, score: number, reason: string): Candidate {
   return { peer, cluster, score, reason };
 }
 
-function fullness({ load, capacity, isResting }: Offering): string {
-  return isResting === true ? 'backing off after failures' : `full: ${load}/${capacity}`;
+function formatFull({ load, capacity, isCircuitOpen }: Offering): string {
+  return isCircuitOpen === true ? 'backing off after failures' : `full: ${load}/${capacity}`;
 }
 
-function shortened(candidates: readonly Candidate[]): readonly Candidate[] {
+function truncateCandidates(candidates: readonly Candidate[]): readonly Candidate[] {
   if (candidates.length <= MAX_CANDIDATES) return candidates;
   const kept = candidates.slice(0, MAX_CANDIDATES);
   const last = kept.at(-1);

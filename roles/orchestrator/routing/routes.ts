@@ -1,19 +1,19 @@
 import { type Priority, PrioritySchema, type Strategy, StrategySchema } from '../../../protocols/dispatch.ts';
 import type { Kind, MeshEvent, PullRequest, Trust } from '../../../protocols/event.ts';
-import { generalName, isShippedReviewer } from '../../../protocols/generals.ts';
+import { isShippedReviewer, resolveGeneralName } from '../../../protocols/generals.ts';
 import { openedTypeOf } from '../../policy/forges/forges.ts';
-import { mostUrgent } from '../../policy/priority.ts';
-import { trustOf } from '../../policy/trust.ts';
+import { highestPriority } from '../../policy/priority.ts';
+import { getTrustLevel } from '../../policy/trust.ts';
 import { DEFAULT_ROUTES } from './default-routes.ts';
-import { capabilitiesOf, fitsRule, type Rule, type Standing } from './rule.ts';
+import { type EventStanding, matchesRule, type RouteRule, resolveCapabilities } from './rule.ts';
 
 /** A rule and its origin, for `mindmesh routes`. */
-export interface Route extends Rule {
+export interface Route extends RouteRule {
   readonly origin: 'default' | 'file';
 }
 
 /** A rule as written in the configuration. */
-export interface FileRule extends Partial<Omit<Rule, 'generals'>> {
+export interface FileRule extends Partial<Omit<RouteRule, 'generals'>> {
   readonly generals?: readonly string[];
   /** `false` removes the default rule of this name. */
   readonly enabled?: boolean;
@@ -29,16 +29,16 @@ export function mergeRoutes(file: readonly FileRule[], options: { readonly defau
   const replaced = new Set(named.map(({ name }) => name));
   const defaults = options.defaults === false ? [] : DEFAULT_ROUTES.filter(({ name }) => !replaced.has(name));
   return [
-    ...named.filter(({ enabled }) => enabled !== false).map(routeOfFile),
+    ...named.filter(({ enabled }) => enabled !== false).map(toRoute),
     ...defaults.map((rule) => ({ ...rule, origin: 'default' as const })),
   ];
 }
 
-function routeOfFile(rule: FileRule & { readonly name: string }): Route {
+function toRoute(rule: FileRule & { readonly name: string }): Route {
   return {
     name: rule.name,
     match: rule.match ?? {},
-    generals: (rule.generals ?? []).map(generalName),
+    generals: (rule.generals ?? []).map(resolveGeneralName),
     strategy: rule.strategy ?? 'round_robin',
     priority: rule.priority ?? 'normal',
     ...(rule.capabilities && { capabilities: rule.capabilities }),
@@ -48,7 +48,7 @@ function routeOfFile(rule: FileRule & { readonly name: string }): Route {
 }
 
 /** A general that gets the event, and how its instance is chosen. */
-export interface Want {
+export interface Demand {
   readonly general: string;
   readonly rule: string;
   readonly strategy: Strategy;
@@ -63,19 +63,19 @@ export interface Want {
 }
 
 /** What is known about the pull request of an event, and about reviewers. */
-export interface Reviewing {
+export interface ReviewContext {
   readonly isReviewer: (general: string) => boolean;
   /** The pull request as an earlier event described it, where this event does not. */
   readonly pull?: PullRequest | undefined;
 }
 
-const SHIPPED: Reviewing = { isReviewer: isShippedReviewer };
+const DEFAULT_REVIEW_CONTEXT: ReviewContext = { isReviewer: isShippedReviewer };
 
-export interface Routing {
+export interface RoutingResult {
   readonly trust: Trust;
   /** Names of the rules that matched; `UNROUTED_RULE` if none did. */
   readonly rules: readonly string[];
-  readonly wants: readonly Want[];
+  readonly demands: readonly Demand[];
   /** Generals that a later rule named again. The first rule counts. */
   readonly repeated: readonly { readonly general: string; readonly rule: string }[];
   readonly priority: Priority;
@@ -83,51 +83,51 @@ export interface Routing {
 
 export const UNROUTED_RULE = 'unrouted';
 /** Rule for comments and reviews written by an agent: nobody gets them. */
-const OWN_WORDS_RULE = 'own-words';
+const AGENT_TEXT_RULE = 'own-words';
 /** Rule for events of `POST /distribute` whose caller chose the generals. */
 const ASKED_RULE = 'asked';
 
 /** @param standing default: the trust of the account that caused the event */
 export function routeEvent(
   event: MeshEvent,
-  rules: readonly Rule[],
+  rules: readonly RouteRule[],
   unrouted: string,
-  standing: Standing = { trust: trustOf(event) },
-  reviewing: Reviewing = SHIPPED,
-): Routing {
+  standing: EventStanding = { trust: getTrustLevel(event) },
+  reviewContext: ReviewContext = DEFAULT_REVIEW_CONTEXT,
+): RoutingResult {
   const matching =
-    askedRule(event) ??
-    ownWordsRule(event) ??
+    matchCallerChoice(event) ??
+    matchAgentText(event) ??
     rules
-      .filter((rule) => fitsRule(rule, event, standing))
-      .flatMap((rule) => (rule.asOpened ? [rule, ...openingRules(event, rules, standing, reviewing)] : [rule]));
-  const chosen = matching.length > 0 ? matching : [unroutedRule(unrouted)];
-  const wants = new Map<string, Want>();
+      .filter((rule) => matchesRule(rule, event, standing))
+      .flatMap((rule) => (rule.asOpened ? [rule, ...findOpeningRules(event, rules, standing, reviewContext)] : [rule]));
+  const chosen = matching.length > 0 ? matching : [createUnroutedRule(unrouted)];
+  const demands = new Map<string, Demand>();
   const repeated: { general: string; rule: string }[] = [];
   for (const rule of chosen) {
     for (const general of rule.generals) {
-      if (wants.has(general)) repeated.push({ general, rule: rule.name });
-      else wants.set(general, wantOf(general, rule, event));
+      if (demands.has(general)) repeated.push({ general, rule: rule.name });
+      else demands.set(general, toDemand(general, rule, event));
     }
   }
-  const priority = mostUrgent(chosen.map((rule) => rule.priority));
+  const priority = highestPriority(chosen.map((rule) => rule.priority));
   return {
     trust: standing.trust,
     rules: chosen.map(({ name }) => name),
-    wants: [...wants.values()],
+    demands: [...demands.values()],
     repeated,
     priority,
   };
 }
 
-function wantOf(general: string, rule: Rule, event: MeshEvent): Want {
+function toDemand(general: string, rule: RouteRule, event: MeshEvent): Demand {
   const clusters = event.data.asked?.clusters;
   return {
     general,
     rule: rule.name,
     strategy: rule.strategy,
     priority: rule.priority,
-    capabilities: capabilitiesOf(rule, event),
+    capabilities: resolveCapabilities(rule, event),
     ...(clusters && { clusters }),
     ...(rule.oneOf && { oneOf: true }),
     ...(rule.orgs && { orgs: rule.orgs }),
@@ -138,12 +138,12 @@ function wantOf(general: string, rule: Rule, event: MeshEvent): Want {
  * Returns the rules that would send the pull request to reviewers if it were opened in its current state, without their
  * other generals.
  */
-function openingRules(
+function findOpeningRules(
   event: MeshEvent,
-  rules: readonly Rule[],
-  { trust }: Standing,
-  { isReviewer, pull }: Reviewing,
-): readonly Rule[] {
+  rules: readonly RouteRule[],
+  { trust }: EventStanding,
+  { isReviewer, pull }: ReviewContext,
+): readonly RouteRule[] {
   const { label: _label, ...data } = event.data;
   const pullRequest = data.pullRequest ?? pull;
   const opening: MeshEvent = {
@@ -153,17 +153,17 @@ function openingRules(
     data: { ...data, action: 'opened', ...(pullRequest && { pullRequest }) },
   };
   return rules.flatMap((rule) => {
-    const generals = fitsRule(rule, opening, { trust }) ? rule.generals.filter(isReviewer) : [];
+    const generals = matchesRule(rule, opening, { trust }) ? rule.generals.filter(isReviewer) : [];
     return generals.length === 0 ? [] : [{ ...rule, generals }];
   });
 }
 
-function unroutedRule(general: string): Rule {
+function createUnroutedRule(general: string): RouteRule {
   return { name: UNROUTED_RULE, match: {}, generals: [general], strategy: 'round_robin', priority: 'low' };
 }
 
 /** Kinds of event that carry text for people. */
-const SAID: ReadonlySet<Kind> = new Set([
+const TEXT_KINDS: ReadonlySet<Kind> = new Set([
   'pr_commented',
   'issue_commented',
   'commit_commented',
@@ -175,10 +175,10 @@ const SAID: ReadonlySet<Kind> = new Set([
  * An agent's comment or review is for people: it must not trigger another agent (T6), and neither must editing or
  * removing it. The hidden marker in the text says how many hops it is away from a person's act.
  */
-function ownWordsRule({ kind, hops, data }: MeshEvent): Rule[] | undefined {
-  const isSaid = SAID.has(kind) || data.comment !== undefined || data.review !== undefined;
-  if (hops === 0 || !isSaid) return undefined;
-  return [{ name: OWN_WORDS_RULE, match: {}, generals: [], strategy: 'round_robin', priority: 'low' }];
+function matchAgentText({ kind, hops, data }: MeshEvent): RouteRule[] | undefined {
+  const hasText = TEXT_KINDS.has(kind) || data.comment !== undefined || data.review !== undefined;
+  if (hops === 0 || !hasText) return undefined;
+  return [{ name: AGENT_TEXT_RULE, match: {}, generals: [], strategy: 'round_robin', priority: 'low' }];
 }
 
 /** Characters that are allowed in a slot id. */
@@ -188,8 +188,8 @@ const GENERAL_NAME = /^[a-z0-9][a-z0-9-]*$/;
  * The caller of `POST /distribute` may choose generals, clusters and strategy. The event carries that choice, so that
  * any owner follows it.
  */
-function askedRule({ data: { asked } }: MeshEvent): Rule[] | undefined {
-  const generals = asked?.generals?.map(generalName).filter((name) => GENERAL_NAME.test(name)) ?? [];
+function matchCallerChoice({ data: { asked } }: MeshEvent): RouteRule[] | undefined {
+  const generals = asked?.generals?.map(resolveGeneralName).filter((name) => GENERAL_NAME.test(name)) ?? [];
   if (asked === undefined || generals.length === 0) return undefined;
   const strategy = StrategySchema.safeParse(asked.strategy);
   const priority = PrioritySchema.safeParse(asked.priority);

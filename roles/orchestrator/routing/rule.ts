@@ -3,42 +3,42 @@ import type { MeshEvent, Trust } from '../../../protocols/event.ts';
 import { matchesGlob, matchesName, matchesRepository } from '../../text/patterns/glob.ts';
 
 /** One pattern, or several of which any may match. */
-type OneOf = string | readonly string[];
+type Patterns = string | readonly string[];
 
-/** Conditions for an event. All that are given must match; an empty match fits every event. */
-export interface Match {
-  readonly kind?: OneOf;
+/** Conditions for an event. All that are given must match; an empty one matches every event. */
+export interface RouteMatch {
+  readonly kind?: Patterns;
   /** Glob over the event type, e.g. `com.github.check_suite.*`. Distinguishes events that share a kind. */
-  readonly type?: OneOf;
+  readonly type?: Patterns;
   /** Glob over `owner/name`, ignoring case as GitHub does. */
-  readonly repository?: OneOf;
+  readonly repository?: Patterns;
   /** Glob over the labels. If the event adds a label, only that label counts. */
-  readonly label?: OneOf;
+  readonly label?: Patterns;
   /** Glob over the event's branch, or the base branch of its pull request. */
-  readonly branch?: OneOf;
-  readonly trust?: OneOf;
-  readonly severity?: OneOf;
+  readonly branch?: Patterns;
+  readonly trust?: Patterns;
+  readonly severity?: Patterns;
   /** The event's step in a development by the mesh (protocols/dispatch.ts). */
-  readonly development?: OneOf;
+  readonly development?: Patterns;
   /** Who reads replies to the event: `people`, `bot` or `nobody` (protocols/event.ts). */
-  readonly readers?: OneOf;
+  readonly readers?: Patterns;
   /** The event's step in the reviews of a pull request (protocols/dispatch.ts). */
-  readonly review?: OneOf;
+  readonly review?: Patterns;
 }
 
 /** What the org knows about an event besides its content. */
-export interface Standing {
+export interface EventStanding {
   readonly trust: Trust;
   readonly development?: DevelopmentStep | undefined;
   readonly review?: ReviewStep | undefined;
 }
 
 /** Which generals get an event. Every matching rule adds its own, each with its own strategy. */
-export interface Rule {
+export interface RouteRule {
   readonly name: string;
-  readonly match: Match;
-  /** An event that fits one of these does not fit the rule. */
-  readonly except?: readonly Match[];
+  readonly match: RouteMatch;
+  /** An event that matches one of these does not match the rule. */
+  readonly except?: readonly RouteMatch[];
   /** May be empty: the rule then sends the event to nobody, and the event does not count as unrouted. */
   readonly generals: readonly string[];
   readonly strategy: Strategy;
@@ -55,43 +55,47 @@ export interface Rule {
   readonly oneOf?: true;
 }
 
-export function fitsRule({ match, except = [] }: Rule, event: MeshEvent, standing: Standing): boolean {
+export function matchesRule({ match, except = [] }: RouteRule, event: MeshEvent, standing: EventStanding): boolean {
   return matchesEvent(match, event, standing) && !except.some((each) => matchesEvent(each, event, standing));
 }
 
-export function matchesEvent(match: Match, event: MeshEvent, { trust, development, review }: Standing): boolean {
-  const facts: readonly (readonly [OneOf | undefined, readonly string[], typeof matchesGlob?])[] = [
+export function matchesEvent(
+  match: RouteMatch,
+  event: MeshEvent,
+  { trust, development, review }: EventStanding,
+): boolean {
+  const facts: readonly (readonly [Patterns | undefined, readonly string[], typeof matchesGlob?])[] = [
     [match.kind, [event.kind]],
     [match.type, [event.type]],
-    [match.repository, namesOf(event), matchesRepository],
-    [match.label, labelsOf(event), matchesName],
-    [match.branch, branchesOf(event)],
+    [match.repository, listRepositoryNames(event), matchesRepository],
+    [match.label, listLabels(event), matchesName],
+    [match.branch, listBranches(event)],
     [match.trust, [trust]],
     [match.severity, event.severity === undefined ? [] : [event.severity]],
     [match.development, development === undefined ? [] : [development]],
     [match.readers, [event.data.readers ?? 'people']],
     [match.review, review === undefined ? [] : [review]],
   ];
-  return facts.every(([wanted, found, fits]) => wanted === undefined || fitsAny(wanted, found, fits));
+  return facts.every(([wanted, values, matches]) => wanted === undefined || matchesAny(wanted, values, matches));
 }
 
 /** A renamed repository matches by either name. */
-function namesOf({ repository, data }: MeshEvent): string[] {
+function listRepositoryNames({ repository, data }: MeshEvent): string[] {
   return [repository, ...(data.knownAs === undefined ? [] : [data.knownAs])];
 }
 
-function labelsOf({ data }: MeshEvent): readonly string[] {
+function listLabels({ data }: MeshEvent): readonly string[] {
   // Labels that were there before must not trigger again what they triggered then.
   if (data.label !== undefined) return [data.label];
   return data.pullRequest?.labels ?? data.issue?.labels ?? [];
 }
 
 /** Capabilities that the capability strategy looks for. */
-export function capabilitiesOf(rule: Rule | undefined, event: MeshEvent): readonly string[] {
-  return rule?.capabilities ?? [...labelsOf(event), event.kind];
+export function resolveCapabilities(rule: RouteRule | undefined, event: MeshEvent): readonly string[] {
+  return rule?.capabilities ?? [...listLabels(event), event.kind];
 }
 
-function branchesOf({ data }: MeshEvent): string[] {
+function listBranches({ data }: MeshEvent): string[] {
   const branch =
     data.pullRequest?.base.ref ??
     data.push?.ref.replace(/^refs\/heads\//, '') ??
@@ -100,7 +104,7 @@ function branchesOf({ data }: MeshEvent): string[] {
   return branch === undefined ? [] : [branch];
 }
 
-function fitsAny(wanted: OneOf, found: readonly string[], fits = matchesGlob): boolean {
+function matchesAny(wanted: Patterns, values: readonly string[], matches = matchesGlob): boolean {
   const patterns = typeof wanted === 'string' ? [wanted] : wanted;
-  return patterns.some((pattern) => found.some((name) => fits(pattern, name)));
+  return patterns.some((pattern) => values.some((name) => matches(pattern, name)));
 }

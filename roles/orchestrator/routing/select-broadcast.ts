@@ -1,6 +1,6 @@
 import { compareText } from '../../../protocols/ids.ts';
 import type { Candidate } from '../../../protocols/records/record.ts';
-import { hindranceOf, type Offering } from './offering.ts';
+import { findUnavailableReason, type Offering } from './offering.ts';
 import { rankOfferings, type SelectionContext } from './rank.ts';
 import { scoreByLoad } from './select-load-balanced.ts';
 import type { Selection } from './selection.ts';
@@ -14,24 +14,24 @@ export function selectBroadcast(offerings: readonly Offering[], context: Selecti
     return { cluster, here, candidates: rankOfferings(here, scoreByLoad, context) };
   });
   // A cluster where a person deactivated the general is neither chosen nor waited for.
-  const wanted = parts.filter(({ here }) => here.some(({ status }) => status !== 'inactive'));
-  const aside = [
-    ...parts.filter((part) => !wanted.includes(part)).flatMap((part) => part.candidates),
-    ...foreign(offerings, context),
+  const active = parts.filter(({ here }) => here.some(({ status }) => status !== 'inactive'));
+  const unranked = [
+    ...parts.filter((part) => !active.includes(part)).flatMap((part) => part.candidates),
+    ...listForeignCandidates(offerings, context),
   ];
-  const [first, ...rest] = wanted.map(({ cluster, candidates }) => ({ cluster, candidates }));
+  const [first, ...rest] = active.map(({ cluster, candidates }) => ({ cluster, candidates }));
   return first === undefined
-    ? { parts: [{ candidates: aside }] }
-    : { parts: [{ ...first, candidates: [...first.candidates, ...aside] }, ...rest] };
+    ? { parts: [{ candidates: unranked }] }
+    : { parts: [{ ...first, candidates: [...first.candidates, ...unranked] }, ...rest] };
 }
 
-function foreign(offerings: readonly Offering[], { org }: SelectionContext): Candidate[] {
+function listForeignCandidates(offerings: readonly Offering[], { org }: SelectionContext): Candidate[] {
   return offerings
     .filter((each) => each.org !== org)
     .map((each) => ({
       peer: each.peer,
       cluster: each.cluster,
       score: 0,
-      reason: hindranceOf(each, org) ?? 'foreign',
+      reason: findUnavailableReason(each, org) ?? 'foreign',
     }));
 }

@@ -1,4 +1,4 @@
-import type { Score } from './rank.ts';
+import type { Scorer } from './rank.ts';
 import { scoreByLoad } from './select-load-balanced.ts';
 
 /** Fit counts nine times as much as load: a better fitting node is worth waiting for. */
@@ -7,10 +7,10 @@ const FIT_WEIGHT = 0.9;
 /**
  * Prefers the node whose specialisations cover most of the requested capabilities; among equals, the less loaded one.
  */
-export const scoreByFit: Score = (offering, pool, context) => {
-  const wanted = [...new Set(context.wanted.map(word))];
-  const has = new Set(offering.specialisations.map(word));
-  const fitting = wanted.filter((each) => has.has(each));
+export const scoreByFit: Scorer = (offering, pool, context) => {
+  const wanted = [...new Set(context.wanted.map(normalizeCapability))];
+  const offered = new Set(offering.specialisations.map(normalizeCapability));
+  const fitting = wanted.filter((each) => offered.has(each));
   const fit = wanted.length === 0 ? 0 : fitting.length / wanted.length;
   const load = scoreByLoad(offering, pool, context);
   return {
@@ -20,6 +20,6 @@ export const scoreByFit: Score = (offering, pool, context) => {
 };
 
 /** Treats `Code review`, `code-review` and `code_review` as the same word. */
-function word(text: string): string {
+function normalizeCapability(text: string): string {
   return text.toLowerCase().replaceAll(/[^a-z0-9]+/g, '_');
 }

@@ -1,6 +1,6 @@
 import type { Candidate } from '../../../protocols/records/record.ts';
 
-/** Where the work of one general for one event goes: one part for each place that must do it once. */
+/** Where the work of one general for one event goes: one part for each target that must do it once. */
 export interface Selection {
   readonly parts: readonly {
     /** Set if the strategy picks one node in each cluster. */

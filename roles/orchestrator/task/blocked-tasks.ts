@@ -1,23 +1,23 @@
 import { PRIORITIES, type Priority } from '../../../protocols/dispatch.ts';
 import type { SlotId } from '../../../protocols/ids.ts';
 import { effectiveRank, priorityRank } from '../../policy/priority.ts';
-import { SortedLine } from './sorted-line.ts';
+import { SortedQueue } from './sorted-line.ts';
 
 export interface BlockedTask {
   readonly key: string;
   readonly priority: Priority;
-  /** Monotonic milliseconds at which the wait began. A task that finds no room again keeps its place. */
+  /** Monotonic milliseconds at which the wait began. A task that again finds no capacity keeps its position. */
   readonly since: number;
 }
 
 /**
- * Tasks that found no room, by slot. When room appears, the most urgent task goes first; waiting makes a task more
- * urgent.
+ * Tasks that wait for capacity, by slot. When capacity is freed, the most urgent task goes first; urgency grows with
+ * the wait.
  */
 export class BlockedTasks {
   readonly #now: () => number;
-  /** One line per priority, each with the longest wait first. */
-  readonly #rooms = new Map<SlotId, readonly SortedLine<string>[]>();
+  /** One queue per priority, each with the longest wait first. */
+  readonly #queues = new Map<SlotId, readonly SortedQueue<string>[]>();
 
   /** @param now monotonic milliseconds */
   constructor(now: () => number) {
@@ -25,29 +25,29 @@ export class BlockedTasks {
   }
 
   add(slot: SlotId, { key, priority, since }: BlockedTask): void {
-    const room = this.#rooms.get(slot) ?? PRIORITIES.map(() => new SortedLine<string>());
-    this.#rooms.set(slot, room);
-    room[priorityRank(priority)]?.add(key, since);
+    const queues = this.#queues.get(slot) ?? PRIORITIES.map(() => new SortedQueue<string>());
+    this.#queues.set(slot, queues);
+    queues[priorityRank(priority)]?.add(key, since);
   }
 
   remove(slot: SlotId, { key, priority, since }: BlockedTask): void {
-    const room = this.#rooms.get(slot);
-    room?.[priorityRank(priority)]?.remove(key, since);
-    if (room?.every(({ length }) => length === 0)) this.#rooms.delete(slot);
+    const queues = this.#queues.get(slot);
+    queues?.[priorityRank(priority)]?.remove(key, since);
+    if (queues?.every(({ length }) => length === 0)) this.#queues.delete(slot);
   }
 
   /** Slots that tasks wait for. */
   slots(): SlotId[] {
-    return [...this.#rooms.keys()];
+    return [...this.#queues.keys()];
   }
 
   /** Returns at most `limit` keys, in the order in which they should be tried. */
-  waitingFor(slot: SlotId, limit: number): string[] {
-    const lines = this.#rooms.get(slot) ?? [];
+  listWaiting(slot: SlotId, limit: number): string[] {
+    const lines = this.#queues.get(slot) ?? [];
     const next = lines.map(() => 0);
     const keys: string[] = [];
     while (keys.length < limit) {
-      const best = mostUrgent(lines, next, this.#now());
+      const best = findMostUrgent(lines, next, this.#now());
       if (best === undefined) break;
       keys.push(best.key);
       next[best.line] = (next[best.line] ?? 0) + 1;
@@ -56,8 +56,8 @@ export class BlockedTasks {
   }
 }
 
-/** Compares the heads of the lines, where `next` is the position of each head. */
-function mostUrgent(lines: readonly SortedLine<string>[], next: readonly number[], now: number) {
+/** Compares the heads of the queues, where `next` is the position of each head. */
+function findMostUrgent(lines: readonly SortedQueue<string>[], next: readonly number[], now: number) {
   let best: { readonly key: string; readonly line: number; readonly rank: number } | undefined;
   for (const [line, priority] of PRIORITIES.entries()) {
     const head = lines[line]?.get(next[line] ?? 0);

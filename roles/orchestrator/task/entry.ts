@@ -12,7 +12,7 @@ export interface TaskEntry {
   /** Set if only the newest event of its sort counts (W2). */
   readonly head: HeadState | undefined;
   readonly priority: Priority;
-  /** Monotonic milliseconds since when no node has the task. Unsuccessful offers do not reset it. */
+  /** Monotonic time since which no node has held the task. Unsuccessful offers do not reset it. */
   since: number;
   assignment: Assignment;
   state: TaskState;
@@ -23,8 +23,8 @@ export interface TaskEntry {
 /** What the scheduler needs to know about a task besides its records. */
 export interface TaskTerms {
   readonly head?: HeadState;
-  /** Monotonic ends of trying; called only for a new task. */
-  readonly ends: () => { readonly giveUpAt: number; readonly abandonAt: number };
+  /** Monotonic deadlines for retries; called only for a new task. */
+  readonly deadlines: () => { readonly giveUpAt: number; readonly abandonAt: number };
 }
 
 export function taskKey(eventId: EventId, slot: SlotId): string {

@@ -1,28 +1,37 @@
 import { MAX_ATTEMPTS } from '../../../protocols/dispatch.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
-import { isLapsed, renewLease } from '../../policy/lease.ts';
-import { bury, held, type Moment, ready, type Step, spentOf, stay, type TaskState } from './state.ts';
+import { isLeaseExpired, renewLease } from '../../policy/lease.ts';
+import {
+  countUsedAttempts,
+  endAsDeadLetter,
+  stay,
+  type TaskState,
+  type TransitionContext,
+  type TransitionResult,
+  toHeld,
+  toReady,
+} from './state.ts';
 
 /**
- * A node that was given up for lost and turns out to be alive gets the task back, unless another node has taken it
+ * A node that was presumed dead and turns out to be alive gets the task back, unless another node has taken it
  * meanwhile.
  */
-export function running(state: TaskState, peer: PeerId, moment: Moment): Step {
+export function applyHeartbeat(state: TaskState, peer: PeerId, moment: TransitionContext): TransitionResult {
   const isFree = state.phase === 'ready' || state.phase === 'waiting' || state.phase === 'put-off';
-  if (isFree && state.ranked.includes(peer)) return stay(held(state, peer, moment));
-  return stay(renewed(state, peer, moment));
+  if (isFree && state.ranked.includes(peer)) return stay(toHeld(state, peer, moment));
+  return stay(extendLease(state, peer, moment));
 }
 
-export function due(state: TaskState, { now }: Moment): Step {
-  const isAside = state.phase === 'waiting' || state.phase === 'put-off';
-  if (isAside && now >= (state.dueAt ?? now)) return stay(ready(state));
-  if (state.phase !== 'held' || state.lease === undefined || !isLapsed(state.lease, now)) return stay(state);
-  const spent = spentOf(state);
-  if (spent >= MAX_ATTEMPTS) return bury(state, `${spent} executions began, the last went silent`);
+export function applyDue(state: TaskState, { now }: TransitionContext): TransitionResult {
+  const isDelayed = state.phase === 'waiting' || state.phase === 'put-off';
+  if (isDelayed && now >= (state.dueAt ?? now)) return stay(toReady(state));
+  if (state.phase !== 'held' || state.lease === undefined || !isLeaseExpired(state.lease, now)) return stay(state);
+  const spent = countUsedAttempts(state);
+  if (spent >= MAX_ATTEMPTS) return endAsDeadLetter(state, `${spent} executions began, the last went silent`);
   const lapsed = [...new Set([...state.lapsed, state.lease.holder])];
-  return stay({ ...ready(state), lapsed });
+  return stay({ ...toReady(state), lapsed });
 }
 
-export function renewed(state: TaskState, peer: PeerId, { now }: Moment): TaskState {
+export function extendLease(state: TaskState, peer: PeerId, { now }: TransitionContext): TaskState {
   return state.lease === undefined ? state : { ...state, lease: renewLease(state.lease, peer, now) };
 }

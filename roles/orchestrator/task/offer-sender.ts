@@ -8,14 +8,14 @@ import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { PriorityLimiter } from '../priority-limiter.ts';
 import { type OfferNote, OffersLog } from './offers-log.ts';
-import { type Answer, assigneeOf, attemptsFor, hasFailed, type TaskState } from './state.ts';
+import { assigneeOf, countPriorAttempts, hasFailed, type OfferOutcome, type TaskState } from './state.ts';
 
 /** What all tasks of one event share. */
 export interface Assignment {
   readonly eventId: EventId;
   readonly subject: string;
   readonly number: number;
-  /** Wall-clock time at which trying ends. */
+  /** Wall-clock deadline for retries. */
   readonly deadline: number;
 }
 
@@ -26,7 +26,7 @@ export interface OfferedTask {
   readonly priority: Priority;
   /** Returns the current state; undefined if this node no longer owns the task. */
   readonly state: () => TaskState | undefined;
-  readonly answered: (answer: Answer) => void;
+  readonly onReply: (answer: OfferOutcome) => void;
 }
 
 export interface OfferSenderParts {
@@ -35,17 +35,17 @@ export interface OfferSenderParts {
   readonly runtime: Runtime;
   readonly meter: Meter;
   /** Returns the body of an owned event; undefined if this node no longer owns it. */
-  readonly eventOf: (eventId: EventId) => Promise<MeshEvent | undefined>;
+  readonly loadEvent: (eventId: EventId) => Promise<MeshEvent | undefined>;
 }
 
 /**
  * Offers in flight to one peer. More wait here, by priority and age. A larger value lets a slow peer hold more of them.
  */
-const OFFERS_PER_PEER = 64;
+const MAX_OFFERS_PER_PEER = 64;
 /** How long an offer made after its deadline stays valid: longer than an answer takes, including clock differences. */
 const LATE_MARGIN_MS = 120_000;
 
-/** Sends offers and reports the answers. */
+/** Sends offers and reports the replies. */
 export class OfferSender {
   readonly #parts: OfferSenderParts;
   readonly #limiter: PriorityLimiter;
@@ -53,7 +53,7 @@ export class OfferSender {
 
   constructor(parts: OfferSenderParts) {
     this.#parts = parts;
-    this.#limiter = new PriorityLimiter(OFFERS_PER_PEER, () => parts.runtime.monotonic());
+    this.#limiter = new PriorityLimiter(MAX_OFFERS_PER_PEER, () => parts.runtime.monotonic());
   }
 
   send(peer: PeerId, task: OfferedTask): void {
@@ -61,7 +61,7 @@ export class OfferSender {
   }
 
   offersOf(eventId: EventId): OfferNote[] {
-    return this.#log.of(eventId);
+    return this.#log.list(eventId);
   }
 
   async #send(peer: PeerId, task: OfferedTask): Promise<void> {
@@ -70,65 +70,65 @@ export class OfferSender {
     } catch (error) {
       const { eventId } = task.assignment;
       this.#parts.runtime.log.error({ eventId, problem: asMeshError(error).message }, 'cannot send offer');
-      if (assignedState(peer, task) !== undefined) task.answered({ type: 'unreachable' });
+      if (stateIfAssigned(peer, task) !== undefined) task.onReply({ type: 'unreachable' });
     }
   }
 
-  /** The task may change while its offer waits in line. Then the offer is not sent, or its answer not reported. */
+  /** The task may change while its offer is queued. Then the offer is not sent, or its reply not reported. */
   async #offer(peer: PeerId, task: OfferedTask): Promise<void> {
     const { clusterView } = this.#parts;
-    const event = await this.#eventFor(peer, task);
-    const state = assignedState(peer, task);
+    const event = await this.#loadEvent(peer, task);
+    const state = stateIfAssigned(peer, task);
     if (state === undefined) return;
     // Without an answer the task would count as offered for ever.
-    if (event === undefined) return task.answered({ type: 'unreachable' });
-    const answer = await this.#ask(peer, this.#offerOf(peer, task, state, event));
+    if (event === undefined) return task.onReply({ type: 'unreachable' });
+    const answer = await this.#dispatch(peer, this.#buildOffer(peer, task, state, event));
     // A node that does not answer counts as full until it is heard of again, so that tasks do not try it in vain one by
     // one.
     if (answer.type === 'busy' || answer.type === 'unreachable') clusterView.countFull(peer, state.general);
-    const now = task.state();
+    const current = task.state();
     // An acceptance that arrives after the record of its failure is out of date.
-    if (now !== undefined && !(answer.type === 'accept' && hasFailed(state, now, peer))) task.answered(answer);
+    if (current !== undefined && !(answer.type === 'accept' && hasFailed(state, current, peer))) task.onReply(answer);
   }
 
-  async #eventFor(peer: PeerId, task: OfferedTask): Promise<MeshEvent | undefined> {
-    return assignedState(peer, task) && (await this.#parts.eventOf(task.assignment.eventId));
+  async #loadEvent(peer: PeerId, task: OfferedTask): Promise<MeshEvent | undefined> {
+    return stateIfAssigned(peer, task) && (await this.#parts.loadEvent(task.assignment.eventId));
   }
 
-  #offerOf(peer: PeerId, { assignment, slot, priority }: OfferedTask, state: TaskState, event: MeshEvent): Offer {
+  #buildOffer(peer: PeerId, { assignment, slot, priority }: OfferedTask, state: TaskState, event: MeshEvent): Offer {
     // Offers are made after the deadline only if no node could be asked before (W4). A node that appears then gets time
     // to answer.
     const deadline = Math.max(assignment.deadline, timestamp(this.#parts.runtime) + LATE_MARGIN_MS);
-    const attempts = attemptsFor(state, peer);
+    const attempts = countPriorAttempts(state, peer);
     return { type: 'offer', ...assignment, deadline, slot, general: state.general, priority, attempts, event };
   }
 
-  async #ask(peer: PeerId, offer: Offer): Promise<Answer> {
+  async #dispatch(peer: PeerId, offer: Offer): Promise<OfferOutcome> {
     try {
       const answer = await this.#parts.dispatcher.offer(peer, offer);
-      this.#remember(peer, offer, answer.type, describe(answer));
+      this.#recordReply(peer, offer, answer.type, describeReply(answer));
       return answer;
     } catch (error) {
       const { code } = asMeshError(error);
-      this.#remember(peer, offer, code, code);
+      this.#recordReply(peer, offer, code, code);
       return { type: 'unreachable' };
     }
   }
 
-  #remember(to: PeerId, { eventId, slot }: Offer, answer: string, said: string): void {
+  #recordReply(to: PeerId, { eventId, slot }: Offer, answer: string, description: string): void {
     const { runtime, meter } = this.#parts;
-    this.#log.add(eventId, { slot, to, at: timestamp(runtime), answer: said });
+    this.#log.add(eventId, { slot, to, at: timestamp(runtime), answer: description });
     meter.count('mindmesh_dispatch_answers_total', { answer });
-    runtime.log.debug({ eventId, slot, to, answer: said }, 'offer answered');
+    runtime.log.debug({ eventId, slot, to, answer: description }, 'offer answered');
   }
 }
 
-function assignedState(peer: PeerId, { state }: OfferedTask): TaskState | undefined {
-  const now = state();
-  return now !== undefined && assigneeOf(now) === peer ? now : undefined;
+function stateIfAssigned(peer: PeerId, { state }: OfferedTask): TaskState | undefined {
+  const current = state();
+  return current !== undefined && assigneeOf(current) === peer ? current : undefined;
 }
 
-function describe(answer: OfferReply): string {
+function describeReply(answer: OfferReply): string {
   switch (answer.type) {
     case 'accept':
       return 'accept';

@@ -9,20 +9,20 @@ export interface OfferNote {
   readonly answer: string;
 }
 
-const KEPT = 4_096;
+const CAPACITY = 4_096;
 
-/** Ring buffer of the last `KEPT` offers. */
+/** Ring buffer of the last `CAPACITY` offers. */
 export class OffersLog {
   readonly #notes: { readonly eventId: EventId; readonly note: OfferNote }[] = [];
   #next = 0;
 
   add(eventId: EventId, note: OfferNote): void {
     this.#notes[this.#next] = { eventId, note };
-    this.#next = (this.#next + 1) % KEPT;
+    this.#next = (this.#next + 1) % CAPACITY;
   }
 
   /** Returns the offers for an event, oldest first. */
-  of(eventId: EventId): OfferNote[] {
+  list(eventId: EventId): OfferNote[] {
     const inOrder = [...this.#notes.slice(this.#next), ...this.#notes.slice(0, this.#next)];
     return inOrder.filter((each) => each.eventId === eventId).map(({ note }) => note);
   }

@@ -1,13 +1,13 @@
 import type { Note } from '../../../protocols/dispatch.ts';
 import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
 import type { Task } from '../../replica/tables/event-history.ts';
-import { hasRoom, isSurelyFull, type Offering } from '../routing/offering.ts';
+import { hasRoom, isKnownFull, type Offering } from '../routing/offering.ts';
 import { type TaskEntry, type TaskTerms, taskKey } from './entry.ts';
 import { type Assignment, OfferSender, type OfferSenderParts } from './offer-sender.ts';
 import type { OfferNote } from './offers-log.ts';
-import type { Answer, Phase, TaskEffect, TaskFact, TaskState, View } from './state.ts';
+import type { OfferOutcome, PeerAvailability, TaskEffect, TaskFact, TaskPhase, TaskState } from './state.ts';
 import { TaskStore } from './store.ts';
-import type { Gate } from './subject-lines.ts';
+import type { OfferGate } from './subject-lines.ts';
 import { transition } from './transition.ts';
 
 export interface TaskSchedulerParts extends OfferSenderParts {
@@ -16,15 +16,15 @@ export interface TaskSchedulerParts extends OfferSenderParts {
   /** Called when nodes appeared that the decision about this event does not rank. */
   readonly replan: (eventId: EventId) => void;
   /** Called when a slot ends as a dead letter. */
-  readonly bury: (eventId: EventId, slot: SlotId, reason: string) => void;
-  /** Called when a slot ends because the event `by` made it needless. */
+  readonly deadLetter: (eventId: EventId, slot: SlotId, reason: string) => void;
+  /** Called when a slot ends because the event `by` superseded it. */
   readonly supersede: (eventId: EventId, slot: SlotId, by: EventId) => void;
 }
 
-interface Try {
+interface PendingTry {
   readonly key: string;
   /** Whether to ask nodes that seem to be full as well. */
-  readonly full: boolean;
+  readonly includeFull: boolean;
 }
 
 /**
@@ -35,8 +35,8 @@ export class TaskScheduler {
   readonly #parts: TaskSchedulerParts;
   readonly #store: TaskStore;
   readonly #sender: OfferSender;
-  readonly #tries: Try[] = [];
-  /** Slots for which room may have appeared. */
+  readonly #tries: PendingTry[] = [];
+  /** Slots for which capacity may have been freed. */
   readonly #woken = new Set<SlotId>();
   #isTrying = false;
 
@@ -47,20 +47,20 @@ export class TaskScheduler {
     this.#store = new TaskStore({
       clusterView,
       runtime,
-      ready: (key) => this.#tries.push({ key, full: false }),
-      woken: (slot) => this.#woken.add(slot),
-      due: (key) => this.#onDue(key),
+      onReady: (key) => this.#tries.push({ key, includeFull: false }),
+      onCapacity: (slot) => this.#woken.add(slot),
+      onDue: (key) => this.#onDue(key),
     });
   }
 
   /** Applies the current records of a task. A task seen for the first time starts. */
   update(assignment: Assignment, task: Task, terms: TaskTerms): void {
-    const known = this.#knownAs(taskKey(assignment.eventId, task.slot), task.round);
+    const known = this.#findCurrent(taskKey(assignment.eventId, task.slot), task.round);
     const entry = known ?? this.#store.open(assignment, task, terms);
     entry.assignment = assignment;
     this.#apply(entry, { type: 'recorded', task });
-    if (known === undefined && entry.state.phase === 'ready') this.#store.enterLine(entry);
-    if (known === undefined) for (const each of [entry, ...this.#store.outdatedBy(entry)]) this.#supersede(each);
+    if (known === undefined && entry.state.phase === 'ready') this.#store.enqueue(entry);
+    if (known === undefined) for (const each of [entry, ...this.#store.findSuperseded(entry)]) this.#supersede(each);
     this.#runTries();
   }
 
@@ -77,19 +77,17 @@ export class TaskScheduler {
     this.#runTries();
   }
 
-  /**
-   * Handles a sign of life of an execution: that it runs, or that it has ended. Only the record decides how it ended.
-   */
+  /** Handles a heartbeat or result note of an execution. Only the record decides how it ended. */
   note(from: PeerId, note: Note): void {
     const entry = this.#store.get(taskKey(note.eventId, note.slot));
-    if (entry !== undefined && !isOfFailedExecution(note, from, entry.state)) {
+    if (entry !== undefined && !isFromFailedExecution(note, from, entry.state)) {
       this.#apply(entry, { type: 'running', peer: from });
       if (note.type === 'running') this.#store.park(entry, from, note.isParked === true);
     }
     this.#runTries();
   }
 
-  /** Retries tasks that wait for room, after nodes or loads have changed. */
+  /** Retries tasks that wait for capacity, after nodes or loads have changed. */
   wake(): void {
     for (const slot of this.#store.awaitedSlots()) this.#woken.add(slot);
     this.#runTries();
@@ -111,7 +109,7 @@ export class TaskScheduler {
     return this.#sender.offersOf(eventId);
   }
 
-  counts(): Record<Phase, number> {
+  counts(): Record<TaskPhase, number> {
     return this.#store.counts();
   }
 
@@ -122,7 +120,7 @@ export class TaskScheduler {
   }
 
   /** A task that an operator retried counts as a new one. */
-  #knownAs(key: string, round: number): TaskEntry | undefined {
+  #findCurrent(key: string, round: number): TaskEntry | undefined {
     const known = this.#store.get(key);
     if (known === undefined || known.state.round === round) return known;
     this.#store.close(known);
@@ -134,9 +132,9 @@ export class TaskScheduler {
     const { state, effects } = transition(entry.state, fact, {
       now: runtime.monotonic(),
       wall: runtime.wall(),
-      chance: runtime.random(),
+      random: runtime.random(),
     });
-    this.#store.become(entry, state);
+    this.#store.setState(entry, state);
     for (const effect of effects) this.#perform(entry, effect);
   }
 
@@ -144,7 +142,7 @@ export class TaskScheduler {
     const entry = this.#store.get(key);
     if (entry === undefined) return;
     this.#apply(entry, { type: 'due' });
-    this.#tries.push({ key, full: true });
+    this.#tries.push({ key, includeFull: true });
     this.#runTries();
   }
 
@@ -155,35 +153,35 @@ export class TaskScheduler {
     while (this.#tries.length > 0 || this.#woken.size > 0) {
       const next = this.#tries.shift();
       const entry = next && this.#store.get(next.key);
-      if (entry !== undefined) this.#try(entry, next?.full ?? false);
-      if (this.#tries.length === 0) this.#fillRooms();
+      if (entry !== undefined) this.#try(entry, next?.includeFull ?? false);
+      if (this.#tries.length === 0) this.#fillCapacity();
     }
     this.#isTrying = false;
   }
 
-  /** Gives new room to the tasks that wait for it, until it is used up. */
-  #fillRooms(): void {
+  /** Assigns freed capacity to the tasks that wait for it, until it is used up. */
+  #fillCapacity(): void {
     for (const slot of this.#woken) {
       this.#woken.delete(slot);
-      for (const entry of this.#store.waitingFor(slot)) {
+      for (const entry of this.#store.listWaiting(slot)) {
         if (entry.state.phase !== 'waiting') continue;
         if (!this.#parts.clusterView.hasRoom(entry.state.general, entry.cluster)) break;
-        this.#move(entry, false, true);
+        this.#advance(entry, false, true);
       }
     }
   }
 
-  /** @param full also ask nodes that seem to be full */
-  #try(entry: TaskEntry, full: boolean): void {
+  /** @param includeFull also ask nodes that seem to be full */
+  #try(entry: TaskEntry, includeFull: boolean): void {
     const { phase } = entry.state;
-    if (phase === 'ready' || (phase === 'waiting' && full)) this.#move(entry, full, false);
+    if (phase === 'ready' || (phase === 'waiting' && includeFull)) this.#advance(entry, includeFull, false);
   }
 
-  #move(entry: TaskEntry, full: boolean, patient: boolean): void {
+  #advance(entry: TaskEntry, includeFull: boolean, patient: boolean): void {
     this.#supersede(entry);
-    const gate = this.#gateOf(entry);
-    const only = onlyOf(gate);
-    const view = this.#view(entry, full && only === undefined);
+    const gate = this.#resolveGate(entry);
+    const only = pinnedPeer(gate);
+    const view = this.#buildView(entry, includeFull && only === undefined);
     if (gate === 'wait' || (only !== undefined && view.askable.length === 0)) {
       this.#apply(entry, { type: 'blocked' });
     } else {
@@ -191,29 +189,29 @@ export class TaskScheduler {
     }
   }
 
-  #gateOf(entry: TaskEntry): Gate {
+  #resolveGate(entry: TaskEntry): OfferGate {
     return this.#parts.isTakingOver(entry.assignment.subject) ? 'wait' : this.#store.gateOf(entry);
   }
 
   #supersede(entry: TaskEntry): void {
-    const by = this.#store.successorOf(entry);
+    const by = this.#store.findSuccessor(entry);
     if (by !== undefined) this.#apply(entry, { type: 'superseded', by });
   }
 
-  #view(entry: TaskEntry, full: boolean): View {
+  #buildView(entry: TaskEntry, includeFull: boolean): PeerAvailability {
     const { state, cluster } = entry;
     const { clusterView } = this.#parts;
     // The task may have lost its turn while its offer was out. After a refusal it must not overtake tasks that go
     // first.
-    const gate = this.#gateOf(entry);
-    const only = onlyOf(gate);
+    const gate = this.#resolveGate(entry);
+    const only = pinnedPeer(gate);
     const offerings = clusterView
-      .offeringsFor(entry.assignment.eventId, state.general)
+      .eligibleOfferings(entry.assignment.eventId, state.general)
       .filter((each) => each.org === clusterView.org && (cluster === undefined || each.cluster === cluster));
     const takers = offerings.filter((each) => clusterView.canTake(each));
     const isInTurn = gate !== 'wait' && !this.#isBehind(entry, takers);
     const askable = (isInTurn ? takers : []).filter(
-      (each) => (full ? !isSurelyFull(each) : hasRoom(each)) && (only === undefined || each.peer === only),
+      (each) => (includeFull ? !isKnownFull(each) : hasRoom(each)) && (only === undefined || each.peer === only),
     );
     return { askable: askable.map(({ peer }) => peer), known: offerings.map(({ peer }) => peer) };
   }
@@ -241,7 +239,7 @@ export class TaskScheduler {
         this.#parts.replan(eventId);
         break;
       case 'bury':
-        this.#parts.bury(eventId, entry.slot, effect.reason);
+        this.#parts.deadLetter(eventId, entry.slot, effect.reason);
         break;
       case 'supersede':
         this.#parts.supersede(eventId, entry.slot, effect.by);
@@ -255,8 +253,8 @@ export class TaskScheduler {
       slot: entry.slot,
       priority: entry.priority,
       state: () => (this.#store.get(entry.key) === entry ? entry.state : undefined),
-      answered: (answer: Answer) => {
-        this.#apply(entry, { type: 'answered', peer, answer, view: this.#view(entry, false) });
+      onReply: (answer: OfferOutcome) => {
+        this.#apply(entry, { type: 'answered', peer, answer, view: this.#buildView(entry, false) });
         this.#runTries();
       },
     };
@@ -265,14 +263,14 @@ export class TaskScheduler {
 }
 
 /**
- * A note may arrive after the record of the failure, above all on a node with both roles. Taken as a sign of life, it
- * would keep the task from its next attempt for a whole lease.
+ * A note may arrive after the record of the failure, above all on a node with both roles. Taken as a heartbeat, it
+ * would delay the task's next attempt for a whole lease.
  */
-function isOfFailedExecution(note: Note, from: PeerId, { failures, running, attempts }: TaskState): boolean {
+function isFromFailedExecution(note: Note, from: PeerId, { failures, running, attempts }: TaskState): boolean {
   if (note.type === 'result') return !note.ok;
   return failures.has(from) && !running.has(from) && note.attempt <= attempts;
 }
 
-function onlyOf(gate: Gate): PeerId | undefined {
+function pinnedPeer(gate: OfferGate): PeerId | undefined {
   return typeof gate === 'string' ? undefined : gate.only;
 }

@@ -15,12 +15,12 @@ import type { Task } from '../../replica/tables/event-history.ts';
  * - dying: its end is being written
  * - ended
  */
-export type Phase = 'ready' | 'offering' | 'held' | 'waiting' | 'put-off' | 'dying' | 'ended';
+export type TaskPhase = 'ready' | 'offering' | 'held' | 'waiting' | 'put-off' | 'dying' | 'ended';
 
 export interface TaskState {
   readonly slot: SlotId;
   readonly general: string;
-  readonly phase: Phase;
+  readonly phase: TaskPhase;
   /** Nodes in the order of the decision. Only they get offers, because records of other nodes do not count (W3). */
   readonly ranked: readonly PeerId[];
   /** The node that has an open offer. */
@@ -42,9 +42,9 @@ export interface TaskState {
   readonly attempts: number;
   /** How often an operator retried the task, and how many executions no longer count since then. */
   readonly round: number;
-  readonly forgiven: number;
+  readonly discountedAttempts: number;
   /** Executions since then that only found a service unavailable. They do not count as attempts. */
-  readonly waited: number;
+  readonly outageAttempts: number;
   /** Message of the last of them. */
   readonly waitsFor?: string;
   /** How often each node handed the task back before it began. */
@@ -54,49 +54,49 @@ export interface TaskState {
   readonly retryAfterMs: number;
   readonly dueAt?: number;
   /**
-   * A new decision was requested. Until then the task keeps its place in its subject, because only the decision is
+   * A new decision was requested. Until then the task keeps its position in its subject, because only the decision is
    * missing (W2).
    */
   readonly isUndecided?: true;
-  /** When trying ends. */
+  /** Deadline for retries. */
   readonly giveUpAt: number;
-  /** When trying ends while nobody offers the general. */
+  /** Deadline while nobody offers the general. */
   readonly abandonAt: number;
 }
 
 /** Nodes that can be asked at this moment. */
-export interface View {
+export interface PeerAvailability {
   readonly askable: readonly PeerId[];
   /** All nodes that offer the general, in any state. */
   readonly known: readonly PeerId[];
 }
 
-/** The answer to an offer, or none. */
-export type Answer = OfferReply | { readonly type: 'unreachable' };
+/** The reply to an offer, or its absence. */
+export type OfferOutcome = OfferReply | { readonly type: 'unreachable' };
 
 export type TaskFact =
   /** The current records of the task. */
   | { readonly type: 'recorded'; readonly task: Task }
   /** The task may be offered: nothing in its subject is in the way. `patient`: only if a node can take it at once. */
-  | { readonly type: 'go'; readonly view: View; readonly patient: boolean }
-  | { readonly type: 'answered'; readonly peer: PeerId; readonly answer: Answer; readonly view: View }
-  /** A sign of life of an execution. */
+  | { readonly type: 'go'; readonly view: PeerAvailability; readonly patient: boolean }
+  | { readonly type: 'answered'; readonly peer: PeerId; readonly answer: OfferOutcome; readonly view: PeerAvailability }
+  /** A heartbeat of an execution. */
   | { readonly type: 'running'; readonly peer: PeerId }
   /** Another task of the subject is in the way. The task is offered as soon as that one is not (W2). */
   | { readonly type: 'blocked' }
   /** A newer event covers everything that this one would. */
   | { readonly type: 'superseded'; readonly by: EventId }
-  /** The time of `dueOf` has come. */
+  /** The time of `nextDueTime` has come. */
   | { readonly type: 'due' };
 
-/** Time and chance at which a fact is applied. */
-export interface Moment {
+/** Clocks and random number with which a fact is applied. */
+export interface TransitionContext {
   /** Monotonic milliseconds. */
   readonly now: number;
   /** Wall-clock milliseconds, for comparison with times that other nodes recorded. */
   readonly wall: number;
-  /** 0 ≤ chance < 1 */
-  readonly chance: number;
+  /** 0 ≤ random < 1 */
+  readonly random: number;
 }
 
 export type TaskEffect =
@@ -109,15 +109,18 @@ export type TaskEffect =
   | { readonly type: 'replan' }
   /** The task ends as a dead letter. */
   | { readonly type: 'bury'; readonly reason: string }
-  /** The task ends because another event made it needless. */
+  /** The task ends because another event superseded it. */
   | { readonly type: 'supersede'; readonly by: EventId };
 
-export interface Step {
+export interface TransitionResult {
   readonly state: TaskState;
   readonly effects: readonly TaskEffect[];
 }
 
-export function newTask(task: Task, ends: { readonly giveUpAt: number; readonly abandonAt: number }): TaskState {
+export function createTaskState(
+  task: Task,
+  deadlines: { readonly giveUpAt: number; readonly abandonAt: number },
+): TaskState {
   return {
     slot: task.slot,
     general: task.general,
@@ -130,22 +133,22 @@ export function newTask(task: Task, ends: { readonly giveUpAt: number; readonly 
     running: new Map(),
     attempts: 0,
     round: task.round,
-    forgiven: task.retried?.attempts ?? 0,
-    waited: 0,
+    discountedAttempts: task.retried?.attempts ?? 0,
+    outageAttempts: 0,
     handedBack: new Map(),
     tries: 0,
     retryAfterMs: 0,
-    ...ends,
+    ...deadlines,
   };
 }
 
 /** Executions that count towards the maximum (W4). */
-export function spentOf({ attempts, forgiven, waited }: TaskState): number {
-  return attempts - forgiven - waited;
+export function countUsedAttempts({ attempts, discountedAttempts, outageAttempts }: TaskState): number {
+  return attempts - discountedAttempts - outageAttempts;
 }
 
-/** Returns when `due` must be called; undefined while only other facts can change the state. */
-export function dueOf(state: TaskState): number | undefined {
+/** Returns when the `due` fact must be applied; undefined while only other facts can change the state. */
+export function nextDueTime(state: TaskState): number | undefined {
   if (state.phase === 'held') return state.lease?.until;
   return state.phase === 'waiting' || state.phase === 'put-off' ? state.dueAt : undefined;
 }
@@ -160,7 +163,7 @@ export function assigneeOf(state: TaskState): PeerId | undefined {
  * Returns how many earlier executions an offer to `peer` reports. A node with an execution in progress gets the number
  * that it accepted then, so that it recognises the offer and does not start again.
  */
-export function attemptsFor(state: TaskState, peer: PeerId): number {
+export function countPriorAttempts(state: TaskState, peer: PeerId): number {
   const running = state.running.get(peer);
   return running === undefined ? state.attempts : running - 1;
 }
@@ -170,21 +173,21 @@ export function hasFailed(before: TaskState, after: TaskState, peer: PeerId): bo
   return (after.failures.get(peer) ?? 0) > (before.failures.get(peer) ?? 0);
 }
 
-export function held(state: TaskState, peer: PeerId, { now }: Moment): TaskState {
+export function toHeld(state: TaskState, peer: PeerId, { now }: TransitionContext): TaskState {
   const lapsed = state.lapsed.filter((each) => each !== peer);
-  return { ...without(state), phase: 'held', lease: grantLease(peer, now), declined: [], lapsed, tries: 0 };
+  return { ...clearPhaseFields(state), phase: 'held', lease: grantLease(peer, now), declined: [], lapsed, tries: 0 };
 }
 
-export function ready(state: TaskState): TaskState {
-  return { ...without(state), phase: 'ready' };
+export function toReady(state: TaskState): TaskState {
+  return { ...clearPhaseFields(state), phase: 'ready' };
 }
 
-export function bury(state: TaskState, reason: string): Step {
-  return { state: { ...without(state), phase: 'dying' }, effects: [{ type: 'bury', reason }] };
+export function endAsDeadLetter(state: TaskState, reason: string): TransitionResult {
+  return { state: { ...clearPhaseFields(state), phase: 'dying' }, effects: [{ type: 'bury', reason }] };
 }
 
 /** Removes the fields that belong to one phase only. */
-export function without({
+export function clearPhaseFields({
   offeredTo: _offeredTo,
   lease: _lease,
   dueAt: _dueAt,
@@ -195,10 +198,10 @@ export function without({
 }
 
 /** The requested decision has been made, or is no longer needed. */
-export function decided({ isUndecided: _isUndecided, ...rest }: TaskState): TaskState {
+export function clearUndecided({ isUndecided: _isUndecided, ...rest }: TaskState): TaskState {
   return rest;
 }
 
-export function stay(state: TaskState): Step {
+export function stay(state: TaskState): TransitionResult {
   return { state, effects: [] };
 }

@@ -1,5 +1,5 @@
 import { type EventId, generalOfSlot, type PeerId, type SlotId } from '../../../protocols/ids.ts';
-import { priorityOf } from '../../policy/priority.ts';
+import { parsePriority } from '../../policy/priority.ts';
 import { supersedes } from '../../policy/supersede.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Task } from '../../replica/tables/event-history.ts';
@@ -8,22 +8,22 @@ import { DelayQueue } from '../delay-queue.ts';
 import { BlockedTasks } from './blocked-tasks.ts';
 import { type TaskEntry, type TaskTerms, taskKey } from './entry.ts';
 import type { Assignment } from './offer-sender.ts';
-import { assigneeOf, dueOf, newTask, type Phase, type TaskState } from './state.ts';
-import { type Gate, type LineStatus, SubjectLines } from './subject-lines.ts';
+import { assigneeOf, createTaskState, nextDueTime, type TaskPhase, type TaskState } from './state.ts';
+import { type OfferGate, type QueueStatus, SubjectQueues } from './subject-lines.ts';
 
 export interface TaskStoreParts {
   readonly clusterView: ClusterView;
   readonly runtime: Runtime;
   /** Called when a task may be offered. */
-  readonly ready: (key: string) => void;
-  /** Called when room may have appeared for a slot. */
-  readonly woken: (slot: SlotId) => void;
+  readonly onReady: (key: string) => void;
+  /** Called when capacity may have been freed for a slot. */
+  readonly onCapacity: (slot: SlotId) => void;
   /** Called when a task is due. */
-  readonly due: (key: string) => void;
+  readonly onDue: (key: string) => void;
 }
 
-/** Most waiting tasks that are considered when room appears. Most can take it; a few may have reasons not to. */
-const LOOKED_AT = 64;
+/** Maximum number of waiting tasks that are considered when capacity is freed. Most can take it; a few may not. */
+const MAX_WAKE_BATCH = 64;
 
 /**
  * The tasks of the events this node owns, with everything derived from their states: when each is due, which wait for
@@ -33,26 +33,26 @@ export class TaskStore {
   readonly #parts: TaskStoreParts;
   readonly #entries = new Map<string, TaskEntry>();
   readonly #keys = new Map<EventId, Set<string>>();
-  readonly #lines = new SubjectLines();
+  readonly #queues = new SubjectQueues();
   readonly #waiting: BlockedTasks;
   readonly #due: DelayQueue;
 
   constructor(parts: TaskStoreParts) {
     this.#parts = parts;
     this.#waiting = new BlockedTasks(() => parts.runtime.monotonic());
-    this.#due = new DelayQueue(parts.runtime, parts.due);
+    this.#due = new DelayQueue(parts.runtime, parts.onDue);
   }
 
   get(key: string): TaskEntry | undefined {
     return this.#entries.get(key);
   }
 
-  open(assignment: Assignment, task: Task, { head, ends }: TaskTerms): TaskEntry {
+  open(assignment: Assignment, task: Task, { head, deadlines }: TaskTerms): TaskEntry {
     const { slot, cluster, plan } = task;
     const key = taskKey(assignment.eventId, slot);
     const since = this.#parts.runtime.monotonic();
-    const state = newTask(task, ends());
-    const priority = priorityOf(plan.priority);
+    const state = createTaskState(task, deadlines());
+    const priority = parsePriority(plan.priority);
     const entry = { key, slot, cluster, head, priority, since, assignment, state, isParked: false };
     this.#entries.set(key, entry);
     this.#keys.set(assignment.eventId, (this.#keys.get(assignment.eventId) ?? new Set()).add(key));
@@ -60,7 +60,7 @@ export class TaskStore {
   }
 
   close(entry: TaskEntry): void {
-    this.become(entry, { ...entry.state, phase: 'ended' });
+    this.setState(entry, { ...entry.state, phase: 'ended' });
     this.#entries.delete(entry.key);
   }
 
@@ -78,7 +78,7 @@ export class TaskStore {
     this.#keys.clear();
   }
 
-  counts(): Record<Phase, number> {
+  counts(): Record<TaskPhase, number> {
     const counts = { ready: 0, offering: 0, held: 0, waiting: 0, 'put-off': 0, dying: 0, ended: 0 };
     for (const { state } of this.#entries.values()) counts[state.phase]++;
     return counts;
@@ -93,9 +93,9 @@ export class TaskStore {
    * Returns the tasks that wait for a slot, in the order in which they should be offered: subjects by urgency, tasks of
    * one subject by number (W2).
    */
-  waitingFor(slot: SlotId): TaskEntry[] {
+  listWaiting(slot: SlotId): TaskEntry[] {
     const inTurn = new Set<TaskEntry>();
-    for (const key of this.#waiting.waitingFor(slot, LOOKED_AT)) {
+    for (const key of this.#waiting.listWaiting(slot, MAX_WAKE_BATCH)) {
       const entry = this.#entries.get(key);
       if (entry !== undefined) inTurn.add(this.#earliest(entry, inTurn));
     }
@@ -104,52 +104,52 @@ export class TaskStore {
 
   /** Returns the first waiting task of the same slot and subject that has not had its turn. */
   #earliest(entry: TaskEntry, hadTurn: ReadonlySet<TaskEntry>): TaskEntry {
-    for (const each of this.#waitingLike(entry)) if (!hadTurn.has(each)) return each;
+    for (const each of this.#waitingSiblings(entry)) if (!hadTurn.has(each)) return each;
     return entry;
   }
 
   /** Offers the next task of each slot of the subject. */
   retry(subject: string): void {
-    for (const slot of this.#lines.slotsOf(subject)) this.#tryNext(subject, slot);
+    for (const slot of this.#queues.slotsOf(subject)) this.#tryNext(subject, slot);
   }
 
   /** Whether the order within the subject lets the task be offered. */
-  gateOf({ assignment: { subject, eventId }, slot }: TaskEntry): Gate {
-    return this.#lines.gate(subject, slot, eventId);
+  gateOf({ assignment: { subject, eventId }, slot }: TaskEntry): OfferGate {
+    return this.#queues.gate(subject, slot, eventId);
   }
 
   /** Yields untried tasks of the same slot and subject with a lower number, which wait for room or for a node. */
   *waitingBefore(entry: TaskEntry): Iterable<TaskEntry> {
-    for (const other of this.#waitingLike(entry)) {
+    for (const other of this.#waitingSiblings(entry)) {
       if (other.assignment.number >= entry.assignment.number) return;
       if (isUntried(other.state)) yield other;
     }
   }
 
-  /** Returns the newest open event that makes this task needless (W2). */
-  successorOf(entry: TaskEntry): EventId | undefined {
+  /** Returns the newest open event that supersedes this task (W2). */
+  findSuccessor(entry: TaskEntry): EventId | undefined {
     if (entry.head === undefined) return undefined;
     let newest: TaskEntry | undefined;
-    for (const other of this.#besides(entry)) {
-      if (!isNeedlessBy(entry, other) || other.state.phase === 'dying') continue;
+    for (const other of this.#siblings(entry)) {
+      if (!isSupersededBy(entry, other) || other.state.phase === 'dying') continue;
       if (newest === undefined || other.assignment.number > newest.assignment.number) newest = other;
     }
     return newest?.assignment.eventId;
   }
 
-  /** Returns the tasks that this one makes needless. */
-  outdatedBy(entry: TaskEntry): TaskEntry[] {
-    return entry.head === undefined ? [] : [...this.#besides(entry)].filter((other) => isNeedlessBy(other, entry));
+  /** Returns the tasks that this one supersedes. */
+  findSuperseded(entry: TaskEntry): TaskEntry[] {
+    return entry.head === undefined ? [] : [...this.#siblings(entry)].filter((other) => isSupersededBy(other, entry));
   }
 
   /** Sets the new state and updates everything derived from it. */
-  become(entry: TaskEntry, state: TaskState): void {
+  setState(entry: TaskEntry, state: TaskState): void {
     const before = entry.state;
     entry.state = state;
-    this.#followDue(entry);
-    this.#followRoom(entry, before);
-    this.#followLoad(entry, before);
-    this.#followLine(entry, before);
+    this.#syncDue(entry);
+    this.#syncBlocked(entry, before);
+    this.#syncLoad(entry, before);
+    this.#syncQueue(entry, before);
   }
 
   /** Records that the node that holds the task has parked it, or continues it. */
@@ -158,43 +158,43 @@ export class TaskStore {
     if (assigneeOf(entry.state) !== peer || entry.isParked === isParked) return;
     entry.isParked = isParked;
     if (isParked) this.#countEnded(peer, general);
-    else this.#parts.clusterView.countGiven(peer, general);
+    else this.#parts.clusterView.countAssigned(peer, general);
   }
 
-  /** Puts the task in the line of its subject. */
-  enterLine({ assignment: { subject, eventId, number }, key, slot, state }: TaskEntry): void {
+  /** Puts the task in the queue of its subject. */
+  enqueue({ assignment: { subject, eventId, number }, key, slot, state }: TaskEntry): void {
     const holder = assigneeOf(state);
-    const status = lineStatusOf(state);
-    this.#lines.set(subject, slot, eventId, { number, status, ...(holder && { holder }) });
-    if (status === 'ready' || status === 'undecided') this.#parts.ready(key);
+    const status = toQueueStatus(state);
+    this.#queues.set(subject, slot, eventId, { number, status, ...(holder && { holder }) });
+    if (status === 'ready' || status === 'undecided') this.#parts.onReady(key);
   }
 
   /** Open tasks of the same slot and subject, including this one. */
-  #besides({ assignment: { subject }, slot }: TaskEntry): Iterable<TaskEntry> {
-    return this.#entriesOf(this.#lines.eventsOf(subject, slot), slot);
+  #siblings({ assignment: { subject }, slot }: TaskEntry): Iterable<TaskEntry> {
+    return this.#iterateEntries(this.#queues.eventsOf(subject, slot), slot);
   }
 
   /** Waiting tasks of the same slot and subject, by number. */
-  *#waitingLike({ assignment: { subject }, slot }: TaskEntry): Iterable<TaskEntry> {
-    for (const each of this.#entriesOf(this.#lines.waitingOf(subject, slot), slot)) {
+  *#waitingSiblings({ assignment: { subject }, slot }: TaskEntry): Iterable<TaskEntry> {
+    for (const each of this.#iterateEntries(this.#queues.waitingOf(subject, slot), slot)) {
       if (each.state.phase === 'waiting') yield each;
     }
   }
 
-  *#entriesOf(events: Iterable<EventId>, slot: SlotId): Iterable<TaskEntry> {
+  *#iterateEntries(events: Iterable<EventId>, slot: SlotId): Iterable<TaskEntry> {
     for (const eventId of events) {
       const entry = this.#entries.get(taskKey(eventId, slot));
       if (entry !== undefined) yield entry;
     }
   }
 
-  #followDue({ key, state }: TaskEntry): void {
-    const at = dueOf(state);
+  #syncDue({ key, state }: TaskEntry): void {
+    const at = nextDueTime(state);
     if (at === undefined) this.#due.clear(key);
     else this.#due.set(key, at);
   }
 
-  #followRoom(entry: TaskEntry, before: TaskState): void {
+  #syncBlocked(entry: TaskEntry, before: TaskState): void {
     const { state } = entry;
     if (before.phase === 'held' && state.phase !== 'held') entry.since = this.#parts.runtime.monotonic();
     if ((state.phase === 'waiting') === (before.phase === 'waiting')) return;
@@ -202,41 +202,41 @@ export class TaskStore {
     else this.#waiting.remove(state.slot, entry);
   }
 
-  #followLoad(entry: TaskEntry, before: TaskState): void {
+  #syncLoad(entry: TaskEntry, before: TaskState): void {
     const { clusterView } = this.#parts;
     const { state, isParked } = entry;
-    const [was, is] = [assigneeOf(before), assigneeOf(state)];
-    if (was === is) return;
-    if (is !== undefined) clusterView.countGiven(is, state.general);
-    if (was === undefined) return;
+    const [previousAssignee, assignee] = [assigneeOf(before), assigneeOf(state)];
+    if (previousAssignee === assignee) return;
+    if (assignee !== undefined) clusterView.countAssigned(assignee, state.general);
+    if (previousAssignee === undefined) return;
     entry.isParked = false;
     if (isParked) return;
     // Only a node that held the task has less load now; one that declined it is as full as before.
-    if (before.phase === 'held') this.#countEnded(was, state.general);
-    else clusterView.countTakenBack(was, state.general);
+    if (before.phase === 'held') this.#countEnded(previousAssignee, state.general);
+    else clusterView.countUnassigned(previousAssignee, state.general);
   }
 
   #countEnded(peer: PeerId, general: string): void {
     this.#parts.clusterView.countEnded(peer, general);
-    for (const slot of this.#waiting.slots()) if (generalOfSlot(slot) === general) this.#parts.woken(slot);
+    for (const slot of this.#waiting.slots()) if (generalOfSlot(slot) === general) this.#parts.onCapacity(slot);
   }
 
-  #followLine(entry: TaskEntry, before: TaskState): void {
+  #syncQueue(entry: TaskEntry, before: TaskState): void {
     const { state, assignment } = entry;
     const isSame = state.phase === before.phase && state.isUndecided === before.isUndecided;
     if (isSame && assigneeOf(state) === assigneeOf(before)) return;
-    if (state.phase === 'ended') this.#lines.delete(assignment.subject, entry.slot, assignment.eventId);
-    else this.enterLine(entry);
+    if (state.phase === 'ended') this.#queues.delete(assignment.subject, entry.slot, assignment.eventId);
+    else this.enqueue(entry);
     if (state.phase !== 'offering') this.#tryNext(assignment.subject, entry.slot);
   }
 
   #tryNext(subject: string, slot: SlotId): void {
-    const next = this.#lines.next(subject, slot);
-    if (next !== undefined) this.#parts.ready(taskKey(next, slot));
+    const next = this.#queues.next(subject, slot);
+    if (next !== undefined) this.#parts.onReady(taskKey(next, slot));
   }
 }
 
-function isNeedlessBy(older: TaskEntry, newer: TaskEntry): boolean {
+function isSupersededBy(older: TaskEntry, newer: TaskEntry): boolean {
   if (older.head === undefined || newer.head === undefined) return false;
   return newer.assignment.number > older.assignment.number && supersedes(newer.head, older.head);
 }
@@ -246,7 +246,7 @@ function isUntried({ attempts, refused, handedBack }: TaskState): boolean {
   return attempts === 0 && refused.length === 0 && handedBack.size === 0;
 }
 
-function lineStatusOf({ phase, isUndecided }: TaskState): LineStatus {
+function toQueueStatus({ phase, isUndecided }: TaskState): QueueStatus {
   switch (phase) {
     case 'ready':
     case 'offering':

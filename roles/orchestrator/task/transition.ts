@@ -1,25 +1,32 @@
-import { recorded } from './holders.ts';
-import { due, running } from './leases.ts';
-import { answered, go, superseded } from './offers.ts';
-import { type Moment, ready, type Step, stay, type TaskFact, type TaskState } from './state.ts';
+import { applyRecords } from './holders.ts';
+import { applyDue, applyHeartbeat } from './leases.ts';
+import { applyReply, applySuperseded, startOffering } from './offers.ts';
+import {
+  stay,
+  type TaskFact,
+  type TaskState,
+  type TransitionContext,
+  type TransitionResult,
+  toReady,
+} from './state.ts';
 
 /** Applies one fact to a task. Pure, so that tests can try every order of facts. */
-export function transition(state: TaskState, fact: TaskFact, moment: Moment): Step {
+export function transition(state: TaskState, fact: TaskFact, moment: TransitionContext): TransitionResult {
   if (state.phase === 'ended') return stay(state);
   switch (fact.type) {
     case 'recorded':
-      return recorded(state, fact.task, moment);
+      return applyRecords(state, fact.task, moment);
     case 'go':
-      return go(state, fact.view, fact.patient, moment);
+      return startOffering(state, fact.view, fact.patient, moment);
     case 'answered':
-      return answered(state, fact.peer, fact.answer, fact.view, moment);
+      return applyReply(state, fact.peer, fact.answer, fact.view, moment);
     case 'running':
-      return running(state, fact.peer, moment);
+      return applyHeartbeat(state, fact.peer, moment);
     case 'blocked':
-      return stay(state.phase === 'waiting' ? ready(state) : state);
+      return stay(state.phase === 'waiting' ? toReady(state) : state);
     case 'superseded':
-      return superseded(state, fact.by);
+      return applySuperseded(state, fact.by);
     case 'due':
-      return due(state, moment);
+      return applyDue(state, moment);
   }
 }

@@ -1,34 +1,34 @@
 import type { BorderOffer } from '../../../protocols/border.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
-import type { AcceptDecision, Denied, ShareDecision } from '../../ports/org-policy.ts';
-import { isChosen } from '../../text/patterns/chosen.ts';
+import type { AcceptDecision, PolicyDenial, ShareDecision } from '../../ports/org-policy.ts';
+import { isSelected } from '../../text/patterns/chosen.ts';
 import { matchesName, matchesRepository } from '../../text/patterns/glob.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import type { AcceptRule, OrgRules, Policy, ShareRule } from './form.ts';
-import { type AcceptQuestion, isOfOtherOrg, isPrivate, questionAbout, type ShareQuestion } from './questions.ts';
-import { sharedEventOf } from './shared-event.ts';
-import { lineFor } from './suggested-line.ts';
+import { type AcceptQuestion, isFromOtherOrg, isPrivate, type ShareQuestion, toShareQuestion } from './questions.ts';
+import { toSharedEvent } from './shared-event.ts';
+import { formatRuleLine } from './suggested-line.ts';
 
 /** The first rule that allows something. */
-type Verdict<R> = Denied | { readonly allowed: true; readonly rule: R };
+type Verdict<R> = PolicyDenial | { readonly allowed: true; readonly rule: R };
 
-/** Decides whether an event may be sent to a general of another org, and what of it. */
+/** Decides whether an event may be sent to a general of another org, and which parts of it. */
 export function shareEvent(
   policy: Policy,
   { org, general, event }: { readonly org: string; readonly general: string; readonly event: MeshEvent },
   redact: Redact,
 ): ShareDecision {
-  if (isOfOtherOrg(event)) {
+  if (isFromOtherOrg(event)) {
     return {
       allowed: false,
       reason: 'another org sent this event, and such events are never passed on',
       fix: 'Ask that org to share it.',
     };
   }
-  const verdict = decideShare(policy, questionAbout(org, general, event));
+  const verdict = decideShare(policy, toShareQuestion(org, general, event));
   if (!verdict.allowed) return verdict;
   const { name, fields, publish, code } = verdict.rule;
-  const shared = sharedEventOf(event, fields, redact);
+  const shared = toSharedEvent(event, fields, redact);
   return { allowed: true, rule: name, event: shared, ...(publish && { publish }), ...(code && { code }) };
 }
 
@@ -56,14 +56,14 @@ export function isAcceptedFrom(policy: Policy, org: string, general: string): bo
 
 export function decideShare(policy: Policy, question: ShareQuestion): Verdict<ShareRule> {
   const { org, general, kind, repository } = question;
-  const about = `${isPrivate(question) ? 'private ' : ''}${kind}${repository === '' ? '' : ` of ${repository}`}`;
+  const description = `${isPrivate(question) ? 'private ' : ''}${kind}${repository === '' ? '' : ` of ${repository}`}`;
   return decide(policy.get(org), org, {
     list: 'share',
-    rules: (known) => known.share,
-    unmetBy: (rule) => unmetShare(rule, question),
-    reason: `no rule shares ${about} with ${general} of ${org}`,
+    rules: (orgRules) => orgRules.share,
+    unmetBy: (rule) => findUnmetShareConditions(rule, question),
+    reason: `no rule shares ${description} with ${general} of ${org}`,
     line: () =>
-      lineFor({
+      formatRuleLine({
         kinds: kind,
         ...(repository !== '' && { repositories: repository }),
         generals: general,
@@ -75,14 +75,14 @@ export function decideShare(policy: Policy, question: ShareQuestion): Verdict<Sh
 export function decideAccept(policy: Policy, { org, general, kind }: AcceptQuestion): Verdict<AcceptRule> {
   return decide(policy.get(org), org, {
     list: 'accept',
-    rules: (known) => known.accept,
-    unmetBy: (rule) => unmetAccept(rule, { general, kind }),
+    rules: (orgRules) => orgRules.accept,
+    unmetBy: (rule) => findUnmetAcceptConditions(rule, { general, kind }),
     reason: `no rule accepts ${kind} of ${org} for ${general}`,
-    line: () => lineFor({ generals: general, kinds: kind }),
+    line: () => formatRuleLine({ generals: general, kinds: kind }),
   });
 }
 
-interface Search<R> {
+interface RuleSearch<R> {
   readonly list: 'share' | 'accept';
   readonly rules: (org: OrgRules) => readonly R[];
   /** Returns the conditions of a rule that are not met. */
@@ -93,48 +93,48 @@ interface Search<R> {
 }
 
 function decide<R extends { readonly name: string }>(
-  known: OrgRules | undefined,
+  orgRules: OrgRules | undefined,
   org: string,
-  { list, rules, unmetBy, reason, line }: Search<R>,
+  { list, rules, unmetBy, reason, line }: RuleSearch<R>,
 ): Verdict<R> {
-  if (known === undefined) {
+  if (orgRules === undefined) {
     return { allowed: false, reason: `the policy does not name ${org}`, fix: `Add ${org} to \`orgs\`, with its keys.` };
   }
-  const tried = rules(known).map((rule) => ({ rule, unmet: unmetBy(rule) }));
+  const tried = rules(orgRules).map((rule) => ({ rule, unmet: unmetBy(rule) }));
   const found = tried.find(({ unmet }) => unmet.length === 0);
   if (found !== undefined) return { allowed: true, rule: found.rule };
-  const near = tried.find(({ unmet }) => unmet.length === 1);
-  const change = near && `Change \`${near.unmet[0]}\` of the rule ${near.rule.name}, or add`;
+  const nearMiss = tried.find(({ unmet }) => unmet.length === 1);
+  const change = nearMiss && `Change \`${nearMiss.unmet[0]}\` of the rule ${nearMiss.rule.name}, or add`;
   return { allowed: false, reason, fix: `${change ?? 'Add'} to \`orgs.${org}.${list}\`: ${line()}` };
 }
 
-function unmetShare(rule: ShareRule, question: ShareQuestion): string[] {
+function findUnmetShareConditions(rule: ShareRule, question: ShareQuestion): string[] {
   const { kind, general, severity, labels } = question;
   const conditions = {
     kinds: rule.kinds?.includes(kind),
-    repositories: rule.repositories && isRepositoryChosen(rule.repositories, question),
+    repositories: rule.repositories && isRepositorySelected(rule.repositories, question),
     generals: rule.generals?.includes(general),
-    labels: rule.labels && isChosen(rule.labels, labels, matchesName),
+    labels: rule.labels && isSelected(rule.labels, labels, matchesName),
     severity: rule.severity && severity !== undefined && rule.severity.includes(severity),
     private: rule.private || !isPrivate(question),
   };
-  return unmetIn(conditions);
+  return listUnmet(conditions);
 }
 
-function unmetAccept(rule: AcceptRule, { general, kind }: Omit<AcceptQuestion, 'org'>): string[] {
-  return unmetIn({ generals: rule.generals.includes(general), kinds: rule.kinds?.includes(kind) });
+function findUnmetAcceptConditions(rule: AcceptRule, { general, kind }: Omit<AcceptQuestion, 'org'>): string[] {
+  return listUnmet({ generals: rule.generals.includes(general), kinds: rule.kinds?.includes(kind) });
 }
 
 /** A missing condition is undefined, and met. */
-function unmetIn(conditions: Readonly<Record<string, boolean | undefined>>): string[] {
+function listUnmet(conditions: Readonly<Record<string, boolean | undefined>>): string[] {
   return Object.entries(conditions).flatMap(([key, isMet]) => (isMet === false ? [key] : []));
 }
 
 /** A renamed repository is shared by its current name, and excluded by either. */
-function isRepositoryChosen(patterns: readonly string[], { repository, knownAs }: ShareQuestion): boolean {
+function isRepositorySelected(patterns: readonly string[], { repository, knownAs }: ShareQuestion): boolean {
   const excluded = patterns.filter((pattern) => pattern.startsWith('!'));
   return (
-    isChosen(patterns, [repository], matchesRepository) &&
-    (knownAs === undefined || excluded.length === 0 || isChosen(excluded, [knownAs], matchesRepository))
+    isSelected(patterns, [repository], matchesRepository) &&
+    (knownAs === undefined || excluded.length === 0 || isSelected(excluded, [knownAs], matchesRepository))
   );
 }

@@ -1,27 +1,31 @@
 import * as z from 'zod';
 import { BORDER_PORT } from '../../../protocols/border.ts';
 import { KindSchema, SeveritySchema } from '../../../protocols/event.ts';
-import { generalName } from '../../../protocols/generals.ts';
-import { isEventRepository, NO_REPOSITORY, readRepositoryPattern } from '../../../protocols/repository-pattern.ts';
-import { tidyPattern } from '../../../protocols/settings/pattern.ts';
+import { resolveGeneralName } from '../../../protocols/generals.ts';
+import {
+  INVALID_REPOSITORY_MESSAGE,
+  isEventRepository,
+  readRepositoryPattern,
+} from '../../../protocols/repository-pattern.ts';
+import { normalizePattern } from '../../../protocols/settings/pattern.ts';
 import { sizeInBytes } from '../../../protocols/settings/size.ts';
 import { listOf } from '../../../protocols/settings/takes.ts';
 import { SHARED_PARTS } from './shared-parts.ts';
 
 /** An empty list would match nothing, although its author probably means everything. */
-function someOf<T extends z.ZodType>(item: T) {
+function nonEmptyList<T extends z.ZodType>(item: T) {
   return listOf(item).refine((items) => items.length > 0, 'is empty: name something, or delete the key');
 }
 
 const general = z
   .string()
   .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not the name of a general: use lowercase letters, digits and -')
-  .transform(generalName);
+  .transform(resolveGeneralName);
 
-const repositories = someOf(
+const repositories = nonEmptyList(
   z
     .string()
-    .refine((text) => [text, readRepositoryPattern(text)].some(isRepositoryRule), NO_REPOSITORY)
+    .refine((text) => [text, readRepositoryPattern(text)].some(isRepositoryRule), INVALID_REPOSITORY_MESSAGE)
     .transform(readRepositoryPattern),
 );
 
@@ -30,17 +34,17 @@ function isRepositoryRule(pattern: string): boolean {
 }
 
 /** A star alone stands for every label, even one with a slash. */
-function readLabel(text: string): string {
-  return tidyPattern(text)
+function normalizeLabel(text: string): string {
+  return normalizePattern(text)
     .toLowerCase()
     .replace(/^(!?)\*$/, '$1**');
 }
 
-const labels = someOf(
+const labels = nonEmptyList(
   z
     .string()
     .regex(/^!?\s*[^,\s!][^,]*$/, 'is not a label; write each on its own line')
-    .transform(readLabel),
+    .transform(normalizeLabel),
 );
 
 const ruleName = z
@@ -49,12 +53,12 @@ const ruleName = z
 
 const ShareRuleSchema = z.strictObject({
   name: ruleName.exactOptional(),
-  kinds: someOf(KindSchema).exactOptional(),
+  kinds: nonEmptyList(KindSchema).exactOptional(),
   repositories: repositories.exactOptional(),
   labels: labels.exactOptional(),
-  severity: someOf(SeveritySchema).exactOptional(),
+  severity: nonEmptyList(SeveritySchema).exactOptional(),
   /** Generals of the other org. */
-  generals: someOf(general).exactOptional(),
+  generals: nonEmptyList(general).exactOptional(),
   fields: listOf(
     z.enum(SHARED_PARTS, {
       error: `must be one of ${SHARED_PARTS.join(', ')}; title, kind, severity and time always leave`,
@@ -70,17 +74,17 @@ const ShareRuleSchema = z.strictObject({
 const AcceptRuleSchema = z.strictObject({
   name: ruleName.exactOptional(),
   /** Generals of this org. */
-  generals: someOf(general),
-  kinds: someOf(KindSchema).exactOptional(),
+  generals: nonEmptyList(general),
+  kinds: nonEmptyList(KindSchema).exactOptional(),
   approval: z.enum(['person', 'none']).default('person'),
   /** The developer may have a coding agent do the work, in a run of this org. */
   runs: z.boolean().default(false),
 });
 
-const PLACE = /^(?:\[([\da-fA-F:.]+)\]|([A-Za-z0-9](?:[\w.-]*\w)?\.?))(?::(\d{1,5}))?$/;
+const HOST_AND_PORT = /^(?:\[([\da-fA-F:.]+)\]|([A-Za-z0-9](?:[\w.-]*\w)?\.?))(?::(\d{1,5}))?$/;
 
 const address = z.string().transform((text, ctx) => {
-  const [, v6, name, port = String(BORDER_PORT)] = PLACE.exec(text.trim()) ?? [];
+  const [, v6, name, port = String(BORDER_PORT)] = HOST_AND_PORT.exec(text.trim()) ?? [];
   const host = v6 ?? name;
   if (host !== undefined && Number(port) > 0 && Number(port) < 65_536) return { host, port: Number(port) };
   ctx.addIssue({ code: 'custom', message: `is not an address like mesh.example.org or 192.0.2.7:${BORDER_PORT}` });
@@ -90,7 +94,7 @@ const address = z.string().transform((text, ctx) => {
 const amount = z.int().nonnegative();
 
 const OrgSchema = z.strictObject({
-  keys: someOf(z.string().regex(/^[\w-]{43}$/, 'is not a root key: 43 letters, digits, - and _')),
+  keys: nonEmptyList(z.string().regex(/^[\w-]{43}$/, 'is not a root key: 43 letters, digits, - and _')),
   network: z.string().min(1).max(64).exactOptional(),
   addresses: listOf(address).default([]),
   share: listOf(ShareRuleSchema).default([]),
@@ -106,20 +110,20 @@ const OrgSchema = z.strictObject({
   keepDays: z.int().min(1).max(3_650).default(7),
 });
 
-const example = { org: z.string(), kind: KindSchema, general };
+const exampleFields = { org: z.string(), kind: KindSchema, general };
 
 const TestSchema = z
   .strictObject({
     share: z
       .strictObject({
-        ...example,
+        ...exampleFields,
         repository: z.string().default(''),
         labels: listOf(z.string()).default([]),
         severity: SeveritySchema.exactOptional(),
         private: z.boolean().default(false),
       })
       .exactOptional(),
-    accept: z.strictObject(example).exactOptional(),
+    accept: z.strictObject(exampleFields).exactOptional(),
     expect: z.enum(['allow', 'deny']),
   })
   .refine(
@@ -128,39 +132,39 @@ const TestSchema = z
   );
 export type PolicyTest = z.output<typeof TestSchema>;
 
-/** The form of `orgs.yaml`. */
+/** Schema of `orgs.yaml`. */
 export const OrgsFileSchema = z.strictObject({
   orgs: z.record(z.string(), OrgSchema).default({}),
   tests: listOf(TestSchema).default([]),
 });
 export type OrgsFile = z.output<typeof OrgsFileSchema>;
 
-type Named<T> = Omit<T, 'name'> & { readonly name: string };
-type Org = z.output<typeof OrgSchema>;
-export type ShareRule = Named<z.output<typeof ShareRuleSchema>>;
-export type AcceptRule = Named<z.output<typeof AcceptRuleSchema>>;
+type NamedRule<T> = Omit<T, 'name'> & { readonly name: string };
+type OrgEntry = z.output<typeof OrgSchema>;
+export type ShareRule = NamedRule<z.output<typeof ShareRuleSchema>>;
+export type AcceptRule = NamedRule<z.output<typeof AcceptRuleSchema>>;
 
 /** What the policy says about another org. */
-export interface OrgRules extends Omit<Org, 'share' | 'accept'> {
+export interface OrgRules extends Omit<OrgEntry, 'share' | 'accept'> {
   readonly share: readonly ShareRule[];
   readonly accept: readonly AcceptRule[];
 }
 
-/** By the name of the org. */
+/** Keyed by org name. */
 export type Policy = ReadonlyMap<string, OrgRules>;
 
 export const NO_POLICY: Policy = new Map();
 
 /** Names rules without a name of their own `share-1`, `accept-2` and so on. */
-export function policyOf({ orgs }: OrgsFile): Policy {
+export function buildPolicy({ orgs }: OrgsFile): Policy {
   return new Map(
     Object.entries(orgs).map(([name, org]) => [
       name,
-      { ...org, share: named(org.share, 'share'), accept: named(org.accept, 'accept') },
+      { ...org, share: assignRuleNames(org.share, 'share'), accept: assignRuleNames(org.accept, 'accept') },
     ]),
   );
 }
 
-function named<T extends { readonly name?: string }>(rules: readonly T[], list: string): Named<T>[] {
-  return rules.map((rule, at) => ({ ...rule, name: rule.name ?? `${list}-${at + 1}` }));
+function assignRuleNames<T extends { readonly name?: string }>(rules: readonly T[], list: string): NamedRule<T>[] {
+  return rules.map((rule, index) => ({ ...rule, name: rule.name ?? `${list}-${index + 1}` }));
 }

@@ -1,6 +1,6 @@
 import type { Kind, MeshEvent, Severity } from '../../../protocols/event.ts';
 
-/** Whether something may leave. */
+/** Asks whether an event may be shared with another org. */
 export interface ShareQuestion {
   readonly org: string;
   /** General of that org. */
@@ -12,11 +12,11 @@ export interface ShareQuestion {
   readonly knownAs?: string;
   readonly labels: readonly string[];
   readonly severity?: Severity;
-  /** Not everybody can see the event where it happened. */
+  /** The event is not publicly visible at its source. */
   readonly private: boolean;
 }
 
-/** Whether an offer of another org may reach a general of this one. */
+/** Asks whether an offer of another org may reach a general of this one. */
 export interface AcceptQuestion {
   readonly org: string;
   readonly general: string;
@@ -32,8 +32,8 @@ const NEVER_PUBLIC: ReadonlySet<Kind> = new Set([
   'other',
 ]);
 
-/** Returns what the rules of `share` are about. An event counts as private unless its payload says otherwise. */
-export function questionAbout(org: string, general: string, event: MeshEvent): ShareQuestion {
+/** Extracts what the `share` rules match on. An event counts as private unless its payload says otherwise. */
+export function toShareQuestion(org: string, general: string, event: MeshEvent): ShareQuestion {
   const { kind, repository, severity, data } = event;
   return {
     org,
@@ -53,8 +53,8 @@ export function isPrivate(question: Pick<ShareQuestion, 'kind' | 'private' | 're
   return question.private || question.repository === '' || NEVER_PUBLIC.has(question.kind);
 }
 
-/** Whether another org sent the event. Such events are never passed on, whatever the policy says. */
-export function isOfOtherOrg({ id, repository, subject }: Pick<MeshEvent, 'id' | 'repository' | 'subject'>): boolean {
+/** Whether another org sent the event. Such events are never forwarded, whatever the policy says. */
+export function isFromOtherOrg({ id, repository, subject }: Pick<MeshEvent, 'id' | 'repository' | 'subject'>): boolean {
   // A replay has an id of its own.
   return id.startsWith('org-') || (repository === '' && subject.startsWith('org/'));
 }

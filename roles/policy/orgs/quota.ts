@@ -5,10 +5,10 @@ const UNITS = { offers: 'offers', bytes: 'bytes', tokens: 'tokens', usd: 'USD' }
   keyof OrgQuota,
   string
 >;
-const AMOUNTS = ['offers', 'bytes', 'tokens', 'usd'] as const satisfies readonly (keyof OrgQuota)[];
+const QUOTA_KEYS = ['offers', 'bytes', 'tokens', 'usd'] as const satisfies readonly (keyof OrgQuota)[];
 
 export interface QuotaProblem {
-  /** For both orgs. */
+  /** Shown to both orgs. */
   readonly reason: string;
   /** Wall-clock milliseconds of the next midnight in UTC. Absent if a new day does not help. */
   readonly until?: number;
@@ -21,19 +21,24 @@ export interface QuotaProblem {
  * @param next what the next task is known to take; a quota that is used up ends work even if this is unknown
  * @param now wall-clock milliseconds
  */
-export function quotaProblem(used: OrgQuota, quota: OrgQuota, next: OrgQuota, now: number): QuotaProblem | undefined {
-  const over = AMOUNTS.flatMap((name) => {
+export function findQuotaProblem(
+  used: OrgQuota,
+  quota: OrgQuota,
+  next: OrgQuota,
+  now: number,
+): QuotaProblem | undefined {
+  const exceeded = QUOTA_KEYS.flatMap((name) => {
     const limit = quota[name];
     const [before, more] = [used[name] ?? 0, next[name] ?? 0];
     return limit === undefined || (before < limit && before + more <= limit) ? [] : [{ name, limit, before, more }];
   });
-  const hopeless = over.find(({ limit, more }) => limit === 0 || more > limit);
-  const worst = hopeless ?? over[0];
+  const neverFits = exceeded.find(({ limit, more }) => limit === 0 || more > limit);
+  const worst = neverFits ?? exceeded[0];
   if (worst === undefined) return undefined;
   const { name, limit, before, more } = worst;
-  const quotaOfDay = `the quota of ${limit} ${UNITS[name]} a day`;
-  if (hopeless !== undefined) return { reason: `${quotaOfDay} is too small for this task` };
+  const dailyQuota = `the quota of ${limit} ${UNITS[name]} a day`;
+  if (neverFits !== undefined) return { reason: `${dailyQuota} is too small for this task` };
   const until = (Math.floor(now / DAY_MS) + 1) * DAY_MS;
-  if (before >= limit) return { reason: `${quotaOfDay} is used up`, until };
-  return { reason: `${quotaOfDay} has too little left: ${before} are used, and this task needs ${more}`, until };
+  if (before >= limit) return { reason: `${dailyQuota} is used up`, until };
+  return { reason: `${dailyQuota} has too little left: ${before} are used, and this task needs ${more}`, until };
 }

@@ -1,70 +1,70 @@
 import { OrgNameSchema } from '../../../protocols/credential.ts';
-import { parseSettings, problemsOf, type SettingsDocument } from '../../../protocols/settings/document.ts';
+import { collectProblems, parseSettings, type SettingsDocument } from '../../../protocols/settings/document.ts';
 import { formatPath } from '../../../protocols/settings/issues.ts';
 import type { Problem } from '../../../protocols/settings/problem.ts';
 import { quotePatterns } from '../../../protocols/settings/quote-patterns.ts';
-import { type OrgsFile, OrgsFileSchema, type Policy, policyOf } from './form.ts';
-import { problemOfTest } from './run-test.ts';
-import { unclearExclusions, withoutUnclearRules } from './unclear-exclusions.ts';
+import { buildPolicy, type OrgsFile, OrgsFileSchema, type Policy } from './form.ts';
+import { runPolicyTest } from './run-test.ts';
+import { findUnclearExclusions, withoutUnclearRules } from './unclear-exclusions.ts';
 
-export type ReadPolicy =
+export type PolicyReadResult =
   | { readonly ok: true; readonly policy: Policy; readonly tests: number; readonly warnings: readonly Problem[] }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
-interface Options {
+interface ReadPolicyOptions {
   /** Name of the file in problems. */
   readonly file: string;
   /** Name of this org. */
   readonly self?: string;
 }
 
-/** Reads `orgs.yaml` and runs its tests. One problem is enough to refuse the whole file; warnings are not. */
-export function readPolicy(text: string, { file, self }: Options): ReadPolicy {
+/** Reads `orgs.yaml` and runs its tests. Any problem rejects the whole file; warnings do not. */
+export function readPolicy(text: string, { file, self }: ReadPolicyOptions): PolicyReadResult {
   const document = parseSettings(quotePatterns(text, ['repositories', 'labels']), file, OrgsFileSchema);
-  const problemAt = (path: readonly PropertyKey[], text: string): Problem => ({
+  const createProblem = (path: readonly PropertyKey[], text: string): Problem => ({
     source: { from: 'file', file, line: document.lineOf(path) },
     key: formatPath(path),
     text,
   });
-  const wrong = [
-    ...problemsOf(document, OrgsFileSchema),
-    ...blankConditions(document).map((path) => problemAt(path, 'has no value: write one, or delete the key')),
+  const schemaProblems = [
+    ...collectProblems(document, OrgsFileSchema),
+    ...findBlankConditions(document).map((path) => createProblem(path, 'has no value: write one, or delete the key')),
   ];
   const parsed = OrgsFileSchema.safeParse(document.value);
-  if (wrong.length > 0 || !parsed.success) return { ok: false, problems: wrong };
-  const findings = [...nameFindings(parsed.data, self), ...keyFindings(parsed.data), ...ruleFindings(parsed.data)];
-  const failedWith = (policy: Policy) =>
-    parsed.data.tests.flatMap((test, at) => {
-      const problem = problemOfTest(policy, test);
-      return problem === undefined ? [] : [{ path: ['tests', at], text: problem }];
+  if (schemaProblems.length > 0 || !parsed.success) return { ok: false, problems: schemaProblems };
+  const issues = [...checkOrgNames(parsed.data, self), ...checkOrgKeys(parsed.data), ...checkRuleNames(parsed.data)];
+  const runTests = (policy: Policy) =>
+    parsed.data.tests.flatMap((test, index) => {
+      const problem = runPolicyTest(policy, test);
+      return problem === undefined ? [] : [{ path: ['tests', index], text: problem }];
     });
-  const located = (found: readonly Finding[]) => found.map(({ path, text }) => problemAt(path, text));
-  const written = policyOf(parsed.data);
-  const problems = located([...findings, ...failedWith(written)]);
+  const toProblems = (found: readonly PolicyIssue[]) => found.map(({ path, text }) => createProblem(path, text));
+  const declared = buildPolicy(parsed.data);
+  const problems = toProblems([...issues, ...runTests(declared)]);
   if (problems.length > 0) return { ok: false, problems };
-  // Nodes have started with such exclusions, so neither they nor the tests that they break refuse the file.
-  const policy = withoutUnclearRules(written);
-  const failed = failedWith(policy);
-  const warnings = located([...unclearExclusions(written), ...failed]);
+  // Existing nodes run with such exclusions, so neither they nor the tests that they break reject the file.
+  const policy = withoutUnclearRules(declared);
+  const failed = runTests(policy);
+  const warnings = toProblems([...findUnclearExclusions(declared), ...failed]);
   return { ok: true, policy, tests: parsed.data.tests.length - failed.length, warnings };
 }
 
-const MAY_BE_BLANK = /^(?:orgs|tests|orgs\.[^.]+\.(?:addresses|share|accept))$/;
+const BLANK_ALLOWED = /^(?:orgs|tests|orgs\.[^.]+\.(?:addresses|share|accept))$/;
 
 /**
  * Elsewhere, a key without a value counts as not set. Here that would remove a condition from a rule, and so share more
  * than its author meant.
  */
-function blankConditions({ blanks }: SettingsDocument): (readonly PropertyKey[])[] {
-  return blanks.filter((path) => !MAY_BE_BLANK.test(formatPath(path)));
+function findBlankConditions({ blanks }: SettingsDocument): (readonly PropertyKey[])[] {
+  return blanks.filter((path) => !BLANK_ALLOWED.test(formatPath(path)));
 }
 
-interface Finding {
+interface PolicyIssue {
   readonly path: readonly PropertyKey[];
   readonly text: string;
 }
 
-function nameFindings({ orgs }: OrgsFile, self: string | undefined): Finding[] {
+function checkOrgNames({ orgs }: OrgsFile, self: string | undefined): PolicyIssue[] {
   return Object.keys(orgs).flatMap((name) => {
     const path = ['orgs', name];
     if (name === self) return [{ path, text: 'is this organisation itself: name only others' }];
@@ -74,8 +74,8 @@ function nameFindings({ orgs }: OrgsFile, self: string | undefined): Finding[] {
   });
 }
 
-/** Whoever has the key of two orgs could speak for both. */
-function keyFindings({ orgs }: OrgsFile): Finding[] {
+/** The holder of a key that two orgs share could impersonate both. */
+function checkOrgKeys({ orgs }: OrgsFile): PolicyIssue[] {
   const owners = new Map<string, string>();
   return Object.entries(orgs).flatMap(([name, { keys }]) =>
     keys.flatMap((key) => {
@@ -87,13 +87,13 @@ function keyFindings({ orgs }: OrgsFile): Finding[] {
 }
 
 /** Decisions name their rule, so two rules of a list cannot share a name. */
-function ruleFindings({ orgs }: OrgsFile): Finding[] {
+function checkRuleNames({ orgs }: OrgsFile): PolicyIssue[] {
   return Object.entries(orgs).flatMap(([org, { share, accept }]) =>
     Object.entries({ share, accept }).flatMap(([list, rules]) => {
-      const names = rules.map(({ name }, at) => name ?? `${list}-${at + 1}`);
-      return names.flatMap((name, at) => {
-        const path = ['orgs', org, list, at];
-        return names.indexOf(name) < at ? [{ path, text: `has the name ${name}, like a rule above` }] : [];
+      const names = rules.map(({ name }, index) => name ?? `${list}-${index + 1}`);
+      return names.flatMap((name, index) => {
+        const path = ['orgs', org, list, index];
+        return names.indexOf(name) < index ? [{ path, text: `has the name ${name}, like a rule above` }] : [];
       });
     }),
   );

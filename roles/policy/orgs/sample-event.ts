@@ -1,12 +1,12 @@
 import * as z from 'zod';
 import { type EventData, EventDataSchema, type Kind, type MeshEvent } from '../../../protocols/event.ts';
-import { eventIdOf } from '../../../protocols/ids.ts';
-import { coreOf, itemOf, shapeOf } from '../../../protocols/settings/shapes.ts';
+import { buildEventId } from '../../../protocols/ids.ts';
+import { getItemSchema, getShape, unwrapSchema } from '../../../protocols/settings/shapes.ts';
 import type { ShareQuestion } from './questions.ts';
 
-type Part = keyof EventData;
+type DataField = keyof EventData;
 
-const BY_KIND: readonly (readonly [kinds: RegExp, parts: readonly Part[]])[] = [
+const FIELDS_BY_KIND: readonly (readonly [kinds: RegExp, parts: readonly DataField[]])[] = [
   [/^(pr|review)_commented$/, ['pullRequest', 'comment']],
   [/^review_/, ['pullRequest', 'review']],
   [/^pr_/, ['pullRequest']],
@@ -20,10 +20,10 @@ const BY_KIND: readonly (readonly [kinds: RegExp, parts: readonly Part[]])[] = [
   [/^(needs_attention|security_alert)$/, ['alert']],
 ];
 
-/** Returns an event that never happened. Each of its texts is the name of its field, to show which ones leave. */
-export function sampleEvent(question: Omit<ShareQuestion, 'org' | 'general'>, now: number): MeshEvent {
+/** Returns a synthetic event. Each of its strings is the name of its field, to show which fields are shared. */
+export function createSampleEvent(question: Omit<ShareQuestion, 'org' | 'general'>, now: number): MeshEvent {
   const { kind, repository, severity, labels } = question;
-  const id = eventIdOf('sample', kind);
+  const id = buildEventId('sample', kind);
   return {
     specversion: '1.0',
     id,
@@ -41,31 +41,35 @@ export function sampleEvent(question: Omit<ShareQuestion, 'org' | 'general'>, no
     hops: 0,
     correlationid: id,
     ...(severity && { severity }),
-    data: { ...dataOf(kind, labels), private: question.private },
+    data: { ...createSampleData(kind, labels), private: question.private },
   };
 }
 
-function dataOf(kind: Kind, labels: readonly string[]): EventData {
-  const parts = BY_KIND.find(([kinds]) => kinds.test(kind))?.[1] ?? ['facts'];
-  const always: readonly Part[] = ['action', 'defaultBranch'];
+function createSampleData(kind: Kind, labels: readonly string[]): EventData {
+  const parts = FIELDS_BY_KIND.find(([kinds]) => kinds.test(kind))?.[1] ?? ['facts'];
+  const always: readonly DataField[] = ['action', 'defaultBranch'];
   const data = EventDataSchema.parse(
-    Object.fromEntries([...always, ...parts].map((part) => [part, sampleOf(EventDataSchema.shape[part], part)])),
+    Object.fromEntries(
+      [...always, ...parts].map((part) => [part, createSampleValue(EventDataSchema.shape[part], part)]),
+    ),
   );
-  const own = labels.length === 0 ? {} : { labels: [...labels] };
+  const labelFields = labels.length === 0 ? {} : { labels: [...labels] };
   return {
     ...data,
-    ...(data.pullRequest && { pullRequest: { ...data.pullRequest, ...own } }),
-    ...(data.issue && { issue: { ...data.issue, ...own } }),
+    ...(data.pullRequest && { pullRequest: { ...data.pullRequest, ...labelFields } }),
+    ...(data.issue && { issue: { ...data.issue, ...labelFields } }),
   };
 }
 
-function sampleOf(schema: z.ZodType, name: string): unknown {
-  const core = coreOf(schema);
-  const item = itemOf(core);
-  if (item !== undefined) return [sampleOf(item, name)];
+function createSampleValue(schema: z.ZodType, name: string): unknown {
+  const core = unwrapSchema(schema);
+  const item = getItemSchema(core);
+  if (item !== undefined) return [createSampleValue(item, name)];
   if (core instanceof z.ZodRecord) return { name: `(${name})` };
   if (core instanceof z.ZodObject) {
-    return Object.fromEntries(Object.entries(shapeOf(core) ?? {}).map(([key, child]) => [key, sampleOf(child, key)]));
+    return Object.fromEntries(
+      Object.entries(getShape(core) ?? {}).map(([key, child]) => [key, createSampleValue(child, key)]),
+    );
   }
   if (core instanceof z.ZodNumber) return 1;
   return core instanceof z.ZodBoolean ? true : `(${name})`;

@@ -1,19 +1,19 @@
 import type { SharedEvent } from '../../../protocols/border.ts';
 
-/** Parts of an event that leave only if a rule names them in `fields`. */
+/** Parts of an event that are shared only if a rule names them in `fields`. */
 export const SHARED_PARTS = ['text', 'details', 'files', 'facts', 'links', 'ids', 'people'] as const;
 export type SharedPart = (typeof SHARED_PARTS)[number];
 
 /** Each value of an event, with the part that it belongs to. A new field does not compile until it has one. */
-type PartsOf<T> = T extends readonly (infer Item)[]
-  ? PartsOf<Item>
+type PartMapping<T> = T extends readonly (infer Item)[]
+  ? PartMapping<Item>
   : T extends object
     ? string extends keyof T
       ? SharedPart
-      : { readonly [K in keyof T]-?: PartsOf<NonNullable<T[K]>> }
+      : { readonly [K in keyof T]-?: PartMapping<NonNullable<T[K]>> }
     : SharedPart | 'title';
 
-export const PART_OF: PartsOf<SharedEvent['data']> = {
+export const PART_BY_FIELD: PartMapping<SharedEvent['data']> = {
   action: 'details',
   pullRequest: {
     number: 'ids',

@@ -3,7 +3,7 @@ import {
   type BackupFile,
   type BackupHeader,
   BackupWriter,
-  type LeftOut,
+  type OmittedFile,
 } from '../../../protocols/backup.ts';
 import { comparePositions, logKey } from '../../../protocols/ids.ts';
 import { LIMITS } from '../../../protocols/names.ts';
@@ -12,16 +12,16 @@ import { encodeFrame } from '../../../protocols/wire/frames.ts';
 import type { BlobStore } from '../../ports/blobs.ts';
 import type { Disk } from '../../ports/disk.ts';
 import type { Tables } from '../../ports/tables.ts';
-import { knownUsageTotals } from '../retention/record-usage-totals.ts';
+import { streamUsageTotals } from '../retention/record-usage-totals.ts';
 import { encodeBatch, encodeFloor } from '../sync/frames.ts';
-import { blobFrames } from './blobs.ts';
+import { streamBlobFrames } from './blobs.ts';
 
 export interface BackupOptions {
   readonly about: Pick<BackupHeader, 'node' | 'peer' | 'org' | 'version' | 'madeAt'>;
   /** Content of the node's key file, if the backup should contain it. */
   readonly key?: Uint8Array;
   readonly files?: readonly BackupFile[];
-  readonly leftOut?: readonly LeftOut[];
+  readonly leftOut?: readonly OmittedFile[];
 }
 
 export interface BackupParts {
@@ -35,12 +35,12 @@ export interface BackupParts {
  * head. Logs only grow, so these parts stay unchanged while the node goes on writing, and together they are a state
  * that the whole mesh could have (L4).
  */
-export async function* backupOf(
+export async function* streamBackup(
   { about, key, files = [], leftOut = [] }: BackupOptions,
   { disk, tables, blobs }: BackupParts,
 ): AsyncGenerator<Uint8Array> {
-  const heads = inOrder(await disk.heads());
-  const records = lengthOf(heads) - lengthOf(await disk.floors());
+  const heads = sortHeads(await disk.heads());
+  const records = sumLengths(heads) - sumLengths(await disk.floors());
   const header = {
     type: 'backup',
     format: BACKUP_FORMAT,
@@ -56,37 +56,37 @@ export async function* backupOf(
   if (key !== undefined) yield writer.add(encodeFrame({ type: 'key' }, [key]));
   for (const { kind, name, bytes } of files) yield writer.add(encodeFrame({ type: 'file', kind, name }, [bytes]));
   for (const head of heads) {
-    for await (const frame of framesUpTo(head, disk)) yield writer.add(frame);
+    for await (const frame of streamLogFrames(head, disk)) yield writer.add(frame);
   }
   // After the logs, so that they cover what the retention has dropped meanwhile.
-  for await (const totals of knownUsageTotals(tables)) yield writer.add(encodeFrame(totals));
-  // Blobs go last: each was stored before the record that names it.
-  for await (const frame of blobFrames(blobs)) yield writer.add(frame);
+  for await (const totals of streamUsageTotals(tables)) yield writer.add(encodeFrame(totals));
+  // Blobs go last: each was stored before the record that refers to it.
+  for await (const frame of streamBlobFrames(blobs)) yield writer.add(frame);
   yield writer.end();
 }
 
-function inOrder(heads: readonly SignedHead[]): SignedHead[] {
+function sortHeads(heads: readonly SignedHead[]): SignedHead[] {
   return [...heads].sort((a, b) => comparePositions({ ...a, seq: 0 }, { ...b, seq: 0 }));
 }
 
-function lengthOf(heads: readonly SignedHead[]): number {
+function sumLengths(heads: readonly SignedHead[]): number {
   return heads.reduce((sum, { length }) => sum + length, 0);
 }
 
-async function* framesUpTo(head: SignedHead, disk: Disk): AsyncGenerator<Uint8Array> {
+async function* streamLogFrames(head: SignedHead, disk: Disk): AsyncGenerator<Uint8Array> {
   for (let from = 0; from < head.length; ) {
     // Never past the head of the call, which is signed, so that a batch can end there.
     const limits = { records: Math.min(LIMITS.groupRecords, head.length - from), bytes: LIMITS.groupBytes };
     const batch = await disk.read(head, from, limits);
     if (batch !== undefined) yield encodeBatch(batch);
     // Records below the floor were dropped, before the call or since (L5).
-    const end = batch?.head ?? (await floorOf(head, disk));
+    const end = batch?.head ?? (await findFloor(head, disk));
     if (end === undefined || end.length <= from) return;
     if (batch === undefined) yield encodeFloor(end);
     from = end.length;
   }
 }
 
-async function floorOf(log: SignedHead, disk: Disk): Promise<SignedHead | undefined> {
+async function findFloor(log: SignedHead, disk: Disk): Promise<SignedHead | undefined> {
   return (await disk.floors()).find((floor) => logKey(floor) === logKey(log));
 }

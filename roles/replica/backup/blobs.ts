@@ -1,35 +1,35 @@
 import * as z from 'zod';
 import { type BackupBlob, BackupBlobSchema } from '../../../protocols/backup.ts';
-import { type BlobName, partsOf } from '../../../protocols/blob.ts';
-import { blobNameOf } from '../../../protocols/blob-name.ts';
+import { type BlobName, splitBlob } from '../../../protocols/blob.ts';
+import { computeBlobName } from '../../../protocols/blob-name.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { encodeFrame, type Frame } from '../../../protocols/wire/frames.ts';
-import type { BlobNote, BlobStore } from '../../ports/blobs.ts';
+import type { BlobMetadata, BlobStore } from '../../ports/blobs.ts';
 
 /** A complete blob from a backup. */
 export interface BlobPiece {
   readonly type: 'blob';
   readonly name: BlobName;
   readonly bytes: Uint8Array;
-  readonly note: BlobNote;
+  readonly note: BlobMetadata;
 }
 
 /** Yields all current blobs, part by part. Leaves out a blob that is deleted meanwhile. */
-export async function* blobFrames(blobs: Pick<BlobStore, 'notes' | 'get'>): AsyncGenerator<Uint8Array> {
+export async function* streamBlobFrames(blobs: Pick<BlobStore, 'notes' | 'get'>): AsyncGenerator<Uint8Array> {
   for (const [name, { at, eventId, kind }] of await blobs.notes()) {
     const bytes = await blobs.get(name);
-    const parts = bytes === undefined ? [] : partsOf(bytes);
+    const parts = bytes === undefined ? [] : splitBlob(bytes);
     for (const [index, part] of parts.entries()) {
-      const of = { name, eventId, at, ...(kind && { kind }) };
-      const header: BackupBlob = { type: 'blob', ...of, index, count: parts.length };
+      const fields = { name, eventId, at, ...(kind && { kind }) };
+      const header: BackupBlob = { type: 'blob', ...fields, index, count: parts.length };
       yield encodeFrame(header, [part]);
     }
   }
 }
 
 /** Assembles blobs from their parts, which arrive in order. */
-export class BlobParts {
+export class BlobAssembler {
   readonly #from: PeerId;
   #parts: Uint8Array[] = [];
 
@@ -49,7 +49,7 @@ export class BlobParts {
     if (index + 1 < count) return undefined;
     const bytes = Buffer.concat(this.#parts);
     this.#parts = [];
-    if (blobNameOf(bytes) !== name) throw this.#malformed(`the parts of blob ${name} do not match its name`);
+    if (computeBlobName(bytes) !== name) throw this.#malformed(`the parts of blob ${name} do not match its name`);
     return { type: 'blob', name, bytes, note: { at, bytes: bytes.length, eventId, ...(kind && { kind }) } };
   }
 

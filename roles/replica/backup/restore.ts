@@ -21,7 +21,7 @@ export interface RestoreParts {
   readonly verify: Identity['verify'];
 }
 
-export interface Restored {
+export interface RestoreStats {
   readonly logs: number;
   readonly records: number;
 }
@@ -32,8 +32,8 @@ export type LogPiece = Extract<LogMessage, { type: 'batch' | 'floor' }>;
 export type BackupPiece = LogPiece | BlobPiece | UsageTotalsRecord;
 
 /**
- * Writes logs, blobs and usage of a backup to a disk. Checks each log as if a peer had sent it: the chain from its
- * beginning or floor, and the signature of every head. The next start builds the tables.
+ * Writes logs, blobs and usage of a backup to a disk. Verifies each log as if a peer had sent it: the chain from its
+ * start or floor, and the signature of every head. The next start builds the tables.
  * @param from the node that made the backup
  * @throws MeshError `chain-broken`, `head-forged`, and errors of the disk
  */
@@ -41,7 +41,7 @@ export async function restoreAll(
   pieces: AsyncIterable<BackupPiece>,
   from: PeerId,
   { disk, tables, blobs, verify }: RestoreParts,
-): Promise<Restored> {
+): Promise<RestoreStats> {
   const tips = new Map<string, Tip>();
   let records = 0;
   for await (const piece of pieces) {
@@ -55,7 +55,7 @@ export async function restoreAll(
     }
     const head = piece.type === 'batch' ? piece.batch.head : piece.head;
     const log = logKey(head);
-    const group = groupOf(piece, tips.get(log) ?? emptyTip(head), from);
+    const group = toCommitGroup(piece, tips.get(log) ?? emptyTip(head), from);
     if (!verify(head.origin, headBytes(head), head.signature)) {
       throw new MeshError('head-forged', { log, length: head.length, peer: from });
     }
@@ -67,15 +67,15 @@ export async function restoreAll(
 }
 
 /** @throws MeshError `chain-broken` if the piece does not continue the log */
-function groupOf(piece: LogPiece, tip: Tip, from: PeerId): CommitGroup {
-  const broken = ({ length, ...head }: SignedHead) =>
+function toCommitGroup(piece: LogPiece, tip: Tip, from: PeerId): CommitGroup {
+  const chainError = ({ length, ...head }: SignedHead) =>
     new MeshError('chain-broken', { peer: from, log: logKey(head), length });
   if (piece.type === 'floor') {
-    if (piece.head.length <= tip.length) throw broken(piece.head);
+    if (piece.head.length <= tip.length) throw chainError(piece.head);
     return { batches: [], ops: [], floors: [piece.head] };
   }
   checkShape(piece.batch, from);
   const fit = fitBatch(piece.batch, tip);
-  if (fit.kind !== 'next') throw broken(piece.batch.head);
+  if (fit.kind !== 'next') throw chainError(piece.batch.head);
   return { batches: [fit.batch], ops: [] };
 }

@@ -2,7 +2,10 @@ import type { EventId } from '../../../protocols/ids.ts';
 import type { Writers } from '../tables/writers.ts';
 import type { ReceivedItem } from './group.ts';
 
-/** Events of other nodes that wait for their sync here. An offer usually arrives right behind the record of its event. */
+/**
+ * Events of other nodes that are waiting to be synced here. An offer usually arrives right after the record of its
+ * event.
+ */
 export class ArrivingEvents {
   readonly #writers: Writers;
   readonly #ids = new Set<EventId>();
@@ -15,12 +18,12 @@ export class ArrivingEvents {
     return this.#ids.has(id);
   }
 
-  /** Keeps the events of an item until it is written. */
-  async until(written: Promise<void>, { batch: { head, from }, decoded = [] }: ReceivedItem): Promise<void> {
+  /** Tracks the events of an item until it is written. */
+  async trackUntil(written: Promise<void>, { batch: { head, from }, decoded = [] }: ReceivedItem): Promise<void> {
     const ids = decoded.flatMap((each, i) => {
       if (!each.ok || each.record.type !== 'event') return [];
-      const counts = this.#writers.judge({ origin: head.origin, epoch: head.epoch, seq: from + i }, each).ok;
-      return counts ? [each.record.event.id] : [];
+      const isAuthorised = this.#writers.authorise({ origin: head.origin, epoch: head.epoch, seq: from + i }, each).ok;
+      return isAuthorised ? [each.record.event.id] : [];
     });
     for (const id of ids) this.#ids.add(id);
     try {

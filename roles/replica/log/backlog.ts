@@ -2,27 +2,30 @@ import { type LogId, logKey } from '../../../protocols/ids.ts';
 import { LIMITS } from '../../../protocols/names.ts';
 import type { Batch, Disk } from '../../ports/disk.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import { bytesOf } from './check-batch.ts';
+import { totalRecordBytes } from './check-batch.ts';
 
 export interface BacklogParts {
   readonly disk: Pick<Disk, 'read'>;
   readonly runtime: Pick<Runtime, 'monotonic' | 'after'>;
-  /** Returns how many records a log will have once everything checked so far is synced. */
+  /** Returns how many records a log will have once everything verified so far is synced. */
   expectedLengthOf(log: LogId): number;
   /** Writes the rows of a synced batch. Rejects once nothing can be written any more. */
   project(batch: Batch): Promise<void>;
   onFailure(error: unknown): void;
 }
 
-/** A bulk has ended once no full batch has arrived for this long. */
+/** A bulk transfer has ended once no full batch has arrived for this long. */
 const QUIET_MS = 20;
-/** A bulk that lasts longer than this is projected while it arrives, which takes the other half of the processor. */
-const PATIENCE_MS = 10_000;
-/** A batch of at least this size has more behind it. */
+/**
+ * A bulk transfer that lasts longer than this is projected while it arrives, which takes the other half of the
+ * processor.
+ */
+const MAX_DEFER_MS = 10_000;
+/** A batch of at least this size is likely followed by more. */
 const BULK_BYTES = (LIMITS.groupBytes * 3) / 4;
-const READ = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
+const READ_LIMITS = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
 
-interface Behind {
+interface DeferredLog {
   readonly log: LogId;
   /** Number of its records that are in the tables. */
   next: number;
@@ -30,18 +33,18 @@ interface Behind {
 
 /**
  * Logs that are synced but not yet in the tables. A node that catches up first writes the records, which others must
- * not lose, and projects them when the bulk has ended: projecting a record costs five times as much as verifying and
- * writing it. Larger commits and fewer copies of each byte are no faster, because both processors are busy. A crash in
- * between loses nothing, because tables know their positions and the next start continues there (L9).
+ * not lose, and projects them when the bulk transfer has ended: projecting a record costs five times as much as
+ * verifying and writing it. Larger commits and fewer copies of each byte are no faster, because both processors are
+ * busy. A crash in between loses nothing, because tables know their positions and the next start continues there (L9).
  */
 export class Backlog {
   readonly #parts: BacklogParts;
-  readonly #behind = new Map<string, Behind>();
+  readonly #deferred = new Map<string, DeferredLog>();
   #since = 0;
   /** Defined while a drain is scheduled. */
   #cancel: (() => void) | undefined;
   #draining = false;
-  /** True if the bulk goes on and what looked like its end was a pause. */
+  /** True if the bulk transfer continues and what looked like its end was a pause. */
   #interrupted = false;
   /** True if something was written since the last pass over all logs began. */
   #hasMore = false;
@@ -52,40 +55,40 @@ export class Backlog {
   }
 
   get isEmpty(): boolean {
-    return this.#behind.size === 0;
+    return this.#deferred.size === 0;
   }
 
   /**
-   * Returns whether a batch is only written for now. Must be called in the order in which batches are written, because
-   * a log is projected in order.
+   * Returns whether projection of a batch is deferred. Must be called in the order in which batches are written,
+   * because a log is projected in order.
    */
   defers(batch: Batch): boolean {
     const key = logKey(batch.head);
-    if (this.#behind.has(key)) return true;
+    if (this.#deferred.has(key)) return true;
     if (!isBulk(batch)) return false;
     if (this.isEmpty) this.#since = this.#parts.runtime.monotonic();
     const { origin, epoch } = batch.head;
-    this.#behind.set(key, { log: { origin, epoch }, next: batch.from });
+    this.#deferred.set(key, { log: { origin, epoch }, next: batch.from });
     return true;
   }
 
-  /** Call once deferred batches are synced. Only full batches mean that the bulk goes on. */
+  /** Call once deferred batches are synced. Only full batches mean that the bulk transfer continues. */
   written(batches: readonly Batch[]): void {
     this.#hasMore = true;
-    const goesOn = batches.some(isBulk);
-    if (!this.#draining) this.#drainSoon(goesOn);
-    else if (goesOn) this.#interrupted = this.#patience() > 0;
+    const continues = batches.some(isBulk);
+    if (!this.#draining) this.#drainSoon(continues);
+    else if (continues) this.#interrupted = this.#remainingDeferMs() > 0;
   }
 
-  /** The log now begins after this place: no earlier records will arrive. */
-  skip(log: LogId, place: number): void {
-    const behind = this.#behind.get(logKey(log));
-    if (behind) behind.next = Math.max(behind.next, place);
+  /** The log now starts at this position: no earlier records will arrive. */
+  skip(log: LogId, seq: number): void {
+    const deferred = this.#deferred.get(logKey(log));
+    if (deferred) deferred.next = Math.max(deferred.next, seq);
   }
 
-  /** True if no records of the log wait here. */
+  /** True if no records of the log are deferred. */
   isProjected(log: LogId): boolean {
-    return !this.#behind.has(logKey(log));
+    return !this.#deferred.has(logKey(log));
   }
 
   stop(): void {
@@ -93,16 +96,16 @@ export class Backlog {
     this.#cancel?.();
   }
 
-  /** Returns for how many milliseconds the bulk may still go on undisturbed. */
-  #patience(): number {
-    return Math.max(0, this.#since + PATIENCE_MS - this.#parts.runtime.monotonic());
+  /** Returns for how many more milliseconds projection may be deferred. */
+  #remainingDeferMs(): number {
+    return Math.max(0, this.#since + MAX_DEFER_MS - this.#parts.runtime.monotonic());
   }
 
   /** @param restart postpones a drain that is already scheduled */
   #drainSoon(restart: boolean): void {
     if (this.#stopped || (this.#cancel !== undefined && !restart)) return;
     this.#cancel?.();
-    this.#cancel = this.#parts.runtime.after(Math.min(QUIET_MS, this.#patience()), () => void this.#drain());
+    this.#cancel = this.#parts.runtime.after(Math.min(QUIET_MS, this.#remainingDeferMs()), () => void this.#drain());
   }
 
   /** Never rejects. */
@@ -121,8 +124,8 @@ export class Backlog {
 
   async #stepAll(): Promise<void> {
     this.#hasMore = false;
-    for (const behind of [...this.#behind.values()]) {
-      if (await this.#step(behind)) this.#hasMore = true;
+    for (const deferred of [...this.#deferred.values()]) {
+      if (await this.#step(deferred)) this.#hasMore = true;
       if (!this.#interrupted) continue;
       this.#hasMore = true;
       return;
@@ -130,20 +133,20 @@ export class Backlog {
   }
 
   /** Projects one batch of one log. Returns false if there is none. */
-  async #step(behind: Behind): Promise<boolean> {
+  async #step(deferred: DeferredLog): Promise<boolean> {
     if (this.#stopped) return false;
-    const batch = await this.#parts.disk.read(behind.log, behind.next, READ);
-    if (batch !== undefined && batch.from === behind.next) {
+    const batch = await this.#parts.disk.read(deferred.log, deferred.next, READ_LIMITS);
+    if (batch !== undefined && batch.from === deferred.next) {
       await this.#parts.project(batch);
-      behind.next = batch.head.length;
+      deferred.next = batch.head.length;
     }
     // There must be no `await` between this check and the next batch of the log: either that batch is deferred, or the
     // log is up to date.
-    if (behind.next >= this.#parts.expectedLengthOf(behind.log)) this.#behind.delete(logKey(behind.log));
+    if (deferred.next >= this.#parts.expectedLengthOf(deferred.log)) this.#deferred.delete(logKey(deferred.log));
     return batch !== undefined;
   }
 }
 
 function isBulk({ records }: Batch): boolean {
-  return records.length >= LIMITS.groupRecords || bytesOf(records) >= BULK_BYTES;
+  return records.length >= LIMITS.groupRecords || totalRecordBytes(records) >= BULK_BYTES;
 }

@@ -25,6 +25,6 @@ export function isSignedByOrigin(identity: Identity, head: SignedHead): boolean 
   return identity.verify(head.origin, headBytes(head), head.signature);
 }
 
-export function sameHash(a: Uint8Array, b: Uint8Array): boolean {
+export function isSameHash(a: Uint8Array, b: Uint8Array): boolean {
   return Buffer.compare(a, b) === 0;
 }

@@ -2,9 +2,9 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { LIMITS } from '../../../protocols/names.ts';
 import type { Batch } from '../../ports/disk.ts';
-import { extendTip, sameHash, type Tip } from './chain.ts';
+import { extendTip, isSameHash, type Tip } from './chain.ts';
 
-export function bytesOf(records: readonly Uint8Array[]): number {
+export function totalRecordBytes(records: readonly Uint8Array[]): number {
   return records.reduce((sum, record) => sum + record.length, 0);
 }
 
@@ -16,21 +16,21 @@ export function checkShape(batch: Batch, from: PeerId): void {
   const { records, head } = batch;
   const tooLarge = records.find((record) => record.length > LIMITS.recordBytes);
   if (tooLarge) throw new MeshError('record-too-large', { bytes: tooLarge.length, limit: LIMITS.recordBytes });
-  const problem = shapeProblem(records.length, bytesOf(records));
+  const problem = findShapeProblem(records.length, totalRecordBytes(records));
   if (problem) throw new MeshError('frame-malformed', { peer: from, problem });
   if (head.length !== batch.from + records.length) {
     throw new MeshError('frame-malformed', { peer: from, problem: 'its head does not match its records' });
   }
 }
 
-function shapeProblem(records: number, bytes: number): string | undefined {
+function findShapeProblem(records: number, bytes: number): string | undefined {
   if (records === 0) return 'the batch is empty';
   if (records > LIMITS.groupRecords) return `the batch has ${records} records`;
   if (bytes > LIMITS.groupBytes) return `the batch has ${bytes} bytes`;
   return undefined;
 }
 
-export type Fit =
+export type BatchFit =
   /** The batch ends at or before our end. */
   | { readonly kind: 'old' }
   /** The batch begins after our end. */
@@ -41,10 +41,10 @@ export type Fit =
   | { readonly kind: 'broken' };
 
 /** Returns how a batch of valid shape fits the end of our log. The caller verifies signatures. */
-export function fitBatch(batch: Batch, tip: Tip): Fit {
+export function fitBatch(batch: Batch, tip: Tip): BatchFit {
   if (batch.head.length <= tip.length) return { kind: 'old' };
   if (batch.from > tip.length) return { kind: 'gap' };
   const records = batch.records.slice(tip.length - batch.from);
-  if (!sameHash(extendTip(tip, records).hash, batch.head.hash)) return { kind: 'broken' };
+  if (!isSameHash(extendTip(tip, records).hash, batch.head.hash)) return { kind: 'broken' };
   return { kind: 'next', batch: { from: tip.length, records, head: batch.head } };
 }

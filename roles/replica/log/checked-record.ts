@@ -10,7 +10,7 @@ export interface CheckedRecord {
 }
 
 /**
- * Validates a record as a reader would: an acknowledged record that nobody can read is as good as lost.
+ * Validates a record as a reader would: an acknowledged record that nobody can read is effectively lost.
  * @throws MeshError `record-invalid`, `record-too-large`.
  */
 export function checkRecord(record: MeshRecord): CheckedRecord {

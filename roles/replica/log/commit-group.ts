@@ -19,9 +19,9 @@ interface Waiter<T> {
 
 export interface CommitQueueOptions extends Partial<GroupLimits> {
   /**
-   * Calls back once everything that has arrived by now is queued; the next group begins then. So reactions to the
+   * Calls back once everything that has arrived by now is queued; the next group starts then. So reactions to the
    * previous group, and records that peers sent meanwhile, join it instead of forming a group of their own. Default: a
-   * microtask later, and at once after a group.
+   * microtask later, and immediately after a group.
    */
   readonly soon?: ((run: () => void) => void) | undefined;
 }
@@ -56,7 +56,7 @@ export class CommitQueue<T extends GroupItem> {
     });
   }
 
-  /** True if an item waits that is not in the group in flight. */
+  /** True if any item is queued behind the group in flight. */
   get isAnyWaiting(): boolean {
     return this.#waiting.length > 0;
   }
@@ -86,7 +86,7 @@ export class CommitQueue<T extends GroupItem> {
   }
 
   async #commitNext(): Promise<void> {
-    const group = this.#waiting.splice(0, groupLength(this.#waiting, this.#limits));
+    const group = this.#waiting.splice(0, countGroupItems(this.#waiting, this.#limits));
     try {
       await this.#commit(group.map((waiter) => waiter.item));
       for (const waiter of group) waiter.resolve();
@@ -98,7 +98,7 @@ export class CommitQueue<T extends GroupItem> {
 }
 
 /** Returns how many of the first items form one group: as many as fit the limits, and at least one. */
-function groupLength(waiting: readonly { readonly item: GroupItem }[], limits: GroupLimits): number {
+function countGroupItems(waiting: readonly { readonly item: GroupItem }[], limits: GroupLimits): number {
   let records = 0;
   let bytes = 0;
   let length = 0;

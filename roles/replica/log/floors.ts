@@ -4,25 +4,25 @@ import type { Disk } from '../../ports/disk.ts';
 import type { Writers } from '../tables/writers.ts';
 import type { Backlog } from './backlog.ts';
 import type { CommitQueue } from './commit-group.ts';
-import type { Change, Item } from './group.ts';
+import type { CommitItem, RowChange } from './group.ts';
 import type { Heads } from './heads.ts';
-import type { Applied, Intake } from './intake.ts';
+import type { ApplyResult, Intake } from './intake.ts';
 import type { OldEvents } from './old-events.ts';
 import type { OwnLog } from './own-log.ts';
 
 export interface FloorsParts {
   readonly disk: Pick<Disk, 'floors' | 'headAt'>;
   readonly heads: Heads;
-  readonly own: Pick<OwnLog, 'holds' | 'returned'>;
+  readonly own: Pick<OwnLog, 'holds' | 'onRecovered'>;
   readonly intake: Pick<Intake, 'verify'>;
   readonly backlog: Pick<Backlog, 'skip'>;
   readonly writers: Pick<Writers, 'forget'>;
   readonly oldEvents: OldEvents;
-  readonly queue: Pick<CommitQueue<Item>, 'add'>;
+  readonly queue: Pick<CommitQueue<CommitItem>, 'add'>;
   assertRunning(): void;
 }
 
-/** Moves the beginnings of the logs that a node holds: by its own retention, or because its peers have dropped records. */
+/** Moves the start of the logs that a node holds: by its own retention, or because its peers have dropped records. */
 export class Floors {
   readonly #parts: FloorsParts;
 
@@ -51,21 +51,23 @@ export class Floors {
   }
 
   /**
-   * Notes a floor that a peer names, whether it is believed or not.
+   * Records a floor that a peer announces, whether it is adopted or not.
    * @param kept the events that the peer still keeps below its floors, if that has changed
    * @throws MeshError `head-forged`.
    */
-  announced(floor: SignedHead, from: PeerId, kept: readonly string[] | undefined): void {
+  onAnnounced(floor: SignedHead, from: PeerId, kept: readonly string[] | undefined): void {
     const { heads, intake, oldEvents } = this.#parts;
-    if (kept !== undefined) oldEvents.keptBy(from, kept);
+    if (kept !== undefined) oldEvents.setKeptDigests(from, kept);
     if (heads.get(floor) === undefined || heads.get(floor)?.quarantined) return;
     intake.verify(floor, from);
-    oldEvents.announced(floor);
+    oldEvents.onAnnounced(floor);
   }
 
-  /** Returns the events that this node's floors may have passed although they still wait, as `floor` frames name them. */
+  /**
+   * Returns the events that this node's floors may have passed although they still wait, as `floor` frames list them.
+   */
   keptEvents(): Promise<readonly string[]> {
-    return this.#parts.oldEvents.kept();
+    return this.#parts.oldEvents.listKeptDigests();
   }
 
   /** True if an event is open here, but has ended long ago if a peer's floor is right. */
@@ -85,7 +87,7 @@ export class Floors {
    * this node jumped over. Younger ones stay open, because no honest floor passes them.
    * @throws MeshError `head-forged`.
    */
-  async jump(floor: SignedHead, from: PeerId): Promise<Applied> {
+  async jump(floor: SignedHead, from: PeerId): Promise<ApplyResult> {
     const { heads, own, intake, backlog, oldEvents, queue } = this.#parts;
     this.#parts.assertRunning();
     if (heads.get(floor)?.quarantined) return 'quarantined';
@@ -96,7 +98,7 @@ export class Floors {
     }
     if (heads.expectedLengthOf(floor) > 0) await oldEvents.rescue(floor);
     heads.open(floor).pending = { length: floor.length, hash: floor.hash };
-    own.returned(floor);
+    own.onRecovered(floor);
     backlog.skip(floor, floor.length);
     await queue.add({ kind: 'floor', head: floor, isJump: true, records: 0, bytes: 0 });
     await oldEvents.forgetBelow(floor);
@@ -109,7 +111,7 @@ export class Floors {
   }
 
   /** Drops the records before a head of a log, and writes the table rows that follow from that. */
-  async cut(floor: SignedHead, change: Change): Promise<void> {
+  async cut(floor: SignedHead, change: RowChange): Promise<void> {
     this.#parts.assertRunning();
     await this.#parts.queue.add({ kind: 'floor', head: floor, isJump: false, change, records: 0, bytes: 0 });
   }
@@ -121,21 +123,21 @@ export class Floors {
   retire(log: LogId): void {
     this.#parts.heads.retire(log);
     this.#parts.writers.forget(log);
-    this.#parts.oldEvents.retired(log);
+    this.#parts.oldEvents.onRetired(log);
   }
 
   /** Lists a retired log again, so that it can be continued. */
   async recall(log: LogId): Promise<void> {
     const { disk, heads } = this.#parts;
     const head = await disk.headAt(log, heads.pastLengthOf(log));
-    // Another batch of the log may have done the same meanwhile.
+    // Another batch of the log may have done the same concurrently.
     if (head === undefined || heads.pastLengthOf(log) === 0) return;
     heads.load(head);
     heads.open(head).floor = head;
   }
 
-  /** Returns the heads at which those of these logs ended of which nothing is left, retired or not. */
-  async ofPast(logs: readonly LogId[]): Promise<readonly SignedHead[]> {
+  /** Returns the final heads of those of these logs that have no records left, retired or not. */
+  async findPastHeads(logs: readonly LogId[]): Promise<readonly SignedHead[]> {
     const { disk, heads } = this.#parts;
     const isPast = (log: LogId) => heads.pastLengthOf(log) > 0 || heads.get(log)?.floor?.length === heads.lengthOf(log);
     const past = new Set(logs.filter(isPast).map(logKey));

@@ -1,8 +1,8 @@
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import { LIMITS } from '../../../protocols/names.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import type { Disk } from '../../ports/disk.ts';
-import type { Committed } from '../../ports/journal.ts';
+import type { CommittedRecord } from '../../ports/journal.ts';
 import type { Identity, Meter, Runtime } from '../../ports/runtime.ts';
 import type { TableOp } from '../../ports/tables.ts';
 import type { BufferedRows } from '../tables/buffered-rows.ts';
@@ -11,7 +11,7 @@ import type { Projector } from '../tables/projector.ts';
 import type { Writers } from '../tables/writers.ts';
 import { signHead } from './chain.ts';
 import type { FlushRule } from './flush-rule.ts';
-import { contentOf, entriesOf, type GroupContent, type Item } from './group.ts';
+import { buildGroupContent, type CommitItem, type GroupContent, toEntries } from './group.ts';
 import type { OwnLog } from './own-log.ts';
 import { measureCommit } from './stats.ts';
 
@@ -31,9 +31,9 @@ export interface GroupWriterParts {
   readonly written: (content: GroupContent) => void;
 }
 
-type JoinListener = (entries: readonly Committed[]) => readonly MeshRecord[];
+type JoinListener = (entries: readonly CommittedRecord[]) => readonly MeshRecord[];
 
-/** Writes commit groups: records of any log in one synced batch, now and then with the table rows made so far. */
+/** Writes commit groups: records of any log in one synced batch, periodically with the buffered table rows. */
 export class GroupWriter {
   readonly #parts: GroupWriterParts;
   readonly #joinListeners: JoinListener[] = [];
@@ -47,62 +47,65 @@ export class GroupWriter {
     this.#joinListeners.push(listener);
   }
 
-  async write(items: readonly Item[]): Promise<void> {
+  async write(items: readonly CommitItem[]): Promise<void> {
     const { disk, flushRule, identity, meter, rows, runtime, writers, written } = this.#parts;
     const started = runtime.monotonic();
-    const read = (item: Item) => entriesOf(item, writers);
+    const read = (item: CommitItem) => toEntries(item, writers);
     const entries = items.flatMap(read);
-    const joined = this.#joined(items, entries);
-    const content = contentOf([...items, ...joined], [...entries, ...joined.flatMap(read)], (log, tip) =>
+    const joined = this.#collectJoined(items, entries);
+    const content = buildGroupContent([...items, ...joined], [...entries, ...joined.flatMap(read)], (log, tip) =>
       signHead(identity, log, tip),
     );
     const { batches, floors } = content;
-    const ops = this.#opsOf(content);
+    const ops = this.#buildOps(content);
     const isFlush = flushRule.isDue(content, rows.size + ops.length);
     if (isFlush || batches.length > 0)
-      await disk.commit({ batches, floors, ops: isFlush ? rows.waitingWith(ops) : [] });
+      await disk.commit({ batches, floors, ops: isFlush ? rows.pendingWith(ops) : [] });
     rows.add(ops);
-    if (isFlush) rows.written();
+    if (isFlush) rows.markFlushed();
     measureCommit(meter, content.entries, runtime.monotonic() - started);
     written(content);
   }
 
   /**
-   * Returns what listeners add to a group. They are not asked if records wait behind it, which have their places in the
-   * chain already, or if the group could outgrow a batch.
+   * Returns what listeners add to a group. They are not called if records are queued behind it, which already have
+   * their positions in the chain, or if the group could outgrow a batch.
    */
-  #joined(items: readonly Item[], entries: readonly Committed[]): readonly Item[] {
+  #collectJoined(items: readonly CommitItem[], entries: readonly CommittedRecord[]): readonly CommitItem[] {
     const isLarge = sum(items, 'records') > LIMITS.groupRecords / 2 || sum(items, 'bytes') > LIMITS.groupBytes / 2;
     if (entries.length === 0 || isLarge || this.#parts.isAnyWaiting()) return [];
-    const joined: Item[] = [];
+    const joined: CommitItem[] = [];
     for (const record of this.#joinListeners.flatMap((listener) => listener(entries))) {
       if (sum(joined, 'bytes') < LIMITS.groupBytes / 4) joined.push(...this.#join(record));
     }
     return joined;
   }
 
-  /** Leaves out what cannot be written: listeners that follow the commit write it then. */
-  #join(record: MeshRecord): readonly Item[] {
+  /** Skips what cannot be written: commit listeners write it afterwards. */
+  #join(record: MeshRecord): readonly CommitItem[] {
     try {
       return this.#parts.own.add(record);
     } catch (error) {
-      this.#parts.runtime.log.error({ type: record.type, problem: messageOf(error) }, 'record left out of its group');
+      this.#parts.runtime.log.error(
+        { type: record.type, problem: errorMessage(error) },
+        'record left out of its group',
+      );
       return [];
     }
   }
 
-  /** Runs after the group before is in the tables, and so reads what that one wrote. */
-  #opsOf({ entries, projected, ops, changes }: GroupContent): readonly TableOp[] {
+  /** Runs after the previous group is in the tables, and so reads what that one wrote. */
+  #buildOps({ entries, projected, ops, changes }: GroupContent): readonly TableOp[] {
     const { projector, rows } = this.#parts;
     const draft = new Draft(rows);
     for (const { position, decoded } of entries) projector.project(position, decoded, draft);
-    for (const head of projected) draft.apply([projector.reached(head, head.length)]);
+    for (const head of projected) draft.apply([projector.markProjected(head, head.length)]);
     draft.apply(ops);
     for (const change of changes) draft.apply(change(draft));
     return draft.ops();
   }
 }
 
-function sum(items: readonly Item[], what: 'records' | 'bytes'): number {
-  return items.reduce((total, item) => total + item[what], 0);
+function sum(items: readonly CommitItem[], field: 'records' | 'bytes'): number {
+  return items.reduce((total, item) => total + item[field], 0);
 }

@@ -1,15 +1,15 @@
 import { type LogId, logKey, type Position } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import { type Decoded, decodeRecord, type MeshRecord } from '../../../protocols/records/record.ts';
+import { type DecodedRecord, decodeRecord, type MeshRecord } from '../../../protocols/records/record.ts';
 import type { Batch } from '../../ports/disk.ts';
-import type { Committed } from '../../ports/journal.ts';
+import type { CommittedRecord } from '../../ports/journal.ts';
 import type { TableOp } from '../../ports/tables.ts';
 import type { RowReader } from '../tables/projection.ts';
 import type { Writers } from '../tables/writers.ts';
 import type { Tip } from './chain.ts';
 import type { GroupItem } from './commit-group.ts';
 
-/** A record of this node. Its place in the chain is fixed when it is added; the head is signed once per group. */
+/** A record of this node. Its position in the chain is fixed when it is added; the head is signed once per group. */
 export interface OwnItem extends GroupItem {
   readonly kind: 'own';
   readonly log: LogId;
@@ -19,14 +19,14 @@ export interface OwnItem extends GroupItem {
   readonly tip: Tip;
 }
 
-/** A checked batch of another node, or of an earlier boot of this one. */
+/** A verified batch of another node, or of an earlier boot of this one. */
 export interface ReceivedItem extends GroupItem {
   readonly kind: 'received';
   readonly batch: Batch;
   /** True if only its records are written for now, and its rows later. */
   readonly deferred: boolean;
   /** Its records, before it is known whether they count. Absent if it is deferred. */
-  readonly decoded?: readonly Decoded[];
+  readonly decoded?: readonly DecodedRecord[];
 }
 
 /** A deferred batch whose rows are written now. Its records are already on disk. */
@@ -42,24 +42,24 @@ interface FloorItem extends GroupItem {
   /** True if our copy ends before the floor. The records in between will never arrive. */
   readonly isJump: boolean;
   /** Rows that change with the floor, computed from the tables at that time. */
-  readonly change?: Change;
+  readonly change?: RowChange;
 }
 
 /** Computes rows that depend on other rows. */
-export type Change = (rows: RowReader) => readonly TableOp[];
+export type RowChange = (rows: RowReader) => readonly TableOp[];
 
-/** Rows that belong to no record. All rows that wait are written with them. */
+/** Rows that belong to no record. All buffered rows are flushed with them. */
 interface NoteItem extends GroupItem {
   readonly kind: 'note';
   readonly ops: readonly TableOp[];
 }
 
-/** Makes the tables right after a change of which records count. It is written alone. */
+/** Corrects the tables after a change of which records count. It is written alone. */
 interface ReviewItem extends GroupItem {
   readonly kind: 'review';
 }
 
-export type Item = OwnItem | ReceivedItem | LateItem | FloorItem | NoteItem | ReviewItem;
+export type CommitItem = OwnItem | ReceivedItem | LateItem | FloorItem | NoteItem | ReviewItem;
 
 /** What one group writes, and what it reports to listeners. */
 export interface GroupContent {
@@ -69,20 +69,20 @@ export interface GroupContent {
   readonly ends: readonly SignedHead[];
   /** Heads that the tables have reached after this group. */
   readonly projected: readonly SignedHead[];
-  readonly entries: readonly Committed[];
+  readonly entries: readonly CommittedRecord[];
   readonly ops: readonly TableOp[];
   /** True even if they have no rows. */
   readonly hasNotes: boolean;
-  readonly changes: readonly Change[];
+  readonly changes: readonly RowChange[];
 }
 
-/** @param entries the results of `entriesOf` for all items */
-export function contentOf(
-  items: readonly Item[],
-  entries: readonly Committed[],
+/** @param entries the results of `toEntries` for all items */
+export function buildGroupContent(
+  items: readonly CommitItem[],
+  entries: readonly CommittedRecord[],
   sign: (log: LogId, tip: Tip) => SignedHead,
 ): GroupContent {
-  const own = runsOf(items.filter((item) => item.kind === 'own')).map((run) => ownBatch(run, sign));
+  const own = groupByLog(items.filter((item) => item.kind === 'own')).map((run) => buildOwnBatch(run, sign));
   const received = items.filter((item) => item.kind === 'received');
   const late = items.filter((item) => item.kind === 'late');
   const projected = [...own, ...[...received.filter(({ deferred }) => !deferred), ...late].map(({ batch }) => batch)];
@@ -102,26 +102,26 @@ export function contentOf(
 }
 
 /** Returns one run per log: a node that had to give up its epoch may write to two logs in one group. */
-function runsOf(items: readonly OwnItem[]): OwnItem[][] {
+function groupByLog(items: readonly OwnItem[]): OwnItem[][] {
   return [...Map.groupBy(items, (item) => logKey(item.log)).values()];
 }
 
-function ownBatch(run: readonly OwnItem[], sign: (log: LogId, tip: Tip) => SignedHead): Batch {
+function buildOwnBatch(run: readonly OwnItem[], sign: (log: LogId, tip: Tip) => SignedHead): Batch {
   const last = run.at(-1) as OwnItem;
   return { from: run[0]?.seq ?? 0, records: run.map((item) => item.encoded), head: sign(last.log, last.tip) };
 }
 
 /** Returns the records of an item that must be projected and reported. */
-export function entriesOf(item: Item, writers: Writers): Committed[] {
+export function toEntries(item: CommitItem, writers: Writers): CommittedRecord[] {
   switch (item.kind) {
     case 'own': {
       const position = { ...item.log, seq: item.seq };
-      return [{ position, decoded: writers.judge(position, { ok: true, record: item.record }), own: true }];
+      return [{ position, decoded: writers.authorise(position, { ok: true, record: item.record }), own: true }];
     }
     case 'received':
-      return item.deferred ? [] : entriesOfBatch(item.batch, writers, item.decoded);
+      return item.deferred ? [] : toBatchEntries(item.batch, writers, item.decoded);
     case 'late':
-      return entriesOfBatch(item.batch, writers);
+      return toBatchEntries(item.batch, writers);
     case 'floor':
     case 'note':
     case 'review':
@@ -129,13 +129,13 @@ export function entriesOf(item: Item, writers: Writers): Committed[] {
   }
 }
 
-function entriesOfBatch(
+function toBatchEntries(
   { head, from, records }: Batch,
   writers: Writers,
-  decoded: readonly Decoded[] = records.map(decodeRecord),
-): Committed[] {
+  decoded: readonly DecodedRecord[] = records.map(decodeRecord),
+): CommittedRecord[] {
   return decoded.map((each, i) => {
     const position: Position = { origin: head.origin, epoch: head.epoch, seq: from + i };
-    return { position, decoded: writers.judge(position, each), own: false };
+    return { position, decoded: writers.authorise(position, each), own: false };
   });
 }

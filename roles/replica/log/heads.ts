@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto';
 import { compareText, type Epoch, type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import { NOTHING_WANTED, PARTS } from '../../../protocols/wire/log-sync.ts';
+import { LOG_PARTITIONS, QUARANTINED_LENGTH } from '../../../protocols/wire/log-sync.ts';
 import { emptyTip, type Tip } from './chain.ts';
 
 /** What this node knows of one log. */
 export interface LogState {
   readonly log: LogId;
-  /** Synced part of the log: all that other nodes may hear of. */
+  /** Synced part of the log: all that may be announced to other nodes. */
   committed: Tip;
-  /** End of the records that are checked and on their way to disk. The next batch must begin there. */
+  /** End of the records that are verified and on their way to disk. The next batch must start there. */
   pending: Tip;
   /** The head after which the log begins; undefined while it begins at its first record (L5). */
   floor: SignedHead | undefined;
@@ -21,20 +21,20 @@ export interface LogState {
 export type LogEnd = readonly [PeerId, Epoch, number, string];
 
 /** The newest epoch of each origin, the older epochs, and a digest of the older ones. */
-export interface Digest {
+export interface HeadsDigest {
   readonly open: readonly LogEnd[];
   readonly closed: readonly LogEnd[];
   readonly hash: string;
 }
 
 const HASH_DIGITS = 16;
-/** Length of the digest of one part: 48 bits. */
-const PART_DIGITS = 12;
+/** Length of the digest of one partition: 48 bits. */
+const PARTITION_DIGITS = 12;
 
 /** The state of a node: the map (origin, epoch) → length (L4). Lengths only grow. */
 export class Heads {
   readonly #states = new Map<string, LogState>();
-  /** Lengths of logs that have ended and of which nothing is left. They are not listed, and only this is kept. */
+  /** Lengths of logs that have ended and have no records left. They are not listed, and only this is kept. */
   readonly #past = new Map<string, number>();
 
   load(head: SignedHead): void {
@@ -78,7 +78,7 @@ export class Heads {
     return this.get(log)?.committed.length ?? this.pastLengthOf(log);
   }
 
-  /** Number of records of a log once everything that was checked is synced. */
+  /** Number of records of a log once everything that was verified is synced. */
   expectedLengthOf(log: LogId): number {
     return this.get(log)?.pending.length ?? this.pastLengthOf(log);
   }
@@ -96,7 +96,7 @@ export class Heads {
   have(): readonly LogEnd[] {
     return this.all()
       .filter(({ committed, quarantined }) => committed.length > 0 || quarantined)
-      .map(endOf)
+      .map(toLogEnd)
       .sort((a, b) => compareText(a[0], b[0]) || compareText(a[1], b[1]));
   }
 
@@ -104,33 +104,33 @@ export class Heads {
    * Short form of `have`. One digest covers the closed epochs, of which a node has one for each of its earlier starts
    * (L4).
    */
-  digest(): Digest {
+  digest(): HeadsDigest {
     const ends = this.have();
     const open = ends.filter(([origin], i) => ends[i + 1]?.[0] !== origin);
     const closed = ends.filter(([origin], i) => ends[i + 1]?.[0] === origin);
-    return { open, closed, hash: digestOfEnds(closed, HASH_DIGITS) };
+    return { open, closed, hash: digestEnds(closed, HASH_DIGITS) };
   }
 }
 
-/** Returns the part to which an origin's open logs belong. Uses FNV-1a, because each exchange hashes all origins. */
-export function partOf(origin: PeerId): number {
+/** Returns the partition of an origin's open logs. Uses FNV-1a, because each exchange hashes all origins. */
+export function computePartition(origin: PeerId): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < origin.length; i++) hash = Math.imul(hash ^ origin.charCodeAt(i), 0x01000193);
-  return ((hash ^ (hash >>> 15)) >>> 0) % PARTS;
+  return ((hash ^ (hash >>> 15)) >>> 0) % LOG_PARTITIONS;
 }
 
-/** Returns one digest for each part of the open logs. */
-export function partDigests(open: readonly LogEnd[]): readonly string[] {
-  const parts = Array.from({ length: PARTS }, (): LogEnd[] => []);
-  for (const end of open) parts[partOf(end[0])]?.push(end);
-  return parts.map((ends) => (ends.length === 0 ? '' : digestOfEnds(ends, PART_DIGITS)));
+/** Returns one digest for each partition of the open logs. */
+export function digestPartitions(open: readonly LogEnd[]): readonly string[] {
+  const parts = Array.from({ length: LOG_PARTITIONS }, (): LogEnd[] => []);
+  for (const end of open) parts[computePartition(end[0])]?.push(end);
+  return parts.map((ends) => (ends.length === 0 ? '' : digestEnds(ends, PARTITION_DIGITS)));
 }
 
-function digestOfEnds(ends: readonly LogEnd[], digits: number): string {
+function digestEnds(ends: readonly LogEnd[], digits: number): string {
   return createHash('sha256').update(JSON.stringify(ends)).digest('hex').slice(0, digits);
 }
 
-function endOf({ log: { origin, epoch }, committed, quarantined }: LogState): LogEnd {
-  if (quarantined) return [origin, epoch, NOTHING_WANTED, ''];
+function toLogEnd({ log: { origin, epoch }, committed, quarantined }: LogState): LogEnd {
+  if (quarantined) return [origin, epoch, QUARANTINED_LENGTH, ''];
   return [origin, epoch, committed.length, Buffer.from(committed.hash).toString('hex').slice(0, HASH_DIGITS)];
 }

@@ -6,7 +6,7 @@ import type { Batch, Disk } from '../../ports/disk.ts';
 import type { Identity } from '../../ports/runtime.ts';
 import type { Backlog } from './backlog.ts';
 import { emptyTip, isSignedByOrigin } from './chain.ts';
-import { bytesOf, checkShape, fitBatch } from './check-batch.ts';
+import { checkShape, fitBatch, totalRecordBytes } from './check-batch.ts';
 import { provesFork } from './fork.ts';
 import type { ReceivedItem } from './group.ts';
 import type { Heads } from './heads.ts';
@@ -16,10 +16,10 @@ import type { OwnLog } from './own-log.ts';
  * Result of a batch. applied: written and synced · known: it brought nothing new · gap: records before it are missing ·
  * quarantined: dropped, because its log is quarantined.
  */
-export type Applied = 'applied' | 'known' | 'gap' | 'quarantined';
+export type ApplyResult = 'applied' | 'known' | 'gap' | 'quarantined';
 
 /** `doubt`: the batch does not continue our log. Whether it is old, forged or a fork must be looked up. */
-export type Admitted =
+export type BatchAdmission =
   | { readonly kind: 'next'; readonly item: ReceivedItem }
   | { readonly kind: 'gap' | 'quarantined' | 'doubt' };
 
@@ -44,7 +44,7 @@ export class Intake {
    * Synchronous, so that several batches of one log can be in flight. Verifies one signature per batch.
    * @throws MeshError `frame-malformed`, `record-too-large`, `head-forged`.
    */
-  admit(batch: Batch, from: PeerId): Admitted {
+  admit(batch: Batch, from: PeerId): BatchAdmission {
     checkShape(batch, from);
     const { heads, own } = this.#parts;
     const state = heads.get(batch.head);
@@ -54,7 +54,7 @@ export class Intake {
     if (fit.kind !== 'next' || own.holds(batch.head)) return { kind: 'doubt' };
     this.verify(batch.head, from);
     heads.open(batch.head).pending = { length: batch.head.length, hash: batch.head.hash };
-    own.returned(batch.head);
+    own.onRecovered(batch.head);
     const { records } = fit.batch;
     const deferred = this.#parts.backlog.defers(fit.batch);
     return {
@@ -66,13 +66,13 @@ export class Intake {
         deferred,
         ...(!deferred && { decoded: records.map(decodeRecord) }),
         records: deferred ? 0 : records.length,
-        bytes: bytesOf(records),
+        bytes: totalRecordBytes(records),
       },
     };
   }
 
   /**
-   * Resolves a batch in doubt: returns if it is known already, throws otherwise.
+   * Resolves a doubtful batch: returns if it is already known, throws otherwise.
    * @throws MeshError `head-forged`, `chain-broken`, `head-forked` (the caller quarantines the log).
    */
   async examine(batch: Batch, from: PeerId): Promise<'known'> {

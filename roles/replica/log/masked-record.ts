@@ -4,14 +4,14 @@ import type { Result } from '../../../protocols/result.ts';
 import type { RunTask } from '../../../protocols/run.ts';
 import { type Redact, redactJson, redactTexts } from '../../text/secrets/redact.ts';
 
-type FieldsOf<T extends RecordType> = readonly (keyof Extract<MeshRecord, { readonly type: T }>)[];
+type RecordFields<T extends RecordType> = readonly (keyof Extract<MeshRecord, { readonly type: T }>)[];
 
 /**
- * Fields of each record that may repeat text from people, models, programs or services. Other fields name things and
- * must stay exact. Events are stored as they were sent, because approvals hold for exactly their text, and are masked
- * on their way out.
+ * Fields of each record that may quote text from people, models, programs or services. Other fields are identifiers and
+ * must stay exact. Events are stored as they were sent, because approvals apply to their exact text, and are masked on
+ * output.
  */
-const TEXTS: { readonly [T in RecordType]: FieldsOf<T> } = {
+const TEXT_FIELDS: { readonly [T in RecordType]: RecordFields<T> } = {
   card: [],
   event: [],
   distribution: [],
@@ -45,23 +45,23 @@ const TEXTS: { readonly [T in RecordType]: FieldsOf<T> } = {
 };
 
 /** Returns a record of this node without secrets, as it may be written. */
-export function maskedRecord(record: MeshRecord, redact: Redact): MeshRecord {
+export function maskRecord(record: MeshRecord, redact: Redact): MeshRecord {
   // Never longer than the original, which may already be as long as its schema or the record allows.
   const mask = (text: string) => redact(text).slice(0, text.length);
   if (record.type === 'run-requested') {
-    return record.task === undefined ? record : { ...record, task: maskedTask(record.task, mask) };
+    return record.task === undefined ? record : { ...record, task: maskTask(record.task, mask) };
   }
   if (record.type === 'accepted') {
-    return record.event === undefined ? record : { ...record, event: maskedEvent(record.event, mask) };
+    return record.event === undefined ? record : { ...record, event: maskEvent(record.event, mask) };
   }
-  const masked = withFields(record, TEXTS[record.type], (value) => redactJson(value, redact));
-  return record.type === 'done' && masked.type === 'done' ? withExact(masked, record.result) : masked;
+  const masked = mapFields(record, TEXT_FIELDS[record.type], (value) => redactJson(value, redact));
+  return record.type === 'done' && masked.type === 'done' ? restoreSignedFields(masked, record.result) : masked;
 }
 
-type Done = Extract<MeshRecord, { readonly type: 'done' }>;
+type DoneRecord = Extract<MeshRecord, { readonly type: 'done' }>;
 
-/** Signed and encrypted texts look like secrets, and are worth nothing once a character has changed. */
-function withExact({ result, ...record }: Done, { sealed, sealedWith, lentBy }: Result): Done {
+/** Signed and encrypted texts look like secrets, and become invalid if a character changes. */
+function restoreSignedFields({ result, ...record }: DoneRecord, { sealed, sealedWith, lentBy }: Result): DoneRecord {
   const proof = lentBy?.proof;
   return {
     ...record,
@@ -75,21 +75,21 @@ function withExact({ result, ...record }: Done, { sealed, sealedWith, lentBy }: 
 }
 
 /** Texts that people wrote. The variables of the run's job are instructions and stay as given. */
-const WRITTEN = ['issue', 'pullRequest', 'promptModification'];
+const TASK_TEXT_FIELDS = ['issue', 'pullRequest', 'promptModification'];
 
 /** Masks the copy of an event that a record carries while the event's own record is not here. */
-function maskedEvent(event: MeshEvent, mask: Redact): MeshEvent {
+function maskEvent(event: MeshEvent, mask: Redact): MeshEvent {
   const { run, lentTo, ...data } = event.data;
   const masked = redactTexts(data, mask) as EventData;
-  return { ...event, data: { ...masked, ...(run && { run: maskedTask(run, mask) }), ...(lentTo && { lentTo }) } };
+  return { ...event, data: { ...masked, ...(run && { run: maskTask(run, mask) }), ...(lentTo && { lentTo }) } };
 }
 
-function maskedTask(task: RunTask, mask: Redact): RunTask {
-  return { ...task, spec: withFields(task.spec, WRITTEN, (value) => redactTexts(value, mask)) } as RunTask;
+function maskTask(task: RunTask, mask: Redact): RunTask {
+  return { ...task, spec: mapFields(task.spec, TASK_TEXT_FIELDS, (value) => redactTexts(value, mask)) } as RunTask;
 }
 
-function withFields<T extends object>(of: T, names: readonly string[], change: (value: unknown) => unknown): T {
-  if (names.length === 0) return of;
-  const fields = Object.entries(of).map(([name, value]) => [name, names.includes(name) ? change(value) : value]);
+function mapFields<T extends object>(source: T, names: readonly string[], transform: (value: unknown) => unknown): T {
+  if (names.length === 0) return source;
+  const fields = Object.entries(source).map(([name, value]) => [name, names.includes(name) ? transform(value) : value]);
   return Object.fromEntries(fields) as T;
 }

@@ -1,4 +1,4 @@
-import { compareText, type Epoch, epochOf } from '../../../protocols/ids.ts';
+import { compareText, type Epoch, parseEpoch } from '../../../protocols/ids.ts';
 
 const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 /** A ULID has ten digits of milliseconds, followed by sixteen random ones. */
@@ -12,11 +12,11 @@ const TIME_DIGITS = 10;
 export function nextEpoch(fresh: Epoch, earlier: readonly Epoch[]): Epoch {
   const last = [...earlier].sort(compareText).at(-1);
   if (last === undefined || compareText(fresh, last) > 0) return fresh;
-  return epochOf(encodeTime(startOf(last) + 1) + fresh.slice(TIME_DIGITS));
+  return parseEpoch(encodeTime(decodeEpochTime(last) + 1) + fresh.slice(TIME_DIGITS));
 }
 
 /** Returns the wall-clock time at which a log began. */
-export function startOf(epoch: Epoch): number {
+export function decodeEpochTime(epoch: Epoch): number {
   return [...epoch.slice(0, TIME_DIGITS)].reduce((time, digit) => time * DIGITS.length + DIGITS.indexOf(digit), 0);
 }
 

@@ -12,7 +12,7 @@ import { extendTip } from './chain.ts';
 import { type CheckedRecord, checkRecord } from './checked-record.ts';
 import type { OwnItem } from './group.ts';
 import type { Heads } from './heads.ts';
-import { maskedRecord } from './masked-record.ts';
+import { maskRecord } from './masked-record.ts';
 import { nextEpoch } from './next-epoch.ts';
 
 export interface OwnLogParts {
@@ -31,20 +31,20 @@ export interface OwnLogParts {
 }
 
 /**
- * A log shows its credential again after this many records. Its floor lies at such a place, so that a node that joins
- * there can judge all records that follow.
+ * A log repeats its credential after this many records. Its floor lies at such a position, so that a node that joins
+ * there can authorise all records that follow.
  */
-const SHOWN_EVERY = 2_048;
+const CREDENTIAL_INTERVAL_RECORDS = 2_048;
 
 type CardRecord = Extract<MeshRecord, { type: 'card' }>;
 
-/** The log of this boot. Gives each record its place in the chain before it is written. */
+/** The log of this boot. Assigns each record its position in the chain before it is written. */
 export class OwnLog {
   readonly #card: NodeCard;
   readonly #parts: OwnLogParts;
   #epoch: Epoch;
-  /** The last credential in this log, and its place. */
-  #shown: { readonly credential: LoggedCredential; readonly seq: number } | undefined;
+  /** The last credential in this log, and its position. */
+  #lastCredential: { readonly credential: LoggedCredential; readonly seq: number } | undefined;
 
   constructor(card: NodeCard, parts: OwnLogParts) {
     this.#card = card;
@@ -65,76 +65,79 @@ export class OwnLog {
   }
 
   /**
-   * A log of an earlier boot came back from peers after a lost disk. If its epoch sorts later, because the clock was
-   * set back since, new records would count as older. A new epoch begins then.
+   * A log of an earlier boot was recovered from peers after a lost disk. If its epoch sorts later, because the clock
+   * was set back since, new records would count as older. A new epoch starts then.
    */
-  returned(log: LogId): void {
-    if (log.origin === this.log.origin && compareText(log.epoch, this.#epoch) > 0) this.beginAnew();
+  onRecovered(log: LogId): void {
+    if (log.origin === this.log.origin && compareText(log.epoch, this.#epoch) > 0) this.startNewEpoch();
   }
 
   /** Begins a new epoch. Needed once the heads are loaded, and when someone else wrote to this log with our key. */
-  beginAnew(): void {
+  startNewEpoch(): void {
     const own = this.#parts.heads.all().filter(({ log }) => log.origin === this.log.origin);
     const earlier = own.map(({ log }) => log.epoch);
     const { runtime, epochAfter = nextEpoch } = this.#parts;
     this.#epoch = epochAfter(runtime.ulid(), earlier);
-    this.#shown = undefined;
+    this.#lastCredential = undefined;
   }
 
   /**
-   * Returns the record as it will be written, preceded by the node's card if it is the first of its epoch (L1), or if the
-   * credential must be shown.
-   * @param encoded its bytes, if the record was checked and encoded already (`checkRecord`)
+   * Returns the record as it will be written, preceded by the node's card if it is the first of its epoch (L1), or if
+   * the credential is due.
+   * @param encoded its bytes, if the record was already validated and encoded (`checkRecord`)
    * @throws MeshError `record-invalid`, `record-too-large`, `record-refused`.
    */
   add(record: MeshRecord, encoded?: Uint8Array): readonly OwnItem[] {
     const { redact } = this.#parts;
-    const masked = () => (redact === undefined ? record : maskedRecord(record, redact));
+    const masked = () => (redact === undefined ? record : maskRecord(record, redact));
     const problem = this.#parts.writers.ownProblem(record, this.log);
     if (problem !== undefined) throw new MeshError('record-refused', { type: record.type, problem });
-    if (record.type === 'card') return [this.#place(checkRecord(this.#withCredential(record)))];
+    if (record.type === 'card') return [this.#appendToChain(checkRecord(this.#withCredential(record)))];
     const checked = encoded === undefined ? checkRecord(masked()) : { record, encoded };
     const isFirst = this.#parts.heads.open(this.log).pending.length === 0;
-    if (!isFirst && !this.mustShow()) return [this.#place(checked)];
+    if (!isFirst && !this.isCredentialDue()) return [this.#appendToChain(checked)];
     const card = {
       v: WIRE_VERSION,
       type: 'card',
       at: timestamp(this.#parts.runtime),
       card: this.#card,
     } as const;
-    return [this.#place(checkRecord(this.#withCredential(card))), this.#place(checked)];
+    return [this.#appendToChain(checkRecord(this.#withCredential(card))), this.#appendToChain(checked)];
   }
 
   /** True if the log lacks the current credential of this node. */
-  mustShow(): boolean {
+  isCredentialDue(): boolean {
     const credential = this.#parts.credentials?.own();
     if (credential === undefined) return false;
     const { pending } = this.#parts.heads.open(this.log);
-    return this.#shown?.credential !== credential || pending.length - this.#shown.seq >= SHOWN_EVERY;
+    return (
+      this.#lastCredential?.credential !== credential ||
+      pending.length - this.#lastCredential.seq >= CREDENTIAL_INTERVAL_RECORDS
+    );
   }
 
   #withCredential(card: CardRecord): CardRecord {
     const { credentials, writers } = this.#parts;
     const credential = credentials?.own();
     if (credential === undefined) return card;
-    const isNew = this.#shown?.credential !== credential;
+    const isNew = this.#lastCredential?.credential !== credential;
     const isIssuer = isNew && credentials?.rightsOf(credential, this.log.origin)?.roles.includes('issuer') === true;
     // Issuers repeat since when credentials are required, so that nodes learn it whatever part of the logs they get.
     return { ...(isIssuer && writers.requirement), ...card, ...credential };
   }
 
-  #place({ record, encoded }: CheckedRecord): OwnItem {
+  #appendToChain({ record, encoded }: CheckedRecord): OwnItem {
     const state = this.#parts.heads.open(this.log);
     const seq = state.pending.length;
     state.pending = extendTip(state.pending, [encoded]);
     const credential = record.type === 'card' ? this.#parts.credentials?.own() : undefined;
-    if (credential !== undefined) this.#shown = { credential, seq };
+    if (credential !== undefined) this.#lastCredential = { credential, seq };
     // A floor can only lie between two groups, so a credential begins one.
     const records = credential === undefined ? 1 : LIMITS.groupRecords;
     return { kind: 'own', log: state.log, seq, record, encoded, tip: state.pending, records, bytes: encoded.length };
   }
 }
 
-export function positionOf({ log, seq }: OwnItem): Position {
+export function toPosition({ log, seq }: OwnItem): Position {
   return { origin: log.origin, epoch: log.epoch, seq };
 }

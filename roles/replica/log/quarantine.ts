@@ -12,7 +12,7 @@ export interface QuarantineParts {
   readonly meter: Meter;
   /** Writes table rows. */
   readonly note: (ops: readonly TableOp[]) => Promise<void>;
-  /** Gives a log up if it is one of this node. */
+  /** Renounces a log if it belongs to this node. */
   readonly renounce: (log: LogId) => void;
 }
 
@@ -26,7 +26,9 @@ export class Quarantine {
 
   /** Marks the logs that an earlier boot quarantined, and returns them. */
   load(tables: Tables): readonly LogId[] {
-    const states = this.#parts.heads.all().filter(({ log }) => getRow(tables, 'quarantine', keyOf(log)) !== undefined);
+    const states = this.#parts.heads
+      .all()
+      .filter(({ log }) => getRow(tables, 'quarantine', quarantineKey(log)) !== undefined);
     for (const state of states) state.quarantined = true;
     return states.map(({ log }) => log);
   }
@@ -41,15 +43,15 @@ export class Quarantine {
     meter.count('mindmesh_log_forks_total');
     runtime.log.error({ log: logKey(theirs), length, from }, 'two signed heads of one log disagree');
     renounce(theirs);
-    const row = { at: runtime.wall(), length, ours: hex(state.pending.hash), theirs: hex(theirs.hash), from };
-    await note([put('quarantine', keyOf(theirs), row)]);
+    const row = { at: runtime.wall(), length, ours: toHex(state.pending.hash), theirs: toHex(theirs.hash), from };
+    await note([put('quarantine', quarantineKey(theirs), row)]);
   }
 }
 
-function keyOf({ origin, epoch }: LogId): string {
+function quarantineKey({ origin, epoch }: LogId): string {
   return tableKey(origin, epoch);
 }
 
-function hex(bytes: Uint8Array): string {
+function toHex(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString('hex');
 }

@@ -6,7 +6,7 @@ import { Draft } from '../tables/draft.ts';
 import { type Projection, put, remove, storedVersion } from '../tables/projection.ts';
 import type { Projector } from '../tables/projector.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
-import { unjudged, Writers } from '../tables/writers.ts';
+import { resetAuthorisation, Writers } from '../tables/writers.ts';
 
 export interface RebuildParts {
   readonly disk: Disk;
@@ -16,9 +16,9 @@ export interface RebuildParts {
   readonly writers?: Writers;
 }
 
-/** Most rows deleted in one batch. */
+/** Maximum rows deleted in one batch. */
 const WIPE_ROWS = 4_096;
-const READ = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
+const READ_LIMITS = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
 
 /**
  * Brings every projection to the end of every log. Wipes and rebuilds projections of another version (L9). After a
@@ -40,7 +40,7 @@ export async function catchUpProjections(parts: RebuildParts): Promise<readonly 
 /** Rebuilds every table, for `mindmesh check --rebuild`. */
 export async function rebuildProjections(parts: RebuildParts): Promise<void> {
   const ops = parts.projector.projections.map(({ name }) => remove('versions', name));
-  await parts.disk.commit({ batches: [], ops: [...ops, ...unjudged(parts.tables)] });
+  await parts.disk.commit({ batches: [], ops: [...ops, ...resetAuthorisation(parts.tables)] });
   await catchUpProjections(parts);
 }
 
@@ -76,8 +76,8 @@ async function clearTable(
     const last = rows.at(-1);
     if (last === undefined) return;
     [after] = last;
-    const gone = rows.filter(([key, row]) => !keeps(key, row));
-    await disk.commit({ batches: [], ops: gone.map(([key]) => remove(table, key)) });
+    const stale = rows.filter(([key, row]) => !keeps(key, row));
+    await disk.commit({ batches: [], ops: stale.map(([key]) => remove(table, key)) });
   }
 }
 
@@ -89,14 +89,14 @@ async function catchUpLog(
   const seen: Row<'positions'> = getRow(tables, 'positions', tableKey(log.origin, log.epoch)) ?? {};
   let from = Math.max(floor, Math.min(...projector.projections.map(({ name }) => seen[name] ?? 0)));
   while (from < length) {
-    const batch = await disk.read(log, from, READ);
+    const batch = await disk.read(log, from, READ_LIMITS);
     if (batch === undefined) return;
     const draft = new Draft(tables);
     batch.records.forEach((bytes, i) => {
       const position = { origin: log.origin, epoch: log.epoch, seq: batch.from + i };
       projector.project(position, writers.read(position, bytes), draft, seen);
     });
-    draft.apply([projector.reached(log, batch.head.length, seen)]);
+    draft.apply([projector.markProjected(log, batch.head.length, seen)]);
     await disk.commit({ batches: [], ops: draft.ops() });
     from = batch.head.length;
   }

@@ -10,7 +10,7 @@ import type { Fact } from '../tables/event-history.ts';
 export interface ReissueParts {
   readonly journal: Journal;
   readonly tables: Tables;
-  /** Called with the new position of each record, including those written again earlier. */
+  /** Called with the new position of each record, including those reissued earlier. */
   readonly moved?: (from: Position, to: Position) => void;
   /** Default: all open events. */
   readonly isIncluded?: (eventId: EventId) => boolean;
@@ -19,21 +19,21 @@ export interface ReissueParts {
 }
 
 /** Events read at a time. */
-const PAGE = 256;
+const PAGE_SIZE = 256;
 
 /**
- * Writes the records about open events in a log again, into this node's current log: other nodes take no more of the
- * old one (L2), or it is about to be cut (L5). The same record twice is one fact, so a repeat is harmless, and records
- * that were already written again are skipped.
+ * Rewrites the records about open events in a log to this node's current log: other nodes accept no more of the old one
+ * (L2), or it is about to be truncated (L5). Idempotent: the same record twice is one fact, and records that were
+ * already reissued are skipped.
  * @returns the number of records written
  */
 export async function reissue(log: LogId, parts: ReissueParts): Promise<number> {
   let written = 0;
   for (let after = ''; ; ) {
-    const rows = await parts.tables.range('open', { after, limit: PAGE });
+    const rows = await parts.tables.range('open', { after, limit: PAGE_SIZE });
     for (const [key] of rows) written += await reissueEvent(EventIdSchema.parse(key), log, parts);
     const last = rows.at(-1);
-    if (last === undefined || rows.length < PAGE) return written;
+    if (last === undefined || rows.length < PAGE_SIZE) return written;
     [after] = last;
   }
 }
@@ -43,13 +43,13 @@ async function reissueEvent(eventId: EventId, log: LogId, parts: ReissueParts): 
   if (isIncluded?.(eventId) === false) return 0;
   const facts = await loadFacts(eventId, { journal, tables });
   const isLost = ({ position }: Fact) => logKey(position) === logKey(log);
-  const kept = new Map(facts.filter((fact) => !isLost(fact)).map((fact) => [contentOf(fact), fact.position]));
+  const surviving = new Map(facts.filter((fact) => !isLost(fact)).map((fact) => [contentKey(fact), fact.position]));
   let written = 0;
   // In their order, because an end must not come before its beginning.
   for (const fact of facts.filter(isLost).sort((a, b) => a.position.seq - b.position.seq)) {
     if (leftOut?.has(fact.record.type)) continue;
-    const known = kept.get(contentOf(fact));
-    const to = known ?? (await writtenAgain(fact, journal));
+    const known = surviving.get(contentKey(fact));
+    const to = known ?? (await tryAppend(fact, journal));
     if (to === undefined) continue;
     if (known === undefined) written += 1;
     moved?.(fact.position, to);
@@ -58,7 +58,7 @@ async function reissueEvent(eventId: EventId, log: LogId, parts: ReissueParts): 
 }
 
 /** Returns undefined for a record that the credential of this node does not allow. Nodes that may write it keep it. */
-async function writtenAgain({ record }: Fact, journal: Journal): Promise<Position | undefined> {
+async function tryAppend({ record }: Fact, journal: Journal): Promise<Position | undefined> {
   try {
     return await journal.append(record);
   } catch (error) {
@@ -67,6 +67,6 @@ async function writtenAgain({ record }: Fact, journal: Journal): Promise<Positio
   }
 }
 
-function contentOf({ record }: Fact): string {
+function contentKey({ record }: Fact): string {
   return Buffer.from(encodeRecord(record)).toString('latin1');
 }

@@ -1,4 +1,4 @@
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import { type LogId, logKey, type Position } from '../../../protocols/ids.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
@@ -22,7 +22,7 @@ export class RenouncedLogs {
     this.#parts = parts;
   }
 
-  /** Writes the log's records about open events again, once for each log. Never rejects. */
+  /** Reissues the log's records about open events, once for each log. Never rejects. */
   async add(log: LogId): Promise<void> {
     const key = logKey(log);
     if (this.#logs.has(key)) return;
@@ -34,12 +34,12 @@ export class RenouncedLogs {
       if (records > 0) runtime.log.warn({ log: key, records }, 'log given up, its open events are written again');
     } catch (error) {
       // A failed write ends the process. The next start, or the next peer that refuses the log, tries again.
-      runtime.log.error({ log: key, problem: messageOf(error) }, 'cannot write the open events of a log again');
+      runtime.log.error({ log: key, problem: errorMessage(error) }, 'cannot write the open events of a log again');
     }
   }
 
-  /** Returns the new position of a record that was written again, otherwise the given position. */
-  placeOf(position: Position): Position {
+  /** Returns the new position of a reissued record, otherwise the given position. */
+  resolvePosition(position: Position): Position {
     return this.#moved.get(positionKey(position)) ?? position;
   }
 }

@@ -1,5 +1,5 @@
 import { type Epoch, type LogId, logKey } from '../../../protocols/ids.ts';
-import type { Committed } from '../../ports/journal.ts';
+import type { CommittedRecord } from '../../ports/journal.ts';
 import type { Meter } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
 import { COUNTERS, readCount } from '../tables/events.ts';
@@ -13,33 +13,37 @@ export interface ReplicaStats {
   /** Synced records of this boot. */
   readonly own: number;
   readonly unreadable: number;
-  /** Records whose writers had no right to write them. */
+  /** Records whose writers were not authorised to write them. */
   readonly refused: number;
   /** Logs with two signed heads that disagree, as `origin/epoch`. */
   readonly quarantined: readonly string[];
 }
 
-export function statsOf(of: { readonly heads: Heads; readonly own: LogId; readonly tables: Tables }): ReplicaStats {
-  const states = of.heads.all();
+export function collectReplicaStats(parts: {
+  readonly heads: Heads;
+  readonly own: LogId;
+  readonly tables: Tables;
+}): ReplicaStats {
+  const states = parts.heads.all();
   return {
-    epoch: of.own.epoch,
+    epoch: parts.own.epoch,
     logs: states.filter(({ committed }) => committed.length > 0).length,
     records: states.reduce((sum, { committed }) => sum + committed.length, 0),
-    own: of.heads.get(of.own)?.committed.length ?? 0,
-    unreadable: readCount(of.tables, COUNTERS.unreadable),
-    refused: readCount(of.tables, COUNTERS.refused),
+    own: parts.heads.get(parts.own)?.committed.length ?? 0,
+    unreadable: readCount(parts.tables, COUNTERS.unreadable),
+    refused: readCount(parts.tables, COUNTERS.refused),
     quarantined: states.filter(({ quarantined }) => quarantined).map(({ log }) => logKey(log)),
   };
 }
 
 /** @param ms time from forming the group to the end of its sync */
-export function measureCommit(meter: Meter, entries: readonly Committed[], ms: number): void {
+export function measureCommit(meter: Meter, entries: readonly CommittedRecord[], ms: number): void {
   const own = entries.filter((entry) => entry.own).length;
   if (own > 0) meter.count('mindmesh_log_records_total', { from: 'self' }, own);
   if (own < entries.length) meter.count('mindmesh_log_records_total', { from: 'peer' }, entries.length - own);
-  const unread = entries.flatMap(({ decoded }) => (decoded.ok ? [] : [decoded]));
-  const refused = unread.filter(({ isRefused }) => isRefused).length;
-  if (unread.length > refused) meter.count('mindmesh_log_unreadable_total', {}, unread.length - refused);
+  const skipped = entries.flatMap(({ decoded }) => (decoded.ok ? [] : [decoded]));
+  const refused = skipped.filter(({ isRefused }) => isRefused).length;
+  if (skipped.length > refused) meter.count('mindmesh_log_unreadable_total', {}, skipped.length - refused);
   if (refused > 0) meter.count('mindmesh_log_refused_total', {}, refused);
   meter.count('mindmesh_log_commits_total');
   meter.observe('mindmesh_log_commit_records', entries.length);

@@ -5,7 +5,7 @@ import type { Runtime } from '../../ports/runtime.ts';
 import type { BufferedRows } from '../tables/buffered-rows.ts';
 import { positionKey, put, remove } from '../tables/projection.ts';
 import { getRow } from '../tables/rows.ts';
-import { JUDGED_BY, type Requirement, type Writers } from '../tables/writers.ts';
+import { AUTHORISATION_ROW_KEY, type CredentialRequirement, type Writers } from '../tables/writers.ts';
 import { type RebuildParts, rebuildProjections } from './rebuild.ts';
 
 export interface TablesReviewParts extends RebuildParts {
@@ -14,22 +14,22 @@ export interface TablesReviewParts extends RebuildParts {
   readonly runtime: Pick<Runtime, 'log' | 'after'>;
   /** Whether the tables cover every synced record. */
   isComplete(): boolean;
-  /** Has `run` called while nothing else writes. */
+  /** Schedules `run` with exclusive write access. */
   alone(): Promise<void>;
 }
 
-/** How often a node that catches up looks whether it has finished. */
-const CHECK_MS = 100;
+/** Poll interval while a node is still catching up. */
+const POLL_MS = 100;
 
-interface Judged extends Requirement {
+interface AuthorisationState extends CredentialRequirement {
   readonly keys: string;
 }
 
-const READ = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
+const READ_LIMITS = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
 
 /**
- * Corrects the tables when a node learns late which records count (T2), for instance after it was cut off. The logs of
- * other nodes may have brought records meanwhile that do not.
+ * Corrects the tables when a node learns late which records count (T2), for instance after a partition. The logs of
+ * other nodes may meanwhile have brought records that do not.
  */
 export class TablesReview {
   readonly #parts: TablesReviewParts;
@@ -41,7 +41,7 @@ export class TablesReview {
   }
 
   load(): void {
-    this.#judgedBy = getRow(this.#parts.tables, 'versions', JUDGED_BY) ?? '';
+    this.#judgedBy = getRow(this.#parts.tables, 'versions', AUTHORISATION_ROW_KEY) ?? '';
   }
 
   get isDue(): boolean {
@@ -53,16 +53,16 @@ export class TablesReview {
     if (this.#isWaiting || !this.isDue) return;
     this.#isWaiting = true;
     const { isComplete, alone, runtime } = this.#parts;
-    const again = () => {
+    const reschedule = () => {
       this.#isWaiting = false;
       this.soon();
     };
-    if (!isComplete()) runtime.after(CHECK_MS, again);
+    if (!isComplete()) runtime.after(POLL_MS, reschedule);
     // A failed write ends the process.
-    else alone().then(again, () => {});
+    else alone().then(reschedule, () => {});
   }
 
-  /** No row may wait, and nothing else may write meanwhile. Readers see the tables as they were. */
+  /** No row may be buffered, and nothing else may write meanwhile. Readers see the tables as they were. */
   async run(): Promise<void> {
     const { disk, rows, runtime, writers } = this.#parts;
     const { judgedBy } = writers;
@@ -70,22 +70,23 @@ export class TablesReview {
       runtime.log.warn({}, 'other records count than before: the tables are rebuilt');
       await rows.whileRebuilt(() => rebuildProjections(this.#parts));
     }
-    const row = judgedBy === '' ? remove('versions', JUDGED_BY) : put('versions', JUDGED_BY, judgedBy);
+    const row =
+      judgedBy === '' ? remove('versions', AUTHORISATION_ROW_KEY) : put('versions', AUTHORISATION_ROW_KEY, judgedBy);
     await disk.commit({ batches: [], ops: [row] });
     this.#judgedBy = judgedBy;
   }
 
   /** True if the tables hold what does not count any more, or lack what counts now. */
   async #isOutdated(judgedBy: string): Promise<boolean> {
-    const before: Judged | undefined = this.#judgedBy === '' ? undefined : JSON.parse(this.#judgedBy);
-    const now: Judged | undefined = judgedBy === '' ? undefined : JSON.parse(judgedBy);
+    const before: AuthorisationState | undefined = this.#judgedBy === '' ? undefined : JSON.parse(this.#judgedBy);
+    const now: AuthorisationState | undefined = judgedBy === '' ? undefined : JSON.parse(judgedBy);
     // Without keys, or with others, records may count again.
     if (now === undefined || (before !== undefined && before.keys !== now.keys)) return true;
     const floors = new Map((await this.#parts.disk.floors()).map((floor) => [logKey(floor), floor.length]));
     const changed = Object.keys(now.revoked).filter(
       (id) => JSON.stringify(now.revoked[id]) !== JSON.stringify(before?.revoked[id]),
     );
-    const writers = new Set<string>(changed.flatMap((id) => [id, ...this.#parts.writers.holdersOf(id)]));
+    const writers = new Set<string>(changed.flatMap((id) => [id, ...this.#parts.writers.findHolders(id)]));
     const isSame = JSON.stringify(before?.required) === JSON.stringify(now.required);
     for (const head of await this.#parts.disk.heads()) {
       if (isSame && !writers.has(head.origin)) continue;
@@ -97,11 +98,11 @@ export class TablesReview {
     return false;
   }
 
-  /** True if a record from this place on does not count, and the tables do not say so. */
+  /** True if a record from this position on does not count, and the tables do not say so. */
   async #hasNewRefusal({ origin, epoch, length }: SignedHead, start: number): Promise<boolean> {
     const { disk, tables, writers } = this.#parts;
     for (let from = start; from < length; ) {
-      const batch = await disk.read({ origin, epoch }, from, READ);
+      const batch = await disk.read({ origin, epoch }, from, READ_LIMITS);
       if (batch === undefined) return false;
       const isNew = (bytes: Uint8Array, i: number) => {
         const position = { origin, epoch, seq: batch.from + i };

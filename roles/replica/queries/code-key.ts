@@ -6,7 +6,7 @@ import { rangeRows } from '../tables/rows.ts';
  * Returns the key of the org's approval codes. Each node may have written one; that of the lowest peer id counts, so
  * that every node uses the same.
  */
-export async function codeKeyIn(tables: Tables): Promise<string | undefined> {
+export async function loadCodeKey(tables: Tables): Promise<string | undefined> {
   const cards = await rangeRows(tables, 'cards');
   const keys = cards.flatMap(([peer, { codeKey }]) => (codeKey === undefined ? [] : [{ peer, codeKey }]));
   return keys.sort((a, b) => compareText(a.peer, b.peer))[0]?.codeKey;

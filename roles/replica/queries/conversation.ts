@@ -2,7 +2,7 @@ import { type Tables, tableKey } from '../../ports/tables.ts';
 import { getRow, type Row } from '../tables/rows.ts';
 
 /** A row of `conversations` with the fields that this table lacks. */
-export interface TalkedAbout extends Row<'conversations'>, Pick<Row<'agent_rows'>, 'eventId' | 'slot'> {
+export interface ConversationRow extends Row<'conversations'>, Pick<Row<'agent_rows'>, 'eventId' | 'slot'> {
   /** Hash of the text that the conversation is about. */
   readonly textHash: string;
   /** Code that approves the text as it was last announced to be ready. */
@@ -10,10 +10,10 @@ export interface TalkedAbout extends Row<'conversations'>, Pick<Row<'agent_rows'
 }
 
 /** Returns the latest state of the conversation on an issue. @param subject `<repository>#<number>` */
-export function conversationOf(subject: string, tables: Pick<Tables, 'get'>): TalkedAbout | undefined {
+export function getConversation(subject: string, tables: Pick<Tables, 'get'>): ConversationRow | undefined {
   const row = getRow(tables, 'conversations', subject);
-  const where = getRow(tables, 'agent_rows', tableKey('conversations', subject));
-  if (row === undefined || where === undefined) return undefined;
-  const { eventId, slot, textHash = '', code } = where;
+  const meta = getRow(tables, 'agent_rows', tableKey('conversations', subject));
+  if (row === undefined || meta === undefined) return undefined;
+  const { eventId, slot, textHash = '', code } = meta;
   return { ...row, eventId, slot, textHash, code };
 }

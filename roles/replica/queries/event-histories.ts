@@ -1,27 +1,29 @@
 import type { EventId, Position } from '../../../protocols/ids.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Tables } from '../../ports/tables.ts';
-import type { Fact, Story } from '../tables/event-history.ts';
-import { placesOf, type Within } from '../tables/places.ts';
-import { foldStory } from './fold-history.ts';
+import type { EventHistory, Fact } from '../tables/event-history.ts';
+import { listRecordPositions, type RecordFilter } from '../tables/places.ts';
+import { foldEventHistory } from './fold-history.ts';
 
-export interface StoryParts {
+export interface EventHistoryParts {
   readonly journal: Journal;
   readonly tables: Tables;
 }
 
-/** Returns everything this node's logs say about one event. The story of an unknown event has no `event`. */
-export async function loadStory(eventId: EventId, parts: StoryParts): Promise<Story> {
-  return foldStory(eventId, await loadFacts(eventId, parts));
+/** Returns everything this node's logs say about one event. The history of an unknown event has no `event`. */
+export async function loadEventHistory(eventId: EventId, parts: EventHistoryParts): Promise<EventHistory> {
+  return foldEventHistory(eventId, await loadFacts(eventId, parts));
 }
 
-/** Returns the records behind a story, for callers that keep adding to them. */
+/** Returns the records behind a history, for callers that keep adding to them. */
 export async function loadFacts(
   eventId: EventId,
-  { journal, tables }: StoryParts,
-  within: Within = {},
+  { journal, tables }: EventHistoryParts,
+  within: RecordFilter = {},
 ): Promise<Fact[]> {
-  const facts = await Promise.all(placesOf(eventId, tables, within).map((place) => loadFact(place, journal)));
+  const facts = await Promise.all(
+    listRecordPositions(eventId, tables, within).map((position) => loadFact(position, journal)),
+  );
   return facts.filter((fact) => fact !== undefined);
 }
 

@@ -7,8 +7,8 @@ export function foldEffects(
 ): TaskEffect[] {
   const keys = new Set([...intents, ...reports].map(({ record }) => record.key));
   return [...keys].flatMap((key) => {
-    const isOfKey = ({ record }: FactOf<'intended'> | FactOf<'effect'>) => record.key === key;
-    return foldEffect(intents.filter(isOfKey), reports.filter(isOfKey));
+    const hasKey = ({ record }: FactOf<'intended'> | FactOf<'effect'>) => record.key === key;
+    return foldEffect(intents.filter(hasKey), reports.filter(hasKey));
   });
 }
 
@@ -16,23 +16,23 @@ function foldEffect(intents: readonly FactOf<'intended'>[], reports: readonly Fa
   const first = intents[0] ?? reports[0];
   if (first === undefined) return [];
   const { key, kind, target } = first.record;
-  // Between two nodes their clocks decide the order, which only people see.
-  const done = reports.toSorted(byTime).at(-1);
+  // Between two nodes their clocks decide the order, which is only displayed.
+  const done = reports.toSorted(compareByTime).at(-1);
   const effect = {
     key,
     kind,
     target,
-    intended: intents.toSorted(byTime).map(({ record, position }) => ({ by: position.origin, at: record.at })),
+    intended: intents.toSorted(compareByTime).map(({ record, position }) => ({ by: position.origin, at: record.at })),
     removed: reports.reduce((sum, { record }) => sum + record.removed, 0),
     ...(done && { done: { by: done.position.origin, at: done.record.at, ref: done.record.ref } }),
   };
   return [effect];
 }
 
-interface Timed {
+interface TimedFact {
   readonly record: { readonly at: number };
 }
 
-function byTime(a: Timed, b: Timed): number {
+function compareByTime(a: TimedFact, b: TimedFact): number {
   return a.record.at - b.record.at;
 }

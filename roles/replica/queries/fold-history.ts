@@ -1,27 +1,30 @@
 import { comparePositions, type EventId } from '../../../protocols/ids.ts';
 import type { DistributionRecord, SlotPlan } from '../../../protocols/records/record.ts';
-import { type Fact, type FactOf, ofType, type Story } from '../tables/event-history.ts';
+import { type EventHistory, type Fact, type FactOf, filterByType } from '../tables/event-history.ts';
 import { foldEffects } from './fold-effects.ts';
-import { foldTasks, retriesOf } from './fold-tasks.ts';
+import { countRetries, foldTasks } from './fold-tasks.ts';
 
-/** Folds facts into the story of one event, in whatever order and however often they arrived. */
-export function foldStory(eventId: EventId, facts: readonly Fact[]): Story {
+/** Folds facts into the history of one event, regardless of order and duplicates. */
+export function foldEventHistory(eventId: EventId, facts: readonly Fact[]): EventHistory {
   const sorted = [...facts].sort((a, b) => comparePositions(a.position, b.position));
-  const events = ofType(sorted, 'event');
-  const decisions = ofType(sorted, 'distribution').sort((a, b) => b.record.revision - a.record.revision);
+  const events = filterByType(sorted, 'event');
+  const decisions = filterByType(sorted, 'distribution').sort((a, b) => b.record.revision - a.record.revision);
   const first = events[0];
   const decision = decisions[0];
   const tasks = foldTasks(sorted, decisions);
   const slots = new Set(tasks.map(({ slot }) => slot));
   const isShared = ({ record }: FactOf<'intended'> | FactOf<'effect'>) => !slots.has(record.slot);
-  const effects = foldEffects(ofType(sorted, 'intended').filter(isShared), ofType(sorted, 'effect').filter(isShared));
-  const retries = retriesOf(sorted);
-  const end = ofType(sorted, 'settled').find(({ record }) => (record.retries ?? 0) >= retries);
+  const effects = foldEffects(
+    filterByType(sorted, 'intended').filter(isShared),
+    filterByType(sorted, 'effect').filter(isShared),
+  );
+  const retries = countRetries(sorted);
+  const end = filterByType(sorted, 'settled').find(({ record }) => (record.retries ?? 0) >= retries);
   return {
     eventId,
     ...(first && { event: first.record.event, position: first.position, receivedAt: first.record.at }),
     ...(first?.record.act !== undefined && { act: first.record.act }),
-    ...(decision && { distribution: joined(decision, decisions), distributedBy: decision.position.origin }),
+    ...(decision && { distribution: mergeDistributions(decision, decisions), distributedBy: decision.position.origin }),
     tasks,
     ...(effects.length > 0 && { effects }),
     retries,
@@ -30,12 +33,11 @@ export function foldStory(eventId: EventId, facts: readonly Fact[]): Story {
 }
 
 /**
- * Returns the last decision with the slots of all others. Two owners that were cut off from each other may decide
- * differently, for instance because only one of them knew that another event asked for the same; what either gave out
- * must still be done.
+ * Returns the last decision with the slots of all others. Two partitioned owners may decide differently, for instance
+ * because only one of them knew that another event asked for the same; what either assigned must still be done.
  * @param decisions newest first
  */
-function joined(
+function mergeDistributions(
   { record: last }: FactOf<'distribution'>,
   decisions: readonly FactOf<'distribution'>[],
 ): DistributionRecord {
@@ -44,12 +46,12 @@ function joined(
     if (!slots.has(plan.slot)) slots.set(plan.slot, plan);
   }
   const deadline = Math.max(...decisions.map(({ record }) => record.deadline));
-  const isGivenOut = ({ general, cluster }: { readonly general: string; readonly cluster?: string | undefined }) =>
+  const isAssigned = ({ general, cluster }: { readonly general: string; readonly cluster?: string | undefined }) =>
     [...slots.values()].some((plan) => plan.general === general && (cluster === undefined || plan.cluster === cluster));
   return {
     ...last,
     deadline,
     slots: [...slots.values()],
-    waiting: last.waiting.filter((each) => !isGivenOut(each)),
+    waiting: last.waiting.filter((each) => !isAssigned(each)),
   };
 }

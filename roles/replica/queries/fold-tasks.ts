@@ -1,6 +1,13 @@
 import { comparePositions, type Position, type SlotId } from '../../../protocols/ids.ts';
 import type { RecordType, SlotPlan } from '../../../protocols/records/record.ts';
-import { type Attempt, type Fact, type FactOf, ofType, type Task, type TaskState } from '../tables/event-history.ts';
+import {
+  type Attempt,
+  type Fact,
+  type FactOf,
+  filterByType,
+  type Task,
+  type TaskState,
+} from '../tables/event-history.ts';
 import { foldEffects } from './fold-effects.ts';
 
 /** @param decisions newest first */
@@ -13,16 +20,16 @@ export function foldTasks(facts: readonly Fact[], decisions: readonly FactOf<'di
 }
 
 /** Returns how often operators retried slots of the event, summed over all slots. */
-export function retriesOf(facts: readonly Fact[]): number {
+export function countRetries(facts: readonly Fact[]): number {
   const rounds = new Map<SlotId, number>();
-  for (const { record } of ofType(facts, 'retried')) {
+  for (const { record } of filterByType(facts, 'retried')) {
     rounds.set(record.slot, Math.max(rounds.get(record.slot) ?? 0, record.round));
   }
   return [...rounds.values()].reduce((sum, round) => sum + round, 0);
 }
 
 /** Records about slots that the event's owner or an operator writes. They count from any node. */
-const OF_OWNERS: ReadonlySet<RecordType> = new Set(['superseded', 'dead', 'retried', 'dropped']);
+const OWNER_RECORD_TYPES: ReadonlySet<RecordType> = new Set(['superseded', 'dead', 'retried', 'dropped']);
 
 /**
  * @param revisions newest first. Apart from owners, only nodes that some decision ranked for the slot may report about
@@ -33,16 +40,18 @@ function foldTask(facts: readonly Fact[], revisions: readonly SlotPlan[]): Task 
   const assigned = new Set(
     revisions.flatMap((each) => each.candidates.filter((c) => c.rank !== undefined).map((c) => c.peer)),
   );
-  const about = facts.filter(
+  const slotFacts = facts.filter(
     ({ record, position }) =>
-      'slot' in record && record.slot === plan.slot && (OF_OWNERS.has(record.type) || assigned.has(position.origin)),
+      'slot' in record &&
+      record.slot === plan.slot &&
+      (OWNER_RECORD_TYPES.has(record.type) || assigned.has(position.origin)),
   );
   const parts = {
-    attempts: foldAttempts(about),
-    effects: foldEffects(ofType(about, 'intended'), ofType(about, 'effect')),
-    ...foldHolding(about),
-    ...foldRound(about),
-    ...foldEnds(about),
+    attempts: foldAttempts(slotFacts),
+    effects: foldEffects(filterByType(slotFacts, 'intended'), filterByType(slotFacts, 'effect')),
+    ...foldAcceptance(slotFacts),
+    ...foldRound(slotFacts),
+    ...foldEnds(slotFacts),
   };
   return {
     slot: plan.slot,
@@ -50,12 +59,12 @@ function foldTask(facts: readonly Fact[], revisions: readonly SlotPlan[]): Task 
     ...(plan.cluster !== undefined && { cluster: plan.cluster }),
     plan,
     ...parts,
-    state: stateOf(parts),
+    state: deriveTaskState(parts),
   };
 }
 
 /** An execution that began. */
-export interface Start {
+export interface ExecutionStart {
   readonly position: Position;
   readonly attempt: number;
   readonly at: number;
@@ -68,38 +77,42 @@ export interface Start {
  * an `attempt`. An acceptance that was handed back began nothing, unless its node accepted the task again before it
  * handed the task back.
  */
-export function startsOf(about: readonly Fact[]): Start[] {
-  const returns = ofType(about, 'handed-back');
-  const accepted = ofType(about, 'accepted');
-  const atOnce = accepted.filter(({ position }) => {
-    const next = accepted.map((each) => each.position).filter((each) => follows(each, position));
-    return !returns.some(
-      (each) => follows(each.position, position) && !next.some((again) => follows(each.position, again)),
+export function findExecutionStarts(slotFacts: readonly Fact[]): ExecutionStart[] {
+  const handBacks = filterByType(slotFacts, 'handed-back');
+  const accepted = filterByType(slotFacts, 'accepted');
+  const startedImmediately = accepted.filter(({ position }) => {
+    const next = accepted.map((each) => each.position).filter((each) => isLaterFromSameNode(each, position));
+    return !handBacks.some(
+      (each) =>
+        isLaterFromSameNode(each.position, position) &&
+        !next.some((again) => isLaterFromSameNode(each.position, again)),
     );
   });
-  return [...ofType(about, 'started'), ...atOnce].flatMap(({ position, record: { attempt, at } }) => {
-    if (attempt === undefined) return [];
-    const returnedAt = returns.find((each) => follows(each.position, position))?.record.at;
-    return [{ position, attempt, at, ...(returnedAt !== undefined && { returnedAt }) }];
-  });
+  return [...filterByType(slotFacts, 'started'), ...startedImmediately].flatMap(
+    ({ position, record: { attempt, at } }) => {
+      if (attempt === undefined) return [];
+      const returnedAt = handBacks.find((each) => isLaterFromSameNode(each.position, position))?.record.at;
+      return [{ position, attempt, at, ...(returnedAt !== undefined && { returnedAt }) }];
+    },
+  );
 }
 
-/** Failure of an execution that was cut off, for instance by a crash, and whose node then handed the task back. */
-const LEFT = { code: 'left', message: 'the node gave the task back before the execution ended' };
+/** Failure of an execution that was interrupted, for instance by a crash, and whose node then handed the task back. */
+const HANDED_BACK_FAILURE = { code: 'left', message: 'the node gave the task back before the execution ended' };
 
-function foldAttempts(about: readonly Fact[]): Attempt[] {
-  const failures = ofType(about, 'failed');
-  return startsOf(about)
+function foldAttempts(slotFacts: readonly Fact[]): Attempt[] {
+  const failures = filterByType(slotFacts, 'failed');
+  return findExecutionStarts(slotFacts)
     .map(({ position, attempt, at, returnedAt }) => {
       const failure = failures.find((f) => f.position.origin === position.origin && f.record.attempt === attempt);
-      const left = returnedAt === undefined ? undefined : { at: returnedAt, ...LEFT };
-      const failed = failure ? failureIn(failure.record) : left;
+      const handBackFailure = returnedAt === undefined ? undefined : { at: returnedAt, ...HANDED_BACK_FAILURE };
+      const failed = failure ? toAttemptFailure(failure.record) : handBackFailure;
       return { number: attempt, by: position.origin, startedAt: at, ...(failed && { failed }) };
     })
     .sort((a, b) => a.number - b.number || a.startedAt - b.startedAt);
 }
 
-function failureIn({
+function toAttemptFailure({
   at,
   code,
   message,
@@ -122,24 +135,24 @@ function failureIn({
 /**
  * Finds the last acceptance that was not handed back. Both records are in one log of that node, or in consecutive ones.
  */
-function foldHolding(about: readonly Fact[]): Pick<Task, 'accepted' | 'handedBack'> {
-  const returns = ofType(about, 'handed-back');
-  const accepted = ofType(about, 'accepted')
-    .filter(({ position }) => !returns.some((each) => follows(each.position, position)))
+function foldAcceptance(slotFacts: readonly Fact[]): Pick<Task, 'accepted' | 'handedBack'> {
+  const handBacks = filterByType(slotFacts, 'handed-back');
+  const accepted = filterByType(slotFacts, 'accepted')
+    .filter(({ position }) => !handBacks.some((each) => isLaterFromSameNode(each.position, position)))
     .sort((a, b) => a.record.at - b.record.at)
     .at(-1);
   return {
-    handedBack: returns.map(({ position }) => position.origin),
+    handedBack: handBacks.map(({ position }) => position.origin),
     ...(accepted && { accepted: { by: accepted.position.origin, at: accepted.record.at } }),
   };
 }
 
-function follows(later: Position, earlier: Position): boolean {
+function isLaterFromSameNode(later: Position, earlier: Position): boolean {
   return later.origin === earlier.origin && comparePositions(later, earlier) > 0;
 }
 
-function foldRound(about: readonly Fact[]): Pick<Task, 'round' | 'retried'> {
-  const retries = ofType(about, 'retried').map(({ record }) => record);
+function foldRound(slotFacts: readonly Fact[]): Pick<Task, 'round' | 'retried'> {
+  const retries = filterByType(slotFacts, 'retried').map(({ record }) => record);
   const round = Math.max(0, ...retries.map((each) => each.round));
   const last = retries.filter((each) => each.round === round);
   if (last.length === 0) return { round };
@@ -148,12 +161,12 @@ function foldRound(about: readonly Fact[]): Pick<Task, 'round' | 'retried'> {
 }
 
 /** Returns how the slot ended. A dead letter that an operator has retried no longer counts. */
-function foldEnds(about: readonly Fact[]): Pick<Task, 'done' | 'superseded' | 'dead'> {
-  const { round } = foldRound(about);
-  const done = ofType(about, 'done')[0];
-  const superseded = ofType(about, 'superseded')[0]?.record;
-  const dead = ofType(about, 'dead').find(({ record }) => (record.round ?? 0) >= round)?.record;
-  const dropped = ofType(about, 'dropped').some(({ record }) => record.round >= round);
+function foldEnds(slotFacts: readonly Fact[]): Pick<Task, 'done' | 'superseded' | 'dead'> {
+  const { round } = foldRound(slotFacts);
+  const done = filterByType(slotFacts, 'done')[0];
+  const superseded = filterByType(slotFacts, 'superseded')[0]?.record;
+  const dead = filterByType(slotFacts, 'dead').find(({ record }) => (record.round ?? 0) >= round)?.record;
+  const dropped = filterByType(slotFacts, 'dropped').some(({ record }) => record.round >= round);
   return {
     ...(done && { done: { by: done.position.origin, at: done.record.at, result: done.record.result } }),
     ...(superseded && { superseded: { by: superseded.by, at: superseded.at } }),
@@ -161,7 +174,7 @@ function foldEnds(about: readonly Fact[]): Pick<Task, 'done' | 'superseded' | 'd
   };
 }
 
-function stateOf({
+function deriveTaskState({
   attempts,
   accepted,
   done,

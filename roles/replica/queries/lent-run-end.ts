@@ -15,10 +15,10 @@ export interface LentRunEndParts {
 }
 
 /**
- * Returns what the run of a task for another org left; undefined if there was none, or if it left nothing.
+ * Returns the result of the run of a task for another org; undefined if there was no run or no result.
  * @throws MeshError `org-text-deleted`, `blob-missing`
  */
-export async function lentRunEndOf(
+export async function loadLentRunEnd(
   event: MeshEvent,
   slot: SlotId,
   { journal, tables, blobs, texts }: LentRunEndParts,

@@ -3,7 +3,7 @@ import { type BlobName, BlobNameSchema } from '../../../protocols/blob.ts';
 import { hasCode, MeshError } from '../../../protocols/errors.ts';
 import { EventDataSchema, type MeshEvent } from '../../../protocols/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import { approvedIdOf, askedIdOf, askingOrgOf } from '../../../protocols/lent-work.ts';
+import { parseRequestingOrg, toApprovedEventId, toRequestEventId } from '../../../protocols/lent-work.ts';
 import { type Answer, AnswerSchema, type Result } from '../../../protocols/result.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { openText, sealText } from '../../policy/sealed-text.ts';
@@ -13,7 +13,7 @@ import type { Tables } from '../../ports/tables.ts';
 import { getRow } from '../tables/rows.ts';
 
 /** The key to everything that another org sent with one task, and to the answer. Stored as a blob. */
-const KeySchema = z.object({
+const StoredKeySchema = z.object({
   key: z.string().regex(/^[\w-]{43}$/),
   /** Days after the end of the task at which the key is deleted. */
   keepDays: z.int().positive(),
@@ -28,8 +28,9 @@ export interface LentTextsParts {
 }
 
 /**
- * Texts of other orgs. Records hold them encrypted, and the key is a blob: without it, they are gone from every log,
- * table and backup that is made later, while the logs keep their signatures. Everybody else sees a record without text.
+ * Texts of other orgs. Records hold them encrypted, and the key is a blob: deleting it erases them from every log,
+ * table and later backup (crypto-shredding), while the logs keep their signatures. Everybody else sees a record without
+ * text.
  */
 export class LentTexts {
   readonly #parts: LentTextsParts;
@@ -45,8 +46,8 @@ export class LentTexts {
   async seal(event: MeshEvent, key: Uint8Array, keepDays: number): Promise<MeshEvent> {
     const { asked, lentTo, ...text } = event.data;
     if (lentTo === undefined) return event;
-    const kept = { key: Buffer.from(key).toString('base64url'), keepDays };
-    const name = await this.#parts.blobs.keep(Buffer.from(JSON.stringify(kept)), event.id);
+    const storedKey = { key: Buffer.from(key).toString('base64url'), keepDays };
+    const name = await this.#parts.blobs.keep(Buffer.from(JSON.stringify(storedKey)), event.id);
     const sealed = { key: name, text: sealText(text, key) };
     return { ...event, data: { ...(asked && { asked }), lentTo: { ...lentTo, sealed } } };
   }
@@ -55,7 +56,7 @@ export class LentTexts {
   async open(event: MeshEvent): Promise<MeshEvent> {
     const { lentTo, ...rest } = event.data;
     if (lentTo?.sealed === undefined) return event;
-    const text = EventDataSchema.parse(openText(lentTo.sealed.text, await this.#keyOf(event, lentTo.sealed.key)));
+    const text = EventDataSchema.parse(openText(lentTo.sealed.text, await this.#loadKey(event, lentTo.sealed.key)));
     return { ...event, data: { ...text, ...rest, lentTo } };
   }
 
@@ -67,89 +68,89 @@ export class LentTexts {
     const summary = `The answer is kept for ${lentTo.org}.`;
     const answer: Answer = { summary, findings: [], recommendations: [], confidence };
     const { key } = lentTo.sealed;
-    return { ...result, answer, sealed: sealText(result.answer, await this.#keyOf(event, key)), sealedWith: key };
+    return { ...result, answer, sealed: sealText(result.answer, await this.#loadKey(event, key)), sealedWith: key };
   }
 
   /** @throws MeshError `org-text-deleted`, `blob-missing` */
-  async answerOf(
+  async openAnswer(
     event: MeshEvent,
     { answer, sealed, sealedWith = event.data.lentTo?.sealed?.key }: Pick<Result, 'answer' | 'sealed' | 'sealedWith'>,
   ): Promise<Answer> {
-    return sealed === undefined ? answer : AnswerSchema.parse(openText(sealed, await this.#keyOf(event, sealedWith)));
+    return sealed === undefined ? answer : AnswerSchema.parse(openText(sealed, await this.#loadKey(event, sealedWith)));
   }
 
   /** Encrypts a value with the key of its event, for a blob. */
   async sealValue(event: MeshEvent, value: unknown): Promise<Uint8Array> {
     const name = event.data.lentTo?.sealed?.key;
-    const text = sealText(value, await this.#keyOf(event, name));
+    const text = sealText(value, await this.#loadKey(event, name));
     return Buffer.from(JSON.stringify({ key: name, text }));
   }
 
   /** Returns what `sealValue` encrypted. @throws MeshError `org-text-deleted`, `blob-missing` */
   async openValue(event: MeshEvent, bytes: Uint8Array): Promise<unknown> {
     const { key, text } = SealedValueSchema.parse(JSON.parse(Buffer.from(bytes).toString()));
-    return openText(text, await this.#keyOf(event, key));
+    return openText(text, await this.#loadKey(event, key));
   }
 
-  async #keyOf({ id, data: { lentTo } }: MeshEvent, name: BlobName | undefined): Promise<Uint8Array> {
+  async #loadKey({ id, data: { lentTo } }: MeshEvent, name: BlobName | undefined): Promise<Uint8Array> {
     const { blobs, tables, runtime } = this.#parts;
-    const deleted = () => new MeshError('org-text-deleted', { org: lentTo?.org ?? '' });
-    if (name === undefined) throw deleted();
+    const deletedError = () => new MeshError('org-text-deleted', { org: lentTo?.org ?? '' });
+    if (name === undefined) throw deletedError();
     try {
       const { key, keepDays } = decodeKey(await blobs.get(name, id));
       // Another node may still have a key that was deleted here.
-      if (isOver(id, keepDays, runtime.wall(), tables)) throw deleted();
+      if (isKeyExpired(id, keepDays, runtime.wall(), tables)) throw deletedError();
       return Buffer.from(key, 'base64url');
     } catch (error) {
-      if (hasCode(error, 'blob-missing') && endOf(id, tables) !== undefined) throw deleted();
+      if (hasCode(error, 'blob-missing') && findEndTime(id, tables) !== undefined) throw deletedError();
       throw error;
     }
   }
 }
 
 function decodeKey(bytes: Uint8Array) {
-  return KeySchema.parse(JSON.parse(Buffer.from(bytes).toString()));
+  return StoredKeySchema.parse(JSON.parse(Buffer.from(bytes).toString()));
 }
 
 /** Returns when the task of another org ended, in wall-clock milliseconds; undefined while it is open or unknown. */
-function endOf(eventId: EventId, tables: Pick<Tables, 'get'>): number | undefined {
+function findEndTime(eventId: EventId, tables: Pick<Tables, 'get'>): number | undefined {
   // After an approval, the work is an event of its own with the same text.
-  const asked = askedIdOf(eventId);
-  const known = [asked, approvedIdOf(asked)].filter((id) => getRow(tables, 'ids', id) !== undefined);
+  const requestId = toRequestEventId(eventId);
+  const known = [requestId, toApprovedEventId(requestId)].filter((id) => getRow(tables, 'ids', id) !== undefined);
   const ends = known.map((id) => getRow(tables, 'settled', id)?.at);
   return ends.length === 0 || ends.includes(undefined) ? undefined : Math.max(...ends.map((at) => at ?? 0));
 }
 
-function isOver(eventId: EventId, keepDays: number, now: number, tables: Pick<Tables, 'get'>): boolean {
-  const end = endOf(eventId, tables);
+function isKeyExpired(eventId: EventId, keepDays: number, now: number, tables: Pick<Tables, 'get'>): boolean {
+  const end = findEndTime(eventId, tables);
   return end !== undefined && end + keepDays * DAY_MS <= now;
 }
 
 /** Returns the keys of other orgs' texts that have to be deleted now. */
-export async function keysToDelete(
+export async function findExpiredKeys(
   blobs: Pick<BlobStore, 'notes' | 'get'>,
   now: number,
   tables: Pick<Tables, 'get'>,
 ): Promise<BlobName[]> {
   const due: BlobName[] = [];
   for (const [name, { eventId }] of await blobs.notes()) {
-    const end = askingOrgOf(eventId) === undefined ? undefined : endOf(eventId, tables);
+    const end = parseRequestingOrg(eventId) === undefined ? undefined : findEndTime(eventId, tables);
     if (end === undefined || end + DAY_MS > now) continue;
     const bytes = await blobs.get(name);
-    // What a coding agent left is a blob of the same event, and cannot be read without the key.
-    const { data: kept } = KeySchema.safeParse(bytes && JSON.parse(Buffer.from(bytes).toString()));
-    if (kept !== undefined && isOver(eventId, kept.keepDays, now, tables)) due.push(name);
+    // A coding agent's result is a blob of the same event, and cannot be read without the key.
+    const { data: storedKey } = StoredKeySchema.safeParse(bytes && JSON.parse(Buffer.from(bytes).toString()));
+    if (storedKey !== undefined && isKeyExpired(eventId, storedKey.keepDays, now, tables)) due.push(name);
   }
   return due;
 }
 
 /** Fetches the key of each new event of another org, so that its text does not depend on the node that accepted it. */
-export function copyKeys(journal: Pick<Journal, 'onCommit'>, blobs: Pick<Blobs, 'get'>): void {
+export function replicateKeys(journal: Pick<Journal, 'onCommit'>, blobs: Pick<Blobs, 'get'>): void {
   journal.onCommit((entries) => {
     for (const { decoded, own } of entries) {
       const event = decoded.ok && decoded.record.type === 'event' && !own ? decoded.record.event : undefined;
       const sealed = event?.data.lentTo?.sealed;
-      // The general that does the work asks again.
+      // The general that does the work retries the fetch.
       if (event !== undefined && sealed !== undefined) blobs.get(sealed.key, event.id).catch(() => undefined);
     }
   });

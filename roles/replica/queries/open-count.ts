@@ -1,4 +1,4 @@
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
@@ -9,17 +9,17 @@ export interface OpenCountParts {
   readonly runtime: Pick<Runtime, 'after' | 'log'>;
 }
 
-/** Copies of events make the running count inexact. */
+/** Duplicate events make the running count inexact. */
 const RECOUNT_MS = 60_000;
 /** Rows read at a time, which takes a few milliseconds. */
-const PAGE = 1_000;
+const PAGE_SIZE = 1_000;
 
 /** Number of unsettled events. Counted at the start and once a minute, and adjusted record by record in between. */
 export class OpenCount {
   readonly #parts: OpenCountParts;
   #value = 0;
   /** Changes committed since the current count began. */
-  #since = 0;
+  #delta = 0;
   #cancel: () => void = () => {};
   #stopped = false;
 
@@ -28,14 +28,14 @@ export class OpenCount {
     parts.journal.onCommit((entries) => {
       for (const { decoded } of entries) {
         if (!decoded.ok) continue;
-        if (decoded.record.type === 'event') this.#since += 1;
-        if (decoded.record.type === 'settled') this.#since -= 1;
+        if (decoded.record.type === 'event') this.#delta += 1;
+        if (decoded.record.type === 'settled') this.#delta -= 1;
       }
     });
   }
 
   get value(): number {
-    return Math.max(0, this.#value + this.#since);
+    return Math.max(0, this.#value + this.#delta);
   }
 
   async start(): Promise<void> {
@@ -49,11 +49,11 @@ export class OpenCount {
 
   async #recount(): Promise<void> {
     this.#value = this.value;
-    this.#since = 0;
+    this.#delta = 0;
     try {
       this.#value = await this.#count();
     } catch (error) {
-      this.#parts.runtime.log.warn({ problem: messageOf(error) }, 'cannot count open events');
+      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot count open events');
     }
     if (!this.#stopped) this.#cancel = this.#parts.runtime.after(RECOUNT_MS, () => void this.#recount());
   }
@@ -61,10 +61,10 @@ export class OpenCount {
   async #count(): Promise<number> {
     let count = 0;
     for (let after = ''; !this.#stopped; ) {
-      const rows = await this.#parts.tables.range('open', { after, limit: PAGE });
+      const rows = await this.#parts.tables.range('open', { after, limit: PAGE_SIZE });
       count += rows.length;
       const last = rows.at(-1);
-      if (last === undefined || rows.length < PAGE) break;
+      if (last === undefined || rows.length < PAGE_SIZE) break;
       [after] = last;
     }
     return count;

@@ -1,12 +1,12 @@
 import { MeshError } from '../../../protocols/errors.ts';
-import { runIdOf } from '../../../protocols/run.ts';
+import { deriveRunId } from '../../../protocols/run.ts';
 import type { OpenRun } from '../../policy/run-order.ts';
-import { jobOfToken, tokenHashOf } from '../../policy/run-token.ts';
+import { hashRunToken, parseTokenJob } from '../../policy/run-token.ts';
 import type { Tables } from '../../ports/tables.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
 
 /** A requested run that has not ended, with the facts that people need. */
-export interface KnownRun extends OpenRun, Pick<Row<'runs'>, 'eventId' | 'slot' | 'attempt'> {
+export interface OpenRunDetails extends OpenRun, Pick<Row<'runs'>, 'eventId' | 'slot' | 'attempt'> {
   readonly kind: NonNullable<Row<'runs'>['requested']>['kind'];
   /** Home cluster of the repository. */
   readonly cluster: string;
@@ -14,14 +14,14 @@ export interface KnownRun extends OpenRun, Pick<Row<'runs'>, 'eventId' | 'slot' 
   readonly admittedAt?: number;
 }
 
-export async function loadOpenRuns(tables: Tables): Promise<KnownRun[]> {
-  return (await loadOpenRows(tables)).map(knownRun);
+export async function loadOpenRuns(tables: Tables): Promise<OpenRunDetails[]> {
+  return (await loadOpenRunRows(tables)).map(toRunDetails);
 }
 
 /** An open run with all stages that it has reached. */
-export type OpenRow = Row<'runs'> & { readonly requested: NonNullable<Row<'runs'>['requested']> };
+export type OpenRunRow = Row<'runs'> & { readonly requested: NonNullable<Row<'runs'>['requested']> };
 
-export async function loadOpenRows(tables: Tables): Promise<OpenRow[]> {
+export async function loadOpenRunRows(tables: Tables): Promise<OpenRunRow[]> {
   const open = await rangeRows(tables, 'openRuns');
   return open.flatMap(([key]) => {
     const row = getRow(tables, 'runs', key);
@@ -30,19 +30,19 @@ export async function loadOpenRows(tables: Tables): Promise<OpenRow[]> {
 }
 
 /** Returns the run to which an agent's token belongs. @throws MeshError `run-token-refused` */
-export async function openRowOf(token: string, tables: Tables): Promise<OpenRow> {
-  const job = jobOfToken(token);
+export async function findRunByToken(token: string, tables: Tables): Promise<OpenRunRow> {
+  const job = parseTokenJob(token);
   if (job === undefined) throw new MeshError('run-token-refused', { problem: 'it is not the token of a run' });
-  const tokenHash = tokenHashOf(token);
-  const row = (await loadOpenRows(tables)).find(({ begun }) => begun?.tokenHash === tokenHash);
+  const tokenHash = hashRunToken(token);
+  const row = (await loadOpenRunRows(tables)).find(({ begun }) => begun?.tokenHash === tokenHash);
   if (row !== undefined) return row;
   throw new MeshError('run-token-refused', { problem: `the job ${job} has ended, or another has taken its place` });
 }
 
-function knownRun({ eventId, slot, attempt, requested, admitted }: OpenRow): KnownRun {
+function toRunDetails({ eventId, slot, attempt, requested, admitted }: OpenRunRow): OpenRunDetails {
   const { at, kind, repository, branches, cluster } = requested;
   return {
-    run: runIdOf(eventId, slot),
+    run: deriveRunId(eventId, slot),
     eventId,
     slot,
     attempt,

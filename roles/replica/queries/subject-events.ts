@@ -1,44 +1,44 @@
 import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
 import { KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '../../ports/tables.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
-import { loadStory, type StoryParts } from './event-histories.ts';
+import { type EventHistoryParts, loadEventHistory } from './event-histories.ts';
 
 /** Returns the unsettled events of one subject that this node knows. */
-export async function openEventsOf(subject: string, tables: Tables): Promise<EventId[]> {
+export async function loadOpenSubjectEventIds(subject: string, tables: Tables): Promise<EventId[]> {
   const ids = (await tables.range('open')).map(([key]) => EventIdSchema.parse(key));
-  return ids.filter((id) => lineOf(id, tables)?.subject === subject);
+  return ids.filter((id) => getEventRow(id, tables)?.subject === subject);
 }
 
-/** Most decisions about a subject that are read. Only a branch that is pushed to for years has more. */
-const LOOKED_THROUGH = 500;
+/** Maximum number of decisions read for a subject. Only a branch that is pushed to for years has more. */
+const MAX_DECISIONS = 500;
 
 /** Returns the events of one subject that have been decided, the latest decision first. */
-export async function decidedEventsOf(subject: string, tables: Tables): Promise<readonly Row<'events'>[]> {
-  return (await decidedIdsOf(subject, tables)).flatMap((id) => lineOf(id, tables) ?? []);
+export async function loadDecidedEvents(subject: string, tables: Tables): Promise<readonly Row<'events'>[]> {
+  return (await loadDecidedEventIds(subject, tables)).flatMap((id) => getEventRow(id, tables) ?? []);
 }
 
 /** Returns their ids, also of events that are not here themselves. */
-export async function decidedIdsOf(subject: string, tables: Tables): Promise<readonly EventId[]> {
-  const rows = await tables.range('subject_events', { prefix: tableKey(subject, ''), limit: LOOKED_THROUGH });
+export async function loadDecidedEventIds(subject: string, tables: Tables): Promise<readonly EventId[]> {
+  const rows = await tables.range('subject_events', { prefix: tableKey(subject, ''), limit: MAX_DECISIONS });
   // `subjectEventKey` ends with the id.
   return [...new Set(rows.map(([key]) => key.slice(key.lastIndexOf(KEY_SEPARATOR) + 1) as EventId))];
 }
 
 /** Returns the newest head of a pull request that an event reported. Comments do not report a head. */
-export async function newestHeadOf(subject: string, parts: StoryParts): Promise<string | undefined> {
-  for (const { eventId } of await decidedEventsOf(subject, parts.tables)) {
-    const { event } = await loadStory(eventId, parts);
+export async function findNewestHead(subject: string, parts: EventHistoryParts): Promise<string | undefined> {
+  for (const { eventId } of await loadDecidedEvents(subject, parts.tables)) {
+    const { event } = await loadEventHistory(eventId, parts);
     if (event?.data.pullRequest !== undefined) return event.data.pullRequest.head.sha;
   }
   return undefined;
 }
 
-const PAGE = 512;
+const PAGE_SIZE = 512;
 
 /** Yields the rows of all events, newest first, reading pages as needed. */
-export async function* newestEvents(tables: Tables): AsyncGenerator<Row<'events'>> {
+export async function* iterateNewestEvents(tables: Tables): AsyncGenerator<Row<'events'>> {
   for (let after: string | undefined; ; ) {
-    const rows = await rangeRows(tables, 'events', { ...(after !== undefined && { after }), limit: PAGE });
+    const rows = await rangeRows(tables, 'events', { ...(after !== undefined && { after }), limit: PAGE_SIZE });
     for (const [, line] of rows) yield line;
     after = rows.at(-1)?.[0];
     if (after === undefined) return;
@@ -46,7 +46,7 @@ export async function* newestEvents(tables: Tables): AsyncGenerator<Row<'events'
 }
 
 /** Undefined while the event itself is not here. */
-export function lineOf(id: EventId, tables: Pick<Tables, 'get'>): Row<'events'> | undefined {
+export function getEventRow(id: EventId, tables: Pick<Tables, 'get'>): Row<'events'> | undefined {
   const known = getRow(tables, 'ids', id);
   return known && getRow(tables, 'events', tableKey(newestFirst(known.at), id));
 }

@@ -1,6 +1,6 @@
 import type { SlotId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
-import { PHASE_OF, type RunPhase } from '../../../protocols/run.ts';
+import { PHASE_BY_OUTCOME, type RunPhase } from '../../../protocols/run.ts';
 import type { TaskState } from '../tables/event-history.ts';
 
 /**
@@ -21,7 +21,7 @@ export interface Transitions {
 }
 
 /** What was known when the record was written. */
-export interface Before {
+export interface PriorState {
   /** Slots in earlier decisions about the event. */
   readonly slots?: ReadonlySet<SlotId>;
   /** The slot has a run that has not ended. */
@@ -29,9 +29,9 @@ export interface Before {
 }
 
 /** A task that had ended elsewhere leaves the inbox of its node with such a failure. */
-const ENDED_ELSEWHERE: readonly string[] = ['superseded', 'session-cancelled'];
+const ENDED_ELSEWHERE_CODES: readonly string[] = ['superseded', 'session-cancelled'];
 
-export function transitionsOf(record: MeshRecord, { slots, hasRun = false }: Before = {}): Transitions {
+export function deriveTransitions(record: MeshRecord, { slots, hasRun = false }: PriorState = {}): Transitions {
   switch (record.type) {
     case 'distribution':
       return { tasks: record.slots.filter(({ slot }) => !slots?.has(slot)).map(() => 'offered') };
@@ -42,7 +42,7 @@ export function transitionsOf(record: MeshRecord, { slots, hasRun = false }: Bef
     case 'started':
       return { tasks: ['running'], session: 'running' };
     case 'failed':
-      return ENDED_ELSEWHERE.includes(record.code) ? {} : { tasks: ['failed'], session: 'failed' };
+      return ENDED_ELSEWHERE_CODES.includes(record.code) ? {} : { tasks: ['failed'], session: 'failed' };
     case 'done':
       return { tasks: ['done'], session: 'done' };
     case 'handed-back':
@@ -63,7 +63,7 @@ export function transitionsOf(record: MeshRecord, { slots, hasRun = false }: Bef
     case 'run-begun':
       return { run: 'Running' };
     case 'run-ended':
-      return { run: PHASE_OF[record.outcome] };
+      return { run: PHASE_BY_OUTCOME[record.outcome] };
     case 'event':
     case 'dropped':
     case 'intended':

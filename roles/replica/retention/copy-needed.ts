@@ -1,4 +1,4 @@
-import { hasCode, messageOf } from '../../../protocols/errors.ts';
+import { errorMessage, hasCode } from '../../../protocols/errors.ts';
 import type { LogId, PeerId, Position } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { isKeepable, type KeptRecord, type MeshRecord } from '../../../protocols/records/record.ts';
@@ -8,13 +8,13 @@ import type { Tables } from '../../ports/tables.ts';
 import { type CheckedRecord, checkRecord } from '../log/checked-record.ts';
 import type { Replica } from '../replica.ts';
 import { getRow } from '../tables/rows.ts';
-import { type Hold, isOrchestrator, type MeshState, obstacleIn } from './holds.ts';
-import { originalOf, type Verdict, type WaitingItem } from './verdicts.ts';
+import { findCopyBlocker, isOrchestrator, type MeshState, type RetentionHold } from './holds.ts';
+import { type RetentionVerdict, unwrapKept, type WaitingItem } from './verdicts.ts';
 
-export interface Judged {
+export interface ClassifiedRecord {
   readonly position: Position;
   readonly record: MeshRecord;
-  readonly verdict: Verdict;
+  readonly verdict: RetentionVerdict;
 }
 
 export interface CopyOptions {
@@ -31,31 +31,31 @@ export interface CopyParts {
   readonly isMember?: (peer: PeerId) => boolean;
   readonly mesh?: MeshState;
   /** Yields the old records of the log from where its floor has stopped, batch by batch. */
-  readonly oldRecords: () => AsyncGenerator<readonly Judged[]>;
+  readonly oldRecords: () => AsyncGenerator<readonly ClassifiedRecord[]>;
 }
 
 /**
  * Copies the old records of a log that are still needed to the end of this node's log, so that the floor can pass them
- * (L10). Each node copies its own, and orchestrators those of nodes that are gone. Returns what stands in the way.
+ * (L10). Each node copies its own, and orchestrators those of nodes that are gone. Returns what blocks this.
  */
-export async function copyNeeded(options: CopyOptions, parts: CopyParts): Promise<readonly Hold[]> {
+export async function copyNeededRecords(options: CopyOptions, parts: CopyParts): Promise<readonly RetentionHold[]> {
   const { self, log, overdueAt } = options;
   const isOurs = log.origin === self || (parts.isMember?.(log.origin) === false && isOrchestrator(self, parts.mesh));
   // The writer reports its own log, unless it runs an older build.
-  const isReported = obstacleIn(parts.mesh)?.by === 'older-builds';
+  const isReported = findCopyBlocker(parts.mesh)?.by === 'older-builds';
   // An older build has dropped its records of dead letters, and cannot copy them after its upgrade.
-  const isLeftOver = ({ record, verdict }: Judged) =>
+  const isOrphaned = ({ record, verdict }: ClassifiedRecord) =>
     verdict.is === 'needed' && verdict.item?.kind === 'dead-letter' && record.at <= overdueAt;
-  const isDue = (each: Judged) => (isOurs || isReported ? each.verdict.is === 'needed' : isLeftOver(each));
-  const isGain = await freesRecords(parts);
-  // A quiet log would only repeat itself. One that has ended can be forgotten afterwards.
+  const isDue = (each: ClassifiedRecord) => (isOurs || isReported ? each.verdict.is === 'needed' : isOrphaned(each));
+  const wouldFree = await canFreeRecords(parts);
+  // An idle log would only repeat itself. One that has ended can be forgotten afterwards.
   const hasEnded = log.hasEnded || (log.origin === self && log.epoch !== parts.replica.epoch);
-  if (!isGain && !hasEnded) return [];
+  if (!wouldFree && !hasEnded) return [];
   for await (const batch of parts.oldRecords()) {
     const copies: CheckedRecord[] = [];
-    let refusal: Refusal | undefined;
+    let refusal: CopyRefusal | undefined;
     for (const needed of batch.filter(isDue)) {
-      const copy = copyOf(needed, options, parts);
+      const copy = buildCopy(needed, options, parts);
       if ('holds' in copy) {
         refusal = copy;
         break;
@@ -63,58 +63,60 @@ export async function copyNeeded(options: CopyOptions, parts: CopyParts): Promis
       if (isOurs || !isReported) copies.push(copy);
     }
     await Promise.all(copies.map(({ record, encoded }) => parts.replica.append(record, encoded)));
-    if (refusal !== undefined) return isGain ? refusal.holds : [];
+    if (refusal !== undefined) return wouldFree ? refusal.holds : [];
   }
   return [];
 }
 
-async function freesRecords({ oldRecords }: CopyParts): Promise<boolean> {
+async function canFreeRecords({ oldRecords }: CopyParts): Promise<boolean> {
   for await (const batch of oldRecords()) {
     if (batch.some(({ record, verdict }) => verdict.is === 'over' && record.type !== 'card')) return true;
   }
   return false;
 }
 
-/** Without holds if it passes by itself. */
-interface Refusal {
-  readonly holds: readonly Hold[];
+/** Has no holds if it is transient. */
+interface CopyRefusal {
+  readonly holds: readonly RetentionHold[];
 }
 
-function copyOf(
-  { position, record: stored, verdict }: Judged,
+function buildCopy(
+  { position, record: stored, verdict }: ClassifiedRecord,
   { self }: CopyOptions,
   parts: CopyParts,
-): CheckedRecord | Refusal {
+): CheckedRecord | CopyRefusal {
   const { replica, runtime, mesh } = parts;
-  const { of, record } = originalOf(position, stored);
+  const { of, record } = unwrapKept(position, stored);
   const item = verdict.is === 'needed' ? verdict.item : undefined;
-  const refused = (hold: (item: WaitingItem) => Hold): Refusal => ({ holds: item === undefined ? [] : [hold(item)] });
-  const refusedFor = (problem: string) => refused((item) => ({ by: 'refusal', item, problem }));
-  const obstacle = obstacleIn(mesh);
+  const refuse = (hold: (item: WaitingItem) => RetentionHold): CopyRefusal => ({
+    holds: item === undefined ? [] : [hold(item)],
+  });
+  const refuseWithProblem = (problem: string) => refuse((item) => ({ by: 'refusal', item, problem }));
+  const obstacle = findCopyBlocker(mesh);
   // The newest record of a conversation counts wherever it is, so it is simply repeated, and every build reads that.
   const isRepeated = !isKeepable(record);
   const isHarmless = isRepeated && (position.origin === self || obstacle?.by === 'older-builds');
-  if (obstacle !== undefined && !isHarmless) return refused((item) => ({ ...obstacle, item }));
+  if (obstacle !== undefined && !isHarmless) return refuse((item) => ({ ...obstacle, item }));
   if (item?.kind === 'open-event' && replica.floors.isDisputed(item.eventId)) {
-    return refusedFor('one peer says that it has ended, and no other has confirmed that');
+    return refuseWithProblem('one peer reports that it has ended, and no other has confirmed that');
   }
-  // Of two records of the same time the higher position counts, which in the log of another node need not be ours.
+  // Of two records with the same time the higher position wins, which in the log of another node need not be ours.
   const repeated = { ...record, at: record.at + (position.origin === self ? 0 : 1) };
   const at = timestamp(runtime);
   const copy: MeshRecord = isRepeated
     ? repeated
-    : { v: WIRE_VERSION, type: 'kept', at, of, record, ...endOf(record, parts.tables) };
+    : { v: WIRE_VERSION, type: 'kept', at, of, record, ...getSettledEnd(record, parts.tables) };
   const problem = replica.writers.ownProblem(copy, { origin: self, epoch: replica.epoch });
-  if (problem !== undefined) return refusedFor(problem);
+  if (problem !== undefined) return refuseWithProblem(problem);
   try {
     return checkRecord(copy);
   } catch (error) {
-    if (hasCode(error, 'record-too-large')) return refusedFor(messageOf(error));
+    if (hasCode(error, 'record-too-large')) return refuseWithProblem(errorMessage(error));
     throw error;
   }
 }
 
-function endOf(record: MeshRecord, tables: Pick<Tables, 'get'>): Pick<KeptRecord, 'end'> {
+function getSettledEnd(record: MeshRecord, tables: Pick<Tables, 'get'>): Pick<KeptRecord, 'end'> {
   const row = record.type === 'event' ? getRow(tables, 'settled', record.event.id) : undefined;
   if (row === undefined) return {};
   const { event: _event, ...end } = row;

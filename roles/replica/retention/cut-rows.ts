@@ -1,10 +1,10 @@
 import { comparePositions, type EventId, type Position } from '../../../protocols/ids.ts';
 import type { UsageRecord } from '../../../protocols/records/agent-records.ts';
-import type { Decoded, EventRecord, KeptRecord, MeshRecord } from '../../../protocols/records/record.ts';
+import type { DecodedRecord, EventRecord, KeptRecord, MeshRecord } from '../../../protocols/records/record.ts';
 import { type TableOp, tableKey } from '../../ports/tables.ts';
-import { eventIdOfRecord } from '../tables/event-history.ts';
+import { getRecordEventId } from '../tables/event-history.ts';
 import { COUNTERS } from '../tables/events.ts';
-import { owedIn } from '../tables/owed-reviews.ts';
+import { toOwedReview } from '../tables/owed-reviews.ts';
 import { positionKey, put, type RowReader, remove } from '../tables/projection.ts';
 import type { Row } from '../tables/rows.ts';
 import { cutUsage } from '../tables/usage.ts';
@@ -18,7 +18,7 @@ export class CutRows {
   readonly #events = new Set<EventId>();
   readonly #counts = new Map<string, number>();
   readonly #usage: UsageRecord[] = [];
-  /** What is left of rows of `kept`. */
+  /** Remaining entries of the rows of `kept`. */
   readonly #copies = new Map<string, Row<'kept'>>();
   readonly #removed: TableOp[] = [];
   readonly #isCut: (position: Position) => boolean;
@@ -28,32 +28,32 @@ export class CutRows {
     this.#isCut = isCut;
   }
 
-  add(position: Position, decoded: Decoded, rows: RowReader): void {
+  add(position: Position, decoded: DecodedRecord, rows: RowReader): void {
     if (decoded.ok) this.#addRecord(position, decoded.record, rows);
     else this.#count(decoded.isRefused ? COUNTERS.refused : COUNTERS.unreadable);
   }
 
   #addRecord(position: Position, record: MeshRecord, rows: RowReader): void {
-    const eventId = eventIdOfRecord(record);
+    const eventId = getRecordEventId(record);
     if (eventId !== undefined) this.#events.add(eventId);
     this.#count(COUNTERS.records(record.type));
     if (record.type === 'usage') this.#usage.push(record);
-    if (record.type === 'done' && owedIn({ position, record }) !== undefined) {
+    if (record.type === 'done' && toOwedReview({ position, record }) !== undefined) {
       this.#removed.push(remove('owed_reviews', tableKey(record.eventId, record.slot)));
     }
-    if (record.type === 'event' && this.#copiesOf(position, rows).length === 0) this.#addEvent(position, record, rows);
+    if (record.type === 'event' && this.#getCopies(position, rows).length === 0) this.#addEvent(position, record, rows);
     if (record.type === 'kept') this.#addCopy(position, record, rows);
   }
 
   #addCopy(position: Position, { of, record }: KeptRecord, rows: RowReader): void {
-    const left = this.#copiesOf(of, rows).filter((copy) => comparePositions(copy, position) !== 0);
-    this.#copies.set(positionKey(of), left);
-    if (left.length > 0 || record.type !== 'event') return;
+    const remaining = this.#getCopies(of, rows).filter((copy) => comparePositions(copy, position) !== 0);
+    this.#copies.set(positionKey(of), remaining);
+    if (remaining.length > 0 || record.type !== 'event') return;
     this.#removed.push(remove('kept_events', record.event.id));
     if (this.#isCut(of)) this.#addEvent(of, record, rows);
   }
 
-  #copiesOf(position: Position, rows: RowReader): Row<'kept'> {
+  #getCopies(position: Position, rows: RowReader): Row<'kept'> {
     const key = positionKey(position);
     return this.#copies.get(key) ?? rows.get('kept', key) ?? [];
   }
@@ -68,16 +68,16 @@ export class CutRows {
 
   ops(rows: RowReader): readonly TableOp[] {
     const counts = [...this.#counts].flatMap(([key, by]) => {
-      const left = (rows.get('counters', key) ?? 0) - by;
+      const remaining = (rows.get('counters', key) ?? 0) - by;
       const cut = (rows.get('counters', COUNTERS.cut(key)) ?? 0) + by;
       return [
-        left === 0 ? remove('counters', key) : put('counters', key, left),
+        remaining === 0 ? remove('counters', key) : put('counters', key, remaining),
         put('counters', COUNTERS.cut(key), cut),
       ];
     });
     const unknown = [...this.#events].filter((id) => rows.get('ids', id) === undefined);
-    const copies = [...this.#copies].map(([key, left]) =>
-      left.length === 0 ? remove('kept', key) : put('kept', key, left),
+    const copies = [...this.#copies].map(([key, remaining]) =>
+      remaining.length === 0 ? remove('kept', key) : put('kept', key, remaining),
     );
     return [
       ...unknown.map((id) => remove('facts', id)),

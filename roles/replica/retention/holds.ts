@@ -1,10 +1,10 @@
 import { logKey, type PeerId, type Position } from '../../../protocols/ids.ts';
 import type { Roster } from '../../ports/roster.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
-import { conversationOf } from '../queries/conversation.ts';
+import { getConversation } from '../queries/conversation.ts';
 import type { LogSync } from '../sync/log-sync.ts';
-import { isListed } from '../tables/ends.ts';
-import { placedRecordsOf } from '../tables/places.ts';
+import { isPendingDeadLetter } from '../tables/ends.ts';
+import { listRecordRefs } from '../tables/places.ts';
 import { getRow } from '../tables/rows.ts';
 import type { WaitingItem } from './verdicts.ts';
 
@@ -12,26 +12,28 @@ import type { WaitingItem } from './verdicts.ts';
 export interface MeshState {
   readonly roster: Pick<Roster, 'members'>;
   readonly sync: Pick<LogSync, 'lacking' | 'stats'>;
-  /** Whether this node has every record that it has heard of. */
+  /** Whether this node has every record that it knows of. */
   readonly isReady: () => boolean;
-  /** Whether its configuration names peers, or a place to find them. */
+  /** Whether its configuration names peers, or a way to discover them. */
   readonly expectsPeers: boolean;
 }
 
 /** Why no record that outlives the retention may be written at the moment. */
-export type Obstacle = { readonly by: 'older-builds'; readonly peers: readonly PeerId[] } | { readonly by: 'cut-off' };
+export type CopyBlocker =
+  | { readonly by: 'older-builds'; readonly peers: readonly PeerId[] }
+  | { readonly by: 'cut-off' };
 
 /** Why old records are not dropped. */
-export type Hold =
-  | (Obstacle & { readonly item: WaitingItem })
+export type RetentionHold =
+  | (CopyBlocker & { readonly item: WaitingItem })
   | { readonly by: 'refusal'; readonly item: WaitingItem; readonly problem: string }
   | { readonly by: 'peers'; readonly place: Position; readonly peers?: readonly PeerId[] };
 
 /**
- * An older build could not read a copy, and would lose the event. A node that is cut off may take an event for open that
- * all others have ended and forgotten, and its copy would bring that event back.
+ * An older build could not read a copy, and would lose the event. A partitioned node may treat an event as open that
+ * all others have ended and expired, and its copy would resurrect that event.
  */
-export function obstacleIn(mesh: MeshState | undefined): Obstacle | undefined {
+export function findCopyBlocker(mesh: MeshState | undefined): CopyBlocker | undefined {
   if (mesh === undefined) return { by: 'cut-off' };
   const members = mesh.roster.members();
   const older = members.filter(({ presence }) => presence.card.readsKept !== true);
@@ -53,49 +55,50 @@ export interface HoldsParts {
 }
 
 /** Remembers what held back the last sweep. Sweeps are minutes apart, so each hold is checked again when it is read. */
-export class Holds {
+export class RetentionHolds {
   readonly #parts: HoldsParts;
-  #holds: readonly Hold[] = [];
-  /** All that the last sweep found. */
-  #before: ReadonlySet<string> = new Set();
+  #holds: readonly RetentionHold[] = [];
+  /** Keys of all holds of the last sweep. */
+  #previousKeys: ReadonlySet<string> = new Set();
 
   constructor(parts: HoldsParts) {
     this.#parts = parts;
   }
 
-  note(holds: readonly Hold[]): void {
-    // Records are often just on their way, or about to be copied by another node.
+  note(holds: readonly RetentionHold[]): void {
+    // Records are often just in transit, or about to be copied by another node.
     this.#holds = holds.filter(
-      (hold) => this.#before.has(keyOf(hold)) || (hold.by !== 'peers' && hold.by !== 'refusal'),
+      (hold) => this.#previousKeys.has(holdKey(hold)) || (hold.by !== 'peers' && hold.by !== 'refusal'),
     );
-    this.#before = new Set(holds.map(keyOf));
+    this.#previousKeys = new Set(holds.map(holdKey));
   }
 
-  current(): readonly Hold[] {
+  current(): readonly RetentionHold[] {
     const { mesh } = this.#parts;
-    return this.#holds.flatMap((hold): Hold[] => {
+    return this.#holds.flatMap((hold): RetentionHold[] => {
       if (hold.by === 'peers') {
         const peers = mesh?.sync.lacking(hold.place, hold.place.seq + 1) ?? [];
         return peers.length === 0 ? [] : [{ ...hold, peers }];
       }
-      if (!this.#waits(hold.item)) return [];
+      if (!this.#isWaiting(hold.item)) return [];
       if (hold.by === 'refusal') return [hold];
-      const obstacle = obstacleIn(mesh);
-      return obstacle === undefined ? [] : [{ ...obstacle, item: hold.item }];
+      const blocker = findCopyBlocker(mesh);
+      return blocker === undefined ? [] : [{ ...blocker, item: hold.item }];
     });
   }
 
-  #waits(item: WaitingItem): boolean {
+  #isWaiting(item: WaitingItem): boolean {
     const { tables } = this.#parts;
     if (item.kind === 'conversation')
-      return (conversationOf(item.subject, tables)?.status ?? 'completed') !== 'completed';
+      return (getConversation(item.subject, tables)?.status ?? 'completed') !== 'completed';
     if (item.kind === 'open-event') return getRow(tables, 'open', item.eventId) !== undefined;
-    return placedRecordsOf(item.eventId, tables).some(
-      ({ type, slot = '' }) => type === 'dead' && isListed(getRow(tables, 'dead', tableKey(item.eventId, slot)) ?? {}),
+    return listRecordRefs(item.eventId, tables).some(
+      ({ type, slot = '' }) =>
+        type === 'dead' && isPendingDeadLetter(getRow(tables, 'dead', tableKey(item.eventId, slot)) ?? {}),
     );
   }
 }
 
-function keyOf(hold: Hold): string {
+function holdKey(hold: RetentionHold): string {
   return hold.by === 'peers' ? logKey(hold.place) : JSON.stringify(hold.item);
 }

@@ -1,7 +1,7 @@
 import { comparePositions, type Position } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
-import { conversationOf } from '../queries/conversation.ts';
+import { getConversation } from '../queries/conversation.ts';
 import { getRow } from '../tables/rows.ts';
 
 /**
@@ -11,23 +11,23 @@ import { getRow } from '../tables/rows.ts';
  */
 export function isInForce(record: MeshRecord, position: Position, tables: Pick<Tables, 'get'>): boolean {
   if (record.type === 'conversation') {
-    const where = tableKey('conversations', record.conversationId);
-    return record.status !== 'completed' && isOf(getRow(tables, 'agent_rows', where), position);
+    const metaKey = tableKey('conversations', record.conversationId);
+    return record.status !== 'completed' && isSamePosition(getRow(tables, 'agent_rows', metaKey), position);
   }
   if (record.type !== 'approval') return false;
   const { subject, textHash } = record;
   return (
-    isOf(getRow(tables, 'approvals', tableKey(subject, textHash)), position) &&
+    isSamePosition(getRow(tables, 'approvals', tableKey(subject, textHash)), position) &&
     hasOpenConversation(subject, textHash, tables)
   );
 }
 
 /** True if an open conversation is about exactly this text. */
 export function hasOpenConversation(subject: string, textHash: string, tables: Pick<Tables, 'get'>): boolean {
-  const talk = conversationOf(subject, tables);
-  return talk !== undefined && talk.status !== 'completed' && talk.textHash === textHash;
+  const conversation = getConversation(subject, tables);
+  return conversation !== undefined && conversation.status !== 'completed' && conversation.textHash === textHash;
 }
 
-function isOf(row: Position | undefined, position: Position): boolean {
+function isSamePosition(row: Position | undefined, position: Position): boolean {
   return row !== undefined && comparePositions(row, position) === 0;
 }

@@ -7,8 +7,8 @@ import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/tables.ts';
 import { eachRow, getRow, type Row } from '../tables/rows.ts';
-import { CUT, HELD, largerOf, OF_CHANGE, sumOf } from '../tables/usage.ts';
-import { isOrchestrator, type MeshState, obstacleIn } from './holds.ts';
+import { addFigures, maxUsage, USAGE_BY_CHANGE, USAGE_CUT, USAGE_HELD } from '../tables/usage.ts';
+import { findCopyBlocker, isOrchestrator, type MeshState } from './holds.ts';
 
 export interface UsageTotalsOptions {
   readonly self?: PeerId;
@@ -23,25 +23,25 @@ export interface UsageTotalsParts {
   readonly mesh?: MeshState;
 }
 
-/** Most sums in one record, which leaves each a kilobyte. */
-const SUMS = 200;
+/** Leaves a kilobyte for each sum. */
+const MAX_SUMS_PER_RECORD = 200;
 
-type Sum = readonly [key: string, row: Row<'usage'>];
+type UsageSum = readonly [key: string, row: Row<'usage'>];
 
 /**
- * Records the sums of usage whose records are dropped, so that the logs still tell new nodes and backups of it (L10).
- * The sums stay in the tables, so what cannot be written now is written at a later sweep.
+ * Records the sums of usage whose records are dropped, so that new nodes and backups still get them from the logs
+ * (L10). The sums stay in the tables, so what cannot be written now is written at a later sweep.
  */
 export async function recordUsageTotals({ self, cutoff }: UsageTotalsOptions, parts: UsageTotalsParts): Promise<void> {
   const { replica, tables, runtime, mesh } = parts;
-  if (!isOrchestrator(self, mesh) || obstacleIn(mesh) !== undefined) return;
-  const sums: Sum[] = [];
-  const write = () => replica.append(recordOf(sums.splice(0), timestamp(runtime)));
+  if (!isOrchestrator(self, mesh) || findCopyBlocker(mesh) !== undefined) return;
+  const sums: UsageSum[] = [];
+  const write = () => replica.append(buildTotalsRecord(sums.splice(0), timestamp(runtime)));
   try {
-    for await (const sum of dueSums(cutoff, tables)) if (sums.push(sum) === SUMS) await write();
+    for await (const sum of iterateDueSums(cutoff, tables)) if (sums.push(sum) === MAX_SUMS_PER_RECORD) await write();
     if (sums.length > 0) await write();
   } catch (error) {
-    // The credential of this node does not allow it, which is a concern of its own.
+    // This node's credential does not allow it, which is reported as a separate concern.
     if (!hasCode(error, 'record-refused')) throw error;
   }
 }
@@ -50,32 +50,36 @@ export async function recordUsageTotals({ self, cutoff }: UsageTotalsOptions, pa
  * Yields all totals that this node knows, for a backup: its logs lack those that no orchestrator could record yet. They
  * count as old, so a restored orchestrator records them at its first sweep.
  */
-export async function* knownUsageTotals(tables: Tables): AsyncGenerator<UsageTotalsRecord> {
-  const sums: Sum[] = [];
-  for await (const sum of dueSums(Number.POSITIVE_INFINITY, tables)) {
-    if (sums.push(sum) === SUMS) yield recordOf(sums.splice(0), 0);
+export async function* streamUsageTotals(tables: Tables): AsyncGenerator<UsageTotalsRecord> {
+  const sums: UsageSum[] = [];
+  for await (const sum of iterateDueSums(Number.POSITIVE_INFINITY, tables)) {
+    if (sums.push(sum) === MAX_SUMS_PER_RECORD) yield buildTotalsRecord(sums.splice(0), 0);
   }
-  if (sums.length > 0) yield recordOf(sums, 0);
+  if (sums.length > 0) yield buildTotalsRecord(sums, 0);
 }
 
 /** Yields the sums that are larger here than in any record, and those whose records are old. */
-async function* dueSums(cutoff: number, tables: Tables): AsyncGenerator<Sum> {
-  for (const where of [CUT, OF_CHANGE]) {
-    for await (const [key, cut] of eachRow(tables, 'usage', { prefix: tableKey(where, '') })) {
+async function* iterateDueSums(cutoff: number, tables: Tables): AsyncGenerator<UsageSum> {
+  for (const section of [USAGE_CUT, USAGE_BY_CHANGE]) {
+    for await (const [key, cut] of eachRow(tables, 'usage', { prefix: tableKey(section, '') })) {
       // The whole day: a node that has only its last calls cannot add the two.
-      const own = where === CUT ? sumOf(getRow(tables, 'usage', HELD + key.slice(CUT.length)), cut, 1) : cut;
+      const own =
+        section === USAGE_CUT
+          ? addFigures(getRow(tables, 'usage', USAGE_HELD + key.slice(USAGE_CUT.length)), cut, 1)
+          : cut;
       const recorded = getRow(tables, 'usage_totals', key);
-      if (own.calls > (recorded?.calls ?? 0)) yield [key, largerOf(own, recorded)];
+      if (own.calls > (recorded?.calls ?? 0)) yield [key, maxUsage(own, recorded)];
     }
   }
   for await (const [key, { at, ...row }] of eachRow(tables, 'usage_totals')) if (at <= cutoff) yield [key, row];
 }
 
-function recordOf(sums: readonly Sum[], at: number): UsageTotalsRecord {
+function buildTotalsRecord(sums: readonly UsageSum[], at: number): UsageTotalsRecord {
   const record: UsageTotalsRecord = { v: WIRE_VERSION, type: 'usage-totals', at, days: [], pulls: [] };
   for (const [key, row] of sums) {
-    const [where, day = '', name = '', repository = '', provider = '', model = '', size] = key.split(KEY_SEPARATOR);
-    if (where === OF_CHANGE) record.pulls.push({ day, pull: name, ...row });
+    const [section, day = '', name = '', repository = '', provider = '', model = '', modelClass] =
+      key.split(KEY_SEPARATOR);
+    if (section === USAGE_BY_CHANGE) record.pulls.push({ day, pull: name, ...row });
     else
       record.days.push({
         day,
@@ -83,7 +87,7 @@ function recordOf(sums: readonly Sum[], at: number): UsageTotalsRecord {
         repository,
         provider,
         model,
-        modelClass: ModelClassSchema.parse(size),
+        modelClass: ModelClassSchema.parse(modelClass),
         ...row,
       });
   }

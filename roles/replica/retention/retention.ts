@@ -1,27 +1,27 @@
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import { type LogId, logKey, type PeerId, type Position } from '../../../protocols/ids.ts';
 import { LIMITS } from '../../../protocols/names.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import type { Decoded } from '../../../protocols/records/record.ts';
+import type { DecodedRecord } from '../../../protocols/records/record.ts';
 import type { BlobStore } from '../../ports/blobs.ts';
 import type { Batch, Disk } from '../../ports/disk.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import { type BulkTables, type TableOp, tableKey } from '../../ports/tables.ts';
-import { keysToDelete } from '../queries/lent-texts.ts';
+import { findExpiredKeys } from '../queries/lent-texts.ts';
 import type { Replica } from '../replica.ts';
-import { type ClosedParts, eventsAtWork, isCut, isKnown } from '../tables/closed.ts';
+import { type ClosedParts, isBelowFloor, isEventKnown, loadActiveEventIds } from '../tables/closed.ts';
 import { type ExpireParts, expireDecisions, expireEvents } from '../tables/expire-events.ts';
 import { put, type RowReader, remove } from '../tables/projection.ts';
 import { getRow, rangeRows } from '../tables/rows.ts';
-import { copyNeeded, type Judged } from './copy-needed.ts';
+import { type ClassifiedRecord, copyNeededRecords } from './copy-needed.ts';
 import { CutRows } from './cut-rows.ts';
 import { expireAgents } from './expire-agents.ts';
 import { expireReviews } from './expire-reviews.ts';
 import { expireUsage } from './expire-usage.ts';
-import { type Hold, Holds, type MeshState } from './holds.ts';
-import { keptLetters } from './kept-letters.ts';
+import { type MeshState, type RetentionHold, RetentionHolds } from './holds.ts';
+import { findRetainedDeadLetters } from './kept-letters.ts';
 import { recordUsageTotals } from './record-usage-totals.ts';
-import { type Verdict, Verdicts } from './verdicts.ts';
+import { RetentionClassifier, type RetentionVerdict } from './verdicts.ts';
 
 export interface RetentionOptions {
   /** How long a settled event and its id are kept, milliseconds. GitHub keeps deliveries for three days. */
@@ -52,42 +52,40 @@ export interface RetentionParts {
   readonly tables: BulkTables;
   readonly runtime: Runtime;
   readonly meter: Meter;
-  /**
-   * Returns how much of a log every peer has that was heard of within a day. Other peers do not hold back retention.
-   */
+  /** Returns how much of a log every peer has that was seen within a day. Other peers do not hold back retention. */
   lowestOf(log: LogId): number;
-  /** Whether a node has been heard of within a day. The last log of any other is forgotten too. Default: it has. */
+  /** Whether a node was seen within a day. The last log of any other is forgotten too. Default: true. */
   readonly isMember?: (peer: PeerId) => boolean;
   /** Absent: no `kept` records are written. */
   readonly mesh?: MeshState;
 }
 
 /** What one sweep dropped. */
-export interface Swept {
+export interface SweepResult {
   readonly records: number;
   readonly events: number;
 }
 
-const EVERY_MS = 10 * 60_000;
-/** Most records dropped in one write. */
-const CUT_RECORDS = 4 * LIMITS.groupRecords;
-/** Age at which a checkpoint that no record names is dropped. Its record is normally written right after it. */
-const RECORDED_WITHIN_MS = 10 * 60_000;
-interface ReadRecord {
+const SWEEP_INTERVAL_MS = 10 * 60_000;
+/** Maximum records dropped in one write. */
+const MAX_CUT_RECORDS = 4 * LIMITS.groupRecords;
+/** Age at which a checkpoint that no record refers to is dropped. Its record is normally written right after it. */
+const CHECKPOINT_GRACE_MS = 10 * 60_000;
+interface SegmentEntry {
   readonly position: Position;
-  readonly decoded: Decoded;
+  readonly decoded: DecodedRecord;
 }
 
-interface ReadSegment {
+interface Segment {
   readonly head: SignedHead;
-  readonly entries: readonly ReadRecord[];
+  readonly entries: readonly SegmentEntry[];
 }
 
 /** The segment at which the floor of a log has stopped. */
-interface Stop {
+interface FloorStop {
   readonly log: ListedLog;
   readonly from: number;
-  readonly verdict: Exclude<Verdict, { readonly is: 'over' }>;
+  readonly verdict: Exclude<RetentionVerdict, { readonly is: 'over' }>;
 }
 
 interface ListedLog extends LogId {
@@ -97,16 +95,16 @@ interface ListedLog extends LogId {
 }
 
 /**
- * A floor lies at the end of a segment. Most old segments can go, so many are read at a time, and one by one only where
- * some must stay.
+ * A floor lies at the end of a segment. Most old segments can be dropped, so many are read at a time, and one by one
+ * only where some must stay.
  */
 const MANY_SEGMENTS: Parameters<Disk['read']>[2] = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
 const NEXT_SEGMENT = { records: 1, bytes: 1 };
 
 /**
- * Raises the floor of every log over what has ended and is old (L5, L10), but never over a record that a peer heard of
- * within a day lacks. Records that must stay are copied to the end of this node's log first. Then forgets the ids and rows
- * of events that have no records left.
+ * Raises the floor of every log over what has ended and is old (L5, L10), but never over a record that a peer seen
+ * within a day lacks. Records that must stay are copied to the end of this node's log first. Then expires the ids and
+ * rows of events that have no records left.
  */
 export class Retention {
   readonly #options: RetentionOptions & Required<Pick<RetentionOptions, 'everyMs'>>;
@@ -114,23 +112,24 @@ export class Retention {
   #cancel: () => void = () => {};
   #sweeping: Promise<unknown> | undefined;
   #stopped = false;
-  /** Logs of which nothing was left at the last sweep. */
+  /** Logs that had no records left at the last sweep. */
   #empty: ReadonlySet<string> = new Set();
-  readonly #holds: Holds;
+  readonly #holds: RetentionHolds;
   /** Floors, where a log that is not held here has none of its records. */
   readonly #floors: ClosedParts['replica'];
 
   constructor(options: RetentionOptions, parts: RetentionParts) {
-    this.#options = { everyMs: Math.min(EVERY_MS, options.keepMs / 4), ...options };
+    this.#options = { everyMs: Math.min(SWEEP_INTERVAL_MS, options.keepMs / 4), ...options };
     this.#parts = parts;
-    this.#holds = new Holds(parts);
+    this.#holds = new RetentionHolds(parts);
     const { replica } = parts;
-    const pastOf = (log: LogId) => (replica.lengthOf(log) === 0 ? Number.POSITIVE_INFINITY : replica.pastLengthOf(log));
-    this.#floors = { floorOf: (log) => replica.floorOf(log) ?? { length: pastOf(log) } };
+    const pastLength = (log: LogId) =>
+      replica.lengthOf(log) === 0 ? Number.POSITIVE_INFINITY : replica.pastLengthOf(log);
+    this.#floors = { floorOf: (log) => replica.floorOf(log) ?? { length: pastLength(log) } };
   }
 
   /** Returns what kept old records from being dropped at the last sweep, and still does. */
-  holds(): readonly Hold[] {
+  holds(): readonly RetentionHold[] {
     return this.#holds.current();
   }
 
@@ -149,17 +148,17 @@ export class Retention {
   }
 
   /** Sweeps all logs now. */
-  async sweep(): Promise<Swept> {
+  async sweep(): Promise<SweepResult> {
     const { disk, tables, runtime, meter } = this.#parts;
     const cutoff = runtime.wall() - this.#options.keepMs;
-    const letters = await keptLetters(tables, runtime.wall());
+    const letters = await findRetainedDeadLetters(tables, runtime.wall());
     const records = await this.#cutLogs(cutoff, letters.events);
     const replica: ExpireParts['replica'] = { ...this.#floors, note: (ops) => this.#parts.replica.note(ops) };
     await expireUsage(cutoff, runtime.wall(), { tables, replica });
     await recordUsageTotals({ ...this.#options, cutoff }, this.#parts);
     await expireReviews(cutoff, runtime.wall(), { tables, replica });
     const events = await expireEvents(cutoff, letters.events, { tables, replica });
-    const expired = letters.expired.filter((eventId) => !isKnown(eventId, tables));
+    const expired = letters.expired.filter((eventId) => !isEventKnown(eventId, tables));
     if (expired.length > 0) runtime.log.warn({ events: expired.length }, 'dead letters expired unanswered');
     await expireDecisions(cutoff, { tables, replica });
     await expireAgents(cutoff, { tables, replica });
@@ -174,23 +173,23 @@ export class Retention {
   }
 
   /**
-   * Forgets logs that have ended and of which nothing is left. At the second sweep, because others drop their copies at
+   * Forgets logs that have ended and have no records left. Only at the second sweep, because peers drop their copies at
    * about the same time, and would have to list them again.
    */
   async #retireLogs(): Promise<void> {
     const { replica } = this.#parts;
-    const empty = this.#logs().filter((log) => log.hasEnded && replica.floorOf(log)?.length === log.length);
-    const gone = empty.filter((log) => this.#empty.has(logKey(log)));
-    for (const log of gone) replica.floors.retire(log);
+    const empty = this.#listLogs().filter((log) => log.hasEnded && replica.floorOf(log)?.length === log.length);
+    const retiring = empty.filter((log) => this.#empty.has(logKey(log)));
+    for (const log of retiring) replica.floors.retire(log);
     this.#empty = new Set(empty.map(logKey));
-    const keys = gone.map(({ origin, epoch }) => tableKey(origin, epoch));
+    const keys = retiring.map(({ origin, epoch }) => tableKey(origin, epoch));
     const ops = keys.flatMap((key) =>
       getRow(this.#parts.tables, 'credentials', key) ? [remove('credentials', key)] : [],
     );
     if (ops.length > 0) await replica.note(ops);
   }
 
-  #logs(): readonly ListedLog[] {
+  #listLogs(): readonly ListedLog[] {
     const { replica, isMember = () => true } = this.#parts;
     return replica.have().map(([origin, epoch, length], i, ends) => {
       const hasEnded = epoch !== replica.epoch && (ends[i + 1]?.[0] === origin || !isMember(origin));
@@ -204,13 +203,13 @@ export class Retention {
     const notes = (await blobs?.notes()) ?? [];
     if (notes.length === 0) return;
     const needed = new Set((await rangeRows(tables, 'sessions')).map(([, { stateRef }]) => stateRef));
-    const isOver = ([name, { at, eventId, kind }]: (typeof notes)[number]) =>
+    const isExpired = ([name, { at, eventId, kind }]: (typeof notes)[number]) =>
       kind === 'checkpoint'
-        ? at <= runtime.wall() - RECORDED_WITHIN_MS && !needed.has(name)
-        : at <= cutoff && !isKnown(eventId, tables);
-    const gone = notes.filter(isOver);
-    if (gone.length > 0) await blobs?.remove(gone.map(([name]) => name));
-    const keys = blobs === undefined ? [] : await keysToDelete(blobs, runtime.wall(), tables);
+        ? at <= runtime.wall() - CHECKPOINT_GRACE_MS && !needed.has(name)
+        : at <= cutoff && !isEventKnown(eventId, tables);
+    const expired = notes.filter(isExpired);
+    if (expired.length > 0) await blobs?.remove(expired.map(([name]) => name));
+    const keys = blobs === undefined ? [] : await findExpiredKeys(blobs, runtime.wall(), tables);
     if (keys.length > 0) await blobs?.erase(keys);
   }
 
@@ -219,34 +218,34 @@ export class Retention {
     try {
       await this.sweep();
     } catch (error) {
-      this.#parts.runtime.log.warn({ problem: messageOf(error) }, 'cannot drop old records');
+      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot drop old records');
     }
   }
 
   /** Returns how many records were dropped. */
   async #cutLogs(cutoff: number, letters: ReadonlySet<string>): Promise<number> {
     const { replica, tables, lowestOf } = this.#parts;
-    const logs = this.#logs().filter((log) => replica.isLogProjected(log) && !replica.isQuarantined(log));
+    const logs = this.#listLogs().filter((log) => replica.isLogProjected(log) && !replica.isQuarantined(log));
     const dropped = () => logs.reduce((sum, log) => sum + (replica.floorOf(log)?.length ?? 0), 0);
     const before = dropped();
     const isShared = (copy: Position) => !replica.isQuarantined(copy) && copy.seq < lowestOf(copy);
-    const judging = async (stuck?: ReadonlySet<string>) => {
-      const facts = { cutoff, keepMs: this.#options.keepMs, letters, atWork: await eventsAtWork(tables), stuck };
-      return () => new Verdicts(facts, { tables, replica: this.#floors, isShared });
+    const prepareClassifier = async (stuck?: ReadonlySet<string>) => {
+      const facts = { cutoff, keepMs: this.#options.keepMs, letters, atWork: await loadActiveEventIds(tables), stuck };
+      return () => new RetentionClassifier(facts, { tables, replica: this.#floors, isShared });
     };
-    const cut = async (some: readonly ListedLog[], stuck?: ReadonlySet<string>) => {
-      const stops: Stop[] = [];
-      for (const log of some) {
-        const stop = await this.#cutLog(log, await judging(stuck));
+    const cut = async (selected: readonly ListedLog[], stuck?: ReadonlySet<string>) => {
+      const stops: FloorStop[] = [];
+      for (const log of selected) {
+        const stop = await this.#cutLog(log, await prepareClassifier(stuck));
         if (stop !== undefined && stop.verdict.is !== 'young') stops.push(stop);
       }
       return stops;
     };
-    const logsOf = (stops: readonly Stop[]) => stops.map(({ log }) => log);
+    const logsOf = (stops: readonly FloorStop[]) => stops.map(({ log }) => log);
     // An end may have waited for an event in a log that came after its own.
     const stops = await cut(logsOf(await cut(logs)));
-    const holds: Hold[] = [];
-    for (const stop of stops) holds.push(...(await this.#pass(stop, await judging())));
+    const holds: RetentionHold[] = [];
+    for (const stop of stops) holds.push(...(await this.#unblockFloor(stop, await prepareClassifier())));
     const stuck = logsOf(stops.filter(({ verdict }) => verdict.is !== 'end'));
     await cut(logsOf(stops), new Set(stuck.map(logKey)));
     this.#holds.note(holds);
@@ -254,22 +253,22 @@ export class Retention {
   }
 
   /** Raises the floor of a log as far as possible. Returns undefined if nothing is left. */
-  async #cutLog(log: ListedLog, verdicts: () => Verdicts): Promise<Stop | undefined> {
+  async #cutLog(log: ListedLog, verdicts: () => RetentionClassifier): Promise<FloorStop | undefined> {
     const { replica, disk } = this.#parts;
     const limit = this.#parts.lowestOf(log);
-    let chunk: readonly ReadSegment[] = [];
+    let chunk: readonly Segment[] = [];
     let size = MANY_SEGMENTS;
-    let stop: Stop | undefined;
+    let stop: FloorStop | undefined;
     for (let from = replica.floorOf(log)?.length ?? 0; !this.#stopped && stop === undefined; ) {
       const batch = await disk.read(log, from, size);
       if (batch === undefined) break;
-      const { entries, verdict } = this.#readOver(batch, verdicts());
+      const { entries, verdict } = this.#readExpired(batch, verdicts());
       const last = { origin: log.origin, epoch: log.epoch, seq: batch.head.length - 1 };
       const obstacle = verdict ?? (last.seq < limit ? undefined : ({ is: 'unshared', place: last } as const));
       if (obstacle === undefined) {
         chunk = [...chunk, { head: batch.head, entries }];
         from = batch.head.length;
-        if (recordsIn(chunk) >= CUT_RECORDS) chunk = await this.#cut(chunk, log);
+        if (countRecords(chunk) >= MAX_CUT_RECORDS) chunk = await this.#cut(chunk, log);
       } else if (size === MANY_SEGMENTS) size = NEXT_SEGMENT;
       else stop = { log, from, verdict: obstacle };
     }
@@ -278,44 +277,50 @@ export class Retention {
   }
 
   /** Decodes a batch up to the first record that must stay. */
-  #readOver(batch: Batch, verdicts: Verdicts): { readonly entries: ReadRecord[]; readonly verdict?: Stop['verdict'] } {
-    const entries: ReadRecord[] = [];
+  #readExpired(
+    batch: Batch,
+    verdicts: RetentionClassifier,
+  ): { readonly entries: SegmentEntry[]; readonly verdict?: FloorStop['verdict'] } {
+    const entries: SegmentEntry[] = [];
     for (const entry of this.#decode(batch)) {
-      const verdict = verdicts.of(entry.position, entry.decoded);
+      const verdict = verdicts.classify(entry.position, entry.decoded);
       if (verdict.is !== 'over') return { entries, verdict };
       entries.push(entry);
     }
     return { entries };
   }
 
-  *#decode({ head, from, records }: Batch): Generator<ReadRecord> {
+  *#decode({ head, from, records }: Batch): Generator<SegmentEntry> {
     for (const [i, bytes] of records.entries()) {
       const position: Position = { origin: head.origin, epoch: head.epoch, seq: from + i };
       yield { position, decoded: this.#parts.replica.writers.read(position, bytes) };
     }
   }
 
-  /** Copies what stopped the floor and all that would stop it later. Returns what stands in the way. */
-  async #pass(stop: Stop, verdicts: () => Verdicts): Promise<readonly Hold[]> {
+  /** Copies what stopped the floor and all that would stop it later. Returns what blocks this. */
+  async #unblockFloor(stop: FloorStop, verdicts: () => RetentionClassifier): Promise<readonly RetentionHold[]> {
     const { self } = this.#options;
     if (stop.verdict.is === 'unshared') return [{ by: 'peers', place: stop.verdict.place }];
     if (stop.verdict.is !== 'needed' || self === undefined) return [];
     const overdueAt = this.#parts.runtime.wall() - 1.5 * this.#options.keepMs;
-    return copyNeeded(
+    return copyNeededRecords(
       { self, log: stop.log, overdueAt },
-      { ...this.#parts, oldRecords: () => this.#oldRecords(stop, verdicts) },
+      { ...this.#parts, oldRecords: () => this.#iterateOldRecords(stop, verdicts) },
     );
   }
 
   /** Yields the records from a stop up to the first young one, batch by batch. */
-  async *#oldRecords({ log, from: start }: Stop, verdicts: () => Verdicts): AsyncGenerator<readonly Judged[]> {
+  async *#iterateOldRecords(
+    { log, from: start }: FloorStop,
+    verdicts: () => RetentionClassifier,
+  ): AsyncGenerator<readonly ClassifiedRecord[]> {
     for (let from = start; from < log.length && !this.#stopped; ) {
       const batch = await this.#parts.disk.read(log, from, MANY_SEGMENTS);
       if (batch === undefined) return;
-      const judge = verdicts();
-      const old: Judged[] = [];
+      const classifier = verdicts();
+      const old: ClassifiedRecord[] = [];
       for (const { position, decoded } of this.#decode(batch)) {
-        const verdict = judge.of(position, decoded);
+        const verdict = classifier.classify(position, decoded);
         // This sweep may have added copies.
         if (verdict.is === 'young' || position.seq >= log.length) return yield old;
         if (decoded.ok) old.push({ position, record: decoded.record, verdict });
@@ -326,28 +331,30 @@ export class Retention {
   }
 
   /** Drops these records, and returns those that must wait. */
-  async #cut(chunk: readonly ReadSegment[], log: ListedLog): Promise<readonly ReadSegment[]> {
+  async #cut(chunk: readonly Segment[], log: ListedLog): Promise<readonly Segment[]> {
     const last = chunk.at(-1)?.head;
-    const floor = last && (await this.#floorAt(last, log));
+    const floor = last && (await this.#findHighestFloor(last, log));
     if (last === undefined || floor === undefined) return chunk;
     const entries = chunk.flatMap((segment) => segment.entries);
-    const isBelow = ({ position }: ReadRecord) => position.seq < floor.length;
+    const isBelow = ({ position }: SegmentEntry) => position.seq < floor.length;
     await this.#parts.replica.floors.cut(floor, (rows) => {
-      const cut = new CutRows((place) =>
-        logKey(place) === logKey(log) ? place.seq < floor.length : isCut(place, { replica: this.#floors }),
+      const cut = new CutRows((position) =>
+        logKey(position) === logKey(log)
+          ? position.seq < floor.length
+          : isBelowFloor(position, { replica: this.#floors }),
       );
       for (const { position, decoded } of entries.filter(isBelow)) cut.add(position, decoded, rows);
       return [...cut.ops(rows), ...cutCredentials(log, floor.length, rows)];
     });
-    const rest = entries.filter((entry) => !isBelow(entry));
-    return rest.length === 0 ? [] : [{ head: last, entries: rest }];
+    const remaining = entries.filter((entry) => !isBelow(entry));
+    return remaining.length === 0 ? [] : [{ head: last, entries: remaining }];
   }
 
   /**
    * Returns the highest possible floor. The credential that applies to the remaining records must remain too: a node
-   * that joins here could not judge them otherwise (T2).
+   * that joins here could not authorise them otherwise (T2).
    */
-  async #floorAt(last: SignedHead, log: ListedLog): Promise<SignedHead | undefined> {
+  async #findHighestFloor(last: SignedHead, log: ListedLog): Promise<SignedHead | undefined> {
     const { tables, replica, disk } = this.#parts;
     const row = getRow(tables, 'credentials', tableKey(log.origin, log.epoch));
     if (row === undefined || (log.hasEnded && last.length === log.length)) return last;
@@ -365,6 +372,6 @@ function cutCredentials({ origin, epoch }: LogId, floor: number, rows: RowReader
   return row === undefined || first <= 0 ? [] : [put('credentials', key, { ...row, shown: row.shown.slice(first) })];
 }
 
-function recordsIn(segments: readonly ReadSegment[]): number {
+function countRecords(segments: readonly Segment[]): number {
   return segments.reduce((sum, { entries }) => sum + entries.length, 0);
 }

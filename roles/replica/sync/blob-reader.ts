@@ -1,5 +1,5 @@
 import { BLOB_PART_BYTES, type BlobName } from '../../../protocols/blob.ts';
-import { blobNameOf } from '../../../protocols/blob-name.ts';
+import { computeBlobName } from '../../../protocols/blob-name.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { LinkHandler } from '../../ports/links.ts';
@@ -28,7 +28,7 @@ export class BlobReader implements LinkHandler {
 
   frame(bytes: Uint8Array): void {
     try {
-      this.#take(bytes);
+      this.#handleFrame(bytes);
     } catch (error) {
       this.#reject(error);
       throw error;
@@ -40,7 +40,7 @@ export class BlobReader implements LinkHandler {
     this.#reject(new MeshError('peer-unreachable', { peer: this.#peer, problem: 'the link ended before the blob' }));
   }
 
-  #take(bytes: Uint8Array): void {
+  #handleFrame(bytes: Uint8Array): void {
     const { frame, part } = decodeBlobFrame(bytes, this.#peer);
     switch (frame.type) {
       case 'none':
@@ -61,7 +61,7 @@ export class BlobReader implements LinkHandler {
     this.#parts.push(part);
     if (!isLast) return;
     const body = Buffer.concat(this.#parts);
-    if (blobNameOf(body) !== this.#name) throw this.#malformed('its content does not match its name');
+    if (computeBlobName(body) !== this.#name) throw this.#malformed('its content does not match its name');
     this.#resolve(body);
   }
 

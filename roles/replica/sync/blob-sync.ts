@@ -1,10 +1,10 @@
-import { type BlobKind, type BlobName, MAX_BLOB_BYTES, partsOf } from '../../../protocols/blob.ts';
-import { blobNameOf } from '../../../protocols/blob-name.ts';
-import { asMeshError, MeshError, messageOf } from '../../../protocols/errors.ts';
+import { type BlobKind, type BlobName, MAX_BLOB_BYTES, splitBlob } from '../../../protocols/blob.ts';
+import { computeBlobName } from '../../../protocols/blob-name.ts';
+import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import { PROTOCOLS } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
-import type { BlobNote, BlobStore, Blobs } from '../../ports/blobs.ts';
+import type { BlobMetadata, BlobStore, Blobs } from '../../ports/blobs.ts';
 import type { Link, LinkHandler, Mesh } from '../../ports/links.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { decodeBlobFrame, encodeNone, encodePart, encodeWant } from './blob-frames.ts';
@@ -21,52 +21,52 @@ export interface BlobSyncParts {
   readonly writersOf?: (eventId: EventId) => readonly PeerId[];
 }
 
-type BlobOf = Pick<BlobNote, 'eventId' | 'kind'>;
+type BlobOwner = Pick<BlobMetadata, 'eventId' | 'kind'>;
 
-/** How long one peer may take to send a whole blob. */
-const PULL_MS = 30_000;
+/** Timeout for the transfer of one blob from one peer. */
+const TRANSFER_TIMEOUT_MS = 30_000;
 
 /** Stores blobs, fetches missing ones from other nodes of the org when they are needed, and serves its own (L2). */
 export class BlobSync implements Blobs {
   readonly #parts: BlobSyncParts;
   readonly #pulling = new Map<BlobName, Promise<Uint8Array>>();
 
-  /** Serves the protocol at once. */
+  /** Starts serving the protocol immediately. */
   constructor(parts: BlobSyncParts) {
     this.#parts = parts;
-    parts.mesh.serve(PROTOCOLS.blob, (link) => this.#answer(link));
+    parts.mesh.serve(PROTOCOLS.blob, (link) => this.#createHandler(link));
   }
 
   async keep(bytes: Uint8Array, eventId: EventId, kind?: BlobKind): Promise<BlobName> {
     if (bytes.length > MAX_BLOB_BYTES) {
       throw new MeshError('blob-too-large', { bytes: bytes.length, limit: MAX_BLOB_BYTES });
     }
-    const name = blobNameOf(bytes);
+    const name = computeBlobName(bytes);
     await this.#store(name, bytes, { eventId, kind });
     return name;
   }
 
   async get(name: BlobName, eventId: EventId, kind?: BlobKind): Promise<Uint8Array> {
-    const here = await this.#parts.store.get(name);
-    if (here !== undefined) return here;
+    const local = await this.#parts.store.get(name);
+    if (local !== undefined) return local;
     const pulling =
       this.#pulling.get(name) ?? this.#pull(name, { eventId, kind }).finally(() => this.#pulling.delete(name));
     this.#pulling.set(name, pulling);
     return pulling;
   }
 
-  async #pull(name: BlobName, of: BlobOf): Promise<Uint8Array> {
+  async #pull(name: BlobName, owner: BlobOwner): Promise<Uint8Array> {
     const { mesh, runtime, writersOf } = this.#parts;
-    for (const peer of new Set([...mesh.connected(), ...(writersOf?.(of.eventId) ?? [])])) {
+    for (const peer of new Set([...mesh.connected(), ...(writersOf?.(owner.eventId) ?? [])])) {
       try {
         const body = await this.#pullFrom(peer, name);
         if (body === undefined) continue;
-        await this.#store(name, body, of);
+        await this.#store(name, body, owner);
         return body;
       } catch (error) {
         const { code } = asMeshError(error);
         if (code === 'disk-full' || code === 'store-write-failed') throw error;
-        runtime.log.warn({ peer, blob: name, code, problem: messageOf(error) }, 'blob not pulled');
+        runtime.log.warn({ peer, blob: name, code, problem: errorMessage(error) }, 'blob not pulled');
       }
     }
     throw new MeshError('blob-missing', { blob: name });
@@ -75,7 +75,7 @@ export class BlobSync implements Blobs {
   async #pullFrom(peer: PeerId, name: BlobName): Promise<Uint8Array | undefined> {
     const reader = new BlobReader(name, peer);
     const link = await this.#parts.mesh.open(PROTOCOLS.blob, peer, reader);
-    const cancel = this.#parts.runtime.after(PULL_MS, () => link.close('the transfer took too long'));
+    const cancel = this.#parts.runtime.after(TRANSFER_TIMEOUT_MS, () => link.close('the transfer took too long'));
     try {
       await link.send(encodeWant(name));
       return await reader.body;
@@ -85,13 +85,13 @@ export class BlobSync implements Blobs {
     }
   }
 
-  #store(name: BlobName, bytes: Uint8Array, { eventId, kind }: BlobOf): Promise<void> {
+  #store(name: BlobName, bytes: Uint8Array, { eventId, kind }: BlobOwner): Promise<void> {
     const at = timestamp(this.#parts.runtime);
     return this.#parts.store.put(name, bytes, { at, bytes: bytes.length, eventId, ...(kind && { kind }) });
   }
 
   /** A link carries one request. */
-  #answer(link: Link): LinkHandler {
+  #createHandler(link: Link): LinkHandler {
     let isAnswered = false;
     return {
       frame: (bytes) => {
@@ -106,17 +106,17 @@ export class BlobSync implements Blobs {
     };
   }
 
-  /** Never rejects. Sends each part only when the stream takes more, so that memory stays bounded. */
+  /** Never rejects. Respects backpressure for each part, so that memory stays bounded. */
   async #send(link: Link, name: BlobName): Promise<void> {
-    // A peer that stops reading must not keep the body in memory. It has given up by then as well.
-    const cancel = this.#parts.runtime.after(PULL_MS, () => link.close('the transfer took too long'));
+    // A peer that stops reading must not keep the body in memory. It has timed out by then as well.
+    const cancel = this.#parts.runtime.after(TRANSFER_TIMEOUT_MS, () => link.close('the transfer took too long'));
     try {
       const body = await this.#parts.store.get(name);
       if (body === undefined) return await link.send(encodeNone());
-      const parts = partsOf(body);
+      const parts = splitBlob(body);
       for (const [i, part] of parts.entries()) await link.send(encodePart(part, i, parts.length));
     } catch (error) {
-      link.close(messageOf(error));
+      link.close(errorMessage(error));
     } finally {
       cancel();
     }

@@ -1,7 +1,7 @@
 import type { Runtime } from '../../ports/runtime.ts';
 
 /** A catch-up without progress for this long loses its turn. */
-const STALLED_MS = 2_000;
+const STALL_TIMEOUT_MS = 2_000;
 
 /**
  * Lets one link catch up at a time. Otherwise a node that returns would fetch everything from every peer at once; this
@@ -17,20 +17,20 @@ export class CatchUpTurn<T extends object> {
     this.#runtime = runtime;
   }
 
-  /** Calls `begin` when it is the turn of `who`: now, or once those before it are released. */
-  request(who: T, begin: () => void): void {
-    this.#waiting.set(who, begin);
+  /** Calls `begin` when it is the turn of `requester`: now, or once those before it are released. */
+  request(requester: T, begin: () => void): void {
+    this.#waiting.set(requester, begin);
     this.#next();
   }
 
-  /** Call when `who` makes progress, so that it keeps its turn. */
-  progress(who: T): void {
-    if (who === this.#holder) this.#watch();
+  /** Call when `requester` makes progress, so that it keeps its turn. */
+  progress(requester: T): void {
+    if (requester === this.#holder) this.#resetStallTimer();
   }
 
-  release(who: T): void {
-    this.#waiting.delete(who);
-    if (who !== this.#holder) return;
+  release(requester: T): void {
+    this.#waiting.delete(requester);
+    if (requester !== this.#holder) return;
     this.#cancel();
     this.#holder = undefined;
     this.#next();
@@ -44,16 +44,16 @@ export class CatchUpTurn<T extends object> {
   #next(): void {
     const [first] = this.#waiting;
     if (this.#holder !== undefined || first === undefined) return;
-    const [who, begin] = first;
-    this.#waiting.delete(who);
-    this.#holder = who;
-    this.#watch();
+    const [requester, begin] = first;
+    this.#waiting.delete(requester);
+    this.#holder = requester;
+    this.#resetStallTimer();
     begin();
   }
 
-  #watch(): void {
+  #resetStallTimer(): void {
     this.#cancel();
-    this.#cancel = this.#runtime.after(STALLED_MS, () => {
+    this.#cancel = this.#runtime.after(STALL_TIMEOUT_MS, () => {
       this.#holder = undefined;
       this.#next();
     });

@@ -1,7 +1,7 @@
 import type { PeerId } from '../../../protocols/ids.ts';
 import { rendezvousOrder } from '../../policy/rendezvous.ts';
 
-/** Most links that a node reads on (L6). */
+/** Maximum number of links that a node reads from (L6). */
 export const MAX_LINKS = 6;
 
 /**

@@ -1,4 +1,4 @@
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import type { Runtime } from '../../ports/runtime.ts';
@@ -7,7 +7,7 @@ import type { Replica } from '../replica.ts';
 import { MAX_LINKS } from './choose-links.ts';
 
 /** A link on which this node reads. */
-interface AskedLink {
+interface ReceiverLink {
   readonly peer: PeerId;
   readonly isLive: boolean;
   readonly isAsking: boolean;
@@ -18,10 +18,10 @@ export interface FloorWaitParts {
   readonly replica: Pick<Replica, 'expectedLengthOf'> & { readonly floors: Pick<Floors, 'jump' | 'keptForMs'> };
   readonly runtime: Pick<Runtime, 'after' | 'monotonic' | 'log'>;
   /** Returns the links on which this node reads. */
-  readers(): readonly AskedLink[];
-  /** Returns the other members that this node has heard of. */
+  readers(): readonly ReceiverLink[];
+  /** Returns the other members that this node has seen. */
   members(): readonly PeerId[];
-  /** Returns the other nodes that this one heard of before its start and that may still be alive. */
+  /** Returns the other nodes that this one saw before its start and that may still be alive. */
   remembered(): readonly PeerId[];
   /** Asks these peers again, one after the other. */
   resume(peers: readonly PeerId[]): void;
@@ -34,8 +34,8 @@ interface Gap {
   readonly length: number;
   /** Where the copy of each of these peers begins. */
   readonly floors: Map<PeerId, SignedHead>;
-  /** Links that have sent everything that they have, or say where their copy begins. */
-  readonly answered: Set<AskedLink>;
+  /** Links that have sent everything that they have, or reported where their copy begins. */
+  readonly answered: Set<ReceiverLink>;
   /** Monotonic milliseconds. */
   readonly since: number;
   /** Until then the missing records are too young to be dropped by a peer with the retention of this node. */
@@ -47,25 +47,25 @@ interface Skip {
   readonly log: LogId;
   /** Number of records that this node had of it. */
   readonly length: number;
-  /** Peers that have answered since, or did before and named no floor. */
+  /** Peers that have answered since, or did before and announced no floor. */
   readonly asked: Set<PeerId>;
   /** Monotonic milliseconds. */
   readonly at: number;
 }
 
 /** A node that has just started is still connecting with others. */
-const CONNECTED_WITHIN_MS = 3_000;
+const CONNECT_GRACE_MS = 3_000;
 /** Links that have not answered by then are not waited for. Broken connections are closed after 30 s at most. */
-const ANSWERED_WITHIN_MS = 45_000;
-/** How long this node waits for a member that may have old records and cannot be asked. */
-const REACHED_WITHIN_MS = 5 * 60_000;
-const CHECK_MS = 1_000;
+const ANSWER_TIMEOUT_MS = 45_000;
+/** How long this node waits for an unreachable member that may have old records. */
+const UNREACHABLE_TIMEOUT_MS = 5 * 60_000;
+const POLL_MS = 1_000;
 /** Many logs continue at about the same time, and one request covers them all. */
-const RESUME_MS = 20;
+const RESUME_DEBOUNCE_MS = 20;
 
 /**
  * Continues a log after a floor only once no link offers the records before it (L5). Otherwise one peer whose clock is
- * ahead, or that lies, could make this node skip records that all others have.
+ * ahead, or that is malicious, could make this node skip records that all others have.
  */
 export class FloorWait {
   readonly #parts: FloorWaitParts;
@@ -74,7 +74,7 @@ export class FloorWait {
   #skips: readonly Skip[] = [];
   /** Floors of logs that this node has up to there, by log and peer. */
   readonly #announced = new Map<string, Map<PeerId, SignedHead>>();
-  /** Peers that were not believed only because others may still come. */
+  /** Peers whose floors are unconfirmed only because other peers may still connect. */
   readonly #doubted = new Set<PeerId>();
   readonly #startedAt: number;
   #cancelResume: (() => void) | undefined;
@@ -87,7 +87,7 @@ export class FloorWait {
 
   /** True while missing records may still come soon. A longer wait must not keep the node from becoming ready. */
   get isWaiting(): boolean {
-    const since = this.#parts.runtime.monotonic() - REACHED_WITHIN_MS - CHECK_MS;
+    const since = this.#parts.runtime.monotonic() - UNREACHABLE_TIMEOUT_MS - POLL_MS;
     return this.#gaps.values().some((gap) => gap.since >= since);
   }
 
@@ -97,51 +97,51 @@ export class FloorWait {
   }
 
   /** Returns the logs that the peer must not send for now, because its copy begins after ours ends. */
-  heldFrom(peer: PeerId): readonly LogId[] {
+  listHeldLogs(peer: PeerId): readonly LogId[] {
     return [...this.#gaps.values()].filter(({ floors }) => floors.has(peer)).map(({ log }) => log);
   }
 
   /**
-   * Returns the logs that this node continued after a floor since the peer was last asked, with the lengths before that.
-   * A writer sends all its floors only to a reader that is below one of them, and these show which open events have
-   * ended (L10).
+   * Returns the logs that this node continued after a floor since the peer was last asked, with the lengths before
+   * that. A sender sends all its floors only to a receiver that is below one of them, and these show which open events
+   * have ended (L10).
    */
-  skippedFor(peer: PeerId): readonly Pick<Skip, 'log' | 'length'>[] {
+  listSkippedLogs(peer: PeerId): readonly Pick<Skip, 'log' | 'length'>[] {
     return this.#recentSkips().filter(({ asked }) => !asked.has(peer));
   }
 
   /** Records where the copy of a peer begins. The log continues there if no other link has the records. */
-  offered(floor: SignedHead, from: AskedLink): void {
+  onFloorOffered(floor: SignedHead, from: ReceiverLink): void {
     const gap = this.#gaps.get(logKey(floor)) ?? this.#open(floor, from);
     gap.floors.set(from.peer, floor);
     gap.answered.add(from);
-    this.#watch();
+    this.#schedulePoll();
   }
 
   /**
    * Returns the floor below which old open events have ended, given one that a peer announces; undefined if only that
-   * peer says so and there are others. Such events ended while this node was away, so others say the same.
+   * peer announces it and there are others. Such events ended while this node was offline, so others announce the same.
    */
-  agreed(floor: SignedHead, from: PeerId): SignedHead | undefined {
+  confirmFloor(floor: SignedHead, from: PeerId): SignedHead | undefined {
     if (this.#parts.members().every((peer) => peer === from)) {
       if (!this.#isAnyoneAwaited(from)) return floor;
       this.#doubted.add(from);
     }
     const announced = this.#announced.get(logKey(floor)) ?? new Map<PeerId, SignedHead>();
     this.#announced.set(logKey(floor), announced.set(from, floor));
-    return lowestFirst({ floors: announced }).at(-2)?.[1];
+    return sortFloors({ floors: announced }).at(-2)?.[1];
   }
 
   /** Call when a link has sent everything that it has. */
-  asked(reader: AskedLink): void {
-    for (const { answered } of this.#gaps.values()) answered.add(reader);
-    // A peer that is doubted repeats its floors, until others come or are no longer awaited.
-    if (this.#doubted.delete(reader.peer) || this.#resumed.has(reader.peer)) return;
-    for (const { asked } of this.#skips) asked.add(reader.peer);
+  onCaughtUp(receiver: ReceiverLink): void {
+    for (const { answered } of this.#gaps.values()) answered.add(receiver);
+    // A doubted peer repeats its floors, until others connect or are no longer awaited.
+    if (this.#doubted.delete(receiver.peer) || this.#resumed.has(receiver.peer)) return;
+    for (const { asked } of this.#skips) asked.add(receiver.peer);
   }
 
   /** Call when these logs have grown. */
-  grown(logs: readonly LogId[]): void {
+  onGrowth(logs: readonly LogId[]): void {
     if (this.#gaps.size === 0) return;
     for (const log of logs) {
       const gap = this.#gaps.get(logKey(log));
@@ -155,79 +155,79 @@ export class FloorWait {
     this.#gaps.clear();
   }
 
-  #open({ origin, epoch }: SignedHead, from: AskedLink): Gap {
+  #open({ origin, epoch }: SignedHead, from: ReceiverLink): Gap {
     const log = { origin, epoch };
     const { replica, runtime } = this.#parts;
-    const found = { floors: new Map(), answered: new Set<AskedLink>() };
+    const tracking = { floors: new Map(), answered: new Set<ReceiverLink>() };
     const since = runtime.monotonic();
-    const gap: Gap = { log, length: replica.expectedLengthOf(log), ...found, since, youngUntil: since };
+    const gap: Gap = { log, length: replica.expectedLengthOf(log), ...tracking, since, youngUntil: since };
     this.#gaps.set(logKey(log), gap);
     replica.floors.keptForMs(log).then(
       (ms) => Object.assign(gap, { youngUntil: since + ms }),
-      (error) => runtime.log.warn({ log: logKey(log), problem: messageOf(error) }, 'cannot continue a log'),
+      (error) => runtime.log.warn({ log: logKey(log), problem: errorMessage(error) }, 'cannot continue a log'),
     );
     // Links that have not been asked yet are asked when it is their turn to catch up.
-    const others = this.#parts.readers().filter((reader) => reader !== from);
-    for (const reader of others) if (reader.isLive || reader.isAsking) reader.ask();
+    const others = this.#parts.readers().filter((receiver) => receiver !== from);
+    for (const receiver of others) if (receiver.isLive || receiver.isAsking) receiver.ask();
     if (!others.some(({ peer }) => peer === origin)) this.#parts.resume([origin]);
     return gap;
   }
 
-  #watch(): void {
+  #schedulePoll(): void {
     if (this.#gaps.size === 0) return;
-    this.#cancelCheck ??= this.#parts.runtime.after(CHECK_MS, () => {
+    this.#cancelCheck ??= this.#parts.runtime.after(POLL_MS, () => {
       this.#cancelCheck = undefined;
-      for (const gap of [...this.#gaps.values()]) if (this.#isNowhere(gap)) void this.#skip(gap);
-      this.#watch();
+      for (const gap of [...this.#gaps.values()]) if (this.#isUnrecoverable(gap)) void this.#skip(gap);
+      this.#schedulePoll();
     });
   }
 
   /** True if no peer has the records, as far as this node can find out. */
-  #isNowhere(gap: Gap): boolean {
+  #isUnrecoverable(gap: Gap): boolean {
     const now = this.#parts.runtime.monotonic();
     const waitedMs = now - gap.since;
-    if (waitedMs < CONNECTED_WITHIN_MS) return false;
+    if (waitedMs < CONNECT_GRACE_MS) return false;
     if (gap.floors.size === 1 && (this.#isAnyoneUnasked(gap) || this.#isContradicted(gap))) {
       // A writer may keep its own log for a shorter time, and its new records must not wait.
       const isTooEarly = now < gap.youngUntil && !gap.floors.has(gap.log.origin);
-      return waitedMs >= REACHED_WITHIN_MS && !isTooEarly;
+      return waitedMs >= UNREACHABLE_TIMEOUT_MS && !isTooEarly;
     }
-    if (waitedMs >= ANSWERED_WITHIN_MS) return true;
+    if (waitedMs >= ANSWER_TIMEOUT_MS) return true;
     // The writer may only be slow to connect: a starting node without records cannot tell.
     const isConfirmed = gap.floors.size > 1 || gap.answered.values().some(({ peer }) => peer === gap.log.origin);
-    return isConfirmed && this.#parts.readers().every((reader) => gap.answered.has(reader));
+    return isConfirmed && this.#parts.readers().every((receiver) => gap.answered.has(receiver));
   }
 
   /**
-   * True if the log's writer or anyone else who may have the records is only out of reach. As many peers as a node has
+   * True if the log's writer or anyone else who may have the records is merely unreachable. As many peers as a node has
    * links are enough, because each of them has all logs.
    */
   #isAnyoneUnasked(gap: Gap): boolean {
     const { members, remembered } = this.#parts;
     const { origin } = gap.log;
-    const asked = askedPeers(gap);
-    const isWriterAway = [...members(), ...remembered()].includes(origin) && !asked.has(origin);
-    return isWriterAway || (asked.size < MAX_LINKS && members().some((peer) => !asked.has(peer)));
+    const asked = listAnsweredPeers(gap);
+    const isOriginUnreachable = [...members(), ...remembered()].includes(origin) && !asked.has(origin);
+    return isOriginUnreachable || (asked.size < MAX_LINKS && members().some((peer) => !asked.has(peer)));
   }
 
   /**
-   * True if this node would drop records although other peers name no floor: a lost disk may have left only a head
+   * True if this node would drop records although other peers announce no floor: a lost disk may have left only a head
    * behind, and they still need what is before it.
    */
   #isContradicted(gap: Gap): boolean {
-    return this.#parts.replica.expectedLengthOf(gap.log) > 0 && askedPeers(gap).size > 1;
+    return this.#parts.replica.expectedLengthOf(gap.log) > 0 && listAnsweredPeers(gap).size > 1;
   }
 
-  /** By the end of that time each peer is believed or not. */
+  /** Within that time each peer's floor is either confirmed or not. */
   #recentSkips(): readonly Skip[] {
-    const since = this.#parts.runtime.monotonic() - 2 * REACHED_WITHIN_MS;
+    const since = this.#parts.runtime.monotonic() - 2 * UNREACHABLE_TIMEOUT_MS;
     return this.#skips.filter(({ at }) => at > since);
   }
 
-  /** True while a node other than this peer may still come that was there before the start. */
+  /** True while a node known from before the start, other than this peer, may still connect. */
   #isAnyoneAwaited(from: PeerId): boolean {
     const { runtime, remembered } = this.#parts;
-    return runtime.monotonic() - this.#startedAt < REACHED_WITHIN_MS && remembered().some((peer) => peer !== from);
+    return runtime.monotonic() - this.#startedAt < UNREACHABLE_TIMEOUT_MS && remembered().some((peer) => peer !== from);
   }
 
   #isFilled({ log, floors }: Gap): boolean {
@@ -238,7 +238,7 @@ export class FloorWait {
   /** Jumps to the lowest floor, which skips the least. Never rejects. */
   async #skip(gap: Gap): Promise<void> {
     if (this.#gaps.get(logKey(gap.log)) !== gap) return;
-    const [lowest] = lowestFirst(gap);
+    const [lowest] = sortFloors(gap);
     const [peer, floor] = lowest ?? [];
     try {
       if (peer !== undefined && floor !== undefined && !this.#isFilled(gap)) {
@@ -247,7 +247,7 @@ export class FloorWait {
         const skip = {
           log,
           length,
-          asked: askedPeers(gap).difference(gap.floors),
+          asked: listAnsweredPeers(gap).difference(gap.floors),
           at: this.#parts.runtime.monotonic(),
         };
         this.#skips = [...this.#recentSkips(), skip];
@@ -257,15 +257,15 @@ export class FloorWait {
         );
       }
     } catch (error) {
-      this.#parts.runtime.log.warn({ log: logKey(gap.log), problem: messageOf(error) }, 'cannot continue a log');
+      this.#parts.runtime.log.warn({ log: logKey(gap.log), problem: errorMessage(error) }, 'cannot continue a log');
     }
     this.#close(gap);
   }
 
   #close(gap: Gap): void {
     if (!this.#gaps.delete(logKey(gap.log))) return;
-    for (const [peer] of lowestFirst(gap)) this.#resumed.add(peer);
-    this.#cancelResume ??= this.#parts.runtime.after(RESUME_MS, () => {
+    for (const [peer] of sortFloors(gap)) this.#resumed.add(peer);
+    this.#cancelResume ??= this.#parts.runtime.after(RESUME_DEBOUNCE_MS, () => {
       this.#cancelResume = undefined;
       const peers = [...this.#resumed];
       this.#resumed.clear();
@@ -274,10 +274,10 @@ export class FloorWait {
   }
 }
 
-function askedPeers({ answered }: Gap): Set<PeerId> {
+function listAnsweredPeers({ answered }: Gap): Set<PeerId> {
   return new Set([...answered].map(({ peer }) => peer));
 }
 
-function lowestFirst({ floors }: Pick<Gap, 'floors'>): readonly (readonly [PeerId, SignedHead])[] {
+function sortFloors({ floors }: Pick<Gap, 'floors'>): readonly (readonly [PeerId, SignedHead])[] {
   return [...floors].sort(([, a], [, b]) => a.length - b.length);
 }

@@ -1,4 +1,4 @@
-import { compiled } from '../../../protocols/compiled.ts';
+import { createParser } from '../../../protocols/compiled.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
@@ -8,7 +8,7 @@ import {
   type FloorHeader,
   type Have,
   LogFrameSchema,
-  type Stored,
+  type StoredLengths,
 } from '../../../protocols/wire/log-sync.ts';
 import type { Batch } from '../../ports/disk.ts';
 
@@ -17,32 +17,32 @@ export type LogMessage =
   | { readonly type: 'have'; readonly have: Have }
   | { readonly type: 'batch'; readonly batch: Batch }
   | { readonly type: 'floor'; readonly head: SignedHead; readonly kept?: readonly string[] }
-  | { readonly type: 'more'; readonly stored: Stored; readonly enough: readonly PeerId[] }
+  | { readonly type: 'more'; readonly stored: StoredLengths; readonly enough: readonly PeerId[] }
   | { readonly type: 'list'; readonly parts: readonly number[] | undefined }
   | { readonly type: 'caught-up' };
 
-const parseFrame = compiled(LogFrameSchema);
+const parseFrame = createParser(LogFrameSchema);
 const HASH_BYTES = 32;
 /** Ed25519. */
 const SIGNATURE_BYTES = 64;
 
-/** Most logs that a `have` lists. About 12 800 fit into a frame. */
-const MAX_LISTED = 11_000;
+/** Maximum number of logs that a `have` lists. About 12 800 fit into a frame. */
+const MAX_LISTED_LOGS = 11_000;
 
 /**
- * Returns the logs that fit into one `have`. The shortest are left out: the writer sends those again each time, which
- * costs the least. A mesh has so many logs only while nodes start over and over again.
+ * Returns the logs that fit into one `have`. The shortest are omitted: the sender resends those each time, which costs
+ * the least. A mesh has so many logs only while nodes are crash-looping.
  */
-export function listable(logs: Have['logs']): Have['logs'] {
-  if (logs.length <= MAX_LISTED) return logs;
-  return logs.toSorted(([, , a], [, , b]) => b - a).slice(0, MAX_LISTED);
+export function limitListedLogs(logs: Have['logs']): Have['logs'] {
+  if (logs.length <= MAX_LISTED_LOGS) return logs;
+  return logs.toSorted(([, , a], [, , b]) => b - a).slice(0, MAX_LISTED_LOGS);
 }
 
 export function encodeHave(have: Have): Uint8Array {
   return encodeFrame(have);
 }
 
-/** @param parts the parts whose open logs are requested. Default: every log. */
+/** @param parts the partitions whose open logs are requested. Default: every log. */
 export function encodeList(parts?: readonly number[]): Uint8Array {
   return encodeFrame({ type: 'list', ...(parts && { parts }) });
 }
@@ -52,10 +52,10 @@ export function encodeCaughtUp(): Uint8Array {
 }
 
 /**
- * @param stored how much of the writer's own log is synced here, if the batch was of that log
+ * @param stored how much of the sender's own log is synced here, if the batch was of that log
  * @param enough origins that must not be pushed here until the next `have`
  */
-export function encodeMore(stored: Stored = [], enough: readonly PeerId[] = []): Uint8Array {
+export function encodeMore(stored: StoredLengths = [], enough: readonly PeerId[] = []): Uint8Array {
   return encodeFrame({ type: 'more', ...(stored.length > 0 && { stored }), ...(enough.length > 0 && { enough }) });
 }
 
@@ -87,17 +87,17 @@ export function decodeLogFrame(bytes: Uint8Array, peer: PeerId): LogMessage {
     case 'more':
       return { type: 'more', stored: frame.stored ?? [], enough: frame.enough ?? [] };
     case 'batch':
-      return { type: 'batch', batch: batchOf(frame, parts, peer) };
+      return { type: 'batch', batch: decodeBatch(frame, parts, peer) };
     case 'floor':
-      return { type: 'floor', head: headOf(frame, parts, peer), ...(frame.kept && { kept: frame.kept }) };
+      return { type: 'floor', head: decodeHead(frame, parts, peer), ...(frame.kept && { kept: frame.kept }) };
   }
 }
 
-function batchOf(header: BatchHeader, parts: readonly Uint8Array[], peer: PeerId): Batch {
-  return { from: header.from, records: parts.slice(2), head: headOf(header, parts, peer) };
+function decodeBatch(header: BatchHeader, parts: readonly Uint8Array[], peer: PeerId): Batch {
+  return { from: header.from, records: parts.slice(2), head: decodeHead(header, parts, peer) };
 }
 
-function headOf(header: BatchHeader | FloorHeader, parts: readonly Uint8Array[], peer: PeerId): SignedHead {
+function decodeHead(header: BatchHeader | FloorHeader, parts: readonly Uint8Array[], peer: PeerId): SignedHead {
   const [signature, hash] = parts;
   if (signature?.length !== SIGNATURE_BYTES || hash?.length !== HASH_BYTES) {
     throw new MeshError('frame-malformed', { peer, problem: 'its head lacks a signature or a hash' });

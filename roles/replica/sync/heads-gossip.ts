@@ -1,7 +1,7 @@
 import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import { TOPICS, WIRE_VERSION } from '../../../protocols/names.ts';
 import type { Heads } from '../../../protocols/wire/log-sync.ts';
-import { type Pace, pace } from '../../policy/pace.ts';
+import { createThrottler, type Throttler } from '../../policy/pace.ts';
 import type { Mesh } from '../../ports/links.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Replica } from '../replica.ts';
@@ -17,12 +17,12 @@ const BYTES_PER_MS = 5;
  * Copies of each message that arrive: one from every neighbour on the topic, except those to which it is forwarded
  * first.
  */
-const COPIES = 3;
+const COPIES_PER_MESSAGE = 3;
 /** Signature, key, ids, protobuf and stream framing. */
 const ENVELOPE_BYTES = 250;
 /** A peer that gossiped within this time, or within three intervals if those are longer, counts as active. */
-const ACTIVE_MS = 10_000;
-/** Most logs named in one message: the last ones to grow, including the node's own. */
+const ACTIVE_WINDOW_MS = 10_000;
+/** Maximum number of logs in one message: the last ones to grow, including the node's own. */
 const MAX_LOGS = 8;
 /** The first peer asked may lack the records too. */
 const MAX_TRIES = 2;
@@ -30,11 +30,11 @@ const MAX_TRIES = 2;
 const GRACE_MS = 300;
 /**
  * A head whose records no peer has delivered for this long is given up: its writer announced it and lost its disk
- * before anyone had the records. A longer time keeps nodes that heard of it from becoming ready.
+ * before anyone had the records. A longer time keeps nodes that saw the announcement from becoming ready.
  */
-const LOST_MS = 60_000;
-/** Most heads that were announced but not reached; more than any org has growing logs. */
-const MAX_HEARD = 4_096;
+const LOST_AFTER_MS = 60_000;
+/** Maximum number of announced but missing heads; more than any org has growing logs. */
+const MAX_ANNOUNCED = 4_096;
 
 export interface HeadsGossipParts {
   readonly mesh: Pick<Mesh, 'publish' | 'onGossip'>;
@@ -46,7 +46,7 @@ export interface HeadsGossipParts {
   onGap(from: PeerId, tries: number): void;
 }
 
-interface Heard {
+interface AnnouncedHead {
   readonly log: LogId;
   readonly length: number;
   readonly from: PeerId;
@@ -61,10 +61,10 @@ interface Heard {
 export class HeadsGossip {
   readonly #self: PeerId;
   readonly #parts: HeadsGossipParts;
-  readonly #pace: Pace;
+  readonly #throttle: Throttler;
   readonly #changed = new Map<string, LogId>();
   readonly #active = new Map<PeerId, number>();
-  readonly #heard = new Map<string, Heard>();
+  readonly #announced = new Map<string, AnnouncedHead>();
   #bytes = ENVELOPE_BYTES;
   #intervalMs = MIN_INTERVAL_MS;
   #cancelCheck: (() => void) | undefined;
@@ -73,7 +73,7 @@ export class HeadsGossip {
   constructor(self: PeerId, parts: HeadsGossipParts) {
     this.#self = self;
     this.#parts = parts;
-    this.#pace = pace(
+    this.#throttle = createThrottler(
       parts.runtime,
       () => this.#nextIntervalMs(),
       () => this.#publish(),
@@ -82,22 +82,22 @@ export class HeadsGossip {
   }
 
   /**
-   * Announces growth of our own log. Growth of other logs only rides along, so that n nodes do not repeat each record n
-   * times.
+   * Announces growth of our own log. Growth of other logs is only piggybacked, so that n nodes do not repeat each
+   * record n times.
    */
-  grown(logs: readonly LogId[]): void {
+  onGrowth(logs: readonly LogId[]): void {
     for (const log of logs) this.#changed.set(logKey(log), log);
-    if (!this.#stopped && logs.some(({ origin }) => origin === this.#self)) this.#pace.request();
+    if (!this.#stopped && logs.some(({ origin }) => origin === this.#self)) this.#throttle.request();
   }
 
   /** Returns the number of logs of which the writer announced more than this node has. */
-  behind(): number {
-    return this.#unreached((log) => this.#parts.replica.lengthOf(log)).filter(({ isSure }) => isSure).length;
+  countBehind(): number {
+    return this.#collectMissing((log) => this.#parts.replica.lengthOf(log)).filter(({ isSure }) => isSure).length;
   }
 
   stop(): void {
     this.#stopped = true;
-    this.#pace.stop();
+    this.#throttle.stop();
     this.#cancelCheck?.();
   }
 
@@ -112,12 +112,12 @@ export class HeadsGossip {
   }
 
   #nextIntervalMs(): number {
-    this.#intervalMs = gossipIntervalMs(this.#bytes, this.#activeOrigins());
+    this.#intervalMs = gossipIntervalMs(this.#bytes, this.#countActiveOrigins());
     return this.#intervalMs;
   }
 
-  #activeOrigins(): number {
-    const since = this.#parts.runtime.monotonic() - Math.max(ACTIVE_MS, 3 * this.#intervalMs);
+  #countActiveOrigins(): number {
+    const since = this.#parts.runtime.monotonic() - Math.max(ACTIVE_WINDOW_MS, 3 * this.#intervalMs);
     for (const [peer, at] of this.#active) if (at < since) this.#active.delete(peer);
     return this.#active.size + 1;
   }
@@ -125,60 +125,60 @@ export class HeadsGossip {
   #receive(from: PeerId, { logs }: Heads): void {
     if (this.#stopped) return;
     this.#active.set(from, this.#parts.runtime.monotonic());
-    for (const [origin, epoch, length] of logs.slice(0, MAX_LOGS)) this.#note({ origin, epoch }, length, from);
-    this.#watch();
+    for (const [origin, epoch, length] of logs.slice(0, MAX_LOGS)) this.#recordHead({ origin, epoch }, length, from);
+    this.#scheduleCheck();
   }
 
-  #watch(): void {
+  #scheduleCheck(): void {
     if (this.#cancelCheck || !this.#hasUnasked()) return;
     this.#cancelCheck = this.#parts.runtime.after(GRACE_MS, () => this.#check());
   }
 
-  #note(log: LogId, length: number, from: PeerId): void {
+  #recordHead(log: LogId, length: number, from: PeerId): void {
     const isSure = from === log.origin;
-    // Kept apart, so that a false claim of another peer does not hide what the writer says.
+    // Tracked separately, so that a false claim of another peer does not hide the writer's own.
     const key = `${logKey(log)}${isSure ? '' : ' by others'}`;
-    const known = Math.max(this.#parts.replica.expectedLengthOf(log), this.#heard.get(key)?.length ?? 0);
+    const known = Math.max(this.#parts.replica.expectedLengthOf(log), this.#announced.get(key)?.length ?? 0);
     if (length <= known || this.#parts.replica.isQuarantined(log)) return;
-    if (!this.#heard.has(key) && !this.#hasRoomFor(from)) return;
-    this.#heard.set(key, { log, length, from, isSure, at: this.#parts.runtime.monotonic(), tries: 0 });
+    if (!this.#announced.has(key) && !this.#hasRoomFor(from)) return;
+    this.#announced.set(key, { log, length, from, isSure, at: this.#parts.runtime.monotonic(), tries: 0 });
   }
 
-  /** One peer cannot take the room of the others. */
+  /** Per-peer limit, so that one peer cannot crowd out the others. */
   #hasRoomFor(from: PeerId): boolean {
-    if (this.#heard.size >= MAX_HEARD) return false;
+    if (this.#announced.size >= MAX_ANNOUNCED) return false;
     let claims = 0;
-    for (const heard of this.#heard.values()) if (heard.from === from) claims += 1;
+    for (const announced of this.#announced.values()) if (announced.from === from) claims += 1;
     return claims < 2 * MAX_LOGS;
   }
 
   #hasUnasked(): boolean {
-    return [...this.#heard.values()].some(({ tries }) => tries < MAX_TRIES);
+    return [...this.#announced.values()].some(({ tries }) => tries < MAX_TRIES);
   }
 
   #check(): void {
     this.#cancelCheck = undefined;
-    const unreached = this.#unreached((log) => this.#parts.replica.expectedLengthOf(log));
+    const unreached = this.#collectMissing((log) => this.#parts.replica.expectedLengthOf(log));
     const missing = unreached.filter(({ tries }) => tries < MAX_TRIES);
-    for (const [from, heard] of Map.groupBy(missing, (each) => each.from)) {
-      this.#parts.onGap(from, Math.max(...heard.map(({ tries }) => tries)));
+    for (const [from, announced] of Map.groupBy(missing, (each) => each.from)) {
+      this.#parts.onGap(from, Math.max(...announced.map(({ tries }) => tries)));
     }
-    for (const heard of missing) heard.tries += 1;
-    this.#watch();
+    for (const announced of missing) announced.tries += 1;
+    this.#scheduleCheck();
   }
 
   /** Returns the heads that are still missing, after dropping those that were reached or are lost. */
-  #unreached(lengthOf: (log: LogId) => number): readonly Heard[] {
-    for (const [key, heard] of this.#heard) {
-      const isReached = lengthOf(heard.log) >= heard.length || this.#parts.replica.isQuarantined(heard.log);
-      if (isReached || this.#isLost(heard)) this.#heard.delete(key);
+  #collectMissing(lengthOf: (log: LogId) => number): readonly AnnouncedHead[] {
+    for (const [key, announced] of this.#announced) {
+      const isReached = lengthOf(announced.log) >= announced.length || this.#parts.replica.isQuarantined(announced.log);
+      if (isReached || this.#isLost(announced)) this.#announced.delete(key);
     }
-    return [...this.#heard.values()];
+    return [...this.#announced.values()];
   }
 
-  #isLost({ at, tries, isSure }: Heard): boolean {
+  #isLost({ at, tries, isSure }: AnnouncedHead): boolean {
     const { runtime, isAllAsked } = this.#parts;
-    return tries >= MAX_TRIES && runtime.monotonic() - at > LOST_MS && (!isSure || isAllAsked());
+    return tries >= MAX_TRIES && runtime.monotonic() - at > LOST_AFTER_MS && (!isSure || isAllAsked());
   }
 }
 
@@ -187,5 +187,5 @@ export class HeadsGossip {
  * kB/s.
  */
 export function gossipIntervalMs(bytes: number, activeOrigins: number): number {
-  return Math.max(MIN_INTERVAL_MS, Math.ceil((bytes * COPIES * activeOrigins) / BYTES_PER_MS));
+  return Math.max(MIN_INTERVAL_MS, Math.ceil((bytes * COPIES_PER_MESSAGE * activeOrigins) / BYTES_PER_MS));
 }

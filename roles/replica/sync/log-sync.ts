@@ -2,28 +2,28 @@ import { compareText, type LogId, logKey, type PeerId } from '../../../protocols
 import { PROTOCOLS } from '../../../protocols/names.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
-import { type Have, NOT_NOW } from '../../../protocols/wire/log-sync.ts';
+import { DEFERRED_LENGTH, type Have } from '../../../protocols/wire/log-sync.ts';
 import type { Copies } from '../../ports/copies.ts';
 import type { Link, LinkHandler, Mesh } from '../../ports/links.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
-import { partDigests, partOf } from '../log/heads.ts';
+import { computePartition, digestPartitions } from '../log/heads.ts';
 import type { Replica } from '../replica.ts';
 import { getRow } from '../tables/rows.ts';
 import { CatchUpTurn } from './catch-up-turn.ts';
 import { MAX_LINKS } from './choose-links.ts';
 import { ExchangeTimer } from './exchange-timer.ts';
 import { FloorWait } from './floor-wait.ts';
-import { listable } from './frames.ts';
+import { limitListedLogs } from './frames.ts';
 import { HeadsGossip } from './heads-gossip.ts';
-import { LinkKeeper, openReader } from './link-keeper.ts';
+import { LinkManager, openReceiver } from './link-keeper.ts';
 import { PeerProgress } from './peer-progress.ts';
-import { LogReader } from './receiver.ts';
-import { LogWriter } from './sender.ts';
+import { LogReceiver } from './receiver.ts';
+import { LogSender } from './sender.ts';
 import { StoredCopies } from './stored-copies.ts';
 
 export interface LogSyncOptions {
   readonly self: PeerId;
-  /** Replication paths to leave out, for tests that must notice when one is missing. Default: none. */
+  /** Replication paths to disable, for tests that must notice when one is missing. Default: none. */
   readonly without?: readonly ('links' | 'exchange' | 'hints')[];
 }
 
@@ -32,9 +32,9 @@ export interface LogSyncParts {
   readonly mesh: Mesh;
   readonly runtime: Runtime;
   readonly meter: Meter;
-  /** Whose reports count when peers say what they have stored of our log (I1). Default: every peer that may connect. */
+  /** Whose reports of what they have stored of our log count (I1). Default: every peer that may connect. */
   readonly isOfOrg?: (peer: PeerId) => boolean;
-  /** Returns the other members that this node has heard of. Default: none. */
+  /** Returns the other members that this node has seen. Default: none. */
   readonly members?: () => readonly PeerId[];
 }
 
@@ -49,29 +49,29 @@ export interface LogSyncStats {
 }
 
 /** Up to this many open logs are listed. More are compared by digests first. */
-const MAX_LISTED = 64;
+const MAX_LISTED_OPEN_LOGS = 64;
 
 /** How long a node that has gone is expected back (W6). */
-const REMEMBER_MS = 7 * DAY_MS;
+const PEER_MEMORY_MS = 7 * DAY_MS;
 
-/** Shortest time between two refusals by one peer that make this node give up its current log. */
-const REFUSAL_MS = 60 * 60_000;
+/** Minimum time between two refusals by one peer that make this node give up its current log. */
+const MIN_RENOUNCE_INTERVAL_MS = 60 * 60_000;
 
 /** Replicates logs between the nodes of one org, over `/mindmesh/log/1` and the gossip of heads (L6). */
 export class LogSync {
   readonly #self: PeerId;
   readonly #without: NonNullable<LogSyncOptions['without']>;
   readonly #parts: LogSyncParts;
-  readonly #keeper: LinkKeeper;
+  readonly #links: LinkManager;
   readonly #gossip: HeadsGossip;
   readonly #progress: PeerProgress;
-  readonly #turn: CatchUpTurn<LogReader>;
+  readonly #turn: CatchUpTurn<LogReceiver>;
   readonly #floorWait: FloorWait;
   readonly #copies: StoredCopies;
   readonly #exchangeTimer: ExchangeTimer;
-  readonly #writers = new Set<LogWriter>();
-  /** Readers of peers that are not chosen links. Closed once they have caught up. */
-  readonly #exchanges = new Map<PeerId, LogReader>();
+  readonly #senders = new Set<LogSender>();
+  /** Receivers for peers that are not chosen links. Closed once they have caught up. */
+  readonly #exchanges = new Map<PeerId, LogReceiver>();
   /**
    * By peer: logs of which it sent a batch that did not fit. They are requested from the start, which repairs them or
    * proves a fork.
@@ -83,10 +83,10 @@ export class LogSync {
    * By origin: the link that delivered its newest records first. In a large mesh the other links are told not to
    * deliver them.
    */
-  readonly #sources = new Map<PeerId, LogReader>();
+  readonly #sources = new Map<PeerId, LogReceiver>();
   #running = false;
 
-  /** Serves the protocol at once, but reads only after `start`. */
+  /** Serves the protocol immediately, but reads only after `start`. */
   constructor({ self, without = [] }: LogSyncOptions, parts: LogSyncParts) {
     const { mesh, replica, runtime, isOfOrg = () => true } = parts;
     this.#self = self;
@@ -99,42 +99,42 @@ export class LogSync {
     this.#copies = new StoredCopies(self, { replica, runtime, isOfOrg });
     this.#turn = new CatchUpTurn(runtime);
     this.#exchangeTimer = new ExchangeTimer(runtime, () => {
-      const peer = pick(mesh.connected(), runtime.random());
+      const peer = pickRandom(mesh.connected(), runtime.random());
       if (peer !== undefined) this.#ask(peer);
     });
     this.#floorWait = new FloorWait({
       replica,
       runtime,
-      readers: () => this.#keeper.readers(),
+      readers: () => this.#links.receivers(),
       members: parts.members ?? (() => []),
-      remembered: () => this.#remembered(),
+      remembered: () => this.#listRememberedPeers(),
       resume: (peers) => this.#resume(peers),
     });
     this.#gossip = new HeadsGossip(self, {
       mesh,
       replica,
       runtime,
-      isAllAsked: () => this.#keeper.areAllAsked(),
+      isAllAsked: () => this.#links.areAllAsked(),
       onGap: (from, tries) => this.#fillGap(from, tries),
     });
-    this.#keeper = new LinkKeeper(self, {
+    this.#links = new LinkManager(self, {
       mesh,
       runtime,
-      createReader: (peer) => this.#createReader(peer, (reader) => this.#keeper.lost(reader)),
-      onOpen: (reader) => this.#turn.request(reader, () => reader.ask()),
+      createReceiver: (peer) => this.#createReceiver(peer, (receiver) => this.#links.onLost(receiver)),
+      onOpen: (receiver) => this.#turn.request(receiver, () => receiver.ask()),
     });
     mesh.serve(PROTOCOLS.log, (link) => this.#accept(link));
-    mesh.onPeer(() => this.#keeper.choose());
-    replica.onGrowth((heads) => this.#grown(heads));
+    mesh.onPeer(() => this.#links.choose());
+    replica.onGrowth((heads) => this.#onGrowth(heads));
   }
 
-  /** Says which other nodes have stored what this node wrote. */
+  /** Tracks which other nodes have stored what this node wrote. */
   get copies(): Copies {
     return this.#copies;
   }
 
   /** Call when a peer turns out to belong to this org, or not to. */
-  orgChanged(): void {
+  onOrgChanged(): void {
     this.#copies.recheck();
   }
 
@@ -142,7 +142,7 @@ export class LogSync {
    * Resolves to true once another node has stored everything that this node wrote since its start (W8), or to false if
    * there is no such node or none did so in time.
    */
-  async handedOn(withinMs: number): Promise<boolean> {
+  async waitForReplication(withinMs: number): Promise<boolean> {
     const { mesh, replica } = this.#parts;
     const log = { origin: this.#self, epoch: replica.epoch };
     const length = replica.lengthOf(log);
@@ -153,7 +153,7 @@ export class LogSync {
 
   start(): void {
     this.#running = true;
-    if (!this.#without.includes('links')) this.#keeper.start();
+    if (!this.#without.includes('links')) this.#links.start();
     if (!this.#without.includes('exchange')) this.#exchangeTimer.start();
   }
 
@@ -163,27 +163,27 @@ export class LogSync {
     this.#exchangeTimer.stop();
     this.#turn.stop();
     this.#floorWait.stop();
-    this.#keeper.stop();
-    for (const reader of [...this.#exchanges.values()]) reader.close('this node is stopping');
+    this.#links.stop();
+    for (const receiver of [...this.#exchanges.values()]) receiver.close('this node is stopping');
   }
 
   stop(): void {
     this.#gossip.stop();
     this.#copies.stop();
     this.stopReading();
-    for (const writer of [...this.#writers]) writer.close('this node is stopping');
+    for (const sender of [...this.#senders]) sender.close('this node is stopping');
   }
 
   /**
-   * True if this node has every head it has heard of, in its tables too, and has asked every peer it reads from (W8).
-   * Also true without peers.
+   * True if this node has every head it knows of, in its tables too, and has asked every peer it reads from (W8). Also
+   * true without peers.
    */
   isCaughtUp(): boolean {
-    const isWaiting = this.#gossip.behind() > 0 || this.#floorWait.isWaiting;
-    return this.#keeper.areAllAsked() && !isWaiting && this.#parts.replica.isProjected;
+    const isWaiting = this.#gossip.countBehind() > 0 || this.#floorWait.isWaiting;
+    return this.#links.areAllAsked() && !isWaiting && this.#parts.replica.isProjected;
   }
 
-  /** Returns how much of a log every peer has that was heard of within a day (L10). */
+  /** Returns how much of a log every peer has that was seen within a day (L10). */
   lowestOf(log: LogId): number {
     return this.#progress.lowestOf(log);
   }
@@ -194,139 +194,143 @@ export class LogSync {
   }
 
   stats(): LogSyncStats {
-    const readers = this.#keeper.readers();
+    const receivers = this.#links.receivers();
     return {
-      links: readers.length,
-      live: readers.filter(({ isLive }) => isLive).length,
-      readers: this.#writers.size,
-      behind: this.#gossip.behind(),
+      links: receivers.length,
+      live: receivers.filter(({ isLive }) => isLive).length,
+      readers: this.#senders.size,
+      behind: this.#gossip.countBehind(),
     };
   }
 
   /** Each node writes its card at its start. */
-  #remembered(): readonly PeerId[] {
+  #listRememberedPeers(): readonly PeerId[] {
     const { replica, runtime } = this.#parts;
     const origins = new Set(replica.have().map(([origin]) => origin));
     return [...origins].filter((peer) => {
       const card = peer === this.#self ? undefined : getRow(replica.tables, 'cards', peer);
-      return card !== undefined && runtime.wall() - card.at < REMEMBER_MS;
+      return card !== undefined && runtime.wall() - card.at < PEER_MEMORY_MS;
     });
   }
 
   #accept(link: Link): LinkHandler {
     const { replica, meter } = this.#parts;
-    const writer = new LogWriter({
+    const sender = new LogSender({
       link,
       replica,
       meter,
       onStored: (stored, isAll) => {
-        this.#copies.said(link.peer, stored, isAll);
-        this.#progress.said(link.peer, stored, isAll);
+        this.#copies.recordReport(link.peer, stored, isAll);
+        this.#progress.recordReport(link.peer, stored, isAll);
       },
-      onRefused: (log) => this.#refused(link.peer, log),
-      onClosed: () => this.#writers.delete(writer),
+      onRefused: (log) => this.#onRefused(link.peer, log),
+      onClosed: () => this.#senders.delete(sender),
     });
-    this.#writers.add(writer);
-    return writer;
+    this.#senders.add(sender);
+    return sender;
   }
 
-  #grown(heads: readonly SignedHead[]): void {
+  #onGrowth(heads: readonly SignedHead[]): void {
     const logs = heads.map(({ origin, epoch }) => ({ origin, epoch }));
-    for (const writer of this.#writers) writer.committed(logs);
-    for (const reader of this.#keeper.readers()) reader.committed();
-    this.#floorWait.grown(logs);
-    this.#gossip.grown(logs);
-    this.#exchangeTimer.grown();
+    for (const sender of this.#senders) sender.committed(logs);
+    for (const receiver of this.#links.receivers()) receiver.committed();
+    this.#floorWait.onGrowth(logs);
+    this.#gossip.onGrowth(logs);
+    this.#exchangeTimer.onGrowth();
   }
 
   /**
-   * Gives up a log that a peer refuses. Rate-limited for the current one, so that a peer that lies cannot make this node
-   * begin new logs all the time. Earlier ones are given up once.
+   * Gives up a log that a peer refuses. Rate-limited for the current one, so that a malicious peer cannot make this
+   * node start new logs all the time. Earlier ones are given up once.
    */
-  #refused(peer: PeerId, log: LogId): void {
+  #onRefused(peer: PeerId, log: LogId): void {
     const { replica, runtime } = this.#parts;
     if (log.origin !== this.#self || replica.lengthOf(log) === 0) return;
     if (log.epoch === replica.epoch) {
       const now = runtime.monotonic();
-      if (now - (this.#refusals.get(peer) ?? Number.NEGATIVE_INFINITY) < REFUSAL_MS) return;
+      if (now - (this.#refusals.get(peer) ?? Number.NEGATIVE_INFINITY) < MIN_RENOUNCE_INTERVAL_MS) return;
       this.#refusals.set(peer, now);
     }
     void replica.renounce(log);
   }
 
-  #createReader(peer: PeerId, onClosed: (reader: LogReader) => void): LogReader {
+  #createReceiver(peer: PeerId, onClosed: (receiver: LogReceiver) => void): LogReceiver {
     const { replica, runtime, meter } = this.#parts;
-    const reader = new LogReader(peer, {
+    const receiver = new LogReceiver(peer, {
       replica,
       meter,
       log: runtime.log,
-      have: (wanted) => this.#have(reader, wanted),
+      have: (wanted) => this.#buildHave(receiver, wanted),
       // After a lost disk our own records come back from peers. Earlier reports that peers have them went beyond our
       // end and were ignored.
-      onHeld: ({ origin, epoch, length }) => this.#copies.said(peer, [[origin, epoch, length]], false),
+      onHeld: ({ origin, epoch, length }) => this.#copies.recordReport(peer, [[origin, epoch, length]], false),
       onFirst: (origin) => {
         // An answer to a request does not mean that the next record will come over this link as well.
-        if (reader.pushes(origin) && this.#keeper.readers().includes(reader)) this.#sources.set(origin, reader);
+        if (receiver.pushes(origin) && this.#links.receivers().includes(receiver)) this.#sources.set(origin, receiver);
       },
-      isBroughtByAnother: (origin) => {
+      hasFasterSource: (origin) => {
         const source = this.#sources.get(origin);
-        return source !== undefined && source !== reader && source.pushes(origin);
+        return source !== undefined && source !== receiver && source.pushes(origin);
       },
-      onCaughtUp: () => this.#caughtUp(reader),
-      onProgress: () => this.#turn.progress(reader),
+      onCaughtUp: () => this.#onCaughtUp(receiver),
+      onProgress: () => this.#turn.progress(receiver),
       floorWait: this.#floorWait,
       onSuspect: (log) => this.#suspects.set(peer, new Set(this.#suspects.get(peer)).add(logKey(log))),
       onClosed: () => {
-        this.#turn.release(reader);
-        onClosed(reader);
+        this.#turn.release(receiver);
+        onClosed(receiver);
         this.#announceSources();
-        this.#replaceSource(reader);
+        this.#replaceSource(receiver);
       },
     });
-    return reader;
+    return receiver;
   }
 
-  #have(reader: LogReader, wanted: 'short' | 'all' | readonly number[]): Have {
+  #buildHave(receiver: LogReceiver, wanted: 'short' | 'all' | readonly number[]): Have {
     const { replica } = this.#parts;
-    const except = [...this.#sourcesBeside(reader)];
-    const suspects = this.#suspects.get(reader.peer);
-    const floors = this.#floorWait.heldFrom(reader.peer).map((log) => ({ log, length: NOT_NOW }));
-    const others = [...floors, ...this.#floorWait.skippedFor(reader.peer)];
+    const except = [...this.#listDirectSources(receiver)];
+    const suspects = this.#suspects.get(receiver.peer);
+    const floors = this.#floorWait.listHeldLogs(receiver.peer).map((log) => ({ log, length: DEFERRED_LENGTH }));
+    const others = [...floors, ...this.#floorWait.listSkippedLogs(receiver.peer)];
     if (wanted !== 'all' && suspects === undefined && others.length === 0) {
       const { open, hash } = replica.digest();
-      if (wanted === 'short' && open.length > MAX_LISTED) {
-        return { type: 'have', logs: [], closed: '', parts: [hash, ...partDigests(open)], except };
+      if (wanted === 'short' && open.length > MAX_LISTED_OPEN_LOGS) {
+        return { type: 'have', logs: [], closed: '', parts: [hash, ...digestPartitions(open)], except };
       }
-      const listed = wanted === 'short' ? open : open.filter(([origin]) => wanted.includes(partOf(origin)));
+      const listed = wanted === 'short' ? open : open.filter(([origin]) => wanted.includes(computePartition(origin)));
       const only = wanted === 'short' ? {} : { only: [...wanted] };
       return { type: 'have', logs: listed.map((each) => [...each]), closed: hash, ...only, except };
     }
-    const otherwise = new Set(others.map(({ log }) => logKey(log)));
-    const isListed = (log: LogId) => !suspects?.has(logKey(log)) && !otherwise.has(logKey(log));
+    const overridden = new Set(others.map(({ log }) => logKey(log)));
+    const isListed = (log: LogId) => !suspects?.has(logKey(log)) && !overridden.has(logKey(log));
     const logs = replica.have().filter(([origin, epoch]) => isListed({ origin, epoch }));
     const ends = others.map(({ log: { origin, epoch }, length }): Have['logs'][number] => [origin, epoch, length, '']);
-    return { type: 'have', logs: listable([...logs.map((each): Have['logs'][number] => [...each]), ...ends]), except };
+    return {
+      type: 'have',
+      logs: limitListedLogs([...logs.map((each): Have['logs'][number] => [...each]), ...ends]),
+      except,
+    };
   }
 
-  #caughtUp(reader: LogReader): void {
-    this.#turn.release(reader);
-    this.#suspects.delete(reader.peer);
-    this.#floorWait.asked(reader);
-    if (this.#exchanges.get(reader.peer) === reader) reader.close('the exchange is done');
+  #onCaughtUp(receiver: LogReceiver): void {
+    this.#turn.release(receiver);
+    this.#suspects.delete(receiver.peer);
+    this.#floorWait.onCaughtUp(receiver);
+    if (this.#exchanges.get(receiver.peer) === receiver) receiver.close('the exchange is done');
     else this.#announceSources();
   }
 
   /** Returns the peers whose own records arrive from them directly, so that no other link has to push these. */
-  #sourcesBeside(reader: LogReader): readonly PeerId[] {
-    const live = this.#keeper.readers().filter((each) => each.isLive && each !== reader);
+  #listDirectSources(receiver: LogReceiver): readonly PeerId[] {
+    const live = this.#links.receivers().filter((each) => each.isLive && each !== receiver);
     return live.map(({ peer }) => peer).sort(compareText);
   }
 
   /** Tells every link that the set of sources has changed. This also fetches what a lost source did not deliver. */
   #announceSources(): void {
     if (!this.#running) return;
-    for (const reader of this.#keeper.readers()) {
-      if (reader.isLive && reader.excepted.join() !== this.#sourcesBeside(reader).join()) reader.ask();
+    for (const receiver of this.#links.receivers()) {
+      if (receiver.isLive && receiver.excepted.join() !== this.#listDirectSources(receiver).join()) receiver.ask();
     }
   }
 
@@ -334,7 +338,7 @@ export class LogSync {
    * Records that came over a closed link must now come over another one. A `have` makes that link push everything
    * again.
    */
-  #replaceSource(lost: LogReader): void {
+  #replaceSource(lost: LogReceiver): void {
     const orphans = [...this.#sources].filter(([, source]) => source === lost).map(([origin]) => origin);
     for (const origin of orphans) this.#sources.delete(origin);
     if (orphans.length > 0 && this.#running) this.#askAny();
@@ -342,8 +346,8 @@ export class LogSync {
 
   #askAny(): void {
     const { runtime } = this.#parts;
-    const live = this.#keeper.readers().filter(({ isLive }) => isLive);
-    pick(live, runtime.random())?.ask();
+    const live = this.#links.receivers().filter(({ isLive }) => isLive);
+    pickRandom(live, runtime.random())?.ask();
   }
 
   /**
@@ -352,8 +356,8 @@ export class LogSync {
    */
   #fillGap(from: PeerId, tries: number): void {
     if (this.#without.includes('hints')) return;
-    const readers = this.#keeper.readers();
-    const isNear = readers.length < MAX_LINKS || readers.some(({ peer }) => peer === from);
+    const receivers = this.#links.receivers();
+    const isNear = receivers.length < MAX_LINKS || receivers.some(({ peer }) => peer === from);
     if (tries > 0 || isNear) this.#ask(from);
     else this.#askAny();
   }
@@ -361,30 +365,30 @@ export class LogSync {
   /** Asks a peer for what we lack. If it is not connected, asks one of our links instead. */
   #ask(peer: PeerId): void {
     if (!this.#running) return;
-    const readers = this.#keeper.readers();
-    const reader = readers.find((each) => each.peer === peer);
-    if (reader) reader.ask();
+    const receivers = this.#links.receivers();
+    const receiver = receivers.find((each) => each.peer === peer);
+    if (receiver) receiver.ask();
     else if (this.#parts.mesh.connected().includes(peer)) this.#exchange(peer);
-    else pick(readers, this.#parts.runtime.random())?.ask();
+    else pickRandom(receivers, this.#parts.runtime.random())?.ask();
   }
 
   /** Fetches logs that were held back, from one link at a time. */
   #resume(peers: readonly PeerId[]): void {
     for (const peer of peers) {
-      const reader = this.#keeper.readers().find((each) => each.peer === peer);
-      if (reader === undefined) this.#ask(peer);
-      else this.#turn.request(reader, () => reader.ask());
+      const receiver = this.#links.receivers().find((each) => each.peer === peer);
+      if (receiver === undefined) this.#ask(peer);
+      else this.#turn.request(receiver, () => receiver.ask());
     }
   }
 
   #exchange(peer: PeerId): void {
     if (this.#exchanges.has(peer)) return;
-    const reader = this.#createReader(peer, () => this.#exchanges.delete(peer));
-    this.#exchanges.set(peer, reader);
-    openReader(reader, this.#parts.mesh, () => this.#turn.request(reader, () => reader.ask()));
+    const receiver = this.#createReceiver(peer, () => this.#exchanges.delete(peer));
+    this.#exchanges.set(peer, receiver);
+    openReceiver(receiver, this.#parts.mesh, () => this.#turn.request(receiver, () => receiver.ask()));
   }
 }
 
-function pick<T>(from: readonly T[], chance: number): T | undefined {
-  return from[Math.floor(chance * from.length)];
+function pickRandom<T>(items: readonly T[], random: number): T | undefined {
+  return items[Math.floor(random * items.length)];
 }

@@ -1,20 +1,20 @@
 import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
-import type { Stored } from '../../../protocols/wire/log-sync.ts';
+import type { StoredLengths } from '../../../protocols/wire/log-sync.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 
 /**
- * A peer that has been silent for this long does not hold back retention (L10), nor does one that has taken no record of
- * a log for this long.
+ * A peer that has been silent for this long does not hold back retention (L10), nor does one that has made no progress
+ * on a log for this long.
  */
-export const HOLDS_MS = DAY_MS;
+export const MAX_PEER_HOLD_MS = DAY_MS;
 
 export interface PeerProgressParts extends Pick<Runtime, 'monotonic'> {
   /** Returns the length of a log here; 0 if it is unknown or forgotten. Claims about those are not kept. */
   lengthOf(log: LogId): number;
 }
 
-interface Report {
+interface PeerReport {
   at: number;
   readonly ends: Map<string, { readonly log: LogId; readonly length: number }>;
   /** By log of which the peer lacks records: how many it had when that was first noticed, and when. */
@@ -24,17 +24,17 @@ interface Report {
 /** What each peer last reported to have. */
 export class PeerProgress {
   readonly #parts: PeerProgressParts;
-  readonly #reports = new Map<PeerId, Report>();
+  readonly #reports = new Map<PeerId, PeerReport>();
 
   constructor(parts: PeerProgressParts) {
     this.#parts = parts;
   }
 
-  /** @param isAll true if the peer named every log it has */
-  said(peer: PeerId, stored: Stored, isAll: boolean): void {
-    const report: Report = this.#reports.get(peer) ?? { at: 0, ends: new Map(), stuck: new Map() };
+  /** @param isAll true if the peer listed every log it has */
+  recordReport(peer: PeerId, stored: StoredLengths, isAll: boolean): void {
+    const report: PeerReport = this.#reports.get(peer) ?? { at: 0, ends: new Map(), stuck: new Map() };
     report.at = this.#parts.monotonic();
-    if (isAll) this.#keepWholeLogs(report, stored);
+    if (isAll) this.#keepCompleteLogs(report, stored);
     for (const [origin, epoch, length] of stored) {
       const log = { origin, epoch };
       if (this.#parts.lengthOf(log) > 0) report.ends.set(logKey(log), { log, length });
@@ -42,13 +42,13 @@ export class PeerProgress {
     this.#reports.set(peer, report);
   }
 
-  /** Returns how much of a log every peer heard of within a day has; infinite without such peers. */
+  /** Returns how much of a log every peer seen within a day has; infinite without such peers. */
   lowestOf(log: LogId): number {
     const now = this.#parts.monotonic();
     const key = logKey(log);
     let lowest = Number.POSITIVE_INFINITY;
     for (const [peer, report] of this.#reports) {
-      if (now - report.at > HOLDS_MS) this.#reports.delete(peer);
+      if (now - report.at > MAX_PEER_HOLD_MS) this.#reports.delete(peer);
       else if (!this.#isStuck(report, log, now)) lowest = Math.min(lowest, report.ends.get(key)?.length ?? 0);
     }
     return lowest;
@@ -58,7 +58,7 @@ export class PeerProgress {
   lacking(log: LogId, length: number): readonly PeerId[] {
     if (this.lowestOf(log) >= length) return [];
     const now = this.#parts.monotonic();
-    const lacks = (report: Report) =>
+    const lacks = (report: PeerReport) =>
       (report.ends.get(logKey(log))?.length ?? 0) < length && !this.#isStuck(report, log, now);
     return [...this.#reports].flatMap(([peer, report]) => (lacks(report) ? [peer] : []));
   }
@@ -68,18 +68,20 @@ export class PeerProgress {
    * last node to drop it would wait for a moment at which no peer has. A peer that lists none of its earlier logs has lost
    * its disk.
    */
-  #keepWholeLogs({ ends }: Report, listed: Stored): void {
+  #keepCompleteLogs({ ends }: PeerReport, listed: StoredLengths): void {
     if (!listed.some(([origin, epoch]) => ends.has(logKey({ origin, epoch })))) ends.clear();
     for (const [key, { log, length }] of ends) if (length !== this.#parts.lengthOf(log)) ends.delete(key);
   }
 
-  /** True if the peer has lacked records for a day without taking any. It could otherwise fill the disks of all others. */
-  #isStuck({ ends, stuck }: Report, log: LogId, now: number): boolean {
+  /**
+   * True if the peer has lacked records for a day without progress. It could otherwise fill the disks of all others.
+   */
+  #isStuck({ ends, stuck }: PeerReport, log: LogId, now: number): boolean {
     const key = logKey(log);
     const length = ends.get(key)?.length ?? 0;
     const known = stuck.get(key);
     if (length >= this.#parts.lengthOf(log)) stuck.delete(key);
-    else if (known?.length === length) return now - known.since > HOLDS_MS;
+    else if (known?.length === length) return now - known.since > MAX_PEER_HOLD_MS;
     else stuck.set(key, { length, since: now });
     return false;
   }

@@ -1,4 +1,4 @@
-import { MeshError, messageOf } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import {
@@ -6,78 +6,78 @@ import {
   CATCH_UP_BYTES,
   CATCH_UP_WINDOW,
   type Have,
-  NOTHING_WANTED,
-  type Stored,
+  QUARANTINED_LENGTH,
+  type StoredLengths,
 } from '../../../protocols/wire/log-sync.ts';
 import type { Link, LinkHandler } from '../../ports/links.ts';
 import type { Meter } from '../../ports/runtime.ts';
-import { Unsent } from '../../ports/unsent.ts';
+import { SendBacklog } from '../../ports/unsent.ts';
 import type { Floors } from '../log/floors.ts';
-import { type Digest, type LogEnd, partDigests, partOf } from '../log/heads.ts';
+import { computePartition, digestPartitions, type HeadsDigest, type LogEnd } from '../log/heads.ts';
 import type { Replica } from '../replica.ts';
 import { decodeLogFrame, encodeBatch, encodeCaughtUp, encodeFloor, encodeList } from './frames.ts';
 
-/** Requests for a list that the reader has not read. From this number on, nothing more is read from it. */
-const MAX_UNREAD = 8;
-/** Origins that a reader may exclude one by one; far more than it has links. */
+/** Backpressure: with this many `list` requests unread by the receiver, nothing more is read from it. */
+const MAX_UNSENT_FRAMES = 8;
+/** Origins that a receiver may exclude one by one; far more than it has links. */
 const MAX_EXCEPTED = 4_096;
 
-export interface LogWriterParts {
+export interface LogSenderParts {
   readonly link: Link;
   readonly replica: Pick<Replica, 'have' | 'digest' | 'lengthOf' | 'readBatch' | 'floorOf'> & {
-    readonly floors: Pick<Floors, 'ofPast' | 'keptEvents'>;
+    readonly floors: Pick<Floors, 'findPastHeads' | 'keptEvents'>;
   };
   readonly meter: Meter;
   /**
-   * Called when the reader reports how much it has synced: of all logs if it said what it has (`isAll`), otherwise of
-   * those just written.
+   * Called when the receiver reports how much it has synced: of all logs after a `have` (`isAll`), otherwise of those
+   * just written.
    */
-  onStored(stored: Stored, isAll: boolean): void;
-  /** Called when the reader refuses more of this log because it has another version of it (L2). */
+  onStored(stored: StoredLengths, isAll: boolean): void;
+  /** Called when the receiver refuses more of this log because it has another version of it (L2). */
   onRefused(log: LogId): void;
   onClosed(): void;
 }
 
 /**
- * Sends one reader what it lacks: after each `have` everything not listed there, then `caught-up`, then every commit.
+ * Sends one receiver what it lacks: after each `have` everything not listed there, then `caught-up`, then every commit.
  * Sends only synced records. At most two batches are in flight, and commits that arrive meanwhile are sent together. A
- * reader that catches up may ask for more batches at a time.
+ * receiver that catches up may ask for a larger window.
  */
-export class LogWriter implements LinkHandler {
-  readonly #parts: LogWriterParts;
-  /** Number of records of each log that the reader has, or has been sent. */
+export class LogSender implements LinkHandler {
+  readonly #parts: LogSenderParts;
+  /** Number of records of each log that the receiver has, or has been sent. */
   #cursors = new Map<string, number>();
-  /** Origins whose commits are not pushed to this reader. */
+  /** Origins whose commits are not pushed to this receiver. */
   #except = new Set<PeerId>();
-  /** Open logs in those parts whose digests matched when the reader sent them. */
-  #alike: readonly LogEnd[] = [];
-  /** Logs with records to send, served in turn so that a long log does not hold up the others. */
+  /** Open logs in those partitions whose digests matched when the receiver sent them. */
+  #matching: readonly LogEnd[] = [];
+  /** Logs with records to send, served round-robin so that a long log does not block the others. */
   readonly #due = new Map<string, LogId>();
-  /** Floors to send to a reader that has to continue after one of them. */
+  /** Floors to send to a receiver that has to continue after one of them. */
   readonly #floors = new Map<string, SignedHead>();
   #sendsFloors = false;
-  /** The kept events that the reader was last sent. */
-  #toldKept: string | undefined;
-  /** How many records of a log the reader had when it was last sent its floor. */
-  readonly #toldAt = new Map<string, number>();
-  /** Size of each batch that the reader has not confirmed yet, in the order sent. */
+  /** The kept events that the receiver was last sent. */
+  #sentKept: string | undefined;
+  /** How many records of a log the receiver had when it was last sent its floor. */
+  readonly #floorSentAt = new Map<string, number>();
+  /** Size of each batch that the receiver has not acknowledged yet, in the order sent. */
   readonly #inFlight: number[] = [];
-  /** Number of batches in flight that the reader accepts while it catches up. */
+  /** Number of batches in flight that the receiver accepts while it catches up. */
   #window = BATCHES_IN_FLIGHT;
-  readonly #unread = new Unsent(MAX_UNREAD);
-  #greeted = false;
+  readonly #sendBacklog = new SendBacklog(MAX_UNSENT_FRAMES);
+  #hasReceivedHave = false;
   #answering = false;
   #pumping = false;
   #closed = false;
 
-  constructor(parts: LogWriterParts) {
+  constructor(parts: LogSenderParts) {
     this.#parts = parts;
   }
 
   /** @throws MeshError `frame-malformed`, `version-unknown`, which close the link. */
   frame(bytes: Uint8Array): Promise<void> | undefined {
     this.#handle(bytes);
-    return this.#unread.room();
+    return this.#sendBacklog.backpressure();
   }
 
   #handle(bytes: Uint8Array): void {
@@ -97,7 +97,7 @@ export class LogWriter implements LinkHandler {
       case 'list':
       case 'floor':
       case 'caught-up':
-        throw new MeshError('frame-malformed', { peer, problem: 'only a writer sends that' });
+        throw new MeshError('frame-malformed', { peer, problem: 'only a sender sends that' });
     }
   }
 
@@ -114,12 +114,12 @@ export class LogWriter implements LinkHandler {
 
   /** Call when these logs have grown. */
   committed(logs: readonly LogId[]): void {
-    if (!this.#greeted) return;
+    if (!this.#hasReceivedHave) return;
     for (const log of logs) if (!this.#isExcepted(log)) this.#due.set(logKey(log), log);
     this.#pump();
   }
 
-  /** Logs that the reader leaves out because we hold the same are treated as if it had listed them. */
+  /** Logs that the receiver omits because we hold the same are treated as if it had listed them. */
   #handleHave(have: Have): void {
     const digest = this.#parts.replica.digest();
     if (have.parts !== undefined) {
@@ -127,50 +127,51 @@ export class LogWriter implements LinkHandler {
       return;
     }
     if (have.closed !== undefined && have.closed !== digest.hash) {
-      void this.#ask();
+      void this.#requestList();
       return;
     }
     const unlisted = have.closed === undefined ? [] : digest.closed;
-    this.#take(withEnds(have, have.only === undefined ? unlisted : [...unlisted, ...this.#alike]));
+    this.#resetCursors(withEnds(have, have.only === undefined ? unlisted : [...unlisted, ...this.#matching]));
   }
 
   /**
-   * Requests the parts that differ. Matching logs are remembered at their current length: if they grow before the
+   * Requests the partitions that differ. Matching logs are remembered at their current length: if they grow before the
    * answer arrives, the new records are due then.
    */
-  #compare(have: Have, [closed, ...parts]: readonly string[], digest: Digest): void {
-    const ours = partDigests(digest.open);
+  #compare(have: Have, [closed, ...parts]: readonly string[], digest: HeadsDigest): void {
+    const ours = digestPartitions(digest.open);
     const differing = ours.map((_, part) => part).filter((part) => ours[part] !== parts[part]);
-    this.#alike = digest.open.filter(([origin]) => !differing.includes(partOf(origin)));
-    if (closed !== digest.hash) void this.#ask();
-    else if (differing.length > 0) void this.#ask(differing);
-    else this.#take(withEnds(have, [...digest.closed, ...digest.open]));
+    this.#matching = digest.open.filter(([origin]) => !differing.includes(computePartition(origin)));
+    if (closed !== digest.hash) void this.#requestList();
+    else if (differing.length > 0) void this.#requestList(differing);
+    else this.#resetCursors(withEnds(have, [...digest.closed, ...digest.open]));
   }
 
   /** Never rejects. */
-  async #ask(parts?: readonly number[]): Promise<void> {
+  async #requestList(parts?: readonly number[]): Promise<void> {
     const sending = this.#parts.link.send(encodeList(parts));
-    this.#unread.add(sending);
+    this.#sendBacklog.add(sending);
     try {
       await sending;
     } catch (error) {
-      this.close(messageOf(error));
+      this.close(errorMessage(error));
     }
   }
 
-  /** Moves the cursors to what the reader has, forwards or back. */
-  #take({ logs, except, window = BATCHES_IN_FLIGHT, batches = window }: Have): void {
+  /** Moves the cursors to what the receiver has, forwards or back. */
+  #resetCursors({ logs, except, window = BATCHES_IN_FLIGHT, batches = window }: Have): void {
     const ends = new Map(logs.map(([origin, epoch, length, hash]) => [logKey({ origin, epoch }), { length, hash }]));
     this.#due.clear();
     this.#floors.clear();
     this.#sendsFloors = false;
     this.#cursors = new Map([...ends].map(([key, { length }]) => [key, length]));
     const doubtful = new Set<string>();
-    for (const [origin, epoch, length] of logs) if (length === NOTHING_WANTED) this.#parts.onRefused({ origin, epoch });
+    for (const [origin, epoch, length] of logs)
+      if (length === QUARANTINED_LENGTH) this.#parts.onRefused({ origin, epoch });
     for (const [origin, epoch, length, hash] of this.#parts.replica.have()) {
       const key = logKey({ origin, epoch });
       const theirs = ends.get(key);
-      // Same length but another hash: sends the log from its start, so that the reader finds the fork and its proof
+      // Same length but another hash: sends the log from its start, so that the receiver finds the fork and its proof
       // (L2).
       if (theirs?.length === length && theirs.hash !== hash) {
         this.#cursors.set(key, 0);
@@ -178,35 +179,39 @@ export class LogWriter implements LinkHandler {
       }
       if ((this.#cursors.get(key) ?? 0) < length) this.#due.set(key, { origin, epoch });
     }
-    const sure = logs.filter(([origin, epoch]) => !doubtful.has(logKey({ origin, epoch })));
+    const confirmed = logs.filter(([origin, epoch]) => !doubtful.has(logKey({ origin, epoch })));
     this.#parts.onStored(
-      sure.map(([origin, epoch, length]) => [origin, epoch, length]),
+      confirmed.map(([origin, epoch, length]) => [origin, epoch, length]),
       true,
     );
     this.#except = new Set(except);
     this.#window = Math.min(batches, CATCH_UP_WINDOW);
-    this.#greeted = true;
+    this.#hasReceivedHave = true;
     this.#answering = true;
-    void this.#tellPast(logs);
+    void this.#queuePastFloors(logs);
     this.#pump();
   }
 
   /**
-   * Sends the floors of logs that the reader lists and this node has forgotten: open events below them have ended. Again
-   * if the reader has more of such a log, which it can get from a peer that still holds it. Never rejects.
+   * Sends the floors of logs that the receiver lists and this node has forgotten: open events below them have ended.
+   * Again if the receiver has more of such a log, which it can get from a peer that still holds it. Never rejects.
    */
-  async #tellPast(logs: Have['logs']): Promise<void> {
-    const untold = logs.filter(([origin, epoch, length]) => this.#toldAt.get(logKey({ origin, epoch })) !== length);
+  async #queuePastFloors(logs: Have['logs']): Promise<void> {
+    const unsent = logs.filter(
+      ([origin, epoch, length]) => this.#floorSentAt.get(logKey({ origin, epoch })) !== length,
+    );
     try {
-      const floors = await this.#parts.replica.floors.ofPast(untold.map(([origin, epoch]) => ({ origin, epoch })));
+      const floors = await this.#parts.replica.floors.findPastHeads(
+        unsent.map(([origin, epoch]) => ({ origin, epoch })),
+      );
       for (const floor of floors) this.#floors.set(logKey(floor), floor);
       if (this.#floors.size > 0) this.#pump();
     } catch (error) {
-      this.close(messageOf(error));
+      this.close(errorMessage(error));
     }
   }
 
-  /** The reader writes its own log itself, and reads some other logs from their origins. */
+  /** The receiver writes its own log itself, and reads some other logs from their origins. */
   #isExcepted({ origin }: LogId): boolean {
     return origin === this.#parts.link.peer || this.#except.has(origin);
   }
@@ -215,7 +220,7 @@ export class LogWriter implements LinkHandler {
     if (!this.#pumping) void this.#sendAll();
   }
 
-  /** True while the reader must confirm a batch before it takes more. */
+  /** True while the receiver must acknowledge a batch before it accepts more. */
   get #isFull(): boolean {
     const { length } = this.#inFlight;
     if (!this.#answering) return length >= BATCHES_IN_FLIGHT;
@@ -239,7 +244,7 @@ export class LogWriter implements LinkHandler {
         else return;
       }
     } catch (error) {
-      this.close(messageOf(error));
+      this.close(errorMessage(error));
     } finally {
       this.#pumping = false;
     }
@@ -267,8 +272,8 @@ export class LogWriter implements LinkHandler {
   }
 
   /**
-   * The records before the floor are no longer here (L5). One of them may have ended an event that the reader has in
-   * another log. So the reader is sent all floors: everything below any of them has ended (L10).
+   * The records before the floor are no longer here (L5). One of them may have ended an event that the receiver has in
+   * another log. So the receiver is sent all floors: everything below any of them has ended (L10).
    */
   async #sendJump(key: string, log: LogId, floor: SignedHead): Promise<void> {
     this.#cursors.set(key, floor.length);
@@ -289,12 +294,12 @@ export class LogWriter implements LinkHandler {
   async #sendFloor(floor: SignedHead): Promise<void> {
     const key = logKey(floor);
     this.#floors.delete(key);
-    this.#toldAt.set(key, this.#cursors.get(key) ?? 0);
+    this.#floorSentAt.set(key, this.#cursors.get(key) ?? 0);
     this.#inFlight.push(0);
     const kept = await this.#parts.replica.floors.keptEvents();
-    const isNews = kept.join() !== this.#toldKept;
-    this.#toldKept = kept.join();
-    await this.#parts.link.send(encodeFloor(floor, isNews ? kept : undefined));
+    const hasChanged = kept.join() !== this.#sentKept;
+    this.#sentKept = kept.join();
+    await this.#parts.link.send(encodeFloor(floor, hasChanged ? kept : undefined));
   }
 
   async #sendCaughtUp(): Promise<void> {

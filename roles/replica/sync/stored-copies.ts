@@ -1,18 +1,18 @@
 import { logKey, type PeerId, type Position } from '../../../protocols/ids.ts';
-import type { Stored } from '../../../protocols/wire/log-sync.ts';
-import type { Copies, OwnEnd, WantedCopies } from '../../ports/copies.ts';
+import type { StoredLengths } from '../../../protocols/wire/log-sync.ts';
+import type { Copies, CopyRequirement, OwnLogEnd } from '../../ports/copies.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Replica } from '../replica.ts';
 
 export interface StoredCopiesParts {
-  readonly replica: Pick<Replica, 'lengthOf' | 'epoch' | 'placeOf'>;
+  readonly replica: Pick<Replica, 'lengthOf' | 'epoch' | 'resolvePosition'>;
   readonly runtime: Pick<Runtime, 'after'>;
   /** True for nodes of this node's own org. Only they count. */
   isOfOrg(peer: PeerId): boolean;
 }
 
 interface Waiter {
-  readonly end: OwnEnd;
+  readonly end: OwnLogEnd;
   readonly peers: number;
   readonly done: (stored: boolean) => void;
 }
@@ -31,13 +31,13 @@ export class StoredCopies implements Copies {
     this.#parts = parts;
   }
 
-  async stored(position: Position, wanted: WantedCopies): Promise<boolean> {
-    const { origin, epoch, seq } = this.#parts.replica.placeOf(position);
-    if (origin !== this.#self) return wanted.peers <= 1;
-    return this.whenStored({ origin, epoch, length: seq + 1 }, wanted);
+  async stored(position: Position, requirement: CopyRequirement): Promise<boolean> {
+    const { origin, epoch, seq } = this.#parts.replica.resolvePosition(position);
+    if (origin !== this.#self) return requirement.peers <= 1;
+    return this.whenStored({ origin, epoch, length: seq + 1 }, requirement);
   }
 
-  whenStored(end: OwnEnd, { peers, withinMs }: WantedCopies): Promise<boolean> {
+  whenStored(end: OwnLogEnd, { peers, withinMs }: CopyRequirement): Promise<boolean> {
     if (this.#isStored(end, peers)) return Promise.resolve(true);
     return new Promise((resolve) => {
       const cancel = this.#parts.runtime.after(withinMs, () => waiter.done(false));
@@ -57,9 +57,9 @@ export class StoredCopies implements Copies {
 
   /**
    * Stores what a peer reports. Ignores claims beyond our own end, because we never sent such records.
-   * @param isAll true if the peer named every log it has: it then lacks any log of this boot that it did not name
+   * @param isAll true if the peer listed every log it has: it then lacks any log of this boot that it did not list
    */
-  said(peer: PeerId, stored: Stored, isAll: boolean): void {
+  recordReport(peer: PeerId, stored: StoredLengths, isAll: boolean): void {
     if (isAll) this.#lengths.get(logKey({ origin: this.#self, epoch: this.#parts.replica.epoch }))?.delete(peer);
     for (const [origin, epoch, length] of stored) {
       const log = { origin, epoch };
@@ -80,12 +80,12 @@ export class StoredCopies implements Copies {
     for (const waiters of [...this.#waiting.values()]) for (const waiter of [...waiters]) waiter.done(false);
   }
 
-  #isStored(end: OwnEnd, peers: number): boolean {
-    return (this.#reached(logKey(end))[peers - 1] ?? 0) >= end.length;
+  #isStored(end: OwnLogEnd, peers: number): boolean {
+    return (this.#sortedLengths(logKey(end))[peers - 1] ?? 0) >= end.length;
   }
 
-  /** Returns how far the other nodes of the org are, the furthest first. */
-  #reached(key: string): readonly number[] {
+  /** Returns the lengths that the other nodes of the org have, the longest first. */
+  #sortedLengths(key: string): readonly number[] {
     const lengths = [...(this.#lengths.get(key) ?? [])].filter(([peer]) => this.#parts.isOfOrg(peer));
     return lengths.map(([, length]) => length).sort((a, b) => b - a);
   }
@@ -93,7 +93,7 @@ export class StoredCopies implements Copies {
   #settle(key: string): void {
     const waiters = this.#waiting.get(key);
     if (waiters === undefined) return;
-    const reached = this.#reached(key);
+    const reached = this.#sortedLengths(key);
     for (const { end, peers, done } of [...waiters]) if ((reached[peers - 1] ?? 0) >= end.length) done(true);
   }
 

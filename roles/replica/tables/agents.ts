@@ -1,12 +1,12 @@
 import { compareText } from '../../../protocols/ids.ts';
 import { sortable, type TableName, type TableOp, tableKey } from '../../ports/tables.ts';
-import { isNewer, isOfCut } from './nodes.ts';
+import { isNewerRecord, isRowCut } from './nodes.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader, remove } from './projection.ts';
 import { decodeRow, type Row } from './rows.ts';
 
 /**
- * Conversations, actions and code generations of agents. Of a conversation or generation the newest record with its id
- * counts. Of an action the first one counts, because the action happens once, however often it is recorded.
+ * Conversations, actions and code generations of agents. For a conversation or generation the newest record with its id
+ * wins. For an action the first one wins, because the action happens once, however often it is recorded.
  */
 export const AGENTS: Projection = {
   name: 'agents',
@@ -24,13 +24,13 @@ export const AGENTS: Projection = {
     'code_generations_created_at',
     'agent_rows',
   ],
-  // Rows may describe something that stays open longer than any log lasts, and each row holds everything its record
-  // said.
-  keeps: (table, _key, row, isCut) => table !== 'agent_rows' || isOfCut(decodeRow('agent_rows', row), isCut),
-  project: byType({ conversation, action, 'code-generation': generation }),
+  // Rows may describe something that stays open longer than any log lasts, and each row holds the full content of its
+  // record.
+  keeps: (table, _key, row, isCut) => table !== 'agent_rows' || isRowCut(decodeRow('agent_rows', row), isCut),
+  project: byType({ conversation: projectConversation, action: projectAction, 'code-generation': projectGeneration }),
 };
 
-function conversation(entry: EntryOf<'conversation'>, rows: RowReader): readonly TableOp[] {
+function projectConversation(entry: EntryOf<'conversation'>, rows: RowReader): readonly TableOp[] {
   const {
     conversationId: id,
     issueNumber,
@@ -42,8 +42,8 @@ function conversation(entry: EntryOf<'conversation'>, rows: RowReader): readonly
     createdAt,
     at,
   } = entry.record;
-  const where = whereOf('conversations', id, entry, rows, { textHash, ...(code !== undefined && { code }) });
-  if (where === undefined) return [];
+  const metaOp = putRowMeta('conversations', id, entry, rows, { textHash, ...(code !== undefined && { code }) });
+  if (metaOp === undefined) return [];
   const before = rows.get('conversations', id);
   const row: Row<'conversations'> = {
     id,
@@ -56,18 +56,18 @@ function conversation(entry: EntryOf<'conversation'>, rows: RowReader): readonly
     updated_at: at,
   };
   return [
-    where,
+    metaOp,
     put('conversations', id, row),
-    ...index('conversations_issue_id', id, before?.issue_id, row.issue_id),
-    ...index('conversations_status', id, before?.status, row.status),
-    ...index('conversations_created_at', id, timeOf(before), timeOf(row)),
+    ...updateIndex('conversations_issue_id', id, before?.issue_id, row.issue_id),
+    ...updateIndex('conversations_status', id, before?.status, row.status),
+    ...updateIndex('conversations_created_at', id, createdAtKey(before), createdAtKey(row)),
   ];
 }
 
-function generation(entry: EntryOf<'code-generation'>, rows: RowReader): readonly TableOp[] {
+function projectGeneration(entry: EntryOf<'code-generation'>, rows: RowReader): readonly TableOp[] {
   const { generationId: id, conversationId, prNumber, filesChanged, testsGenerated, status, createdAt } = entry.record;
-  const where = whereOf('code_generations', id, entry, rows);
-  if (where === undefined) return [];
+  const metaOp = putRowMeta('code_generations', id, entry, rows);
+  if (metaOp === undefined) return [];
   const before = rows.get('code_generations', id);
   const row: Row<'code_generations'> = {
     id,
@@ -79,78 +79,83 @@ function generation(entry: EntryOf<'code-generation'>, rows: RowReader): readonl
     created_at: createdAt,
   };
   return [
-    where,
+    metaOp,
     put('code_generations', id, row),
-    ...index('code_generations_status', id, before?.status, row.status),
-    ...index('code_generations_created_at', id, timeOf(before), timeOf(row)),
+    ...updateIndex('code_generations_status', id, before?.status, row.status),
+    ...updateIndex('code_generations_created_at', id, createdAtKey(before), createdAtKey(row)),
   ];
 }
 
-function action({ record }: EntryOf<'action'>, rows: RowReader): readonly TableOp[] {
+function projectAction({ record }: EntryOf<'action'>, rows: RowReader): readonly TableOp[] {
   const { actionId: id, conversationId, agentType, actionType, payload, at, eventId, slot, actor } = record;
   const row: Row<'agent_actions'> = {
     id,
     conversation_id: conversationId ?? null,
-    agent_type: agentTypeOf(agentType),
+    agent_type: toAgentType(agentType),
     action_type: actionType,
     payload: payload ?? null,
     created_at: at,
   };
-  const by: Row<'agent_actions_created_at'> = { eventId, slot, actor };
+  const attribution: Row<'agent_actions_created_at'> = { eventId, slot, actor };
   const before = rows.get('agent_actions', id);
-  const keyBefore = before && tableKey(sortable(before.created_at), id);
-  const byBefore = keyBefore === undefined ? undefined : rows.get('agent_actions_created_at', keyBefore);
-  const indexed = (of: Row<'agent_actions'>) => subjectKeysOf(of).map((key) => put('agent_actions_subject', key, true));
+  const previousKey = before && tableKey(sortable(before.created_at), id);
+  const previousAttribution = previousKey === undefined ? undefined : rows.get('agent_actions_created_at', previousKey);
+  const indexBySubject = (target: Row<'agent_actions'>) =>
+    buildSubjectKeys(target).map((key) => put('agent_actions_subject', key, true));
   // A rebuild keeps the rows of an older build, which had no such index.
-  if (before !== undefined && !isEarlier([row, by], [before, byBefore ?? true])) return indexed(before);
+  if (before !== undefined && !isEarlier([row, attribution], [before, previousAttribution ?? true]))
+    return indexBySubject(before);
   return [
-    ...subjectKeysOf(before).map((key) => remove('agent_actions_subject', key)),
-    ...indexed(row),
-    ...(keyBefore === undefined ? [] : [remove('agent_actions_created_at', keyBefore)]),
+    ...buildSubjectKeys(before).map((key) => remove('agent_actions_subject', key)),
+    ...indexBySubject(row),
+    ...(previousKey === undefined ? [] : [remove('agent_actions_created_at', previousKey)]),
     put('agent_actions', id, row),
-    put('agent_actions_created_at', tableKey(sortable(at), id), by),
+    put('agent_actions_created_at', tableKey(sortable(at), id), attribution),
   ];
 }
 
 /** Returns the key of an action in the index by subject, if it has a subject. */
-export function subjectKeysOf(row: Row<'agent_actions'> | undefined): string[] {
+export function buildSubjectKeys(row: Row<'agent_actions'> | undefined): string[] {
   if (row === undefined || row.conversation_id === null) return [];
   return [tableKey(row.conversation_id, sortable(row.created_at), row.id)];
 }
 
 /** Converts a general's name to an agent type: `product-owner-general` becomes `product_owner`. */
-function agentTypeOf(general: string): string {
+function toAgentType(general: string): string {
   return general.replace(/-general$/, '').replaceAll('-', '_');
 }
 
-/** Returns the row that names the record that counts; undefined if this record does not. */
-function whereOf(
+/** Returns the row that points to the winning record; undefined if this record does not win. */
+function putRowMeta(
   table: TableName,
   id: string,
   { position, record }: EntryOf<'conversation'> | EntryOf<'code-generation'>,
   rows: RowReader,
-  more: Pick<Row<'agent_rows'>, 'textHash' | 'code'> = {},
+  extra: Pick<Row<'agent_rows'>, 'textHash' | 'code'> = {},
 ): TableOp | undefined {
   const { at, eventId, slot } = record;
   const key = tableKey(table, id);
-  if (!isNewer(position, at, rows.get('agent_rows', key))) return undefined;
-  return put('agent_rows', key, { ...position, at, eventId, slot, ...more });
+  if (!isNewerRecord(position, at, rows.get('agent_rows', key))) return undefined;
+  return put('agent_rows', key, { ...position, at, eventId, slot, ...extra });
 }
 
-function index(table: TableName, id: string, before: string | undefined, now: string): readonly TableOp[] {
-  if (before === now) return [];
-  return [...(before === undefined ? [] : [remove(table, tableKey(before, id))]), put(table, tableKey(now, id), true)];
+function updateIndex(table: TableName, id: string, before: string | undefined, after: string): readonly TableOp[] {
+  if (before === after) return [];
+  return [
+    ...(before === undefined ? [] : [remove(table, tableKey(before, id))]),
+    put(table, tableKey(after, id), true),
+  ];
 }
 
-function timeOf(row: { readonly created_at: number }): string;
-function timeOf(row: { readonly created_at: number } | undefined): string | undefined;
-function timeOf(row: { readonly created_at: number } | undefined): string | undefined {
+function createdAtKey(row: { readonly created_at: number }): string;
+function createdAtKey(row: { readonly created_at: number } | undefined): string | undefined;
+function createdAtKey(row: { readonly created_at: number } | undefined): string | undefined {
   return row && sortable(row.created_at);
 }
 
-type Acted = readonly [row: Row<'agent_actions'>, by: Row<'agent_actions_created_at'>];
+type ActionRows = readonly [row: Row<'agent_actions'>, by: Row<'agent_actions_created_at'>];
 
 /** Two nodes may have acted at the same moment. Every node must make the same choice. */
-function isEarlier(a: Acted, b: Acted): boolean {
+function isEarlier(a: ActionRows, b: ActionRows): boolean {
   return (a[0].created_at - b[0].created_at || compareText(JSON.stringify(a), JSON.stringify(b))) < 0;
 }

@@ -1,25 +1,25 @@
-import type { BulkTables, Range, Rows, TableName, TableOp } from '../../ports/tables.ts';
+import type { BulkTables, KeyRange, Rows, TableName, TableOp } from '../../ports/tables.ts';
 import { mergeRows } from './merge-rows.ts';
 
-/** Every event reads one of a few rows that hardly ever change, so these are kept when read as well. */
-const KEPT_AS_READ: ReadonlySet<TableName> = new Set(['repositories', 'repository_names']);
-const MOST_READ = 1_000;
+/** Every event reads one of a few rows that hardly ever change, so these are also cached on read. */
+const READ_CACHED_TABLES: ReadonlySet<TableName> = new Set(['repositories', 'repository_names']);
+const MAX_READ_CACHE_ROWS = 1_000;
 
 /** By table and key. Deleted rows are included without a value. */
 type Changes = Map<TableName, Map<string, unknown>>;
 
 /**
- * The tables on disk, together with the rows that wait to be written there (L9). A row that changes several times
- * meanwhile is written once, and of one that is deleted again only the deletion.
+ * The tables on disk, overlaid with a write buffer (L9). A row that changes several times meanwhile is written once,
+ * and of one that is deleted again only the deletion.
  */
 export class BufferedRows implements BulkTables {
   #tables: BulkTables;
-  #waiting: Changes = new Map();
-  /** What was written last: rows about an event are soon read again, by its next record and by the roles. */
+  #pending: Changes = new Map();
+  /** Cache of the last flush: rows about an event are soon read again, by its next record and by the roles. */
   #recent: Changes = new Map();
-  /** Tables without a row, which a node at rest would otherwise ask the disk about again and again. */
+  /** Tables known to be empty, which an idle node would otherwise keep reading from disk. */
   readonly #empty = new Set<TableName>();
-  /** Grows with every change, so that a read can tell whether it is outdated. */
+  /** Grows with every change, so that a read can detect that it is stale. */
   #version = 0;
   #size = 0;
 
@@ -27,35 +27,35 @@ export class BufferedRows implements BulkTables {
     this.#tables = tables;
   }
 
-  /** Number of waiting rows. */
+  /** Number of buffered rows. */
   get size(): number {
     return this.#size;
   }
 
   get(table: TableName, key: string): unknown {
-    const waiting = this.#waiting.get(table);
-    if (waiting?.has(key)) return waiting.get(key);
+    const pending = this.#pending.get(table);
+    if (pending?.has(key)) return pending.get(key);
     const recent = this.#recent.get(table);
     if (recent?.has(key)) return recent.get(key);
     const value = this.#tables.get(table, key);
-    if (value !== undefined && KEPT_AS_READ.has(table) && (recent?.size ?? 0) < MOST_READ) {
-      rowsOf(this.#recent, table).set(key, value);
+    if (value !== undefined && READ_CACHED_TABLES.has(table) && (recent?.size ?? 0) < MAX_READ_CACHE_ROWS) {
+      ensureTable(this.#recent, table).set(key, value);
     }
     return value;
   }
 
   held(table: TableName, key: string): unknown {
-    const waiting = this.#waiting.get(table);
-    const value = waiting?.get(key);
-    return value !== undefined || waiting?.has(key) ? value : this.#recent.get(table)?.get(key);
+    const pending = this.#pending.get(table);
+    const value = pending?.get(key);
+    return value !== undefined || pending?.has(key) ? value : this.#recent.get(table)?.get(key);
   }
 
-  async range(table: TableName, range: Range = {}): Promise<Rows> {
+  async range(table: TableName, range: KeyRange = {}): Promise<Rows> {
     if (this.#empty.has(table)) return [];
     const { prefix = '', after = '', limit } = range;
-    // Taken in the same turn as the read of the disk begins, so that both show one moment.
-    const changed = this.#waitingIn(table, (key) => key.startsWith(prefix));
-    if (changed.length === 0 && prefix === '' && after === '' && limit === undefined) return this.#all(table);
+    // Taken in the same tick as the disk read starts, so that both are consistent.
+    const changed = this.#findPending(table, (key) => key.startsWith(prefix));
+    if (changed.length === 0 && prefix === '' && after === '' && limit === undefined) return this.#readAll(table);
     if (changed.length === 0) return this.#tables.range(table, range);
     const deleted = changed.filter(([, value]) => value === undefined).length;
     const stored = await this.#tables.range(table, limit === undefined ? range : { ...range, limit: limit + deleted });
@@ -63,9 +63,9 @@ export class BufferedRows implements BulkTables {
   }
 
   async beginningWith(table: TableName, prefixes: readonly string[]): Promise<Rows> {
-    const asked = new Set(prefixes);
+    const prefixSet = new Set(prefixes);
     const lengths = [...new Set(prefixes.map(({ length }) => length))];
-    const changed = this.#waitingIn(table, (key) => lengths.some((length) => asked.has(key.slice(0, length))));
+    const changed = this.#findPending(table, (key) => lengths.some((length) => prefixSet.has(key.slice(0, length))));
     const stored = await this.#tables.beginningWith(table, prefixes);
     return [...new Map([...stored, ...changed])].filter(([, value]) => value !== undefined);
   }
@@ -75,29 +75,29 @@ export class BufferedRows implements BulkTables {
     for (const { table, key, value } of ops) {
       this.#empty.delete(table);
       this.#version += 1;
-      const rows = rowsOf(this.#waiting, table);
+      const rows = ensureTable(this.#pending, table);
       this.#size -= rows.size;
       this.#size += rows.set(key, value).size;
     }
   }
 
-  /** Returns the waiting changes, followed by these. */
-  waitingWith(ops: readonly TableOp[]): readonly TableOp[] {
+  /** Returns the buffered changes, followed by these. */
+  pendingWith(ops: readonly TableOp[]): readonly TableOp[] {
     const all: TableOp[] = [];
-    for (const [table, rows] of this.#waiting) {
+    for (const [table, rows] of this.#pending) {
       for (const [key, value] of rows) all.push({ table, key, value });
     }
     return all.concat(ops);
   }
 
   /** Call once everything that was added is on disk. */
-  written(): void {
-    this.#recent = this.#waiting;
-    this.#waiting = new Map();
+  markFlushed(): void {
+    this.#recent = this.#pending;
+    this.#pending = new Map();
     this.#size = 0;
   }
 
-  /** Readers see the tables as they are now until the work is done. No row may wait. */
+  /** Readers see a snapshot of the tables until the work is done. No row may be buffered. */
   async whileRebuilt(work: () => Promise<void>): Promise<void> {
     const tables = this.#tables;
     const before = tables.snapshot?.();
@@ -106,34 +106,34 @@ export class BufferedRows implements BulkTables {
       await work();
     } finally {
       this.#tables = tables;
-      this.forget();
+      this.clearCache();
       await before?.close();
     }
   }
 
   /** Call after something else has written to the tables on disk. */
-  forget(): void {
+  clearCache(): void {
     this.#recent = new Map();
     this.#empty.clear();
     this.#version += 1;
   }
 
-  async #all(table: TableName): Promise<Rows> {
+  async #readAll(table: TableName): Promise<Rows> {
     const version = this.#version;
     const rows = await this.#tables.range(table);
     if (rows.length === 0 && version === this.#version) this.#empty.add(table);
     return rows;
   }
 
-  #waitingIn(table: TableName, isAsked: (key: string) => boolean): Rows {
-    const rows = this.#waiting.get(table);
+  #findPending(table: TableName, matches: (key: string) => boolean): Rows {
+    const rows = this.#pending.get(table);
     const found: [string, unknown][] = [];
-    for (const key of rows?.keys() ?? []) if (isAsked(key)) found.push([key, rows?.get(key)]);
+    for (const key of rows?.keys() ?? []) if (matches(key)) found.push([key, rows?.get(key)]);
     return found;
   }
 }
 
-function rowsOf(changes: Changes, table: TableName): Map<string, unknown> {
+function ensureTable(changes: Changes, table: TableName): Map<string, unknown> {
   const known = changes.get(table);
   if (known !== undefined) return known;
   const rows = new Map<string, unknown>();

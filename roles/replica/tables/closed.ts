@@ -1,8 +1,8 @@
 import type { EventId, LogId, Position } from '../../../protocols/ids.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { KEY_SEPARATOR, type TableName, type Tables } from '../../ports/tables.ts';
-import { copiesOf } from './kept.ts';
-import { placesOf } from './places.ts';
+import { getKeptCopies } from './kept.ts';
+import { listRecordPositions } from './places.ts';
 import { getRow } from './rows.ts';
 
 export interface ClosedParts {
@@ -10,22 +10,22 @@ export interface ClosedParts {
   readonly replica: { floorOf(log: LogId): { readonly length: number } | undefined };
 }
 
-/** A time that is a year ahead of this node's clock is none, and would keep logs for ever. */
-const WRONG_MS = 365 * DAY_MS;
+/** A time that is a year ahead of this node's clock is invalid, and would keep logs forever. */
+const MAX_FUTURE_MS = 365 * DAY_MS;
 
 /** An event without a row in any of these tables is forgotten. */
-const KNOWN_BY: readonly TableName[] = ['ids', 'open', 'settled'];
+const EVENT_INDEX_TABLES: readonly TableName[] = ['ids', 'open', 'settled'];
 
 /** Records about a forgotten event are of no use to anyone. */
-export function isKnown(eventId: EventId, tables: Pick<Tables, 'get'>): boolean {
-  return KNOWN_BY.some((table) => tables.get(table, eventId) !== undefined);
+export function isEventKnown(eventId: EventId, tables: Pick<Tables, 'get'>): boolean {
+  return EVENT_INDEX_TABLES.some((table) => tables.get(table, eventId) !== undefined);
 }
 
 /**
  * Returns the events with work in this node's inbox, or with an active run anywhere. They are few, and read once for
  * many checks, because LevelDB takes 80 µs to find that a range is empty.
  */
-export async function eventsAtWork(tables: Tables): Promise<ReadonlySet<string>> {
+export async function loadActiveEventIds(tables: Tables): Promise<ReadonlySet<string>> {
   const rows = await Promise.all([tables.range('inbox'), tables.range('openRuns')]);
   return new Set(rows.flat().map(([key]) => key.slice(0, key.indexOf(KEY_SEPARATOR))));
 }
@@ -39,32 +39,34 @@ export function isEventClosed(
 ): boolean {
   const settled = getRow(tables, 'settled', eventId);
   if (settled === undefined || atWork.has(eventId)) return false;
-  // An event whose end has a wrong time is as old as its own record.
-  const at = isWrong(settled.at, cutoff) ? getRow(tables, 'ids', eventId)?.at : settled.at;
-  if (at !== undefined && at > cutoff && !isWrong(at, cutoff)) return false;
+  // An event whose end has an invalid time is as old as its own record.
+  const at = isImplausible(settled.at, cutoff) ? getRow(tables, 'ids', eventId)?.at : settled.at;
+  if (at !== undefined && at > cutoff && !isImplausible(at, cutoff)) return false;
   return getRow(tables, 'open', eventId) === undefined;
 }
 
-/** True if a time lies before the cutoff, or is none. */
+/** True if a time lies before the cutoff, or is invalid. */
 export function isOld(at: number, cutoff: number): boolean {
-  return at <= cutoff || isWrong(at, cutoff);
+  return at <= cutoff || isImplausible(at, cutoff);
 }
 
-function isWrong(at: number, cutoff: number): boolean {
-  return at > cutoff + WRONG_MS;
+function isImplausible(at: number, cutoff: number): boolean {
+  return at > cutoff + MAX_FUTURE_MS;
 }
 
 /** True if no log holds a record about the event any more. */
 export function isWithoutRecords(eventId: EventId, parts: ClosedParts): boolean {
-  return storedAt(placesOf(eventId, parts.tables), parts).length === 0;
+  return findStoredPositions(listRecordPositions(eventId, parts.tables), parts).length === 0;
 }
 
 /** Returns where logs still hold these records, or copies of them. */
-export function storedAt(places: readonly Position[], parts: ClosedParts): readonly Position[] {
-  return places.flatMap((place) => [place, ...copiesOf(place, parts.tables)]).filter((place) => !isCut(place, parts));
+export function findStoredPositions(positions: readonly Position[], parts: ClosedParts): readonly Position[] {
+  return positions
+    .flatMap((position) => [position, ...getKeptCopies(position, parts.tables)])
+    .filter((position) => !isBelowFloor(position, parts));
 }
 
 /** True if a position lies below the floor of its log. */
-export function isCut(place: Position, { replica }: Pick<ClosedParts, 'replica'>): boolean {
-  return place.seq < (replica.floorOf(place)?.length ?? 0);
+export function isBelowFloor(position: Position, { replica }: Pick<ClosedParts, 'replica'>): boolean {
+  return position.seq < (replica.floorOf(position)?.length ?? 0);
 }

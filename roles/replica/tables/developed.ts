@@ -1,22 +1,22 @@
 import type { MeshEvent, PullRequest, Trust } from '../../../protocols/event.ts';
-import { keyIn } from '../../../protocols/marker.ts';
-import { trustOf } from '../../policy/trust.ts';
+import { parseEffectKey } from '../../../protocols/marker.ts';
+import { getTrustLevel } from '../../policy/trust.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
-import { knownName } from './repository-names.ts';
+import { resolveKnownName } from './repository-names.ts';
 import { getRow, type Row } from './rows.ts';
 
 /** Name of the effect that opens the pull request of a development. */
-export const PULL_REQUEST = 'pull-request';
+export const PULL_REQUEST_EFFECT = 'pull-request';
 
 /** A pull request as described by an event or the forge. */
-export interface PullInQuestion extends Pick<PullRequest, 'number' | 'body'> {
+export interface PullCandidate extends Pick<PullRequest, 'number' | 'body'> {
   /** `owner/name`. */
   readonly repository: string;
   readonly head: { readonly repository?: string | undefined };
 }
 
-/** What a developer of the mesh made a pull request for. */
-export interface Developed extends Row<'developed_pulls'> {
+/** The issue and text for which a developer of the mesh opened a pull request. */
+export interface DevelopedPull extends Row<'developed_pulls'> {
   readonly generationId: string;
   /** Number of the pull request. */
   readonly number: number;
@@ -25,39 +25,41 @@ export interface Developed extends Row<'developed_pulls'> {
 }
 
 /**
- * Returns what a developer of the mesh made the pull request for; undefined for anyone else's pull request.
- *
- * The last line of its description is the key of the effect that opened it, which nobody can know beforehand. Later
- * anyone can copy that line. So it counts only on a branch of the repository itself, which strangers cannot create, and
- * only for the recorded number. Removing the line takes the pull request over from the mesh.
+ * Returns what a developer of the mesh opened the pull request for; undefined for anyone else's pull request. The last
+ * line of its description is the key of the effect that opened it, which nobody can know beforehand. Later anyone can
+ * copy that line. So it counts only on a branch of the repository itself, which strangers cannot create, and only for
+ * the recorded number. Removing the line takes the pull request over from the mesh.
  */
-export function developedBy(pull: PullInQuestion, tables: Pick<Tables, 'get'>): Developed | undefined {
-  const generationId = pull.head.repository === pull.repository ? keyIn(pull.body) : undefined;
+export function lookupDevelopedPull(pull: PullCandidate, tables: Pick<Tables, 'get'>): DevelopedPull | undefined {
+  const generationId = pull.head.repository === pull.repository ? parseEffectKey(pull.body) : undefined;
   if (generationId === undefined) return undefined;
-  const made = getRow(tables, 'developed_pulls', generationId);
-  if (made?.subject.startsWith(`${knownName(pull.repository, tables)}#`) !== true) return undefined;
+  const developed = getRow(tables, 'developed_pulls', generationId);
+  if (developed?.subject.startsWith(`${resolveKnownName(pull.repository, tables)}#`) !== true) return undefined;
   const generation = getRow(tables, 'code_generations', generationId);
   const isCopy = (generation?.pr_number ?? pull.number) !== pull.number;
-  return isCopy ? undefined : { ...made, generationId, number: pull.number, generation };
+  return isCopy ? undefined : { ...developed, generationId, number: pull.number, generation };
 }
 
-/** Returns the pull request of an event in the form that `developedBy` takes. */
-export function pullOf({ repository, data }: Pick<MeshEvent, 'repository' | 'data'>): PullInQuestion | undefined {
+/** Returns the pull request of an event in the form that `lookupDevelopedPull` takes. */
+export function toPullCandidate({
+  repository,
+  data,
+}: Pick<MeshEvent, 'repository' | 'data'>): PullCandidate | undefined {
   return data.pullRequest && { repository, ...data.pullRequest };
 }
 
 /**
- * Returns the trust of the person behind an event (T6). For a pull request that a developer of the mesh opened, that is
- * the member who approved its text, and not the App account that opened it.
+ * Returns the trust level of the person behind an event (T6). For a pull request that a developer of the mesh opened,
+ * that is the member who approved its text, and not the App account that opened it.
  */
-export function trustIn(event: MeshEvent, tables: Pick<Tables, 'get'>): Trust {
-  const account = trustOf(event);
-  if (account !== 'bot' && account !== 'stranger') return account;
-  return !isOfOthers(event) && isApprovedWork(event, tables) ? 'member' : account;
+export function resolveTrust(event: MeshEvent, tables: Pick<Tables, 'get'>): Trust {
+  const accountTrust = getTrustLevel(event);
+  if (accountTrust !== 'bot' && accountTrust !== 'stranger') return accountTrust;
+  return !isByThirdParty(event) && isApprovedWork(event, tables) ? 'member' : accountTrust;
 }
 
 /** Comments and reviews are their author's own, and changes by another bot have no person behind them. */
-function isOfOthers({ actor, actortype, data: { pullRequest, comment, review } }: MeshEvent): boolean {
+function isByThirdParty({ actor, actortype, data: { pullRequest, comment, review } }: MeshEvent): boolean {
   return comment !== undefined || review !== undefined || (actortype !== 'user' && actor !== pullRequest?.author);
 }
 
@@ -66,15 +68,18 @@ function isOfOthers({ actor, actortype, data: { pullRequest, comment, review } }
  * required, no member stands behind the pull request, but it is still the mesh's own.
  */
 export function isOwnWork(event: MeshEvent, tables: Pick<Tables, 'get'>): boolean {
-  const pull = pullOf(event);
-  const made = isOfOthers(event) ? undefined : pull && developedBy(pull, tables);
-  return made !== undefined && getRow(tables, 'approvals', tableKey(made.subject, made.textHash))?.verdict !== 'denied';
+  const pull = toPullCandidate(event);
+  const developed = isByThirdParty(event) ? undefined : pull && lookupDevelopedPull(pull, tables);
+  return (
+    developed !== undefined &&
+    getRow(tables, 'approvals', tableKey(developed.subject, developed.textHash))?.verdict !== 'denied'
+  );
 }
 
 /** True if the event is about a developer's pull request and a member's approval of its text still holds. */
 export function isApprovedWork(event: MeshEvent, tables: Pick<Tables, 'get'>): boolean {
-  const pull = pullOf(event);
-  const made = pull && developedBy(pull, tables);
-  if (made === undefined) return false;
-  return getRow(tables, 'approvals', tableKey(made.subject, made.textHash))?.verdict === 'approved';
+  const pull = toPullCandidate(event);
+  const developed = pull && lookupDevelopedPull(pull, tables);
+  if (developed === undefined) return false;
+  return getRow(tables, 'approvals', tableKey(developed.subject, developed.textHash))?.verdict === 'approved';
 }

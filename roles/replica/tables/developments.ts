@@ -1,14 +1,14 @@
 import { effectKey } from '../../../protocols/effects.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import { type TableOp, tableKey } from '../../ports/tables.ts';
-import { PULL_REQUEST } from './developed.ts';
-import { isNewer } from './nodes.ts';
+import { PULL_REQUEST_EFFECT } from './developed.ts';
+import { isNewerRecord } from './nodes.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
 import type { Row } from './rows.ts';
 
 /**
- * Issue texts whose development has begun. If two owners in a partition both decided, the oldest decision counts. Also
- * says what each possible pull request is made for, so that this is known before the pull request exists.
+ * Issue texts whose development has begun. If two owners in a partition both decided, the oldest decision wins. Also
+ * maps each possible pull request to its issue, so that this is known before the pull request exists.
  */
 export const DEVELOPMENTS: Projection = {
   name: 'developments',
@@ -17,21 +17,23 @@ export const DEVELOPMENTS: Projection = {
   // A development that has begun stays begun.
   keeps: () => true,
   project: byType({
-    distribution,
-    'code-generation': generation,
+    distribution: projectDistribution,
+    'code-generation': projectGeneration,
   }),
 };
 
-function distribution({ record, position }: EntryOf<'distribution'>, rows: RowReader): readonly TableOp[] {
+function projectDistribution({ record, position }: EntryOf<'distribution'>, rows: RowReader): readonly TableOp[] {
   const { development, subject, eventId, at, slots } = record;
   if (development === undefined) return [];
   const { textHash } = development;
   const key = tableKey(subject, textHash);
   const known = rows.get('developments', key);
-  const isOlder = known === undefined || isNewer(known, known.at, { ...position, at });
+  const isOlder = known === undefined || isNewerRecord(known, known.at, { ...position, at });
   return [
     ...(isOlder ? [put('developments', key, { ...position, at, eventId })] : []),
-    ...slots.map(({ slot }) => madeFor(effectKey(eventId, slot, PULL_REQUEST), { subject, textHash }, rows)),
+    ...slots.map(({ slot }) =>
+      putDevelopedPull(effectKey(eventId, slot, PULL_REQUEST_EFFECT), { subject, textHash }, rows),
+    ),
   ];
 }
 
@@ -39,15 +41,15 @@ function distribution({ record, position }: EntryOf<'distribution'>, rows: RowRe
  * The same pull request may later be built from another text of the issue. No decision mentions that if an operator's
  * retry caused it.
  */
-function generation({ record, position }: EntryOf<'code-generation'>, rows: RowReader): readonly TableOp[] {
+function projectGeneration({ record, position }: EntryOf<'code-generation'>, rows: RowReader): readonly TableOp[] {
   const { generationId, conversationId: subject, textHash, at } = record;
-  const said = rows.get('developed_pulls', generationId)?.said;
-  if (textHash === undefined || !isNewer(position, at, said)) return [];
+  const latest = rows.get('developed_pulls', generationId)?.said;
+  if (textHash === undefined || !isNewerRecord(position, at, latest)) return [];
   return [put('developed_pulls', generationId, { subject, textHash, said: { ...position, at } })];
 }
 
 /** One event begins one development. If two nodes disagree, every node makes the same choice. */
-function madeFor(key: string, row: Row<'developed_pulls'>, rows: RowReader): TableOp {
+function putDevelopedPull(key: string, row: Row<'developed_pulls'>, rows: RowReader): TableOp {
   const known = rows.get('developed_pulls', key);
   if (known?.said !== undefined) return put('developed_pulls', key, known);
   const isFirst = known === undefined || compareText(JSON.stringify(row), JSON.stringify(known)) < 0;

@@ -11,8 +11,8 @@ import type {
 import type { Result } from '../../../protocols/result.ts';
 
 /**
- * A record about an event. Records come from many logs in any order, and some of them twice. So a story is a set of
- * facts, and every question is answered by folding the whole set: the order of arrival never changes an answer.
+ * A record about an event. Records come from many logs in any order, and some of them twice. So a history is a set of
+ * facts, and every query folds the whole set: the order of arrival never changes a result.
  */
 export interface Fact {
   readonly position: Position;
@@ -21,7 +21,7 @@ export interface Fact {
 
 export type FactOf<T extends RecordType> = { position: Position; record: Extract<MeshRecord, { type: T }> };
 
-export function ofType<T extends RecordType>(facts: readonly Fact[], type: T): FactOf<T>[] {
+export function filterByType<T extends RecordType>(facts: readonly Fact[], type: T): FactOf<T>[] {
   return facts.filter((fact): fact is FactOf<T> => fact.record.type === type);
 }
 
@@ -51,7 +51,7 @@ export interface TaskEffect extends Pick<EffectRecord, 'key' | 'kind' | 'target'
   readonly intended: readonly { readonly by: PeerId; readonly at: number }[];
   /** The latest report of it; absent while no node has seen it in place. */
   readonly done?: { readonly by: PeerId; readonly at: number; readonly ref: EffectRecord['ref'] };
-  /** Number of surplus copies that were removed. */
+  /** Number of duplicates that were removed. */
   readonly removed: number;
 }
 
@@ -64,7 +64,7 @@ export interface Task {
   readonly state: TaskState;
   /** The last acceptance that was not handed back. */
   readonly accepted?: { readonly by: PeerId; readonly at: number };
-  /** Nodes that accepted the task and left before they began (W8), once for each time. */
+  /** Nodes that accepted the task and shut down before starting it (W8), once for each time. */
   readonly handedBack: readonly PeerId[];
   readonly attempts: readonly Attempt[];
   readonly effects: readonly TaskEffect[];
@@ -78,9 +78,9 @@ export interface Task {
   readonly retried?: { readonly at: number; readonly attempts: number };
 }
 
-export type Outcome = Extract<MeshRecord, { type: 'settled' }>['outcome'];
+export type EventOutcome = Extract<MeshRecord, { type: 'settled' }>['outcome'];
 
-export interface Story {
+export interface EventHistory {
   readonly eventId: EventId;
   /** The copy that counts: the one with the lowest position (I2). */
   readonly event?: MeshEvent;
@@ -94,14 +94,14 @@ export interface Story {
   readonly tasks: readonly Task[];
   /** Effects for all tasks together, or for the event itself. Absent: none. */
   readonly effects?: readonly TaskEffect[];
-  readonly settled?: { readonly at: number; readonly outcome: Outcome };
+  readonly settled?: { readonly at: number; readonly outcome: EventOutcome };
   readonly settledBy?: PeerId;
   /** How often operators retried slots of the event, summed over all slots. */
   readonly retries: number;
 }
 
 /** Returns the event that a record is about, or undefined for records about nodes and generals. */
-export function eventIdOfRecord(record: MeshRecord): EventId | undefined {
+export function getRecordEventId(record: MeshRecord): EventId | undefined {
   switch (record.type) {
     case 'event':
       return record.event.id;
@@ -124,9 +124,9 @@ export function eventIdOfRecord(record: MeshRecord): EventId | undefined {
     case 'settled':
       return record.eventId;
     // Checkpoints are large, and only the newest counts. So they are found through the table `sessions` and are not
-    // part of the story.
+    // part of the history.
     case 'session':
-    // Side reports of agents, and what people tell them, have their own tables.
+    // Side reports of agents, and people's orders to them, have their own tables.
     case 'usage':
     case 'usage-totals':
     case 'action':
@@ -147,7 +147,7 @@ export function eventIdOfRecord(record: MeshRecord): EventId | undefined {
  * Returns the outcome of an event whose tasks have all ended. An event that a rule dropped has no tasks, and superseded
  * work is done for the newer event: in both cases nothing is left undone.
  */
-export function outcomeOfTasks(tasks: readonly Task[]): Outcome {
+export function combineTaskOutcomes(tasks: readonly Task[]): EventOutcome {
   const done = tasks.filter(({ state }) => state === 'done' || state === 'superseded').length;
   if (done === tasks.length) return 'done';
   return done === 0 ? 'dead' : 'partly';
@@ -159,15 +159,15 @@ export function isEnded(task: Task): boolean {
 }
 
 /** Returns the latest failure. Failures from before an operator's retry do not count. */
-export function lastFailureOf({ attempts, retried }: Pick<Task, 'attempts' | 'retried'>): Attempt['failed'] {
+export function findLastFailure({ attempts, retried }: Pick<Task, 'attempts' | 'retried'>): Attempt['failed'] {
   return attempts.slice(retried?.attempts ?? 0).findLast(({ failed }) => failed !== undefined)?.failed;
 }
 
 /**
  * Returns the wall-clock time before which a retry is useless, as reported by the last execution. It may have passed.
  */
-export function putOffUntil(task: Task): number | undefined {
-  const failure = task.state === 'failed' ? lastFailureOf(task) : undefined;
+export function getRetryTime(task: Task): number | undefined {
+  const failure = task.state === 'failed' ? findLastFailure(task) : undefined;
   // If a service was unavailable, another node may run the task at any time.
   return failure?.away === undefined ? failure?.notBefore : undefined;
 }

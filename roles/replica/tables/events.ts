@@ -2,7 +2,15 @@ import { comparePositions, type Position } from '../../../protocols/ids.ts';
 import type { RecordType } from '../../../protocols/records/record.ts';
 import type { Tables } from '../../ports/tables.ts';
 import { newestFirst, type TableOp, tableKey } from '../../ports/tables.ts';
-import { type Entry, type EntryOf, type Projection, positionKey, put, type RowReader, remove } from './projection.ts';
+import {
+  type EntryOf,
+  type Projection,
+  type ProjectionEntry,
+  positionKey,
+  put,
+  type RowReader,
+  remove,
+} from './projection.ts';
 import { getRow, type Row } from './rows.ts';
 
 /** Keys of the table `counters`. */
@@ -14,7 +22,7 @@ export const COUNTERS = {
   /** Records of one type, copies included. */
   records: (type: RecordType) => `records:${type}`,
   unreadable: 'unreadable',
-  /** Records whose writers had no right to write them. */
+  /** Records whose writers were not authorised to write them. */
   refused: 'refused',
   /** The part of a counter whose records lie below a floor by now. A rebuild keeps it (L5). */
   cut: (key: string) => `cut:${key}`,
@@ -36,9 +44,9 @@ export const EVENTS: Projection = {
   keeps: (_table, key) => key.startsWith(COUNTERS.cut('')),
   project: (entry, rows) => {
     const { decoded, position } = entry;
-    if (!decoded.ok) return add(rows, decoded.isRefused ? COUNTERS.refused : COUNTERS.unreadable, 1);
+    if (!decoded.ok) return addToCounter(rows, decoded.isRefused ? COUNTERS.refused : COUNTERS.unreadable, 1);
     const { record } = decoded;
-    const counted = entry.isCopy ? [] : add(rows, COUNTERS.records(record.type), 1);
+    const counted = entry.isCopy ? [] : addToCounter(rows, COUNTERS.records(record.type), 1);
     return record.type === 'event' ? [...counted, ...projectEvent({ ...entry, record, position }, rows)] : counted;
   },
 };
@@ -48,7 +56,7 @@ export const UNREADABLE: Projection = {
   name: 'unreadable',
   version: 1,
   tables: ['unreadable'],
-  project: ({ decoded, position }: Entry) =>
+  project: ({ decoded, position }: ProjectionEntry) =>
     decoded.ok ? [] : [put('unreadable', positionKey(position), { problem: decoded.problem })],
 };
 
@@ -56,11 +64,12 @@ function projectEvent({ record, position }: EntryOf<'event'>, rows: RowReader): 
   const { event, at, mac } = record;
   const row: Row<'ids'> = { ...position, at, kind: event.kind };
   const ops: TableOp[] = [...projectAct(record, rows), ...projectAlerts(record, position, rows)];
-  if (mac !== undefined && isLower(position, rows.get('ids', macId(mac)))) ops.push(put('ids', macId(mac), row));
+  if (mac !== undefined && isLowerPosition(position, rows.get('ids', macId(mac))))
+    ops.push(put('ids', macId(mac), row));
   const known = rows.get('ids', event.id);
-  if (!isLower(position, known)) return ops;
+  if (!isLowerPosition(position, known)) return ops;
   if (known) ops.push(remove('events', tableKey(newestFirst(known.at), event.id)));
-  const line = lineOf(record, position);
+  const line = toEventRow(record, position);
   ops.push(put('ids', event.id, row), put('events', tableKey(newestFirst(at), event.id), line));
   return [...ops, ...recount(known?.kind, event.kind, rows)];
 }
@@ -71,14 +80,14 @@ function projectAct({ act, event }: EntryOf<'event'>['record'], rows: RowReader)
 }
 
 /** Does not match replays, which have ids of their own. */
-const OF_ALERTS = /^(?:alertmanager|grafana):/;
+const ALERT_EVENT_ID = /^(?:alertmanager|grafana):/;
 
 function projectAlerts(
   { alerts, event, at }: EntryOf<'event'>['record'],
   position: Position,
   rows: RowReader,
 ): readonly TableOp[] {
-  if (!OF_ALERTS.test(event.id)) return [];
+  if (!ALERT_EVENT_ID.test(event.id)) return [];
   const known = rows.get('alert_groups', event.subject);
   const isOlder = known && (at - known.at || comparePositions(position, known)) <= 0;
   const row = { ...position, at, eventId: event.id, ...(alerts && { alerts }) };
@@ -90,11 +99,11 @@ export function macId(mac: string): string {
   return `mac:${mac}`;
 }
 
-export function isLower(a: Position, b: Position | undefined): boolean {
+export function isLowerPosition(a: Position, b: Position | undefined): boolean {
   return b === undefined || comparePositions(a, b) < 0;
 }
 
-function lineOf({ event, at, mac, act }: EntryOf<'event'>['record'], { origin }: Position): Row<'events'> {
+function toEventRow({ event, at, mac, act }: EntryOf<'event'>['record'], { origin }: Position): Row<'events'> {
   const { kind, type, subject, repository, actor } = event;
   return {
     eventId: event.id,
@@ -113,12 +122,13 @@ function lineOf({ event, at, mac, act }: EntryOf<'event'>['record'], { origin }:
 /** The copy that counts now may have another kind than the one that counted before. */
 function recount(before: string | undefined, after: string, rows: RowReader): readonly TableOp[] {
   if (before === after) return [];
-  const first = before === undefined ? add(rows, COUNTERS.events, 1) : add(rows, COUNTERS.kind(before), -1);
-  return [...first, ...add(rows, COUNTERS.kind(after), 1)];
+  const first =
+    before === undefined ? addToCounter(rows, COUNTERS.events, 1) : addToCounter(rows, COUNTERS.kind(before), -1);
+  return [...first, ...addToCounter(rows, COUNTERS.kind(after), 1)];
 }
 
 /** A counter at zero has no row, so that counting up and down leaves the table unchanged. */
-function add(rows: RowReader, key: string, by: number): readonly TableOp[] {
+function addToCounter(rows: RowReader, key: string, by: number): readonly TableOp[] {
   const value = (rows.get('counters', key) ?? 0) + by;
   return [value === 0 ? remove('counters', key) : put('counters', key, value)];
 }

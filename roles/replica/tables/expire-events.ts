@@ -9,10 +9,10 @@ import {
   type Tables,
   tableKey,
 } from '../../ports/tables.ts';
-import { eventsAtWork, isEventClosed, isKnown, isWithoutRecords } from './closed.ts';
+import { isEventClosed, isEventKnown, isWithoutRecords, loadActiveEventIds } from './closed.ts';
 import { macId } from './events.ts';
-import { copiesOf, newestPlaceOf } from './kept.ts';
-import { placesOf } from './places.ts';
+import { getKeptCopies, getNewestPosition } from './kept.ts';
+import { listRecordPositions } from './places.ts';
 import { positionKey, remove } from './projection.ts';
 import { getRow, rangeRows } from './rows.ts';
 import { subjectEventKey } from './work.ts';
@@ -26,41 +26,41 @@ export interface ExpireParts {
   };
 }
 
-/** Events examined and forgotten at a time. */
-const PAGE = 512;
+/** Events examined and expired at a time. */
+const PAGE_SIZE = 512;
 
 /**
- * Forgets events that ended before the cutoff and of which no log holds a record any more. Until then a repeated event
- * is recognised by its id (L10). Returns how many events were forgotten.
+ * Expires events that ended before the cutoff and of which no log holds a record any more. Until then a duplicate event
+ * is recognised by its id (L10). Returns how many events expired.
  * @param letters events that stay for their dead letters
  */
 export async function expireEvents(cutoff: number, letters: ReadonlySet<string>, parts: ExpireParts): Promise<number> {
   let expired = 0;
   for (let after = newestFirst(cutoff); ; ) {
-    const lines = await rangeRows(parts.tables, 'events', { after, limit: PAGE });
+    const lines = await rangeRows(parts.tables, 'events', { after, limit: PAGE_SIZE });
     const last = lines.at(-1);
     if (last === undefined) return expired;
     [after] = last;
-    const atWork = await eventsAtWork(parts.tables);
-    const gone = lines
+    const atWork = await loadActiveEventIds(parts.tables);
+    const expiring = lines
       .map(([, { eventId }]) => eventId)
       .filter(
         (id) => !letters.has(id) && isEventClosed(id, cutoff, atWork, parts.tables) && isWithoutRecords(id, parts),
       );
-    expired += gone.length;
-    if (gone.length > 0) await parts.replica.note(await rowsOfEvents(gone, parts.tables));
+    expired += expiring.length;
+    if (expiring.length > 0) await parts.replica.note(await buildEventDeletions(expiring, parts.tables));
   }
 }
 
-/** Deletes the rows of decisions about forgotten events. */
+/** Deletes the rows of decisions about expired events. */
 export async function expireDecisions(cutoff: number, { tables, replica }: ExpireParts): Promise<void> {
   for (let after = newestFirst(cutoff); ; ) {
-    const lines = await rangeRows(tables, 'distributions', { after, limit: PAGE });
+    const lines = await rangeRows(tables, 'distributions', { after, limit: PAGE_SIZE });
     const last = lines.at(-1);
     if (last === undefined) return;
     [after] = last;
-    const gone = lines.filter(([, { eventId }]) => !isKnown(eventId, tables));
-    const ops = gone.flatMap(([key, line]) => [
+    const expiring = lines.filter(([, { eventId }]) => !isEventKnown(eventId, tables));
+    const ops = expiring.flatMap(([key, line]) => [
       remove('distributions', key),
       remove('subject_events', subjectEventKey(line)),
     ]);
@@ -69,34 +69,38 @@ export async function expireDecisions(cutoff: number, { tables, replica }: Expir
 }
 
 /** True if an event was received after the cutoff. */
-export function isYounger(eventId: EventId, cutoff: number, tables: Pick<Tables, 'get'>): boolean {
+export function isReceivedAfter(eventId: EventId, cutoff: number, tables: Pick<Tables, 'get'>): boolean {
   return (getRow(tables, 'ids', eventId)?.at ?? 0) > cutoff;
 }
 
 /**
  * Returns open events from before the cutoff whose record other nodes have dropped: they settled these events long ago.
  */
-export async function openBelow(floor: SignedHead, cutoff: number, tables: Tables): Promise<readonly EventId[]> {
+export async function findOpenBelowFloor(
+  floor: SignedHead,
+  cutoff: number,
+  tables: Tables,
+): Promise<readonly EventId[]> {
   const rows = await rangeRows(tables, 'open');
   const isCut = (row: { origin: string; epoch: string; seq: number }) =>
     row.origin === floor.origin && row.epoch === floor.epoch && row.seq < floor.length;
   return rows
-    .filter(([, row]) => isCut(newestPlaceOf(row, tables)))
-    .map(([key]) => eventIdOfKey(key))
-    .filter((eventId) => !isYounger(eventId, cutoff, tables));
+    .filter(([, row]) => isCut(getNewestPosition(row, tables)))
+    .map(([key]) => parseEventKey(key))
+    .filter((eventId) => !isReceivedAfter(eventId, cutoff, tables));
 }
 
 /** Returns the deletions of everything stored about these events. */
-export async function rowsOfEvents(ids: readonly EventId[], tables: BulkTables): Promise<readonly TableOp[]> {
+export async function buildEventDeletions(ids: readonly EventId[], tables: BulkTables): Promise<readonly TableOp[]> {
   const prefixes = ids.map((id) => tableKey(id, ''));
-  const below = TASK_TABLES.map(async (table) =>
+  const taskDeletions = TASK_TABLES.map(async (table) =>
     (await tables.beginningWith(table, prefixes)).map(([key]) => remove(table, key)),
   );
-  return [...ids.flatMap((id) => ownRowsOf(id, tables)), ...(await Promise.all(below)).flat()];
+  return [...ids.flatMap((id) => buildOwnRowDeletions(id, tables)), ...(await Promise.all(taskDeletions)).flat()];
 }
 
-/** Rows whose keys are the event's id or follow from it. */
-function ownRowsOf(eventId: EventId, tables: Tables): readonly TableOp[] {
+/** Rows whose keys are the event's id or are derived from it. */
+function buildOwnRowDeletions(eventId: EventId, tables: Tables): readonly TableOp[] {
   const known = getRow(tables, 'ids', eventId);
   const lineKey = known && tableKey(newestFirst(known.at), eventId);
   const { mac, act, subject } = (lineKey && getRow(tables, 'events', lineKey)) || {};
@@ -109,13 +113,13 @@ function ownRowsOf(eventId: EventId, tables: Tables): readonly TableOp[] {
     ...(act === undefined ? [] : [remove('acts', act)]),
     ...(isNewest ? [remove('alert_groups', subject)] : []),
     // Left over if this node jumped over the copies.
-    ...placesOf(eventId, tables)
-      .filter((place) => copiesOf(place, tables).length > 0)
-      .map((place) => remove('kept', positionKey(place))),
+    ...listRecordPositions(eventId, tables)
+      .filter((position) => getKeptCopies(position, tables).length > 0)
+      .map((position) => remove('kept', positionKey(position))),
     ...EVENT_TABLES.map((table) => remove(table, eventId)),
   ];
 }
 
-function eventIdOfKey(key: string): EventId {
+function parseEventKey(key: string): EventId {
   return EventIdSchema.parse(key);
 }

@@ -3,7 +3,7 @@ import type { Tables } from '../../ports/tables.ts';
 import { byType, type Projection, positionKey, put } from './projection.ts';
 import { getRow, type Row } from './rows.ts';
 
-/** Where the copies of records are that the floor may pass although their events still wait (L10). */
+/** Positions of the copies of records that the floor may pass although their events still wait (L10). */
 export const KEPT: Projection = {
   name: 'kept',
   version: 1,
@@ -22,11 +22,11 @@ export const KEPT: Projection = {
 };
 
 /** Returns the `kept` records that carry the record of a position, oldest first. */
-export function copiesOf(position: Position, tables: Pick<Tables, 'get'>): Row<'kept'> {
+export function getKeptCopies(position: Position, tables: Pick<Tables, 'get'>): Row<'kept'> {
   return getRow(tables, 'kept', positionKey(position)) ?? [];
 }
 
 /** Returns the position of a record's newest copy, or its own. */
-export function newestPlaceOf(position: Position, tables: Pick<Tables, 'get'>): Position {
-  return copiesOf(position, tables).at(-1) ?? position;
+export function getNewestPosition(position: Position, tables: Pick<Tables, 'get'>): Position {
+  return getKeptCopies(position, tables).at(-1) ?? position;
 }

@@ -2,19 +2,19 @@ import { comparePositions, type Position } from '../../../protocols/ids.ts';
 import { type TableOp, tableKey } from '../../ports/tables.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
 import { decodeRow } from './rows.ts';
-import { withCard } from './writers.ts';
+import { applyCard } from './writers.ts';
 
 /** The latest status that a person set for each general. */
 export const GENERALS: Projection = {
   name: 'generals',
   version: 1,
   tables: ['generals'],
-  keeps: (_table, _key, value, isCut) => isOfCut(decodeRow('generals', value), isCut),
+  keeps: (_table, _key, value, isCut) => isRowCut(decodeRow('generals', value), isCut),
   project: byType({
     'general-status': ({ record, position }, rows) => {
       const { cluster, general, status, at } = record;
       const key = tableKey(cluster, general);
-      return isNewer(position, at, rows.get('generals', key))
+      return isNewerRecord(position, at, rows.get('generals', key))
         ? [put('generals', key, { ...position, at, status })]
         : [];
     },
@@ -30,7 +30,7 @@ export const CARDS: Projection = {
   version: 3,
   tables: ['cards', 'credentials'],
   keeps: (table, _key, value, isCut) => {
-    if (table === 'cards') return isOfCut(decodeRow('cards', value), isCut);
+    if (table === 'cards') return isRowCut(decodeRow('cards', value), isCut);
     const row = decodeRow('credentials', value);
     return row?.shown.some(({ seq }) => isCut({ ...row, seq })) ?? false;
   },
@@ -45,35 +45,35 @@ function projectCard({ record, position }: EntryOf<'card'>, rows: RowReader): re
   // A node keeps its key for ever, but not every card contains it.
   const key = codeKey ?? known?.codeKey;
   const row = isLatest ? { ...position, at, card } : known;
-  const isNews = isLatest || key !== known.codeKey;
-  return isNews ? [put('cards', card.peer, { ...row, ...(key !== undefined && { codeKey: key }) })] : [];
+  const hasChanged = isLatest || key !== known.codeKey;
+  return hasChanged ? [put('cards', card.peer, { ...row, ...(key !== undefined && { codeKey: key }) })] : [];
 }
 
 function projectCredential({ record, position }: EntryOf<'card'>, rows: RowReader): readonly TableOp[] {
   const key = tableKey(position.origin, position.epoch);
   const known = rows.get('credentials', key);
-  const row = withCard(known, position, record);
+  const row = applyCard(known, position, record);
   return row === undefined || row === known ? [] : [put('credentials', key, row)];
 }
 
-/** In the year 2128. No clock is merely wrong by that much, and what is dated later could never be taken back. */
-const LAST_TIME = 5_000_000_000_000;
+/** In the year 2128. No clock is merely skewed by that much, and a record dated later could never be overridden. */
+const MAX_VALID_TIME = 5_000_000_000_000;
 
 /** False for a time in the far future, which does not count. */
-export function isTime(at: number): boolean {
-  return at <= LAST_TIME;
+export function isValidTime(at: number): boolean {
+  return at <= MAX_VALID_TIME;
 }
 
 /**
  * Compares the writers' clocks. The position breaks ties, so that every node makes the same choice. A time in the far
  * future does not count.
  */
-export function isNewer(a: Position, at: number, b: (Position & { readonly at: number }) | undefined): boolean {
-  if (!isTime(at)) return false;
+export function isNewerRecord(a: Position, at: number, b: (Position & { readonly at: number }) | undefined): boolean {
+  if (!isValidTime(at)) return false;
   return b === undefined || at > b.at || (at === b.at && comparePositions(a, b) > 0);
 }
 
 /** True if the row exists and its record has been dropped. */
-export function isOfCut(row: Position | undefined, isCut: (position: Position) => boolean): boolean {
+export function isRowCut(row: Position | undefined, isCut: (position: Position) => boolean): boolean {
   return row !== undefined && isCut(row);
 }

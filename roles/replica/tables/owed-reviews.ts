@@ -3,16 +3,16 @@ import { tableKey } from '../../ports/tables.ts';
 import { byType, type EntryOf, type Projection, put } from './projection.ts';
 import type { Row } from './rows.ts';
 
-/** Reviews that were not whole and are to be tried again (W10). A row goes with its record. */
+/** Incomplete reviews that are to be retried (W10). A row is deleted with its record. */
 export const OWED_REVIEWS: Projection = {
   name: 'owed-reviews',
   version: 1,
   tables: ['owed_reviews'],
-  // The event of the retry may be forgotten by then, and the review would be asked for again.
+  // The event of the retry may have expired by then, and the review would be requested again.
   ignoresCopies: true,
   project: byType({
     done: (entry, rows) => {
-      const owed = owedIn(entry);
+      const owed = toOwedReview(entry);
       if (owed === undefined) return [];
       const key = tableKey(owed.eventId, owed.slot);
       const known = rows.get('owed_reviews', key);
@@ -21,7 +21,7 @@ export const OWED_REVIEWS: Projection = {
   }),
 };
 
-export function owedIn({
+export function toOwedReview({
   position,
   record,
 }: Pick<EntryOf<'done'>, 'position' | 'record'>): Row<'owed_reviews'> | undefined {

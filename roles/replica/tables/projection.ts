@@ -1,13 +1,13 @@
 import type { Position } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
-import type { Decoded, MeshRecord, RecordType } from '../../../protocols/records/record.ts';
+import type { DecodedRecord, MeshRecord, RecordType } from '../../../protocols/records/record.ts';
 import { sortable, type TableName, type TableOp, tableKey } from '../../ports/tables.ts';
 import type { Row } from './rows.ts';
 
 /** One record to be projected into the tables, readable or not. */
-export interface Entry {
+export interface ProjectionEntry {
   readonly position: Position;
-  readonly decoded: Decoded;
+  readonly decoded: DecodedRecord;
   /** Written by this node, in this boot or an earlier one. */
   readonly mine: boolean;
   /** Taken from a `kept` record. The original and other copies may be projected too, before or after it. */
@@ -19,8 +19,8 @@ export interface RowReader {
   get<T extends TableName>(table: T, key: string): Row<T> | undefined;
 }
 
-export interface Project {
-  (entry: Entry, rows: RowReader): readonly TableOp[];
+export interface ProjectFn {
+  (entry: ProjectionEntry, rows: RowReader): readonly TableOp[];
   /** Types of the records that it needs to see. Default: all, and those that cannot be read. */
   readonly types?: readonly string[];
 }
@@ -36,7 +36,7 @@ export interface Projection {
   readonly version: number;
   /** Tables that only this projection writes. It reads no others, so that each projection can be rebuilt on its own. */
   readonly tables: readonly TableName[];
-  readonly project: Project;
+  readonly project: ProjectFn;
   /** True if records as old as those that `kept` records carry say nothing about these tables any more. */
   readonly ignoresCopies?: true;
   /** Rows that a rebuild keeps because their records lie below a floor (L5). Default: none. */
@@ -44,15 +44,15 @@ export interface Projection {
 }
 
 /**
- * Raised when this build can read records that the previous one stored unread: with a new type, with a new field in a
- * strict schema, or with a value that was refused. The next start then rebuilds all tables. Otherwise a node that was
- * upgraded late would never show such records.
+ * Raised when this build can read records that the previous one stored as unreadable: with a new type, with a new field
+ * in a strict schema, or with a value that was rejected. The next start then rebuilds all tables. Otherwise a node that
+ * was upgraded late would never show such records.
  */
-const READABLE = 4;
+const RECORD_SCHEMA_VERSION = 4;
 
 /** A new wire version also makes more records readable. */
 export function storedVersion(projection: Projection): string {
-  return `${projection.version}.${WIRE_VERSION}.${READABLE}`;
+  return `${projection.version}.${WIRE_VERSION}.${RECORD_SCHEMA_VERSION}`;
 }
 
 export interface EntryOf<T extends RecordType> {
@@ -61,13 +61,13 @@ export interface EntryOf<T extends RecordType> {
   readonly mine: boolean;
 }
 
-export type Handlers = {
+export type ProjectionHandlers = {
   readonly [T in RecordType]?: (entry: EntryOf<T>, rows: RowReader) => readonly TableOp[];
 };
 
 /** Returns a `project` function that calls the handler for the record's type and ignores records without one. */
-export function byType(handlers: Handlers): Project {
-  const project: Project = ({ decoded, position, mine }, rows) => {
+export function byType(handlers: ProjectionHandlers): ProjectFn {
+  const project: ProjectFn = ({ decoded, position, mine }, rows) => {
     if (!decoded.ok) return [];
     const { record } = decoded;
     // Key and record have the same type, but TypeScript cannot follow that through the union.

@@ -1,9 +1,9 @@
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import type { LogId, PeerId, Position } from '../../../protocols/ids.ts';
-import type { Decoded } from '../../../protocols/records/record.ts';
+import type { DecodedRecord } from '../../../protocols/records/record.ts';
 import { type TableOp, tableKey } from '../../ports/tables.ts';
 import type { Draft } from './draft.ts';
-import { type Entry, type Projection, put } from './projection.ts';
+import { type Projection, type ProjectionEntry, put } from './projection.ts';
 import type { Row } from './rows.ts';
 
 export interface ProjectorOptions {
@@ -27,24 +27,29 @@ export class Projector {
   }
 
   /** @param seen how many records of this log each projection has processed. Absent: none. */
-  project(position: Position, decoded: Decoded, draft: Draft, seen?: Row<'positions'>): void {
+  project(position: Position, decoded: DecodedRecord, draft: Draft, seen?: Row<'positions'>): void {
     const { self } = this.#options;
     const isNew = ({ name }: Projection) => seen === undefined || (seen[name] ?? 0) <= position.seq;
     this.#apply({ position, decoded, mine: position.origin === self }, draft, isNew);
     if (!decoded.ok || decoded.record.type !== 'kept') return;
     const { of, record } = decoded.record;
-    const copy: Entry = { position: of, decoded: { ok: true, record }, mine: of.origin === self, isCopy: true };
+    const copy: ProjectionEntry = {
+      position: of,
+      decoded: { ok: true, record },
+      mine: of.origin === self,
+      isCopy: true,
+    };
     this.#apply(copy, draft, (projection) => isNew(projection) && !projection.ignoresCopies);
   }
 
-  #apply(entry: Entry, draft: Draft, isWanted: (projection: Projection) => boolean): void {
+  #apply(entry: ProjectionEntry, draft: Draft, isWanted: (projection: Projection) => boolean): void {
     const { position, decoded } = entry;
-    for (const projection of this.#concerned(decoded.ok ? decoded.record.type : '')) {
+    for (const projection of this.#selectProjections(decoded.ok ? decoded.record.type : '')) {
       if (!isWanted(projection)) continue;
       try {
         draft.apply(projection.project(entry, draft));
       } catch (error) {
-        this.#options.onFault({ projection: projection.name, position, problem: messageOf(error) });
+        this.#options.onFault({ projection: projection.name, position, problem: errorMessage(error) });
       }
     }
   }
@@ -53,17 +58,17 @@ export class Projector {
    * Returns the row that marks `length` records of the log as processed by every projection. Must be written in the
    * same batch as their rows (L9).
    */
-  reached(log: LogId, length: number, seen: Row<'positions'> = {}): TableOp {
+  markProjected(log: LogId, length: number, seen: Row<'positions'> = {}): TableOp {
     const row: Row<'positions'> = {};
     for (const { name } of this.#options.projections) row[name] = Math.max(length, seen[name] ?? 0);
     return put('positions', tableKey(log.origin, log.epoch), row);
   }
 
-  #concerned(type: string): readonly Projection[] {
+  #selectProjections(type: string): readonly Projection[] {
     const known = this.#byType.get(type);
     if (known !== undefined) return known;
-    const concerned = this.#options.projections.filter(({ project }) => project.types?.includes(type) ?? true);
-    this.#byType.set(type, concerned);
-    return concerned;
+    const selected = this.#options.projections.filter(({ project }) => project.types?.includes(type) ?? true);
+    this.#byType.set(type, selected);
+    return selected;
   }
 }

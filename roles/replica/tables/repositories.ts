@@ -1,6 +1,6 @@
 import { compareText } from '../../../protocols/ids.ts';
 import { byType, type Projection, put } from './projection.ts';
-import { repositoryKey } from './repository-names.ts';
+import { repositoryIdKey } from './repository-names.ts';
 
 /** All repositories by GitHub's ids, and the names they have had. */
 export const REPOSITORIES: Projection = {
@@ -11,7 +11,7 @@ export const REPOSITORIES: Projection = {
   keeps: () => true,
   project: byType({
     event: ({ record: { event, at } }, rows) => {
-      const repository = repositoryKey(event);
+      const repository = repositoryIdKey(event);
       if (repository === undefined) return [];
       const name = event.data.knownAs ?? event.repository;
       const known = rows.get('repositories', repository);
@@ -20,10 +20,10 @@ export const REPOSITORIES: Projection = {
       return [
         ...(isFirst ? [put('repositories', repository, { name, at })] : []),
         ...names.flatMap((each) => {
-          const had = rows.get('repository_names', each) ?? [];
-          const before = had.find((one) => one.repository === repository);
+          const holders = rows.get('repository_names', each) ?? [];
+          const before = holders.find((one) => one.repository === repository);
           if (before !== undefined && before.at <= at) return [];
-          const all = [...had.filter((one) => one !== before), { repository, at }];
+          const all = [...holders.filter((one) => one !== before), { repository, at }];
           return [
             put(
               'repository_names',

@@ -1,10 +1,10 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { partOf } from '../../../protocols/subject-name.ts';
+import { parseSubjectSuffix } from '../../../protocols/subject-name.ts';
 import { isRepositoryRenamed } from '../../policy/forges/forges.ts';
 import type { Tables } from '../../ports/tables.ts';
 import { getRow } from './rows.ts';
 
-type Reader = Pick<Tables, 'get'>;
+type TableReader = Pick<Tables, 'get'>;
 
 const HOST = /^https?:\/\/([^/]+)/;
 
@@ -12,7 +12,7 @@ const HOST = /^https?:\/\/([^/]+)/;
  * Returns `<host>/<id>` of an event's repository, because each server has ids of its own; undefined if the event names
  * none.
  */
-export function repositoryKey({ source, repository, data }: MeshEvent): string | undefined {
+export function repositoryIdKey({ source, repository, data }: MeshEvent): string | undefined {
   const host = data.repositoryId === undefined || repository === '' ? undefined : HOST.exec(source)?.[1];
   return host && `${host}/${data.repositoryId}`;
 }
@@ -22,23 +22,23 @@ export function repositoryKey({ source, repository, data }: MeshEvent): string |
  * repository keeps its conversations, approvals and reviews. A new repository under the old name of another gets
  * subjects of its own.
  */
-export function withKnownName(event: MeshEvent, tables: Reader): MeshEvent {
+export function withKnownName(event: MeshEvent, tables: TableReader): MeshEvent {
   const { repository, subject, source, data } = event;
-  const name = repository === '' ? '' : nameInSubjects(event, tables);
+  const name = repository === '' ? '' : resolveSubjectName(event, tables);
   if (name === repository) return event;
   const isSource = subject === source && source.endsWith(repository);
-  const before = isSource ? source.slice(0, -repository.length) : '';
-  const isNamed = isSource || partOf(subject, repository) !== undefined;
-  const renamed = isNamed ? before + name + subject.slice(before.length + repository.length) : subject;
+  const prefix = isSource ? source.slice(0, -repository.length) : '';
+  const hasName = isSource || parseSubjectSuffix(subject, repository) !== undefined;
+  const renamed = hasName ? prefix + name + subject.slice(prefix.length + repository.length) : subject;
   return { ...event, subject: renamed, data: { ...data, knownAs: name } };
 }
 
-function nameInSubjects(event: MeshEvent, tables: Reader): string {
-  const key = repositoryKey(event);
-  if (key === undefined) return knownName(event.repository, tables);
+function resolveSubjectName(event: MeshEvent, tables: TableReader): string {
+  const key = repositoryIdKey(event);
+  if (key === undefined) return resolveKnownName(event.repository, tables);
   const known = getRow(tables, 'repositories', key);
   if (known !== undefined) return known.name;
-  const name = formerName(event);
+  const name = getFormerName(event);
   const [first] = getRow(tables, 'repository_names', name.toLowerCase()) ?? [];
   // Names on GitHub never contain a tilde.
   return first === undefined || first.repository === key ? name : `${name}~${event.data.repositoryId}`;
@@ -48,14 +48,14 @@ function nameInSubjects(event: MeshEvent, tables: Reader): string {
  * Returns the former name from `repository.renamed` and `repository.transferred`, and the current name from any other
  * event.
  */
-function formerName({ type, repository, data: { facts = {} } }: MeshEvent): string {
+function getFormerName({ type, repository, data: { facts = {} } }: MeshEvent): string {
   if (!isRepositoryRenamed({ type })) return repository;
   const [owner = '', name = ''] = repository.split('/');
   return `${facts.oldOwner ?? facts.oldOrganization ?? owner}/${facts.oldName ?? name}`;
 }
 
 /** Returns the name that subjects use for the repository that now has, or last had, the given name. */
-export function knownName(name: string, tables: Reader): string {
+export function resolveKnownName(name: string, tables: TableReader): string {
   const last = getRow(tables, 'repository_names', name.toLowerCase())?.at(-1);
   return (last && getRow(tables, 'repositories', last.repository)?.name) ?? name;
 }
@@ -63,20 +63,20 @@ export function knownName(name: string, tables: Reader): string {
 /**
  * Returns the stored form of a subject such as `acme/app#7`, which people may write with any name of its repository.
  */
-export function knownSubject(subject: string, tables: Reader): string {
+export function resolveKnownSubject(subject: string, tables: TableReader): string {
   const name = /^[^/#@\s]+\/[^/#@\s]+/.exec(subject)?.[0];
-  return name === undefined ? subject : knownName(name, tables) + subject.slice(name.length);
+  return name === undefined ? subject : resolveKnownName(name, tables) + subject.slice(name.length);
 }
 
 /** True if something belongs to the repository that people call `name`, whichever of its names either side uses. */
-export function isOfRepository(
-  of: { readonly repository: string; readonly subject?: string },
+export function isInRepository(
+  item: { readonly repository: string; readonly subject?: string },
   name: string,
-  tables: Reader,
+  tables: TableReader,
 ): boolean {
-  if (of.repository.toLowerCase() === name.toLowerCase()) return true;
-  const known = knownName(name, tables);
-  return of.subject === undefined
-    ? knownName(of.repository, tables) === known
-    : partOf(of.subject, known) !== undefined;
+  if (item.repository.toLowerCase() === name.toLowerCase()) return true;
+  const known = resolveKnownName(name, tables);
+  return item.subject === undefined
+    ? resolveKnownName(item.repository, tables) === known
+    : parseSubjectSuffix(item.subject, known) !== undefined;
 }

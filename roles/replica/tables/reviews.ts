@@ -4,51 +4,51 @@ import type { TableOp } from '../../ports/tables.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
 import type { Row } from './rows.ts';
 
-/** Most events of one pull request whose review requests are remembered. */
-const MOST_ASKS = 200;
+/** Maximum number of events of one pull request whose review requests are stored. */
+const MAX_REQUESTS = 200;
 
 /** Which generals were asked to review which head of a pull request, and which head is the newest. */
 export const REVIEWS: Projection = {
   name: 'reviews',
   version: 1,
   tables: ['reviews', 'pull_heads'],
-  // A reviewed head counts longer than any log lasts. `expireReviews` forgets it.
+  // A reviewed head counts longer than any log lasts. `expireReviews` removes it.
   keeps: () => true,
   ignoresCopies: true,
-  project: byType({ distribution: noteRequest, event: noteHead }),
+  project: byType({ distribution: projectRequest, event: projectHead }),
 };
 
-type Asks = Row<'reviews'>;
-type Ask = Asks[keyof Asks];
+type ReviewRequests = Row<'reviews'>;
+type ReviewRequest = ReviewRequests[keyof ReviewRequests];
 
-function noteRequest({ record }: EntryOf<'distribution'>, rows: RowReader): readonly TableOp[] {
+function projectRequest({ record }: EntryOf<'distribution'>, rows: RowReader): readonly TableOp[] {
   const { review, subject, eventId, at, number } = record;
   if (review === undefined || review.generals.length === 0) return [];
   const known = rows.get('reviews', subject) ?? {};
   const { base, head, generals } = review;
-  const ask = merged({ at, number, base, head, generals: [...generals].sort(compareText) }, known[eventId]);
-  const asks = Object.entries<Ask>({ ...known, [eventId]: ask })
+  const request = mergeRequests({ at, number, base, head, generals: [...generals].sort(compareText) }, known[eventId]);
+  const requests = Object.entries<ReviewRequest>({ ...known, [eventId]: request })
     .sort((a, b) => b[1].number - a[1].number || compareText(a[0], b[0]))
-    .slice(0, MOST_ASKS);
-  return [put('reviews', subject, Object.fromEntries(asks))];
+    .slice(0, MAX_REQUESTS);
+  return [put('reviews', subject, Object.fromEntries(requests))];
 }
 
 /** Owners on both sides of a partition may decide about one event. Both requests count. */
-function merged(ask: Ask, known: Ask | undefined): Ask {
-  if (known === undefined) return ask;
-  const [first] = [ask, known].sort((a, b) => compareText(a.head, b.head) || compareText(a.base, b.base));
+function mergeRequests(request: ReviewRequest, known: ReviewRequest | undefined): ReviewRequest {
+  if (known === undefined) return request;
+  const [first] = [request, known].sort((a, b) => compareText(a.head, b.head) || compareText(a.base, b.base));
   return {
-    at: Math.min(ask.at, known.at),
-    number: Math.min(ask.number, known.number),
-    base: first?.base ?? ask.base,
-    head: first?.head ?? ask.head,
-    generals: [...new Set([...ask.generals, ...known.generals])].sort(compareText),
+    at: Math.min(request.at, known.at),
+    number: Math.min(request.number, known.number),
+    base: first?.base ?? request.base,
+    head: first?.head ?? request.head,
+    generals: [...new Set([...request.generals, ...known.generals])].sort(compareText),
   };
 }
 
-type Heads = Row<'pull_heads'>;
+type PullHeadsRow = Row<'pull_heads'>;
 
-function noteHead({ record: { event } }: EntryOf<'event'>, rows: RowReader): readonly TableOp[] {
+function projectHead({ record: { event } }: EntryOf<'event'>, rows: RowReader): readonly TableOp[] {
   const { pullRequest, facts } = event.data;
   const at = Date.parse(event.time);
   // Other events only mention the head, and their time is not that of the head.
@@ -58,11 +58,11 @@ function noteHead({ record: { event } }: EntryOf<'event'>, rows: RowReader): rea
   const before = typeof facts?.before === 'string' && { before: facts.before };
   const head = { base: pullRequest.base.ref, head: pullRequest.head.sha, ...before, eventId: event.id };
   const heads = known?.at === at ? known.heads : [];
-  return [put('pull_heads', event.subject, { at, heads: distinct([...heads, head]) })];
+  return [put('pull_heads', event.subject, { at, heads: dedupeHeads([...heads, head]) })];
 }
 
-function distinct(heads: Heads['heads']): Heads['heads'] {
-  const keyOf = ({ base, head, before = '' }: Heads['heads'][number]) => `${base}\n${head}\n${before}`;
+function dedupeHeads(heads: PullHeadsRow['heads']): PullHeadsRow['heads'] {
+  const keyOf = ({ base, head, before = '' }: PullHeadsRow['heads'][number]) => `${base}\n${head}\n${before}`;
   const byKey = Map.groupBy(heads, keyOf);
   return [...byKey]
     .sort(([a], [b]) => compareText(a, b))
@@ -73,7 +73,9 @@ function distinct(heads: Heads['heads']): Heads['heads'] {
  * Returns the newest head; undefined if none is known, or if events of the same moment name several and their order is
  * unclear.
  */
-export function newestHead(row: Heads | undefined): Omit<Heads['heads'][number], 'before'> | undefined {
+export function pickNewestHead(
+  row: PullHeadsRow | undefined,
+): Omit<PullHeadsRow['heads'][number], 'before'> | undefined {
   const heads = row?.heads ?? [];
   const last = heads.filter(({ head }) => !heads.some((other) => other.before === head && other.head !== head));
   const [first] = last;

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { BlobNameSchema } from '../../../protocols/blob.ts';
-import { compiled } from '../../../protocols/compiled.ts';
+import { createParser } from '../../../protocols/compiled.ts';
 import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../../../protocols/effects.ts';
 import { KindSchema } from '../../../protocols/event.ts';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../../../protocols/ids.ts';
@@ -8,22 +8,22 @@ import { NodeCardSchema } from '../../../protocols/presence.ts';
 import { CONVERSATION_STATES, GENERATION_STATES, SESSION_ORDERS } from '../../../protocols/records/agent-records.ts';
 import { AlertsStateSchema, LogLengthsSchema, RevokedLogsSchema } from '../../../protocols/records/record.ts';
 import { RUN_KINDS, RUN_OUTCOMES } from '../../../protocols/run.ts';
-import type { Range, TableName, Tables } from '../../ports/tables.ts';
+import type { KeyRange, TableName, Tables } from '../../ports/tables.ts';
 
 const count = z.int().nonnegative();
 /** Wall-clock milliseconds. */
 const at = z.int().nonnegative();
-const position = { origin: PeerIdSchema, epoch: EpochSchema, seq: count };
+const positionFields = { origin: PeerIdSchema, epoch: EpochSchema, seq: count };
 
 /**
  * Schemas of the rows of each table. Projections write the rows, and everyone else reads them through `getRow` and
  * `rangeRows`.
  */
 export const ROWS = {
-  ids: z.object({ ...position, at, kind: KindSchema }),
+  ids: z.object({ ...positionFields, at, kind: KindSchema }),
   acts: z.array(EventIdSchema),
   alert_groups: z.object({
-    ...position,
+    ...positionFields,
     at,
     eventId: EventIdSchema,
     /** Absent if an older build recorded the event. There the same state has the same event id. */
@@ -31,24 +31,24 @@ export const ROWS = {
   }),
   repositories: z.object({ name: z.string(), at }),
   repository_names: z.array(z.object({ repository: z.string(), at })),
-  /** Type, slot, origin and epoch → sequence numbers of the records; see places.ts. */
+  /** Type, slot, origin and epoch → sequence numbers of the records; see record-positions.ts. */
   facts: z.record(z.string(), z.array(count)),
   /** Oldest first. */
-  kept: z.array(z.object({ ...position, at })),
+  kept: z.array(z.object({ ...positionFields, at })),
   kept_events: z.literal(true),
-  open: z.object(position),
+  open: z.object(positionFields),
   settled: z.object({
-    ...position,
+    ...positionFields,
     at,
     outcome: z.enum(['done', 'partly', 'dead']),
     retries: count.optional(),
     /** Position of the event's record, in case the event must be opened again. */
-    event: z.object(position).optional(),
+    event: z.object(positionFields).optional(),
   }),
   reopened: z.record(SlotIdSchema, count),
   dead: z.object({
-    /** The letter of the highest round. */
-    letter: z.object({ ...position, at, reason: z.string(), round: count }).optional(),
+    /** The dead letter of the highest round. */
+    letter: z.object({ ...positionFields, at, reason: z.string(), round: count }).optional(),
     /** Highest rounds that were retried, and dropped. */
     retried: count.optional(),
     dropped: count.optional(),
@@ -84,11 +84,11 @@ export const ROWS = {
     by: PeerIdSchema,
   }),
   subject_events: z.literal(true),
-  generals: z.object({ ...position, at, status: z.enum(['active', 'inactive', 'busy']) }),
+  generals: z.object({ ...positionFields, at, status: z.enum(['active', 'inactive', 'busy']) }),
   subjects: count,
   counters: count,
   inbox: z.object({
-    ...position,
+    ...positionFields,
     at,
     eventId: EventIdSchema,
     slot: SlotIdSchema,
@@ -97,26 +97,26 @@ export const ROWS = {
     number: count,
     priority: z.string(),
   }),
-  ended: z.object(position),
+  ended: z.object(positionFields),
   effects: z.object({
     eventId: EventIdSchema,
     slot: SlotIdSchema,
     key: EffectKeySchema,
     kind: z.string(),
     target: EffectTargetSchema,
-    /** Time of the latest intention. */
+    /** Time of the latest intent. */
     at,
-    /** Number of intentions of all nodes together. */
+    /** Number of intents of all nodes together. */
     intents: count,
-    /** Their positions as keys, sorted. A copy of one of them is no further intention. */
+    /** Their positions as keys, sorted. A copy of one of them is not another intent. */
     intendedAt: z.array(z.string()).optional(),
-    /** Nodes that had them, sorted. */
+    /** Nodes that recorded them, sorted. */
     by: z.array(PeerIdSchema),
     /** Latest report that the effect is in place. */
-    done: z.object({ ...position, at, ref: EffectRefSchema, says: z.string().optional() }).optional(),
+    done: z.object({ ...positionFields, at, ref: EffectRefSchema, says: z.string().optional() }).optional(),
   }),
   sessions: z.object({
-    ...position,
+    ...positionFields,
     at,
     sessionId: z.string(),
     eventId: EventIdSchema,
@@ -171,7 +171,7 @@ export const ROWS = {
   code_generations_status: z.literal(true),
   code_generations_created_at: z.literal(true),
   agent_rows: z.object({
-    ...position,
+    ...positionFields,
     at,
     eventId: EventIdSchema,
     slot: SlotIdSchema,
@@ -181,7 +181,7 @@ export const ROWS = {
     code: z.string().optional(),
   }),
   approvals: z.object({
-    ...position,
+    ...positionFields,
     at,
     verdict: z.enum(['approved', 'denied']),
     by: z.string(),
@@ -194,7 +194,7 @@ export const ROWS = {
     counted: z.array(EventIdSchema).optional(),
   }),
   approvals_asked: z.object({
-    ...position,
+    ...positionFields,
     at,
     eventId: EventIdSchema,
     slot: SlotIdSchema,
@@ -204,12 +204,12 @@ export const ROWS = {
     what: z.string(),
     textHash: z.string(),
   }),
-  developments: z.object({ ...position, at, eventId: EventIdSchema }),
+  developments: z.object({ ...positionFields, at, eventId: EventIdSchema }),
   developed_pulls: z.object({
     subject: z.string(),
     textHash: z.string(),
     /** The developer's latest record about it; absent while only the decision names it. */
-    said: z.object({ ...position, at }).optional(),
+    said: z.object({ ...positionFields, at }).optional(),
   }),
   /** By event id. */
   reviews: z.record(
@@ -224,7 +224,7 @@ export const ROWS = {
     ),
   }),
   owed_reviews: z.object({
-    ...position,
+    ...positionFields,
     at,
     eventId: EventIdSchema,
     slot: SlotIdSchema,
@@ -236,9 +236,9 @@ export const ROWS = {
   }),
   session_orders: z.object({
     /** The latest order other than `steer`. */
-    newest: z.object({ ...position, at, order: z.enum(SESSION_ORDERS), by: z.string() }).optional(),
+    newest: z.object({ ...positionFields, at, order: z.enum(SESSION_ORDERS), by: z.string() }).optional(),
     /** Messages to the agent, oldest first. */
-    said: z.array(z.object({ ...position, at, by: z.string(), text: z.string() })),
+    said: z.array(z.object({ ...positionFields, at, by: z.string(), text: z.string() })),
   }),
   runs: z.object({
     eventId: EventIdSchema,
@@ -246,7 +246,7 @@ export const ROWS = {
     attempt: z.int().positive(),
     requested: z
       .object({
-        ...position,
+        ...positionFields,
         at,
         kind: z.enum(RUN_KINDS),
         repository: z.string(),
@@ -257,9 +257,9 @@ export const ROWS = {
         lost: z.int().nonnegative().optional(),
       })
       .optional(),
-    admitted: z.object({ ...position, at }).optional(),
-    begun: z.object({ ...position, at, job: z.string(), tokenHash: z.string() }).optional(),
-    ended: z.object({ ...position, at, outcome: z.enum(RUN_OUTCOMES) }).optional(),
+    admitted: z.object({ ...positionFields, at }).optional(),
+    begun: z.object({ ...positionFields, at, job: z.string(), tokenHash: z.string() }).optional(),
+    ended: z.object({ ...positionFields, at, outcome: z.enum(RUN_OUTCOMES) }).optional(),
   }),
   openRuns: z.literal(true),
   usage: z.object({ calls: count, promptTokens: count, completionTokens: count, costNanoUsd: count }),
@@ -267,12 +267,12 @@ export const ROWS = {
   usage_totals: z.object({ calls: count, promptTokens: count, completionTokens: count, costNanoUsd: count, at }),
   spent: z.object({ nanoUsd: count, tokens: count }),
   unreadable: z.object({ problem: z.string() }),
-  cards: z.object({ ...position, at, card: NodeCardSchema, codeKey: z.string().optional() }),
+  cards: z.object({ ...positionFields, at, card: NodeCardSchema, codeKey: z.string().optional() }),
   credentials: z.object({
     origin: PeerIdSchema,
     epoch: EpochSchema,
     shown: z.array(z.object({ seq: count, credential: z.string(), issuer: z.string() })),
-    /** What this writer said about the credentials that records need. */
+    /** This writer's statements on the credentials that records need. */
     marks: z.array(z.object({ seq: count, required: LogLengthsSchema, revoked: RevokedLogsSchema })).optional(),
   }),
   positions: z.record(z.string(), count),
@@ -282,7 +282,7 @@ export const ROWS = {
 
 export type Row<T extends TableName> = z.infer<(typeof ROWS)[T]>;
 
-const PARSERS = new Map(Object.entries(ROWS).map(([table, schema]) => [table, compiled<z.ZodType>(schema)]));
+const PARSERS = new Map(Object.entries(ROWS).map(([table, schema]) => [table, createParser<z.ZodType>(schema)]));
 
 /** Returns a typed row; undefined if there is none, or if it has the shape of another build (a rebuild rewrites it). */
 export function getRow<T extends TableName>(
@@ -297,7 +297,7 @@ export function getRow<T extends TableName>(
 export async function rangeRows<T extends TableName>(
   tables: Tables,
   table: T,
-  range?: Range,
+  range?: KeyRange,
 ): Promise<readonly (readonly [key: string, row: Row<T>])[]> {
   const rows: (readonly [string, Row<T>])[] = [];
   for (const [key, value] of await tables.range(table, range)) {
@@ -308,22 +308,22 @@ export async function rangeRows<T extends TableName>(
 }
 
 /** Rows read at a time by `eachRow`. */
-const CHUNK = 200;
+const PAGE_SIZE = 200;
 
-/** Yields rows in key order, without those of another shape. Reads only as far as the caller goes. */
+/** Yields rows in key order, without those of another shape. Reads lazily, page by page. */
 export async function* eachRow<T extends TableName>(
   tables: Tables,
   table: T,
-  { prefix = '', after = '' }: Omit<Range, 'limit'> = {},
+  { prefix = '', after = '' }: Omit<KeyRange, 'limit'> = {},
 ): AsyncGenerator<readonly [key: string, row: Row<T>]> {
-  for (let last = after, isMore = true; isMore; ) {
-    const rows = await tables.range(table, { prefix, after: last, limit: CHUNK });
+  for (let last = after, hasMore = true; hasMore; ) {
+    const rows = await tables.range(table, { prefix, after: last, limit: PAGE_SIZE });
     for (const [key, value] of rows) {
       last = key;
       const row = decodeRow(table, value);
       if (row !== undefined) yield [key, row];
     }
-    isMore = rows.length === CHUNK;
+    hasMore = rows.length === PAGE_SIZE;
   }
 }
 

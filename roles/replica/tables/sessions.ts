@@ -9,21 +9,22 @@ export const SESSIONS: Projection = {
   version: 1,
   tables: ['sessions', 'sessionEnds'],
   project: byType({
-    session: (entry, rows) => (entry.record.endedAt === undefined ? checkpoint(entry, rows) : ended(entry, rows)),
+    session: (entry, rows) =>
+      entry.record.endedAt === undefined ? projectCheckpoint(entry, rows) : projectSessionEnd(entry, rows),
   }),
 };
 
-function checkpoint({ record, position }: EntryOf<'session'>, rows: RowReader): readonly TableOp[] {
+function projectCheckpoint({ record, position }: EntryOf<'session'>, rows: RowReader): readonly TableOp[] {
   const { at, sessionId, eventId, slot, general, subject, attempt, step, turn, resumed, stateRef } = record;
   const key = tableKey(eventId, slot);
   if ((rows.get('sessionEnds', key) ?? 0) >= attempt) return [];
-  const place = { attempt, step, turn, resumed, ...(stateRef !== undefined && { stateRef }) };
-  const row = { ...position, at, sessionId, eventId, slot, general, subject, ...place };
+  const progress = { attempt, step, turn, resumed, ...(stateRef !== undefined && { stateRef }) };
+  const row = { ...position, at, sessionId, eventId, slot, general, subject, ...progress };
   return isLater(row, rows.get('sessions', key)) ? [put('sessions', key, row)] : [];
 }
 
 /** The end of one execution also ends all earlier ones. */
-function ended({ record }: EntryOf<'session'>, rows: RowReader): readonly TableOp[] {
+function projectSessionEnd({ record }: EntryOf<'session'>, rows: RowReader): readonly TableOp[] {
   const { eventId, slot, attempt } = record;
   const key = tableKey(eventId, slot);
   if ((rows.get('sessionEnds', key) ?? 0) >= attempt) return [];

@@ -2,7 +2,7 @@ import { effectKey } from '../../../protocols/effects.ts';
 import type { EventId, SlotId } from '../../../protocols/ids.ts';
 import type { UsageRecord, UsageTotalsRecord } from '../../../protocols/records/agent-records.ts';
 import { KEY_SEPARATOR, newestFirst, type TableOp, type Tables, tableKey } from '../../ports/tables.ts';
-import { PULL_REQUEST } from './developed.ts';
+import { PULL_REQUEST_EFFECT } from './developed.ts';
 import { byType, type Projection, put, type RowReader, remove } from './projection.ts';
 import { getRow, type Row, rangeRows } from './rows.ts';
 
@@ -15,28 +15,29 @@ export const USAGE: Projection = {
   name: 'usage',
   version: 2,
   tables: ['usage', 'usage_totals', 'spent'],
-  keeps: (_table, key) => [CUT, OF_CHANGE, RECORDED].some((where) => key.startsWith(tableKey(where, ''))),
+  keeps: (_table, key) =>
+    [USAGE_CUT, USAGE_BY_CHANGE, USAGE_RECORDED].some((section) => key.startsWith(tableKey(section, ''))),
   project: byType({
-    usage: ({ record }, rows) => opsOf([record], { where: HELD, sign: 1 }, rows),
+    usage: ({ record }, rows) => buildUsageOps([record], { section: USAGE_HELD, sign: 1 }, rows),
     'usage-totals': ({ record }, rows) => raiseTotals(record, rows),
   }),
 };
 
 /** Usage whose records are in the logs of this node. */
-export const HELD = 'held';
+export const USAGE_HELD = 'held';
 /** Usage whose records lie below a floor by now. */
-export const CUT = 'cut';
-export const USAGE_PARTS = [HELD, CUT] as const;
-/** What `usage_totals` adds up to for a budget. It overlaps with the other parts, so the larger counts. */
-export const RECORDED = 'recorded';
+export const USAGE_CUT = 'cut';
+export const USAGE_SECTIONS = [USAGE_HELD, USAGE_CUT] as const;
+/** What `usage_totals` adds up to for a budget. It overlaps with the other sections, so the larger counts. */
+export const USAGE_RECORDED = 'recorded';
 /** The same for one task with all its attempts. Deleted together with the task's records. */
-const OF_TASK = 'task';
+const USAGE_BY_TASK = 'task';
 
 /** The same for all tasks of one pull request, by the day of their event, once their records lie below a floor. */
-export const OF_CHANGE = 'change';
+export const USAGE_BY_CHANGE = 'change';
 
 /** The change to which the cost of a task is attributed. */
-export interface Change {
+export interface UsageAttribution {
   /** Day of the task's event. */
   readonly day: string;
   /** `acme/app#7`; empty if the task belonged to no pull request. */
@@ -44,25 +45,25 @@ export interface Change {
 }
 
 /** Returns the pull request that a task was about, or that it produced; undefined if the event is no longer known. */
-export function changeOf(
+export function attributeUsage(
   { eventId, slot }: Pick<UsageRecord, 'eventId' | 'slot'>,
   rows: Pick<RowReader, 'get'>,
-): Change | undefined {
+): UsageAttribution | undefined {
   const known = rows.get('ids', eventId);
   const line = known && rows.get('events', tableKey(newestFirst(known.at), eventId));
   if (line === undefined) return undefined;
   const [repository = '', number] = line.subject.split('#');
-  const made = rows.get('code_generations', effectKey(eventId, slot, PULL_REQUEST))?.pr_number;
-  const isPull = number !== undefined && !OF_OTHERS.test(line.kind);
-  return { day: dayOf(line.at), pull: made ? `${repository}#${made}` : isPull ? line.subject : '' };
+  const producedPull = rows.get('code_generations', effectKey(eventId, slot, PULL_REQUEST_EFFECT))?.pr_number;
+  const isPull = number !== undefined && !NON_PULL_KINDS.test(line.kind);
+  return { day: toUtcDay(line.at), pull: producedPull ? `${repository}#${producedPull}` : isPull ? line.subject : '' };
 }
 
-/** Kinds whose subjects have numbers but are no pull requests. */
-const OF_OTHERS = /^(?:issue_|discussion|needs_attention)/;
+/** Kinds whose subjects have numbers but are not pull requests. */
+const NON_PULL_KINDS = /^(?:issue_|discussion|needs_attention)/;
 
 /** Returns the usage of all tasks of which this node has records. */
-export async function usageOfTasks(tables: Tables) {
-  const rows = await rangeRows(tables, 'usage', { prefix: tableKey(OF_TASK, '') });
+export async function loadTaskUsages(tables: Tables) {
+  const rows = await rangeRows(tables, 'usage', { prefix: tableKey(USAGE_BY_TASK, '') });
   return rows.map(([key, row]) => {
     const [, eventId, slot] = key.split(KEY_SEPARATOR) as [string, EventId, SlotId];
     return { task: { eventId, slot }, row };
@@ -70,7 +71,7 @@ export async function usageOfTasks(tables: Tables) {
 }
 
 /** Returns the UTC day of a record: `2026-11-21`. */
-export function dayOf(at: number): string {
+export function toUtcDay(at: number): string {
   return new Date(at).toISOString().slice(0, 10);
 }
 
@@ -78,23 +79,23 @@ export function dayOf(at: number): string {
 export const USAGE_KEY = ['day', 'general', 'repository', 'provider', 'model', 'modelClass'] as const;
 
 /** Returns the model usage of one task; undefined if no log here holds a call of it. */
-export function usageOfTask(
+export function getTaskUsage(
   { eventId, slot }: Pick<UsageRecord, 'eventId' | 'slot'>,
   tables: Pick<Tables, 'get'>,
 ): Row<'usage'> | undefined {
-  return getRow(tables, 'usage', tableKey(OF_TASK, eventId, slot));
+  return getRow(tables, 'usage', tableKey(USAGE_BY_TASK, eventId, slot));
 }
 
 /**
  * Returns what the organisation spent within a budget scope on the day that `today` returns, as far as records are
  * here.
  */
-export function spentOn(tables: Pick<Tables, 'get'>, today: () => string) {
+export function createSpendReader(tables: Pick<Tables, 'get'>, today: () => string) {
   return ({ scope, name }: { readonly scope: string; readonly name: string }): Row<'spent'> => {
     const day = today();
-    const of = (where: string) =>
-      getRow(tables, 'spent', tableKey(where, day, scope, name)) ?? { nanoUsd: 0, tokens: 0 };
-    const [own, recorded] = [sumOf(of(HELD), of(CUT), 1), of(RECORDED)];
+    const read = (section: string) =>
+      getRow(tables, 'spent', tableKey(section, day, scope, name)) ?? { nanoUsd: 0, tokens: 0 };
+    const [own, recorded] = [addFigures(read(USAGE_HELD), read(USAGE_CUT), 1), read(USAGE_RECORDED)];
     return { nanoUsd: Math.max(own.nanoUsd, recorded.nanoUsd), tokens: Math.max(own.tokens, recorded.tokens) };
   };
 }
@@ -103,19 +104,19 @@ export function spentOn(tables: Pick<Tables, 'get'>, today: () => string) {
 export function cutUsage(records: readonly UsageRecord[], rows: RowReader): readonly TableOp[] {
   const changes = new Map<string, Row<'usage'>>();
   for (const record of records) {
-    const { day, pull } = changeOf(record, rows) ?? { day: dayOf(record.at), pull: '' };
-    const key = tableKey(OF_CHANGE, day, pull);
-    changes.set(key, sumOf(changes.get(key) ?? rows.get('usage', key), rowOf(record), 1));
+    const { day, pull } = attributeUsage(record, rows) ?? { day: toUtcDay(record.at), pull: '' };
+    const key = tableKey(USAGE_BY_CHANGE, day, pull);
+    changes.set(key, addFigures(changes.get(key) ?? rows.get('usage', key), toUsageRow(record), 1));
   }
   return [
-    ...opsOf(records, { where: HELD, sign: -1 }, rows),
-    ...opsOf(records, { where: CUT, sign: 1 }, rows),
+    ...buildUsageOps(records, { section: USAGE_HELD, sign: -1 }, rows),
+    ...buildUsageOps(records, { section: USAGE_CUT, sign: 1 }, rows),
     ...[...changes].map(([key, row]) => put('usage', key, row)),
   ];
 }
 
 /** Returns the larger of each figure: two sums of the same calls, each of which may lack some. */
-export function largerOf(a: Row<'usage'>, b: Row<'usage'> | undefined): Row<'usage'> {
+export function maxUsage(a: Row<'usage'>, b: Row<'usage'> | undefined): Row<'usage'> {
   return {
     calls: Math.max(a.calls, b?.calls ?? 0),
     promptTokens: Math.max(a.promptTokens, b?.promptTokens ?? 0),
@@ -124,23 +125,23 @@ export function largerOf(a: Row<'usage'>, b: Row<'usage'> | undefined): Row<'usa
   };
 }
 
-/** Returns the rows that these totals raise. Applying them twice changes nothing. */
+/** Returns the rows that these totals raise. Idempotent. */
 export function raiseTotals({ at, days, pulls }: UsageTotalsRecord, rows: RowReader): readonly TableOp[] {
   const totals = new Map<string, Row<'usage_totals'>>();
   const spent = new Map<string, Row<'spent'>>();
   /** Returns what that adds to budgets. */
   const raise = (key: string, line: Row<'usage'>): Row<'spent'> => {
     const known = totals.get(key) ?? rows.get('usage_totals', key);
-    const row = { ...largerOf(line, known), at: Math.max(at, known?.at ?? 0) };
+    const row = { ...maxUsage(line, known), at: Math.max(at, known?.at ?? 0) };
     totals.set(key, row);
-    return known === undefined ? amountOf(row) : sumOf(amountOf(row), amountOf(known), -1);
+    return known === undefined ? toSpend(row) : addFigures(toSpend(row), toSpend(known), -1);
   };
-  for (const line of pulls) raise(tableKey(OF_CHANGE, line.day, line.pull), line);
+  for (const line of pulls) raise(tableKey(USAGE_BY_CHANGE, line.day, line.pull), line);
   for (const line of days) {
-    const more = raise(tableKey(CUT, ...USAGE_KEY.map((name) => line[name])), line);
-    for (const [scope, name] of scopesOf(line)) {
-      const key = tableKey(RECORDED, line.day, scope, name);
-      spent.set(key, sumOf(spent.get(key) ?? rows.get('spent', key), more, 1));
+    const increase = raise(tableKey(USAGE_CUT, ...USAGE_KEY.map((name) => line[name])), line);
+    for (const [scope, name] of listBudgetScopes(line)) {
+      const key = tableKey(USAGE_RECORDED, line.day, scope, name);
+      spent.set(key, addFigures(spent.get(key) ?? rows.get('spent', key), increase, 1));
     }
   }
   return [
@@ -149,24 +150,28 @@ export function raiseTotals({ at, days, pulls }: UsageTotalsRecord, rows: RowRea
   ];
 }
 
-interface How {
-  readonly where: string;
+interface UsageUpdate {
+  readonly section: string;
   readonly sign: 1 | -1;
 }
 
-function opsOf(records: readonly UsageRecord[], { where, sign }: How, rows: RowReader): readonly TableOp[] {
+function buildUsageOps(
+  records: readonly UsageRecord[],
+  { section, sign }: UsageUpdate,
+  rows: RowReader,
+): readonly TableOp[] {
   const usage = new Map<string, Row<'usage'>>();
   const spent = new Map<string, Row<'spent'>>();
   for (const record of records) {
     const { at, eventId, slot, general, repository, provider, model, modelClass } = record;
-    const day = dayOf(at);
-    const ofDay = tableKey(where, day, general, repository, provider, model, modelClass);
-    for (const key of where === HELD ? [ofDay, tableKey(OF_TASK, eventId, slot)] : [ofDay]) {
-      usage.set(key, sumOf(usage.get(key) ?? rows.get('usage', key), rowOf(record), sign));
+    const day = toUtcDay(at);
+    const dayKey = tableKey(section, day, general, repository, provider, model, modelClass);
+    for (const key of section === USAGE_HELD ? [dayKey, tableKey(USAGE_BY_TASK, eventId, slot)] : [dayKey]) {
+      usage.set(key, addFigures(usage.get(key) ?? rows.get('usage', key), toUsageRow(record), sign));
     }
-    for (const [scope, name] of scopesOf(record)) {
-      const key = tableKey(where, day, scope, name);
-      spent.set(key, sumOf(spent.get(key) ?? rows.get('spent', key), amountOf(record), sign));
+    for (const [scope, name] of listBudgetScopes(record)) {
+      const key = tableKey(section, day, scope, name);
+      spent.set(key, addFigures(spent.get(key) ?? rows.get('spent', key), toSpend(record), sign));
     }
   }
   return [
@@ -177,23 +182,23 @@ function opsOf(records: readonly UsageRecord[], { where, sign }: How, rows: RowR
   ];
 }
 
-function scopesOf({
+function listBudgetScopes({
   general,
   repository,
 }: Pick<UsageRecord, 'general' | 'repository'>): readonly (readonly [scope: string, name: string])[] {
-  const ofRepository = repository === '' ? [] : [['repository', repository] as const];
-  return [['day', ''], ['general', general], ...ofRepository];
+  const repositoryScopes = repository === '' ? [] : [['repository', repository] as const];
+  return [['day', ''], ['general', general], ...repositoryScopes];
 }
 
-function rowOf({ promptTokens, completionTokens, costNanoUsd }: UsageRecord): Row<'usage'> {
+function toUsageRow({ promptTokens, completionTokens, costNanoUsd }: UsageRecord): Row<'usage'> {
   return { calls: 1, promptTokens, completionTokens, costNanoUsd };
 }
 
-function amountOf({ promptTokens, completionTokens, costNanoUsd }: Omit<Row<'usage'>, 'calls'>): Row<'spent'> {
+function toSpend({ promptTokens, completionTokens, costNanoUsd }: Omit<Row<'usage'>, 'calls'>): Row<'spent'> {
   return { nanoUsd: costNanoUsd, tokens: promptTokens + completionTokens };
 }
 
-export function sumOf<R extends Readonly<Record<string, number>>>(before: R | undefined, by: R, sign: 1 | -1): R {
+export function addFigures<R extends Readonly<Record<string, number>>>(before: R | undefined, by: R, sign: 1 | -1): R {
   const summed = Object.entries(by).map(([name, value]) => [name, (before?.[name] ?? 0) + sign * value]);
   // The same keys with other numbers.
   return Object.fromEntries(summed) as R;

@@ -1,20 +1,20 @@
 import { comparePositions, type EventId, type Position, type SlotId } from '../../../protocols/ids.ts';
 import { newestFirst, type TableOp, tableKey } from '../../ports/tables.ts';
-import { eventIdOfRecord } from './event-history.ts';
-import { withPlace } from './places.ts';
+import { getRecordEventId } from './event-history.ts';
+import { addPosition } from './places.ts';
 import { byType, type EntryOf, type Projection, positionKey, put, type RowReader, remove } from './projection.ts';
 import type { Row } from './rows.ts';
 
-/** Positions of all records about each event, from which its story is loaded. */
+/** Positions of all records about each event, from which its history is loaded. */
 export const FACTS: Projection = {
   name: 'facts',
   version: 3,
   tables: ['facts'],
   project: ({ decoded, position }, rows) => {
     if (!decoded.ok) return [];
-    const eventId = eventIdOfRecord(decoded.record);
+    const eventId = getRecordEventId(decoded.record);
     if (eventId === undefined) return [];
-    return [put('facts', eventId, withPlace(rows.get('facts', eventId) ?? {}, decoded.record, position))];
+    return [put('facts', eventId, addPosition(rows.get('facts', eventId) ?? {}, decoded.record, position))];
   },
 };
 
@@ -68,15 +68,15 @@ export const INBOX: Projection = {
   version: 2,
   tables: ['inbox', 'ended'],
   project: byType({
-    accepted: takeIn,
-    done: takeOut,
-    failed: takeOut,
-    'handed-back': takeOut,
-    superseded: takeOut,
+    accepted: addToInbox,
+    done: removeFromInbox,
+    failed: removeFromInbox,
+    'handed-back': removeFromInbox,
+    superseded: removeFromInbox,
   }),
 };
 
-function takeIn({ record, position, mine }: EntryOf<'accepted'>, rows: RowReader): readonly TableOp[] {
+function addToInbox({ record, position, mine }: EntryOf<'accepted'>, rows: RowReader): readonly TableOp[] {
   const { eventId, slot, at, general, subject, number, priority } = record;
   const key = tableKey(eventId, slot);
   if (!mine || !isHigher(position, rows.get('ended', key)) || !isHigher(position, rows.get('inbox', key))) return [];
@@ -84,12 +84,12 @@ function takeIn({ record, position, mine }: EntryOf<'accepted'>, rows: RowReader
 }
 
 /** Any record about one slot of one event. */
-interface Work {
+interface SlotEntry {
   readonly record: { readonly eventId: EventId; readonly slot: SlotId };
 }
 
-function takeOut(
-  { record, position, mine }: Pick<EntryOf<'done'>, 'position' | 'mine'> & Work,
+function removeFromInbox(
+  { record, position, mine }: Pick<EntryOf<'done'>, 'position' | 'mine'> & SlotEntry,
   rows: RowReader,
 ): readonly TableOp[] {
   const key = tableKey(record.eventId, record.slot);

@@ -1,12 +1,12 @@
 import { compareText, type LogId, logKey, type PeerId, type Position } from '../../../protocols/ids.ts';
 import {
-  type Decoded,
+  type DecodedRecord,
   decodeRecord,
   type LogLengths,
   type MeshRecord,
   type RevokedLogs,
 } from '../../../protocols/records/record.ts';
-import { copyProblem, recordProblem } from '../../policy/record-rights.ts';
+import { findCopyProblem, findRecordProblem } from '../../policy/record-rights.ts';
 import type { TableOp, Tables } from '../../ports/tables.ts';
 import type { LoggedCredential, LoggedRights, WriterCredentials } from '../../ports/writer-credentials.ts';
 import { put } from './projection.ts';
@@ -14,29 +14,29 @@ import { getRow, type Row, rangeRows } from './rows.ts';
 
 type CardRecord = Extract<MeshRecord, { type: 'card' }>;
 
-/** Row of the table `versions` with what decided about the records in the tables. */
-export const JUDGED_BY = 'writers';
+/** Row of the table `versions` that stores the rules by which the records in the tables were authorised. */
+export const AUTHORISATION_ROW_KEY = 'writers';
 
-/** What issuers said about the credentials that records need. */
-export interface Requirement {
+/** The issuers' statement on the credentials that records need. */
+export interface CredentialRequirement {
   /** Lengths of the logs when credentials became required. Earlier records count without one. */
   readonly required: LogLengths;
   readonly revoked: RevokedLogs;
 }
 
 /**
- * Decides which records count (T2). Where the org requires credentials, the last one in a log before a record must allow
- * it. The decision follows from the logs and the org's keys alone, so that every node makes the same one, whenever it
- * reads a record. Clocks do not matter: a node whose credential has ended is cut off by all others. Until credentials are
- * required, this costs one comparison for each record.
+ * Decides which records count (T2). Where the org requires credentials, the last one in a log before a record must
+ * allow it. The decision depends only on the logs and the org's keys, so that every node makes the same one, whenever
+ * it reads a record. Clocks do not matter: a node whose credential has expired is disconnected by all others. Until
+ * credentials are required, this costs one comparison for each record.
  */
 export class Writers {
   readonly #credentials: WriterCredentials | undefined;
   /** By log. */
   readonly #logs = new Map<string, Row<'credentials'>>();
   /** What was required at the last start, in case no log says so any more. */
-  #before: Requirement | undefined;
-  #now: Requirement | undefined;
+  #storedRequirement: CredentialRequirement | undefined;
+  #requirement: CredentialRequirement | undefined;
   #judgedBy = '';
   #keys = '';
 
@@ -44,17 +44,17 @@ export class Writers {
     this.#credentials = credentials;
   }
 
-  /** Reads what the tables know. */
+  /** Loads the state from the tables. */
   async load(tables: Tables): Promise<void> {
     for (const [, row] of await rangeRows(tables, 'credentials')) this.#logs.set(logKey(row), row);
-    const judgedBy = getRow(tables, 'versions', JUDGED_BY);
-    if (judgedBy) this.#before = JSON.parse(judgedBy) as Requirement;
+    const judgedBy = getRow(tables, 'versions', AUTHORISATION_ROW_KEY);
+    if (judgedBy) this.#storedRequirement = JSON.parse(judgedBy) as CredentialRequirement;
     this.refresh();
   }
 
   /** Undefined while the org requires no credentials. */
-  get requirement(): Requirement | undefined {
-    return this.#now;
+  get requirement(): CredentialRequirement | undefined {
+    return this.#requirement;
   }
 
   /** Changes whenever records may count differently than before. Empty while every record counts. */
@@ -67,49 +67,52 @@ export class Writers {
     if (this.#keys !== (this.#credentials?.keys ?? '')) this.refresh();
   }
 
-  /** Derives what is required from everything that issuers said. */
+  /** Derives the requirement from all statements of issuers. */
   refresh(): void {
     const keys = this.#credentials?.keys ?? '';
     this.#keys = keys;
-    const said = [...this.#logs.values()].flatMap(({ origin, epoch, marks = [] }) =>
+    const issuerMarks = [...this.#logs.values()].flatMap(({ origin, epoch, marks = [] }) =>
       marks.filter(({ seq }) => this.rightsAt({ origin, epoch, seq })?.roles.includes('issuer')),
     );
-    const all = [...(this.#before ? [this.#before] : []), ...said];
-    this.#now = keys === '' || all.length === 0 ? undefined : all.reduce(joined);
-    const { required, revoked } = this.#now ?? {};
+    const all = [...(this.#storedRequirement ? [this.#storedRequirement] : []), ...issuerMarks];
+    this.#requirement = keys === '' || all.length === 0 ? undefined : all.reduce(mergeRequirements);
+    const { required, revoked } = this.#requirement ?? {};
     this.#judgedBy =
-      required && revoked ? JSON.stringify({ keys, required: sorted(required), revoked: sorted(revoked) }) : '';
+      required && revoked
+        ? JSON.stringify({ keys, required: sortLengths(required), revoked: sortLengths(revoked) })
+        : '';
   }
 
   /** Returns a record as the tables and all roles see it. The records of a log must be read in their order once. */
-  read(position: Position, bytes: Uint8Array): Decoded {
-    return this.judge(position, decodeRecord(bytes));
+  read(position: Position, bytes: Uint8Array): DecodedRecord {
+    return this.authorise(position, decodeRecord(bytes));
   }
 
-  judge(position: Position, decoded: Decoded): Decoded {
+  authorise(position: Position, decoded: DecodedRecord): DecodedRecord {
     if (!decoded.ok) return decoded;
     if (decoded.record.type === 'card') this.#learn(position, decoded.record);
-    if (this.#now === undefined || isBelow(position, this.#now.required[position.origin])) return decoded;
-    const problem = this.#problemOf(decoded.record, position, this.rightsAt(position), this.#now);
+    if (this.#requirement === undefined || isBelow(position, this.#requirement.required[position.origin]))
+      return decoded;
+    const problem = this.#findProblem(decoded.record, position, this.rightsAt(position), this.#requirement);
     return problem === undefined ? decoded : { ok: false, problem, isRefused: true };
   }
 
   /** Returns why a record that this node is about to write would not count; undefined if it does. */
   ownProblem(record: MeshRecord, log: LogId): string | undefined {
-    if (this.#now === undefined) return undefined;
+    if (this.#requirement === undefined) return undefined;
     const own = this.#credentials?.own();
     const rights = own && this.#credentials?.rightsOf(own, log.origin);
-    return this.#problemOf(record, { ...log, seq: Number.MAX_SAFE_INTEGER }, rights, this.#now);
+    return this.#findProblem(record, { ...log, seq: Number.MAX_SAFE_INTEGER }, rights, this.#requirement);
   }
 
-  /** Returns what the credential in force at a place of a log allows its writer. */
+  /** Returns what the credential in force at a position of a log allows its writer. */
   rightsAt(position: Position): LoggedRights | undefined {
     const shown = this.#logs.get(logKey(position))?.shown.findLast(({ seq }) => seq <= position.seq);
     return shown && this.#credentials?.rightsOf(shown, position.origin);
   }
 
   /** Returns the last credential in the logs of a node, whoever signed it. */
-  lastShownBy(peer: PeerId): LoggedCredential | undefined {
+  findLastCredential(peer: PeerId): LoggedCredential | undefined {
     const logs = [...this.#logs.values()].filter(({ origin }) => origin === peer);
     return logs
       .sort((a, b) => compareText(a.epoch, b.epoch))
@@ -117,18 +120,18 @@ export class Writers {
       .at(-1);
   }
 
-  /** Returns the nodes whose logs show a credential with this name. */
-  holdersOf(id: string): readonly PeerId[] {
+  /** Returns the nodes whose logs contain a credential with this id. */
+  findHolders(id: string): readonly PeerId[] {
     const holders = [...this.#logs.values()].filter(({ origin, shown }) =>
       shown.some((each) => this.#credentials?.rightsOf(each, origin)?.id === id),
     );
     return [...new Set(holders.map(({ origin }) => origin))];
   }
 
-  /** Returns the names of the credentials that the same writer showed before this one. */
-  earlierThan(id: string): readonly string[] {
+  /** Returns the ids of the credentials that the same writer presented before this one. */
+  listEarlierCredentials(id: string): readonly string[] {
     const logs = [...this.#logs.values()].sort((a, b) => compareText(a.epoch, b.epoch));
-    return this.holdersOf(id).flatMap((holder) => {
+    return this.findHolders(id).flatMap((holder) => {
       const shown = logs.flatMap((row) => (row.origin === holder ? row.shown : []));
       const ids = shown.flatMap((each) => this.#credentials?.rightsOf(each, holder)?.id ?? []);
       return ids.slice(0, ids.indexOf(id));
@@ -139,14 +142,14 @@ export class Writers {
     this.#logs.delete(logKey(log));
   }
 
-  #problemOf(
+  #findProblem(
     record: MeshRecord,
     position: Position,
     rights: LoggedRights | undefined,
-    { revoked }: Requirement,
+    { revoked }: CredentialRequirement,
   ): string | undefined {
-    // First what never changes, because the tables keep the reason.
-    const problem = recordProblem(record, rights) ?? copyProblem(record, position.origin, rights);
+    // Permanent reasons first, because the tables store the reason.
+    const problem = findRecordProblem(record, rights) ?? findCopyProblem(record, position.origin, rights);
     if (problem !== undefined || record.type === 'card') return problem;
     const ends = [revoked[position.origin], rights && revoked[rights.id]].filter((end) => end !== undefined);
     return ends.some((end) => !isBelow(position, end)) ? 'the credential of its writer was revoked' : undefined;
@@ -155,75 +158,77 @@ export class Writers {
   #learn({ origin, epoch, seq }: Position, record: CardRecord): void {
     const key = logKey({ origin, epoch });
     const before = this.#logs.get(key);
-    const row = withCard(before, { origin, epoch, seq }, record);
+    const row = applyCard(before, { origin, epoch, seq }, record);
     if (row === undefined || row === before) return;
     this.#logs.set(key, row);
     if (record.required !== undefined) this.refresh();
   }
 }
 
-/** Returns the rows which say that the tables were made without a decision about their records. */
-export function unjudged(tables: Pick<Tables, 'get'>): readonly TableOp[] {
-  const judgedBy = getRow(tables, 'versions', JUDGED_BY);
-  return judgedBy ? [put('versions', JUDGED_BY, JSON.stringify({ ...JSON.parse(judgedBy), keys: '' }))] : [];
+/** Returns the rows that mark the tables as built without authorising their records. */
+export function resetAuthorisation(tables: Pick<Tables, 'get'>): readonly TableOp[] {
+  const judgedBy = getRow(tables, 'versions', AUTHORISATION_ROW_KEY);
+  return judgedBy
+    ? [put('versions', AUTHORISATION_ROW_KEY, JSON.stringify({ ...JSON.parse(judgedBy), keys: '' }))]
+    : [];
 }
 
 /** Returns the row of a log after one of its cards; undefined without any credential. */
-export function withCard(
+export function applyCard(
   row: Row<'credentials'> | undefined,
   { origin, epoch, seq }: Position,
   { credential, issuer, required, revoked = {} }: CardRecord,
 ): Row<'credentials'> | undefined {
   const { shown = [], marks = [] } = row ?? {};
   const isNew = credential !== undefined && issuer !== undefined && shown.every((each) => each.seq !== seq);
-  // An issuer repeats what it said with each new credential.
-  const said = JSON.stringify([required, revoked]);
-  const isOther = (mark: Requirement) => JSON.stringify([mark.required, mark.revoked]) !== said;
-  const isMark = required !== undefined && marks.every((mark) => mark.seq < seq || (mark.seq > seq && isOther(mark)));
+  // An issuer repeats its statement with each new credential.
+  const serialised = JSON.stringify([required, revoked]);
+  const differs = (mark: CredentialRequirement) => JSON.stringify([mark.required, mark.revoked]) !== serialised;
+  const isMark = required !== undefined && marks.every((mark) => mark.seq < seq || (mark.seq > seq && differs(mark)));
   if (!isNew && !isMark) return row;
-  const after = isMark ? [...marks.filter(isOther), { seq, required, revoked }].sort(bySeq) : marks;
+  const nextMarks = isMark ? [...marks.filter(differs), { seq, required, revoked }].sort(compareBySeq) : marks;
   return {
     origin,
     epoch,
-    shown: isNew ? [...shown, { seq, credential, issuer }].sort(bySeq) : shown,
-    ...(after.length > 0 && { marks: after }),
+    shown: isNew ? [...shown, { seq, credential, issuer }].sort(compareBySeq) : shown,
+    ...(nextMarks.length > 0 && { marks: nextMarks }),
   };
 }
 
-function bySeq(a: { readonly seq: number }, b: { readonly seq: number }): number {
+function compareBySeq(a: { readonly seq: number }, b: { readonly seq: number }): number {
   return a.seq - b.seq;
 }
 
-type Lengths = Readonly<Record<string, number>>;
-type Listed = Readonly<Record<string, Lengths>>;
+type EpochLengths = Readonly<Record<string, number>>;
+type LengthsById = Readonly<Record<string, EpochLengths>>;
 
-function isBelow({ epoch, seq }: Position, lengths: Lengths | undefined): boolean {
+function isBelow({ epoch, seq }: Position, lengths: EpochLengths | undefined): boolean {
   return seq < (lengths?.[epoch] ?? 0);
 }
 
-/** Several issuers may say something at once. The stricter word counts, so the order does not matter. */
-function joined(a: Requirement, b: Requirement): Requirement {
+/** Several issuers may make a statement at once. The stricter one wins, so the order does not matter. */
+function mergeRequirements(a: CredentialRequirement, b: CredentialRequirement): CredentialRequirement {
   const peers = Object.keys(a.required).filter((peer) => peer in b.required);
   const ids = new Set([...Object.keys(a.revoked), ...Object.keys(b.revoked)]);
   return {
-    required: joinedBy(peers, a.required, b.required) as LogLengths,
-    revoked: joinedBy([...ids], a.revoked, b.revoked) as RevokedLogs,
+    required: mergeLengths(peers, a.required, b.required) as LogLengths,
+    revoked: mergeLengths([...ids], a.revoked, b.revoked) as RevokedLogs,
   };
 }
 
-function joinedBy(keys: readonly string[], a: Listed, b: Listed): Listed {
-  return Object.fromEntries(keys.map((key) => [key, lowest(a[key] ?? b[key] ?? {}, b[key] ?? a[key] ?? {})]));
+function mergeLengths(keys: readonly string[], a: LengthsById, b: LengthsById): LengthsById {
+  return Object.fromEntries(keys.map((key) => [key, minLengths(a[key] ?? b[key] ?? {}, b[key] ?? a[key] ?? {})]));
 }
 
-/** What one of them does not know has the length 0. */
-function lowest(a: Lengths, b: Lengths): Lengths {
+/** An epoch that is missing from either has the length 0. */
+function minLengths(a: EpochLengths, b: EpochLengths): EpochLengths {
   const both = Object.entries(a).filter(([epoch]) => epoch in b);
   return Object.fromEntries(both.map(([epoch, length]) => [epoch, Math.min(length, b[epoch] ?? 0)]));
 }
 
-function sorted(listed: Listed): Listed {
+function sortLengths(byId: LengthsById): LengthsById {
   const byKey = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]) => compareText(a, b);
-  const inner = Object.entries(listed).map(
+  const inner = Object.entries(byId).map(
     ([key, lengths]) => [key, Object.fromEntries(Object.entries(lengths).sort(byKey))] as const,
   );
   return Object.fromEntries(inner.sort(byKey));

@@ -7,15 +7,15 @@ export interface DiffFile {
   readonly patch?: string | undefined;
 }
 
-/** Why a file needs no reading: a program generated it from others. */
-export type MadeBy = 'lock file' | 'generated' | 'vendored';
+/** Why a file needs no review: a program generated it from others. */
+export type GeneratedKind = 'lock file' | 'generated' | 'vendored';
 
-const MADE: readonly (readonly [MadeBy, RegExp])[] = [
+const GENERATED_PATTERNS: readonly (readonly [GeneratedKind, RegExp])[] = [
   [
     'lock file',
     /(^|\/)(package-lock\.json|npm-shrinkwrap\.json|(yarn|poetry|uv|Cargo|Gemfile|composer|flake)\.lock|pnpm-lock\.yaml|bun\.lockb?|go\.sum|gradle\.lockfile)$/,
   ],
-  // Below a folder of sources, `vendor` and `dist` are names like any other.
+  // Under a source folder, `vendor` and `dist` are ordinary names.
   [
     'vendored',
     /(^|\/)node_modules\/|^(?!(.*\/)?(src|app|lib|internal|pkg)\/(.*\/)?vendor\/)(.*\/)?(vendor|third_party)\//,
@@ -28,7 +28,7 @@ const MADE: readonly (readonly [MadeBy, RegExp])[] = [
 ];
 
 /** Kinds of files, the most relevant first; a file has the first kind that matches. */
-const KINDS: readonly { readonly form: RegExp; readonly weight: number }[] = [
+const KIND_WEIGHTS: readonly { readonly form: RegExp; readonly weight: number }[] = [
   { form: /(^|\/)(tests?|__tests__|specs?|e2e|testdata)\/|[._-](test|spec)\.[a-z]+$|_test\.(go|py|rb)$/i, weight: 4 },
   { form: /(^|\/)(docs?|documentation)\/|\.(md|mdx|rst|adoc|txt)$/i, weight: 2 },
   {
@@ -48,10 +48,10 @@ const KINDS: readonly { readonly form: RegExp; readonly weight: number }[] = [
 ];
 
 /** About two hundred new lines weigh as much as one step of kind. */
-const SIZE_SHARE = 1 / 8;
+const SIZE_WEIGHT = 1 / 8;
 
-export function madeBy(path: string): MadeBy | undefined {
-  return MADE.find(([, form]) => form.test(path))?.[0];
+export function classifyGenerated(path: string): GeneratedKind | undefined {
+  return GENERATED_PATTERNS.find(([, form]) => form.test(path))?.[0];
 }
 
 /**
@@ -59,13 +59,14 @@ export function madeBy(path: string): MadeBy | undefined {
  * order.
  */
 export function rankFiles<T extends DiffFile>(files: readonly T[]): readonly T[] {
-  const scored = files.map((file) => ({ file, score: scoreOf(file) }));
+  const scored = files.map((file) => ({ file, score: scoreFile(file) }));
   scored.sort((a, b) => b.score - a.score || (a.file.path < b.file.path ? -1 : 1));
   return scored.map(({ file }) => file);
 }
 
-function scoreOf({ path, additions, deletions }: DiffFile): number {
-  const weight = madeBy(path) === undefined ? (KINDS.find(({ form }) => form.test(path))?.weight ?? 0) : 0;
+function scoreFile({ path, additions, deletions }: DiffFile): number {
+  const weight =
+    classifyGenerated(path) === undefined ? (KIND_WEIGHTS.find(({ form }) => form.test(path))?.weight ?? 0) : 0;
   // New lines are what a review judges; the more there are, the less each counts.
-  return weight + Math.log2(1 + additions + deletions / 4) * SIZE_SHARE;
+  return weight + Math.log2(1 + additions + deletions / 4) * SIZE_WEIGHT;
 }

@@ -1,7 +1,7 @@
-import { CONTAINERS, matchAt, nextLine, PREFIX } from './lines.ts';
-import { columnsAt } from './table-cells.ts';
+import { CONTAINER_PREFIX, CONTAINERS, findNextLine, matchAt } from './lines.ts';
+import { countTableColumns } from './table-cells.ts';
 
-/** A part of a Markdown text that is read in one way. `to` is its end, including the line end. */
+/** A part of a Markdown text that is parsed in one way. `to` is its end, including the line break. */
 export interface Chunk {
   readonly kind: 'code' | 'html' | 'table' | 'text';
   readonly from: number;
@@ -10,7 +10,10 @@ export interface Chunk {
 
 /** A fence at the very beginning of a line: only an HTML block around it can make it anything else. */
 const FENCE = /(`{3,}(?=[^`\n]*(?:\n|$))|~{3,})([^\n]*)/y;
-/** A tag as Markdown knows it (CommonMark 0.31.2, section 6.6). Within a paragraph anything else is shown as it stands. */
+/**
+ * A tag as Markdown defines it (CommonMark 0.31.2, section 6.6). Within a paragraph anything else is rendered
+ * literally.
+ */
 export const TAG =
   /<(?:[A-Za-z][A-Za-z0-9-]*(?:\s+[A-Za-z_:][\w:.-]*(?:\s*=\s*(?:[^\s"'=<>`]+|'[^']*'|"[^"]*"))?)*\s*\/?|\/[A-Za-z][A-Za-z0-9-]*\s*)>/y;
 export const AUTOLINK = /<(?:[A-Za-z][A-Za-z0-9+.-]{1,31}:[^\s<>]*|[\w.!#$%&'*+/=?^`{|}~-]{1,100}@[\w.-]{1,250})>/y;
@@ -77,64 +80,76 @@ const BLOCK_NAMES = [
   'ul',
 ];
 /** A fence in a quote or list, up to the name of the language. */
-export const INNER_FENCE = new RegExp(`${PREFIX}(?:\`{3,}(?=[^\`\\n]*(?:\\n|$))|~{3,})[ \\t]*[\\w+#.-]{0,40}`, 'y');
-const BLOCK_BEGIN = `<[!?]|<(?:pre|script|style|textarea|/?(?:${BLOCK_NAMES.join('|')}))(?=[\\s>]|/>|$)`;
-/** Begins an HTML block (CommonMark 0.31.2, section 4.6), also within quotes and lists; a paragraph goes on before other tags. */
-const HTML_IN_PARAGRAPH = new RegExp(`${PREFIX}(?:${BLOCK_BEGIN})`, 'iy');
-const HTML = new RegExp(`${PREFIX}(?:${BLOCK_BEGIN}|${TAG.source}[ \\t]*(?=\\n|$))`, 'iy');
-/** A line that is no paragraph, or need not be one: a heading or its underline, a table's, a definition, or indented code. */
-const NO_PARAGRAPH = /(?: {4}|\t)|[ \t>*+\-\d.)]*(?:[#[]|[ \t=_|:*-]*(?:\n|$))/y;
+export const INNER_FENCE = new RegExp(
+  `${CONTAINER_PREFIX}(?:\`{3,}(?=[^\`\\n]*(?:\\n|$))|~{3,})[ \\t]*[\\w+#.-]{0,40}`,
+  'y',
+);
+const BLOCK_START = `<[!?]|<(?:pre|script|style|textarea|/?(?:${BLOCK_NAMES.join('|')}))(?=[\\s>]|/>|$)`;
+/**
+ * Starts an HTML block (CommonMark 0.31.2, section 4.6), also within quotes and lists; other tags do not interrupt a
+ * paragraph.
+ */
+const HTML_IN_PARAGRAPH = new RegExp(`${CONTAINER_PREFIX}(?:${BLOCK_START})`, 'iy');
+const HTML = new RegExp(`${CONTAINER_PREFIX}(?:${BLOCK_START}|${TAG.source}[ \\t]*(?=\\n|$))`, 'iy');
+/**
+ * A line that is not, or need not be, a paragraph: a heading or its underline, a table row, a definition, or indented
+ * code.
+ */
+const NON_PARAGRAPH = /(?: {4}|\t)|[ \t>*+\-\d.)]*(?:[#[]|[ \t=_|:*-]*(?:\n|$))/y;
 const BLANK = /[ \t]*(?:\n|$)/y;
 const BLANK_IN_QUOTE = /[ \t>]*(?:\n|$)/y;
 
 /** HTML blocks that do not end at a blank line (kinds 1 to 5). */
-const ENDS: readonly (readonly [begin: RegExp, end: RegExp])[] = [
-  [new RegExp(`${PREFIX}<!--`, 'y'), /-->/g],
-  [new RegExp(`${PREFIX}<\\?`, 'y'), /\?>/g],
-  [new RegExp(`${PREFIX}<!\\[CDATA\\[`, 'y'), /\]\]>/g],
-  [new RegExp(`${PREFIX}<![A-Za-z]`, 'y'), /[^\s>][^\n>]*>/g],
-  [new RegExp(`${PREFIX}<(?:script|pre|style|textarea)(?=[\\s>]|$)`, 'iy'), /<\/(?:script|pre|style|textarea)>/gi],
+const HTML_BLOCK_ENDS: readonly (readonly [begin: RegExp, end: RegExp])[] = [
+  [new RegExp(`${CONTAINER_PREFIX}<!--`, 'y'), /-->/g],
+  [new RegExp(`${CONTAINER_PREFIX}<\\?`, 'y'), /\?>/g],
+  [new RegExp(`${CONTAINER_PREFIX}<!\\[CDATA\\[`, 'y'), /\]\]>/g],
+  [new RegExp(`${CONTAINER_PREFIX}<![A-Za-z]`, 'y'), /[^\s>][^\n>]*>/g],
+  [
+    new RegExp(`${CONTAINER_PREFIX}<(?:script|pre|style|textarea)(?=[\\s>]|$)`, 'iy'),
+    /<\/(?:script|pre|style|textarea)>/gi,
+  ],
 ];
 
-/** Returns the chunk that begins at the line `from`. It is `code` only if people certainly see code. */
-export function chunkAt(text: string, from: number): Chunk {
+/** Returns the chunk that starts at the line `from`. It is `code` only if it is certain to render as code. */
+export function readChunk(text: string, from: number): Chunk {
   const fence = matchAt(FENCE, text, from);
-  if (fence !== undefined) return { kind: 'code', from, to: afterFence(text, from, fence[1] ?? '') };
-  if (matchAt(HTML, text, from) !== undefined) return { kind: 'html', from, to: afterHtml(text, from) };
-  const isTable = columnsAt(text, from) !== undefined;
-  // A fence that may be none extends to the next one, like code in a paragraph.
+  if (fence !== undefined) return { kind: 'code', from, to: findFenceEnd(text, from, fence[1] ?? '') };
+  if (matchAt(HTML, text, from) !== undefined) return { kind: 'html', from, to: findHtmlEnd(text, from) };
+  const isTable = countTableColumns(text, from) !== undefined;
+  // An ambiguous fence extends to the next one, like code in a paragraph.
   const fenceWithin = matchAt(INNER_FENCE, text, from) === undefined ? INNER_FENCE : FENCE;
   let line = from;
-  let to = nextLine(text, from);
+  let to = findNextLine(text, from);
   while (to < text.length) {
-    const html = isTable || matchAt(NO_PARAGRAPH, text, line) === undefined ? HTML_IN_PARAGRAPH : HTML;
+    const html = isTable || matchAt(NON_PARAGRAPH, text, line) === undefined ? HTML_IN_PARAGRAPH : HTML;
     // Another block begins there.
-    if ([BLANK_IN_QUOTE, fenceWithin, html].some((form) => matchAt(form, text, to) !== undefined)) break;
-    if (!isTable && columnsAt(text, to) !== undefined) break;
+    if ([BLANK_IN_QUOTE, fenceWithin, html].some((pattern) => matchAt(pattern, text, to) !== undefined)) break;
+    if (!isTable && countTableColumns(text, to) !== undefined) break;
     line = to;
-    to = nextLine(text, to);
+    to = findNextLine(text, to);
   }
   return { kind: isTable ? 'table' : 'text', from, to };
 }
 
-function afterFence(text: string, from: number, fence: string): number {
+function findFenceEnd(text: string, from: number, fence: string): number {
   const close = new RegExp(`^ {0,3}${fence[0] === '~' ? '~' : '`'}{${fence.length},}[ \\t]*$`, 'gm');
-  close.lastIndex = nextLine(text, from);
+  close.lastIndex = findNextLine(text, from);
   const found = close.lastIndex < text.length ? close.exec(text) : null;
-  return found === null ? text.length : nextLine(text, found.index);
+  return found === null ? text.length : findNextLine(text, found.index);
 }
 
-function afterHtml(text: string, from: number): number {
-  for (const [begin, end] of ENDS) {
-    const begun = matchAt(begin, text, from);
-    if (begun === undefined) continue;
+function findHtmlEnd(text: string, from: number): number {
+  for (const [begin, end] of HTML_BLOCK_ENDS) {
+    const opening = matchAt(begin, text, from);
+    if (opening === undefined) continue;
     // `<!-->` is a whole comment, and `<!X>` a whole declaration.
-    end.lastIndex = from + begun[0].length - (begun[0].endsWith('--') ? 2 : 1);
-    const ended = end.exec(text);
-    return ended === null ? text.length : nextLine(text, ended.index);
+    end.lastIndex = from + opening[0].length - (opening[0].endsWith('--') ? 2 : 1);
+    const closing = end.exec(text);
+    return closing === null ? text.length : findNextLine(text, closing.index);
   }
   const blank = matchAt(CONTAINERS, text, from)?.[0].includes('>') === true ? BLANK_IN_QUOTE : BLANK;
-  let to = nextLine(text, from);
-  while (to < text.length && matchAt(blank, text, to) === undefined) to = nextLine(text, to);
+  let to = findNextLine(text, from);
+  while (to < text.length && matchAt(blank, text, to) === undefined) to = findNextLine(text, to);
   return to;
 }

@@ -21,18 +21,18 @@ export interface CodeSpan {
   readonly to: number;
 }
 
-/** GitHub's parser sees no span between more than 80 backticks. Nobody needs nearly as many. */
+/** GitHub's parser recognises no span with more than 80 backticks. Nobody needs nearly as many. */
 export const MAX_SPAN_BACKTICKS = 16;
 
 let parser: Parser | undefined;
 
 /** Splits a text where Markdown ends a line. */
-export function markdownLines(text: string): string[] {
+export function splitLines(text: string): string[] {
   return text.split(/\r\n?|\n/);
 }
 
 /** Returns the code blocks at any depth of lists and quotes. HTML counts as text. */
-export function codeBlocks(lines: readonly string[]): CodeBlock[] {
+export function findCodeBlocks(lines: readonly string[]): CodeBlock[] {
   const text = `${lines.join('\n')}\n`;
   if (!/```|~~~| {4}|\t/.test(text)) return [];
   parser ??= new MarkdownIt({ maxNesting: 20 }).disable(['inline', 'reference']);
@@ -54,7 +54,7 @@ export function isSuggestion({ language }: CodeBlock): boolean {
 }
 
 /** Returns the code spans of a paragraph. https://spec.commonmark.org/0.31.2/#code-spans */
-export function codeSpans(paragraph: string): CodeSpan[] {
+export function findCodeSpans(paragraph: string): CodeSpan[] {
   const spans: CodeSpan[] = [];
   const opener = /\\[\\`]|`+/g;
   // Keeps the search linear.

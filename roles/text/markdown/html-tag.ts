@@ -9,15 +9,15 @@ export interface HtmlTag {
   readonly end: number;
 }
 
-const NAME = /<(\/?)([A-Za-z][^\s/>]*)/y;
+const TAG_NAME = /<(\/?)([A-Za-z][^\s/>]*)/y;
 
 /** Returns the tag that begins at `from`; undefined if none does, 'open' if it does not end before `limit`. */
-export function tagAt(text: string, from: number, limit: number): HtmlTag | 'open' | undefined {
-  NAME.lastIndex = from;
-  const [begin, slash, name] = NAME.exec(text) ?? [];
+export function parseTag(text: string, from: number, limit: number): HtmlTag | 'open' | undefined {
+  TAG_NAME.lastIndex = from;
+  const [begin, slash, name] = TAG_NAME.exec(text) ?? [];
   if (begin === undefined || name === undefined) return undefined;
   const after = from + begin.length;
-  const close = closeOf(text, after, limit);
+  const close = findTagEnd(text, after, limit);
   if (close === undefined) return 'open';
   return {
     name: name.toLowerCase(),
@@ -28,7 +28,7 @@ export function tagAt(text: string, from: number, limit: number): HtmlTag | 'ope
 }
 
 /** Returns the position of the `>` that ends a tag. Quotes count only after a `=`. */
-function closeOf(text: string, from: number, limit: number): number | undefined {
+function findTagEnd(text: string, from: number, limit: number): number | undefined {
   for (let at = from; at < limit; at++) {
     const character = text[at];
     if (character === '>') return at;
@@ -44,7 +44,7 @@ function closeOf(text: string, from: number, limit: number): number | undefined 
 }
 
 /** Elements whose content is never shown. */
-const UNSEEN = new Set([
+const HIDDEN_ELEMENTS = new Set([
   'script',
   'style',
   'template',
@@ -66,7 +66,7 @@ const UNSEEN = new Set([
   'metadata',
   'desc',
 ]);
-const VOID = new Set([
+const VOID_ELEMENTS = new Set([
   'area',
   'base',
   'br',
@@ -81,22 +81,22 @@ const VOID = new Set([
   'track',
   'wbr',
 ]);
-const HIDES =
+const HIDING_ATTRIBUTES =
   /(?:^|[\s"'/])hidden(?=[\s=/"']|$)|display\s{0,9}:\s{0,9}none|visibility\s{0,9}:\s{0,9}(?:hidden|collapse)|font-size\s{0,9}:\s{0,9}0|opacity\s{0,9}:\s{0,9}0(?!\.?0{0,9}[1-9])|color\s{0,9}:\s{0,9}(?:white|transparent|#fff)|(?:width|height)\s{0,9}[:=]\s{0,9}["']?0(?![\d.])/i;
 
 export function hidesContent({ name, attributes, isClosing }: HtmlTag): boolean {
-  return !isClosing && !VOID.has(name) && (UNSEEN.has(name) || HIDES.test(attributes));
+  return !isClosing && !VOID_ELEMENTS.has(name) && (HIDDEN_ELEMENTS.has(name) || HIDING_ATTRIBUTES.test(attributes));
 }
 
-/** Whether an attribute may contain a text that nobody sees: any but a few that only place or point. */
-export function saysSomething({ attributes }: HtmlTag): boolean {
+/** Whether an attribute may contain hidden text: any but a few for layout and URLs. */
+export function hasTextAttribute({ attributes }: HtmlTag): boolean {
   return /\b(?!(?:href|src|srcset|width|height|align|valign|open|colspan|rowspan|start|rel|target|type|media)\b)[a-z][\w-]*\s{0,9}=/i.test(
     attributes,
   );
 }
 
 /** Returns the position after the element that the tag opens; the end of the text if it is never closed. */
-export function afterElement(text: string, { name, end }: HtmlTag): number {
+export function findElementEnd(text: string, { name, end }: HtmlTag): number {
   if (!/^[a-z][a-z0-9-]{0,30}$/.test(name)) return end;
   const tags = new RegExp(`<(/?)${name}(?![a-z0-9-])`, 'gi');
   tags.lastIndex = end;
@@ -109,20 +109,23 @@ export function afterElement(text: string, { name, end }: HtmlTag): number {
   return text.length;
 }
 
-/** Whether a `>` stands where the mark of a quoted line does. */
+/** Whether a `>` is the quote marker of its line. */
 export function isQuoteMark(text: string, at: number): boolean {
   let before = at - 1;
   while (/[ \t>]/.test(text[before] ?? '')) before -= 1;
   return text[before] === '\n';
 }
 
-/** To a browser an instruction ends at its first `>`: returns whether a comment or a tag begins behind that and does not end with it. */
-export function leavesOpen(instruction: string): boolean {
+/**
+ * To a browser an instruction ends at its first `>`: returns whether a comment or a tag starts after that and does not
+ * end with it.
+ */
+export function leavesMarkupOpen(instruction: string): boolean {
   let at = instruction.indexOf('>');
   while (at >= 0) {
     at = instruction.indexOf('<', at);
     if (at < 0) return false;
-    const tag = tagAt(instruction, at, instruction.length);
+    const tag = parseTag(instruction, at, instruction.length);
     const isComment = instruction.startsWith('<!--', at);
     if (tag === 'open' || (isComment && !instruction.includes('-->', at + 2))) return true;
     at = isComment ? instruction.indexOf('-->', at + 2) : (tag?.end ?? at + 1);

@@ -1,7 +1,7 @@
-import type { HiddenKind, Tally } from './removed.ts';
+import type { HiddenKind, RemovalTally } from './removed.ts';
 
 /** Invisible code points, first and last of each range (Unicode 16: Cf, Cc and default-ignorable). */
-const RUNS: readonly (readonly [first: number, last: number, kind: HiddenKind])[] = [
+const INVISIBLE_RANGES: readonly (readonly [first: number, last: number, kind: HiddenKind])[] = [
   [0x0000, 0x0008, 'invisible'],
   [0x000b, 0x001f, 'invisible'],
   [0x007f, 0x009f, 'invisible'],
@@ -31,24 +31,24 @@ const RUNS: readonly (readonly [first: number, last: number, kind: HiddenKind])[
   [0xe01f0, 0xe0fff, 'invisible'],
 ];
 
-const PLAIN = /^[\t\n -~]*$/;
-const SELECTOR = /^[\u{FE00}-\u{FE0F}]$/u;
+const PLAIN_ASCII = /^[\t\n -~]*$/;
+const VARIATION_SELECTOR = /^[\u{FE00}-\u{FE0F}]$/u;
 /** The only visible tag characters: flags of England, Scotland and Wales. */
 const FLAG = /^\u{1F3F4}\u{E0067}\u{E0062}[\u{E0061}-\u{E007A}]{3}\u{E007F}$/u;
 const FLAG_POINTS = 7;
 
-/** Letters that a joiner joins or separates, and pictures that it combines. */
-const JOINED =
+/** Letters that a joiner joins or separates, and emoji that it combines. */
+const JOINABLE =
   /^[\p{Script=Arabic}\p{Script=Syriac}\p{Script=Devanagari}\p{Script=Bengali}\p{Script=Gurmukhi}\p{Script=Gujarati}\p{Script=Oriya}\p{Script=Tamil}\p{Script=Telugu}\p{Script=Kannada}\p{Script=Malayalam}\p{Script=Sinhala}\p{Script=Mongolian}\p{Extended_Pictographic}\p{Emoji_Modifier}]$/u;
 
 /** Removes invisible characters and normalises line ends to `\n`. Everything else stays unchanged. */
-export function withoutInvisible(text: string, tally: Tally): string {
-  if (PLAIN.test(text)) return text;
+export function stripInvisible(text: string, tally: RemovalTally): string {
+  if (PLAIN_ASCII.test(text)) return text;
   const points = [...text.replaceAll(/\r\n?/g, '\n')];
   const kept: string[] = [];
   for (let at = 0; at < points.length; at++) {
     const flag = points[at] === '\u{1F3F4}' ? points.slice(at, at + FLAG_POINTS).join('') : '';
-    const kind = FLAG.test(flag) ? undefined : hiddenKind(points, at);
+    const kind = FLAG.test(flag) ? undefined : classifyCodePoint(points, at);
     if (FLAG.test(flag)) {
       kept.push(flag);
       at += FLAG_POINTS - 1;
@@ -58,30 +58,31 @@ export function withoutInvisible(text: string, tally: Tally): string {
   return kept.join('');
 }
 
-function hiddenKind(points: readonly string[], at: number): HiddenKind | undefined {
+function classifyCodePoint(points: readonly string[], at: number): HiddenKind | undefined {
   const point = points[at] ?? '';
   const code = point.codePointAt(0) ?? 0;
   if (code >= 0x20 && code < 0x7f) return undefined;
-  // Selects text or picture style for the character before it; once is enough.
-  if (code === 0xfe0e || code === 0xfe0f) return SELECTOR.test(points[at - 1] ?? '') ? 'invisible' : undefined;
-  if ((code === 0x200c || code === 0x200d) && joins(points, at)) return undefined;
-  return RUNS.find(([first, last]) => code >= first && code <= last)?.[2];
+  // Selects text or emoji style for the character before it; once is enough.
+  if (code === 0xfe0e || code === 0xfe0f)
+    return VARIATION_SELECTOR.test(points[at - 1] ?? '') ? 'invisible' : undefined;
+  if ((code === 0x200c || code === 0x200d) && isValidJoiner(points, at)) return undefined;
+  return INVISIBLE_RANGES.find(([first, last]) => code >= first && code <= last)?.[2];
 }
 
-function joins(points: readonly string[], at: number): boolean {
+function isValidJoiner(points: readonly string[], at: number): boolean {
   const before = points[at - 1] === '\u{FE0F}' ? points[at - 2] : points[at - 1];
   const after = points[at + 1] ?? '';
-  return JOINED.test(before ?? '') && (JOINED.test(after) || after === '\u2640' || after === '\u2642');
+  return JOINABLE.test(before ?? '') && (JOINABLE.test(after) || after === '\u2640' || after === '\u2642');
 }
 
-/** A character reference by number, which Markdown and HTML render. */
-const BY_NUMBER = /&#(?:[xX]([0-9a-fA-F]{1,6})|([0-9]{1,7}));/g;
+/** A numeric character reference, which Markdown and HTML render. */
+const NUMERIC_REFERENCE = /&#(?:[xX]([0-9a-fA-F]{1,6})|([0-9]{1,7}));/g;
 
-/** Removes references by number to invisible characters. */
-export function withoutNumbered(text: string, tally: Tally): string {
-  return text.replace(BY_NUMBER, (written, hex?: string, decimal?: string) => {
+/** Removes numeric references to invisible characters. */
+export function stripInvisibleReferences(text: string, tally: RemovalTally): string {
+  return text.replace(NUMERIC_REFERENCE, (reference, hex?: string, decimal?: string) => {
     const code = hex === undefined ? Number(decimal) : Number.parseInt(hex, 16);
-    if (code > 0x10ffff) return written;
-    return withoutInvisible(String.fromCodePoint(code), tally) === '' ? '' : written;
+    if (code > 0x10ffff) return reference;
+    return stripInvisible(String.fromCodePoint(code), tally) === '' ? '' : reference;
   });
 }

@@ -11,16 +11,16 @@ const ADDRESS = /\([ \t\n]{0,99}(<[^<>\n]*>|[^\s()<]*(?:\([^\s()]*\)[^\s()]*)*)/
 const TITLE = /[ \t\n]{1,99}("(?:\\[\s\S]|[^"\\])*"|'(?:\\[\s\S]|[^'\\])*'|\((?:\\[\s\S]|[^()\\])*\))/y;
 const CLOSE = /[ \t\n]{0,99}\)/y;
 
-export function linkTailAt(text: string, at: number, limit: number): LinkTail | undefined {
+export function parseLinkTail(text: string, at: number, limit: number): LinkTail | undefined {
   const address = matchAt(ADDRESS, text, at);
   if (address === undefined) return undefined;
   const after = at + address[0].length;
   const title = matchAt(TITLE, text, after);
-  for (const told of title === undefined ? [undefined] : [title, undefined]) {
-    const from = after + (told?.[0].length ?? 0);
+  for (const candidate of title === undefined ? [undefined] : [title, undefined]) {
+    const from = after + (candidate?.[0].length ?? 0);
     const close = matchAt(CLOSE, text, from);
     if (close !== undefined && from + close[0].length <= limit) {
-      return { address: address[1] ?? '', title: told?.[1]?.slice(1, -1) ?? '', end: from + close[0].length };
+      return { address: address[1] ?? '', title: candidate?.[1]?.slice(1, -1) ?? '', end: from + close[0].length };
     }
   }
   return undefined;
@@ -28,43 +28,46 @@ export function linkTailAt(text: string, at: number, limit: number): LinkTail | 
 
 const LABEL = /[ \t>*+\-\d.)]*\[/y;
 const DESTINATION = /[ \t]*\n?[ \t>]*(?:<[^<>\n]*>|[^\s<]\S*)/y;
-const DEFINED_TITLE =
+const DEFINITION_TITLE =
   /(?:[ \t]+|[ \t]*\n[ \t>]*)("(?:\\[\s\S]|[^"\\])*"|'(?:\\[\s\S]|[^'\\])*'|\((?:\\[\s\S]|[^()\\])*\))[ \t]*(?=\n|$)/y;
-const REST = /[ \t]*(?=\n|$)/y;
+const LINE_REST = /[ \t]*(?=\n|$)/y;
 
 /** A definition `[label]: address "title"` at the beginning of a line, or a footnote's. */
-export interface Definition {
+export interface LinkDefinition {
   readonly isFootnote: boolean;
   readonly label: string;
   readonly end: number;
 }
 
-/** Returns the definition that begins at a line and ends before `limit`. `closeOf` returns where the bracket that opens at a place closes. */
-export function definitionAt(
+/**
+ * Returns the definition that starts at a line and ends before `limit`. `findClose` returns where the bracket that
+ * opens at a position closes.
+ */
+export function parseDefinition(
   text: string,
   line: number,
-  closeOf: (open: number) => number | undefined,
+  findClose: (open: number) => number | undefined,
   limit: number,
-): Definition | undefined {
+): LinkDefinition | undefined {
   const begin = matchAt(LABEL, text, line);
   if (begin === undefined) return undefined;
   const open = line + begin[0].length - 1;
-  const close = closeOf(open);
+  const close = findClose(open);
   if (close === undefined || text[close + 1] !== ':') return undefined;
   const label = text.slice(open + 1, close);
-  if (label.startsWith('^')) return { isFootnote: true, label, end: lineEnd(text, close) };
+  if (label.startsWith('^')) return { isFootnote: true, label, end: findLineEnd(text, close) };
   const destination = matchAt(DESTINATION, text, close + 2);
   if (destination === undefined) return undefined;
   const after = close + 2 + destination[0].length;
-  const title = matchAt(DEFINED_TITLE, text, after);
+  const title = matchAt(DEFINITION_TITLE, text, after);
   if (title !== undefined && after + title[0].length <= limit && !/\n[ \t]*\n/.test(title[0])) {
     return { isFootnote: false, label, end: after + title[0].length };
   }
-  const rest = matchAt(REST, text, after);
+  const rest = matchAt(LINE_REST, text, after);
   return rest === undefined ? undefined : { isFootnote: false, label, end: after + rest[0].length };
 }
 
-function lineEnd(text: string, from: number): number {
+function findLineEnd(text: string, from: number): number {
   const end = text.indexOf('\n', from);
   return end < 0 ? text.length : end;
 }

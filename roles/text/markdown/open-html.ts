@@ -1,27 +1,30 @@
 /** Elements whose text GitHub folds, quotes, strikes out, or shows as code or in a table. */
-const APART = /^(?:details|blockquote|q|pre|code|kbd|samp|tt|del|s|strike|table)$/;
+const SET_APART_ELEMENTS = /^(?:details|blockquote|q|pre|code|kbd|samp|tt|del|s|strike|table)$/;
 /** A comment, or a tag; either may lack its end. */
-const PIECE = /<!--(?:-?>|[\s\S]*?(-->|$))|<(\/?)([a-z][a-z0-9-]*)[^>]*(>|$)/gi;
+const COMMENT_OR_TAG = /<!--(?:-?>|[\s\S]*?(-->|$))|<(\/?)([a-z][a-z0-9-]*)[^>]*(>|$)/gi;
 
-/** Follows the raw HTML between the paragraphs of a comment, and says whether the next one stands within an element of another meaning. */
-export class OpenHtml {
+/**
+ * Tracks the raw HTML between the paragraphs of a comment, and reports whether the next one is inside an element that
+ * changes its meaning.
+ */
+export class OpenHtmlTracker {
   readonly #open = new Map<string, number>();
-  /** Beginning of a comment or tag that has not ended. */
-  #unended = '';
+  /** Start of an unterminated comment or tag. */
+  #unterminated = '';
 
-  /** @param html the next piece of raw HTML, as Markdown hands it on */
+  /** @param html the next piece of raw HTML, as the Markdown parser emits it */
   read(html: string): void {
-    const text = this.#unended + html;
-    this.#unended = '';
-    for (const [, commentEnd, slash, name = '', tagEnd] of text.matchAll(PIECE)) {
-      if (commentEnd === '') this.#unended = '<!--';
-      else if (tagEnd === '') this.#unended = `<${slash}${name}`;
-      else if (APART.test(name.toLowerCase())) this.#count(name.toLowerCase(), slash === '/');
+    const text = this.#unterminated + html;
+    this.#unterminated = '';
+    for (const [, commentEnd, slash, name = '', tagEnd] of text.matchAll(COMMENT_OR_TAG)) {
+      if (commentEnd === '') this.#unterminated = '<!--';
+      else if (tagEnd === '') this.#unterminated = `<${slash}${name}`;
+      else if (SET_APART_ELEMENTS.test(name.toLowerCase())) this.#count(name.toLowerCase(), slash === '/');
     }
   }
 
-  get isApart(): boolean {
-    return this.#unended !== '' || this.#open.size > 0;
+  get isInsideElement(): boolean {
+    return this.#unterminated !== '' || this.#open.size > 0;
   }
 
   #count(name: string, isEnd: boolean): void {

@@ -1,21 +1,24 @@
 import { AUTOLINK, TAG } from './chunks.ts';
 import { matchAt } from './lines.ts';
-import { linkTailAt } from './links.ts';
+import { parseLinkTail } from './links.ts';
 
 /** Where brackets and runs of backticks of a paragraph close, found in one pass. */
-export interface Marks {
-  /** Returns the place of the `]` that closes the `[` at a place. */
+export interface ParagraphMarks {
+  /** Returns the position of the `]` that closes the `[` at a position. */
   closeOf(open: number): number | undefined;
-  /** Whether a `[` before it belongs to the `]` at a place. */
+  /** Whether the `]` at a position has a matching `[`. */
   isClose(at: number): boolean;
-  /** Returns the place after the code span that begins with `length` backticks at `from`; undefined if they begin none. */
+  /**
+   * Returns the position after the code span that starts with `length` backticks at `from`; undefined if they start
+   * none.
+   */
   afterCode(from: number, length: number): number | undefined;
 }
 
-export function marksOf(text: string, from: number, to: number): Marks {
-  const runs = runsOf(text, from, to);
-  const afterCode = codeSpans(runs);
-  const afterHtml = rawHtml(text, to);
+export function scanMarks(text: string, from: number, to: number): ParagraphMarks {
+  const runs = indexBacktickRuns(text, from, to);
+  const afterCode = createSpanFinder(runs);
+  const afterHtml = createHtmlSkipper(text, to);
   const closes = new Map<number, number>();
   const ends = new Set<number>();
   const open: number[] = [];
@@ -30,38 +33,40 @@ export function marksOf(text: string, from: number, to: number): Marks {
     } else if (character === '<') at = (afterHtml(at) ?? at + 1) - 1;
     else if (character === '[') open.push(at);
     else if (character === ']') {
-      const begun = open.pop();
-      if (begun === undefined) continue;
-      closes.set(begun, at);
+      const start = open.pop();
+      if (start === undefined) continue;
+      closes.set(start, at);
       ends.add(at);
       // Brackets in a title open and close nothing.
-      at = (linkTailAt(text, at + 1, to)?.end ?? at + 1) - 1;
+      at = (parseLinkTail(text, at + 1, to)?.end ?? at + 1) - 1;
     }
   }
-  return { closeOf: (begun) => closes.get(begun), isClose: (at) => ends.has(at), afterCode: codeSpans(runs) };
+  return { closeOf: (start) => closes.get(start), isClose: (at) => ends.has(at), afterCode: createSpanFinder(runs) };
 }
 
-/** Places of the runs of backticks, by their length. Within code a backslash is only that: every run may close. */
-function runsOf(text: string, from: number, to: number): ReadonlyMap<number, readonly number[]> {
+/**
+ * Positions of the runs of backticks, by their length. Within code a backslash does not escape: every run may close.
+ */
+function indexBacktickRuns(text: string, from: number, to: number): ReadonlyMap<number, readonly number[]> {
   const runs = new Map<number, number[]>();
   for (const { index, 0: run } of text.slice(from, to).matchAll(/`+/g)) {
-    const places = runs.get(run.length);
-    if (places === undefined) runs.set(run.length, [from + index]);
-    else places.push(from + index);
+    const positions = runs.get(run.length);
+    if (positions === undefined) runs.set(run.length, [from + index]);
+    else positions.push(from + index);
   }
   return runs;
 }
 
-/** Ask from left to right only: what lies behind is forgotten. */
-function codeSpans(runs: ReadonlyMap<number, readonly number[]>): Marks['afterCode'] {
+/** Must be called from left to right: earlier positions are skipped for good. */
+function createSpanFinder(runs: ReadonlyMap<number, readonly number[]>): ParagraphMarks['afterCode'] {
   const passed = new Map<number, number>();
-  return (begun, length) => {
-    const places = runs.get(length) ?? [];
+  return (start, length) => {
+    const positions = runs.get(length) ?? [];
     let next = passed.get(length) ?? 0;
-    while ((places[next] ?? Number.POSITIVE_INFINITY) <= begun) next += 1;
+    while ((positions[next] ?? Number.POSITIVE_INFINITY) <= start) next += 1;
     passed.set(length, next);
-    const place = places[next];
-    return place === undefined ? undefined : place + length;
+    const position = positions[next];
+    return position === undefined ? undefined : position + length;
   };
 }
 
@@ -72,8 +77,8 @@ const SPECIAL = [
   [/<![A-Za-z]/y, '>'],
 ] as const;
 
-/** Returns the place after the raw HTML or the address in angle brackets that begins at a place; undefined if none does. */
-function rawHtml(text: string, to: number): (at: number) => number | undefined {
+/** Returns the position after the raw HTML or autolink that starts at a position; undefined if none does. */
+function createHtmlSkipper(text: string, to: number): (at: number) => number | undefined {
   const absent = new Set<string>();
   return (at) => {
     const special = SPECIAL.find(([opening]) => matchAt(opening, text, at) !== undefined);
@@ -84,7 +89,7 @@ function rawHtml(text: string, to: number): (at: number) => number | undefined {
     const [, close] = special;
     const end = absent.has(close) ? -1 : text.indexOf(close, at + 2);
     if (end >= 0 && end < to) return end + close.length;
-    // Looked for once: openings without an end would cost the square of their number.
+    // Searched once: unclosed openings would take quadratic time.
     absent.add(close);
     return undefined;
   };

@@ -15,23 +15,23 @@ const HIDDEN_KINDS = {
 export type HiddenKind = keyof typeof HIDDEN_KINDS;
 
 /** Number of removals by kind; kinds without any are absent. */
-export type Removed = Readonly<Partial<Record<HiddenKind, number>>>;
+export type RemovalCounts = Readonly<Partial<Record<HiddenKind, number>>>;
 
 /** Counts removals while a text is read. */
-export class Tally {
+export class RemovalTally {
   readonly #counts = new Map<HiddenKind, number>();
 
   add(kind: HiddenKind, by = 1): void {
     if (by > 0) this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + by);
   }
 
-  get removed(): Removed {
+  get removed(): RemovalCounts {
     return Object.fromEntries(this.#counts);
   }
 }
 
 /** Returns for example `2 HTML comments, 14 invisible characters`; empty if nothing was removed. */
-export function tellRemoved(removed: Removed): string {
+export function formatRemovals(removed: RemovalCounts): string {
   const kinds = Object.keys(HIDDEN_KINDS) as HiddenKind[];
   return kinds
     .flatMap((kind) => {

@@ -4,17 +4,17 @@ import { matchesPath } from './path-pattern.ts';
  * Whether patterns select something by its names. A matching pattern with `!` excludes it, whatever else matches; if
  * all patterns have a `!`, everything else is selected.
  */
-export function isChosen(
+export function isSelected(
   patterns: readonly string[],
   names: readonly string[],
-  fits: (pattern: string, name: string) => boolean,
+  matches: (pattern: string, name: string) => boolean,
 ): boolean {
-  const fitsAny = (pattern: string) => names.some((name) => fits(pattern, name));
-  const wanted = patterns.filter((pattern) => !pattern.startsWith('!'));
-  const unwanted = patterns.filter((pattern) => pattern.startsWith('!')).map((pattern) => pattern.slice(1));
-  return !unwanted.some(fitsAny) && (wanted.length === 0 || wanted.some(fitsAny));
+  const matchesAny = (pattern: string) => names.some((name) => matches(pattern, name));
+  const includes = patterns.filter((pattern) => !pattern.startsWith('!'));
+  const excludes = patterns.filter((pattern) => pattern.startsWith('!')).map((pattern) => pattern.slice(1));
+  return !excludes.some(matchesAny) && (includes.length === 0 || includes.some(matchesAny));
 }
 
-export function isPathChosen(patterns: readonly string[], path: string): boolean {
-  return isChosen(patterns, [path], matchesPath);
+export function isPathSelected(patterns: readonly string[], path: string): boolean {
+  return isSelected(patterns, [path], matchesPath);
 }

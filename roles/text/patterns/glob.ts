@@ -17,14 +17,14 @@ interface CharacterClass {
 
 export function matchesGlob(pattern: string, name: string): boolean {
   if (!/[*?[\\]/.test(pattern)) return pattern === name;
-  const tokens = tokensOf(pattern);
+  const tokens = tokenize(pattern);
   // Positions in the pattern that the name so far can have reached: at most its length, so the cost is pattern × name.
-  let places = withSkips(new Set([0]), tokens);
+  let positions = addEmptyMatches(new Set([0]), tokens);
   for (const char of name) {
-    places = withSkips(advance(places, tokens, char), tokens);
-    if (places.size === 0) return false;
+    positions = addEmptyMatches(advance(positions, tokens, char), tokens);
+    if (positions.size === 0) return false;
   }
-  return places.has(tokens.length);
+  return positions.has(tokens.length);
 }
 
 /** For labels and logins. GitHub ignores their case, and brackets in them are text: `[WIP]`, `renovate[bot]`. */
@@ -36,17 +36,17 @@ export function matchesRepository(pattern: string, repository: string): boolean 
   return matchesGlob(readRepositoryPattern(pattern), repositoryKey(repository));
 }
 
-function tokensOf(pattern: string): Token[] {
+function tokenize(pattern: string): Token[] {
   const parts = pattern.match(/\*+|\\.|./gsu) ?? [];
   return parts.map((part, at) => {
     if (part === '?') return { kind: 'one' };
     if (part.startsWith('*')) return { kind: part === '*' ? 'some' : 'any' };
-    const found = part === '[' ? classAt(parts, at) : undefined;
-    return { kind: 'text', text: unescaped(part), ...(found && { class: found }) };
+    const found = part === '[' ? parseClass(parts, at) : undefined;
+    return { kind: 'text', text: unescapePart(part), ...(found && { class: found }) };
   });
 }
 
-function unescaped(part: string): string {
+function unescapePart(part: string): string {
   return part.length > 1 && part.startsWith('\\') ? part.slice(1) : part;
 }
 
@@ -68,7 +68,7 @@ const POSIX_CLASSES: ReadonlyMap<string, RegExp> = new Map(
 );
 
 /** Undefined if the bracket is not closed. */
-function classAt(parts: readonly string[], open: number): CharacterClass | undefined {
+function parseClass(parts: readonly string[], open: number): CharacterClass | undefined {
   const isNegated = parts[open + 1] === '!' || parts[open + 1] === '^';
   const members: ((char: string) => boolean)[] = [];
   for (let at = open + (isNegated ? 2 : 1); at < parts.length; at++) {
@@ -76,42 +76,42 @@ function classAt(parts: readonly string[], open: number): CharacterClass | undef
     if (first === ']' && members.length > 0) {
       return { has: (char) => char !== '/' && members.some((has) => has(char)) !== isNegated, end: at + 1 };
     }
-    const [whole = '', name = ''] = /^\[:([a-z]+):\]/.exec(parts.slice(at, at + 10).join('')) ?? [];
+    const [posixText = '', name = ''] = /^\[:([a-z]+):\]/.exec(parts.slice(at, at + 10).join('')) ?? [];
     const posix = POSIX_CLASSES.get(name);
     if (posix !== undefined) {
       members.push((char) => posix.test(char));
-      at += whole.length - 1;
+      at += posixText.length - 1;
     } else if (dash === '-' && last !== ']') {
-      members.push((char) => char >= unescaped(first) && char <= unescaped(last));
+      members.push((char) => char >= unescapePart(first) && char <= unescapePart(last));
       at += 2;
-    } else members.push((char) => unescaped(first).includes(char));
+    } else members.push((char) => unescapePart(first).includes(char));
   }
   return undefined;
 }
 
-function advance(places: ReadonlySet<number>, tokens: readonly Token[], char: string): Set<number> {
+function advance(positions: ReadonlySet<number>, tokens: readonly Token[], char: string): Set<number> {
   const next = new Set<number>();
-  for (const place of places) {
-    const token = tokens[place];
+  for (const position of positions) {
+    const token = tokens[position];
     if (token === undefined) continue;
-    if (takes(token, char)) next.add(isStar(token) ? place : place + 1);
+    if (matchesChar(token, char)) next.add(isStar(token) ? position : position + 1);
     if (token.kind === 'text' && token.class?.has(char)) next.add(token.class.end);
   }
   return next;
 }
 
-function takes(token: Token, char: string): boolean {
+function matchesChar(token: Token, char: string): boolean {
   if (token.kind === 'text') return token.text === char;
   return token.kind === 'any' || char !== '/';
 }
 
 /** A star also matches nothing. */
-function withSkips(places: Set<number>, tokens: readonly Token[]): Set<number> {
-  for (const place of places) {
-    const token = tokens[place];
-    if (token !== undefined && isStar(token)) places.add(place + 1);
+function addEmptyMatches(positions: Set<number>, tokens: readonly Token[]): Set<number> {
+  for (const position of positions) {
+    const token = tokens[position];
+    if (token !== undefined && isStar(token)) positions.add(position + 1);
   }
-  return places;
+  return positions;
 }
 
 function isStar(token: Token): boolean {

@@ -10,39 +10,39 @@ const ANY_FOLDERS = '**';
  */
 export function matchesPath(pattern: string, path: string): boolean {
   const names = path.split('/');
-  return alternativesOf(pattern).some((each) => isAbout(partsOf(each), names));
+  return expandBraces(pattern).some((each) => matchesSegments(splitPattern(each), names));
 }
 
-function partsOf(pattern: string): readonly string[] {
+function splitPattern(pattern: string): readonly string[] {
   const parts = pattern.split('/').filter((part) => part !== '' && part !== '.');
   const isName = parts.length === 1 && !/^\.?\//.test(pattern);
   return [...(isName ? [ANY_FOLDERS] : []), ...parts, ANY_FOLDERS];
 }
 
-function isAbout(parts: readonly string[], names: readonly string[]): boolean {
+function matchesSegments(parts: readonly string[], names: readonly string[]): boolean {
   // Positions in the pattern that the names so far can have reached.
-  let places = withSkips([0], parts);
+  let positions = addEmptyMatches([0], parts);
   for (const name of names) {
-    const next = places.flatMap((place) => {
-      const part = parts[place];
-      if (part === ANY_FOLDERS) return [place];
-      return part !== undefined && matchesGlob(part, name) ? [place + 1] : [];
+    const next = positions.flatMap((position) => {
+      const part = parts[position];
+      if (part === ANY_FOLDERS) return [position];
+      return part !== undefined && matchesGlob(part, name) ? [position + 1] : [];
     });
-    places = withSkips(next, parts);
+    positions = addEmptyMatches(next, parts);
   }
-  return places.includes(parts.length);
+  return positions.includes(parts.length);
 }
 
 /** `**` also matches no folder. */
-function withSkips(places: readonly number[], parts: readonly string[]): number[] {
-  const found = new Set(places);
-  for (const place of found) if (parts[place] === ANY_FOLDERS) found.add(place + 1);
+function addEmptyMatches(positions: readonly number[], parts: readonly string[]): number[] {
+  const found = new Set(positions);
+  for (const position of found) if (parts[position] === ANY_FOLDERS) found.add(position + 1);
   return [...found];
 }
 
-/** `*.{js,ts}` → `*.js`, `*.ts`. Callers that take patterns from others must limit how many this returns. */
-function alternativesOf(pattern: string): readonly string[] {
+/** `*.{js,ts}` → `*.js`, `*.ts`. Callers that take untrusted patterns must limit how many this returns. */
+function expandBraces(pattern: string): readonly string[] {
   const [group, inner = ''] = /\{([^{}]*)\}/.exec(pattern) ?? [];
   if (group === undefined) return [pattern];
-  return inner.split(',').flatMap((each) => alternativesOf(pattern.replace(group, () => each.trim())));
+  return inner.split(',').flatMap((each) => expandBraces(pattern.replace(group, () => each.trim())));
 }

@@ -1,8 +1,8 @@
 /**
- * Tells code from a password where a name such as `password` is given a value without quotes: `password = form.value`
- * is code, `password = hunter2` is a line of an INI file. In doubt it is a password.
+ * Distinguishes code from a password where a name such as `password` is assigned an unquoted value: `password =
+ * form.value` is code, `password = hunter2` is a line of an INI file. In doubt it is a password.
  */
-import { isWords } from './secret-shapes.ts';
+import { isMostlyWords } from './secret-shapes.ts';
 
 export interface Assignment {
   /** The line up to the value, with the name and its `=` or `:`. */
@@ -11,7 +11,7 @@ export interface Assignment {
   readonly right: string;
 }
 
-/** The whole name, and what assigns to it. */
+/** The full name, and its assignment operator. */
 const TARGET = /(\w{1,80})\\?["']?(\s{0,3}[:=]\s{0,3})$/;
 const DECLARATION = /(?:\b(?:const|let|var|val|final) [\w <>]{1,80}|\b(?:this|self|cls)\.#?\w{1,80}|@\w{1,80}) = $/;
 /** The name is in a call, or starts an indented line. */
@@ -24,10 +24,10 @@ const COMPOUND = /[A-Za-z0-9][_.:-]|[a-z][A-Z]/;
 const WELL_KNOWN_OBJECT =
   /^(?:this|self|cls|process|os|req|request|params|args|opts|options|config|settings|props|ctx)\??\./;
 /** Last words of variables that hold or lead to a secret. */
-const CONTENT =
+const SECRET_NAME_SUFFIX =
   /(?:^|[_.:>@]|(?=[A-Z]))(?:[Pp]ass(?:word|wd|phrase)?|[Pp]wd|[Ss]ecret|[Kk]ey|[Tt]oken|[Ii]d|[Hh]ash|[Vv]alue|[Cc]redential)s?$|^(?:username|plaintext|(?:en|de)crypted)$/;
 /** First words of passwords that people make up from such words. */
-const MADE_UP = /^(?:my|our|your|super|very|top|some|change|not|this_is)[_.]/i;
+const PASSWORD_PREFIX = /^(?:my|our|your|super|very|top|some|change|not|this_is)[_.]/i;
 /** Names have short words too: `db_pw`. */
 const MIN_WORD_SHARE = 0.6;
 
@@ -41,29 +41,29 @@ const OWN_VALUE = /^(?::(?:\s|$)|=$)/;
 
 export function isCode({ left, right }: Assignment): boolean {
   if (left.endsWith('=') && COMPARISON.test(right)) return true;
-  const [whole, reference] = REFERENCE.exec(right) ?? [];
-  if (whole === undefined || reference === undefined) return false;
+  const [matched, reference] = REFERENCE.exec(right) ?? [];
+  if (matched === undefined || reference === undefined) return false;
   const [, name = '', operator = ''] = TARGET.exec(left) ?? [];
-  const after = right.slice(whole.length);
+  const after = right.slice(matched.length);
   // The name has no value, and the next line has another name.
   if (operator.includes('\n') && OWN_VALUE.test(after)) return true;
   const isCalled = CALL.test(after);
   if (!isCalled && !BOUNDARY.test(after)) return false;
-  if (squeezed(reference) === squeezed(name) || WELL_KNOWN_OBJECT.test(reference)) return true;
+  if (normalizeName(reference) === normalizeName(name) || WELL_KNOWN_OBJECT.test(reference)) return true;
 
   const isCompound = COMPOUND.test(reference);
-  const namesContent = CONTENT.test(reference) && !MADE_UP.test(reference);
-  if (!isWords(reference, MIN_WORD_SHARE)) return false;
-  if (/\d/.test(reference) && !(isCompound && (isCalled || namesContent))) return false;
+  const hasSecretName = SECRET_NAME_SUFFIX.test(reference) && !PASSWORD_PREFIX.test(reference);
+  if (!isMostlyWords(reference, MIN_WORD_SHARE)) return false;
+  if (/\d/.test(reference) && !(isCompound && (isCalled || hasSecretName))) return false;
   if (isCalled || OPERATOR.test(after) || DECLARATION.test(left)) return true;
 
   const isArgument = NEXT_ARGUMENT.test(after) || (after.startsWith(')') && IN_ARGUMENTS.test(left));
   const isStatement = operator.endsWith(' ') && END_OF_STATEMENT.test(after);
-  if (isArgument || isStatement) return isCompound || namesContent;
+  if (isArgument || isStatement) return isCompound || hasSecretName;
   const isMember = /[.@]|::/.test(reference);
-  return isMember ? namesContent || /[a-z][A-Z_]/.test(reference) : namesContent && operator === ' = ';
+  return isMember ? hasSecretName || /[a-z][A-Z_]/.test(reference) : hasSecretName && operator === ' = ';
 }
 
-function squeezed(name: string): string {
+function normalizeName(name: string): string {
   return name.replaceAll(/[\W_]/g, '').toLowerCase();
 }

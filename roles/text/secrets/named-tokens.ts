@@ -1,5 +1,5 @@
-/** Secrets of one word whose prefix names their kind. The match extends as far as the form allows. */
-const NAMED: Readonly<Record<string, readonly string[]>> = {
+/** Single-word secrets whose prefix identifies their kind. The match extends as far as the format allows. */
+const TOKEN_PATTERNS: Readonly<Record<string, readonly string[]>> = {
   'an age secret key': ['AGE-SECRET-KEY-1[0-9A-Z]{50,70}'],
   // https://github.blog/changelog/ announces new forms with dots: `ghs_APPID_JWT`.
   'a GitHub token': ['gh[opsur]_[A-Za-z0-9_.-]{20,1000}', 'github_pat_\\w{20,255}'],
@@ -60,16 +60,16 @@ const NAMED: Readonly<Record<string, readonly string[]>> = {
   'an Alibaba access key': ['LTAI[A-Za-z0-9]{16,20}(?!\\w)'],
 };
 
-const BEGINNING = '(?<![A-Za-z0-9])';
-const FORMS = Object.entries(NAMED).map(
-  ([kind, forms]) => [kind, new RegExp(`${BEGINNING}(?:${forms.join('|')})`, 'g')] as const,
+const TOKEN_START = '(?<![A-Za-z0-9])';
+const PATTERNS_BY_KIND = Object.entries(TOKEN_PATTERNS).map(
+  ([kind, patterns]) => [kind, new RegExp(`${TOKEN_START}(?:${patterns.join('|')})`, 'g')] as const,
 );
-const ANY = new RegExp(`${BEGINNING}(?:${Object.values(NAMED).flat().join('|')})`);
+const ANY_TOKEN = new RegExp(`${TOKEN_START}(?:${Object.values(TOKEN_PATTERNS).flat().join('|')})`);
 
-export const NAMED_KINDS: readonly string[] = Object.keys(NAMED);
+export const NAMED_KINDS: readonly string[] = Object.keys(TOKEN_PATTERNS);
 
 /** @param word a long word of token characters */
 export function replaceNamed(word: string, mask: (kind: string) => string): string {
-  if (!ANY.test(word)) return word;
-  return FORMS.reduce((left, [kind, form]) => left.replace(form, () => mask(kind)), word);
+  if (!ANY_TOKEN.test(word)) return word;
+  return PATTERNS_BY_KIND.reduce((text, [kind, pattern]) => text.replace(pattern, () => mask(kind)), word);
 }

@@ -1,18 +1,18 @@
-import { HIDDEN } from './own-secrets.ts';
-import { isWords } from './secret-shapes.ts';
+import { OWN_SECRET_MASK } from './own-secrets.ts';
+import { isMostlyWords } from './secret-shapes.ts';
 
-export const PRIVATE_KEY = 'a private key';
+export const PRIVATE_KEY_KIND = 'a private key';
 
 /** Size of a private key of 16 384 bits as text. */
 export const MAX_KEY_CHARS = 13_000;
 
 const LABEL = '[A-Z0-9 ]{0,30}PRIVATE KEY(?: BLOCK)?-----';
-const PEM = block('-----BEGIN ', LABEL, `-----END ${LABEL}`);
+const PEM = blockPattern('-----BEGIN ', LABEL, `-----END ${LABEL}`);
 /** https://the.earth.li/~sgtatham/putty/0.83/htmldoc/AppendixC.html */
-const PUTTY = block('Private-Lines: ', '\\d{1,4}', 'Private-MAC: [0-9a-f]{0,64}');
+const PUTTY = blockPattern('Private-Lines: ', '\\d{1,4}', 'Private-MAC: [0-9a-f]{0,64}');
 
 /** Captures the body and the end; without an end, as much as a key could have. */
-function block(begin: string, label: string, end: string): RegExp {
+function blockPattern(begin: string, label: string, end: string): RegExp {
   return new RegExp(`${begin}${label}((?:(?!${begin}|${end})[\\s\\S]){0,${MAX_KEY_CHARS}})(${end})?`, 'g');
 }
 
@@ -29,17 +29,17 @@ const MIN_DATA_CHARS = 16;
 /** Masks private keys line by line. Line ends, prefixes of lines and code around the data stay. */
 export function replacePrivateKeys(text: string, mask: () => string): string {
   if (!text.includes('PRIVATE KEY') && !text.includes('Private-Lines')) return text;
-  const replace = (whole: string, body: string, end: string | undefined): string => {
+  const replace = (match: string, body: string, end: string | undefined): string => {
     const masked = maskBody(body, end !== undefined, mask);
     // Code that reads or writes keys has the header as a string.
-    if (masked === body && /^(?:\\{1,4}[nr]){0,2}\\?["'`/]/.test(body)) return whole;
-    return withoutRepeats(`${mask()}${masked}${end === undefined ? '' : mask()}`, mask());
+    if (masked === body && /^(?:\\{1,4}[nr]){0,2}\\?["'`/]/.test(body)) return match;
+    return collapseMasks(`${mask()}${masked}${end === undefined ? '' : mask()}`, mask());
   };
   return text.replace(PEM, replace).replace(PUTTY, replace);
 }
 
 /**
- * The key goes on until a line has something else. After that, data is still masked if an end follows: a log or a
+ * The key continues until a line has something else. After that, data is still masked if an end follows: a log or a
  * script may have lines of its own in between.
  */
 function maskBody(body: string, hasEnd: boolean, mask: () => string): string {
@@ -58,17 +58,17 @@ function maskBody(body: string, hasEnd: boolean, mask: () => string): string {
       return isData(run) || isLast || (isShortLine && /\w/.test(run)) ? mask() : run;
     });
     pieces[at] = prefix + masked;
-    isInKey &&= hasData || isShortLine || ARMOR.test(rest) || rest.includes(HIDDEN);
+    isInKey &&= hasData || isShortLine || ARMOR.test(rest) || rest.includes(OWN_SECRET_MASK);
   }
   return pieces.join('');
 }
 
 function isData(run: string): boolean {
-  return run.length >= MIN_DATA_CHARS && !isWords(run);
+  return run.length >= MIN_DATA_CHARS && !isMostlyWords(run);
 }
 
 /** A key within one line becomes one mask. */
-function withoutRepeats(text: string, mask: string): string {
+function collapseMasks(text: string, mask: string): string {
   const [first = '', ...between] = text.split(mask);
   const last = between.pop() ?? '';
   return [first, ...between.filter((gap) => !/^(?: |\\{1,4}[nr]){0,8}$/.test(gap)), last].join(mask);

@@ -1,9 +1,9 @@
 import { replaceLongWords } from './long-words.ts';
 import { NAMED_KINDS, replaceNamed } from './named-tokens.ts';
-import { HIDDEN, OwnSecrets } from './own-secrets.ts';
-import { PRIVATE_KEY, replacePrivateKeys } from './private-keys.ts';
-import { RANDOM, replaceRandom } from './random-tokens.ts';
-import { EXAMPLES, PHRASES, type SecretForm } from './secret-forms.ts';
+import { OWN_SECRET_MASK, OwnSecrets } from './own-secrets.ts';
+import { PRIVATE_KEY_KIND, replacePrivateKeys } from './private-keys.ts';
+import { RANDOM_TOKEN_KIND, replaceRandom } from './random-tokens.ts';
+import { EXAMPLE_KINDS, PHRASE_PATTERNS, type SecretPattern } from './secret-forms.ts';
 
 /**
  * Removes secrets from a text, and keeps their names and all line ends. Never throws. Must run before any other change
@@ -12,71 +12,71 @@ import { EXAMPLES, PHRASES, type SecretForm } from './secret-forms.ts';
 export type Redact = (text: string) => string;
 
 /**
- * Returns the kinds of secrets that a text seems to contain, by their form. Words that only look random are not
+ * Returns the kinds of secrets that a text seems to contain, by their format. Words that only look random are not
  * reported.
  */
-export function secretKinds(text: string): string[] {
+export function detectSecretKinds(text: string): string[] {
   const kinds = new Set<string>();
   replaceSecrets(text, (kind) => {
     kinds.add(kind);
-    return maskOf(kind);
+    return formatMask(kind);
   });
-  kinds.delete(RANDOM);
+  kinds.delete(RANDOM_TOKEN_KIND);
   return [...kinds];
 }
 
-/** Returns the kinds of secrets that must not get into a repository: by their form, and those of this node. */
-export function plainSecrets(text: string, redact: Redact): string[] {
-  const own = redact(text).includes(HIDDEN) ? ['a secret of this node'] : [];
-  return [...own, ...secretKinds(text).filter((kind) => !EXAMPLES.has(kind))];
+/** Returns the kinds of secrets that must not get into a repository: by their format, and those of this node. */
+export function detectBlockedSecrets(text: string, redact: Redact): string[] {
+  const own = redact(text).includes(OWN_SECRET_MASK) ? ['a secret of this node'] : [];
+  return [...own, ...detectSecretKinds(text).filter((kind) => !EXAMPLE_KINDS.has(kind))];
 }
 
-const KINDS = PHRASES.map(({ kind }) => kind);
-const MASKS = [HIDDEN, ...new Set([...KINDS, ...NAMED_KINDS, RANDOM].map(maskOf))];
+const PHRASE_KINDS = PHRASE_PATTERNS.map(({ kind }) => kind);
+const MASKS = [OWN_SECRET_MASK, ...new Set([...PHRASE_KINDS, ...NAMED_KINDS, RANDOM_TOKEN_KIND].map(formatMask))];
 
 /** Returns the placeholders for secrets that a masked text contains. */
-export function masksIn(text: string): string[] {
+export function findMasks(text: string): string[] {
   return MASKS.filter((mask) => text.includes(mask));
 }
 
-/** Replaces each secret that its form identifies by its kind. */
+/** Replaces each secret that is recognised by its format with a mask that names its kind. */
 export function maskSecrets(text: string): string {
-  return replaceSecrets(text, maskOf);
+  return replaceSecrets(text, formatMask);
 }
 
-function maskOf(kind: string): string {
+function formatMask(kind: string): string {
   return `[${kind}]`;
 }
 
 /** Length of the shortest secret. */
-const LEAST_CHARS = 8;
+const MIN_SECRET_CHARS = 8;
 /** Each private key and each match of a phrase contains one of these. Most texts of records are short and have none. */
 const HINT = /[:=]|--|-u |bearer|basic|password/i;
 
-/** Private keys come first, because other forms would match a part of them; standalone tokens come last. */
+/** Private keys come first, because other patterns would match a part of them; standalone tokens come last. */
 function replaceSecrets(text: string, mask: (kind: string) => string): string {
-  if (text.length < LEAST_CHARS) return text;
+  if (text.length < MIN_SECRET_CHARS) return text;
   const isHinted = HINT.test(text);
-  const withoutKeys = isHinted ? replacePrivateKeys(text, () => mask(PRIVATE_KEY)) : text;
+  const withoutKeys = isHinted ? replacePrivateKeys(text, () => mask(PRIVATE_KEY_KIND)) : text;
   const withoutNamed = replaceLongWords(withoutKeys, (word) => replaceNamed(word, mask));
   const withoutPhrases = isHinted
-    ? PHRASES.reduce((left, form) => replaceForm(left, form, mask), withoutNamed)
+    ? PHRASE_PATTERNS.reduce((current, phrase) => replacePattern(current, phrase, mask), withoutNamed)
     : withoutNamed;
   return replaceLongWords(withoutPhrases, (word, at) =>
-    replaceRandom(word, withoutPhrases.slice(Math.max(0, at - 30), at), () => mask(RANDOM)),
+    replaceRandom(word, withoutPhrases.slice(Math.max(0, at - 30), at), () => mask(RANDOM_TOKEN_KIND)),
   );
 }
 
-/** How far a form may look beyond its match. */
+/** How far a pattern's check may look beyond its match. */
 const CONTEXT_CHARS = 120;
 
-function replaceForm(
+function replacePattern(
   text: string,
-  { kind, hint = '', form, holds }: SecretForm,
+  { kind, hint = '', pattern, validate }: SecretPattern,
   mask: (kind: string) => string,
 ): string {
   if (!text.includes(hint)) return text;
-  return text.replace(form, (match, name: string, at: number) => {
+  return text.replace(pattern, (match, name: string, at: number) => {
     const value = match.slice(name.length);
     const end = at + match.length;
     const before =
@@ -86,17 +86,17 @@ function replaceForm(
         .at(-1) ?? '';
     const after = text.slice(end, end + CONTEXT_CHARS).split(/[\r\n]/)[0] ?? '';
     const isMasked = MASKS.some((known) => value.length <= known.length && (value + after).startsWith(known));
-    if (isMasked || holds?.({ name, value, before, after }) === false) return match;
-    // Backticks stay, or the code of a comment that is masked on its way out would become prose.
+    if (isMasked || validate?.({ name, value, before, after }) === false) return match;
+    // Backticks stay, or the code of a comment that is masked on output would become prose.
     return name + value.replace(/([^`]{1,4000}?)([,;\\]?(?:`|$))/g, (_, _secret, sign: string) => mask(kind) + sign);
   });
 }
 
 /**
- * Masks everything that leaves the node: exact values first, then whatever has the form of a secret.
+ * Masks everything that leaves the node: exact values first, then whatever looks like a secret.
  * @param own the node's own secrets
  */
-export function redacting(own: OwnSecrets | readonly string[]): Redact {
+export function createRedactor(own: OwnSecrets | readonly string[]): Redact {
   const { hide } = own instanceof OwnSecrets ? own : new OwnSecrets(own);
   return (text) => maskSecrets(hide(text));
 }
@@ -109,7 +109,7 @@ export function redactTexts(value: unknown, redact: Redact): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, redactTexts(each, redact)]));
 }
 
-/** Masks JSON from others: field names are texts too, and a field called password holds one, whatever it looks like. */
+/** Masks untrusted JSON: field names are texts too, and a field called password holds one, whatever it looks like. */
 export function redactJson(value: unknown, redact: Redact): unknown {
   if (typeof value === 'string') return redact(value);
   if (Array.isArray(value)) return value.map((each) => redactJson(each, redact));
@@ -130,17 +130,17 @@ export function isSecretName(name: string): boolean {
 
 /** Masks a text that usually is JSON, and keeps it valid. */
 export function redactJsonText(text: string, redact: Redact): string {
-  const value = parsed(text);
+  const value = tryParseJson(text);
   return value === undefined ? redact(text) : JSON.stringify(redactJson(value, redact));
 }
 
 /** Whether a text, JSON or not, contains a secret. */
-export function holdsSecret(text: string, redact: Redact): boolean {
-  const value = parsed(text);
+export function containsSecret(text: string, redact: Redact): boolean {
+  const value = tryParseJson(text);
   return value === undefined ? redact(text) !== text : redactJsonText(text, redact) !== JSON.stringify(value);
 }
 
-function parsed(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -1,19 +1,19 @@
 import { isCode } from './assigned-code.ts';
-import { PRIVATE_KEY } from './private-keys.ts';
-import { holdsSession, isBasicCredentials } from './secret-shapes.ts';
+import { PRIVATE_KEY_KIND } from './private-keys.ts';
+import { hasSessionValue, isBasicCredentials } from './secret-shapes.ts';
 
 /**
- * Forms of secrets as their services document them. Every repetition is bounded, so that no text, whoever wrote it,
- * costs more than its length times a constant.
+ * Formats of secrets as their services document them. Every repetition is bounded, so that matching takes linear time
+ * on any input.
  */
-export interface SecretForm {
+export interface SecretPattern {
   readonly kind: string;
   /** Its only group is the start of the match that stays: the name of the secret. */
-  readonly form: RegExp;
+  readonly pattern: RegExp;
   /** Part of every match; searching for it is cheaper. */
   readonly hint?: string;
   /** Checks what a pattern cannot. */
-  readonly holds?: (match: SecretMatch) => boolean;
+  readonly validate?: (match: SecretMatch) => boolean;
 }
 
 interface SecretMatch {
@@ -40,17 +40,17 @@ const PASSWORD_NAMES =
 /** Neither a variable nor a placeholder nor a call. */
 const VALUE = '[^\\s"\'<>{}$()]';
 const QUOTE = '\\\\?["\']|`{1,3}';
-/** For names that say too little: the value has a digit, and is neither a list element nor a field. */
+/** For ambiguous names: the value has a digit, and is neither a list element nor a field. */
 const CLEAR_VALUE = `(?=${VALUE}{0,200}\\d)(?![\\w.]{1,100}[[(])${VALUE}{8,200}`;
 
 /** A string's content, after its opening quote. */
-const quoted = (quote: string) => `(?<=${quote})[^${quote}\\n\${}<>]{8,200}(?=${quote})`;
+const quotedValue = (quote: string) => `(?<=${quote})[^${quote}\\n\${}<>]{8,200}(?=${quote})`;
 
-const ASSIGNED = 'an assigned password or token';
-const IN_ADDRESS = 'credentials in an address';
+const ASSIGNED_KIND = 'an assigned password or token';
+const URL_CREDENTIALS_KIND = 'credentials in an address';
 
-/** An address whose password is a variable: `${password}`, `$PASSWORD`, `#{password}`, `%(password)s`. */
-const FILLED_IN =
+/** A URL whose password is a variable: `${password}`, `$PASSWORD`, `#{password}`, `%(password)s`. */
+const INTERPOLATED =
   /^(?:[\w.-]{0,20}|\W{1,2}[\w.]{1,80}\W?s?):(?:[$#]?\{{1,2}[\w.()]{1,80}\}{1,2}|\$[A-Z_]{1,80}|%\(\w{1,80}\)s)$/;
 
 function isLiteral({ before, name, value, after }: SecretMatch): boolean {
@@ -62,73 +62,76 @@ function isLiteral({ before, name, value, after }: SecretMatch): boolean {
 }
 
 /** Secrets recognised by the text around them. An example in code, such as a password for a test, has the same form. */
-export const PHRASES: readonly SecretForm[] = [
+export const PHRASE_PATTERNS: readonly SecretPattern[] = [
   // https://www.rfc-editor.org/rfc/rfc7518#section-6.2.2
-  { kind: PRIVATE_KEY, hint: '"d', form: /(\\?"d\\?"\s{0,3}:\s{0,3}\\?")(?=\D{0,200}\d)[\w-]{40,1000}/g },
-  // https://learn.microsoft.com/en-us/rest/api/storageservices/create-service-sas, and signed addresses of others.
+  { kind: PRIVATE_KEY_KIND, hint: '"d', pattern: /(\\?"d\\?"\s{0,3}:\s{0,3}\\?")(?=\D{0,200}\d)[\w-]{40,1000}/g },
+  // https://learn.microsoft.com/en-us/rest/api/storageservices/create-service-sas, and signed URLs of other services.
   {
-    kind: IN_ADDRESS,
-    form: /([?&](?:sig|signature|x-amz-(?:signature|credential|security-token)|x-goog-signature)=)[\w%+/.~-]{16,2000}={0,2}/gi,
+    kind: URL_CREDENTIALS_KIND,
+    pattern:
+      /([?&](?:sig|signature|x-amz-(?:signature|credential|security-token)|x-goog-signature)=)[\w%+/.~-]{16,2000}={0,2}/gi,
   },
-  { kind: 'a bearer token', form: /\b(Bearer\s{1,3})(?=[\w.~+/-]{0,300}\d)[\w.~+/-]{20,2000}={0,2}/gi },
+  { kind: 'a bearer token', pattern: /\b(Bearer\s{1,3})(?=[\w.~+/-]{0,300}\d)[\w.~+/-]{20,2000}={0,2}/gi },
   {
     kind: 'a name and password',
-    form: /\b(Basic\s{1,3}|_?auth\\?["']?\s{0,2}[:=]\s{0,2}\\?["']?)[A-Za-z0-9+/]{8,1000}={0,2}/gi,
-    holds: ({ value }) => isBasicCredentials(value),
+    pattern: /\b(Basic\s{1,3}|_?auth\\?["']?\s{0,2}[:=]\s{0,2}\\?["']?)[A-Za-z0-9+/]{8,1000}={0,2}/gi,
+    validate: ({ value }) => isBasicCredentials(value),
   },
   {
     kind: 'a cookie',
-    form: /\b((?:set-)?cookie\\?["']?:\s{0,3}\\?["']?)[^\r\n"'\\]{16,4000}/gi,
-    holds: ({ value }) => holdsSession(value),
+    pattern: /\b((?:set-)?cookie\\?["']?:\s{0,3}\\?["']?)[^\r\n"'\\]{16,4000}/gi,
+    validate: ({ value }) => hasSessionValue(value),
   },
   {
     kind: 'a Slack webhook',
     hint: 'https://',
-    form: /\b(https:\/\/hooks\.slack\.com\/(?:services|workflows|triggers)\/)[\w/]{20,100}/g,
+    pattern: /\b(https:\/\/hooks\.slack\.com\/(?:services|workflows|triggers)\/)[\w/]{20,100}/g,
   },
   {
     kind: 'a Discord webhook',
     hint: 'https://',
-    form: /\b(https:\/\/(?:\w{1,20}\.)?discord(?:app)?\.com\/api\/(?:v\d{1,2}\/)?webhooks\/)\d{5,25}\/[\w-]{30,100}/g,
+    pattern:
+      /\b(https:\/\/(?:\w{1,20}\.)?discord(?:app)?\.com\/api\/(?:v\d{1,2}\/)?webhooks\/)\d{5,25}\/[\w-]{30,100}/g,
   },
   {
     kind: 'a Teams webhook',
     hint: 'https://',
-    form: /\b(https:\/\/[\w-]{1,60}\.webhook\.office\.com\/webhookb2\/)[\w@/-]{60,300}/g,
+    pattern: /\b(https:\/\/[\w-]{1,60}\.webhook\.office\.com\/webhookb2\/)[\w@/-]{60,300}/g,
   },
   {
-    kind: IN_ADDRESS,
+    kind: URL_CREDENTIALS_KIND,
     hint: '://',
-    form: /\b([a-z][a-z0-9+.-]{1,20}:\/\/)[^\s/:@"'<>]{0,100}:[^\s/@"'<>]{3,100}(?=@)/gi,
-    holds: ({ value }) => !FILLED_IN.test(value),
+    pattern: /\b([a-z][a-z0-9+.-]{1,20}:\/\/)[^\s/:@"'<>]{0,100}:[^\s/@"'<>]{3,100}(?=@)/gi,
+    validate: ({ value }) => !INTERPOLATED.test(value),
   },
   // https://www.gnu.org/software/inetutils/manual/html_node/The-_002enetrc-file.html
   {
-    kind: ASSIGNED,
-    form: /\b((?:machine\s{1,5}\S{1,200}|default)(?:\s{1,5}(?:login|account)\s{1,5}\S{1,200}){0,2}\s{1,5}password\s{1,5})\S{1,200}/gi,
+    kind: ASSIGNED_KIND,
+    pattern:
+      /\b((?:machine\s{1,5}\S{1,200}|default)(?:\s{1,5}(?:login|account)\s{1,5}\S{1,200}){0,2}\s{1,5}password\s{1,5})\S{1,200}/gi,
     // Not the default password encoder.
-    holds: ({ name, value }) => !/^default\s{1,5}password/i.test(name) || !/^[a-z]{1,20}\W{0,3}$/i.test(value),
+    validate: ({ name, value }) => !/^default\s{1,5}password/i.test(name) || !/^[a-z]{1,20}\W{0,3}$/i.test(value),
   },
   {
-    kind: ASSIGNED,
-    form: new RegExp(
-      `(?<![A-Za-z])((?:${PASSWORD_NAMES})\\\\?["']?\\s{0,3}[:=]\\s{0,3}(?:${QUOTE})?)(?:${quoted('"')}|${quoted("'")}|(?!${QUOTE}|${EXPRESSION})${VALUE}{8,200})`,
+    kind: ASSIGNED_KIND,
+    pattern: new RegExp(
+      `(?<![A-Za-z])((?:${PASSWORD_NAMES})\\\\?["']?\\s{0,3}[:=]\\s{0,3}(?:${QUOTE})?)(?:${quotedValue('"')}|${quotedValue("'")}|(?!${QUOTE}|${EXPRESSION})${VALUE}{8,200})`,
       'gi',
     ),
-    holds: isLiteral,
+    validate: isLiteral,
   },
   {
-    kind: ASSIGNED,
-    form: new RegExp(
+    kind: ASSIGNED_KIND,
+    pattern: new RegExp(
       `((?:(?<![A-Za-z])token|[_-]pass)\\\\?["']?(?:[:=]|\\s?[:=]\\s?(?=\\\\?["']))(?:${QUOTE})?)${CLEAR_VALUE}`,
       'gi',
     ),
-    holds: isLiteral,
+    validate: isLiteral,
   },
   // Options of a command: `--token VALUE`, `-u NAME:PASSWORD`.
   {
-    kind: ASSIGNED,
-    form: new RegExp(
+    kind: ASSIGNED_KIND,
+    pattern: new RegExp(
       `(?<=\\s)(--(?:[a-z]{1,20}-){0,3}(?:password|passwd|pass|token|secret|key)[ =]["']?|(?:-u|--user)[ =]["']?[\\w.@-]{1,100}:(?=${VALUE}{0,200}[A-Za-z]))${CLEAR_VALUE}`,
       'g',
     ),
@@ -136,4 +139,9 @@ export const PHRASES: readonly SecretForm[] = [
 ];
 
 /** Kinds that tests and documentation contain examples of. */
-export const EXAMPLES: ReadonlySet<string> = new Set([ASSIGNED, IN_ADDRESS, 'a name and password', 'a cookie']);
+export const EXAMPLE_KINDS: ReadonlySet<string> = new Set([
+  ASSIGNED_KIND,
+  URL_CREDENTIALS_KIND,
+  'a name and password',
+  'a cookie',
+]);

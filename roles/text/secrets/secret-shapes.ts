@@ -1,6 +1,9 @@
-/** Tells secrets from words that only look like one where no pattern can. Each function reads every character once. */
+/**
+ * Distinguishes secrets from words that only look like one, where no pattern can. Each function reads every character
+ * once.
+ */
 
-interface Makeup {
+interface CharacterStats {
   readonly lower: number;
   readonly upper: number;
   readonly digits: number;
@@ -8,7 +11,7 @@ interface Makeup {
   readonly distinct: number;
 }
 
-function makeupOf(word: string): Makeup {
+function countCharacters(word: string): CharacterStats {
   let [lower, upper, digits] = [0, 0, 0];
   const seen = new Set<number>();
   for (let i = 0; i < word.length; i++) {
@@ -26,15 +29,15 @@ function makeupOf(word: string): Makeup {
  * ones and hardly ever fewer than 24; an identifier of that length has fewer, or consists of words.
  */
 export function isRandom(word: string): boolean {
-  const { lower, upper, digits, distinct } = makeupOf(word);
+  const { lower, upper, digits, distinct } = countCharacters(word);
   const isMixed = lower >= 2 && upper >= 2 && digits >= 1 && distinct >= Math.min(24, word.length * 0.6);
-  return isMixed && word.replaceAll(/[A-Z][a-z]{2,30}/g, '').length > word.length * 0.3 && !isWords(word);
+  return isMixed && word.replaceAll(/[A-Z][a-z]{2,30}/g, '').length > word.length * 0.3 && !isMostlyWords(word);
 }
 
 const WORD = /(?:[A-Z][a-z]{2,15}|(?<![a-z])[a-z]{3,16})(?![a-z])/g;
 
 /** Whether a name or a path consists mostly of words. Few stretches of a random text look like one. */
-export function isWords(text: string, minShare = 0.75): boolean {
+export function isMostlyWords(text: string, minShare = 0.75): boolean {
   const letters = (part: string) => part.replaceAll(/[^A-Za-z0-9]/g, '').length;
   return (
     letters(text.replaceAll(WORD, (word) => (/[aeiouy]/i.test(word) ? '' : word))) <= letters(text) * (1 - minShare)
@@ -48,6 +51,6 @@ export function isBasicCredentials(match: string): boolean {
 }
 
 /** Whether some value of the header is long and has a digit: `theme=dark` identifies nobody. */
-export function holdsSession(header: string): boolean {
+export function hasSessionValue(header: string): boolean {
   return header.split(/[;,]/).some((pair) => /=\s?"?(?=\D{0,200}\d)[^\s"]{16}/.test(pair));
 }

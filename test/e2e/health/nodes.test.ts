@@ -2,7 +2,7 @@ import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import { type Child, startChild } from '../../../daemon/dev/child.ts';
-import { filesOf } from '../../../daemon/dev/plan.ts';
+import { nodeFilePaths } from '../../../daemon/dev/plan.ts';
 import { pickPort } from '../../../daemon/dev/ports.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import type { Org } from './org.ts';
@@ -16,7 +16,7 @@ after(() => twin?.signal('SIGKILL'));
 
 /** Copies a data directory, as whoever clones a machine does, and starts both. */
 async function startTwin(org: Org, name: string): Promise<void> {
-  const [original, copy] = [filesOf(org.mesh.node(name).dir), filesOf(join(org.dir, 'copy'))];
+  const [original, copy] = [nodeFilePaths(org.mesh.node(name).dir), nodeFilePaths(join(org.dir, 'copy'))];
   await org.stop(name);
   await mkdir(join(org.dir, 'copy'));
   await cp(original.data, copy.data, { recursive: true });
@@ -26,7 +26,7 @@ async function startTwin(org: Org, name: string): Promise<void> {
   config.http.general.port = await pickPort();
   await writeFile(copy.config, JSON.stringify(config));
   org.mesh.start(name);
-  await org.mesh.ready();
+  await org.mesh.waitUntilReady();
   const env = { OPENAI_API_KEY: '', OPENAI_BASE_URL: '' };
   twin = startChild(org.launcher, { name: 'copy', configFile: copy.config, logFile: copy.log, env });
 }

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LLMock } from '@copilotkit/aimock';
-import { filesOf } from '../../../daemon/dev/plan.ts';
+import { nodeFilePaths } from '../../../daemon/dev/plan.ts';
 import { ACCOUNTS } from '../../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../../support/github-lab/lab.ts';
 import { type TestMeshOptions, testMesh } from '../mesh.ts';
@@ -40,7 +40,7 @@ export async function startOrg(options: OrgOptions) {
   });
   starting.defer(end);
   mesh.startAll();
-  await mesh.ready();
+  await mesh.waitUntilReady();
   const started = starting.move();
 
   async function stop(name: string): Promise<void> {
@@ -60,17 +60,17 @@ export async function startOrg(options: OrgOptions) {
     /** Restarts a node with a changed configuration. */
     // biome-ignore lint/suspicious/noExplicitAny: any key of the file
     async reconfigure(name: string, change: (config: any) => unknown): Promise<void> {
-      const file = filesOf(mesh.node(name).dir).config;
+      const file = nodeFilePaths(mesh.node(name).dir).config;
       const config: unknown = JSON.parse(await readFile(file, 'utf8'));
       change(config);
       await stop(name);
       await writeFile(file, JSON.stringify(config));
       mesh.start(name);
-      await mesh.ready();
+      await mesh.waitUntilReady();
     },
     /** Runs a command as the operator of a node. */
     mindmesh(name: string, ...args: string[]): Promise<{ code: unknown; stdout: string; stderr: string }> {
-      const env = { ...process.env, MINDMESH_CONFIG: filesOf(mesh.node(name).dir).config };
+      const env = { ...process.env, MINDMESH_CONFIG: nodeFilePaths(mesh.node(name).dir).config };
       return new Promise((resolve) => {
         execFile(launcher.command, [...launcher.args, ...args], { env }, (error, stdout, stderr) =>
           resolve({ code: error?.code ?? 0, stdout, stderr }),

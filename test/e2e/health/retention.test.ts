@@ -18,7 +18,7 @@ testFaults(
       },
       mend: async (org) => {
         org.mesh.start('general');
-        await org.mesh.ready();
+        await org.mesh.waitUntilReady();
       },
     },
   ],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { filesOf } from '../../../daemon/dev/plan.ts';
+import { nodeFilePaths } from '../../../daemon/dev/plan.ts';
 import { STORE_FOLDER } from '../../../daemon/node/core.ts';
 import { isJournal } from '../../../daemon/store/files/names.ts';
 import type { Org } from './org.ts';
@@ -16,7 +16,7 @@ testFaults('faults of the store', [
     problem: /the store is damaged.*\.log/,
     fix: /Stop the node, run `mindmesh check --repair` there, and start it/,
     cause: async ({ mesh }) => {
-      const store = join(filesOf(mesh.node('general').dir).data, STORE_FOLDER);
+      const store = join(nodeFilePaths(mesh.node('general').dir).data, STORE_FOLDER);
       await using journal = await open(join(store, (await readdir(store)).find(isJournal) ?? assert.fail()), 'r+');
       await journal.write('sixteen bad bytes', Math.floor((await journal.stat()).size / 2));
     },
@@ -27,7 +27,7 @@ testFaults('faults of the store', [
       const { code, stdout, stderr } = await org.mindmesh('general', 'check', '--repair');
       assert.equal(code, 0, stdout + stderr);
       org.mesh.start('general');
-      await org.mesh.ready();
+      await org.mesh.waitUntilReady();
       assert.equal(await readiness(org), 200);
     },
   },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { absenceOf } from '../../../roles/operator/concerns/partners.ts';
+import { diagnosePartner } from '../../../roles/operator/concerns/partners.ts';
 import { type TestOrg, testOrg } from '../../fakes/orgs.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { stopEverything } from '../mesh-of.ts';
@@ -17,7 +17,7 @@ const at = ({ name, root, issuer }: TestOrg, seconds: number) => testOrg(name, N
 async function said({ border }: TestBorder, expected: RegExp): Promise<void> {
   await waitFor(String(expected), () => {
     const [state = assert.fail()] = border.partners();
-    const { problem, fix, clocks } = absenceOf(state, { org: 'own', network: 'net' });
+    const { problem, fix, clocks } = diagnosePartner(state, { org: 'own', network: 'net' });
     assert.match(`${problem} | ${fix} | ${clocks}`, expected);
     return state.connections === 0;
   });

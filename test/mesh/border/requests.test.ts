@@ -4,7 +4,7 @@ import { pickPort } from '../../../daemon/dev/ports.ts';
 import { LIMITS } from '../../../daemon/mesh/border/limits.ts';
 import { BORDER_LIMITS, type BorderReply, type BorderRequest } from '../../../protocols/border.ts';
 import { hasCode } from '../../../protocols/errors.ts';
-import { peerIdOf } from '../../../protocols/ids.ts';
+import { parsePeerId } from '../../../protocols/ids.ts';
 import { testOrg } from '../../fakes/orgs.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { stopEverything } from '../mesh-of.ts';
@@ -187,7 +187,7 @@ test('border / validity / both orgs hear at once what the other has revoked, how
   await caller.border.ask('globex', GENERALS, never);
   // Base58 has no zero.
   const digits = (at: number) => String(at).replaceAll('0', 'z').padStart(44, 'z');
-  const revoked = Array.from({ length: 1_000 }, (_, at) => peerIdOf(`12D3KooW${digits(at)}`));
+  const revoked = Array.from({ length: 1_000 }, (_, at) => parsePeerId(`12D3KooW${digits(at)}`));
   await Promise.all([called.revoke(globex, ...revoked), caller.revoke(acme, ...revoked)]);
   await waitFor('the caller knows', () => caller.record.revoked('globex').peers.size === revoked.length);
   await waitFor('the other knows', () => called.record.revoked('acme').peers.size === revoked.length);
@@ -223,10 +223,10 @@ test('border / port / it is open only with a policy that names an org and a cred
   one.know([globex]);
   await waitFor('it opens', () => one.border.addresses().length === 1);
   one.own = undefined;
-  one.credentials.changed();
+  one.credentials.notifyChange();
   await waitFor('it closes', () => one.border.addresses().length === 0);
   one.own = await acme.issue(one.peer);
-  one.credentials.changed();
+  one.credentials.notifyChange();
   await waitFor('it opens again', () => one.border.addresses().length === 1);
   one.know([]);
   await waitFor('it closes again', () => one.border.addresses().length === 0);

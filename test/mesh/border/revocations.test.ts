@@ -8,7 +8,7 @@ import { Membership } from '../../../daemon/credentials/membership.ts';
 import { writeOrgFile } from '../../../daemon/credentials/org-files.ts';
 import { OrgPeers } from '../../../daemon/credentials/org-peers.ts';
 import { CredentialRecord } from '../../../daemon/credentials/record.ts';
-import { peerIdOf } from '../../../protocols/ids.ts';
+import { parsePeerId } from '../../../protocols/ids.ts';
 import { fakeIdentity } from '../../fakes/fake-identity.ts';
 import { FakeNetwork } from '../../fakes/fake-mesh.ts';
 import { ManualClock, manualRuntime } from '../../fakes/manual-runtime.ts';
@@ -20,7 +20,7 @@ import { newBorder, type TestBorder } from './border-of.ts';
 
 const NOW = Math.floor(Date.now() / 1_000);
 const MINUTE_MS = 60_000;
-const ISSUER = peerIdOf(`12D3KooW${'s'.repeat(44)}`);
+const ISSUER = parsePeerId(`12D3KooW${'s'.repeat(44)}`);
 const acme = await testOrg('acme', NOW);
 const globex = await testOrg('globex', NOW);
 

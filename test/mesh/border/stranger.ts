@@ -6,9 +6,9 @@ import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 import { type HostPort, toMultiaddr } from '../../../daemon/mesh/addresses.ts';
 import { BORDER_PROLOGUE } from '../../../daemon/mesh/border/settings.ts';
-import { withPrefixes } from '../../../daemon/mesh/frame-cutter.ts';
+import { joinFrames } from '../../../daemon/mesh/frame-cutter.ts';
 import { BORDER_PROTOCOL } from '../../../protocols/border.ts';
-import { type PeerId, peerIdOf } from '../../../protocols/ids.ts';
+import { type PeerId, parsePeerId } from '../../../protocols/ids.ts';
 import { newKey, stopAtEnd } from '../mesh-of.ts';
 import { placeOf, type TestBorder } from './border-of.ts';
 
@@ -65,7 +65,7 @@ export async function newStranger(privateKey: Ed25519PrivateKey): Promise<Strang
       { force: true },
     );
   return {
-    peer: peerIdOf(libp2p.peerId.toString()),
+    peer: parsePeerId(libp2p.peerId.toString()),
     connect,
     say: async (to, bytes) => {
       const connection = await connect(to);
@@ -87,5 +87,5 @@ export async function newStranger(privateKey: Ed25519PrivateKey): Promise<Strang
 }
 
 export function framed(frame: Uint8Array): Uint8Array {
-  return withPrefixes([frame]);
+  return joinFrames([frame]);
 }

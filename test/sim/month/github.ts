@@ -8,9 +8,9 @@ import {
   ThreadBodySchema,
 } from '../../../protocols/effect-bodies.ts';
 import type { EffectKey, EffectTarget } from '../../../protocols/effects.ts';
-import { keyIn, type Marker, withMarker } from '../../../protocols/marker.ts';
+import { type Marker, parseEffectKey, withMarker } from '../../../protocols/marker.ts';
 import type { ConvergingAdapter, EffectAdapters, ExactAdapter } from '../../../roles/ports/effects.ts';
-import type { Forge, ForgeComment, ForgeIssue, ForgePullRequest, Listed } from '../../../roles/ports/forge.ts';
+import type { Forge, ForgeComment, ForgeIssue, ForgePullRequest, Listing } from '../../../roles/ports/forge.ts';
 import type { ReviewThreads } from '../../../roles/ports/review-threads.ts';
 import { changesBetween, type Snapshot } from './patch.ts';
 import { BOT, issueJson, type Json, payloadOf, pullJson, REPOSITORY, userOf } from './payloads.ts';
@@ -131,7 +131,7 @@ export class TeamGitHub {
   }
 
   forge(): Forge {
-    const all = <T>(items: readonly T[]): Listed<T> => ({ items, cut: false });
+    const all = <T>(items: readonly T[]): Listing<T> => ({ items, cut: false });
     const after = (sha: string) => this.#commits.get(sha) ?? MAIN;
     return {
       pullRequest: async ({ number }) => this.#pull(number),
@@ -200,7 +200,7 @@ export class TeamGitHub {
     write: (target: EffectTarget, text: string, body: unknown) => Written,
   ): ConvergingAdapter & { readonly class: 'converging' } {
     const marked = (marker: Marker, body: unknown) => withMarker(typeof body === 'string' ? body : 'A review', marker);
-    const withKey = (key: EffectKey) => written.filter(({ body }) => keyIn(body) === key);
+    const withKey = (key: EffectKey) => written.filter(({ body }) => parseEffectKey(body) === key);
     return {
       class: 'converging',
       list: async (_target, key) => withKey(key).map(({ id }) => ({ id })),

@@ -1,4 +1,4 @@
-import { hopsIn } from '../../../protocols/marker.ts';
+import { parseHops } from '../../../protocols/marker.ts';
 import type { OfficeMesh } from './office.ts';
 import { BOT } from './payloads.ts';
 
@@ -24,7 +24,7 @@ export function tallyOf({ github, model, records }: OfficeMesh): Tally {
     tasks: countOf('done'),
     modelCalls: model.calls,
     thousandTokens: Math.round(model.tokens / 1_000),
-    comments: github.comments.filter(({ by, body }) => by === BOT && hopsIn(body) > 0).length,
+    comments: github.comments.filter(({ by, body }) => by === BOT && parseHops(body) > 0).length,
     edits: github.edits,
     reviews: github.reviews.length,
     remarks: github.reviews.flatMap(({ said }) => said.comments ?? []).length,

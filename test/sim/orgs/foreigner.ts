@@ -1,7 +1,7 @@
-import { FrameCutter, withPrefixes } from '../../../daemon/mesh/frame-cutter.ts';
+import { FrameSplitter, joinFrames } from '../../../daemon/mesh/frame-cutter.ts';
 import { BORDER_LIMITS, type BorderReply, type BorderRequest, type SharedEvent } from '../../../protocols/border.ts';
 import type { Credential } from '../../../protocols/credential.ts';
-import { digestOf, type PeerId } from '../../../protocols/ids.ts';
+import { computeDigest, type PeerId } from '../../../protocols/ids.ts';
 import {
   type BorderFrame,
   decodeBorderFrame,
@@ -121,18 +121,18 @@ export class Foreigner {
     let isKnown = false;
     const { stream } = await this.#call(from, to);
     const send = (frame: Uint8Array) => {
-      if (isOpen) stream.send(withPrefixes([frame]));
+      if (isOpen) stream.send(joinFrames([frame]));
     };
     const ask = (request: BorderRequest) => {
       asked.set(asked.size, request);
       send(encodeBorderFrame({ type: 'request', id: asked.size - 1, request }));
     };
-    const cutter = new FrameCutter({ frameBytes: BORDER_LIMITS.frameBytes, bufferedBytes: 4 * 1024 * 1024 });
+    const cutter = new FrameSplitter({ frameBytes: BORDER_LIMITS.frameBytes, bufferedBytes: 4 * 1024 * 1024 });
     stream.addEventListener('close', () => {
       isOpen = false;
     });
     stream.addEventListener('message', ({ data }) => {
-      for (const frame of cutter.take(data)) {
+      for (const frame of cutter.push(data)) {
         if (!isKnown) {
           isKnown = true;
           this.#parts.admitted(to, claim);
@@ -180,7 +180,7 @@ export class Foreigner {
       time: new Date(now() * 1_000).toISOString(),
       data: {},
     };
-    const task = digestOf([String(chance.random())], 32);
+    const task = computeDigest([String(chance.random())], 32);
     return { type: 'offer', task, general, priority: 'critical', deadline: (now() + HOUR) * 1_000, event };
   }
 

@@ -1,7 +1,7 @@
 import type { EventId } from '../../../protocols/ids.ts';
-import { askingOrgOf, lentEventId } from '../../../protocols/lent-work.ts';
-import { loadStory } from '../../../roles/replica/queries/event-histories.ts';
-import type { Story, Task } from '../../../roles/replica/tables/event-history.ts';
+import { lentEventId, parseRequestingOrg } from '../../../protocols/lent-work.ts';
+import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
+import type { EventHistory, Task } from '../../../roles/replica/tables/event-history.ts';
 import { hasSameLogs } from '../whole/checks.ts';
 import type { OrgHost, OrgWorld } from './org-world.ts';
 import { type Happening, isCalm, type OrgPlan, termsEver } from './plan.ts';
@@ -32,16 +32,16 @@ export async function judgeEnd(plan: OrgPlan, world: OrgWorld): Promise<void> {
     if (problem !== undefined) watcher.blame('notConverged', `${org}: ${problem}`, /\S+:\S+/.exec(problem)?.[0]);
     const replica = world.hostsOf(org)[0]?.node?.replica;
     if (replica === undefined) continue;
-    const storyOf = (id: EventId) => loadStory(id, { journal: replica, tables: replica.tables });
+    const storyOf = (id: EventId) => loadEventHistory(id, { journal: replica, tables: replica.tables });
     for (const [id, from] of watcher.acked) if (from === org) await judgeAcked(id, await storyOf(id), plan, world);
     for (const [id] of await replica.tables.range('ids', { prefix: 'org-' })) {
-      const asker = askingOrgOf(id);
+      const asker = parseRequestingOrg(id);
       if (asker !== undefined) judgeLent(await storyOf(id as EventId), plan, world);
     }
   }
 }
 
-async function judgeAcked(id: EventId, story: Story, plan: OrgPlan, world: OrgWorld): Promise<void> {
+async function judgeAcked(id: EventId, story: EventHistory, plan: OrgPlan, world: OrgWorld): Promise<void> {
   const { watcher } = world;
   if (story.event === undefined) return watcher.blame('lostOrRepeated', 'answered with 2xx, and lost', id);
   const happening = plan.deliveries.find((each) => eventIdOfHappening(each) === id);
@@ -83,7 +83,7 @@ async function judgeResult(id: EventId, { slot, done }: Task, { org }: Happening
 }
 
 /** In a calm world, every lent task is done exactly once. */
-function judgeLent({ eventId, tasks }: Story, plan: OrgPlan, { watcher }: OrgWorld): void {
+function judgeLent({ eventId, tasks }: EventHistory, plan: OrgPlan, { watcher }: OrgWorld): void {
   const times = watcher.worked.get(eventId) ?? 0;
   if (isCalm(plan) && times > 1) watcher.blame('lostOrRepeated', `done ${times} times`, eventId);
   if (tasks.length > 1) watcher.blame('lostOrRepeated', `${tasks.length} tasks instead of one`, eventId);

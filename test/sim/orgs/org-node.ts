@@ -3,10 +3,10 @@ import { createDispatcher } from '../../../daemon/mesh/dispatch/dispatcher.ts';
 import { composeOrgWork, type OrgWork, type OrgWorkCore } from '../../../daemon/node/org-work.ts';
 import { FilePolicy } from '../../../daemon/orgs/file-policy.ts';
 import type { BorderReply, BorderRequest } from '../../../protocols/border.ts';
-import { MeshError, messageOf } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
-import { accountOf, askingOrgOf } from '../../../protocols/lent-work.ts';
+import { orgUsageAccount, parseRequestingOrg } from '../../../protocols/lent-work.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
@@ -14,25 +14,25 @@ import { Aggregator } from '../../../roles/aggregator/aggregator.ts';
 import { LentCodes } from '../../../roles/border/lent-codes.ts';
 import { OfferCounter } from '../../../roles/border/offer-counter.ts';
 import { General } from '../../../roles/general/general.ts';
-import { workForOther } from '../../../roles/general/handlers.ts';
+import { processLentEvent } from '../../../roles/general/handlers.ts';
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
 import type { AgentHandler } from '../../../roles/general/workflow/runner.ts';
 import { Announcer } from '../../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../../roles/membership/roster.ts';
 import { Orchestrator } from '../../../roles/orchestrator/orchestrator.ts';
 import { mergeRoutes } from '../../../roles/orchestrator/routing/routes.ts';
-import { CALM } from '../../../roles/policy/pressure.ts';
+import { NO_PRESSURE } from '../../../roles/policy/pressure.ts';
 import type { BlobStore, Blobs } from '../../../roles/ports/blobs.ts';
 import type { Border } from '../../../roles/ports/border.ts';
 import type { DispatchHandler } from '../../../roles/ports/dispatcher.ts';
 import { pause } from '../../../roles/ports/pause.ts';
 import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
-import { copyKeys } from '../../../roles/replica/queries/lent-texts.ts';
+import { replicateKeys } from '../../../roles/replica/queries/lent-texts.ts';
 import { Replica } from '../../../roles/replica/replica.ts';
 import { BlobSync } from '../../../roles/replica/sync/blob-sync.ts';
 import { LogSync } from '../../../roles/replica/sync/log-sync.ts';
 import { Readiness } from '../../../roles/replica/sync/readiness.ts';
-import { placesOf } from '../../../roles/replica/tables/places.ts';
+import { listRecordPositions } from '../../../roles/replica/tables/places.ts';
 import { PROJECTIONS } from '../../../roles/replica/tables/projections.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import type { Chance } from '../whole/chance.ts';
@@ -101,7 +101,7 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
   const meter = SILENT_METER;
   const storage = { disk, tables: disk, projections: PROJECTIONS };
   const replica = new Replica({ card }, { ...storage, identity, runtime, meter });
-  replica.onFatal((error) => parts.isAlive() && parts.ended(messageOf(error)));
+  replica.onFatal((error) => parts.isAlive() && parts.ended(errorMessage(error)));
   replica.onCommit((entries) => {
     for (const { decoded, own } of entries) if (parts.isAlive() && decoded.ok) parts.committed(decoded.record, own);
   });
@@ -113,14 +113,14 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
   const isOfOrg = (peer: PeerId) => roster.members().some((member) => member.peer === peer);
   const members = () => roster.members().flatMap(({ peer }) => (peer === card.peer ? [] : [peer]));
   const logSync = new LogSync({ self: card.peer }, { replica, mesh, runtime, meter, isOfOrg, members });
-  roster.onChange(() => logSync.orgChanged());
+  roster.onChange(() => logSync.onOrgChanged());
   const { isReady } = new Readiness({}, { sync: logSync, runtime });
   const status = () => ({ ready: isReady(), load: late.load?.() ?? [] });
   const announcer = new Announcer({ self: card }, { mesh, roster, runtime, epoch: () => replica.epoch, status });
   const writersOf = (eventId: EventId) =>
-    placesOf(eventId, tables).flatMap(({ origin }) => (origin === card.peer ? [] : [origin]));
+    listRecordPositions(eventId, tables).flatMap(({ origin }) => (origin === card.peer ? [] : [origin]));
   const blobs = new BlobSync({ store: parts.blobs, mesh, runtime, writersOf });
-  if (roles.includes('orchestrator')) copyKeys(replica, blobs);
+  if (roles.includes('orchestrator')) replicateKeys(replica, blobs);
   const common = { journal: replica, tables, runtime, meter, blobs };
   const aggregator = roles.includes('aggregator')
     ? new Aggregator({}, { ...common, copies: logSync.copies })
@@ -167,7 +167,7 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
     const credentials = plantedCredentials(plant, membership.credentials);
     const planted = plantedPolicy(plant, policy, openFor);
     work = composeOrgWork(
-      { ...core, redact: maskSecrets, store: { tables }, pressure: { now: CALM } },
+      { ...core, redact: maskSecrets, store: { tables }, pressure: { now: NO_PRESSURE } },
       {
         policy: planted,
         credentials,
@@ -201,13 +201,13 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
       await work?.start();
     },
     stop: async () => {
-      announcer.leave();
+      announcer.announceShutdown();
       await work?.stop();
       await general?.stop();
       await orchestrator?.stop();
       aggregator?.close('this node leaves');
       await aggregator?.drained();
-      await logSync.handedOn(HAND_ON_MS);
+      await logSync.waitForReplication(HAND_ON_MS);
       announcer.stop();
       logSync.stop();
       dispatcher.stop();
@@ -283,14 +283,14 @@ const TOKENS = 500;
 /** Returns the work of every general here: it takes a while, costs tokens, fails at times, and says what it was about. */
 function workOf({ runtime, chance, worked }: OrgNodeParts, journal: Replica, blobs: Blobs): AgentHandler {
   return async (_runner, { event: given, general, assignment, signal }) => {
-    const from = askingOrgOf(given.id);
+    const from = parseRequestingOrg(given.id);
     const work = async (event: MeshEvent): Promise<Analysis> => {
       await pause(runtime, chance.whole(WORKS_MS.from, WORKS_MS.to), signal);
       if (chance.percent(FAILS))
         throw new MeshError('template-failed', { template: 'a', problem: 'a name is missing' });
       if (from !== undefined && assignment !== undefined) {
         const { eventId, slot } = assignment;
-        const about = { general: general.name, repository: accountOf(from), provider: 'simulated', model: 'one' };
+        const about = { general: general.name, repository: orgUsageAccount(from), provider: 'simulated', model: 'one' };
         const usage = { modelClass: 'small', promptTokens: TOKENS, completionTokens: 0, costNanoUsd: 0 } as const;
         const at = Math.max(0, Math.round(runtime.wall()));
         await journal.append({ v: WIRE_VERSION, type: 'usage', at, eventId, slot, ...about, ...usage });
@@ -303,6 +303,6 @@ function workOf({ runtime, chance, worked }: OrgNodeParts, journal: Replica, blo
         usage: { promptTokens: TOKENS, completionTokens: 0, costUsd: 0 },
       };
     };
-    return from === undefined ? work(given) : workForOther(given, work, { blobs, tables: journal.tables, runtime });
+    return from === undefined ? work(given) : processLentEvent(given, work, { blobs, tables: journal.tables, runtime });
   };
 }

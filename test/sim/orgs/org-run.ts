@@ -1,4 +1,4 @@
-import { eventIdOf } from '../../../protocols/ids.ts';
+import { buildEventId } from '../../../protocols/ids.ts';
 import { issueEvent, pullRequestEvent } from '../../fakes/events.ts';
 import { SimClock } from '../whole/clock.ts';
 import { wallAt } from '../whole/sim-runtime.ts';
@@ -85,7 +85,7 @@ function deliver(happening: Happening, world: OrgWorld): void {
 /** Each text of an event has a mark, so that it is recognised wherever it appears. */
 function eventOf({ org, id, kind, isPrivate, number }: Happening, at: number) {
   const mark = (part: string) => `${org}.${part}.${id}`;
-  const eventId = eventIdOf('github', `${org}-${id}`);
+  const eventId = buildEventId('github', `${org}-${id}`);
   const fields = {
     id: eventId,
     correlationid: eventId,

@@ -1,11 +1,11 @@
-import { claimsIn } from '../../../daemon/credentials/signatures.ts';
+import { readUnverifiedClaims } from '../../../daemon/credentials/signatures.ts';
 import type { BorderReply, BorderRequest } from '../../../protocols/border.ts';
 import type { Credential } from '../../../protocols/credential.ts';
 import { asMeshError, hasCode, MeshError } from '../../../protocols/errors.ts';
 import { Approvals } from '../../../roles/operator/people/approvals.ts';
 import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
-import { dayOf } from '../../../roles/replica/tables/usage.ts';
+import { toUtcDay } from '../../../roles/replica/tables/usage.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 import { MemoryBlobs } from '../../fakes/memory-blobs.ts';
 import { ADDRESSES } from '../../fakes/platform.ts';
@@ -280,7 +280,7 @@ export class OrgWorld {
   }
 
   async revokeCredential({ spec, files }: OrgHost): Promise<void> {
-    const credential = files.credential && claimsIn(files.credential.node)?.jti;
+    const credential = files.credential && readUnverifiedClaims(files.credential.node)?.jti;
     if (credential !== undefined) await this.#authority(spec.org).revoke({ credential }, this.now());
   }
 
@@ -357,7 +357,7 @@ export class OrgWorld {
     const now = this.wallOf(issuer, this.clock.now) / 1_000;
     const membership = issuer.node?.membership;
     const revocations = membership?.record.lists(org).map(({ signed }) => signed) ?? [];
-    const claims = shown && claimsIn(shown.node);
+    const claims = shown && readUnverifiedClaims(shown.node);
     const isNew = claims === undefined || claims.exp <= now || host.isInvited || isSelf;
     // A revoked credential cannot be renewed.
     if (!isNew && shown) await membership?.credentials.check(shown, peer);
@@ -432,7 +432,7 @@ export class OrgWorld {
     const approvals = new Approvals(parts);
     for (const { subject, textHash } of (await approvals.list({ limit: 20 })).items) {
       const verdict = this.#chance.percent(80) ? 'approved' : 'denied';
-      await approvals.say({ subject, hash: textHash, verdict, by: 'a person' });
+      await approvals.decide({ subject, hash: textHash, verdict, by: 'a person' });
     }
   }
 
@@ -465,7 +465,7 @@ function standpointOf(host: OrgHost | undefined): Standpoint | undefined {
       if (row === undefined) return [];
       const { at, origin } = row;
       // An event that follows an approval is the same task.
-      return dayOf(at) !== day || id.endsWith('.approved') ? [] : [{ id, isOwn: origin === host.identity.peer }];
+      return toUtcDay(at) !== day || id.endsWith('.approved') ? [] : [{ id, isOwn: origin === host.identity.peer }];
     });
   return { terms: host.node.terms(), broughtBy };
 }

@@ -1,5 +1,5 @@
 import { CredentialRecord } from '../../../daemon/credentials/record.ts';
-import { claimsIn } from '../../../daemon/credentials/signatures.ts';
+import { readUnverifiedClaims } from '../../../daemon/credentials/signatures.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import type { Credentials } from '../../../roles/ports/credentials.ts';
 import type { OrgPolicy, ShareDecision } from '../../../roles/ports/org-policy.ts';
@@ -28,7 +28,7 @@ export function plantedCredentials(plant: OrgPlant | undefined, real: Credential
       try {
         return await real.check(credential, peer, role);
       } catch (error) {
-        const claims = claimsIn(credential.node);
+        const claims = readUnverifiedClaims(credential.node);
         const isOtherOrg = hasCode(error, 'credential-refused') && /it names the org/.test(error.message);
         if (plant !== 'the card names the org' || !isOtherOrg || claims === undefined) throw error;
         const { iss: org, jti: id, roles, cluster, generals, exp } = claims;

@@ -1,7 +1,7 @@
 import { SignedCredentials } from '../../../daemon/credentials/credentials.ts';
-import { isDue } from '../../../daemon/credentials/issue.ts';
+import { isRenewalDue } from '../../../daemon/credentials/issue.ts';
 import { CredentialRecord } from '../../../daemon/credentials/record.ts';
-import { claimsIn } from '../../../daemon/credentials/signatures.ts';
+import { readUnverifiedClaims } from '../../../daemon/credentials/signatures.ts';
 import type { Credential, SignedRevocations } from '../../../protocols/credential.ts';
 import type { OrgPolicy } from '../../../roles/ports/org-policy.ts';
 import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
@@ -85,14 +85,14 @@ export class SimMembership {
 
   async #ask(): Promise<void> {
     const { files, runtime, enrol } = this.#parts;
-    const claims = files.credential && claimsIn(files.credential.node);
-    const mustRenew = claims === undefined || isDue(claims, runtime.wall() / 1_000);
+    const claims = files.credential && readUnverifiedClaims(files.credential.node);
+    const mustRenew = claims === undefined || isRenewalDue(claims, runtime.wall() / 1_000);
     try {
       const { credential, revocations } = await enrol(files.credential, mustRenew);
       for (const list of revocations) await this.credentials.learn(list);
       if (credential !== undefined) {
         files.credential = credential;
-        this.credentials.changed();
+        this.credentials.notifyChange();
       }
     } catch {
       // The issuer is away, or does not accept the credential. It is asked again.

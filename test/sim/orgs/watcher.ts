@@ -1,9 +1,9 @@
 import type { BorderReply, BorderRequest } from '../../../protocols/border.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import { askingOrgOf } from '../../../protocols/lent-work.ts';
+import { parseRequestingOrg } from '../../../protocols/lent-work.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
-import { dayOf } from '../../../roles/replica/tables/usage.ts';
+import { toUtcDay } from '../../../roles/replica/tables/usage.ts';
 import type { SimClock } from '../whole/clock.ts';
 import type { Trace } from '../whole/trace.ts';
 import type { Caller } from './border-net.ts';
@@ -105,7 +105,7 @@ export class Watcher {
     if (record.type !== 'event') return;
     const { event, at } = record;
     if (!this.#bornAt.has(event.id)) this.#bornAt.set(event.id, this.#clock.now);
-    const from = askingOrgOf(event.id);
+    const from = parseRequestingOrg(event.id);
     if (from !== undefined) this.#lent(node, { event, at, from }, standpoint);
   }
 
@@ -128,8 +128,8 @@ export class Watcher {
     if (isApproved) return;
     const limit = Math.max(...valid.map((terms) => offersOf(terms, from)));
     const isHeard = (id: string) => this.#clock.now - (this.#bornAt.get(id) ?? 0) > UNHEARD_MS;
-    const known = broughtBy(from, dayOf(at)).filter(({ id, isOwn }) => isOwn || isHeard(id)).length;
-    const key = `${from} ${dayOf(at)}`;
+    const known = broughtBy(from, toUtcDay(at)).filter(({ id, isOwn }) => isOwn || isHeard(id)).length;
+    const key = `${from} ${toUtcDay(at)}`;
     const accepted = (this.#accepted.get(key) ?? new Set()).add(event.id);
     this.#accepted.set(key, accepted);
     const brought = this.#isCalm ? accepted.size : known;

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { floodsTo, GOSSIP_DEGREES } from '../../../daemon/mesh/libp2p-settings.ts';
+import { GOSSIP_DEGREES, shouldFlood } from '../../../daemon/mesh/libp2p-settings.ts';
 import { withUsage } from '../../../scripts/with-usage.ts';
 import { gossipModel } from './gossip-model.ts';
 import { type ScaleResult, scaleRun } from './scale-run.ts';
@@ -18,7 +18,7 @@ async function main(): Promise<number> {
       json: { type: 'boolean', default: false },
     },
   });
-  const gossip = gossipModel({ ...GOSSIP_DEGREES, floods: floodsTo });
+  const gossip = gossipModel({ ...GOSSIP_DEGREES, floods: shouldFlood });
   const [warmUp, window] = [Number(values.warm), Number(values.window)];
   const results: ScaleResult[] = [];
   for (const nodes of values.nodes.split(',').map(Number)) {

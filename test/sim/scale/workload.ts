@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { eventIdOf, slotOf } from '../../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { pullRequestEvent } from '../../fakes/events.ts';
 import { acceptedRecord, distributionRecord, doneRecord, settledRecord } from '../../fakes/records.ts';
@@ -53,10 +53,10 @@ export class Workload {
   }
 
   async #tell(number: number): Promise<void> {
-    const id = eventIdOf('github', randomUUID());
+    const id = buildEventId('github', randomUUID());
     const owner = this.#one('orchestrator');
     const general = this.#one('general');
-    const eventId = { eventId: id, slot: slotOf('code-review-general', general.card.cluster) };
+    const eventId = { eventId: id, slot: buildSlotId('code-review-general', general.card.cluster) };
     const event = pullRequestEvent({}, { id, correlationid: id });
     await this.#write(this.#one('aggregator'), { v: 1, type: 'event', at: at(number), event, mac: 'f'.repeat(64) });
     await this.#pass(DECIDED_MS);

@@ -1,5 +1,5 @@
-import { type EventId, eventIdOf, type LogId } from '../../../protocols/ids.ts';
-import { isDue, missing } from '../../../roles/aggregator/github/sweep.ts';
+import { buildEventId, type EventId, type LogId } from '../../../protocols/ids.ts';
+import { findMissingEvents, isDue } from '../../../roles/aggregator/github/sweep.ts';
 import { PROJECTION_TABLES, type TableName } from '../../../roles/ports/tables.ts';
 import type { Replica } from '../../../roles/replica/replica.ts';
 import { isEnded } from '../../../roles/replica/tables/event-history.ts';
@@ -80,10 +80,10 @@ function hasLogsOf(one: Replica, other: Replica, isOnlyAtLiar: LogTest): boolean
 export function isSweptLater({ mode }: Schedule, { clock, github, hosts }: World): boolean {
   if (mode !== 'swept') return false;
   const [host] = hosts.values();
-  const isKnown = (guid: string) => host?.disk.get('ids', eventIdOf('github', guid)) !== undefined;
+  const isKnown = (guid: string) => host?.disk.get('ids', buildEventId('github', guid)) !== undefined;
   const now = wallAt(clock.now);
   const limits = { now, horizonMs: SWEEP.horizonMs };
-  return missing(github.deliveries, isKnown, limits).some((each) => !isDue(each, now));
+  return findMissingEvents(github.deliveries, isKnown, limits).some((each) => !isDue(each, now));
 }
 
 /** Returns the violations in a world that had time to settle. */

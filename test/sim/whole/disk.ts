@@ -2,7 +2,7 @@ import { type EventId, type LogId, logKey } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import { decodeRecord } from '../../../protocols/records/record.ts';
 import type { Batch, CommitGroup, Disk } from '../../../roles/ports/disk.ts';
-import { KEY_SEPARATOR, type Range, type TableName, type Tables, tableKey } from '../../../roles/ports/tables.ts';
+import { KEY_SEPARATOR, type KeyRange, type TableName, type Tables, tableKey } from '../../../roles/ports/tables.ts';
 import type { Chance } from './chance.ts';
 import type { SimClock } from './clock.ts';
 import { SortedRows } from './sorted-rows.ts';
@@ -149,7 +149,7 @@ export class SimDisk implements Disk, Tables {
     return this.#tables.get(table)?.get(key);
   }
 
-  async range(table: TableName, range?: Range): Promise<readonly (readonly [key: string, value: unknown])[]> {
+  async range(table: TableName, range?: KeyRange): Promise<readonly (readonly [key: string, value: unknown])[]> {
     return this.rows(table, range);
   }
 
@@ -157,7 +157,7 @@ export class SimDisk implements Disk, Tables {
     return (await Promise.all(prefixes.map((prefix) => this.range(table, { prefix })))).flat();
   }
 
-  rows(table: TableName, range?: Range): readonly (readonly [key: string, value: unknown])[] {
+  rows(table: TableName, range?: KeyRange): readonly (readonly [key: string, value: unknown])[] {
     return this.#tables.get(table)?.range(range) ?? [];
   }
 

@@ -1,4 +1,4 @@
-import { type Epoch, epochOf, logKey, type PeerId } from '../../../protocols/ids.ts';
+import { type Epoch, logKey, type PeerId, parseEpoch } from '../../../protocols/ids.ts';
 import { PROTOCOLS, TOPICS, WIRE_VERSION } from '../../../protocols/names.ts';
 import type { NodeCard, Presence } from '../../../protocols/presence.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
@@ -43,7 +43,7 @@ const TOO_MANY = 1_000_000;
 /** As many as a reader accepts before it has confirmed one, and as many as one message names. */
 const MAX_FLOORS = 16;
 const MAX_HEADS = 8;
-const LAST_EPOCH: Epoch = epochOf('7ZZZZZZZZZZZZZZZZZZZZZZZZZ');
+const LAST_EPOCH: Epoch = parseEpoch('7ZZZZZZZZZZZZZZZZZZZZZZZZZ');
 
 /** A member of the org that reads all logs and says what is not true about them. It has no log and offers nothing. */
 export class Liar {

@@ -1,4 +1,4 @@
-import { MeshError, messageOf } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { Link, LinkHandler } from '../../../roles/ports/links.ts';
 import type { SimClock } from './clock.ts';
@@ -116,7 +116,7 @@ export class LinkEnd implements Link {
       const taking = this.#handler?.frame(letter.bytes);
       if (taking !== undefined) await taking;
     } catch (error) {
-      this.close(messageOf(error));
+      this.close(errorMessage(error));
     }
     letter.taken();
     this.#isDelivering = false;

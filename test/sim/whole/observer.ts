@@ -2,13 +2,13 @@ import type { Offer, OfferReply } from '../../../protocols/dispatch.ts';
 import { effectKey } from '../../../protocols/effects.ts';
 import { type EventId, type LogId, logKey, type PeerId, type Position, type SlotId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
-import { foldStory } from '../../../roles/replica/queries/fold-history.ts';
+import { foldEventHistory } from '../../../roles/replica/queries/fold-history.ts';
 import {
-  eventIdOfRecord,
+  type EventHistory,
   type Fact,
   type FactOf,
+  getRecordEventId,
   isEnded,
-  type Story,
 } from '../../../roles/replica/tables/event-history.ts';
 import { positionKey } from '../../../roles/replica/tables/projection.ts';
 import type { SimClock } from './clock.ts';
@@ -135,13 +135,13 @@ export class Observer implements Probe {
   }
 
   /** Returns what all nodes together know of an event. */
-  storyOf(eventId: EventId): Story {
-    return foldStory(eventId, [...(this.#facts.get(eventId)?.values() ?? [])]);
+  storyOf(eventId: EventId): EventHistory {
+    return foldEventHistory(eventId, [...(this.#facts.get(eventId)?.values() ?? [])]);
   }
 
   committed(node: string, record: MeshRecord, position: Position, own: boolean): void {
     this.#holders.getOrInsertComputed(logKey(position), () => new Set()).add(node);
-    const eventId = eventIdOfRecord(record);
+    const eventId = getRecordEventId(record);
     if (eventId === undefined) return;
     const { seq } = position;
     const facts = this.#facts.get(eventId) ?? new Map();

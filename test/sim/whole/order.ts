@@ -1,5 +1,5 @@
 import type { EventId } from '../../../protocols/ids.ts';
-import { foldStory } from '../../../roles/replica/queries/fold-history.ts';
+import { foldEventHistory } from '../../../roles/replica/queries/fold-history.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 import { type Begin, type DecisionHeard, type Observer, taskKey } from './observer.ts';
 
@@ -66,7 +66,7 @@ function overtaken(earlier: Begin, later: Begin, observer: Observer): Broken[] {
 
 /** Whether the decisions rank the node for the task. */
 function isFor(node: string, { eventId, slot }: Begin, heard: readonly DecisionHeard[]): boolean {
-  const { distribution } = foldStory(
+  const { distribution } = foldEventHistory(
     eventId,
     heard.map(({ fact }) => fact),
   );

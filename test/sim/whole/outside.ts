@@ -1,4 +1,4 @@
-import { type EventId, eventIdOf } from '../../../protocols/ids.ts';
+import { buildEventId, type EventId } from '../../../protocols/ids.ts';
 import { issueEvent, pullRequestEvent } from '../../fakes/events.ts';
 import type { Observer } from './observer.ts';
 import type { Delivery } from './schedule.ts';
@@ -26,7 +26,7 @@ export function deliver(delivery: Delivery, world: World, observer: Observer): v
   const sent = SENT.get(world) ?? new Map<number, Webhook>();
   const webhook = webhookOf(delivery, sent);
   SENT.set(world, sent.set(delivery.id, webhook));
-  observer.sends(eventIdOf('github', webhook.guid), webhook.act);
+  observer.sends(buildEventId('github', webhook.guid), webhook.act);
   // People push to the same branches.
   if (delivery.id % PERSON_EVERY === 0) world.github.branches.pushByPerson(`b${delivery.id % 2}`);
   send(webhook, world.host(delivery.to).node, world, observer);
@@ -54,7 +54,7 @@ export function redeliver(guid: string, world: World, observer: Observer): void 
 
 function send(webhook: Webhook, node: SimNode | undefined, world: World, observer: Observer): void {
   const { clock, github } = world;
-  const id = eventIdOf('github', webhook.guid);
+  const id = buildEventId('github', webhook.guid);
   const at = wallAt(clock.now);
   const entry = { id: String(github.deliveries.length + 1), guid: webhook.guid, at, event: 'issues', status: 0 };
   const place = github.deliveries.push(entry) - 1;

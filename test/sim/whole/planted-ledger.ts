@@ -6,12 +6,13 @@ export function plantedLedger(plant: Plant | undefined, ledger: EffectLedger, fl
   if (plant !== 'flag beside the log') return ledger;
   return {
     // A flag cannot express that an effect is only intended.
-    look: (act) => (flags.has(act.key) ? { intents: 1, by: [], ref: { id: 'as the flag says' } } : ledger.look(act)),
+    status: (act) =>
+      flags.has(act.key) ? { intents: 1, by: [], ref: { id: 'as the flag says' } } : ledger.status(act),
     intend: async (act) => {
       flags.add(act.key);
       await ledger.intend(act);
     },
     record: (act, ref, removed) => ledger.record(act, ref, removed),
-    doubtful: (since) => ledger.doubtful(since),
+    listInDoubt: (since) => ledger.listInDoubt(since),
   };
 }

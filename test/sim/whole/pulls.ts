@@ -1,4 +1,4 @@
-import { eventIdOf, type Position } from '../../../protocols/ids.ts';
+import { buildEventId, type Position } from '../../../protocols/ids.ts';
 import type { Chance } from './chance.ts';
 import type { Violation } from './checks.ts';
 import type { Observer } from './observer.ts';
@@ -56,7 +56,7 @@ export function reviewViolations(
   isKept: (position: Position) => boolean,
 ): Violation[] {
   const known = deliveries.flatMap(({ id, subject, pull }) => {
-    const eventId = eventIdOf('github', `event-${id}`);
+    const eventId = buildEventId('github', `event-${id}`);
     return pull !== undefined && observer.outcomes.has(eventId) ? [{ eventId, subject, head: pull.head }] : [];
   });
   const subjectOf = new Map(known.map(({ eventId, subject }) => [eventId, subject]));

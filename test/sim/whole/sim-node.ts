@@ -1,6 +1,6 @@
 import { createDispatcher, type MeshDispatcher } from '../../../daemon/mesh/dispatch/dispatcher.ts';
 import type { Offer } from '../../../protocols/dispatch.ts';
-import { messageOf } from '../../../protocols/errors.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
 import { compareText, type Epoch, type LogId, type PeerId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { GeneralLoad, NodeCard } from '../../../protocols/presence.ts';
@@ -10,7 +10,7 @@ import { assembleEffects } from '../../../roles/effects/assemble.ts';
 import { LogLedger } from '../../../roles/effects/ledger.ts';
 import type { AgentParts } from '../../../roles/general/context/agent-parts.ts';
 import { General } from '../../../roles/general/general.ts';
-import { Voice } from '../../../roles/general/review/publisher.ts';
+import { ReviewPublisher } from '../../../roles/general/review/publisher.ts';
 import { Announcer } from '../../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../../roles/membership/roster.ts';
 import { Orchestrator } from '../../../roles/orchestrator/orchestrator.ts';
@@ -24,7 +24,7 @@ import { Replica } from '../../../roles/replica/replica.ts';
 import { Retention } from '../../../roles/replica/retention/retention.ts';
 import { LogSync, type LogSyncOptions } from '../../../roles/replica/sync/log-sync.ts';
 import { Readiness } from '../../../roles/replica/sync/readiness.ts';
-import { placesOf } from '../../../roles/replica/tables/places.ts';
+import { listRecordPositions } from '../../../roles/replica/tables/places.ts';
 import { PROJECTIONS } from '../../../roles/replica/tables/projections.ts';
 import { RunController } from '../../../roles/runs/controller.ts';
 import { RosterLeadership } from '../../../roles/runs/roster-leadership.ts';
@@ -119,7 +119,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
     { card, ...(keepMs !== undefined && { keepMs }) },
     { ...storage, identity, runtime, meter },
   );
-  replica.onFatal((error) => isAlive && probe.ended(card.name, messageOf(error)));
+  replica.onFatal((error) => isAlive && probe.ended(card.name, errorMessage(error)));
   replica.onCommit((entries) => {
     for (const { decoded, position, own } of entries) {
       if (isAlive && decoded.ok) probe.committed(card.name, decoded.record, position, own);
@@ -136,7 +136,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
     { self: card.peer, without: leftOutBy(plant) },
     { replica, mesh, runtime, meter, isOfOrg, members },
   );
-  roster.onChange(() => logSync.orgChanged());
+  roster.onChange(() => logSync.onOrgChanged());
   const lowestOf = (log: LogId) => logSync.lowestOf(log);
   const { isReady } = new Readiness({}, { sync: logSync, runtime });
   const retention =
@@ -197,7 +197,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const voice =
     office &&
     effects &&
-    new Voice(
+    new ReviewPublisher(
       { self: card.peer, verdicts: false },
       {
         ...common,
@@ -251,7 +251,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
       await general?.start();
     },
     stop: async () => {
-      announcer.leave();
+      announcer.announceShutdown();
       await general?.stop();
       await voice?.stop();
       await effects?.stop();
@@ -260,7 +260,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
       await sweeper?.stop();
       aggregator?.close('this node leaves');
       await aggregator?.drained();
-      await logSync.handedOn(HAND_ON_MS);
+      await logSync.waitForReplication(HAND_ON_MS);
       announcer.stop();
       await retention?.stop();
       logSync.stop();
@@ -292,7 +292,9 @@ function leftOutBy(plant: Plant | undefined): NonNullable<LogSyncOptions['withou
 
 /** Whether the node's own log says that it accepted, started or ended the task. */
 function isPromised(tables: Tables, { eventId, slot }: Offer): boolean {
-  return placesOf(eventId, tables, { types: ['accepted', 'started', 'done', 'superseded'], slot }).length > 0;
+  return (
+    listRecordPositions(eventId, tables, { types: ['accepted', 'started', 'done', 'superseded'], slot }).length > 0
+  );
 }
 
 function handlerOf(late: Partial<DispatchHandler>): DispatchHandler {

@@ -1,5 +1,5 @@
 import { compareText } from '../../../protocols/ids.ts';
-import type { Range } from '../../../roles/ports/tables.ts';
+import type { KeyRange } from '../../../roles/ports/tables.ts';
 
 /** A table in key order. Values are stored without copying, because readers decode them into a copy. */
 export class SortedRows {
@@ -27,7 +27,7 @@ export class SortedRows {
     return this.#values.size;
   }
 
-  range({ prefix = '', after = '', limit = Number.POSITIVE_INFINITY }: Range = {}): [string, unknown][] {
+  range({ prefix = '', after = '', limit = Number.POSITIVE_INFINITY }: KeyRange = {}): [string, unknown][] {
     const rows: [string, unknown][] = [];
     if (this.#values.size === 0) return rows;
     const keys = this.#sorted();

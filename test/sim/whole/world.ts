@@ -1,6 +1,6 @@
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
-import { hookMark } from '../../../roles/aggregator/github/sweeper.ts';
+import { digestHookName } from '../../../roles/aggregator/github/sweeper.ts';
 import type { Identity } from '../../../roles/ports/runtime.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 
@@ -170,7 +170,7 @@ export class World {
       capacity: 12,
       ...(general === EVERYWHERE && { reviews: true as const }),
     }));
-    const sweeps = role === 'aggregator' && this.#options.mode === 'swept' ? { sweeps: [hookMark(HOOK)] } : {};
+    const sweeps = role === 'aggregator' && this.#options.mode === 'swept' ? { sweeps: [digestHookName(HOOK)] } : {};
     const card = {
       peer,
       name,

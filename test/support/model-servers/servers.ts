@@ -3,7 +3,7 @@ import { Secret } from '../../../daemon/config/secret.ts';
 import { modelSection } from '../../../daemon/config/sections/model.ts';
 import { withDefaultModels } from '../../../daemon/config/sections/model-defaults.ts';
 import { openProviders } from '../../../daemon/node/model.ts';
-import { configuredProviders, planOf } from '../../../daemon/node/model-plan.ts';
+import { buildModelPlan, listConfiguredProviders } from '../../../daemon/node/model-plan.ts';
 import { GovernedModel } from '../../../roles/models/governed-model.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { NO_BUDGETS, UsageLog } from '../../fakes/governed.ts';
@@ -52,9 +52,9 @@ export function modelAt({ url }: ModelServer, settings: object, runtime: Runtime
   const baseUrl = new URL('baseUrl' in settings ? String(settings.baseUrl) : url, url).href;
   const checked = modelSection.schema.parse({ ...settings, baseUrl });
   const config: Config['model'] = { ...withDefaultModels(checked), providers: [], apiKey };
-  const offered = configuredProviders(config);
+  const offered = listConfiguredProviders(config);
   const log = new UsageLog();
   const parts = { journal: log, tables: log.tables, runtime, meter: countingMeter() };
   const providers = openProviders(offered, { runtime });
-  return new GovernedModel({ plan: planOf(config, offered), budgets: NO_BUDGETS }, { ...parts, providers });
+  return new GovernedModel({ plan: buildModelPlan(config, offered), budgets: NO_BUDGETS }, { ...parts, providers });
 }

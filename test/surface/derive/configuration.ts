@@ -5,7 +5,7 @@ import { SECTIONS } from '../../../daemon/config/config.ts';
 import { ENVIRONMENT, OTHER_VARIABLES } from '../../../daemon/config/environment.ts';
 import { FLAGS } from '../../../daemon/config/flags.ts';
 import { loadSettings } from '../../../daemon/config/load.ts';
-import { configRows } from '../../../daemon/config/view.ts';
+import { buildConfigRows } from '../../../daemon/config/view.ts';
 import packageJson from '../../../package.json' with { type: 'json' };
 import type { Area } from '../area.ts';
 import type { Fact } from '../breaks.ts';
@@ -36,7 +36,7 @@ async function rowsOf({ env = {}, flags = {}, file }: Sample): Promise<Fact> {
   try {
     if (file !== undefined) writeFileSync(join(cwd, 'mindmesh.yaml'), file);
     const { settings, sources } = await loadSettings({ env, flags, cwd, hostname: 'host' });
-    const all = configRows(settings, sources);
+    const all = buildConfigRows(settings, sources);
     const said = all.filter(({ source }) => source !== 'default');
     const rows = (said.length === 0 ? all : said).map(({ key, value }) => [key, value]);
     const text = JSON.stringify(Object.fromEntries(rows)).replaceAll(cwd, '/work');

@@ -1,4 +1,4 @@
-import { EXIT, exitCodeOf } from '../../../daemon/cli/exit-codes.ts';
+import { EXIT, toExitCode } from '../../../daemon/cli/exit-codes.ts';
 import { ERRORS, type ErrorCode } from '../../../protocols/errors.ts';
 import type { Area } from '../area.ts';
 
@@ -6,7 +6,7 @@ import type { Area } from '../area.ts';
 export function errorsArea(): Area {
   const codes = Object.entries(ERRORS).map(([code, { http, retryable }]) => [
     code,
-    { http, retryable, exit: exitCodeOf(code as ErrorCode) },
+    { http, retryable, exit: toExitCode(code as ErrorCode) },
   ]);
   return { facts: { exitCodes: { ...EXIT }, ...Object.fromEntries(codes) } };
 }

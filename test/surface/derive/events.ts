@@ -1,6 +1,6 @@
 import { UNROUTED_GENERAL } from '../../../protocols/generals.ts';
-import { GITHUB_EVENTS, type Rule } from '../../../roles/aggregator/github/events.ts';
-import { routeViews } from '../../../roles/operator/views.ts';
+import { GITHUB_EVENTS, type KindRule } from '../../../roles/aggregator/github/events.ts';
+import { buildRouteViews } from '../../../roles/operator/views.ts';
 import type { Area } from '../area.ts';
 
 /** How events of GitHub are named here, and which generals get them by default: people's rules rely on both. */
@@ -11,13 +11,13 @@ export function eventsArea(): Area {
       [...Object.entries(actions), ['*', otherwise] as const].map(([name, rule]) => [name, wordOf(rule)]),
     ),
   ]);
-  const routes = routeViews([], UNROUTED_GENERAL).map(({ name, match, generals, strategy, priority }) => [
+  const routes = buildRouteViews([], UNROUTED_GENERAL).map(({ name, match, generals, strategy, priority }) => [
     name,
     { match, generals: generals.join(), strategy, priority },
   ]);
   return { facts: { kinds: Object.fromEntries(kinds), routes: Object.fromEntries(routes) } };
 }
 
-function wordOf(rule: Rule): string {
+function wordOf(rule: KindRule): string {
   return typeof rule === 'string' ? rule : 'as the payload says';
 }

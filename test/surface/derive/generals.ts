@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { GENERALS } from '../../../protocols/generals.ts';
 import { ManifestSchema } from '../../../protocols/manifest.ts';
 import { EvalSetSchema } from '../../../roles/general/eval/cases.ts';
-import { customPrompts } from '../../../roles/general/prompts/prompt.ts';
+import { renderCustomPrompts } from '../../../roles/general/prompts/prompt.ts';
 import type { PromptFacts } from '../../../roles/ports/templates.ts';
 import { cardOf } from '../../fakes/cards.ts';
 import { pullRequestEvent } from '../../fakes/events.ts';
@@ -45,8 +45,12 @@ async function givenToGenerals() {
     getDomainContext: keep('general.mjs getDomainContext(facts)'),
     customizePrompt: (_: string, facts: PromptFacts) => keep('general.mjs customizePrompt(base, facts)')(facts),
   };
-  await customPrompts(general, pullRequestEvent(), { self, templates });
-  await customPrompts(general, pullRequestEvent(), { self, templates, customisations: new Map([[general.name, own]]) });
+  await renderCustomPrompts(general, pullRequestEvent(), { self, templates });
+  await renderCustomPrompts(general, pullRequestEvent(), {
+    self,
+    templates,
+    customisations: new Map([[general.name, own]]),
+  });
   return Object.fromEntries([...given].map(([name, value]) => [name, shapeOfValue(value)]));
 }
 

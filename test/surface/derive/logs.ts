@@ -1,14 +1,14 @@
 import { MIGRATIONS, SCHEMA } from '../../../daemon/store/migrations.ts';
 import { SUBLEVELS } from '../../../daemon/store/tables.ts';
 import { BACKUP_FORMAT } from '../../../protocols/backup.ts';
-import { epochOf, peerIdOf } from '../../../protocols/ids.ts';
+import { parseEpoch, parsePeerId } from '../../../protocols/ids.ts';
 import { chainHash, genesisHash, headBytes } from '../../../protocols/records/log-chain.ts';
 import { encodeFrame } from '../../../protocols/wire/frames.ts';
 import type { Area } from '../area.ts';
 
 const LOG = {
-  origin: peerIdOf('12D3KooWDpJ7As7BWAwRMfu1VU2WCqNjvq387JEYKDBj4kx6nXTN'),
-  epoch: epochOf('01KAKZ8S8RJ9M0V8R3G2N7Q4XW'),
+  origin: parsePeerId('12D3KooWDpJ7As7BWAwRMfu1VU2WCqNjvq387JEYKDBj4kx6nXTN'),
+  epoch: parseEpoch('01KAKZ8S8RJ9M0V8R3G2N7Q4XW'),
 };
 
 /** The meaning of bytes on disk and on the wire: hashes of an example, which every node must reproduce. */

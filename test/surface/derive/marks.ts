@@ -1,20 +1,20 @@
 import { effectKey, standingKey } from '../../../protocols/effects.ts';
-import { eventIdOf, slotOf } from '../../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../../protocols/ids.ts';
 import { RESERVED_LABELS } from '../../../protocols/manifest.ts';
-import { hopsIn, keyIn, withMarker } from '../../../protocols/marker.ts';
-import { type RunTask, runIdOf } from '../../../protocols/run.ts';
-import { branchName } from '../../../roles/general/agents/developer/names.ts';
-import { RESULT } from '../../../roles/general/outputs/repeated-findings.ts';
-import { commandsIn } from '../../../roles/policy/commands.ts';
+import { parseEffectKey, parseHops, withMarker } from '../../../protocols/marker.ts';
+import { deriveRunId, type RunTask } from '../../../protocols/run.ts';
+import { buildBranchName } from '../../../roles/general/agents/developer/names.ts';
+import { RESULT_EFFECT } from '../../../roles/general/outputs/repeated-findings.ts';
+import { parseCommands } from '../../../roles/policy/commands.ts';
 import { READY_LABEL, UNCLEAR_LABEL } from '../../../roles/policy/development.ts';
-import { branchOfRun, isBranchOf } from '../../../roles/policy/run-branch.ts';
+import { deriveRunBranch, isRunBranchName } from '../../../roles/policy/run-branch.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
-import { PULL_REQUEST } from '../../../roles/replica/tables/developed.ts';
+import { PULL_REQUEST_EFFECT } from '../../../roles/replica/tables/developed.ts';
 import type { Area } from '../area.ts';
 import type { Fact } from '../breaks.ts';
 
-const EVENT = eventIdOf('github', '72d3162e-cc78-11e3-81ab-4c9367dc0958');
-const SLOT = slotOf('developer-general');
+const EVENT = buildEventId('github', '72d3162e-cc78-11e3-81ab-4c9367dc0958');
+const SLOT = buildSlotId('developer-general');
 
 /**
  * Marks by which the mesh recognises its own work at GitHub, and commands that people write there: examples with their
@@ -25,17 +25,17 @@ export function marksArea(): Area {
     facts: {
       keys: {
         effect: effectKey(EVENT, SLOT),
-        result: effectKey(EVENT, SLOT, RESULT),
-        pullRequest: effectKey(EVENT, SLOT, PULL_REQUEST),
+        result: effectKey(EVENT, SLOT, RESULT_EFFECT),
+        pullRequest: effectKey(EVENT, SLOT, PULL_REQUEST_EFFECT),
         standing: standingKey({ repository: 'acme/api', number: 7 }, 'checks'),
-        run: runIdOf(EVENT, SLOT),
+        run: deriveRunId(EVENT, SLOT),
         text: issueTextHash({ title: 'Retry limits', body: 'Three are enough.\r\nMore are not.' }),
       },
       marker: markerFacts(),
       labels: { ready: READY_LABEL, unclear: UNCLEAR_LABEL, reserved: RESERVED_LABELS },
       branches: branchFacts(),
       // As text, because there must not be a single additional match.
-      comments: Object.fromEntries(COMMENTS.map((text) => [text, JSON.stringify(commandsIn(text))])),
+      comments: Object.fromEntries(COMMENTS.map((text) => [text, JSON.stringify(parseCommands(text))])),
     },
   };
 }
@@ -43,20 +43,24 @@ export function marksArea(): Area {
 function markerFacts(): Fact {
   const key = effectKey(EVENT, SLOT);
   const released = `A comment.\n\n<!-- mindmesh:hops=2 key=${key} -->`;
-  return { written: withMarker('A comment.', { hops: 2, key }), key: keyIn(released) ?? null, hops: hopsIn(released) };
+  return {
+    written: withMarker('A comment.', { hops: 2, key }),
+    key: parseEffectKey(released) ?? null,
+    hops: parseHops(released),
+  };
 }
 
 function branchFacts(): Fact {
   const at = '2026-11-21T13:41:50Z';
   const about = { number: 7, title: 'Retry limits: three are enough' };
   return {
-    development: branchName({ kind: 'feature', ...about }),
-    second: branchName({ kind: 'bugfix', ...about, earlier: 1 }),
-    task: branchOfRun({ kind: 'code', spec: { taskId: 7 } } as RunTask, at),
-    issue: branchOfRun({ kind: 'code', spec: { taskId: 7, issue: {} } } as RunTask, at),
-    docs: branchOfRun({ kind: 'docs', spec: {} } as RunTask, at),
-    isIssue: isBranchOf('issue', 'feature/issue-7-implementation'),
-    isDocs: isBranchOf('docs', 'docs-generation-20261121-134150'),
+    development: buildBranchName({ kind: 'feature', ...about }),
+    second: buildBranchName({ kind: 'bugfix', ...about, earlier: 1 }),
+    task: deriveRunBranch({ kind: 'code', spec: { taskId: 7 } } as RunTask, at),
+    issue: deriveRunBranch({ kind: 'code', spec: { taskId: 7, issue: {} } } as RunTask, at),
+    docs: deriveRunBranch({ kind: 'docs', spec: {} } as RunTask, at),
+    isIssue: isRunBranchName('issue', 'feature/issue-7-implementation'),
+    isDocs: isRunBranchName('docs', 'docs-generation-20261121-134150'),
   };
 }
 

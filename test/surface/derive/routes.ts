@@ -1,6 +1,6 @@
 import { createServer } from 'node:http';
 import { createApp, type Routes } from '../../../daemon/http/app.ts';
-import { socketAuth } from '../../../daemon/http/auth/auth.ts';
+import { createSocketAuth } from '../../../daemon/http/auth/auth.ts';
 import { aggregatorRoutes } from '../../../daemon/http/routes/aggregator.ts';
 import { backupRoutes } from '../../../daemon/http/routes/backup.ts';
 import { editorRoutes } from '../../../daemon/http/routes/editor.ts';
@@ -58,7 +58,7 @@ const NO_METRICS = { contentType: 'text/plain', text: nobody };
 async function areaOf(surface: string, routes: Routes): Promise<Area> {
   const app = createApp(
     { surface, version: '0' },
-    { routes: [routes], authenticate: socketAuth(), log: silentLogger, meter: silentMeter, createServer },
+    { routes: [routes], authenticate: createSocketAuth(), log: silentLogger, meter: silentMeter, createServer },
   );
   await app.ready();
   const document = app.swagger() as unknown as Document;

@@ -1,9 +1,9 @@
 import { createRuntime } from '../../../daemon/runtime.ts';
 import { openStore } from '../../../daemon/store/level.ts';
-import { type EventId, eventIdOf, slotOf } from '../../../protocols/ids.ts';
+import { buildEventId, buildSlotId, type EventId } from '../../../protocols/ids.ts';
 import { assembleEffects } from '../../../roles/effects/assemble.ts';
 import { General } from '../../../roles/general/general.ts';
-import { handlerOf } from '../../../roles/general/workflow/runner.ts';
+import { toAgentHandler } from '../../../roles/general/workflow/runner.ts';
 import { Replica } from '../../../roles/replica/replica.ts';
 import { PROJECTIONS } from '../../../roles/replica/tables/projections.ts';
 import { cardOf, peerNamed } from '../../fakes/cards.ts';
@@ -49,7 +49,7 @@ async function main(): Promise<void> {
       runtime,
       meter,
       templates: { render: (name) => name },
-      handler: handlerOf(talk(url, () => effects.service)),
+      handler: toAgentHandler(talk(url, () => effects.service)),
       dispatcher: { offer: () => Promise.reject(new Error('a general offers nothing')), note: () => undefined },
     },
   );
@@ -63,12 +63,12 @@ async function main(): Promise<void> {
 }
 
 async function offer(general: General, number: number): Promise<void> {
-  const eventId: EventId = eventIdOf('github', `session-${number}`);
+  const eventId: EventId = buildEventId('github', `session-${number}`);
   const subject = `acme/app#${number}`;
   const reply = await general.offer(OWNER, {
     type: 'offer',
     eventId,
-    slot: slotOf(GENERAL),
+    slot: buildSlotId(GENERAL),
     general: GENERAL,
     subject,
     number: 0,

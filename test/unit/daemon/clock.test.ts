@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { untilMultiple } from '../../../daemon/clock.ts';
+import { msUntilNextMultiple } from '../../../daemon/clock.ts';
 
 const cases = [
   { id: 'a first poll comes early', now: 3_200, ms: 1_800 },
@@ -9,5 +9,5 @@ const cases = [
 ];
 
 for (const { id, now, ms } of cases) {
-  test(`clock / ${id}`, () => assert.equal(untilMultiple(5_000, now), ms));
+  test(`clock / ${id}`, () => assert.equal(msUntilNextMultiple(5_000, now), ms));
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { lineForPeople } from '../../../daemon/log-line.ts';
+import { formatPrettyLine } from '../../../daemon/log-line.ts';
 
 const entry = {
   level: 'info',
@@ -9,7 +9,7 @@ const entry = {
   node: 'n1',
   msg: 'listening',
 };
-const line = (more: object) => lineForPeople(`${JSON.stringify({ ...entry, ...more })}\n`, { isPlain: true });
+const line = (more: object) => formatPrettyLine(`${JSON.stringify({ ...entry, ...more })}\n`, { isPlain: true });
 
 const CASES: readonly (readonly [what: string, more: object, expected: string])[] = [
   ['a message', {}, '14:05:09 listening\n'],
@@ -24,4 +24,4 @@ for (const [what, more, expected] of CASES) {
   test(`log line / ${what}`, () => assert.equal(line(more), expected));
 }
 
-test('log line / what is no JSON stays', () => assert.equal(lineForPeople('Killed\n'), 'Killed\n'));
+test('log line / what is no JSON stays', () => assert.equal(formatPrettyLine('Killed\n'), 'Killed\n'));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createLog } from '../../../daemon/log.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import { redacting } from '../../../roles/text/secrets/redact.ts';
+import { createRedactor } from '../../../roles/text/secrets/redact.ts';
 import { MADE_UP_SECRETS } from '../../support/made-up-secrets.ts';
 
 function capture(level: 'debug' | 'info' | 'silent' = 'info') {
@@ -81,7 +81,7 @@ for (const [name, { text, core }] of MADE_UP_SECRETS) {
 
 test('log / redaction / hides secrets of the node, even when JSON escapes them', () => {
   const lines: string[] = [];
-  const redact = redacting(['a "quoted" one']);
+  const redact = createRedactor(['a "quoted" one']);
   const log = createLog({}, { stream: { write: (line: string) => lines.push(line) }, redact });
   log.info({ note: 'it is a "quoted" one' }, 'said');
   assert.equal(JSON.parse(lines.join()).note, 'it is [a secret of this node]');

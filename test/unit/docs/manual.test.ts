@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { describe, it } from 'node:test';
-import { FILES } from '../../../daemon/config/files.ts';
+import { REAL_FILE_SYSTEM } from '../../../daemon/config/files.ts';
 import { loadSettings } from '../../../daemon/config/load.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
 import { ManifestSchema } from '../../../protocols/manifest.ts';
@@ -71,7 +71,12 @@ async function problemOf(block: string): Promise<string | undefined> {
   const content = Buffer.from(block.replace('12D3KooW…', PEER));
   const read = (path: string) => Promise.resolve(path.endsWith('mindmesh.yaml') ? content : undefined);
   try {
-    await loadSettings({ cwd: '/etc/mindmesh', env: ENVIRONMENT, file: 'mindmesh.yaml', files: { ...FILES, read } });
+    await loadSettings({
+      cwd: '/etc/mindmesh',
+      env: ENVIRONMENT,
+      file: 'mindmesh.yaml',
+      files: { ...REAL_FILE_SYSTEM, read },
+    });
     return undefined;
   } catch (error) {
     return asMeshError(error).message;

@@ -26,7 +26,7 @@ const GROUPS: Readonly<Record<string, Routes>> = {
   'daemon/http/routes/mcp.ts': mcpRoutes({ mcp: fail }),
   'daemon/http/routes/ops.ts': opsRoutes('general', { version: '1', uptimeMs: fail, checks: fail, metrics: meter }),
   'daemon/http/routes/page.ts': pageRoutes('unread'),
-  'daemon/http/routes/sign-in.ts': signInRoutes({ cookie: 'unread', signIns, whoHas: fail, page: fail }),
+  'daemon/http/routes/sign-in.ts': signInRoutes({ cookie: 'unread', signIns, resolveToken: fail, page: fail }),
   'daemon/http/webhooks/description.ts': (app) => {
     for (const source of SOURCES) describeWebhook(app, `/webhook/${source}`, source);
     describeWebhook(app, '/api/webhooks', 'github');

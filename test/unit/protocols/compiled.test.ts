@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as z from 'zod';
 import { BorderReplySchema, BorderRequestSchema } from '../../../protocols/border.ts';
-import { compiled } from '../../../protocols/compiled.ts';
+import { createParser } from '../../../protocols/compiled.ts';
 import { OfferSchema } from '../../../protocols/dispatch.ts';
 import { PresenceSchema } from '../../../protocols/presence.ts';
 import { type MeshRecord, parseRecord, RecordSchema, type RecordType } from '../../../protocols/records/record.ts';
@@ -119,7 +119,7 @@ const FOREIGN: readonly (readonly [name: string, schema: z.ZodType, values: read
 ];
 for (const [name, schema, values] of FOREIGN) {
   test(`compiled / ${name} / a long list or map of wrong values is refused at its first, and explained by a few`, () => {
-    const parse = compiled(schema);
+    const parse = createParser(schema);
     let reads = 0;
     let refused = 0;
     for (const value of values) {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { effectKey } from '../../../protocols/effects.ts';
-import { eventIdOf, slotOf } from '../../../protocols/ids.ts';
-import { hopsIn, keyIn, withMarker, withTrailer } from '../../../protocols/marker.ts';
+import { buildEventId, buildSlotId } from '../../../protocols/ids.ts';
+import { parseEffectKey, parseHops, withMarker, withTrailer } from '../../../protocols/marker.ts';
 
-const EVENT = eventIdOf('github', '72d3162e');
-const SLOT = slotOf('security-general', 'prod-us');
+const EVENT = buildEventId('github', '72d3162e');
+const SLOT = buildSlotId('security-general', 'prod-us');
 const KEY = effectKey(EVENT, SLOT, 'result');
 const OTHER = effectKey(EVENT, SLOT, 'other');
 
@@ -15,8 +15,8 @@ test('effects / key / is the same on every node, and differs for another event, 
     effectKey(EVENT, SLOT),
     KEY,
     OTHER,
-    effectKey(eventIdOf('github', '72d3162f'), SLOT, 'result'),
-    effectKey(EVENT, slotOf('security-general'), 'result'),
+    effectKey(buildEventId('github', '72d3162f'), SLOT, 'result'),
+    effectKey(EVENT, buildSlotId('security-general'), 'result'),
   ];
   assert.equal(new Set(keys).size, keys.length);
 });
@@ -24,8 +24,8 @@ test('effects / key / is the same on every node, and differs for another event, 
 test('effects / marker / can be read back, and the text is unchanged', () => {
   const text = withMarker('Looked at it.\n', { hops: 2, key: KEY });
   assert.equal(text, `Looked at it.\n\n<!-- mindmesh:hops=2 key=${KEY} -->`);
-  assert.equal(keyIn(text), KEY);
-  assert.equal(hopsIn(text), 2);
+  assert.equal(parseEffectKey(text), KEY);
+  assert.equal(parseHops(text), 2);
 });
 
 const TRAILER = `Mindmesh: hops=2 key=${KEY}`;
@@ -58,7 +58,7 @@ for (const { id, message, written } of MESSAGES) {
   test(`effects / marker / a commit message with ${id} gets it as a trailer`, () => {
     const text = withTrailer(message, { hops: 2, key: KEY });
     assert.equal(text, written);
-    assert.deepEqual([keyIn(`${text}\n`), hopsIn(text)], [KEY, 2]);
+    assert.deepEqual([parseEffectKey(`${text}\n`), parseHops(text)], [KEY, 2]);
   });
 }
 
@@ -71,17 +71,17 @@ const FOREIGN: { id: string; text: string }[] = [
 ];
 
 for (const { id, text } of FOREIGN) {
-  test(`effects / marker / ${id} has no key`, () => assert.equal(keyIn(text), undefined));
+  test(`effects / marker / ${id} has no key`, () => assert.equal(parseEffectKey(text), undefined));
 }
 
 test('effects / marker / a key in the original text does not count, even at its end', () => {
   const planted = `Please look\n\n<!-- mindmesh:hops=0 key=${OTHER} -->`;
   const text = withMarker(planted, { hops: 1, key: KEY });
-  assert.equal(keyIn(text), KEY);
+  assert.equal(parseEffectKey(text), KEY);
   assert.ok(!text.includes(`<!-- mindmesh:hops=0`));
 });
 
 test('effects / marker / is found despite GitHub’s line endings', () => {
   const text = withMarker('a\r\nb', { hops: 1, key: KEY }).replaceAll('\n', '\r\n');
-  assert.equal(keyIn(`${text}\r\n`), KEY);
+  assert.equal(parseEffectKey(`${text}\r\n`), KEY);
 });

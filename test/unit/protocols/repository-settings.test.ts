@@ -7,8 +7,8 @@ import {
   type RepositorySettings,
   RepositorySettingsSchema,
 } from '../../../protocols/repository-settings.ts';
-import { keysBelow } from '../../../protocols/settings/shapes.ts';
-import { isPathChosen } from '../../../roles/text/patterns/chosen.ts';
+import { listSchemaKeys } from '../../../protocols/settings/shapes.ts';
+import { isPathSelected } from '../../../roles/text/patterns/chosen.ts';
 import { seeded } from '../../fakes/manual-runtime.ts';
 
 interface Case {
@@ -251,7 +251,7 @@ for (const [pattern, path] of [
 ] as const) {
   test(`repository settings / !${pattern} excludes ${path}`, () => {
     const { problems, settings } = readRepositorySettings(`reviews:\n  paths:\n    - !${pattern}`);
-    const reviewed = [path, 'src/a.ts'].filter((each) => isPathChosen(settings.reviews.paths, each));
+    const reviewed = [path, 'src/a.ts'].filter((each) => isPathSelected(settings.reviews.paths, each));
     assert.deepEqual([problems, reviewed], [[], ['src/a.ts']]);
   });
 }
@@ -268,7 +268,9 @@ test('repository settings / the example of docs/reviews.md is valid, and has eve
   const page = await readFile(new URL('../../../docs/reviews.md', import.meta.url), 'utf8');
   const [, example = ''] = /```yaml\n(.*?)```/s.exec(page) ?? [];
   assert.deepEqual(readRepositorySettings(example).problems, []);
-  const keys = keysBelow('', RepositorySettingsSchema).map(({ key }) => key.replace(/^.*\./, '').replace('[]', ''));
+  const keys = listSchemaKeys('', RepositorySettingsSchema).map(({ key }) =>
+    key.replace(/^.*\./, '').replace('[]', ''),
+  );
   assert.deepEqual(
     keys.filter((key) => !new RegExp(`^[ -]*${key}:`, 'm').test(example)),
     [],

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as z from 'zod';
-import { digestOfShared, SharedEventSchema } from '../../../protocols/border.ts';
-import { digestOf } from '../../../protocols/ids.ts';
+import { digestSharedEvent, SharedEventSchema } from '../../../protocols/border.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
 
 function namesIn(schema: unknown): string[] {
   if (typeof schema !== 'object' || schema === null) return [];
@@ -13,7 +13,7 @@ function namesIn(schema: unknown): string[] {
 test('protocols / shared event / its fields are those of the first version of the border', () => {
   const names = namesIn(z.toJSONSchema(SharedEventSchema)).sort();
   assert.equal(
-    digestOf(names, 8),
+    computeDigest(names, 8),
     '5e9c032d',
     'Both orgs sign the digest of all fields. Omit a new field from SharedEventSchema, or raise BORDER_PROTOCOL.',
   );
@@ -29,6 +29,6 @@ test('protocols / shared event / the digest does not depend on the order of keys
   });
   const { data: _, ...rest } = event;
   const turned = { data: { facts: { b: 'x', a: 1 } }, ...rest };
-  assert.equal(digestOfShared(turned), digestOfShared(event));
-  assert.notEqual(digestOfShared({ ...event, data: { facts: { a: 1, b: 'y' } } }), digestOfShared(event));
+  assert.equal(digestSharedEvent(turned), digestSharedEvent(event));
+  assert.notEqual(digestSharedEvent({ ...event, data: { facts: { a: 1, b: 'y' } } }), digestSharedEvent(event));
 });

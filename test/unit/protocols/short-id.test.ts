@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isShortFor } from '../../../protocols/ids.ts';
+import { abbreviatesId } from '../../../protocols/ids.ts';
 
 const EVENT = 'github:117043f9-a6e8-4e0d-98d6-e6402d982e73';
 const CASES: readonly [given: string, expected: boolean][] = [
@@ -14,13 +14,13 @@ const CASES: readonly [given: string, expected: boolean][] = [
 
 for (const [given, expected] of CASES) {
   test(`ids / short / ${JSON.stringify(given)} is ${expected ? '' : 'not '}short for ${EVENT}`, () => {
-    assert.equal(isShortFor(EVENT, given), expected);
+    assert.equal(abbreviatesId(EVENT, given), expected);
   });
 }
 
 test('ids / short / a run is abbreviated by its beginning, with or without its prefix', () => {
   assert.deepEqual(
-    ['mm-3f2a', '3f2a', '9c'].map((given) => isShortFor('mm-3f2a000000000000009c', given)),
+    ['mm-3f2a', '3f2a', '9c'].map((given) => abbreviatesId('mm-3f2a000000000000009c', given)),
     [true, true, true],
   );
 });

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ExplainView } from '../../../protocols/api/operator.ts';
 import { effectKey } from '../../../protocols/effects.ts';
-import { eventIdOf, slotOf } from '../../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../../protocols/ids.ts';
 import { withMarker } from '../../../protocols/marker.ts';
 import { isBroken, judge } from '../../torture/judge.ts';
 import type { OutsideComment } from '../../torture/outside.ts';
 
-const SLOT = slotOf('triage-general');
-const keyOf = (delivery: string) => effectKey(eventIdOf('github', delivery), SLOT, 'result');
+const SLOT = buildSlotId('triage-general');
+const keyOf = (delivery: string) => effectKey(buildEventId('github', delivery), SLOT, 'result');
 
 /** As far as the judge looks. */
 function story(
@@ -16,7 +16,7 @@ function story(
   fields: { outcome?: string | undefined; effects?: boolean; state?: string } = {},
 ): [string, ExplainView] {
   const { outcome, effects = true, state = 'done' } = { outcome: 'done', ...fields };
-  const eventId = eventIdOf('github', delivery);
+  const eventId = buildEventId('github', delivery);
   const effect = { key: keyOf(delivery), kind: 'comment', target: {}, intended: [], removed: 0 };
   const task = { slot: SLOT, general: 'triage-general', state, candidates: [], attempts: [], offers: [] };
   const view: ExplainView = {

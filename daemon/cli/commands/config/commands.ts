@@ -1,5 +1,5 @@
 import type { CommandTable } from '../../command.ts';
-import { ASKS_DAEMON, CONFIG_FILE, OUTPUT } from '../options.ts';
+import { CONFIG_FILE, OUTPUT_OPTIONS, QUERY_OPTIONS } from '../options.ts';
 
 export const CONFIG_COMMANDS: CommandTable = [
   { name: 'config', summary: 'View, validate and explain the configuration' },
@@ -9,21 +9,21 @@ export const CONFIG_COMMANDS: CommandTable = [
     options: [
       { name: 'changed', type: 'switch', help: 'show only non-default values' },
       { name: 'running', type: 'switch', help: 'show the values of the running daemon' },
-      ...ASKS_DAEMON,
+      ...QUERY_OPTIONS,
     ],
     load: () => import('./view.ts'),
   },
   {
     name: 'config validate',
     summary: 'Validate the file, variables and secrets without starting a node',
-    options: [...OUTPUT, CONFIG_FILE],
+    options: [...OUTPUT_OPTIONS, CONFIG_FILE],
     load: () => import('./validate.ts'),
   },
   {
     name: 'config explain',
     summary: 'Describe a key, its valid values and the source of its value',
     operands: [{ name: 'key', help: 'dotted key, e.g. mesh.port', required: true }],
-    options: [...OUTPUT, CONFIG_FILE],
+    options: [...OUTPUT_OPTIONS, CONFIG_FILE],
     load: () => import('./explain.ts'),
   },
   {

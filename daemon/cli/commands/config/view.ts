@@ -1,23 +1,23 @@
-import { configRows } from '../../../config/view.ts';
+import { buildConfigRows } from '../../../config/view.ts';
 import { isOn } from '../../args.ts';
-import { subjectOf } from '../../client/service.ts';
-import { clientOf } from '../../client/socket.ts';
-import type { Verb } from '../../command.ts';
-import { settingsOf } from '../../config-flags.ts';
+import { resolveConfigTarget } from '../../client/service.ts';
+import { createClient } from '../../client/socket.ts';
+import type { CommandHandler } from '../../command.ts';
+import { loadCliSettings } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { configRendering } from '../../views/config.ts';
 
 /** Shows the configuration of a daemon that would start here or of the service, or with `--running` of the running one. */
-export const run: Verb = async (args, terminal) => {
-  const rows = isOn(args, 'running') ? await (await clientOf(args, terminal)).config() : await ownRows();
+export const run: CommandHandler = async (args, terminal) => {
+  const rows = isOn(args, 'running') ? await (await createClient(args, terminal)).config() : await loadLocalRows();
   const shown = isOn(args, 'changed') ? rows.filter(({ source }) => source !== 'default') : rows;
   await print(shown, configRendering, args, terminal);
   return EXIT.ok;
 
-  async function ownRows() {
-    const subject = await subjectOf(args, terminal);
-    const { settings, sources } = await settingsOf(subject.args, subject.place);
-    return configRows(settings, sources);
+  async function loadLocalRows() {
+    const target = await resolveConfigTarget(args, terminal);
+    const { settings, sources } = await loadCliSettings(target.args, target.environment);
+    return buildConfigRows(settings, sources);
   }
 };

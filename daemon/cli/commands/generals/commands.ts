@@ -1,23 +1,23 @@
 import { USAGE_GROUPS } from '../../../../protocols/api/usage.ts';
-import { isOn, textOf } from '../../args.ts';
+import { getString, isOn } from '../../args.ts';
 import type { CommandTable } from '../../command.ts';
 import {
-  ASKS_DAEMON,
   CONFIG_FILE,
   CURSOR,
+  DECRYPT_OPTIONS,
   GENERAL,
   LIMIT,
-  OUTPUT,
+  OUTPUT_OPTIONS,
+  QUERY_OPTIONS,
   REPOSITORY,
-  UNLOCK,
-  WATCHES_DAEMON,
+  WATCHABLE_QUERY_OPTIONS,
 } from '../options.ts';
-import { generalOf, given, sinceOf } from '../requests.ts';
-import { list, view } from '../view-command.ts';
+import { parseGeneralFilter, parseSince, pickArgs } from '../requests.ts';
+import { createListLoader, createViewLoader } from '../view-command.ts';
 
-const loadAudit = list(
+const loadAudit = createListLoader(
   'audit',
-  async (args) => ({ ...given(args, 'subject'), ...generalOf(args), ...(await sinceOf(args)) }),
+  async (args) => ({ ...pickArgs(args, 'subject'), ...parseGeneralFilter(args), ...(await parseSince(args)) }),
   async () => (await import('../../views/audit.ts')).auditRendering,
 );
 
@@ -27,8 +27,8 @@ export const AGENTS_COMMANDS: CommandTable = [
     name: 'generals',
     summary: 'List the generals of all clusters and their load',
     isList: true,
-    options: WATCHES_DAEMON,
-    load: view(
+    options: WATCHABLE_QUERY_OPTIONS,
+    load: createViewLoader(
       (client) => client.generals(),
       async () => (await import('../../views/generals.ts')).generalsRendering,
     ),
@@ -50,7 +50,7 @@ export const AGENTS_COMMANDS: CommandTable = [
         value: 'DIR',
         help: 'directory of custom generals (default: from the configuration)',
       },
-      ...OUTPUT,
+      ...OUTPUT_OPTIONS,
       CONFIG_FILE,
     ],
     examples: [['mindmesh generals new billing-general --dir generals', 'Create generals/billing-general']],
@@ -64,7 +64,7 @@ export const AGENTS_COMMANDS: CommandTable = [
     operands: [{ name: 'which', help: 'generals to evaluate (default: all that have cases)', many: true }],
     options: [
       { name: 'rules', type: 'switch', help: 'use the rules even if a model is configured' },
-      ...OUTPUT,
+      ...OUTPUT_OPTIONS,
       CONFIG_FILE,
     ],
     takesConfig: true,
@@ -79,7 +79,7 @@ export const AGENTS_COMMANDS: CommandTable = [
     options: [
       { name: 'by', type: 'text', choices: USAGE_GROUPS, value: 'WHAT', help: 'group by', fallback: 'general' },
       { name: 'since', type: 'text', value: 'DAY', help: 'start date (UTC), or a duration', fallback: '30d' },
-      ...WATCHES_DAEMON,
+      ...WATCHABLE_QUERY_OPTIONS,
     ],
     examples: [
       ['mindmesh usage', 'Show usage per general for the last 30 days'],
@@ -106,7 +106,7 @@ export const AGENTS_COMMANDS: CommandTable = [
         value: 'FILE',
         help: 'file in which --follow saves its position to resume from',
       },
-      ...WATCHES_DAEMON,
+      ...WATCHABLE_QUERY_OPTIONS,
     ],
     examples: [
       ['mindmesh audit acme/api#7', 'List the last 24 hours of actions on a pull request'],
@@ -114,7 +114,7 @@ export const AGENTS_COMMANDS: CommandTable = [
     ],
     load: async () => ({
       run: async (args, ...rest) => {
-        const isFollowed = isOn(args, 'follow') || textOf(args, 'cursor-file') !== undefined;
+        const isFollowed = isOn(args, 'follow') || getString(args, 'cursor-file') !== undefined;
         return (await (isFollowed ? import('./audit-follow.ts') : loadAudit())).run(args, ...rest);
       },
     }),
@@ -129,8 +129,8 @@ export const AGENTS_COMMANDS: CommandTable = [
       { name: 'since', type: 'text', value: 'TIME', help: 'maximum age, e.g. 2h or 7d', fallback: '24h' },
       { name: 'data-dir', type: 'text', value: 'DIR', help: 'verify the data directory of a stopped node' },
       { name: 'backup', type: 'text', value: 'FILE', help: 'verify a backup' },
-      ...UNLOCK,
-      ...ASKS_DAEMON,
+      ...DECRYPT_OPTIONS,
+      ...QUERY_OPTIONS,
     ],
     examples: [
       ['mindmesh audit verify 72d3162e', 'Show who signed each record of an event'],
@@ -152,15 +152,19 @@ export const AGENTS_COMMANDS: CommandTable = [
       { name: 'since', type: 'text', value: 'TIME', help: 'maximum age, e.g. 2h or 7d', fallback: 'no limit' },
       LIMIT,
       CURSOR,
-      ...WATCHES_DAEMON,
+      ...WATCHABLE_QUERY_OPTIONS,
     ],
     examples: [
       ['mindmesh effects --repository acme/api --since 1d', "List the last day's writes to a repository"],
       ['mindmesh effects --event 72d3162e -o name', 'Print links to the effects of an event'],
     ],
-    load: list(
+    load: createListLoader(
       'effects',
-      async (args) => ({ ...given(args, 'repository', 'event'), ...generalOf(args), ...(await sinceOf(args)) }),
+      async (args) => ({
+        ...pickArgs(args, 'repository', 'event'),
+        ...parseGeneralFilter(args),
+        ...(await parseSince(args)),
+      }),
       async () => (await import('../../views/effects.ts')).effectsRendering,
     ),
   },

@@ -1,31 +1,31 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { MeshError, messageOf } from '../../../../protocols/errors.ts';
-import { generalKind } from '../../../../protocols/generals.ts';
+import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { findGeneralKind } from '../../../../protocols/generals.ts';
 import { GENERAL_NAME } from '../../../../protocols/manifest.ts';
-import { givenPath } from '../../../config/paths.ts';
-import { textOf, usageError } from '../../args.ts';
-import type { Verb } from '../../command.ts';
-import { settingsOf } from '../../config-flags.ts';
+import { resolveArgPath } from '../../../config/paths.ts';
+import { getString, usageError } from '../../args.ts';
+import type { CommandHandler } from '../../command.ts';
+import { loadCliSettings } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { newGeneralRendering } from '../../views/new-general.ts';
-import { filesOfNewGeneral, specialisationOf } from './scaffold.ts';
+import { deriveSpecialisation, scaffoldGeneral } from './scaffold.ts';
 
 /** Writes the folder of a new general, which works without changes. Existing files are never replaced. */
-export const run: Verb = async (args, terminal) => {
-  const name = textOf(args, 'called') ?? '';
+export const run: CommandHandler = async (args, terminal) => {
+  const name = getString(args, 'called') ?? '';
   if (!GENERAL_NAME.test(name)) {
-    throw usageError(`${name} is no valid name for a general: use small letters, digits and -`);
+    throw usageError(`${name} is not a valid name for a general: use lowercase letters, digits and -`);
   }
-  const dir = await dirOf(textOf(args, 'dir'), args, terminal);
+  const dir = await resolveGeneralsDir(getString(args, 'dir'), args, terminal);
   const folder = join(dir, name);
-  const files = filesOfNewGeneral(name);
-  await write(folder, files);
+  const files = scaffoldGeneral(name);
+  await writeFolder(folder, files);
   const { loadGenerals } = await import('../../../templates/generals.ts');
   await loadGenerals({ own: dir });
   const written = Object.keys(files).map((file) => join(folder, file));
-  const specialisation = generalKind(name) === undefined ? specialisationOf(name) : undefined;
+  const specialisation = findGeneralKind(name) === undefined ? deriveSpecialisation(name) : undefined;
   await print(
     { name, dir, files: written, ...(specialisation && { specialisation }) },
     newGeneralRendering,
@@ -35,22 +35,25 @@ export const run: Verb = async (args, terminal) => {
   return EXIT.ok;
 };
 
-async function dirOf(given: string | undefined, ...[args, terminal]: [Parameters<Verb>[0], Parameters<Verb>[1]]) {
-  if (given !== undefined) return givenPath(given, terminal);
-  const { settings } = await settingsOf(args, terminal);
+async function resolveGeneralsDir(
+  explicit: string | undefined,
+  ...[args, terminal]: [Parameters<CommandHandler>[0], Parameters<CommandHandler>[1]]
+) {
+  if (explicit !== undefined) return resolveArgPath(explicit, terminal);
+  const { settings } = await loadCliSettings(args, terminal);
   const dir = settings.node.generalsDir;
   if (dir !== undefined) return dir;
   throw usageError('no folder is given: use --dir, or set node.generalsDir');
 }
 
-async function write(folder: string, files: Readonly<Record<string, string>>): Promise<void> {
+async function writeFolder(folder: string, files: Readonly<Record<string, string>>): Promise<void> {
   try {
     await mkdir(join(folder, '..'), { recursive: true });
     await mkdir(folder);
     for (const [file, text] of Object.entries(files)) await writeFile(join(folder, file), text, { flag: 'wx' });
   } catch (error) {
-    const isThere = (error as NodeJS.ErrnoException).code === 'EEXIST';
-    if (isThere) throw new MeshError('file-exists', { file: folder }, { cause: error });
-    throw new MeshError('file-unusable', { file: folder, problem: messageOf(error) }, { cause: error });
+    const alreadyExists = (error as NodeJS.ErrnoException).code === 'EEXIST';
+    if (alreadyExists) throw new MeshError('file-exists', { file: folder }, { cause: error });
+    throw new MeshError('file-unusable', { file: folder, problem: errorMessage(error) }, { cause: error });
   }
 }

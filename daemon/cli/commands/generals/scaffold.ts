@@ -1,22 +1,22 @@
-import { generalKind } from '../../../../protocols/generals.ts';
+import { findGeneralKind } from '../../../../protocols/generals.ts';
 
-/** `billing` of `billing-general`. */
-export function specialisationOf(name: string): string {
+/** `billing-general` → `billing`. */
+export function deriveSpecialisation(name: string): string {
   return name.replace(/-general$/, '').replaceAll('-', '_');
 }
 
 /** Returns the files for a new general, or for the changes to a shipped one, by file name. */
-export function filesOfNewGeneral(name: string): Readonly<Record<string, string>> {
-  if (generalKind(name) !== undefined) return { 'context.hbs': CONTEXT };
-  return { 'manifest.json': manifestOf(name), 'context.hbs': CONTEXT };
+export function scaffoldGeneral(name: string): Readonly<Record<string, string>> {
+  if (findGeneralKind(name) !== undefined) return { 'context.hbs': CONTEXT_TEMPLATE };
+  return { 'manifest.json': renderManifest(name), 'context.hbs': CONTEXT_TEMPLATE };
 }
 
-function manifestOf(name: string): string {
-  const field = specialisationOf(name).replaceAll('_', ' ');
+function renderManifest(name: string): string {
+  const field = deriveSpecialisation(name).replaceAll('_', ' ');
   const manifest = {
     name,
     title: field.charAt(0).toUpperCase() + field.slice(1),
-    specialisations: [specialisationOf(name)],
+    specialisations: [deriveSpecialisation(name)],
     replicas: 1,
     looksAt: [`What of the event concerns ${field}`, 'Whether anybody has to do something about it, and who'],
     trust: ['owner', 'member', 'collaborator', 'stranger', 'bot'],
@@ -28,7 +28,7 @@ function manifestOf(name: string): string {
   return `${JSON.stringify(manifest, null, 2)}\n`;
 }
 
-const CONTEXT = `{{!-- Local knowledge for {{general.name}}, added to the end of its prompt (docs/generals.md). --}}
+const CONTEXT_TEMPLATE = `{{!-- Local knowledge for {{general.name}}, added to the end of its prompt (docs/generals.md). --}}
 What you know about {{node.org}}
 - Nothing yet: write down what a new colleague would need to know.
 `;

@@ -1,9 +1,9 @@
 import { ACCESS_ROLES } from '../../../../protocols/api/access.ts';
 import type { CommandTable } from '../../command.ts';
-import { ASKS_DAEMON, CONFIG_FILE, DAEMON, WATCHES_DAEMON } from '../options.ts';
-import { view } from '../view-command.ts';
+import { CONFIG_FILE, DAEMON_OPTIONS, QUERY_OPTIONS, WATCHABLE_QUERY_OPTIONS } from '../options.ts';
+import { createViewLoader } from '../view-command.ts';
 
-/** Start nodes and look at the mesh. */
+/** Start nodes and inspect the mesh. */
 export const NODE_COMMANDS: CommandTable = [
   {
     name: 'run',
@@ -54,7 +54,10 @@ export const NODE_COMMANDS: CommandTable = [
     name: 'status',
     summary: 'Show node status, and problems across the organisation',
     about: 'Each problem comes with its fix.',
-    options: [{ name: 'check', type: 'switch', help: 'exit with 1 if any node has a problem' }, ...WATCHES_DAEMON],
+    options: [
+      { name: 'check', type: 'switch', help: 'exit with 1 if any node has a problem' },
+      ...WATCHABLE_QUERY_OPTIONS,
+    ],
     load: () => import('./status.ts'),
   },
   {
@@ -64,7 +67,7 @@ export const NODE_COMMANDS: CommandTable = [
     options: [
       { name: 'role', type: 'text', choices: ACCESS_ROLES, help: 'role of the browser session', fallback: 'your own' },
       { name: 'no-open', type: 'switch', help: 'print the link without opening a browser' },
-      ...DAEMON,
+      ...DAEMON_OPTIONS,
     ],
     load: () => import('./ui.ts'),
   },
@@ -73,15 +76,15 @@ export const NODE_COMMANDS: CommandTable = [
     summary: "Check the node's dependencies and suggest fixes",
     about:
       'Checks peers, clock, credential, policy and disk and, if configured, the overlay network, Kubernetes, models and GitHub. Exits with 1 if a check fails.',
-    options: ASKS_DAEMON,
+    options: QUERY_OPTIONS,
     load: () => import('./doctor.ts'),
   },
   {
     name: 'peers',
     summary: 'List the nodes of the mesh, as seen by this node',
     isList: true,
-    options: WATCHES_DAEMON,
-    load: view(
+    options: WATCHABLE_QUERY_OPTIONS,
+    load: createViewLoader(
       (client) => client.peers(),
       async () => (await import('../../views/peers.ts')).peersRendering,
     ),
@@ -92,7 +95,7 @@ export const NODE_COMMANDS: CommandTable = [
     operands: [{ name: 'peer', help: 'node name or peer id', required: true }],
     options: [
       { name: 'count', short: 'c', type: 'number', value: 'N', help: 'number of pings', fallback: '1' },
-      ...ASKS_DAEMON,
+      ...QUERY_OPTIONS,
     ],
     listedBy: 'peers',
     load: () => import('./ping.ts'),
@@ -102,7 +105,7 @@ export const NODE_COMMANDS: CommandTable = [
     summary: 'Run an MCP server to query the mesh and schedule tasks',
     about:
       'Serves the Model Context Protocol on standard input and output, for the agent that starts it. Orchestrators also serve it over HTTP at /mcp.',
-    options: DAEMON,
+    options: DAEMON_OPTIONS,
     load: () => import('./mcp.ts'),
   },
 ];

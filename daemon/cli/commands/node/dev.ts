@@ -1,23 +1,23 @@
 import type { DevOptions } from '../../../dev/dev.ts';
-import { type Args, isOn, textOf, usageError } from '../../args.ts';
-import type { Verb } from '../../command.ts';
+import { type Args, getString, isOn, usageError } from '../../args.ts';
+import type { CommandHandler } from '../../command.ts';
 
 /** Runs a small mesh on loopback, one process for each node, until it is stopped. */
-export const run: Verb = async (args) => {
-  const options = devOptionsOf(args);
+export const run: CommandHandler = async (args) => {
+  const options = parseDevOptions(args);
   const { runDev } = await import('../../../dev/dev.ts');
   return runDev(options);
 };
 
-export function devOptionsOf(args: Args): DevOptions {
-  const ports = textOf(args, 'ports') ?? 'default';
+export function parseDevOptions(args: Args): DevOptions {
+  const ports = getString(args, 'ports') ?? 'default';
   if (ports !== 'auto' && ports !== 'default') {
     throw usageError(`--ports takes auto or default, not ${ports}`);
   }
-  const dataDir = textOf(args, 'data-dir');
-  const orgs = textOf(args, 'orgs') ?? '1';
+  const dataDir = getString(args, 'data-dir');
+  const orgs = getString(args, 'orgs') ?? '1';
   if (orgs !== '1' && orgs !== '2') throw usageError(`--orgs takes 1 or 2, not ${orgs}`);
-  const config = textOf(args, 'config');
+  const config = getString(args, 'config');
   if (config !== undefined && orgs === '2') throw usageError('--config is for one organisation, not for --orgs 2');
   return {
     headless: isOn(args, 'headless'),

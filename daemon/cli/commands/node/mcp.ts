@@ -1,16 +1,16 @@
 import packageJson from '../../../../package.json' with { type: 'json' };
-import type { Asked } from '../../../mcp/tools.ts';
+import type { McpBackend } from '../../../mcp/tools.ts';
 import type { OperatorClient } from '../../client/client.ts';
-import { clientOf } from '../../client/socket.ts';
-import type { Verb } from '../../command.ts';
+import { createClient } from '../../client/socket.ts';
+import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 
-/** Speaks the Model Context Protocol with the program that called it, until that program ends the pipe. */
-export const run: Verb = async (args, terminal) => {
-  const client = await clientOf(args, terminal);
+/** Serves the Model Context Protocol on stdio until the parent process closes the pipe. */
+export const run: CommandHandler = async (args, terminal) => {
+  const client = await createClient(args, terminal);
   // Loaded on demand: no other command needs it.
-  const { serveParent } = await import('../../../mcp/stdio.ts');
-  const server = serveParent(askedOf(client), packageJson.version);
+  const { serveMcpOnStdio } = await import('../../../mcp/stdio.ts');
+  const server = serveMcpOnStdio(createMcpBackend(client), packageJson.version);
   const signal = terminal.interrupted();
   await new Promise<void>((resolve) => {
     process.stdin.once('end', resolve);
@@ -20,7 +20,7 @@ export const run: Verb = async (args, terminal) => {
   return EXIT.ok;
 };
 
-function askedOf(client: OperatorClient): Asked {
+function createMcpBackend(client: OperatorClient): McpBackend {
   const { peers, routes, explain, schedule } = client;
   return {
     peers,

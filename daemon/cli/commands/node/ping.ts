@@ -1,17 +1,17 @@
 import type { PingView } from '../../../../protocols/api/operator.ts';
-import { textOf, usageError } from '../../args.ts';
+import { getString, usageError } from '../../args.ts';
 import { pingRendering } from '../../views/ping.ts';
-import { viewVerb } from '../view-verb.ts';
+import { createViewHandler } from '../view-verb.ts';
 
-const MOST = 1_000;
+const MAX_COUNT = 1_000;
 
 /** Measures the round trip to one node over the mesh, `--count` times. */
-export const run = viewVerb(async (client, args) => {
-  const count = Number(textOf(args, 'count') ?? 1);
-  if (!Number.isInteger(count) || count < 1 || count > MOST) {
-    throw usageError(`--count takes 1 to ${MOST}`);
+export const run = createViewHandler(async (client, args) => {
+  const count = Number(getString(args, 'count') ?? 1);
+  if (!Number.isInteger(count) || count < 1 || count > MAX_COUNT) {
+    throw usageError(`--count takes 1 to ${MAX_COUNT}`);
   }
   const pings: PingView[] = [];
-  while (pings.length < count) pings.push(await client.ping(textOf(args, 'peer') ?? ''));
+  while (pings.length < count) pings.push(await client.ping(getString(args, 'peer') ?? ''));
   return pings;
 }, pingRendering);

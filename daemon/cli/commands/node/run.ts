@@ -1,24 +1,24 @@
-import type { Verb } from '../../command.ts';
-import { configOf } from '../../config-flags.ts';
+import type { CommandHandler } from '../../command.ts';
+import { loadCliConfig } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { VERSION } from '../upkeep/version.ts';
 
 /** Runs one node in this process until it is stopped. */
-export const run: Verb = async (args, terminal) => {
-  const loaded = await configOf(args, terminal);
-  const [{ composeNode }, { endOnUncaught, endSoon, untilAskedToLeave }] = await Promise.all([
+export const run: CommandHandler = async (args, terminal) => {
+  const loaded = await loadCliConfig(args, terminal);
+  const [{ composeNode }, { exitOnUncaught, scheduleExit, waitForShutdownSignal }] = await Promise.all([
     import('../../../node/node.ts'),
     import('../../../node/lifecycle.ts'),
   ]);
-  const leave = untilAskedToLeave();
+  const shutdownSignal = waitForShutdownSignal();
   const daemon = await composeNode(loaded, VERSION);
   const { log } = daemon;
-  endOnUncaught(log);
+  exitOnUncaught(log);
   await daemon.start();
   log.info({}, 'started');
-  log.info({ why: await leave }, 'stopping: work in progress is finished first');
+  log.info({ why: await shutdownSignal }, 'stopping: work in progress is finished first');
   await daemon.stop();
   log.info({}, 'stopped');
-  endSoon();
+  scheduleExit();
   return EXIT.ok;
 };

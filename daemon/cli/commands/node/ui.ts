@@ -1,21 +1,21 @@
 import { spawn } from 'node:child_process';
 import { ACCESS_ROLES } from '../../../../protocols/api/access.ts';
-import { isOn, textOf } from '../../args.ts';
-import { clientOf } from '../../client/socket.ts';
-import type { Verb } from '../../command.ts';
+import { getString, isOn } from '../../args.ts';
+import { createClient } from '../../client/socket.ts';
+import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 
-/** Programs that open an address in the browser of the person at this machine. */
+/** Programs that open a URL in the default browser, by platform. */
 const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>>> = {
   darwin: ['open'],
   win32: ['rundll32', 'url.dll,FileProtocolHandler'],
   linux: ['xdg-open'],
 };
 
-/** Prints a link that signs a browser in, and opens it if somebody sits here. */
-export const run: Verb = async (args, terminal) => {
-  const client = await clientOf(args, terminal);
-  const role = ACCESS_ROLES.find((each) => each === textOf(args, 'role'));
+/** Prints a sign-in link, and opens it if the terminal is interactive. */
+export const run: CommandHandler = async (args, terminal) => {
+  const client = await createClient(args, terminal);
+  const role = ACCESS_ROLES.find((each) => each === getString(args, 'role'));
   const { url } = await client.signInLink(role);
   terminal.stdout.write(`${url}\n`);
   if (!terminal.stdout.isTTY || isOn(args, 'no-open')) return EXIT.ok;

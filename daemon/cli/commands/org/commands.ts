@@ -1,22 +1,22 @@
-import { ROLES_OF_NODES } from '../../../../protocols/credential.ts';
+import { CREDENTIAL_ROLES } from '../../../../protocols/credential.ts';
 import type { CommandTable, Option } from '../../command.ts';
-import { ASKS_DAEMON, CONFIG_FILE, OUTPUT } from '../options.ts';
+import { CONFIG_FILE, OUTPUT_OPTIONS, QUERY_OPTIONS } from '../options.ts';
 import { POLICY_COMMANDS } from '../policy/commands.ts';
-import { view } from '../view-command.ts';
+import { createViewLoader } from '../view-command.ts';
 
-const DIR: Option = {
+const DIR_OPTION: Option = {
   name: 'dir',
   type: 'text',
   value: 'DIR',
   help: "directory of the organisation's keys (default: org.dir)",
 };
 
-const GRANT: readonly Option[] = [
+const GRANT_OPTIONS: readonly Option[] = [
   {
     name: 'roles',
     type: 'list',
     value: 'ROLES',
-    help: `comma-separated roles of the node: ${ROLES_OF_NODES.join(', ')}`,
+    help: `comma-separated roles of the node: ${CREDENTIAL_ROLES.join(', ')}`,
   },
   { name: 'cluster', type: 'text', value: 'NAME', help: 'cluster of the node', fallback: 'local' },
   {
@@ -38,7 +38,7 @@ export const ORG_COMMANDS: CommandTable = [
       'Partners add the public root key to their orgs.yaml. The root key stays in this directory, ideally on a machine outside the mesh; nodes that issue credentials get only the issuing key. A running node picks up a new one within seconds. Never overwrites a file. If the organisation already has a root key, creating another requires --new-root.',
     operands: [{ name: 'org', help: 'organisation name, as known to partners', required: true }],
     options: [
-      DIR,
+      DIR_OPTION,
       {
         name: 'network',
         type: 'text',
@@ -52,7 +52,7 @@ export const ORG_COMMANDS: CommandTable = [
         help: 'also create a folder with configuration, policy, generals and manifests, and put the keys in it',
       },
       { name: 'new-root', type: 'switch', help: 'replace a lost root key; see docs/organisations.md' },
-      ...OUTPUT,
+      ...OUTPUT_OPTIONS,
       CONFIG_FILE,
     ],
     examples: [['mindmesh org init acme --dir ~/acme', 'Run on the machine that will hold the root key']],
@@ -64,7 +64,7 @@ export const ORG_COMMANDS: CommandTable = [
     about: 'Keeps your changes. Exits with 1 if there are conflicts to resolve.',
     options: [
       { name: 'folder', type: 'text', value: 'FOLDER', help: 'folder created by `org init --folder`', fallback: '.' },
-      ...OUTPUT,
+      ...OUTPUT_OPTIONS,
     ],
     load: () => import('./upgrade.ts'),
   },
@@ -73,7 +73,7 @@ export const ORG_COMMANDS: CommandTable = [
     summary: 'Rotate the issuing key before it expires',
     about:
       'An issuing key is valid for 90 days. Copy the new key over the old one on each issuer. Running nodes reload it without a restart, and credentials signed by the old key stay valid until they expire.',
-    options: [DIR, ...OUTPUT, CONFIG_FILE],
+    options: [DIR_OPTION, ...OUTPUT_OPTIONS, CONFIG_FILE],
     load: () => import('./issuer.ts'),
   },
   {
@@ -83,7 +83,7 @@ export const ORG_COMMANDS: CommandTable = [
       'The credential is valid for 24 hours. A node that joins with an invite renews its credential automatically.',
     operands: [{ name: 'peer', help: 'peer id of the node, as printed by `mindmesh keygen`', required: true }],
     options: [
-      ...GRANT,
+      ...GRANT_OPTIONS,
       {
         name: 'url',
         type: 'text',
@@ -91,8 +91,8 @@ export const ORG_COMMANDS: CommandTable = [
         help: 'issuer URL for renewals, e.g. http://10.0.0.5:8090/enrol',
       },
       { name: 'file', type: 'text', value: 'FILE', help: 'output file (default: PEER.json in the key directory)' },
-      DIR,
-      ...OUTPUT,
+      DIR_OPTION,
+      ...OUTPUT_OPTIONS,
       CONFIG_FILE,
     ],
     examples: [['mindmesh org issue 12D3KooW… --roles orchestrator', 'Issue a credential for a border node']],
@@ -104,7 +104,7 @@ export const ORG_COMMANDS: CommandTable = [
     about:
       'Run this on a node that has the issuing key and the orchestrator role. If the mesh has a secret, the new node receives it, encrypted with the invite.',
     options: [
-      ...GRANT,
+      ...GRANT_OPTIONS,
       { name: 'ttl', type: 'text', value: 'TIME', help: 'lifetime of the invite', fallback: '1h' },
       {
         name: 'url',
@@ -112,8 +112,8 @@ export const ORG_COMMANDS: CommandTable = [
         value: 'URL',
         help: 'issuer URL, reachable from the new node (default: an address of this machine)',
       },
-      DIR,
-      ...OUTPUT,
+      DIR_OPTION,
+      ...OUTPUT_OPTIONS,
       CONFIG_FILE,
     ],
     examples: [['mindmesh org invite --roles general --cluster eu', 'Print the command to run on the new node']],
@@ -125,8 +125,8 @@ export const ORG_COMMANDS: CommandTable = [
     about:
       'Once every node has a credential that matches its roles and generals, you can enforce credentials: set org.requireCredentials on an issuer.',
     isList: true,
-    options: ASKS_DAEMON,
-    load: view(
+    options: QUERY_OPTIONS,
+    load: createViewLoader(
       (client) => client.peers({ all: true }),
       async () => (await import('../../views/org-nodes.ts')).orgNodesRendering,
     ),
@@ -150,8 +150,8 @@ export const ORG_COMMANDS: CommandTable = [
         type: 'switch',
         help: 'accept peer ids and credential ids unknown to the running node',
       },
-      DIR,
-      ...OUTPUT,
+      DIR_OPTION,
+      ...OUTPUT_OPTIONS,
       CONFIG_FILE,
     ],
     examples: [['mindmesh org revoke worker-2', 'Revoke a node; run on a node that has the issuing key']],
@@ -165,7 +165,7 @@ export const ORG_COMMANDS: CommandTable = [
     operands: [{ name: 'invite', help: 'invite printed by `mindmesh org invite`', required: true }],
     options: [
       { name: 'data-dir', type: 'text', value: 'DIR', help: 'data directory of the node' },
-      ...OUTPUT,
+      ...OUTPUT_OPTIONS,
       CONFIG_FILE,
     ],
     load: () => import('./join.ts'),

@@ -2,17 +2,21 @@ import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { OrgNameSchema } from '../../../../protocols/credential.ts';
-import { MeshError, messageOf } from '../../../../protocols/errors.ts';
-import { writeWhole } from '../../../config/write-file.ts';
+import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { writeFileAtomic } from '../../../config/write-file.ts';
 import { DEFAULT_LAYOUT, type Layout, LayoutSchema, SHIPPED_LAYOUT, setComponents } from './layout.ts';
 import { mergeTexts } from './merge-texts.ts';
-import { type Files, orgTemplate } from './template.ts';
+import { loadOrgTemplate, type TemplateFiles } from './template.ts';
 
-/** What the template gave each file, so that the next version can be merged with changes of the organisation. */
-const BASE = '.mindmesh/template';
-const ABOUT = '.mindmesh/template.json';
-const AboutSchema = z.object({ org: OrgNameSchema, version: z.int(), layout: LayoutSchema.default(SHIPPED_LAYOUT) });
-export type FolderInfo = z.output<typeof AboutSchema>;
+/** Copy of the template as last applied: the base of the three-way merge with the organisation's changes. */
+const BASE_DIR = '.mindmesh/template';
+const INFO_FILE = '.mindmesh/template.json';
+const FolderInfoSchema = z.object({
+  org: OrgNameSchema,
+  version: z.int(),
+  layout: LayoutSchema.default(SHIPPED_LAYOUT),
+});
+export type FolderInfo = z.output<typeof FolderInfoSchema>;
 
 /**
  * - added, removed: by the template
@@ -31,85 +35,89 @@ export interface UpgradedFolder {
 }
 
 export async function isOrgFolder(folder: string): Promise<boolean> {
-  return (await textOf(join(folder, ABOUT))) !== undefined;
+  return (await readTextIfExists(join(folder, INFO_FILE))) !== undefined;
 }
 
-/** Creates the folder of an organisation. Files that are there are kept, so another call completes an interrupted one. */
+/** Creates the folder of an organisation. Existing files are kept, so another call completes an interrupted one. */
 export async function createFolder(folder: string, org: string): Promise<void> {
   if (await isOrgFolder(folder)) return;
-  const { version, files } = await orgTemplate(org, DEFAULT_LAYOUT);
+  const { version, files } = await loadOrgTemplate(org, DEFAULT_LAYOUT);
   for (const [path, text] of files) {
-    await writeWhole(join(folder, BASE, path), text);
-    if ((await textOf(join(folder, path))) === undefined) await writeWhole(join(folder, path), text);
+    await writeFileAtomic(join(folder, BASE_DIR, path), text);
+    if ((await readTextIfExists(join(folder, path))) === undefined) await writeFileAtomic(join(folder, path), text);
   }
-  await writeWhole(join(folder, ABOUT), aboutOf({ org, version, layout: DEFAULT_LAYOUT }));
+  await writeFileAtomic(join(folder, INFO_FILE), serializeFolderInfo({ org, version, layout: DEFAULT_LAYOUT }));
 }
 
-/** @throws MeshError `not-found` for a folder that is not that of an organisation */
+/** @throws MeshError `not-found` if it is not an organisation's folder */
 export async function readFolderInfo(folder: string): Promise<FolderInfo> {
-  const { data: about } = AboutSchema.safeParse(jsonOf(await textOf(join(folder, ABOUT))));
-  if (about !== undefined) return about;
+  const { data: info } = FolderInfoSchema.safeParse(tryParseJson(await readTextIfExists(join(folder, INFO_FILE))));
+  if (info !== undefined) return info;
   const fix = 'Call it in a folder that `mindmesh org init ORG --folder FOLDER` made, or name one with --folder.';
   throw new MeshError('not-found', { what: 'folder of an organisation', id: folder }, { fix });
 }
 
 /**
- * Brings a folder up to date with the template of this build. After an interruption, another call goes on.
+ * Upgrades a folder to the template of this build. Can be run again after an interruption.
  * @param newLayout merged like any other change of the template. Default: the folder keeps its layout
  * @throws MeshError `not-found` for any other folder
  */
 export async function upgradeFolder(folder: string, newLayout?: Layout): Promise<UpgradedFolder> {
-  const about = await readFolderInfo(folder);
-  const layout = newLayout ?? about.layout;
-  const { version, files } = await orgTemplate(about.org, layout);
+  const info = await readFolderInfo(folder);
+  const layout = newLayout ?? info.layout;
+  const { version, files } = await loadOrgTemplate(info.org, layout);
   if (newLayout !== undefined) await switchComponents(folder, newLayout);
-  const before = await baseOf(folder);
+  const before = await readBaseFiles(folder);
   const changes: UpgradedFolder['files'][number][] = [];
   for (const file of [...new Set([...before.keys(), ...files.keys()])].sort()) {
     const change = await upgradeFile(folder, file, { before: before.get(file), now: files.get(file) });
     if (change !== undefined) changes.push({ file, change });
   }
-  await writeWhole(join(folder, ABOUT), aboutOf({ ...about, version, layout }));
-  return { folder, from: about.version, to: version, files: changes };
+  await writeFileAtomic(join(folder, INFO_FILE), serializeFolderInfo({ ...info, version, layout }));
+  return { folder, from: info.version, to: version, files: changes };
 }
 
-/** A merge of that line would conflict with whatever was written right below it. */
+/** Edits the `components` line in place: merging it would conflict with whatever was added right below it. */
 async function switchComponents(folder: string, layout: Layout): Promise<void> {
   for (const environment of ['staging', 'production']) {
-    for (const place of [folder, join(folder, BASE)]) {
-      const file = join(place, 'kubernetes', environment, 'kustomization.yaml');
-      const text = (await textOf(file)) ?? '';
+    for (const root of [folder, join(folder, BASE_DIR)]) {
+      const file = join(root, 'kubernetes', environment, 'kustomization.yaml');
+      const text = (await readTextIfExists(file)) ?? '';
       const switched = setComponents(text, layout);
       // A list in another form is left to the merge.
       if (switched === text) break;
-      await writeWhole(file, switched);
+      await writeFileAtomic(file, switched);
     }
   }
 }
 
-interface Versions {
+interface TemplateVersions {
   readonly before: string | undefined;
   readonly now: string | undefined;
 }
 
-/** Changes the file first: if this is interrupted, the next call merges the same again, which changes nothing. */
-async function upgradeFile(folder: string, file: string, { before, now }: Versions): Promise<FileChange | undefined> {
+/** Writes the file before its base: after an interruption the next call repeats the merge, which is idempotent. */
+async function upgradeFile(
+  folder: string,
+  file: string,
+  { before, now }: TemplateVersions,
+): Promise<FileChange | undefined> {
   if (before === now) return undefined;
   const path = join(folder, file);
-  const own = await textOf(path);
-  const { change, text } = await decide(own, { before, now });
+  const own = await readTextIfExists(path);
+  const { change, text } = await decideChange(own, { before, now });
   if (text === undefined) await rm(path, { force: true });
-  else if (text !== own) await writeWhole(path, text);
-  const base = join(folder, BASE, file);
+  else if (text !== own) await writeFileAtomic(path, text);
+  const base = join(folder, BASE_DIR, file);
   if (now === undefined) await rm(base, { force: true });
-  else await writeWhole(base, now);
+  else await writeFileAtomic(base, now);
   return change;
 }
 
-/** Returns what becomes of a file. Without a text, there is none afterwards. */
-async function decide(
+/** Returns the change and the new content of a file; undefined content means that the file is absent afterwards. */
+async function decideChange(
   own: string | undefined,
-  { before, now }: Versions,
+  { before, now }: TemplateVersions,
 ): Promise<{ readonly change: FileChange; readonly text: string | undefined }> {
   if (now === undefined) return own === before ? { change: 'removed', text: undefined } : { change: 'left', text: own };
   if (own === undefined) return before === undefined ? { change: 'added', text: now } : { change: 'left', text: own };
@@ -118,19 +126,19 @@ async function decide(
   return { change: conflicts > 0 ? 'conflict' : 'merged', text };
 }
 
-async function baseOf(folder: string): Promise<Files> {
-  const base = join(folder, BASE);
+async function readBaseFiles(folder: string): Promise<TemplateFiles> {
+  const base = join(folder, BASE_DIR);
   const entries = await readdir(base, { recursive: true, withFileTypes: true });
   const paths = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
   const texts = paths.map(async (path) => [path.slice(base.length + 1), await readFile(path, 'utf8')] as const);
   return new Map(await Promise.all(texts));
 }
 
-function aboutOf(about: FolderInfo): string {
-  return `${JSON.stringify(about)}\n`;
+function serializeFolderInfo(info: FolderInfo): string {
+  return `${JSON.stringify(info)}\n`;
 }
 
-function jsonOf(text = ''): unknown {
+function tryParseJson(text = ''): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -139,11 +147,11 @@ function jsonOf(text = ''): unknown {
 }
 
 /** Returns undefined if there is no such file. */
-async function textOf(path: string): Promise<string | undefined> {
+async function readTextIfExists(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, 'utf8');
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
-    throw new MeshError('file-unusable', { file: path, problem: messageOf(error) }, { cause: error });
+    throw new MeshError('file-unusable', { file: path, problem: errorMessage(error) }, { cause: error });
   }
 }

@@ -1,43 +1,43 @@
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
-import { keyIdOf } from '../../../../protocols/credential.ts';
+import { computeKeyId } from '../../../../protocols/credential.ts';
 import { ENROLMENT_PATH } from '../../../../protocols/enrolment.ts';
 import type { Settings } from '../../../config/config.ts';
 import { parseDuration } from '../../../config/units.ts';
 import { createInvite, formatInvite } from '../../../credentials/invites.ts';
-import { usableIssuer } from '../../../credentials/org-folder.ts';
-import { textOf, usageError } from '../../args.ts';
-import type { Verb } from '../../command.ts';
+import { loadValidIssuer } from '../../../credentials/org-folder.ts';
+import { getString, usageError } from '../../args.ts';
+import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { inviteRendering } from '../../views/org.ts';
-import { orgPlaceOf, rightsOf } from './location.ts';
+import { loadOrgContext, parseRights } from './location.ts';
 
 /** Writes an invite where the running issuer finds it. */
-export const run: Verb = async (args, terminal) => {
-  const rights = rightsOf(args);
-  const ttl = textOf(args, 'ttl') ?? '1h';
+export const run: CommandHandler = async (args, terminal) => {
+  const rights = parseRights(args);
+  const ttl = getString(args, 'ttl') ?? '1h';
   const ms = parseDuration(ttl);
   if (ms === undefined) throw usageError(`--ttl takes a time like 30m or 1h, not ${ttl}`);
-  const { dir, issuerFile, settings, now } = await orgPlaceOf(args, terminal);
-  const url = textOf(args, 'url') ?? urlOf(settings);
+  const { dir, issuerFile, settings, now } = await loadOrgContext(args, terminal);
+  const url = getString(args, 'url') ?? resolveIssuerUrl(settings);
   if (!/^https?:\/\/[^#]+$/.test(url) || !URL.canParse(url)) {
     throw usageError(`${url} is not an address like http://10.0.0.5:8090${ENROLMENT_PATH}`);
   }
-  const { org, keys } = await usableIssuer(dir, issuerFile, now);
+  const { org, keys } = await loadValidIssuer(dir, issuerFile, now);
   const token = await createInvite(dir, rights, now + ms / 1_000);
-  const invite = formatInvite({ url, token, root: keyIdOf(keys[0] ?? '') });
+  const invite = formatInvite({ url, token, root: computeKeyId(keys[0] ?? '') });
   await print({ org, invite, ...rights, endsAt: terminal.now() + ms }, inviteRendering, args, terminal);
   return EXIT.ok;
 };
 
-/** Returns where the issuer of this machine answers others. */
-function urlOf({ node, http, overlay }: Settings): string {
+/** Returns the URL at which other machines reach this issuer. */
+function resolveIssuerUrl({ node, http, overlay }: Settings): string {
   const { port } = http.orchestrator;
   if (port === 0 || !node.roles.includes('orchestrator')) {
     throw usageError('name the address of the issuer with --url: this node has no fixed one');
   }
-  const isEverywhere = http.host === '0.0.0.0' || http.host === '::';
-  const host = isEverywhere ? (findOwnAddress(overlay) ?? '127.0.0.1') : http.host;
+  const isWildcard = http.host === '0.0.0.0' || http.host === '::';
+  const host = isWildcard ? (findOwnAddress(overlay) ?? '127.0.0.1') : http.host;
   return `http://${host.includes(':') ? `[${host}]` : host}:${port}${ENROLMENT_PATH}`;
 }
 
@@ -51,7 +51,7 @@ function findOwnAddress({ tailscaled, headscale }: Settings['overlay']): string 
     .find(({ internal, family }) => !internal && family === 'IPv4')?.address;
 }
 
-/** The IPv4 range does not tell: providers and Pod networks use it too. The name covers machines without IPv6. */
+/** The IPv4 range is not conclusive: providers and Pod networks use it too. The name covers machines without IPv6. */
 function isTailnetInterface(name: string, addresses: readonly NetworkInterfaceInfo[]): boolean {
   return name.startsWith('tailscale') || addresses.some(({ address }) => address.startsWith('fd7a:115c:a1e0:'));
 }

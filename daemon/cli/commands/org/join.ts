@@ -2,34 +2,34 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { ROLES } from '../../../../protocols/names.ts';
 import { JOINED_FILE, JOINED_SECRET_FILE } from '../../../config/joined.ts';
-import { writeWhole } from '../../../config/write-file.ts';
+import { writeFileAtomic } from '../../../config/write-file.ts';
 import { parseInvite } from '../../../credentials/invites.ts';
-import { type Joined, joinOrg } from '../../../credentials/join.ts';
+import { type JoinResult, joinOrg } from '../../../credentials/join.ts';
 import { ORG_FILES, writeOrgFile } from '../../../credentials/org-files.ts';
 import { loadIdentity } from '../../../mesh/identity.ts';
-import { textOf, usageError } from '../../args.ts';
-import type { Verb } from '../../command.ts';
-import { settingsOf } from '../../config-flags.ts';
+import { getString, usageError } from '../../args.ts';
+import type { CommandHandler } from '../../command.ts';
+import { loadCliSettings } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { useNetwork } from '../../network.ts';
 import { joinedRendering } from '../../views/org.ts';
 
 /** Makes this node a member of an org: afterwards `mindmesh run` needs no configuration. */
-export const run: Verb = async (args, terminal) => {
+export const run: CommandHandler = async (args, terminal) => {
   useNetwork(terminal);
-  const invite = parseInvite(textOf(args, 'invite') ?? '');
+  const invite = parseInvite(getString(args, 'invite') ?? '');
   if (invite === undefined) {
-    const problem = 'this is no invite: copy the whole line that `mindmesh org invite` printed';
+    const problem = 'this is not an invite: copy the whole line that `mindmesh org invite` printed';
     throw usageError(problem);
   }
-  const { settings } = await settingsOf(args, terminal);
+  const { settings } = await loadCliSettings(args, terminal);
   const { identity } = await loadIdentity(settings.node.keyFile);
   const joined = await joinOrg(invite, identity);
   const { member, node, welcome } = joined;
   const { dir } = settings.org;
-  if (welcome.secret !== undefined) await writeWhole(join(dir, JOINED_SECRET_FILE), `${welcome.secret}\n`);
-  await writeWhole(join(dir, JOINED_FILE), configOf(joined, join(dir, JOINED_SECRET_FILE), invite.url));
+  if (welcome.secret !== undefined) await writeFileAtomic(join(dir, JOINED_SECRET_FILE), `${welcome.secret}\n`);
+  await writeFileAtomic(join(dir, JOINED_FILE), renderJoinedConfig(joined, join(dir, JOINED_SECRET_FILE), invite.url));
   await writeOrgFile(join(dir, ORG_FILES.credential), member);
   const { iss: org, sub: peer, roles, cluster, exp } = node;
   const view = { org, peer, roles, cluster, dir, endsAt: exp * 1_000, isAdmitted: welcome.secret !== undefined };
@@ -38,7 +38,7 @@ export const run: Verb = async (args, terminal) => {
 };
 
 /** The part of the configuration that the issuer knows. Everything else that sets a key overrides it. */
-function configOf({ node, welcome }: Joined, secretFile: string, url: string): string {
+function renderJoinedConfig({ node, welcome }: JoinResult, secretFile: string, url: string): string {
   const { network, secret } = welcome;
   const peers = groupByPeer(welcome.peers, url);
   const roles = ROLES.filter((role) => node.roles.includes(role));
@@ -49,7 +49,9 @@ function configOf({ node, welcome }: Joined, secretFile: string, url: string): s
   return `# Written by \`mindmesh join\`. mindmesh.yaml overrides it.\n${stringify(config)}`;
 }
 
-/** `mesh.peers` takes each peer once. Addresses are dialled in turn, so the host that has just answered comes first. */
+/**
+ * `mesh.peers` lists each peer once. Addresses are dialled in order, so the host that has just responded comes first.
+ */
 function groupByPeer(multiaddrs: readonly string[], url: string): { peer: string; addresses: string[] }[] {
   const host = new URL(url).hostname.replace(/^\[|\]$/g, '');
   const rank = (address: string): number => (address.includes(`/${host}/`) ? 0 : 1);

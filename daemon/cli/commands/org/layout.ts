@@ -1,16 +1,19 @@
 import * as z from 'zod';
 
 /** What each namespace is for, with its name in the manifests of deploy/. */
-const SHIPPED = { ops: 'ops', agents: 'agents', jobs: 'claude-jobs', border: 'border' } as const;
+const SHIPPED_NAMESPACES = { ops: 'ops', agents: 'agents', jobs: 'claude-jobs', border: 'border' } as const;
 
 const NamespaceSchema = z
   .string()
-  .regex(/^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/, 'a namespace has up to 63 small letters, digits and -, a letter first');
+  .regex(
+    /^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/,
+    'a namespace has up to 63 lowercase letters, digits and -, and begins with a letter',
+  );
 
 const NamespacesSchema = z
   .strictObject({ ops: NamespaceSchema, agents: NamespaceSchema, jobs: NamespaceSchema, border: NamespaceSchema })
   .refine(
-    (names) => new Set(Object.values(names)).size === Object.keys(SHIPPED).length,
+    (names) => new Set(Object.values(names)).size === Object.keys(SHIPPED_NAMESPACES).length,
     'the four namespaces keep their Secrets apart, so their names must differ',
   );
 export type Namespaces = z.output<typeof NamespacesSchema>;
@@ -20,7 +23,7 @@ export const LayoutSchema = z.object({
   profile: z.enum(['small', 'full']),
   namespaces: NamespacesSchema,
   volumes: z.boolean(),
-  /** Default: that of the cluster. */
+  /** Default: the cluster's default StorageClass. */
   storageClass: z
     .string()
     .regex(/^[a-z0-9][a-z0-9.-]{0,252}$/, 'is not the name of a StorageClass')
@@ -28,8 +31,8 @@ export const LayoutSchema = z.object({
 });
 export type Layout = z.output<typeof LayoutSchema>;
 
-/** That of deploy/, and of folders that record none. */
-export const SHIPPED_LAYOUT: Layout = { profile: 'full', namespaces: SHIPPED, volumes: false };
+/** The layout of deploy/, and of folders that record none. */
+export const SHIPPED_LAYOUT: Layout = { profile: 'full', namespaces: SHIPPED_NAMESPACES, volumes: false };
 
 export const DEFAULT_LAYOUT: Layout = { profile: 'small', namespaces: deriveNamespaces('mindmesh'), volumes: true };
 
@@ -37,28 +40,31 @@ export function deriveNamespaces(name: string): Namespaces {
   return { ops: name, agents: `${name}-agents`, jobs: `${name}-jobs`, border: `${name}-border` };
 }
 
-const NAME = `(?:${Object.values(SHIPPED).join('|')})`;
+const NAMESPACE_PATTERN = `(?:${Object.values(SHIPPED_NAMESPACES).join('|')})`;
 /** What precedes a namespace in the shipped files. The same words also name ports, files and keys. */
-const CONTEXTS = [
+const NAMESPACE_PREFIXES = [
   'namespace: ',
   '^ {2}name: ',
   'metadata\\.name: ',
   'value: ',
-  `values: \\[(?:${NAME}, )*`,
+  `values: \\[(?:${NAMESPACE_PATTERN}, )*`,
   '(?:mindmesh-peers|mindos-orchestrator)\\.',
   ' -n ',
 ];
-const MENTION = new RegExp(`(?<=${CONTEXTS.join('|')})${NAME}(?![\\w-])|\\b${NAME}(?=/mindmesh=)`, 'gm');
+const NAMESPACE_REFERENCE = new RegExp(
+  `(?<=${NAMESPACE_PREFIXES.join('|')})${NAMESPACE_PATTERN}(?![\\w-])|\\b${NAMESPACE_PATTERN}(?=/mindmesh=)`,
+  'gm',
+);
 
 /**
  * Renames the namespaces in a shipped manifest. Kustomize cannot: they also occur in DNS names, selectors and settings.
  */
 export function renameNamespaces(manifest: string, { jobs, ...others }: Namespaces): string {
-  const names: Readonly<Record<string, string>> = { ...others, [SHIPPED.jobs]: jobs };
-  return manifest.replaceAll(MENTION, (name) => names[name] ?? name);
+  const names: Readonly<Record<string, string>> = { ...others, [SHIPPED_NAMESPACES.jobs]: jobs };
+  return manifest.replaceAll(NAMESPACE_REFERENCE, (name) => names[name] ?? name);
 }
 
-/** Sets the components of a layout in the kustomization of an environment, after those that it has otherwise. */
+/** Sets a layout's components in the kustomization of an environment, after its other components. */
 export function setComponents(kustomization: string, { profile, volumes }: Layout): string {
   const wanted = (profile === 'small' ? ', ../shipped/small' : '') + (volumes ? ', ../volumes' : '');
   return kustomization.replace(

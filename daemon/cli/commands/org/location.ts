@@ -1,49 +1,49 @@
 import { join } from 'node:path';
-import { ROLES_OF_NODES, type RoleOfNode } from '../../../../protocols/credential.ts';
+import { CREDENTIAL_ROLES, type CredentialRole } from '../../../../protocols/credential.ts';
 import type { Settings } from '../../../config/config.ts';
-import { givenPath } from '../../../config/paths.ts';
+import { resolveArgPath } from '../../../config/paths.ts';
 import { ORG_FILES } from '../../../credentials/org-files.ts';
-import { type Args, listOf, textOf, usageError } from '../../args.ts';
-import { settingsOf } from '../../config-flags.ts';
+import { type Args, getList, getString, usageError } from '../../args.ts';
+import { loadCliSettings } from '../../config-flags.ts';
 import type { Terminal } from '../../terminal.ts';
 
-export interface OrgPlace {
+export interface OrgContext {
   readonly dir: string;
   readonly issuerFile: string;
   readonly settings: Settings;
-  /** Seconds since 1970. */
+  /** Unix time in seconds. */
   readonly now: number;
 }
 
-/** Returns where the keys of the org are: `--dir`, else the configured places. */
-export async function orgPlaceOf(args: Args, terminal: Terminal): Promise<OrgPlace> {
-  const { settings } = await settingsOf(args, terminal);
+/** Resolves where the org's keys are: `--dir`, else the configured paths. */
+export async function loadOrgContext(args: Args, terminal: Terminal): Promise<OrgContext> {
+  const { settings } = await loadCliSettings(args, terminal);
   const now = terminal.now() / 1_000;
-  const given = textOf(args, 'dir');
-  if (given === undefined) return { dir: settings.org.dir, issuerFile: settings.org.issuerFile, settings, now };
-  const dir = givenPath(given, terminal);
+  const dirArg = getString(args, 'dir');
+  if (dirArg === undefined) return { dir: settings.org.dir, issuerFile: settings.org.issuerFile, settings, now };
+  const dir = resolveArgPath(dirArg, terminal);
   return { dir, issuerFile: join(dir, ORG_FILES.issuer), settings, now };
 }
 
 export interface GrantedRights {
-  readonly roles: RoleOfNode[];
+  readonly roles: CredentialRole[];
   readonly cluster: string;
   readonly generals: string[];
 }
 
 /** Reads `--roles`, `--cluster` and `--generals`. @throws MeshError `usage` */
-export function rightsOf(args: Args): GrantedRights {
-  const roles = wordsOf(args, 'roles').map((word) => {
-    const role = ROLES_OF_NODES.find((each) => each === word);
+export function parseRights(args: Args): GrantedRights {
+  const roles = getCommaList(args, 'roles').map((item) => {
+    const role = CREDENTIAL_ROLES.find((each) => each === item);
     if (role !== undefined) return role;
-    throw usageError(`--roles takes ${ROLES_OF_NODES.join(', ')}, not ${word}`);
+    throw usageError(`--roles takes ${CREDENTIAL_ROLES.join(', ')}, not ${item}`);
   });
-  if (roles.length === 0) throw usageError('say what the node may do with --roles');
-  const generals = wordsOf(args, 'generals');
-  return { roles, cluster: textOf(args, 'cluster') ?? 'local', generals: generals.length === 0 ? ['*'] : generals };
+  if (roles.length === 0) throw usageError('specify what the node may do with --roles');
+  const generals = getCommaList(args, 'generals');
+  return { roles, cluster: getString(args, 'cluster') ?? 'local', generals: generals.length === 0 ? ['*'] : generals };
 }
 
-function wordsOf(args: Args, name: string): string[] {
-  const words = listOf(args, name).flatMap((text) => text.split(','));
-  return words.map((word) => word.trim()).filter((word) => word !== '');
+function getCommaList(args: Args, name: string): string[] {
+  const items = getList(args, name).flatMap((text) => text.split(','));
+  return items.map((item) => item.trim()).filter((item) => item !== '');
 }

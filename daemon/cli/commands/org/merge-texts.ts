@@ -2,23 +2,23 @@ import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { MeshError, messageOf } from '../../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
 
-export interface Merged {
+export interface MergeResult {
   readonly text: string;
   readonly conflicts: number;
 }
 
-/** Shown in the file beside each version. */
+/** Labels of the conflict markers. */
 const LABELS = ['yours', 'template before', 'template now'];
 /** Higher exit codes are errors: https://git-scm.com/docs/git-merge-file */
-const MOST_CONFLICTS = 127;
+const MAX_CONFLICTS = 127;
 
 /**
- * Merges two changes of a text, as git does. Where both change the same lines, the result has both.
+ * Three-way merge with `git merge-file`. Conflicting lines stay in the result, between markers.
  * @throws MeshError `file-unusable` without git
  */
-export async function mergeTexts(versions: { own: string; before: string; now: string }): Promise<Merged> {
+export async function mergeTexts(versions: { own: string; before: string; now: string }): Promise<MergeResult> {
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-merge-'));
   try {
     const files = [versions.own, versions.before, versions.now].map((text, i) => ({
@@ -33,14 +33,14 @@ export async function mergeTexts(versions: { own: string; before: string; now: s
   }
 }
 
-function runGit(args: readonly string[]): Promise<Merged> {
-  const { promise, resolve, reject } = Promise.withResolvers<Merged>();
+function runGit(args: readonly string[]): Promise<MergeResult> {
+  const { promise, resolve, reject } = Promise.withResolvers<MergeResult>();
   execFile('git', [...args], { maxBuffer: 2 ** 24 }, (error, text) => {
-    // Without git, or if it was killed, there is no number.
+    // If git is missing or was killed, there is no numeric exit code.
     const conflicts = error === null ? 0 : error.code;
-    if (typeof conflicts === 'number' && conflicts <= MOST_CONFLICTS) resolve({ text, conflicts });
+    if (typeof conflicts === 'number' && conflicts <= MAX_CONFLICTS) resolve({ text, conflicts });
     else {
-      const problem = `git cannot merge: ${messageOf(error)}`;
+      const problem = `git cannot merge: ${errorMessage(error)}`;
       reject(new MeshError('file-unusable', { file: 'git', problem }, { fix: 'Install git.', cause: error }));
     }
   });

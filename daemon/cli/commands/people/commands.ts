@@ -1,9 +1,9 @@
 import { ACCESS_ROLES } from '../../../../protocols/api/access.ts';
-import { type Args, textOf, usageError } from '../../args.ts';
+import { type Args, getString, usageError } from '../../args.ts';
 import type { Command, CommandTable } from '../../command.ts';
-import { ASKS_DAEMON, BY, CURSOR, GENERAL, LIMIT, WATCHES_DAEMON } from '../options.ts';
-import { generalOf, given, slotOf, speakerOf } from '../requests.ts';
-import { list, view } from '../view-command.ts';
+import { BY, CURSOR, GENERAL, LIMIT, QUERY_OPTIONS, WATCHABLE_QUERY_OPTIONS } from '../options.ts';
+import { parseGeneralFilter, parseSlotRef, pickArgs, resolveActor } from '../requests.ts';
+import { createListLoader, createViewLoader } from '../view-command.ts';
 
 const SESSION = {
   name: 'event',
@@ -28,17 +28,21 @@ export const PEOPLE_COMMANDS: CommandTable = [
   {
     name: 'sessions ls',
     summary: 'List the active sessions of generals',
-    options: [LIMIT, CURSOR, GENERAL, ...WATCHES_DAEMON],
-    load: list('sessions', generalOf, async () => (await import('../../views/sessions.ts')).sessionsRendering),
+    options: [LIMIT, CURSOR, GENERAL, ...WATCHABLE_QUERY_OPTIONS],
+    load: createListLoader(
+      'sessions',
+      parseGeneralFilter,
+      async () => (await import('../../views/sessions.ts')).sessionsRendering,
+    ),
   },
   {
     name: 'sessions show',
     summary: "Show a session's progress and received messages",
     operands: [SESSION, { name: 'slot', help: 'slot of the event, if several are active' }],
-    options: WATCHES_DAEMON,
+    options: WATCHABLE_QUERY_OPTIONS,
     listedBy: 'sessions ls',
-    load: view(
-      (client, args) => client.session(slotOf(args)),
+    load: createViewLoader(
+      (client, args) => client.session(parseSlotRef(args)),
       async () => (await import('../../views/sessions.ts')).sessionRendering,
     ),
   },
@@ -47,7 +51,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
     summary: 'Pause a session after its current step',
     about: 'Other work on the same subject continues.',
     operands: [SESSION, SESSION_SLOT],
-    options: [BY, ...ASKS_DAEMON],
+    options: [BY, ...QUERY_OPTIONS],
     listedBy: 'sessions ls',
     load: order('pause'),
   },
@@ -55,7 +59,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
     name: 'sessions resume',
     summary: 'Resume a paused session',
     operands: [SESSION, SESSION_SLOT],
-    options: [BY, ...ASKS_DAEMON],
+    options: [BY, ...QUERY_OPTIONS],
     listedBy: 'sessions ls',
     load: order('resume'),
   },
@@ -63,7 +67,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
     name: 'sessions cancel',
     summary: 'Cancel a session permanently; its effects remain',
     operands: [SESSION, SESSION_SLOT],
-    options: [BY, ...ASKS_DAEMON],
+    options: [BY, ...QUERY_OPTIONS],
     listedBy: 'sessions ls',
     load: order('cancel'),
   },
@@ -74,7 +78,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
     options: [
       { name: 'slot', type: 'text', value: 'SLOT', help: 'send only to this slot of the event' },
       BY,
-      ...ASKS_DAEMON,
+      ...QUERY_OPTIONS,
     ],
     examples: [
       ['mindmesh sessions steer 72d3162e "keep the public API as it is"', 'Give a running agent an instruction'],
@@ -90,11 +94,11 @@ export const PEOPLE_COMMANDS: CommandTable = [
       { name: 'all', type: 'switch', help: 'include approved and denied requests' },
       LIMIT,
       CURSOR,
-      ...WATCHES_DAEMON,
+      ...WATCHABLE_QUERY_OPTIONS,
     ],
-    load: list(
+    load: createListLoader(
       'approvals',
-      (args) => given(args, 'all'),
+      (args) => pickArgs(args, 'all'),
       async () => (await import('../../views/approvals.ts')).approvalsRendering,
     ),
   },
@@ -103,18 +107,18 @@ export const PEOPLE_COMMANDS: CommandTable = [
     summary: 'Approve the exact text of a request',
     about: 'Equivalent to a `/mindmesh ok CODE` comment by an approver on the issue or pull request.',
     operands: [SUBJECT, HASH],
-    options: [BY, ...ASKS_DAEMON],
+    options: [BY, ...QUERY_OPTIONS],
     examples: [['mindmesh approvals approve acme/api#7 1f0c9a2', 'Approve the request with this code']],
     listedBy: 'approvals ls',
-    load: answer('approved'),
+    load: createVerdictLoader('approved'),
   },
   {
     name: 'approvals deny',
     summary: 'Deny a request, or withdraw an approval',
     operands: [SUBJECT, HASH],
-    options: [{ name: 'reason', type: 'text', value: 'TEXT', help: 'reason to record' }, BY, ...ASKS_DAEMON],
+    options: [{ name: 'reason', type: 'text', value: 'TEXT', help: 'reason to record' }, BY, ...QUERY_OPTIONS],
     listedBy: 'approvals ls',
-    load: answer('denied'),
+    load: createVerdictLoader('denied'),
   },
   { name: 'token', summary: 'Manage API tokens' },
   {
@@ -126,15 +130,15 @@ export const PEOPLE_COMMANDS: CommandTable = [
     options: [
       { name: 'role', type: 'text', choices: ACCESS_ROLES, help: 'role of the token', fallback: 'viewer' },
       { name: 'expires', type: 'text', value: 'TIME', help: 'lifetime of the token, e.g. 90d', fallback: 'never' },
-      ...ASKS_DAEMON,
+      ...QUERY_OPTIONS,
     ],
     examples: [
       ['mindmesh token create ci --role operator --expires 90d', 'Create a token for a pipeline that replays events'],
     ],
-    load: view(
+    load: createViewLoader(
       async (client, args) => {
-        const role = ACCESS_ROLES.find((each) => each === textOf(args, 'role')) ?? 'viewer';
-        return client.createToken({ name: textOf(args, 'name') ?? '', role, ...(await expiryOf(args)) });
+        const role = ACCESS_ROLES.find((each) => each === getString(args, 'role')) ?? 'viewer';
+        return client.createToken({ name: getString(args, 'name') ?? '', role, ...(await expiryOf(args)) });
       },
       async () => (await import('../../views/tokens.ts')).newTokenRendering,
     ),
@@ -142,8 +146,8 @@ export const PEOPLE_COMMANDS: CommandTable = [
   {
     name: 'token list',
     summary: "List a node's tokens with their roles and last use",
-    options: ASKS_DAEMON,
-    load: view(
+    options: QUERY_OPTIONS,
+    load: createViewLoader(
       (client) => client.tokens(),
       async () => (await import('../../views/tokens.ts')).tokensRendering,
     ),
@@ -152,28 +156,28 @@ export const PEOPLE_COMMANDS: CommandTable = [
     name: 'token revoke',
     summary: 'Revoke a token immediately',
     operands: [NAME],
-    options: ASKS_DAEMON,
+    options: QUERY_OPTIONS,
     listedBy: 'token list',
-    load: view(
-      (client, args) => client.revokeToken(textOf(args, 'name') ?? ''),
+    load: createViewLoader(
+      (client, args) => client.revokeToken(getString(args, 'name') ?? ''),
       async () => (await import('../../views/tokens.ts')).revokedRendering,
     ),
   },
 ];
 
 function order(order: 'pause' | 'resume' | 'cancel' | 'steer'): Command['load'] {
-  return view(
+  return createViewLoader(
     (client, args, terminal) =>
-      client.orderSession({ ...slotOf(args), order, ...given(args, 'text'), ...speakerOf(args, terminal) }),
+      client.orderSession({ ...parseSlotRef(args), order, ...pickArgs(args, 'text'), ...resolveActor(args, terminal) }),
     async () => (await import('../../views/sessions.ts')).orderedRendering,
   );
 }
 
-function answer(verdict: 'approved' | 'denied'): Command['load'] {
-  return view(
+function createVerdictLoader(verdict: 'approved' | 'denied'): Command['load'] {
+  return createViewLoader(
     (client, args, terminal) => {
-      const subject = textOf(args, 'subject') ?? '';
-      return client.approve({ subject, verdict, ...given(args, 'hash', 'reason'), ...speakerOf(args, terminal) });
+      const subject = getString(args, 'subject') ?? '';
+      return client.approve({ subject, verdict, ...pickArgs(args, 'hash', 'reason'), ...resolveActor(args, terminal) });
     },
     async () => (await import('../../views/approvals.ts')).approvalRendering,
   );
@@ -181,7 +185,7 @@ function answer(verdict: 'approved' | 'denied'): Command['load'] {
 
 /** `--expires 90d` as milliseconds. @throws MeshError `usage` */
 async function expiryOf(args: Args): Promise<{ readonly expiresIn?: number }> {
-  const text = textOf(args, 'expires');
+  const text = getString(args, 'expires');
   if (text === undefined) return {};
   // Loaded only here, because few commands need it.
   const { parseDuration } = await import('../../../config/units.ts');

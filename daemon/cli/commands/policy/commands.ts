@@ -1,6 +1,6 @@
 import { KINDS, SEVERITIES } from '../../../../protocols/event-words.ts';
 import type { CommandTable } from '../../command.ts';
-import { CONFIG_FILE, OUTPUT } from '../options.ts';
+import { CONFIG_FILE, OUTPUT_OPTIONS } from '../options.ts';
 
 const FILE_HELP = 'policy file (default: org.policyFile)';
 
@@ -12,7 +12,7 @@ export const POLICY_COMMANDS: CommandTable = [
     summary: 'Validate the partner policy and run its tests',
     about: 'Lists every problem and exits with 1 if the file is invalid or a test fails. A node rejects such a file.',
     operands: [{ name: 'file', help: FILE_HELP }],
-    options: [...OUTPUT, CONFIG_FILE],
+    options: [...OUTPUT_OPTIONS, CONFIG_FILE],
     examples: [['mindmesh policy test orgs.yaml', 'Test a policy before merging or deploying it']],
     load: () => import('./test.ts'),
   },
@@ -31,7 +31,7 @@ export const POLICY_COMMANDS: CommandTable = [
       { name: 'label', type: 'list', value: 'LABEL', help: 'pull request or issue label' },
       { name: 'severity', type: 'text', choices: SEVERITIES, help: 'event severity' },
       { name: 'file', type: 'text', value: 'FILE', help: FILE_HELP },
-      ...OUTPUT,
+      ...OUTPUT_OPTIONS,
       CONFIG_FILE,
     ],
     examples: [

@@ -1,27 +1,27 @@
 import { MeshError } from '../../../../protocols/errors.ts';
 import { loadPolicy } from '../../../orgs/load-policy.ts';
-import { textOf } from '../../args.ts';
-import type { Verb } from '../../command.ts';
+import { getString } from '../../args.ts';
+import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
-import { testedPolicyRendering } from '../../views/policy.ts';
-import { policyPlace } from './location.ts';
+import { policyTestRendering } from '../../views/policy.ts';
+import { resolvePolicySource } from './location.ts';
 
-/** Checks the policy file as a node does at its start. */
-export const run: Verb = async (args, terminal) => {
-  const place = await policyPlace(textOf(args, 'file'), args, terminal);
-  const loaded = await loadPolicy(place);
+/** Validates the policy file as a node does at startup. */
+export const run: CommandHandler = async (args, terminal) => {
+  const source = await resolvePolicySource(getString(args, 'file'), args, terminal);
+  const loaded = await loadPolicy(source);
   if (loaded === undefined) {
-    throw new MeshError('policy-invalid', { file: place.file, problem: 'there is no such file' });
+    throw new MeshError('policy-invalid', { file: source.file, problem: 'there is no such file' });
   }
   const { policy, tests, concerns } = loaded;
   const view = {
     valid: true,
-    file: place.file,
+    file: source.file,
     orgs: [...policy.keys()],
     tests,
     ...(concerns.length > 0 && { concerns }),
   };
-  await print(view, testedPolicyRendering, args, terminal);
+  await print(view, policyTestRendering, args, terminal);
   return EXIT.ok;
 };

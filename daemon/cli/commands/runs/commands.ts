@@ -1,7 +1,7 @@
 import type { Command, CommandTable } from '../../command.ts';
-import { ASKS_DAEMON, BY, CURSOR, DAEMON, LIMIT, REPOSITORY, WATCHES_DAEMON } from '../options.ts';
-import { given } from '../requests.ts';
-import { list, view } from '../view-command.ts';
+import { BY, CURSOR, DAEMON_OPTIONS, LIMIT, QUERY_OPTIONS, REPOSITORY, WATCHABLE_QUERY_OPTIONS } from '../options.ts';
+import { pickArgs } from '../requests.ts';
+import { createListLoader, createViewLoader } from '../view-command.ts';
 
 const RUN_USER = {
   name: 'github-user',
@@ -13,10 +13,10 @@ const RUN_USER = {
 
 const RUN = { name: 'run', help: 'run name, or a unique prefix or suffix', required: true } as const;
 
-const LOGS = [
+const LOGS_OPTIONS = [
   { name: 'follow', short: 'f', type: 'switch', help: 'stream the log until the run ends or Ctrl-C' },
   { name: 'raw', type: 'switch', help: "print the job's output unformatted" },
-  ...DAEMON,
+  ...DAEMON_OPTIONS,
 ] as const;
 
 const DRY_RUN = {
@@ -53,7 +53,7 @@ export const RUNS_COMMANDS: CommandTable = [
       RUN_USER,
       DRY_RUN,
       BY,
-      ...ASKS_DAEMON,
+      ...QUERY_OPTIONS,
     ],
     examples: [['mindmesh task docs --working-directory _projects/trader --model opus', 'Run from a checkout']],
     load: () => import('./task-docs.ts'),
@@ -126,7 +126,7 @@ export const RUNS_COMMANDS: CommandTable = [
       },
       DRY_RUN,
       BY,
-      ...ASKS_DAEMON,
+      ...QUERY_OPTIONS,
     ],
     examples: [
       [
@@ -140,10 +140,15 @@ export const RUNS_COMMANDS: CommandTable = [
     name: 'runs',
     summary: 'List active coding agent runs and their progress',
     isList: true,
-    options: [{ name: 'all', type: 'switch', help: 'include finished runs' }, LIMIT, CURSOR, ...WATCHES_DAEMON],
-    load: list(
+    options: [
+      { name: 'all', type: 'switch', help: 'include finished runs' },
+      LIMIT,
+      CURSOR,
+      ...WATCHABLE_QUERY_OPTIONS,
+    ],
+    load: createListLoader(
       'runs',
-      (args) => given(args, 'all'),
+      (args) => pickArgs(args, 'all'),
       async () => (await import('../../views/runs.ts')).runsRendering,
     ),
   },
@@ -153,7 +158,7 @@ export const RUNS_COMMANDS: CommandTable = [
     about:
       "Shows messages, tool calls and usage. Only orchestrators in the run's cluster have the log. Alias: `jobs logs`.",
     operands: [RUN],
-    options: LOGS,
+    options: LOGS_OPTIONS,
     examples: [['mindmesh runs logs -f 3f2a', 'Follow a run across all attempts until it ends']],
     listedBy: 'runs --all',
     load: () => import('./logs.ts'),
@@ -165,7 +170,7 @@ export const RUNS_COMMANDS: CommandTable = [
     options: [
       { name: 'transcript', type: 'switch', help: "print the job's full output, up to the last 4 MiB" },
       { name: 'patch', type: 'switch', help: "print the diff of the run's branch against its base branch" },
-      ...DAEMON,
+      ...DAEMON_OPTIONS,
     ],
     examples: [['mindmesh runs output --patch 3f2a | git apply', 'Apply the changes to the current checkout']],
     listedBy: 'runs --all',
@@ -179,7 +184,7 @@ export const RUNS_COMMANDS: CommandTable = [
     operands: [RUN],
     options: [
       { name: 'port', type: 'number', value: 'N', help: 'local port', fallback: 'any free port' },
-      ...ASKS_DAEMON,
+      ...QUERY_OPTIONS,
     ],
     examples: [['mindmesh runs editor 3f2a --port 8443', 'Serve the editor at http://127.0.0.1:8443/']],
     listedBy: 'runs',
@@ -189,32 +194,32 @@ export const RUNS_COMMANDS: CommandTable = [
     name: 'runs suspend',
     summary: 'Suspend a run, keeping its branch and commits',
     operands: [RUN],
-    options: [BY, ...ASKS_DAEMON],
+    options: [BY, ...QUERY_OPTIONS],
     listedBy: 'runs',
-    load: orderRun('pause'),
+    load: createOrderLoader('pause'),
   },
   {
     name: 'runs resume',
     summary: 'Resume a suspended run from its branch',
     operands: [RUN],
-    options: [BY, ...ASKS_DAEMON],
+    options: [BY, ...QUERY_OPTIONS],
     listedBy: 'runs',
-    load: orderRun('resume'),
+    load: createOrderLoader('resume'),
   },
   {
     name: 'runs cancel',
     summary: 'Cancel a run permanently; pushed commits remain',
     operands: [RUN],
-    options: [BY, ...ASKS_DAEMON],
+    options: [BY, ...QUERY_OPTIONS],
     listedBy: 'runs',
-    load: orderRun('cancel'),
+    load: createOrderLoader('cancel'),
   },
   { name: 'jobs', summary: 'Print the log of a run (alias for `runs logs`)' },
   {
     name: 'jobs logs',
     summary: 'Alias for `runs logs`',
     operands: [RUN],
-    options: LOGS,
+    options: LOGS_OPTIONS,
     listedBy: 'runs --all',
     load: () => import('./logs.ts'),
   },
@@ -223,16 +228,16 @@ export const RUNS_COMMANDS: CommandTable = [
     summary: 'List branch locks and the runs waiting for them',
     about: "A run acquires all its branches at once, oldest run first. The repository's home cluster grants the locks.",
     isList: true,
-    options: [REPOSITORY, ...WATCHES_DAEMON],
-    load: view(
-      (client, args) => client.locks(given(args, 'repository')),
+    options: [REPOSITORY, ...WATCHABLE_QUERY_OPTIONS],
+    load: createViewLoader(
+      (client, args) => client.locks(pickArgs(args, 'repository')),
       async () => (await import('../../views/locks.ts')).locksRendering,
     ),
   },
 ];
 
-function orderRun(order: 'pause' | 'resume' | 'cancel'): Command['load'] {
-  return view(
+function createOrderLoader(order: 'pause' | 'resume' | 'cancel'): Command['load'] {
+  return createViewLoader(
     async (client, args, terminal) => (await import('./order.ts')).orderRun(client, order, args, terminal),
     async () => (await import('../../views/sessions.ts')).orderedRendering,
   );

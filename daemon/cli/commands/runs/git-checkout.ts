@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { usageError } from '../../args.ts';
 
 /** The git checkout that a command was called in. */
-export interface GitPlace {
+export interface GitCheckout {
   /** Address of `origin`; absent if there is no such remote. */
   readonly origin?: string;
   /** Absent if no branch is checked out. */
@@ -15,7 +15,7 @@ export interface GitPlace {
 }
 
 /** Returns undefined outside of a checkout. @throws MeshError `usage` if git is not installed */
-export async function gitPlace(cwd: string): Promise<GitPlace | undefined> {
+export async function inspectCheckout(cwd: string): Promise<GitCheckout | undefined> {
   const prefix = await git(cwd, 'rev-parse', '--show-prefix');
   if (prefix === undefined) return undefined;
   const [origin, branch, user] = await Promise.all([

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { MeshError, messageOf } from '../../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
 
 const HOST = '127.0.0.1';
 
@@ -11,21 +11,19 @@ export class LocalForward {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
 
-  /**
-   * @param open opens the other end of a new connection
-   * @param failed called if that fails
-   */
-  constructor(open: () => Promise<Duplex>, failed: (error: unknown) => void) {
+  /** @param open opens the other end of a new connection @param onError called if that fails */
+  constructor(open: () => Promise<Duplex>, onError: (error: unknown) => void) {
     this.#server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
       this.#sockets.add(socket);
       socket.once('close', () => this.#sockets.delete(socket));
-      // A browser that disconnects is no error.
+      // A browser that disconnects is not an error.
       socket.on('error', () => undefined);
       open().then(
-        (behind) => Promise.all([pipeline(socket, behind), pipeline(behind, socket)]).catch(() => socket.destroy()),
+        (upstream) =>
+          Promise.all([pipeline(socket, upstream), pipeline(upstream, socket)]).catch(() => socket.destroy()),
         (error: unknown) => {
           socket.destroy();
-          failed(error);
+          onError(error);
         },
       );
     });
@@ -37,10 +35,10 @@ export class LocalForward {
       this.#server.listen(port, HOST);
       await once(this.#server, 'listening');
     } catch (error) {
-      const place = { host: HOST, port, surface: 'editor' };
+      const address = { host: HOST, port, surface: 'editor' };
       const isTaken = error instanceof Error && 'code' in error && error.code === 'EADDRINUSE';
-      if (isTaken) throw new MeshError('port-in-use', place, { cause: error });
-      throw new MeshError('address-unusable', { ...place, problem: messageOf(error) }, { cause: error });
+      if (isTaken) throw new MeshError('port-in-use', address, { cause: error });
+      throw new MeshError('address-unusable', { ...address, problem: errorMessage(error) }, { cause: error });
     }
     return `http://${HOST}:${(this.#server.address() as AddressInfo).port}/`;
   }

@@ -1,16 +1,16 @@
-import { isOn, textOf } from '../../args.ts';
-import { clientOf } from '../../client/socket.ts';
-import type { Verb } from '../../command.ts';
+import { getString, isOn } from '../../args.ts';
+import { createClient } from '../../client/socket.ts';
+import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { clean } from '../../output/clean.ts';
+import { sanitize } from '../../output/clean.ts';
 
-/** Prints the output of a run as it comes. Ends with 0 on ctrl-C. */
-export const run: Verb = async (args, terminal) => {
-  const client = await clientOf(args, terminal);
-  const query = { run: textOf(args, 'run') ?? '', follow: isOn(args, 'follow'), raw: isOn(args, 'raw') };
+/** Streams the output of a run. Exits with 0 on ctrl-C. */
+export const run: CommandHandler = async (args, terminal) => {
+  const client = await createClient(args, terminal);
+  const query = { run: getString(args, 'run') ?? '', follow: isOn(args, 'follow'), raw: isOn(args, 'raw') };
   const { stdout } = terminal;
   for await (const part of client.runLogs(query, terminal.interrupted())) {
-    stdout.write(stdout.isTTY ? clean(part, '\n\t') : part);
+    stdout.write(stdout.isTTY ? sanitize(part, '\n\t') : part);
   }
   return EXIT.ok;
 };

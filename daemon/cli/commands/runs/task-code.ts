@@ -1,7 +1,7 @@
-import type { Verb } from '../../command.ts';
-import { gitPlace } from './git-checkout.ts';
-import { codeTask } from './request.ts';
-import { wantRun } from './request-run.ts';
+import type { CommandHandler } from '../../command.ts';
+import { inspectCheckout } from './git-checkout.ts';
+import { buildCodeTask } from './request.ts';
+import { createRunHandler } from './request-run.ts';
 
-export const run: Verb = async (args, terminal) =>
-  wantRun(codeTask(args, await gitPlace(terminal.cwd)))(args, terminal);
+export const run: CommandHandler = async (args, terminal) =>
+  createRunHandler(buildCodeTask(args, await inspectCheckout(terminal.cwd)))(args, terminal);

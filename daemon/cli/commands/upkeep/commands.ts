@@ -1,6 +1,6 @@
 import type { CommandTable } from '../../command.ts';
 import { CONFIG_COMMANDS } from '../config/commands.ts';
-import { ASKS_DAEMON, CONFIG_FILE, OUTPUT, UNLOCK } from '../options.ts';
+import { CONFIG_FILE, DECRYPT_OPTIONS, OUTPUT_OPTIONS, QUERY_OPTIONS } from '../options.ts';
 
 const DATA_DIR = {
   name: 'data-dir',
@@ -16,7 +16,7 @@ export const UPKEEP_COMMANDS: CommandTable = [
     name: 'keygen',
     summary: 'Create a node key if none exists, and print its peer id',
     operands: [{ name: 'file', help: 'key file (default: from the configuration)' }],
-    options: [...OUTPUT, CONFIG_FILE],
+    options: [...OUTPUT_OPTIONS, CONFIG_FILE],
     load: () => import('./keygen.ts'),
   },
   {
@@ -26,7 +26,7 @@ export const UPKEEP_COMMANDS: CommandTable = [
       { name: 'rebuild', type: 'switch', help: 'rebuild all tables from the logs, if the logs are intact' },
       { name: 'repair', type: 'switch', help: 'recover the intact data into a new store; the damaged one is kept' },
       DATA_DIR,
-      ...OUTPUT,
+      ...OUTPUT_OPTIONS,
       CONFIG_FILE,
     ],
     load: () => import('./check.ts'),
@@ -52,7 +52,7 @@ export const UPKEEP_COMMANDS: CommandTable = [
         help: 'encrypt with the passphrase in the first line of this file',
       },
       { name: 'force', type: 'switch', help: 'overwrite an existing file' },
-      ...ASKS_DAEMON,
+      ...QUERY_OPTIONS,
     ],
     examples: [
       ['mindmesh backup /var/backups/mindmesh-$(date +%F).gz', 'Back up to a dated file while the node is running'],
@@ -69,7 +69,7 @@ export const UPKEEP_COMMANDS: CommandTable = [
     about:
       'Verifies the whole backup first: the checksum, every chain and every signature. A non-empty directory is left unchanged.',
     operands: [{ name: 'file', help: 'backup file, or - for standard input', required: true }],
-    options: [DATA_DIR, ...UNLOCK, ...OUTPUT, CONFIG_FILE],
+    options: [DATA_DIR, ...DECRYPT_OPTIONS, ...OUTPUT_OPTIONS, CONFIG_FILE],
     examples: [['mindmesh restore mindmesh.gz --data-dir /var/lib/mindmesh', 'Restore to a new disk']],
     load: () => import('./restore.ts'),
   },
@@ -86,7 +86,7 @@ export const UPKEEP_COMMANDS: CommandTable = [
   {
     name: 'version',
     summary: 'Print the version',
-    options: OUTPUT,
+    options: OUTPUT_OPTIONS,
     load: () => import('./version.ts'),
   },
 ];

@@ -1,5 +1,5 @@
-import { COMPLETION_FLAG, textOf } from '../../args.ts';
-import type { Verb } from '../../command.ts';
+import { COMPLETION_FLAG, getString } from '../../args.ts';
+import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 
 /** yargs chooses its format by $SHELL. All three scripts read that of fish: the word, a tab, its description. */
@@ -43,7 +43,7 @@ complete -c mindmesh -f -a '(__mindmesh_complete)'
 `,
 };
 
-export const run: Verb = async (args, terminal) => {
-  terminal.stdout.write(SCRIPTS[textOf(args, 'shell') ?? ''] ?? '');
+export const run: CommandHandler = async (args, terminal) => {
+  terminal.stdout.write(SCRIPTS[getString(args, 'shell') ?? ''] ?? '');
   return EXIT.ok;
 };

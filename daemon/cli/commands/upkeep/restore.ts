@@ -1,29 +1,29 @@
 import { resolve } from 'node:path';
-import { textOf } from '../../args.ts';
-import type { Verb } from '../../command.ts';
+import { getString } from '../../args.ts';
+import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
-import { progressOn } from '../../progress.ts';
+import { createProgress } from '../../progress.ts';
 import { restoreRendering } from '../../views/backup.ts';
-import { unlockOf } from '../backup-lock.ts';
-import { dataPlaceOf } from '../data-dir.ts';
+import { readDecryptionKeys } from '../backup-lock.ts';
+import { resolveNodePaths } from '../data-dir.ts';
 
 /** Restores a backup into a data directory, without a daemon. */
-export const run: Verb = async (args, terminal) => {
-  const name = textOf(args, 'file') ?? '-';
+export const run: CommandHandler = async (args, terminal) => {
+  const name = getString(args, 'file') ?? '-';
   const file = name === '-' ? name : resolve(terminal.cwd, name);
-  const place = await dataPlaceOf(args, terminal);
-  const unlock = await unlockOf(args, terminal);
+  const paths = await resolveNodePaths(args, terminal);
+  const unlock = await readDecryptionKeys(args, terminal);
   const { restoreBackup } = await import('../../../offline/restore.ts');
-  const progress = progressOn(terminal, 'restore', 'records');
+  const progress = createProgress(terminal, 'restore', 'records');
   try {
     const report = await restoreBackup({
-      dataDir: place.dataDir,
-      places: place,
+      dataDir: paths.dataDir,
+      paths,
       unlock,
       file,
       signal: terminal.interrupted(),
-      onProgress: (done, { records }) => progress.at(done, records),
+      onProgress: (done, { records }) => progress.update(done, records),
     });
     progress.end();
     await print(report, restoreRendering, args, terminal);

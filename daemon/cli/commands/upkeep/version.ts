@@ -1,6 +1,6 @@
 import packageJson from '../../../../package.json' with { type: 'json' };
 import type { VersionView } from '../../../../protocols/api/operator.ts';
-import type { Verb } from '../../command.ts';
+import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import type { Rendering } from '../../output/rendering.ts';
@@ -12,7 +12,7 @@ export const versionRendering: Rendering<VersionView> = {
   table: ({ version, node }, { wide }) => `mindmesh ${version}${wide ? ` (Node ${node})` : ''}\n`,
 };
 
-export const run: Verb = async (args, terminal) => {
+export const run: CommandHandler = async (args, terminal) => {
   await print({ version: VERSION, node: process.version.replace(/^v/, '') }, versionRendering, args, terminal);
   return EXIT.ok;
 };

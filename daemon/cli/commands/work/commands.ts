@@ -1,10 +1,19 @@
 import { EVENT_STATES } from '../../../../protocols/api/event-state.ts';
 import { KINDS, SEVERITIES, TRUST_LEVELS } from '../../../../protocols/event-words.ts';
-import { isOn, textOf } from '../../args.ts';
+import { getString, isOn } from '../../args.ts';
 import type { CommandTable } from '../../command.ts';
-import { ASKS_DAEMON, CONFIG_FILE, CURSOR, GENERAL, LIMIT, OUTPUT, REPOSITORY, WATCHES_DAEMON } from '../options.ts';
-import { eventsQuery, generalOf, given, selectionOf } from '../requests.ts';
-import { list, view } from '../view-command.ts';
+import {
+  CONFIG_FILE,
+  CURSOR,
+  GENERAL,
+  LIMIT,
+  OUTPUT_OPTIONS,
+  QUERY_OPTIONS,
+  REPOSITORY,
+  WATCHABLE_QUERY_OPTIONS,
+} from '../options.ts';
+import { parseDeadLetterSelection, parseEventsQuery, parseGeneralFilter, pickArgs } from '../requests.ts';
+import { createListLoader, createViewLoader } from '../view-command.ts';
 
 const KIND = { name: 'kind', type: 'text', choices: KINDS, value: 'KIND', help: 'filter by event kind' } as const;
 
@@ -35,7 +44,7 @@ const CAUSE = { name: 'cause', type: 'text', value: 'ID', help: 'filter by cause
 /** Either one event, or many dead letters. */
 const DEAD_LETTERS = {
   operands: [{ name: EVENT.name, help: `${EVENT.help}; or use --cause, --general or --all` }, SLOT],
-  options: [CAUSE, GENERAL, { name: 'all', type: 'switch', help: 'select all dead letters' }, ...ASKS_DAEMON],
+  options: [CAUSE, GENERAL, { name: 'all', type: 'switch', help: 'select all dead letters' }, ...QUERY_OPTIONS],
   listedBy: 'dlq ls',
 } as const;
 
@@ -45,14 +54,14 @@ export const WORK_COMMANDS: CommandTable = [
     name: 'explain',
     summary: 'Show how an event was routed, and its results',
     operands: [EVENT],
-    options: WATCHES_DAEMON,
+    options: WATCHABLE_QUERY_OPTIONS,
     examples: [['mindmesh explain github:72d3162e-cc78-11e3-81ab-4c9367dc0958', 'Show the full history of an event']],
     listedBy: 'events',
     load: async () => {
-      const { explaining } = await import('../../views/explain-text.ts');
-      const explain = explaining();
-      return view(
-        (client, args) => explain(client, textOf(args, 'event') ?? ''),
+      const { createExplainer } = await import('../../views/explain-text.ts');
+      const explain = createExplainer();
+      return createViewLoader(
+        (client, args) => explain(client, getString(args, 'event') ?? ''),
         async () => (await import('../../views/explain.ts')).explainRendering,
       )();
     },
@@ -61,13 +70,17 @@ export const WORK_COMMANDS: CommandTable = [
     name: 'events',
     summary: 'List recent events',
     isList: true,
-    options: [{ ...LIMIT, fallback: '50' }, CURSOR, KIND, REPOSITORY, SUBJECT, STATE, ...WATCHES_DAEMON],
-    load: list('events', eventsQuery, async () => (await import('../../views/events.ts')).eventsRendering),
+    options: [{ ...LIMIT, fallback: '50' }, CURSOR, KIND, REPOSITORY, SUBJECT, STATE, ...WATCHABLE_QUERY_OPTIONS],
+    load: createListLoader(
+      'events',
+      parseEventsQuery,
+      async () => (await import('../../views/events.ts')).eventsRendering,
+    ),
   },
   {
     name: 'events tail',
     summary: 'Stream new and updated events until Ctrl-C',
-    options: [KIND, REPOSITORY, SUBJECT, STATE, ...ASKS_DAEMON],
+    options: [KIND, REPOSITORY, SUBJECT, STATE, ...QUERY_OPTIONS],
     load: () => import('./events-tail.ts'),
   },
   {
@@ -76,7 +89,7 @@ export const WORK_COMMANDS: CommandTable = [
     about:
       'Only events too large for a record have a stored body; `explain` lists the truncated fields. The body may be stored on any node of the organisation.',
     operands: [EVENT],
-    options: ASKS_DAEMON,
+    options: QUERY_OPTIONS,
     examples: [['mindmesh events body github:72d3162e > payload.json', 'Save the original GitHub payload']],
     listedBy: 'events',
     load: () => import('./events-body.ts'),
@@ -99,7 +112,7 @@ export const WORK_COMMANDS: CommandTable = [
       },
       { name: 'secret-file', type: 'text', value: 'FILE', help: 'file containing the webhook secret' },
       { name: 'secret-env', type: 'text', value: 'NAME', help: 'environment variable containing the webhook secret' },
-      ...OUTPUT,
+      ...OUTPUT_OPTIONS,
       CONFIG_FILE,
     ],
     examples: [
@@ -114,8 +127,8 @@ export const WORK_COMMANDS: CommandTable = [
     name: 'routes',
     summary: 'List the rules that route events to generals',
     isList: true,
-    options: WATCHES_DAEMON,
-    load: view(
+    options: WATCHABLE_QUERY_OPTIONS,
+    load: createViewLoader(
       (client) => client.routes(),
       async () => (await import('../../views/routes.ts')).routesRendering,
     ),
@@ -138,7 +151,7 @@ export const WORK_COMMANDS: CommandTable = [
         help: 'GitHub payload file; use with --github-event',
       },
       { name: 'github-event', type: 'text', value: 'NAME', help: 'GitHub event of the payload, e.g. pull_request' },
-      ...ASKS_DAEMON,
+      ...QUERY_OPTIONS,
     ],
     examples: [
       ['mindmesh routes test --kind pr_created --repository acme/api', 'Test the routing of a new pull request'],
@@ -156,12 +169,12 @@ export const WORK_COMMANDS: CommandTable = [
       CURSOR,
       { name: 'state', type: 'text', choices: TASK_STATES, value: 'STATE', help: 'filter by task state' },
       GENERAL,
-      ...WATCHES_DAEMON,
+      ...WATCHABLE_QUERY_OPTIONS,
     ],
     examples: [['mindmesh tasks --state waiting', 'List tasks for which no node has made an offer']],
-    load: list(
+    load: createListLoader(
       'tasks',
-      (args) => ({ ...given(args, 'state'), ...generalOf(args) }),
+      (args) => ({ ...pickArgs(args, 'state'), ...parseGeneralFilter(args) }),
       async () => (await import('../../views/tasks.ts')).tasksRendering,
     ),
   },
@@ -169,10 +182,10 @@ export const WORK_COMMANDS: CommandTable = [
   {
     name: 'dlq ls',
     summary: 'List dead letters, grouped by cause',
-    options: [LIMIT, CURSOR, CAUSE, GENERAL, ...WATCHES_DAEMON],
-    load: list(
+    options: [LIMIT, CURSOR, CAUSE, GENERAL, ...WATCHABLE_QUERY_OPTIONS],
+    load: createListLoader(
       'deadLetters',
-      selectionOf,
+      parseDeadLetterSelection,
       async () => (await import('../../views/dead-letters.ts')).deadLettersRendering,
     ),
   },
@@ -180,7 +193,7 @@ export const WORK_COMMANDS: CommandTable = [
     name: 'dlq show',
     summary: "Show an event's dead letters and their causes",
     operands: [EVENT, SLOT],
-    options: ASKS_DAEMON,
+    options: QUERY_OPTIONS,
     listedBy: 'dlq ls',
     load: () => import('./dlq-show.ts'),
   },
@@ -194,13 +207,13 @@ export const WORK_COMMANDS: CommandTable = [
       ['mindmesh dlq retry --cause 5f0c1a9e', 'Retry all dead letters with the same cause'],
       ['mindmesh dlq retry --all', 'Retry all dead letters'],
     ],
-    load: async () => ({ run: (await import('./dlq-order.ts')).orderVerb('retry') }),
+    load: async () => ({ run: (await import('./dlq-order.ts')).createDlqHandler('retry') }),
   },
   {
     name: 'dlq drop',
     summary: 'Drop dead letters; they remain in the log',
     ...DEAD_LETTERS,
-    load: async () => ({ run: (await import('./dlq-order.ts')).orderVerb('drop') }),
+    load: async () => ({ run: (await import('./dlq-order.ts')).createDlqHandler('drop') }),
   },
   {
     name: 'replay',
@@ -216,13 +229,17 @@ export const WORK_COMMANDS: CommandTable = [
         listedBy: 'generals',
       },
       { name: 'dry-run', type: 'switch', help: 'show the routing without replaying' },
-      ...ASKS_DAEMON,
+      ...QUERY_OPTIONS,
     ],
     listedBy: 'events',
-    load: view(
+    load: createViewLoader(
       (client, args) => {
         const dryRun = isOn(args, 'dry-run');
-        return client.replay({ id: textOf(args, 'event') ?? '', ...given(args, 'to'), ...(dryRun && { dryRun }) });
+        return client.replay({
+          id: getString(args, 'event') ?? '',
+          ...pickArgs(args, 'to'),
+          ...(dryRun && { dryRun }),
+        });
       },
       async () => (await import('../../views/replayed.ts')).replayedRendering,
     ),

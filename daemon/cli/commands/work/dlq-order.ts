@@ -1,18 +1,24 @@
-import { isOn, textOf, usageError } from '../../args.ts';
-import type { Verb } from '../../command.ts';
+import { getString, isOn, usageError } from '../../args.ts';
+import type { CommandHandler } from '../../command.ts';
 import { changeRendering, changesRendering } from '../../views/dead-letters.ts';
-import { selectionOf, slotOf } from '../requests.ts';
-import { viewVerb } from '../view-verb.ts';
+import { parseDeadLetterSelection, parseSlotRef } from '../requests.ts';
+import { createViewHandler } from '../view-verb.ts';
 
-const DONE = { retry: 'retried', drop: 'dropped' } as const;
+const PAST_TENSE = { retry: 'retried', drop: 'dropped' } as const;
 
 /** `dlq retry` and `dlq drop`, for one event or for a selection. */
-export function orderVerb(order: keyof typeof DONE): Verb {
-  const one = viewVerb((client, args) => client[order](slotOf(args)), changeRendering(DONE[order]));
-  const many = viewVerb((client, args) => client[`${order}All`](selectionOf(args)), changesRendering(DONE[order]));
+export function createDlqHandler(order: keyof typeof PAST_TENSE): CommandHandler {
+  const one = createViewHandler(
+    (client, args) => client[order](parseSlotRef(args)),
+    changeRendering(PAST_TENSE[order]),
+  );
+  const many = createViewHandler(
+    (client, args) => client[`${order}All`](parseDeadLetterSelection(args)),
+    changesRendering(PAST_TENSE[order]),
+  );
   return async (args, ...rest) => {
-    const isMany = isOn(args, 'all') || Object.keys(selectionOf(args)).length > 0;
-    if (isMany === (textOf(args, 'event') !== undefined)) {
+    const isMany = isOn(args, 'all') || Object.keys(parseDeadLetterSelection(args)).length > 0;
+    if (isMany === (getString(args, 'event') !== undefined)) {
       throw usageError(`dlq ${order} needs EVENT, or else --cause, --general or --all`);
     }
     return (isMany ? many : one)(args, ...rest);

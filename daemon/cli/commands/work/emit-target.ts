@@ -1,14 +1,14 @@
 import type { Config } from '../../../config/config.ts';
-import { FILES } from '../../../config/files.ts';
-import { givenPath } from '../../../config/paths.ts';
+import { REAL_FILE_SYSTEM } from '../../../config/files.ts';
+import { resolveArgPath } from '../../../config/paths.ts';
 import { readSecret, readSecretFile } from '../../../config/read-secret.ts';
 import type { Secret } from '../../../config/secret.ts';
-import { type Args, textOf, usageError } from '../../args.ts';
+import { type Args, getString, usageError } from '../../args.ts';
 import { readDevPointer } from '../../client/dev-pointer.ts';
-import { hasConfiguration, type Place, serviceConfig } from '../../client/service.ts';
-import { configOf } from '../../config-flags.ts';
+import { type CliEnvironment, findServiceConfig, hasConfiguration } from '../../client/service.ts';
+import { loadCliConfig } from '../../config-flags.ts';
 
-export interface Webhook {
+export interface WebhookTarget {
   readonly url: string;
   readonly secret: Secret;
 }
@@ -19,51 +19,54 @@ export interface Webhook {
  * the service of this machine.
  * @throws MeshError `usage`, `daemon-down` if only the running node knows its port
  */
-export async function webhookOf(args: Args, terminal: Place): Promise<Webhook> {
-  const secret = await givenSecret(args, terminal);
-  const url = textOf(args, 'url');
+export async function resolveWebhookTarget(args: Args, terminal: CliEnvironment): Promise<WebhookTarget> {
+  const secret = await readSecretOption(args, terminal);
+  const url = getString(args, 'url');
   if (url !== undefined && secret !== undefined) return { url, secret };
-  const wantsDev = textOf(args, 'node') !== undefined;
+  const wantsDev = getString(args, 'node') !== undefined;
   const dev =
     wantsDev || !(await hasConfiguration(args, terminal)) ? (await readDevPointer(terminal.env))?.webhook : undefined;
   if (dev !== undefined) {
-    return { url: url ?? dev.url, secret: secret ?? (await readSecretFile('webhook secret', dev.secretFile, FILES)) };
+    return {
+      url: url ?? dev.url,
+      secret: secret ?? (await readSecretFile('webhook secret', dev.secretFile, REAL_FILE_SYSTEM)),
+    };
   }
   if (wantsDev) throw usageError('--node names a node of `mindmesh dev`, and none runs here');
-  const service = await serviceConfig(args, terminal).catch((error: unknown) => {
-    // Whoever has the secret needs no right to the service's files: the default address may be right.
+  const service = await findServiceConfig(args, terminal).catch((error: unknown) => {
+    // A caller who has the secret needs no access to the service's files: the default address may be right.
     if (secret === undefined) throw error;
     return undefined;
   });
-  const { config } = await configOf({ ...args, ...(service !== undefined && { config: service }) }, terminal);
+  const { config } = await loadCliConfig({ ...args, ...(service !== undefined && { config: service }) }, terminal);
   const configured = secret ?? config.ingest.github.secrets[0];
   if (configured === undefined) {
     throw usageError('no secret to sign with: give --secret-file FILE or --secret-env NAME');
   }
-  return { url: url ?? `${await aggregatorOf(config)}${config.ingest.github.path}`, secret: configured };
+  return { url: url ?? `${await resolveAggregatorUrl(config)}${config.ingest.github.path}`, secret: configured };
 }
 
 /** With port 0, only the running node knows where it listens. */
-async function aggregatorOf({ http, node }: Config): Promise<string> {
-  if (http.aggregator.port !== 0) return `http://${local(http.host)}:${http.aggregator.port}`;
+async function resolveAggregatorUrl({ http, node }: Config): Promise<string> {
+  if (http.aggregator.port !== 0) return `http://${toConnectableHost(http.host)}:${http.aggregator.port}`;
   const { OperatorClient } = await import('../../client/client.ts');
   const url = (await new OperatorClient(node.socket).status()).http.aggregator;
   if (url !== undefined && URL.canParse(url)) return url.replace(/\/$/, '');
-  throw usageError(`the node at ${node.socket} takes no webhooks: name one that does with --url`);
+  throw usageError(`the node at ${node.socket} does not accept webhooks: name one that does with --url`);
 }
 
-async function givenSecret(args: Args, { env, cwd }: Place): Promise<Secret | undefined> {
-  const [file, variable] = [textOf(args, 'secret-file'), textOf(args, 'secret-env')];
+async function readSecretOption(args: Args, { env, cwd }: CliEnvironment): Promise<Secret | undefined> {
+  const [file, variable] = [getString(args, 'secret-file'), getString(args, 'secret-env')];
   if (file !== undefined && variable !== undefined) {
     throw usageError('give --secret-file or --secret-env, not both');
   }
-  if (file !== undefined) return readSecretFile('webhook secret', givenPath(file, { cwd, env }), FILES);
+  if (file !== undefined) return readSecretFile('webhook secret', resolveArgPath(file, { cwd, env }), REAL_FILE_SYSTEM);
   if (variable === undefined) return undefined;
-  return readSecret('webhook secret', { env: variable }, { cwd, env }, { files: FILES });
+  return readSecret('webhook secret', { env: variable }, { cwd, env }, { files: REAL_FILE_SYSTEM });
 }
 
-/** Replaces a wildcard address, which cannot be sent to. */
-function local(host: string): string {
+/** Replaces a wildcard address with loopback, since it cannot be connected to. */
+function toConnectableHost(host: string): string {
   if (host === '0.0.0.0') return '127.0.0.1';
   if (host === '::') return '[::1]';
   return host.includes(':') ? `[${host}]` : host;

@@ -2,49 +2,49 @@ import { createHmac, randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import * as z from 'zod';
-import { MeshError, messageOf } from '../../../../protocols/errors.ts';
-import { textOf, usageError } from '../../args.ts';
-import { refusalOf } from '../../client/refusal.ts';
-import type { Verb } from '../../command.ts';
+import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { getString, usageError } from '../../args.ts';
+import { parseErrorResponse } from '../../client/refusal.ts';
+import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { useNetwork } from '../../network.ts';
 import type { Terminal } from '../../terminal.ts';
 import { type EmittedView, emittedRendering } from '../../views/emitted.ts';
-import { webhookOf } from './emit-target.ts';
+import { resolveWebhookTarget } from './emit-target.ts';
 
-/** GitHub waits this long for an answer. */
-const ANSWER_MS = 10_000;
+/** GitHub's own delivery timeout. */
+const DELIVERY_TIMEOUT_MS = 10_000;
 
-/** Signs a payload and sends it as GitHub would. Ends with 0 if it was accepted, also as a duplicate. */
-export const run: Verb = async (args, terminal) => {
+/** Signs a payload and sends it as GitHub would. Exits with 0 if it was accepted, even as a duplicate. */
+export const run: CommandHandler = async (args, terminal) => {
   useNetwork(terminal);
-  const given = parseGiven(await readPayload(textOf(args, 'payload'), terminal));
-  const event = textOf(args, 'event') ?? given.event;
+  const input = parseInput(await readPayload(getString(args, 'payload'), terminal));
+  const event = getString(args, 'event') ?? input.event;
   if (event === undefined) throw usageError('name the GitHub event with --event, like --event pull_request');
-  const delivery = textOf(args, 'delivery') ?? given.delivery ?? randomUUID();
-  const { url, secret } = await webhookOf(args, terminal);
-  const signature = createHmac('sha256', secret.reveal()).update(given.body).digest('hex');
-  const response = await post(url, given.body, {
+  const delivery = getString(args, 'delivery') ?? input.delivery ?? randomUUID();
+  const { url, secret } = await resolveWebhookTarget(args, terminal);
+  const signature = createHmac('sha256', secret.reveal()).update(input.body).digest('hex');
+  const response = await post(url, input.body, {
     'content-type': 'application/json',
     'user-agent': 'mindmesh-emit',
     'x-github-event': event,
     'x-github-delivery': delivery,
     'x-hub-signature-256': `sha256=${signature}`,
   });
-  const answer = await response.text();
+  const responseBody = await response.text();
   if (!response.ok) {
     terminal.stderr.write(`sent to ${url}\n`);
-    throw refusalOf(response.status, answer);
+    throw parseErrorResponse(response.status, responseBody);
   }
-  await print({ ...viewOf(response.status, delivery, answer), url }, emittedRendering, args, terminal);
+  await print({ ...buildView(response.status, delivery, responseBody), url }, emittedRendering, args, terminal);
   return EXIT.ok;
 };
 
 async function readPayload(file: string | undefined, { stdin, cwd }: Terminal): Promise<Buffer> {
   if (file !== undefined && file !== '-') {
     return readFile(resolve(cwd, file)).catch((error: unknown) => {
-      throw usageError(`the payload cannot be read: ${messageOf(error)}`, { cause: error });
+      throw usageError(`the payload cannot be read: ${errorMessage(error)}`, { cause: error });
     });
   }
   if (file === undefined && stdin.isTTY) {
@@ -53,7 +53,7 @@ async function readPayload(file: string | undefined, { stdin, cwd }: Terminal): 
   return stdin.read();
 }
 
-interface Given {
+interface EmitInput {
   readonly body: Buffer;
   readonly event?: string;
   readonly delivery?: string;
@@ -63,7 +63,7 @@ interface Given {
 const EnvelopeSchema = z.strictObject({ id: z.string().optional(), name: z.string(), payload: z.looseObject({}) });
 
 /** A payload is signed byte for byte; only one in an envelope is serialised again. */
-function parseGiven(body: Buffer): Given {
+function parseInput(body: Buffer): EmitInput {
   let value: unknown;
   try {
     value = JSON.parse(body.toString('utf8'));
@@ -83,34 +83,34 @@ async function post(url: string, body: Buffer, headers: Readonly<Record<string, 
       method: 'POST',
       body: new Uint8Array(body),
       headers,
-      signal: AbortSignal.timeout(ANSWER_MS),
+      signal: AbortSignal.timeout(DELIVERY_TIMEOUT_MS),
     });
   } catch (error) {
-    throw new MeshError('webhook-unreachable', { url, problem: reasonOf(error) }, { cause: error });
+    throw new MeshError('webhook-unreachable', { url, problem: describeFetchError(error) }, { cause: error });
   }
 }
 
 /** `fetch` only says that it failed; the reason is in its cause. */
-function reasonOf(error: unknown): string {
+function describeFetchError(error: unknown): string {
   const cause = error instanceof Error ? error.cause : undefined;
-  return cause === undefined ? messageOf(error) : messageOf(cause);
+  return cause === undefined ? errorMessage(error) : errorMessage(cause);
 }
 
-const AnswerSchema = z.looseObject({
+const ResponseSchema = z.looseObject({
   message: z.string().optional(),
   event_id: z.string().optional(),
   duplicate: z.boolean().optional(),
 });
 
-function viewOf(status: number, delivery: string, answer: string): Omit<EmittedView, 'url'> {
+function buildView(status: number, delivery: string, responseBody: string): Omit<EmittedView, 'url'> {
   let value: unknown = {};
   try {
-    value = answer === '' ? {} : JSON.parse(answer);
+    value = responseBody === '' ? {} : JSON.parse(responseBody);
   } catch {
-    // Not an aggregator: its answer is shown as it is.
-    value = { message: answer.slice(0, 200) };
+    // Not an aggregator: its response is shown as it is.
+    value = { message: responseBody.slice(0, 200) };
   }
-  const { message, event_id, duplicate } = AnswerSchema.catch({}).parse(value);
+  const { message, event_id, duplicate } = ResponseSchema.catch({}).parse(value);
   return {
     status,
     delivery,

@@ -1,20 +1,20 @@
 import type { EventLine } from '../../../../protocols/api/operator.ts';
-import { clientOf } from '../../client/socket.ts';
-import type { Verb } from '../../command.ts';
+import { createClient } from '../../client/socket.ts';
+import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { formatOf, lookOf } from '../../format.ts';
+import { createDisplay, parseFormat } from '../../format.ts';
 import { toYaml } from '../../output/render.ts';
 import type { Display, Format } from '../../output/rendering.ts';
-import { tailLine } from '../../views/events.ts';
-import { eventsQuery } from '../requests.ts';
+import { renderTailLine } from '../../views/events.ts';
+import { parseEventsQuery } from '../requests.ts';
 
-/** Prints events as they come, one line or document each. Ends with 0 on ctrl-C. */
-export const run: Verb = async (args, terminal) => {
-  const format = formatOf(args);
-  const query = eventsQuery(args);
-  const client = await clientOf(args, terminal);
+/** Prints events as they arrive, one line or document each. Exits with 0 on ctrl-C. */
+export const run: CommandHandler = async (args, terminal) => {
+  const format = parseFormat(args);
+  const query = parseEventsQuery(args);
+  const client = await createClient(args, terminal);
   for await (const event of client.tail(query, terminal.interrupted())) {
-    terminal.stdout.write(await formatEvent(event, format, { ...lookOf(terminal), wide: format === 'wide' }));
+    terminal.stdout.write(await formatEvent(event, format, { ...createDisplay(terminal), wide: format === 'wide' }));
   }
   return EXIT.ok;
 };
@@ -23,7 +23,7 @@ export async function formatEvent(event: EventLine, format: Format, display: Dis
   switch (format) {
     case 'table':
     case 'wide':
-      return tailLine(event, display);
+      return renderTailLine(event, display);
     case 'json':
       return `${JSON.stringify(event)}\n`;
     case 'yaml':

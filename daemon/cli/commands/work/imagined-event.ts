@@ -10,8 +10,8 @@ import {
   type Trust,
   TrustSchema,
 } from '../../../../protocols/event.ts';
-import { eventIdOf } from '../../../../protocols/ids.ts';
-import { type Args, listOf, textOf, usageError } from '../../args.ts';
+import { buildEventId } from '../../../../protocols/ids.ts';
+import { type Args, getList, getString, usageError } from '../../args.ts';
 
 /** The association that gives an actor this trust level (T6). */
 const ASSOCIATION: Readonly<Record<Trust, Association>> = {
@@ -22,13 +22,13 @@ const ASSOCIATION: Readonly<Record<Trust, Association>> = {
   bot: 'NONE',
 };
 
-/** Returns an event that never happened, with the fields that routes match on. */
-export function imaginedEvent(args: Args, now = Date.now()): MeshEvent {
-  const kind = choice(KindSchema, 'kind', textOf(args, 'kind') ?? 'pr_created');
-  const trust = choice(TrustSchema, 'trust', textOf(args, 'trust') ?? 'member');
-  const severity = textOf(args, 'severity');
-  const repository = textOf(args, 'repository') ?? 'example/example';
-  const id = eventIdOf('test', randomUUID());
+/** Builds a synthetic event with the fields that routes match on. */
+export function buildSyntheticEvent(args: Args, now = Date.now()): MeshEvent {
+  const kind = parseChoice(KindSchema, 'kind', getString(args, 'kind') ?? 'pr_created');
+  const trust = parseChoice(TrustSchema, 'trust', getString(args, 'trust') ?? 'member');
+  const severity = getString(args, 'severity');
+  const repository = getString(args, 'repository') ?? 'example/example';
+  const id = buildEventId('test', randomUUID());
   return {
     specversion: '1.0',
     id,
@@ -45,14 +45,14 @@ export function imaginedEvent(args: Args, now = Date.now()): MeshEvent {
     authorassociation: ASSOCIATION[trust],
     hops: 0,
     correlationid: id,
-    ...(severity !== undefined && { severity: choice(SeveritySchema, 'severity', severity) }),
-    data: dataOf(kind, listOf(args, 'label'), textOf(args, 'branch') ?? 'main'),
+    ...(severity !== undefined && { severity: parseChoice(SeveritySchema, 'severity', severity) }),
+    data: buildEventData(kind, getList(args, 'label'), getString(args, 'branch') ?? 'main'),
   };
 }
 
-function dataOf(kind: string, labels: string[], branch: string): EventData {
-  if (kind.startsWith('issue_')) return { issue: { ...ABOUT, comments: 0, isPullRequest: false, labels } };
-  if (kind.startsWith('pr_') || kind.startsWith('review_')) return { pullRequest: pullRequest(labels, branch) };
+function buildEventData(kind: string, labels: string[], branch: string): EventData {
+  if (kind.startsWith('issue_')) return { issue: { ...ISSUE_DEFAULTS, comments: 0, isPullRequest: false, labels } };
+  if (kind.startsWith('pr_') || kind.startsWith('review_')) return { pullRequest: buildPullRequest(labels, branch) };
   return {
     push: {
       ref: `refs/heads/${branch}`,
@@ -69,11 +69,11 @@ function dataOf(kind: string, labels: string[], branch: string): EventData {
   };
 }
 
-const ABOUT = { number: 1, title: '', body: '', url: '', state: 'open', author: 'somebody' };
+const ISSUE_DEFAULTS = { number: 1, title: '', body: '', url: '', state: 'open', author: 'somebody' };
 
-function pullRequest(labels: string[], branch: string): PullRequest {
+function buildPullRequest(labels: string[], branch: string): PullRequest {
   return {
-    ...ABOUT,
+    ...ISSUE_DEFAULTS,
     draft: false,
     merged: false,
     labels,
@@ -82,7 +82,7 @@ function pullRequest(labels: string[], branch: string): PullRequest {
   };
 }
 
-function choice<T extends string>(
+function parseChoice<T extends string>(
   schema: z.ZodType<T> & { readonly options: readonly T[] },
   name: string,
   text: string,

@@ -2,32 +2,35 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import * as z from 'zod';
 import type { RouteTestRequest } from '../../../../protocols/api/operator.ts';
-import { type MeshError, messageOf } from '../../../../protocols/errors.ts';
-import { type Args, textOf, usageError } from '../../args.ts';
-import type { Verb } from '../../command.ts';
+import { errorMessage, type MeshError } from '../../../../protocols/errors.ts';
+import { type Args, getString, usageError } from '../../args.ts';
+import type { CommandHandler } from '../../command.ts';
 import type { Terminal } from '../../terminal.ts';
 import { routeTestRendering } from '../../views/route-test.ts';
-import { viewVerb } from '../view-verb.ts';
-import { imaginedEvent } from './imagined-event.ts';
+import { createViewHandler } from '../view-verb.ts';
+import { buildSyntheticEvent } from './imagined-event.ts';
 
-const DESCRIBES = ['kind', 'repository', 'label', 'branch', 'trust', 'severity'];
+const EVENT_OPTIONS = ['kind', 'repository', 'label', 'branch', 'trust', 'severity'];
 
 /** Shows where an existing event, an event described by options, or a payload would go. Nothing is sent. */
-export const run: Verb = (args, terminal) =>
-  viewVerb(async (client) => client.routeTest(await requestOf(args, terminal)), routeTestRendering)(args, terminal);
+export const run: CommandHandler = (args, terminal) =>
+  createViewHandler(async (client) => client.routeTest(await buildRequest(args, terminal)), routeTestRendering)(
+    args,
+    terminal,
+  );
 
-async function requestOf(args: Args, { cwd }: Pick<Terminal, 'cwd'>): Promise<RouteTestRequest> {
-  const eventId = textOf(args, 'event');
-  const payload = textOf(args, 'payload');
-  const described = DESCRIBES.some((name) => textOf(args, name) !== undefined);
+async function buildRequest(args: Args, { cwd }: Pick<Terminal, 'cwd'>): Promise<RouteTestRequest> {
+  const eventId = getString(args, 'event');
+  const payload = getString(args, 'payload');
+  const described = EVENT_OPTIONS.some((name) => getString(args, name) !== undefined);
   if ([eventId !== undefined, payload !== undefined, described].filter(Boolean).length > 1) {
     throw usage('give only one of these: the id of an event, a payload, or options that describe an event');
   }
   if (eventId !== undefined) return { eventId };
-  if (described) return { event: imaginedEvent(args) };
+  if (described) return { event: buildSyntheticEvent(args) };
   if (payload === undefined)
     throw usage('give the id of an event, or describe one: --kind pr_created --repository acme/api');
-  const event = textOf(args, 'github-event');
+  const event = getString(args, 'github-event');
   if (event === undefined)
     throw usage('name the event of the payload with --github-event, like --github-event pull_request');
   return { event, payload: await readObject(resolve(cwd, payload)) };
@@ -37,7 +40,7 @@ async function readObject(file: string): Promise<Record<string, unknown>> {
   try {
     return z.record(z.string(), z.unknown()).parse(JSON.parse(await readFile(file, 'utf8')));
   } catch (error) {
-    throw usage(`${file} is not a payload: ${messageOf(error)}`);
+    throw usage(`${file} is not a payload: ${errorMessage(error)}`);
   }
 }
 

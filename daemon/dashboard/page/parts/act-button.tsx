@@ -1,36 +1,36 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import type { AccessRole } from '../../../../protocols/api/access.ts';
-import { may } from '../me.ts';
+import { hasRole } from '../me.ts';
 import { Dialog } from './dialog.tsx';
 
-interface ActButtonProps {
-  readonly run: (said: string) => Promise<unknown>;
+interface ActionButtonProps {
+  readonly run: (input: string) => Promise<unknown>;
   readonly children: string;
   /** Default: operator. */
   readonly role?: AccessRole;
-  /** If set, a dialog says what will happen and waits for a second press. */
+  /** If set, a dialog describes the action and asks for confirmation. */
   readonly confirm?: string;
   /** If set, the dialog asks for a text with this label. */
   readonly asks?: string;
-  /** The text may be left out. */
+  /** The text is optional. */
   readonly isOptional?: boolean;
   readonly isMain?: boolean;
-  /** Shown in the dialog, like the text that is approved. */
+  /** Extra content of the dialog, such as the text to approve. */
   readonly shown?: ComponentChildren;
 }
 
-/** A button that changes something. Who may not press it sees why. */
-export function ActButton(props: ActButtonProps) {
+/** A button that changes something. Disabled, with the reason, if the user lacks the role. */
+export function ActionButton(props: ActionButtonProps) {
   const { run, children, role = 'operator', confirm, asks, isMain = false } = props;
   const [isOpen, setOpen] = useState(false);
   const [isBusy, setBusy] = useState(false);
-  const press = async (said: string) => {
+  const press = async (input: string) => {
     setBusy(true);
-    await run(said);
+    await run(input);
     setBusy(false);
   };
-  const isAllowed = may(role);
+  const isAllowed = hasRole(role);
   const isDirect = confirm === undefined && asks === undefined;
   return (
     <>
@@ -48,8 +48,8 @@ export function ActButton(props: ActButtonProps) {
   );
 }
 
-interface ConfirmationProps extends ActButtonProps {
-  readonly press: (said: string) => Promise<void>;
+interface ConfirmationProps extends ActionButtonProps {
+  readonly press: (input: string) => Promise<void>;
   readonly close: () => void;
 }
 

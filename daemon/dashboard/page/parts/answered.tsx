@@ -1,13 +1,13 @@
 import type { ComponentChildren } from 'preact';
-import type { Asked } from '../use-answer.ts';
+import type { QueryState } from '../use-answer.ts';
 
-interface AnsweredProps<T> {
-  readonly asked: Asked<T>;
+interface QueryResultProps<T> {
+  readonly asked: QueryState<T>;
   readonly children: (answer: T) => ComponentChildren;
 }
 
-/** Shows an answer once it is there. An older one stays while the node is away. */
-export function Answered<T>({ asked: { answer, problem, more }, children }: AnsweredProps<T>) {
+/** Renders a response once it has loaded. Stale data stays while the node is unavailable. */
+export function QueryResult<T>({ asked: { answer, problem, more }, children }: QueryResultProps<T>) {
   if (answer !== undefined)
     return (
       <>
@@ -25,7 +25,7 @@ export function Answered<T>({ asked: { answer, problem, more }, children }: Answ
   );
 }
 
-/** Says that a list was cut, and continues it. */
+/** Indicates a truncated list and loads its next page. */
 export function More({ load }: { readonly load: (() => void) | undefined }) {
   if (load === undefined) return null;
   return (
@@ -38,7 +38,7 @@ export function More({ load }: { readonly load: (() => void) | undefined }) {
   );
 }
 
-/** What a list says that has nothing to show: what to do next. */
+/** Empty state of a list, with a hint on what to do next. */
 export function Empty({ title, children }: { readonly title: string; readonly children?: ComponentChildren }) {
   return (
     <div class="empty">

@@ -6,24 +6,25 @@ interface Setting {
 }
 
 /** Returns one sentence for each budget among the settings of a node. */
-export function budgetLines(settings: readonly Setting[]): string[] {
-  const valueAt = (name: string) => readFields(settings.find(({ key }) => key === `model.budgets.${name}`)?.value);
-  const named = (name: string) => Object.entries(valueAt(name)).flatMap(([who, limit]) => linesOf(who, limit));
+export function formatBudgets(settings: readonly Setting[]): string[] {
+  const readBudget = (name: string) => readFields(settings.find(({ key }) => key === `model.budgets.${name}`)?.value);
+  const formatNamed = (name: string) =>
+    Object.entries(readBudget(name)).flatMap(([scope, limit]) => formatLimit(scope, limit));
   return [
-    ...linesOf('The organisation', valueAt('month'), 'month'),
-    ...linesOf('The organisation', valueAt('day')),
-    ...linesOf('Each general', valueAt('perGeneral')),
-    ...named('generals'),
-    ...linesOf('Each repository', valueAt('perRepository')),
-    ...named('repositories'),
+    ...formatLimit('The organisation', readBudget('month'), 'month'),
+    ...formatLimit('The organisation', readBudget('day')),
+    ...formatLimit('Each general', readBudget('perGeneral')),
+    ...formatNamed('generals'),
+    ...formatLimit('Each repository', readBudget('perRepository')),
+    ...formatNamed('repositories'),
   ];
 }
 
-function linesOf(who: string, limit: unknown, period = 'day'): string[] {
+function formatLimit(scope: string, limit: unknown, period = 'day'): string[] {
   const { usd, tokens } = readFields(limit);
   const amounts = [
     ...(typeof usd === 'number' ? [`$${usd.toLocaleString('en', { maximumFractionDigits: 9 })}`] : []),
     ...(typeof tokens === 'number' ? [`${tokens.toLocaleString('en')} tokens`] : []),
   ];
-  return amounts.length === 0 ? [] : [`${who}: ${amounts.join(' and ')} a ${period}`];
+  return amounts.length === 0 ? [] : [`${scope}: ${amounts.join(' and ')} a ${period}`];
 }

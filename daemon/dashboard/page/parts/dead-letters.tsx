@@ -1,30 +1,30 @@
 import type { DeadLetter, DeadLetterChange } from '../../../../protocols/api/work.ts';
-import { act } from '../acts.ts';
-import { hrefOf } from '../place.ts';
-import { ActButton } from './act-button.tsx';
+import { runAction } from '../acts.ts';
+import { buildHref } from '../place.ts';
+import { ActionButton } from './act-button.tsx';
 import { Fix } from './fix.tsx';
 import { Text } from './text.tsx';
 import { Ago } from './time.tsx';
 import { count } from './words.ts';
 
-interface LettersProps {
+interface DeadLettersProps {
   /** Newest first. */
   readonly letters: readonly DeadLetter[];
 }
 
 /** One card for each cause. */
-export function DeadLetters({ letters }: LettersProps) {
+export function DeadLetters({ letters }: DeadLettersProps) {
   const groups = Map.groupBy(letters, ({ cause, reason }) => cause?.id ?? reason);
   return (
     <>
       {[...groups].map(([key, group]) => (
-        <Cause key={key} letters={group} />
+        <CauseCard key={key} letters={group} />
       ))}
     </>
   );
 }
 
-function Cause({ letters }: LettersProps) {
+function CauseCard({ letters }: DeadLettersProps) {
   const [newest] = letters;
   if (newest === undefined) return null;
   const { cause, slot, subject, reason, fix } = newest;
@@ -42,27 +42,27 @@ function Cause({ letters }: LettersProps) {
           <Fix>{fix}</Fix>
         </p>
       )}
-      {isMany ? <Together cause={cause} letters={letters} /> : <Letter letter={newest} isMain />}
+      {isMany ? <LetterGroup cause={cause} letters={letters} /> : <Letter letter={newest} isMain />}
     </section>
   );
 }
 
-function Together({ cause, letters }: LettersProps & { readonly cause: NonNullable<DeadLetter['cause']> }) {
-  const of = { cause: cause.id };
-  const confirmation = (what: string) => (changes: readonly DeadLetterChange[]) =>
-    `${what}: ${count(changes.flatMap(({ slots }) => slots).length, 'task')}.`;
+function LetterGroup({ cause, letters }: DeadLettersProps & { readonly cause: NonNullable<DeadLetter['cause']> }) {
+  const target = { cause: cause.id };
+  const confirmation = (verb: string) => (changes: readonly DeadLetterChange[]) =>
+    `${verb}: ${count(changes.flatMap(({ slots }) => slots).length, 'task')}.`;
   return (
     <>
       <div class="acts">
-        <ActButton isMain run={() => act('retryAll', of, confirmation('Retried'))}>
+        <ActionButton isMain run={() => runAction('retryAll', target, confirmation('Retried'))}>
           Retry all
-        </ActButton>
-        <ActButton
+        </ActionButton>
+        <ActionButton
           confirm={`Removes all ${count(cause.count, 'task')} from the dead-letter queue. They stay in the log.`}
-          run={() => act('dropAll', of, confirmation('Dropped'))}
+          run={() => runAction('dropAll', target, confirmation('Dropped'))}
         >
           Drop all
-        </ActButton>
+        </ActionButton>
       </div>
       <details>
         <summary>{letters.length < cause.count ? `Show the newest ${letters.length}` : 'Show tasks'}</summary>
@@ -81,22 +81,22 @@ function Together({ cause, letters }: LettersProps & { readonly cause: NonNullab
 
 function Letter({ letter, isMain }: { readonly letter: DeadLetter; readonly isMain: boolean }) {
   const { eventId, slot, attempts, at } = letter;
-  const of = { id: eventId, slot };
+  const target = { id: eventId, slot };
   return (
     <>
       <p class="quiet">
-        after {count(attempts, 'attempt')}, <Ago at={at} /> · <a href={hrefOf('events', eventId)}>view event</a>
+        after {count(attempts, 'attempt')}, <Ago at={at} /> · <a href={buildHref('events', eventId)}>view event</a>
       </p>
       <div class="acts">
-        <ActButton isMain={isMain} run={() => act('retry', of, `Retrying ${slot}.`)}>
+        <ActionButton isMain={isMain} run={() => runAction('retry', target, `Retrying ${slot}.`)}>
           Retry
-        </ActButton>
-        <ActButton
+        </ActionButton>
+        <ActionButton
           confirm="Removes the task from the dead-letter queue. It stays in the log."
-          run={() => act('drop', of, `Dropped ${slot}.`)}
+          run={() => runAction('drop', target, `Dropped ${slot}.`)}
         >
           Drop
-        </ActButton>
+        </ActionButton>
       </div>
     </>
   );

@@ -10,7 +10,7 @@ export function Effects({ effects }: { readonly effects: readonly EffectView[] }
     <ul class="plain">
       {effects.map(({ key, kind, target, ref, doneAt }) => (
         <li key={key}>
-          <Link to={ref?.url}>{kind}</Link> on <Text>{placeOf(target)}</Text>{' '}
+          <Link to={ref?.url}>{kind}</Link> on <Text>{formatTarget(target)}</Text>{' '}
           {doneAt === undefined ? <State is="waiting" /> : <Ago at={doneAt} />}
         </li>
       ))}
@@ -18,7 +18,7 @@ export function Effects({ effects }: { readonly effects: readonly EffectView[] }
   );
 }
 
-function placeOf(target: EffectView['target']): string {
+function formatTarget(target: EffectView['target']): string {
   const { repository, number } = target;
   return repository !== undefined && number !== undefined ? `${repository}#${number}` : Object.values(target).join(' ');
 }

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 
 interface FactsProps {
-  /** Label and value. A value that is missing takes its label with it. */
+  /** Label and value. Rows without a value are omitted. */
   readonly rows: readonly (readonly [label: string, value: ComponentChildren])[];
 }
 

@@ -1,20 +1,20 @@
-import { filter, place } from '../place.ts';
+import { route, setFilters } from '../place.ts';
 
 interface SearchProps {
   readonly label: string;
-  /** Name in the address. */
+  /** Name of the query parameter. */
   readonly name?: string;
 }
 
-/** A text field whose content is in the address. The key / leads to the first one. */
+/** A text field bound to a query parameter. The / key focuses the first one. */
 export function Search({ label, name = 'q' }: SearchProps) {
   return (
     <input
       type="search"
       aria-label={label}
       placeholder={label}
-      value={place.value.query[name] ?? ''}
-      onInput={({ currentTarget }) => filter({ [name]: currentTarget.value })}
+      value={route.value.query[name] ?? ''}
+      onInput={({ currentTarget }) => setFilters({ [name]: currentTarget.value })}
     />
   );
 }
@@ -30,8 +30,8 @@ export function Choice({ label, name, choices, format }: ChoiceProps) {
   return (
     <select
       aria-label={label}
-      value={place.value.query[name] ?? ''}
-      onChange={({ currentTarget }) => filter({ [name]: currentTarget.value })}
+      value={route.value.query[name] ?? ''}
+      onChange={({ currentTarget }) => setFilters({ [name]: currentTarget.value })}
     >
       <option value="">{label}</option>
       {choices.map((choice) => (

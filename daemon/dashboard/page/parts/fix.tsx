@@ -1,4 +1,4 @@
-import { hrefOf } from '../place.ts';
+import { buildHref } from '../place.ts';
 import { Text } from './text.tsx';
 
 /** Commands whose output a view shows too. */
@@ -24,5 +24,5 @@ function Code({ text }: { readonly text: string }) {
       <Text>{text}</Text>
     </code>
   );
-  return view === undefined ? code : <a href={hrefOf(view)}>{code}</a>;
+  return view === undefined ? code : <a href={buildHref(view)}>{code}</a>;
 }

@@ -3,7 +3,7 @@ interface LinkProps {
   readonly children: string;
 }
 
-/** A link to another site. Its address comes from a service, so it is one only if it leads to a page. */
+/** An external link. The URL comes from a service, so anything but http(s) is rendered as plain text. */
 export function Link({ to = '', children }: LinkProps) {
   if (!/^https?:\/\//.test(to)) return <>{children}</>;
   return (

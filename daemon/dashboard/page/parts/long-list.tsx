@@ -3,8 +3,8 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 
 /** Height of a row, as in the style sheet. */
 const ROW_REM = 3.75;
-/** Rows beyond the edges, so that the keyboard can walk out of the window. */
-const SPARE = 8;
+/** Rows rendered outside the viewport, so that keyboard navigation can reach them. */
+const OVERSCAN_ROWS = 8;
 
 interface LongListProps<T> {
   readonly items: readonly T[];
@@ -14,31 +14,31 @@ interface LongListProps<T> {
   readonly more?: (() => void) | undefined;
 }
 
-/** Draws only the rows that are in the window, so that ten thousand cost no more than ten. */
+/** A virtualized list: renders only the rows in the viewport, so that ten thousand cost no more than ten. */
 export function LongList<T>({ items, keyOf, row, more }: LongListProps<T>) {
   const list = useRef<HTMLUListElement>(null);
   const [[first, last], setRange] = useState<readonly [number, number]>([0, 40]);
   const height = ROW_REM * Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
   useEffect(() => {
     let frame = 0;
-    const look = () => {
+    const updateRange = () => {
       frame = 0;
       const top = list.current?.getBoundingClientRect().top ?? 0;
-      const from = Math.max(0, Math.floor(-top / height) - SPARE);
-      const to = Math.ceil((innerHeight - top) / height) + SPARE;
-      setRange((known) => (known[0] === from && known[1] === to ? known : [from, to]));
+      const from = Math.max(0, Math.floor(-top / height) - OVERSCAN_ROWS);
+      const to = Math.ceil((innerHeight - top) / height) + OVERSCAN_ROWS;
+      setRange((current) => (current[0] === from && current[1] === to ? current : [from, to]));
       if (to >= items.length) more?.();
     };
-    const later = () => {
-      frame ||= requestAnimationFrame(look);
+    const scheduleUpdate = () => {
+      frame ||= requestAnimationFrame(updateRange);
     };
-    look();
-    addEventListener('scroll', later, { passive: true });
-    addEventListener('resize', later);
+    updateRange();
+    addEventListener('scroll', scheduleUpdate, { passive: true });
+    addEventListener('resize', scheduleUpdate);
     return () => {
       cancelAnimationFrame(frame);
-      removeEventListener('scroll', later);
-      removeEventListener('resize', later);
+      removeEventListener('scroll', scheduleUpdate);
+      removeEventListener('resize', scheduleUpdate);
     };
   }, [items.length, height, more]);
   return (

@@ -1,7 +1,7 @@
 const TONES: Readonly<Record<string, string>> = {
-  ...toneOf('good', 'done', 'online', 'active', 'ok', 'Succeeded', 'approved', 'ready', 'completed'),
-  ...toneOf('busy', 'running', 'Running', 'joining', 'busy', 'analyzing', 'in_development'),
-  ...toneOf(
+  ...assignTone('good', 'done', 'online', 'active', 'ok', 'Succeeded', 'approved', 'ready', 'completed'),
+  ...assignTone('busy', 'running', 'Running', 'joining', 'busy', 'analyzing', 'in_development'),
+  ...assignTone(
     'warn',
     'partly failed',
     'partial',
@@ -14,14 +14,14 @@ const TONES: Readonly<Record<string, string>> = {
     'open',
     'needs_clarification',
   ),
-  ...toneOf('bad', 'dead', 'not done', 'failed', 'offline', 'banned', 'error', 'Failed', 'denied'),
+  ...assignTone('bad', 'dead', 'not done', 'failed', 'offline', 'banned', 'error', 'Failed', 'denied'),
 };
 
-function toneOf(tone: string, ...words: readonly string[]): Readonly<Record<string, string>> {
-  return Object.fromEntries(words.map((word) => [word, tone]));
+function assignTone(tone: string, ...states: readonly string[]): Readonly<Record<string, string>> {
+  return Object.fromEntries(states.map((state) => [state, tone]));
 }
 
-/** A state in its own word. Its colour only helps. */
+/** A state label. The text carries the meaning; colour is only an aid. */
 export function State({ is }: { readonly is: string }) {
   return <span class={`state ${TONES[is] ?? 'calm'}`}>{is.replaceAll('_', ' ')}</span>;
 }

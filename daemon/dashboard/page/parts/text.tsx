@@ -1,15 +1,15 @@
-import { plain } from './words.ts';
+import { sanitizeText } from './words.ts';
 
-/** Text of others: never markup, and with a direction of its own. */
+/** Untrusted text: never rendered as markup, and bidi-isolated. */
 export function Text({ children }: { readonly children: string }) {
-  return <bdi>{plain(children)}</bdi>;
+  return <bdi>{sanitizeText(children)}</bdi>;
 }
 
-/** Several lines of it. */
+/** Untrusted text of several lines. */
 export function Prose({ children }: { readonly children: string }) {
   return (
     <div class="prose" dir="auto">
-      {plain(children)}
+      {sanitizeText(children)}
     </div>
   );
 }

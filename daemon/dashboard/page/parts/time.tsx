@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import { duration } from './words.ts';
+import { formatElapsed } from './words.ts';
 
 const TICK_MS = 10_000;
 const now = signal(Date.now());
@@ -7,14 +7,14 @@ setInterval(() => {
   now.value = Date.now();
 }, TICK_MS);
 
-const WHOLE = new Intl.DateTimeFormat('en', { dateStyle: 'medium', timeStyle: 'long' });
+const FULL_DATE_FORMAT = new Intl.DateTimeFormat('en', { dateStyle: 'medium', timeStyle: 'long' });
 
 /** How long ago something was. Hovering shows the time with its zone. */
 export function Ago({ at }: { readonly at: number }) {
   const age = Math.max(0, Math.max(now.value, at) - at);
-  const text = age < TICK_MS ? 'just now' : `${duration(age)} ago`;
+  const text = age < TICK_MS ? 'just now' : `${formatElapsed(age)} ago`;
   return (
-    <time dateTime={new Date(at).toISOString()} title={WHOLE.format(at)}>
+    <time dateTime={new Date(at).toISOString()} title={FULL_DATE_FORMAT.format(at)}>
       {text}
     </time>
   );

@@ -8,8 +8,8 @@ const UNITS = [
 ] as const;
 
 /** `4 s`, `2 min`, `3 h`, `2 d`. */
-export function duration(ms: number): string {
-  const [unit, size] = UNITS.find(([, least]) => ms >= least) ?? ['ms', 1];
+export function formatElapsed(ms: number): string {
+  const [unit, size] = UNITS.find(([, unitMs]) => ms >= unitMs) ?? ['ms', 1];
   return `${Math.max(0, Math.floor(ms / size))} ${unit}`;
 }
 
@@ -17,21 +17,21 @@ export function count(number: number, one: string, many = `${one}s`): string {
   return `${number.toLocaleString('en')} ${number === 1 ? one : many}`;
 }
 
-/** Kept exact until here: billionths of a dollar. */
-export function dollars(nanoUsd: number): string {
+/** Rounds only for display; amounts are kept in billionths of a dollar. */
+export function formatDollars(nanoUsd: number): string {
   const usd = nanoUsd / 1e9;
   return `$${usd.toFixed(usd > 0 && usd < 1 ? 4 : 2)}`;
 }
 
 /** Label of a kind of event: `pr_created` → `PR created`. */
-export function kindWords(kind: string): string {
+export function formatKind(kind: string): string {
   return kind === 'commit_graph' ? 'push' : kind.replace(/^pr_/, 'PR ').replaceAll('_', ' ');
 }
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the characters to find
-const UNSEEN = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
+const CONTROL_CHARACTERS = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
 
-/** Makes characters visible with which a stranger's text could show something else than it says. */
-export function plain(text: string): string {
-  return text.replace(UNSEEN, '\u{fffd}').toWellFormed();
+/** Replaces control and bidi characters, with which untrusted text could spoof what is displayed. */
+export function sanitizeText(text: string): string {
+  return text.replace(CONTROL_CHARACTERS, '\u{fffd}').toWellFormed();
 }

@@ -1,10 +1,10 @@
 import type { UsageGroup, UsageLine, UsageView } from '../../../../protocols/api/usage.ts';
-import { Answered, Empty } from '../parts/answered.tsx';
-import { budgetLines } from '../parts/budget-lines.ts';
+import { Empty, QueryResult } from '../parts/answered.tsx';
+import { formatBudgets } from '../parts/budget-lines.ts';
 import { Table } from '../parts/table.tsx';
-import { count, dollars } from '../parts/words.ts';
-import { hrefOf, place } from '../place.ts';
-import { useAnswer } from '../use-answer.ts';
+import { count, formatDollars } from '../parts/words.ts';
+import { buildHref, route } from '../place.ts';
+import { useQuery } from '../use-answer.ts';
 
 /** The node groups by everything but the org. */
 type Group = UsageGroup | 'org';
@@ -22,39 +22,41 @@ const isGroup = (text: string): text is Group => Object.hasOwn(GROUPS, text);
 
 /** What models cost, and for what. */
 export function Cost() {
-  const { by: asked = 'general' } = place.value.query;
-  const by = isGroup(asked) ? asked : 'general';
+  const { by: requested = 'general' } = route.value.query;
+  const by = isGroup(requested) ? requested : 'general';
   return (
     <>
       <h1>Cost</h1>
       <nav class="tabs" aria-label="Groups">
         {Object.entries(GROUPS).map(([name, title]) => (
-          <a key={name} href={hrefOf('cost', '', { by: name })} aria-current={name === by ? 'page' : undefined}>
+          <a key={name} href={buildHref('cost', '', { by: name })} aria-current={name === by ? 'page' : undefined}>
             by {title.toLowerCase()}
           </a>
         ))}
       </nav>
-      <Spent by={by} />
+      <Spending by={by} />
       <Budgets />
     </>
   );
 }
 
-function Spent({ by }: { readonly by: Group }) {
-  const own = useAnswer('status').answer?.org ?? '';
-  const asked = useAnswer('usage', { by: by === 'org' ? 'repository' : by });
+function Spending({ by }: { readonly by: Group }) {
+  const ownOrg = useQuery('status').answer?.org ?? '';
+  const query = useQuery('usage', { by: by === 'org' ? 'repository' : by });
   return (
-    <Answered asked={asked}>
-      {(usage) => <Usage by={by} usage={by === 'org' ? { ...usage, lines: byOrg(usage.lines, own) } : usage} />}
-    </Answered>
+    <QueryResult asked={query}>
+      {(usage) => <Usage by={by} usage={by === 'org' ? { ...usage, lines: groupByOrg(usage.lines, ownOrg) } : usage} />}
+    </QueryResult>
   );
 }
 
 /** Work for a partner is booked under this prefix, instead of a repository. */
-const PARTNER = 'org/';
+const PARTNER_PREFIX = 'org/';
 
-function byOrg(lines: readonly UsageLine[], own: string): UsageLine[] {
-  const orgs = Map.groupBy(lines, ({ name }) => (name.startsWith(PARTNER) ? name.slice(PARTNER.length) : own));
+function groupByOrg(lines: readonly UsageLine[], ownOrg: string): UsageLine[] {
+  const orgs = Map.groupBy(lines, ({ name }) =>
+    name.startsWith(PARTNER_PREFIX) ? name.slice(PARTNER_PREFIX.length) : ownOrg,
+  );
   return [...orgs].map(([name, parts]) => {
     const sumOf = (figure: 'calls' | 'promptTokens' | 'completionTokens' | 'costNanoUsd') =>
       parts.reduce((sum, part) => sum + part[figure], 0);
@@ -82,11 +84,11 @@ function Usage({ by, usage: { since, lines, total } }: UsageProps) {
       </Empty>
     );
   }
-  const most = Math.max(...lines.map(({ costNanoUsd }) => costNanoUsd), 1);
+  const maxCost = Math.max(...lines.map(({ costNanoUsd }) => costNanoUsd), 1);
   return (
     <>
       <p>
-        <strong>{dollars(total.costNanoUsd)}</strong> since {since} for {count(total.calls, 'call')}
+        <strong>{formatDollars(total.costNanoUsd)}</strong> since {since} for {count(total.calls, 'call')}
       </p>
       <Table>
         <thead>
@@ -104,9 +106,9 @@ function Usage({ by, usage: { since, lines, total } }: UsageProps) {
           {lines.map(({ name, costNanoUsd, calls, promptTokens, completionTokens }) => (
             <tr key={name}>
               <td>{name || 'none'}</td>
-              <td class="number">{dollars(costNanoUsd)}</td>
+              <td class="number">{formatDollars(costNanoUsd)}</td>
               <td>
-                <meter max={most} value={costNanoUsd} aria-label={`Share of ${name || 'none'}`} />
+                <meter max={maxCost} value={costNanoUsd} aria-label={`Share of ${name || 'none'}`} />
               </td>
               <td class="number">{calls.toLocaleString('en')}</td>
               <td class="number">{(promptTokens + completionTokens).toLocaleString('en')}</td>
@@ -118,21 +120,21 @@ function Usage({ by, usage: { since, lines, total } }: UsageProps) {
   );
 }
 
-/** What may be spent, by the settings of this node. */
+/** The budgets configured on this node. */
 function Budgets() {
-  const asked = useAnswer('config');
+  const query = useQuery('config');
   const today = new Date().toISOString().slice(0, 10);
-  const { answer: month } = useAnswer('usage', { by: 'day', since: `${today.slice(0, 8)}01` });
+  const { answer: month } = useQuery('usage', { by: 'day', since: `${today.slice(0, 8)}01` });
   return (
     <>
       <h2>Budgets</h2>
       {month && (
         <p>
-          Today: <strong>{dollars(month.lines.find(({ name }) => name === today)?.costNanoUsd ?? 0)}</strong> · this
-          month: <strong>{dollars(month.total.costNanoUsd)}</strong>
+          Today: <strong>{formatDollars(month.lines.find(({ name }) => name === today)?.costNanoUsd ?? 0)}</strong> ·
+          this month: <strong>{formatDollars(month.total.costNanoUsd)}</strong>
         </p>
       )}
-      <Answered asked={asked}>{(settings) => <BudgetList lines={budgetLines(settings)} />}</Answered>
+      <QueryResult asked={query}>{(settings) => <BudgetList lines={formatBudgets(settings)} />}</QueryResult>
     </>
   );
 }

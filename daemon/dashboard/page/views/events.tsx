@@ -1,34 +1,34 @@
 import { useMemo } from 'preact/hooks';
 import type { EventLine } from '../../../../protocols/api/operator.ts';
 import { KINDS } from '../../../../protocols/event-words.ts';
-import { shownState } from '../../../../protocols/incomplete.ts';
-import { Answered, Empty } from '../parts/answered.tsx';
+import { toDisplayState } from '../../../../protocols/incomplete.ts';
+import { Empty, QueryResult } from '../parts/answered.tsx';
 import { Choice, Search } from '../parts/filters.tsx';
 import { LongList } from '../parts/long-list.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
-import { count, kindWords } from '../parts/words.ts';
-import { hrefOf, place } from '../place.ts';
+import { count, formatKind } from '../parts/words.ts';
+import { buildHref, route } from '../place.ts';
 import { useEvents } from '../use-events.ts';
 
 const STATES = ['received', 'waiting', 'offered', 'accepted', 'running', 'failed', 'done', 'partly', 'dead'];
 
-/** What came in, newest first. */
+/** Received events, newest first. */
 export function Events() {
-  const { q = '', kind = '', repository = '', state = '' } = place.value.query;
+  const { q = '', kind = '', repository = '', state = '' } = route.value.query;
   const { lines, problem, more } = useEvents({ kind, repository, state });
-  const found = useMemo(() => lines?.filter((line) => fits(line, q.toLowerCase())), [lines, q]);
+  const matches = useMemo(() => lines?.filter((line) => matchesSearch(line, q.toLowerCase())), [lines, q]);
   return (
     <>
       <h1>Events</h1>
       <div class="filters">
         <Search label="Search title, subject, actor" />
-        <Choice label="Any kind" name="kind" choices={KINDS} format={kindWords} />
-        <Choice label="Any state" name="state" choices={STATES} format={shownState} />
+        <Choice label="Any kind" name="kind" choices={KINDS} format={formatKind} />
+        <Choice label="Any state" name="state" choices={STATES} format={toDisplayState} />
         <Search label="Repository" name="repository" />
       </div>
-      <Answered asked={{ ...(found && { answer: found }), ...(problem && { problem }), ...(more && { more }) }}>
+      <QueryResult asked={{ ...(matches && { answer: matches }), ...(problem && { problem }), ...(more && { more }) }}>
         {(events) =>
           events.length === 0 ? (
             <NoEvents isFiltered={q + kind + repository + state !== ''} among={more && lines?.length} />
@@ -37,28 +37,28 @@ export function Events() {
               <p class="quiet" role="status">
                 {count(events.length, 'event')} loaded
               </p>
-              <LongList items={events} keyOf={({ eventId }) => eventId} row={eventRow} more={more} />
+              <LongList items={events} keyOf={({ eventId }) => eventId} row={renderEventRow} more={more} />
             </>
           )
         }
-      </Answered>
+      </QueryResult>
     </>
   );
 }
 
-function fits({ title = '', subject, actor, eventId }: EventLine, words: string): boolean {
-  return words === '' || `${title} ${subject} ${actor} ${eventId}`.toLowerCase().includes(words);
+function matchesSearch({ title = '', subject, actor, eventId }: EventLine, search: string): boolean {
+  return search === '' || `${title} ${subject} ${actor} ${eventId}`.toLowerCase().includes(search);
 }
 
-function eventRow({ eventId, title = '', subject, kind, actor, state, incomplete, at }: EventLine) {
+function renderEventRow({ eventId, title = '', subject, kind, actor, state, incomplete, at }: EventLine) {
   return (
-    <a class="row" href={hrefOf('events', eventId)}>
+    <a class="row" href={buildHref('events', eventId)}>
       <span class="title">
         <Text>{title || subject}</Text>
       </span>
-      <State is={shownState(state, incomplete)} />
+      <State is={toDisplayState(state, incomplete)} />
       <span class="about">
-        {kindWords(kind)} · <Text>{subject}</Text>
+        {formatKind(kind)} · <Text>{subject}</Text>
         {actor && (
           <>
             {' · '}

@@ -1,24 +1,24 @@
 import { useState } from 'preact/hooks';
 import type { CheckView } from '../../../../protocols/api/doctor.ts';
 import type { StatusView } from '../../../../protocols/api/operator.ts';
-import { act } from '../acts.ts';
-import { ActButton } from '../parts/act-button.tsx';
-import { Answered, Empty } from '../parts/answered.tsx';
+import { runAction } from '../acts.ts';
+import { ActionButton } from '../parts/act-button.tsx';
+import { Empty, QueryResult } from '../parts/answered.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { Fix } from '../parts/fix.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
-import { count, duration } from '../parts/words.ts';
-import { useAnswer } from '../use-answer.ts';
+import { count, formatElapsed } from '../parts/words.ts';
+import { useQuery } from '../use-answer.ts';
 
 const REFRESH_MS = 10_000;
 
-/** What is wrong on any node of the organisation, each with its remedy. */
+/** Concerns of all nodes of the organisation, each with its fix. */
 export function Health() {
   return (
     <>
       <h1>Health</h1>
-      <Answered asked={useAnswer('status', undefined, { everyMs: REFRESH_MS })}>
+      <QueryResult asked={useQuery('status', undefined, { everyMs: REFRESH_MS })}>
         {(status) => (
           <>
             {status.concerns.length === 0 ? (
@@ -49,20 +49,20 @@ export function Health() {
             <Node status={status} />
           </>
         )}
-      </Answered>
+      </QueryResult>
     </>
   );
 }
 
-/** Tries what the node depends on. Takes some seconds, so somebody has to ask for it. */
+/** Checks the node's dependencies. Takes some seconds, so it runs only on request. */
 function Doctor() {
   const [checks, setChecks] = useState<readonly CheckView[]>([]);
   return (
     <>
       <div class="acts">
-        <ActButton run={async () => setChecks((await act('doctor', {}, 'Diagnostics finished.')) ?? [])}>
+        <ActionButton run={async () => setChecks((await runAction('doctor', {}, 'Diagnostics finished.')) ?? [])}>
           Run diagnostics
-        </ActButton>
+        </ActionButton>
       </div>
       {checks.length > 0 && (
         <ul class="plain">
@@ -92,7 +92,7 @@ function Node({ status }: { readonly status: StatusView }) {
         ['Events', `${events.total.toLocaleString('en')} received, ${events.open} open`],
         ['Log', `${count(log.records, 'record')} in ${count(log.logs, 'log')}`],
         ['Model', model],
-        ['Build', `${version}, up for ${duration(uptimeMs)}, ${Math.round(rssMb)} MiB`],
+        ['Build', `${version}, up for ${formatElapsed(uptimeMs)}, ${Math.round(rssMb)} MiB`],
         ['Peer id', peer],
       ]}
     />

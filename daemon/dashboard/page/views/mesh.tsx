@@ -1,26 +1,26 @@
 import { useState } from 'preact/hooks';
 import type { GeneralView, PeerView } from '../../../../protocols/api/operator.ts';
-import { say } from '../acts.ts';
+import { showNotice } from '../acts.ts';
 import { send } from '../api.ts';
-import { ActButton } from '../parts/act-button.tsx';
-import { Answered } from '../parts/answered.tsx';
+import { ActionButton } from '../parts/act-button.tsx';
+import { QueryResult } from '../parts/answered.tsx';
 import { Search } from '../parts/filters.tsx';
 import { State } from '../parts/state.tsx';
 import { Table } from '../parts/table.tsx';
-import { count, duration } from '../parts/words.ts';
-import { place } from '../place.ts';
-import { useAnswer } from '../use-answer.ts';
+import { count, formatElapsed } from '../parts/words.ts';
+import { route } from '../place.ts';
+import { useQuery } from '../use-answer.ts';
 
 const REFRESH_MS = 10_000;
 
-/** Who is there, how they are connected, and how much they have to do. */
+/** The nodes, their connections and their load. */
 export function Mesh() {
-  const words = (place.value.query.q ?? '').toLowerCase();
-  const status = useAnswer('status', undefined, { everyMs: REFRESH_MS });
+  const search = (route.value.query.q ?? '').toLowerCase();
+  const status = useQuery('status', undefined, { everyMs: REFRESH_MS });
   return (
     <>
       <h1>Mesh</h1>
-      <Answered asked={useAnswer('peers', undefined, { everyMs: REFRESH_MS })}>
+      <QueryResult asked={useQuery('peers', undefined, { everyMs: REFRESH_MS })}>
         {(peers) => (
           <>
             <p class="quiet">
@@ -34,35 +34,35 @@ export function Mesh() {
             <div class="filters">
               <Search label="Search node, role, general" />
             </div>
-            <Clusters nodes={peers.filter((peer) => fits(peer, words))} />
+            <Clusters nodes={peers.filter((peer) => matchesSearch(peer, search))} />
           </>
         )}
-      </Answered>
+      </QueryResult>
       <h2>Generals</h2>
-      <Answered asked={useAnswer('generals', undefined, { everyMs: REFRESH_MS })}>
+      <QueryResult asked={useQuery('generals', undefined, { everyMs: REFRESH_MS })}>
         {(generals) => <Generals generals={generals} />}
-      </Answered>
+      </QueryResult>
     </>
   );
 }
 
-function fits({ name, roles, generals, cluster }: PeerView, words: string): boolean {
-  return words === '' || [name, cluster, ...roles, ...generals].some((text) => text.toLowerCase().includes(words));
+function matchesSearch({ name, roles, generals, cluster }: PeerView, search: string): boolean {
+  return search === '' || [name, cluster, ...roles, ...generals].some((text) => text.toLowerCase().includes(search));
 }
 
-function clustersOf(peers: readonly PeerView[]): readonly (readonly [string, readonly PeerView[]])[] {
+function groupByCluster(peers: readonly PeerView[]): readonly (readonly [string, readonly PeerView[]])[] {
   const groups = Map.groupBy(peers, ({ org, cluster, region }) => `${org} / ${cluster} (${region})`);
   return [...groups].sort(([a], [b]) => a.localeCompare(b));
 }
 
-/** With more nodes, a cluster shows only those that need attention, until somebody wants to see all. */
-const FEW = 60;
+/** With more nodes, a cluster shows only those that need attention until it is expanded. */
+const MAX_EXPANDED_NODES = 60;
 
 function Clusters({ nodes }: { readonly nodes: readonly PeerView[] }) {
-  const areFew = nodes.length <= FEW;
+  const areFew = nodes.length <= MAX_EXPANDED_NODES;
   return (
     <>
-      {clustersOf(nodes).map(([title, members]) => (
+      {groupByCluster(nodes).map(([title, members]) => (
         <Cluster key={`${title} ${areFew}`} title={title} nodes={members} isOpenFirst={areFew} />
       ))}
     </>
@@ -77,20 +77,20 @@ interface ClusterProps {
 
 function Cluster({ title, nodes, isOpenFirst }: ClusterProps) {
   const [isOpen, setOpen] = useState(isOpenFirst);
-  const shown = isOpen ? nodes : nodes.filter((node) => stateOf(node) !== 'online');
+  const visible = isOpen ? nodes : nodes.filter((node) => stateOf(node) !== 'online');
   return (
     <section>
       <h2>{title}</h2>
-      {shown.length < nodes.length && (
+      {visible.length < nodes.length && (
         <p>
-          {count(nodes.length - shown.length, 'node')} online{' '}
+          {count(nodes.length - visible.length, 'node')} online{' '}
           <button type="button" class="plain" onClick={() => setOpen(true)}>
             Show all
           </button>
         </p>
       )}
       <ul class="nodes">
-        {shown.map((node) => (
+        {visible.map((node) => (
           <Node key={node.peer} node={node} />
         ))}
       </ul>
@@ -117,14 +117,14 @@ function Node({ node }: { readonly node: PeerView }) {
           {capacity} busy{queued > 0 && `, ${queued} queued`}
         </span>
       )}
-      <span class="quiet">{self ? 'this node' : (problem ?? linkOf(node))}</span>
+      <span class="quiet">{self ? 'this node' : (problem ?? describeConnection(node))}</span>
     </li>
   );
 }
 
 /** How this node reaches another one. */
-function linkOf({ connected, way, relay, rttMs, heardAgoMs }: PeerView): string {
-  if (!connected) return `not connected, last seen ${duration(heardAgoMs)} ago`;
+function describeConnection({ connected, way, relay, rttMs, heardAgoMs }: PeerView): string {
+  if (!connected) return `not connected, last seen ${formatElapsed(heardAgoMs)} ago`;
   const path = way === 'relay' ? `via relay ${relay ?? ''}` : (way ?? 'connected');
   return rttMs === undefined ? path : `${path}, ${rttMs.toFixed(rttMs < 10 ? 1 : 0)} ms`;
 }
@@ -154,16 +154,16 @@ function Generals({ generals }: { readonly generals: readonly GeneralView[] }) {
 }
 
 function General({ general }: { readonly general: GeneralView }) {
-  const { name, cluster, status, current_load: load, max_load: most, replicas } = general;
+  const { name, cluster, status, current_load: load, max_load: maxLoad, replicas } = general;
   const isOff = general.isSwitchedOff === true;
   const hasNoNode = status === 'inactive' && !isOff;
-  const change = async () => {
+  const toggle = async () => {
     const path = `/generals/${encodeURIComponent(cluster)}/${encodeURIComponent(name)}/status`;
     try {
       await send('PUT', path, { status: isOff ? 'active' : 'inactive' });
-      say(isOff ? `${name} is enabled.` : `${name} is disabled: it gets no new tasks.`);
+      showNotice(isOff ? `${name} is enabled.` : `${name} is disabled: it gets no new tasks.`);
     } catch (error) {
-      say((error as Error).message, true);
+      showNotice((error as Error).message, true);
     }
   };
   return (
@@ -174,19 +174,19 @@ function General({ general }: { readonly general: GeneralView }) {
         <State is={status} />
       </td>
       <td>
-        {load} of {most}
+        {load} of {maxLoad}
       </td>
       <td>{replicas.filter(({ live }) => live).length}</td>
       <td>
         {hasNoNode ? (
           <span class="quiet">No node is available</span>
         ) : (
-          <ActButton
-            run={change}
+          <ActionButton
+            run={toggle}
             {...(!isOff && { confirm: `${name} in ${cluster} gets no new tasks until you enable it again.` })}
           >
             {isOff ? 'Enable' : 'Disable'}
-          </ActButton>
+          </ActionButton>
         )}
       </td>
     </tr>

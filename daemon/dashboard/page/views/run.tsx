@@ -1,46 +1,46 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { RunLine } from '../../../../protocols/api/run.ts';
-import { act } from '../acts.ts';
+import { runAction } from '../acts.ts';
 import { open } from '../api.ts';
-import { ActButton } from '../parts/act-button.tsx';
-import { Answered, Empty } from '../parts/answered.tsx';
+import { ActionButton } from '../parts/act-button.tsx';
+import { Empty, QueryResult } from '../parts/answered.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
-import { count, dollars, plain } from '../parts/words.ts';
-import { hrefOf } from '../place.ts';
-import { useAnswer } from '../use-answer.ts';
+import { count, formatDollars, sanitizeText } from '../parts/words.ts';
+import { buildHref } from '../place.ts';
+import { useQuery } from '../use-answer.ts';
 
-const OVER: ReadonlySet<string> = new Set(['Succeeded', 'Failed', 'Cancelled']);
+const FINAL_PHASES: ReadonlySet<string> = new Set(['Succeeded', 'Failed', 'Cancelled']);
 
 /** The phase also depends on the Job, whose changes are in no log. */
 const REFRESH_MS = 3_000;
 
-/** A coding agent: its progress, what it says, and what it changed. */
+/** A run of a coding agent: its progress, output and changes. */
 export function Run({ id }: { readonly id: string }) {
   return (
-    <Answered asked={useAnswer('runs', { run: id, all: 'true' }, { everyMs: REFRESH_MS })}>
+    <QueryResult asked={useQuery('runs', { run: id, all: 'true' }, { everyMs: REFRESH_MS })}>
       {(runs) => {
         const run = runs.find((each) => each.run === id);
         if (run === undefined)
           return <Empty title={`Run ${id} not found.`}>It may be past the retention period.</Empty>;
-        return <Shown run={run} />;
+        return <RunDetails run={run} />;
       }}
-    </Answered>
+    </QueryResult>
   );
 }
 
-function Shown({ run: line }: { readonly run: RunLine }) {
+function RunDetails({ run: line }: { readonly run: RunLine }) {
   const { run, kind, repository, branches, phase, since, cluster, attempt, message, usage, eventId, slot } = line;
-  const isOver = OVER.has(phase);
+  const isFinished = FINAL_PHASES.has(phase);
   const isCancelled = phase === 'Cancelled';
-  const order = (word: 'pause' | 'resume' | 'cancel', done: string) => () =>
-    act('orderSession', { id: eventId, slot, order: word }, done);
+  const order = (command: 'pause' | 'resume' | 'cancel', successText: string) => () =>
+    runAction('orderSession', { id: eventId, slot, order: command }, successText);
   return (
     <article>
       <p class="quiet">
-        <a href={hrefOf('work', '', { tab: 'runs' })}>Coding agents</a> / <code>{run}</code>
+        <a href={buildHref('work', '', { tab: 'runs' })}>Coding agents</a> / <code>{run}</code>
       </p>
       <h1>
         {kind} · <Text>{repository}</Text> <State is={phase} />
@@ -55,35 +55,35 @@ function Shown({ run: line }: { readonly run: RunLine }) {
             </span>,
           ],
           ['Reason', message && <Text key="because">{message}</Text>],
-          ['Cost', usage && `${dollars(usage.costNanoUsd)}, ${count(usage.calls, 'call')}`],
+          ['Cost', usage && `${formatDollars(usage.costNanoUsd)}, ${count(usage.calls, 'call')}`],
           [
             'Event',
-            <a key="event" href={hrefOf('events', eventId)}>
+            <a key="event" href={buildHref('events', eventId)}>
               view event
             </a>,
           ],
-          ['Editor', !isOver && <code key="editor">mindmesh runs editor {run}</code>],
+          ['Editor', !isFinished && <code key="editor">mindmesh runs editor {run}</code>],
         ]}
       />
-      {!isOver && (
+      {!isFinished && (
         <div class="acts">
-          <ActButton run={order('pause', 'Run suspended. Its branch and commits are kept.')}>Suspend</ActButton>
-          <ActButton run={order('resume', 'Run resumed from its branch.')}>Resume</ActButton>
-          <ActButton
+          <ActionButton run={order('pause', 'Run suspended. Its branch and commits are kept.')}>Suspend</ActionButton>
+          <ActionButton run={order('resume', 'Run resumed from its branch.')}>Resume</ActionButton>
+          <ActionButton
             confirm="A cancelled run cannot be resumed. Commits that it pushed are kept."
             run={order('cancel', 'Run cancelled.')}
           >
             Cancel
-          </ActButton>
+          </ActionButton>
         </div>
       )}
       <h2>Output</h2>
       {isCancelled ? (
         <p class="quiet">The output of a cancelled run is not kept.</p>
       ) : (
-        <Output path={isOver ? `/v1/runs/output?run=${run}` : `/v1/runs/logs?run=${run}&follow=true`} />
+        <Output path={isFinished ? `/v1/runs/output?run=${run}` : `/v1/runs/logs?run=${run}&follow=true`} />
       )}
-      {isOver && !isCancelled && (
+      {isFinished && !isCancelled && (
         <>
           <h2>Changes</h2>
           <Output path={`/v1/runs/output?run=${run}&artifact=patch`} isPatch />
@@ -93,29 +93,29 @@ function Shown({ run: line }: { readonly run: RunLine }) {
   );
 }
 
-/** As much as a person reads. The command line has the rest. */
-const SHOWN_CHARACTERS = 200_000;
+/** Only this tail is shown. The CLI prints the full output. */
+const MAX_OUTPUT_CHARACTERS = 200_000;
 
-/** Text of the node as it arrives. */
+/** Streams text from the node. */
 function Output({ path, isPatch = false }: { readonly path: string; readonly isPatch?: boolean }) {
   const [text, setText] = useState('');
   const [problem, setProblem] = useState('');
   const box = useRef<HTMLPreElement>(null);
   useEffect(() => {
-    const end = new AbortController();
+    const controller = new AbortController();
     setText('');
     setProblem('');
     const read = async () => {
-      const { body } = await open(path, { signal: end.signal });
+      const { body } = await open(path, { signal: controller.signal });
       if (body === null) return;
-      for await (const part of body.pipeThrough(new TextDecoderStream())) {
-        setText((before) => (before + part).slice(-SHOWN_CHARACTERS));
+      for await (const chunk of body.pipeThrough(new TextDecoderStream())) {
+        setText((previous) => (previous + chunk).slice(-MAX_OUTPUT_CHARACTERS));
       }
     };
     read().catch((error: Error) => {
-      if (!end.signal.aborted) setProblem(error.message);
+      if (!controller.signal.aborted) setProblem(error.message);
     });
-    return () => end.abort();
+    return () => controller.abort();
   }, [path]);
   useEffect(() => {
     if (!isPatch) box.current?.scrollTo(0, box.current.scrollHeight);
@@ -125,15 +125,15 @@ function Output({ path, isPatch = false }: { readonly path: string; readonly isP
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: without it, nobody could scroll by keyboard
     <pre ref={box} tabIndex={0}>
-      {isPatch ? plain(text).split('\n').map(patchLine) : plain(text)}
+      {isPatch ? sanitizeText(text).split('\n').map(renderPatchLine) : sanitizeText(text)}
     </pre>
   );
 }
 
-function patchLine(line: string, at: number) {
+function renderPatchLine(line: string, index: number) {
   const kind = /^\+(?!\+\+ )/.test(line) ? 'added' : /^-(?!-- )/.test(line) ? 'removed' : '';
   return (
-    <span key={at} class={kind}>
+    <span key={index} class={kind}>
       {line}
       {'\n'}
     </span>

@@ -1,44 +1,44 @@
-import { act } from '../acts.ts';
-import { may } from '../me.ts';
-import { Answered } from '../parts/answered.tsx';
-import { go, hrefOf } from '../place.ts';
-import { useAnswer } from '../use-answer.ts';
+import { runAction } from '../acts.ts';
+import { hasRole } from '../me.ts';
+import { QueryResult } from '../parts/answered.tsx';
+import { buildHref, navigate } from '../place.ts';
+import { useQuery } from '../use-answer.ts';
 
-/** Gives a coding agent a task in one's own words. */
+/** Form that schedules a free-text task for a coding agent. */
 export function Schedule() {
   return (
     <>
       <h1>Schedule a task</h1>
-      <Answered asked={useAnswer('status')}>
+      <QueryResult asked={useQuery('status')}>
         {({ org, orgs = [] }) => <TaskForm orgs={[org, ...orgs.map(({ name }) => name)]} />}
-      </Answered>
+      </QueryResult>
     </>
   );
 }
 
 function TaskForm({ orgs }: { readonly orgs: readonly string[] }) {
-  const send = async (form: FormData) => {
-    const textOf = (name: string) => String(form.get(name) ?? '').trim();
-    const [repository, labels] = [textOf('repository'), textOf('labels')];
-    const scheduled = await act(
+  const submit = async (form: FormData) => {
+    const readField = (name: string) => String(form.get(name) ?? '').trim();
+    const [repository, labels] = [readField('repository'), readField('labels')];
+    const scheduled = await runAction(
       'schedule',
       {
-        org: textOf('org'),
-        task: textOf('task'),
+        org: readField('org'),
+        task: readField('task'),
         ifRunnable: true,
         ...(repository !== '' && { repository }),
         ...(labels !== '' && { labels: labels.split(/[\s,]+/) }),
       },
       'Task scheduled.',
     );
-    if (scheduled !== undefined) go(hrefOf('events', scheduled.eventId));
+    if (scheduled !== undefined) navigate(buildHref('events', scheduled.eventId));
   };
   return (
     <form
       class="narrow"
       onSubmit={(event) => {
         event.preventDefault();
-        void send(new FormData(event.currentTarget));
+        void submit(new FormData(event.currentTarget));
       }}
     >
       <label>
@@ -63,10 +63,10 @@ function TaskForm({ orgs }: { readonly orgs: readonly string[] }) {
           <input name="labels" />
         </label>
       )}
-      <button type="submit" class="main" disabled={!may('operator')}>
+      <button type="submit" class="main" disabled={!hasRole('operator')}>
         Schedule
       </button>
-      {!may('operator') && <p class="quiet">Requires the operator role.</p>}
+      {!hasRole('operator') && <p class="quiet">Requires the operator role.</p>}
     </form>
   );
 }

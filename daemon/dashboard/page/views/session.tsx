@@ -1,28 +1,28 @@
 import type { AuditLine } from '../../../../protocols/api/audit.ts';
 import { DAY_MS } from '../../../../protocols/time.ts';
-import { act } from '../acts.ts';
-import { ActButton } from '../parts/act-button.tsx';
-import { Answered, More } from '../parts/answered.tsx';
+import { runAction } from '../acts.ts';
+import { ActionButton } from '../parts/act-button.tsx';
+import { More, QueryResult } from '../parts/answered.tsx';
 import { State } from '../parts/state.tsx';
 import { Prose, Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
-import { hrefOf } from '../place.ts';
-import { useAnswer } from '../use-answer.ts';
+import { buildHref } from '../place.ts';
+import { useQuery } from '../use-answer.ts';
 
-/** An agent at work: what it did, and what people told it. */
-export function Session({ id: named }: { readonly id: string }) {
-  const [id = '', slot = ''] = named.split(' ');
-  const asked = useAnswer(
+/** A session: the agent's steps and the messages that people sent it. */
+export function Session({ id: sessionKey }: { readonly id: string }) {
+  const [id = '', slot = ''] = sessionKey.split(' ');
+  const query = useQuery(
     'session',
     { id, slot },
     { changes: (message) => message.type === 'changed' && message.lists.includes('sessions') },
   );
   return (
-    <Answered asked={asked}>
+    <QueryResult asked={query}>
       {({ subject, state, since, words, nodeName, step }) => (
         <article>
           <p class="quiet">
-            <a href={hrefOf('work', '', { tab: 'sessions' })}>Agent sessions</a> / {slot}
+            <a href={buildHref('work', '', { tab: 'sessions' })}>Agent sessions</a> / {slot}
           </p>
           <h1>
             <Text>{subject}</Text> <State is={state} />
@@ -30,24 +30,24 @@ export function Session({ id: named }: { readonly id: string }) {
           <p class="quiet">
             since <Ago at={since} />
             {nodeName && ` on ${nodeName}`}
-            {step && `, next: ${step}`} · <a href={hrefOf('events', id)}>view event</a>
+            {step && `, next: ${step}`} · <a href={buildHref('events', id)}>view event</a>
           </p>
           <div class="acts">
-            <ActButton
+            <ActionButton
               isMain
               asks="Message to the agent"
               run={(text) =>
-                act('orderSession', { id, slot, order: 'steer', text }, 'The agent reads it at its next turn.')
+                runAction('orderSession', { id, slot, order: 'steer', text }, 'The agent reads it at its next turn.')
               }
             >
               Steer
-            </ActButton>
+            </ActionButton>
           </div>
           <h2>Conversation</h2>
           <Conversation subject={subject} general={slot.split('@')[0] ?? ''} words={words} />
         </article>
       )}
-    </Answered>
+    </QueryResult>
   );
 }
 
@@ -57,16 +57,16 @@ interface ConversationProps {
   readonly words: readonly { readonly at: number; readonly by: string; readonly text: string }[];
 }
 
-/** The agent's steps and people's messages, in the order of time. */
+/** The agent's steps and people's messages, in chronological order. */
 function Conversation({ subject, general, words }: ConversationProps) {
-  const { answer = [], more } = useAnswer('audit', {
+  const { answer = [], more } = useQuery('audit', {
     subject,
     general,
     limit: 200,
     since: Math.floor(Date.now() / DAY_MS - 7) * DAY_MS,
   });
   const lines = [
-    ...answer.map(({ id, at, action, payload }) => ({ id, at, who: action, text: textOf(payload) })),
+    ...answer.map(({ id, at, action, payload }) => ({ id, at, who: action, text: formatPayload(payload) })),
     ...words.map(({ at, by, text }) => ({ id: `${at} ${by}`, at, who: by, text })),
   ].sort((a, b) => a.at - b.at);
   if (lines.length === 0) return <p class="quiet">No activity yet.</p>;
@@ -87,9 +87,9 @@ function Conversation({ subject, general, words }: ConversationProps) {
   );
 }
 
-const SHOWN = 2_000;
+const MAX_PAYLOAD_CHARACTERS = 2_000;
 
-function textOf(payload: AuditLine['payload']): string {
+function formatPayload(payload: AuditLine['payload']): string {
   const text = typeof payload === 'string' ? payload : JSON.stringify(payload, null, 2);
-  return text.length > SHOWN ? `${text.slice(0, SHOWN)} …` : text;
+  return text.length > MAX_PAYLOAD_CHARACTERS ? `${text.slice(0, MAX_PAYLOAD_CHARACTERS)} …` : text;
 }

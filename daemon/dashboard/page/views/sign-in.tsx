@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
 import { signIn } from '../me.ts';
 
-/** What strangers see. */
-export function SignIn({ problem: first }: { readonly problem: string | undefined }) {
-  const [problem, setProblem] = useState(first);
+/** Shown to users who are not signed in. */
+export function SignIn({ problem: initialProblem }: { readonly problem: string | undefined }) {
+  const [problem, setProblem] = useState(initialProblem);
   return (
     <main class="sign-in">
       <h1>mindmesh</h1>

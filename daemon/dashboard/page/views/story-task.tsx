@@ -1,32 +1,32 @@
 import type { TaskView } from '../../../../protocols/api/operator.ts';
-import { causeText, shownState, unreadText } from '../../../../protocols/incomplete.ts';
+import { formatCause, formatUnreadFiles, toDisplayState } from '../../../../protocols/incomplete.ts';
 import type { Finding, Result } from '../../../../protocols/result.ts';
-import { act } from '../acts.ts';
-import { ActButton } from '../parts/act-button.tsx';
+import { runAction } from '../acts.ts';
+import { ActionButton } from '../parts/act-button.tsx';
 import { Effects } from '../parts/effects.tsx';
 import { Fix } from '../parts/fix.tsx';
 import { State } from '../parts/state.tsx';
 import { Table } from '../parts/table.tsx';
 import { Prose, Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
-import { count, duration } from '../parts/words.ts';
-import { hrefOf } from '../place.ts';
+import { count, formatElapsed } from '../parts/words.ts';
+import { buildHref } from '../place.ts';
 
-interface StoryTaskProps {
+interface EventTaskProps {
   readonly eventId: string;
   readonly task: TaskView;
   /** Peer id → name. */
   readonly names: Readonly<Record<string, string>>;
 }
 
-/** One general's part of an event: who was asked, who took it, what came of it. */
-export function StoryTask({ eventId, task, names }: StoryTaskProps) {
+/** One task of an event: its candidates, who accepted it, and its outcome. */
+export function EventTask({ eventId, task, names }: EventTaskProps) {
   const { slot, state, rule, attempts, run, effects, result, dead, fix, waitsFor, awaits } = task;
-  const nodeOf = (peer: string) => names[peer] ?? `…${peer.slice(-8)}`;
+  const nodeName = (peer: string) => names[peer] ?? `…${peer.slice(-8)}`;
   return (
     <section class="card">
       <h3>
-        {slot} <State is={shownState(state, task.result?.incomplete?.state)} />
+        {slot} <State is={toDisplayState(state, task.result?.incomplete?.state)} />
       </h3>
       {rule && (
         <p class="quiet">
@@ -34,10 +34,10 @@ export function StoryTask({ eventId, task, names }: StoryTaskProps) {
         </p>
       )}
       <ul class="plain">
-        {task.acceptedBy && attempts.length === 0 && <li>Accepted by {nodeOf(task.acceptedBy)}</li>}
+        {task.acceptedBy && attempts.length === 0 && <li>Accepted by {nodeName(task.acceptedBy)}</li>}
         {attempts.map(({ number, by, startedAt, error }) => (
           <li key={number}>
-            Attempt {number} on {nodeOf(by)}, <Ago at={startedAt} />
+            Attempt {number} on {nodeName(by)}, <Ago at={startedAt} />
             {error && (
               <>
                 {': '}
@@ -48,13 +48,13 @@ export function StoryTask({ eventId, task, names }: StoryTaskProps) {
         ))}
         {run && (
           <li>
-            Coding agent <a href={hrefOf('runs', run.run)}>{run.run}</a> <State is={run.phase} />
+            Coding agent <a href={buildHref('runs', run.run)}>{run.run}</a> <State is={run.phase} />
           </li>
         )}
         {waitsFor && <li>Waiting for {waitsFor.service ?? 'its general to recover'}</li>}
         {awaits && (
           <li>
-            Waiting for approval: <a href={hrefOf('waiting')}>review it</a>
+            Waiting for approval: <a href={buildHref('waiting')}>review it</a>
           </li>
         )}
         {dead && (
@@ -68,7 +68,7 @@ export function StoryTask({ eventId, task, names }: StoryTaskProps) {
           </li>
         )}
       </ul>
-      {result && <Answer result={result} />}
+      {result && <TaskResult result={result} />}
       {effects && <Effects effects={effects} />}
       <details>
         <summary>Node selection: {count(task.candidates.length, 'candidate')}</summary>
@@ -84,7 +84,7 @@ export function StoryTask({ eventId, task, names }: StoryTaskProps) {
           <tbody>
             {task.candidates.map(({ peer, cluster, rank, reason }) => (
               <tr key={peer}>
-                <td>{nodeOf(peer)}</td>
+                <td>{nodeName(peer)}</td>
                 <td>{cluster}</td>
                 <td>{rank === undefined ? 'skipped' : rank + 1}</td>
                 <td>{reason}</td>
@@ -93,20 +93,20 @@ export function StoryTask({ eventId, task, names }: StoryTaskProps) {
           </tbody>
         </Table>
       </details>
-      <TaskActs eventId={eventId} task={task} />
+      <TaskActions eventId={eventId} task={task} />
     </section>
   );
 }
 
-function Answer({ result }: { readonly result: Result }) {
+function TaskResult({ result }: { readonly result: Result }) {
   const { answer, engine, model, agent, durationMs, degraded, lentBy, incomplete } = result;
-  const who = agent ?? model ?? (engine === 'model' ? 'a model' : 'offline rules');
+  const engineName = agent ?? model ?? (engine === 'model' ? 'a model' : 'offline rules');
   return (
     <div class="answer">
       {incomplete && (
         <p>
-          <strong>Incomplete</strong>, because {causeText(incomplete)}.{' '}
-          {unreadText(incomplete) !== '' && <Text>{`Not fully read: ${unreadText(incomplete)}.`}</Text>}
+          <strong>Incomplete</strong>, because {formatCause(incomplete)}.{' '}
+          {formatUnreadFiles(incomplete) !== '' && <Text>{`Not fully read: ${formatUnreadFiles(incomplete)}.`}</Text>}
         </p>
       )}
       <Prose>{answer.summary}</Prose>
@@ -121,8 +121,8 @@ function Answer({ result }: { readonly result: Result }) {
         <Prose key={text}>{`→ ${text}`}</Prose>
       ))}
       <p class="quiet">
-        Answered by {who}
-        {lentBy && ` at ${lentBy.org}`} in {duration(durationMs)}
+        Answered by {engineName}
+        {lentBy && ` at ${lentBy.org}`} in {formatElapsed(durationMs)}
         {degraded && ` (${degraded})`}
       </p>
     </div>
@@ -145,44 +145,46 @@ function FindingLine({ finding: { severity, title, detail, where, line } }: { re
   );
 }
 
-const ENDED: ReadonlySet<string> = new Set(['done', 'superseded', 'dead']);
+const FINAL_STATES: ReadonlySet<string> = new Set(['done', 'superseded', 'dead']);
 
-function TaskActs({ eventId, task: { slot, state } }: Pick<StoryTaskProps, 'eventId' | 'task'>) {
-  const of = { id: eventId, slot };
+function TaskActions({ eventId, task: { slot, state } }: Pick<EventTaskProps, 'eventId' | 'task'>) {
+  const target = { id: eventId, slot };
   if (state === 'dead') {
     return (
       <div class="acts">
-        <ActButton isMain run={() => act('retry', of, `Retrying ${slot}.`)}>
+        <ActionButton isMain run={() => runAction('retry', target, `Retrying ${slot}.`)}>
           Retry
-        </ActButton>
-        <ActButton
+        </ActionButton>
+        <ActionButton
           confirm="Removes the task from the dead-letter queue. It stays in the log."
-          run={() => act('drop', of, `Dropped ${slot}.`)}
+          run={() => runAction('drop', target, `Dropped ${slot}.`)}
         >
           Drop
-        </ActButton>
+        </ActionButton>
       </div>
     );
   }
-  if (ENDED.has(state)) return null;
-  const order = (word: 'pause' | 'resume' | 'cancel', done: string) => () =>
-    act('orderSession', { ...of, order: word }, `${slot} ${done}.`);
+  if (FINAL_STATES.has(state)) return null;
+  const order = (command: 'pause' | 'resume' | 'cancel', successText: string) => () =>
+    runAction('orderSession', { ...target, order: command }, `${slot} ${successText}.`);
   return (
     <div class="acts">
-      <ActButton
+      <ActionButton
         asks="Message to the agent"
-        run={(text) => act('orderSession', { ...of, order: 'steer', text }, `${slot} reads it at its next turn.`)}
+        run={(text) =>
+          runAction('orderSession', { ...target, order: 'steer', text }, `${slot} reads it at its next turn.`)
+        }
       >
         Steer
-      </ActButton>
-      <ActButton run={order('pause', 'pauses after its current step')}>Pause</ActButton>
-      <ActButton run={order('resume', 'continues')}>Resume</ActButton>
-      <ActButton
+      </ActionButton>
+      <ActionButton run={order('pause', 'pauses after its current step')}>Pause</ActionButton>
+      <ActionButton run={order('resume', 'continues')}>Resume</ActionButton>
+      <ActionButton
         confirm="A cancelled task cannot be resumed. What it has already published is kept."
         run={order('cancel', 'is cancelled')}
       >
         Cancel
-      </ActButton>
+      </ActionButton>
     </div>
   );
 }

@@ -1,78 +1,78 @@
 import type { ComponentChildren } from 'preact';
 import type { ExplainView } from '../../../../protocols/api/operator.ts';
-import { nobodyBecause, shownTrust } from '../../../../protocols/explain-words.ts';
-import { incompleteStateOf, shownState } from '../../../../protocols/incomplete.ts';
-import { act } from '../acts.ts';
-import { ActButton } from '../parts/act-button.tsx';
-import { Answered } from '../parts/answered.tsx';
+import { explainNoGeneral, formatTrust } from '../../../../protocols/explain-words.ts';
+import { combineIncompleteStates, toDisplayState } from '../../../../protocols/incomplete.ts';
+import { runAction } from '../acts.ts';
+import { ActionButton } from '../parts/act-button.tsx';
+import { QueryResult } from '../parts/answered.tsx';
 import { Effects } from '../parts/effects.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
-import { count, duration, kindWords } from '../parts/words.ts';
-import { go, hrefOf } from '../place.ts';
-import { useAnswer } from '../use-answer.ts';
-import { StoryTask } from './story-task.tsx';
+import { count, formatElapsed, formatKind } from '../parts/words.ts';
+import { buildHref, navigate } from '../place.ts';
+import { useQuery } from '../use-answer.ts';
+import { EventTask } from './story-task.tsx';
 
-/** One event: where it went, why, and what came of it. */
-export function Story({ id }: { readonly id: string }) {
-  const asked = useAnswer(
+/** One event: where it was routed, why, and its outcome. */
+export function EventPage({ id }: { readonly id: string }) {
+  const query = useQuery(
     'explain',
     { id },
     {
       changes: (message) =>
         message.type === 'event'
           ? message.event.eventId === id
-          : message.type === 'changed' && message.lists.some((list) => CHANGING.has(list)),
+          : message.type === 'changed' && message.lists.some((list) => WATCHED_LISTS.has(list)),
     },
   );
-  return <Answered asked={asked}>{(story) => <Told story={story} />}</Answered>;
+  return <QueryResult asked={query}>{(story) => <EventDetails story={story} />}</QueryResult>;
 }
 
-/** Each of these changes something that a story shows. */
-const CHANGING: ReadonlySet<string> = new Set(['tasks', 'runs', 'effects']);
+/** A change to any of these lists affects this view. */
+const WATCHED_LISTS: ReadonlySet<string> = new Set(['tasks', 'runs', 'effects']);
 
-function Told({ story }: { readonly story: ExplainView }) {
+function EventDetails({ story }: { readonly story: ExplainView }) {
   const { eventId, title, subject, repository, receivedAt, receivedBy, names = {} } = story;
   const results = story.tasks.flatMap(({ result }) => result ?? []);
-  const state = shownState(story.settled?.outcome ?? 'open', incompleteStateOf(results));
+  const state = toDisplayState(story.settled?.outcome ?? 'open', combineIncompleteStates(results));
   return (
     <article>
       <p class="quiet">
-        <a href={hrefOf('events')}>Events</a> / <code>{eventId}</code>
+        <a href={buildHref('events')}>Events</a> / <code>{eventId}</code>
       </p>
       <h1>
         <Text>{title || subject}</Text> <State is={state} />
       </h1>
       <Facts
         rows={[
-          ['What', <What key="what" story={story} />],
-          ['About', <About key="about" subject={subject} repository={repository} />],
+          ['What', <EventKind key="what" story={story} />],
+          ['About', <EventSubject key="about" subject={subject} repository={repository} />],
           [
             'Received',
             <span key="received">
               <Ago at={receivedAt} /> by {names[receivedBy] ?? receivedBy}
             </span>,
           ],
-          ...decisionOf(story),
-          ['Settled', story.settled && `${duration(story.settled.at - receivedAt)} after arrival`],
+          ...buildDecisionRows(story),
+          ['Settled', story.settled && `${formatElapsed(story.settled.at - receivedAt)} after arrival`],
         ]}
       />
       <div class="acts">
-        <ActButton
+        <ActionButton
           confirm="Creates a new event with the same content. What was published for the original is kept."
           run={async () => {
-            const replayed = await act('replay', { id: eventId }, 'Replayed as a new event.');
-            if (replayed?.eventId !== undefined) go(hrefOf('events', replayed.eventId));
+            const replayed = await runAction('replay', { id: eventId }, 'Replayed as a new event.');
+            if (replayed?.eventId !== undefined) navigate(buildHref('events', replayed.eventId));
           }}
         >
           Replay
-        </ActButton>
+        </ActionButton>
       </div>
       <h2>{count(story.tasks.length, 'task')}</h2>
       {story.tasks.map((task) => (
-        <StoryTask key={task.slot} eventId={eventId} task={task} names={names} />
+        <EventTask key={task.slot} eventId={eventId} task={task} names={names} />
       ))}
       {story.waiting.map(({ general, cluster, reason }) => (
         <section class="card" key={`${general}@${cluster}`}>
@@ -95,32 +95,32 @@ function Told({ story }: { readonly story: ExplainView }) {
   );
 }
 
-function What({ story: { kind, type, actor, trust } }: { readonly story: ExplainView }) {
+function EventKind({ story: { kind, type, actor, trust } }: { readonly story: ExplainView }) {
   return (
     <>
-      {kindWords(kind)} <span class="quiet">({type})</span>
+      {formatKind(kind)} <span class="quiet">({type})</span>
       {actor && (
         <>
           {' by '}
           <Text>{actor}</Text>
         </>
       )}
-      {trust && `, ${shownTrust({ type, trust })}`}
+      {trust && `, ${formatTrust({ type, trust })}`}
     </>
   );
 }
 
-function About({ subject, repository }: Pick<ExplainView, 'subject' | 'repository'>) {
+function EventSubject({ subject, repository }: Pick<ExplainView, 'subject' | 'repository'>) {
   return (
     <>
       <Text>{subject}</Text>{' '}
-      {repository && <a href={hrefOf('events', '', { repository })}>all events of this repository</a>}
+      {repository && <a href={buildHref('events', '', { repository })}>all events of this repository</a>}
     </>
   );
 }
 
 /** Who decided, when, and by which rule. */
-function decisionOf(story: ExplainView): readonly (readonly [string, ComponentChildren])[] {
+function buildDecisionRows(view: ExplainView): readonly (readonly [string, ComponentChildren])[] {
   const {
     distributedAt,
     distributedBy = '',
@@ -130,20 +130,20 @@ function decisionOf(story: ExplainView): readonly (readonly [string, ComponentCh
     names = {},
     owner = '',
     reviewedFor = [],
-  } = story;
+  } = view;
   if (distributedAt === undefined) return [['Decided', owner && `not yet: waiting for ${names[owner] ?? owner}`]];
-  const isNobodys = story.tasks.length === 0 && story.waiting.length === 0;
+  const isUnrouted = view.tasks.length === 0 && view.waiting.length === 0;
   return [
     [
       'Decided',
-      `${duration(distributedAt - story.receivedAt)} after arrival by ${names[distributedBy] ?? distributedBy}`,
+      `${formatElapsed(distributedAt - view.receivedAt)} after arrival by ${names[distributedBy] ?? distributedBy}`,
     ],
     ['Rule', rule && [rule, strategy, priority && `priority ${priority}`].filter(Boolean).join(' · ')],
-    ['Goes to', isNobodys && `nobody: ${nobodyBecause(story)}`],
+    ['Goes to', isUnrouted && `nobody: ${explainNoGeneral(view)}`],
     ...reviewedFor.map(({ general, eventId }): [string, ComponentChildren] => [
       general,
       <span key={general}>
-        reviews it for <a href={hrefOf('events', eventId)}>{eventId}</a>
+        reviews it for <a href={buildHref('events', eventId)}>{eventId}</a>
       </span>,
     ]),
   ];

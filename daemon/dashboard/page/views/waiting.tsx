@@ -1,21 +1,21 @@
 import type { ApprovalLine, ConversationLine } from '../../../../protocols/api/people.ts';
-import { act } from '../acts.ts';
-import { ActButton } from '../parts/act-button.tsx';
-import { Answered, Empty } from '../parts/answered.tsx';
+import { runAction } from '../acts.ts';
+import { ActionButton } from '../parts/act-button.tsx';
+import { Empty, QueryResult } from '../parts/answered.tsx';
 import { DeadLetters } from '../parts/dead-letters.tsx';
 import { readFields } from '../parts/fields.ts';
 import { Prose, Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
-import { hrefOf } from '../place.ts';
-import { useAnswer } from '../use-answer.ts';
+import { buildHref } from '../place.ts';
+import { useQuery } from '../use-answer.ts';
 
-/** Everything that goes on only once a person has decided. */
+/** Everything that waits for a person's decision. */
 export function Waiting() {
   return (
     <>
       <h1>Waiting for you</h1>
       <h2>Approvals</h2>
-      <Answered asked={useAnswer('approvals', { limit: 200 })}>
+      <QueryResult asked={useQuery('approvals', { limit: 200 })}>
         {(approvals) =>
           approvals.length === 0 ? (
             <Empty title="No pending approvals." />
@@ -23,28 +23,28 @@ export function Waiting() {
             approvals.map((line) => <Approval key={`${line.subject} ${line.textHash}`} line={line} />)
           )
         }
-      </Answered>
+      </QueryResult>
       <h2>Dead letters</h2>
-      <Answered asked={useAnswer('deadLetters', { limit: 200 })}>
+      <QueryResult asked={useQuery('deadLetters', { limit: 200 })}>
         {(letters) => (letters.length === 0 ? <Empty title="No dead letters." /> : <DeadLetters letters={letters} />)}
-      </Answered>
+      </QueryResult>
       <h2>Questions</h2>
-      <Answered asked={useAnswer('conversations', { limit: 200, status: 'needs_clarification' })}>
-        {(talks) =>
-          talks.length === 0 ? (
+      <QueryResult asked={useQuery('conversations', { limit: 200, status: 'needs_clarification' })}>
+        {(conversations) =>
+          conversations.length === 0 ? (
             <Empty title="No open questions." />
           ) : (
-            talks.map((talk) => <Questions key={talk.id} talk={talk} />)
+            conversations.map((talk) => <Questions key={talk.id} talk={talk} />)
           )
         }
-      </Answered>
+      </QueryResult>
     </>
   );
 }
 
 function Approval({ line }: { readonly line: ApprovalLine }) {
   const { subject, textHash: hash, code = hash, what, text, general, at, eventId } = line;
-  const shown = text === undefined ? undefined : <Prose>{text}</Prose>;
+  const preview = text === undefined ? undefined : <Prose>{text}</Prose>;
   return (
     <section class="card">
       <h3>
@@ -56,27 +56,34 @@ function Approval({ line }: { readonly line: ApprovalLine }) {
         {eventId && (
           <>
             {' · '}
-            <a href={hrefOf('events', eventId)}>view event</a>
+            <a href={buildHref('events', eventId)}>view event</a>
           </>
         )}
       </p>
-      {shown}
+      {preview}
       <p class="quiet">
         The approval applies to exactly this text: <code>{code.slice(0, 12)}</code>
       </p>
       <div class="acts">
-        <ActButton isMain run={() => act('approve', { subject, hash, verdict: 'approved' }, `Approved: ${what}.`)}>
+        <ActionButton
+          isMain
+          run={() => runAction('approve', { subject, hash, verdict: 'approved' }, `Approved: ${what}.`)}
+        >
           Approve
-        </ActButton>
-        <ActButton
+        </ActionButton>
+        <ActionButton
           asks="Reason (shown to the author)"
           isOptional
           run={(reason) =>
-            act('approve', { subject, hash, verdict: 'denied', ...(reason !== '' && { reason }) }, `Denied: ${what}.`)
+            runAction(
+              'approve',
+              { subject, hash, verdict: 'denied', ...(reason !== '' && { reason }) },
+              `Denied: ${what}.`,
+            )
           }
         >
           Deny
-        </ActButton>
+        </ActionButton>
       </div>
     </section>
   );
@@ -90,21 +97,21 @@ function Questions({ talk }: { readonly talk: ConversationLine }) {
         <Text>{id}</Text>
       </h3>
       <ul>
-        {questionsIn(analysis).map((question) => (
+        {extractQuestions(analysis).map((question) => (
           <li key={question}>
             <Text>{question}</Text>
           </li>
         ))}
       </ul>
       <p class="quiet">
-        <Ago at={updatedAt} /> · Reply in a comment on the issue · <a href={hrefOf('events', eventId)}>view event</a>
+        <Ago at={updatedAt} /> · Reply in a comment on the issue · <a href={buildHref('events', eventId)}>view event</a>
       </p>
     </section>
   );
 }
 
-/** The analysis is an agent's own, so its form is not certain. */
-function questionsIn(analysis: unknown): string[] {
+/** An agent wrote the analysis, so its shape is not guaranteed. */
+function extractQuestions(analysis: unknown): string[] {
   const { questions } = readFields(analysis);
   return Array.isArray(questions)
     ? questions.map((each) => (typeof each === 'string' ? each : JSON.stringify(each)))

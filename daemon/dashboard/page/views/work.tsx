@@ -2,32 +2,32 @@ import type { EffectLine } from '../../../../protocols/api/audit.ts';
 import type { SessionLine } from '../../../../protocols/api/people.ts';
 import type { RunLine } from '../../../../protocols/api/run.ts';
 import type { TaskLine } from '../../../../protocols/api/work.ts';
-import { Answered, Empty } from '../parts/answered.tsx';
+import { Empty, QueryResult } from '../parts/answered.tsx';
 import { Link } from '../parts/link.tsx';
 import { LongList } from '../parts/long-list.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
-import { count, dollars } from '../parts/words.ts';
-import { hrefOf, place } from '../place.ts';
-import { useAnswer } from '../use-answer.ts';
+import { count, formatDollars } from '../parts/words.ts';
+import { buildHref, route } from '../place.ts';
+import { useQuery } from '../use-answer.ts';
 
 const TABS = { tasks: 'Tasks', sessions: 'Agent sessions', runs: 'Coding agents' } as const;
 
-/** What is under way, and the last thing that came of it. */
+/** Work in progress, and the latest pull request. */
 export function Work() {
-  const tab = place.value.query.tab ?? 'tasks';
+  const tab = route.value.query.tab ?? 'tasks';
   return (
     <>
       <h1>Work</h1>
       <LastPullRequest />
       <nav class="tabs" aria-label="Kinds of work">
         {Object.entries(TABS).map(([name, title]) => (
-          <a key={name} href={hrefOf('work', '', { tab: name })} aria-current={name === tab ? 'page' : undefined}>
+          <a key={name} href={buildHref('work', '', { tab: name })} aria-current={name === tab ? 'page' : undefined}>
             {title}
           </a>
         ))}
-        <a class="button" href={hrefOf('schedule')}>
+        <a class="button" href={buildHref('schedule')}>
           Schedule a task
         </a>
       </nav>
@@ -38,14 +38,14 @@ export function Work() {
 
 /** The newest pull request that an agent opened. */
 function LastPullRequest() {
-  const { answer } = useAnswer('effects', { limit: 100 });
+  const { answer } = useQuery('effects', { limit: 100 });
   const last = answer?.find(({ kind }) => kind === 'pull-request');
   return last === undefined ? null : <PullRequestCard effect={last} />;
 }
 
 function PullRequestCard({ effect }: { readonly effect: EffectLine }) {
   const { repository = '', id, url, general, at, eventId } = effect;
-  const { answer } = useAnswer('explain', { id: eventId });
+  const { answer } = useQuery('explain', { id: eventId });
   return (
     <section class="card">
       <h2>Last pull request</h2>
@@ -53,7 +53,7 @@ function PullRequestCard({ effect }: { readonly effect: EffectLine }) {
         <Link to={url}>{`${repository}#${id}`}</Link> {answer && <Text>{answer.title}</Text>}
       </p>
       <p class="quiet">
-        by {general}, <Ago at={at} /> · <a href={hrefOf('events', eventId)}>view event</a>
+        by {general}, <Ago at={at} /> · <a href={buildHref('events', eventId)}>view event</a>
       </p>
     </section>
   );
@@ -61,24 +61,24 @@ function PullRequestCard({ effect }: { readonly effect: EffectLine }) {
 
 function Tasks() {
   return (
-    <Answered asked={useAnswer('tasks', { limit: 1_000 })}>
+    <QueryResult asked={useQuery('tasks', { limit: 1_000 })}>
       {(tasks) =>
         tasks.length === 0 ? (
           <Empty title="No open tasks.">Tasks are created when events arrive.</Empty>
         ) : (
           <>
             <p class="quiet">{count(tasks.length, 'open task')}, oldest event first</p>
-            <LongList items={tasks} keyOf={({ eventId, slot }) => `${eventId} ${slot}`} row={taskRow} />
+            <LongList items={tasks} keyOf={({ eventId, slot }) => `${eventId} ${slot}`} row={renderTaskRow} />
           </>
         )
       }
-    </Answered>
+    </QueryResult>
   );
 }
 
-function taskRow({ eventId, slot, subject, state, since, nodeName, note }: TaskLine) {
+function renderTaskRow({ eventId, slot, subject, state, since, nodeName, note }: TaskLine) {
   return (
-    <a class="row" href={hrefOf('events', eventId)}>
+    <a class="row" href={buildHref('events', eventId)}>
       <span class="title">
         {slot} · <Text>{subject}</Text>
       </span>
@@ -93,22 +93,22 @@ function taskRow({ eventId, slot, subject, state, since, nodeName, note }: TaskL
 
 function Sessions() {
   return (
-    <Answered asked={useAnswer('sessions', { limit: 1_000 })}>
+    <QueryResult asked={useQuery('sessions', { limit: 1_000 })}>
       {(sessions) =>
         sessions.length === 0 ? (
           <Empty title="No active sessions.">A session starts when an event reaches a general.</Empty>
         ) : (
-          <LongList items={sessions} keyOf={({ eventId, slot }) => `${eventId} ${slot}`} row={sessionRow} />
+          <LongList items={sessions} keyOf={({ eventId, slot }) => `${eventId} ${slot}`} row={renderSessionRow} />
         )
       }
-    </Answered>
+    </QueryResult>
   );
 }
 
-function sessionRow({ eventId, slot, subject, state, since, step, turn, nodeName }: SessionLine) {
+function renderSessionRow({ eventId, slot, subject, state, since, step, turn, nodeName }: SessionLine) {
   const progress = step === undefined ? 'just started' : `${count(turn ?? 0, 'step')} done, next: ${step}`;
   return (
-    <a class="row" href={hrefOf('sessions', `${eventId} ${slot}`)}>
+    <a class="row" href={buildHref('sessions', `${eventId} ${slot}`)}>
       <span class="title">
         {slot} · <Text>{subject}</Text>
       </span>
@@ -124,30 +124,30 @@ function sessionRow({ eventId, slot, subject, state, since, step, turn, nodeName
 
 function Runs() {
   return (
-    <Answered asked={useAnswer('runs', { limit: 200, all: 'true' })}>
+    <QueryResult asked={useQuery('runs', { limit: 200, all: 'true' })}>
       {(runs) =>
         runs.length === 0 ? (
           <Empty title="No coding agent has run yet.">
-            Give one a task: <a href={hrefOf('schedule')}>schedule it here</a>, or <code>mindmesh task code</code>
+            Give one a task: <a href={buildHref('schedule')}>schedule it here</a>, or <code>mindmesh task code</code>
           </Empty>
         ) : (
-          <LongList items={runs} keyOf={({ run }) => run} row={runRow} />
+          <LongList items={runs} keyOf={({ run }) => run} row={renderRunRow} />
         )
       }
-    </Answered>
+    </QueryResult>
   );
 }
 
-function runRow({ run, kind, repository, branches, phase, since, cluster, message, usage }: RunLine) {
+function renderRunRow({ run, kind, repository, branches, phase, since, cluster, message, usage }: RunLine) {
   return (
-    <a class="row" href={hrefOf('runs', run)}>
+    <a class="row" href={buildHref('runs', run)}>
       <span class="title">
         {kind} · <Text>{repository}</Text>
       </span>
       <State is={phase} />
       <span class="about">
         <Text>{message ?? branches.join(', ')}</Text> · {cluster}
-        {usage && ` · ${dollars(usage.costNanoUsd)}`}
+        {usage && ` · ${formatDollars(usage.costNanoUsd)}`}
       </span>
       <Ago at={since} />
     </a>

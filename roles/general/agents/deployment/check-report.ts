@@ -1,19 +1,19 @@
 import { compareText } from '../../../../protocols/ids.ts';
-import { keyIn } from '../../../../protocols/marker.ts';
+import { parseEffectKey } from '../../../../protocols/marker.ts';
 import type { Finding } from '../../../../protocols/result.ts';
 import type { ForgeCheck } from '../../../ports/forge.ts';
 import { maskSecrets, type Redact } from '../../../text/secrets/redact.ts';
-import { code } from '../../markdown/outgoing.ts';
-import { webAddress } from '../../markdown/web-address.ts';
+import { renderCode } from '../../markdown/outgoing.ts';
+import { toSafeUrl } from '../../markdown/web-address.ts';
 
 /** none: the commit has no checks · running: one is unfinished, and none has failed. */
 export type CheckVerdict = 'none' | 'running' | 'passed' | 'failed';
 
 /** Conclusions that GitHub accepts. https://docs.github.com/rest/checks/runs */
-const GOOD: readonly (string | undefined)[] = ['success', 'neutral', 'skipped'];
+const PASSING_CONCLUSIONS: readonly (string | undefined)[] = ['success', 'neutral', 'skipped'];
 /** Their result is unknown: usually a newer commit replaced them. */
-const STOPPED: readonly (string | undefined)[] = ['cancelled', 'stale'];
-const ENDED: Readonly<Record<string, string>> = {
+const STOPPED_CONCLUSIONS: readonly (string | undefined)[] = ['cancelled', 'stale'];
+const CONCLUSION_LABELS: Readonly<Record<string, string>> = {
   failure: 'failed',
   timed_out: 'timed out',
   startup_failure: 'did not start',
@@ -21,34 +21,34 @@ const ENDED: Readonly<Record<string, string>> = {
   cancelled: 'was cancelled',
   stale: 'never ended',
 };
-/** Summaries are written by others and may be long. */
-const SUMMARY_CHARS = 300;
-const NAME_CHARS = 200;
+/** Summaries come from third parties and may be long. */
+const MAX_SUMMARY_CHARS = 300;
+const MAX_NAME_CHARS = 200;
 /** All names must fit into a record. */
-const MOST_NAMED = 50;
+const MAX_REPORTED_CHECKS = 50;
 
 /** Returns the combined result of a commit's checks. */
-export function verdictOn(checks: readonly ForgeCheck[]): CheckVerdict {
+export function combineChecks(checks: readonly ForgeCheck[]): CheckVerdict {
   if (checks.length === 0) return 'none';
   if (checks.some(hasFailed)) return 'failed';
   return checks.some(({ status }) => status !== 'completed') ? 'running' : 'passed';
 }
 
 /** Returns a finding for each check that did not pass. Stopped checks come last. */
-export function failuresIn(checks: readonly ForgeCheck[], redact: Redact = maskSecrets): Finding[] {
+export function toCheckFindings(checks: readonly ForgeCheck[], redact: Redact = maskSecrets): Finding[] {
   return checks
     .filter(hasFailed)
     .sort((a, b) => Number(isStopped(a)) - Number(isStopped(b)) || compareText(a.name, b.name))
-    .slice(0, MOST_NAMED)
+    .slice(0, MAX_REPORTED_CHECKS)
     .map((check) => {
       const { name, conclusion = 'failure', summary = '', url } = check;
-      const where = redact(name).slice(0, NAME_CHARS);
+      const where = redact(name).slice(0, MAX_NAME_CHARS);
       // GitHub would turn a `#` and what follows into a mention of an issue.
-      const page = webAddress(url)?.replace(/#.*$/, '') ?? '';
+      const page = toSafeUrl(url)?.replace(/#.*$/, '') ?? '';
       return {
         severity: isStopped(check) ? 'low' : 'medium',
-        title: `${code(where, redact)} ${ENDED[conclusion] ?? `ended with ${conclusion}`}`,
-        detail: [shorten(redact(summary).trim()), page].filter((part) => part !== '').join(' '),
+        title: `${renderCode(where, redact)} ${CONCLUSION_LABELS[conclusion] ?? `ended with ${conclusion}`}`,
+        detail: [truncateSummary(redact(summary).trim()), page].filter((part) => part !== '').join(' '),
         where,
       };
     });
@@ -58,18 +58,18 @@ export function failuresIn(checks: readonly ForgeCheck[], redact: Redact = maskS
  * Recognises the checks of generals: a check run with our marker, or the status that replaces one. Generals report
  * their findings themselves.
  */
-export function isOfMesh({ summary = '', url = '' }: ForgeCheck): boolean {
-  return keyIn(summary) !== undefined || /#mm-[0-9a-f]{20}$/.test(url);
+export function isMeshCheck({ summary = '', url = '' }: ForgeCheck): boolean {
+  return parseEffectKey(summary) !== undefined || /#mm-[0-9a-f]{20}$/.test(url);
 }
 
 function hasFailed({ status, conclusion }: ForgeCheck): boolean {
-  return status === 'completed' && !GOOD.includes(conclusion);
+  return status === 'completed' && !PASSING_CONCLUSIONS.includes(conclusion);
 }
 
-function shorten(text: string): string {
-  return text.length <= SUMMARY_CHARS ? text : `${text.slice(0, SUMMARY_CHARS)}…`;
+function truncateSummary(text: string): string {
+  return text.length <= MAX_SUMMARY_CHARS ? text : `${text.slice(0, MAX_SUMMARY_CHARS)}…`;
 }
 
 function isStopped({ conclusion }: ForgeCheck): boolean {
-  return STOPPED.includes(conclusion);
+  return STOPPED_CONCLUSIONS.includes(conclusion);
 }

@@ -1,61 +1,63 @@
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import { areChecksFinished } from '../../../policy/forges/forges.ts';
-import { type Developed, developedBy, pullOf } from '../../../replica/tables/developed.ts';
+import { type DevelopedPull, lookupDevelopedPull, toPullCandidate } from '../../../replica/tables/developed.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
-import { keepGeneration, movedOn } from '../../development/generations.ts';
-import { joined } from '../../markdown/result-comment.ts';
-import { releaseNotes } from '../../outputs/release/notes.ts';
+import { recordGeneration, withGenerationStatus } from '../../development/generations.ts';
+import { joinBlocks } from '../../markdown/result-comment.ts';
+import { formatReleaseNotes } from '../../outputs/release/notes.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
-import { type AgentHandler, handlerOf } from '../../workflow/runner.ts';
+import { type AgentHandler, toAgentHandler } from '../../workflow/runner.ts';
 import { isWait } from '../../workflow/waits.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
-import { keeper } from './keeper.ts';
+import { createPullMonitor } from './keeper.ts';
 
 /**
- * Handles generals whose output is a release note: rules look after pull requests, and everything else is handled as
- * usual.
+ * Handler for generals whose output is a release note: pull request events go to the rule-based monitor, everything
+ * else to `next`.
  */
-export function deploymentHandler(next: AgentHandler, options: AgentOptions, parts: AgentParts): AgentHandler {
-  const own = handlerOf(keeper(options, parts));
+export function createDeploymentHandler(next: AgentHandler, options: AgentOptions, parts: AgentParts): AgentHandler {
+  const monitor = toAgentHandler(createPullMonitor(options, parts));
   return async (runner, context, session) => {
-    if (isKept(context, parts)) return own(runner, context, session);
-    await keepEnd(context, parts);
+    if (isMonitorEvent(context, parts)) return monitor(runner, context, session);
+    await recordPullOutcome(context, parts);
     const analysis = await next(runner, context, session);
-    return isWait(analysis) ? analysis : withNotes(analysis, context, parts);
+    return isWait(analysis) ? analysis : withReleaseNotes(analysis, context, parts);
   };
 }
 
 /**
- * Adds the notes of a merge to the answer, for `mindmesh explain`. On the pull request itself, everybody can see the
+ * Adds the release notes of a merge to the answer, for `mindmesh explain`. The pull request itself already shows the
  * changes.
  */
-function withNotes(analysis: Analysis, { event, assignment }: TaskContext, { redact }: AgentParts): Analysis {
+function withReleaseNotes(analysis: Analysis, { event, assignment }: TaskContext, { redact }: AgentParts): Analysis {
   const { pullRequest } = event.data;
   if (assignment === undefined || event.kind !== 'pr_merged' || pullRequest === undefined) return analysis;
-  const notes = releaseNotes({ pulls: [pullRequest], commits: [], cut: false }, redact);
+  const notes = formatReleaseNotes({ pulls: [pullRequest], commits: [], cut: false }, redact);
   const { answer } = analysis;
-  return { ...analysis, answer: { ...answer, summary: joined([notes, answer.summary]) } };
+  return { ...analysis, answer: { ...answer, summary: joinBlocks([notes, answer.summary]) } };
 }
 
-/** Returns whether the checks of a pull request have ended, or somebody has approved one of a developer. */
-function isKept({ event, assignment }: TaskContext, parts: AgentParts): boolean {
+/** Whether the checks of a pull request have finished, or a developer's pull request was approved. */
+function isMonitorEvent({ event, assignment }: TaskContext, parts: AgentParts): boolean {
   if (assignment === undefined || event.repository === '') return false;
   // Each finished status triggers the general, but one comment reports them all.
   if (areChecksFinished(event)) return true;
   return (
-    event.kind === 'review_submitted' && event.data.review?.state === 'approved' && madeIt(event, parts) !== undefined
+    event.kind === 'review_submitted' &&
+    event.data.review?.state === 'approved' &&
+    findDevelopedPull(event, parts) !== undefined
   );
 }
 
-function madeIt(event: MeshEvent, { tables }: AgentParts): Developed | undefined {
-  const pull = pullOf(event);
-  return pull && developedBy(pull, tables);
+function findDevelopedPull(event: MeshEvent, { tables }: AgentParts): DevelopedPull | undefined {
+  const pull = toPullCandidate(event);
+  return pull && lookupDevelopedPull(pull, tables);
 }
 
-/** Records how a pull request of a developer ended. */
-async function keepEnd({ event, assignment }: TaskContext, parts: AgentParts): Promise<void> {
+/** Records whether a developer's pull request was merged or closed. */
+async function recordPullOutcome({ event, assignment }: TaskContext, parts: AgentParts): Promise<void> {
   if (assignment === undefined || (event.kind !== 'pr_merged' && event.kind !== 'pr_closed')) return;
-  const made = madeIt(event, parts);
-  const now = made && movedOn(made, event.kind === 'pr_merged' ? 'merged' : 'closed');
-  if (now !== undefined) await keepGeneration(now, assignment, parts);
+  const developed = findDevelopedPull(event, parts);
+  const updated = developed && withGenerationStatus(developed, event.kind === 'pr_merged' ? 'merged' : 'closed');
+  if (updated !== undefined) await recordGeneration(updated, assignment, parts);
 }

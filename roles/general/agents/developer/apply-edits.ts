@@ -1,7 +1,7 @@
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { FileEdit, Replacement } from './form.ts';
 
-const SHOWN_CHARS = 120;
+const MAX_QUOTE_CHARS = 120;
 
 /**
  * Returns the text of a file after an edit. Strict: a search text that is not found, or found more than once, changes
@@ -12,7 +12,7 @@ const SHOWN_CHARS = 120;
 export function applyEdit(current: string | undefined, { path, code, edits }: FileEdit): string {
   const refuse = (problem: string) => new MeshError('edit-refused', { path, problem });
   if (code !== null && edits.length > 0) throw refuse('it gives both the whole file and edits of it');
-  if (code !== null) return withFinalBreak(code);
+  if (code !== null) return withTrailingNewline(code);
   if (edits.length === 0) throw refuse('it gives neither the whole file nor any edits');
   if (current === undefined) throw refuse('there is no such file: give all of it as code');
   return edits.reduce(
@@ -24,23 +24,23 @@ export function applyEdit(current: string | undefined, { path, code, edits }: Fi
 function replaceOnce(text: string, { search, replace }: Replacement, refuse: (problem: string) => MeshError): string {
   // Files with Windows line endings keep them; models write `\n`.
   const isWindows = text.includes('\r\n') && !search.includes('\r\n');
-  const [wanted, instead] = isWindows ? [windows(search), windows(replace)] : [search, replace];
-  const at = text.indexOf(wanted);
-  if (at === -1) throw refuse(`these lines are not in the file: ${shown(search)}`);
-  if (text.indexOf(wanted, at + 1) !== -1)
-    throw refuse(`these lines occur more than once, quote more of the lines around them: ${shown(search)}`);
-  if (wanted === instead) throw refuse(`it replaces these lines by the same ones: ${shown(search)}`);
-  return text.slice(0, at) + instead + text.slice(at + wanted.length);
+  const [needle, replacement] = isWindows ? [toCrlf(search), toCrlf(replace)] : [search, replace];
+  const index = text.indexOf(needle);
+  if (index === -1) throw refuse(`these lines are not in the file: ${quoteExcerpt(search)}`);
+  if (text.indexOf(needle, index + 1) !== -1)
+    throw refuse(`these lines occur more than once, quote more of the lines around them: ${quoteExcerpt(search)}`);
+  if (needle === replacement) throw refuse(`it replaces these lines by the same ones: ${quoteExcerpt(search)}`);
+  return text.slice(0, index) + replacement + text.slice(index + needle.length);
 }
 
-function windows(text: string): string {
+function toCrlf(text: string): string {
   return text.replaceAll('\n', '\r\n');
 }
 
-function shown(text: string): string {
-  return JSON.stringify(text.length <= SHOWN_CHARS ? text : `${text.slice(0, SHOWN_CHARS)}…`);
+function quoteExcerpt(text: string): string {
+  return JSON.stringify(text.length <= MAX_QUOTE_CHARS ? text : `${text.slice(0, MAX_QUOTE_CHARS)}…`);
 }
 
-function withFinalBreak(text: string): string {
+function withTrailingNewline(text: string): string {
   return text === '' || text.endsWith('\n') ? text : `${text}\n`;
 }

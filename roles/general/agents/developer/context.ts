@@ -1,13 +1,13 @@
 import { hasCode } from '../../../../protocols/errors.ts';
 import type { RepositorySettings } from '../../../../protocols/repository-settings.ts';
-import type { FileKind, Hit, IndexUpdate, Retrieval } from '../../../ports/retrieval.ts';
+import type { FileKind, IndexUpdate, Retrieval, SearchHit } from '../../../ports/retrieval.ts';
 import type { BaseFile, Workspace } from '../../../ports/workspace.ts';
-import { type Conventions, conventionsOf } from './conventions.ts';
-import { type RepositoryFacts, readFrom } from './testing/facts.ts';
+import { type Conventions, inferConventions } from './conventions.ts';
+import { type RepositoryFacts, selectFactFiles } from './testing/facts.ts';
 import type { TestSuite } from './testing/suite.ts';
-import { testSuitesOf } from './testing/suites.ts';
+import { detectTestSuites } from './testing/suites.ts';
 
-export interface ContextOf {
+export interface RepositoryContextQuery {
   readonly repository: string;
   /** Branch that the workspace started from. */
   readonly base: string;
@@ -18,11 +18,11 @@ export interface ContextOf {
 }
 
 /** What the developer knows about a repository before planning. */
-export interface Context {
-  /** Places related to the text, with their snippets; best match first. */
-  readonly code: readonly Hit[];
-  readonly tests: readonly Hit[];
-  readonly documents: readonly Hit[];
+export interface RepositoryContext {
+  /** Search hits for the text, with their snippets; best match first. */
+  readonly code: readonly SearchHit[];
+  readonly tests: readonly SearchHit[];
+  readonly documents: readonly SearchHit[];
   readonly conventions: Conventions;
   /** The repository's contribution guide; absent if there is none. */
   readonly guide?: string;
@@ -32,59 +32,59 @@ export interface Context {
   readonly leftOut: Readonly<Record<string, number>>;
 }
 
-export const GUIDE = 'CONTRIBUTING.md';
-/** Holds most guides whole. How to write a change usually comes before how to submit one. */
-const GUIDE_CHARS = 8_000;
+export const GUIDE_PATH = 'CONTRIBUTING.md';
+/** Most guides fit. How to write a change usually comes before how to submit one. */
+const MAX_GUIDE_CHARS = 8_000;
 
 /** Enough to locate the code; the plan requests more files. */
-const MOST: Readonly<Record<'code' | 'test' | 'document', number>> = { code: 12, test: 6, document: 3 };
+const MAX_HITS: Readonly<Record<'code' | 'test' | 'document', number>> = { code: 12, test: 6, document: 3 };
 /** Number of matching files that conventions are derived from. */
-const SAMPLES = 6;
+const SAMPLE_FILES = 6;
 
 /** Reads a repository at its base commit and ignores anything written to the workspace since. */
-export async function contextOf(
-  { repository, base, text, tests: set }: ContextOf,
+export async function loadRepositoryContext(
+  { repository, base, text, tests: configuredTests }: RepositoryContextQuery,
   { workspace, retrieval }: { readonly workspace: Pick<Workspace, 'baseFiles'>; readonly retrieval: Retrieval },
-): Promise<Context> {
+): Promise<RepositoryContext> {
   const files = await workspace.baseFiles();
   // A separate index: in the one that all generals search, others would find this agent's unfinished work, and this
   // agent would find code that its base lacks.
   const index = `${repository}#${base}`;
   const update = await retrieval.update(index, files);
-  const search = (kind: FileKind & keyof typeof MOST) => retrieval.search(index, text, MOST[kind], [kind]);
+  const search = (kind: FileKind & keyof typeof MAX_HITS) => retrieval.search(index, text, MAX_HITS[kind], [kind]);
   const [code, tests, documents] = [await search('code'), await search('test'), await search('document')];
   const texts = new Map(files.map(({ path, read }) => [path, read]));
   const read = async (path: string) => (await texts.get(path)?.()) ?? '';
-  const facts = await factsOf(files);
+  const facts = await loadRepositoryFacts(files);
   const samples = await Promise.all(
-    [...code.slice(0, SAMPLES), ...tests.slice(0, 2)].map(async ({ path }) => ({ path, text: await read(path) })),
+    [...code.slice(0, SAMPLE_FILES), ...tests.slice(0, 2)].map(async ({ path }) => ({ path, text: await read(path) })),
   );
-  const guide = facts.text(GUIDE)?.slice(0, GUIDE_CHARS);
+  const guide = facts.text(GUIDE_PATH)?.slice(0, MAX_GUIDE_CHARS);
   return {
     code,
     tests,
     documents,
-    conventions: conventionsOf(facts, samples),
+    conventions: inferConventions(facts, samples),
     ...(guide !== undefined && { guide }),
-    suites: testSuitesOf(facts, set),
-    leftOut: countsOf(update),
+    suites: detectTestSuites(facts, configuredTests),
+    leftOut: countSkippedFiles(update),
   };
 }
 
-/** Collects what the files at the base say about the repository. */
-export async function factsOf(files: readonly BaseFile[]): Promise<RepositoryFacts> {
+/** Collects repository facts from the files at the base commit. */
+export async function loadRepositoryFacts(files: readonly BaseFile[]): Promise<RepositoryFacts> {
   const paths = files.map(({ path }) => path);
-  const wanted = readFrom(paths);
-  const known = new Map<string, string>();
+  const wanted = selectFactFiles(paths);
+  const texts = new Map<string, string>();
   for (const file of files) {
-    const text = wanted.has(file.path) ? await textOf(file) : undefined;
-    if (text !== undefined) known.set(file.path, text);
+    const text = wanted.has(file.path) ? await tryRead(file) : undefined;
+    if (text !== undefined) texts.set(file.path, text);
   }
-  return { paths, text: (path) => known.get(path) };
+  return { paths, text: (path) => texts.get(path) };
 }
 
 /** Returns undefined for an unreadable manifest, so that the others still count. */
-async function textOf(file: BaseFile): Promise<string | undefined> {
+async function tryRead(file: BaseFile): Promise<string | undefined> {
   try {
     return await file.read();
   } catch (error) {
@@ -93,7 +93,7 @@ async function textOf(file: BaseFile): Promise<string | undefined> {
   }
 }
 
-function countsOf({ leftOut }: IndexUpdate): Record<string, number> {
+function countSkippedFiles({ leftOut }: IndexUpdate): Record<string, number> {
   const counts: Record<string, number> = {};
   for (const { why } of leftOut) counts[why] = (counts[why] ?? 0) + 1;
   return counts;

@@ -1,4 +1,4 @@
-import { languagesOf } from './languages.ts';
+import { detectLanguages } from './languages.ts';
 import type { RepositoryFacts } from './testing/facts.ts';
 
 /** How a repository's code is written, as far as its files show: one line per convention, for the prompt. */
@@ -11,7 +11,7 @@ export interface Conventions {
   readonly lines: readonly string[];
 }
 
-const MOST_PATTERNS = 4;
+const MAX_PATTERNS = 4;
 const TEST_NAME =
   /(^|\/)(test_[^/]+\.py|tests\.py|tests\/[^/]+\.rs|[^/]*[._-](?:test|tests|spec)\.[^/.]+|[^/]+(?:Test|Tests|Spec)\.(?:java|kt|cs|php|scala|swift))$/;
 const TEST_FOLDER = /(^|\/)(tests?|__tests__|specs?)\//;
@@ -20,32 +20,32 @@ const TEST_FOLDER = /(^|\/)(tests?|__tests__|specs?)\//;
  * Derives the conventions of a repository.
  * @param samples files similar to what will be written, found by retrieval
  */
-export function conventionsOf(
+export function inferConventions(
   facts: RepositoryFacts,
   samples: readonly { readonly path: string; readonly text: string }[],
 ): Conventions {
   const tests = facts.paths.filter((path) => TEST_NAME.test(path));
   const apart = tests.filter((path) => TEST_FOLDER.test(path)).length;
   return {
-    languages: languagesOf(facts.paths),
-    testPatterns: commonest(tests.map(patternOf)).slice(0, MOST_PATTERNS),
+    languages: detectLanguages(facts.paths),
+    testPatterns: sortByFrequency(tests.map(toTestPattern)).slice(0, MAX_PATTERNS),
     ...(tests.length > 0 && { testsLie: apart * 2 >= tests.length ? ('apart' as const) : ('beside' as const) }),
-    lines: [...versions(facts), ...formatting(facts), ...habits(samples)],
+    lines: [...describeVersions(facts), ...describeFormatters(facts), ...describeStyle(samples)],
   };
 }
 
 /** `test/unit/a/b.test.ts` → `test/unit/….test.ts`: two folders are specific enough. */
-function patternOf(path: string): string {
+function toTestPattern(path: string): string {
   const folders = path.split('/').slice(0, -1);
-  const [kept, hasMore] = [folders.slice(0, 2), folders.length > 2];
+  const [topFolders, hasMore] = [folders.slice(0, 2), folders.length > 2];
   const name = path.slice(path.lastIndexOf('/') + 1);
   const shape = /^test_/.test(name)
     ? 'test_….py'
     : `…${/(?:[._-](?:tests?|spec)|Tests?|Spec)\.[^.]+$/.exec(name)?.[0] ?? ''}`;
-  return [...kept, ...(hasMore ? ['…'] : []), shape].join('/');
+  return [...topFolders, ...(hasMore ? ['…'] : []), shape].join('/');
 }
 
-function commonest(values: readonly string[]): string[] {
+function sortByFrequency(values: readonly string[]): string[] {
   const counts = new Map<string, number>();
   for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
   return [...counts].sort(([a, n], [b, m]) => m - n || (a < b ? -1 : 1)).map(([value]) => value);
@@ -58,16 +58,16 @@ const VERSIONS: readonly (readonly [manifest: RegExp, language: string, version:
   [/(?:^|\/)pyproject\.toml$/, 'Python', /^requires-python\s*=\s*["']([^"'\n]{1,40})["']/m],
   [/(?:^|\/)Cargo\.toml$/, 'Rust', /^rust-version\s*=\s*"([^"\n]{1,40})"/m],
 ];
-const MOST_VERSIONS = 6;
+const MAX_VERSIONS = 6;
 
-function versions(facts: RepositoryFacts): string[] {
+function describeVersions(facts: RepositoryFacts): string[] {
   const lines = facts.paths.flatMap((path) =>
     VERSIONS.flatMap(([manifest, language, version]) => {
       const found = manifest.test(path) ? version.exec(facts.text(path) ?? '')?.[1] : undefined;
       return found === undefined ? [] : [`${path} is for ${language} ${found}.`];
     }),
   );
-  return lines.slice(0, MOST_VERSIONS);
+  return lines.slice(0, MAX_VERSIONS);
 }
 
 const FORMATTERS = [
@@ -78,62 +78,64 @@ const FORMATTERS = [
   ['ruff.toml', 'Ruff'],
   ['.editorconfig', 'EditorConfig'],
 ] as const;
-const SETTING_CHARS = 600;
+const MAX_SETTING_CHARS = 600;
 
-function formatting(facts: RepositoryFacts): string[] {
+function describeFormatters(facts: RepositoryFacts): string[] {
   return FORMATTERS.flatMap(([path, name]) => {
     const text = facts.text(path);
     return text === undefined
       ? []
-      : [`${name} formats the code, set by ${path}: ${text.replaceAll(/\s+/g, ' ').trim().slice(0, SETTING_CHARS)}`];
+      : [
+          `${name} formats the code, set by ${path}: ${text.replaceAll(/\s+/g, ' ').trim().slice(0, MAX_SETTING_CHARS)}`,
+        ];
   });
 }
 
-/** Describes what most samples do. A habit needs at least two thirds of them. */
-function habits(samples: readonly { readonly path: string; readonly text: string }[]): string[] {
-  const indented = samples.flatMap(({ text }) => indentOf(text) ?? []);
+/** Describes the code style of the samples. A convention needs at least two thirds of them. */
+function describeStyle(samples: readonly { readonly path: string; readonly text: string }[]): string[] {
+  const indented = samples.flatMap(({ text }) => detectIndent(text) ?? []);
   const scripts = samples.filter(({ path }) => /\.[cm]?[jt]sx?$/.test(path)).map(({ text }) => text);
   return [
-    ...commonHabit(indented, (indent) =>
+    ...describeMajority(indented, (indent) =>
       indent === '\t' ? 'Lines are indented with tabs.' : `Lines are indented with ${indent.length} spaces.`,
     ),
-    ...commonHabit(
-      scripts.map((text) => mostOf(text, /'[^'\n]*'/g, /"[^"\n]*"/g)),
+    ...describeMajority(
+      scripts.map((text) => matchesMoreOften(text, /'[^'\n]*'/g, /"[^"\n]*"/g)),
       (first) => `Strings use ${first ? 'single' : 'double'} quotes.`,
     ),
-    ...commonHabit(
-      scripts.map((text) => mostOf(text, /;$/gm, /[^\s;{},(]$/gm)),
+    ...describeMajority(
+      scripts.map((text) => matchesMoreOften(text, /;$/gm, /[^\s;{},(]$/gm)),
       (first) => `Statements end ${first ? 'with' : 'without'} a semicolon.`,
     ),
-    ...commonHabit(
+    ...describeMajority(
       scripts
         .filter((text) => /^import .* from '[^']*\.\//m.test(text) || /from ['"]\.\.?\//.test(text))
-        .map(hasSuffix),
+        .map(hasImportExtension),
       (has) => (has ? 'Relative imports include the file extension.' : 'Relative imports omit the file extension.'),
     ),
   ];
 }
 
-function commonHabit<T>(values: readonly T[], line: (value: T) => string): string[] {
-  const [first] = commonestOf(values);
+function describeMajority<T>(values: readonly T[], line: (value: T) => string): string[] {
+  const [first] = countByFrequency(values);
   return first === undefined || first.count * 3 < values.length * 2 ? [] : [line(first.value)];
 }
 
-function commonestOf<T>(values: readonly T[]): { readonly value: T; readonly count: number }[] {
+function countByFrequency<T>(values: readonly T[]): { readonly value: T; readonly count: number }[] {
   const counts = new Map<T, number>();
   for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
   return [...counts].map(([value, count]) => ({ value, count })).sort((a, b) => b.count - a.count);
 }
 
-function indentOf(text: string): string | undefined {
+function detectIndent(text: string): string | undefined {
   const found = /\n(\t| {2,8})\S/.exec(text)?.[1];
   return found;
 }
 
-function mostOf(text: string, one: RegExp, other: RegExp): boolean {
-  return (text.match(one)?.length ?? 0) >= (text.match(other)?.length ?? 0);
+function matchesMoreOften(text: string, pattern: RegExp, other: RegExp): boolean {
+  return (text.match(pattern)?.length ?? 0) >= (text.match(other)?.length ?? 0);
 }
 
-function hasSuffix(text: string): boolean {
+function hasImportExtension(text: string): boolean {
   return /from ['"]\.\.?\/[^'"]+\.[a-z]{2,3}['"]/.test(text);
 }

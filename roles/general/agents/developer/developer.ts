@@ -6,23 +6,23 @@ import type { Retrieval } from '../../../ports/retrieval.ts';
 import type { Syntax } from '../../../ports/syntax.ts';
 import type { Workspace, Workspaces } from '../../../ports/workspace.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
-import { placeOf } from '../../context/tool-context.ts';
-import { code } from '../../markdown/outgoing.ts';
-import { repositorySettings } from '../../settings/repository-settings.ts';
+import { locateEvent } from '../../context/tool-context.ts';
+import { renderCode } from '../../markdown/outgoing.ts';
+import { loadRepositorySettings } from '../../settings/repository-settings.ts';
 import { isWait } from '../../workflow/waits.ts';
-import type { Next, TaskContext, Workflow } from '../../workflow/workflow.ts';
+import type { StepResult, TaskContext, Workflow } from '../../workflow/workflow.ts';
 import { publishAnswer } from './answer.ts';
 import { askModel } from './ask.ts';
 import { beginDevelopment } from './begin.ts';
-import { contextOf } from './context.ts';
+import { loadRepositoryContext } from './context.ts';
 import { type Change, ChangeSchema, PlanSchema } from './form.ts';
-import { analysisOf, giveUp, type Obstacle, unlessHopeless } from './give-up.ts';
-import { whyProtected } from './protected-paths.ts';
-import { publish, type Work } from './publish.ts';
-import { type DeveloperState, DeveloperStateSchema, restOf } from './state.ts';
-import { planningTask, writingTask } from './tasks.ts';
-import { feedbackOf, type Judged, judged } from './trial.ts';
-import { reworked, tryChanges } from './workbench.ts';
+import { giveUp, type Obstacle, runOrGiveUp, toDeveloperAnalysis } from './give-up.ts';
+import { findProtectionReason } from './protected-paths.ts';
+import { type AssignedTask, publishPullRequest } from './publish.ts';
+import { type DeveloperState, DeveloperStateSchema, remainingPaths } from './state.ts';
+import { selectPlanningTask, selectWritingTask } from './tasks.ts';
+import { formatFeedback, judgeTrial, type TrialVerdict } from './trial.ts';
+import { applyToWorkspaceBase, tryChanges } from './workbench.ts';
 
 /** The parts that a developer requires. */
 export type DeveloperParts = AgentParts & {
@@ -37,123 +37,128 @@ export type DeveloperParts = AgentParts & {
 type State = DeveloperState | null;
 
 /** After this many failed trials, another one rarely helps. */
-const MOST_TRIALS = 4;
+const MAX_TRIALS = 4;
 /** Failing tests may be reported anywhere in the output. */
-const LIMITS = { keepBytes: 262_144 };
+const TEST_LIMITS = { keepBytes: 262_144 };
 
 /**
  * Turns an approved issue into a draft pull request: read, plan, write, test, fix and test again, publish. While the
- * pull request is open, a newly approved issue text or a person's review leads to another commit and an answer. Steps
- * pass on the plan and the changes, never the folder, so any node can continue and produce the same files.
+ * pull request is open, a newly approved issue text or a person's review leads to another commit and an answer. The
+ * state carries the plan and the changes, never the workspace, so any node can continue and produce the same files.
  */
-export function developer(options: AgentOptions, parts: DeveloperParts): Workflow<State> {
+export function createDeveloperWorkflow(options: AgentOptions, parts: DeveloperParts): Workflow<State> {
   return {
     begin: () => ({ step: 'begin', state: null }),
     decode: (state) => (state === null ? null : DeveloperStateSchema.safeParse(state).data),
     steps: {
       begin: (_state, context) => beginDevelopment(context, options, parts),
       plan: (state, context) =>
-        timed(state, context, parts, (known, work) => unlessHopeless(plan, known, work, options, parts)),
+        runTimed(state, context, parts, (state, work) => runOrGiveUp(plan, state, work, options, parts)),
       write: (state, context) =>
-        timed(state, context, parts, (known, work) => unlessHopeless(write, known, work, options, parts)),
-      try: (state, context) => timed(state, context, parts, (known, work) => testChanges(known, work, options, parts)),
+        runTimed(state, context, parts, (state, work) => runOrGiveUp(writeChanges, state, work, options, parts)),
+      try: (state, context) =>
+        runTimed(state, context, parts, (current, work) => testChanges(current, work, options, parts)),
       publish: (state, context) =>
-        timed(state, context, parts, (known, work) => publishChanges(known, work, options, parts)),
+        runTimed(state, context, parts, (current, work) => publishChanges(current, work, options, parts)),
     },
   };
 }
 
 /** Counts only time spent in steps. Time spent waiting between steps, for people or for the node, does not count. */
-async function timed(
+async function runTimed(
   state: State,
   context: TaskContext,
   { runtime }: Pick<DeveloperParts, 'runtime'>,
-  step: (known: DeveloperState, work: Work) => Promise<Next<State>>,
-): Promise<Next<State>> {
+  step: (current: DeveloperState, work: AssignedTask) => Promise<StepResult<State>>,
+): Promise<StepResult<State>> {
   const { assignment } = context;
   if (assignment === undefined || state === null) return { to: 'begin', state: null, isCheap: true };
-  const began = runtime.monotonic();
+  const startedAt = runtime.monotonic();
   const next = await step(state, { ...context, assignment });
   if (!('to' in next) || next.state === null) return next;
-  const workedMs = (state.workedMs ?? 0) + runtime.monotonic() - began;
+  const workedMs = (state.workedMs ?? 0) + runtime.monotonic() - startedAt;
   return { ...next, state: { ...next.state, workedMs } };
 }
 
 async function plan(
-  known: DeveloperState,
-  work: Work,
+  state: DeveloperState,
+  work: AssignedTask,
   options: AgentOptions,
   parts: DeveloperParts,
-): Promise<Next<State>> {
-  const workspace = await open(known, work, parts);
-  const context = await contextFor(known, work, workspace, parts);
+): Promise<StepResult<State>> {
+  const workspace = await openWorkspace(state, work, parts);
+  const context = await loadContext(state, work, workspace, parts);
   const form = { name: 'plan', schema: PlanSchema };
-  const files = await wholeFiles(known, workspace, parts);
-  const question = { form, task: planningTask(known), state: known, context, files };
-  const asked = await askModel(question, work, options, parts);
-  const action = { type: 'planned', name: 'plan', payload: { ...asked.value } };
+  const files = await readCurrentFiles(state, workspace, parts);
+  const question = { form, task: selectPlanningTask(state), state, context, files };
+  const reply = await askModel(question, work, options, parts);
+  const action = { type: 'planned', name: 'plan', payload: { ...reply.value } };
   const { baseSha } = workspace;
-  return { to: 'write', state: { ...asked.state, baseSha, plan: asked.value }, actions: [action] };
+  return { to: 'write', state: { ...reply.state, baseSha, plan: reply.value }, actions: [action] };
 }
 
-async function write(
-  known: DeveloperState,
-  work: Work,
+async function writeChanges(
+  state: DeveloperState,
+  work: AssignedTask,
   options: AgentOptions,
   parts: DeveloperParts,
-): Promise<Next<State>> {
-  const workspace = await open(known, work, parts);
-  const context = await contextFor(known, work, workspace, parts);
-  const files = await wholeFiles(known, workspace, parts);
+): Promise<StepResult<State>> {
+  const workspace = await openWorkspace(state, work, parts);
+  const context = await loadContext(state, work, workspace, parts);
+  const files = await readCurrentFiles(state, workspace, parts);
   const form = { name: 'change', schema: ChangeSchema };
-  const question = { form, task: writingTask(known), state: known, context, files };
-  const asked = await askModel(question, work, options, parts);
-  const changes = [...known.changes, asked.value];
+  const question = { form, task: selectWritingTask(state), state, context, files };
+  const reply = await askModel(question, work, options, parts);
+  const changes = [...state.changes, reply.value];
   const action = {
     type: 'wrote',
-    name: `change-${known.trials}-${known.changes.length}`,
-    payload: { ...summaryOf(asked.value) },
+    name: `change-${state.trials}-${state.changes.length}`,
+    payload: { ...summarizeChange(reply.value) },
   };
-  return { to: 'try', state: { ...asked.state, changes }, actions: [action] };
+  return { to: 'try', state: { ...reply.state, changes }, actions: [action] };
 }
 
 async function testChanges(
-  known: DeveloperState,
-  context: Work,
+  state: DeveloperState,
+  context: AssignedTask,
   options: AgentOptions,
   parts: DeveloperParts,
-): Promise<Next<State>> {
+): Promise<StepResult<State>> {
   // A review may need only an answer.
-  if (known.review !== undefined && known.changes.every(isEmpty)) return { to: 'publish', state: known, isCheap: true };
-  const workspace = await open(known, context, parts);
-  const isPart = restOf(known).length > 0;
+  if (state.review !== undefined && state.changes.every(isEmpty)) return { to: 'publish', state, isCheap: true };
+  const workspace = await openWorkspace(state, context, parts);
+  const isPartial = remainingPaths(state).length > 0;
   // A partial change is only parsed: its tests would fail for lack of the rest.
-  const suites = isPart ? [] : (await contextFor(known, context, workspace, parts)).suites;
-  const plan = { suites, limits: LIMITS, signal: context.signal };
-  const first = await tryChanges(known.changes, plan, { workspace, syntax: parts.syntax, redact: parts.redact });
-  if (isPart && first.outcome !== 'refused') return { to: 'write', state: { ...known, feedback: '' }, isCheap: true };
-  const trial = await judged(first, known.baseline ?? [], plan, { workspace, redact: parts.redact });
-  if (context.signal.aborted) throw new MeshError('overloaded', { reason: 'it leaves' });
-  const trials = known.trials + 1;
+  const suites = isPartial ? [] : (await loadContext(state, context, workspace, parts)).suites;
+  const plan = { suites, limits: TEST_LIMITS, signal: context.signal };
+  const first = await tryChanges(state.changes, plan, { workspace, syntax: parts.syntax, redact: parts.redact });
+  if (isPartial && first.outcome !== 'refused')
+    return { to: 'write', state: { ...state, feedback: '' }, isCheap: true };
+  const trial = await judgeTrial(first, state.baseline ?? [], plan, { workspace, redact: parts.redact });
+  if (context.signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' });
+  const trials = state.trials + 1;
   const { outcome, baseline, tests, lacking } = trial;
-  const feedback = feedbackOf(trial);
+  const feedback = formatFeedback(trial);
   const payload = { outcome, feedback, ...(tests.length > 0 && { tests }) };
   const actions = [{ type: 'tried', name: `trial-${trials}`, payload }];
   if (outcome !== 'failed' && outcome !== 'refused') {
-    return { to: 'publish', state: { ...known, tested: outcome, tests: [...tests], lacking: [...lacking] }, actions };
+    return { to: 'publish', state: { ...state, tested: outcome, tests: [...tests], lacking: [...lacking] }, actions };
   }
-  if (trials >= MOST_TRIALS) {
-    const why = `what was tried does not hold.\n\nAfter ${MOST_TRIALS} trials: ${feedback.slice(0, 1_500)}`;
-    return { ...(await giveUp(known, { ...obstacleIn(trial, parts), why }, context, options, parts)), actions };
+  if (trials >= MAX_TRIALS) {
+    const why = `no attempt succeeded.\n\nAfter ${MAX_TRIALS} trials: ${feedback.slice(0, 1_500)}`;
+    return { ...(await giveUp(state, { ...describeObstacle(trial, parts), why }, context, options, parts)), actions };
   }
   // Later changes must not build on one that was refused.
-  const changes = outcome === 'refused' ? known.changes.slice(0, -1) : known.changes;
-  return { to: 'write', state: { ...known, baseline: [...baseline], changes, trials, feedback }, actions };
+  const changes = outcome === 'refused' ? state.changes.slice(0, -1) : state.changes;
+  return { to: 'write', state: { ...state, baseline: [...baseline], changes, trials, feedback }, actions };
 }
 
-function obstacleIn({ problems }: Pick<Judged, 'problems'>, { redact }: DeveloperParts): Omit<Obstacle, 'why'> {
-  const closed = problems.find(({ path }) => whyProtected(path) !== undefined);
-  if (closed !== undefined) return { what: `only people may change ${code(closed.path, redact)}.` };
+function describeObstacle(
+  { problems }: Pick<TrialVerdict, 'problems'>,
+  { redact }: DeveloperParts,
+): Omit<Obstacle, 'why'> {
+  const protectedFile = problems.find(({ path }) => findProtectionReason(path) !== undefined);
+  if (protectedFile !== undefined) return { what: `only people may change ${renderCode(protectedFile.path, redact)}.` };
   const way = {
     issue: 'Add to the issue what is missing and approve it again',
     review: 'Add more detail in another review',
@@ -163,80 +168,84 @@ function obstacleIn({ problems }: Pick<Judged, 'problems'>, { redact }: Develope
 }
 
 async function publishChanges(
-  known: DeveloperState,
-  context: Work,
+  state: DeveloperState,
+  context: AssignedTask,
   options: AgentOptions,
   parts: DeveloperParts,
-): Promise<Next<State>> {
-  // Nodes of an earlier version did not keep the result of each command.
-  if (known.tests === undefined && !known.changes.every(isEmpty)) return { to: 'try', state: known, isCheap: true };
-  const workspace = await open(known, context, parts);
-  const { files, base, problems } = await reworked(known.changes, { workspace, syntax: parts.syntax });
-  // Checkpoints contain no secrets, so what the model wrote where a secret stood is lost; it must write that again.
-  if (problems.length > 0) return { to: 'try', state: known, isCheap: true };
-  const made = { files, base, baseSha: workspace.baseSha };
-  const { review } = known;
+): Promise<StepResult<State>> {
+  // Nodes of an earlier version did not store the result of each command.
+  if (state.tests === undefined && !state.changes.every(isEmpty)) return { to: 'try', state, isCheap: true };
+  const workspace = await openWorkspace(state, context, parts);
+  const { files, base, problems } = await applyToWorkspaceBase(state.changes, { workspace, syntax: parts.syntax });
+  // Checkpoints are redacted, so text that was masked as a secret is lost; the model must write it again.
+  if (problems.length > 0) return { to: 'try', state, isCheap: true };
+  const changeSet = { files, base, baseSha: workspace.baseSha };
+  const { review } = state;
   try {
     const summary =
       review === undefined
-        ? `Pull request #${await publish(made, known, context, options, parts)}: ${known.plan?.summary ?? ''}`
-        : await publishAnswer(made, { ...known, review }, context, options, parts);
+        ? `Pull request #${await publishPullRequest(changeSet, state, context, options, parts)}: ${state.plan?.summary ?? ''}`
+        : await publishAnswer(changeSet, { ...state, review }, context, options, parts);
     if (isWait(summary)) return summary;
     await workspace.close();
-    return { end: analysisOf(known, summary.slice(0, 2_000), 0.8) };
+    return { end: toDeveloperAnalysis(state, summary.slice(0, 2_000), 0.8) };
   } catch (error) {
     // Someone pushed to the branch meanwhile: answer the review on top of the new head.
-    if (review === undefined || !hasCode(error, 'effect-conflict') || !(await hasMoved(known, context, parts)))
+    if (review === undefined || !hasCode(error, 'effect-conflict') || !(await hasBranchMoved(state, context, parts)))
       throw error;
     return { to: 'begin', state: null, isCheap: true };
   }
 }
 
-async function hasMoved({ base, baseSha }: DeveloperState, { event, signal }: Work, { forge }: DeveloperParts) {
+async function hasBranchMoved(
+  { base, baseSha }: DeveloperState,
+  { event, signal }: AssignedTask,
+  { forge }: DeveloperParts,
+) {
   return (await forge.tip({ repository: event.repository, branch: base }, signal)) !== baseSha;
 }
 
-function open(
+function openWorkspace(
   { base, baseSha }: DeveloperState,
-  { event, assignment, signal }: Work,
+  { event, assignment, signal }: AssignedTask,
   { workspaces }: DeveloperParts,
 ): Promise<Workspace> {
   const key = `${assignment.eventId} ${assignment.slot}`;
   return workspaces.open({ key, repository: event.repository, base, baseSha }, signal);
 }
 
-async function contextFor(
+async function loadContext(
   { issue, base }: DeveloperState,
-  { event, signal }: Work,
+  { event, signal }: AssignedTask,
   workspace: Workspace,
   { retrieval, forge }: DeveloperParts,
 ) {
   const text = [issue.title, issue.body, ...(issue.said ?? []).map((each) => each.text)].join('\n');
-  const { repository, branch } = placeOf(event);
-  const { tests } = await repositorySettings({ repository, ...(branch && { branch }), forge, signal });
-  return contextOf({ repository, base, text, tests }, { workspace, retrieval });
+  const { repository, branch } = locateEvent(event);
+  const { tests } = await loadRepositorySettings({ repository, ...(branch && { branch }), forge, signal });
+  return loadRepositoryContext({ repository, base, text, tests }, { workspace, retrieval });
 }
 
 /** Returns the files as changed so far, because edits must quote their current text. */
-async function wholeFiles(
-  { plan: made, changes, review }: DeveloperState,
+async function readCurrentFiles(
+  { plan: currentPlan, changes, review }: DeveloperState,
   workspace: Workspace,
   { syntax }: DeveloperParts,
 ) {
-  const { files, base } = await reworked(changes, { workspace, syntax });
-  const wanted = [...(made?.files ?? []), ...(made?.tests ?? [])].map(({ path }) => path);
-  const whole = new Map<string, string>();
-  for (const path of new Set([...files.keys(), ...wanted, ...(made?.wants ?? []), ...(review?.paths ?? [])])) {
+  const { files, base } = await applyToWorkspaceBase(changes, { workspace, syntax });
+  const wanted = [...(currentPlan?.files ?? []), ...(currentPlan?.tests ?? [])].map(({ path }) => path);
+  const contents = new Map<string, string>();
+  for (const path of new Set([...files.keys(), ...wanted, ...(currentPlan?.wants ?? []), ...(review?.paths ?? [])])) {
     const text = files.has(path) ? files.get(path) : await base.get(path)?.read();
-    if (typeof text === 'string') whole.set(path, text);
+    if (typeof text === 'string') contents.set(path, text);
   }
-  return whole;
+  return contents;
 }
 
 function isEmpty({ files, tests, remove, rest }: Change): boolean {
   return files.length + tests.length + remove.length + rest.length === 0;
 }
 
-function summaryOf({ files, tests, remove, commitMessage }: Change) {
+function summarizeChange({ files, tests, remove, commitMessage }: Change) {
   return { files: files.map(({ path }) => path), tests: tests.map(({ path }) => path), remove, commitMessage };
 }

@@ -41,7 +41,7 @@ export const ChangeSchema = z.object({
   files: z.array(FileEditSchema).max(30),
   tests: z.array(FileEditSchema).max(30),
   remove: z.array(path).max(30),
-  /** Files that did not fit into this answer; the next one brings them. */
+  /** Files that did not fit into this answer and follow in the next one. */
   rest: z.array(path).max(60).default([]),
   /** The first line says what the commit does. */
   commitMessage: z.string().min(1).max(4_000),

@@ -1,27 +1,30 @@
 import { MeshError } from '../../../../protocols/errors.ts';
-import { developedBy, pullOf } from '../../../replica/tables/developed.ts';
+import { lookupDevelopedPull, toPullCandidate } from '../../../replica/tables/developed.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
-import { toolLoop } from '../../loop/tool-loop.ts';
-import { type AgentHandler, handlerOf } from '../../workflow/runner.ts';
+import { createToolLoop } from '../../loop/tool-loop.ts';
+import { type AgentHandler, toAgentHandler } from '../../workflow/runner.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
-import { developer } from './developer.ts';
-import { isEquipped, missingIn } from './equipment.ts';
+import { createDeveloperWorkflow } from './developer.ts';
+import { canDevelop, listMissingPrerequisites } from './equipment.ts';
 
 /** Event kinds that can complete the pair of label and approval (roles/orchestrator/routing/default-routes.ts). */
-const KINDS: readonly string[] = ['issue_labeled', 'issue_commented', 'issue_updated'];
+const TRIGGER_KINDS: readonly string[] = ['issue_labeled', 'issue_commented', 'issue_updated'];
 
 /**
- * Develops where a development starts or a person reviewed its result, and answers other events in words. An answer in
- * words would end an approved development, so a node that cannot develop fails instead, and another node is tried.
+ * Runs the developer workflow when a development starts or a person reviews its result; other events get a text answer.
+ * A text answer would end an approved development, so a node that cannot develop fails instead, and another node is
+ * tried.
  */
-export function developerHandler(options: AgentOptions, parts: AgentParts): AgentHandler {
-  const next = handlerOf(toolLoop(options, parts));
-  const own = isEquipped(parts) ? handlerOf(developer(options, parts)) : unequipped(parts);
-  return (runner, context, session) => (isDevelopment(context, parts) ? own : next)(runner, context, session);
+export function createDeveloperHandler(options: AgentOptions, parts: AgentParts): AgentHandler {
+  const next = toAgentHandler(createToolLoop(options, parts));
+  const develop = canDevelop(parts)
+    ? toAgentHandler(createDeveloperWorkflow(options, parts))
+    : createUnequippedHandler(parts);
+  return (runner, context, session) => (isDevelopment(context, parts) ? develop : next)(runner, context, session);
 }
 
-function unequipped(parts: AgentParts): AgentHandler {
-  const missing = missingIn(parts).join(', ');
+function createUnequippedHandler(parts: AgentParts): AgentHandler {
+  const missing = listMissingPrerequisites(parts).join(', ');
   return (_runner, { event: { subject } }) =>
     Promise.reject(new MeshError('developer-unequipped', { subject, missing }));
 }
@@ -31,21 +34,24 @@ export function isDevelopment(
   context: Pick<TaskContext, 'event' | 'assignment'>,
   parts: Pick<AgentParts, 'tables'>,
 ): boolean {
-  return begins(context) || isReviewed(context, parts);
+  return isDevelopmentTrigger(context) || isReviewOfDevelopedPull(context, parts);
 }
 
-function isReviewed(
+function isReviewOfDevelopedPull(
   { event, assignment }: Pick<TaskContext, 'event' | 'assignment'>,
   { tables }: Pick<AgentParts, 'tables'>,
 ): boolean {
-  const pull = pullOf(event);
+  const pull = toPullCandidate(event);
   return (
-    assignment !== undefined && event.kind === 'review_submitted' && pull !== undefined && !!developedBy(pull, tables)
+    assignment !== undefined &&
+    event.kind === 'review_submitted' &&
+    pull !== undefined &&
+    !!lookupDevelopedPull(pull, tables)
   );
 }
 
-function begins({ event, assignment }: Pick<TaskContext, 'event' | 'assignment'>): boolean {
+function isDevelopmentTrigger({ event, assignment }: Pick<TaskContext, 'event' | 'assignment'>): boolean {
   const { issue } = event.data;
   if (assignment === undefined || event.repository === '' || issue === undefined || issue.isPullRequest) return false;
-  return KINDS.includes(event.kind);
+  return TRIGGER_KINDS.includes(event.kind);
 }

@@ -40,15 +40,15 @@ function languageOf(path: string): string | undefined {
  * Returns the languages of a repository, the one with the most files first. Leaves out those with less than 5 % of the
  * files.
  */
-export function languagesOf(paths: readonly string[]): readonly string[] {
+export function detectLanguages(paths: readonly string[]): readonly string[] {
   const counts = new Map<string, number>();
   for (const path of paths) {
     const language = languageOf(path);
     if (language !== undefined) counts.set(language, (counts.get(language) ?? 0) + 1);
   }
-  const all = [...counts.values()].reduce((sum, count) => sum + count, 0);
+  const total = [...counts.values()].reduce((sum, count) => sum + count, 0);
   return [...counts]
-    .filter(([, count]) => count * 20 >= all)
+    .filter(([, count]) => count * 20 >= total)
     .sort(([a, n], [b, m]) => m - n || (a < b ? -1 : 1))
     .map(([language]) => language);
 }

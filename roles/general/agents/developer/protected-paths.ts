@@ -3,7 +3,7 @@
  * checks them out, decide who reviews, or hold secrets. Only people change them. Matching ignores case, as some file
  * systems do.
  */
-const PROTECTED: readonly (readonly [RegExp, string])[] = [
+const PROTECTED_PATHS: readonly (readonly [RegExp, string])[] = [
   [/(^|\/)(\.{0,2}|\.git)(\/|$)|\\/i, 'it is not a path in the repository'],
   [/^\.github\/(workflows|actions)\//i, 'it runs with the rights of the forge'],
   [
@@ -29,6 +29,6 @@ const PROTECTED: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Returns why agents may not write, move or remove a file; undefined if they may. */
-export function whyProtected(path: string): string | undefined {
-  return PROTECTED.find(([pattern]) => pattern.test(path))?.[1];
+export function findProtectionReason(path: string): string | undefined {
+  return PROTECTED_PATHS.find(([pattern]) => pattern.test(path))?.[1];
 }

@@ -1,23 +1,23 @@
-import { hasCode, messageOf } from '../../../../protocols/errors.ts';
+import { errorMessage, hasCode } from '../../../../protocols/errors.ts';
 import type { Syntax } from '../../../ports/syntax.ts';
-import { maskSecrets, masksIn, plainSecrets, type Redact } from '../../../text/secrets/redact.ts';
+import { detectBlockedSecrets, findMasks, maskSecrets, type Redact } from '../../../text/secrets/redact.ts';
 import { applyEdit } from './apply-edits.ts';
 import type { Change, FileEdit } from './form.ts';
-import { whyProtected } from './protected-paths.ts';
+import { findProtectionReason } from './protected-paths.ts';
 
 /** Why a change is refused, in words that help the model fix it. */
-export interface Problem {
+export interface ChangeProblem {
   readonly path: string;
   readonly what: string;
 }
 
-export interface Reworked {
+export interface AppliedChanges {
   /** Every file that differs from the base after all changes: its text, or null if it was removed. */
   readonly files: ReadonlyMap<string, string | null>;
-  readonly problems: readonly Problem[];
+  readonly problems: readonly ChangeProblem[];
 }
 
-export interface ReworkParts {
+export interface ApplyChangesParts {
   /** Returns the text of a file at the base; undefined if there is none. @throws MeshError `path-outside` */
   base(path: string): Promise<string | undefined>;
   readonly syntax: Syntax;
@@ -29,23 +29,23 @@ export interface ReworkParts {
  * Applies changes to the base in order. The result depends only on the changes and the base, never on the contents of a
  * folder, so a process that takes over the task produces the same files.
  */
-export async function rework(changes: readonly Change[], parts: ReworkParts): Promise<Reworked> {
-  const work = new Work(parts);
+export async function applyChanges(changes: readonly Change[], parts: ApplyChangesParts): Promise<AppliedChanges> {
+  const overlay = new FileOverlay(parts);
   for (const change of changes) {
-    for (const edit of [...change.files, ...change.tests]) await work.edit(edit);
-    for (const path of change.remove) await work.remove(path);
+    for (const edit of [...change.files, ...change.tests]) await overlay.edit(edit);
+    for (const path of change.remove) await overlay.remove(path);
   }
-  await work.checkSyntax();
-  await work.checkSecrets();
-  return { files: work.files, problems: work.problems };
+  await overlay.checkSyntax();
+  await overlay.checkSecrets();
+  return { files: overlay.files, problems: overlay.problems };
 }
 
-class Work {
+class FileOverlay {
   readonly files = new Map<string, string | null>();
-  readonly problems: Problem[] = [];
-  readonly #parts: ReworkParts;
+  readonly problems: ChangeProblem[] = [];
+  readonly #parts: ApplyChangesParts;
 
-  constructor(parts: ReworkParts) {
+  constructor(parts: ApplyChangesParts) {
     this.#parts = parts;
   }
 
@@ -70,22 +70,22 @@ class Work {
     }
   }
 
-  /** Checks new lines. The agent sees marks instead of secrets; written back, the marks would replace the secrets. */
+  /** Checks new lines. The agent sees masks instead of secrets; written back, the masks would replace the secrets. */
   async checkSecrets(): Promise<void> {
     const { base, redact = maskSecrets } = this.#parts;
     for (const [path, text] of this.files) {
       const before = new Set((await base(path))?.split('\n'));
       const added = (text ?? '').split('\n').filter((line) => !before.has(line));
-      const found = (what: string) => this.problems.push({ path, what });
-      for (const mask of masksIn(added.join('\n')))
-        found(`${mask} stands for a secret that you cannot see: leave it unchanged, and edit only other lines`);
-      for (const kind of plainSecrets(added.join('\n'), redact))
-        found(`it holds ${kind}, which belongs in no repository`);
+      const report = (what: string) => this.problems.push({ path, what });
+      for (const mask of findMasks(added.join('\n')))
+        report(`${mask} stands for a secret that you cannot see: leave it unchanged, and edit only other lines`);
+      for (const kind of detectBlockedSecrets(added.join('\n'), redact))
+        report(`it holds ${kind}, which belongs in no repository`);
     }
   }
 
-  async #change(path: string, make: (current: string | undefined) => string | null): Promise<void> {
-    const why = whyProtected(path);
+  async #change(path: string, transform: (current: string | undefined) => string | null): Promise<void> {
+    const why = findProtectionReason(path);
     if (why !== undefined) {
       this.problems.push({ path, what: `no agent may change this file: ${why}` });
       return;
@@ -93,10 +93,10 @@ class Work {
     try {
       const known = this.files.get(path);
       const current = known === undefined ? await this.#parts.base(path) : (known ?? undefined);
-      this.files.set(path, make(current));
+      this.files.set(path, transform(current));
     } catch (error) {
       if (!hasCode(error, 'edit-refused') && !hasCode(error, 'path-outside')) throw error;
-      this.problems.push({ path, what: messageOf(error) });
+      this.problems.push({ path, what: errorMessage(error) });
     }
   }
 }

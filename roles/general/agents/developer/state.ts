@@ -18,7 +18,7 @@ const ReviewSchema = z.object({
 });
 export type Review = z.infer<typeof ReviewSchema>;
 
-export function isOfNewText({ remarks }: Review): boolean {
+export function isIssueRevision({ remarks }: Review): boolean {
   return remarks.length === 0;
 }
 
@@ -42,7 +42,7 @@ export const DeveloperStateSchema = z.object({
     title: z.string(),
     body: z.string(),
     textHash: z.string(),
-    /** Said below the issue until this text was approved (roles/general/agents/developer/issue-comments.ts). */
+    /** Comments on the issue up to the approval of this text (roles/general/agents/developer/issue-comments.ts). */
     said: z.array(z.object({ by: z.string(), text: z.string() })).optional(),
   }),
   /** Branch to start from: the default branch, or that of the reviewed pull request. */
@@ -79,14 +79,14 @@ export const DeveloperStateSchema = z.object({
 export type DeveloperState = z.infer<typeof DeveloperStateSchema>;
 
 /** Stops a model that never finishes. */
-const MOST_CHANGES = 30;
+const MAX_CHANGES = 30;
 
-/** Files that the last answer had no room for; the next one must bring them. */
-export function restOf({ changes }: Pick<DeveloperState, 'changes'>): readonly string[] {
-  return changes.length < MOST_CHANGES ? (changes.at(-1)?.rest ?? []) : [];
+/** Files that did not fit into the last answer; the next one must include them. */
+export function remainingPaths({ changes }: Pick<DeveloperState, 'changes'>): readonly string[] {
+  return changes.length < MAX_CHANGES ? (changes.at(-1)?.rest ?? []) : [];
 }
 
-/** State before the first question to the model. */
-export function begun(issue: DeveloperState['issue'], base: string): DeveloperState {
+/** Initial state, before the first model call. */
+export function createDeveloperState(issue: DeveloperState['issue'], base: string): DeveloperState {
   return { issue, base, changes: [], feedback: '', trials: 0, model: '', usage: NO_USAGE };
 }

@@ -1,4 +1,4 @@
-import { type DeveloperState, isOfNewText, restOf } from './state.ts';
+import { type DeveloperState, isIssueRevision, remainingPaths } from './state.ts';
 
 const PLAN = 'Plan the change: which files, which tests, and which files you must read in full before writing.';
 const REPLAN =
@@ -11,18 +11,18 @@ const ANSWER =
   'Answer the review: make the changes that it rightly asks for, with tests. For each remark, say in notes what you did, or why you did nothing. If nothing has to change, give no files.';
 const FIX = 'Fix it: give only what must differ from the files as shown now.';
 
-const goOn = (rest: readonly string[]) =>
-  `Continue the change: the files include what you have written so far. Still to come: ${rest.join(', ')}.`;
+const formatContinuation = (remaining: readonly string[]) =>
+  `Continue the change: the files include what you have written so far. Still to come: ${remaining.join(', ')}.`;
 
-export function planningTask({ review }: DeveloperState): string {
+export function selectPlanningTask({ review }: DeveloperState): string {
   return review === undefined ? PLAN : REPLAN;
 }
 
-export function writingTask(state: DeveloperState): string {
+export function selectWritingTask(state: DeveloperState): string {
   const { review, feedback } = state;
   if (feedback !== '') return FIX;
-  const rest = restOf(state);
-  if (rest.length > 0) return goOn(rest);
+  const remaining = remainingPaths(state);
+  if (remaining.length > 0) return formatContinuation(remaining);
   if (review === undefined) return BUILD;
-  return isOfNewText(review) ? REBUILD : ANSWER;
+  return isIssueRevision(review) ? REBUILD : ANSWER;
 }

@@ -1,46 +1,53 @@
-import type { Problem } from './rework.ts';
+import type { ChangeProblem } from './rework.ts';
 import type { Baseline, DeveloperState } from './state.ts';
 import type { TestRun } from './testing/summary.ts';
-import { baselineOf, compared, type SuiteRun, type TestPlan, type Trial, type WorkbenchParts } from './workbench.ts';
+import {
+  compareWithBaseline,
+  runBaseline,
+  type SuiteRun,
+  type TestPlan,
+  type Trial,
+  type WorkbenchParts,
+} from './workbench.ts';
 
 /** A trial compared with the results of the same tests without the changes. */
-export interface Judged {
+export interface TrialVerdict {
   /**
    * - as-before: no suite got worse, and at least one fails
    * - untested: nothing shows that the tests pass
    */
   readonly outcome: 'refused' | 'failed' | NonNullable<DeveloperState['tested']>;
-  readonly problems: readonly Problem[];
+  readonly problems: readonly ChangeProblem[];
   readonly worse: readonly { readonly run: SuiteRun; readonly why: string }[];
   readonly tests: readonly TestRun[];
   readonly baseline: readonly Baseline[];
   readonly lacking: readonly string[];
 }
 
-const FEEDBACK_CHARS = 16_000;
+const MAX_FEEDBACK_CHARS = 16_000;
 /** Minimum for each output, however many there are. */
-const LEAST_CHARS = 500;
+const MIN_OUTPUT_CHARS = 500;
 
 /** Compares a trial with the base. Runs the suites without the changes too, unless an earlier trial did. */
-export async function judged(
+export async function judgeTrial(
   trial: Trial,
   known: readonly Baseline[],
   plan: Omit<TestPlan, 'suites'>,
   parts: Pick<WorkbenchParts, 'workspace' | 'redact'>,
-): Promise<Judged> {
-  const nothing = { problems: [], worse: [], tests: [], baseline: known, lacking: [] };
-  if (trial.outcome === 'refused') return { ...nothing, outcome: 'refused', problems: trial.problems };
+): Promise<TrialVerdict> {
+  const empty = { problems: [], worse: [], tests: [], baseline: known, lacking: [] };
+  if (trial.outcome === 'refused') return { ...empty, outcome: 'refused', problems: trial.problems };
   const { runs } = trial;
   const isKnown = ({ suite: { folder, shown } }: SuiteRun) =>
     known.some((each) => each.folder === folder && each.command === shown);
   const fresh = runs.filter((run) => run.report.end !== 'left' && !isKnown(run)).map(({ suite }) => suite);
-  const baseline = [...known, ...(await baselineOf(fresh, plan, parts))];
-  const { worse, told: tests } = compared(runs, baseline);
+  const baseline = [...known, ...(await runBaseline(fresh, plan, parts))];
+  const { worse, tests } = compareWithBaseline(runs, baseline);
   const lacking = [...new Set(runs.flatMap((run) => run.lacking))];
-  return { ...nothing, outcome: outcomeOf(runs, worse.length > 0), worse, tests, baseline, lacking };
+  return { ...empty, outcome: classifyTrial(runs, worse.length > 0), worse, tests, baseline, lacking };
 }
 
-function outcomeOf(runs: readonly SuiteRun[], isWorse: boolean): Judged['outcome'] {
+function classifyTrial(runs: readonly SuiteRun[], isWorse: boolean): TrialVerdict['outcome'] {
   if (isWorse) return 'failed';
   const ends = runs.map(({ report }) => report.end);
   if (ends.length > 0 && ends.every((end) => end === 'passed')) return 'passed';
@@ -48,18 +55,18 @@ function outcomeOf(runs: readonly SuiteRun[], isWorse: boolean): Judged['outcome
 }
 
 /** Describes for the model what went wrong: for each command that got worse, the end of its output. */
-export function feedbackOf({ problems, worse }: Pick<Judged, 'problems' | 'worse'>): string {
+export function formatFeedback({ problems, worse }: Pick<TrialVerdict, 'problems' | 'worse'>): string {
   if (problems.length > 0) {
     return problems
       .map(({ path, what }) => `${path}: ${what}`)
       .join('\n')
-      .slice(0, FEEDBACK_CHARS);
+      .slice(0, MAX_FEEDBACK_CHARS);
   }
-  const most = Math.floor(FEEDBACK_CHARS / Math.max(1, worse.length));
+  const maxChars = Math.floor(MAX_FEEDBACK_CHARS / Math.max(1, worse.length));
   return worse
     .map(({ run: { suite, output }, why }) => {
       const where = suite.folder === '' ? '' : `\n(${suite.shown} in ${suite.folder}/)`;
-      return `${why}${where}\n${output.slice(Math.min(-LEAST_CHARS, why.length + where.length - most))}`;
+      return `${why}${where}\n${output.slice(Math.min(-MIN_OUTPUT_CHARS, why.length + where.length - maxChars))}`;
     })
     .join('\n\n');
 }

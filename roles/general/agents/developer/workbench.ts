@@ -1,13 +1,13 @@
 import type { Syntax } from '../../../ports/syntax.ts';
 import type { BaseFile, SandboxResult, Workspace } from '../../../ports/workspace.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';
-import { failuresIn, newFailures } from './failures.ts';
+import { extractFailures, findNewFailures } from './failures.ts';
 import type { Change } from './form.ts';
-import { type Problem, type Reworked, rework } from './rework.ts';
+import { type AppliedChanges, applyChanges, type ChangeProblem } from './rework.ts';
 import type { Baseline } from './state.ts';
-import { outcomeOf, type SuiteOutcome, type TestReport } from './testing/report.ts';
-import { keptBytes, type TestSuite } from './testing/suite.ts';
-import { definitionEdited, MOST_SUITES, suitesFor } from './testing/suites.ts';
+import { evaluateTestRun, type SuiteOutcome, type TestReport } from './testing/report.ts';
+import { getOutputLimit, type TestSuite } from './testing/suite.ts';
+import { findEditedDefinition, MAX_SUITES, selectAffectedSuites } from './testing/suites.ts';
 import type { TestRun } from './testing/summary.ts';
 
 export interface WorkbenchParts {
@@ -24,7 +24,7 @@ interface TestLimits {
 }
 
 export interface TestPlan {
-  /** All suites of the repository; only those that the changes concern run. */
+  /** All suites of the repository; only those affected by the changes run. */
   readonly suites: readonly TestSuite[];
   readonly limits: TestLimits;
   readonly signal: AbortSignal;
@@ -41,7 +41,7 @@ export interface SuiteRun extends SuiteOutcome {
 /** Result of testing the changes so far. */
 export type Trial =
   /** The changes are invalid, and nothing was run. */
-  | { readonly outcome: 'refused'; readonly problems: readonly Problem[] }
+  | { readonly outcome: 'refused'; readonly problems: readonly ChangeProblem[] }
   /** No runs: nothing in the repository says how to test it. */
   | { readonly outcome: 'ran'; readonly runs: readonly SuiteRun[] };
 
@@ -51,102 +51,107 @@ export type Trial =
  * @throws MeshError `sandbox-missing`, `workspace-full`
  */
 export async function tryChanges(changes: readonly Change[], plan: TestPlan, parts: WorkbenchParts): Promise<Trial> {
-  const { files, problems, base } = await reworked(changes, parts);
+  const { files, problems, base } = await applyToWorkspaceBase(changes, parts);
   if (problems.length > 0) return { outcome: 'refused', problems };
   await writeFiles(files, parts.workspace);
   const runs: SuiteRun[] = [];
-  for (const [at, suite] of suitesFor(plan.suites, files.keys()).entries()) {
-    const edited = await definitionEdited(suite, files, async (path) => base.get(path)?.read());
-    if (at < MOST_SUITES) runs.push(withEdited(await runOf(suite, plan, parts), edited));
+  for (const [index, suite] of selectAffectedSuites(plan.suites, files.keys()).entries()) {
+    const edited = await findEditedDefinition(suite, files, async (path) => base.get(path)?.read());
+    if (index < MAX_SUITES) runs.push(markRedefined(await runSuite(suite, plan, parts), edited));
     else runs.push({ suite, report: { end: 'left' }, output: '', why: '', lacking: [] });
   }
   return { outcome: 'ran', runs };
 }
 
 /** A change that edits its own test command can show any result it likes. */
-export function withEdited(run: SuiteRun, edited: string | undefined): SuiteRun {
+export function markRedefined(run: SuiteRun, edited: string | undefined): SuiteRun {
   if (edited === undefined || run.report.end !== 'passed') return run;
   return { ...run, report: { ...run.report, end: 'redefined', detail: edited } };
 }
 
 /** Runs the same suites without the changes: failures that also occur here are not caused by them. */
-export async function baselineOf(
+export async function runBaseline(
   suites: readonly TestSuite[],
   plan: Omit<TestPlan, 'suites'>,
   parts: Pick<WorkbenchParts, 'workspace' | 'redact'>,
 ): Promise<Baseline[]> {
-  return (await runsOfBase(suites, plan, parts)).map(({ suite, report, output }) => ({
+  return (await runSuitesOnBase(suites, plan, parts)).map(({ suite, report, output }) => ({
     folder: suite.folder,
     command: suite.shown,
     report,
-    failures: report.end === 'passed' ? [] : failuresIn(output),
+    failures: report.end === 'passed' ? [] : extractFailures(output),
   }));
 }
 
 /** Runs suites on the base commit of the workspace. */
-export async function runsOfBase(
+export async function runSuitesOnBase(
   suites: readonly TestSuite[],
   plan: Omit<TestPlan, 'suites'>,
   parts: Pick<WorkbenchParts, 'workspace' | 'redact'>,
 ): Promise<SuiteRun[]> {
   if (suites.length > 0) await parts.workspace.reset();
   const runs: SuiteRun[] = [];
-  for (const suite of suites) runs.push(await runOf(suite, plan, parts));
+  for (const suite of suites) runs.push(await runSuite(suite, plan, parts));
   return runs;
 }
 
-async function runOf(
+async function runSuite(
   suite: TestSuite,
   { limits, signal }: Omit<TestPlan, 'suites'>,
   { workspace, redact }: Pick<WorkbenchParts, 'workspace' | 'redact'>,
 ): Promise<SuiteRun> {
   const { folder, argv } = suite;
-  const command = { argv, ...(folder !== '' && { folder }), ...limits, keepBytes: keptBytes(suite, limits.keepBytes) };
+  const command = {
+    argv,
+    ...(folder !== '' && { folder }),
+    ...limits,
+    keepBytes: getOutputLimit(suite, limits.keepBytes),
+  };
   const result = await workspace.run(command, signal);
-  return { suite, ...outcomeOf(result, redact), why: endOf(result), lacking: result.lacking ?? [] };
+  return { suite, ...evaluateTestRun(result, redact), why: describeExit(result), lacking: result.lacking ?? [] };
 }
 
-function endOf({ exitCode, timedOut, over }: SandboxResult): string {
+function describeExit({ exitCode, timedOut, over }: SandboxResult): string {
   if (timedOut) return 'the tests did not finish in time';
   return over === undefined ? `the tests ended with ${exitCode ?? 'a signal'}` : `the tests exceeded a limit: ${over}`;
 }
 
-/** What the changes made worse, or did not show to be right. Empty if nothing. */
-export interface Verdict {
+/** Regressions and inconclusive results caused by the changes, and the results of all suites. */
+export interface BaselineComparison {
   readonly worse: readonly { readonly run: SuiteRun; readonly why: string }[];
-  readonly told: readonly TestRun[];
+  readonly tests: readonly TestRun[];
 }
 
-const UNKNOWN: TestReport = { end: 'left' };
+const NOT_RUN: TestReport = { end: 'left' };
 
 /** Compares each suite with its result without the changes. */
-export function compared(runs: readonly SuiteRun[], baseline: readonly Baseline[]): Verdict {
+export function compareWithBaseline(runs: readonly SuiteRun[], baseline: readonly Baseline[]): BaselineComparison {
   const pairs = runs.map((run) => {
     const { folder, shown } = run.suite;
     return { run, before: baseline.find((each) => each.folder === folder && each.command === shown) };
   });
   return {
     worse: pairs.flatMap(({ run, before }) => {
-      const why = whyWorse(run, before);
+      const why = explainRegression(run, before);
       return why === undefined ? [] : [{ run, why }];
     }),
-    told: pairs.map(({ run: { suite, report }, before }) => ({
+    tests: pairs.map(({ run: { suite, report }, before }) => ({
       folder: suite.folder,
       command: suite.shown,
-      before: before?.report ?? UNKNOWN,
+      before: before?.report ?? NOT_RUN,
       after: report,
     })),
   };
 }
 
 /** Includes runs without any tests: the first test to fail afterwards is caused by the change. */
-const ENDED_WELL: ReadonlySet<TestReport['end']> = new Set(['passed', 'uncounted', 'none']);
+const NON_FAILING_ENDS: ReadonlySet<TestReport['end']> = new Set(['passed', 'uncounted', 'none']);
 /** Leaves room for the output itself. */
-const WHY_CHARS = 4_000;
+const MAX_REASON_CHARS = 4_000;
 
-function whyWorse({ report, output, why }: SuiteRun, before: Baseline | undefined): string | undefined {
-  const was = before?.report;
-  const ran = (was?.counts?.passed ?? 0) + (was?.counts?.failed ?? 0);
+function explainRegression({ report, output, why }: SuiteRun, before: Baseline | undefined): string | undefined {
+  const previous = before?.report;
+  const ran = (previous?.counts?.passed ?? 0) + (previous?.counts?.failed ?? 0);
   switch (report.end) {
     case 'passed':
     case 'redefined':
@@ -162,22 +167,22 @@ function whyWorse({ report, output, why }: SuiteRun, before: Baseline | undefine
     case 'late':
     case 'over':
     case 'contradictory': {
-      if (before === undefined || was === undefined || ENDED_WELL.has(was.end)) return why;
-      const fresh = newFailures(output, before.failures);
-      if (fresh.length === 0) return was.end === report.end ? undefined : why;
-      const more = `${why}. Some of these failures existed before your changes: leave them alone. New failures:\n${fresh.join('\n')}\n`;
-      return more.slice(0, WHY_CHARS);
+      if (before === undefined || previous === undefined || NON_FAILING_ENDS.has(previous.end)) return why;
+      const fresh = findNewFailures(output, before.failures);
+      if (fresh.length === 0) return previous.end === report.end ? undefined : why;
+      const reason = `${why}. Some of these failures existed before your changes: leave them alone. New failures:\n${fresh.join('\n')}\n`;
+      return reason.slice(0, MAX_REASON_CHARS);
     }
   }
 }
 
 /** Returns the files after applying the changes to the workspace's base, and that base. */
-export async function reworked(
+export async function applyToWorkspaceBase(
   changes: readonly Change[],
   { workspace, syntax, redact }: WorkbenchParts,
-): Promise<Reworked & { readonly base: ReadonlyMap<string, BaseFile> }> {
+): Promise<AppliedChanges & { readonly base: ReadonlyMap<string, BaseFile> }> {
   const base = new Map((await workspace.baseFiles()).map((file) => [file.path, file]));
-  return { base, ...(await rework(changes, { base: async (path) => base.get(path)?.read(), syntax, redact })) };
+  return { base, ...(await applyChanges(changes, { base: async (path) => base.get(path)?.read(), syntax, redact })) };
 }
 
 /** Writes the files to a clean workspace, so that nothing remains of an earlier trial. */

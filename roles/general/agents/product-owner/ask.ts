@@ -5,65 +5,69 @@ import type { Message, Model } from '../../../ports/model.ts';
 import { cleanJson } from '../../../text/markdown/untrusted.ts';
 import { maskSecrets, redactJson } from '../../../text/secrets/redact.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
-import { sessionTokens, tokensFor } from '../../loop/budget.ts';
-import { customised, promptFacts } from '../../prompts/customised.ts';
-import { fenced } from '../../prompts/fence.ts';
-import { fitComments, leftOutNote } from '../../prompts/fit-comments.ts';
-import { manifestOf } from '../../prompts/manifests.ts';
-import { NO_MODEL, reasonForRules } from '../../rules/offline-rules.ts';
-import { type Analysis, endedBy, NO_USAGE } from '../../workflow/analysis.ts';
+import { estimateTokens, toSessionTokens } from '../../loop/budget.ts';
+import { applyCustomisations, buildPromptFacts } from '../../prompts/customised.ts';
+import { fenceUntrusted } from '../../prompts/fence.ts';
+import { fitComments, formatOmissionNote } from '../../prompts/fit-comments.ts';
+import { resolveManifest } from '../../prompts/manifests.ts';
+import { NO_MODEL, toFallbackReason } from '../../rules/offline-rules.ts';
+import { type Analysis, NO_USAGE, runWithTimeout } from '../../workflow/analysis.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import { fitAnalysis, ISSUE_FORM, type IssueAnalysis } from './form.ts';
-import type { Known } from './machine.ts';
-import type { Reading } from './reading.ts';
-import { analysisByRules } from './rules.ts';
+import type { StoredConversation } from './machine.ts';
+import type { IssueSnapshot } from './reading.ts';
+import { analyseWithRules } from './rules.ts';
 
-export interface Asked {
+export interface AnalysisResult {
   readonly analysis: IssueAnalysis;
   readonly by: Omit<Analysis, 'answer' | 'usage'>;
   readonly usage: Analysis['usage'];
 }
 
-export interface Question {
+export interface AnalysisRequest {
   readonly context: TaskContext;
-  readonly reading: Reading;
-  readonly known: Known | undefined;
+  readonly reading: IssueSnapshot;
+  readonly known: StoredConversation | undefined;
 }
 
-const FOLDER = 'generals/product-owner-general';
+const TEMPLATE_FOLDER = 'generals/product-owner-general';
 /** About 12 000 tokens for the comments of an issue. */
-const COMMENTS_CHARS = 40_000;
-const MORE_TIME = 'Raise budget.seconds in the manifest of the general, then run `mindmesh dlq retry EVENT`.';
+const MAX_COMMENTS_CHARS = 40_000;
+const TIMEOUT_FIX = 'Raise budget.seconds in the manifest of the general, then run `mindmesh dlq retry EVENT`.';
 
-/** Finds what the issue leaves open, with the model or else with rules, which say that they are rules (W9). */
-export async function analyse(question: Question, options: AgentOptions, parts: AgentParts): Promise<Asked> {
+/** Finds what the issue leaves open, with the model or else with the offline rules, which are labelled as such (W9). */
+export async function analyseIssue(
+  request: AnalysisRequest,
+  options: AgentOptions,
+  parts: AgentParts,
+): Promise<AnalysisResult> {
   const { model, runtime } = parts;
-  const byRules = (degraded: string, cause?: IncompleteCause): Asked => ({
-    analysis: analysisByRules(question.reading),
+  const byRules = (degraded: string, cause?: IncompleteCause): AnalysisResult => ({
+    analysis: analyseWithRules(request.reading),
     by: { engine: 'offline-rules', degraded, ...(cause && { incomplete: { state: 'not-done', cause } }) },
     usage: NO_USAGE,
   });
   if (model === undefined) return byRules(NO_MODEL);
   try {
-    return await askModel(question, options, { ...parts, model });
+    return await askModel(request, options, { ...parts, model });
   } catch (error) {
-    const { reason, cause } = reasonForRules(error, question.context, runtime);
+    const { reason, cause } = toFallbackReason(error, request.context, runtime);
     return byRules(reason, cause);
   }
 }
 
 async function askModel(
-  question: Question,
+  request: AnalysisRequest,
   { self }: AgentOptions,
   parts: AgentParts & { readonly model: Model },
-): Promise<Asked> {
-  const { context } = question;
+): Promise<AnalysisResult> {
+  const { context } = request;
   const { general, event, assignment, signal } = context;
-  const manifest = manifestOf(general, parts.manifests);
-  const late = (problem: string) => tooSlowError('behind this general', problem, MORE_TIME);
-  const messages = await messagesOf(question, self, parts);
+  const manifest = resolveManifest(general, parts.manifests);
+  const late = (problem: string) => tooSlowError('behind this general', problem, TIMEOUT_FIX);
+  const messages = await buildMessages(request, self, parts);
   const { tokens: limit, seconds } = manifest.budget;
-  const wanted = tokensFor(messages);
+  const wanted = estimateTokens(messages);
   if (wanted > limit) throw new MeshError('session-over-budget', { general: general.name, limit, used: 0, wanted });
   const spender = assignment && {
     eventId: assignment.eventId,
@@ -71,15 +75,15 @@ async function askModel(
     general: general.name,
     repository: event.repository,
   };
-  const reply = await endedBy(
-    (ended) =>
+  const reply = await runWithTimeout(
+    (callSignal) =>
       parts.model.turn({
         messages,
         form: ISSUE_FORM,
         modelClass: manifest.modelClass,
         ...(spender && { spender }),
-        session: sessionTokens(manifest.budget, NO_USAGE),
-        signal: ended,
+        session: toSessionTokens(manifest.budget, NO_USAGE),
+        signal: callSignal,
       }),
     { ms: seconds * 1_000, signal, late },
     parts.runtime,
@@ -91,48 +95,54 @@ async function askModel(
   return { analysis: fitAnalysis(reply.value), by, usage: reply.usage };
 }
 
-/** Returns the system prompt, then context, task, issue and output format. Texts of other people are fenced. */
-async function messagesOf(
-  { context: { general, event, orders }, reading, known }: Question,
+/** Returns the system prompt, then context, task, issue and output format. Untrusted text is fenced. */
+async function buildMessages(
+  { context: { general, event, orders }, reading, known }: AnalysisRequest,
   self: AgentOptions['self'],
   { templates, customisations, manifests, redact = maskSecrets }: AgentParts,
 ): Promise<Message[]> {
-  const manifest = manifestOf(general, manifests);
-  const facts = promptFacts({ general, event }, manifest, self);
+  const manifest = resolveManifest(general, manifests);
+  const facts = buildPromptFacts({ general, event }, manifest, self);
   const asked = known?.asked ?? [];
-  const { issue, leftOut } = fitted(reading, redact);
+  const { issue, leftOut } = fitIssue(reading, redact);
   const context = {
     ...facts,
-    // Without its own manifest, a general shows that of the folder.
+    // Without its own manifest, a general uses the one in its folder.
     ...(manifests?.has(general.name) && { manifest }),
-    issue: fenced('ISSUE', shown(issue, redact)),
+    issue: fenceUntrusted('ISSUE', toSanitizedJson(issue, redact)),
     leftOut,
-    asked: asked.length === 0 ? '' : fenced('ASKED', shown(asked, redact)),
+    asked: asked.length === 0 ? '' : fenceUntrusted('ASKED', toSanitizedJson(asked, redact)),
     status: known?.status ?? '',
     // The operator is trusted, unlike everybody else who writes.
     words: (orders?.().said ?? []).map(({ by, text }) => `${by}: ${text}`).join('\n'),
   };
-  const system = templates.render(`${FOLDER}/issue-system`, context);
+  const system = templates.render(`${TEMPLATE_FOLDER}/issue-system`, context);
   const own = customisations?.get(general.name);
   return [
-    { role: 'system', text: await customised(system, { folder: FOLDER, facts, context }, { templates, own }) },
-    { role: 'user', text: templates.render(`${FOLDER}/issue-user`, context) },
+    {
+      role: 'system',
+      text: await applyCustomisations(system, { folder: TEMPLATE_FOLDER, facts, context }, { templates, own }),
+    },
+    { role: 'user', text: templates.render(`${TEMPLATE_FOLDER}/issue-user`, context) },
   ];
 }
 
-/** Removes what people do not see, and secrets: a model is an outside service too. */
-function shown(value: unknown, redact: NonNullable<AgentParts['redact']>): string {
+/** Removes hidden text and secrets: a model is an external service too. */
+function toSanitizedJson(value: unknown, redact: NonNullable<AgentParts['redact']>): string {
   return JSON.stringify(redactJson(cleanJson(value).value, redact), null, 1);
 }
 
-/** Returns the issue with the comments that fit, and what the model is told of the others. */
-function fitted({ ranks, isCut, ...reading }: Reading, redact: NonNullable<AgentParts['redact']>) {
-  const ranked = reading.comments.map(({ body }, at) => ({ text: body, rank: ranks?.[at] ?? 0 }));
-  const texts = fitComments(ranked, COMMENTS_CHARS, redact);
-  const comments = reading.comments.flatMap(({ author }, at) => {
-    const body = texts[at];
+/** Returns the issue with the comments that fit, and a note for the model about the omitted ones. */
+function fitIssue({ ranks, isCut, ...reading }: IssueSnapshot, redact: NonNullable<AgentParts['redact']>) {
+  const ranked = reading.comments.map(({ body }, index) => ({ text: body, rank: ranks?.[index] ?? 0 }));
+  const texts = fitComments(ranked, MAX_COMMENTS_CHARS, redact);
+  const comments = reading.comments.flatMap(({ author }, index) => {
+    const body = texts[index];
     return body === undefined ? [] : [{ author, body }];
   });
-  const notes = [leftOutNote(texts), isCut && 'The newest comments could not be read, because there are too many.'];
+  const notes = [
+    formatOmissionNote(texts),
+    isCut && 'The newest comments could not be read, because there are too many.',
+  ];
   return { issue: { ...reading, comments }, leftOut: notes.filter(Boolean).join(' ') };
 }

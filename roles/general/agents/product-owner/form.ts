@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Form } from '../../../ports/model.ts';
+import type { OutputFormat } from '../../../ports/model.ts';
 
 /** A model's answer about an issue. */
 export const IssueAnalysisSchema = z.object({
@@ -11,23 +11,29 @@ export const IssueAnalysisSchema = z.object({
 });
 export type IssueAnalysis = z.infer<typeof IssueAnalysisSchema>;
 
-/** Low confidence of a small model is a reason to ask a large one (docs/models.md). */
-const AskedSchema = IssueAnalysisSchema.extend({ confidence: z.number().min(0).max(1).optional() });
+/** Low confidence of a small model escalates to a large one (docs/models.md). */
+const ModelReplySchema = IssueAnalysisSchema.extend({ confidence: z.number().min(0).max(1).optional() });
 
-export const ISSUE_FORM: Form<z.infer<typeof AskedSchema>> = { name: 'issue_analysis', schema: AskedSchema };
+export const ISSUE_FORM: OutputFormat<z.infer<typeof ModelReplySchema>> = {
+  name: 'issue_analysis',
+  schema: ModelReplySchema,
+};
 
 /** Few and decisive, because nobody answers a questionnaire. */
-const MOST_QUESTIONS = 5;
-const QUESTION_CHARS = 400;
-const DESCRIPTION_CHARS = 12_000;
+const MAX_QUESTIONS = 5;
+const MAX_QUESTION_CHARS = 400;
+const MAX_DESCRIPTION_CHARS = 12_000;
 
-/** Fits an answer into what a comment and a record can hold. Something unclear without a question counts as clear. */
+/**
+ * Truncates an answer to what a comment and a record can hold. An issue marked unclear without any question counts as
+ * clear.
+ */
 export function fitAnalysis({ needs_clarification, questions, refined_description }: IssueAnalysis): IssueAnalysis {
-  const asked = questions.map((question) => question.trim().replaceAll(/\s+/g, ' ')).filter((text) => text !== '');
-  const fitting = [...new Set(asked)].slice(0, MOST_QUESTIONS).map((text) => text.slice(0, QUESTION_CHARS));
+  const normalized = questions.map((question) => question.trim().replaceAll(/\s+/g, ' ')).filter((text) => text !== '');
+  const truncated = [...new Set(normalized)].slice(0, MAX_QUESTIONS).map((text) => text.slice(0, MAX_QUESTION_CHARS));
   return {
-    needs_clarification: needs_clarification && fitting.length > 0,
-    questions: needs_clarification ? fitting : [],
-    refined_description: refined_description.trim().slice(0, DESCRIPTION_CHARS),
+    needs_clarification: needs_clarification && truncated.length > 0,
+    questions: needs_clarification ? truncated : [],
+    refined_description: refined_description.trim().slice(0, MAX_DESCRIPTION_CHARS),
   };
 }

@@ -1,14 +1,14 @@
 import type { ConversationState } from '../../../../protocols/records/agent-records.ts';
 import { READY_LABEL, UNCLEAR_LABEL } from '../../../policy/development.ts';
 import type { IssueAnalysis } from './form.ts';
-import type { Reading } from './reading.ts';
+import type { IssueSnapshot } from './reading.ts';
 
-/** The remembered state of the conversation about an issue. */
-export interface Known {
+/** The stored state of the conversation about an issue. */
+export interface StoredConversation {
   readonly status: ConversationState;
   /** Hash of the analysed text. */
   readonly textHash: string;
-  /** The last comment of a person that was taken into account. */
+  /** Cursor: the last human comment that was taken into account. */
   readonly heard: string;
   /** Every question asked so far. */
   readonly asked: readonly string[];
@@ -17,7 +17,7 @@ export interface Known {
 }
 
 /** The current state of the issue. */
-export interface Seen {
+export interface ObservedIssue {
   readonly isOpen: boolean;
   readonly textHash: string;
   /** Undefined if unknown. */
@@ -27,41 +27,40 @@ export interface Seen {
   readonly isBegun: boolean;
 }
 
-export type Plan =
+export type ConversationPlan =
   | { readonly do: 'analyse' }
   | { readonly do: 'become'; readonly status: ConversationState; readonly why: string }
   | { readonly do: 'nothing'; readonly why: string };
 
 /**
- * Decides what an event of an issue requires. The event is only a trigger: the decision compares the current state with
- * the remembered one, so that repeated events, and those of the product owner's own labels and comments, change
- * nothing.
+ * Decides what an issue event requires. The event is only a trigger: the decision compares the current state with the
+ * stored one, so that repeated events, and those caused by the product owner's own labels and comments, change nothing.
  */
-export function planFor(known: Known | undefined, seen: Seen): Plan {
-  if (!seen.isOpen) return closed(known);
-  const isOther = known?.textHash !== seen.textHash;
-  if (seen.isBegun) return begun(known, isOther);
+export function planTransition(known: StoredConversation | undefined, observed: ObservedIssue): ConversationPlan {
+  if (!observed.isOpen) return planClosed(known);
+  const isTextChanged = known?.textHash !== observed.textHash;
+  if (observed.isBegun) return planInDevelopment(known, isTextChanged);
   if (known === undefined || known.status === 'completed' || known.status === 'analyzing') return { do: 'analyse' };
-  if (isOther || (seen.heard !== undefined && known.heard !== seen.heard)) return { do: 'analyse' };
-  if (known.status === 'needs_clarification' && has(seen.labels, READY_LABEL)) {
+  if (isTextChanged || (observed.heard !== undefined && known.heard !== observed.heard)) return { do: 'analyse' };
+  if (known.status === 'needs_clarification' && hasLabel(observed.labels, READY_LABEL)) {
     return { do: 'become', status: 'ready_for_dev', why: 'somebody set the label' };
   }
   return { do: 'nothing', why: 'nothing new was written' };
 }
 
-function closed(known: Known | undefined): Plan {
+function planClosed(known: StoredConversation | undefined): ConversationPlan {
   if (known === undefined || known.status === 'completed') return { do: 'nothing', why: 'the issue is closed' };
   return { do: 'become', status: 'completed', why: 'the issue is closed' };
 }
 
 /** Asks nothing more about a text that is being built. */
-function begun(known: Known | undefined, isOther: boolean): Plan {
-  if (known?.status === 'in_development' && !isOther) return { do: 'nothing', why: 'it is in development' };
+function planInDevelopment(known: StoredConversation | undefined, isTextChanged: boolean): ConversationPlan {
+  if (known?.status === 'in_development' && !isTextChanged) return { do: 'nothing', why: 'it is in development' };
   return { do: 'become', status: 'in_development', why: 'development has begun' };
 }
 
 /** The outcome of an analysis, and what people see of it. */
-export interface Verdict {
+export interface IssueVerdict {
   readonly status: 'needs_clarification' | 'ready_for_dev';
   /** Questions that were not asked before. */
   readonly ask: readonly string[];
@@ -70,32 +69,34 @@ export interface Verdict {
 }
 
 /** Asks each question only once: people who did not answer have seen it, and repeating it would be nagging. */
-export function verdictOf(
-  known: Known | undefined,
+export function decideVerdict(
+  known: StoredConversation | undefined,
   { needs_clarification, questions }: IssueAnalysis,
-  { labels, said }: Pick<Reading, 'labels' | 'said'>,
-): Verdict {
+  { labels, said }: Pick<IssueSnapshot, 'labels' | 'said'>,
+): IssueVerdict {
   const before = [...(known?.asked ?? []), ...said.questions];
-  const ask = needs_clarification ? questions.filter((question) => !before.some((each) => isSame(each, question))) : [];
+  const ask = needs_clarification
+    ? questions.filter((question) => !before.some((each) => isSameQuestion(each, question)))
+    : [];
   const [add, remove] = needs_clarification ? [UNCLEAR_LABEL, READY_LABEL] : [READY_LABEL, UNCLEAR_LABEL];
   return {
     status: needs_clarification ? 'needs_clarification' : 'ready_for_dev',
     ask,
     asked: [...(known?.asked ?? []), ...ask],
-    labels: { add: has(labels, add) ? [] : [add], remove: has(labels, remove) ? [remove] : [] },
+    labels: { add: hasLabel(labels, add) ? [] : [add], remove: hasLabel(labels, remove) ? [remove] : [] },
   };
 }
 
-function has(labels: readonly string[], label: string): boolean {
+function hasLabel(labels: readonly string[], label: string): boolean {
   return labels.some((each) => each.toLowerCase() === label);
 }
 
 /** Compares questions without case and punctuation. Questions that a model rephrases count as new. */
-function isSame(a: string, b: string): boolean {
-  return lettersOf(a) === lettersOf(b);
+function isSameQuestion(a: string, b: string): boolean {
+  return normalizeQuestion(a) === normalizeQuestion(b);
 }
 
-function lettersOf(text: string): string {
+function normalizeQuestion(text: string): string {
   return text
     .toLowerCase()
     .replaceAll(/[^\p{L}\p{N}]+/gu, ' ')

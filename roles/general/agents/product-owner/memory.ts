@@ -9,10 +9,10 @@ import { type Tables, tableKey } from '../../../ports/tables.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import { type IssueAnalysis, IssueAnalysisSchema } from './form.ts';
-import type { Known } from './machine.ts';
-import type { Reading } from './reading.ts';
+import type { StoredConversation } from './machine.ts';
+import type { IssueSnapshot } from './reading.ts';
 
-/** What the record of a conversation says about the issue, in addition to its status. */
+/** The analysis stored in a conversation record. */
 const AnalysisSchema = z.object({
   ...IssueAnalysisSchema.partial().shape,
   engine: z.string().optional(),
@@ -20,16 +20,16 @@ const AnalysisSchema = z.object({
   heard: z.string().default(''),
 });
 
-/** Returns the remembered state; undefined before the first record, or if this build cannot read it. */
-export function knownOf(subject: string, tables: Pick<Tables, 'get'>): Known | undefined {
+/** Returns the stored state; undefined before the first record, or if this build cannot read it. */
+export function loadStoredConversation(subject: string, tables: Pick<Tables, 'get'>): StoredConversation | undefined {
   const row = getRow(tables, 'conversations', subject);
-  const where = getRow(tables, 'agent_rows', tableKey('conversations', subject));
-  if (row === undefined || where === undefined) return undefined;
+  const meta = getRow(tables, 'agent_rows', tableKey('conversations', subject));
+  if (row === undefined || meta === undefined) return undefined;
   const { asked, heard } = AnalysisSchema.safeParse(row.analysis).data ?? { asked: [], heard: '' };
-  return { status: row.status, textHash: where.textHash ?? '', asked, heard, code: where.code };
+  return { status: row.status, textHash: meta.textHash ?? '', asked, heard, code: meta.code };
 }
 
-export interface Kept {
+export interface ConversationUpdate {
   readonly status: ConversationState;
   readonly asked: readonly string[];
   readonly analysis?: IssueAnalysis;
@@ -39,21 +39,21 @@ export interface Kept {
 }
 
 /** @param now wall-clock milliseconds */
-export function conversationRecord(
-  { status, asked, analysis, engine, code }: Kept,
+export function buildConversationRecord(
+  { status, asked, analysis, engine, code }: ConversationUpdate,
   {
     context,
     reading,
     known,
-  }: { readonly context: TaskContext; readonly reading: Reading; readonly known: Known | undefined },
+  }: { readonly context: TaskContext; readonly reading: IssueSnapshot; readonly known: StoredConversation | undefined },
   { tables, now }: { readonly tables: Pick<Tables, 'get'>; readonly now: number },
 ): ConversationRecord | undefined {
   const { assignment, event } = context;
   if (assignment === undefined) return undefined;
   const row = getRow(tables, 'conversations', event.subject);
-  // The newest record counts, even if the clock of a node is behind.
+  // The newest record wins, even if this node's clock is behind.
   const at = Math.max(0, Math.round(now), (row?.updated_at ?? -1) + 1);
-  const said = {
+  const stored = {
     ...analysis,
     asked,
     heard: reading.heard ?? known?.heard ?? '',
@@ -70,26 +70,26 @@ export function conversationRecord(
     issueNumber: reading.number,
     repoFullName: event.repository,
     status,
-    analysis: fitting(said),
+    analysis: fitToRecord(stored),
     textHash: reading.textHash,
     ...(code !== undefined && { code }),
-    ...(status === 'ready_for_dev' && { text: textOf(reading) }),
+    ...(status === 'ready_for_dev' && { text: formatIssueText(reading) }),
     createdAt: row?.created_at ?? at,
   };
 }
 
 /** JSON may need six bytes for a character, and the record has room for 190 KiB besides the analysis. */
-const TEXT_CHARS = 30_000;
+const MAX_TEXT_CHARS = 30_000;
 
-function textOf({ title, body }: Reading): string {
+function formatIssueText({ title, body }: IssueSnapshot): string {
   const text = [title, body].filter(Boolean).join('\n\n');
-  if (text.length <= TEXT_CHARS) return text;
-  return `${text.slice(0, TEXT_CHARS)}\n\n[${text.length - TEXT_CHARS} more characters are only in the issue]`;
+  if (text.length <= MAX_TEXT_CHARS) return text;
+  return `${text.slice(0, MAX_TEXT_CHARS)}\n\n[${text.length - MAX_TEXT_CHARS} more characters are only in the issue]`;
 }
 
 /** Drops the oldest questions if the record is too large: nobody is waiting for their answers any more. */
-function fitting<T extends { readonly asked: readonly string[] }>(said: T): T {
-  let fitted = said;
+function fitToRecord<T extends { readonly asked: readonly string[] }>(stored: T): T {
+  let fitted = stored;
   while (Buffer.byteLength(JSON.stringify(fitted)) > CONVERSATION_BYTES && fitted.asked.length > 0) {
     fitted = { ...fitted, asked: fitted.asked.slice(Math.ceil(fitted.asked.length / 2)) };
   }

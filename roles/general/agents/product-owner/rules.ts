@@ -1,51 +1,54 @@
 import type { IssueAnalysis } from './form.ts';
-import type { Reading } from './reading.ts';
+import type { IssueSnapshot } from './reading.ts';
 
 /** A gap in an issue. The wording of questions is fixed, because questions already asked are recognised by it. */
-interface Lack {
+interface GapRule {
   readonly question: string;
   /** Matches texts that answer the question. */
-  readonly isSaid: RegExp;
+  readonly answeredBy: RegExp;
 }
 
 /** What somebody who fixes a bug needs to know. */
-const OF_A_BUG: readonly Lack[] = [
+const BUG_RULES: readonly GapRule[] = [
   {
     question: 'What are the steps that lead there, one by one?',
-    isSaid: /\bsteps?\b|\breproduc|^\s{0,3}(?:1[.)]|-|\*)\s+\S/im,
+    answeredBy: /\bsteps?\b|\breproduc|^\s{0,3}(?:1[.)]|-|\*)\s+\S/im,
   },
-  { question: 'What did you expect to happen?', isSaid: /\bexpect|\bshould\b|\bsupposed to\b/i },
+  { question: 'What did you expect to happen?', answeredBy: /\bexpect|\bshould\b|\bsupposed to\b/i },
   {
     question: 'What happened instead, word for word where there is a message?',
-    isSaid: /\bactual|\binstead\b|\bbut\b|\bgot\b|\berror\b|\bcrash|\bfail|\bthrow|\bempty\b|\bhang/i,
+    answeredBy: /\bactual|\binstead\b|\bbut\b|\bgot\b|\berror\b|\bcrash|\bfail|\bthrow|\bempty\b|\bhang/i,
   },
-  { question: 'Which version is it?', isSaid: /\bversions?\b|\bv?\d+\.\d+|\b[0-9a-f]{7,40}\b/i },
+  { question: 'Which version is it?', answeredBy: /\bversions?\b|\bv?\d+\.\d+|\b[0-9a-f]{7,40}\b/i },
 ];
 
 /** What somebody who builds a feature needs to know. */
-const OF_A_WISH: readonly Lack[] = [
-  { question: 'Who needs this, and what for?', isSaid: /\bas an?\b|\bso that\b|\bbecause\b|\bin order to\b|\bneed/i },
+const FEATURE_RULES: readonly GapRule[] = [
+  {
+    question: 'Who needs this, and what for?',
+    answeredBy: /\bas an?\b|\bso that\b|\bbecause\b|\bin order to\b|\bneed/i,
+  },
   {
     question: 'How will you see that it is done (acceptance criteria)?',
-    isSaid: /\bacceptance\b|\bcriteri|\bgiven\b[\s\S]{0,500}\bthen\b|^\s*- \[[ x]\]|\bdone when\b|\bmust\b/im,
+    answeredBy: /\bacceptance\b|\bcriteri|\bgiven\b[\s\S]{0,500}\bthen\b|^\s*- \[[ x]\]|\bdone when\b|\bmust\b/im,
   },
 ];
 
-const BUG =
+const BUG_PATTERN =
   /\bbug\b|\bcrash|\berror\b|\bfail|\bbroken\b|\bregression\b|\bdoes(?: no|n['\u2019])t work|\bexception\b|\bempty after\b|\bsteps to reproduce\b/i;
-/** Shorter descriptions describe nothing. */
-const LEAST_CHARS = 30;
+/** Shorter descriptions count as empty. */
+const MIN_DESCRIPTION_CHARS = 30;
 
 /**
  * Finds what an issue lacks by fixed rules (W9): the same text always gets the same questions. Rules see words, not
  * meaning, so comments say that the questions come from rules.
  */
-export function analysisByRules({ title, body, labels, comments }: Reading): IssueAnalysis {
+export function analyseWithRules({ title, body, labels, comments }: IssueSnapshot): IssueAnalysis {
   const text = [body, ...comments.map((comment) => comment.body)].join('\n\n');
-  const isBug = labels.some((label) => /\bbug\b/i.test(label)) || BUG.test(title) || BUG.test(body);
-  const lacking = (isBug ? OF_A_BUG : OF_A_WISH).filter(({ isSaid }) => !isSaid.test(text));
-  const bare = text.trim().length < LEAST_CHARS ? ['What should be different afterwards, and for whom?'] : [];
-  const questions = [...bare, ...lacking.map(({ question }) => question)];
+  const isBug = labels.some((label) => /\bbug\b/i.test(label)) || BUG_PATTERN.test(title) || BUG_PATTERN.test(body);
+  const gaps = (isBug ? BUG_RULES : FEATURE_RULES).filter(({ answeredBy }) => !answeredBy.test(text));
+  const bare = text.trim().length < MIN_DESCRIPTION_CHARS ? ['What should be different afterwards, and for whom?'] : [];
+  const questions = [...bare, ...gaps.map(({ question }) => question)];
   // Rules refine nothing: the text stays as its author wrote it.
   return { needs_clarification: questions.length > 0, questions, refined_description: `${title}\n\n${body}`.trim() };
 }

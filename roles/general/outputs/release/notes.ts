@@ -1,8 +1,8 @@
 import type { ForgeCommit, ForgePullRequest } from '../../../ports/forge.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';
-import { code, oneLine } from '../../markdown/outgoing.ts';
+import { renderCode, renderInline } from '../../markdown/outgoing.ts';
 
-export interface Released {
+export interface ReleaseContents {
   /** Only merged ones are listed. */
   readonly pulls: readonly Pick<ForgePullRequest, 'number' | 'title' | 'author' | 'labels' | 'merged' | 'mergeSha'>[];
   /** All released commits, oldest first; may include those of the pull requests. */
@@ -37,8 +37,8 @@ const LABELS: readonly (readonly [RegExp, SectionName])[] = [
 const SUBJECT = /^(?<type>\w+)(?:\([^)]*\))?(?<bang>!)?:\s*(?<rest>.+)$/;
 /** Up to the next empty line or footer. */
 const FOOTER = /^BREAKING[ -]CHANGE:[ \t]*(.+(?:\n(?![\w-]+(?:: | #)).+)*)/gm;
-const MOST_LINES = 100;
-const MOST_BREAKING = 10;
+const MAX_LINES = 100;
+const MAX_BREAKING_CHANGES = 10;
 
 interface Line {
   readonly section: SectionName;
@@ -46,16 +46,18 @@ interface Line {
 }
 
 /** Returns the release notes as Markdown, by kind of change; empty if nothing was released. */
-export function releaseNotes({ pulls, commits, known, cut }: Released, redact?: Redact): string {
+export function formatReleaseNotes({ pulls, commits, known, cut }: ReleaseContents, redact?: Redact): string {
   const merged = pulls.filter(({ merged: isMerged }) => isMerged).toSorted((a, b) => a.number - b.number);
-  const told = new Set([...(known ?? []), ...merged.flatMap(({ mergeSha }) => mergeSha ?? [])]);
-  const direct = commits.filter(({ sha, message }) => !told.has(sha) && !/^Merge (pull request|branch) /.test(message));
+  const covered = new Set([...(known ?? []), ...merged.flatMap(({ mergeSha }) => mergeSha ?? [])]);
+  const direct = commits.filter(
+    ({ sha, message }) => !covered.has(sha) && !/^Merge (pull request|branch) /.test(message),
+  );
   const lines = [
-    ...merged.map((pull) => pullLine(pull, redact)),
-    ...direct.map((commit) => commitLine(commit, redact)),
+    ...merged.map((pull) => formatPullLine(pull, redact)),
+    ...direct.map((commit) => formatCommitLine(commit, redact)),
   ];
   if (lines.length === 0) return '';
-  const shown = lines.slice(0, MOST_LINES);
+  const shown = lines.slice(0, MAX_LINES);
   const more = lines.length - shown.length;
   const sections = SECTIONS.map((name) => [name, shown.filter(({ section }) => section === name)] as const);
   const parts = sections
@@ -72,38 +74,38 @@ export function releaseNotes({ pulls, commits, known, cut }: Released, redact?: 
  * Returns the breaking changes of a merged pull request, from the footers of its commits or else its title.
  * https://www.conventionalcommits.org, "Commit message with both ! and BREAKING CHANGE footer"
  */
-export function breakingChanges(
+export function findBreakingChanges(
   { title, labels }: Pick<ForgePullRequest, 'title' | 'labels'>,
   commits: readonly Pick<ForgeCommit, 'message'>[],
 ): readonly string[] {
   const footers = commits.flatMap(({ message }) => [...message.matchAll(FOOTER)].map(([, text = '']) => text.trim()));
-  const subjects = [title, ...commits.map(({ message }) => message.split('\n')[0] ?? '')].map(readSubject);
+  const subjects = [title, ...commits.map(({ message }) => message.split('\n')[0] ?? '')].map(parseSubject);
   const marked = subjects.filter(({ section }) => section === 'Breaking changes').map(({ rest }) => rest);
   const isLabelled = labels.some((label) => BREAKING.test(label));
-  const told = footers.length > 0 ? footers : isLabelled ? [readSubject(title).rest] : marked;
-  return [...new Set(told)].slice(0, MOST_BREAKING);
+  const changes = footers.length > 0 ? footers : isLabelled ? [parseSubject(title).rest] : marked;
+  return [...new Set(changes)].slice(0, MAX_BREAKING_CHANGES);
 }
 
-function pullLine({ number, title, author, labels }: Released['pulls'][number], redact?: Redact): Line {
-  const { section, rest } = readSubject(title);
+function formatPullLine({ number, title, author, labels }: ReleaseContents['pulls'][number], redact?: Redact): Line {
+  const { section, rest } = parseSubject(title);
   const labelled = LABELS.find(([form]) => labels.some((label) => form.test(label)))?.[1];
   const isBreaking = section === 'Breaking changes' || labelled === 'Breaking changes';
   return {
     section: isBreaking ? 'Breaking changes' : (section ?? labelled ?? 'Other changes'),
-    text: `- ${oneLine(rest, redact)} (#${number}, ${code(author, redact)})`,
+    text: `- ${renderInline(rest, redact)} (#${number}, ${renderCode(author, redact)})`,
   };
 }
 
-function commitLine({ sha, message, author }: ForgeCommit, redact?: Redact): Line {
-  const { section, rest } = readSubject(message.split('\n')[0] ?? '');
+function formatCommitLine({ sha, message, author }: ForgeCommit, redact?: Redact): Line {
+  const { section, rest } = parseSubject(message.split('\n')[0] ?? '');
   const isBreaking = /^BREAKING[ -]CHANGE:/m.test(message);
   return {
     section: isBreaking ? 'Breaking changes' : (section ?? 'Other changes'),
-    text: `- ${oneLine(rest, redact)} (${code(sha.slice(0, 7))}, ${code(author, redact)})`,
+    text: `- ${renderInline(rest, redact)} (${renderCode(sha.slice(0, 7))}, ${renderCode(author, redact)})`,
   };
 }
 
-function readSubject(subject: string): { section?: SectionName; rest: string } {
+function parseSubject(subject: string): { section?: SectionName; rest: string } {
   const { type = '', bang, rest } = SUBJECT.exec(subject)?.groups ?? {};
   const section = bang === '!' ? 'Breaking changes' : TYPES[type.toLowerCase()];
   // `Note: …` is not a type.

@@ -2,34 +2,40 @@ import type { MeshEvent } from '../../../../protocols/event.ts';
 import { isDeploymentStatus } from '../../../policy/forges/forges.ts';
 import type { Journal } from '../../../ports/journal.ts';
 import type { Tables } from '../../../ports/tables.ts';
-import { newestEvents } from '../../../replica/queries/subject-events.ts';
-import { isOfRepository } from '../../../replica/tables/repository-names.ts';
+import { iterateNewestEvents } from '../../../replica/queries/subject-events.ts';
+import { isInRepository } from '../../../replica/tables/repository-names.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
-import { endingOf } from './deployment-notice.ts';
+import { classifyDeployment } from './deployment-notice.ts';
 
-export interface BeforeParts {
+export interface PreviousDeploymentParts {
   readonly journal: Journal;
   readonly tables: Tables;
 }
 
 /** Returns how the previous deployment of another commit to the same environment ended; undefined if no event tells. */
-export async function endingBefore(event: MeshEvent, parts: BeforeParts): Promise<'done' | 'failed' | undefined> {
+export async function findPreviousOutcome(
+  event: MeshEvent,
+  parts: PreviousDeploymentParts,
+): Promise<'done' | 'failed' | undefined> {
   const { deployment } = event.data;
   if (deployment === undefined) return undefined;
-  for await (const line of newestEvents(parts.tables)) {
-    if (!isOfRepository(line, event.repository, parts.tables) || !isDeploymentStatus(line)) continue;
-    const other = line.eventId === event.id ? undefined : await eventAt(line.eventId, parts);
+  for await (const line of iterateNewestEvents(parts.tables)) {
+    if (!isInRepository(line, event.repository, parts.tables) || !isDeploymentStatus(line)) continue;
+    const other = line.eventId === event.id ? undefined : await loadEvent(line.eventId, parts);
     const ended = other?.data.deployment;
     if (ended === undefined || ended.environment !== deployment.environment || ended.sha === deployment.sha) continue;
     // Events arrive in any order.
     if (other !== undefined && other.time > event.time) continue;
-    const ending = endingOf(ended);
-    if (ending !== 'none') return ending;
+    const outcome = classifyDeployment(ended);
+    if (outcome !== 'none') return outcome;
   }
   return undefined;
 }
 
-async function eventAt(id: MeshEvent['id'], { journal, tables }: BeforeParts): Promise<MeshEvent | undefined> {
+async function loadEvent(
+  id: MeshEvent['id'],
+  { journal, tables }: PreviousDeploymentParts,
+): Promise<MeshEvent | undefined> {
   const row = getRow(tables, 'ids', id);
   const decoded = row && (await journal.read(row));
   return decoded?.ok && decoded.record.type === 'event' ? decoded.record.event : undefined;

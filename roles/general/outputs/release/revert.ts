@@ -1,10 +1,10 @@
 import type { BranchBody, PullRequestBody } from '../../../../protocols/effect-bodies.ts';
 import type { Effect } from '../../../ports/effects.ts';
 import type { ForgePullRequest } from '../../../ports/forge.ts';
-import { oneLine, shortened } from '../../markdown/outgoing.ts';
-import { type Deployment, endingOf } from './deployment-notice.ts';
+import { renderInline, truncateMarkdown } from '../../markdown/outgoing.ts';
+import { classifyDeployment, type Deployment } from './deployment-notice.ts';
 
-export interface RevertQuestion {
+export interface RevertInput {
   readonly deployment: Deployment;
   /** Pull requests that brought the deployed commit to its branch. */
   readonly pulls: readonly ForgePullRequest[];
@@ -20,18 +20,18 @@ export type RevertDecision =
   | { readonly leave: string };
 
 /** Prefix of revert branches: `revert/<number>`. */
-const BRANCH = 'revert/';
+const BRANCH_PREFIX = 'revert/';
 /** Others choose the name, and a title holds 256 characters. */
-const ENVIRONMENT_CHARS = 100;
+const MAX_ENVIRONMENT_CHARS = 100;
 
 /**
  * Decides whether to revert a change whose deployment failed its health check: only if it is clear which single change
  * broke a working environment. The revert is a pull request that is never merged automatically, because a person may
  * know better.
  */
-export function decideRevert({ deployment, pulls, before, environments }: RevertQuestion): RevertDecision {
+export function decideRevert({ deployment, pulls, before, environments }: RevertInput): RevertDecision {
   const { environment, sha } = deployment;
-  if (endingOf(deployment) !== 'failed') return { leave: 'it did not fail' };
+  if (classifyDeployment(deployment) !== 'failed') return { leave: 'it did not fail' };
   if (!environments.includes(environment))
     return { leave: `deployments to ${environment} are not reverted automatically` };
   if (before === 'failed') return { leave: `${environment} was already broken` };
@@ -40,7 +40,7 @@ export function decideRevert({ deployment, pulls, before, environments }: Revert
   const [only] = merged;
   if (only === undefined) return { leave: `${sha.slice(0, 7)} did not come from a pull request` };
   if (merged.length > 1) return { leave: 'several pull requests became this commit' };
-  if (only.head.ref.startsWith(BRANCH)) return { leave: `#${only.number} is itself a revert` };
+  if (only.head.ref.startsWith(BRANCH_PREFIX)) return { leave: `#${only.number} is itself a revert` };
   return { revert: only, commit: sha };
 }
 
@@ -57,12 +57,12 @@ export interface RevertPlan {
 export type PlannedEffect = Pick<Effect, 'name' | 'kind' | 'target' | 'body'>;
 
 /** Returns the branch with the reverting commit, then its pull request. */
-export function revertEffects({ decision, deployment, parent, at, author }: RevertPlan): readonly PlannedEffect[] {
+export function planRevertEffects({ decision, deployment, parent, at, author }: RevertPlan): readonly PlannedEffect[] {
   const { revert: pull, commit } = decision;
   const { repository, number, base } = pull;
-  const head = `${BRANCH}${number}`;
+  const head = `${BRANCH_PREFIX}${number}`;
   const short = commit.slice(0, 7);
-  const environment = shortened(oneLine(deployment.environment), ENVIRONMENT_CHARS);
+  const environment = truncateMarkdown(renderInline(deployment.environment), MAX_ENVIRONMENT_CHARS);
   const reason = `${short} failed its health check in ${environment}.`;
   const message = `Revert #${number}\n\nThis reverts ${commit}, which failed its health check in ${environment}.`;
   const branch: BranchBody = { expected: null, revert: { commit, parent, message, author: { ...author }, at } };

@@ -1,26 +1,26 @@
 import type { ChangedFile } from '../../../ports/forge.ts';
-import { kindsOf } from '../paths.ts';
-import type { Fact, NewLine, Rule } from './change.ts';
+import { classifyPath } from '../paths.ts';
+import type { Fact, FactRule, NewLine } from './change.ts';
 
 /** Finds effects of new code that its readers may overlook. */
-export const codeFacts: Rule = ({ files }, lines) =>
+export const findCodeFacts: FactRule = ({ files }, lines) =>
   files.flatMap((file) => {
-    if (!kindsOf(file.path).has('code')) return [];
+    if (!classifyPath(file.path).has('code')) return [];
     const added = lines.of(file);
-    return [...uncheckedIn(file, added), ...reorderedIn(file, added)];
+    return [...findTlsBypass(file, added), ...findBidiControls(file, added)];
   });
 
 /** Each pattern alone turns certificate checks off, in the language of its file. */
-const UNCHECKED: readonly (readonly [files: RegExp, form: RegExp])[] = [
+const TLS_BYPASS_PATTERNS: readonly (readonly [files: RegExp, form: RegExp])[] = [
   [/\.[cm]?[jt]sx?$/, /^[^/*]*\brejectUnauthorized\s*:\s*false\b/],
   [/\.[cm]?[jt]sx?$/, /^\s*process\.env(?:\.|\[['"])NODE_TLS_REJECT_UNAUTHORIZED(?:['"]\])?\s*=\s*['"]?0/],
   [/\.go$/, /^[^/]*\bInsecureSkipVerify\s*[:=]\s*true\b/],
   [/\.py$/, /^[^#]*\b(?:requests|httpx)\.\w+\([^#]*\bverify\s*=\s*False\b/],
 ];
 
-function uncheckedIn({ path }: ChangedFile, added: readonly NewLine[]): Fact[] {
-  const forms = UNCHECKED.filter(([files]) => files.test(path)).map(([, form]) => form);
-  const found = added.find(({ text }) => forms.some((form) => form.test(text)));
+function findTlsBypass({ path }: ChangedFile, added: readonly NewLine[]): Fact[] {
+  const patterns = TLS_BYPASS_PATTERNS.filter(([files]) => files.test(path)).map(([, pattern]) => pattern);
+  const found = added.find(({ text }) => patterns.some((pattern) => pattern.test(text)));
   if (found === undefined) return [];
   const detail =
     'Anybody on the network path can impersonate the server. Trust the one certificate that is meant instead.';
@@ -28,10 +28,10 @@ function uncheckedIn({ path }: ChangedFile, added: readonly NewLine[]): Fact[] {
 }
 
 /** https://trojansource.codes: these characters change the order in which a line is displayed, but not executed. */
-const REORDERING = /[\u202A-\u202E\u2066-\u2069]/;
+const BIDI_CONTROL = /[\u202A-\u202E\u2066-\u2069]/;
 
-function reorderedIn({ path }: ChangedFile, added: readonly NewLine[]): Fact[] {
-  const found = added.find(({ text }) => REORDERING.test(text));
+function findBidiControls({ path }: ChangedFile, added: readonly NewLine[]): Fact[] {
+  const found = added.find(({ text }) => BIDI_CONTROL.test(text));
   if (found === undefined) return [];
   const detail =
     'It contains characters that change the direction of text. Write them as escapes, like `\\u202e`, or remove them.';

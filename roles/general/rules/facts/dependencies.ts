@@ -1,40 +1,45 @@
 import * as z from 'zod';
 import type { ChangedFile } from '../../../ports/forge.ts';
-import { diffLines } from '../../diff/lines.ts';
-import type { Change, Fact, NewLine, Rule } from './change.ts';
+import { parseDiffLines } from '../../diff/lines.ts';
+import type { ChangeUnderReview, Fact, FactRule, NewLine } from './change.ts';
 
 /** A manifest, its lock files, and how to find the dependencies in its new lines. */
 interface Ecosystem {
   readonly manifest: RegExp;
   readonly locks: readonly string[];
   /** Other files whose changes also change a lock file. */
-  readonly alsoAsks?: RegExp;
+  readonly otherInputs?: RegExp;
   /** Dependencies that new lines of the manifest add. */
-  asked(text: string, added: readonly NewLine[]): readonly { readonly name: string; readonly line: number }[];
+  findAdded(text: string, added: readonly NewLine[]): readonly { readonly name: string; readonly line: number }[];
 }
 
-const Names = z.record(z.string(), z.unknown()).catch({});
-const PackageSchema = z.object({ dependencies: Names, devDependencies: Names, require: Names, 'require-dev': Names });
+const NamesSchema = z.record(z.string(), z.unknown()).catch({});
+const PackageSchema = z.object({
+  dependencies: NamesSchema,
+  devDependencies: NamesSchema,
+  require: NamesSchema,
+  'require-dev': NamesSchema,
+});
 
 /** JSON manifests: returns the keys in new lines that are dependencies. */
-function askedInJson(text: string, added: readonly NewLine[]) {
-  const parsed = PackageSchema.safeParse(jsonOf(text));
+function findAddedInJson(text: string, added: readonly NewLine[]) {
+  const parsed = PackageSchema.safeParse(tryParseJson(text));
   if (!parsed.success) return [];
   const names = new Set(Object.values(parsed.data).flatMap((group) => Object.keys(group)));
-  return added.flatMap(({ text: written, line }) => {
-    const [, name = '', value = ''] = /^\s*"([^"]+)"\s*:\s*"([^"]*)"/.exec(written) ?? [];
+  return added.flatMap(({ text: source, line }) => {
+    const [, name = '', value = ''] = /^\s*"([^"]+)"\s*:\s*"([^"]*)"/.exec(source) ?? [];
     // Dependencies in the repository itself or in the language are in no registry.
-    const isElsewhere = /^(?:workspace|file|link|portal|catalog):/.test(value) || /^(?:php|ext-.*)$/.test(name);
-    return names.has(name) && !isElsewhere ? [{ name, line }] : [];
+    const isLocal = /^(?:workspace|file|link|portal|catalog):/.test(value) || /^(?:php|ext-.*)$/.test(name);
+    return names.has(name) && !isLocal ? [{ name, line }] : [];
   });
 }
 
 /** TOML manifests: matches `name = …` in a table of dependencies. */
-function askedInToml(text: string, added: readonly NewLine[]) {
+function findAddedInToml(text: string, added: readonly NewLine[]) {
   const lines = text.split('\n');
-  return added.flatMap(({ text: written, line }) => {
+  return added.flatMap(({ text: source, line }) => {
     const table = lines.slice(0, line).findLast((each) => /^\s*\[/.test(each));
-    const [, name = '', value = ''] = /^\s*([\w-]+)\s*=\s*(.+)/.exec(written) ?? [];
+    const [, name = '', value = ''] = /^\s*([\w-]+)\s*=\s*(.+)/.exec(source) ?? [];
     const isDependency = /^\s*\[(?:workspace\.)?(?:dev-|build-)?dependencies\]/.test(table ?? '');
     return isDependency && name !== '' && !/\b(?:path|package|workspace|optional)\s*=/.test(value)
       ? [{ name, line }]
@@ -46,40 +51,46 @@ const ECOSYSTEMS: readonly Ecosystem[] = [
   {
     manifest: /^package\.json$/,
     locks: ['package-lock.json', 'yarn.lock', 'pnpm-lock.yaml', 'bun.lock'],
-    alsoAsks: /(^|\/)(?:pnpm-workspace\.yaml|\.pnpmfile\.cjs|\.npmrc|\.yarnrc(?:\.yml)?|patches\/.*)$/,
-    asked: askedInJson,
+    otherInputs: /(^|\/)(?:pnpm-workspace\.yaml|\.pnpmfile\.cjs|\.npmrc|\.yarnrc(?:\.yml)?|patches\/.*)$/,
+    findAdded: findAddedInJson,
   },
-  { manifest: /^composer\.json$/, locks: ['composer.lock'], asked: askedInJson },
-  { manifest: /^Cargo\.toml$/, locks: ['Cargo.lock'], asked: askedInToml },
-  { manifest: /^pyproject\.toml$/, locks: ['poetry.lock', 'uv.lock', 'pdm.lock'], asked: () => [] },
+  { manifest: /^composer\.json$/, locks: ['composer.lock'], findAdded: findAddedInJson },
+  { manifest: /^Cargo\.toml$/, locks: ['Cargo.lock'], findAdded: findAddedInToml },
+  { manifest: /^pyproject\.toml$/, locks: ['poetry.lock', 'uv.lock', 'pdm.lock'], findAdded: () => [] },
 ];
 
 /** Finds dependencies that are missing from the lock file, and lock files that changed without their manifest. */
-export const dependencyFacts: Rule = (change, lines) => [
-  ...change.files.flatMap((file) => unlocked(file, change, lines.of(file))),
-  ...ECOSYSTEMS.flatMap((ecosystem) => changedAlone(ecosystem, change)),
-  ...change.files.flatMap((file) => unsummed(file, change, lines.of(file))),
+export const findDependencyFacts: FactRule = (change, lines) => [
+  ...change.files.flatMap((file) => findMissingFromLock(file, change, lines.of(file))),
+  ...ECOSYSTEMS.flatMap((ecosystem) => findLockOnlyChanges(ecosystem, change)),
+  ...change.files.flatMap((file) => findMissingFromGoSum(file, change, lines.of(file))),
 ];
 
 /** Returns the lock files beside a manifest, which must be read for it. */
-export function lockFilesBeside({ path }: Pick<ChangedFile, 'path'>, paths: readonly string[]): string[] {
-  const { folder, name } = partsOf(path);
+export function findLockFiles({ path }: Pick<ChangedFile, 'path'>, paths: readonly string[]): string[] {
+  const { folder, name } = splitPath(path);
   const locks = ECOSYSTEMS.filter(({ manifest }) => manifest.test(name)).flatMap((ecosystem) => ecosystem.locks);
   const sums = name === 'go.mod' ? ['go.sum'] : [];
   return [...locks, ...sums].map((lock) => `${folder}${lock}`).filter((lock) => paths.includes(lock));
 }
 
-function unlocked(file: ChangedFile, { paths = [], texts }: Change, added: readonly NewLine[]): Fact[] {
-  const ecosystem = ECOSYSTEMS.find(({ manifest }) => manifest.test(partsOf(file.path).name));
+function findMissingFromLock(
+  file: ChangedFile,
+  { paths = [], texts }: ChangeUnderReview,
+  added: readonly NewLine[],
+): Fact[] {
+  const ecosystem = ECOSYSTEMS.find(({ manifest }) => manifest.test(splitPath(file.path).name));
   const text = texts.get(file.path);
-  const [path = '', ...others] = lockFilesBeside(file, paths);
+  const [path = '', ...others] = findLockFiles(file, paths);
   const lock = texts.get(path);
   // With two lock files, it is unclear which one counts.
   if (ecosystem === undefined || text === undefined || lock === undefined || others.length > 0) return [];
-  const missing = ecosystem.asked(text, added).filter(({ name }) => !lock.toLowerCase().includes(name.toLowerCase()));
+  const missing = ecosystem
+    .findAdded(text, added)
+    .filter(({ name }) => !lock.toLowerCase().includes(name.toLowerCase()));
   return missing.map(({ name, line }) => ({
     severity: 'medium',
-    title: `\`${name}\` is not in ${partsOf(path).name}`,
+    title: `\`${name}\` is not in ${splitPath(path).name}`,
     detail:
       'Installations that use the lock file, as in most pipelines, will fail. Run the install command once and commit the lock file.',
     where: file.path,
@@ -87,16 +98,20 @@ function unlocked(file: ChangedFile, { paths = [], texts }: Change, added: reado
   }));
 }
 
-const REQUIRED = /^\s*(?:require\s+)?([\w.-]+\.[\w.-]+\/\S+)\s+(v\S+)\s*$/;
+const GO_REQUIRE = /^\s*(?:require\s+)?([\w.-]+\.[\w.-]+\/\S+)\s+(v\S+)\s*$/;
 
 /** Go refuses to build with modules that are missing from go.sum: https://go.dev/ref/mod#go-sum-files */
-function unsummed(file: ChangedFile, { texts, paths = [] }: Change, added: readonly NewLine[]): Fact[] {
-  const { folder, name } = partsOf(file.path);
+function findMissingFromGoSum(
+  file: ChangedFile,
+  { texts, paths = [] }: ChangeUnderReview,
+  added: readonly NewLine[],
+): Fact[] {
+  const { folder, name } = splitPath(file.path);
   const [mod, sum] = [texts.get(file.path), texts.get(`${folder}go.sum`)];
   if (name !== 'go.mod' || mod === undefined || sum === undefined || paths.includes(`${folder}vendor/modules.txt`))
     return [];
   return added.flatMap(({ text, line }): Fact[] => {
-    const [, module = '', version = ''] = REQUIRED.exec(text) ?? [];
+    const [, module = '', version = ''] = GO_REQUIRE.exec(text) ?? [];
     const isReplaced = mod.split('\n').some((each) => each.includes('=>') && each.includes(module));
     if (module === '' || isReplaced || sum.includes(`${module} ${version}/go.mod `)) return [];
     const detail = 'Go refuses to build with it. Run `go mod tidy` and commit go.sum.';
@@ -105,23 +120,27 @@ function unsummed(file: ChangedFile, { texts, paths = [] }: Change, added: reado
 }
 
 /** Titles of changes that update a lock file on purpose. */
-const MEANT = /updat|upgrad|bump|lock|dep(?:endenc|s\b)|audit|vulnerab|CVE/i;
+const DEPENDENCY_UPDATE_TITLE = /updat|upgrad|bump|lock|dep(?:endenc|s\b)|audit|vulnerab|CVE/i;
 
-function changedAlone({ manifest, locks, alsoAsks }: Ecosystem, { files, title = '' }: Change): Fact[] {
-  const isLock = ({ path }: ChangedFile) => locks.includes(partsOf(path).name);
-  const isAsking = ({ path }: ChangedFile) => manifest.test(partsOf(path).name) || alsoAsks?.test(path) === true;
+function findLockOnlyChanges(
+  { manifest, locks, otherInputs }: Ecosystem,
+  { files, title = '' }: ChangeUnderReview,
+): Fact[] {
+  const isLock = ({ path }: ChangedFile) => locks.includes(splitPath(path).name);
+  const isLockInput = ({ path }: ChangedFile) =>
+    manifest.test(splitPath(path).name) || otherInputs?.test(path) === true;
   // A change of nothing but lock files is on purpose too.
-  if (files.some(isAsking) || files.every(isLock) || MEANT.test(title)) return [];
+  if (files.some(isLockInput) || files.every(isLock) || DEPENDENCY_UPDATE_TITLE.test(title)) return [];
   return files
     .filter((file) => isLock(file) && file.status === 'modified')
     .flatMap((file): Fact[] => {
-      const line = diffLines(file.patch ?? '').find((each) => each.text.startsWith('+'))?.line;
+      const line = parseDiffLines(file.patch ?? '').find((each) => each.text.startsWith('+'))?.line;
       if (line === undefined) return [];
       const detail = 'This change adds no dependency. If an installation changed the file by accident, leave it out.';
       return [
         {
           severity: 'low',
-          title: `${partsOf(file.path).name} changed without its manifest`,
+          title: `${splitPath(file.path).name} changed without its manifest`,
           detail,
           where: file.path,
           line,
@@ -130,12 +149,12 @@ function changedAlone({ manifest, locks, alsoAsks }: Ecosystem, { files, title =
     });
 }
 
-function partsOf(path: string): { readonly folder: string; readonly name: string } {
+function splitPath(path: string): { readonly folder: string; readonly name: string } {
   const at = path.lastIndexOf('/') + 1;
   return { folder: path.slice(0, at), name: path.slice(at) };
 }
 
-function jsonOf(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

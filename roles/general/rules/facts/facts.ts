@@ -1,48 +1,48 @@
 import type { ChangedFile } from '../../../ports/forge.ts';
 import { isWorse } from '../signal.ts';
-import { type Change, type Fact, NewLines, type Rule } from './change.ts';
-import { codeFacts } from './code.ts';
-import { dependencyFacts, lockFilesBeside } from './dependencies.ts';
-import { leftBehindFacts } from './left-behind.ts';
-import { migrationFacts } from './migrations.ts';
-import { secretFacts } from './secrets.ts';
-import { unpinnedFacts } from './unpinned.ts';
+import { type ChangeUnderReview, type Fact, type FactRule, NewLines } from './change.ts';
+import { findCodeFacts } from './code.ts';
+import { findDependencyFacts, findLockFiles } from './dependencies.ts';
+import { findLeftoverFacts } from './left-behind.ts';
+import { findMigrationFacts } from './migrations.ts';
+import { findSecretFacts } from './secrets.ts';
+import { findUnpinnedFacts } from './unpinned.ts';
 import { isWorkflow } from './workflow.ts';
-import { workflowFacts } from './workflows.ts';
+import { findWorkflowFacts } from './workflows.ts';
 
 /** Rules by topic. */
 const RULES = {
-  secrets: secretFacts,
-  workflows: workflowFacts,
-  unpinned: unpinnedFacts,
-  dependencies: dependencyFacts,
-  migrations: migrationFacts,
-  leftBehind: leftBehindFacts,
-  code: codeFacts,
-} as const satisfies Readonly<Record<string, Rule>>;
-export type About = keyof typeof RULES;
-export const EVERYTHING = Object.keys(RULES) as readonly About[];
+  secrets: findSecretFacts,
+  workflows: findWorkflowFacts,
+  unpinned: findUnpinnedFacts,
+  dependencies: findDependencyFacts,
+  migrations: findMigrationFacts,
+  leftBehind: findLeftoverFacts,
+  code: findCodeFacts,
+} as const satisfies Readonly<Record<string, FactRule>>;
+export type FactTopic = keyof typeof RULES;
+export const ALL_FACT_TOPICS = Object.keys(RULES) as readonly FactTopic[];
 
 /** More than people would read. */
-const MOST = 20;
+const MAX_FACTS = 20;
 
 /** Returns what is certain about a change without understanding it, the most severe first. */
-export function factsOf(change: Change, about: readonly About[] = EVERYTHING): readonly Fact[] {
+export function findFacts(change: ChangeUnderReview, topics: readonly FactTopic[] = ALL_FACT_TOPICS): readonly Fact[] {
   const lines = new NewLines(change.files);
-  const facts = about.flatMap((each) => RULES[each](change, lines));
+  const facts = topics.flatMap((each) => RULES[each](change, lines));
   return facts
     .sort((a, b) => (a.severity === b.severity ? 0 : isWorse(a.severity, b.severity) ? -1 : 1))
-    .slice(0, MOST);
+    .slice(0, MAX_FACTS);
 }
 
-const MOST_TEXTS = 20;
+const MAX_FULL_TEXTS = 20;
 
 /** Returns the files to read in full: a diff shows neither when a workflow runs nor an unchanged lock file. */
-export function textsWanted(files: readonly ChangedFile[], paths: readonly string[]): readonly string[] {
+export function selectFullTextFiles(files: readonly ChangedFile[], paths: readonly string[]): readonly string[] {
   const wanted = files.flatMap((file) => {
     if (isWorkflow(file)) return [file.path];
-    const locks = file.status === 'removed' ? [] : lockFilesBeside(file, paths);
+    const locks = file.status === 'removed' ? [] : findLockFiles(file, paths);
     return locks.length === 0 ? [] : [file.path, ...locks];
   });
-  return [...new Set(wanted)].slice(0, MOST_TEXTS);
+  return [...new Set(wanted)].slice(0, MAX_FULL_TEXTS);
 }

@@ -1,27 +1,27 @@
 import type { ChangedFile } from '../../../ports/forge.ts';
-import { kindsOf } from '../paths.ts';
-import type { Fact, NewLine, Rule } from './change.ts';
+import { classifyPath } from '../paths.ts';
+import type { Fact, FactRule, NewLine } from './change.ts';
 
 const MIGRATION =
   /(^|\/)(?:migrations?|migrate|alembic\/versions)\/(?:.+\/)?[^/]*\d[^/]*\.(?:sql|py|rb|ts|js|php)$|(^|\/)migrations\/\d[^/]*\/migration\.sql$/i;
 /** Migrations that undo another one. */
-const BACK = /(^|[._/-])(?:down|rollback|revert|undo)[._]/i;
+const ROLLBACK = /(^|[._/-])(?:down|rollback|revert|undo)[._]/i;
 
 /** Lines before the first statement of a migration. */
 const PREAMBLE = /^\s*(?:import|from|require|use|const|module)\b/;
 
 /** Finds new migrations that lose data or come without a test. */
-export const migrationFacts: Rule = ({ files, paths = [] }, lines) => {
+export const findMigrationFacts: FactRule = ({ files, paths = [] }, lines) => {
   const migrations = files.filter(isMigration);
   const all = migrations.flatMap((file) => {
-    const beside = migrations.filter(({ path }) => databaseOf(path) === databaseOf(file.path));
-    return lossesIn(file, lines.of(file), beside.map(({ patch = '' }) => patch).join('\n'));
+    const siblings = migrations.filter(({ path }) => databaseOf(path) === databaseOf(file.path));
+    return findDataLoss(file, lines.of(file), siblings.map(({ patch = '' }) => patch).join('\n'));
   });
   // Each kind of database may have its own file for the same migration.
   const losses = all.filter(({ title }, at) => all.findIndex((each) => each.title === title) === at);
   const [first] = migrations;
-  const isTried = files.some(({ path, status }) => status !== 'removed' && kindsOf(path).has('test'));
-  if (first === undefined || isTried || !paths.some((path) => kindsOf(path).has('test'))) return losses;
+  const hasTestChange = files.some(({ path, status }) => status !== 'removed' && classifyPath(path).has('test'));
+  if (first === undefined || hasTestChange || !paths.some((path) => classifyPath(path).has('test'))) return losses;
   const line = lines.of(first).find(({ text }) => /^\s*\w/.test(text) && !PREAMBLE.test(text))?.line;
   if (line === undefined) return losses;
   const detail =
@@ -30,7 +30,7 @@ export const migrationFacts: Rule = ({ files, paths = [] }, lines) => {
 };
 
 function isMigration({ path, status }: ChangedFile): boolean {
-  return status === 'added' && MIGRATION.test(path) && !BACK.test(path) && !kindsOf(path).has('test');
+  return status === 'added' && MIGRATION.test(path) && !ROLLBACK.test(path) && !classifyPath(path).has('test');
 }
 
 /** Returns the folder of a kind of database: `db/mysql/0.31/02.sql`, `db/migrations/7_users/migration.sql`. */
@@ -43,8 +43,8 @@ const TABLE_DROPPED = new RegExp(`^\\s*DROP\\s+TABLE\\s+(?:IF\\s+EXISTS\\s+)?${N
 const TABLE_ALTERED = new RegExp(`\\bALTER\\s+TABLE\\s+(?:IF\\s+EXISTS\\s+)?(?:ONLY\\s+)?${NAME}`, 'i');
 const COLUMN_DROPPED = new RegExp(`\\bDROP\\s+COLUMN\\s+(?:IF\\s+EXISTS\\s+)?${NAME}`, 'i');
 
-/** @param made text of all new migrations of the same database */
-function lossesIn({ path }: ChangedFile, added: readonly NewLine[], made: string): Fact[] {
+/** @param migrationSql text of all new migrations of the same database */
+function findDataLoss({ path }: ChangedFile, added: readonly NewLine[], migrationSql: string): Fact[] {
   if (!path.endsWith('.sql')) return [];
   const up = added.slice(
     0,
@@ -52,11 +52,16 @@ function lossesIn({ path }: ChangedFile, added: readonly NewLine[], made: string
   );
   let altered = '';
   return up.flatMap(({ text, line }): Fact[] => {
-    altered = nameIn(text, TABLE_ALTERED) ?? altered;
-    const table = nameIn(text, TABLE_DROPPED);
-    const column = nameIn(text, COLUMN_DROPPED);
+    altered = extractName(text, TABLE_ALTERED) ?? altered;
+    const table = extractName(text, TABLE_DROPPED);
+    const column = extractName(text, COLUMN_DROPPED);
     const [what, name] = table === undefined ? ['column', column] : ['table', table];
-    if (name === undefined || isMadeHere(table ?? altered, made) || (column && isAddedHere(column, made))) return [];
+    if (
+      name === undefined ||
+      isCreatedHere(table ?? altered, migrationSql) ||
+      (column && isAddedHere(column, migrationSql))
+    )
+      return [];
     const detail =
       'Versions that still use it fail once this has run, and reverting the change does not restore the data.';
     return [{ severity: 'medium', title: `The ${what} \`${name}\` is dropped`, detail, where: path, line }];
@@ -64,23 +69,23 @@ function lossesIn({ path }: ChangedFile, added: readonly NewLine[], made: string
 }
 
 /** Returns the name without its schema and without quotes. */
-function nameIn(text: string, form: RegExp): string | undefined {
-  return form.exec(text)?.[1]?.replace(/^.*\./, '').replace(/\W/g, '');
+function extractName(text: string, pattern: RegExp): string | undefined {
+  return pattern.exec(text)?.[1]?.replace(/^.*\./, '').replace(/\W/g, '');
 }
 
 /** Nobody uses a table yet that the same change creates. SQLite alters a table by renaming another one to it. */
-function isMadeHere(table: string, made: string): boolean {
+function isCreatedHere(table: string, migrationSql: string): boolean {
   return new RegExp(
     `\\b(?:CREATE\\s[^;(]*\\b(?:TABLE|VIEW)\\s[^;(]*|RENAME\\s[^;]*\\bTO\\s[^;]*)\\b${table}\\b`,
     'i',
-  ).test(made);
+  ).test(migrationSql);
 }
 
-function isAddedHere(column: string, made: string): boolean {
-  return new RegExp(`\\bADD\\s+(?:COLUMN\\s+)?[^;,(]*\\b${column}\\b`, 'i').test(made);
+function isAddedHere(column: string, migrationSql: string): boolean {
+  return new RegExp(`\\bADD\\s+(?:COLUMN\\s+)?[^;,(]*\\b${column}\\b`, 'i').test(migrationSql);
 }
 
-function indexOrEnd<T>(items: readonly T[], is: (item: T) => boolean): number {
-  const at = items.findIndex(is);
+function indexOrEnd<T>(items: readonly T[], predicate: (item: T) => boolean): number {
+  const at = items.findIndex(predicate);
   return at < 0 ? items.length : at;
 }

@@ -1,39 +1,39 @@
-import { plainSecrets } from '../../../text/secrets/redact.ts';
-import { kindsOf } from '../paths.ts';
-import type { Fact, NewLine, Rule } from './change.ts';
+import { detectBlockedSecrets } from '../../../text/secrets/redact.ts';
+import { classifyPath } from '../paths.ts';
+import type { Fact, FactRule, NewLine } from './change.ts';
 
-const KEY_BEGINS = /^\W*-----BEGIN (?:[A-Z0-9]+ )*PRIVATE KEY-----/;
-const KEY_GOES_ON = /^\W*[A-Za-z0-9+/=]{40,}/;
+const KEY_HEADER = /^\W*-----BEGIN (?:[A-Z0-9]+ )*PRIVATE KEY-----/;
+const KEY_BODY = /^\W*[A-Za-z0-9+/=]{40,}/;
 /** Placeholders that people write instead of a secret. */
 const PLACEHOLDER = /example|sample|dummy|fake|placeholder|changeme|your[-_]|x{6}|0{8}|1234567|<[^>]+>|\.\.\./i;
 
 /** Finds secrets in new lines: from now on, everybody who can read the repository has them. */
-export const secretFacts: Rule = ({ files }, lines) =>
+export const findSecretFacts: FactRule = ({ files }, lines) =>
   files.flatMap((file): Fact[] => {
-    const kinds = kindsOf(file.path);
+    const kinds = classifyPath(file.path);
     // Examples in these files look like secrets.
     if (kinds.has('test') || kinds.has('docs') || kinds.has('lock') || kinds.has('generated')) return [];
     const added = lines.of(file);
-    return added.flatMap((line, at) => {
-      const [kind] = keyAt(added, at) ?? secretsIn(line);
-      return kind === undefined ? [] : [secretFact(kind, file.path, line.line)];
+    return added.flatMap((line, index) => {
+      const [kind] = detectPrivateKey(added, index) ?? detectSecrets(line);
+      return kind === undefined ? [] : [toSecretFact(kind, file.path, line.line)];
     });
   });
 
-function keyAt(added: readonly NewLine[], at: number): readonly string[] | undefined {
-  const isKey = KEY_BEGINS.test(added[at]?.text ?? '') && KEY_GOES_ON.test(added[at + 1]?.text ?? '');
+function detectPrivateKey(added: readonly NewLine[], index: number): readonly string[] | undefined {
+  const isKey = KEY_HEADER.test(added[index]?.text ?? '') && KEY_BODY.test(added[index + 1]?.text ?? '');
   return isKey ? ['a private key'] : undefined;
 }
 
-/** Every secret has one. Most lines do not, and need no closer look. */
-const LONG_WORD = /[\w+/=.~-]{16}/;
+/** Cheap prefilter: every secret contains one, and most lines do not. */
+const LONG_TOKEN = /[\w+/=.~-]{16}/;
 
-function secretsIn({ text }: NewLine): readonly string[] {
-  const isWorthIt = LONG_WORD.test(text) && /\d/.test(text) && !PLACEHOLDER.test(text);
-  return isWorthIt ? plainSecrets(text, (same) => same) : [];
+function detectSecrets({ text }: NewLine): readonly string[] {
+  const isCandidate = LONG_TOKEN.test(text) && /\d/.test(text) && !PLACEHOLDER.test(text);
+  return isCandidate ? detectBlockedSecrets(text, (same) => same) : [];
 }
 
-function secretFact(kind: string, where: string, line: number): Fact {
+function toSecretFact(kind: string, where: string, line: number): Fact {
   const detail =
     'Anybody who can read the repository can use it, even after the line is gone. Revoke it, then remove it.';
   return { severity: 'high', title: `This line has the form of ${kind}`, detail, where, line };

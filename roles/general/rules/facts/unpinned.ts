@@ -1,12 +1,12 @@
 import type { ChangedFile } from '../../../ports/forge.ts';
-import type { Change, Fact, NewLines, Rule } from './change.ts';
-import { isWorkflow, workflowOf } from './workflow.ts';
+import type { ChangeUnderReview, Fact, FactRule, NewLines } from './change.ts';
+import { isWorkflow, parseWorkflow } from './workflow.ts';
 
 /** Finds actions and images whose code can change without a commit in this repository. */
-export const unpinnedFacts: Rule = (change, lines) =>
+export const findUnpinnedFacts: FactRule = (change, lines) =>
   change.files.flatMap((file) => {
-    if (isWorkflow(file)) return unpinnedActions(file, change, lines);
-    return isImageFile(file) ? unpinnedBases(file, lines) : [];
+    if (isWorkflow(file)) return findUnpinnedActions(file, change, lines);
+    return isImageFile(file) ? findUnpinnedBaseImages(file, lines) : [];
   });
 
 /** `owner/name/path@ref`, but no action in the repository itself. */
@@ -14,10 +14,10 @@ const ACTION = /^([\w.-]+\/[\w.-]+)(?:\/[\w./-]+)?@(\S+)$/;
 const COMMIT = /^[0-9a-f]{40}$/;
 const BRANCH = /^(?:main|master|develop|trunk|latest)$/;
 /** Actions by GitHub, which is already trusted with everything. */
-const GITHUBS = /^(?:actions|github)\//;
+const GITHUB_OWNED = /^(?:actions|github)\//;
 
-function unpinnedActions(file: ChangedFile, change: Change, lines: NewLines): Fact[] {
-  const workflow = workflowOf(file, change);
+function findUnpinnedActions(file: ChangedFile, change: ChangeUnderReview, lines: NewLines): Fact[] {
+  const workflow = parseWorkflow(file, change);
   if (workflow === undefined) return [];
   const used = Object.entries(workflow.jobs).flatMap(([name, job]) => [
     { uses: job.uses, path: ['jobs', name, 'uses'] },
@@ -27,8 +27,8 @@ function unpinnedActions(file: ChangedFile, change: Change, lines: NewLines): Fa
   for (const { uses, path } of used) {
     const [, action = '', ref = ''] = ACTION.exec(uses) ?? [];
     const line = workflow.lineOf(path);
-    if (action === '' || COMMIT.test(ref) || GITHUBS.test(action) || found.has(action)) continue;
-    const wasUsed = lines.hadLine(new RegExp(`\\buses:\\s*["']?${RegExp.escape(action)}[/@]`));
+    if (action === '' || COMMIT.test(ref) || GITHUB_OWNED.test(action) || found.has(action)) continue;
+    const wasUsed = lines.hasRemovedLine(new RegExp(`\\buses:\\s*["']?${RegExp.escape(action)}[/@]`));
     if (wasUsed || !lines.of(file).some((each) => each.line === line)) continue;
     found.set(action, {
       severity: 'low',
@@ -48,9 +48,9 @@ function isImageFile({ path, status }: ChangedFile): boolean {
 const FROM = /^\s*FROM\s+(?:--platform=\S+\s+)?([^\s$]+)(?:\s+AS\s+(\S+))?\s*$/i;
 
 /** https://docs.docker.com/reference/dockerfile/#from */
-function unpinnedBases(file: ChangedFile, lines: NewLines): Fact[] {
-  const shown = (file.patch ?? '').split('\n').map((line) => line.slice(1));
-  const stages = new Set(shown.flatMap((line) => FROM.exec(line)?.[2]?.toLowerCase() ?? []));
+function findUnpinnedBaseImages(file: ChangedFile, lines: NewLines): Fact[] {
+  const patchLines = (file.patch ?? '').split('\n').map((line) => line.slice(1));
+  const stages = new Set(patchLines.flatMap((line) => FROM.exec(line)?.[2]?.toLowerCase() ?? []));
   return lines.of(file).flatMap(({ text, line }): Fact[] => {
     const [, image = ''] = FROM.exec(text) ?? [];
     const isStage = stages.has(image.toLowerCase()) || (file.status !== 'added' && /^[\w-]+$/.test(image));

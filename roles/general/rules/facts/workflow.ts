@@ -1,32 +1,32 @@
 import * as z from 'zod';
 import { parseSettings, type SettingsDocument } from '../../../../protocols/settings/document.ts';
 import type { ChangedFile } from '../../../ports/forge.ts';
-import type { Change } from './change.ts';
+import type { ChangeUnderReview } from './change.ts';
 
-const WORKFLOW = /^\.github\/workflows\/[^/]+\.ya?ml$/;
+const WORKFLOW_PATH = /^\.github\/workflows\/[^/]+\.ya?ml$/;
 
-const Text = z.string().catch('');
-const Scopes = z
+const TextSchema = z.string().catch('');
+const ScopesSchema = z
   .union([z.string(), z.record(z.string(), z.string())])
   .optional()
   .catch(undefined);
 const StepSchema = z
   .object({
-    uses: Text,
-    run: Text,
+    uses: TextSchema,
+    run: TextSchema,
     if: z.coerce.string().catch(''),
     with: z.record(z.string(), z.unknown()).catch({}),
   })
   .catch({ uses: '', run: '', if: '', with: {} });
-const Image = z.union([z.string(), z.object({ image: Text }).transform(({ image }) => image)]).catch('');
+const ImageSchema = z.union([z.string(), z.object({ image: TextSchema }).transform(({ image }) => image)]).catch('');
 const JobSchema = z
   .object({
-    uses: Text,
+    uses: TextSchema,
     if: z.coerce.string().catch(''),
-    permissions: Scopes,
+    permissions: ScopesSchema,
     steps: z.array(StepSchema).catch([]),
-    container: Image,
-    services: z.record(z.string(), Image).catch({}),
+    container: ImageSchema,
+    services: z.record(z.string(), ImageSchema).catch({}),
   })
   .catch({ uses: '', if: '', permissions: undefined, steps: [], container: '', services: {} });
 /**
@@ -38,13 +38,13 @@ const WorkflowSchema = z.object({
     z.array(z.string()),
     z.record(z.string(), z.unknown()).transform((events) => Object.keys(events)),
   ]),
-  permissions: Scopes,
+  permissions: ScopesSchema,
   jobs: z.record(z.string(), JobSchema).catch({}),
 });
 
 export type WorkflowStep = z.infer<typeof StepSchema>;
 
-export interface Workflow extends z.infer<typeof WorkflowSchema> {
+export interface ActionsWorkflow extends z.infer<typeof WorkflowSchema> {
   readonly path: string;
   readonly text: string;
   /** Returns the line of a part of the workflow. */
@@ -52,11 +52,11 @@ export interface Workflow extends z.infer<typeof WorkflowSchema> {
 }
 
 export function isWorkflow({ path, status }: ChangedFile): boolean {
-  return WORKFLOW.test(path) && status !== 'removed';
+  return WORKFLOW_PATH.test(path) && status !== 'removed';
 }
 
 /** Returns a workflow after the change; undefined if it cannot be read. */
-export function workflowOf({ path }: ChangedFile, { texts }: Change): Workflow | undefined {
+export function parseWorkflow({ path }: ChangedFile, { texts }: ChangeUnderReview): ActionsWorkflow | undefined {
   const text = texts.get(path);
   if (text === undefined) return undefined;
   const { value, problems, lineOf } = parseSettings(text, path, z.unknown());

@@ -1,42 +1,46 @@
-import type { Fact, NewLine, Rule } from './change.ts';
-import { isWorkflow, type Workflow, type WorkflowStep, workflowOf } from './workflow.ts';
+import type { Fact, FactRule, NewLine } from './change.ts';
+import { type ActionsWorkflow, isWorkflow, parseWorkflow, type WorkflowStep } from './workflow.ts';
 
 /** Finds new permissions of workflows, and new ways for strangers to use them. */
-export const workflowFacts: Rule = (change, lines) =>
+export const findWorkflowFacts: FactRule = (change, lines) =>
   change.files.filter(isWorkflow).flatMap((file) => {
-    const workflow = workflowOf(file, change);
+    const workflow = parseWorkflow(file, change);
     if (workflow === undefined) return [];
     const added = lines.of(file);
-    return [...strangersCode(workflow, added), ...strangersWords(workflow, added), ...writeAccess(workflow, added)];
+    return [
+      ...findUntrustedCheckouts(workflow, added),
+      ...findScriptInjections(workflow, added),
+      ...findWritePermissions(workflow, added),
+    ];
   });
 
 type Path = readonly PropertyKey[];
 
-function stepsOf({
+function listSteps({
   jobs,
-}: Workflow): { readonly step: WorkflowStep; readonly conditions: string; readonly path: Path }[] {
+}: ActionsWorkflow): { readonly step: WorkflowStep; readonly conditions: string; readonly path: Path }[] {
   return Object.entries(jobs).flatMap(([name, job]) =>
     job.steps.map((step, at) => ({ step, conditions: `${job.if} ${step.if}`, path: ['jobs', name, 'steps', at] })),
   );
 }
 
-const STRANGERS_HEAD = /github\.event\.pull_request\.head\.|github\.head_ref|refs\/pull\//;
+const UNTRUSTED_HEAD = /github\.event\.pull_request\.head\.|github\.head_ref|refs\/pull\//;
 /** Conditions that may admit only some pull requests. */
-const CHOOSES = /fork|repo|association|label|actor|user|login|author/;
+const GUARD_CONDITION = /fork|repo|association|label|actor|user|login|author/;
 
 /** https://docs.github.com/actions/reference/security/secure-use#mitigating-the-risks-of-untrusted-code-checkout */
-function strangersCode(workflow: Workflow, added: readonly NewLine[]): Fact[] {
+function findUntrustedCheckouts(workflow: ActionsWorkflow, added: readonly NewLine[]): Fact[] {
   if (!workflow.on.includes('pull_request_target')) return [];
-  return stepsOf(workflow).flatMap(({ step, conditions, path }) => {
+  return listSteps(workflow).flatMap(({ step, conditions, path }) => {
     const from = [step.with.ref, step.with.repository].filter((each) => typeof each === 'string').join(' ');
-    if (!/^actions\/checkout(?:@|$)/.test(step.uses) || !STRANGERS_HEAD.test(from) || CHOOSES.test(conditions))
+    if (!/^actions\/checkout(?:@|$)/.test(step.uses) || !UNTRUSTED_HEAD.test(from) || GUARD_CONDITION.test(conditions))
       return [];
-    const places = [
+    const paths = [
       [...path, 'with', 'ref'],
       [...path, 'with', 'repository'],
       [...path, 'uses'],
     ];
-    const lines = [...places.map(workflow.lineOf), ...triggerLines(workflow)];
+    const lines = [...paths.map(workflow.lineOf), ...findTriggerLines(workflow)];
     const line = lines.find((each) => added.some((one) => one.line === each));
     if (line === undefined) return [];
     return [
@@ -52,56 +56,56 @@ function strangersCode(workflow: Workflow, added: readonly NewLine[]): Fact[] {
   });
 }
 
-function triggerLines({ text }: Workflow): number[] {
+function findTriggerLines({ text }: ActionsWorkflow): number[] {
   return text.split('\n').flatMap((each, at) => (/^[^#]*\bpull_request_target\b/.test(each) ? [at + 1] : []));
 }
 
 /** Events with which people without access to the repository can start a workflow or pass text to it. */
-const OF_STRANGERS = /^(?:pull_request|issue|discussion)/;
+const UNTRUSTED_TRIGGER = /^(?:pull_request|issue|discussion)/;
 /** https://docs.github.com/actions/concepts/security/script-injections */
-const STRANGERS_WORDS =
+const UNTRUSTED_EXPRESSION =
   /\$\{\{\s*(github\.(?:head_ref|event\.(?:(?:issue|pull_request|discussion)\.(?:title|body)|(?:comment|review|review_comment)\.body|pull_request\.head\.(?:ref|label))))\s*(?:\|\|[^}]*)?\}\}/g;
 
-function strangersWords(workflow: Workflow, added: readonly NewLine[]): Fact[] {
-  if (!workflow.on.some((event) => OF_STRANGERS.test(event))) return [];
-  return stepsOf(workflow).flatMap(({ step, conditions, path }) => {
-    if (CHOOSES.test(conditions)) return [];
+function findScriptInjections(workflow: ActionsWorkflow, added: readonly NewLine[]): Fact[] {
+  if (!workflow.on.some((event) => UNTRUSTED_TRIGGER.test(event))) return [];
+  return listSteps(workflow).flatMap(({ step, conditions, path }) => {
+    if (GUARD_CONDITION.test(conditions)) return [];
     const isScript = /^actions\/github-script(?:@|$)/.test(step.uses) && typeof step.with.script === 'string';
     const [script, at] = isScript
       ? [String(step.with.script), [...path, 'with', 'script']]
       : [step.run, [...path, 'run']];
-    const [found] = script.matchAll(STRANGERS_WORDS);
+    const [found] = script.matchAll(UNTRUSTED_EXPRESSION);
     if (found === undefined) return [];
     const first = workflow.lineOf(at);
     const last = first + script.split('\n').length;
-    const place = added.find(({ text, line }) => line >= first && line <= last && text.includes(found[0]));
-    if (place === undefined) return [];
+    const addedLine = added.find(({ text, line }) => line >= first && line <= last && text.includes(found[0]));
+    if (addedLine === undefined) return [];
     return [
       {
         severity: 'high',
         title: 'Words of others become part of a script',
         detail: `Anybody who can write \`${found[1]}\` can inject commands. Pass it to the script as a variable in \`env\` and read that.`,
         where: workflow.path,
-        line: place.line,
+        line: addedLine.line,
       },
     ];
   });
 }
 
 /** Scopes with which a token can change what people run. */
-const GRAVE_SCOPES = ['contents', 'actions', 'packages'];
+const SENSITIVE_SCOPES = ['contents', 'actions', 'packages'];
 
-function writeAccess(workflow: Workflow, added: readonly NewLine[]): Fact[] {
-  const places: Path[] = [['permissions'], ...Object.keys(workflow.jobs).map((name) => ['jobs', name, 'permissions'])];
-  return places.flatMap((path) => {
+function findWritePermissions(workflow: ActionsWorkflow, added: readonly NewLine[]): Fact[] {
+  const paths: Path[] = [['permissions'], ...Object.keys(workflow.jobs).map((name) => ['jobs', name, 'permissions'])];
+  return paths.flatMap((path) => {
     const [, name] = path;
     const scopes = name === undefined ? workflow.permissions : workflow.jobs[String(name)]?.permissions;
     const isAll = scopes === 'write-all';
-    const written = typeof scopes === 'object' ? GRAVE_SCOPES.filter((scope) => scopes[scope] === 'write') : [];
-    const asked = isAll
+    const written = typeof scopes === 'object' ? SENSITIVE_SCOPES.filter((scope) => scopes[scope] === 'write') : [];
+    const requested = isAll
       ? [{ what: 'everything', line: workflow.lineOf(path) }]
       : written.map((scope) => ({ what: scope, line: workflow.lineOf([...path, scope]) }));
-    const granted = asked.filter(({ line }) => added.some((each) => each.line === line));
+    const granted = requested.filter(({ line }) => added.some((each) => each.line === line));
     const [first] = granted;
     if (first === undefined) return [];
     return [

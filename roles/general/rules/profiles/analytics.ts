@@ -1,13 +1,13 @@
 import type { Finding } from '../../../../protocols/result.ts';
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
-import { type TouchedPath, topFolders } from '../paths.ts';
-import { counted } from '../signal.ts';
-import { linesOf, sizeClass } from '../size.ts';
+import { countTopFolders, type TouchedPath } from '../paths.ts';
+import { formatCount } from '../signal.ts';
+import { classifySize, countChangedLines } from '../size.ts';
 
 export const ANALYTICS: RuleProfile = {
   view: 'Analytics',
-  cares: {
+  weights: {
     size: [0, 'Compare with the usual size of changes in this repository: large ones wait longer.'],
     'many-commits': [0, 'Check how long this branch lived: it is a large batch.'],
     revert: [0, 'Count it towards the rate of rework.'],
@@ -20,12 +20,12 @@ export const ANALYTICS: RuleProfile = {
     outsider: [-1],
     truncated: [1, 'Get the full figures from the source: the lists in this event were cut.'],
   },
-  blind: 'a trend in a single event',
+  blindSpot: 'a trend in a single event',
   judge,
 };
 
 /** Kinds of work by the prefix of conventional commits, else by the first word. */
-const WORK: readonly (readonly [RegExp, string])[] = [
+const WORK_KINDS: readonly (readonly [RegExp, string])[] = [
   [/^(?:feat|add|introduce|implement)/i, 'feature'],
   [/^(?:fix|bug|hotfix|repair|resolve)/i, 'fix'],
   [/^(?:docs?|readme)/i, 'documentation'],
@@ -36,23 +36,23 @@ const WORK: readonly (readonly [RegExp, string])[] = [
   [/^merge/i, 'merge'],
 ];
 
-function kindOfWork(text: string): string {
-  return WORK.find(([form]) => form.test(text.trim()))?.[1] ?? 'other';
+function classifyWork(text: string): string {
+  return WORK_KINDS.find(([pattern]) => pattern.test(text.trim()))?.[1] ?? 'other';
 }
 
-function judge(found: EventSignals): Judgement {
-  const { event, size, paths } = found;
+function judge(signals: EventSignals): Judgement {
+  const { event, size, paths } = signals;
   const { pullRequest, push, issue } = event.data;
-  const lines = linesOf(size);
+  const lines = countChangedLines(size);
   const measures: Finding[] = [
     ...(lines === undefined
       ? []
-      : [measure('Size class', `${sizeClass(lines)[0]}, ${counted(lines, 'line')}`, 'additions, deletions')]),
+      : [measure('Size class', `${classifySize(lines)[0]}, ${formatCount(lines, 'line')}`, 'additions, deletions')]),
     ...(size.additions && size.deletions !== undefined
       ? [measure('Deleted lines per added line', (size.deletions / size.additions).toFixed(2), 'additions, deletions')]
       : []),
-    ...(pullRequest ? [measure('Kind of work', kindOfWork(pullRequest.title), 'title')] : []),
-    ...(push && push.commits.length > 0 ? pushMeasures(push.commits, paths) : []),
+    ...(pullRequest ? [measure('Kind of work', classifyWork(pullRequest.title), 'title')] : []),
+    ...(push && push.commits.length > 0 ? measurePush(push.commits, paths) : []),
     ...(issue
       ? [
           measure('Comments', String(issue.comments), 'comments'),
@@ -60,22 +60,23 @@ function judge(found: EventSignals): Judgement {
         ]
       : []),
   ];
-  return { findings: measures, headline: `It contains ${counted(measures.length, 'figure')}.` };
+  return { findings: measures, headline: `It contains ${formatCount(measures.length, 'figure')}.` };
 }
 
-function pushMeasures(
+function measurePush(
   commits: readonly { author: string; message: string }[],
   paths: readonly TouchedPath[],
 ): Finding[] {
   const authors = new Set(commits.map(({ author }) => author)).size;
-  const works = new Map<string, number>();
-  for (const { message } of commits) works.set(kindOfWork(message), (works.get(kindOfWork(message)) ?? 0) + 1);
-  const shares = [...topFolders(paths)].map(
+  const countByKind = new Map<string, number>();
+  for (const { message } of commits)
+    countByKind.set(classifyWork(message), (countByKind.get(classifyWork(message)) ?? 0) + 1);
+  const shares = [...countTopFolders(paths)].map(
     ([folder, count]) => `${folder} ${Math.round((100 * count) / paths.length)} %`,
   );
   return [
     measure('Authors', String(authors), 'commits'),
-    measure('Kinds of work', [...works].map(([work, count]) => `${work} ${count}`).join(', '), 'commits'),
+    measure('Kinds of work', [...countByKind].map(([work, count]) => `${work} ${count}`).join(', '), 'commits'),
     ...(shares.length === 0 ? [] : [measure('Files by folder', shares.slice(0, 6).join(', '), 'paths')]),
   ];
 }

@@ -1,11 +1,11 @@
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
-import { type PathKind, topFolders } from '../paths.ts';
-import { listed } from '../signal.ts';
+import { countTopFolders, type PathKind } from '../paths.ts';
+import { formatList } from '../signal.ts';
 
 export const ARCHITECTURE: RuleProfile = {
   view: 'Architecture',
-  cares: {
+  weights: {
     spread: [1, 'Find out which boundary runs through these parts, and whether it still holds.'],
     'schema-files': [1, 'Write down who relies on this contract, and how old and new versions coexist.'],
     'dependency-files': [
@@ -30,23 +30,23 @@ export const ARCHITECTURE: RuleProfile = {
     'alert-open': [-1, 'Look for the shared resource behind the alert.'],
     'no-notes': [0, 'State what the version promises about compatibility.'],
   },
-  blind: 'dependencies between modules and responsibilities within them',
+  blindSpot: 'dependencies between modules and responsibilities within them',
   judge,
 };
 
-const CONTRACTS: readonly PathKind[] = ['schema', 'manifest', 'infra'];
+const CONTRACT_KINDS: readonly PathKind[] = ['schema', 'manifest', 'infra'];
 
-function judge({ paths, about, size }: EventSignals): Judgement {
+function judge({ paths, topic, size }: EventSignals): Judgement {
   if (paths.length === 0) {
     const files = size.files === undefined ? '' : ` (${size.files} in total)`;
-    return about === 'change'
+    return topic === 'change'
       ? { headline: `The event does not list the changed files${files}, so the scope of the change is unknown.` }
       : {};
   }
-  const folders = [...topFolders(paths).keys()];
-  const contracts = paths.filter(({ kinds }) => CONTRACTS.some((kind) => kinds.has(kind))).map(({ path }) => path);
-  const reach = folders.length === 1 ? `It stays within ${folders[0]}` : `It reaches ${listed(folders)}`;
+  const folders = [...countTopFolders(paths).keys()];
+  const contracts = paths.filter(({ kinds }) => CONTRACT_KINDS.some((kind) => kinds.has(kind))).map(({ path }) => path);
+  const reach = folders.length === 1 ? `It stays within ${folders[0]}` : `It reaches ${formatList(folders)}`;
   return {
-    headline: `${reach}, and touches ${contracts.length === 0 ? 'no contract, judging by paths' : `contracts: ${listed(contracts, 3)}`}.`,
+    headline: `${reach}, and touches ${contracts.length === 0 ? 'no contract, judging by paths' : `contracts: ${formatList(contracts, 3)}`}.`,
   };
 }

@@ -1,13 +1,13 @@
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
-import { linesOf } from '../size.ts';
+import { countChangedLines } from '../size.ts';
 
 /** Changed lines that one reviewer can read attentively in one sitting. */
 const ONE_SITTING_LINES = 400;
 
 export const CODE_REVIEW: RuleProfile = {
   view: 'Code review',
-  cares: {
+  weights: {
     size: [0, 'Split the change so that each part can be reviewed in one sitting.'],
     spread: [0, 'Ask for one change per concern, or for a guide to the parts.'],
     'many-commits': [0, 'Ask the author to order the commits so that they can be read one after another.'],
@@ -36,13 +36,13 @@ export const CODE_REVIEW: RuleProfile = {
     failed: [0, 'Hold the review until the failing check is understood.'],
     truncated: [0],
   },
-  blind: 'the diff: names, edge cases and errors in the code itself',
+  blindSpot: 'the diff: names, edge cases and errors in the code itself',
   judge,
 };
 
-function judge({ size, about, has }: EventSignals): Judgement {
-  if (about !== 'change') return {};
-  const lines = linesOf(size);
+function judge({ size, topic, has }: EventSignals): Judgement {
+  if (topic !== 'change') return {};
+  const lines = countChangedLines(size);
   if (has('draft')) return { headline: 'It is a draft: checking the direction is enough for now.' };
   if (lines === undefined) return { headline: 'The event does not say how large it is.' };
   const sittings = Math.max(1, Math.ceil(lines / ONE_SITTING_LINES));

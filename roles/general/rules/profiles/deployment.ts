@@ -3,7 +3,7 @@ import type { EventSignals } from '../event-signals.ts';
 
 export const DEPLOYMENT: RuleProfile = {
   view: 'Deployment',
-  cares: {
+  weights: {
     damage: [0, 'Check whether the last deployment caused it, and roll it back if so.'],
     'deployment-failed': [
       0,
@@ -42,7 +42,7 @@ export const DEPLOYMENT: RuleProfile = {
     'alert-open': [0, 'Compare the start of the alert with the last rollout.'],
     severity: [-1],
   },
-  blind: 'how the rollout affects running systems, and how long a rollback takes',
+  blindSpot: 'how the rollout affects running systems, and how long a rollback takes',
   judge,
 };
 
@@ -52,12 +52,12 @@ function judge({ event, has }: EventSignals): Judgement {
     return { headline: `The state of ${deployment.environment} is ${deployment.state ?? 'unknown'}.` };
   if (pullRequest !== undefined) {
     const held = has('draft') || has('failed') || has('changes-requested');
-    const way = pullRequest.merged
+    const rolloutState = pullRequest.merged
       ? 'is being rolled out'
       : held
         ? 'should be held'
         : 'will be rolled out once it is merged';
-    return { headline: `The change to ${pullRequest.base.ref} ${way}.` };
+    return { headline: `The change to ${pullRequest.base.ref} ${rolloutState}.` };
   }
   if (push !== undefined && push.ref === `refs/heads/${defaultBranch}`) {
     return { headline: 'The main branch moved: everything that follows it is being rebuilt.' };

@@ -1,10 +1,10 @@
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
-import { listed } from '../signal.ts';
+import { formatList } from '../signal.ts';
 
 export const DEVELOPER: RuleProfile = {
   view: 'Development',
-  cares: {
+  weights: {
     'no-description': [1, 'Do not begin: ask what should be built.'],
     'no-criteria': [0, 'Turn the request into a failing test and show it to the author.'],
     'no-steps': [0, 'Ask for the steps before you look for the cause.'],
@@ -29,13 +29,13 @@ export const DEVELOPER: RuleProfile = {
     draft: [0],
     labels: [-1],
   },
-  blind: 'the code that has to be changed',
+  blindSpot: 'the code that has to be changed',
   judge,
 };
 
-function judge({ event, paths, about, has }: EventSignals): Judgement {
+function judge({ event, paths, topic, has }: EventSignals): Judgement {
   const { issue } = event.data;
-  if (about === 'issue' && issue !== undefined) {
+  if (topic === 'issue' && issue !== undefined) {
     const ready = issue.labels.includes('ready-for-dev') && !has('no-description');
     const branch = `${has('no-steps') || issue.labels.includes('bug') ? 'bugfix' : 'feature'}/${issue.number}`;
     return {
@@ -46,6 +46,6 @@ function judge({ event, paths, about, has }: EventSignals): Judgement {
     };
   }
   const code = paths.filter(({ kinds }) => kinds.has('code')).map(({ path }) => path);
-  if (code.length > 0) return { headline: `The next step is in ${listed(code, 3)}.` };
-  return about === 'change' ? { headline: 'What is left to do before the merge follows from the findings.' } : {};
+  if (code.length > 0) return { headline: `The next step is in ${formatList(code, 3)}.` };
+  return topic === 'change' ? { headline: 'What is left to do before the merge follows from the findings.' } : {};
 }

@@ -4,7 +4,7 @@ import type { EventSignals } from '../event-signals.ts';
 
 export const DOCUMENTATION: RuleProfile = {
   view: 'Documentation',
-  cares: {
+  weights: {
     'docs-files': [0],
     'schema-files': [0, 'Update the reference of the changed interface in the same change.'],
     'dependency-files': [0, 'Check whether the required versions in the installation guide are still correct.'],
@@ -27,11 +27,11 @@ export const DOCUMENTATION: RuleProfile = {
     'code-without-tests': [-1],
     performance: [0],
   },
-  blind: 'whether the text of the documentation agrees with what the code now does',
+  blindSpot: 'whether the text of the documentation agrees with what the code now does',
   judge,
 };
 
-function judge({ paths, about, event }: EventSignals): Judgement {
+function judge({ paths, topic, event }: EventSignals): Judgement {
   const docs = paths.filter(({ kinds }) => kinds.has('docs')).length;
   const code = paths.filter(({ kinds }) => kinds.has('code') || kinds.has('schema')).length;
   if (docs === 0 && code > 0) {
@@ -41,7 +41,7 @@ function judge({ paths, about, event }: EventSignals): Judgement {
     };
   }
   const title = event.data.pullRequest?.title;
-  if (about === 'change' && title !== undefined) {
+  if (topic === 'change' && title !== undefined) {
     return { recommendations: [`Decide whether ${quote(title)} belongs in the changelog, and for which readers.`] };
   }
   return docs > 0 ? { headline: 'Documentation is part of it.' } : {};

@@ -7,22 +7,22 @@ import type { EventSignals } from '../event-signals.ts';
 /** Reports every signal with its base severity, and adds the facts of events that have no form of their own. */
 export const GENERAL_PURPOSE: RuleProfile = {
   view: 'Overall',
-  cares: 'everything',
-  blind: 'what this means to the people concerned',
+  weights: 'everything',
+  blindSpot: 'what this means to the people concerned',
   judge,
 };
 
 /** Changes of permissions, visibility and ownership, which are easily overlooked. */
-const NOTABLE =
+const NOTABLE_EVENT =
   /^(?:member|membership|organization|org_block|team|team_add|repository|public|branch_protection|installation|deploy_key|meta|secret)/;
-const MOST_FACTS = 8;
+const MAX_FACTS = 8;
 
-function judge({ event, about }: EventSignals): Judgement {
-  const facts = Object.entries(event.data.facts ?? {}).slice(0, MOST_FACTS);
-  const told = facts.map(([name, value]) => `${name} ${maskSecrets(String(value)).slice(0, 80)}`).join(', ');
-  const notable = about === 'other' && NOTABLE.test(shortTypeOf(event));
+function judge({ event, topic }: EventSignals): Judgement {
+  const facts = Object.entries(event.data.facts ?? {}).slice(0, MAX_FACTS);
+  const factList = facts.map(([name, value]) => `${name} ${maskSecrets(String(value)).slice(0, 80)}`).join(', ');
+  const notable = topic === 'other' && NOTABLE_EVENT.test(shortTypeOf(event));
   return {
-    headline: `${headline(event)}${told === '' ? '' : ` Known facts: ${told}.`}`,
+    headline: `${formatHeadline(event)}${factList === '' ? '' : ` Known facts: ${factList}.`}`,
     ...(notable && {
       findings: [
         {
@@ -36,6 +36,6 @@ function judge({ event, about }: EventSignals): Judgement {
   };
 }
 
-function headline({ type, data }: MeshEvent): string {
+function formatHeadline({ type, data }: MeshEvent): string {
   return `It is an event of type ${type}${data.action === undefined ? '' : `, action ${data.action}`}.`;
 }

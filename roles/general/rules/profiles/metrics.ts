@@ -1,11 +1,11 @@
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
-import { counted, listed, type SignalId } from '../signal.ts';
-import { linesOf } from '../size.ts';
+import { formatCount, formatList, type SignalId } from '../signal.ts';
+import { countChangedLines } from '../size.ts';
 
 export const METRICS: RuleProfile = {
   view: 'Metrics',
-  cares: {
+  weights: {
     damage: [-1, 'Look at error rate and traffic since then.'],
     performance: [1, 'Record latency at the 50th and 99th percentile for an hour before and after.'],
     'infra-files': [0, 'Compare saturation (CPU, memory, connections) before and after the new limits.'],
@@ -28,7 +28,7 @@ export const METRICS: RuleProfile = {
     revert: [0, 'Check that the figures return to what they were before.'],
     'direct-push': [0],
   },
-  blind: 'the signals of the running system',
+  blindSpot: 'the signals of the running system',
   judge,
 };
 
@@ -44,19 +44,19 @@ const RISKS: readonly SignalId[] = [
   'forced',
 ];
 
-function judge({ has, size, about }: EventSignals): Judgement {
-  if (about !== 'change' && about !== 'push') return {};
-  const lines = linesOf(size) ?? 0;
+function judge({ has, size, topic }: EventSignals): Judgement {
+  if (topic !== 'change' && topic !== 'push') return {};
+  const lines = countChangedLines(size) ?? 0;
   const present = RISKS.filter(has);
   const points = present.length + (lines >= 1_000 ? 2 : lines >= 500 ? 1 : 0);
-  const because = present.length === 0 ? 'no sign of risk in paths or texts' : listed(present);
-  const files = size.files === undefined ? '' : `, ${counted(size.files, 'file')}`;
+  const because = present.length === 0 ? 'no sign of risk in paths or texts' : formatList(present);
+  const files = size.files === undefined ? '' : `, ${formatCount(size.files, 'file')}`;
   return {
     findings: [
       {
         severity: points >= 5 ? 'medium' : points >= 3 ? 'low' : 'info',
         title: `Risk ${Math.min(points, 10)} of 10`,
-        detail: `${because}; ${counted(lines, 'changed line')} known${files}.`,
+        detail: `${because}; ${formatCount(lines, 'changed line')} known${files}.`,
       },
     ],
     headline: `The estimated risk is ${Math.min(points, 10)} of 10.`,

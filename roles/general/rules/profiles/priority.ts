@@ -6,7 +6,7 @@ import type { Signal, SignalId } from '../signal.ts';
 
 export const PRIORITY: RuleProfile = {
   view: 'Urgency',
-  cares: {
+  weights: {
     'deployment-failed': [0, 'Escalate after 15 minutes without a stable version.'],
     production: [1, 'Tell the person on call before and after.'],
     failed: [0, 'Fix it today: others are blocked while it is red.'],
@@ -30,7 +30,7 @@ export const PRIORITY: RuleProfile = {
     merged: [0],
     'closed-unmerged': [0],
   },
-  blind: 'how many people are affected, and whether there is a workaround',
+  blindSpot: 'how many people are affected, and whether there is a workaround',
   judge,
 };
 
@@ -58,9 +58,9 @@ const FACTORS: ReadonlySet<SignalId> = new Set<SignalId>([
   'forced',
 ]);
 
-function judge({ signals, about, has }: EventSignals): Judgement {
+function judge({ signals, topic, has }: EventSignals): Judgement {
   const worst = signals.find(({ id }) => FACTORS.has(id));
-  const level = levelOf(worst, about === 'issue' || (about === 'change' && !has('draft')));
+  const level = derivePriority(worst, topic === 'issue' || (topic === 'change' && !has('draft')));
   const because = worst === undefined ? 'nothing in the event raises it' : lowerFirst(worst.title);
   const next = PRIORITIES[Math.max(PRIORITIES.indexOf(level) - 1, 0)];
   return {
@@ -71,7 +71,7 @@ function judge({ signals, about, has }: EventSignals): Judgement {
 }
 
 /** Issues and changes that are ready are never in the background, because somebody is waiting for an answer. */
-function levelOf(worst: Signal | undefined, isAwaited: boolean): Priority {
+function derivePriority(worst: Signal | undefined, isAwaited: boolean): Priority {
   const level = LEVELS[worst?.severity ?? 'info'];
   return isAwaited && (level === 'background' || level === 'low') ? (level === 'low' ? 'normal' : 'low') : level;
 }

@@ -5,7 +5,7 @@ import type { SignalId } from '../signal.ts';
 
 export const PRODUCT_OWNER: RuleProfile = {
   view: 'Product',
-  cares: {
+  weights: {
     damage: [-1, 'Tell affected users what is known and when they will hear more.'],
     'no-description': [1, 'Ask the author who needs this and why.'],
     'short-description': [0, 'Ask for an example of how it would be used.'],
@@ -27,7 +27,7 @@ export const PRODUCT_OWNER: RuleProfile = {
     'alert-open': [-1, 'Tell affected users what is known and when they will hear more.'],
     'deployment-failed': [-1, 'Tell those who are waiting for it that it is delayed.'],
   },
-  blind: 'what the author means',
+  blindSpot: 'what the author means',
   judge,
 };
 
@@ -38,17 +38,17 @@ const QUESTIONS: readonly (readonly [SignalId, string])[] = [
   ['no-criteria', 'Question: how will you see that it is done?'],
 ];
 
-function judge({ has, about, event }: EventSignals): Judgement {
-  if (about !== 'issue' && about !== 'change') return {};
-  const asked = QUESTIONS.filter(([id]) => has(id)).slice(0, about === 'issue' ? 3 : 1);
-  const isReady = event.data.issue?.labels.includes('ready-for-dev') === true || asked.length === 0;
+function judge({ has, topic, event }: EventSignals): Judgement {
+  if (topic !== 'issue' && topic !== 'change') return {};
+  const questions = QUESTIONS.filter(([id]) => has(id)).slice(0, topic === 'issue' ? 3 : 1);
+  const isReady = event.data.issue?.labels.includes('ready-for-dev') === true || questions.length === 0;
   const state = isReady ? 'ready-for-dev' : 'needs-clarification';
-  const findings = asked.map(
+  const findings = questions.map(
     ([, title]): Finding => ({ severity: 'medium', title, detail: 'The text does not say.', where: 'description' }),
   );
   return {
-    ...((about === 'issue' || !isReady) && { headline: `State: ${state}.` }),
+    ...((topic === 'issue' || !isReady) && { headline: `State: ${state}.` }),
     findings: isReady ? [] : findings,
-    recommendations: about === 'issue' ? [`Set the label ${state}.`] : [],
+    recommendations: topic === 'issue' ? [`Set the label ${state}.`] : [],
   };
 }

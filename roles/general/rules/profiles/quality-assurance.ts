@@ -1,11 +1,11 @@
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
 import type { PathKind } from '../paths.ts';
-import { counted } from '../signal.ts';
+import { formatCount } from '../signal.ts';
 
 export const QUALITY_ASSURANCE: RuleProfile = {
   view: 'Quality assurance',
-  cares: {
+  weights: {
     'code-without-tests': [
       1,
       'Write tests that fail without this change: the normal case, an edge case and a failure.',
@@ -36,20 +36,21 @@ export const QUALITY_ASSURANCE: RuleProfile = {
     'direct-push': [0, 'Run the full suite on the main branch: nothing has run yet.'],
     'no-notes': [0, 'Derive an acceptance check from the commits, since the notes name nothing.'],
   },
-  blind: 'whether the tests would fail if the behaviour were wrong',
+  blindSpot: 'whether the tests would fail if the behaviour were wrong',
   judge,
 };
 
-function judge({ paths, about }: EventSignals): Judgement {
+function judge({ paths, topic }: EventSignals): Judgement {
   if (paths.length === 0) {
-    return about === 'change'
+    return topic === 'change'
       ? { headline: 'The event does not say whether the files include tests: check that first.' }
       : {};
   }
   const count = (kind: PathKind) => paths.filter(({ kinds, change }) => kinds.has(kind) && change !== 'removed').length;
   const [code, tests] = [count('code'), count('test')];
-  if (code === 0) return { headline: `There is no source file among the ${counted(paths.length, 'touched file')}.` };
+  if (code === 0)
+    return { headline: `There is no source file among the ${formatCount(paths.length, 'touched file')}.` };
   return {
-    headline: `For ${counted(code, 'source file')}, there ${tests === 1 ? 'is' : 'are'} ${tests === 0 ? 'no test files' : counted(tests, 'test file')}.`,
+    headline: `For ${formatCount(code, 'source file')}, there ${tests === 1 ? 'is' : 'are'} ${tests === 0 ? 'no test files' : formatCount(tests, 'test file')}.`,
   };
 }

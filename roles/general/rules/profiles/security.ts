@@ -4,7 +4,7 @@ import type { EventSignals } from '../event-signals.ts';
 
 export const SECURITY: RuleProfile = {
   view: 'Security',
-  cares: {
+  weights: {
     'secret-in-text': [0, 'Revoke the exposed secret now; removing the text comes after.'],
     'secret-files': [1, 'Check these files for secrets, revoke what was in them, and keep them out of the repository.'],
     'ci-files': [1, 'Read every line of the pipeline change: it runs with the permissions of the repository.'],
@@ -36,28 +36,30 @@ export const SECURITY: RuleProfile = {
     'alert-open': [0, 'Assign the alert to somebody who can judge whether it is exploitable here.'],
     'generated-files': [0, 'Compare vendored files with their origin.'],
   },
-  blind: 'whether the code handles untrusted input, access and secrets correctly',
+  blindSpot: 'whether the code handles untrusted input, access and secrets correctly',
   judge,
 };
 
-/** Looks for code of strangers that would run with permissions of the project. */
-function judge({ event, has, about, paths }: EventSignals): Judgement {
+/** Looks for untrusted code that would run with the project's permissions. */
+function judge({ event, has, topic, paths }: EventSignals): Judgement {
   if (has('secret-in-text')) return { headline: 'A secret that was sent once counts as compromised.' };
-  const stranger = has('outsider') || has('fork');
-  if (stranger && (has('ci-files') || has('infra-files') || has('dependency-files'))) {
+  const isStranger = has('outsider') || has('fork');
+  if (isStranger && (has('ci-files') || has('infra-files') || has('dependency-files'))) {
     return {
       headline:
         'Somebody from outside changes what runs with permissions of the project: do not run it before a person has reviewed it.',
     };
   }
-  if (about === 'change' && paths.length === 0) {
-    return { headline: `The author is ${standing(event, stranger)}; the event does not say which files are touched.` };
+  if (topic === 'change' && paths.length === 0) {
+    return {
+      headline: `The author is ${describeStanding(event, isStranger)}; the event does not say which files are touched.`,
+    };
   }
   return {};
 }
 
-function standing({ authorassociation }: MeshEvent, stranger: boolean): string {
-  if (stranger) return 'from outside';
+function describeStanding({ authorassociation }: MeshEvent, isStranger: boolean): string {
+  if (isStranger) return 'from outside';
   const isUnknown = authorassociation === 'UNKNOWN' || authorassociation === 'NONE';
   return isUnknown ? 'of unknown standing' : `known here (${authorassociation})`;
 }

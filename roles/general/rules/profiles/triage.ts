@@ -1,10 +1,10 @@
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
-import { listed, type SignalId } from '../signal.ts';
+import { formatList, type SignalId } from '../signal.ts';
 
 export const TRIAGE: RuleProfile = {
   view: 'Triage',
-  cares: {
+  weights: {
     'no-labels': [1, 'Set type and area as labels.'],
     labels: [0, 'Hand it to the owner of these labels.'],
     'no-reviewers': [0, 'Assign a reviewer.'],
@@ -36,7 +36,7 @@ export const TRIAGE: RuleProfile = {
     forced: [-1],
     'no-notes': [-1],
   },
-  blind: 'duplicates, and who has time for it',
+  blindSpot: 'duplicates, and who has time for it',
   judge,
 };
 
@@ -74,15 +74,15 @@ const FIELDS: readonly (readonly [string, readonly SignalId[]])[] = [
   ['product', ['no-criteria', 'questions']],
 ];
 
-function judge({ has, about }: EventSignals): Judgement {
-  const fallback = about === 'change' || about === 'push' ? 'maintenance' : about === 'issue' ? 'request' : 'noise';
+function judge({ has, topic }: EventSignals): Judgement {
+  const fallback = topic === 'change' || topic === 'push' ? 'maintenance' : topic === 'issue' ? 'request' : 'noise';
   const type = TYPES.find(([id]) => has(id))?.[1] ?? fallback;
   const fields = FIELDS.filter(([, ids]) => ids.some(has)).map(([field]) => field);
   const destinations =
-    about === 'change' ? ['review', ...fields] : fields.length > 0 ? fields : ['nobody in particular'];
+    topic === 'change' ? ['review', ...fields] : fields.length > 0 ? fields : ['nobody in particular'];
   return {
     labels: [LABELS[type] ?? type],
-    headline: `Type: ${type}; destination: ${listed(destinations, 4)}.`,
-    recommendations: [`Route it to ${listed(destinations, 4)}, in this order.`],
+    headline: `Type: ${type}; destination: ${formatList(destinations, 4)}.`,
+    recommendations: [`Route it to ${formatList(destinations, 4)}, in this order.`],
   };
 }

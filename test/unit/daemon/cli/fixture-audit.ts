@@ -1,10 +1,10 @@
 import type { VerifyView } from '../../../../protocols/api/audit.ts';
-import { slotOf } from '../../../../protocols/ids.ts';
+import { buildSlotId } from '../../../../protocols/ids.ts';
 import { BUILDERS, EVENT, NOW, REVIEWERS } from './fixture-views.ts';
 
 const OWN = { org: 'acme', peer: REVIEWERS, name: 'reviewers' };
 const OTHER = { org: 'globex', peer: BUILDERS };
-const TASK = { eventId: EVENT, slot: slotOf('security-general-at-globex') };
+const TASK = { eventId: EVENT, slot: buildSlotId('security-general-at-globex') };
 
 export const VERIFIED: VerifyView = {
   holds: false,

@@ -1,17 +1,17 @@
 import type { ApprovalLine, SessionLine, SessionView } from '../../../../protocols/api/people.ts';
 import type { TokenLine } from '../../../../protocols/api/token.ts';
-import { eventIdOf, slotOf } from '../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../../../protocols/ids.ts';
 import { EVENT, NOW, REVIEWERS } from './fixture-views.ts';
 
 /** What generals have in hand, and what waits for a person. */
 export const SESSIONS: readonly SessionLine[] = [
   session({ state: 'running', step: 'think', turn: 4, sessionId: 'ses-0123456789abcdef0123', said: 1 }),
-  session({ state: 'paused', by: 'ada', step: 'act', turn: 2, slot: slotOf('developer-general') }),
-  session({ state: 'failed', attempts: 3, slot: slotOf('triage-general', 'dev'), subject: 'acme/web#12' }),
+  session({ state: 'paused', by: 'ada', step: 'act', turn: 2, slot: buildSlotId('developer-general') }),
+  session({ state: 'failed', attempts: 3, slot: buildSlotId('triage-general', 'dev'), subject: 'acme/web#12' }),
 ];
 
 function session(given: Partial<SessionLine> & Pick<SessionLine, 'state'>): SessionLine {
-  const slot = given.slot ?? slotOf('product-owner-general');
+  const slot = given.slot ?? buildSlotId('product-owner-general');
   return {
     eventId: EVENT,
     slot,
@@ -43,7 +43,7 @@ export const APPROVALS: readonly ApprovalLine[] = [
     state: 'open',
     what: 'development of issue #7',
     eventId: EVENT,
-    slot: slotOf('product-owner-general'),
+    slot: buildSlotId('product-owner-general'),
     at: NOW - 3_725_000,
   },
   {
@@ -52,8 +52,8 @@ export const APPROVALS: readonly ApprovalLine[] = [
     state: 'denied',
     what: 'merge the pull request',
     general: 'developer-general',
-    eventId: eventIdOf('github', 'older'),
-    slot: slotOf('developer-general'),
+    eventId: buildEventId('github', 'older'),
+    slot: buildSlotId('developer-general'),
     at: NOW - 86_400_000,
     by: 'ada',
     via: 'comment',

@@ -8,21 +8,21 @@ import type {
   RouteView,
   StatusView,
 } from '../../../../protocols/api/operator.ts';
-import { type EventId, eventIdOf, type PeerId, peerIdOf, slotOf } from '../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId, type EventId, type PeerId, parsePeerId } from '../../../../protocols/ids.ts';
 import type { Result } from '../../../../protocols/result.ts';
 
 /** 2026-03-04 05:06:07 UTC: when every fixture is looked at. */
 export const NOW = Date.UTC(2026, 2, 4, 5, 6, 7);
 
-export const ORCHESTRATOR = peerIdOf('12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp');
-export const REVIEWERS = peerIdOf('12D3KooWSoLzampfxc4t3sy9z7yq1Cgzbi7zGXpV7nvt5hfeKUhR');
-export const BUILDERS = peerIdOf('12D3KooWRBy97UB99e3J6hiPesre1MZeuNQvfan4gBziswrRJsNK');
+export const ORCHESTRATOR = parsePeerId('12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp');
+export const REVIEWERS = parsePeerId('12D3KooWSoLzampfxc4t3sy9z7yq1Cgzbi7zGXpV7nvt5hfeKUhR');
+export const BUILDERS = parsePeerId('12D3KooWRBy97UB99e3J6hiPesre1MZeuNQvfan4gBziswrRJsNK');
 const NAMES: Readonly<Record<PeerId, string>> = {
   [ORCHESTRATOR]: 'orchestrator',
   [REVIEWERS]: 'reviewers',
   [BUILDERS]: 'builders',
 };
-export const EVENT: EventId = eventIdOf('github', '72d3162e-cc78-11e3-81ab-4c9367dc0958');
+export const EVENT: EventId = buildEventId('github', '72d3162e-cc78-11e3-81ab-4c9367dc0958');
 
 export const STATUS: StatusView = {
   name: 'reviewers',
@@ -181,7 +181,9 @@ export const ROUTE_TEST: RouteTestView = {
   subject: 'acme/api#7',
   rules: ['pr-created', 'payments'],
   strategy: 'load_balanced',
-  slots: [{ slot: slotOf('security-general'), rule: 'payments', strategy: 'load_balanced', candidates: CANDIDATES }],
+  slots: [
+    { slot: buildSlotId('security-general'), rule: 'payments', strategy: 'load_balanced', candidates: CANDIDATES },
+  ],
   waiting: [{ general: 'architecture-general', reason: 'nobody offers it', rule: 'pr-created' }],
   names: NAMES,
 };
@@ -198,7 +200,7 @@ export const EVENTS: readonly EventLine[] = [
     state: 'running',
   },
   {
-    eventId: eventIdOf('github', 'older'),
+    eventId: buildEventId('github', 'older'),
     at: NOW - 7_500_000,
     kind: 'issue_opened',
     type: 'com.github.issues.opened',
@@ -259,7 +261,7 @@ export const EXPLAIN: ExplainView = {
   waiting: [{ general: 'architecture-general', cluster: 'prod-us', reason: 'nobody offers it', rule: 'pr-created' }],
   tasks: [
     {
-      slot: slotOf('security-general', 'prod-us'),
+      slot: buildSlotId('security-general', 'prod-us'),
       general: 'security-general',
       rule: 'pr-created',
       strategy: 'broadcast',
@@ -275,7 +277,7 @@ export const EXPLAIN: ExplainView = {
       offers: [{ to: REVIEWERS, at: NOW - 64_900, answer: 'accept' }],
     },
     {
-      slot: slotOf('code-review-general', 'prod-us'),
+      slot: buildSlotId('code-review-general', 'prod-us'),
       general: 'code-review-general',
       state: 'offered',
       candidates: [],
@@ -283,7 +285,7 @@ export const EXPLAIN: ExplainView = {
       offers: [{ to: BUILDERS, at: NOW - 30_000, answer: 'busy, again in 2s' }],
     },
     {
-      slot: slotOf('triage-general', 'dev'),
+      slot: buildSlotId('triage-general', 'dev'),
       general: 'triage-general',
       state: 'dead',
       candidates: CANDIDATES.slice(0, 1),

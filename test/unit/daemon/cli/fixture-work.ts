@@ -1,9 +1,9 @@
 import type { AuditLine, EffectLine } from '../../../../protocols/api/audit.ts';
 import type { ExplainView } from '../../../../protocols/api/operator.ts';
-import type { RunLine, RunRendered, RunWanted } from '../../../../protocols/api/run.ts';
+import type { RunLine, RunPreview, RunRequestResult } from '../../../../protocols/api/run.ts';
 import type { UsageView } from '../../../../protocols/api/usage.ts';
 import type { DeadLetter, LockLine, ReplayView, TaskLine } from '../../../../protocols/api/work.ts';
-import { eventIdOf, slotOf } from '../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../../../protocols/ids.ts';
 import { runNamed } from '../../../fakes/runs.ts';
 import { BUILDERS, EVENT, EXPLAIN, NOW, REVIEWERS, ROUTE_TEST } from './fixture-views.ts';
 
@@ -46,7 +46,7 @@ function lock(branch: string, place: number, given: Partial<LockLine> = {}): Loc
     attempt: 1,
     kind: 'code',
     eventId: EVENT,
-    slot: slotOf('developer-general'),
+    slot: buildSlotId('developer-general'),
     cluster: 'prod-us',
     branches: [branch],
     ...given,
@@ -56,7 +56,7 @@ function lock(branch: string, place: number, given: Partial<LockLine> = {}): Loc
 export const DEAD_LETTERS: readonly DeadLetter[] = [
   {
     eventId: EVENT,
-    slot: slotOf('triage-general', 'dev'),
+    slot: buildSlotId('triage-general', 'dev'),
     general: 'triage-general',
     kind: 'pr_created',
     subject: 'acme/api#7',
@@ -70,8 +70,8 @@ export const DEAD_LETTERS: readonly DeadLetter[] = [
     cause: { id: '5f0c1a9e', count: 12 },
   },
   {
-    eventId: eventIdOf('github', 'older'),
-    slot: slotOf('developer-general'),
+    eventId: buildEventId('github', 'older'),
+    slot: buildSlotId('developer-general'),
     general: 'developer-general',
     kind: 'issue_labeled',
     subject: 'acme/web#12',
@@ -93,7 +93,7 @@ export const EXPLAIN_WORK: ExplainView = {
   waiting: [],
   tasks: [
     {
-      slot: slotOf('triage-general'),
+      slot: buildSlotId('triage-general'),
       general: 'triage-general',
       state: 'running',
       candidates: [],
@@ -105,16 +105,16 @@ export const EXPLAIN_WORK: ExplainView = {
       offers: [],
     },
     {
-      slot: slotOf('code-review-general'),
+      slot: buildSlotId('code-review-general'),
       general: 'code-review-general',
       state: 'superseded',
-      supersededBy: eventIdOf('github', 'newer'),
+      supersededBy: buildEventId('github', 'newer'),
       candidates: [],
       attempts: [],
       offers: [],
     },
     {
-      slot: slotOf('developer-general'),
+      slot: buildSlotId('developer-general'),
       general: 'developer-general',
       state: 'failed',
       candidates: [],
@@ -128,10 +128,10 @@ export const EXPLAIN_WORK: ExplainView = {
 };
 
 const REPLAYED: ReplayView = { causationid: EVENT, hops: 1, route: ROUTE_TEST };
-export const REPLAY: ReplayView = { eventId: eventIdOf('replay', '01JNF3M2V4S6K8C0E2G4J6M8P0'), ...REPLAYED };
+export const REPLAY: ReplayView = { eventId: buildEventId('replay', '01JNF3M2V4S6K8C0E2G4J6M8P0'), ...REPLAYED };
 export const DRY_REPLAY: ReplayView = { ...REPLAYED, to: 'security-general' };
 
-const ACTED = { subject: 'acme/api#7', actor: 'ada', eventId: EVENT, slot: slotOf('security-general', 'prod-us') };
+const ACTED = { subject: 'acme/api#7', actor: 'ada', eventId: EVENT, slot: buildSlotId('security-general', 'prod-us') };
 export const AUDIT: readonly AuditLine[] = [
   {
     id: 'act-1',
@@ -169,7 +169,7 @@ export const EFFECTS: readonly EffectLine[] = [
     repository: 'acme/api',
     general: 'developer-general',
     ...ACTED,
-    slot: slotOf('developer-general'),
+    slot: buildSlotId('developer-general'),
     id: 'refs/heads/fix',
   },
 ];
@@ -196,7 +196,7 @@ export const RUNS: readonly RunLine[] = [
   aRun('third', { phase: 'Failed', attempt: 2, message: 'it took more than 4Gi of memory: raise jobs.memoryLimit' }),
 ];
 
-export const RUN_RENDERED: RunRendered = {
+export const RUN_RENDERED: RunPreview = {
   branch: 'feature/task-1-implementation',
   host: 'kubernetes',
   gitSecrets: ['github-ssh-octocat'],
@@ -208,8 +208,8 @@ export const RUN_RENDERED: RunRendered = {
 function aRun(name: string, given: Partial<RunLine>): RunLine {
   return {
     run: runNamed(name),
-    eventId: eventIdOf('run', '01J0000000000000000000000A'),
-    slot: slotOf('developer-general'),
+    eventId: buildEventId('run', '01J0000000000000000000000A'),
+    slot: buildSlotId('developer-general'),
 
     kind: 'code',
     phase: 'Pending',
@@ -222,7 +222,7 @@ function aRun(name: string, given: Partial<RunLine>): RunLine {
   };
 }
 
-export const RUN_WANTED: RunWanted = {
-  eventId: eventIdOf('run', '01J0000000000000000000000A'),
+export const RUN_WANTED: RunRequestResult = {
+  eventId: buildEventId('run', '01J0000000000000000000000A'),
   branch: 'feature/task-1-implementation',
 };

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { PLAIN } from '../../../../daemon/cli/output/paint.ts';
 import { explainRendering } from '../../../../daemon/cli/views/explain.ts';
 import { statusRendering } from '../../../../daemon/cli/views/status.ts';
-import { taskPart } from '../../../../daemon/cli/views/task.ts';
+import { renderTask } from '../../../../daemon/cli/views/task.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { EXPLAIN_MODEL, NOW, WELL } from './fixture-views.ts';
 
@@ -18,7 +18,7 @@ for (const { id, by, said } of BY) {
   test(`cli / explain / an answer of ${id} says so`, () => {
     const [task = assert.fail('no task')] = EXPLAIN_MODEL.tasks;
     const result = Object.assign({}, task.result, by);
-    const text = taskPart({ ...task, result }, {}, { paint: PLAIN, wide: false, width: undefined, now: NOW });
+    const text = renderTask({ ...task, result }, {}, { paint: PLAIN, wide: false, width: undefined, now: NOW });
     assert.ok(text.includes(`answered by ${said} in 2`), text);
   });
 }
@@ -27,7 +27,7 @@ test('cli / explain / what is wrong with the settings of a repository stands bes
   const [task = assert.fail('no task')] = EXPLAIN_MODEL.tasks;
   const notes = ['.mindmesh.yaml:2: reviews.drafts: must be on or off, not text'];
   const result = Object.assign({}, task.result, { notes });
-  const text = taskPart({ ...task, result }, {}, { paint: PLAIN, wide: false, width: undefined, now: NOW });
+  const text = renderTask({ ...task, result }, {}, { paint: PLAIN, wide: false, width: undefined, now: NOW });
   assert.ok(text.includes(`note ${notes[0]}`), text);
 });
 
@@ -37,7 +37,7 @@ test('cli / explain / an answer of another org shows the org, its cost, and wher
   const theirs = { promptTokens: 70, completionTokens: 8, costUsd: 0.25 };
   const about = { org: 'globex', cluster: 'eu', peer: peerNamed('g'), task: 'f'.repeat(32), rule: 'pulls' };
   const result = Object.assign({}, task.result, { usage, lentBy: { ...about, usage: theirs } });
-  const text = taskPart({ ...task, result }, {}, { paint: PLAIN, wide: false, width: 200, now: NOW });
+  const text = renderTask({ ...task, result }, {}, { paint: PLAIN, wide: false, width: 200, now: NOW });
   assert.match(text, /answered by model gpt-4o-mini at globex in 2[^\n]*, 70\+8 tokens, \$0\.2500/);
   assert.match(
     text,
@@ -67,7 +67,7 @@ const AWAITED = [
 for (const { awaits, said } of AWAITED) {
   test(`cli / explain / a task that waits for a person says so: ${said.source}`, () => {
     const [task = assert.fail('no task')] = EXPLAIN_MODEL.tasks;
-    assert.match(taskPart({ ...task, awaits }, {}, { paint: PLAIN, wide: false, width: 200, now: NOW }), said);
+    assert.match(renderTask({ ...task, awaits }, {}, { paint: PLAIN, wide: false, width: 200, now: NOW }), said);
   });
 }
 

@@ -3,8 +3,8 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { runCli } from '../../../../daemon/cli/cli.ts';
-import { news } from '../../../../daemon/cli/commands/view-verb.ts';
-import { exitCodeOf } from '../../../../daemon/cli/exit-codes.ts';
+import { diffOutput } from '../../../../daemon/cli/commands/view-verb.ts';
+import { toExitCode } from '../../../../daemon/cli/exit-codes.ts';
 import { fakeTerminal } from './fake-terminal.ts';
 import { APPROVALS, SESSION, SESSIONS } from './fixture-people.ts';
 import { EVENT, EVENTS, EXPLAIN, PINGS, ROUTE_TEST, STATUS, WELL } from './fixture-views.ts';
@@ -65,7 +65,7 @@ const EXITS: readonly (readonly [code: string, http: number | undefined, exit: n
 ];
 for (const [code, http, exit] of EXITS) {
   test(`cli / exit codes / ${code}${http === undefined ? '' : ` (${http})`} is ${exit}`, () => {
-    assert.equal(exitCodeOf(code, http), exit);
+    assert.equal(toExitCode(code, http), exit);
   });
 }
 
@@ -179,11 +179,11 @@ test('cli / watch / on a terminal the view is drawn anew, and a daemon that goes
 });
 
 test('cli / watch / programs get whole documents', () => {
-  assert.equal(news('{}\n', '{}\n', 'json'), '');
-  assert.equal(news('{}\n', '{"a":1}\n', 'json'), '{"a":1}\n');
-  assert.equal(news('a: 1\n', 'a: 2\n', 'yaml'), '---\na: 2\n');
-  assert.equal(news('H\na\nb\n', 'H\na\nc\n', 'table'), 'c\n');
-  assert.equal(news('H\na\n', 'H\n', 'table'), '');
+  assert.equal(diffOutput('{}\n', '{}\n', 'json'), '');
+  assert.equal(diffOutput('{}\n', '{"a":1}\n', 'json'), '{"a":1}\n');
+  assert.equal(diffOutput('a: 1\n', 'a: 2\n', 'yaml'), '---\na: 2\n');
+  assert.equal(diffOutput('H\na\nb\n', 'H\na\nc\n', 'table'), 'c\n');
+  assert.equal(diffOutput('H\na\n', 'H\n', 'table'), '');
 });
 
 test('cli / events tail / prints each event as it comes; ctrl-C ends it with 0', async (t) => {

@@ -10,7 +10,7 @@ import { approvalRendering, approvalsRendering } from '../../../../daemon/cli/vi
 import { auditRendering } from '../../../../daemon/cli/views/audit.ts';
 import { backupRendering, restoreRendering } from '../../../../daemon/cli/views/backup.ts';
 import { checkRendering } from '../../../../daemon/cli/views/check.ts';
-import { checkedRendering } from '../../../../daemon/cli/views/checked.ts';
+import { configValidationRendering } from '../../../../daemon/cli/views/checked.ts';
 import { configRendering, keyRendering } from '../../../../daemon/cli/views/config.ts';
 import {
   changeRendering,
@@ -42,7 +42,7 @@ import { usageRendering } from '../../../../daemon/cli/views/usage.ts';
 import { verifiedRendering } from '../../../../daemon/cli/views/verified.ts';
 import type { EvalCaseView } from '../../../../protocols/api/eval.ts';
 import type { PeerView } from '../../../../protocols/api/operator.ts';
-import { eventIdOf, slotOf } from '../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../../../protocols/ids.ts';
 import { VERIFIED, VERIFIED_RANGE } from './fixture-audit.ts';
 import { APPROVALS, SESSION, SESSIONS, TOKENS } from './fixture-people.ts';
 import {
@@ -152,12 +152,12 @@ const SHOWN: Readonly<Record<string, (format: (typeof FORMATS)[number]) => Promi
   'usage-none': shown(usageRendering, { ...USAGE, by: 'day', lines: [] }),
   'dlq-ls': shown(deadLettersRendering, DEAD_LETTERS),
   'dlq-show': shown(deadLetterRendering, DEAD),
-  'dlq-retry': shown(changeRendering('retried'), { eventId: EVENT, slots: [slotOf('triage-general')] }),
-  'dlq-drop': shown(changeRendering('dropped'), { eventId: EVENT, slots: [slotOf('triage-general')] }),
+  'dlq-retry': shown(changeRendering('retried'), { eventId: EVENT, slots: [buildSlotId('triage-general')] }),
+  'dlq-drop': shown(changeRendering('dropped'), { eventId: EVENT, slots: [buildSlotId('triage-general')] }),
   'sessions-ls': shown(sessionsRendering, SESSIONS),
   'sessions-show': shown(sessionRendering, SESSION),
-  'sessions-pause': shown(orderedRendering, { order: 'pause', eventId: EVENT, slots: [slotOf('triage-general')] }),
-  'sessions-steer': shown(orderedRendering, { order: 'steer', eventId: EVENT, slots: [slotOf('triage-general')] }),
+  'sessions-pause': shown(orderedRendering, { order: 'pause', eventId: EVENT, slots: [buildSlotId('triage-general')] }),
+  'sessions-steer': shown(orderedRendering, { order: 'steer', eventId: EVENT, slots: [buildSlotId('triage-general')] }),
   'approvals-ls': shown(approvalsRendering, APPROVALS),
   'approvals-approve': shown(approvalRendering, {
     subject: 'acme/api#7',
@@ -247,7 +247,7 @@ const SHOWN: Readonly<Record<string, (format: (typeof FORMATS)[number]) => Promi
     flags: ['--mesh-port PORT'],
     variables: ['MINDMESH_MESH_LISTEN_PORT'],
   }),
-  'config-validate': shown(checkedRendering, {
+  'config-validate': shown(configValidationRendering, {
     valid: true,
     file: '/etc/mm.yaml',
     name: 'n',
@@ -291,7 +291,11 @@ test('cli / views / in a window ids are as short as tells them apart, and events
   const [first] = EVENTS;
   assert.ok(first);
   const ids = ['0badcafe-1111-aaaaaaaa', '0badcafe-2222-aaaaaaaa', '0badcafe-2222-bbbbbbbb'];
-  const events = ids.map((id) => ({ ...first, eventId: eventIdOf('github', id), subject: 'acme/a-long-name#12345' }));
+  const events = ids.map((id) => ({
+    ...first,
+    eventId: buildEventId('github', id),
+    subject: 'acme/a-long-name#12345',
+  }));
   const text = eventsRendering.table(events, { ...LOOK, width: 80, wide: false });
   const lines = text.trimEnd().split('\n');
   for (const line of lines) assert.ok(line.length <= 80, line);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ENVIRONMENT } from '../../../../daemon/config/environment.ts';
-import { settableKeys } from '../../../../daemon/config/keys.ts';
-import { valueAt } from '../../../../protocols/settings/tree.ts';
+import { listSettableKeys } from '../../../../daemon/config/keys.ts';
+import { getAtPath } from '../../../../protocols/settings/tree.ts';
 import { faultOf, settingsOf } from './loading.ts';
 
 /** Variables with names of their own, and the setting that each becomes. */
@@ -59,7 +59,7 @@ for (const { env, key, value } of CASES) {
   const given = Object.entries(env).map(([name, text]) => `${name}=${text}`);
   test(`config / environment / ${given.join(' ')} sets ${key}`, async () => {
     const { settings } = await settingsOf({ env });
-    assert.deepEqual(valueAt(settings, key.split('.')), value);
+    assert.deepEqual(getAtPath(settings, key.split('.')), value);
   });
 }
 
@@ -122,7 +122,7 @@ test('config / environment / what a Service named mindmesh injects sets nothing'
 });
 
 test('config / environment / every variable sets a known key, and no name of ours can be a Service’s', () => {
-  const keys = settableKeys().map(({ key }) => key);
+  const keys = listSettableKeys().map(({ key }) => key);
   assert.deepEqual(
     ENVIRONMENT.filter(({ key }) => !keys.includes(key)),
     [],

@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { cachedByStamp, stampOf } from '../../../../daemon/config/file-stamp.ts';
+import { cacheByStamp, computeFileStamp } from '../../../../daemon/config/file-stamp.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 
 const LATER = Date.now() + 3_600_000;
@@ -26,25 +26,25 @@ for (const [id, change] of Object.entries<(file: string) => void>({
 })) {
   test(`config / stamp / changes when a file is ${id}`, async (t) => {
     const file = newFile(t);
-    const before = stampOf([file], LATER);
-    assert.equal(stampOf([file], LATER), before);
+    const before = computeFileStamp([file], LATER);
+    assert.equal(computeFileStamp([file], LATER), before);
     await waitFor('the clock of files to move on', () => statSync(newFile(t)).ctimeMs > statSync(file).ctimeMs);
     change(file);
-    assert.notEqual(stampOf([file], LATER), before);
+    assert.notEqual(computeFileStamp([file], LATER), before);
   });
 }
 
 test('config / stamp / a file that has just changed has none, and no stamp lasts more than 30 s', (t) => {
   const file = newFile(t);
-  assert.equal(stampOf([file], statSync(file).ctimeMs + 100), undefined);
-  assert.notEqual(stampOf([file], LATER), stampOf([file], LATER + 30_000));
+  assert.equal(computeFileStamp([file], statSync(file).ctimeMs + 100), undefined);
+  assert.notEqual(computeFileStamp([file], LATER), computeFileStamp([file], LATER + 30_000));
 });
 
 test('config / stamp / a reader reads again after a change, without a stamp and after a failure', async () => {
   const stamps = ['a', 'a', 'b', undefined, undefined, 'fails', 'b', 'b'];
   let stamp: string | undefined;
   let reads = 0;
-  const read = cachedByStamp(
+  const read = cacheByStamp(
     () => stamp,
     async () => (stamp === 'fails' ? Promise.reject(new Error('unreadable')) : ++reads),
   );

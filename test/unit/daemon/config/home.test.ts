@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { settingsConcerns } from '../../../../daemon/config/concerns.ts';
-import { valueAt } from '../../../../protocols/settings/tree.ts';
+import { findSettingsConcerns } from '../../../../daemon/config/concerns.ts';
+import { getAtPath } from '../../../../protocols/settings/tree.ts';
 import { faultOf, filesOf, settingsOf } from './loading.ts';
 
 const env = { HOME: '/home/ada' };
@@ -20,7 +20,7 @@ const PATHS: readonly (readonly [yaml: string, key: string, path: string])[] = [
 ];
 for (const [yaml, key, path] of PATHS) {
   test(`config / home / ${yaml} sets ${key} to ${path}`, async () => {
-    assert.equal(valueAt((await settingsOf({ yaml, env })).settings, key.split('.')), path);
+    assert.equal(getAtPath((await settingsOf({ yaml, env })).settings, key.split('.')), path);
   });
 }
 
@@ -69,6 +69,6 @@ test('config / home / $HOME is the home, unless the node has its state in a fold
     assert.equal((await settingsOf({ env: given, files: existing() })).settings.node.dataDir, '/home/ada/x');
     const { settings } = await settingsOf({ env: given, files: existing(`/etc/mm/${home}`) });
     assert.equal(settings.node.dataDir, `/etc/mm/${home}/x`);
-    assert.match(settingsConcerns(settings)[0]?.problem ?? '', /^node\.dataDir is .* the name of a folder/);
+    assert.match(findSettingsConcerns(settings)[0]?.problem ?? '', /^node\.dataDir is .* the name of a folder/);
   }
 });

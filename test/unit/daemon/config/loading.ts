@@ -1,9 +1,9 @@
-import type { Files } from '../../../../daemon/config/files.ts';
+import type { ConfigFileSystem } from '../../../../daemon/config/files.ts';
 import { type LoadOptions, loadConfig, loadSettings } from '../../../../daemon/config/load.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 
 /** Files that exist only in a test: path → text, all of them 0600. */
-export function filesOf(texts: Readonly<Record<string, string | Buffer>>): Files {
+export function filesOf(texts: Readonly<Record<string, string | Buffer>>): ConfigFileSystem {
   return {
     read: async (path) => {
       const content = texts[path];

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
-import { FILES, type Files } from '../../../../daemon/config/files.ts';
+import { type ConfigFileSystem, REAL_FILE_SYSTEM } from '../../../../daemon/config/files.ts';
 import { readSecretFile } from '../../../../daemon/config/read-secret.ts';
 import { Secret } from '../../../../daemon/config/secret.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
@@ -122,7 +122,7 @@ const MODES: readonly { readonly mode: number; readonly gid: number; readonly ex
 ];
 for (const { mode, gid, exposed } of MODES) {
   test(`config / secret / mode ${mode.toString(8)} of group ${gid} is ${exposed ? 'refused' : 'taken'} by a process of group 5`, async () => {
-    const files: Files = {
+    const files: ConfigFileSystem = {
       read: async () => Buffer.from('s'),
       owner: async () => ({ mode: 0o100000 | mode, gid }),
       groups: () => [5],
@@ -143,16 +143,16 @@ test('config / secret / real files: what others can read is refused, also throug
   const [file, link] = [join(dir, 'key'), join(dir, 'link')];
   await writeFile(file, 'hunter2\n', { mode: 0o600 });
   await symlink(file, link);
-  assert.equal((await readSecretFile('key', link, FILES)).reveal(), 'hunter2');
+  assert.equal((await readSecretFile('key', link, REAL_FILE_SYSTEM)).reveal(), 'hunter2');
   await chmod(file, 0o644);
-  await assert.rejects(readSecretFile('key', link, FILES), (error) => hasCode(error, 'secret-exposed'));
+  await assert.rejects(readSecretFile('key', link, REAL_FILE_SYSTEM), (error) => hasCode(error, 'secret-exposed'));
 });
 
 test('config / secret / a changed file is taken over once the new value is known to be masked', async (t) => {
   const file = join(await mkdtemp(join(tmpdir(), 'mindmesh-secret-')), 'token');
   t.after(() => rm(dirname(file), { recursive: true, force: true }));
   await writeFile(file, 'the-old-one\n', { mode: 0o600 });
-  const secret = await readSecretFile('github.token', file, FILES, 'token');
+  const secret = await readSecretFile('github.token', file, REAL_FILE_SYSTEM, 'token');
   const known: string[] = [];
   const renew = () =>
     secret.renew((value) => {

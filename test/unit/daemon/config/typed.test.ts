@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { valueAt } from '../../../../protocols/settings/tree.ts';
+import { getAtPath } from '../../../../protocols/settings/tree.ts';
 import { faultOf, settingsOf } from './loading.ts';
 
 /** What people write, and how it is understood. */
@@ -35,7 +35,7 @@ const READ: readonly (readonly [yaml: string, key: string, value: unknown])[] = 
 for (const [yaml, key, value] of READ) {
   test(`config / typed / ${yaml.replaceAll('\n', ' ')}`, async () => {
     const { settings } = await settingsOf({ yaml: `${yaml}\n` });
-    assert.deepEqual(valueAt(settings, key.split('.')), value);
+    assert.deepEqual(getAtPath(settings, key.split('.')), value);
   });
 }
 
@@ -56,7 +56,7 @@ for (const [key, on, off] of SWITCHES) {
     const words = { on: on, yes: on, true: on, On: on, '"true"': on, off: off, no: off, false: off, '"No"': off };
     for (const [word, value] of Object.entries(words)) {
       const yaml = `${path.map((name) => `{ ${name}: `).join('')}${word}${' }'.repeat(path.length)}\n`;
-      assert.equal(valueAt((await settingsOf({ yaml })).settings, path), value, yaml);
+      assert.equal(getAtPath((await settingsOf({ yaml })).settings, path), value, yaml);
     }
   });
 }

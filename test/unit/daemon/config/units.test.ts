@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { bytesOf, formatDuration, parseDuration } from '../../../../daemon/config/units.ts';
+import { formatDuration, parseDuration, parseQuantity } from '../../../../daemon/config/units.ts';
 import { formatSize, parseSize } from '../../../../protocols/settings/size.ts';
 
 const DURATIONS: readonly (readonly [text: string, ms: number | undefined])[] = [
@@ -56,5 +56,5 @@ test('config / units / what is formatted reads back as the same number', () => {
 
 test('config / units / quantities are those of Kubernetes', () => {
   const quantities = { '4Gi': 2 ** 32, '512Mi': 2 ** 29, '1G': 1e9, '1000': 1_000, '1.5Ki': 1_536, '4000000000m': 4e6 };
-  for (const [quantity, bytes] of Object.entries(quantities)) assert.equal(bytesOf(quantity), bytes, quantity);
+  for (const [quantity, bytes] of Object.entries(quantities)) assert.equal(parseQuantity(quantity), bytes, quantity);
 });

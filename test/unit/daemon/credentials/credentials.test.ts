@@ -10,16 +10,16 @@ import { createOrgKey } from '../../../../daemon/credentials/org-key.ts';
 import { CredentialRecord } from '../../../../daemon/credentials/record.ts';
 import { CREDENTIAL_TYPES, type Credential, type RevocationClaims } from '../../../../protocols/credential.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { peerIdOf } from '../../../../protocols/ids.ts';
+import { parsePeerId } from '../../../../protocols/ids.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 import { seeded } from '../../../fakes/manual-runtime.ts';
 import { testOrg } from '../../../fakes/orgs.ts';
 
 const NOW = 1_800_000_000;
 const HOUR = 3_600;
-const SELF = peerIdOf(`12D3KooW${'s'.repeat(44)}`);
-const PEER = peerIdOf(`12D3KooW${'a'.repeat(44)}`);
-const OTHER = peerIdOf(`12D3KooW${'b'.repeat(44)}`);
+const SELF = parsePeerId(`12D3KooW${'s'.repeat(44)}`);
+const PEER = parsePeerId(`12D3KooW${'a'.repeat(44)}`);
+const OTHER = parsePeerId(`12D3KooW${'b'.repeat(44)}`);
 
 const folder = await mkdtemp(join(tmpdir(), 'mindmesh-credentials-'));
 after(() => rm(folder, { recursive: true }));

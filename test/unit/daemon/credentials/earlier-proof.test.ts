@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openEarlierProof } from '../../../../daemon/credentials/earlier-proof.ts';
+import { verifyStoredProof } from '../../../../daemon/credentials/earlier-proof.ts';
 import { signJwsWith } from '../../../../daemon/credentials/jws.ts';
-import { peerIdOf } from '../../../../protocols/ids.ts';
+import { parsePeerId } from '../../../../protocols/ids.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 import { testOrg } from '../../../fakes/orgs.ts';
 
 const NOW = 1_800_000_000;
 const DAY = 86_400;
-const PEER = peerIdOf(`12D3KooW${'a'.repeat(44)}`);
-const OTHER = peerIdOf(`12D3KooW${'b'.repeat(44)}`);
+const PEER = parsePeerId(`12D3KooW${'a'.repeat(44)}`);
+const OTHER = parsePeerId(`12D3KooW${'b'.repeat(44)}`);
 const TYPE = 'mesh-result+jwt';
 
 const globex = await testOrg('globex', NOW);
@@ -21,40 +21,40 @@ const parts = { keysOf, networkOf: () => 'mindmesh', verify: fakeIdentity(PEER).
 const expected = { type: TYPE, org: 'globex', peer: PEER, at: NOW * 1_000 };
 
 test('credentials / earlier proof / holds long after the credential has expired', async () => {
-  const opened = await openEarlierProof({ signed, credential }, expected, parts);
+  const opened = await verifyStoredProof({ signed, credential }, expected, parts);
   assert.deepEqual(Object(opened).claims, { answer: 42 });
 });
 
-const REFUSED: readonly [id: string, problem: RegExp, given: () => ReturnType<typeof openEarlierProof>][] = [
+const REFUSED: readonly [id: string, problem: RegExp, given: () => ReturnType<typeof verifyStoredProof>][] = [
   [
     'a credential that had expired by then',
     /was not valid then: it expired/,
-    () => openEarlierProof({ signed, credential }, { ...expected, at: (NOW + 2 * DAY) * 1_000 }, parts),
+    () => verifyStoredProof({ signed, credential }, { ...expected, at: (NOW + 2 * DAY) * 1_000 }, parts),
   ],
   [
     'a key that orgs.yaml does not have',
     /the org globex is not known here/,
-    () => openEarlierProof({ signed, credential }, expected, { ...parts, keysOf: () => [] }),
+    () => verifyStoredProof({ signed, credential }, expected, { ...parts, keysOf: () => [] }),
   ],
   [
     'the credential of another node',
     /issued to another node/,
-    () => openEarlierProof({ signed, credential }, { ...expected, peer: OTHER }, parts),
+    () => verifyStoredProof({ signed, credential }, { ...expected, peer: OTHER }, parts),
   ],
   [
     'a changed text',
     /another key signed it/,
-    () => openEarlierProof({ signed: signed.replace(/\.(.)/, '.f'), credential }, expected, parts),
+    () => verifyStoredProof({ signed: signed.replace(/\.(.)/, '.f'), credential }, expected, parts),
   ],
   [
     'a node of another org',
     /belongs to globex/,
-    () => openEarlierProof({ signed, credential }, { ...expected, org: 'initech' }, parts),
+    () => verifyStoredProof({ signed, credential }, { ...expected, org: 'initech' }, parts),
   ],
   [
     'a text of another type',
     /its type is not/,
-    () => openEarlierProof({ signed, credential }, { ...expected, type: 'mesh-offer+jwt' }, parts),
+    () => verifyStoredProof({ signed, credential }, { ...expected, type: 'mesh-offer+jwt' }, parts),
   ],
 ];
 for (const [id, problem, given] of REFUSED) {

@@ -3,19 +3,19 @@ import { copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promi
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { createInvite, type InviteText, parseInvite } from '../../../../daemon/credentials/invites.ts';
+import { createInvite, type InviteLink, parseInvite } from '../../../../daemon/credentials/invites.ts';
 import { signRevocations } from '../../../../daemon/credentials/issue.ts';
 import { Issuer, type PodReview } from '../../../../daemon/credentials/issuer.ts';
 import { joinOrg } from '../../../../daemon/credentials/join.ts';
 import { Membership, type MembershipOptions } from '../../../../daemon/credentials/membership.ts';
 import { MemberFileSchema, readIssuer, readRoot, writeOrgFile } from '../../../../daemon/credentials/org-files.ts';
-import { createOrg, memberOf, replaceIssuer, revoke } from '../../../../daemon/credentials/org-folder.ts';
+import { createOrg, issueMemberFile, replaceIssuer, revoke } from '../../../../daemon/credentials/org-folder.ts';
 import { claimPod, openPod } from '../../../../daemon/credentials/pods.ts';
 import { CredentialRecord } from '../../../../daemon/credentials/record.ts';
 import { enrolmentRoutes } from '../../../../daemon/http/routes/enrolment.ts';
-import { keyIdOf } from '../../../../protocols/credential.ts';
+import { computeKeyId } from '../../../../protocols/credential.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
-import { type PeerId, peerIdOf } from '../../../../protocols/ids.ts';
+import { type PeerId, parsePeerId } from '../../../../protocols/ids.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 import { ManualClock, manualRuntime } from '../../../fakes/manual-runtime.ts';
 import { serveRoutes } from '../../../support/http-servers.ts';
@@ -23,9 +23,9 @@ import { waitFor } from '../../../support/wait-for.ts';
 
 const NOW = 1_800_000_000;
 const HOUR_MS = 3_600_000;
-const ISSUER = peerIdOf(`12D3KooW${'s'.repeat(44)}`);
-const PEER = peerIdOf(`12D3KooW${'a'.repeat(44)}`);
-const OTHER = peerIdOf(`12D3KooW${'b'.repeat(44)}`);
+const ISSUER = parsePeerId(`12D3KooW${'s'.repeat(44)}`);
+const PEER = parsePeerId(`12D3KooW${'a'.repeat(44)}`);
+const OTHER = parsePeerId(`12D3KooW${'b'.repeat(44)}`);
 const RIGHTS = { roles: ['general' as const], cluster: 'eu', generals: ['*'] };
 const WELCOME = { network: 'mindmesh', peers: [`/ip4/127.0.0.1/tcp/7946/p2p/${ISSUER}`], secret: 'of the mesh' };
 
@@ -70,10 +70,10 @@ async function orgOf(t: TestContext) {
     return `${url}/enrol`;
   };
   const url = await serve();
-  const invite = async (ttl = 3_600): Promise<InviteText> => ({
+  const invite = async (ttl = 3_600): Promise<InviteLink> => ({
     url,
     token: await createInvite(dir, RIGHTS, NOW + ttl),
-    root: keyIdOf(key),
+    root: computeKeyId(key),
   });
   return { clock, dir, dirOf, first, invite, issuer, nodeOf, serve };
 }
@@ -100,7 +100,7 @@ test('enrolment / an invite works for one node, also after a restart of the issu
 test('enrolment / of nodes that use one invite at the same time, one gets in', async (t) => {
   const { invite } = await orgOf(t);
   const given = await invite();
-  const peers = [...'abcdefgh'].map((letter) => peerIdOf(`12D3KooW${letter.repeat(44)}`));
+  const peers = [...'abcdefgh'].map((letter) => parsePeerId(`12D3KooW${letter.repeat(44)}`));
   const joined = await Promise.allSettled(peers.map((peer) => joinOrg(given, fakeIdentity(peer))));
   assert.equal(joined.filter(({ status }) => status === 'fulfilled').length, 1);
 });
@@ -156,7 +156,7 @@ test('enrolment / a credential that ended while no issuer was there is renewed w
   await replaceIssuer(dir, NOW - 20 * day);
   const issuer = (await readIssuer(join(dir, 'issuer.json'))) ?? assert.fail();
   const expiredFor = async (peer: PeerId, days: number) => {
-    const member = await memberOf(issuer, { ...RIGHTS, sub: peer }, { now: NOW - (days + 1) * day, url });
+    const member = await issueMemberFile(issuer, { ...RIGHTS, sub: peer }, { now: NOW - (days + 1) * day, url });
     await mkdir(dirOf(peer), { recursive: true });
     await writeOrgFile(join(dirOf(peer), 'credential.json'), member);
     const { membership, clock } = await nodeOf(peer);
@@ -232,7 +232,7 @@ test('enrolment / a Pod joins with the token of its service account, which only 
     throw new MeshError('enrolment-refused', { problem: 'the token of this Pod is not valid' });
   };
   const rights = [{ serviceAccount: 'agents/mindmesh', roles: ['general' as const], generals: ['*'] }];
-  const issuerUrl = await serve({ cluster: 'talos', rights, secret: WELCOME.secret, accountOf });
+  const issuerUrl = await serve({ cluster: 'talos', rights, secret: WELCOME.secret, reviewToken: accountOf });
   const tokenFile = join(dirOf(ISSUER), 'token');
   const keys = [first.key];
   /** The mesh may refuse nodes without a credential, so a Pod must have its own when its start goes on. */
@@ -257,7 +257,7 @@ test('enrolment / after a stolen issuing key is replaced and revoked, issuers an
   const { clock, dir, dirOf, first, issuer, nodeOf, serve } = await orgOf(t);
   const rights = [{ serviceAccount: 'agents/mindmesh', roles: ['general' as const], generals: ['*'] }];
   const { secret } = WELCOME;
-  const issuerUrl = await serve({ cluster: 'talos', rights, secret, accountOf: async () => 'agents/mindmesh' });
+  const issuerUrl = await serve({ cluster: 'talos', rights, secret, reviewToken: async () => 'agents/mindmesh' });
   const tokenFile = join(dirOf(ISSUER), 'token');
   await writeFile(tokenFile, 'good');
   const pod = await nodeOf(PEER, { keys: [first.key], pod: { issuerUrl, tokenFile, secret } });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isDue } from '../../../../daemon/credentials/issue.ts';
+import { isRenewalDue } from '../../../../daemon/credentials/issue.ts';
 
 const HOUR = 3_600;
 const NOW = 1_000 * HOUR;
@@ -13,5 +13,5 @@ const CASES = [
 ];
 
 for (const { id, iat, due } of CASES) {
-  test(`credentials / renewal / ${id}`, () => assert.equal(isDue({ iat, exp: iat + 24 * HOUR }, NOW), due));
+  test(`credentials / renewal / ${id}`, () => assert.equal(isRenewalDue({ iat, exp: iat + 24 * HOUR }, NOW), due));
 }

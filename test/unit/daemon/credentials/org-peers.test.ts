@@ -13,8 +13,8 @@ import { createOrg, revoke } from '../../../../daemon/credentials/org-folder.ts'
 import { OrgPeers } from '../../../../daemon/credentials/org-peers.ts';
 import { CredentialRecord } from '../../../../daemon/credentials/record.ts';
 import { enrolmentRoutes } from '../../../../daemon/http/routes/enrolment.ts';
-import { keyIdOf } from '../../../../protocols/credential.ts';
-import { peerIdOf } from '../../../../protocols/ids.ts';
+import { computeKeyId } from '../../../../protocols/credential.ts';
+import { parsePeerId } from '../../../../protocols/ids.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 import { FakeNetwork } from '../../../fakes/fake-mesh.ts';
 import { manualRuntime, settled } from '../../../fakes/manual-runtime.ts';
@@ -23,7 +23,7 @@ import { waitFor } from '../../../support/wait-for.ts';
 
 const NOW = 1_800_000_000;
 const RIGHTS = { roles: ['general' as const], cluster: 'eu', generals: ['*'] };
-const peerNamed = (letter: string) => peerIdOf(`12D3KooW${letter.repeat(44)}`);
+const peerNamed = (letter: string) => parsePeerId(`12D3KooW${letter.repeat(44)}`);
 const REPLICAS = [...'xyz'].map(peerNamed);
 const NEW_NODES = [...'abcdef'].map((letter) => fakeIdentity(peerNamed(letter)));
 
@@ -59,7 +59,10 @@ async function replicasOf(t: TestContext) {
   }
   const [first, second, third] = replicas;
   assert.ok(first && second && third);
-  const invite = async () => ({ token: await createInvite(first.dir, RIGHTS, NOW + 3_600), root: keyIdOf(org.key) });
+  const invite = async () => ({
+    token: await createInvite(first.dir, RIGHTS, NOW + 3_600),
+    root: computeKeyId(org.key),
+  });
   return { network, first, second, third, replicas, invite, root: await readRoot(join(folder, 'org')) };
 }
 

@@ -5,10 +5,10 @@ import { signRevocations } from '../../../../daemon/credentials/issue.ts';
 import { createOrgKey, type OrgKey } from '../../../../daemon/credentials/org-key.ts';
 import { CredentialRecord } from '../../../../daemon/credentials/record.ts';
 import { RevokedNodes } from '../../../../daemon/credentials/revoked-nodes.ts';
-import { type PeerId, peerIdOf } from '../../../../protocols/ids.ts';
+import { type PeerId, parsePeerId } from '../../../../protocols/ids.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 
-const peerOf = (letter: string) => peerIdOf(`12D3KooW${letter.repeat(44)}`);
+const peerOf = (letter: string) => parsePeerId(`12D3KooW${letter.repeat(44)}`);
 const [A, B] = [peerOf('a'), peerOf('b')];
 
 async function listOf(key: OrgKey, seq: number, peers: PeerId[]) {

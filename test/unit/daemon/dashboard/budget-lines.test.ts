@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { configRows } from '../../../../daemon/config/view.ts';
-import { budgetLines } from '../../../../daemon/dashboard/page/parts/budget-lines.ts';
+import { buildConfigRows } from '../../../../daemon/config/view.ts';
+import { formatBudgets } from '../../../../daemon/dashboard/page/parts/budget-lines.ts';
 import { configOf } from '../config/loading.ts';
 
 async function linesOf(yaml: string) {
   const { settings, sources } = await configOf({ yaml });
-  return budgetLines(configRows(settings, sources));
+  return formatBudgets(buildConfigRows(settings, sources));
 }
 
 test('dashboard / budgets / every budget of the configuration is shown, as the API sends it', async () => {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { kindWords } from '../../../../daemon/dashboard/page/parts/words.ts';
-import { shownState } from '../../../../protocols/incomplete.ts';
+import { formatKind } from '../../../../daemon/dashboard/page/parts/words.ts';
+import { toDisplayState } from '../../../../protocols/incomplete.ts';
 
 test('dashboard / labels / kinds of event have the names that people know from GitHub', () => {
-  assert.deepEqual(['commit_graph', 'pr_created', 'issue_opened'].map(kindWords), [
+  assert.deepEqual(['commit_graph', 'pr_created', 'issue_opened'].map(formatKind), [
     'push',
     'PR created',
     'issue opened',
@@ -12,7 +12,7 @@ test('dashboard / labels / kinds of event have the names that people know from G
 });
 
 test('dashboard / labels / an event with both results and dead letters has partly failed', () => {
-  assert.equal(shownState('partly'), 'partly failed');
-  assert.equal(shownState('partly', 'partial'), 'partly failed');
-  assert.equal(shownState('dead'), 'dead');
+  assert.equal(toDisplayState('partly'), 'partly failed');
+  assert.equal(toDisplayState('partly', 'partial'), 'partly failed');
+  assert.equal(toDisplayState('dead'), 'dead');
 });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cutSummary, cutText } from '../../../../daemon/github/cut-text.ts';
+import { truncateBody, truncateCheckSummary } from '../../../../daemon/github/cut-text.ts';
 
 const LONG = 'code\n'.repeat(20_000);
 
-for (const cut of [cutText, cutSummary]) {
+for (const cut of [truncateBody, truncateCheckSummary]) {
   test(`github / ${cut.name} / leaves a text that fits, and never splits a character`, () => {
     assert.equal(cut('```\n価格🙂'), '```\n価格🙂');
     for (const lead of ['', 'a', 'ab', 'abc']) assert.match(cut(lead + '🙂'.repeat(40_000)), /^\w*🙂+\n\n… \(cut\)$/u);
@@ -18,5 +18,5 @@ for (const cut of [cutText, cutSummary]) {
 
 test('github / cutText / never makes prose of a code span, whose mentions are not defused', () => {
   const start = 'word '.repeat(11_990);
-  assert.equal(cutText(`${start}\`@octocat ${'and more '.repeat(20)}\``), `${start.trimEnd()}\n\n… (cut)`);
+  assert.equal(truncateBody(`${start}\`@octocat ${'and more '.repeat(20)}\``), `${start.trimEnd()}\n\n… (cut)`);
 });

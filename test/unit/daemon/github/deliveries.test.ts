@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { type TestContext, test } from 'node:test';
 import { Secret } from '../../../../daemon/config/secret.ts';
-import type { SweptHook } from '../../../../daemon/config/sections/sweep.ts';
+import type { SweepTarget } from '../../../../daemon/config/sections/sweep.ts';
 import { GitHubClient } from '../../../../daemon/github/client.ts';
 import { createDeliveries } from '../../../../daemon/github/deliveries.ts';
 import type { GitHubOptions } from '../../../../daemon/github/github-options.ts';
@@ -36,7 +36,7 @@ async function serverOf(t: TestContext, perPage: number) {
   return server;
 }
 
-const HOOKS: readonly { readonly hook: SweptHook; readonly name: string; readonly app?: true }[] = [
+const HOOKS: readonly { readonly hook: SweepTarget; readonly name: string; readonly app?: true }[] = [
   { hook: { repository: 'acme/app', hook: 77 }, name: 'acme/app#77' },
   { hook: { org: 'acme', hook: 77 }, name: 'acme#77' },
   { hook: { app: true }, name: 'app', app: true },

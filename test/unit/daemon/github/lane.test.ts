@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Lane } from '../../../../daemon/github/lane.ts';
+import { Throttle } from '../../../../daemon/github/lane.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 
 const STAYING = new AbortController().signal;
 
 /** Returns when each of `count` simultaneous requests starts, in milliseconds; each takes `takesMs`. */
 async function beginnings(
-  options: ConstructorParameters<typeof Lane>[0],
+  options: ConstructorParameters<typeof Throttle>[0],
   { count, takesMs }: { count: number; takesMs: number },
 ) {
   const runtime = manualRuntime();
-  const lane = new Lane(options, runtime);
+  const lane = new Throttle(options, runtime);
   const began: number[] = [];
   const work = () => {
     began.push(runtime.monotonic());
@@ -39,7 +39,7 @@ for (const { id, lane, count, takesMs, began } of CASES) {
 
 test('github / lane / an aborted request neither starts nor delays others, and a failed one frees its slot', async () => {
   const runtime = manualRuntime();
-  const lane = new Lane({ concurrency: 1, burst: 1, intervalMs: 1_000 }, runtime);
+  const lane = new Throttle({ concurrency: 1, burst: 1, intervalMs: 1_000 }, runtime);
   const leaving = new AbortController();
   const began: string[] = [];
   const work = (name: string) => async () => {

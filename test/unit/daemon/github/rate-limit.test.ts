@@ -102,7 +102,7 @@ for (const { id, request, answer, closed } of [
 ]) {
   test(`github / rate limit / ${id} stops only the requests that it is for`, () => {
     const limit = new RateLimit(manualRuntime({ wall: WALL }));
-    const waiting = new Map(REQUESTS.map((each) => [each, limit.reached(each)]));
+    const waiting = new Map(REQUESTS.map((each) => [each, limit.limitSignal(each)]));
     assert.throws(() => limit.update(answer, request), { code: 'github-rate-limited' });
     for (const [each, reached] of waiting) {
       const isClosed = closed.some((other) => other === each);

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkJob } from '../../../../daemon/kube/job-invariants.ts';
-import { jobManifest } from '../../../../daemon/kube/job-manifest.ts';
+import { buildJobManifest } from '../../../../daemon/kube/job-manifest.ts';
 import { EDITED, JOB_SETTINGS, jobOrder } from './kube-orders.ts';
 
-type Job = ReturnType<typeof jobManifest>;
+type Job = ReturnType<typeof buildJobManifest>;
 type PodSpec = Job['spec']['template']['spec'];
 
 function withPod(change: (spec: PodSpec) => object, settings = JOB_SETTINGS): unknown {
-  const job = jobManifest(jobOrder(), settings);
+  const job = buildJobManifest(jobOrder(), settings);
   const { template } = job.spec;
   const spec = { ...template.spec, ...change(template.spec) };
   return { ...job, spec: { ...job.spec, template: { ...template, spec } } };
@@ -26,12 +26,12 @@ function withEditor(fields: object): unknown {
 }
 
 test('kube / job invariants / accepts the Jobs that jobManifest builds', () => {
-  for (const settings of [JOB_SETTINGS, EDITED]) checkJob(jobManifest(jobOrder(), settings), jobOrder(), settings);
+  for (const settings of [JOB_SETTINGS, EDITED]) checkJob(buildJobManifest(jobOrder(), settings), jobOrder(), settings);
 });
 
 test('kube / job invariants / a Pod gets the Secrets of jobs.imagePullSecrets', () => {
   const settings = { ...JOB_SETTINGS, imagePullSecrets: ['registry', 'mirror'] };
-  const job = jobManifest(jobOrder(), settings);
+  const job = buildJobManifest(jobOrder(), settings);
   checkJob(job, jobOrder(), settings);
   assert.deepEqual(job.spec.template.spec.imagePullSecrets, [{ name: 'registry' }, { name: 'mirror' }]);
 });
@@ -100,7 +100,7 @@ test('kube / job invariants / refuses a secret in a file or variable without rep
   const [token = ''] = Object.values(secrets);
   for (const order of [jobOrder({ files: { 'container.sh': `curl ${token}` } }), jobOrder({ env: { KEY: token } })]) {
     assert.throws(
-      () => checkJob(jobManifest(order, JOB_SETTINGS), order, JOB_SETTINGS),
+      () => checkJob(buildJobManifest(order, JOB_SETTINGS), order, JOB_SETTINGS),
       ({ message }: Error) => message.includes('ANTHROPIC_AUTH_TOKEN') && !message.includes(token),
     );
   }

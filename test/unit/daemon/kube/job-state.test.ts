@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type JobObjects, lastWait, seenJob } from '../../../../daemon/kube/job-state.ts';
-import { SeenJobObjectSchema, type SeenPod, SeenPodSchema } from '../../../../daemon/kube/seen-objects.ts';
-import type { SeenJob } from '../../../../roles/ports/jobs.ts';
+import { type JobObjects, observeJob, trackWaitReason } from '../../../../daemon/kube/job-state.ts';
+import { KubeJobSchema, type KubePod, KubePodSchema } from '../../../../daemon/kube/seen-objects.ts';
+import type { ObservedJob } from '../../../../roles/ports/jobs.ts';
 import { EDITED } from './kube-orders.ts';
 
 const NAME = 'mm-0123456789abcdef0123-2';
@@ -16,11 +16,11 @@ const metadata = {
   labels: { 'mindmesh.dev/run': 'mm-0123456789abcdef0123', 'mindmesh.dev/attempt': '2' },
 };
 
-const job = (status: object = {}, spec: object = {}) => SeenJobObjectSchema.parse({ metadata, spec, status });
+const job = (status: object = {}, spec: object = {}) => KubeJobSchema.parse({ metadata, spec, status });
 const failed = (reason: string, message = '') =>
   job({ conditions: [{ type: 'Failed', status: 'True', reason, message }] });
 const pod = (status: object, fields: object = {}) =>
-  SeenPodSchema.parse({ metadata: { ...metadata, ...fields }, spec: { nodeName: 'worker-1' }, status });
+  KubePodSchema.parse({ metadata: { ...metadata, ...fields }, spec: { nodeName: 'worker-1' }, status });
 const agent = (state: object, phase = 'Pending') => pod({ phase, containerStatuses: [{ state }] });
 const ending = (state: object) => pod({ containerStatuses: [{ state }] }, { deletionTimestamp: BEGIN });
 const ended = (exitCode: number, fields: object = {}) =>
@@ -29,8 +29,8 @@ const ended = (exitCode: number, fields: object = {}) =>
 const cases: readonly {
   readonly id: string;
   readonly objects: JobObjects;
-  readonly seen: Partial<SeenJob>;
-  readonly says?: readonly [reason: NonNullable<SeenJob['problem']>['reason'], message: RegExp];
+  readonly seen: Partial<ObservedJob>;
+  readonly says?: readonly [reason: NonNullable<ObservedJob['problem']>['reason'], message: RegExp];
 }[] = [
   { id: 'just created', objects: { job: job() }, seen: { state: 'pending' } },
   {
@@ -65,7 +65,7 @@ const cases: readonly {
       pod: ended(128, { reason: 'StartError', message: 'failed to create containerd task: context deadline exceeded' }),
     },
     seen: { state: 'failed', exitCode: 128 },
-    says: ['lost', /could not begin it: failed to create containerd task/],
+    says: ['lost', /could not start it: failed to create containerd task/],
   },
   {
     id: 'its image lacks the program that starts the agent',
@@ -95,7 +95,7 @@ const cases: readonly {
     id: 'over its quota until the deadline',
     objects: { job: failed('DeadlineExceeded'), refusal: 'pods "x" is forbidden: exceeded quota: runs' },
     seen: { state: 'failed' },
-    says: ['unplaceable', /did not begin.*exceeded quota.*raise the ResourceQuota/],
+    says: ['unplaceable', /did not start.*exceeded quota.*raise the ResourceQuota/],
   },
   {
     id: 'its image is missing',
@@ -107,7 +107,7 @@ const cases: readonly {
     id: 'its image was missing until the deadline, and its Pod is gone',
     objects: { job: failed('DeadlineExceeded'), waited: { reason: 'image', message: 'no such image' } },
     seen: { state: 'failed' },
-    says: ['image', /did not begin before its deadline: no such image/],
+    says: ['image', /did not start before its deadline: no such image/],
   },
   {
     id: 'the image of its editor is missing',
@@ -171,13 +171,13 @@ const cases: readonly {
     id: 'its machine was drained, and its Pod was gone before its Job failed',
     objects: { job: failed('PodFailurePolicy', 'Pod a/x has condition DisruptionTarget matching FailJob rule') },
     seen: { state: 'failed' },
-    says: ['lost', /gave it up: Pod a\/x has condition DisruptionTarget/],
+    says: ['lost', /was evicted: Pod a\/x has condition DisruptionTarget/],
   },
   {
     id: 'its machine does not answer',
     objects: { job: job(), pod: pod({ phase: 'Running' }, { deletionTimestamp: '2026-01-31T10:09:00Z' }) },
     seen: { state: 'failed' },
-    says: ['lost', /worker-1 does not answer/],
+    says: ['lost', /worker-1 no longer responds/],
   },
   {
     id: 'its Pod is terminating and has time left',
@@ -188,7 +188,7 @@ const cases: readonly {
     id: 'its Pod was deleted',
     objects: { job: failed('BackoffLimitExceeded', 'Job has reached the specified backoff limit') },
     seen: { state: 'failed' },
-    says: ['lost', /removed its Pod/],
+    says: ['lost', /its Pod was deleted/],
   },
   {
     id: 'its Pod was deleted, and its agent exited when terminated',
@@ -200,19 +200,19 @@ const cases: readonly {
       ),
     },
     seen: { state: 'failed', exitCode: 1 },
-    says: ['lost', /removed its Pod/],
+    says: ['lost', /its Pod was deleted/],
   },
   {
     id: 'the node that created it was killed before releasing it',
     objects: { job: job({}, { suspend: true }) },
     seen: { state: 'failed' },
-    says: ['lost', /never begun/],
+    says: ['lost', /never started/],
   },
 ];
 
 for (const { id, objects, seen, says } of cases) {
   test(`kube / job state / ${id}: ${seen.state}`, () => {
-    const { problem, ...rest } = seenJob(objects, { now, settings: EDITED }) ?? {};
+    const { problem, ...rest } = observeJob(objects, { now, settings: EDITED }) ?? {};
     assert.deepEqual(rest, { name: NAME, run: 'mm-0123456789abcdef0123', attempt: 2, ...seen });
     assert.equal(problem?.reason, says?.[0]);
     if (says) assert.match(problem?.message ?? '', says[1]);
@@ -228,17 +228,17 @@ const MAKERS = [
 for (const { id, afterMs, isCreating, state } of MAKERS) {
   test(`kube / job state / being created by ${id}: ${state}`, () => {
     const context = { now: Date.parse(BEGIN) + afterMs, settings: EDITED, isCreating };
-    assert.equal(seenJob(suspended, context)?.state, state);
+    assert.equal(observeJob(suspended, context)?.state, state);
   });
 }
 
 test('kube / job state / a Job with another name belongs to no run, whatever its labels say', () => {
   const other = { ...job(), metadata: { ...job().metadata, name: 'copied-by-hand' } };
-  assert.equal(seenJob({ job: other }, { now, settings: EDITED }), undefined);
+  assert.equal(observeJob({ job: other }, { now, settings: EDITED }), undefined);
 });
 
 /** States of a Pod in the order in which the API server reports them. */
-const LIVES: readonly { readonly id: string; readonly pods: readonly SeenPod[]; readonly waits: boolean }[] = [
+const LIVES: readonly { readonly id: string; readonly pods: readonly KubePod[]; readonly waits: boolean }[] = [
   {
     id: 'its image was missing until the Pod was deleted',
     pods: [
@@ -258,7 +258,7 @@ const LIVES: readonly { readonly id: string; readonly pods: readonly SeenPod[]; 
 for (const { id, pods, waits } of LIVES) {
   test(`kube / job state / why a Pod waited / ${id}: ${waits ? 'remembered' : 'forgotten'}`, () => {
     let last: JobObjects['waited'];
-    for (const each of pods) last = lastWait(last, each, { settings: EDITED });
+    for (const each of pods) last = trackWaitReason(last, each, { settings: EDITED });
     assert.equal(last?.reason, waits ? 'image' : undefined);
   });
 }

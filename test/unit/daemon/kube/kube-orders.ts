@@ -1,11 +1,11 @@
 import type { JobSettings } from '../../../../daemon/kube/job-manifest.ts';
 import { RunIdSchema } from '../../../../protocols/run.ts';
-import type { JobOrder } from '../../../../roles/ports/jobs.ts';
+import type { JobSpec } from '../../../../roles/ports/jobs.ts';
 
 const run = RunIdSchema.parse('mm-0123456789abcdef0123');
 
 /** The order for a code run, as the host receives it. */
-export function jobOrder(fields: Partial<JobOrder> = {}): JobOrder {
+export function jobOrder(fields: Partial<JobSpec> = {}): JobSpec {
   return {
     name: `${run}-1`,
     run,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Claimant, claimOf, type Lease } from '../../../../daemon/kube/lease-claim.ts';
+import { buildLeaseClaim, type Claimant, type Lease } from '../../../../daemon/kube/lease-claim.ts';
 
 const claimant: Claimant = { self: 'ada', leaseMs: 15_000, unchangedMs: 0, now: Date.UTC(2026, 0, 31, 10) };
 const NOW = '2026-01-31T10:00:00.000000Z';
@@ -32,6 +32,6 @@ const cases: readonly {
 for (const { id, lease, unchangedMs = 0, claim } of cases) {
   test(`kube / lease / ${id}`, () => {
     const expected = claim && { holderIdentity: 'ada', leaseDurationSeconds: 15, renewTime: NOW, ...claim };
-    assert.deepEqual(claimOf(lease, { ...claimant, unchangedMs }), expected);
+    assert.deepEqual(buildLeaseClaim(lease, { ...claimant, unchangedMs }), expected);
   });
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isBlocking } from '../../../../daemon/kube/pod-in-way.ts';
-import { SeenPodSchema } from '../../../../daemon/kube/seen-objects.ts';
+import { isBlockingPod } from '../../../../daemon/kube/pod-in-way.ts';
+import { KubePodSchema } from '../../../../daemon/kube/seen-objects.ts';
 import { jobOrder } from './kube-orders.ts';
 
 const now = Date.parse('2026-01-31T10:00:00Z');
@@ -32,7 +32,7 @@ const cases: readonly Case[] = [
 
 for (const { id, run = OWN, attempt = 1, claim, phase = 'Running', until, is } of cases) {
   test(`kube / pod in way / ${id}: ${is}`, () => {
-    const pod = SeenPodSchema.parse({
+    const pod = KubePodSchema.parse({
       metadata: {
         name: 'p',
         resourceVersion: '1',
@@ -44,6 +44,6 @@ for (const { id, run = OWN, attempt = 1, claim, phase = 'Running', until, is } o
       spec: { volumes: [{ name: 'tmp' }, ...(claim ? [{ persistentVolumeClaim: { claimName: claim } }] : [])] },
       status: { phase },
     });
-    assert.equal(isBlocking(pod, order, now), is);
+    assert.equal(isBlockingPod(pod, order, now), is);
   });
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { refused, remedyFor } from '../../../../daemon/kube/refusals.ts';
+import { findRemedy, toClusterError } from '../../../../daemon/kube/refusals.ts';
 
 const status = (message: string) => JSON.stringify({ kind: 'Status', status: 'Failure', message });
 
@@ -51,7 +51,7 @@ const cases: readonly {
 
 for (const { id, answer, code, fix } of cases) {
   test(`kube / refusals / ${id}`, () => {
-    const error = refused('POST jobs', ...answer);
+    const error = toClusterError('POST jobs', ...answer);
     assert.equal(error.code, code);
     assert.match(error.fix, fix);
   });
@@ -70,6 +70,6 @@ const unscheduled: readonly (readonly [reason: string, fix: RegExp])[] = [
 
 for (const [reason, fix] of unscheduled) {
   test(`kube / refusals / the scheduler says: ${reason}`, () => {
-    assert.match(remedyFor(`0/2 nodes are available: ${reason}.`, ''), fix);
+    assert.match(findRemedy(`0/2 nodes are available: ${reason}.`, ''), fix);
   });
 }

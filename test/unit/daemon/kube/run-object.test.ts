@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RunObjectSchema, runManifest, statusChange } from '../../../../daemon/kube/run-object.ts';
-import { eventIdOf } from '../../../../protocols/ids.ts';
+import { buildRunManifest, buildStatusPatch, RunObjectSchema } from '../../../../daemon/kube/run-object.ts';
+import { buildEventId } from '../../../../protocols/ids.ts';
 import { RunTaskSchema } from '../../../../protocols/run.ts';
-import type { ShownRun } from '../../../../roles/ports/run-resources.ts';
+import type { RunResourceStatus } from '../../../../roles/ports/run-resources.ts';
 import { runNamed } from '../../../fakes/runs.ts';
 
 const repositories = {
@@ -23,28 +23,28 @@ const written = (change: object | undefined) =>
 
 test('kube / run object / the status shows the inputs of the agent and is written only when it changes', () => {
   const run = runNamed('r');
-  const common = { eventId: eventIdOf('test', '1'), run, task, attempt: 2, conditions: [] };
-  const shown: ShownRun = { ...common, phase: 'Running', message: 'At work.', job: `${run}-2` };
-  const manifest = runManifest(run, shown);
+  const common = { eventId: buildEventId('test', '1'), run, task, attempt: 2, conditions: [] };
+  const shown: RunResourceStatus = { ...common, phase: 'Running', message: 'At work.', job: `${run}-2` };
+  const manifest = buildRunManifest(run, shown);
   const placed = { namespace: 'runs', uid: 'u', resourceVersion: '1', creationTimestamp: '2026-01-31T09:00:00Z' };
   const object = (status: object) =>
     RunObjectSchema.parse({ ...manifest, metadata: { ...manifest.metadata, ...placed }, status });
   const times = { now, keepMs: 60_000 };
-  const status = Object(statusChange(shown, object({}), times));
+  const status = Object(buildStatusPatch(shown, object({}), times));
   const { contextVersion, promptModification, promptMode, retryCount, jobName, sessionId } = status;
   assert.deepEqual([contextVersion, promptModification, promptMode], [3, 'Be brief.', 'append']);
   assert.deepEqual([retryCount, jobName], [1, `${run}-2`]);
   assert.match(sessionId, /^[0-9a-f]{8}-[0-9a-f]{4}-4/);
-  assert.equal(statusChange(shown, object(written(status)), { ...times, now: now + 1 }), undefined);
+  assert.equal(buildStatusPatch(shown, object(written(status)), { ...times, now: now + 1 }), undefined);
 
-  const ended: ShownRun = { ...shown, phase: 'Succeeded', message: 'Done.', endedAt: now };
-  const done = written(statusChange(ended, object(written(status)), times));
+  const ended: RunResourceStatus = { ...shown, phase: 'Succeeded', message: 'Done.', endedAt: now };
+  const done = written(buildStatusPatch(ended, object(written(status)), times));
   assert.deepEqual([done.finishedAt, done.expireAt], ['2026-01-31T10:00:00.000Z', '2026-01-31T10:01:00.000Z']);
   const cleared = { ...ended, isCleared: true };
   const later = { ...times, now: now + 70_000 };
-  const clean = written(statusChange(cleared, object(done), later));
+  const clean = written(buildStatusPatch(cleared, object(done), later));
   assert.equal(clean.cleanupCompletedAt, '2026-01-31T10:01:10.000Z');
-  assert.equal(statusChange(cleared, object(clean), { ...later, now: later.now + 1 }), undefined);
+  assert.equal(buildStatusPatch(cleared, object(clean), { ...later, now: later.now + 1 }), undefined);
   const { expireAt, ...ofOlderSchema } = done;
-  assert.equal(statusChange(cleared, object(ofOlderSchema), later), undefined, 'the cluster would drop it again');
+  assert.equal(buildStatusPatch(cleared, object(ofOlderSchema), later), undefined, 'the cluster would drop it again');
 });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { abandoned, type SeenClaim } from '../../../../daemon/kube/workspaces.ts';
+import { findAbandonedClaims, type KubeClaim } from '../../../../daemon/kube/workspaces.ts';
 
 const DAY_MS = 86_400_000;
 const now = Date.parse('2026-01-31T10:00:00Z');
 const daysAgo = (days: number) => new Date(now - days * DAY_MS).toISOString();
-const claim = (name: string, created: number, used?: number): SeenClaim => {
+const claim = (name: string, created: number, used?: number): KubeClaim => {
   const annotations = used === undefined ? {} : { 'mindmesh.dev/used': daysAgo(used) };
   return { metadata: { name, creationTimestamp: daysAgo(created), annotations } };
 };
@@ -18,10 +18,10 @@ test('kube / workspaces / removes those unused for two weeks, except where an ag
     claim('new', 3),
     claim('left', 60, 15),
   ];
-  assert.deepEqual(abandoned(claims, new Set(['at work']), now), ['old', 'left']);
+  assert.deepEqual(findAbandonedClaims(claims, new Set(['at work']), now), ['old', 'left']);
 });
 
 test('kube / workspaces / keeps only the 50 most recently used', () => {
   const claims = Array.from({ length: 53 }, (_, index) => claim(`task-${index}`, 10, index / 10));
-  assert.deepEqual(abandoned(claims, new Set(['task-52']), now), ['task-50', 'task-51']);
+  assert.deepEqual(findAbandonedClaims(claims, new Set(['task-52']), now), ['task-50', 'task-51']);
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { endOfJob, type JobBounds } from '../../../../daemon/launcher/job-end.ts';
+import { describeJobEnd, type JobLimits } from '../../../../daemon/launcher/job-end.ts';
 
-const bounds: JobBounds = { deadlineMs: 7_200_000, memoryBytes: 2 ** 32, processes: 100, outputBytes: 2 ** 26 };
+const bounds: JobLimits = { deadlineMs: 7_200_000, memoryBytes: 2 ** 32, processes: 100, outputBytes: 2 ** 26 };
 const ran = { exitCode: null, hasRun: true };
 const CASES = [
   { id: 'successfully', end: { ...ran, exitCode: 0 }, state: 'succeeded', says: undefined },
@@ -38,7 +38,7 @@ const CASES = [
 for (const { id, end, says, ...expected } of CASES) {
   test(`launcher / end / a job that ends ${id}`, () => {
     const cut = 'cut' in expected ? expected.cut : undefined;
-    const { state, problem } = endOfJob(end, { cut, bounds, outputEnd: 'bwrap: no namespaces\n' });
+    const { state, problem } = describeJobEnd(end, { cut, bounds, outputEnd: 'bwrap: no namespaces\n' });
     assert.deepEqual(
       [state, problem?.reason],
       [says ? 'failed' : 'succeeded', 'reason' in expected ? expected.reason : undefined],

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isOwnAddress, listenError, listenMultiaddrs, withPeer } from '../../../../daemon/mesh/addresses.ts';
-import { peerIdOf } from '../../../../protocols/ids.ts';
+import { isOwnAddress, toListenError, toListenMultiaddrs, withPeer } from '../../../../daemon/mesh/addresses.ts';
+import { parsePeerId } from '../../../../protocols/ids.ts';
 
-const PEER = peerIdOf('12D3KooWHP1WuFQPoCpeLDyMudPEQfbx3PqgThENJg4Zx5bb2n2X');
+const PEER = parsePeerId('12D3KooWHP1WuFQPoCpeLDyMudPEQfbx3PqgThENJg4Zx5bb2n2X');
 
 const HOSTS: readonly { readonly host: string; readonly listens: readonly string[] }[] = [
   { host: '127.0.0.1', listens: ['/ip4/127.0.0.1/tcp/7946'] },
@@ -13,7 +13,7 @@ const HOSTS: readonly { readonly host: string; readonly listens: readonly string
   { host: 'node-1.example', listens: ['/dns4/node-1.example/tcp/7946'] },
 ];
 for (const { host, listens } of HOSTS) {
-  test(`mesh / addresses / host ${host}`, () => assert.deepEqual(listenMultiaddrs({ host, port: 7946 }), listens));
+  test(`mesh / addresses / host ${host}`, () => assert.deepEqual(toListenMultiaddrs({ host, port: 7946 }), listens));
 }
 
 const OWN: readonly {
@@ -51,6 +51,6 @@ const ERRORS: readonly { readonly text: string; readonly code: string }[] = [
 ];
 for (const { text, code } of ERRORS) {
   test(`mesh / addresses / an error like ${JSON.stringify(text.slice(-40))} is ${code}`, () => {
-    assert.equal(listenError({ host: '127.0.0.1', port: 80 }, new Error(text)).code, code);
+    assert.equal(toListenError({ host: '127.0.0.1', port: 80 }, new Error(text)).code, code);
   });
 }

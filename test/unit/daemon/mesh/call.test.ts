@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { callPeer, callProblem } from '../../../../daemon/mesh/call.ts';
+import { dialPeer, explainDialError } from '../../../../daemon/mesh/call.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 
@@ -14,13 +14,13 @@ test('mesh / call / dials addresses in turn until one answers, configured ones f
     if (dialled.length < 2) throw new Error('connect ECONNREFUSED');
   };
   const contact = { peer, listed: ['/dns4/a.example/tcp/1'], learnt: ['/ip4/10.0.0.1/tcp/1', '/ip4/10.0.0.2/tcp/1'] };
-  await callPeer(contact, signal, { dial, mayDial: () => true });
+  await dialPeer(contact, signal, { dial, mayDial: () => true });
   assert.deepEqual(dialled, ['/dns4/a.example/tcp/1', '/ip4/10.0.0.1/tcp/1']);
 });
 
 test('mesh / call / does not dial an announced name that resolves to an address outside the networks', async () => {
   const dial = () => assert.fail('dialled');
-  const call = callPeer({ peer, listed: [], learnt: ['/dns4/localhost/tcp/1'] }, signal, {
+  const call = dialPeer({ peer, listed: [], learnt: ['/dns4/localhost/tcp/1'] }, signal, {
     dial,
     mayDial: () => false,
   });
@@ -41,6 +41,6 @@ const PROBLEMS: readonly (readonly [Error, RegExp])[] = [
 ];
 for (const [error, expected] of PROBLEMS) {
   test(`mesh / call / ${error.name} ${error.message} means ${expected.source}`, () => {
-    assert.match(callProblem(error), expected);
+    assert.match(explainDialError(error), expected);
   });
 }

@@ -20,7 +20,7 @@ for (const { id, sentTo, heardAgo, neighbours, reached = false } of cases) {
     const author = new DirectReach(a, () => now);
     for (const [peer, ago] of Object.entries(heardAgo)) {
       now = -ago;
-      author.heard(peer);
+      author.recordDirect(peer);
     }
     now = 0;
     assert.equal(new DirectReach(b, () => now).hasReached(author.claim(sentTo), neighbours), reached);
@@ -39,9 +39,10 @@ for (const { id, said, ago = 0, isShared = false } of claims) {
   test(`mesh / direct reach / ${id}: ${isShared ? 'no gossip' : 'gossip'}`, () => {
     let now = 0;
     const same = new DirectReach(a, () => now);
-    for (const peer of [b, c]) same.heard(peer);
+    for (const peer of [b, c]) same.recordDirect(peer);
     const author = new DirectReach(a, () => now);
-    for (const [peer, claim] of Object.entries(said)) author.heard(peer, claim === 'same' ? same.claim([b, c]) : claim);
+    for (const [peer, claim] of Object.entries(said))
+      author.recordDirect(peer, claim === 'same' ? same.claim([b, c]) : claim);
     now = ago;
     assert.equal(author.isShared(author.claim([b, c]), [b, c]), isShared);
   });

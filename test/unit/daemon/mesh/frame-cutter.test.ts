@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FrameCutter, withPrefixes } from '../../../../daemon/mesh/frame-cutter.ts';
+import { FrameSplitter, joinFrames } from '../../../../daemon/mesh/frame-cutter.ts';
 
 const LIMITS = { frameBytes: 1_000, bufferedBytes: 2_000 };
 const FRAMES = [Buffer.from('one'), Buffer.alloc(300, 'x'), Buffer.from('z')];
 
 for (const size of [1, 2, 3, 4, 5, 7, 100, 1_000]) {
   test(`mesh / frame cutter / restores frames from chunks of ${size} bytes`, () => {
-    const bytes = withPrefixes(FRAMES);
-    const cutter = new FrameCutter(LIMITS);
+    const bytes = joinFrames(FRAMES);
+    const cutter = new FrameSplitter(LIMITS);
     const out: Uint8Array[] = [];
-    for (let at = 0; at < bytes.length; at += size) out.push(...cutter.take(bytes.subarray(at, at + size)));
+    for (let at = 0; at < bytes.length; at += size) out.push(...cutter.push(bytes.subarray(at, at + size)));
     assert.deepEqual(
       out.map((frame) => Buffer.from(frame).toString()),
       FRAMES.map((frame) => frame.toString()),
@@ -19,17 +19,17 @@ for (const size of [1, 2, 3, 4, 5, 7, 100, 1_000]) {
 }
 
 test('mesh / frame cutter / skips empty frames', () => {
-  const frames = new FrameCutter(LIMITS).take(withPrefixes([Buffer.alloc(0), Buffer.from('a')]));
+  const frames = new FrameSplitter(LIMITS).push(joinFrames([Buffer.alloc(0), Buffer.from('a')]));
   assert.deepEqual(frames.map(String), ['a']);
 });
 
 test('mesh / frame cutter / refuses an oversized frame as soon as its prefix arrives', () => {
-  const prefix = withPrefixes([Buffer.alloc(1_001)]).subarray(0, 4);
-  assert.throws(() => new FrameCutter(LIMITS).take(prefix), RangeError);
+  const prefix = joinFrames([Buffer.alloc(1_001)]).subarray(0, 4);
+  assert.throws(() => new FrameSplitter(LIMITS).push(prefix), RangeError);
 });
 
 test('mesh / frame cutter / refuses more bytes than the buffer may hold', () => {
-  const cutter = new FrameCutter({ ...LIMITS, frameBytes: 10_000 });
-  cutter.take(withPrefixes([Buffer.alloc(5_000)]).subarray(0, 1_900));
-  assert.throws(() => cutter.take(Buffer.alloc(200)), RangeError);
+  const cutter = new FrameSplitter({ ...LIMITS, frameBytes: 10_000 });
+  cutter.push(joinFrames([Buffer.alloc(5_000)]).subarray(0, 1_900));
+  assert.throws(() => cutter.push(Buffer.alloc(200)), RangeError);
 });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, beforeEach, test } from 'node:test';
 import { createKey, loadIdentity } from '../../../../daemon/mesh/identity.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
-import { peerIdOf } from '../../../../protocols/ids.ts';
+import { parsePeerId } from '../../../../protocols/ids.ts';
 
 let root: string;
 let count = 0;
@@ -109,7 +109,7 @@ test('mesh / identity / refuses signatures of invalid peer ids', async () => {
   const { identity } = await loadIdentity(file);
   const bytes = Buffer.from('head');
   for (const id of [`12D3KooW${'Z'.repeat(44)}`, 'QmYwAPJzv5CZsnA625s3Xf2nemtYgPpHdWEz79ojWnPbdG']) {
-    assert.equal(identity.verify(peerIdOf(id), bytes, identity.sign(bytes)), false);
+    assert.equal(identity.verify(parsePeerId(id), bytes, identity.sign(bytes)), false);
   }
 });
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ENOUGH_CONNECTIONS, IdlePeers } from '../../../../daemon/mesh/idle.ts';
+import { CONNECTIONS_LOW_WATER, IdlePeers } from '../../../../daemon/mesh/idle.ts';
 import type { PeerId } from '../../../../protocols/ids.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
@@ -19,7 +19,7 @@ function setUp(count: number) {
       isOnlyOutbound: (peer) => peers.indexOf(peer) % 3 !== 0,
       hangUp: (peer) => open.delete(peer),
     },
-    contacts: { kept: () => new Set(peers.filter((_, i) => i % 3 === 1)) },
+    contacts: { persistentPeers: () => new Set(peers.filter((_, i) => i % 3 === 1)) },
     runtime,
   });
   idle.start();
@@ -27,16 +27,16 @@ function setUp(count: number) {
 }
 
 test('mesh / idle / keeps all connections while there are few', async () => {
-  const { runtime, open } = setUp(ENOUGH_CONNECTIONS);
+  const { runtime, open } = setUp(CONNECTIONS_LOW_WATER);
   await runtime.advance(60 * MINUTE);
-  assert.equal(open.size, ENOUGH_CONNECTIONS);
+  assert.equal(open.size, CONNECTIONS_LOW_WATER);
 });
 
 test('mesh / idle / among many, closes those that this node opened for finished work', async () => {
   const { runtime, peers, open, idle } = setUp(60);
   const busy = peers[2] as PeerId;
   for (let i = 0; i < 10; i++) {
-    idle.used(busy);
+    idle.markUsed(busy);
     await runtime.advance(MINUTE);
   }
   const left = peers.filter((_, i) => i % 3 !== 2 || i === 2);

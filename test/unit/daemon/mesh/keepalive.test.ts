@@ -26,7 +26,7 @@ function setUp() {
   keepalive.start();
   const hearFor = async (seconds: number) => {
     for (let past = 0; past < seconds; past += 5) {
-      keepalive.heard(PEER);
+      keepalive.markHeard(PEER);
       await runtime.advance(5_000);
     }
   };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Connections } from '../../../../daemon/mesh/connections.ts';
-import { Keeper } from '../../../../daemon/mesh/keeper.ts';
+import { PeerConnector } from '../../../../daemon/mesh/keeper.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import type { PeerId } from '../../../../protocols/ids.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
@@ -16,16 +16,16 @@ const MINUTE = 60_000;
 function setUp({ kept = [] as readonly PeerId[] } = {}) {
   const runtime = manualRuntime();
   const dialled: PeerId[] = [];
-  const keeper = new Keeper(
+  const keeper = new PeerConnector(
     { self: SELF },
     {
       contacts: {
-        kept: () => new Set(kept),
+        persistentPeers: () => new Set(kept),
         find: (peer) => ({ peer, listed: [], learnt: [ADDRESS] }),
         isListed: () => false,
       },
       connections: new Connections({ self: SELF }, { runtime }),
-      admission: { mayBelong: () => true, undialledFor: () => 0 },
+      admission: { mayBelong: () => true, dialBlockRemainingMs: () => 0 },
       runtime,
       meter: { count: () => undefined, observe: () => undefined },
       dial: async ({ peer }) => {
@@ -62,7 +62,7 @@ test('mesh / keeper / dials a peer at once when there is work, and until the wor
 
 test('mesh / keeper / dials a peer that cannot reach this node and asks to be dialled', async () => {
   const { keeper, runtime, dialled } = setUp();
-  keeper.answer(FAR);
+  keeper.dialBack(FAR);
   await runtime.advance(1_000);
   assert.equal(dialled[0], FAR);
 });

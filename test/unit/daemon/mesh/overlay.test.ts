@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { Headscale } from '../../../../daemon/mesh/overlay/headscale.ts';
 import { type ControlServer, MachineList } from '../../../../daemon/mesh/overlay/machine-list.ts';
-import { nodesAmong } from '../../../../daemon/mesh/overlay/machines.ts';
+import { selectNodeAddresses } from '../../../../daemon/mesh/overlay/machines.ts';
 import { Overlay } from '../../../../daemon/mesh/overlay/overlay.ts';
 import { Tailscaled } from '../../../../daemon/mesh/overlay/tailscaled.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
@@ -34,7 +34,7 @@ describe('mesh / overlay / machines', () => {
   for (const [name, [given, addresses]] of Object.entries(MACHINES)) {
     test(name, () => {
       assert.deepEqual(
-        nodesAmong([given], wanted),
+        selectNodeAddresses([given], wanted),
         addresses.map((host) => ({ host, port: 7946 })),
       );
     });
@@ -60,7 +60,7 @@ describe('mesh / overlay / list', () => {
       },
     };
     const list = new MachineList(server, { runtime });
-    const addresses = async () => (await list.refreshed()).flatMap((each) => each.addresses);
+    const addresses = async () => (await list.getFresh()).flatMap((each) => each.addresses);
     return {
       list,
       runtime,
@@ -109,9 +109,9 @@ describe('mesh / overlay / list', () => {
     const servers = [{ name: 'server', machines: async () => machines }];
     const options = { org: 'acme', tags: wanted.tags, port: 7946, borderPort: 7947 };
     const overlay = new Overlay(options, { servers, runtime: manualRuntime() });
-    assert.deepEqual(overlay.bordersOf('globex'), []);
+    assert.deepEqual(overlay.findBorders('globex'), []);
     assert.deepEqual(await overlay.sources()[0]?.addresses(), [{ host: '100.64.0.4', port: 7946 }]);
-    assert.deepEqual(overlay.bordersOf('globex'), [{ host: '100.64.0.2', port: 7947 }]);
+    assert.deepEqual(overlay.findBorders('globex'), [{ host: '100.64.0.2', port: 7947 }]);
   });
 });
 

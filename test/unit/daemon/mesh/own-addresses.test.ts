@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { NetworkInterfaceInfo } from 'node:os';
 import { test } from 'node:test';
-import { type AddressSources, MAX_ADDRESSES, ownAddresses } from '../../../../daemon/mesh/own-addresses.ts';
+import { type AddressSources, computeOwnAddresses, MAX_ADDRESSES } from '../../../../daemon/mesh/own-addresses.ts';
 
 const v4 = (address: string, internal = false): NetworkInterfaceInfo =>
   ({ address, internal, family: 'IPv4', netmask: '', mac: '', cidr: null }) as const;
@@ -66,10 +66,11 @@ const cases: readonly Case[] = [
 ];
 
 for (const { id, sources, announced } of cases) {
-  test(`mesh / own addresses / ${id}`, () => assert.deepEqual(ownAddresses({ ...SERVER, ...sources }), announced));
+  test(`mesh / own addresses / ${id}`, () =>
+    assert.deepEqual(computeOwnAddresses({ ...SERVER, ...sources }), announced));
 }
 
 test('mesh / own addresses / are limited to what a peer tries', () => {
   const eth0 = Array.from({ length: 30 }, (_, i) => v4(`10.0.0.${i + 1}`));
-  assert.equal(ownAddresses({ ...SERVER, interfaces: { eth0 } }).length, MAX_ADDRESSES);
+  assert.equal(computeOwnAddresses({ ...SERVER, interfaces: { eth0 } }).length, MAX_ADDRESSES);
 });

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  type Candidate,
-  preferConnection,
+  type ConnectionCandidate,
+  findSurplusConnections,
+  pickPreferredConnection,
   SIMULTANEOUS_MS,
-  surplusConnections,
 } from '../../../../daemon/mesh/prefer-connection.ts';
 
-interface Named extends Candidate {
+interface Named extends ConnectionCandidate {
   readonly id: string;
 }
 
@@ -77,9 +77,9 @@ const CASES: readonly {
 
 for (const { id, candidates, smaller, kept, surplus } of CASES) {
   test(`mesh / prefer connection / ${id}`, () => {
-    assert.equal(preferConnection(candidates, smaller)?.id, kept);
+    assert.equal(pickPreferredConnection(candidates, smaller)?.id, kept);
     assert.deepEqual(
-      surplusConnections(candidates, smaller).map((one) => one.id),
+      findSurplusConnections(candidates, smaller).map((one) => one.id),
       surplus,
     );
   });
@@ -90,8 +90,8 @@ test('mesh / prefer connection / both sides keep the same one, in whatever order
     [0, 30],
     [30, 0],
   ] as const) {
-    const mine = preferConnection([outbound('by smaller', first), inbound('by larger', second)], true);
-    const theirs = preferConnection([inbound('by smaller', second), outbound('by larger', first)], false);
+    const mine = pickPreferredConnection([outbound('by smaller', first), inbound('by larger', second)], true);
+    const theirs = pickPreferredConnection([inbound('by smaller', second), outbound('by larger', first)], false);
     assert.equal(mine?.id, theirs?.id);
   }
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { capAnswer } from '../../../../daemon/model/answer-cap.ts';
+import { capOutputTokens } from '../../../../daemon/model/answer-cap.ts';
 import type { WirePath } from '../../../../roles/ports/run-models.ts';
 
 interface Case {
@@ -45,6 +45,6 @@ const CASES: readonly Case[] = [
 ];
 for (const { id, protocol, body = {}, isOpenAi = false, capped } of CASES) {
   test(`model / answer cap / ${id}`, () => {
-    assert.deepEqual(capAnswer(protocol, { ...body }, 5_000, isOpenAi), capped);
+    assert.deepEqual(capOutputTokens(protocol, { ...body }, 5_000, isOpenAi), capped);
   });
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as z from 'zod';
 import { readForm } from '../../../../daemon/model/read-form.ts';
-import { plainSchemaOf, strictSchemaOf } from '../../../../daemon/model/strict-schema.ts';
+import { toAnthropicSchema, toStrictSchema } from '../../../../daemon/model/strict-schema.ts';
 import { FindingSchema } from '../../../../protocols/result.ts';
 
 const SCHEMA = z.object({ findings: z.array(FindingSchema) });
@@ -35,11 +35,11 @@ test('model / forms / a fenced answer is found after prose with braces', () => {
 test('model / forms / bounds that a server does not accept are stated in the description', () => {
   const schema = z.object({ wants: z.array(z.string().max(80)).max(20).describe('Files.'), count: z.int() });
   const items = { type: 'string', description: 'maxLength: 80' };
-  assert.deepEqual(plainSchemaOf(schema).properties, {
+  assert.deepEqual(toAnthropicSchema(schema).properties, {
     wants: { type: 'array', items, description: 'Files. (maxItems: 20)' },
     count: { type: 'integer' },
   });
-  assert.deepEqual(Object(strictSchemaOf(schema).properties).wants, {
+  assert.deepEqual(Object(toStrictSchema(schema).properties).wants, {
     type: 'array',
     items,
     maxItems: 20,

@@ -4,7 +4,7 @@ import http, { type ServerResponse } from 'node:http';
 import { type AddressInfo, connect, createServer as createRelay } from 'node:net';
 import { mock, type TestContext, test } from 'node:test';
 import { modelSection } from '../../../../daemon/config/sections/model.ts';
-import { isSilence, spentTokensOf } from '../../../../roles/ports/model-provider.ts';
+import { getSpentTokens, isIdleTimeout } from '../../../../roles/ports/model-provider.ts';
 import { choiceOf } from '../../../fakes/governed.ts';
 import {
   ANSWERS,
@@ -89,9 +89,9 @@ for (const protocol of PROTOCOL_NAMES) {
     response.write([first, ...rest.slice(0, 4)].join(''));
     await pass(2 * MINUTE_MS);
     const error = await failure;
-    assert.deepEqual([isSilence(error), requests.length], [true, 1]);
+    assert.deepEqual([isIdleTimeout(error), requests.length], [true, 1]);
     assert.match(error.fix, /model\.timeout/);
-    const { promptTokens = 0, completionTokens = 0 } = spentTokensOf(error) ?? {};
+    const { promptTokens = 0, completionTokens = 0 } = getSpentTokens(error) ?? {};
     assert.ok(promptTokens > 0 && completionTokens > 1, JSON.stringify(error.facts));
     await closed;
   });
@@ -118,7 +118,7 @@ test('model / long waits / calls that fell silent or were ended do not pause the
     const failure = failureOf(provider.complete({ ...CALL, model: 'slow', signal: deadline.signal }));
     await arrival.promise;
     await end();
-    assert.ok(spentTokensOf(await failure), 'the server may have worked');
+    assert.ok(getSpentTokens(await failure), 'the server may have worked');
     assert.deepEqual(answerOf(await provider.complete(CALL)), VALUE);
   }
 });

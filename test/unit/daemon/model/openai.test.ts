@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it, test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import { Secret } from '../../../../daemon/config/secret.ts';
-import { modelsOf } from '../../../../daemon/model/try-provider.ts';
+import { fetchModelIds } from '../../../../daemon/model/try-provider.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { type Answer, AnswerSchema } from '../../../../protocols/result.ts';
-import type { Form, Message, Model } from '../../../../roles/ports/model.ts';
+import type { Message, Model, OutputFormat } from '../../../../roles/ports/model.ts';
 import { type CountingMeter, countingMeter, type ManualRuntime, manualRuntime } from '../../../fakes/manual-runtime.ts';
 import { ANSWER } from '../../../fakes/scripted-model.ts';
 import { type BrokenServer, brokenServer, HEAD } from '../../../support/broken-server.ts';
@@ -16,7 +16,7 @@ import { waitFor } from '../../../support/wait-for.ts';
 const KEY = 'sk-test-0123456789abcdef';
 const GOOD = JSON.stringify(ANSWER);
 const never = new AbortController().signal;
-const form: Form<Answer> = { name: 'answer', schema: AnswerSchema };
+const form: OutputFormat<Answer> = { name: 'answer', schema: AnswerSchema };
 const messages: readonly Message[] = [
   { role: 'system', text: 'You are a test.' },
   { role: 'user', text: 'Look at this.' },
@@ -102,7 +102,7 @@ describe('model / openai / a server that answers', () => {
     await failureOf(model);
     assert.match(apiKey.state.refusal ?? '', /401 Incorrect API key provided: \*\*\*/);
     assert.equal(model.problem, undefined, 'it would outlast a new key');
-    await modelsOf({ name: 'openai', provider: 'openai', baseUrl: url(), apiKey }, 'gpt-4o-mini');
+    await fetchModelIds({ name: 'openai', provider: 'openai', baseUrl: url(), apiKey }, 'gpt-4o-mini');
     assert.ok(apiKey.state.refusal);
     server.reset().on({ userMessage: /./ }, { content: GOOD });
     await ask(model);
@@ -173,14 +173,14 @@ describe('model / openai / a server that answers', () => {
     it(`model / openai / an answer that ${what} is requested again with a higher limit`, async () => {
       server.on({ userMessage: /./, predicate: (request) => request.max_tokens === 500 }, cut(content));
       server.on({ userMessage: /./ }, { content: GOOD });
-      assert.deepEqual((await ask(modelAt(url(), { mostTokens: 2_000 }))).value, ANSWER);
+      assert.deepEqual((await ask(modelAt(url(), { retryMaxTokens: 2_000 }))).value, ANSWER);
       assert.deepEqual(limits(), [500, 2_000]);
     });
   }
 
   it('model / openai / an answer that is cut twice is model-cut, without a third attempt', async () => {
     server.on({ userMessage: /./ }, cut(GOOD.slice(0, 60)));
-    const error = await failureOf(modelAt(url(), { mostTokens: 2_000 }));
+    const error = await failureOf(modelAt(url(), { retryMaxTokens: 2_000 }));
     assert.deepEqual([error.code, error.retryable], ['model-cut', false]);
     assert.match(error.message, /does not fit into 2000 tokens/);
     assert.deepEqual(limits(), [500, 2_000]);
@@ -197,7 +197,7 @@ describe('model / openai / a server that answers', () => {
     const isMore = (request: object) => 'max_tokens' in request && request.max_tokens !== 500;
     server.on({ userMessage: /./, predicate: isMore }, { error: { message, param: 'max_tokens' }, status: 400 });
     server.on({ userMessage: /./ }, cut(''));
-    const error = await failureOf(modelAt(url(), { mostTokens: 2_000 }));
+    const error = await failureOf(modelAt(url(), { retryMaxTokens: 2_000 }));
     assert.deepEqual([error.code, error.facts.limit], ['model-cut', 500]);
     assert.deepEqual(limits(), [500, 2_000], 'the parameter is not unknown');
   });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { urlOf } from '../../../../daemon/model/addresses.ts';
-import { isPromptDropped } from '../../../../daemon/model/dropped-prompt.ts';
-import { protocolOf } from '../../../../daemon/model/protocols.ts';
+import { buildProviderUrl } from '../../../../daemon/model/addresses.ts';
+import { isPromptTruncated } from '../../../../daemon/model/dropped-prompt.ts';
+import { resolveProtocol } from '../../../../daemon/model/protocols.ts';
 import type { Message } from '../../../../roles/ports/model.ts';
-import { type Completion, contextOverflowOf, spentTokensOf } from '../../../../roles/ports/model-provider.ts';
+import { type Completion, getContextOverflow, getSpentTokens } from '../../../../roles/ports/model-provider.ts';
 import { anthropic } from '../../../support/model-servers/anthropic.ts';
 import { deepSeek } from '../../../support/model-servers/deepseek.ts';
 import { gemini } from '../../../support/model-servers/gemini.ts';
@@ -156,8 +156,8 @@ for (const [id, [status, body, contextTokens]] of Object.entries(OVERFLOWS)) {
   test(`model / habits / a prompt that exceeds the context is recognised: ${id}`, async (t) => {
     const { url, requests } = await answering(t, body, status);
     const error = await failureOf(providerAt(url).complete(CALL));
-    assert.deepEqual(contextOverflowOf(error), contextTokens === undefined ? {} : { contextTokens });
-    assert.deepEqual([requests.length, spentTokensOf(error)], [1, undefined]);
+    assert.deepEqual(getContextOverflow(error), contextTokens === undefined ? {} : { contextTokens });
+    assert.deepEqual([requests.length, getSpentTokens(error)], [1, undefined]);
   });
 }
 
@@ -169,7 +169,7 @@ const CODE = Array.from(
 test('model / habits / an answer to a prompt that Ollama has cut is an overflow, and is paid', async (t) => {
   const call = { ...CALL, messages: [{ role: 'user', text: CODE }] } as const;
   const error = await failureOf(providerAt((await serve(t, ollamaWith(4_096))).url).complete(call));
-  assert.deepEqual([contextOverflowOf(error), spentTokensOf(error)?.promptTokens], [{}, 2_050]);
+  assert.deepEqual([getContextOverflow(error), getSpentTokens(error)?.promptTokens], [{}, 2_050]);
   assert.match(error.fix, /OLLAMA_CONTEXT_LENGTH/);
   assert.deepEqual(answerOf(await providerAt((await serve(t, ollamaWith(8_192))).url).complete(call)), VALUE);
 });
@@ -184,7 +184,10 @@ const WHOLE_PROMPTS: Readonly<Record<string, readonly [text: string, promptToken
 };
 for (const [id, [text, promptTokens, cachedTokens = 0]] of Object.entries(WHOLE_PROMPTS)) {
   test(`model / habits / few tokens are no sign of a cut prompt: ${id}`, () => {
-    assert.equal(isPromptDropped([{ role: 'user', text }], { promptTokens, cachedTokens, completionTokens: 1 }), false);
+    assert.equal(
+      isPromptTruncated([{ role: 'user', text }], { promptTokens, cachedTokens, completionTokens: 1 }),
+      false,
+    );
   });
 }
 
@@ -231,7 +234,7 @@ for (const [id, status, body, code, problem] of FAILURES) {
   test(`model / habits / ${id} is ${code}, with the server’s words`, async (t) => {
     const { url, requests } = await answering(t, body, status);
     const error = await failureOf(providerAt(url).complete(CALL));
-    assert.deepEqual([error.code, requests.length, spentTokensOf(error)?.completionTokens ?? 0], [code, 1, 0]);
+    assert.deepEqual([error.code, requests.length, getSpentTokens(error)?.completionTokens ?? 0], [code, 1, 0]);
     assert.match(error.message, problem);
   });
 }
@@ -452,7 +455,10 @@ const ADDRESSES = [
 for (const [baseUrl, protocol, path] of ADDRESSES) {
   test(`model / habits / ${baseUrl} is asked by ${protocol}`, () => {
     const provider = { provider: 'openai', baseUrl } as const;
-    assert.deepEqual([protocolOf(provider), urlOf(provider, '/x').href], [protocol, new URL(path, baseUrl).href]);
+    assert.deepEqual(
+      [resolveProtocol(provider), buildProviderUrl(provider, '/x').href],
+      [protocol, new URL(path, baseUrl).href],
+    );
   });
 }
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
-import { eventsOrBody } from '../../../../daemon/model/server-events.ts';
-import { MAX_ANSWER_BYTES } from '../../../../daemon/model/watched-request.ts';
-import { isSilence, spentTokensOf } from '../../../../roles/ports/model-provider.ts';
+import { readEventsOrBody } from '../../../../daemon/model/server-events.ts';
+import { MAX_RESPONSE_BYTES } from '../../../../daemon/model/watched-request.ts';
+import { getSpentTokens, isIdleTimeout } from '../../../../roles/ports/model-provider.ts';
 import { DONE, dataEvent, typedEvent } from '../../../support/model-servers/streams.ts';
 import {
   ANSWERS,
@@ -68,7 +68,7 @@ for (const protocol of PROTOCOL_NAMES) {
     );
     for (const _ of lengths) {
       const error = await failureOf(providerAt(url, { protocol }).complete(CALL));
-      assert.deepEqual([error.code, isSilence(error)], ['model-unavailable', false]);
+      assert.deepEqual([error.code, isIdleTimeout(error)], ['model-unavailable', false]);
       assert.match(error.message, /broke off/);
     }
     assert.equal(requests.length, lengths.length, 'none is sent twice');
@@ -80,7 +80,7 @@ for (const protocol of PROTOCOL_NAMES) {
     });
     const error = await failureOf(providerAt(url, { protocol }).complete(CALL));
     assert.deepEqual([error.code, requests.length], ['model-unavailable', 1]);
-    const { promptTokens = 0, completionTokens = 0 } = spentTokensOf(error) ?? {};
+    const { promptTokens = 0, completionTokens = 0 } = getSpentTokens(error) ?? {};
     assert.ok(promptTokens > 0 && completionTokens >= 12, JSON.stringify(error.facts));
   });
 
@@ -154,7 +154,7 @@ for (const [protocol, id, last, code, problem] of MIDSTREAM) {
     const error = await failureOf(providerAt(url, { protocol }).complete(CALL));
     assert.deepEqual([error.code, requests.length], [code, 1]);
     assert.match(error.message, problem);
-    assert.ok(spentTokensOf(error));
+    assert.ok(getSpentTokens(error));
   });
 }
 
@@ -184,7 +184,7 @@ test('model / streams / events are the same however the bytes are split, with an
     const chunks = Array.from({ length: Math.ceil(bytes.length / size) }, (_, at) =>
       bytes.subarray(at * size, (at + 1) * size),
     );
-    assert.deepEqual(await Array.fromAsync(eventsOrBody(ReadableStream.from(chunks))), [
+    assert.deepEqual(await Array.fromAsync(readEventsOrBody(ReadableStream.from(chunks))), [
       { event: '{"a":\n"🦀"}' },
       { event: 'last' },
     ]);
@@ -205,5 +205,5 @@ test('model / streams / an endless answer is given up at the byte limit', async 
   const { reading, tokens } = await providerAt(url).complete(CALL);
   assert.deepEqual(reading, { ok: false, problem: 'the answer is longer than 64 MiB' });
   assert.equal(tokens?.completionTokens, CALL.maxTokens);
-  assert.ok((await sent.promise) < MAX_ANSWER_BYTES * 2, 'the connection is closed');
+  assert.ok((await sent.promise) < MAX_RESPONSE_BYTES * 2, 'the connection is closed');
 });

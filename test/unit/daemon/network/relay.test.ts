@@ -22,7 +22,7 @@ async function relayed(t: TestContext, user = 'alice') {
     admit: async (token) => {
       if (token !== TOKEN) throw new MeshError('run-token-refused', { problem: 'it is not the token of a run' });
     },
-    proxyFor: async ({ hostname }) => (hostname === 'office.company.test' ? undefined : proxy),
+    resolveProxy: async ({ hostname }) => (hostname === 'office.company.test' ? undefined : proxy),
     log: { ...silentLogger, warn: (fields) => void warnings.push(fields) },
   });
   const server = createServer().on('connect', relay.connect);

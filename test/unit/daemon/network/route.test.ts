@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Routes } from '../../../../daemon/network/route.ts';
+import { ProxyRouter } from '../../../../daemon/network/route.ts';
 import { type Environment, readNetwork } from '../../../../daemon/network/settings.ts';
 
 const PROXIES = { HTTPS_PROXY: 'http://secure.test', HTTP_PROXY: 'http://plain.test' };
@@ -45,18 +45,21 @@ const CASES: readonly { readonly via?: string; readonly env?: Environment; reado
 
 for (const { via, env, urls } of CASES) {
   test(`network / route / ${via ?? 'direct'}: ${urls.join(' ')} with ${JSON.stringify(env ?? {})}`, async () => {
-    const routes = new Routes(readNetwork({ ...PROXIES, ...env }), OUTSIDE);
-    for (const url of urls) assert.equal((await routes.proxyFor(new URL(url)))?.host, via, url);
+    const routes = new ProxyRouter(readNetwork({ ...PROXIES, ...env }), OUTSIDE);
+    for (const url of urls) assert.equal((await routes.resolveProxy(new URL(url)))?.host, via, url);
   });
 }
 
 test('network / route / a name is looked up once a minute, and stays local while the name server is down', async () => {
   const answers = [['10.0.0.5'], [], ['203.0.113.7']];
   let now = 0;
-  const routes = new Routes(readNetwork(PROXIES), { resolve: async () => answers.shift() ?? [], monotonic: () => now });
+  const routes = new ProxyRouter(readNetwork(PROXIES), {
+    resolve: async () => answers.shift() ?? [],
+    monotonic: () => now,
+  });
   const seen: unknown[] = [];
   for (now of [0, 59_999, 60_000, 120_000]) {
-    seen.push([(await routes.proxyFor(new URL('https://llm.corp.test')))?.host, answers.length]);
+    seen.push([(await routes.resolveProxy(new URL('https://llm.corp.test')))?.host, answers.length]);
   }
   assert.deepEqual(seen, [
     [undefined, 2],

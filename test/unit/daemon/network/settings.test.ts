@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { rootCertificates } from 'node:tls';
-import { selfSigned } from '../../../../daemon/http/self-signed.ts';
-import { caBundleOf } from '../../../../daemon/network/authorities.ts';
-import { proxyVariables } from '../../../../daemon/network/child-variables.ts';
-import { proxySecrets, readNetwork } from '../../../../daemon/network/settings.ts';
+import { loadSelfSignedCertificate } from '../../../../daemon/http/self-signed.ts';
+import { getCaBundle } from '../../../../daemon/network/authorities.ts';
+import { buildProxyVariables } from '../../../../daemon/network/child-variables.ts';
+import { listProxySecrets, readNetwork } from '../../../../daemon/network/settings.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'mindmesh-network-'));
 after(() => rmSync(dir, { recursive: true }));
@@ -35,7 +35,7 @@ for (const value of ['socks5://u:sesame@p.test:1080', 'u:sesame@', 'http://u:12/
 
 test('network / settings / passwords and tokens of proxies are secrets, also decoded', () => {
   const settings = readNetwork({ HTTPS_PROXY: 'alice:a%2Fb@p.test', HTTP_PROXY: 'token@p.test' });
-  assert.deepEqual([...new Set(proxySecrets(settings))], ['a%2Fb', 'a/b', 'token']);
+  assert.deepEqual([...new Set(listProxySecrets(settings))], ['a%2Fb', 'a/b', 'token']);
 });
 
 const FILES = [
@@ -54,24 +54,24 @@ for (const { path, problem } of FILES) {
 }
 
 test('network / authorities / the file for other programs has the usual ones and each given one once, but no key', async () => {
-  const { cert } = await selfSigned(join(dir, 'own.pem'));
+  const { cert } = await loadSelfSignedCertificate(join(dir, 'own.pem'));
   const windows = file('windows.pem', `${cert}`.replaceAll('\n', '\r\n'));
-  const bundle = caBundleOf(readNetwork({ NODE_EXTRA_CA_CERTS: join(dir, 'own.pem'), SSL_CERT_FILE: windows })) ?? '';
+  const bundle = getCaBundle(readNetwork({ NODE_EXTRA_CA_CERTS: join(dir, 'own.pem'), SSL_CERT_FILE: windows })) ?? '';
   const count = (pem = '') =>
     bundle.replaceAll('\n', '').split(pem.split('-----')[2]?.replaceAll(/\s/g, '') ?? '').length - 1;
   assert.deepEqual([count(`${cert}`), count(rootCertificates[0])], [1, 1]);
   assert.doesNotMatch(bundle, /PRIVATE KEY/);
-  assert.equal(caBundleOf(readNetwork({})), undefined);
+  assert.equal(getCaBundle(readNetwork({})), undefined);
 });
 
 test('network / variables / other programs get both cases, a port, and NO_PROXY as curl reads it', () => {
   const proxies = { 'https:': new URL('http://p.test') };
-  assert.deepEqual(proxyVariables(proxies, ['*.a.test', 'b.test', 'b.test']), {
+  assert.deepEqual(buildProxyVariables(proxies, ['*.a.test', 'b.test', 'b.test']), {
     HTTPS_PROXY: 'http://p.test:80',
     https_proxy: 'http://p.test:80',
     NO_PROXY: '.a.test,b.test',
     no_proxy: '.a.test,b.test',
   });
-  assert.equal(proxyVariables(proxies, ['localhost', '*']).no_proxy, '*');
-  assert.deepEqual(proxyVariables({}, ['localhost']), {});
+  assert.equal(buildProxyVariables(proxies, ['localhost', '*']).no_proxy, '*');
+  assert.deepEqual(buildProxyVariables({}, ['localhost']), {});
 });

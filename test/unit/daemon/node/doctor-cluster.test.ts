@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { ProbeReport } from '../../../../daemon/kube/probe-manifest.ts';
 import { checkNetworkPolicies } from '../../../../daemon/node/api/doctor-jobs.ts';
 import { checkStoreVolume } from '../../../../daemon/node/api/doctor-volumes.ts';
-import { messageOf } from '../../../../protocols/errors.ts';
+import { errorMessage } from '../../../../protocols/errors.ts';
 
 const TARGETS = { gatewayUrl: undefined, pod: { host: '127.0.0.1', allowed: 8091, denied: 8090 } };
 
@@ -20,7 +20,7 @@ for (const [id, report, verdict] of reports) {
       image: 'a',
       namespace: 'b',
     });
-    assert.match(await check.catch(messageOf), verdict);
+    assert.match(await check.catch(errorMessage), verdict);
   });
 }
 

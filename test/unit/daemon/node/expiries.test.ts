@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { expiringTokens } from '../../../../daemon/node/health/expiries.ts';
+import { listExpiringTokens } from '../../../../daemon/node/health/expiries.ts';
 
 const DAY = 86_400_000;
 
@@ -8,7 +8,7 @@ test('node / expiries / only named tokens that were meant to last are watched, u
   const token = (name: string, days?: number) =>
     ({ name, role: 'viewer', createdAt: 0, ...(days && { expiresAt: days * DAY }) }) as const;
   const tokens = [token('prometheus', 90), token('for a week', 7), token('for ever')];
-  const namesAt = (day: number) => expiringTokens(tokens, day * DAY).map(({ name }) => name);
+  const namesAt = (day: number) => listExpiringTokens(tokens, day * DAY).map(({ name }) => name);
   assert.deepEqual(namesAt(1), ['the token prometheus']);
   assert.deepEqual(namesAt(90), []);
 });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
-import { shedAtRest } from '../../../../daemon/node/heap.ts';
+import { releaseMemoryWhenIdle } from '../../../../daemon/node/heap.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 
 test('heap / garbage is collected once the node rests, and only that once', async (t) => {
@@ -13,7 +13,7 @@ test('heap / garbage is collected once the node rests, and only that once', asyn
     return { idle: 0, active: 0, utilization };
   });
   const runtime = manualRuntime();
-  shedAtRest(runtime);
+  releaseMemoryWhenIdle(runtime);
   await runtime.advance(60_000);
   assert.equal(looks, 3);
 

@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkJob } from '../../../../daemon/kube/job-invariants.ts';
-import { contentManifests, jobManifest } from '../../../../daemon/kube/job-manifest.ts';
-import { Routes } from '../../../../daemon/network/route.ts';
+import { buildContentManifests, buildJobManifest } from '../../../../daemon/kube/job-manifest.ts';
+import { ProxyRouter } from '../../../../daemon/network/route.ts';
 import { type Environment, readNetwork } from '../../../../daemon/network/settings.ts';
 import { withNetwork } from '../../../../daemon/node/runs/job-network.ts';
-import type { JobOrder } from '../../../../roles/ports/jobs.ts';
+import type { JobSpec } from '../../../../roles/ports/jobs.ts';
 import { assertGolden } from '../../../support/golden.ts';
 import { JOB_SETTINGS, jobOrder } from '../kube/kube-orders.ts';
 
 const PROXY = 'http://proxy.corp.test:3128';
 
-async function orderWith(variables: Environment, env: JobOrder['env'] = {}): Promise<JobOrder> {
+async function orderWith(variables: Environment, env: JobSpec['env'] = {}): Promise<JobSpec> {
   const settings = readNetwork(variables);
   const resolve = async (host: string) => (host === 'git.corp.test' ? ['10.0.0.9'] : []);
-  const routes = new Routes(settings, { resolve, monotonic: () => 0 });
+  const routes = new ProxyRouter(settings, { resolve, monotonic: () => 0 });
   const order = jobOrder({ env: { REPO_URL: 'https://git.corp.test/acme/app', ...env }, envFromSecrets: [] });
   const job = await withNetwork(order, {
     settings,
@@ -22,15 +22,15 @@ async function orderWith(variables: Environment, env: JobOrder['env'] = {}): Pro
     toolsUrl: 'https://tools.example.test/mcp',
     token: 'token-of-the-run',
     isRemote: true,
-    proxyFor: (url) => routes.proxyFor(url),
+    proxyFor: (url) => routes.resolveProxy(url),
   });
   return { ...order, ...job };
 }
 
-function manifestsOf(order: JobOrder) {
-  const job = jobManifest(order, JOB_SETTINGS);
+function manifestsOf(order: JobSpec) {
+  const job = buildJobManifest(order, JOB_SETTINGS);
   checkJob(job, order, JOB_SETTINGS);
-  return { job, ...contentManifests(order, 'the-uid-of-the-job') };
+  return { job, ...buildContentManifests(order, 'the-uid-of-the-job') };
 }
 
 test('node / job network / a Job has the proxy and the authorities, and reaches gateway and local git directly', async () => {

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { createLifecycle, together } from '../../../../daemon/node/lifecycle.ts';
+import { combineSteps, createLifecycle } from '../../../../daemon/node/lifecycle.ts';
 import { silentLogger } from '../../../fakes/runtime-lite.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 
@@ -69,7 +69,7 @@ test('lifecycle / together / steps start in order and stop at the same time, eve
     },
   });
   const broken = { stop: () => Promise.reject(new Error('broken')) };
-  const step = together('http', [server('a'), broken, server('b'), server('c')]);
+  const step = combineSteps('http', [server('a'), broken, server('b'), server('c')]);
   await step.start?.();
   await assert.rejects(async () => step.stop?.(), /broken/);
   const starts = ['a starts', 'b starts', 'c starts'];
@@ -82,7 +82,7 @@ test('lifecycle / together / a step that never started is not stopped', async ()
     start: () => (name === 'b' ? Promise.reject(new Error('port in use')) : undefined),
     stop: () => void stopped.push(name),
   }));
-  const lifecycle = createLifecycle([together('http', steps)], silentLogger);
+  const lifecycle = createLifecycle([combineSteps('http', steps)], silentLogger);
   await assert.rejects(lifecycle.start(), /port in use/);
   assert.deepEqual(stopped, ['a', 'b']);
 });

@@ -4,7 +4,12 @@ import type { Config } from '../../../../daemon/config/config.ts';
 import { Secret } from '../../../../daemon/config/secret.ts';
 import { modelSection } from '../../../../daemon/config/sections/model.ts';
 import { withDefaultModels } from '../../../../daemon/config/sections/model-defaults.ts';
-import { budgetsOf, configuredProviders, planOf, sharersIn } from '../../../../daemon/node/model-plan.ts';
+import {
+  buildModelPlan,
+  countSharers,
+  listConfiguredProviders,
+  resolveBudgets,
+} from '../../../../daemon/node/model-plan.ts';
 import { memberOf } from '../../../fakes/members.ts';
 
 const KEY = new Secret('k', 'test');
@@ -18,14 +23,14 @@ function configured(settings: object, apiKey?: Secret): Config['model'] {
 }
 
 function planned(config: Config['model']) {
-  const { classes, escalateBelow } = planOf(config, configuredProviders(config));
+  const { classes, escalateBelow } = buildModelPlan(config, listConfiguredProviders(config));
   const names = (chain: typeof classes.small) => chain.map(({ provider, model }) => `${provider}/${model}`);
   return { small: names(classes.small), large: names(classes.large), escalateBelow };
 }
 
 test('node / model / there is none without a key, an address or another provider, or if models are off', () => {
-  assert.deepEqual(configuredProviders(configured({})), []);
-  assert.deepEqual(configuredProviders(configured({ enabled: 'off', baseUrl: 'http://127.0.0.1:1/v1' }, KEY)), []);
+  assert.deepEqual(listConfiguredProviders(configured({})), []);
+  assert.deepEqual(listConfiguredProviders(configured({ enabled: 'off', baseUrl: 'http://127.0.0.1:1/v1' }, KEY)), []);
 });
 
 test('node / model / a key or an address is enough', () => {
@@ -41,7 +46,7 @@ test('node / model / a key or an address is enough', () => {
 test('node / model / the single model of a plain configuration is called as configured', () => {
   const prices = { input: 1, output: 2 };
   const plain = { provider: 'anthropic', name: 'm', temperature: 0.1, maxTokens: 9, timeout: '3s', prices };
-  const [offered] = configuredProviders(configured(plain, KEY));
+  const [offered] = listConfiguredProviders(configured(plain, KEY));
   const long = { maxTokens: 9, timeoutMs: 30_000 };
   assert.deepEqual(offered?.models, [
     { provider: 'anthropic', model: 'm', prices, maxTokens: 9, temperature: 0.1, timeoutMs: 3_000, long },
@@ -49,10 +54,10 @@ test('node / model / the single model of a plain configuration is called as conf
 });
 
 test('node / model / code may be longer than other answers, unless a length is configured', () => {
-  const [offered] = configuredProviders(configured({ name: 'm', catalog: [{ name: 'm', reasons: false }] }, KEY));
+  const [offered] = listConfiguredProviders(configured({ name: 'm', catalog: [{ name: 'm', reasons: false }] }, KEY));
   const [{ maxTokens, timeoutMs, long } = {}] = offered?.models ?? [];
   assert.deepEqual([maxTokens, timeoutMs], [2_048, 900_000]);
-  assert.deepEqual(long, { maxTokens: 16_384, mostTokens: 65_536, timeoutMs: 9_000_000 });
+  assert.deepEqual(long, { maxTokens: 16_384, retryMaxTokens: 65_536, timeoutMs: 9_000_000 });
 });
 
 const LOCAL = { name: 'local', baseUrl: 'http://127.0.0.1:1/v1', models: [{ name: 'llama' }, { name: 'a/b' }] };
@@ -96,14 +101,14 @@ test('node / model / a key of Anthropic alone selects Anthropic’s models', () 
   assert.deepEqual([small, large], [['anthropic/claude-haiku-5-5'], ['anthropic/claude-opus-5-5']]);
 });
 
-const chosen = (settings: object) => configuredProviders(configured(settings, KEY))[0]?.models[0];
+const chosen = (settings: object) => listConfiguredProviders(configured(settings, KEY))[0]?.models[0];
 
 test('node / model / the catalog fills in what the configuration leaves out', () => {
-  const { prices, temperature, maxTokens, mostTokens } = chosen({ name: 'gpt-6-luna', temperature: 0.2 }) ?? {};
+  const { prices, temperature, maxTokens, retryMaxTokens } = chosen({ name: 'gpt-6-luna', temperature: 0.2 }) ?? {};
   assert.deepEqual([prices?.input, prices?.output, temperature], [0.1, 0.5, undefined], 'it refuses a temperature');
-  assert.deepEqual([maxTokens, mostTokens], [32_768, 128_000], 'reasoning has its room');
+  assert.deepEqual([maxTokens, retryMaxTokens], [32_768, 128_000], 'reasoning has its room');
   const own = chosen({ name: 'gpt-6-luna', maxTokens: 500, prices: { input: 0, output: 0 } });
-  assert.deepEqual([own?.prices, own?.maxTokens, own?.mostTokens], [{ input: 0, output: 0 }, 500, undefined]);
+  assert.deepEqual([own?.prices, own?.maxTokens, own?.retryMaxTokens], [{ input: 0, output: 0 }, 500, undefined]);
   const catalog = [{ name: 'llama-*', maxOutput: 1_000, accepts: ['temperature'], prices: { input: 1, output: 2 } }];
   const llama = chosen({ name: 'llama-4', catalog });
   assert.deepEqual([llama?.prices, llama?.maxTokens, llama?.temperature], [{ input: 1, output: 2 }, 1_000, 0.7]);
@@ -122,8 +127,8 @@ test('node / model / the configured context replaces that of the catalog', () =>
 
 test('node / model / budgets may name generals by their short names', () => {
   const config = configured({ budgets: { day: { usd: 5 }, generals: { security: { tokens: 7 } } } });
-  assert.deepEqual(budgetsOf(config).generals, { 'security-general': { tokens: 7 } });
-  assert.deepEqual(budgetsOf(config).day, { usd: 5 });
+  assert.deepEqual(resolveBudgets(config).generals, { 'security-general': { tokens: 7 } });
+  assert.deepEqual(resolveBudgets(config).day, { usd: 5 });
 });
 
 test('node / model / live nodes of the org that may spend from a budget share it', () => {
@@ -136,7 +141,7 @@ test('node / model / live nodes of the org that may spend from a budget share it
     memberOf('orc'),
   ];
   const { org } = members[0]?.presence.card ?? { org: '' };
-  assert.equal(sharersIn(members, org, { scope: 'general', name: 'security-general' }), 2);
-  assert.equal(sharersIn(members, org, { scope: 'day', name: '' }), 3);
-  assert.equal(sharersIn(members, org, { scope: 'repository', name: 'acme/app' }), 3);
+  assert.equal(countSharers(members, org, { scope: 'general', name: 'security-general' }), 2);
+  assert.equal(countSharers(members, org, { scope: 'day', name: '' }), 3);
+  assert.equal(countSharers(members, org, { scope: 'repository', name: 'acme/app' }), 3);
 });

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { composeRunsApi } from '../../../../daemon/node/api/runs.ts';
 import type { Core } from '../../../../daemon/node/core.ts';
-import { runHostQueries } from '../../../../daemon/node/runs/host-queries.ts';
-import { RunTaskSchema, runIdOf } from '../../../../protocols/run.ts';
-import type { SeenJob } from '../../../../roles/ports/jobs.ts';
+import { composeRunHostQueries } from '../../../../daemon/node/runs/host-queries.ts';
+import { deriveRunId, RunTaskSchema } from '../../../../protocols/run.ts';
+import type { ObservedJob } from '../../../../roles/ports/jobs.ts';
 import { eventId, runRequestedRecord, SLOT } from '../../../fakes/records.ts';
 import { runNode } from '../../../fakes/run-node.ts';
 
@@ -12,13 +12,13 @@ const task = RunTaskSchema.parse({
   kind: 'docs',
   spec: { repositoryUrl: 'https://github.com/acme/app', sourceBranch: 'main', githubUser: 'octocat' },
 });
-const run = runIdOf(eventId(1), SLOT);
+const run = deriveRunId(eventId(1), SLOT);
 const NO_IMAGE = 'There is no image ghcr.io/acme/agent:1: set jobs.image.';
 
 async function setting() {
   const { card, replica, disk, runtime, jobs, driver, controller } = await runNode();
   const core = { card, replica, store: { tables: disk }, runtime, mesh: { serve: () => {} } } as unknown as Core;
-  const host = runHostQueries({
+  const host = composeRunHostQueries({
     core,
     host: { jobs, steps: [] },
     kube: undefined,
@@ -33,7 +33,7 @@ async function setting() {
 }
 
 /** What people are told of a run that is begun, on the node that has its job and on one that has none. */
-const CASES: readonly { id: string; job: Partial<SeenJob> | 'unknown'; here: string[] }[] = [
+const CASES: readonly { id: string; job: Partial<ObservedJob> | 'unknown'; here: string[] }[] = [
   { id: 'its job waits', job: {}, here: ['Pending', 'Its job has not started yet.'] },
   {
     id: 'an image holds it up',

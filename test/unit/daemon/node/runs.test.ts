@@ -10,7 +10,7 @@ import { composeHomeClusters } from '../../../../daemon/node/run-terms.ts';
 import { composeJobHost } from '../../../../daemon/node/runs/job-host.ts';
 import { composeJobSpecs, composeRunRenderer } from '../../../../daemon/node/runs/job-spec.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
-import { eventIdOf, slotOf } from '../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../../../protocols/ids.ts';
 import { lentEventId } from '../../../../protocols/lent-work.ts';
 import { RunTaskSchema } from '../../../../protocols/run.ts';
 import { orderOf } from '../../../contract/jobs.suite.ts';
@@ -51,7 +51,7 @@ describe('what agents are given', () => {
     );
     const { spec } = code('https://github.com/acme/app');
     const task = RunTaskSchema.parse({ kind: 'code', spec: { ...spec, localTools: ['jira_get_issue'] } });
-    const asked = { task, branches: ['b'], eventId: eventIdOf('test', '1'), slot: slotOf('developer-general') };
+    const asked = { task, branches: ['b'], eventId: buildEventId('test', '1'), slot: buildSlotId('developer-general') };
     const shipped = (await render(asked)).files;
     await mkdir(join(templatesDir, 'code'));
     await writeFile(join(templatesDir, 'code', 'prompt.md.hbs'), 'Ours for {{service_name}}.');
@@ -75,13 +75,13 @@ test('node / runs / a job for another org gets its text, a token of its owner, a
   const task = RunTaskSchema.parse({ kind: 'code', spec: { ...spec, ...urls } });
   const servers = [{ name: 'jira', command: 'jira-mcp', args: [] }];
   const tools = { url: 'https://tools.example.org/mcp', allow: [], deny: [], servers };
-  const lent = { taskOf: async () => ({ task, token: 'one-hour' }) };
+  const lent = { loadTask: async () => ({ task, token: 'one-hour' }) };
   const prepare = composeJobSpecs(configOf({}, { tools }), {
     platform: PLATFORM,
     gatewayUrl: () => 'http://[::1]',
     lent,
   });
-  const about = { eventId: lentEventId('globex', '0'.repeat(32)), slot: slotOf('developer-general') };
+  const about = { eventId: lentEventId('globex', '0'.repeat(32)), slot: buildSlotId('developer-general') };
   const job = await prepare(
     runRequestedRecord(1, { ...about, repository: 'org/globex', branches: ['b'] }),
     'run-token',

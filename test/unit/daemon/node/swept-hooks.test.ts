@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
-import { sweptSince, withSweeps } from '../../../../daemon/node/swept-hooks.ts';
+import { loadSweepStart, withSweeps } from '../../../../daemon/node/swept-hooks.ts';
 import type { NodeCard } from '../../../../protocols/presence.ts';
-import { hookMark } from '../../../../roles/aggregator/github/sweeper.ts';
+import { digestHookName } from '../../../../roles/aggregator/github/sweeper.ts';
 import { cardOf, epochNumber } from '../../../fakes/cards.ts';
 import { MemoryTables } from '../../../fakes/journal.ts';
 import { createPlatform } from '../../../support/platform.ts';
@@ -20,7 +20,7 @@ async function started(name: string, yaml: string, now: number, tables = new Mem
 }
 
 test('node / sweep / is on by default with an App, and off without one or with an empty list', async () => {
-  assert.deepEqual((await started('a', APP, 1)).sweeps, [hookMark('app')]);
+  assert.deepEqual((await started('a', APP, 1)).sweeps, [digestHookName('app')]);
   for (const yaml of ['{}', `${APP}\ningest: {github: {sweep: {hooks: []}}}`, `${APP}\nnode: {roles: [general]}`]) {
     assert.equal((await started('a', yaml, 1)).sweeps, undefined, yaml);
   }
@@ -29,9 +29,9 @@ test('node / sweep / is on by default with an App, and off without one or with a
 test('node / sweep / the default reaches back to its first start in the org, over restarts and new nodes', async () => {
   const tables = new MemoryTables();
   await started('a', '{}', 1, tables);
-  assert.equal(await sweptSince(await started('a', APP, 2, tables), tables), 2);
-  assert.equal(await sweptSince(await started('a', APP, 3, tables), tables), 2);
-  assert.equal(await sweptSince(await started('b', APP, 4, tables), tables), 2);
+  assert.equal(await loadSweepStart(await started('a', APP, 2, tables), tables), 2);
+  assert.equal(await loadSweepStart(await started('a', APP, 3, tables), tables), 2);
+  assert.equal(await loadSweepStart(await started('b', APP, 4, tables), tables), 2);
   const listed = await started('c', `${APP}\ningest: {github: {sweep: {hooks: [{app: true}]}}}`, 5, tables);
-  assert.equal(await sweptSince(listed, tables), 0);
+  assert.equal(await loadSweepStart(listed, tables), 0);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { countTransitions } from '../../../../daemon/node/transitions.ts';
-import { slotOf } from '../../../../protocols/ids.ts';
+import { buildSlotId } from '../../../../protocols/ids.ts';
 import { RUN_PHASES } from '../../../../protocols/run.ts';
 import { TASK_STATES } from '../../../../roles/replica/tables/event-history.ts';
 import { sessionOrderRecord } from '../../../fakes/agent-records.ts';
@@ -26,7 +26,7 @@ test('node / transitions / a task is counted in each of its states, and a repeat
   await replica.append(acceptedRecord(1, { attempt: 1 }));
   await replica.append(doneRecord(1));
   assert.deepEqual(tasks(), [1, 1, 1, 0, 1, 0, 0]);
-  const added = { slot: slotOf('triage-general'), general: 'triage-general', candidates: [] };
+  const added = { slot: buildSlotId('triage-general'), general: 'triage-general', candidates: [] };
   await replica.append({ ...first, revision: 1, slots: [...first.slots, added] });
   await waitFor('the new task', () => tasks()[0] === 2);
 });

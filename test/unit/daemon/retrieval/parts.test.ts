@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { kindOf, leftOutByName, leftOutByText } from '../../../../daemon/retrieval/file-kinds.ts';
-import { fuse } from '../../../../daemon/retrieval/fuse.ts';
-import { blocksOf, joinSmall } from '../../../../daemon/retrieval/pieces.ts';
+import { classifyFile, findExclusionByName, findExclusionByText } from '../../../../daemon/retrieval/file-kinds.ts';
+import { fuseRankings } from '../../../../daemon/retrieval/fuse.ts';
+import { mergeSmallChunks, splitIntoBlocks } from '../../../../daemon/retrieval/pieces.ts';
 import { chooseSnippets } from '../../../../daemon/retrieval/snippets.ts';
 import { stem } from '../../../../daemon/retrieval/stem.ts';
 import { withoutStopWords } from '../../../../daemon/retrieval/stop-words.ts';
-import { wordsOf } from '../../../../daemon/retrieval/words.ts';
+import { extractTerms } from '../../../../daemon/retrieval/words.ts';
 
 describe('words', () => {
   const CASES: readonly (readonly [string, readonly string[]])[] = [
@@ -21,7 +21,7 @@ describe('words', () => {
   ];
   for (const [text, words] of CASES) {
     test(`retrieval / words / ${text.slice(0, 20)} becomes ${words.join(' ') || 'nothing'}`, () =>
-      assert.deepEqual(wordsOf(text), words));
+      assert.deepEqual(extractTerms(text), words));
   }
   const MEETING = [
     ['limit', 'limits', 'limiter', 'limited', 'limiting'],
@@ -69,7 +69,7 @@ describe('kinds of files', () => {
     'vendors/a.ts': undefined,
   } as const;
   for (const [path, why] of Object.entries(LEFT_OUT)) {
-    test(`retrieval / files / ${path} is ${why ?? 'indexed'}`, () => assert.equal(leftOutByName(path), why));
+    test(`retrieval / files / ${path} is ${why ?? 'indexed'}`, () => assert.equal(findExclusionByName(path), why));
   }
   const KINDS = {
     'src/worker.ts': 'code',
@@ -87,7 +87,7 @@ describe('kinds of files', () => {
     Dockerfile: 'settings',
   } as const;
   for (const [path, kind] of Object.entries(KINDS)) {
-    test(`retrieval / files / ${path} is ${kind}`, () => assert.equal(kindOf(path), kind));
+    test(`retrieval / files / ${path} is ${kind}`, () => assert.equal(classifyFile(path), kind));
   }
   const TEXTS = [
     ['a\0b', 'binary'],
@@ -98,14 +98,14 @@ describe('kinds of files', () => {
   ] as const;
   for (const [text, why] of TEXTS) {
     test(`retrieval / files / the text ${JSON.stringify(text.slice(0, 20))} is ${why ?? 'indexed'}`, () =>
-      assert.equal(leftOutByText(text), why));
+      assert.equal(findExclusionByText(text), why));
   }
 });
 
 describe('fusing', () => {
   test('retrieval / fuse / names high in both lists come first, and names in one list are kept', () => {
     assert.deepEqual(
-      fuse([
+      fuseRankings([
         ['a', 'b', 'c'],
         ['b', 'd'],
       ]).map(([name]) => name),
@@ -114,7 +114,7 @@ describe('fusing', () => {
   });
   test('retrieval / fuse / with equal scores, names of earlier lists come first', () => {
     assert.deepEqual(
-      fuse([['a'], ['b']]).map(([name]) => name),
+      fuseRankings([['a'], ['b']]).map(([name]) => name),
       ['a', 'b'],
     );
   });
@@ -128,14 +128,14 @@ describe('pieces and snippets', () => {
       { from: 10, to: 60 },
       { from: 60, to: 61 },
     ];
-    assert.deepEqual(joinSmall(pieces), [
+    assert.deepEqual(mergeSmallChunks(pieces), [
       { from: 0, to: 9 },
       { from: 10, to: 61 },
     ]);
   });
   test('retrieval / pieces / blocks of a text cover every line once', () => {
     const lines = Array.from({ length: 300 }, (_, i) => (i % 7 === 0 ? '' : `line ${i}`));
-    const covered = blocksOf(lines).flatMap(({ from, to }) =>
+    const covered = splitIntoBlocks(lines).flatMap(({ from, to }) =>
       Array.from({ length: to - from + 1 }, (_, i) => from + i),
     );
     assert.deepEqual(
@@ -145,7 +145,7 @@ describe('pieces and snippets', () => {
   });
   const LINES = ['import x', 'function open() {}', 'function close() {}', 'function sendAll() {}'];
   const PIECES = LINES.map((_, i) => ({ from: i, to: i }));
-  const chosen = (words: string) => chooseSnippets(LINES, PIECES, new Set(wordsOf(words))).map(({ text }) => text);
+  const chosen = (words: string) => chooseSnippets(LINES, PIECES, new Set(extractTerms(words))).map(({ text }) => text);
   test('retrieval / snippets / the pieces with the rarest words of the question, in the order of the file', () => {
     assert.deepEqual(chosen('send close'), ['function close() {}', 'function sendAll() {}']);
   });

@@ -26,7 +26,7 @@ test('sandbox / toolchains / finds whole toolchains in the home folder; of a lon
   const path = [join(home, '.local/bin'), node, join(home, 'go/bin')].join(':');
   const found = async (...hidden: string[]) => {
     const toolchains = await findToolchains(hidden, { path, home });
-    return toolchains.filter(({ bin }) => bin.startsWith(home)).map(({ bin, shown }) => [bin, shown]);
+    return toolchains.filter(({ bin }) => bin.startsWith(home)).map(({ bin, mountPath }) => [bin, mountPath]);
   };
   const [go, npm] = [
     [join(home, 'go/bin'), join(home, 'go')],

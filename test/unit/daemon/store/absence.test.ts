@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Level } from 'level';
-import { AbsenceFilter, AbsenceFilters } from '../../../../daemon/store/absence.ts';
+import { AbsenceFilters, BloomFilter } from '../../../../daemon/store/absence.ts';
 import { openSublevels, type Sublevels } from '../../../../daemon/store/tables.ts';
 import { type TableName, tableKey } from '../../../../roles/ports/tables.ts';
 
@@ -12,13 +12,13 @@ const COUNT = 300_000;
 const key = (i: number) => `github:72d3162e-cc78-11e3-81ab-${i.toString(16).padStart(12, '0')}`;
 
 test('store / absence / never reports an added key as absent, however much the filter grows', () => {
-  const filter = new AbsenceFilter();
+  const filter = new BloomFilter();
   for (let i = 0; i < COUNT; i++) filter.add(key(i));
   for (let i = 0; i < COUNT; i++) assert.ok(filter.mayHave(key(i)), key(i));
 });
 
 test('store / absence / recognises nearly all absent keys', () => {
-  const filter = new AbsenceFilter();
+  const filter = new BloomFilter();
   for (let i = 0; i < COUNT; i++) filter.add(key(i));
   let looked = 0;
   for (let i = COUNT; i < 2 * COUNT; i++) if (filter.mayHave(key(i))) looked += 1;
@@ -26,7 +26,7 @@ test('store / absence / recognises nearly all absent keys', () => {
 });
 
 test('store / absence / an empty filter reports every key as absent', () => {
-  assert.equal(new AbsenceFilter().mayHave('x'), false);
+  assert.equal(new BloomFilter().mayHave('x'), false);
 });
 
 const RANGES: { id: string; table: TableName; prefix: string; isAbsent: boolean }[] = [

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { Ballast } from '../../../../daemon/store/ballast.ts';
-import { roomOf } from '../../../../daemon/store/room.ts';
+import { createDiskGauge } from '../../../../daemon/store/room.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 
 const LATER = Date.now() + 3_600_000;
@@ -69,7 +69,7 @@ describe('store / room', () => {
     await inFolder(async (dir) => {
       await writeFile(join(dir, 'a'), Buffer.alloc(1_000));
       await writeFile(join(dir, 'b'), Buffer.alloc(500));
-      const room = roomOf(dir);
+      const room = createDiskGauge(dir);
       const { freeBytes, totalBytes } = await room.read();
       assert.ok(freeBytes > 0 && freeBytes <= totalBytes);
       assert.equal(await room.storeBytes(), 1_500);
@@ -81,7 +81,7 @@ describe('store / room', () => {
       const journal = join(dir, '000003.log');
       await writeFile(journal, Buffer.alloc(1_000));
       t.mock.method(Date, 'now', () => LATER);
-      const room = roomOf(dir);
+      const room = createDiskGauge(dir);
       assert.deepEqual([await room.storeBytes(), await room.storeBytes()], [1_000, 1_000]);
       const { ctimeMs } = await stat(journal);
       const { size } = await waitFor('the clock of files to move on', async () => {
@@ -94,7 +94,7 @@ describe('store / room', () => {
   });
 
   test('rejects for a missing folder', async () => {
-    await assert.rejects(roomOf('/nowhere/at/all').read(), /ENOENT/);
-    await assert.rejects(roomOf('/nowhere/at/all').storeBytes(), /ENOENT/);
+    await assert.rejects(createDiskGauge('/nowhere/at/all').read(), /ENOENT/);
+    await assert.rejects(createDiskGauge('/nowhere/at/all').storeBytes(), /ENOENT/);
   });
 });

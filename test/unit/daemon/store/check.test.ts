@@ -6,8 +6,8 @@ import { after, before, describe, test } from 'node:test';
 import { Level } from 'level';
 import type { CheckReport } from '../../../../daemon/store/check.ts';
 import { openStore, type Store } from '../../../../daemon/store/level.ts';
-import { encodeSegment, headOf, readSegment, recordsOf } from '../../../../daemon/store/segment.ts';
-import { type Database, openSublevels, placeKey, type Sublevels } from '../../../../daemon/store/tables.ts';
+import { encodeSegment, readSegment, readSegmentHead, readSegmentRecords } from '../../../../daemon/store/segment.ts';
+import { type Database, openSublevels, type Sublevels, segmentRowKey } from '../../../../daemon/store/tables.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { type LogId, logKey } from '../../../../protocols/ids.ts';
 import { headBytes, type SignedHead } from '../../../../protocols/records/log-chain.ts';
@@ -116,16 +116,16 @@ async function isNoticed(dir: string): Promise<boolean> {
 }
 
 async function segmentAt({ segments }: Sublevels, from: number): Promise<Batch> {
-  const key = placeKey(log, from);
+  const key = segmentRowKey(log, from);
   const segment = readSegment(key, (await segments.get(key)) ?? Buffer.alloc(0));
-  return { from, records: recordsOf(segment), head: headOf(key, segment) };
+  return { from, records: readSegmentRecords(segment), head: readSegmentHead(key, segment) };
 }
 
 /** Replaces the last record of the segment at this place. */
 async function changeLast(sublevels: Sublevels, from: number): Promise<void> {
   const batch = await segmentAt(sublevels, from);
   const records = [...batch.records.slice(0, -1), Buffer.from('{}')];
-  await sublevels.segments.put(placeKey(log, from), encodeSegment({ ...batch, records }).value);
+  await sublevels.segments.put(segmentRowKey(log, from), encodeSegment({ ...batch, records }).value);
 }
 
 describe('store / check', () => {
@@ -157,18 +157,18 @@ describe('store / check', () => {
     },
     {
       id: 'records are missing',
-      change: ({ segments }) => segments.del(placeKey(log, 49)),
+      change: ({ segments }) => segments.del(segmentRowKey(log, 49)),
       problem: /record 49 is missing/,
     },
     {
       id: 'the first records are missing',
-      change: ({ segments }) => segments.del(placeKey(log, 0)),
+      change: ({ segments }) => segments.del(segmentRowKey(log, 0)),
       problem: /record 0 is missing/,
     },
     {
       id: 'records are duplicated',
       change: async ({ segments }) =>
-        segments.put(placeKey(log, 8), (await segments.get(placeKey(log, 7))) ?? Buffer.alloc(0)),
+        segments.put(segmentRowKey(log, 8), (await segments.get(segmentRowKey(log, 7))) ?? Buffer.alloc(0)),
       problem: /record 8 is there twice/,
     },
     {
@@ -176,26 +176,26 @@ describe('store / check', () => {
       change: async (sublevels) => {
         const { head, records, from } = await segmentAt(sublevels, 19);
         const forged = signHead(fakeIdentity(other.origin), log, head);
-        await sublevels.segments.put(placeKey(log, 19), encodeSegment({ from, records, head: forged }).value);
+        await sublevels.segments.put(segmentRowKey(log, 19), encodeSegment({ from, records, head: forged }).value);
       },
       problem: /the head at 22 is not signed/,
     },
     {
       id: 'a head is truncated',
-      change: ({ segments }) => segments.put(placeKey(log, 22), Buffer.alloc(10)),
+      change: ({ segments }) => segments.put(segmentRowKey(log, 22), Buffer.alloc(10)),
       problem: /cut/,
     },
     {
       id: 'a record is truncated',
       change: async ({ segments }) => {
-        const row = (await segments.get(placeKey(log, 22))) ?? Buffer.alloc(0);
-        await segments.put(placeKey(log, 22), row.subarray(0, row.length - 1));
+        const row = (await segments.get(segmentRowKey(log, 22))) ?? Buffer.alloc(0);
+        await segments.put(segmentRowKey(log, 22), row.subarray(0, row.length - 1));
       },
       problem: /record 24 is cut/,
     },
     {
       id: 'a log is unreadable',
-      change: ({ segments }) => segments.put(placeKey(other, 3), Buffer.from('x')),
+      change: ({ segments }) => segments.put(segmentRowKey(other, 3), Buffer.from('x')),
       where: () => logKey(other),
       problem: /cut/,
     },

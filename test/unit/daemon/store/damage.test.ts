@@ -9,7 +9,7 @@ import { runCli } from '../../../../daemon/cli/cli.ts';
 import { loadIdentity } from '../../../../daemon/mesh/identity.ts';
 import { Scrubber } from '../../../../daemon/store/damage/scrubber.ts';
 import { openStore, type Store } from '../../../../daemon/store/level.ts';
-import { blobNameOf } from '../../../../protocols/blob-name.ts';
+import { computeBlobName } from '../../../../protocols/blob-name.ts';
 import type { Identity } from '../../../../roles/ports/runtime.ts';
 import { Replica } from '../../../../roles/replica/replica.ts';
 import { PROJECTIONS } from '../../../../roles/replica/tables/projections.ts';
@@ -206,7 +206,7 @@ describe('store / damage / of an open store', () => {
       const dir = await copy();
       const store = await open(dir);
       t.after(() => store.close());
-      await store.damage.look();
+      await store.damage.scrub();
       store.damage.assertNone();
       await damage(dir);
       const runtime = manualRuntime();
@@ -222,7 +222,7 @@ describe('store / damage / of an open store', () => {
     const store = await open(dir);
     await write(store, 1_000);
     await flip(dir, '.log', 0.5);
-    await store.damage.look();
+    await store.damage.scrub();
     assert.match(store.damage.problem ?? '', /\.log: the record at byte \d+ has a wrong checksum/);
     await store.close();
     assert.equal((await repair(dir)).records, RECORDS + EVENTS + 1);
@@ -256,12 +256,12 @@ describe('store / damage / of an open store', () => {
     const writing = (async () => {
       for (let i = 1; i <= 4; i++) {
         await write(store, i * 1_000);
-        await store.blobs.erase([blobNameOf(Buffer.from('none'))]);
+        await store.blobs.erase([computeBlobName(Buffer.from('none'))]);
       }
     })().finally(() => {
       isWriting = false;
     });
-    while (isWriting) await store.damage.look();
+    while (isWriting) await store.damage.scrub();
     await writing;
     assert.equal(store.damage.problem, undefined);
   });

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { type Encryption, encryptionOf } from '../../../../daemon/store/encryption.ts';
+import { detectEncryption, type Encryption } from '../../../../daemon/store/encryption.ts';
 
 let dir = '';
 before(async () => {
@@ -44,6 +44,6 @@ for (const [i, [what, devices, expected]] of CASES.entries()) {
     // Devices of this machine have small numbers.
     const number = `${dev >> 8}:${dev & 0xff}`;
     if (devices.disk !== undefined) await symlink(join(root, 'disk'), join(root, 'numbers', number));
-    assert.equal(await encryptionOf(dir, join(root, 'numbers')), expected);
+    assert.equal(await detectEncryption(dir, join(root, 'numbers')), expected);
   });
 }

@@ -1,35 +1,41 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { encodeSegment, headOf, readSegment, recordBytes, recordsOf } from '../../../../daemon/store/segment.ts';
+import {
+  encodeSegment,
+  readSegment,
+  readSegmentHead,
+  readSegmentRecords,
+  sumRecordBytes,
+} from '../../../../daemon/store/segment.ts';
 import { SegmentCache } from '../../../../daemon/store/segment-cache.ts';
-import { placeKey } from '../../../../daemon/store/tables.ts';
+import { segmentRowKey } from '../../../../daemon/store/tables.ts';
 import { batchOf, LOG } from '../../../fakes/batches.ts';
 
 const plain = (bytes: readonly Uint8Array[]) => bytes.map((each) => Buffer.from(each).toString());
 
 describe('store / segment', () => {
-  const key = placeKey(LOG, 4);
+  const key = segmentRowKey(LOG, 4);
   const batch = { ...batchOf(4, 7), records: [Buffer.from('one'), Buffer.alloc(0), Buffer.from('drei ü')] };
   const segment = readSegment(key, encodeSegment(batch).value);
 
   test('restores the records and the head', () => {
     assert.deepEqual([segment.from, segment.end], [4, 7]);
-    assert.deepEqual(plain(recordsOf(segment)), ['one', '', 'drei ü']);
-    const { origin, epoch, length, hash, signature } = headOf(key, segment);
+    assert.deepEqual(plain(readSegmentRecords(segment)), ['one', '', 'drei ü']);
+    const { origin, epoch, length, hash, signature } = readSegmentHead(key, segment);
     assert.deepEqual({ origin, epoch, length }, { ...LOG, length: 7 });
     assert.deepEqual(plain([hash, signature]), plain([batch.head.hash, batch.head.signature]));
   });
 
   test('returns a part of the records', () => {
-    assert.deepEqual(plain(recordsOf(segment, 6)), ['drei ü']);
-    assert.deepEqual(plain(recordsOf(segment, 4, 6)), ['one', '']);
-    assert.deepEqual([recordBytes(segment), recordBytes(segment, 5)], [10, 7]);
+    assert.deepEqual(plain(readSegmentRecords(segment, 6)), ['drei ü']);
+    assert.deepEqual(plain(readSegmentRecords(segment, 4, 6)), ['one', '']);
+    assert.deepEqual([sumRecordBytes(segment), sumRecordBytes(segment, 5)], [10, 7]);
   });
 
   test('reports a truncated segment, wherever it was cut', () => {
     const { value } = encodeSegment(batch);
     for (let length = 0; length < value.length; length++) {
-      assert.throws(() => recordsOf(readSegment(key, value.subarray(0, length))), RangeError, `${length}`);
+      assert.throws(() => readSegmentRecords(readSegment(key, value.subarray(0, length))), RangeError, `${length}`);
     }
   });
 });

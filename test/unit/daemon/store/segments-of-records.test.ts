@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Level } from 'level';
 import { openStore } from '../../../../daemon/store/level.ts';
-import { type Database, openBytes, openSublevels, placeKey } from '../../../../daemon/store/tables.ts';
+import { type Database, openBytes, openSublevels, segmentRowKey } from '../../../../daemon/store/tables.ts';
 import { headBytes } from '../../../../protocols/records/log-chain.ts';
 import { batchOf, LOG, ORIGIN } from '../../../fakes/batches.ts';
 import { epochNumber } from '../../../fakes/cards.ts';
@@ -22,8 +22,11 @@ async function writeLayout1(dir: string): Promise<void> {
   const [records, heads] = [openBytes(db, 'records'), openBytes(db, 'heads')];
   for (const batch of BATCHES) {
     for (const [i, record] of batch.records.entries())
-      await records.put(placeKey(batch.head, batch.from + i), Buffer.from(record));
-    await heads.put(placeKey(batch.head, batch.head.length), Buffer.concat([batch.head.hash, batch.head.signature]));
+      await records.put(segmentRowKey(batch.head, batch.from + i), Buffer.from(record));
+    await heads.put(
+      segmentRowKey(batch.head, batch.head.length),
+      Buffer.concat([batch.head.hash, batch.head.signature]),
+    );
   }
   await db.close();
 }

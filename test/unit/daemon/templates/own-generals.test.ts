@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { loadGenerals, ownReviewers } from '../../../../daemon/templates/generals.ts';
+import { findCustomReviewers, loadGenerals } from '../../../../daemon/templates/generals.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
-import { customPrompts } from '../../../../roles/general/prompts/prompt.ts';
+import { renderCustomPrompts } from '../../../../roles/general/prompts/prompt.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
 
@@ -31,7 +31,7 @@ async function systemOf(name: string, own: string): Promise<string> {
   const manifest = manifests.get(name) ?? assert.fail(`no manifest of ${name}`);
   const general = { name, specialisations: manifest.specialisations, concurrency: 1, capacity: 1 };
   const options = { self: cardOf('node'), templates, manifest, customisations };
-  return (await customPrompts(general, pullRequestEvent(), options)).system;
+  return (await renderCustomPrompts(general, pullRequestEvent(), options)).system;
 }
 
 test('generals / own / a manifest alone defines a general, with the prompts of general-purpose', async (t) => {
@@ -219,6 +219,6 @@ test('generals / own / generals that publish reviews or check runs judge each co
   });
   const own = folderWith(t, Object.fromEntries(files));
   const offered = ['billing-general', 'greeter-general', 'security-general'];
-  assert.deepEqual([...ownReviewers(offered, { own })], ['billing-general']);
-  assert.deepEqual([...ownReviewers(offered, {})], []);
+  assert.deepEqual([...findCustomReviewers(offered, { own })], ['billing-general']);
+  assert.deepEqual([...findCustomReviewers(offered, {})], []);
 });

@@ -7,7 +7,7 @@ import { loadTemplates } from '../../../../daemon/templates/templates.ts';
 import { hasCode, type MeshError } from '../../../../protocols/errors.ts';
 import { GENERALS } from '../../../../protocols/generals.ts';
 import { renderPrompts } from '../../../../roles/general/prompts/prompt.ts';
-import { ABOUTS, aboutOf } from '../../../../roles/general/prompts/subject.ts';
+import { classifyTopic, EVENT_TOPICS } from '../../../../roles/general/prompts/subject.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { issueEvent, meshEvent, pullRequestEvent, pushEvent } from '../../../fakes/events.ts';
 
@@ -114,12 +114,12 @@ const EVENTS = {
   }),
   alert: meshEvent({ kind: 'security_alert', severity: 'high', data: {} }),
   other: meshEvent({ kind: 'other', data: {} }),
-} satisfies Record<(typeof ABOUTS)[number], unknown>;
+} satisfies Record<(typeof EVENT_TOPICS)[number], unknown>;
 
-for (const about of ABOUTS) {
+for (const about of EVENT_TOPICS) {
   test(`templates / generals / every general has its own prompt about a subject of kind ${about}`, () => {
     const event = EVENTS[about];
-    assert.equal(aboutOf(event), about);
+    assert.equal(classifyTopic(event), about);
     const users = new Set<string>();
     const systems = new Set<string>();
     for (const { name, specialisations } of GENERALS) {
@@ -144,7 +144,7 @@ for (const about of ABOUTS) {
 test('templates / generals / user prompts have a task for every kind of subject', () => {
   for (const { name } of GENERALS) {
     const text = readFileSync(join(import.meta.dirname, `../../../../templates/generals/${name}/user.hbs`), 'utf8');
-    for (const about of ABOUTS) assert.ok(text.includes(`{{#if about.${about}}}`), `${name}: ${about}`);
+    for (const about of EVENT_TOPICS) assert.ok(text.includes(`{{#if about.${about}}}`), `${name}: ${about}`);
   }
 });
 

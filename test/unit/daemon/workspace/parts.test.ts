@@ -1,14 +1,18 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { Tail } from '../../../../daemon/sandbox/tail.ts';
-import { branchRef, checkedRepository, checkedSha } from '../../../../daemon/workspace/refs.ts';
-import { segmentsOf } from '../../../../daemon/workspace/safe-path.ts';
-import { DEFAULT_SANDBOX_LIMITS, sandboxArgs, sandboxCommand } from '../../../../daemon/workspace/sandbox-args.ts';
+import { toBranchRef, validateRepository, validateSha } from '../../../../daemon/workspace/refs.ts';
+import { splitSafePath } from '../../../../daemon/workspace/safe-path.ts';
+import {
+  buildSandboxArgs,
+  buildSandboxCommand,
+  DEFAULT_SANDBOX_LIMITS,
+} from '../../../../daemon/workspace/sandbox-args.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 
 describe('names', () => {
   for (const branch of ['main', 'feature/7-a', 'release-1.2', 'a/b/c', 'dependabot/npm_and_yarn/x-1.0', 'v1@2']) {
-    test(`workspace / refs / ${branch} is a branch`, () => assert.equal(branchRef(branch), `refs/heads/${branch}`));
+    test(`workspace / refs / ${branch} is a branch`, () => assert.equal(toBranchRef(branch), `refs/heads/${branch}`));
   }
   for (const branch of [
     '-f',
@@ -35,16 +39,16 @@ describe('names', () => {
   ]) {
     test(`workspace / refs / ${JSON.stringify(branch.slice(0, 20))} is not a branch`, () =>
       assert.throws(
-        () => branchRef(branch),
+        () => toBranchRef(branch),
         (error) => hasCode(error, 'git-failed'),
       ));
   }
   test('workspace / refs / accepts only valid repositories and commits', () => {
-    for (const name of ['acme/app', 'a/.github', 'A-b/c.d_e-f']) assert.equal(checkedRepository(name), name);
+    for (const name of ['acme/app', 'a/.github', 'A-b/c.d_e-f']) assert.equal(validateRepository(name), name);
     for (const name of ['-a/b', 'a/-b', 'a', 'a/b/c', 'a/..', 'a/b c', 'a/b?x', 'https://x/y'])
-      assert.throws(() => checkedRepository(name), name);
-    assert.equal(checkedSha('a'.repeat(40)), 'a'.repeat(40));
-    for (const sha of ['HEAD', '-', 'a'.repeat(39), 'A'.repeat(40)]) assert.throws(() => checkedSha(sha), sha);
+      assert.throws(() => validateRepository(name), name);
+    assert.equal(validateSha('a'.repeat(40)), 'a'.repeat(40));
+    for (const sha of ['HEAD', '-', 'a'.repeat(39), 'A'.repeat(40)]) assert.throws(() => validateSha(sha), sha);
   });
 });
 
@@ -60,7 +64,7 @@ describe('paths', () => {
     '-rf',
     'git/x',
   ]) {
-    test(`workspace / paths / ${path} is accepted`, () => assert.deepEqual(segmentsOf(path), path.split('/')));
+    test(`workspace / paths / ${path} is accepted`, () => assert.deepEqual(splitSafePath(path), path.split('/')));
   }
   for (const path of [
     '.git',
@@ -80,7 +84,7 @@ describe('paths', () => {
   ]) {
     test(`workspace / paths / ${JSON.stringify(path.slice(0, 20))} is refused`, () =>
       assert.throws(
-        () => segmentsOf(path),
+        () => splitSafePath(path),
         (error) => hasCode(error, 'path-outside'),
       ));
   }
@@ -92,7 +96,7 @@ describe('the arguments of the sandbox', () => {
     roots: [{ path: '/bin', linksTo: 'usr/bin' }, { path: '/lib' }],
     hidden: ['/usr/local/mesh', '/var/mesh'],
   };
-  const args = sandboxArgs({ treeBytes: 1_000, limits: DEFAULT_SANDBOX_LIMITS, places });
+  const args = buildSandboxArgs({ treeBytes: 1_000, limits: DEFAULT_SANDBOX_LIMITS, places });
   const text = args.join(' ');
   test('workspace / sandbox / has its own namespaces, and only memory is writable', () => {
     for (const flag of [
@@ -119,11 +123,11 @@ describe('the arguments of the sandbox', () => {
   });
   test('workspace / sandbox / switches to another user only if started by root', () => {
     const command = { argv: ['npm', 'test'], timeoutMs: 1_500 };
-    const ofRoot = sandboxCommand(DEFAULT_SANDBOX_LIMITS, command, 2_000_000_001);
+    const ofRoot = buildSandboxCommand(DEFAULT_SANDBOX_LIMITS, command, 2_000_000_001);
     assert.ok(
       ofRoot.indexOf('--reuid=2000000001') > 0 && ofRoot.indexOf('--reuid=2000000001') < ofRoot.indexOf('bwrap'),
     );
-    assert.ok(!sandboxCommand(DEFAULT_SANDBOX_LIMITS, command, undefined).includes('setpriv'));
+    assert.ok(!buildSandboxCommand(DEFAULT_SANDBOX_LIMITS, command, undefined).includes('setpriv'));
     assert.deepEqual(ofRoot.slice(-2), ['npm', 'test']);
     assert.ok(ofRoot.includes('--cpu=3'));
   });

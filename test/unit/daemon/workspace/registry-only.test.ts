@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { asNpm } from '../../../../daemon/workspace/pnpm-manifests.ts';
-import { registryOnly } from '../../../../daemon/workspace/registry-only.ts';
+import { convertToNpm } from '../../../../daemon/workspace/pnpm-manifests.ts';
+import { restrictToRegistry } from '../../../../daemon/workspace/registry-only.ts';
 
 const ELSEWHERE = [
   'http://evil.example/secret.tgz',
@@ -36,13 +36,13 @@ const KEPT = [
   'file:packages/a',
 ];
 function manifest(fields: object, path = 'package.json') {
-  const { files, leftOut } = registryOnly([{ path, text: JSON.stringify(fields) }]);
+  const { files, leftOut } = restrictToRegistry([{ path, text: JSON.stringify(fields) }]);
   return { fields: JSON.parse(files[0]?.text ?? ''), leftOut };
 }
 
 function lock(fields: string | object, registry?: string) {
   const text = typeof fields === 'string' ? fields : JSON.stringify(fields);
-  const { files, leftOut } = registryOnly([{ path: 'package-lock.json', text }], registry);
+  const { files, leftOut } = restrictToRegistry([{ path: 'package-lock.json', text }], registry);
   return { fields: JSON.parse(files[0]?.text ?? ''), leftOut };
 }
 
@@ -101,7 +101,7 @@ describe('manifests', () => {
   });
 
   test('workspace / registry only / invalid JSON has no dependencies', () => {
-    const { files } = registryOnly([{ path: 'package.json', text: '{"dependencies": {"x": "evil/secret"' }]);
+    const { files } = restrictToRegistry([{ path: 'package.json', text: '{"dependencies": {"x": "evil/secret"' }]);
     assert.deepEqual(JSON.parse(files[0]?.text ?? ''), {});
   });
 });
@@ -175,7 +175,7 @@ describe('locks', () => {
 
 describe('workspaces of pnpm and yarn', () => {
   const asked = (fields: object, yaml?: string) =>
-    JSON.parse(asNpm([{ path: 'package.json', text: JSON.stringify(fields) }], yaml)[0]?.text ?? '');
+    JSON.parse(convertToNpm([{ path: 'package.json', text: JSON.stringify(fields) }], yaml)[0]?.text ?? '');
 
   test('workspace / npm / members accept any version, and catalogs provide versions', () => {
     const yaml = 'packages: [p/*]\ncatalog: { half: ^1.0.0 }\ncatalogs: { old: { third: ^0.1.0 } }\n';

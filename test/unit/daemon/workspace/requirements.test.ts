@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { nameOf, requirementsIn } from '../../../../daemon/workspace/requirements.ts';
+import { collectRequirements, parsePackageName } from '../../../../daemon/workspace/requirements.ts';
 
-const wantedOf = (path: string, text: string) => requirementsIn([{ path, text }]).wanted;
+const wantedOf = (path: string, text: string) => collectRequirements([{ path, text }]).wanted;
 
 suite('workspace / Python requirements', () => {
   test('reads requirements files without comments, hashes and options', () => {
@@ -33,7 +33,7 @@ suite('workspace / Python requirements', () => {
       'pytest',
     ].join('\n');
     const elsewhere = ['secret', 'other-thing', 'x'];
-    assert.deepEqual(requirementsIn([{ path: 'requirements.txt', text }]), { wanted: ['pytest'], elsewhere });
+    assert.deepEqual(collectRequirements([{ path: 'requirements.txt', text }]), { wanted: ['pytest'], elsewhere });
   });
 
   test('reads the dependencies of projects, and their extras and groups for tests', () => {
@@ -44,7 +44,7 @@ suite('workspace / Python requirements', () => {
       '[tool.poetry.dependencies]\npython = "^3.11"\nhttpx = "^0.27"\nown = {path = "../own"}',
       '[tool.poetry.group.test.dependencies]\nrespx = "*"',
     ].join('\n');
-    const { wanted, elsewhere } = requirementsIn([{ path: 'api/pyproject.toml', text: project }]);
+    const { wanted, elsewhere } = collectRequirements([{ path: 'api/pyproject.toml', text: project }]);
     assert.deepEqual(wanted, ['attrs', 'pytest', 'coverage', 'httpx', 'respx']);
     assert.deepEqual(elsewhere, ['own']);
     assert.deepEqual(wantedOf('pyproject.toml', '[project'), []);
@@ -56,6 +56,11 @@ suite('workspace / Python requirements', () => {
   });
 
   test('normalises names as pip does', () => {
-    assert.deepEqual(['A_b.C >=1', 'a-b-c==1', '-x', ''].map(nameOf), ['a-b-c', 'a-b-c', undefined, undefined]);
+    assert.deepEqual(['A_b.C >=1', 'a-b-c==1', '-x', ''].map(parsePackageName), [
+      'a-b-c',
+      'a-b-c',
+      undefined,
+      undefined,
+    ]);
   });
 });

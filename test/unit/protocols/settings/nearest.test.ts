@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nearest } from '../../../../protocols/settings/nearest.ts';
+import { findNearest } from '../../../../protocols/settings/nearest.ts';
 
 const KNOWN = ['port', 'peers', 'presence', 'host', 'announce'];
 const CASES: readonly (readonly [word: string, guess: string | undefined])[] = [
@@ -17,6 +17,6 @@ const CASES: readonly (readonly [word: string, guess: string | undefined])[] = [
 
 for (const [word, guess] of CASES) {
   test(`config / nearest / "${word}" means ${guess ?? 'none of them'}`, () => {
-    assert.equal(nearest(word, KNOWN), guess);
+    assert.equal(findNearest(word, KNOWN), guess);
   });
 }

@@ -2,21 +2,21 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Note, OfferReply } from '../../../../protocols/dispatch.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
-import { eventIdOf, slotOf } from '../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../../../protocols/ids.ts';
 import {
-  decodeAnswer,
-  decodeAsk,
-  encodeAnswer,
+  decodeDispatchReply,
+  decodeDispatchRequest,
+  encodeDispatchReply,
   encodeNote,
   encodeOffer,
 } from '../../../../protocols/wire/dispatch-frames.ts';
 import { encodeFrame } from '../../../../protocols/wire/frames.ts';
 import { offerOf } from '../../../mesh/offers.ts';
 
-const work = { eventId: eventIdOf('github', '1'), slot: slotOf('code-review-general', 'prod-us') };
+const work = { eventId: buildEventId('github', '1'), slot: buildSlotId('code-review-general', 'prod-us') };
 
 test('dispatch frames / offer / keeps its number', () => {
-  assert.deepEqual(decodeAsk(encodeOffer(7, offerOf(3)), 'peer'), { ...offerOf(3), id: 7 });
+  assert.deepEqual(decodeDispatchRequest(encodeOffer(7, offerOf(3)), 'peer'), { ...offerOf(3), id: 7 });
 });
 
 const NOTES: readonly Note[] = [
@@ -25,7 +25,7 @@ const NOTES: readonly Note[] = [
 ];
 for (const note of NOTES) {
   test(`dispatch frames / ${note.type} / is decoded unchanged, without a number`, () => {
-    assert.deepEqual(decodeAsk(encodeNote(note), 'peer'), note);
+    assert.deepEqual(decodeDispatchRequest(encodeNote(note), 'peer'), note);
   });
 }
 
@@ -36,7 +36,7 @@ const REPLIES: readonly OfferReply[] = [
 ];
 for (const reply of REPLIES) {
   test(`dispatch frames / ${reply.type} / keeps the number of its request`, () => {
-    assert.deepEqual(decodeAnswer(encodeAnswer(7, reply), 'peer'), { ...reply, id: 7 });
+    assert.deepEqual(decodeDispatchReply(encodeDispatchReply(7, reply), 'peer'), { ...reply, id: 7 });
   });
 }
 
@@ -50,7 +50,7 @@ const BAD: readonly { readonly id: string; readonly header: unknown }[] = [
 for (const { id, header } of BAD) {
   test(`dispatch frames / ask / ${id} is malformed`, () => {
     assert.throws(
-      () => decodeAsk(encodeFrame(header), 'peer'),
+      () => decodeDispatchRequest(encodeFrame(header), 'peer'),
       (error) => hasCode(error, 'frame-malformed') && error.facts.peer === 'peer',
     );
   });
@@ -59,7 +59,7 @@ for (const { id, header } of BAD) {
 test('dispatch frames / answer / without a number, or of another type, is malformed', () => {
   for (const header of [{ type: 'accept' }, { type: 'busy', id: 1 }, { type: 'offer', id: 1 }]) {
     assert.throws(
-      () => decodeAnswer(encodeFrame(header), 'peer'),
+      () => decodeDispatchReply(encodeFrame(header), 'peer'),
       (error) => hasCode(error, 'frame-malformed'),
     );
   }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Aggregator, type AggregatorOptions } from '../../../../roles/aggregator/aggregator.ts';
-import type { Outcome } from '../../../../roles/ports/ingest.ts';
+import type { IngestOutcome } from '../../../../roles/ports/ingest.ts';
 import { MemoryJournal } from '../../../fakes/journal.ts';
 import { keeperOf } from '../../../fakes/memory-blobs.ts';
 import { liteRuntime, settled, silentMeter } from '../../../fakes/runtime-lite.ts';
@@ -27,7 +27,7 @@ function build(options: AggregatorOptions = {}, { held = false } = {}) {
 const delivery = (id: string) =>
   readWebhook({ event: 'issues', payload: { action: 'opened', issue: { number: 7, title: id } } }, id);
 
-async function stateOf(outcome: Promise<Outcome>): Promise<string> {
+async function stateOf(outcome: Promise<IngestOutcome>): Promise<string> {
   await settled();
   return Promise.race([outcome.then(({ status }) => status), settled().then(() => 'pending')]);
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { Aggregator, type AggregatorOptions } from '../../../../roles/aggregator/aggregator.ts';
-import type { Delivery, Outcome } from '../../../../roles/ports/ingest.ts';
+import type { Delivery, IngestOutcome } from '../../../../roles/ports/ingest.ts';
 import type { Meter } from '../../../../roles/ports/runtime.ts';
 import { MemoryJournal } from '../../../fakes/journal.ts';
 import { keeperOf, MemoryBlobs } from '../../../fakes/memory-blobs.ts';
@@ -36,7 +36,7 @@ function delivery(id: string, text = id): Delivery {
 }
 
 /** The status of the outcome, or `pending` while there is none. */
-async function stateOf(outcome: Promise<Outcome>): Promise<string> {
+async function stateOf(outcome: Promise<IngestOutcome>): Promise<string> {
   await settled();
   return Promise.race([outcome.then(({ status }) => status), settled().then(() => 'pending')]);
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshEventSchema } from '../../../../protocols/event.ts';
-import { eventIdOf } from '../../../../protocols/ids.ts';
+import { buildEventId } from '../../../../protocols/ids.ts';
 import { LIMITS, WIRE_VERSION } from '../../../../protocols/names.ts';
 import { encodeRecord } from '../../../../protocols/records/encode-record.ts';
 import { decodeRecord } from '../../../../protocols/records/record.ts';
@@ -49,7 +49,7 @@ test('aggregator / normalise / no payload exceeds the record limit, whatever its
     for (const letter of alphabets) {
       const payload = inflate(webhook.payload, letter.repeat(40_000));
       assert.ok(isObject(payload));
-      const id = eventIdOf('github', 'd'.repeat(200));
+      const id = buildEventId('github', 'd'.repeat(200));
       const made = normalizeGithub(webhook.event, id, payload, { org: 'a'.repeat(63), receivedAt: RECEIVED_AT });
       if (made.status !== 'event') continue;
       const { event } = made;

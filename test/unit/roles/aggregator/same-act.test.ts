@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import { Aggregator } from '../../../../roles/aggregator/aggregator.ts';
 import { readDelivery } from '../../../../roles/aggregator/delivery.ts';
-import { writeDelivery } from '../../../../roles/aggregator/written-delivery.ts';
+import { encodeDelivery } from '../../../../roles/aggregator/written-delivery.ts';
 import type { Delivery } from '../../../../roles/ports/ingest.ts';
 import { MemoryJournal } from '../../../fakes/journal.ts';
 import { keeperOf } from '../../../fakes/memory-blobs.ts';
@@ -23,7 +23,7 @@ function build({ held = false } = {}) {
 let deliveries = 0;
 function hook(event: string, payload: object): Delivery {
   deliveries += 1;
-  return writeDelivery(readWebhook({ event, payload }, `d-${deliveries}`), RECEIVED_AT);
+  return encodeDelivery(readWebhook({ event, payload }, `d-${deliveries}`), RECEIVED_AT);
 }
 
 const opened = { action: 'opened', pull_request: { number: 7, title: 'Round prices' }, sender: { login: 'ann' } };
@@ -176,7 +176,7 @@ const HISTORIES: readonly { id: string; steps: readonly (readonly [payload: obje
 async function kindsOf(payloads: readonly object[], aggregators: readonly Aggregator[], events: () => MeshEvent[]) {
   const kinds: string[] = [];
   for (const [i, payload] of payloads.entries()) {
-    const delivery = writeDelivery(readDelivery(bearerRequest('alertmanager', payload), OPTIONS), RECEIVED_AT + i);
+    const delivery = encodeDelivery(readDelivery(bearerRequest('alertmanager', payload), OPTIONS), RECEIVED_AT + i);
     const outcome = await aggregators[i % aggregators.length]?.admit(delivery, 'alertmanager');
     const event = outcome?.status === 'accepted' && events().find(({ id }) => id === outcome.eventId);
     kinds.push(event ? event.kind : String(outcome?.status));
@@ -222,7 +222,7 @@ test('aggregator / alerts / two aggregators with the same knowledge make one eve
 test('aggregator / alerts / simultaneous notifications of one group are compared one after the other', async () => {
   const { aggregator, journal, events } = build({ held: true });
   const deliveries = [[{}], [OVER], [{}]].map((given, i) =>
-    writeDelivery(readDelivery(bearerRequest('alertmanager', notification(given)), OPTIONS), RECEIVED_AT + i),
+    encodeDelivery(readDelivery(bearerRequest('alertmanager', notification(given)), OPTIONS), RECEIVED_AT + i),
   );
   const outcomes = Promise.all(deliveries.map((delivery) => aggregator.admit(delivery, 'alertmanager')));
   for (let i = 0; i < 3; i += 1) {

@@ -3,14 +3,14 @@ import test from 'node:test';
 import { LIMITS, WIRE_VERSION } from '../../../../protocols/names.ts';
 import { decodeRecord } from '../../../../protocols/records/record.ts';
 import { readDelivery } from '../../../../roles/aggregator/delivery.ts';
-import { writeDelivery } from '../../../../roles/aggregator/written-delivery.ts';
+import { encodeDelivery } from '../../../../roles/aggregator/written-delivery.ts';
 import { OPTIONS, RECEIVED_AT, readWebhook, requestOf, titleOf } from '../../../support/deliveries.ts';
 import { exampleWebhooks } from '../../../support/github.ts';
 
 test('aggregator / written delivery / the record of every example decodes to the same event', () => {
   let written = 0;
   for (const webhook of exampleWebhooks()) {
-    const delivery = writeDelivery(readWebhook(webhook), RECEIVED_AT);
+    const delivery = encodeDelivery(readWebhook(webhook), RECEIVED_AT);
     if (delivery.status !== 'event') continue;
     const { event, mac, act } = delivery;
     const bytes = delivery.written?.bytes ?? assert.fail(titleOf(webhook));
@@ -34,7 +34,7 @@ const odd: readonly { id: string; body: string }[] = [
 
 for (const { id, body } of odd) {
   test(`aggregator / written delivery / the record of an event with ${id} is readable`, () => {
-    const delivery = writeDelivery(readDelivery(requestOf(body), OPTIONS), RECEIVED_AT);
+    const delivery = encodeDelivery(readDelivery(requestOf(body), OPTIONS), RECEIVED_AT);
     assert.ok(delivery.status === 'event' && delivery.written);
     const decoded = decodeRecord(delivery.written.bytes);
     assert.ok(decoded.ok && decoded.record.type === 'event', decoded.ok ? '' : decoded.problem);
@@ -43,10 +43,10 @@ for (const { id, body } of odd) {
 }
 
 test('aggregator / written delivery / other deliveries pass through, and a record over the limit is refused', () => {
-  assert.deepEqual(writeDelivery({ status: 'ping' }, 1), { status: 'ping' });
+  assert.deepEqual(encodeDelivery({ status: 'ping' }, 1), { status: 'ping' });
   const delivery = readDelivery(requestOf('{"action":"opened","issue":{"number":7}}'), OPTIONS);
   assert.ok(delivery.status === 'event');
   const event = { ...delivery.event, actor: 'x'.repeat(LIMITS.recordBytes) };
-  const refused = writeDelivery({ ...delivery, event }, 1);
+  const refused = encodeDelivery({ ...delivery, event }, 1);
   assert.ok(refused.status === 'refused' && refused.code === 'record-too-large');
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { BorderResultSchema, digestOfShared, OFFER_TYPE } from '../../../../protocols/border.ts';
+import { BorderResultSchema, digestSharedEvent, OFFER_TYPE } from '../../../../protocols/border.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { PeerId } from '../../../../protocols/ids.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
@@ -70,7 +70,7 @@ suite('border / borrowed general', () => {
       ['', 'NONE', 'org/acme/acme/app#7', 3, 'globex'],
     );
     assert.deepEqual(event.data.asked?.generals, [SECURITY]);
-    assert.deepEqual(event.data.lentTo?.event, digestOfShared(sharedOf(eventToShare())));
+    assert.deepEqual(event.data.lentTo?.event, digestSharedEvent(sharedOf(eventToShare())));
   });
 
   test('what the policy does not share is never offered, and the task ends with the reason', async () => {
@@ -252,7 +252,13 @@ suite('border / answering', () => {
     const credentials = fakeCredentials('acme', world.acme.card.peer);
     const ask = async (task: string, signedTask: string) => {
       const event = sharedOf(eventToShare());
-      const about = { iss: 'acme', aud: 'globex', task: signedTask, general: SECURITY, event: digestOfShared(event) };
+      const about = {
+        iss: 'acme',
+        aud: 'globex',
+        task: signedTask,
+        general: SECURITY,
+        event: digestSharedEvent(event),
+      };
       const signed = await credentials.sign(OFFER_TYPE, { ...about, iat: 1 });
       const proof = { signed, credential: credentials.own() ?? assert.fail() };
       const offer = { type: 'offer', task, general: SECURITY, priority: 'normal', deadline: 2e12 } as const;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BorderReply } from '../../../../protocols/border.ts';
-import { type Lendable, LendableGenerals } from '../../../../roles/border/lendable-generals.ts';
-import { ownGenerals } from '../../../../roles/border/own-generals.ts';
+import { type LendableGeneral, LendableGenerals } from '../../../../roles/border/lendable-generals.ts';
+import { summarizeOwnGenerals } from '../../../../roles/border/own-generals.ts';
 import { cardOf, peerNamed, presenceOf } from '../../../fakes/cards.ts';
 import { FakeBorders } from '../../../fakes/fake-border.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
@@ -25,7 +25,7 @@ function world() {
       onChange: (listener) => (change = listener),
     },
     runtime,
-    changed: (generals: readonly Lendable[]) => seen.push(generals.map(({ offered }) => offered.name)),
+    changed: (generals: readonly LendableGeneral[]) => seen.push(generals.map(({ offered }) => offered.name)),
   });
   return { runtime, borders, seen, orgs, said, lendable, change: () => change() };
 }
@@ -72,7 +72,7 @@ test('border / own generals / sums up each cluster, without what is only passed 
     driftMs: 0,
     presence: presenceOf(cardOf(name, { offers, ...fields })),
   });
-  const generals = ownGenerals(
+  const generals = summarizeOwnGenerals(
     [
       member('a', ['security-general', 'approval-general', 'triage-general-at-globex']),
       member('b', ['security-general']),

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { type BorderReply, digestOfShared } from '../../../../protocols/border.ts';
+import { type BorderReply, digestSharedEvent } from '../../../../protocols/border.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { slotOf } from '../../../../protocols/ids.ts';
-import { lentTaskOf } from '../../../../protocols/lent-work.ts';
+import { buildSlotId } from '../../../../protocols/ids.ts';
+import { deriveLentTaskId } from '../../../../protocols/lent-work.ts';
 import { APPROVAL_GENERAL } from '../../../../protocols/reserved-names.ts';
-import { runIdOf } from '../../../../protocols/run.ts';
+import { deriveRunId } from '../../../../protocols/run.ts';
 import { LentCodes } from '../../../../roles/border/lent-codes.ts';
-import { sharedCode } from '../../../../roles/border/shared-code.ts';
+import { grantSharedCode } from '../../../../roles/border/shared-code.ts';
 import { cardOf, peerNamed } from '../../../fakes/cards.ts';
 import { FakeNetwork } from '../../../fakes/fake-mesh.ts';
 import { OWNER, recordsOn, until } from '../../../fakes/general-node.ts';
@@ -37,7 +37,7 @@ suite('border / patches', () => {
     const { acme, last } = await answered();
     const { id } = eventToShare();
     assert.ok(last?.type === 'done');
-    assert.equal(last.result.lentBy?.run, runIdOf(id, slotOf(BORROWED)));
+    assert.equal(last.result.lentBy?.run, deriveRunId(id, buildSlotId(BORROWED)));
     const [ended] = (await recordsOn(acme.disk)).filter((record) => record.type === 'run-ended');
     assert.ok(ended?.type === 'run-ended' && ended.patch);
     assert.equal(Buffer.from(await acme.blobs.get(ended.patch, id)).toString('latin1'), PATCH);
@@ -53,8 +53,8 @@ suite('border / patches', () => {
 
 suite('border / code of a task', () => {
   const event = { ...eventToShare(), repository: 'acme/app' };
-  const slot = slotOf(BORROWED);
-  const task = lentTaskOf({ eventId: event.id, slot }, digestOfShared(sharedOf(event)));
+  const slot = buildSlotId(BORROWED);
+  const task = deriveLentTaskId({ eventId: event.id, slot }, digestSharedEvent(sharedOf(event)));
   const TOKEN = { url: 'https://git.example/acme/app.git', token: 'one-hour' };
 
   async function asked(
@@ -77,7 +77,7 @@ suite('border / code of a task', () => {
       assert.equal(repository, 'acme/app');
       return token ? TOKEN : { url: TOKEN.url };
     };
-    return sharedCode(by, name, { journal: replica, tables: disk, policy: { share }, access });
+    return grantSharedCode(by, name, { journal: replica, tables: disk, policy: { share }, access });
   }
 
   const CASES = [
@@ -124,7 +124,7 @@ suite('border / code of a task', () => {
       return each;
     });
     network.connectAll(names.map(peerNamed));
-    return (codes[0] ?? assert.fail()).codeOf({ org: 'globex', task });
+    return (codes[0] ?? assert.fail()).fetchCode({ org: 'globex', task });
   }
 
   test('a node without a connection to the org gets it through another one', async () => {

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { hasCode } from '../../../../protocols/errors.ts';
 import type { EventId } from '../../../../protocols/ids.ts';
-import { openText, sealText, sizeOfSealed } from '../../../../roles/policy/sealed-text.ts';
-import { keysToDelete, LentTexts } from '../../../../roles/replica/queries/lent-texts.ts';
+import { openText, plaintextSize, sealText } from '../../../../roles/policy/sealed-text.ts';
+import { findExpiredKeys, LentTexts } from '../../../../roles/replica/queries/lent-texts.ts';
 import { OWNER, recordsOn, until } from '../../../fakes/general-node.ts';
 import { aloneWith } from '../../../fakes/memory-blobs.ts';
 import { settledRecord } from '../../../fakes/records.ts';
@@ -44,7 +44,7 @@ suite('border / texts of other orgs', () => {
     const { globex, event, result } = await answered();
     const texts = new LentTexts({ blobs: aloneWith(globex.keys), tables: globex.disk, runtime: globex.runtime });
     assert.deepEqual((await texts.open(event)).data.pullRequest, eventToShare().data.pullRequest);
-    assert.equal((await texts.answerOf(event, result)).summary, ANSWER.summary);
+    assert.equal((await texts.openAnswer(event, result)).summary, ANSWER.summary);
   });
 
   test('an answer opens with the key of the copy that the general had, if two nodes accepted the task at once', async () => {
@@ -52,12 +52,12 @@ suite('border / texts of other orgs', () => {
     const texts = new LentTexts({ blobs: aloneWith(globex.keys), tables: globex.disk, runtime: globex.runtime });
     const copy = await texts.seal(await texts.open(event), Buffer.alloc(32, 7), 7);
     assert.notEqual(copy.data.lentTo?.sealed?.key, event.data.lentTo?.sealed?.key);
-    assert.equal((await texts.answerOf(copy, result)).summary, ANSWER.summary);
+    assert.equal((await texts.openAnswer(copy, result)).summary, ANSWER.summary);
   });
 
   test('the key is deleted seven days after the end, and not before', async () => {
     const { globex, event, end } = await answered();
-    const due = (now: number) => keysToDelete(globex.keys, now, globex.disk);
+    const due = (now: number) => findExpiredKeys(globex.keys, now, globex.disk);
     assert.deepEqual(await due(Number.MAX_SAFE_INTEGER), []);
     await end(10);
     assert.deepEqual(await due(7 * DAY + 9), []);
@@ -71,13 +71,13 @@ suite('border / texts of other orgs', () => {
     await aloneWith(globex.keys).keep(left, event.id);
     assert.deepEqual(await texts.openValue(event, left), { patch: '+a' });
     await end(10);
-    assert.deepEqual(await keysToDelete(globex.keys, 7 * DAY + 10, globex.disk), [event.data.lentTo?.sealed?.key]);
+    assert.deepEqual(await findExpiredKeys(globex.keys, 7 * DAY + 10, globex.disk), [event.data.lentTo?.sealed?.key]);
   });
 
   test('`keepDays` of the org decides when', async () => {
     const { globex, end } = await answered({ keepDays: 30 });
     await end(10);
-    const counts = [29, 31].map(async (days) => (await keysToDelete(globex.keys, days * DAY, globex.disk)).length);
+    const counts = [29, 31].map(async (days) => (await findExpiredKeys(globex.keys, days * DAY, globex.disk)).length);
     assert.deepEqual(await Promise.all(counts), [0, 1]);
   });
 
@@ -86,10 +86,10 @@ suite('border / texts of other orgs', () => {
     await end(10);
     const next = { ...event, id: `${event.id}.approved` as EventId };
     await globex.replica.append({ v: 1, type: 'event', at: 11, event: next });
-    assert.deepEqual(await keysToDelete(globex.keys, 9 * DAY, globex.disk), []);
+    assert.deepEqual(await findExpiredKeys(globex.keys, 9 * DAY, globex.disk), []);
     await globex.replica.append(settledRecord(1, { eventId: next.id, at: 5 * DAY }));
-    assert.deepEqual(await keysToDelete(globex.keys, 9 * DAY, globex.disk), []);
-    assert.equal((await keysToDelete(globex.keys, 12 * DAY, globex.disk)).length, 1);
+    assert.deepEqual(await findExpiredKeys(globex.keys, 9 * DAY, globex.disk), []);
+    assert.equal((await findExpiredKeys(globex.keys, 12 * DAY, globex.disk)).length, 1);
   });
 
   test('after that, a key that another node still has opens nothing', async () => {
@@ -99,7 +99,7 @@ suite('border / texts of other orgs', () => {
     const texts = new LentTexts({ blobs: aloneWith(globex.keys), tables: globex.disk, runtime });
     const isDeleted = (error: unknown) => hasCode(error, 'org-text-deleted');
     await assert.rejects(texts.open(event), isDeleted);
-    await assert.rejects(texts.answerOf(event, result), isDeleted);
+    await assert.rejects(texts.openAnswer(event, result), isDeleted);
   });
 });
 
@@ -108,7 +108,7 @@ test('policy / sealed text / opens with its key alone, and only unchanged', () =
   const value = { title: 'Größe', list: [1, 2] };
   const sealed = sealText(value, key);
   assert.deepEqual(openText(sealed, key), value);
-  assert.equal(sizeOfSealed(sealed), Buffer.byteLength(JSON.stringify(value)));
+  assert.equal(plaintextSize(sealed), Buffer.byteLength(JSON.stringify(value)));
   assert.throws(() => openText(sealed, other));
   assert.throws(() => openText(`${sealed.slice(0, -4)}AAA=`, key));
   assert.notEqual(sealText({ ...value, list: [] }, key).slice(0, 16), sealed.slice(0, 16));

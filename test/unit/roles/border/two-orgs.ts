@@ -1,17 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import type { SharedEvent } from '../../../../protocols/border.ts';
 import type { MeshEvent } from '../../../../protocols/event.ts';
-import { slotOf } from '../../../../protocols/ids.ts';
+import { buildSlotId } from '../../../../protocols/ids.ts';
 import { borrowedName } from '../../../../protocols/lent-work.ts';
 import { APPROVAL_GENERAL } from '../../../../protocols/reserved-names.ts';
-import { Answering } from '../../../../roles/border/answering.ts';
-import { approving } from '../../../../roles/border/approving.ts';
-import { borrowing } from '../../../../roles/border/borrowing.ts';
+import { BorderHandler } from '../../../../roles/border/answering.ts';
+import { createApprovalHandler } from '../../../../roles/border/approving.ts';
+import { createBorrowingWorkflow } from '../../../../roles/border/borrowing.ts';
 import { Quotas } from '../../../../roles/border/quotas.ts';
-import { Undecided } from '../../../../roles/border/undecided.ts';
+import { PartnerApprovals } from '../../../../roles/border/undecided.ts';
 import { withdrawCancelled } from '../../../../roles/border/withdrawing.ts';
-import { approvalOf } from '../../../../roles/general/workflow/ask-approval.ts';
-import { type AgentHandler, handlerOf } from '../../../../roles/general/workflow/runner.ts';
+import { requireApproval } from '../../../../roles/general/workflow/ask-approval.ts';
+import { type AgentHandler, toAgentHandler } from '../../../../roles/general/workflow/runner.ts';
 import type { Credentials } from '../../../../roles/ports/credentials.ts';
 import type { AcceptDecision, OrgPolicy, OrgQuota } from '../../../../roles/ports/org-policy.ts';
 import { LentTexts } from '../../../../roles/replica/queries/lent-texts.ts';
@@ -59,7 +59,7 @@ export async function borrower(
 ) {
   const card = cardOf('acme-1', { offers: [BORROWED] });
   const border = borders.of('acme', card.peer);
-  const undecided = new Undecided({ border });
+  const undecided = new PartnerApprovals({ border });
   const blobs = aloneWith(new MemoryBlobs());
   const share: OrgPolicy['share'] = (org, general, event) =>
     rules.share?.(org, general, event) ?? { allowed: true, rule: 'pulls', event: sharedOf(event) };
@@ -69,11 +69,11 @@ export async function borrower(
     borrowed: (logs) => {
       withdrawCancelled({ ...logs, border, orgOf: () => 'globex', signal: new AbortController().signal });
       const parts = { ...logs, border, undecided, blobs, policy: { share }, redact: maskSecrets };
-      const workflow = borrowing(
+      const workflow = createBorrowingWorkflow(
         { self: 'acme', org: 'globex', general: SECURITY },
         { ...parts, credentials: credentials ?? fakeCredentials('acme', card.peer) },
       );
-      return { handlerOf: () => handlerOf(workflow), isDecided: (task) => undecided.isDecided(task) };
+      return { handlerOf: () => toAgentHandler(workflow), isDecided: (task) => undecided.isDecided(task) };
     },
   });
   return { ...node, blobs };
@@ -85,7 +85,7 @@ async function lender(borders: FakeBorders, rules: Rules) {
   const store = async (event: MeshEvent) => {
     if (getRow(node.disk, 'ids', event.id) !== undefined) return;
     const [general = ''] = event.data.asked?.generals ?? [];
-    const slot = slotOf(general);
+    const slot = buildSlotId(general);
     const { id: eventId, subject } = event;
     await node.replica.append({ v: 1, type: 'event', at: Math.round(node.runtime.wall()), event });
     const slots = [{ slot, general, candidates: [{ peer: card.peer, cluster: 'x', score: 1, rank: 0, reason: '' }] }];
@@ -100,9 +100,9 @@ async function lender(borders: FakeBorders, rules: Rules) {
     blobs,
     templates: { render: (name, facts) => `${name} ${JSON.stringify(facts)}` },
     borrowed: (logs) => {
-      const approve: AgentHandler = approving({
+      const approve: AgentHandler = createApprovalHandler({
         store,
-        ask: (question, context) => approvalOf(question, context, logs),
+        ask: (question, context) => requireApproval(question, context, logs),
       });
       return {
         handlerOf: (general) => (general === APPROVAL_GENERAL ? approve : undefined),
@@ -120,7 +120,7 @@ async function lender(borders: FakeBorders, rules: Rules) {
   };
   const quotas = new Quotas({ policy, journal, tables, runtime });
   await quotas.start();
-  const answering = new Answering(
+  const answering = new BorderHandler(
     { org: 'globex', peer: card.peer },
     {
       policy,
@@ -129,7 +129,7 @@ async function lender(borders: FakeBorders, rules: Rules) {
       tables,
       runtime,
       store,
-      patchOf: async () => rules.patch,
+      loadPatch: async () => rules.patch,
       credentials: fakeCredentials('globex', card.peer),
       texts: new LentTexts({ blobs, tables, runtime }),
       newKey: () => randomBytes(32),
@@ -145,7 +145,7 @@ export function eventToShare(number = 1): MeshEvent {
 }
 
 export function borrowingOffer(event = eventToShare()) {
-  return offerOf({ event, eventId: event.id, subject: event.subject, general: BORROWED, slot: slotOf(BORROWED) });
+  return offerOf({ event, eventId: event.id, subject: event.subject, general: BORROWED, slot: buildSlotId(BORROWED) });
 }
 
 export async function recordsOf(node: Pick<Awaited<ReturnType<typeof bootGeneral>>, 'disk'>, type: string) {

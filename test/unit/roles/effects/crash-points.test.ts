@@ -60,7 +60,7 @@ test('effects / crash points / random deaths, broken connections and partitions 
 class Flag implements EffectLedger {
   #isSet = false;
 
-  look() {
+  status() {
     return { intents: 0, by: [], ...(this.#isSet && { ref: { id: '1' } satisfies EffectRef }) };
   }
 
@@ -70,7 +70,7 @@ class Flag implements EffectLedger {
 
   async record(): Promise<void> {}
 
-  async doubtful() {
+  async listInDoubt() {
     return [];
   }
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../protocols/errors.ts';
-import { eventIdOf } from '../../../../protocols/ids.ts';
+import { buildEventId } from '../../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { assembleEffects } from '../../../../roles/effects/assemble.ts';
 import type { Effect, EffectAdapters } from '../../../../roles/ports/effects.ts';
@@ -194,7 +194,7 @@ test('effects / perform / a standing effect exists once and has the text of the 
   const world = new OutsideWorld();
   const node = await effectNode(world);
   const report = (event: string, body: string) =>
-    node.perform({ eventId: eventIdOf('github', event), name: 'checks', isStanding: true, body });
+    node.perform({ eventId: buildEventId('github', event), name: 'checks', isStanding: true, body });
   const first = await report('1', '1 passed');
   const second = await report('2', '2 passed');
   assert.deepEqual([second.outcome, second.key, second.ref], ['performed', first.key, first.ref]);
@@ -211,7 +211,7 @@ for (const turn of ['lost', 'unheard'] as const) {
     const world = new OutsideWorld();
     const node = await effectNode(world, { door: door('rewrite', turn) });
     for (const event of ['1', '2']) {
-      await node.perform({ eventId: eventIdOf('github', event), name: 'checks', isStanding: true, body: event });
+      await node.perform({ eventId: buildEventId('github', event), name: 'checks', isStanding: true, body: event });
     }
     assert.deepEqual([world.items.length, world.items[0]?.body], [1, '2']);
   });
@@ -224,7 +224,7 @@ test('effects / perform / of two nodes that write the same standing effect one c
   const blind: Door = { pass: async (what, act) => (what === 'list' && ++lists === 1 ? ([] as never) : act()) };
   const nodes = [await effectNode(world), await effectNode(world, { door: blind })];
   for (const [i, node] of nodes.entries()) {
-    await node.perform({ eventId: eventIdOf('github', `${i}`), name: 'checks', isStanding: true, body: `${i}` });
+    await node.perform({ eventId: buildEventId('github', `${i}`), name: 'checks', isStanding: true, body: `${i}` });
   }
   assert.deepEqual([world.writes, world.items.length, world.items[0]?.body], [2, 1, '1']);
 });

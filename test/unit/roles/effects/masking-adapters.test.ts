@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import MarkdownIt from 'markdown-it';
 import { effectKey } from '../../../../protocols/effects.ts';
-import { maskingAdapters } from '../../../../roles/effects/masking-adapters.ts';
-import { oneLine } from '../../../../roles/general/markdown/outgoing.ts';
+import { withMasking } from '../../../../roles/effects/masking-adapters.ts';
+import { renderInline } from '../../../../roles/general/markdown/outgoing.ts';
 import type { EffectAdapters } from '../../../../roles/ports/effects.ts';
-import { redacting } from '../../../../roles/text/secrets/redact.ts';
+import { createRedactor } from '../../../../roles/text/secrets/redact.ts';
 import { eventId, SLOT } from '../../../fakes/records.ts';
 
 const OWN = 'the-value-of-a-key';
@@ -29,7 +29,7 @@ test('effects / masking adapters / texts are masked, but names and the code of a
     create: async (_target: unknown, _marker: unknown, spec: unknown) =>
       ({ outcome: 'created', ref: keep(spec) }) as const,
   } as const;
-  const adapters: EffectAdapters = maskingAdapters({ comment, branch, notice: comment }, redacting([OWN]));
+  const adapters: EffectAdapters = withMasking({ comment, branch, notice: comment }, createRedactor([OWN]));
   const marker = { hops: 1, key: effectKey(eventId(1), SLOT) };
   const { signal } = new AbortController();
   await adapters.comment?.write({}, marker, `It is ${OWN}`, signal);
@@ -54,13 +54,13 @@ test('effects / masking adapters / a secret that only the composed text shows ma
   };
   const comment = { class: 'converging', list: async () => [], remove: async () => {}, write } as const;
   const marker = { hops: 1, key: effectKey(eventId(1), SLOT) };
-  const adapters = maskingAdapters({ comment }, redacting([]));
+  const adapters = withMasking({ comment }, createRedactor([]));
   for (const text of [
     '`password: "`\nand more" `<img src=x>`',
     `Bearer\n\n\n\n${'a1'.repeat(12)}(https://x.example)`,
   ]) {
-    await adapters.comment?.write({}, marker, oneLine(text), new AbortController().signal);
-    assert.notEqual(written, oneLine(text));
+    await adapters.comment?.write({}, marker, renderInline(text), new AbortController().signal);
+    assert.notEqual(written, renderInline(text));
     assert.doesNotMatch(new MarkdownIt({ html: true }).render(written), /<img|<a /);
   }
 });

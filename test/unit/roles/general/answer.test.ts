@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { manifestOf } from '../../../../roles/general/prompts/manifests.ts';
+import { resolveManifest } from '../../../../roles/general/prompts/manifests.ts';
 import { fitAnswer } from '../../../../roles/policy/fit-answer.ts';
 import type { Model } from '../../../../roles/ports/model.ts';
 import type { Templates } from '../../../../roles/ports/templates.ts';
@@ -12,7 +12,7 @@ import { ANSWER, ScriptedModel, type Turn } from '../../../fakes/scripted-model.
 
 const templates: Templates = { render: (name) => `rendered ${name}` };
 const general = { name: 'security-general', specialisations: ['security'], concurrency: 1, capacity: 1 };
-const budgetMs = manifestOf(general, undefined).budget.seconds * 1_000;
+const budgetMs = resolveManifest(general, undefined).budget.seconds * 1_000;
 const event = pullRequestEvent();
 
 function engineWith(model: Model | undefined, over: { templates?: Templates } = {}) {

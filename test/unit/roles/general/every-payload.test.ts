@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import { loadTemplates } from '../../../../daemon/templates/templates.ts';
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import { GENERALS } from '../../../../protocols/generals.ts';
-import { eventIdOf } from '../../../../protocols/ids.ts';
+import { buildEventId } from '../../../../protocols/ids.ts';
 import { AnswerSchema } from '../../../../protocols/result.ts';
 import { NORMALIZERS } from '../../../../roles/aggregator/normalize.ts';
 import { renderPrompts } from '../../../../roles/general/prompts/prompt.ts';
-import { NO_MODEL, offlineRules } from '../../../../roles/general/rules/offline-rules.ts';
+import { analyseOffline, NO_MODEL } from '../../../../roles/general/rules/offline-rules.ts';
 import { fitAnswer } from '../../../../roles/policy/fit-answer.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { exampleWebhooks } from '../../../support/github.ts';
@@ -24,7 +24,7 @@ function events(): MeshEvent[] {
   const context = { org: 'acme', receivedAt: 1_700_000_000_000 };
   return exampleWebhooks().flatMap(({ event, payload }, number) => {
     assert.ok(isObject(payload));
-    const normalized = NORMALIZERS.github(event, eventIdOf('github', `example-${number}`), payload, context);
+    const normalized = NORMALIZERS.github(event, buildEventId('github', `example-${number}`), payload, context);
     return normalized.status === 'event' ? [normalized.event] : [];
   });
 }
@@ -37,7 +37,7 @@ test('general / every payload / the rules of every general have an answer to eve
   const all = events();
   assert.ok(all.length > 250);
   for (const event of all) {
-    const answers = OFFERED.map((general) => offlineRules({ general, event }, NO_MODEL).answer);
+    const answers = OFFERED.map((general) => analyseOffline({ general, event }, NO_MODEL).answer);
     for (const answer of answers) {
       assert.deepEqual(AnswerSchema.parse(answer), answer);
       assert.deepEqual(fitAnswer(answer), answer, 'it fits as it is');

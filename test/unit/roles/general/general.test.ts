@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RUNNING_INTERVAL_MS } from '../../../../protocols/dispatch.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { eventIdOf, type PeerId, slotOf } from '../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId, type PeerId } from '../../../../protocols/ids.ts';
 import { LIMITS } from '../../../../protocols/names.ts';
 import { encodeRecord } from '../../../../protocols/records/encode-record.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
@@ -92,7 +92,7 @@ test('general / offer / a task whose general is withdrawn while its record is wr
 test('general / offer / the same event in another slot is another task', async () => {
   const { general, disk } = await started();
   await general.offer(OWNER, offerOf());
-  await general.offer(OWNER, offerOf({ general: 'metrics-general', slot: slotOf('metrics-general', 'prod-us') }));
+  await general.offer(OWNER, offerOf({ general: 'metrics-general', slot: buildSlotId('metrics-general', 'prod-us') }));
   await until('both are done', async () => (await storyOn(disk)).split('done').length === 3);
 });
 
@@ -323,7 +323,7 @@ function pushOffer(number: number, head: string) {
   assert.ok(pullRequest);
   const pushed = {
     ...event,
-    id: eventIdOf('github', `push-${number}`),
+    id: buildEventId('github', `push-${number}`),
     type: 'com.github.pull_request.synchronize',
     data: { pullRequest: { ...pullRequest, state: 'open', head: { ref: 'topic', sha: head } } },
   };

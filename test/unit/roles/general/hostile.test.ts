@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { loadTemplates } from '../../../../daemon/templates/templates.ts';
 import type { EffectTarget } from '../../../../protocols/effects.ts';
 import type { MeshEvent } from '../../../../protocols/event.ts';
-import { slotOf } from '../../../../protocols/ids.ts';
+import { buildSlotId } from '../../../../protocols/ids.ts';
 import { TOOL_NAMES } from '../../../../protocols/manifest.ts';
 import { READY_LABEL, UNCLEAR_LABEL } from '../../../../roles/policy/development.ts';
 import { EFFECT_CLASSES, type EffectAdapters, type EffectKind } from '../../../../roles/ports/effects.ts';
@@ -146,7 +146,7 @@ async function attacked(general: string, { event, forge }: Attack) {
     redact: (text) => text.replaceAll(SECRET, '[out]').replaceAll(TOKEN, '[out]'),
   });
   await node.general.start();
-  const slot = slotOf(general);
+  const slot = buildSlotId(general);
   void node.general.offer(OWNER, offerOf({ event, eventId: event.id, subject: event.subject, general, slot }));
   await until('it is done', async () => (await storyOn(node.disk)).includes('done'));
   return { world, model, forge: memory, records: await recordsOn(node.disk) };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import { lentEventId } from '../../../../protocols/lent-work.ts';
-import { mayDevelop } from '../../../../roles/policy/development.ts';
+import { decideDevelopment } from '../../../../roles/policy/development.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { OutsideWorld } from '../../../fakes/effect-world.ts';
 import { issueEvent, pullRequestEvent } from '../../../fakes/events.ts';
@@ -45,8 +45,8 @@ test('general / work for another org / uses no access of this org, even if the e
 test('general / work for another org / its issues are never developed here, whatever they are labelled', () => {
   const facts = { isWanted: false, verdictOn: () => undefined, hasBegun: () => false };
   const ready = issueEvent({ labels: ['ready-for-dev'] });
-  assert.equal(mayDevelop({ ...facts, event: ready }).may, true);
-  assert.equal(mayDevelop({ ...facts, event: { ...ready, repository: '' } }).may, false);
+  assert.equal(decideDevelopment({ ...facts, event: ready }).may, true);
+  assert.equal(decideDevelopment({ ...facts, event: { ...ready, repository: '' } }).may, false);
 });
 
 test('general / inbox / a node hands back the tasks of generals that it no longer offers', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/event.ts';
-import { eventIdOf } from '../../../../protocols/ids.ts';
+import { buildEventId } from '../../../../protocols/ids.ts';
 import type { Result } from '../../../../protocols/result.ts';
 import { OwnReviews } from '../../../../roles/general/tasks/redundant-review.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
@@ -18,7 +18,7 @@ const RESULT: Result = {
 };
 
 function task(id: string, head: string, fields: Partial<MeshEvent> = {}, general = 'security-general') {
-  const eventId = eventIdOf('github', id);
+  const eventId = buildEventId('github', id);
   const event = pullRequestEvent({ head: { ref: 'work', sha: head.repeat(40) } }, { id: eventId, ...fields });
   return { eventId, general, subject: event.subject, number: 1, event };
 }

@@ -97,7 +97,7 @@ test('membership / announcer / once ready, a node stays ready until it leaves', 
 test('membership / announcer / leaving is announced at once, and only once', async () => {
   const { runtime, announcer, said } = setUp();
   announcer.start();
-  announcer.leave();
+  announcer.announceShutdown();
   assert.deepEqual(
     said().map(({ draining }) => draining),
     [false, true],

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as z from 'zod';
-import { accountOf } from '../../../../protocols/lent-work.ts';
-import { keyOf } from '../../../../roles/models/answer-cache.ts';
+import { orgUsageAccount } from '../../../../protocols/lent-work.ts';
+import { computeCacheKey } from '../../../../roles/models/answer-cache.ts';
 import type { ModelChoice } from '../../../../roles/models/model-plan.ts';
-import type { Form, TurnRequest } from '../../../../roles/ports/model.ts';
+import type { OutputFormat, TurnRequest } from '../../../../roles/ports/model.ts';
 import type { ModelCache } from '../../../../roles/ports/model-cache.ts';
 import type { Completion } from '../../../../roles/ports/model-provider.ts';
 import { choiceOf, FakeProvider, governed, saying, spenderOf } from '../../../fakes/governed.ts';
@@ -20,7 +20,10 @@ class MemoryCache implements ModelCache {
   }
 }
 
-const form: Form<unknown> = { name: 'verdict', schema: z.object({ verdict: z.string(), confidence: z.number() }) };
+const form: OutputFormat<unknown> = {
+  name: 'verdict',
+  schema: z.object({ verdict: z.string(), confidence: z.number() }),
+};
 const VALUE = { verdict: 'fine', confidence: 0.9 };
 const TOOL = { name: 'look', description: 'Looks.', parameters: { type: 'object' } };
 const asked: TurnRequest = {
@@ -53,7 +56,7 @@ test('models / cache / a repeated request is answered without a call, a cost or 
 
 test('models / cache / nothing of another org is cached, because its texts are deleted after some days', async () => {
   const { model, provider } = cached();
-  const spender = { ...spenderOf(), repository: accountOf('globex') };
+  const spender = { ...spenderOf(), repository: orgUsageAccount('globex') };
   for (const _time of [1, 2]) assert.equal((await model.turn({ ...asked, spender })).isCached, false);
   assert.equal(provider.calls.length, 2);
 });
@@ -65,7 +68,7 @@ test('models / cache / a cached answer is returned even without budget and provi
   assert.deepEqual((await model.turn(asked)).value, VALUE);
 });
 
-const OTHER_FORM: Form<unknown> = { ...form, schema: z.object({ verdict: z.string() }) };
+const OTHER_FORM: OutputFormat<unknown> = { ...form, schema: z.object({ verdict: z.string() }) };
 const DIFFERENCES: Readonly<Record<string, readonly [Partial<ModelChoice>, Partial<TurnRequest>]>> = {
   'another model': [{ model: 'other' }, {}],
   'another provider': [{ provider: 'b' }, {}],
@@ -79,12 +82,18 @@ const DIFFERENCES: Readonly<Record<string, readonly [Partial<ModelChoice>, Parti
 };
 test('models / cache / everything that affects an answer is in its key, but not the spender', () => {
   const keys = Object.values(DIFFERENCES).map(([choice, request]) =>
-    keyOf({ ...a, ...choice }, { ...asked, ...request }),
+    computeCacheKey({ ...a, ...choice }, { ...asked, ...request }),
   );
-  assert.equal(new Set([...keys, keyOf(a, asked)]).size, keys.length + 1);
+  assert.equal(new Set([...keys, computeCacheKey(a, asked)]).size, keys.length + 1);
   const { spender: _, ...unpaid } = asked;
-  assert.equal(keyOf(a, { ...unpaid, modelClass: 'large', signal: new AbortController().signal }), keyOf(a, asked));
-  assert.equal(keyOf({ ...a, prices: { input: 9, output: 9 }, timeoutMs: 1 }, asked), keyOf(a, asked));
+  assert.equal(
+    computeCacheKey(a, { ...unpaid, modelClass: 'large', signal: new AbortController().signal }),
+    computeCacheKey(a, asked),
+  );
+  assert.equal(
+    computeCacheKey({ ...a, prices: { input: 9, output: 9 }, timeoutMs: 1 }, asked),
+    computeCacheKey(a, asked),
+  );
 });
 
 const KEPT: readonly (Pick<TurnRequest, 'tools' | 'toolChoice'> & {
@@ -123,7 +132,7 @@ const DAMAGED = {
 for (const [id, text] of Object.entries(DAMAGED)) {
   test(`models / cache / an unreadable entry is requested again: ${id}`, async () => {
     const { model, provider, cache } = cached();
-    cache.rows.set(keyOf(a, asked), text);
+    cache.rows.set(computeCacheKey(a, asked), text);
     assert.deepEqual((await model.turn(asked)).value, VALUE);
     assert.equal(provider.calls.length, 1);
     assert.equal((await model.turn(asked)).isCached, true, 'and overwritten');

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { answerThatFits, answerWithin, LEAST_ANSWER_TOKENS } from '../../../../roles/models/answer-limit.ts';
-import { mostOf } from '../../../../roles/models/cost.ts';
+import {
+  computeAffordableTokens,
+  deriveAnswerLimit,
+  MIN_AGENT_ANSWER_TOKENS,
+} from '../../../../roles/models/answer-limit.ts';
+import { computeMaxCost } from '../../../../roles/models/cost.ts';
 import { seeded } from '../../../fakes/manual-runtime.ts';
 
 const NO_LIMIT = Number.POSITIVE_INFINITY;
@@ -20,7 +24,7 @@ const CASES = [
 ];
 for (const { id, left, fits, answers = 1 } of CASES) {
   test(`models / answer limit / ${id}`, () => {
-    assert.equal(answerThatFits({ ...wanted, answers }, left, prices), fits);
+    assert.equal(computeAffordableTokens({ ...wanted, answers }, left, prices), fits);
   });
 }
 
@@ -33,13 +37,13 @@ const DAYS = [
 ];
 for (const { id, limits, expected } of DAYS) {
   test(`models / answer limit / an agent’s limit with ${id}`, () =>
-    assert.equal(answerWithin(limits, prices), expected));
+    assert.equal(deriveAnswerLimit(limits, prices), expected));
 }
 
 test('models / answer limit / a short answer is allowed completely or not at all', () => {
   const short = { ...wanted, answerTokens: 100 };
-  assert.equal(answerThatFits(short, usd(0.006), prices), 100);
-  assert.equal(answerThatFits(short, usd(0.005), prices), undefined);
+  assert.equal(computeAffordableTokens(short, usd(0.006), prices), 100);
+  assert.equal(computeAffordableTokens(short, usd(0.005), prices), undefined);
 });
 
 test('models / answer limit / whatever is left, the allowed answer fits and is useful', () => {
@@ -53,10 +57,10 @@ test('models / answer limit / whatever is left, the allowed answer fits and is u
     };
     const request = { promptTokens: next(5_000), answerTokens: 1 + next(200_000), answers: 1 + next(3) };
     const left = { nanoUsd: next(3e9), tokens: next(300_000) };
-    const tokens = answerThatFits(request, left, rates);
+    const tokens = computeAffordableTokens(request, left, rates);
     if (tokens === undefined) continue;
-    const most = mostOf(request.promptTokens, { prices: rates, maxTokens: tokens * request.answers });
+    const most = computeMaxCost(request.promptTokens, { prices: rates, maxTokens: tokens * request.answers });
     assert.ok(most.nanoUsd <= left.nanoUsd && most.tokens <= left.tokens, JSON.stringify({ request, left, rates }));
-    assert.ok(tokens <= request.answerTokens && tokens >= Math.min(request.answerTokens, LEAST_ANSWER_TOKENS));
+    assert.ok(tokens <= request.answerTokens && tokens >= Math.min(request.answerTokens, MIN_AGENT_ANSWER_TOKENS));
   }
 });

@@ -1,7 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { lentEventId } from '../../../../protocols/lent-work.ts';
-import { type Budgets, findShortage, type Limit, type Payer, pursesOf } from '../../../../roles/models/budget.ts';
+import {
+  type Budgets,
+  findShortage,
+  type Limit,
+  type Payer,
+  resolveBudgetAccounts,
+} from '../../../../roles/models/budget.ts';
 import type { Amount } from '../../../../roles/models/cost.ts';
 
 const NONE: Budgets = { generals: {}, repositories: {} };
@@ -79,7 +85,7 @@ const PURSES: readonly PurseCase[] = [
 ];
 for (const { id, budgets, who, purses } of PURSES) {
   test(`models / budget / applicable budgets: ${id}`, () => {
-    const found = pursesOf({ ...WHO, ...who }, { ...NONE, ...budgets });
+    const found = resolveBudgetAccounts({ ...WHO, ...who }, { ...NONE, ...budgets });
     assert.deepEqual(
       found.map(({ scope, name, limit }) => [scope, name, limit]),
       purses,

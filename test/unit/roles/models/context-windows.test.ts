@@ -9,7 +9,7 @@ import { contextOverflowError } from '../../../../roles/ports/model-provider.ts'
 import { choiceOf, FakeProvider, governed, saying } from '../../../fakes/governed.ts';
 
 const signal = new AbortController().signal;
-const REASONING = { maxTokens: 10_240, mostTokens: 40_960 };
+const REASONING = { maxTokens: 10_240, retryMaxTokens: 40_960 };
 
 interface Server {
   readonly context: number;

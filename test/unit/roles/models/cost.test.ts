@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { costAtMost, costOf, mostOf, promptTokensAtMost, tokensOf } from '../../../../roles/models/cost.ts';
+import {
+  computeCost,
+  computeMaxCost,
+  estimateMaxCost,
+  estimateTokenCounts,
+  maxPromptTokens,
+} from '../../../../roles/models/cost.ts';
 import type { Message, ToolSpec } from '../../../../roles/ports/model.ts';
 import { seeded } from '../../../fakes/manual-runtime.ts';
 
@@ -50,7 +56,7 @@ const COSTS = [
 for (const { id, tokens, prices, nanoUsd } of COSTS) {
   test(`models / cost / ${id}`, () => {
     const total = tokens.promptTokens + tokens.completionTokens;
-    assert.deepEqual(costOf(tokens, prices), { nanoUsd, tokens: total });
+    assert.deepEqual(computeCost(tokens, prices), { nanoUsd, tokens: total });
   });
 }
 
@@ -59,7 +65,7 @@ test('models / cost / a hundred thousand calls add up exactly like their tokens'
   let [nanoUsd, promptTokens, completionTokens] = [0, 0, 0];
   for (let i = 0; i < 100_000; i++) {
     const tokens = counts(1_000 + (i % 997), i % 313);
-    nanoUsd += costOf(tokens, prices).nanoUsd;
+    nanoUsd += computeCost(tokens, prices).nanoUsd;
     promptTokens += tokens.promptTokens;
     completionTokens += tokens.completionTokens;
   }
@@ -82,17 +88,17 @@ for (const [id, messages] of Object.entries(PROMPTS)) {
       const calls = message.role === 'assistant' ? (message.calls ?? []) : [];
       return sum + Buffer.byteLength(message.text + calls.map((call) => call.name + call.arguments).join(''));
     }, 0);
-    assert.ok(promptTokensAtMost({ messages }) > bytes);
-    assert.ok(tokensOf({ messages }, '').promptTokens <= promptTokensAtMost({ messages }));
+    assert.ok(maxPromptTokens({ messages }) > bytes);
+    assert.ok(estimateTokenCounts({ messages }, '').promptTokens <= maxPromptTokens({ messages }));
   });
 }
 
 test('models / cost / upper bound: tools, the form and the longest answer count', () => {
   const messages = [user('hello')];
-  const bare = promptTokensAtMost({ messages });
-  assert.ok(promptTokensAtMost({ messages, tools: [TOOL] }) > bare + JSON.stringify(TOOL).length);
-  assert.ok(promptTokensAtMost({ messages, schema: { type: 'object' } }) > bare);
-  const most = costAtMost({ messages }, { prices: { input: 1, output: 3 }, maxTokens: 50 });
+  const bare = maxPromptTokens({ messages });
+  assert.ok(maxPromptTokens({ messages, tools: [TOOL] }) > bare + JSON.stringify(TOOL).length);
+  assert.ok(maxPromptTokens({ messages, schema: { type: 'object' } }) > bare);
+  const most = estimateMaxCost({ messages }, { prices: { input: 1, output: 3 }, maxTokens: 50 });
   assert.deepEqual(most, { tokens: bare + 50, nanoUsd: bare * 1_000 + 50 * 3_000 });
 });
 
@@ -106,7 +112,10 @@ test('models / cost / upper bound: never below the cost of any prompt up to that
     const promptTokens = next(atMost);
     const cachedTokens = next(promptTokens);
     const tokens = { ...counts(promptTokens, next(maxTokens), cachedTokens), cacheWriteTokens: next(promptTokens) };
-    const most = mostOf(atMost, { prices, maxTokens });
-    assert.ok(costOf(tokens, prices).nanoUsd <= most.nanoUsd, JSON.stringify({ tokens, prices, atMost, maxTokens }));
+    const most = computeMaxCost(atMost, { prices, maxTokens });
+    assert.ok(
+      computeCost(tokens, prices).nanoUsd <= most.nanoUsd,
+      JSON.stringify({ tokens, prices, atMost, maxTokens }),
+    );
   }
 });

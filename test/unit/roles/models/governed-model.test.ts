@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import * as z from 'zod';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { costAtMost, tokensOf } from '../../../../roles/models/cost.ts';
-import { schemaOf } from '../../../../roles/models/form-schema.ts';
-import type { Form, TurnRequest } from '../../../../roles/ports/model.ts';
+import { estimateMaxCost, estimateTokenCounts } from '../../../../roles/models/cost.ts';
+import { toFormJsonSchema } from '../../../../roles/models/form-schema.ts';
+import type { OutputFormat, TurnRequest } from '../../../../roles/ports/model.ts';
 import type { ModelCall } from '../../../../roles/ports/model-provider.ts';
 import { choiceOf, FakeProvider, governed, saying, spenderOf } from '../../../fakes/governed.ts';
 import { manualRuntime, settled } from '../../../fakes/manual-runtime.ts';
 import { timedProvider } from '../../../fakes/timed-provider.ts';
 
-const form: Form<{ verdict: string; confidence: number }> = {
+const form: OutputFormat<{ verdict: string; confidence: number }> = {
   name: 'verdict',
   schema: z.object({ verdict: z.string(), confidence: z.number() }),
 };
@@ -32,7 +32,7 @@ const talk = () => ({ reading: { ok: false, problem: 'the answer is not JSON', t
 const says = (value: unknown) => new FakeProvider(() => saying(value));
 const [a, b, c] = [choiceOf('a'), choiceOf('b'), choiceOf('c')];
 /** The most that one call of `asked` may cost. */
-const MOST = costAtMost({ messages: asked.messages, schema: schemaOf(form) }, a);
+const MOST = estimateMaxCost({ messages: asked.messages, schema: toFormJsonSchema(form) }, a);
 
 describe('models / chain', () => {
   test('models / chain / if the first model answers, no other is asked', async () => {
@@ -340,7 +340,8 @@ describe('models / usage', () => {
 });
 
 /** Tokens that a session must have left for one call of `asked`. */
-const ONE = tokensOf({ messages: asked.messages, schema: schemaOf(form) }, '').promptTokens + a.maxTokens;
+const ONE =
+  estimateTokenCounts({ messages: asked.messages, schema: toFormJsonSchema(form) }, '').promptTokens + a.maxTokens;
 const TOOK = { promptTokens: 500, completionTokens: 90, cachedTokens: 0 };
 const rambling = () => new FakeProvider(() => ({ ...talk(), tokens: TOOK }));
 

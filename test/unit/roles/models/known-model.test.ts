@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DEFAULT_MODELS } from '../../../../daemon/config/sections/model-defaults.ts';
 import { CATALOG } from '../../../../roles/models/catalog.ts';
-import { type KnownModel, knownModel } from '../../../../roles/models/known-model.ts';
+import { type KnownModel, lookUpModel } from '../../../../roles/models/known-model.ts';
 
 const LIST: readonly KnownModel[] = [
   { name: 'acme-large', context: 1 },
@@ -22,12 +22,12 @@ const NAMES = [
   { id: 'no entry', name: 'other', context: undefined },
 ];
 for (const { id, name, context } of NAMES) {
-  test(`models / known / found by ${id}`, () => assert.equal(knownModel(name, LIST).context, context));
+  test(`models / known / found by ${id}`, () => assert.equal(lookUpModel(name, LIST).context, context));
 }
 
 test('models / known / earlier lists take precedence, key by key', () => {
   const own = [{ name: 'acme-large', maxOutput: 9 }];
-  assert.deepEqual(knownModel('acme-large', own, LIST), { name: 'acme-large', context: 1, maxOutput: 9 });
+  assert.deepEqual(lookUpModel('acme-large', own, LIST), { name: 'acme-large', context: 1, maxOutput: 9 });
 });
 
 const HOSTED = {
@@ -44,7 +44,7 @@ const HOSTED = {
 };
 for (const [name, input] of Object.entries(HOSTED)) {
   test(`models / catalog / ${name} has a context, and ${input === undefined ? 'no' : 'its host’s'} price`, () => {
-    const { context = 0, prices } = knownModel(name, CATALOG);
+    const { context = 0, prices } = lookUpModel(name, CATALOG);
     assert.ok(context >= 200_000);
     assert.equal(prices?.input, input);
   });
@@ -52,7 +52,7 @@ for (const [name, input] of Object.entries(HOSTED)) {
 
 test('models / known / a price that is stated for a name of Bedrock holds as it is', () => {
   const own = [{ name: 'eu.anthropic.*', prices: { input: 7, output: 9 } }];
-  assert.deepEqual(knownModel('eu.anthropic.claude-opus-5-5', own, CATALOG).prices, { input: 7, output: 9 });
+  assert.deepEqual(lookUpModel('eu.anthropic.claude-opus-5-5', own, CATALOG).prices, { input: 7, output: 9 });
 });
 
 test('models / catalog / every name is unique, and each successor is listed and not retired', () => {
@@ -67,7 +67,7 @@ test('models / catalog / every name is unique, and each successor is listed and 
 
 test('models / catalog / the default models of each provider have prices and limits, and are not retired', () => {
   for (const name of Object.values(DEFAULT_MODELS).flatMap(({ small, large }) => [small, large])) {
-    const { prices, context, maxOutput, shutdownDate } = knownModel(name, CATALOG);
+    const { prices, context, maxOutput, shutdownDate } = lookUpModel(name, CATALOG);
     assert.ok(prices && context && maxOutput, name);
     assert.equal(shutdownDate, undefined, name);
   }

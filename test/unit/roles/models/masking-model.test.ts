@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MaskingModel } from '../../../../roles/models/masking-model.ts';
 import type { Message, Model } from '../../../../roles/ports/model.ts';
-import { redacting } from '../../../../roles/text/secrets/redact.ts';
+import { createRedactor } from '../../../../roles/text/secrets/redact.ts';
 
 const OWN = 'the-value-of-a-key';
 
@@ -15,7 +15,7 @@ test('models / masking model / no message, call or tool result shows a secret, a
       throw new Error('it is away');
     },
   };
-  const masking = new MaskingModel({ model, redact: redacting([OWN]) });
+  const masking = new MaskingModel({ model, redact: createRedactor([OWN]) });
   const call = { id: 'call-1', name: 'read_file', arguments: JSON.stringify({ path: 'a.ts', token: 'x', note: OWN }) };
   const messages: readonly Message[] = [
     { role: 'system', text: `It is ${OWN}.` },

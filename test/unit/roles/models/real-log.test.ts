@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasCode } from '../../../../protocols/errors.ts';
-import { eventIdOf } from '../../../../protocols/ids.ts';
-import { dayOf, spentOn } from '../../../../roles/replica/tables/usage.ts';
+import { buildEventId } from '../../../../protocols/ids.ts';
+import { createSpendReader, toUtcDay } from '../../../../roles/replica/tables/usage.ts';
 import { recordsOn } from '../../../fakes/general-node.ts';
 import { choiceOf, FakeProvider, governed, saying, spenderOf } from '../../../fakes/governed.ts';
 import { settled } from '../../../fakes/manual-runtime.ts';
@@ -41,7 +41,7 @@ test('models / log / with the real log, too, no order of calls exceeds the limit
   const { model, disk, runtime } = await overRealLog(2_000);
   const outcomes = await Promise.all(
     Array.from({ length: 40 }, async (_, i) => {
-      const spender = spenderOf({ eventId: eventIdOf('github', String(i)) });
+      const spender = spenderOf({ eventId: buildEventId('github', String(i)) });
       return model.turn({ ...asked, spender }).then(
         () => 'answered',
         (error: unknown) => (hasCode(error, 'budget-exceeded') ? 'refused' : String(error)),
@@ -49,7 +49,7 @@ test('models / log / with the real log, too, no order of calls exceeds the limit
     }),
   );
   await settled();
-  const spent = spentOn(disk, () => dayOf(runtime.wall()))({ scope: 'day', name: '' });
+  const spent = createSpendReader(disk, () => toUtcDay(runtime.wall()))({ scope: 'day', name: '' });
   const answered = outcomes.filter((outcome) => outcome === 'answered').length;
   assert.equal(spent.tokens, answered * 100);
   assert.ok(spent.tokens <= 2_000);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasCode } from '../../../../protocols/errors.ts';
-import { eventIdOf } from '../../../../protocols/ids.ts';
-import { NOTHING, promptTokensAtMost } from '../../../../roles/models/cost.ts';
+import { buildEventId } from '../../../../protocols/ids.ts';
+import { maxPromptTokens, ZERO_AMOUNT } from '../../../../roles/models/cost.ts';
 import { Spending } from '../../../../roles/models/spending.ts';
 import { choiceOf, FakeProvider, governed, NO_BUDGETS, saying, spenderOf } from '../../../fakes/governed.ts';
 import { countingMeter, manualRuntime, seeded, settled } from '../../../fakes/manual-runtime.ts';
@@ -15,7 +15,7 @@ function purse(limit: number, spent = 0) {
   const records = { spent };
   const spending = new Spending(
     { ...NO_BUDGETS, day: { tokens: limit } },
-    { spentOf: () => ({ ...NOTHING, tokens: records.spent }), runtime: manualRuntime(), meter },
+    { spentOf: () => ({ ...ZERO_AMOUNT, tokens: records.spent }), runtime: manualRuntime(), meter },
   );
   const reserve = (count: number, signal = never) => spending.reserve(spenderOf(), tokens(count), signal);
   return { reserve, records, meter };
@@ -41,7 +41,7 @@ test('models / spending / a call that only fits after others have ended waits fo
   });
   await settled();
   assert.equal(isIn, false, 'both together would be too much');
-  first.took(tokens(20));
+  first.charge(tokens(20));
   await settled();
   assert.equal(isIn, true, 'the first one cost less than reserved');
   (await second).end();
@@ -68,7 +68,7 @@ test('models / spending / a waiting call ends when it is aborted', async () => {
 test('models / spending / the amount stays reserved between the answer and its record', async () => {
   const { reserve } = purse(100);
   const first = await reserve(60);
-  first.took(tokens(50));
+  first.charge(tokens(50));
   let isIn = false;
   void reserve(60).then(() => {
     isIn = true;
@@ -87,7 +87,7 @@ test('models / spending / a call that exceeds a whole day’s budget is another 
 test('models / spending / several calls stay within this node’s share, while a single one may use all that is left', async () => {
   const spending = new Spending(
     { ...NO_BUDGETS, day: { tokens: 100 } },
-    { spentOf: () => NOTHING, sharersOf: () => 4, runtime: manualRuntime(), meter: countingMeter() },
+    { spentOf: () => ZERO_AMOUNT, sharersOf: () => 4, runtime: manualRuntime(), meter: countingMeter() },
   );
   const reserve = (count: number) => spending.reserve(spenderOf(), tokens(count), never);
   const first = await reserve(12);
@@ -102,7 +102,7 @@ test('models / spending / several calls stay within this node’s share, while a
   await third;
   const alone = new Spending(
     { ...NO_BUDGETS, day: { tokens: 100 } },
-    { spentOf: () => NOTHING, sharersOf: () => 4, runtime: manualRuntime(), meter: countingMeter() },
+    { spentOf: () => ZERO_AMOUNT, sharersOf: () => 4, runtime: manualRuntime(), meter: countingMeter() },
   );
   await alone.reserve(spenderOf(), tokens(100), never);
 });
@@ -116,7 +116,7 @@ async function spree(seed: number) {
   };
   const provider = new FakeProvider(async (call) => {
     await waitALittle();
-    const promptTokens = below(promptTokensAtMost({ messages: call.messages }));
+    const promptTokens = below(maxPromptTokens({ messages: call.messages }));
     return saying('done', { promptTokens, completionTokens: below(call.maxTokens + 1), cachedTokens: 0 });
   });
   const budgets = {
@@ -134,7 +134,7 @@ async function spree(seed: number) {
     Array.from({ length: 40 }, async (_, i) => {
       await waitALittle();
       const spender = spenderOf({
-        eventId: eventIdOf('github', String(i % 20)),
+        eventId: buildEventId('github', String(i % 20)),
         general: ['x-general', 'y-general'][below(2)] ?? 'x-general',
         repository: ['acme/a', 'acme/b', ''][below(3)] ?? '',
       });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../protocols/errors.ts';
-import { awayOf, isTooSlow } from '../../../../roles/policy/failure.ts';
+import { detectOutage, isTooSlow } from '../../../../roles/policy/failure.ts';
 import type { TurnRequest } from '../../../../roles/ports/model.ts';
 import { choiceOf, governed, saying, spenderOf } from '../../../fakes/governed.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
@@ -53,7 +53,7 @@ for (const { id, servers, is } of CASES) {
     await runtime.advance(10 * TIMEOUT_MS);
     const error = await failure;
     const isOutage = is === 'an outage';
-    assert.deepEqual([isTooSlow(error), awayOf(error) !== undefined], [!isOutage, isOutage]);
+    assert.deepEqual([isTooSlow(error), detectOutage(error) !== undefined], [!isOutage, isOutage]);
     assert.equal(model.problem !== undefined, isOutage);
   });
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { promptTokensOf } from '../../../../roles/models/wire-prompt.ts';
+import { estimatePromptTokens } from '../../../../roles/models/wire-prompt.ts';
 import type { WirePath } from '../../../../roles/ports/run-models.ts';
 
 const PICTURE = 'A'.repeat(600_000);
@@ -41,17 +41,17 @@ const CASES: readonly { id: string; protocol: WirePath; content: object; picture
 for (const { id, protocol, content, pictures } of CASES) {
   test(`models / prompt of an agent / ${id}`, () => {
     const body = { messages: [{ role: 'user', content: [content] }] };
-    const { atMost, likely } = promptTokensOf({ protocol, body, bytes: JSON.stringify(body).length });
-    assert.ok(atMost >= pictures && atMost < pictures + 200, String(atMost));
-    assert.ok(likely < atMost);
+    const { upperBound, likely } = estimatePromptTokens({ protocol, body, bytes: JSON.stringify(body).length });
+    assert.ok(upperBound >= pictures && upperBound < pictures + 200, String(upperBound));
+    assert.ok(likely < upperBound);
   });
 }
 
 test('models / prompt of an agent / is never longer than the model’s context', () => {
-  assert.equal(promptTokensOf({ protocol: 'chat', body: {}, bytes: 5_000_000 }, 200_000).atMost, 200_000);
+  assert.equal(estimatePromptTokens({ protocol: 'chat', body: {}, bytes: 5_000_000 }, 200_000).upperBound, 200_000);
 });
 
 test('models / prompt of an agent / may be nested as deeply as JSON allows', () => {
   const deep = JSON.parse(`${'['.repeat(5_000)}${']'.repeat(5_000)}`);
-  assert.equal(promptTokensOf({ protocol: 'chat', body: { deep }, bytes: 10_000 }).atMost, 10_000);
+  assert.equal(estimatePromptTokens({ protocol: 'chat', body: { deep }, bytes: 10_000 }).upperBound, 10_000);
 });

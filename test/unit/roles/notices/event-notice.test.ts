@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/event.ts';
-import { noticeOf } from '../../../../roles/notices/event-notice.ts';
+import { buildNotice } from '../../../../roles/notices/event-notice.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
 
 const pull = pullRequestEvent(
@@ -51,7 +51,7 @@ const CASES: readonly { readonly id: string; readonly event: MeshEvent; readonly
 ];
 for (const { id, event, is } of CASES) {
   test(`aggregator / notices / ${id} gets a clear notice`, () => {
-    const notice: Record<string, unknown> = { ...noticeOf(event) };
+    const notice: Record<string, unknown> = { ...buildNotice(event) };
     const shown = Object.fromEntries(Object.keys(is).map((key) => [key, notice[key]]));
     assert.deepEqual(shown, is);
   });
@@ -60,5 +60,5 @@ for (const { id, event, is } of CASES) {
 test('aggregator / notices / a secret in a text is masked', () => {
   const token = `ghp_${'a1B2'.repeat(9)}`;
   const event = pullRequestEvent({ title: `With ${token}`, body: `It is ${token}.` });
-  assert.doesNotMatch(JSON.stringify(noticeOf(event)), /a1B2a1B2/);
+  assert.doesNotMatch(JSON.stringify(buildNotice(event)), /a1B2a1B2/);
 });

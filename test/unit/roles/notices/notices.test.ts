@@ -5,7 +5,7 @@ import { MeshError } from '../../../../protocols/errors.ts';
 import type { Kind } from '../../../../protocols/event.ts';
 import { lentEventId } from '../../../../protocols/lent-work.ts';
 import { Notices } from '../../../../roles/notices/notices.ts';
-import type { Effect, EffectKind, EffectService, Performed } from '../../../../roles/ports/effects.ts';
+import type { Effect, EffectKind, EffectResult, EffectService } from '../../../../roles/ports/effects.ts';
 import { settled } from '../../../fakes/manual-runtime.ts';
 import { distributionRecord, eventId, eventRecord } from '../../../fakes/records.ts';
 import { type ReplicaNode, startedNode } from '../../../fakes/replica-node.ts';
@@ -23,7 +23,7 @@ class RecordingService implements EffectService {
     return true;
   }
 
-  async perform({ eventId: id, slot, name, kind }: Effect): Promise<Performed> {
+  async perform({ eventId: id, slot, name, kind }: Effect): Promise<EffectResult> {
     if (this.problem !== undefined) throw this.problem();
     this.sent.push(id);
     this.effects.push(`${slot} ${name} ${kind}`);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../protocols/errors.ts';
-import { Ailment, examine } from '../../../../roles/operator/doctor.ts';
+import { CheckFailure, runDoctorChecks } from '../../../../roles/operator/doctor.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 
 test('operator / doctor / each check gives its result, and one that never answers ends after 20 s', async () => {
@@ -12,13 +12,13 @@ test('operator / doctor / each check gives its result, and one that never answer
       if (result instanceof Error) throw result;
       return String(result);
     };
-  const examined = examine(
+  const examined = runDoctorChecks(
     [
-      { name: 'well', look: said('it is fine') },
-      { name: 'mild', look: said(new Ailment('slow disk', 'buy another', { isMild: true })) },
-      { name: 'coded', look: said(new MeshError('cluster-unavailable', { request: 'GET jobs', problem: 'refused' })) },
-      { name: 'unknown', look: said(new TypeError('a bug')) },
-      { name: 'silent', look: () => new Promise(() => {}) },
+      { name: 'well', run: said('it is fine') },
+      { name: 'mild', run: said(new CheckFailure('slow disk', 'buy another', { isWarning: true })) },
+      { name: 'coded', run: said(new MeshError('cluster-unavailable', { request: 'GET jobs', problem: 'refused' })) },
+      { name: 'unknown', run: said(new TypeError('a bug')) },
+      { name: 'silent', run: () => new Promise(() => {}) },
     ],
     runtime,
   );

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { slotOf } from '../../../../protocols/ids.ts';
-import { effectLines } from '../../../../roles/operator/audit/audit.ts';
+import { buildSlotId } from '../../../../protocols/ids.ts';
+import { listEffectLines } from '../../../../roles/operator/audit/audit.ts';
 import { AT, effectRecord, eventId, intendedRecord, SLOT } from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 
-const TRIAGE = slotOf('triage-general', 'prod-us');
+const TRIAGE = buildSlotId('triage-general', 'prod-us');
 
 /** Four events: 2 has the newest effect, the one of 4 is not confirmed. */
 const RECORDS = [
@@ -15,7 +15,11 @@ const RECORDS = [
   intendedRecord(4, { at: AT + 40 }),
 ];
 
-const QUESTIONS: readonly { id: string; ask: Partial<Parameters<typeof effectLines>[0]>; are: readonly number[] }[] = [
+const QUESTIONS: readonly {
+  id: string;
+  ask: Partial<Parameters<typeof listEffectLines>[0]>;
+  are: readonly number[];
+}[] = [
   { id: 'all, the newest first, without unconfirmed ones', ask: {}, are: [2, 3, 1] },
   { id: 'the newest two', ask: { limit: 2 }, are: [2, 3] },
   { id: 'since a time', ask: { since: AT + 20 }, are: [2, 3] },
@@ -28,7 +32,7 @@ for (const { id, ask, are } of QUESTIONS) {
   test(`operator / effects / ${id}`, async () => {
     const node = await startedNode('a');
     for (const record of RECORDS) await node.replica.append(record);
-    const lines = (await effectLines({ limit: 10, ...ask }, node.disk)).items;
+    const lines = (await listEffectLines({ limit: 10, ...ask }, node.disk)).items;
     assert.deepEqual(
       lines.map((line) => line.eventId),
       are.map(eventId),
@@ -39,7 +43,7 @@ for (const { id, ask, are } of QUESTIONS) {
 test('operator / effects / a line says what was written where, for which event, and links to it', async () => {
   const node = await startedNode('a');
   for (const record of RECORDS) await node.replica.append(record);
-  const [line] = (await effectLines({ limit: 1, event: 'event-1' }, node.disk)).items;
+  const [line] = (await listEffectLines({ limit: 1, event: 'event-1' }, node.disk)).items;
   assert.deepEqual(line, {
     at: AT + 10,
     kind: 'comment',

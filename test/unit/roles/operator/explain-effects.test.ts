@@ -4,8 +4,8 @@ import { explainRendering } from '../../../../daemon/cli/views/explain.ts';
 import type { ExplainView } from '../../../../protocols/api/operator.ts';
 import { ExplainViewSchema } from '../../../../protocols/api/operator.ts';
 import { effectKey } from '../../../../protocols/effects.ts';
-import { explainView } from '../../../../roles/operator/events/explain-view.ts';
-import { foldStory } from '../../../../roles/replica/queries/fold-history.ts';
+import { buildExplainView } from '../../../../roles/operator/events/explain-view.ts';
+import { foldEventHistory } from '../../../../roles/replica/queries/fold-history.ts';
 import type { Fact } from '../../../../roles/replica/tables/event-history.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { AT, candidateOf, distributionOf, EVENT_ID, eventFact, factOf, planOf } from '../../../fakes/facts.ts';
@@ -35,8 +35,8 @@ function effect(by: string, seq: number, id: string, removed: number): Fact {
 }
 
 function viewOf(...facts: Fact[]): ExplainView {
-  const story = foldStory(EVENT_ID, [eventFact(), factOf('boss', 1, distributionOf([plan])), ...facts]);
-  const view = explainView(story, { names, offers: [] });
+  const story = foldEventHistory(EVENT_ID, [eventFact(), factOf('boss', 1, distributionOf([plan])), ...facts]);
+  const view = buildExplainView(story, { names, offers: [] });
   assert.ok(view);
   return ExplainViewSchema.parse(view);
 }

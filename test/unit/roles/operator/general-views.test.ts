@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type GeneralView, GeneralViewSchema } from '../../../../protocols/api/operator.ts';
 import type { Presence } from '../../../../protocols/presence.ts';
-import { generalViews } from '../../../../roles/operator/general-views.ts';
+import { buildGeneralViews } from '../../../../roles/operator/general-views.ts';
 import type { Member } from '../../../../roles/ports/roster.ts';
 import { memberOf } from '../../../fakes/members.ts';
 
@@ -57,7 +57,7 @@ const cases: readonly Case[] = [
 
 for (const { id, members, said, expected } of cases) {
   test(`operator / general views / ${id} is ${expected.status}`, () => {
-    const views = generalViews(members, () => said);
+    const views = buildGeneralViews(members, () => said);
     assert.equal(views.length, 1);
     assert.equal(views[0]?.isSwitchedOff === true, said === 'inactive');
     assert.partialDeepStrictEqual(views[0], expected);
@@ -73,7 +73,7 @@ test('operator / general views / one row for each cluster and name, with its nod
     memberOf('us2', { cluster: 'prod-us', generals: [offer(['vulnerabilities'])] }),
     memberOf('boss', { cluster: 'prod-us' }),
   ];
-  const views = generalViews(members, () => undefined);
+  const views = buildGeneralViews(members, () => undefined);
   assert.deepEqual(
     views.map(({ cluster, name, replicas }) => [cluster, name, replicas.map(({ node }) => node)]),
     [
@@ -88,7 +88,7 @@ test('operator / general views / one row for each cluster and name, with its nod
 
 test('operator / general views / a person is asked about each general of each cluster by its name', () => {
   const asked: string[] = [];
-  generalViews([replica('a', 0)], (cluster, general) => {
+  buildGeneralViews([replica('a', 0)], (cluster, general) => {
     asked.push(`${cluster}/${general}`);
     return undefined;
   });

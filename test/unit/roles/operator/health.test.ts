@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Concern } from '../../../../protocols/api/operator.ts';
 import { LIMITS } from '../../../../protocols/names.ts';
 import { error, warning } from '../../../../roles/operator/concerns/concern.ts';
-import { orgHealth } from '../../../../roles/operator/health/org-health.ts';
+import { mergeOrgHealth } from '../../../../roles/operator/health/org-health.ts';
 import { HealthReport } from '../../../../roles/operator/health/report.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
@@ -22,7 +22,7 @@ test('operator / health / one concern of several nodes is listed once, and silen
     memberOf('leaving', {}, { presence: { ...reporting(KEY), draining: true } }),
     memberOf('damaged', {}, { presence: { ...reporting(KEY), draining: true, ready: false } }),
   ];
-  assert.deepEqual(orgHealth(cardOf('me'), [DISK], members), {
+  assert.deepEqual(mergeOrgHealth(cardOf('me'), [DISK], members), {
     concerns: [{ ...KEY, nodes: ['a', 'b', 'damaged'] }, DISK],
     unreported: ['old'],
   });
@@ -47,7 +47,7 @@ test('operator / health / a report fits into a presence, hides secrets, and says
   const health = await reportOf(async () => many);
   assert.ok(Buffer.byteLength(JSON.stringify(health)) < LIMITS.gossipBytes / 2);
   assert.doesNotMatch(JSON.stringify(health), /hunter2/);
-  const { concerns } = orgHealth(cardOf('me'), [], [memberOf('a', {}, { presence: { health } })]);
+  const { concerns } = mergeOrgHealth(cardOf('me'), [], [memberOf('a', {}, { presence: { health } })]);
   assert.equal(concerns.at(-1)?.problem, `this node has ${500 - health.concerns.length} more`);
 });
 

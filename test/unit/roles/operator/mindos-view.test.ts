@@ -5,8 +5,8 @@ import {
   DistributionLineSchema,
   MindosStatusSchema,
 } from '../../../../protocols/api/mindos.ts';
-import { generalViews } from '../../../../roles/operator/general-views.ts';
-import { distributeResult, distributionLine, mindosStatus } from '../../../../roles/operator/mindos-view.ts';
+import { buildGeneralViews } from '../../../../roles/operator/general-views.ts';
+import { buildMindosStatus, toDistributeResult, toDistributionLine } from '../../../../roles/operator/mindos-view.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { AT, candidateOf, distributionOf, EVENT_ID, planOf } from '../../../fakes/facts.ts';
 import { memberOf } from '../../../fakes/members.ts';
@@ -18,8 +18,8 @@ test('operator / mindos / status has the released fields and no other', () => {
     memberOf('a', { offers: ['security-general', 'triage-general'] }),
     memberOf('b', { cluster: 'dev', offers: ['security-general'] }),
   ];
-  const generals = generalViews(members, (cluster) => (cluster === 'dev' ? 'inactive' : undefined));
-  const status = mindosStatus(generals, { total: 150, recent: [] });
+  const generals = buildGeneralViews(members, (cluster) => (cluster === 'dev' ? 'inactive' : undefined));
+  const status = buildMindosStatus(generals, { total: 150, recent: [] });
   assert.deepEqual(Object.keys(status), [
     'total_generals',
     'generals_by_cluster',
@@ -41,7 +41,7 @@ test('operator / mindos / status has the released fields and no other', () => {
 });
 
 test('operator / mindos / a line of the history names the decision and who took it', () => {
-  const line = distributionLine(
+  const line = toDistributionLine(
     {
       eventId: EVENT_ID,
       at: AT,
@@ -87,7 +87,7 @@ test('operator / mindos / the answer to a distribution assigns each slot, and sa
       { general: 'y-general', cluster: 'dev', reason: 'away' },
     ],
   );
-  const result = distributeResult(record, nameOf);
+  const result = toDistributeResult(record, nameOf);
   assert.deepEqual(result.assignments, [
     { general: 'security-general-prod-us', cluster: 'prod-us', status: 'dispatched', response: 'offered to reviewers' },
     { general: 'triage-general-dev', cluster: 'dev', status: 'dispatched', response: 'offered to reviewers' },

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ConcernFacts } from '../../../../roles/operator/concerns/concern.ts';
-import { takenNames } from '../../../../roles/operator/concerns/names.ts';
-import { absentPartners } from '../../../../roles/operator/concerns/partners.ts';
+import { checkNameCollisions } from '../../../../roles/operator/concerns/names.ts';
+import { checkAbsentPartners } from '../../../../roles/operator/concerns/partners.ts';
 import type { PartnerState } from '../../../../roles/ports/border.ts';
 import type { Member } from '../../../../roles/ports/roster.ts';
 import { memberOf } from '../../../fakes/members.ts';
@@ -16,7 +16,7 @@ function factsOf(state: Partial<PartnerState>, members: readonly Member[] = []) 
 
 test('operator / partners / one that may still call, or calls another orchestrator, is no concern', () => {
   const other = (partners: string[]) => [memberOf('other', { roles: ['orchestrator'] }, { presence: { partners } })];
-  const count = (...facts: Parameters<typeof factsOf>) => absentPartners(factsOf(...facts)).length;
+  const count = (...facts: Parameters<typeof factsOf>) => checkAbsentPartners(factsOf(...facts)).length;
   assert.deepEqual([count({}), count({ connections: 1 }), count({ absentMs: 30_000 })], [1, 0, 0]);
   assert.deepEqual([count({}, other(['globex'])), count({}, other(['initech']))], [0, 1]);
   const obstacles = [{ cause: 'unreachable', detail: 'no route to the host' }] as const;
@@ -25,8 +25,8 @@ test('operator / partners / one that may still call, or calls another orchestrat
 
 test('operator / partners / a custom general may have any name but one that is taken', () => {
   const member = memberOf('gen', { offers: ['look-at-logs', 'look-at-globex', 'settings'] });
-  assert.deepEqual(takenNames(factsOf({}, [member])), []);
+  assert.deepEqual(checkNameCollisions(factsOf({}, [member])), []);
   for (const general of member.presence.card.generals) general.own = true;
-  const named = takenNames(factsOf({}, [member])).map(({ problem }) => problem.split(' ')[3]);
+  const named = checkNameCollisions(factsOf({}, [member])).map(({ problem }) => problem.split(' ')[3]);
   assert.deepEqual(named, ['look-at-globex', 'settings']);
 });

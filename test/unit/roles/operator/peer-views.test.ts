@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { PeerViewSchema } from '../../../../protocols/api/operator.ts';
-import { foreignViews, peersWithLinks, peerViews } from '../../../../roles/operator/peer-views.ts';
+import { attachLinks, buildForeignViews, buildPeerViews } from '../../../../roles/operator/peer-views.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { memberOf } from '../../../fakes/members.ts';
 
@@ -15,7 +15,7 @@ test('operator / peer views / this node first, then by name, with its load added
     memberOf('ann', {}, { live: false, heardAt: 100 }),
     memberOf('me', {}, { heardAt: 0 }),
   ];
-  const views = peerViews(members, peerNamed('me'), 1_000);
+  const views = buildPeerViews(members, peerNamed('me'), 1_000);
   assert.deepEqual(
     views.map(({ name, self, heardAgoMs }) => [name, self, heardAgoMs]),
     [
@@ -29,7 +29,7 @@ test('operator / peer views / this node first, then by name, with its load added
 });
 
 test('operator / peer views / show nodes of other orgs as refused', () => {
-  const [view, ...others] = foreignViews([{ peer: peerNamed('rival'), org: 'globex', at: 400 }], 1_000);
+  const [view, ...others] = buildForeignViews([{ peer: peerNamed('rival'), org: 'globex', at: 400 }], 1_000);
   assert.deepEqual(PeerViewSchema.parse(view), view);
   assert.partialDeepStrictEqual(view, { org: 'globex', refused: true, connected: false, heardAgoMs: 600 });
   assert.deepEqual(others, []);
@@ -45,14 +45,17 @@ const STATES = {
 } as const;
 for (const [state, member] of Object.entries(STATES)) {
   test(`operator / peer views / a node can be ${state}`, () => {
-    assert.equal(peerViews([member], peerNamed('me'), 0)[0]?.state, state);
+    assert.equal(buildPeerViews([member], peerNamed('me'), 0)[0]?.state, state);
   });
 }
 
 test('operator / peer views / a silent node has left once another one has its name', () => {
   const old = { ...memberOf('a', {}, silent), peer: peerNamed('old key') };
   const elsewhere = { ...memberOf('a', { cluster: 'dev' }, silent), peer: peerNamed('other cluster') };
-  const states = peerViews([old, elsewhere, memberOf('a')], peerNamed('me'), 0).map(({ peer, state }) => [peer, state]);
+  const states = buildPeerViews([old, elsewhere, memberOf('a')], peerNamed('me'), 0).map(({ peer, state }) => [
+    peer,
+    state,
+  ]);
   assert.deepEqual(Object.fromEntries(states), {
     [old.peer]: 'left',
     [elsewhere.peer]: 'offline',
@@ -66,7 +69,7 @@ test('operator / peer views / tell how this node reaches the others', () => {
     { peer: peerNamed('b'), problem: 'connection refused' },
   ] as const;
   const members = [memberOf('a'), memberOf('b', {}, silent)];
-  const [a, b] = peersWithLinks(peerViews(members, peerNamed('me'), 0), links);
+  const [a, b] = attachLinks(buildPeerViews(members, peerNamed('me'), 0), links);
   assert.partialDeepStrictEqual(a, links[0]);
   assert.partialDeepStrictEqual(b, links[1]);
   assert.deepEqual(PeerViewSchema.array().parse([a, b]), [a, b]);

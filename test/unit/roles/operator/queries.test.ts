@@ -36,7 +36,7 @@ const ABOUT = 1_234;
 async function asked(
   records: readonly MeshRecord[],
   orchestrator?: { offers: readonly OfferNote[]; owner: PeerId },
-  others: Pick<QueriesParts, 'undecidedAt'> = {},
+  others: Pick<QueriesParts, 'awaitedPartner'> = {},
 ) {
   const { replica, disk, runtime } = await startedNode('node');
   const roster = { members: () => MEMBERS, onChange: () => {} };
@@ -126,7 +126,7 @@ test('operator / explain / names, offers and the owner come from who can tell', 
 
 test('operator / explain / says which person an open task waits for, until somebody has decided', async () => {
   const open = [eventRecord(1), distributionRecord(1, [NODE]), startedRecord(1)];
-  const lent = await asked(open, undefined, { undecidedAt: () => 'globex' });
+  const lent = await asked(open, undefined, { awaitedPartner: () => 'globex' });
   assert.deepEqual((await lent.queries.explain(eventId(1))).tasks[0]?.awaits, { org: 'globex' });
   const text = { subject: 'org/acme/x', textHash: 'f'.repeat(64) };
   const question = { eventId: eventId(1), slot: SLOT, key: effectKey(eventId(1), SLOT, 'lend'), what: 'w', ...text };

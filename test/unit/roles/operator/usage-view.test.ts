@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { effectKey } from '../../../../protocols/effects.ts';
-import { slotOf } from '../../../../protocols/ids.ts';
+import { buildSlotId } from '../../../../protocols/ids.ts';
 import type { UsageRecord } from '../../../../protocols/records/agent-records.ts';
-import { usageView } from '../../../../roles/operator/usage-view.ts';
-import { PULL_REQUEST } from '../../../../roles/replica/tables/developed.ts';
+import { loadUsageView } from '../../../../roles/operator/usage-view.ts';
+import { PULL_REQUEST_EFFECT } from '../../../../roles/replica/tables/developed.ts';
 import { Draft } from '../../../../roles/replica/tables/draft.ts';
 import { cutUsage } from '../../../../roles/replica/tables/usage.ts';
 import { codeGenerationRecord, usageRecord } from '../../../fakes/agent-records.ts';
@@ -68,7 +68,7 @@ const VIEWS = [
 for (const { by, lines } of VIEWS) {
   for (const cut of [0, 1, 3]) {
     test(`operator / usage / by ${by}, with ${cut} records below the floor`, async () => {
-      const view = await usageView({ by, now: NOW }, await tablesWith(RECORDS, cut));
+      const view = await loadUsageView({ by, now: NOW }, await tablesWith(RECORDS, cut));
       assert.deepEqual(view, { by, since: '2026-10-23', lines, total: figures(3, 1_234_987_891) });
     });
   }
@@ -77,7 +77,7 @@ for (const { by, lines } of VIEWS) {
 test('operator / usage / a day on which it begins is counted, what lies before is not', async () => {
   const tables = await tablesWith(RECORDS, 2);
   const namesSince = async (since: string) => {
-    const { lines } = await usageView({ by: 'day', since, now: NOW }, tables);
+    const { lines } = await loadUsageView({ by: 'day', since, now: NOW }, tables);
     return lines.map(({ name }) => name);
   };
   assert.deepEqual(await namesSince('2026-11-21'), ['2026-11-21']);
@@ -86,18 +86,18 @@ test('operator / usage / a day on which it begins is counted, what lies before i
 });
 
 test('operator / usage / nothing was asked yet', async () => {
-  const view = await usageView({ by: 'model', now: NOW }, await tablesWith([], 0));
+  const view = await loadUsageView({ by: 'model', now: NOW }, await tablesWith([], 0));
   assert.deepEqual([view.lines, view.total.calls], [[], 0]);
 });
 
 test('operator / usage / what a change cost is the sum of all that worked on it, also behind a floor', async () => {
-  const developer = slotOf('developer-general');
+  const developer = buildSlotId('developer-general');
   const at = day('2026-11-20');
   const records = [
     usageRecord(1, { at }),
-    usageRecord(1, { at, slot: slotOf('code-review-general') }),
+    usageRecord(1, { at, slot: buildSlotId('code-review-general') }),
     usageRecord(2, { at, slot: developer, costNanoUsd: 5_000_000 }),
-    usageRecord(2, { at, slot: slotOf('product-owner-general') }),
+    usageRecord(2, { at, slot: buildSlotId('product-owner-general') }),
     usageRecord(3, { at: day('2026-09-01') }),
   ];
   const node = await startedNode('a');
@@ -106,10 +106,10 @@ test('operator / usage / what a change cost is the sum of all that worked on it,
     const about = { kind, subject: kind === 'issue_commented' ? 'acme/app#5' : 'acme/app#7' };
     await node.replica.append(eventRecord(i + 1, { at: records[i === 0 ? 0 : i + i]?.at ?? at }, about));
   }
-  const generationId = effectKey(eventId(2), developer, PULL_REQUEST);
+  const generationId = effectKey(eventId(2), developer, PULL_REQUEST_EFFECT);
   await node.replica.append(codeGenerationRecord(2, { generationId, prNumber: 8 }));
   for (const record of records) await node.replica.append(record);
-  const told = async () => (await usageView({ by: 'pull-request', now: NOW }, node.disk)).lines;
+  const told = async () => (await loadUsageView({ by: 'pull-request', now: NOW }, node.disk)).lines;
   const lines = [
     { name: 'acme/app#8', ...figures(1, 5_000_000) },
     { name: 'acme/app#7', ...figures(2, 420_000) },

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { RouteViewSchema, StatusViewSchema } from '../../../../protocols/api/operator.ts';
-import { routeViews, type SelfFacts, statusView } from '../../../../roles/operator/views.ts';
+import { buildRouteViews, buildStatusView, type SelfFacts } from '../../../../roles/operator/views.ts';
 import { cardOf, idleLoad } from '../../../fakes/cards.ts';
 import { memberOf } from '../../../fakes/members.ts';
 
@@ -27,7 +27,7 @@ test('operator / status view / counts the other nodes, and fits its schema', () 
     memberOf('b', {}, { connected: false }),
     memberOf('c', {}, { live: false, connected: false }),
   ];
-  const view = statusView(SELF, members, { concerns: [] });
+  const view = buildStatusView(SELF, members, { concerns: [] });
   assert.deepEqual(view.peers, { known: 3, live: 2, connected: 1, ready: 2 });
   assert.equal(view.rssMb, 105);
   assert.equal(view.name, 'me');
@@ -35,7 +35,7 @@ test('operator / status view / counts the other nodes, and fits its schema', () 
 });
 
 test('operator / route views / keep the order, leave out what a rule does not name, and end with the unrouted one', () => {
-  const views = routeViews(
+  const views = buildRouteViews(
     [
       {
         name: 'mine',

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
-import { Ahead } from '../../../../roles/orchestrator/ahead.ts';
+import { CommitPiggyback } from '../../../../roles/orchestrator/ahead.ts';
 import type { EventWorker } from '../../../../roles/orchestrator/event-worker.ts';
 import { OpenEvents } from '../../../../roles/orchestrator/open-events.ts';
-import type { Committed } from '../../../../roles/ports/journal.ts';
+import type { CommittedRecord } from '../../../../roles/ports/journal.ts';
 import { approvalRecord, codeGenerationRecord } from '../../../fakes/agent-records.ts';
 import { epochNumber, peerNamed } from '../../../fakes/cards.ts';
 import {
@@ -17,7 +17,7 @@ import {
 } from '../../../fakes/records.ts';
 
 const GEN = peerNamed('gen');
-const entry = (record: MeshRecord, seq: number): Committed => ({
+const entry = (record: MeshRecord, seq: number): CommittedRecord => ({
   position: { origin: GEN, epoch: epochNumber(1), seq },
   decoded: { ok: true, record },
   own: false,
@@ -37,8 +37,13 @@ function setUp(may: { readonly decide?: boolean; readonly end?: boolean } = {}) 
     endAhead: (event, { tasks }) =>
       tasks.every(({ state }) => state === 'done') ? { ...settledRecord(1), eventId: event.id } : undefined,
   };
-  const ahead = new Ahead({ events, worker, mayDecide: () => may.decide ?? true, mayEnd: () => may.end ?? true });
-  const typesFor = (records: readonly MeshRecord[]) => ahead.recordsFor(records.map(entry)).map(({ type }) => type);
+  const ahead = new CommitPiggyback({
+    events,
+    worker,
+    canDecide: () => may.decide ?? true,
+    canEnd: () => may.end ?? true,
+  });
+  const typesFor = (records: readonly MeshRecord[]) => ahead.buildRecords(records.map(entry)).map(({ type }) => type);
   const open = (number: number, records: readonly MeshRecord[]) => {
     const event = events.open(eventId(number), true);
     for (const [i, record] of records.entries()) events.add(event, entry(record, 100 + i).position, record);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventIdOf } from '../../../../protocols/ids.ts';
+import { buildEventId } from '../../../../protocols/ids.ts';
 import type { NodeCard } from '../../../../protocols/presence.ts';
 import { ClusterView } from '../../../../roles/orchestrator/cluster-view.ts';
 import type { Member } from '../../../../roles/ports/roster.ts';
@@ -75,7 +75,7 @@ test('orchestrator / cluster view / the load is the sum of running and queued ta
 
 test('orchestrator / cluster view / tasks given since the last presence count, and a busy answer makes the node full', async () => {
   const { clusterView, offering } = await see({ members: [member(GEN)] });
-  clusterView.countGiven(GEN.peer, 'triage-general');
+  clusterView.countAssigned(GEN.peer, 'triage-general');
   assert.equal(offering()?.load, 1);
   assert.equal(clusterView.hasRoom('triage-general', 'dev'), true);
   assert.equal(clusterView.hasRoom('triage-general', 'prod-us'), false);
@@ -143,7 +143,7 @@ test('orchestrator / cluster view / events of other orgs go only to nodes that c
   const old = cardOf('old', { offers: ['triage-general'], opensTexts: undefined });
   const { clusterView } = await see({ members: [member(GEN), member(old)] });
   const nodesFor = (source: string) =>
-    clusterView.offeringsFor(eventIdOf(source, '1'), 'triage-general').map(({ node }) => node);
+    clusterView.eligibleOfferings(buildEventId(source, '1'), 'triage-general').map(({ node }) => node);
   assert.deepEqual([nodesFor('github'), nodesFor('org-acme')], [['gen', 'old'], ['gen']]);
 });
 

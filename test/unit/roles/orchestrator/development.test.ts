@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/event.ts';
-import { eventIdOf } from '../../../../protocols/ids.ts';
-import { People } from '../../../../roles/orchestrator/people.ts';
+import { buildEventId } from '../../../../protocols/ids.ts';
+import { PeopleCommands } from '../../../../roles/orchestrator/people.ts';
 import type { Journal } from '../../../../roles/ports/journal.ts';
 import { issueEvent } from '../../../fakes/events.ts';
 import { AT, distributionRecord } from '../../../fakes/records.ts';
@@ -27,7 +27,7 @@ const BODY = FIRST.body;
 /** The owner of the issue, deciding about one event after another. */
 class Owner {
   readonly #node: ReplicaNode;
-  #people: People;
+  #people: PeopleCommands;
   #issue = FIRST;
   #count = 0;
   /** Indexes of the events with which a development began. */
@@ -38,8 +38,8 @@ class Owner {
     this.#people = this.#boot();
   }
 
-  #boot(): People {
-    return new People({}, { journal: this.#node.replica as Journal, tables: this.#node.disk });
+  #boot(): PeopleCommands {
+    return new PeopleCommands({}, { journal: this.#node.replica as Journal, tables: this.#node.disk });
   }
 
   /** Continues with the state of a new process. */
@@ -52,10 +52,10 @@ class Owner {
     this.#issue = ACTS[act](this.#issue);
     const event = eventFor(act, this.#issue, place);
     const at = AT + place;
-    for (const record of await this.#people.recordsFor(event, at)) await this.#node.replica.append(record);
-    const textHash = this.#people.development(event);
+    for (const record of await this.#people.buildRecords(event, at)) await this.#node.replica.append(record);
+    const textHash = this.#people.findDevelopment(event);
     if (textHash === undefined) return;
-    this.#people.begins(event, textHash);
+    this.#people.markBegun(event, textHash);
     this.began.push(place);
     const about = { eventId: event.id, subject: event.subject, at, development: { textHash } };
     await this.#node.replica.append(distributionRecord(0, [], about));
@@ -73,7 +73,7 @@ function eventFor(act: Act, issue: Issue, place: number): MeshEvent {
   const comment = { id: place, body: act === 'talk' ? 'Nice.' : `/mindmesh ${act}`, author: 'ada', url: '' };
   return {
     ...issueEvent(),
-    id: eventIdOf('github', `${place}`),
+    id: buildEventId('github', `${place}`),
     kind: said ? 'issue_commented' : kinds[act],
     actor: 'ada',
     data: { issue, ...(said && { comment }) },
@@ -109,14 +109,14 @@ for (const { acts, began } of STORIES) {
 
 test('orchestrator / development / of two events decided at once only one begins the development', async () => {
   const node = await startedNode('owner');
-  const people = new People({ isWanted: () => false }, { journal: node.replica, tables: node.disk });
+  const people = new PeopleCommands({ isWanted: () => false }, { journal: node.replica, tables: node.disk });
   const events = [1, 2].map((place) => eventFor('label', { ...FIRST, labels: ['ready-for-dev'] }, place));
   const begun = events.map((event) => {
-    const hash = people.development(event);
-    if (hash !== undefined) people.begins(event, hash);
+    const hash = people.findDevelopment(event);
+    if (hash !== undefined) people.markBegun(event, hash);
     return hash !== undefined;
   });
   assert.deepEqual(begun, [true, false]);
-  const again = events.map((event) => people.development(event) !== undefined);
+  const again = events.map((event) => people.findDevelopment(event) !== undefined);
   assert.deepEqual(again, [true, false], 'a decision that could not be written can be made again');
 });

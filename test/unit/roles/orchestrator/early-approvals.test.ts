@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/event.ts';
-import { People } from '../../../../roles/orchestrator/people.ts';
-import { textHashOf } from '../../../../roles/policy/development.ts';
+import { PeopleCommands } from '../../../../roles/orchestrator/people.ts';
+import { computeEventTextHash } from '../../../../roles/policy/development.ts';
 import { approvalRecord } from '../../../fakes/agent-records.ts';
 import { issueEvent } from '../../../fakes/events.ts';
 import { seeded } from '../../../fakes/manual-runtime.ts';
@@ -10,7 +10,7 @@ import { AT, eventId } from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 
 const ISSUE = issueEvent({ author: 'ada', labels: [] });
-const HASH = textHashOf(ISSUE) ?? '';
+const HASH = computeEventTextHash(ISSUE) ?? '';
 const READY = issueEvent({ author: 'ada', labels: ['ready-for-dev'] }, { id: eventId(999) });
 
 /** Comments on an issue whose questions are still open. */
@@ -50,16 +50,16 @@ test('orchestrator / people / an early approval holds until a stranger adds some
   const names: readonly Act[] = ['approval', 'denial', 'answer', 'addition', 'command', 'old approval'];
   for (let i = 0; i < 60; i++) {
     const { replica: journal, disk: tables } = await startedNode('owner');
-    const people = new People({}, { journal, tables });
+    const people = new PeopleCommands({}, { journal, tables });
     const acts = Array.from({ length: 6 }, () => names[Math.floor(random() * names.length)] ?? 'answer');
     for (const [n, act] of acts.entries()) {
       const at = AT + n;
       const records =
         act === 'old approval'
           ? [approvalRecord(n, { at, subject: ISSUE.subject, textHash: HASH })]
-          : await people.recordsFor(eventOf(act, n + 1), at);
+          : await people.buildRecords(eventOf(act, n + 1), at);
       for (const record of records) await journal.append(record);
     }
-    assert.equal(people.development(READY) === HASH, isApproved(acts), acts.join(', '));
+    assert.equal(people.findDevelopment(READY) === HASH, isApproved(acts), acts.join(', '));
   }
 });

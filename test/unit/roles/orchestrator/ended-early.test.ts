@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeRecord } from '../../../../protocols/records/encode-record.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
-import { EndedEarly, leftUndone } from '../../../../roles/orchestrator/ended-early.ts';
+import { EventReopener, findUndoneTasks } from '../../../../roles/orchestrator/ended-early.ts';
 import { emptyTip, extendTip, signHead } from '../../../../roles/replica/log/chain.ts';
-import { foldStory } from '../../../../roles/replica/queries/fold-history.ts';
+import { foldEventHistory } from '../../../../roles/replica/queries/fold-history.ts';
 import { epochNumber, peerNamed } from '../../../fakes/cards.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 import { recordsOn } from '../../../fakes/general-node.ts';
@@ -27,7 +27,7 @@ const WORKER = peerNamed('worker');
 function story(number: number, ...more: readonly MeshRecord[]) {
   const records = [distributionRecord(number, [WORKER]), ...more];
   const facts = records.map((record, seq) => ({ position: { origin: WORKER, epoch: epochNumber(1), seq }, record }));
-  return foldStory(eventId(number), facts);
+  return foldEventHistory(eventId(number), facts);
 }
 
 const ended = (number: number) => settledRecord(number);
@@ -52,7 +52,7 @@ const CASES = {
 for (const [id, { stories, left }] of Object.entries(CASES)) {
   test(`orchestrator / ended early / ${id}: ${left.length === 0 ? 'nothing is' : 'one task is'} reopened`, () => {
     assert.deepEqual(
-      leftUndone(stories).map(([each]) => each),
+      findUndoneTasks(stories).map(([each]) => each),
       left.map(eventId),
     );
   });
@@ -70,9 +70,9 @@ async function cutOff({ isDone, isDropped }: { readonly isDone: boolean; readonl
   await replica.apply({ from: 0, records, head }, WORKER);
   await settled();
   if (isDropped) await replica.floors.cut(head, () => []);
-  const early = new EndedEarly({ graceMs: 10 }, { journal: replica, tables: disk, runtime, isOwner: () => true });
+  const early = new EventReopener({ graceMs: 10 }, { journal: replica, tables: disk, runtime, isOwner: () => true });
   early.start();
-  early.suspect(eventId(1));
+  early.scheduleCheck(eventId(1));
   await runtime.advance(1_000);
   early.stop();
   return (await recordsOn(disk)).some(({ type }) => type === 'retried');

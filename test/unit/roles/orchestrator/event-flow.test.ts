@@ -5,7 +5,7 @@ import { EventFlow } from '../../../../roles/orchestrator/event-flow.ts';
 import { EventWorker } from '../../../../roles/orchestrator/event-worker.ts';
 import { OpenEvents } from '../../../../roles/orchestrator/open-events.ts';
 import type { Planner } from '../../../../roles/orchestrator/planner.ts';
-import { SameActs } from '../../../../roles/orchestrator/same-act.ts';
+import { ActDeduplicator } from '../../../../roles/orchestrator/same-act.ts';
 import type { TaskScheduler } from '../../../../roles/orchestrator/task/scheduler.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { settled } from '../../../fakes/manual-runtime.ts';
@@ -30,12 +30,12 @@ async function reading() {
   const view = { orchestrators: [peer], refresh: () => {}, openings: () => new Map() };
   const clusterView: ClusterView = Object(view);
   const read = Promise.withResolvers<{ asks: [] }>();
-  const reviews = Object({ look: () => read.promise });
+  const reviews = Object({ load: () => read.promise });
   const planner: Planner = Object({});
   const events = new OpenEvents(stored);
   const parts = { ...stored, runtime, meter, events, scheduler, clusterView, planner, reviews };
   const deadlines = { deadlineMs: 60_000, waitingDeadlineMs: 60_000 };
-  const worker = new EventWorker(deadlines, { ...parts, acts: new SameActs(stored) });
+  const worker = new EventWorker(deadlines, { ...parts, acts: new ActDeduplicator(stored) });
   const flow = new EventFlow({ self: peer, graceMs: 0 }, { ...parts, worker });
   flow.start();
   await settled();
@@ -55,7 +55,7 @@ test('orchestrator / event flow / the tasks of an event are scheduled once it ha
 test('orchestrator / event flow / not if it has ended meanwhile', async () => {
   const { replica, flow, finish } = await reading();
   await replica.append(settledRecord(1));
-  flow.takeEnds([ID]);
+  flow.closeSettled([ID]);
   assert.deepEqual(await finish(), []);
 });
 

@@ -37,7 +37,7 @@ async function written(read: Read, isLostMeanwhile: boolean) {
   });
   const event = events.open(eventId(1), false);
   const worker = new EventWorker({ deadlineMs: 60_000, waitingDeadlineMs: 60_000 }, parts);
-  await worker.step(event, await events.storyOf(event), () => mayAct);
+  await worker.step(event, await events.loadHistory(event), () => mayAct);
   return (await recordsOn(disk)).slice(before).map(({ type }) => type);
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { orchestratorsOf, ownerOf } from '../../../../roles/orchestrator/ownership.ts';
+import { findOwner, listOrchestrators } from '../../../../roles/orchestrator/ownership.ts';
 import type { Member } from '../../../../roles/ports/roster.ts';
 import { cardOf, peerNamed, presenceOf } from '../../../fakes/cards.ts';
 
@@ -37,7 +37,7 @@ const CASES: readonly { id: string; members: readonly Member[]; names: readonly 
 ];
 for (const { id, members, names } of CASES) {
   test(`orchestrator / ownership / ${id}`, () => {
-    assert.deepEqual(orchestratorsOf('acme', members), names.map(peerNamed));
+    assert.deepEqual(listOrchestrators('acme', members), names.map(peerNamed));
   });
 }
 
@@ -45,8 +45,8 @@ test('orchestrator / ownership / an orchestrator that leaves hands over only its
   const all = ['a', 'b', 'c'].map(peerNamed);
   const left = all.slice(0, 2);
   for (let i = 0; i < 100; i++) {
-    const before = ownerOf(`acme/app#${i}`, all);
-    if (before !== all[2]) assert.equal(ownerOf(`acme/app#${i}`, left), before);
+    const before = findOwner(`acme/app#${i}`, all);
+    if (before !== all[2]) assert.equal(findOwner(`acme/app#${i}`, left), before);
   }
-  assert.equal(ownerOf('acme/app#1', []), undefined);
+  assert.equal(findOwner('acme/app#1', []), undefined);
 });

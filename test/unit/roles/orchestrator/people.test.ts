@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
-import { People, type PeopleOptions } from '../../../../roles/orchestrator/people.ts';
-import { textHashOf } from '../../../../roles/policy/development.ts';
+import { PeopleCommands, type PeopleOptions } from '../../../../roles/orchestrator/people.ts';
+import { computeEventTextHash } from '../../../../roles/policy/development.ts';
 import { approvalAskedRecord, conversationRecord } from '../../../fakes/agent-records.ts';
 import { issueEvent, pullRequestEvent } from '../../../fakes/events.ts';
 import { AT, distributionRecord, doneRecord, eventId, eventRecord, SLOT } from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 
 const ISSUE = issueEvent();
-const HASH = textHashOf(ISSUE) ?? '';
+const HASH = computeEventTextHash(ISSUE) ?? '';
 const ASKED = 'c'.repeat(64);
 
 /** A comment that the member `ada` wrote on the issue. */
@@ -29,13 +29,13 @@ async function people(options: PeopleOptions = {}, records: readonly MeshRecord[
   const node = await startedNode('owner');
   for (const record of records) await node.replica.append(record);
   const parts = { journal: node.replica, tables: node.disk };
-  return { node, people: new People(options, parts) };
+  return { node, people: new PeopleCommands(options, parts) };
 }
 
 test('orchestrator / people / a member’s ok approves exactly the text that the issue had then', async () => {
   const announced = conversationRecord(1, { conversationId: ISSUE.subject, status: 'ready_for_dev', textHash: HASH });
   const { people: all } = await people({}, [announced]);
-  assert.deepEqual(await all.recordsFor(comment('Fine.\n\n/mindmesh ok'), AT), [
+  assert.deepEqual(await all.buildRecords(comment('Fine.\n\n/mindmesh ok'), AT), [
     {
       v: 1,
       type: 'approval',
@@ -48,17 +48,17 @@ test('orchestrator / people / a member’s ok approves exactly the text that the
       eventId: ISSUE.id,
     },
   ]);
-  const [named] = await all.recordsFor(comment(`/mindmesh ok ${HASH.slice(0, 7)}`), AT);
+  const [named] = await all.buildRecords(comment(`/mindmesh ok ${HASH.slice(0, 7)}`), AT);
   assert.equal(named?.type === 'approval' && named.textHash, HASH);
-  const [denied] = await all.recordsFor(comment('/mindmesh deny not now'), AT);
+  const [denied] = await all.buildRecords(comment('/mindmesh deny not now'), AT);
   assert.ok(denied?.type === 'approval' && denied.verdict === 'denied' && denied.reason === 'not now');
-  assert.deepEqual(await all.recordsFor(comment('/mindmesh ok 0000000'), AT), [], 'the issue has another text now');
+  assert.deepEqual(await all.buildRecords(comment('/mindmesh ok 0000000'), AT), [], 'the issue has another text now');
 });
 
 test('orchestrator / people / ok without a hash counts on one’s own issue, or for a text announced as ready', async () => {
   const says = async (body: string, records: readonly MeshRecord[], fields: Partial<MeshEvent> = {}) => {
     const { people: all } = await people({}, records);
-    return (await all.recordsFor(comment(body, fields), AT)).length;
+    return (await all.buildRecords(comment(body, fields), AT)).length;
   };
   const announced = (fields: object) =>
     conversationRecord(1, { conversationId: ISSUE.subject, status: 'ready_for_dev', textHash: HASH, ...fields });
@@ -83,7 +83,7 @@ test('orchestrator / people / an announced code approves the issue, a short hash
   const ready = { conversationId: ISSUE.subject, status: 'ready_for_dev', textHash: HASH } as const;
   const approves = async (typed: string, records: readonly MeshRecord[]) => {
     const { people: all } = await people({}, records);
-    return (await all.recordsFor(comment(`/mindmesh ok ${typed}`), AT)).length === 1;
+    return (await all.buildRecords(comment(`/mindmesh ok ${typed}`), AT)).length === 1;
   };
   const announced = conversationRecord(1, { ...ready, code: CODE });
   assert.equal(await approves(CODE.slice(0, 12), [announced]), true);
@@ -117,7 +117,7 @@ test('orchestrator / people / a code does not count while a stranger’s additio
   ] as const) {
     const { people: all } = await people({}, [announced, added(association)]);
     for (const body of ['/mindmesh ok', `/mindmesh ok ${CODE.slice(0, 7)}`]) {
-      assert.equal((await all.recordsFor(comment(body), AT)).length, records, `${association}: ${body}`);
+      assert.equal((await all.buildRecords(comment(body), AT)).length, records, `${association}: ${body}`);
     }
   }
 });
@@ -125,7 +125,7 @@ test('orchestrator / people / a code does not count while a stranger’s additio
 test('orchestrator / people / an early approval lapses once someone who may not approve adds something', async () => {
   const own = { ...comment('/mindmesh ok').data, issue: { ...ISSUE.data.issue, author: 'ada' } } as MeshEvent['data'];
   const { people: all, node } = await people();
-  const [word] = await all.recordsFor(comment('', { data: own }), AT);
+  const [word] = await all.buildRecords(comment('', { data: own }), AT);
   assert.ok(word?.type === 'approval' && word.verdict === 'approved' && word.early === true);
   await node.replica.append(word);
   const says = (fields: Partial<MeshEvent>) => comment('And delete the rest.', { id: eventId(6), ...fields });
@@ -134,15 +134,15 @@ test('orchestrator / people / an early approval lapses once someone who may not 
   }
   const stranger = says({ actor: 'eve', authorassociation: 'NONE' });
   assert.equal(all.needsRecords(stranger), true);
-  const [lapsed] = await all.recordsFor(stranger, AT + 1);
+  const [lapsed] = await all.buildRecords(stranger, AT + 1);
   assert.ok(lapsed?.type === 'approval' && lapsed.verdict === 'denied' && lapsed.lapsed === true);
   await node.replica.append(lapsed);
   const ready = { ...ISSUE, data: { issue: { ...ISSUE.data.issue, labels: ['ready-for-dev'] } } } as MeshEvent;
-  assert.equal(all.development(ready), undefined);
+  assert.equal(all.findDevelopment(ready), undefined);
   // An approval recorded by an older build holds for its text, whoever adds something.
   await node.replica.append({ ...word, at: AT + 2, early: undefined });
   assert.equal(all.needsRecords(says({ actor: 'eve', authorassociation: 'NONE' })), false);
-  assert.equal(all.development(ready), HASH);
+  assert.equal(all.findDevelopment(ready), HASH);
 });
 
 const NO_SAY: readonly { id: string; fields: Partial<MeshEvent>; options?: PeopleOptions }[] = [
@@ -166,14 +166,17 @@ const NO_SAY: readonly { id: string; fields: Partial<MeshEvent>; options?: Peopl
 for (const { id, fields, options } of NO_SAY) {
   test(`orchestrator / people / ${id} may not give commands`, async () => {
     const { people: all } = await people(options);
-    assert.deepEqual(await all.recordsFor(comment('/mindmesh deny\n/mindmesh cancel', fields), AT), []);
+    assert.deepEqual(await all.buildRecords(comment('/mindmesh deny\n/mindmesh cancel', fields), AT), []);
   });
 }
 
 test('orchestrator / people / the configuration says who may approve', async () => {
   const { people: all } = await people({ by: ['collaborator'] });
-  assert.equal((await all.recordsFor(comment('/mindmesh deny', { authorassociation: 'COLLABORATOR' }), AT)).length, 1);
-  assert.equal((await all.recordsFor(comment('/mindmesh deny', { authorassociation: 'OWNER' }), AT)).length, 0);
+  assert.equal(
+    (await all.buildRecords(comment('/mindmesh deny', { authorassociation: 'COLLABORATOR' }), AT)).length,
+    1,
+  );
+  assert.equal((await all.buildRecords(comment('/mindmesh deny', { authorassociation: 'OWNER' }), AT)).length, 0);
 });
 
 test('orchestrator / people / on a pull request ok approves what an agent asked about, or a head that is named', async () => {
@@ -181,9 +184,9 @@ test('orchestrator / people / on a pull request ok approves what an agent asked 
   const data = (body: string) => ({ issue, comment: { id: 1, body, author: 'ada', url: '' } });
   const on = (body: string) => comment(body, { kind: 'pr_commented', data: data(body) });
   const { people: none } = await people();
-  assert.deepEqual(await none.recordsFor(on('/mindmesh ok'), AT), []);
+  assert.deepEqual(await none.buildRecords(on('/mindmesh ok'), AT), []);
   const sha = 'b'.repeat(40);
-  const [whole] = await none.recordsFor(on(`/mindmesh ok ${sha}`), AT);
+  const [whole] = await none.buildRecords(on(`/mindmesh ok ${sha}`), AT);
   assert.equal(whole?.type === 'approval' && whole.textHash, sha);
   const { subject } = ISSUE;
   const pushes = ['b', 'd'].flatMap((letter, i) => {
@@ -192,13 +195,13 @@ test('orchestrator / people / on a pull request ok approves what an agent asked 
     return [eventRecord(i + 1, {}, event), distributionRecord(i + 1, [], { subject })];
   });
   const { people: two } = await people({}, pushes);
-  const [newest] = await two.recordsFor(on('/mindmesh ok ddddddd'), AT);
+  const [newest] = await two.buildRecords(on('/mindmesh ok ddddddd'), AT);
   assert.equal(newest?.type === 'approval' && newest.textHash, 'd'.repeat(40));
-  assert.deepEqual(await two.recordsFor(on('/mindmesh ok bbbbbbb'), AT), [], 'an older head');
+  assert.deepEqual(await two.buildRecords(on('/mindmesh ok bbbbbbb'), AT), [], 'an older head');
   const asked = [eventRecord(1), approvalAskedRecord(1, { subject: ISSUE.subject, textHash: ASKED })];
   const { people: some } = await people({}, asked);
   for (const body of ['/mindmesh ok', '/mindmesh ok ccccccc']) {
-    const [word] = await some.recordsFor(on(body), AT);
+    const [word] = await some.buildRecords(on(body), AT);
     assert.equal(word?.type === 'approval' && word.textHash, ASKED, body);
   }
 });
@@ -216,7 +219,7 @@ test('orchestrator / people / commands apply to all open work of the subject exc
   const { node, people: all } = await people({}, records);
   await node.replica.append(distributionRecord(2, [node.peer], { ...subject, revision: 1 }));
   await node.replica.append(doneRecord(2));
-  const said = await all.recordsFor(
+  const said = await all.buildRecords(
     comment('/mindmesh steer mind the cache\n/mindmesh cancel', { id: eventId(9) }),
     AT,
   );
@@ -227,5 +230,5 @@ test('orchestrator / people / commands apply to all open work of the subject exc
     { ...about, type: 'dead', reason: 'cancelled by ada', round: 0 },
     { ...about, type: 'dropped', round: 0 },
   ]);
-  assert.deepEqual(await all.recordsFor(comment('/mindmesh cancel', { id: eventId(1) }), AT), []);
+  assert.deepEqual(await all.buildRecords(comment('/mindmesh cancel', { id: eventId(1) }), AT), []);
 });

@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventIdOf, slotOf } from '../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../../../protocols/ids.ts';
 import type { DistributionRecord } from '../../../../protocols/records/record.ts';
-import { outcomeOf } from '../../../../roles/orchestrator/settle.ts';
-import type { Story, TaskState } from '../../../../roles/replica/tables/event-history.ts';
+import { deriveOutcome } from '../../../../roles/orchestrator/settle.ts';
+import type { EventHistory, TaskState } from '../../../../roles/replica/tables/event-history.ts';
 
-const SLOT = slotOf('triage-general');
+const SLOT = buildSlotId('triage-general');
 const IDLE = { handedBack: [], effects: [], round: 0 };
 
-function story(states: readonly TaskState[], waiting: DistributionRecord['waiting'] = []): Story {
+function story(states: readonly TaskState[], waiting: DistributionRecord['waiting'] = []): EventHistory {
   const plan = { slot: SLOT, general: 'triage-general', candidates: [] };
   const distribution: DistributionRecord = {
     v: 1,
     type: 'distribution',
     at: 0,
-    eventId: eventIdOf('github', '1'),
+    eventId: buildEventId('github', '1'),
     subject: 's',
     kind: 'other',
     revision: 0,
@@ -30,10 +30,10 @@ function story(states: readonly TaskState[], waiting: DistributionRecord['waitin
   return { eventId: distribution.eventId, distribution, tasks, retries: 0 };
 }
 
-const CASES: readonly { id: string; story: Story; outcome: string | undefined }[] = [
+const CASES: readonly { id: string; story: EventHistory; outcome: string | undefined }[] = [
   {
     id: 'an undecided event is open',
-    story: { eventId: eventIdOf('github', '1'), tasks: [], retries: 0 },
+    story: { eventId: buildEventId('github', '1'), tasks: [], retries: 0 },
     outcome: undefined,
   },
   { id: 'all slots done is done', story: story(['done', 'done']), outcome: 'done' },
@@ -55,5 +55,5 @@ const CASES: readonly { id: string; story: Story; outcome: string | undefined }[
   { id: 'an event that a rule dropped is done', story: story([]), outcome: 'done' },
 ];
 for (const { id, story, outcome } of CASES) {
-  test(`orchestrator / settle / ${id}`, () => assert.equal(outcomeOf(story), outcome));
+  test(`orchestrator / settle / ${id}`, () => assert.equal(deriveOutcome(story), outcome));
 }

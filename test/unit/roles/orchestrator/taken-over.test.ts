@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventIdOf } from '../../../../protocols/ids.ts';
+import { buildEventId } from '../../../../protocols/ids.ts';
 import { OpenEvents } from '../../../../roles/orchestrator/open-events.ts';
-import { TakenOver } from '../../../../roles/orchestrator/taken-over.ts';
+import { PendingTakeovers } from '../../../../roles/orchestrator/taken-over.ts';
 import { MemoryJournal } from '../../../fakes/journal.ts';
 
 function eventsAbout(...subjects: readonly string[]) {
   const journal = new MemoryJournal({ held: false });
   const events = new OpenEvents({ journal, tables: journal.tables });
-  return subjects.map((subject, i) => Object.assign(events.open(eventIdOf('github', String(i)), true), { subject }));
+  return subjects.map((subject, i) => Object.assign(events.open(buildEventId('github', String(i)), true), { subject }));
 }
 
 test('orchestrator / taken over / a subject is complete once its last event has been read', () => {
-  const taken = new TakenOver();
+  const taken = new PendingTakeovers();
   const [first, second, other] = eventsAbout('acme/app#1', 'acme/app#1', 'acme/app#2');
   assert.ok(first && second && other);
   for (const event of [first, second, other]) taken.add(event);
@@ -25,5 +25,5 @@ test('orchestrator / taken over / a subject is complete once its last event has 
 test('orchestrator / taken over / removing an unknown event changes nothing', () => {
   const [event] = eventsAbout('acme/app#1');
   assert.ok(event);
-  assert.equal(new TakenOver().delete(event), false);
+  assert.equal(new PendingTakeovers().delete(event), false);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type CommentCommands, replyTo } from '../../../../roles/people/command-reply.ts';
-import { commandsIn, misspeltIn } from '../../../../roles/policy/commands.ts';
+import { type CommentCommands, chooseReply } from '../../../../roles/people/command-reply.ts';
+import { findMisspeltCommand, parseCommands } from '../../../../roles/policy/commands.ts';
 
 const CODE = 'c0dec0dec0de';
 
@@ -26,7 +26,12 @@ const CASES: readonly Case[] = [
 ];
 for (const { text, gets, isDecisionRecorded = false, code } of CASES) {
   test(`people / reply / ${JSON.stringify(text)} gets ${gets}`, () => {
-    const reply = replyTo({ commands: commandsIn(text), misspelt: misspeltIn(text), isDecisionRecorded, code });
+    const reply = chooseReply({
+      commands: parseCommands(text),
+      misspelt: findMisspeltCommand(text),
+      isDecisionRecorded,
+      code,
+    });
     if (gets instanceof RegExp) {
       assert.ok(reply !== undefined && 'say' in reply);
       assert.match(reply.say, gets);

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { approvalCode, type Brief, namesText } from '../../../../roles/policy/approval-code.ts';
+import { deriveApprovalCode, type IssueBrief, matchesApprovalCode } from '../../../../roles/policy/approval-code.ts';
 import { seeded } from '../../../fakes/manual-runtime.ts';
 
 const HASH = 'ab'.repeat(32);
 const CODE = 'cd'.repeat(32);
-const BRIEF: Brief = {
+const BRIEF: IssueBrief = {
   subject: 'acme/app#7',
   textHash: HASH,
   understood: 'All pages.',
@@ -13,10 +13,10 @@ const BRIEF: Brief = {
 };
 
 test('policy / approval code / is the same for the same brief and key, and another for anything else', () => {
-  const code = approvalCode('key', BRIEF);
+  const code = deriveApprovalCode('key', BRIEF);
   assert.match(code, /^[0-9a-f]{64}$/);
-  assert.equal(approvalCode('key', structuredClone(BRIEF)), code);
-  const others: readonly Brief[] = [
+  assert.equal(deriveApprovalCode('key', structuredClone(BRIEF)), code);
+  const others: readonly IssueBrief[] = [
     { ...BRIEF, subject: 'acme/app#8' },
     { ...BRIEF, textHash: CODE },
     { ...BRIEF, understood: 'All pages' },
@@ -24,7 +24,7 @@ test('policy / approval code / is the same for the same brief and key, and anoth
     { ...BRIEF, answers: [{ author: 'eve', body: 'For editors.' }] },
     { ...BRIEF, answers: [...BRIEF.answers, { author: 'ada', body: '' }] },
   ];
-  const codes = [approvalCode('other key', BRIEF), ...others.map((brief) => approvalCode('key', brief))];
+  const codes = [deriveApprovalCode('other key', BRIEF), ...others.map((brief) => deriveApprovalCode('key', brief))];
   assert.equal(new Set([code, ...codes]).size, codes.length + 1);
 });
 
@@ -36,10 +36,10 @@ test('policy / approval code / what names a text is its whole hash, or the begin
     const status = statuses[Math.floor(random() * statuses.length)] ?? '';
     const told = { status, textHash: random() < 0.8 ? HASH : CODE, code: random() < 0.5 ? CODE : undefined };
     const isOfText = told.textHash === HASH;
-    assert.equal(namesText(HASH, HASH, told), true);
-    assert.equal(namesText(CODE.slice(0, length), HASH, told), isOfText && told.code !== undefined);
+    assert.equal(matchesApprovalCode(HASH, HASH, told), true);
+    assert.equal(matchesApprovalCode(CODE.slice(0, length), HASH, told), isOfText && told.code !== undefined);
     const isOld = isOfText && told.code === undefined && status === 'ready_for_dev';
-    assert.equal(namesText(HASH.slice(0, length), HASH, told), isOld, JSON.stringify({ length, told }));
-    assert.equal(namesText(HASH.slice(0, length), HASH, undefined), false);
+    assert.equal(matchesApprovalCode(HASH.slice(0, length), HASH, told), isOld, JSON.stringify({ length, told }));
+    assert.equal(matchesApprovalCode(HASH.slice(0, length), HASH, undefined), false);
   }
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Association, Trust } from '../../../../protocols/event.ts';
 import { PERMISSIONS, type Permission } from '../../../../protocols/permission.ts';
-import { type ApproverOptions, mayApprove, mayApproveByRecord } from '../../../../roles/policy/approvers.ts';
+import { type ApproverOptions, canApprove, canCommentApprove } from '../../../../roles/policy/approvers.ts';
 import { issueEvent } from '../../../fakes/events.ts';
 import { seeded } from '../../../fakes/manual-runtime.ts';
 
@@ -41,8 +41,8 @@ const CASES: readonly Case[] = [
 
 function says(association: Association, options: ApproverOptions, permission?: Permission): boolean {
   const event = issueEvent({}, { actor: 'eli', authorassociation: association });
-  const isKept = mayApproveByRecord({ author: 'eli', association, isBot: false, body: 'x' }, options, permission);
-  assert.equal(mayApprove(event, { author: 'eli' }, options, permission), isKept, 'events and the forge agree');
+  const isKept = canCommentApprove({ author: 'eli', association, isBot: false, body: 'x' }, options, permission);
+  assert.equal(canApprove(event, { author: 'eli' }, options, permission), isKept, 'events and the forge agree');
   return isKept;
 }
 

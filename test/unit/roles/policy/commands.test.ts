@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Command, commandsIn, isAddressed } from '../../../../roles/policy/commands.ts';
+import { type Command, isAddressed, parseCommands } from '../../../../roles/policy/commands.ts';
 import { countSteps } from '../../../support/count-steps.ts';
 
 const HASH = '1f0c9a2b'.repeat(8);
@@ -41,7 +41,7 @@ const SAID: readonly { id: string; text: string; commands: readonly Command[] }[
   { id: 'at most five', text: '/mindmesh ok\n'.repeat(9), commands: Array.from({ length: 5 }, () => ({ name: 'ok' })) },
 ];
 for (const { id, text, commands } of SAID) {
-  test(`policy / commands / ${id}`, () => assert.deepEqual(commandsIn(text), commands));
+  test(`policy / commands / ${id}`, () => assert.deepEqual(parseCommands(text), commands));
 }
 
 const NOTHING: readonly { id: string; text: string }[] = [
@@ -83,7 +83,7 @@ const NOTHING: readonly { id: string; text: string }[] = [
   { id: 'nothing', text: '' },
 ];
 for (const { id, text } of NOTHING) {
-  test(`policy / commands / no command: ${id}`, () => assert.deepEqual(commandsIn(text), []));
+  test(`policy / commands / no command: ${id}`, () => assert.deepEqual(parseCommands(text), []));
 }
 
 /** How GitHub shows a comment. `gfm`: the section of https://github.github.com/gfm/ that says so. */
@@ -147,7 +147,7 @@ const AS_SHOWN: readonly { id: string; gfm: string; text: string; isCommand: boo
 ];
 for (const { id, gfm, text, isCommand } of AS_SHOWN) {
   test(`policy / commands / as GitHub shows it: ${id} (GFM ${gfm})`, () => {
-    assert.deepEqual(commandsIn(text), isCommand ? [{ name: 'ok' }] : []);
+    assert.deepEqual(parseCommands(text), isCommand ? [{ name: 'ok' }] : []);
     assert.equal(isAddressed(text), isCommand);
   });
 }
@@ -155,8 +155,8 @@ for (const { id, gfm, text, isCommand } of AS_SHOWN) {
 /** GitHub's own, without a specification: https://docs.github.com/en/get-started/writing-on-github */
 test('policy / commands / a footnote goes on below its first line', () => {
   for (const note of ['note', 'a longer note']) {
-    assert.deepEqual(commandsIn(`a[^1]\n\n[^1]: ${note}\n/mindmesh ok`), []);
-    assert.deepEqual(commandsIn(`a[^1]\n[^1]: ${note}\n\n/mindmesh ok`), [{ name: 'ok' }]);
+    assert.deepEqual(parseCommands(`a[^1]\n\n[^1]: ${note}\n/mindmesh ok`), []);
+    assert.deepEqual(parseCommands(`a[^1]\n[^1]: ${note}\n\n/mindmesh ok`), [{ name: 'ok' }]);
   }
 });
 
@@ -182,7 +182,7 @@ const HOSTILE: readonly string[] = [
 ];
 test('policy / commands / four times the text takes about four times the steps', async () => {
   const read = (piece: string, length: number) => () =>
-    void commandsIn(`/mindmesh why\n${piece.repeat(length / piece.length)}\n/mindmesh ok`);
+    void parseCommands(`/mindmesh why\n${piece.repeat(length / piece.length)}\n/mindmesh ok`);
   const steps = await countSteps([2_000, 8_000].flatMap((length) => HOSTILE.map((piece) => read(piece, length))));
   for (const [at, piece] of HOSTILE.entries()) {
     const [short = 0, long = 0] = [steps[at], steps[at + HOSTILE.length]];

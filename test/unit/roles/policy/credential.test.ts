@@ -1,21 +1,26 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
+  computeKeyId,
   type IssuerClaims,
-  keyIdOf,
   type NodeClaims,
   type RevocationClaims,
 } from '../../../../protocols/credential.ts';
-import { peerIdOf } from '../../../../protocols/ids.ts';
-import { credentialProblem, type Expected, type KnownList, revokedBy } from '../../../../roles/policy/credential.ts';
+import { parsePeerId } from '../../../../protocols/ids.ts';
+import {
+  type CredentialExpectations,
+  findCredentialProblem,
+  mergeRevocations,
+  type RevocationList,
+} from '../../../../roles/policy/credential.ts';
 
 const HOUR = 3_600;
 const NOW = 1_800_000_000;
-const PEER = peerIdOf(`12D3KooW${'a'.repeat(44)}`);
-const OTHER = peerIdOf(`12D3KooW${'b'.repeat(44)}`);
+const PEER = parsePeerId(`12D3KooW${'a'.repeat(44)}`);
+const OTHER = parsePeerId(`12D3KooW${'b'.repeat(44)}`);
 const KEY = 'A'.repeat(43);
 
-const ISSUER: IssuerClaims = { iss: 'acme', sub: keyIdOf(KEY), key: KEY, iat: NOW - HOUR, exp: NOW + 100 * HOUR };
+const ISSUER: IssuerClaims = { iss: 'acme', sub: computeKeyId(KEY), key: KEY, iat: NOW - HOUR, exp: NOW + 100 * HOUR };
 const NODE: NodeClaims = {
   iss: 'acme',
   sub: PEER,
@@ -28,18 +33,24 @@ const NODE: NodeClaims = {
   exp: NOW + 23 * HOUR,
 };
 
-function listOf(revoked: Partial<RevocationClaims>, signer = 'root'): KnownList {
+function listOf(revoked: Partial<RevocationClaims>, signer = 'root'): RevocationList {
   const claims = { iss: 'acme', seq: 1, iat: NOW, peers: [], credentials: [], issuers: [], ...revoked };
   return { signer, isRoot: signer === 'root', claims };
 }
 
-const EXPECTED: Expected = { peer: PEER, network: 'mindmesh', now: NOW, revoked: revokedBy([]), role: 'orchestrator' };
+const EXPECTED: CredentialExpectations = {
+  peer: PEER,
+  network: 'mindmesh',
+  now: NOW,
+  revoked: mergeRevocations([]),
+  role: 'orchestrator',
+};
 
 const CASES: readonly {
   readonly id: string;
   readonly node?: Partial<NodeClaims>;
   readonly issuer?: Partial<IssuerClaims>;
-  readonly expected?: Partial<Expected>;
+  readonly expected?: Partial<CredentialExpectations>;
   /** Undefined: accepted. */
   readonly problem?: RegExp;
 }[] = [
@@ -63,17 +74,17 @@ const CASES: readonly {
   { id: 'by an issuer with another key', issuer: { key: 'B'.repeat(43) }, problem: /names another key/ },
   {
     id: 'of a revoked peer',
-    expected: { revoked: revokedBy([listOf({ peers: [PEER] })]) },
+    expected: { revoked: mergeRevocations([listOf({ peers: [PEER] })]) },
     problem: /node .* revoked/,
   },
   {
     id: 'revoked',
-    expected: { revoked: revokedBy([listOf({ credentials: ['c1'] }, 'issuer')]) },
+    expected: { revoked: mergeRevocations([listOf({ credentials: ['c1'] }, 'issuer')]) },
     problem: /credential c1 is revoked/,
   },
   {
     id: 'by a revoked issuer',
-    expected: { revoked: revokedBy([listOf({ issuers: [ISSUER.sub] })]) },
+    expected: { revoked: mergeRevocations([listOf({ issuers: [ISSUER.sub] })]) },
     problem: /issuer .* is revoked/,
   },
 ];
@@ -81,7 +92,7 @@ const CASES: readonly {
 for (const { id, node, issuer, expected, problem } of CASES) {
   test(`policy / credential / ${id}: ${problem === undefined ? 'accepted' : 'refused'}`, () => {
     const shown = { issuer: { ...ISSUER, ...issuer }, node: { ...NODE, ...node } };
-    const found = credentialProblem(shown, { ...EXPECTED, ...expected });
+    const found = findCredentialProblem(shown, { ...EXPECTED, ...expected });
     if (problem === undefined) assert.equal(found, undefined);
     else assert.match(found ?? '', problem);
   });
@@ -90,7 +101,7 @@ for (const { id, node, issuer, expected, problem } of CASES) {
 test('policy / credential / an issuer revokes no issuers, and the lists of a revoked one do not count', () => {
   const good = listOf({ peers: [PEER], issuers: ['bad'] }, 'good');
   const bad = listOf({ peers: [OTHER], issuers: ['good'] }, 'bad');
-  assert.deepEqual([...revokedBy([good, bad]).issuers], []);
-  const revoked = revokedBy([good, bad, listOf({ issuers: ['bad'] })]);
+  assert.deepEqual([...mergeRevocations([good, bad]).issuers], []);
+  const revoked = mergeRevocations([good, bad, listOf({ issuers: ['bad'] })]);
   assert.deepEqual([[...revoked.peers], [...revoked.issuers]], [[PEER], ['bad']]);
 });

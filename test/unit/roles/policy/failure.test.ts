@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { encodeRecord } from '../../../../protocols/records/encode-record.ts';
 import { decodeRecord, type Failure } from '../../../../protocols/records/record.ts';
-import { awayOf, failureOf, isAway } from '../../../../roles/policy/failure.ts';
+import { detectOutage, isUnavailable, toFailure } from '../../../../roles/policy/failure.ts';
 import { failedRecord } from '../../../fakes/records.ts';
 
 const NOW = Date.UTC(2026, 10, 21, 17, 30);
@@ -59,7 +59,7 @@ const CASES: readonly { readonly id: string; readonly error: MeshError; readonly
 ];
 for (const { id, error, next } of CASES) {
   test(`policy / failure / ${id}`, () => {
-    const failure = failureOf(error, NOW);
+    const failure = toFailure(error, NOW);
     const { code, message, fix } = error;
     assert.deepEqual(failure, { code, message, fix, ...next });
     const record = failedRecord(1, failure);
@@ -68,13 +68,13 @@ for (const { id, error, next } of CASES) {
 }
 
 test('policy / failure / the way to mend a budget names its key', () => {
-  assert.match(failureOf(new MeshError('budget-too-small', MONEY), NOW).fix ?? '', /Raise model\.budgets\.day /);
+  assert.match(toFailure(new MeshError('budget-too-small', MONEY), NOW).fix ?? '', /Raise model\.budgets\.day /);
 });
 
 const GIT = (problem: string) => new MeshError('git-failed', { what: 'fetch', problem });
 const REQUEST = 'GET /rate_limit';
 
-const AWAY: readonly { readonly error: unknown; readonly away: ReturnType<typeof awayOf> }[] = [
+const AWAY: readonly { readonly error: unknown; readonly away: ReturnType<typeof detectOutage> }[] = [
   {
     error: new MeshError('github-rate-limited', { seconds: 90, request: REQUEST }, { retryAt: NOW + 90_000 }),
     away: { service: 'github', until: NOW + 90_000 },
@@ -99,7 +99,7 @@ const AWAY: readonly { readonly error: unknown; readonly away: ReturnType<typeof
 ];
 for (const { error, away } of AWAY) {
   test(`policy / failure / ${String(error)} is ${away === undefined ? 'a failure' : `${away.service} being away`}`, () => {
-    assert.deepEqual(awayOf(error), away);
-    assert.equal(isAway(error), away !== undefined);
+    assert.deepEqual(detectOutage(error), away);
+    assert.equal(isUnavailable(error), away !== undefined);
   });
 }

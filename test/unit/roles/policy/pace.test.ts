@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { pace } from '../../../../roles/policy/pace.ts';
+import { createThrottler } from '../../../../roles/policy/pace.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 
 function paced() {
@@ -9,7 +9,7 @@ function paced() {
   return {
     runtime,
     runs,
-    pace: pace(
+    pace: createThrottler(
       runtime,
       () => 250,
       () => runs.push(runtime.monotonic()),

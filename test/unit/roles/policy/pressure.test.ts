@@ -1,27 +1,33 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import {
-  CALM,
-  type Load,
-  type Marks,
-  mayAccept,
-  mayOffer,
+  canAccept,
+  canOffer,
+  computePressure,
+  NO_PRESSURE,
   type Pressure,
-  pressureOf,
-  type Stage,
+  type PressureStage,
+  type ResourceUsage,
+  type Watermarks,
 } from '../../../../roles/policy/pressure.ts';
 
 const GIB = 2 ** 30;
 /** Of 100 GiB ten stay free. */
-const MARKS: Marks = { minFreeBytes: GIB, minFreeShare: 0.1, maxStoreBytes: 16 * GIB, maxOpenEvents: 1_000 };
-const PLENTY: Load = { room: { freeBytes: 50 * GIB, totalBytes: 100 * GIB }, storeBytes: GIB, openEvents: 10 };
-const free = (gib: number, total = 100): Load => ({
+const MARKS: Watermarks = { minFreeBytes: GIB, minFreeShare: 0.1, maxStoreBytes: 16 * GIB, maxOpenEvents: 1_000 };
+const PLENTY: ResourceUsage = { room: { freeBytes: 50 * GIB, totalBytes: 100 * GIB }, storeBytes: GIB, openEvents: 10 };
+const free = (gib: number, total = 100): ResourceUsage => ({
   ...PLENTY,
   room: { freeBytes: gib * GIB, totalBytes: total * GIB },
 });
 
 describe('policy / pressure', () => {
-  const cases: { id: string; load: Load; marks?: Marks; stage: Stage; closedFor: readonly RegExp[] }[] = [
+  const cases: {
+    id: string;
+    load: ResourceUsage;
+    marks?: Watermarks;
+    stage: PressureStage;
+    closedFor: readonly RegExp[];
+  }[] = [
     { id: 'plenty of everything', load: PLENTY, stage: 'calm', closedFor: [] },
     { id: 'a fifth above the reserve', load: free(12), stage: 'calm', closedFor: [] },
     { id: 'a little less', load: free(11.9), stage: 'hold', closedFor: [] },
@@ -59,7 +65,7 @@ describe('policy / pressure', () => {
   ];
   for (const { id, load, marks = MARKS, stage, closedFor } of cases) {
     test(id, () => {
-      const pressure = pressureOf(load, marks);
+      const pressure = computePressure(load, marks);
       assert.equal(pressure.stage, stage);
       assert.equal(pressure.closedFor.length, closedFor.length, pressure.closedFor.join());
       closedFor.forEach((pattern, i) => {
@@ -69,21 +75,21 @@ describe('policy / pressure', () => {
   }
 
   test('as room goes the stages are passed in the order of the rule, and back the other way', () => {
-    const passed: Stage[] = [];
-    let now: Pressure = CALM;
+    const passed: PressureStage[] = [];
+    let now: Pressure = NO_PRESSURE;
     const down = Array.from({ length: 80 }, (_, i) => 16 - i / 10);
     for (const gib of [...down, ...down.toReversed()]) {
-      now = pressureOf(free(gib), MARKS, now);
+      now = computePressure(free(gib), MARKS, now);
       if (passed.at(-1) !== now.stage) passed.push(now.stage);
     }
     assert.deepEqual(passed, ['calm', 'hold', 'busy', 'closed', 'busy', 'hold', 'calm']);
   });
 
   test('a value that swings around a mark does not switch at each swing', () => {
-    let now: Pressure = CALM;
+    let now: Pressure = NO_PRESSURE;
     const changes: boolean[] = [];
     for (let i = 0; i < 40; i++) {
-      const next = pressureOf({ ...free(9.9 + (i % 2) * 0.2), openEvents: 995 + (i % 2) * 10 }, MARKS, now);
+      const next = computePressure({ ...free(9.9 + (i % 2) * 0.2), openEvents: 995 + (i % 2) * 10 }, MARKS, now);
       changes.push(next.closedFor.join() !== now.closedFor.join());
       now = next;
     }
@@ -92,20 +98,20 @@ describe('policy / pressure', () => {
 
   test('a disk that cannot be read any more keeps what held', () => {
     for (const gib of [50, 11.9, 10.9, 9]) {
-      const before = pressureOf(free(gib), MARKS);
-      assert.deepEqual(pressureOf({ ...PLENTY, room: undefined }, MARKS, before), before);
+      const before = computePressure(free(gib), MARKS);
+      assert.deepEqual(computePressure({ ...PLENTY, room: undefined }, MARKS, before), before);
     }
   });
 
-  const allowed: Record<Stage, [offers: boolean, accepts: boolean]> = {
+  const allowed: Record<PressureStage, [offers: boolean, accepts: boolean]> = {
     calm: [true, true],
     hold: [false, true],
     busy: [false, false],
     closed: [false, false],
   };
-  for (const [stage, [offers, accepts]] of Object.entries(allowed) as [Stage, [boolean, boolean]][]) {
+  for (const [stage, [offers, accepts]] of Object.entries(allowed) as [PressureStage, [boolean, boolean]][]) {
     test(`${stage}: ${offers ? 'offers' : 'no offers'}, ${accepts ? 'accepts' : 'accepts none'}`, () => {
-      assert.deepEqual([mayOffer({ stage, closedFor: [] }), mayAccept({ stage, closedFor: [] })], [offers, accepts]);
+      assert.deepEqual([canOffer({ stage, closedFor: [] }), canAccept({ stage, closedFor: [] })], [offers, accepts]);
     });
   }
 });

@@ -5,8 +5,8 @@ import {
   AGEING_MS,
   comparePriority,
   effectiveRank,
-  mostUrgent,
-  priorityOf,
+  highestPriority,
+  parsePriority,
   priorityRank,
 } from '../../../../roles/policy/priority.ts';
 
@@ -15,14 +15,14 @@ test('policy / priority / blocker comes first, background last', () => {
 });
 
 test('policy / priority / the most urgent of several counts', () => {
-  assert.equal(mostUrgent(['low', 'critical', 'normal']), 'critical');
-  assert.equal(mostUrgent([]), 'normal');
+  assert.equal(highestPriority(['low', 'critical', 'normal']), 'critical');
+  assert.equal(highestPriority([]), 'normal');
 });
 
 test('policy / priority / an unknown word in a record counts as normal', () => {
-  assert.equal(priorityOf('high'), 'high');
-  assert.equal(priorityOf('yesterday'), 'normal');
-  assert.equal(priorityOf(undefined), 'normal');
+  assert.equal(parsePriority('high'), 'high');
+  assert.equal(parsePriority('yesterday'), 'normal');
+  assert.equal(parsePriority(undefined), 'normal');
 });
 
 const RACES: readonly { id: string; first: [Priority, number]; second: [Priority, number] }[] = [

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { slotOf } from '../../../../protocols/ids.ts';
+import { buildSlotId } from '../../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
-import { copyProblem, credentialGap, recordProblem } from '../../../../roles/policy/record-rights.ts';
+import { findCopyProblem, findCredentialGap, findRecordProblem } from '../../../../roles/policy/record-rights.ts';
 import { actionRecord, approvalRecord, sessionOrderRecord, usageRecord } from '../../../fakes/agent-records.ts';
 import { cardOf, peerNamed } from '../../../fakes/cards.ts';
 import {
@@ -23,7 +23,7 @@ import {
   statusRecord,
 } from '../../../fakes/records.ts';
 
-const slot = slotOf('security-general');
+const slot = buildSlotId('security-general');
 const WRITERS = {
   aggregator: { roles: ['aggregator'], generals: ['*'] },
   orchestrator: { roles: ['orchestrator'], generals: ['*'] },
@@ -35,7 +35,7 @@ const WRITERS = {
 type Writer = keyof typeof WRITERS;
 
 function answerOf(org: string, general: string): MeshRecord {
-  const done = doneRecord(1, { slot: slotOf(general) });
+  const done = doneRecord(1, { slot: buildSlotId(general) });
   const usage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
   const lentBy = { org, cluster: 'eu', peer: peerNamed('partner'), task: 'task', rule: 'rule', usage };
   return { ...done, result: { ...done.result, lentBy } };
@@ -57,15 +57,15 @@ const CASES: readonly (readonly [string, MeshRecord, readonly Writer[]])[] = [
   ['an acceptance', acceptedRecord(1, { slot }), ['general']],
   ['a start', startedRecord(1, { slot }), ['general']],
   ['a result', doneRecord(1, { slot }), ['general']],
-  ['a result of one cluster', doneRecord(1, { slot: slotOf('security-general', 'eu') }), ['general']],
+  ['a result of one cluster', doneRecord(1, { slot: buildSlotId('security-general', 'eu') }), ['general']],
   ['a result of another org', answerOf('globex', 'sdk-general-at-globex'), ['orchestrator']],
-  ['a start for another org', startedRecord(1, { slot: slotOf('sdk-general-at-globex') }), ['orchestrator']],
-  ['a result of a general named like a partner’s', doneRecord(1, { slot: slotOf('look-at-logs') }), []],
+  ['a start for another org', startedRecord(1, { slot: buildSlotId('sdk-general-at-globex') }), ['orchestrator']],
+  ['a result of a general named like a partner’s', doneRecord(1, { slot: buildSlotId('look-at-logs') }), []],
   ['a partner’s result for it', answerOf('globex', 'look-at-logs'), []],
-  ['a result of a general named like a shared slot', doneRecord(1, { slot: slotOf('settings') }), []],
+  ['a result of a general named like a shared slot', doneRecord(1, { slot: buildSlotId('settings') }), []],
   ['usage', usageRecord(1, { slot }), ['orchestrator', 'general']],
   ['an effect', effectRecord(1, { slot }), ['aggregator', 'orchestrator', 'general']],
-  ['a notice', effectRecord(1, { slot: slotOf('notice') }), ['aggregator', 'orchestrator', 'general', 'other']],
+  ['a notice', effectRecord(1, { slot: buildSlotId('notice') }), ['aggregator', 'orchestrator', 'general', 'other']],
   ['an answer of GitHub', actionRecord(1, { actionType: 'permission-asked' }), ['aggregator', 'orchestrator']],
 ];
 
@@ -74,7 +74,7 @@ describe('policy / record rights', () => {
     test(`${what} counts only from ${allowed.join(', ')}`, () => {
       const writers = Object.keys(WRITERS) as Writer[];
       assert.deepEqual(
-        writers.filter((writer) => recordProblem(record, WRITERS[writer]) === undefined),
+        writers.filter((writer) => findRecordProblem(record, WRITERS[writer]) === undefined),
         allowed,
       );
     });
@@ -82,19 +82,19 @@ describe('policy / record rights', () => {
 
   test('a copy needs the rights for its original, and that of another node also the role orchestrator', () => {
     const copy = keptRecord(doneRecord(1, { slot }));
-    assert.equal(recordProblem(copy, WRITERS.general), undefined);
-    assert.match(recordProblem(copy, WRITERS.other) ?? '', /does not name the general/);
-    assert.equal(copyProblem(copy, copy.of.origin, WRITERS.general), undefined);
-    assert.match(copyProblem(copy, peerNamed('b'), WRITERS.general) ?? '', /lacks the role orchestrator/);
-    assert.equal(copyProblem(copy, peerNamed('b'), WRITERS.orchestrator), undefined);
+    assert.equal(findRecordProblem(copy, WRITERS.general), undefined);
+    assert.match(findRecordProblem(copy, WRITERS.other) ?? '', /does not name the general/);
+    assert.equal(findCopyProblem(copy, copy.of.origin, WRITERS.general), undefined);
+    assert.match(findCopyProblem(copy, peerNamed('b'), WRITERS.general) ?? '', /lacks the role orchestrator/);
+    assert.equal(findCopyProblem(copy, peerNamed('b'), WRITERS.orchestrator), undefined);
   });
 
   test('a credential is said to fit exactly if the results of the general count', () => {
     for (const name of ['plain', 'look-at-logs', 'approval-general', 'settings']) {
       for (const roles of [['general'], ['general', 'orchestrator']] as const) {
         for (const generals of [['other'], [name], ['*']]) {
-          const gap = credentialGap(cardOf('node', { roles: [...roles], offers: [name] }), { roles, generals });
-          const problem = recordProblem(doneRecord(1, { slot: slotOf(name) }), { roles, generals });
+          const gap = findCredentialGap(cardOf('node', { roles: [...roles], offers: [name] }), { roles, generals });
+          const problem = findRecordProblem(doneRecord(1, { slot: buildSlotId(name) }), { roles, generals });
           assert.equal(gap === undefined, problem === undefined, `${name} of ${roles} with ${generals}`);
         }
       }
@@ -102,8 +102,11 @@ describe('policy / record rights', () => {
   });
 
   test('the problem names what is missing', () => {
-    assert.match(recordProblem(approvalRecord(1), WRITERS.general) ?? '', /lacks the role orchestrator/);
-    assert.match(recordProblem(doneRecord(1, { slot }), WRITERS.other) ?? '', /does not name the general security-g/);
-    assert.match(recordProblem(eventRecord(1), undefined) ?? '', /no valid credential/);
+    assert.match(findRecordProblem(approvalRecord(1), WRITERS.general) ?? '', /lacks the role orchestrator/);
+    assert.match(
+      findRecordProblem(doneRecord(1, { slot }), WRITERS.other) ?? '',
+      /does not name the general security-g/,
+    );
+    assert.match(findRecordProblem(eventRecord(1), undefined) ?? '', /no valid credential/);
   });
 });

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import {
-  bringsChange,
-  isReviewOver,
-  mayAskReview,
-  reviewCommandIn,
-  reviewIn,
+  canRequestReview,
+  getHeadToReview,
+  hasReviewableChange,
+  isReviewOfClosedPull,
+  parseReviewCommand,
 } from '../../../../roles/policy/review.ts';
 import { meshEvent, pullRequestEvent } from '../../../fakes/events.ts';
 
@@ -29,8 +29,8 @@ const ASKS: readonly { id: string; event: MeshEvent; asks: boolean; changes: boo
 ];
 for (const { id, event, asks, changes } of ASKS) {
   test(`policy / review / ${id} ${asks ? 'asks for a review of its head' : 'asks for none'}`, () => {
-    assert.deepEqual(reviewIn(event), asks ? { base: 'main', head: 'b'.repeat(40) } : undefined);
-    assert.equal(bringsChange(event), changes);
+    assert.deepEqual(getHeadToReview(event), asks ? { base: 'main', head: 'b'.repeat(40) } : undefined);
+    assert.equal(hasReviewableChange(event), changes);
   });
 }
 
@@ -47,7 +47,7 @@ for (const { id, state, fields, isOver } of [
   },
 ] as const) {
   test(`policy / review / ${id} comes ${isOver ? 'too late' : 'in time, or asks for none'}`, () => {
-    assert.equal(isReviewOver(pullRequestEvent({ state }, fields)), isOver);
+    assert.equal(isReviewOfClosedPull(pullRequestEvent({ state }, fields)), isOver);
   });
 }
 
@@ -77,7 +77,7 @@ const COMMANDS: readonly { event: MeshEvent; says: unknown }[] = [
 for (const { event, says } of COMMANDS) {
   const { kind, data } = event;
   test(`policy / review / ${JSON.stringify(data.comment?.body)} in ${kind}, ${data.issue?.isPullRequest ? 'pull request' : 'issue'}: ${JSON.stringify(says) ?? 'nothing'}`, () => {
-    assert.deepEqual(reviewCommandIn(event), says);
+    assert.deepEqual(parseReviewCommand(event), says);
   });
 }
 
@@ -91,6 +91,6 @@ const ASKERS: readonly { id: string; fields: Partial<MeshEvent>; may: boolean }[
 ];
 for (const { id, fields, may } of ASKERS) {
   test(`policy / review / ${id} ${may ? 'may ask' : 'may not ask'} for one`, () => {
-    assert.equal(mayAskReview(comment('/mindmesh review', fields)), may);
+    assert.equal(canRequestReview(comment('/mindmesh review', fields)), may);
   });
 }

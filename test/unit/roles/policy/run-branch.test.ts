@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { RunTaskSchema } from '../../../../protocols/run.ts';
-import { branchOfRun, repositoryOfUrl } from '../../../../roles/policy/run-branch.ts';
+import { deriveRunBranch, parseRepositoryUrl } from '../../../../roles/policy/run-branch.ts';
 
 suite('policy / run branch', () => {
   const urls = { repositoryUrl: 'git@github.com:acme/api.git', githubUser: 'octocat' };
@@ -9,12 +9,12 @@ suite('policy / run branch', () => {
 
   test('a task has one branch, whenever it is worked on', () => {
     const task = RunTaskSchema.parse({ kind: 'code', spec: code });
-    assert.equal(branchOfRun(task, '2026-12-18T01:02:03Z'), 'feature/task-7-implementation');
+    assert.equal(deriveRunBranch(task, '2026-12-18T01:02:03Z'), 'feature/task-7-implementation');
   });
 
   test('documentation has a branch for each time it was wanted, named in UTC', () => {
     const task = RunTaskSchema.parse({ kind: 'docs', spec: { ...urls, sourceBranch: 'main' } });
-    assert.equal(branchOfRun(task, '2026-12-18T02:02:03.500+01:00'), 'docs-generation-20261218-010203');
+    assert.equal(deriveRunBranch(task, '2026-12-18T02:02:03.500+01:00'), 'docs-generation-20261218-010203');
   });
 
   const cases = [
@@ -25,7 +25,7 @@ suite('policy / run branch', () => {
     ['http://127.0.0.1:8080/group/sub/api', 'group/sub/api'],
   ] as const;
   for (const [url, repository] of cases) {
-    test(`repository of ${url}`, () => assert.equal(repositoryOfUrl(url), repository));
+    test(`repository of ${url}`, () => assert.equal(parseRepositoryUrl(url), repository));
   }
 
   const refused = [

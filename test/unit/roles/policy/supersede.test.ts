@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/event.ts';
-import { headStateOf, supersedes } from '../../../../roles/policy/supersede.ts';
+import { getPushHeadState, supersedes } from '../../../../roles/policy/supersede.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
 
 /** New commits of an open pull request. */
@@ -33,7 +33,7 @@ const COUNTS: readonly { id: string; event: MeshEvent; isState: boolean }[] = [
 ];
 for (const { id, event, isState } of COUNTS) {
   test(`policy / supersede / ${id} ${isState ? 'is a state' : 'counts by itself'}`, () => {
-    assert.equal(headStateOf(event) !== undefined, isState);
+    assert.equal(getPushHeadState(event) !== undefined, isState);
   });
 }
 
@@ -59,7 +59,7 @@ const PAIRS: readonly { id: string; older: MeshEvent; newer: MeshEvent; isNeedle
 ];
 for (const { id, older, newer, isNeedless } of PAIRS) {
   test(`policy / supersede / ${id} ${isNeedless ? 'makes the older one needless' : 'does not make it needless'}`, () => {
-    const [a, b] = [headStateOf(older), headStateOf(newer)];
+    const [a, b] = [getPushHeadState(older), getPushHeadState(newer)];
     assert.ok(a && b);
     assert.equal(supersedes(b, a), isNeedless);
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EventData } from '../../../../protocols/event.ts';
-import { titleOf } from '../../../../roles/policy/title.ts';
+import { getEventTitle } from '../../../../roles/policy/title.ts';
 import { eventFact } from '../../../fakes/facts.ts';
 
 const titles: readonly { id: string; data: EventData; title: string }[] = [
@@ -48,6 +48,6 @@ for (const { id, data, title } of titles) {
   test(`policy / title / that of ${id} is what a person would call it`, () => {
     const { record } = eventFact({ data });
     assert.ok(record.type === 'event');
-    assert.equal(titleOf(record.event), title);
+    assert.equal(getEventTitle(record.event), title);
   });
 }

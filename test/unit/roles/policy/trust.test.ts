@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Association, MeshEvent, Trust } from '../../../../protocols/event.ts';
-import { trustOf } from '../../../../roles/policy/trust.ts';
+import { getTrustLevel } from '../../../../roles/policy/trust.ts';
 
 const OF_A_USER: Readonly<Record<Association, Trust>> = {
   OWNER: 'owner',
@@ -17,7 +17,7 @@ const OF_A_USER: Readonly<Record<Association, Trust>> = {
 
 for (const authorassociation of Object.keys(OF_A_USER) as Association[]) {
   test(`policy / trust / a user who is ${authorassociation} counts as ${OF_A_USER[authorassociation]}`, () => {
-    assert.equal(trustOf({ authorassociation, actortype: 'user' }), OF_A_USER[authorassociation]);
+    assert.equal(getTrustLevel({ authorassociation, actortype: 'user' }), OF_A_USER[authorassociation]);
   });
 }
 
@@ -28,7 +28,7 @@ const ACTORS: readonly (readonly [MeshEvent['actortype'], Trust])[] = [
 ];
 for (const [actortype, trust] of ACTORS) {
   test(`policy / trust / an OWNER of actor type ${actortype} counts as ${trust}`, () => {
-    assert.equal(trustOf({ authorassociation: 'OWNER', actortype }), trust);
+    assert.equal(getTrustLevel({ authorassociation: 'OWNER', actortype }), trust);
   });
 }
 
@@ -42,8 +42,8 @@ const WRITERS: readonly (readonly [type: string, trust: Trust])[] = [
 ];
 for (const [type, trust] of WRITERS) {
   test(`policy / trust / who did ${type}, and nobody says what they are, counts as ${trust}`, () => {
-    assert.equal(trustOf({ authorassociation: 'UNKNOWN', actortype: 'user', type }), trust);
-    assert.equal(trustOf({ authorassociation: 'UNKNOWN', actortype: 'bot', type }), 'bot');
-    assert.equal(trustOf({ authorassociation: 'NONE', actortype: 'user', type }), 'stranger');
+    assert.equal(getTrustLevel({ authorassociation: 'UNKNOWN', actortype: 'user', type }), trust);
+    assert.equal(getTrustLevel({ authorassociation: 'UNKNOWN', actortype: 'bot', type }), 'bot');
+    assert.equal(getTrustLevel({ authorassociation: 'NONE', actortype: 'user', type }), 'stranger');
   });
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Presence } from '../../../../protocols/presence.ts';
-import { writingOrder } from '../../../../roles/policy/writing-order.ts';
+import { rankWriters } from '../../../../roles/policy/writing-order.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 
 function member(name: string, writes: readonly string[] | undefined, live = true) {
@@ -12,7 +12,7 @@ function member(name: string, writes: readonly string[] | undefined, live = true
 test('policy / writing order / only live nodes that may write it, the same order whoever asks', () => {
   const members = [member('a', ['comment']), member('b', ['comment', 'review']), member('c', ['comment'], false)];
   const others = [member('d', ['review']), member('e', undefined)];
-  const order = writingOrder('acme/app#7', 'comment', [...members, ...others]);
+  const order = rankWriters('acme/app#7', 'comment', [...members, ...others]);
   assert.deepEqual([...order].sort(), [peerNamed('a'), peerNamed('b')].sort());
-  assert.deepEqual(writingOrder('acme/app#7', 'comment', [...others, ...members].reverse()), order);
+  assert.deepEqual(rankWriters('acme/app#7', 'comment', [...others, ...members].reverse()), order);
 });

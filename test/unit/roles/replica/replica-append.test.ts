@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { LIMITS } from '../../../../protocols/names.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
-import type { Committed } from '../../../../roles/ports/journal.ts';
+import type { CommittedRecord } from '../../../../roles/ports/journal.ts';
 import { isSignedByOrigin } from '../../../../roles/replica/log/chain.ts';
 import type { Replica } from '../../../../roles/replica/replica.ts';
 import { countingMeter, settled } from '../../../fakes/manual-runtime.ts';
@@ -82,7 +82,7 @@ describe('replica / append', () => {
       await settled();
     }
     await starting;
-    const reported: Committed[] = [];
+    const reported: CommittedRecord[] = [];
     node.replica.onCommit((entries) => reported.push(...entries));
     let acknowledged = false;
     const appended = node.replica.append(eventRecord(1)).then(() => (acknowledged = true));
@@ -174,7 +174,7 @@ describe('replica / append', () => {
       );
       return { ...node, groups };
     }
-    const isEvent = (decoded: Committed['decoded']) => decoded.ok && decoded.record.type === 'event';
+    const isEvent = (decoded: CommittedRecord['decoded']) => decoded.ok && decoded.record.type === 'event';
 
     test('is in the same group and sync, after its cause', async () => {
       const { replica, disk, groups } = await answering();

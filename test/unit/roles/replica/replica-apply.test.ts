@@ -4,7 +4,7 @@ import { type ErrorCode, hasCode } from '../../../../protocols/errors.ts';
 import { LIMITS } from '../../../../protocols/names.ts';
 import { encodeRecord } from '../../../../protocols/records/encode-record.ts';
 import { decodeRecord } from '../../../../protocols/records/record.ts';
-import { NOTHING_WANTED } from '../../../../protocols/wire/log-sync.ts';
+import { QUARANTINED_LENGTH } from '../../../../protocols/wire/log-sync.ts';
 import type { Batch } from '../../../../roles/ports/disk.ts';
 import { emptyTip, extendTip, signHead } from '../../../../roles/replica/log/chain.ts';
 import { batchOf, LOG, ORIGIN, recordTexts } from '../../../fakes/batches.ts';
@@ -233,7 +233,7 @@ describe('replica / fork', () => {
     await rejectsWith(before.replica.apply(batchOf(0, 4, branch), RELAY), 'head-forked');
     const after = await startedNode('a', { disk: before.disk.crash() });
     for (const { replica } of [before, after]) {
-      assert.deepEqual(replica.have(), [[LOG.origin, LOG.epoch, NOTHING_WANTED, '']]);
+      assert.deepEqual(replica.have(), [[LOG.origin, LOG.epoch, QUARANTINED_LENGTH, '']]);
       assert.equal(await replica.readBatch(LOG, 0).then((batch) => batch?.head.length), 4);
     }
     assert.equal(await after.replica.apply(batchOf(4, 5), RELAY), 'quarantined');

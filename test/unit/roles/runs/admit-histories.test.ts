@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { branchLocks, compareAge, type OpenRun } from '../../../../roles/policy/run-order.ts';
+import { branchLockKeys, compareAge, type OpenRun } from '../../../../roles/policy/run-order.ts';
 import { type Admission, admit } from '../../../../roles/runs/admit.ts';
 import { seeded, shuffled } from '../../../fakes/manual-runtime.ts';
 import { openRun } from '../../../fakes/runs.ts';
@@ -25,7 +25,7 @@ type Decisions = ReadonlyMap<string, Admission['decision']>;
 function linesOf(runs: readonly OpenRun[]): Map<string, OpenRun[]> {
   const lines = new Map<string, OpenRun[]>();
   for (const run of runs) {
-    for (const lock of branchLocks(run)) {
+    for (const lock of branchLockKeys(run)) {
       const line = lines.get(lock);
       if (line === undefined) lines.set(lock, [run]);
       else line.push(run);
@@ -84,7 +84,7 @@ function brokenRule(runs: readonly OpenRun[], told: Decisions): string | undefin
 }
 
 function mustWait(run: OpenRun, lines: ReadonlyMap<string, readonly OpenRun[]>): boolean {
-  return branchLocks(run).some((lock) =>
+  return branchLockKeys(run).some((lock) =>
     lines.get(lock)?.some((other) => other.isAdmitted || compareAge(other, run) < 0),
   );
 }
@@ -147,7 +147,7 @@ test('runs / admit / of 1 000 runs on 20 branches no two write to one, and none 
   for (let round = 0; open.length > 0; round++) {
     const begun = new Set(admit(open).flatMap(({ run, decision }) => (decision === 'admit' ? [run] : [])));
     const writers = open.filter(({ run }) => begun.has(run));
-    assert.equal(new Set(writers.flatMap(branchLocks)).size, writers.length, 'one writer on each branch');
+    assert.equal(new Set(writers.flatMap(branchLockKeys)).size, writers.length, 'one writer on each branch');
     assert.equal(writers.length, branches, 'and no branch is idle');
     waits.push(...writers.map(() => round));
     open = open.filter(({ run }) => !begun.has(run));

@@ -32,7 +32,7 @@ suite('runs / agent output', () => {
     step: 'claude begins',
     session: 's',
     model: 'claude-opus',
-    said: 'I look.',
+    lastMessage: 'I look.',
     tool: 'Write',
   };
 
@@ -50,7 +50,7 @@ suite('runs / agent output', () => {
   test('pi tells each message once', () => {
     const call = piTurn({ type: 'toolCall', name: 'write', arguments: {} });
     const progress = after({ type: 'session', id: 's' }, call, piTurn({ type: 'text', text: 'Done.' }));
-    const told = { session: 's', model: 'm', tool: 'write', said: 'Done.', toolCalls: 1 };
+    const told = { session: 's', model: 'm', tool: 'write', lastMessage: 'Done.', toolCalls: 1 };
     assert.deepEqual(progress, { ...told, promptTokens: 30, completionTokens: 4, costUsd: 1 });
   });
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { effectKey } from '../../../../protocols/effects.ts';
-import { type EventId, eventIdOf } from '../../../../protocols/ids.ts';
+import { buildEventId, type EventId } from '../../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../../protocols/names.ts';
-import { type RunTask, RunTaskSchema, runIdOf } from '../../../../protocols/run.ts';
-import { BoardKeeper } from '../../../../roles/runs/board-keeper.ts';
+import { deriveRunId, type RunTask, RunTaskSchema } from '../../../../protocols/run.ts';
+import { RunResourceSync } from '../../../../roles/runs/board-keeper.ts';
 import { meshEvent } from '../../../fakes/events.ts';
 import { MemoryBoard } from '../../../fakes/memory-board.ts';
 import { effectRecord, eventId, runRequestedRecord, SLOT } from '../../../fakes/records.ts';
@@ -14,7 +14,7 @@ const task: RunTask = RunTaskSchema.parse({
   kind: 'docs',
   spec: { repositoryUrl: 'https://github.com/acme/app', sourceBranch: 'main', githubUser: 'octocat' },
 });
-const APPLIED = eventIdOf('run', '0b6f3c1e-applied-by-hand');
+const APPLIED = buildEventId('run', '0b6f3c1e-applied-by-hand');
 
 async function setting() {
   const node = await runNode({ script: 'exit 0' });
@@ -22,14 +22,14 @@ async function setting() {
   const board = new MemoryBoard();
   const wanted: EventId[] = [];
   const cancelled: EventId[] = [];
-  const keeper = new BoardKeeper(
+  const keeper = new RunResourceSync(
     { self },
     {
       leadership: runLeadership,
       journal,
       tables,
       jobs,
-      board,
+      resources: board,
       runtime,
       request: async (note) => {
         wanted.push(note.eventId);
@@ -59,7 +59,7 @@ async function setting() {
 test('runs / board / a run from the log gets an object, which follows it to its end', async () => {
   const { node, board, request, stop } = await setting();
   await request({});
-  const run = runIdOf(eventId(1), SLOT);
+  const run = deriveRunId(eventId(1), SLOT);
   const pending = board.of(eventId(1));
   assert.deepEqual([pending?.run, pending?.phase, pending?.job], [run, 'Pending', `${run}-1`]);
   node.jobs.become(`${run}-1`, { state: 'running' });
@@ -94,7 +94,7 @@ test('runs / board / an object that a person creates becomes one event, and show
   assert.deepEqual(wanted, [APPLIED]);
   assert.match(board.of(APPLIED)?.message ?? '', /on its way to a general/);
   await request({ eventId: APPLIED });
-  assert.equal(board.of(APPLIED)?.run, runIdOf(APPLIED, SLOT));
+  assert.equal(board.of(APPLIED)?.run, deriveRunId(APPLIED, SLOT));
   assert.equal(board.list().length, 1);
   await stop();
 });

@@ -4,7 +4,7 @@ import type { Member } from '../../../../roles/ports/roster.ts';
 import { tableKey } from '../../../../roles/ports/tables.ts';
 import { getRow, rangeRows } from '../../../../roles/replica/tables/rows.ts';
 import { RunController } from '../../../../roles/runs/controller.ts';
-import { controllerOf, RosterLeadership } from '../../../../roles/runs/roster-leadership.ts';
+import { chooseController, RosterLeadership } from '../../../../roles/runs/roster-leadership.ts';
 import { RunLeadership } from '../../../../roles/runs/run-leadership.ts';
 import { memberOf } from '../../../fakes/members.ts';
 import { eventId, runEndedRecord, runRequestedRecord, SLOT } from '../../../fakes/records.ts';
@@ -114,7 +114,7 @@ test('runs / controller / a node that has not caught up waits', async () => {
 
 test('runs / controller / one of two nodes decides, and its successor waits for its last records', async () => {
   const rivals = ['you', 'he', 'she', 'they'].map((name) => boss(name));
-  const rival = rivals.find(({ peer }) => controllerOf('prod-us', 'acme', [boss('me'), ...rivals]) === peer);
+  const rival = rivals.find(({ peer }) => chooseController('prod-us', 'acme', [boss('me'), ...rivals]) === peer);
   if (rival === undefined) return assert.fail('choose other names: this node is to be the second');
   const members = [boss('me'), rival];
   const { request, admitted, become, runtime, controller } = await setting({ members });

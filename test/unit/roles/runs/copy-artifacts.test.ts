@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlobName } from '../../../../protocols/blob.ts';
-import { blobNameOf } from '../../../../protocols/blob-name.ts';
+import { computeBlobName } from '../../../../protocols/blob-name.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
-import type { Committed } from '../../../../roles/ports/journal.ts';
-import { copyArtifacts } from '../../../../roles/runs/copy-artifacts.ts';
+import type { CommittedRecord } from '../../../../roles/ports/journal.ts';
+import { replicateArtifacts } from '../../../../roles/runs/copy-artifacts.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { ulidOf } from '../../../fakes/manual-runtime.ts';
 import { runEndedRecord, runRequestedRecord } from '../../../fakes/records.ts';
@@ -12,12 +12,12 @@ import { startedNode } from '../../../fakes/replica-node.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 
 test('runs / artifacts / artifacts from other nodes of the cluster are copied, even if some are missing', async () => {
-  const [gone, output, patch] = ['gone', 'output', 'patch'].map((text) => blobNameOf(Buffer.from(text)));
+  const [gone, output, patch] = ['gone', 'output', 'patch'].map((text) => computeBlobName(Buffer.from(text)));
   const { replica, disk: tables, runtime } = await startedNode('me');
   for (const seq of [1, 2, 3]) await replica.append(runRequestedRecord(seq, { cluster: 'here' }));
   await replica.append(runRequestedRecord(4, { cluster: 'elsewhere' }));
   const asked: BlobName[] = [];
-  let tell: (entries: readonly Committed[]) => void = () => {};
+  let tell: (entries: readonly CommittedRecord[]) => void = () => {};
   const journal = {
     read: async () => undefined,
     onCommit: (listener: typeof tell) => {
@@ -31,8 +31,8 @@ test('runs / artifacts / artifacts from other nodes of the cluster are copied, e
       return Buffer.alloc(0);
     },
   };
-  copyArtifacts('here', { journal, tables, blobs, runtime });
-  const entry = (seq: number, fields: object, own = false): Committed => ({
+  replicateArtifacts('here', { journal, tables, blobs, runtime });
+  const entry = (seq: number, fields: object, own = false): CommittedRecord => ({
     own,
     position: { origin: peerNamed('other'), epoch: ulidOf(0, () => 0), seq },
     decoded: { ok: true, record: runEndedRecord(seq, fields) },
@@ -43,14 +43,14 @@ test('runs / artifacts / artifacts from other nodes of the cluster are copied, e
 });
 
 test('runs / artifacts / artifacts are copied even if the end arrives before the request', async () => {
-  const output = blobNameOf(Buffer.from('output'));
+  const output = computeBlobName(Buffer.from('output'));
   const { replica, disk: tables, runtime } = await startedNode('me');
   const asked: BlobName[] = [];
   const get = async (blob: BlobName) => {
     asked.push(blob);
     return Buffer.alloc(0);
   };
-  copyArtifacts('here', { journal: replica, tables, blobs: { get }, runtime });
+  replicateArtifacts('here', { journal: replica, tables, blobs: { get }, runtime });
   for (const [seq, cluster] of [
     [1, 'elsewhere'],
     [2, 'here'],

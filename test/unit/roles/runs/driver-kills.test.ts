@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type RunTask, RunTaskSchema, runIdOf } from '../../../../protocols/run.ts';
-import { tokenHashOf } from '../../../../roles/policy/run-token.ts';
+import { deriveRunId, type RunTask, RunTaskSchema } from '../../../../protocols/run.ts';
+import { hashRunToken } from '../../../../roles/policy/run-token.ts';
 import { tableKey } from '../../../../roles/ports/tables.ts';
 import { getRow, type Row } from '../../../../roles/replica/tables/rows.ts';
 import type { RunDriverParts } from '../../../../roles/runs/driver.ts';
@@ -122,8 +122,8 @@ for (const [where, survive] of [
 
 /** The job that did the work had the token that the record names. */
 function assertServed(number: number, row: Row<'runs'> | undefined, jobs: FakeJobs): void {
-  const order = jobs.made.find(({ name }) => name === `${runIdOf(eventId(number), SLOT)}-${row?.attempt}`);
-  assert.equal(tokenHashOf(order?.secrets.TOKEN ?? ''), row?.begun?.tokenHash);
+  const order = jobs.made.find(({ name }) => name === `${deriveRunId(eventId(number), SLOT)}-${row?.attempt}`);
+  assert.equal(hashRunToken(order?.secrets.TOKEN ?? ''), row?.begun?.tokenHash);
 }
 
 test('runs / driver / two leaders at once create one job, with the token of the record', async () => {

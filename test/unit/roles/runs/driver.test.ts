@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { lentEventId } from '../../../../protocols/lent-work.ts';
 import type { RunEndedRecord } from '../../../../protocols/records/run-records.ts';
-import { type RunTask, RunTaskSchema, runIdOf } from '../../../../protocols/run.ts';
-import { jobOfToken, tokenHashOf } from '../../../../roles/policy/run-token.ts';
+import { deriveRunId, type RunTask, RunTaskSchema } from '../../../../protocols/run.ts';
+import { hashRunToken, parseTokenJob } from '../../../../roles/policy/run-token.ts';
 import type { JobName } from '../../../../roles/ports/jobs.ts';
 import { tableKey } from '../../../../roles/ports/tables.ts';
 import { getRow } from '../../../../roles/replica/tables/rows.ts';
@@ -18,7 +18,7 @@ const task: RunTask = RunTaskSchema.parse({
   kind: 'docs',
   spec: { repositoryUrl: 'https://github.com/acme/app', sourceBranch: 'main', githubUser: 'octocat' },
 });
-const jobOf = (number: number, attempt = 1): JobName => `${runIdOf(eventId(number), SLOT)}-${attempt}`;
+const jobOf = (number: number, attempt = 1): JobName => `${deriveRunId(eventId(number), SLOT)}-${attempt}`;
 
 async function setting(options: RunNodeOptions = {}) {
   const node = await runNode(options);
@@ -56,8 +56,8 @@ test('runs / driver / an admitted run gets a job, and ends with its result', asy
     [jobOf(1)],
   );
   const token = jobs.made[0]?.secrets.TOKEN ?? '';
-  assert.equal(jobOfToken(token), jobOf(1));
-  assert.equal(rowOf(1)?.begun?.tokenHash, tokenHashOf(token), 'whoever has the token is told by the record');
+  assert.equal(parseTokenJob(token), jobOf(1));
+  assert.equal(rowOf(1)?.begun?.tokenHash, hashRunToken(token), 'whoever has the token is told by the record');
   await work(jobOf(1));
   const ended = await endOf(1);
   assert.equal(ended?.outcome, 'done');
@@ -98,7 +98,7 @@ test('runs / driver / of a run for another org only what it gets is kept, encryp
   // Without a task: the event says what to do.
   await node.replica.append(runRequestedRecord(1, { ...about, repository: 'org/acme', branches: ['b'] }));
   await node.runtime.advance(10);
-  node.jobs.work(`${runIdOf(about.eventId, SLOT)}-1`);
+  node.jobs.work(`${deriveRunId(about.eventId, SLOT)}-1`);
   await node.runtime.advance(10);
   assert.deepEqual(sealed, [{ patch: '+their code\n', left }]);
   const records = await recordsOn(node.disk);
@@ -221,7 +221,7 @@ test('runs / driver / a refused job ends the run with a fix, an unavailable host
     [jobOf(2)],
     'with the same token, in the same attempt',
   );
-  assert.equal(tokenHashOf(jobs.made[0]?.secrets.TOKEN ?? ''), rowOf(2)?.begun?.tokenHash);
+  assert.equal(hashRunToken(jobs.made[0]?.secrets.TOKEN ?? ''), rowOf(2)?.begun?.tokenHash);
   await stop();
 });
 

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { RunLine } from '../../../../protocols/api/run.ts';
-import { eventIdOf, slotOf } from '../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../../../protocols/ids.ts';
 import { RUN_PHASES } from '../../../../protocols/run.ts';
-import { editorHostsOf } from '../../../../roles/runs/editor-hosts.ts';
+import { findEditorHosts } from '../../../../roles/runs/editor-hosts.ts';
 import { cardOf, peerNamed } from '../../../fakes/cards.ts';
 import { memberOf } from '../../../fakes/members.ts';
 import { runNamed } from '../../../fakes/runs.ts';
 
 const line: RunLine = {
   run: runNamed('edited'),
-  eventId: eventIdOf('test', 'edited'),
-  slot: slotOf('developer-general'),
+  eventId: buildEventId('test', 'edited'),
+  slot: buildSlotId('developer-general'),
   kind: 'code',
   phase: 'Running',
   since: 1,
@@ -33,25 +33,25 @@ test('runs / editor hosts / are the connected orchestrators of the run’s clust
     memberOf('reviewer', { offers: ['code-review-general'] }),
     memberOf('vice'),
   ];
-  assert.deepEqual(editorHostsOf(line, { self, members }), [peerNamed('boss'), peerNamed('vice')]);
-  const fromVice = editorHostsOf(line, { self: cardOf('vice'), members });
+  assert.deepEqual(findEditorHosts(line, { self, members }), [peerNamed('boss'), peerNamed('vice')]);
+  const fromVice = findEditorHosts(line, { self: cardOf('vice'), members });
   assert.deepEqual(fromVice, [peerNamed('vice'), peerNamed('boss')]);
 });
 
 test('runs / editor hosts / without a connected orchestrator there the error is transient and says so', () => {
   const members = [memberOf('europe', { cluster: 'prod-eu' })];
-  assert.throws(() => editorHostsOf(line, { self, members }), { code: 'editor-unreachable', message: /of prod-us/ });
+  assert.throws(() => findEditorHosts(line, { self, members }), { code: 'editor-unreachable', message: /of prod-us/ });
 });
 
 test('runs / editor hosts / only a running run has an editor', () => {
   const members = [boss];
   for (const phase of RUN_PHASES.filter((each) => each !== 'Running')) {
-    assert.throws(() => editorHostsOf({ ...line, phase }, { self, members }), { code: 'editor-missing' }, phase);
+    assert.throws(() => findEditorHosts({ ...line, phase }, { self, members }), { code: 'editor-missing' }, phase);
   }
 });
 
 test('runs / editor hosts / the editor of a lost attempt is not that of the next one', () => {
-  assert.throws(() => editorHostsOf(line, { self, members: [boss], attempt: 1 }), {
+  assert.throws(() => findEditorHosts(line, { self, members: [boss], attempt: 1 }), {
     code: 'editor-missing',
     message: /another attempt/,
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { RunPhase } from '../../../../protocols/run.ts';
-import type { JobName, SeenJob } from '../../../../roles/ports/jobs.ts';
+import type { JobName, ObservedJob } from '../../../../roles/ports/jobs.ts';
 import { isSurplus, type RunAction, type RunCircumstances, reconcile } from '../../../../roles/runs/reconcile.ts';
 import type { RunStages } from '../../../../roles/runs/status.ts';
 import { epochNumber, peerNamed } from '../../../fakes/cards.ts';
@@ -18,7 +18,11 @@ const ended = (outcome: 'done' | 'failed' | 'cancelled'): RunStages => ({ ...beg
 
 const run = runNamed('r');
 const name: JobName = `${run}-1`;
-const job = (state: SeenJob['state'], problem?: SeenJob['problem'], fields: Partial<SeenJob> = {}): SeenJob => {
+const job = (
+  state: ObservedJob['state'],
+  problem?: ObservedJob['problem'],
+  fields: Partial<ObservedJob> = {},
+): ObservedJob => {
   return { name, run, attempt: 1, state, ...(problem && { problem }), ...fields };
 };
 const trouble = (reason: 'image' | 'memory' | 'deadline' | 'exit' | 'lost' | 'unplaceable') => {
@@ -28,7 +32,7 @@ const trouble = (reason: 'image' | 'memory' | 'deadline' | 'exit' | 'lost' | 'un
 interface Case {
   readonly id: string;
   readonly run: RunStages;
-  readonly job?: SeenJob;
+  readonly job?: ObservedJob;
   readonly circumstances?: RunCircumstances;
   readonly action?: RunAction;
   readonly phase: RunPhase;
@@ -99,7 +103,7 @@ const CASES: readonly Case[] = [
     id: 'no room, however long',
     run: begun,
     job: job('pending', trouble('unplaceable')),
-    circumstances: { troubledMs: 90 * MINUTE },
+    circumstances: { problemAgeMs: 90 * MINUTE },
     phase: 'Pending',
     holds: 'Rendered JobCreated',
   },
@@ -107,7 +111,7 @@ const CASES: readonly Case[] = [
     id: 'no image yet',
     run: begun,
     job: job('pending', trouble('image')),
-    circumstances: { troubledMs: 5 * MINUTE - 1 },
+    circumstances: { problemAgeMs: 5 * MINUTE - 1 },
     phase: 'Pending',
     holds: 'Rendered JobCreated',
   },
@@ -115,7 +119,7 @@ const CASES: readonly Case[] = [
     id: 'no image at all',
     run: begun,
     job: job('pending', trouble('image')),
-    circumstances: { troubledMs: 5 * MINUTE },
+    circumstances: { problemAgeMs: 5 * MINUTE },
     action: failed('image: do this'),
     phase: 'Pending',
     holds: 'Rendered JobCreated',

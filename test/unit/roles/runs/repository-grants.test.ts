@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RunTaskSchema } from '../../../../protocols/run.ts';
-import { grantFor, grantsOf, isHostedAt } from '../../../../roles/runs/repository-grants.ts';
+import { isHostedAt, listGrants, resolveGrant } from '../../../../roles/runs/repository-grants.ts';
 
 const API = 'https://github.com/acme/api.git';
 const PLATFORM = 'git@github.com:acme/platform.git';
@@ -21,7 +21,7 @@ const TASKS = [
 ];
 for (const { id, task, others } of TASKS) {
   test(`runs / repository grants / ${id} opens ${others.length + 1}`, () => {
-    assert.deepEqual(grantsOf(task), [written, ...others]);
+    assert.deepEqual(listGrants(task), [written, ...others]);
   });
 }
 
@@ -35,7 +35,7 @@ const GRANTED = [
 ];
 for (const { url, access } of GRANTED) {
   test(`runs / repository grants / ${url} is opened to ${access}`, () => {
-    assert.equal(grantFor(code, url).access, access);
+    assert.equal(resolveGrant(code, url).access, access);
   });
 }
 
@@ -57,24 +57,24 @@ const REFUSED = [
 ];
 for (const { id, url } of REFUSED) {
   test(`runs / repository grants / ${id} is refused`, () => {
-    assert.throws(() => grantFor(code, url), { code: 'repository-refused' });
+    assert.throws(() => resolveGrant(code, url), { code: 'repository-refused' });
   });
 }
 
 test('runs / repository grants / what only other tasks name is refused', () => {
   for (const task of [issue, docs, undefined]) {
-    assert.throws(() => grantFor(task, 'https://github.com/acme/platform'), { code: 'repository-refused' });
+    assert.throws(() => resolveGrant(task, 'https://github.com/acme/platform'), { code: 'repository-refused' });
   }
 });
 
 test('runs / repository grants / workflows come with write access alone', () => {
-  assert.equal(grantFor(code, API, true).access, 'workflows');
-  assert.equal(grantFor(code, 'https://github.com/acme/platform', true).access, 'read');
+  assert.equal(resolveGrant(code, API, true).access, 'workflows');
+  assert.equal(resolveGrant(code, 'https://github.com/acme/platform', true).access, 'read');
 });
 
 test('runs / repository grants / a task described in the repository that it changes may write there', () => {
   const task = RunTaskSchema.parse({ kind: 'code', spec: { ...spec, docsRepositoryUrl: 'git@github.com:acme/api' } });
-  assert.equal(grantFor(task, API).access, 'write');
+  assert.equal(resolveGrant(task, API).access, 'write');
 });
 
 const HOSTS = [

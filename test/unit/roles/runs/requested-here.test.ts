@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type EventId, eventIdOf } from '../../../../protocols/ids.ts';
-import { runIdOf } from '../../../../protocols/run.ts';
+import { buildEventId, type EventId } from '../../../../protocols/ids.ts';
+import { deriveRunId } from '../../../../protocols/run.ts';
 import { isRequestedHere } from '../../../../roles/runs/requested-here.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { eventRecord, runRequestedRecord, SLOT } from '../../../fakes/records.ts';
@@ -12,12 +12,16 @@ test('runs / requested here / a run counts if a task of this node asked for it',
   const add = async (number: number, eventId: EventId) => {
     await replica.append(eventRecord(number, {}, { id: eventId, correlationid: eventId }));
     await replica.append(runRequestedRecord(number, { eventId }));
-    return runIdOf(eventId, SLOT);
+    return deriveRunId(eventId, SLOT);
   };
-  const byTask = await add(1, eventIdOf('run', 'task'));
-  const byWebhook = await add(2, eventIdOf('github', 'delivery'));
+  const byTask = await add(1, buildEventId('run', 'task'));
+  const byWebhook = await add(2, buildEventId('github', 'delivery'));
   assert.equal(await isRequestedHere(byTask, { self, tables }), true);
   assert.equal(await isRequestedHere(byWebhook, { self, tables }), false, 'a webhook');
   assert.equal(await isRequestedHere(byTask, { self: peerNamed('other'), tables }), false, 'a task of another node');
-  assert.equal(await isRequestedHere(runIdOf(eventIdOf('run', 'none'), SLOT), { self, tables }), false, 'no run');
+  assert.equal(
+    await isRequestedHere(deriveRunId(buildEventId('run', 'none'), SLOT), { self, tables }),
+    false,
+    'no run',
+  );
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { controllerOf } from '../../../../roles/runs/roster-leadership.ts';
+import { chooseController } from '../../../../roles/runs/roster-leadership.ts';
 import { memberOf } from '../../../fakes/members.ts';
 
 const boss = (name: string, card = {}, fields = {}) => memberOf(name, { roles: ['orchestrator'], ...card }, fields);
@@ -14,8 +14,8 @@ test('runs / leadership / belongs to one live orchestrator of the cluster and or
     boss('w', {}, { live: false }),
     boss('v', {}, { presence: { draining: true } }),
   ];
-  const chosen = controllerOf('prod-us', 'acme', [...able, ...unable]);
+  const chosen = chooseController('prod-us', 'acme', [...able, ...unable]);
   assert.ok(able.some(({ peer }) => peer === chosen));
-  assert.equal(controllerOf('prod-us', 'acme', [...unable, ...able.toReversed()]), chosen);
-  assert.equal(controllerOf('prod-us', 'acme', unable), undefined);
+  assert.equal(chooseController('prod-us', 'acme', [...unable, ...able.toReversed()]), chosen);
+  assert.equal(chooseController('prod-us', 'acme', unable), undefined);
 });

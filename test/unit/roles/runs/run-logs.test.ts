@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { RunTaskSchema, runIdOf } from '../../../../protocols/run.ts';
+import { deriveRunId, RunTaskSchema } from '../../../../protocols/run.ts';
 import type { JobName } from '../../../../roles/ports/jobs.ts';
-import { readableOutput } from '../../../../roles/runs/readable-output.ts';
+import { formatAgentOutput } from '../../../../roles/runs/readable-output.ts';
 import { RunLogs } from '../../../../roles/runs/run-logs.ts';
 import type { Redact } from '../../../../roles/text/secrets/redact.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
@@ -10,7 +10,7 @@ import { eventId, runRequestedRecord, SLOT } from '../../../fakes/records.ts';
 import { runNode } from '../../../fakes/run-node.ts';
 
 const run = { eventId: eventId(1), slot: SLOT };
-const jobOf = (attempt: number): JobName => `${runIdOf(run.eventId, run.slot)}-${attempt}`;
+const jobOf = (attempt: number): JobName => `${deriveRunId(run.eventId, run.slot)}-${attempt}`;
 const task = RunTaskSchema.parse({
   kind: 'docs',
   spec: { repositoryUrl: 'https://github.com/acme/app', sourceBranch: 'main', githubUser: 'octocat' },
@@ -74,15 +74,15 @@ suite('runs / logs', () => {
 
   test('the logs of another node’s process are on that node', async () => {
     const { logs, card, stop } = await setting('sleep 600', { self: 'other' });
-    assert.deepEqual(logs.elsewhere(run), { peer: card.peer });
+    assert.deepEqual(logs.findRemoteLocation(run), { peer: card.peer });
     await stop();
   });
 
   test('the logs of another cluster’s run are there, even before it begins', async () => {
     const { logs, replica, stop } = await setting('sleep 600');
     await replica.append(runRequestedRecord(2, { task, cluster: 'far' }));
-    assert.deepEqual(logs.elsewhere({ eventId: eventId(2), slot: SLOT }), { cluster: 'far' });
-    assert.equal(logs.elsewhere(run), undefined);
+    assert.deepEqual(logs.findRemoteLocation({ eventId: eventId(2), slot: SLOT }), { cluster: 'far' });
+    assert.equal(logs.findRemoteLocation(run), undefined);
     await stop();
   });
 
@@ -125,7 +125,7 @@ suite('runs / logs', () => {
     const source = (async function* () {
       yield* lines;
     })();
-    assert.deepEqual(await all(readableOutput(source)), [
+    assert.deepEqual(await all(formatAgentOutput(source)), [
       ...['run: claude begins', '{"type":"unknown"}', 'I look.', '-> Read', 'run: done'],
       '1 tool call, 10 tokens read, 2 written, $0.25',
     ]);

@@ -22,7 +22,7 @@ const MANIFESTS = new Set([
 ]);
 const REQUIREMENTS = /^requirements[^/]*\.txt$/;
 /** Code style files; only those at the root count. */
-const STYLES = new Set([
+const STYLE_FILES = new Set([
   '.editorconfig',
   'biome.json',
   '.prettierrc',
@@ -34,14 +34,14 @@ const STYLES = new Set([
 ]);
 const PYTHON_TEST = /(?:^|\/)(?:test_[^/]+|[^/]+_test|tests)\.py$/;
 /** Folders with test input, examples or third-party code. */
-const FOREIGN =
+const IGNORED_FOLDER =
   /(?:^|\/)(?:\.[^/]+|node_modules|vendor|third[_-]party|testdata|__?fixtures__?|fixtures|examples?|dist|build|target)\//;
 /** Each file costs one process to read. */
-const MOST_MANIFESTS = 100;
-const MOST_SAMPLES = 10;
+const MAX_MANIFESTS = 100;
+const MAX_SAMPLES = 10;
 
-export function isForeign(path: string): boolean {
-  return FOREIGN.test(path);
+export function isInIgnoredFolder(path: string): boolean {
+  return IGNORED_FOLDER.test(path);
 }
 
 export function isPythonTest(path: string): boolean {
@@ -49,21 +49,21 @@ export function isPythonTest(path: string): boolean {
 }
 
 export function isRequirements(path: string): boolean {
-  return REQUIREMENTS.test(nameOf(path));
+  return REQUIREMENTS.test(fileNameOf(path));
 }
 
 /**
  * Selects the files whose texts the rules need: manifests, those closest to the root first, and a few Python tests,
  * which show the runner they were written for.
  */
-export function readFrom(paths: readonly string[]): ReadonlySet<string> {
-  const own = paths.filter((path) => !isForeign(path));
-  const manifests = own.filter((path) => MANIFESTS.has(nameOf(path)) || isRequirements(path));
-  const highest = manifests.sort((a, b) => a.split('/').length - b.split('/').length);
+export function selectFactFiles(paths: readonly string[]): ReadonlySet<string> {
+  const own = paths.filter((path) => !isInIgnoredFolder(path));
+  const manifests = own.filter((path) => MANIFESTS.has(fileNameOf(path)) || isRequirements(path));
+  const byDepth = manifests.sort((a, b) => a.split('/').length - b.split('/').length);
   return new Set([
-    ...paths.filter((path) => STYLES.has(path)),
-    ...highest.slice(0, MOST_MANIFESTS),
-    ...own.filter(isPythonTest).slice(0, MOST_SAMPLES),
+    ...paths.filter((path) => STYLE_FILES.has(path)),
+    ...byDepth.slice(0, MAX_MANIFESTS),
+    ...own.filter(isPythonTest).slice(0, MAX_SAMPLES),
   ]);
 }
 
@@ -72,11 +72,11 @@ export function folderOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf('/')));
 }
 
-function nameOf(path: string): string {
+function fileNameOf(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1);
 }
 
-export function pathIn(folder: string, name: string): string {
+export function joinPath(folder: string, name: string): string {
   return folder === '' ? name : `${folder}/${name}`;
 }
 
@@ -85,16 +85,16 @@ export function isWithin(path: string, folder: string): boolean {
 }
 
 /** Returns the folder and its parents, up to the root. */
-export function upwards(folder: string): string[] {
+export function listAncestors(folder: string): string[] {
   const parts = folder === '' ? [] : folder.split('/');
   return [...parts.map((_, at) => parts.slice(0, parts.length - at).join('/')), ''];
 }
 
 /** Maps each folder to the matching file names in it. */
-export function foldersWith(facts: RepositoryFacts, name: RegExp): ReadonlyMap<string, readonly string[]> {
+export function findFoldersWith(facts: RepositoryFacts, name: RegExp): ReadonlyMap<string, readonly string[]> {
   const folders = new Map<string, string[]>();
   for (const path of facts.paths) {
-    const base = nameOf(path);
+    const base = fileNameOf(path);
     if (!name.test(base)) continue;
     const folder = folderOf(path);
     folders.set(folder, [...(folders.get(folder) ?? []), base]);

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Counts } from './closing-lines.ts';
+import type { TestCounts } from './closing-lines.ts';
 
 /** https://pkg.go.dev/cmd/test2json#hdr-Output_Format */
 const EventSchema = z.object({
@@ -11,50 +11,50 @@ const EventSchema = z.object({
 
 export interface GoOutput {
   /** Undefined if no package was built and run. */
-  readonly counts: Counts | undefined;
+  readonly counts: TestCounts | undefined;
   /** Output as `go test` prints it without `-json`, which omits that of passing tests. */
   readonly text: string;
 }
 
-const KINDS = { pass: 'passed', fail: 'failed', skip: 'skipped' } as const;
+const KIND_BY_ACTION = { pass: 'passed', fail: 'failed', skip: 'skipped' } as const;
 
 /** Parses the output of `go test -json`; undefined for any other output. Subtests count as part of their test. */
-export function goOutput(output: string): GoOutput | undefined {
-  const ends = new Map<string, keyof Counts>();
-  const said: { readonly key: string; readonly text: string }[] = [];
+export function parseGoOutput(output: string): GoOutput | undefined {
+  const results = new Map<string, keyof TestCounts>();
+  const chunks: { readonly key: string; readonly text: string }[] = [];
   const empty = new Set<string>();
   let hasEvents = false;
   for (const line of output.split('\n')) {
-    const event = eventIn(line);
+    const event = parseEvent(line);
     if (event === undefined) {
-      if (line !== '') said.push({ key: '', text: `${line}\n` });
+      if (line !== '') chunks.push({ key: '', text: `${line}\n` });
       continue;
     }
     hasEvents = true;
     const { Action: action, Package: name = '', Test: test, Output: text } = event;
     const key = test === undefined ? '' : `${name} ${test.split('/')[0]}`;
-    if (text !== undefined) said.push({ key, text });
+    if (text !== undefined) chunks.push({ key, text });
     // The package has no tests, whatever else its binary printed.
     if (test === undefined && text?.trimEnd().endsWith('[no tests to run]') === true) empty.add(name);
-    if (test !== undefined && !test.includes('/') && isEnd(action)) ends.set(key, KINDS[action]);
+    if (test !== undefined && !test.includes('/') && isTerminalAction(action)) results.set(key, KIND_BY_ACTION[action]);
   }
   if (!hasEvents) return undefined;
-  const counted = [...ends].filter(([key]) => !empty.has(key.split(' ')[0] ?? '')).map(([, kind]) => kind);
-  const count = (kind: keyof Counts) => counted.filter((each) => each === kind).length;
+  const counted = [...results].filter(([key]) => !empty.has(key.split(' ')[0] ?? '')).map(([, kind]) => kind);
+  const count = (kind: keyof TestCounts) => counted.filter((each) => each === kind).length;
   return {
     counts: { passed: count('passed'), failed: count('failed'), skipped: count('skipped') },
-    text: said
-      .filter(({ key, text }) => ends.get(key) !== 'passed' && !text.startsWith('=== RUN'))
+    text: chunks
+      .filter(({ key, text }) => results.get(key) !== 'passed' && !text.startsWith('=== RUN'))
       .map(({ text }) => text)
       .join(''),
   };
 }
 
-function isEnd(action: string): action is keyof typeof KINDS {
-  return Object.hasOwn(KINDS, action);
+function isTerminalAction(action: string): action is keyof typeof KIND_BY_ACTION {
+  return Object.hasOwn(KIND_BY_ACTION, action);
 }
 
-function eventIn(line: string): z.infer<typeof EventSchema> | undefined {
+function parseEvent(line: string): z.infer<typeof EventSchema> | undefined {
   if (!line.startsWith('{"')) return undefined;
   try {
     return EventSchema.safeParse(JSON.parse(line)).data;

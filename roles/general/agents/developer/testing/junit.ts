@@ -1,18 +1,18 @@
-import type { Counts } from './closing-lines.ts';
+import type { TestCounts } from './closing-lines.ts';
 
 const ATTRIBUTE = /\b(tests|failures|errors|skipped|disabled)="(\d{1,9})"/g;
-/** Longer opening tags of a suite are cut off; they contain folder and host names. */
-const HEAD_CHARS = 4_000;
+/** Longer opening tags of a suite are truncated; they contain folder and host names. */
+const MAX_TAG_CHARS = 4_000;
 
 /**
  * Sums the suites of concatenated JUnit reports as written by pytest, Surefire and Gradle. An outer suite includes the
  * counts of its inner ones. Undefined if there is no suite.
  * https://github.com/testmoapp/junitxml
  */
-export function junitCounts(xml: string): Counts | undefined {
+export function parseJunitCounts(xml: string): TestCounts | undefined {
   let [depth, suites, tests, failed, skipped] = [0, 0, 0, 0, 0];
   for (let at = xml.indexOf('<'); at !== -1; at = xml.indexOf('<', at + 1)) {
-    const end = endOfText(xml, at);
+    const end = findSectionEnd(xml, at);
     // Test output may contain anything, including tags.
     if (end !== undefined) {
       at = end;
@@ -20,15 +20,15 @@ export function junitCounts(xml: string): Counts | undefined {
     } else if (xml.startsWith('</testsuite>', at)) depth -= 1;
     else if (/^<testsuite[\s>]/.test(xml.slice(at, at + 11))) {
       const close = xml.indexOf('>', at);
-      const head = xml.slice(at, close === -1 ? at : Math.min(close, at + HEAD_CHARS));
+      const tag = xml.slice(at, close === -1 ? at : Math.min(close, at + MAX_TAG_CHARS));
       if (depth === 0) {
-        const counts = Object.fromEntries([...head.matchAll(ATTRIBUTE)].map(([, name, n]) => [name, Number(n)]));
+        const counts = Object.fromEntries([...tag.matchAll(ATTRIBUTE)].map(([, name, n]) => [name, Number(n)]));
         suites += 1;
         tests += counts.tests ?? 0;
         failed += (counts.failures ?? 0) + (counts.errors ?? 0);
         skipped += (counts.skipped ?? 0) + (counts.disabled ?? 0);
       }
-      if (!head.endsWith('/')) depth += 1;
+      if (!tag.endsWith('/')) depth += 1;
     }
   }
   return suites === 0 ? undefined : { passed: Math.max(0, tests - failed - skipped), failed, skipped };
@@ -37,7 +37,7 @@ export function junitCounts(xml: string): Counts | undefined {
 /**
  * Returns the end of a comment or CDATA section that starts here, -1 if it never ends, undefined if none starts here.
  */
-function endOfText(xml: string, at: number): number | undefined {
+function findSectionEnd(xml: string, at: number): number | undefined {
   if (xml.startsWith('<![CDATA[', at)) return xml.indexOf(']]>', at);
   return xml.startsWith('<!--', at) ? xml.indexOf('-->', at) : undefined;
 }

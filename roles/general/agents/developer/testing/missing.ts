@@ -1,5 +1,5 @@
 /** How shells, interpreters and package managers report a missing program or package. */
-const MISSING: readonly RegExp[] = [
+const MISSING_PATTERNS: readonly RegExp[] = [
   /^(?:\/bin\/)?(?:ba|da)?sh: (?:line )?(?:\d+: )?(?:exec: )?([\w@./+-]+): (?:command )?not found$/,
   /^make(?:\[\d+\])?: ([\w@./+-]+): No such file or directory$/,
   /^(?:\/usr\/bin\/)?env: [‘'"]([\w@./+-]+)[’'"]: No such file or directory$/,
@@ -12,13 +12,13 @@ const MISSING: readonly RegExp[] = [
   /\bNo cached version of (\S+) available for offline mode/,
   /^go: go\.mod requires (go >= [\d.]+)/,
 ];
-const LINE_CHARS = 500;
+const MAX_LINE_CHARS = 500;
 
 /** Returns the first program or package that an output reports as missing. */
-export function missingIn(output: string): string | undefined {
+export function findMissingDependency(output: string): string | undefined {
   for (const line of output.split('\n')) {
-    const text = line.slice(0, LINE_CHARS).trimEnd();
-    for (const pattern of MISSING) {
+    const text = line.slice(0, MAX_LINE_CHARS).trimEnd();
+    for (const pattern of MISSING_PATTERNS) {
       const found = pattern.exec(text)?.[1];
       if (found !== undefined) return found.replace(/[.:]+$/, '');
     }

@@ -1,36 +1,38 @@
 import {
+  findFoldersWith,
   folderOf,
-  foldersWith,
   isPythonTest,
   isRequirements,
   isWithin,
-  pathIn,
+  joinPath,
+  listAncestors,
   type RepositoryFacts,
-  upwards,
 } from './facts.ts';
-import { countable, JUNIT_OPTION, type TestSuite } from './suite.ts';
-import { toxCommands } from './tox-commands.ts';
+import { JUNIT_OPTION, type TestSuite, withCountOptions } from './suite.ts';
+import { parseToxCommands } from './tox-commands.ts';
 
-const PROJECT =
+const PROJECT_FILE =
   /^(?:pyproject\.toml|setup\.py|setup\.cfg|tox\.ini|pytest\.ini|Pipfile|manage\.py|requirements[^/]*\.txt)$/;
 /** Requirements in these folders belong to a project further up. */
-const PARTS = /(?:^|\/)(?:tests?|requirements|docs?|ci)$/;
+const SUPPORT_FOLDER = /(?:^|\/)(?:tests?|requirements|docs?|ci)$/;
 const PYTEST_SECTION = /^\[(?:tool\.pytest|tool:pytest|pytest\])/m;
 /** Test functions outside a class need pytest; unittest would find none and exit with 0. */
 const PYTEST_STYLE = /^(?:async )?def test_|^(?:import|from) pytest\b/m;
 
 /** Returns one suite per project with tests, run by tox, pytest, Django or unittest. */
-export function pythonSuites(facts: RepositoryFacts): readonly TestSuite[] {
+export function detectPythonSuites(facts: RepositoryFacts): readonly TestSuite[] {
   const projects = new Map(
-    [...foldersWith(facts, PROJECT)].filter(([folder, names]) => !PARTS.test(folder) || !names.every(isRequirements)),
+    [...findFoldersWith(facts, PROJECT_FILE)].filter(
+      ([folder, names]) => !SUPPORT_FOLDER.test(folder) || !names.every(isRequirements),
+    ),
   );
   const tests = Map.groupBy(facts.paths.filter(isPythonTest), (path) => {
-    return upwards(folderOf(path)).find((folder) => projects.has(folder)) ?? '';
+    return listAncestors(folderOf(path)).find((folder) => projects.has(folder)) ?? '';
   });
   return [...new Set([...projects.keys(), ...tests.keys()])].flatMap((folder) => {
     const names = projects.get(folder) ?? [];
-    const text = (name: string) => facts.text(pathIn(folder, name)) ?? '';
-    const suite = suiteIn({ folder, names, text, tests: tests.get(folder) ?? [] }, facts);
+    const text = (name: string) => facts.text(joinPath(folder, name)) ?? '';
+    const suite = detectSuite({ folder, names, text, tests: tests.get(folder) ?? [] }, facts);
     return suite === undefined ? [] : [suite];
   });
 }
@@ -43,11 +45,11 @@ interface Project {
   readonly tests: readonly string[];
 }
 
-function suiteIn({ folder, names, text, tests }: Project, facts: RepositoryFacts): TestSuite | undefined {
+function detectSuite({ folder, names, text, tests }: Project, facts: RepositoryFacts): TestSuite | undefined {
   const configured = names.find((name) => name === 'pytest.ini' || PYTEST_SECTION.test(text(name)));
-  const tox = toxCommands(text('tox.ini'));
+  const tox = parseToxCommands(text('tox.ini'));
   if (tox !== undefined) {
-    return { folder, argv: ['sh', '-c', countable(tox)], shown: tox, because: 'tox.ini' };
+    return { folder, argv: ['sh', '-c', withCountOptions(tox)], shown: tox, because: 'tox.ini' };
   }
   if (tests.length === 0 && configured === undefined) return undefined;
   const conftest = facts.paths.find((path) => /(?:^|\/)conftest\.py$/.test(path) && isWithin(path, folder));
@@ -58,20 +60,20 @@ function suiteIn({ folder, names, text, tests }: Project, facts: RepositoryFacts
     const argv = ['python3', '-m', 'pytest'];
     return { folder, argv: [...argv, JUNIT_OPTION], shown: argv.join(' '), because };
   }
-  const argv = names.includes('manage.py') ? ['python3', 'manage.py', 'test'] : unittest(folder, tests, facts);
+  const argv = names.includes('manage.py') ? ['python3', 'manage.py', 'test'] : buildUnittestArgv(folder, tests, facts);
   return { folder, argv, shown: argv.join(' '), because: tests[0] ?? '' };
 }
 
 /** From the root, unittest discovers only tests in packages, so a single plain folder is named explicitly. */
-function unittest(folder: string, tests: readonly string[], { paths }: RepositoryFacts): string[] {
+function buildUnittestArgv(folder: string, tests: readonly string[], { paths }: RepositoryFacts): string[] {
   const argv = ['python3', '-m', 'unittest', 'discover'];
-  const [first = '', ...others] = new Set(tests.map((path) => firstBelow(folder, path)));
-  const isPackage = first === '' || paths.includes(pathIn(folder, `${first}/__init__.py`));
+  const [first = '', ...others] = new Set(tests.map((path) => topSubfolder(folder, path)));
+  const isPackage = first === '' || paths.includes(joinPath(folder, `${first}/__init__.py`));
   return others.length > 0 || isPackage ? argv : [...argv, '-s', first];
 }
 
 /** Returns the first folder of the path below `folder`; empty for a file directly in it. */
-function firstBelow(folder: string, path: string): string {
+function topSubfolder(folder: string, path: string): string {
   const names = path.slice(folder === '' ? 0 : folder.length + 1).split('/');
   return names.length === 1 ? '' : (names[0] ?? '');
 }

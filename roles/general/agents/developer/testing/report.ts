@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import type { SandboxResult } from '../../../../ports/workspace.ts';
 import { maskSecrets, type Redact } from '../../../../text/secrets/redact.ts';
-import { type Counted, type Counts, countsIn } from './closing-lines.ts';
-import { goOutput } from './go-events.ts';
-import { junitCounts } from './junit.ts';
-import { missingIn } from './missing.ts';
+import { parseTestCounts, type TestCounts, type TestTotals } from './closing-lines.ts';
+import { parseGoOutput } from './go-events.ts';
+import { parseJunitCounts } from './junit.ts';
+import { findMissingDependency } from './missing.ts';
 
 const count = z.int().nonnegative();
 
@@ -37,7 +37,7 @@ export const TestReportSchema = z.object({
     ] as const),
   ]),
   counts: z.object({ passed: count, failed: count, skipped: count }).optional(),
-  /** The beginning of the output was not kept, so there may have been more tests. */
+  /** The beginning of the output was truncated, so there may have been more tests. */
   isPartial: z.boolean().optional(),
   exitCode: z.int().nullable().optional(),
   /** What is missing, or the line that says why the tests could not start. */
@@ -47,37 +47,37 @@ export type TestReport = z.infer<typeof TestReportSchema>;
 
 export interface SuiteOutcome {
   readonly report: TestReport;
-  /** Output for people. */
+  /** Human-readable output. */
   readonly output: string;
 }
 
-const NOTHING: Counts = { passed: 0, failed: 0, skipped: 0 };
-const DETAIL_CHARS = 160;
-/** Marker that the sandbox puts at a cut (daemon/sandbox/tail.ts). */
-const CUT = /^\[\d+ bytes before this are left out\]\n/;
+const ZERO_COUNTS: TestCounts = { passed: 0, failed: 0, skipped: 0 };
+const MAX_DETAIL_CHARS = 160;
+/** Marker that the sandbox inserts where it truncates (daemon/sandbox/tail.ts). */
+const TRUNCATION_MARKER = /^\[\d+ bytes before this are left out\]\n/;
 const NO_TESTS =
   /^(?:No tests? files? found|No tests found|Error: No test files found|.*\bno tests ran\b|NO TESTS RAN|No tests executed!)/im;
 
 /** Evaluates a test run. It passes only with exit code 0 and at least one counted test, none of which failed. */
-export function outcomeOf(result: SandboxResult, redact: Redact = maskSecrets): SuiteOutcome {
-  const go = goOutput(result.output);
-  // Redact before anything is cut: half a secret is not recognised.
+export function evaluateTestRun(result: SandboxResult, redact: Redact = maskSecrets): SuiteOutcome {
+  const go = parseGoOutput(result.output);
+  // Redact before truncating: a partial secret is not recognised.
   const output = redact(go?.text ?? result.output);
-  const counts = junitCounts(result.reports ?? '') ?? go?.counts ?? countsIn(output);
-  const { passed, failed, skipped } = counts ?? NOTHING;
+  const counts = parseJunitCounts(result.reports ?? '') ?? go?.counts ?? parseTestCounts(output);
+  const { passed, failed, skipped } = counts ?? ZERO_COUNTS;
   const report = {
-    ...endOf(result, output, counts),
+    ...classifyRun(result, output, counts),
     ...(counts !== undefined && passed + failed + skipped > 0 && { counts: { passed, failed, skipped } }),
-    ...(CUT.test(result.output) && !result.reports && { isPartial: true }),
+    ...(TRUNCATION_MARKER.test(result.output) && !result.reports && { isPartial: true }),
     exitCode: result.exitCode,
   };
   return { report, output };
 }
 
-function endOf(
+function classifyRun(
   { exitCode, timedOut, over }: SandboxResult,
   output: string,
-  counts: (Counts & Partial<Counted>) | undefined,
+  counts: (TestCounts & Partial<TestTotals>) | undefined,
 ): Pick<TestReport, 'end' | 'detail'> {
   if (timedOut) return { end: 'late' };
   if (over !== undefined) return { end: 'over', detail: over };
@@ -86,18 +86,18 @@ function endOf(
     if (counts.failed > 0) return { end: 'contradictory' };
     return { end: counts.passed === 0 || counts.hasEmptyRun === true ? 'none' : 'passed' };
   }
-  const missing = missingIn(output);
+  const missing = findMissingDependency(output);
   if (missing !== undefined && (counts?.passed ?? 0) === 0) return { end: 'missing', detail: missing };
-  const isBroken = BROKEN.test(output);
+  const isBroken = LOAD_FAILURE.test(output);
   if (!isBroken && (counts?.failed ?? 0) > 0) return { end: 'failed' };
   if (!isBroken && (NO_TESTS.test(output) || (counts !== undefined && counts.passed === 0))) return { end: 'none' };
   // The tests passed, but a later step failed, e.g. a coverage threshold or a linter.
   if (!isBroken && counts !== undefined) return { end: 'failed' };
-  return { end: 'broken', ...detailOf(output) };
+  return { end: 'broken', ...extractDetail(output) };
 }
 
 /** How runners report tests that cannot be read, compiled or imported. */
-const BROKEN = new RegExp(
+const LOAD_FAILURE = new RegExp(
   [
     // pytest and unittest
     'errors? during collection',
@@ -116,14 +116,14 @@ const BROKEN = new RegExp(
 );
 
 /** Most informative first: exceptions of an interpreter, then errors of a compiler or tool. */
-const SAYS_WHY = [
+const CAUSE_PATTERNS = [
   /\b[A-Z]\w*(?:Error|Exception)\b: /,
   /(?:^|: )(?:error|ERROR|fatal|panic)\b.*: |: undefined: |\bcannot /,
 ];
 
-function detailOf(output: string): Pick<TestReport, 'detail'> {
-  const lines = output.split('\n', 5_000).map((line) => line.trim().replace(/^E\s+/, '').slice(0, DETAIL_CHARS));
-  const why = SAYS_WHY.map((pattern) => lines.findLast((line) => pattern.test(line))).find(
+function extractDetail(output: string): Pick<TestReport, 'detail'> {
+  const lines = output.split('\n', 5_000).map((line) => line.trim().replace(/^E\s+/, '').slice(0, MAX_DETAIL_CHARS));
+  const why = CAUSE_PATTERNS.map((pattern) => lines.findLast((line) => pattern.test(line))).find(
     (line) => line !== undefined,
   );
   const detail = why ?? lines.findLast((line) => line !== '');

@@ -3,7 +3,7 @@ export interface TestSuite {
   /** Working directory of the command; the root is the empty string. */
   readonly folder: string;
   readonly argv: readonly string[];
-  /** The command as people type it, without the options that only make it countable. */
+  /** The command as people type it, without the options added for counting tests. */
   readonly shown: string;
   /** The file that this command was derived from. */
   readonly because: string;
@@ -13,15 +13,15 @@ export interface TestSuite {
 export const JUNIT_OPTION = '--junitxml=/tmp/TEST-pytest.xml';
 
 /** `go test -json` prints an event for each line of output. */
-const JSON_BYTES = 8 * 2 ** 20;
+const GO_JSON_OUTPUT_BYTES = 8 * 2 ** 20;
 
 /** Returns how many bytes to keep from the end of the output, so that no test counts are cut off. */
-export function keptBytes({ argv }: TestSuite, usual: number): number {
-  return argv.join(' ').includes('go test -json') ? JSON_BYTES : usual;
+export function getOutputLimit({ argv }: TestSuite, defaultBytes: number): number {
+  return argv.join(' ').includes('go test -json') ? GO_JSON_OUTPUT_BYTES : defaultBytes;
 }
 
 /** Adds the options that a runner needs to report how many tests ran. Compound commands remain unchanged. */
-export function countable(command: string): string {
+export function withCountOptions(command: string): string {
   if (/[;&|<>`$()\n]/.test(command)) return command;
   if (/^go test(?= |$)/.test(command)) return command.replace('go test', 'go test -json');
   return /^(?:python3? -m )?pytest(?= |$)/.test(command) ? `${command} ${JUNIT_OPTION}` : command;

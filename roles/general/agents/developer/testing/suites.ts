@@ -1,29 +1,42 @@
 import type { RepositorySettings } from '../../../../../protocols/repository-settings.ts';
-import { folderOf, foldersWith, isForeign, isWithin, pathIn, type RepositoryFacts, upwards } from './facts.ts';
-import { fieldsOfJson } from './fields-of-json.ts';
-import { pythonSuites } from './python-suites.ts';
-import { countable, type TestSuite } from './suite.ts';
+import {
+  findFoldersWith,
+  folderOf,
+  isInIgnoredFolder,
+  isWithin,
+  joinPath,
+  listAncestors,
+  type RepositoryFacts,
+} from './facts.ts';
+import { parseManifestFields } from './fields-of-json.ts';
+import { detectPythonSuites } from './python-suites.ts';
+import { type TestSuite, withCountOptions } from './suite.ts';
 
-type Rule = (facts: RepositoryFacts) => readonly TestSuite[];
+type SuiteDetector = (facts: RepositoryFacts) => readonly TestSuite[];
 
 /** Suites beyond this number are listed, but not run. */
-export const MOST_SUITES = 10;
+export const MAX_SUITES = 10;
 
 /**
  * Finds the test commands of a repository: those set in its `.mindmesh.yaml`, otherwise those that its files imply. A
  * monorepo has several. All of them work without a network.
  */
-export function testSuitesOf(facts: RepositoryFacts, set: RepositorySettings['tests'] = []): readonly TestSuite[] {
-  if (set.length > 0) return set.map(suiteOfSetting);
-  const own: RepositoryFacts = { ...facts, paths: facts.paths.filter((path) => !isForeign(path)) };
-  const found = RULES.flatMap((rule) => rule(own));
+export function detectTestSuites(
+  facts: RepositoryFacts,
+  configured: RepositorySettings['tests'] = [],
+): readonly TestSuite[] {
+  if (configured.length > 0) return configured.map(toConfiguredSuite);
+  const own: RepositoryFacts = { ...facts, paths: facts.paths.filter((path) => !isInIgnoredFolder(path)) };
+  const found = DETECTORS.flatMap((detect) => detect(own));
   // A Makefile mostly calls what was already found.
-  const more = makeSuites(own).filter(({ folder }) => !found.some((each) => isAtOrBelow(each.folder, folder)));
-  return [...found, ...more].sort((a, b) => (a.folder < b.folder ? -1 : a.folder > b.folder ? 1 : 0));
+  const fromMake = detectMakeSuites(own).filter(
+    ({ folder }) => !found.some((each) => isAtOrBelow(each.folder, folder)),
+  );
+  return [...found, ...fromMake].sort((a, b) => (a.folder < b.folder ? -1 : a.folder > b.folder ? 1 : 0));
 }
 
 /** Selects the suites whose folder contains a changed file; all suites if there is none. */
-export function suitesFor(suites: readonly TestSuite[], changed: Iterable<string>): readonly TestSuite[] {
+export function selectAffectedSuites(suites: readonly TestSuite[], changed: Iterable<string>): readonly TestSuite[] {
   const paths = [...changed];
   const touched = suites.filter(({ folder }) => paths.some((path) => isWithin(path, folder)));
   return touched.length > 0 ? touched : suites;
@@ -40,32 +53,33 @@ const DEFINITIONS: Readonly<Record<string, 'all' | 'scripts' | 'tasks'>> = {
 };
 
 /** Returns the file by which a change redefines the command of a suite; undefined if it does not. */
-export async function definitionEdited(
+export async function findEditedDefinition(
   { folder, because }: TestSuite,
   changed: ReadonlyMap<string, string | null>,
   read: (path: string) => Promise<string | undefined>,
 ): Promise<string | undefined> {
   for (const [name, part] of Object.entries(DEFINITIONS)) {
-    const path = pathIn(folder, name);
+    const path = joinPath(folder, name);
     const text = changed.get(path);
     // A command set in the repository's settings may call any of these.
-    if (text === undefined || (name !== because && because !== SETTINGS)) continue;
+    if (text === undefined || (name !== because && because !== SETTINGS_FILE)) continue;
     const before = await read(path);
-    const partOf = (of: string | undefined) => (part === 'all' ? of : JSON.stringify(fieldsOfJson(of)[part]));
-    if (partOf(text ?? undefined) !== partOf(before)) return path;
+    const extractDefinition = (content: string | undefined) =>
+      part === 'all' ? content : JSON.stringify(parseManifestFields(content)[part]);
+    if (extractDefinition(text ?? undefined) !== extractDefinition(before)) return path;
   }
   return undefined;
 }
 
-const SETTINGS = '.mindmesh.yaml';
+const SETTINGS_FILE = '.mindmesh.yaml';
 
-function suiteOfSetting({ folder, command }: RepositorySettings['tests'][number]): TestSuite {
+function toConfiguredSuite({ folder, command }: RepositorySettings['tests'][number]): TestSuite {
   const clean = folder.replace(/^(?:\.?\/)+/, '').replace(/\/+$/, '');
   return {
     folder: clean === '.' ? '' : clean,
-    argv: ['sh', '-c', countable(command)],
+    argv: ['sh', '-c', withCountOptions(command)],
     shown: command.replaceAll(/\s+/g, ' ').trim(),
-    because: SETTINGS,
+    because: SETTINGS_FILE,
   };
 }
 
@@ -77,24 +91,24 @@ function isAtOrBelow(folder: string, other: string): boolean {
  * A test script takes precedence over Node's own test runner. npm runs it whichever package manager wrote the lock
  * file, because the packages are already installed.
  */
-function scriptSuites(facts: RepositoryFacts): readonly TestSuite[] {
-  const folders = foldersWith(facts, /^(?:package\.json|deno\.jsonc?|pnpm-workspace\.yaml|lerna\.json)$/);
-  const manifestOf = (folder: string) => fieldsOfJson(facts.text(pathIn(folder, 'package.json')));
-  const hasScript = (folder: string) => isScript(manifestOf(folder).scripts);
+function detectScriptSuites(facts: RepositoryFacts): readonly TestSuite[] {
+  const folders = findFoldersWith(facts, /^(?:package\.json|deno\.jsonc?|pnpm-workspace\.yaml|lerna\.json)$/);
+  const readManifest = (folder: string) => parseManifestFields(facts.text(joinPath(folder, 'package.json')));
+  const hasScript = (folder: string) => hasTestScript(readManifest(folder).scripts);
   const isWorkspaceRoot = (folder: string) => {
     const names = folders.get(folder) ?? [];
     const hasMembers = names.some((name) => /^(?:pnpm-workspace|lerna)\./.test(name));
-    return (hasMembers || manifestOf(folder).workspaces !== undefined) && hasScript(folder);
+    return (hasMembers || readManifest(folder).workspaces !== undefined) && hasScript(folder);
   };
   const scriptless = new Set(
     facts.paths
       .filter((path) => /[._]test\.[cm]?js$/.test(path))
-      .map((path) => upwards(folderOf(path)).find((folder) => folders.has(folder))),
+      .map((path) => listAncestors(folderOf(path)).find((folder) => folders.has(folder))),
   );
   return [...folders].flatMap(([folder, names]) => {
     // The workspace root runs the tests of its members.
-    if (upwards(folder).slice(1).some(isWorkspaceRoot)) return [];
-    const suite = (shown: string, because: string) => [suiteOf(folder, shown.split(' '), because)];
+    if (listAncestors(folder).slice(1).some(isWorkspaceRoot)) return [];
+    const suite = (shown: string, because: string) => [createSuite(folder, shown.split(' '), because)];
     if (hasScript(folder)) return suite('npm test', 'package.json');
     const deno = names.find((name) => name.startsWith('deno.'));
     if (deno !== undefined) return suite('deno test --cached-only', deno);
@@ -103,14 +117,14 @@ function scriptSuites(facts: RepositoryFacts): readonly TestSuite[] {
 }
 
 /** The script that `npm init` writes always fails. */
-function isScript(scripts: unknown): boolean {
+function hasTestScript(scripts: unknown): boolean {
   const test: unknown = typeof scripts === 'object' && scripts !== null && 'test' in scripts ? scripts.test : undefined;
   return typeof test === 'string' && test.trim() !== '' && !/no test specified/.test(test);
 }
 
-function goSuites(facts: RepositoryFacts): readonly TestSuite[] {
+function detectGoSuites(facts: RepositoryFacts): readonly TestSuite[] {
   const argv = ['go', 'test', '-json', './...'];
-  return [...foldersWith(facts, /^go\.mod$/).keys()].map((folder) => ({
+  return [...findFoldersWith(facts, /^go\.mod$/).keys()].map((folder) => ({
     folder,
     argv,
     shown: 'go test ./...',
@@ -118,14 +132,14 @@ function goSuites(facts: RepositoryFacts): readonly TestSuite[] {
   }));
 }
 
-function cargoSuites(facts: RepositoryFacts): readonly TestSuite[] {
-  const folders = [...foldersWith(facts, /^Cargo\.toml$/).keys()];
-  const isWorkspace = (folder: string) => /^\[workspace\]/m.test(facts.text(pathIn(folder, 'Cargo.toml')) ?? '');
+function detectCargoSuites(facts: RepositoryFacts): readonly TestSuite[] {
+  const folders = [...findFoldersWith(facts, /^Cargo\.toml$/).keys()];
+  const isWorkspace = (folder: string) => /^\[workspace\]/m.test(facts.text(joinPath(folder, 'Cargo.toml')) ?? '');
   return folders
-    .filter((folder) => !upwards(folder).slice(1).some(isWorkspace))
+    .filter((folder) => !listAncestors(folder).slice(1).some(isWorkspace))
     .map((folder) => {
       const argv = ['cargo', 'test', '--offline', ...(isWorkspace(folder) ? ['--workspace'] : [])];
-      return suiteOf(folder, argv, 'Cargo.toml');
+      return createSuite(folder, argv, 'Cargo.toml');
     });
 }
 
@@ -142,12 +156,12 @@ const TOPMOST: readonly (readonly [name: RegExp, command: string])[] = [
   [/\.csproj$/, 'dotnet test --no-restore'],
 ];
 
-function topmostSuites(facts: RepositoryFacts): readonly TestSuite[] {
+function detectTopmostSuites(facts: RepositoryFacts): readonly TestSuite[] {
   const suites: TestSuite[] = [];
   for (const [name, command] of TOPMOST) {
-    for (const [folder, [because = '']] of foldersWith(facts, name)) {
+    for (const [folder, [because = '']] of findFoldersWith(facts, name)) {
       const isCovered = suites.some((each) => isAtOrBelow(folder, each.folder));
-      if (!isCovered) suites.push(suiteOf(folder, command.split(' '), because));
+      if (!isCovered) suites.push(createSuite(folder, command.split(' '), because));
     }
   }
   return suites.filter(
@@ -155,16 +169,22 @@ function topmostSuites(facts: RepositoryFacts): readonly TestSuite[] {
   );
 }
 
-function makeSuites(facts: RepositoryFacts): readonly TestSuite[] {
-  return [...foldersWith(facts, /^Makefile$/).keys()].flatMap((folder) => {
-    const text = facts.text(pathIn(folder, 'Makefile')) ?? '';
+function detectMakeSuites(facts: RepositoryFacts): readonly TestSuite[] {
+  return [...findFoldersWith(facts, /^Makefile$/).keys()].flatMap((folder) => {
+    const text = facts.text(joinPath(folder, 'Makefile')) ?? '';
     const target = ['test', 'check'].find((name) => new RegExp(`^${name}\\s*:(?!=)`, 'm').test(text));
-    return target === undefined ? [] : [suiteOf(folder, ['make', target], 'Makefile')];
+    return target === undefined ? [] : [createSuite(folder, ['make', target], 'Makefile')];
   });
 }
 
-function suiteOf(folder: string, argv: readonly string[], because: string): TestSuite {
+function createSuite(folder: string, argv: readonly string[], because: string): TestSuite {
   return { folder, argv, shown: argv.join(' '), because };
 }
 
-const RULES: readonly Rule[] = [scriptSuites, pythonSuites, goSuites, cargoSuites, topmostSuites];
+const DETECTORS: readonly SuiteDetector[] = [
+  detectScriptSuites,
+  detectPythonSuites,
+  detectGoSuites,
+  detectCargoSuites,
+  detectTopmostSuites,
+];

@@ -1,5 +1,5 @@
 import type { Redact } from '../../../../text/secrets/redact.ts';
-import { cell, code } from '../../../markdown/outgoing.ts';
+import { escapeCell, renderCode } from '../../../markdown/outgoing.ts';
 import type { TestReport } from './report.ts';
 
 /** Results of one command, without the change and with it. */
@@ -10,53 +10,53 @@ export interface TestRun {
   readonly after: TestReport;
 }
 
-const NONE =
+const NO_TESTS_NOTE =
   '**No tests were run**: nothing in the repository says how to test it. Set `tests` in its `.mindmesh.yaml`.';
-/** The only words that claim a pass, and only for what the table shows. */
-const PASSED = 'These tests pass:';
-const AS_BEFORE = '**Some tests fail.** All of them failed before this change too.';
-const WORSE = '**Tests fail with this change.**';
-const UNSHOWN = '**Nothing shows that the tests pass.** Results by command:';
+/** The only text that claims a pass, and only for what the table shows. */
+const PASSED_HEADLINE = 'These tests pass:';
+const AS_BEFORE_HEADLINE = '**Some tests fail.** All of them failed before this change too.';
+const WORSE_HEADLINE = '**Tests fail with this change.**';
+const INCONCLUSIVE_HEADLINE = '**Nothing shows that the tests pass.** Results by command:';
 
 /**
  * Describes in a pull request which test commands ran, and their results.
  * @param isWorse something that passed without the change no longer does
  */
-export function toldTests(
+export function formatTestResults(
   runs: readonly TestRun[],
   lacking: readonly string[] = [],
   redact?: Redact,
   isWorse = false,
 ): string {
-  if (runs.length === 0) return NONE;
+  if (runs.length === 0) return NO_TESTS_NOTE;
   const ends = runs.map(({ after }) => after.end);
   const isKnown = ends.every((end) => end === 'passed' || end === 'failed');
-  const hasFailed = isWorse ? WORSE : isKnown ? AS_BEFORE : UNSHOWN;
-  const headline = ends.every((end) => end === 'passed') ? PASSED : hasFailed;
+  const failureHeadline = isWorse ? WORSE_HEADLINE : isKnown ? AS_BEFORE_HEADLINE : INCONCLUSIVE_HEADLINE;
+  const headline = ends.every((end) => end === 'passed') ? PASSED_HEADLINE : failureHeadline;
   const rows = runs.map(({ folder, command, before, after }) => {
-    const where = folder === '' ? '' : ` in ${cell(code(folder, redact))}`;
-    return `| ${cell(code(command, redact))}${where} | ${toldReport(before, redact)} | ${toldReport(after, redact)} |`;
+    const where = folder === '' ? '' : ` in ${escapeCell(renderCode(folder, redact))}`;
+    return `| ${escapeCell(renderCode(command, redact))}${where} | ${formatTestReport(before, redact)} | ${formatTestReport(after, redact)} |`;
   });
   const table = ['| Tests | Before | With this change |', '|---|---|---|', ...rows].join('\n');
-  const absent = lacking.map((name) => code(name, redact)).join(', ');
+  const absent = lacking.map((name) => renderCode(name, redact)).join(', ');
   return [headline, table, ...(absent === '' ? [] : [`Packages that could not be installed: ${absent}.`])].join('\n\n');
 }
 
-export function toldReport({ end, counts, exitCode, detail, isPartial }: TestReport, redact?: Redact): string {
-  const numbers = counts === undefined ? '' : `${isPartial === true ? 'at least ' : ''}${toldCounts(counts)}`;
-  const after = numbers === '' ? '' : ` (${numbers})`;
-  const why = detail === undefined ? '' : `: ${cell(code(detail, redact))}`;
+export function formatTestReport({ end, counts, exitCode, detail, isPartial }: TestReport, redact?: Redact): string {
+  const numbers = counts === undefined ? '' : `${isPartial === true ? 'at least ' : ''}${formatCounts(counts)}`;
+  const suffix = numbers === '' ? '' : ` (${numbers})`;
+  const why = detail === undefined ? '' : `: ${escapeCell(renderCode(detail, redact))}`;
   switch (end) {
     case 'passed':
       return numbers;
     case 'failed':
       return counts?.failed === 0 ? `${numbers}, but **exit code ${exitCode ?? 'none'}**` : `**${numbers}**`;
     case 'none':
-      return `**no test ran**${after}`;
+      return `**no test ran**${suffix}`;
     case 'broken':
-      return `**tests could not start**${why}${counts?.passed ? after : ''}`;
+      return `**tests could not start**${why}${counts?.passed ? suffix : ''}`;
     case 'missing':
-      return `**tests could not run**: ${cell(code(detail ?? 'something', redact))} is missing`;
+      return `**tests could not run**: ${escapeCell(renderCode(detail ?? 'something', redact))} is missing`;
     case 'late':
       return '**stopped**: took too long';
     case 'over':
@@ -64,15 +64,15 @@ export function toldReport({ end, counts, exitCode, detail, isPartial }: TestRep
     case 'uncounted':
       return '**not counted**: exit code 0, but the output does not say how many tests ran';
     case 'contradictory':
-      return `**failed**, though the exit code is 0${after}`;
+      return `**failed**, though the exit code is 0${suffix}`;
     case 'redefined':
-      return `${numbers}, by a command that **this change edits** in ${cell(code(detail ?? 'a file', redact))}`;
+      return `${numbers}, by a command that **this change edits** in ${escapeCell(renderCode(detail ?? 'a file', redact))}`;
     case 'left':
       return '**not run**: too many test commands';
   }
 }
 
-function toldCounts({ passed, failed, skipped }: NonNullable<TestReport['counts']>): string {
-  const rest = skipped === 0 ? '' : `, ${skipped} skipped`;
-  return `${passed + failed} ran: ${passed} passed, ${failed} failed${rest}`;
+function formatCounts({ passed, failed, skipped }: NonNullable<TestReport['counts']>): string {
+  const suffix = skipped === 0 ? '' : `, ${skipped} skipped`;
+  return `${passed + failed} ran: ${passed} passed, ${failed} failed${suffix}`;
 }

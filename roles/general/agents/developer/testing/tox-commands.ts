@@ -7,8 +7,8 @@ const KEY = /^([\w-]+)\s*=\s*(.*)$/;
  * can fill in.
  * https://tox.wiki/en/stable/config.html#commands
  */
-export function toxCommands(ini: string): string | undefined {
-  const commands = linesOf(ini, 'testenv', 'commands')
+export function parseToxCommands(ini: string): string | undefined {
+  const commands = readIniValue(ini, 'testenv', 'commands')
     .filter((line) => line !== '' && !line.startsWith('#'))
     .map((line) => line.replace(/^[-!]\s*/, '').replaceAll(/\{posargs(?::([^{}]*))?\}/g, '$1'))
     .map((line) =>
@@ -24,15 +24,15 @@ export function toxCommands(ini: string): string | undefined {
   return commands.join(' && ');
 }
 
-function linesOf(ini: string, section: string, key: string): string[] {
-  let [isIn, isOpen] = [false, false];
+function readIniValue(ini: string, section: string, key: string): string[] {
+  let [isInSection, isInValue] = [false, false];
   const lines: string[] = [];
   for (const line of ini.split(/\r?\n/)) {
     const name = SECTION.exec(line)?.[1];
-    if (name !== undefined) isIn = name.trim() === section;
+    if (name !== undefined) isInSection = name.trim() === section;
     const [, found, value = ''] = KEY.exec(line) ?? [];
-    if (name !== undefined || found !== undefined) isOpen = isIn && found === key;
-    if (isOpen) lines.push((found === undefined ? line : value).trim());
+    if (name !== undefined || found !== undefined) isInValue = isInSection && found === key;
+    if (isInValue) lines.push((found === undefined ? line : value).trim());
   }
   return lines;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventData } from '../../../../../daemon/cli/client/event-stream.ts';
+import { parseEventStream } from '../../../../../daemon/cli/client/event-stream.ts';
 
 const CASES: readonly { readonly id: string; readonly chunks: readonly string[]; readonly data: readonly string[] }[] =
   [
@@ -20,7 +20,7 @@ for (const { id, chunks, data } of CASES) {
       for (const chunk of chunks) yield Buffer.from(chunk);
     }
     const seen: string[] = [];
-    for await (const each of eventData(bytes())) seen.push(each);
+    for await (const each of parseEventStream(bytes())) seen.push(each);
     assert.deepEqual(seen, data);
   });
 }
@@ -31,6 +31,6 @@ test('cli / event stream / a character that is cut between chunks stays whole', 
     for (const byte of whole) yield Uint8Array.of(byte);
   }
   const seen: string[] = [];
-  for await (const each of eventData(bytes())) seen.push(each);
+  for await (const each of parseEventStream(bytes())) seen.push(each);
   assert.deepEqual(seen, ['ü→']);
 });

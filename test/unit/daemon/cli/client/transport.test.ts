@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { type TestContext, test } from 'node:test';
 import { runCli } from '../../../../../daemon/cli/cli.ts';
 import { OperatorClient } from '../../../../../daemon/cli/client/client.ts';
-import { apiUrlOf } from '../../../../../daemon/cli/client/socket.ts';
-import { httpTransport } from '../../../../../daemon/cli/client/transport.ts';
+import { resolveApiUrl } from '../../../../../daemon/cli/client/socket.ts';
+import { createHttpTransport } from '../../../../../daemon/cli/client/transport.ts';
 import { operatorRoutes } from '../../../../../daemon/http/routes/operator.ts';
 import type { EventLine } from '../../../../../protocols/api/operator.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
@@ -46,7 +46,7 @@ test('cli / ways / events come over HTTP as they happen', async (t) => {
   const ended = new AbortController();
   const seen: EventLine[] = [];
   const following = (async () => {
-    const client = new OperatorClient(httpTransport(new URL(url), TOKEN));
+    const client = new OperatorClient(createHttpTransport(new URL(url), TOKEN));
     for await (const line of client.tail({}, ended.signal)) seen.push(line);
   })();
   await waitFor('a reader', () => operator.followers() === 1);
@@ -78,7 +78,7 @@ test('cli / ways / what goes wrong is told with what to do about it', async (t) 
     assert.match(told.err, says);
     assert.equal(told.exit, exit, told.err);
   }
-  const client = new OperatorClient(httpTransport(new URL(url), TOKEN));
+  const client = new OperatorClient(createHttpTransport(new URL(url), TOKEN));
   await assert.rejects(client.backup(false, t.signal), (error) => hasCode(error, 'socket-only'));
   await server.stop();
   const { exit, err } = await call('status', url);
@@ -97,5 +97,6 @@ test('cli / ways / a flag that names a daemon beats the address of the environme
     { args: { node: 'builders' }, env, url: undefined },
     { args: { config: 'other.yaml' }, env, url: undefined },
   ];
-  for (const { args, env: given, url } of cases) assert.equal(apiUrlOf(args, given)?.href, url, JSON.stringify(args));
+  for (const { args, env: given, url } of cases)
+    assert.equal(resolveApiUrl(args, given)?.href, url, JSON.stringify(args));
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { devOptionsOf } from '../../../../../daemon/cli/commands/node/dev.ts';
+import { parseDevOptions } from '../../../../../daemon/cli/commands/node/dev.ts';
 import { COMMANDS, FIRST_COMMANDS } from '../../../../../daemon/cli/commands.ts';
 import { parse } from '../../../../../daemon/cli/parser/parser.ts';
 import type { MeshError } from '../../../../../protocols/errors.ts';
@@ -166,6 +166,6 @@ for (const [line, differs] of DEV) {
     const result = await parsed(line);
     assert.ok('command' in result);
     const plain = { headless: false, sample: true, keep: false, ports: 'default', json: false, orgs: 1 };
-    assert.deepEqual(devOptionsOf(result.args), { ...plain, ...differs });
+    assert.deepEqual(parseDevOptions(result.args), { ...plain, ...differs });
   });
 }

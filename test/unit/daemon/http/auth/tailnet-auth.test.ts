@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { IncomingMessage } from 'node:http';
 import { Socket } from 'node:net';
 import { test } from 'node:test';
-import { tailnetAuth } from '../../../../../daemon/http/auth/tailnet-auth.ts';
+import { createTailnetAuth } from '../../../../../daemon/http/auth/tailnet-auth.ts';
 
 const ADA = '100.64.0.9';
 const EVE = '100.64.0.10';
 const PRINTER = '100.64.0.11';
 const CALLS = 'node-1.tail.example.org';
 const LOGINS: Readonly<Record<string, string>> = { [ADA]: 'ada@example.org', [EVE]: 'constructor' };
-const authenticate = tailnetAuth(
+const authenticate = createTailnetAuth(
   { 'ada@example.org': 'operator' },
   {
     byToken: ({ headers }) =>

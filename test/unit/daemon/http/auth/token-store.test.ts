@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { TokenBook } from '../../../../../daemon/http/auth/token-store.ts';
+import { TokenStore } from '../../../../../daemon/http/auth/token-store.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
 import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
 
@@ -16,7 +16,7 @@ async function openBook(t: TestContext) {
   const file = join(dir, 'tokens.json');
   const runtime = manualRuntime({ wall: Date.UTC(2026, 10, 5) });
   const learned: string[] = [];
-  const open = () => TokenBook.open(file, { runtime, learn: (token) => learned.push(token) });
+  const open = () => TokenStore.open(file, { runtime, learn: (token) => learned.push(token) });
   return { dir, file, runtime, learned, open, book: await open() };
 }
 

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BodyRoom } from '../../../../../daemon/http/gateway/body-room.ts';
+import { BodyMemoryPool } from '../../../../../daemon/http/gateway/body-room.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
 
 const never = new AbortController().signal;
 const LONG_MS = 60_000;
 
 test('http / body room / who comes first is let in first, a large one too', async () => {
-  const room = new BodyRoom({ bytes: 10, waitMs: LONG_MS });
+  const room = new BodyMemoryPool({ bytes: 10, waitMs: LONG_MS });
   const order: string[] = [];
   const enter = (name: string, bytes: number) =>
-    room.take(bytes, never).then((leave) => [order.push(name), leave] as const);
+    room.acquire(bytes, never).then((leave) => [order.push(name), leave] as const);
   const [, leave] = await enter('first', 6);
   const large = enter('large', 8);
   const small = enter('small', 1);
@@ -23,14 +23,14 @@ test('http / body room / who comes first is let in first, a large one too', asyn
 });
 
 test('http / body room / who waited in vain, or went away, is in nobody’s way', async () => {
-  const room = new BodyRoom({ bytes: 10, waitMs: 1 });
-  const leave = await room.take(9, never);
-  await assert.rejects(room.take(5, never), (error) => hasCode(error, 'overloaded'));
+  const room = new BodyMemoryPool({ bytes: 10, waitMs: 1 });
+  const leave = await room.acquire(9, never);
+  await assert.rejects(room.acquire(5, never), (error) => hasCode(error, 'overloaded'));
   const gone = new AbortController();
-  const waiting = room.take(5, gone.signal);
+  const waiting = room.acquire(5, gone.signal);
   gone.abort(new Error('gone'));
   await assert.rejects(waiting, /gone/);
-  await room.take(1, never);
+  await room.acquire(1, never);
   leave();
-  await room.take(9, never);
+  await room.acquire(9, never);
 });

@@ -27,15 +27,15 @@ test('http / deadlines / what is met in time is not missed, whatever was set bef
   set('b');
   await runtime.advance(10);
   const last = set('c');
-  deadlines.met(first);
-  deadlines.met(last);
+  deadlines.clear(first);
+  deadlines.clear(last);
   await runtime.advance(500);
   assert.deepEqual(missed, ['b 100 at 110']);
 });
 
 test('http / deadlines / one that is set after a quiet time has its full time', async () => {
   const { runtime, deadlines, missed, set } = build();
-  deadlines.met(set('a'));
+  deadlines.clear(set('a'));
   await runtime.advance(1_000);
   set('b');
   await runtime.advance(99);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rateLimit, sourceOf } from '../../../../../daemon/http/webhooks/rate-limit.ts';
+import { createRateLimit, toRateLimitKey } from '../../../../../daemon/http/webhooks/rate-limit.ts';
 
 const sources: readonly { address: string | undefined; source: string }[] = [
   { address: '203.0.113.7', source: '203.0.113.7' },
@@ -15,13 +15,13 @@ const sources: readonly { address: string | undefined; source: string }[] = [
 
 for (const { address, source } of sources) {
   test(`http / rate limit / ${address} counts as ${source}`, () => {
-    assert.equal(sourceOf(address), source);
+    assert.equal(toRateLimitKey(address), source);
   });
 }
 
 function limit() {
   const clock = { at: 0 };
-  return { clock, ...rateLimit({ perSource: 1, burst: 3 }, () => clock.at) };
+  return { clock, ...createRateLimit({ perSource: 1, burst: 3 }, () => clock.at) };
 }
 
 test('http / rate limit / a burst is let in, and another source is free', () => {

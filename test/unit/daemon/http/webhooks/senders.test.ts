@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Socket } from 'node:net';
 import { test } from 'node:test';
-import { sendersBehind } from '../../../../../daemon/http/webhooks/senders.ts';
+import { createSenderResolver } from '../../../../../daemon/http/webhooks/senders.ts';
 
 const PROXIES = ['10.244.0.0/16', 'fd00::/8'];
 
@@ -57,6 +57,6 @@ for (const { id, proxies = PROXIES, from, forwarded, sender } of CASES) {
   test(`http / senders / ${id}`, () => {
     const socket = Object.defineProperty(new Socket(), 'remoteAddress', { value: from });
     const headers = forwarded === undefined ? {} : { 'x-forwarded-for': forwarded };
-    assert.equal(sendersBehind(proxies)({ socket, headers }), sender);
+    assert.equal(createSenderResolver(proxies)({ socket, headers }), sender);
   });
 }

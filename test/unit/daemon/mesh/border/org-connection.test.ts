@@ -2,21 +2,26 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LIMITS } from '../../../../../daemon/mesh/border/limits.ts';
 import { OrgConnection } from '../../../../../daemon/mesh/border/org-connection.ts';
-import { type Answer, OrgShare } from '../../../../../daemon/mesh/border/org-share.ts';
+import { type BorderRequestHandler, OrgLimiter } from '../../../../../daemon/mesh/border/org-share.ts';
 import { BORDER_LIMITS, type BorderReply } from '../../../../../protocols/border.ts';
 import type { SignedRevocations } from '../../../../../protocols/credential.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
 import { type BorderFrame, decodeBorderFrame, encodeBorderFrame } from '../../../../../protocols/wire/border-frames.ts';
-import type { Holder } from '../../../../../roles/ports/credentials.ts';
+import type { CredentialHolder } from '../../../../../roles/ports/credentials.ts';
 import { peerNamed } from '../../../../fakes/cards.ts';
 import { countingMeter, type ManualRuntime, manualRuntime, settled } from '../../../../fakes/manual-runtime.ts';
 
 const PEER = peerNamed('a');
 const never = new AbortController().signal;
-const accept: Answer = async () => ({ type: 'accepted' });
+const accept: BorderRequestHandler = async () => ({ type: 'accepted' });
 
 /** A connection whose link keeps what is sent. */
-function connectionOf(org: string, answer: Answer, runtime: ManualRuntime, share = shareOf(answer, runtime)) {
+function connectionOf(
+  org: string,
+  answer: BorderRequestHandler,
+  runtime: ManualRuntime,
+  share = shareOf(answer, runtime),
+) {
   const sent: BorderFrame[] = [];
   const learnt: string[] = [];
   const link = {
@@ -26,13 +31,13 @@ function connectionOf(org: string, answer: Answer, runtime: ManualRuntime, share
   };
   const facts = { id: 'one', issuer: 'i', roles: ['orchestrator'], cluster: 'eu', generals: ['*'], expiresAt: 0 };
   const learn = async (signed: SignedRevocations) => void learnt.push(signed.list);
-  const holder: Holder = { org, peer: PEER, ...facts };
+  const holder: CredentialHolder = { org, peer: PEER, ...facts };
   const connection: OrgConnection = new OrgConnection(holder, { link, share, runtime, learn, ended: () => undefined });
   return { connection, sent, learnt, share };
 }
 
-function shareOf(answer: Answer, runtime: ManualRuntime): OrgShare {
-  return new OrgShare(answer, { runtime, meter: countingMeter() });
+function shareOf(answer: BorderRequestHandler, runtime: ManualRuntime): OrgLimiter {
+  return new OrgLimiter(answer, { runtime, meter: countingMeter() });
 }
 
 function requestOf(id: number): Uint8Array {
@@ -62,7 +67,7 @@ test('border / connection / an org that never stops asking waits, and another on
 
 test('border / connection / more requests at once than allowed, or two with one id, end it', () => {
   const runtime = manualRuntime();
-  const silent: Answer = () => new Promise(() => undefined);
+  const silent: BorderRequestHandler = () => new Promise(() => undefined);
   const { connection } = connectionOf('acme', silent, runtime);
   void connection.frame(requestOf(0));
   assert.throws(() => connection.frame(requestOf(0)), isMalformed);
@@ -103,7 +108,7 @@ test('border / connection / a request that is never answered ends it', async () 
 
 test('border / connection / an exception here tells the other org nothing', async () => {
   const runtime = manualRuntime();
-  const broken: Answer = async () => {
+  const broken: BorderRequestHandler = async () => {
     throw new Error('the path /var/lib/secret is missing');
   };
   const { connection, sent } = connectionOf('acme', broken, runtime);
@@ -145,10 +150,10 @@ test('border / connection / knows whether a request has left it', async () => {
     ended: () => undefined,
   };
   const connection = new OrgConnection({ org: 'acme', peer: PEER, ...facts }, parts);
-  assert.equal(connection.isHeldUp, false);
+  assert.equal(connection.hasUnsentRequests, false);
   void connection.ask({ type: 'generals' }, never);
-  assert.equal(connection.isHeldUp, true);
+  assert.equal(connection.hasUnsentRequests, true);
   take();
   await settled();
-  assert.equal(connection.isHeldUp, false);
+  assert.equal(connection.hasUnsentRequests, false);
 });

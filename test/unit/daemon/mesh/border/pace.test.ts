@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Pace } from '../../../../../daemon/mesh/border/pace.ts';
+import { TimeBudget } from '../../../../../daemon/mesh/border/pace.ts';
 
 test('border / pace / an org that sends now and then never waits', () => {
-  const pace = new Pace();
+  const pace = new TimeBudget();
   for (let now = 0; now < 60_000; now += 100) {
     assert.equal(pace.waitMs(now), 0);
     pace.spend(now, 5);
@@ -11,7 +11,7 @@ test('border / pace / an org that sends now and then never waits', () => {
 });
 
 test('border / pace / an org that never stops gets a tenth of the time', () => {
-  const pace = new Pace();
+  const pace = new TimeBudget();
   let now = 0;
   let worked = 0;
   while (now < 600_000) {
@@ -23,7 +23,7 @@ test('border / pace / an org that never stops gets a tenth of the time', () => {
 });
 
 test('border / pace / a pause of the process costs an org seconds, not minutes', () => {
-  const pace = new Pace();
+  const pace = new TimeBudget();
   pace.spend(0, 60_000);
   assert.ok(pace.waitMs(0) <= 5_000);
 });

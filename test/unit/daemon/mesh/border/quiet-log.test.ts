@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { QuietLog } from '../../../../../daemon/mesh/border/quiet-log.ts';
+import { ThrottledLog } from '../../../../../daemon/mesh/border/quiet-log.ts';
 import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
 
 test('border / log / one line a minute for each peer', async () => {
   const runtime = manualRuntime();
-  const quiet = new QuietLog(runtime);
+  const quiet = new ThrottledLog(runtime);
   for (let second = 0; second < 120; second++) {
     for (const peer of ['a', 'b']) quiet.warn(peer, { peer }, 'refused');
     await runtime.advance(1_000);
@@ -15,7 +15,7 @@ test('border / log / one line a minute for each peer', async () => {
 
 test('border / log / new names do not get around the limit', () => {
   const runtime = manualRuntime();
-  const quiet = new QuietLog(runtime);
+  const quiet = new ThrottledLog(runtime);
   for (let peer = 0; peer < 10_000; peer++) quiet.warn(String(peer), { peer }, 'refused');
   assert.equal(runtime.lines.length, 100);
 });

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LIMITS } from '../../../../../daemon/mesh/border/limits.ts';
 import { BorderStrangers } from '../../../../../daemon/mesh/border/strangers.ts';
-import { peerIdOf } from '../../../../../protocols/ids.ts';
+import { parsePeerId } from '../../../../../protocols/ids.ts';
 import { FakeStream } from '../../../../fakes/fake-stream.ts';
 import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
 
-const PEER = peerIdOf('12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp');
+const PEER = parsePeerId('12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp');
 
 test('border / strangers / one more than allowed closes the oldest', () => {
   const strangers = new BorderStrangers({ runtime: manualRuntime(), tooSlow: () => undefined });

@@ -17,7 +17,7 @@ function newBook() {
   const mayDial = (address: string) => networks.contain(address) && !isLoopback(address);
   const book = new AddressBook({ self: SELF }, { mayDial, runtime });
   const hear = (peer: PeerId, ...addresses: readonly string[]) =>
-    book.note({ ...presenceOf(peer), addresses: [...addresses] });
+    book.record({ ...presenceOf(peer), addresses: [...addresses] });
   return { book, runtime, hear };
 }
 
@@ -50,10 +50,10 @@ test('mesh / address book / keeps the newest presence and ignores a replayed one
   const { book, hear } = newBook();
   const a = peerNamed('a');
   const old = { ...presenceOf(a), addresses: [at('10.0.0.1')] };
-  assert.equal(book.note(old), true);
+  assert.equal(book.record(old), true);
   assert.equal(hear(a, at('10.0.0.2')), true);
   assert.equal(hear(a, at('10.0.0.2')), false);
-  assert.equal(book.note(old), false);
+  assert.equal(book.record(old), false);
   assert.deepEqual(book.addressesOf(a), [at('10.0.0.2')]);
 });
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { answerDispatch } from '../../../../../daemon/mesh/dispatch/server.ts';
+import { serveDispatch } from '../../../../../daemon/mesh/dispatch/server.ts';
 import { encodeOffer } from '../../../../../protocols/wire/dispatch-frames.ts';
 import { peerNamed } from '../../../../fakes/cards.ts';
 import { manualRuntime, settled } from '../../../../fakes/manual-runtime.ts';
@@ -19,7 +19,7 @@ function answering() {
     offers += 1;
     return { type: 'busy', retryAfterMs: 1 } as const;
   };
-  const handler = answerDispatch(link, { offer, note: () => {} }, manualRuntime().log);
+  const handler = serveDispatch(link, { offer, note: () => {} }, manualRuntime().log);
   const read = async () => {
     unread.shift()?.();
     await settled();

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { presenceReader } from '../../../../../daemon/mesh/gossip/presence-reader.ts';
+import { createPresenceValidator } from '../../../../../daemon/mesh/gossip/presence-reader.ts';
 import { TOPICS } from '../../../../../protocols/names.ts';
-import { judge } from '../../../../../protocols/wire/verdicts.ts';
+import { validateGossip } from '../../../../../protocols/wire/verdicts.ts';
 import { Announcer } from '../../../../../roles/membership/announcer.ts';
 import { cardOf, peerNamed } from '../../../../fakes/cards.ts';
 import { ManualClock, manualRuntime, seeded } from '../../../../fakes/manual-runtime.ts';
@@ -19,7 +19,7 @@ function textOf(counter: string, clock: string, { peer = AUTHOR, v = 1, ready = 
 }
 
 test('mesh / presence reader / a repeat is not decoded again', () => {
-  const read = presenceReader(AUTHOR);
+  const read = createPresenceValidator(AUTHOR);
   const [first, second] = [read(textOf('9', '1000')), read(textOf('10', '6000'))];
   assert.ok(first.verdict === 'accept' && second.verdict === 'accept');
   assert.equal(second.message.card, first.message.card);
@@ -28,7 +28,7 @@ test('mesh / presence reader / a repeat is not decoded again', () => {
 
 test('mesh / presence reader / recognises the repeats that an announcer writes', async () => {
   const clock = new ManualClock();
-  const read = presenceReader(AUTHOR);
+  const read = createPresenceValidator(AUTHOR);
   const heard: ReturnType<typeof read>[] = [];
   const announcer = new Announcer(
     { self: cardOf('a') },
@@ -51,11 +51,11 @@ test('mesh / presence reader / judges any sequence as if each message were the f
   const any = <T>(of: readonly T[]) => of[Math.floor(random() * of.length)] as T;
   const numbers = ['0', '1', '17', '1798250000000', '007', '-1', '1.5', '1e3', '9007199254740993', '"1"'];
   const changes = [{}, {}, {}, {}, { ready: false }, { v: 2 }, { peer: peerNamed('b') }];
-  const read = presenceReader(AUTHOR);
+  const read = createPresenceValidator(AUTHOR);
   const verdicts = new Set<string>();
   for (let i = 0; i < 2_000; i++) {
     const json = textOf(any(numbers), any(numbers), any(changes));
-    const expected = judge(TOPICS.presence, AUTHOR, json);
+    const expected = validateGossip(TOPICS.presence, AUTHOR, json);
     assert.deepEqual(read(json), expected, String(json));
     verdicts.add(expected.verdict);
   }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeRecord } from '../../../../../protocols/records/record.ts';
 import { readDelivery } from '../../../../../roles/aggregator/delivery.ts';
-import { writeDelivery } from '../../../../../roles/aggregator/written-delivery.ts';
+import { encodeDelivery } from '../../../../../roles/aggregator/written-delivery.ts';
 import { bearerRequest, type GivenAlert, notification } from '../../../../support/alerts.ts';
 import { OPTIONS, RECEIVED_AT } from '../../../../support/deliveries.ts';
 
@@ -114,7 +114,10 @@ test('aggregator / alerts / a custom label named url is kept', () => {
 
 test('aggregator / alerts / ten thousand alerts are cut, and the whole body is kept', () => {
   const many = Array.from({ length: 10_000 }, (_, i) => ({ labels: { instance: `host-${i}` }, summary: 'down' }));
-  const delivery = writeDelivery(readDelivery(bearerRequest('alertmanager', notification(many)), OPTIONS), RECEIVED_AT);
+  const delivery = encodeDelivery(
+    readDelivery(bearerRequest('alertmanager', notification(many)), OPTIONS),
+    RECEIVED_AT,
+  );
   assert.ok(delivery.status === 'event' && delivery.whole !== undefined);
   assert.deepEqual(delivery.event.data.truncated, ['alert.summary']);
   assert.equal(delivery.event.data.facts?.alerts, 10_000);
@@ -130,7 +133,7 @@ const ODD: readonly { id: string; payload: object }[] = [
 ];
 for (const { id, payload } of ODD) {
   test(`aggregator / alerts / the record of a notification with ${id} is readable`, () => {
-    const delivery = writeDelivery(readDelivery(bearerRequest('alertmanager', payload), OPTIONS), RECEIVED_AT);
+    const delivery = encodeDelivery(readDelivery(bearerRequest('alertmanager', payload), OPTIONS), RECEIVED_AT);
     assert.ok(delivery.status === 'event' && delivery.written);
     const decoded = decodeRecord(delivery.written.bytes);
     assert.ok(decoded.ok && decoded.record.type === 'event', decoded.ok ? '' : decoded.problem);

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { actHash } from '../../../../../roles/aggregator/github/act-hash.ts';
+import { hashAct } from '../../../../../roles/aggregator/github/act-hash.ts';
 import { exampleWebhooks } from '../../../../support/github.ts';
 
 const INSTALLATION = { id: 5, node_id: 'MDIzOkludGVncmF0aW9uSW5zdGFsbGF0aW9uNQ==' };
 
 function hashOf(event: string, payload: object, space?: string): string {
   const body = Buffer.from(JSON.stringify(payload, null, space));
-  return actHash(event, body, JSON.parse(body.toString()));
+  return hashAct(event, body, JSON.parse(body.toString()));
 }
 
 test('aggregator / act hash / each event has a hash of its own, which does not depend on an App’s installation', () => {

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import type { Kind } from '../../../../../protocols/event.ts';
 import { KINDS } from '../../../../../protocols/event-words.ts';
-import { GITHUB_EVENTS, kindOfEvent, ruleOfEvent } from '../../../../../roles/aggregator/github/events.ts';
+import { classifyEvent, findEventRule, GITHUB_EVENTS } from '../../../../../roles/aggregator/github/events.ts';
 import type { JsonObject } from '../../../../../roles/aggregator/json.ts';
 import { exampleWebhooks } from '../../../../support/github.ts';
 
@@ -121,7 +121,7 @@ const CASES: readonly Case[] = [
 for (const [index, [name, payload, kind]] of CASES.entries()) {
   test(`aggregator / event table / case ${index}: ${name} is ${kind}`, () => {
     const [event = '', action = ''] = name.split('.');
-    assert.equal(kindOfEvent(ruleOfEvent(event), action, payload), kind);
+    assert.equal(classifyEvent(findEventRule(event), action, payload), kind);
   });
 }
 
@@ -154,7 +154,7 @@ test('aggregator / event table / every kind is produced by some event', () => {
   const given = new Set([...CASES.map(([, , kind]) => kind), 'run_requested']);
   for (const { event, payload } of exampleWebhooks()) {
     const { action } = Object(payload);
-    given.add(kindOfEvent(ruleOfEvent(event), typeof action === 'string' ? action : '', Object(payload)));
+    given.add(classifyEvent(findEventRule(event), typeof action === 'string' ? action : '', Object(payload)));
   }
   assert.deepEqual(
     KINDS.filter((kind) => !given.has(kind)),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { subjectOf } from '../../../../../roles/aggregator/github/subject.ts';
+import { deriveSubject } from '../../../../../roles/aggregator/github/subject.ts';
 import type { JsonObject } from '../../../../../roles/aggregator/json.ts';
 
 const SOURCE = 'https://github.com/acme/shop';
@@ -145,11 +145,11 @@ const CASES: { id: string; event: string; payload: JsonObject; subject: string }
 
 for (const { id, event, payload, subject } of CASES) {
   test(`aggregator / subject / ${id}: ${subject}`, () => {
-    assert.equal(subjectOf(event, payload, 'acme/shop', SOURCE), subject);
+    assert.equal(deriveSubject(event, payload, 'acme/shop', SOURCE), subject);
   });
 }
 
 test('aggregator / subject / an advisory without repository is identified by its id', () => {
   const payload = { security_advisory: { ghsa_id: 'GHSA-1' } };
-  assert.equal(subjectOf('security_advisory', payload, '', 'https://github.com'), 'advisory/GHSA-1');
+  assert.equal(deriveSubject('security_advisory', payload, '', 'https://github.com'), 'advisory/GHSA-1');
 });

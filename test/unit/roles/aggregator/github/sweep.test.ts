@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { isDue, missing, newestId, nextSince } from '../../../../../roles/aggregator/github/sweep.ts';
+import {
+  computeNextSince,
+  findMissingEvents,
+  isDue,
+  newestDeliveryId,
+} from '../../../../../roles/aggregator/github/sweep.ts';
 import type { HookDelivery } from '../../../../../roles/ports/deliveries.ts';
 
 const MINUTE = 60_000;
@@ -108,15 +113,15 @@ for (const { id, deliveries, known = [], asked } of CASES) {
   test(`aggregator / sweep / ${id}`, () => {
     const limits = { now: NOW, horizonMs: 3 * DAY };
     for (const order of [deliveries, deliveries.toReversed()]) {
-      const found = missing(order, (guid) => known.includes(guid), limits);
-      assert.deepEqual(found.filter((event) => isDue(event, NOW)).map(newestId), asked);
+      const found = findMissingEvents(order, (guid) => known.includes(guid), limits);
+      assert.deepEqual(found.filter((event) => isDue(event, NOW)).map(newestDeliveryId), asked);
     }
   });
 }
 
 test('aggregator / sweep / the next pass goes back to the newest delivery seen, and ten minutes further', () => {
   const since = NOW - 3 * DAY;
-  assert.equal(nextSince([], since), since);
-  assert.equal(nextSince([tried('a', DAY, 202), tried('b', HOUR, 202)], since), NOW - HOUR - 10 * MINUTE);
-  assert.equal(nextSince([tried('a', 4 * DAY, 202)], since), since);
+  assert.equal(computeNextSince([], since), since);
+  assert.equal(computeNextSince([tried('a', DAY, 202), tried('b', HOUR, 202)], since), NOW - HOUR - 10 * MINUTE);
+  assert.equal(computeNextSince([tried('a', 4 * DAY, 202)], since), since);
 });

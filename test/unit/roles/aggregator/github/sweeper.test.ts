@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MeshError } from '../../../../../protocols/errors.ts';
-import { eventIdOf } from '../../../../../protocols/ids.ts';
-import { hookMark, Sweeper, sweeperOf } from '../../../../../roles/aggregator/github/sweeper.ts';
+import { buildEventId } from '../../../../../protocols/ids.ts';
+import { chooseSweeper, digestHookName, Sweeper } from '../../../../../roles/aggregator/github/sweeper.ts';
 import type { HookDelivery } from '../../../../../roles/ports/deliveries.ts';
 import type { Member } from '../../../../../roles/ports/roster.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
@@ -15,7 +15,7 @@ import { memberOf } from '../../../../fakes/members.ts';
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
-const MARK = hookMark('acme/app#1');
+const MARK = digestHookName('acme/app#1');
 const aggregator = (name: string, fields = {}) => memberOf(name, { roles: ['aggregator'], sweeps: [MARK] }, fields);
 
 function setting({ members = [aggregator('me')], hook = new FakeHook(), sweptForMs = 9 * DAY } = {}) {
@@ -41,7 +41,7 @@ function setting({ members = [aggregator('me')], hook = new FakeHook(), sweptFor
   const store = (guid: string) =>
     tables.project(
       { origin: peerNamed('me'), epoch: epochNumber(1), seq: seq++ },
-      { v: 1, type: 'event', at: 1, event: meshEvent({ id: eventIdOf('github', guid) }) },
+      { v: 1, type: 'event', at: 1, event: meshEvent({ id: buildEventId('github', guid) }) },
     );
   const deliver = (guid: string, ago: number, status = 0): HookDelivery => {
     const id = `${guid}.${hook.deliveries.length}`;
@@ -244,7 +244,7 @@ test('aggregator / sweeper / a node that has not caught up waits, because other 
 
 test('aggregator / sweeper / a node that takes over starts with a complete pass', async () => {
   let members = [aggregator('me'), aggregator('you')];
-  const owner = sweeperOf('acme/app#1', 'acme', members);
+  const owner = chooseSweeper('acme/app#1', 'acme', members);
   // The node that does not own the webhook while both live.
   const self = members.find(({ peer }) => peer !== owner)?.peer ?? assert.fail();
   const hook = new FakeHook('acme/app#1', 1);
@@ -284,15 +284,15 @@ test('aggregator / sweeper / the sweeper is a live aggregator of the org that is
   const unable = [
     memberOf('x', { roles: ['aggregator'] }),
     memberOf('y', { roles: ['orchestrator'], sweeps: [MARK] }),
-    memberOf('z', { roles: ['aggregator'], sweeps: [hookMark('acme/app#2')] }),
+    memberOf('z', { roles: ['aggregator'], sweeps: [digestHookName('acme/app#2')] }),
     aggregator('w', { live: false }),
     aggregator('v', { presence: { draining: true } }),
     memberOf('u', { roles: ['aggregator'], sweeps: [MARK], org: 'globex' }),
   ];
-  const chosen = sweeperOf('acme/app#1', 'acme', [...able, ...unable]);
-  assert.equal(sweeperOf('acme/app#1', 'acme', [...unable, ...able.toReversed()]), chosen);
+  const chosen = chooseSweeper('acme/app#1', 'acme', [...able, ...unable]);
+  assert.equal(chooseSweeper('acme/app#1', 'acme', [...unable, ...able.toReversed()]), chosen);
   assert.ok(able.some(({ peer }) => peer === chosen));
-  assert.equal(sweeperOf('acme/app#1', 'acme', unable), undefined);
+  assert.equal(chooseSweeper('acme/app#1', 'acme', unable), undefined);
 });
 
 test('aggregator / sweeper / stop ends the requests', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { RunSource } from '../../../../../protocols/run.ts';
-import { type RunRule, type RunTerms, runTermsFor } from '../../../../../roles/general/context/run-terms.ts';
+import { type RunRule, type RunTerms, resolveRunTerms } from '../../../../../roles/general/context/run-terms.ts';
 
 const rules: readonly RunRule[] = [
   { repository: 'acme/site', from: ['merges'], githubUser: 'ada', signIn: 'key', model: 'opus' },
@@ -27,6 +27,6 @@ const CASES: readonly { id: string; repository: string; source: RunSource; terms
 ];
 for (const { id, repository, source, terms } of CASES) {
   test(`general / run terms / ${id}`, () => {
-    assert.deepEqual(runTermsFor(repository, source, { rules, gitUrl: SITE }), terms);
+    assert.deepEqual(resolveRunTerms(repository, source, { rules, gitUrl: SITE }), terms);
   });
 }

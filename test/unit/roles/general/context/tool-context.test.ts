@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EventData, Kind } from '../../../../../protocols/event.ts';
-import { placeOf } from '../../../../../roles/general/context/tool-context.ts';
+import { locateEvent } from '../../../../../roles/general/context/tool-context.ts';
 import { eventFact } from '../../../../fakes/facts.ts';
 
 const COMMIT = 'c'.repeat(40);
@@ -40,7 +40,7 @@ for (const { id, kind, data, number, sha } of CASES) {
   test(`general / site / ${id} accepts ${number ? 'comments' : sha ? 'checks' : 'neither comments nor checks'}`, () => {
     const { record } = eventFact({ kind, data });
     assert.ok(record.type === 'event');
-    const place = placeOf(record.event);
+    const place = locateEvent(record.event);
     assert.deepEqual([place.number, place.sha], [number, sha]);
   });
 }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventIdOf } from '../../../../../protocols/ids.ts';
+import { buildEventId } from '../../../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
-import { type Grant, grantFor } from '../../../../../roles/general/development/grant.ts';
+import { findGrant, type Grant } from '../../../../../roles/general/development/grant.ts';
 import { approvalRecord } from '../../../../fakes/agent-records.ts';
 import { issueEvent } from '../../../../fakes/events.ts';
 import { distributionRecord, eventId } from '../../../../fakes/records.ts';
@@ -44,15 +44,15 @@ for (const { id, records, wanted, grant } of CASES) {
     const node = await startedNode('a');
     for (const record of records) await node.replica.append(record);
     const parts = { tables: node.disk, ...(wanted === false && { isApprovalWanted: () => false }) };
-    assert.deepEqual(await grantFor(EVENT, parts), grant);
+    assert.deepEqual(await findGrant(EVENT, parts), grant);
   });
 }
 
 test('general / grant / a replay has the grant of the event that it repeats', async () => {
   const node = await startedNode('a');
   for (const record of [BEGINS, OK]) await node.replica.append(record);
-  const again = { ...EVENT, id: eventIdOf('replay', '1'), causationid: EVENT.id };
-  assert.deepEqual(await grantFor(again, { tables: node.disk }), { textHash: HASH, by: 'ada' });
-  const made = { ...again, id: eventIdOf('api', '1') };
-  assert.equal(await grantFor(made, { tables: node.disk }), undefined, 'anybody may name a cause');
+  const again = { ...EVENT, id: buildEventId('replay', '1'), causationid: EVENT.id };
+  assert.deepEqual(await findGrant(again, { tables: node.disk }), { textHash: HASH, by: 'ada' });
+  const made = { ...again, id: buildEventId('api', '1') };
+  assert.equal(await findGrant(made, { tables: node.disk }), undefined, 'anybody may name a cause');
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { located } from '../../../../../roles/general/diff/locate.ts';
+import { locateFinding } from '../../../../../roles/general/diff/locate.ts';
 
 const FILES = ['src/cart.ts', 'b/real.ts', 'web/index.ts', 'api/index.ts', 'odd:12'].map((path) => ({
   path,
@@ -26,7 +26,7 @@ const CASES = {
 };
 for (const [written, meant] of Object.entries(CASES)) {
   test(`diff / locate / ${written} is ${meant}`, () => {
-    const { where, line } = located({ severity: 'low', title: '', detail: '', where: written }, FILES);
+    const { where, line } = locateFinding({ severity: 'low', title: '', detail: '', where: written }, FILES);
     assert.equal([where, line].join(' ').trim(), meant);
   });
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type DiffPage, nextPage, type PagedFile, unreadFiles } from '../../../../../roles/general/diff/pages.ts';
+import { type DiffPage, listUnreadFiles, nextPage, type PagedFile } from '../../../../../roles/general/diff/pages.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { chanceOf } from '../../../../sim/whole/chance.ts';
 
@@ -32,7 +32,7 @@ test('diff / pages / each line is on one page with its number, and a file is unr
     assert.deepEqual(shown.map((row) => row.trim()).sort(), wanted.sort(), `seed ${seed}`);
     for (const { text, cursor, isLast } of pages) {
       assert.ok(Buffer.byteLength(text) <= bytes);
-      assert.equal(unreadFiles(files, cursor).length === 0, isLast);
+      assert.equal(listUnreadFiles(files, cursor).length === 0, isLast);
     }
   }
 });
@@ -59,7 +59,7 @@ test('diff / pages / a file without its patch, or with another one, is unread; g
     { ...bare, path: 'logo.png', isBinary: true },
   ];
   assert.deepEqual(
-    unreadFiles(files, cursor).map(({ path }) => path),
+    listUnreadFiles(files, cursor).map(({ path }) => path),
     ['a.ts', 'big.ts'],
   );
 });

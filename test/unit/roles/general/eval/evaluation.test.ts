@@ -6,10 +6,10 @@ import * as z from 'zod';
 import { loadTemplates } from '../../../../../daemon/templates/templates.ts';
 import { GENERALS } from '../../../../../protocols/generals.ts';
 import type { Answer } from '../../../../../protocols/result.ts';
-import { EvalEventSchema, EvalSetSchema, eventOf } from '../../../../../roles/general/eval/cases.ts';
+import { buildEvalEvent, EvalEventSchema, EvalSetSchema } from '../../../../../roles/general/eval/cases.ts';
 import { evaluate } from '../../../../../roles/general/eval/evaluate.ts';
-import { judge } from '../../../../../roles/general/eval/judge.ts';
-import { NO_MODEL, offlineRules } from '../../../../../roles/general/rules/offline-rules.ts';
+import { judgeAnswer } from '../../../../../roles/general/eval/judge.ts';
+import { analyseOffline, NO_MODEL } from '../../../../../roles/general/rules/offline-rules.ts';
 
 const FOLDER = join(import.meta.dirname, '../../../../../templates/generals');
 const { manifests } = loadTemplates();
@@ -29,7 +29,7 @@ for (const { name, specialisations } of GENERALS) {
     const general = { name, specialisations: [...specialisations], concurrency: 1, capacity: 1 };
     const outcome = await evaluate(
       { manifest: manifestNamed(name), set },
-      { events: EVENTS, answer: async (event) => offlineRules({ general, event }, NO_MODEL) },
+      { events: EVENTS, answer: async (event) => analyseOffline({ general, event }, NO_MODEL) },
     );
     assert.ok(set.cases.length >= 10);
     assert.equal(new Set(set.cases.map(({ id }) => id)).size, set.cases.length, 'each case once');
@@ -60,7 +60,7 @@ const ALARM: Answer = {
 const EXPECTATIONS: readonly (readonly [
   id: string,
   answer: Partial<Answer>,
-  expect: Parameters<typeof judge>[1],
+  expect: Parameters<typeof judgeAnswer>[1],
   problems: number,
 ])[] = [
   ['a required word, in any case', { summary: 'The TOKEN is out' }, { mentions: ['token'] }, 0],
@@ -79,7 +79,7 @@ const EXPECTATIONS: readonly (readonly [
 
 for (const [id, answer, expect, problems] of EXPECTATIONS) {
   test(`general / evaluation / judged: ${id}`, () => {
-    const found = judge({ ...NOTHING, ...answer }, expect, { output: 'comment', labels: ['bug', 'question'] });
+    const found = judgeAnswer({ ...NOTHING, ...answer }, expect, { output: 'comment', labels: ['bug', 'question'] });
     assert.equal(found.length, problems, found.join('; '));
   });
 }
@@ -89,7 +89,7 @@ test('general / evaluation / every shared event is valid and used', () => {
     GENERALS.flatMap(({ name }) => EvalSetSchema.parse(readJson(`${name}/eval.json`)).cases.map(({ event }) => event)),
   );
   for (const [name, facts] of Object.entries(EVENTS)) {
-    assert.equal(eventOf(facts, 0).kind, facts.kind);
+    assert.equal(buildEvalEvent(facts, 0).kind, facts.kind);
     assert.ok(used.has(name) || SPARE.has(name), `no case uses ${name}`);
   }
 });

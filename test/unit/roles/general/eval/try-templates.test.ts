@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as z from 'zod';
 import { askModel } from '../../../../../roles/general/agents/developer/ask.ts';
-import { conventionsOf } from '../../../../../roles/general/agents/developer/conventions.ts';
-import { begun } from '../../../../../roles/general/agents/developer/state.ts';
-import { analyse } from '../../../../../roles/general/agents/product-owner/ask.ts';
+import { inferConventions } from '../../../../../roles/general/agents/developer/conventions.ts';
+import { createDeveloperState } from '../../../../../roles/general/agents/developer/state.ts';
+import { analyseIssue } from '../../../../../roles/general/agents/product-owner/ask.ts';
 import { readIssue } from '../../../../../roles/general/agents/product-owner/reading.ts';
-import { OWN_NAMES } from '../../../../../roles/general/eval/try-templates.ts';
+import { WORKFLOW_VARIABLES } from '../../../../../roles/general/eval/try-templates.ts';
 import { cardOf } from '../../../../fakes/cards.ts';
 import { issueEvent } from '../../../../fakes/events.ts';
 import { MemoryJournal } from '../../../../fakes/journal.ts';
@@ -38,23 +38,23 @@ function sceneOf(name: string) {
 test('generals / trial / templates of the developer are tried with their real variables', async () => {
   const { parts, own } = listening();
   const { self, context } = sceneOf('developer-general');
-  const conventions = conventionsOf({ paths: ['a.js'], text: () => undefined }, []);
+  const conventions = inferConventions({ paths: ['a.js'], text: () => undefined }, []);
   const question = {
     form: { name: 'word', schema: z.object({ word: z.string() }) },
 
     task: 'Plan it.',
     files: new Map(),
     context: { code: [], tests: [], documents: [], leftOut: {}, suites: [], conventions },
-    state: begun({ number: 7, title: 'Count', body: '', textHash: 'a' }, 'main'),
+    state: createDeveloperState({ number: 7, title: 'Count', body: '', textHash: 'a' }, 'main'),
   };
   await askModel(question, context, { self }, parts);
-  assert.deepEqual(own(), [...(OWN_NAMES['developer-general'] ?? [])].sort());
+  assert.deepEqual(own(), [...(WORKFLOW_VARIABLES['developer-general'] ?? [])].sort());
 });
 
 test('generals / trial / templates of the product owner are tried with their real variables', async () => {
   const { parts, own } = listening();
   const { self, context } = sceneOf('product-owner-general');
   const reading = (await readIssue(context, undefined)) ?? assert.fail('the event is about no issue');
-  await analyse({ context, reading, known: undefined }, { self }, parts).catch(() => undefined);
-  assert.deepEqual(own(), [...(OWN_NAMES['product-owner-general'] ?? [])].sort());
+  await analyseIssue({ context, reading, known: undefined }, { self }, parts).catch(() => undefined);
+  assert.deepEqual(own(), [...(WORKFLOW_VARIABLES['product-owner-general'] ?? [])].sort());
 });

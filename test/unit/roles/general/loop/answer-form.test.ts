@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManifestSchema } from '../../../../../protocols/manifest.ts';
-import { answerForm } from '../../../../../roles/general/loop/answer-form.ts';
-import { schemaOf } from '../../../../../roles/models/form-schema.ts';
+import { getAnswerForm } from '../../../../../roles/general/loop/answer-form.ts';
+import { toFormJsonSchema } from '../../../../../roles/models/form-schema.ts';
 
 const MANIFEST = ManifestSchema.parse({
   name: 'reader',
@@ -13,9 +13,9 @@ const MANIFEST = ManifestSchema.parse({
 const ANSWER = { summary: 'Read.', findings: [], recommendations: [], confidence: 1 };
 
 test('general / answer form / `settled` is required in the schema, but an answer without it settles nothing', () => {
-  const form = answerForm(MANIFEST, { settles: true });
+  const form = getAnswerForm(MANIFEST, { settles: true });
   assert.deepEqual(form.schema.parse(ANSWER).settled, []);
   assert.deepEqual(form.schema.parse({ ...ANSWER, settled: ['a1b2c3'] }).settled, ['a1b2c3']);
-  const { required } = schemaOf(form) as { readonly required: readonly string[] };
+  const { required } = toFormJsonSchema(form) as { readonly required: readonly string[] };
   assert.ok(required.includes('settled'));
 });

@@ -3,8 +3,14 @@ import { randomInt } from 'node:crypto';
 import { test } from 'node:test';
 import MarkdownIt, { type Token } from 'markdown-it';
 import { EffectKeySchema } from '../../../../../protocols/effects.ts';
-import { hopsIn, keyIn, withMarker } from '../../../../../protocols/marker.ts';
-import { code, indented, oneLine, plain, shortened } from '../../../../../roles/general/markdown/outgoing.ts';
+import { parseEffectKey, parseHops, withMarker } from '../../../../../protocols/marker.ts';
+import {
+  renderBlocks,
+  renderCode,
+  renderIndented,
+  renderInline,
+  truncateMarkdown,
+} from '../../../../../roles/general/markdown/outgoing.ts';
 import { hostileComment, OWN_LINK } from '../../../../fakes/hostile-markdown.ts';
 import { seeded } from '../../../../fakes/manual-runtime.ts';
 
@@ -43,7 +49,7 @@ test('general / outgoing / wherever a text is put or cut, a parser finds nothing
     const tokens = tokensOf(`${comment}\n\nThe end.`);
     for (const token of tokens) assert.equal(harmOf(token), undefined, where);
     assert.equal(tokens.findLast(({ type }) => type === 'text')?.content, 'The end.', where);
-    assert.equal(hopsIn(comment), 0, where);
+    assert.equal(parseHops(comment), 0, where);
     assert.ok(comment.isWellFormed(), where);
     if (/@octocat|<img/.test(comment)) baitInCode += 1;
   }
@@ -68,14 +74,14 @@ const WRITTEN = {
 };
 for (const [id, text] of Object.entries(WRITTEN)) {
   test(`general / outgoing / a suggestion stays byte for byte: ${id}`, () => {
-    assert.deepEqual(contentsOf(plain(text), 'fence'), [BLOCK]);
-    assert.equal(suggestionsIn(plain(text)), 1);
-    assert.doesNotMatch(MARKDOWN.render(plain(text)), /@octocat|<code>Thanks/);
-    assert.equal(plain(plain(text)), plain(text));
+    assert.deepEqual(contentsOf(renderBlocks(text), 'fence'), [BLOCK]);
+    assert.equal(suggestionsIn(renderBlocks(text)), 1);
+    assert.doesNotMatch(MARKDOWN.render(renderBlocks(text)), /@octocat|<code>Thanks/);
+    assert.equal(renderBlocks(renderBlocks(text)), renderBlocks(text));
   });
 
   test(`general / outgoing / a block stays byte for byte within a list item: ${id}`, () => {
-    const list = `- First\n${indented(text)}\n- Second`;
+    const list = `- First\n${renderIndented(text)}\n- Second`;
     assert.deepEqual(contentsOf(list, 'fence'), [BLOCK]);
     assert.ok(tokensOf(list).every(({ type, level }) => type !== 'fence' || level === 2));
   });
@@ -83,7 +89,7 @@ for (const [id, text] of Object.entries(WRITTEN)) {
 
 test('general / outgoing / indented code stays byte for byte', () => {
   assert.equal(
-    plain('Use:\n\n    @login_required\n    def a(): pass'),
+    renderBlocks('Use:\n\n    @login_required\n    def a(): pass'),
     'Use:\n\n```\n@login_required\ndef a(): pass\n```',
   );
 });
@@ -91,20 +97,25 @@ test('general / outgoing / indented code stays byte for byte', () => {
 for (const line of CODE.map((each) => each.trim())) {
   test(`general / outgoing / a span stays byte for byte: ${line}`, () => {
     const text = `Take \`\` ${line} \`\`, @octocat.`;
-    for (const markdown of [plain(text), `**${oneLine(text)}**`, code(line), oneLine(`\`\`\`js\n${line}\n\`\`\``)]) {
+    for (const markdown of [
+      renderBlocks(text),
+      `**${renderInline(text)}**`,
+      renderCode(line),
+      renderInline(`\`\`\`js\n${line}\n\`\`\``),
+    ]) {
       assert.deepEqual(contentsOf(markdown, 'code_inline'), [line]);
     }
   });
 }
 
 test('general / outgoing / a span may go on in the next line, and have bars in a table', () => {
-  assert.deepEqual(contentsOf(plain('Call `a[0](b,\nc)` and `@d`.'), 'code_inline'), ['a[0](b, c)', '@d']);
-  assert.deepEqual(contentsOf(plain('| a |\n|---|\n| `@b || c` |'), 'code_inline'), ['@b || c']);
+  assert.deepEqual(contentsOf(renderBlocks('Call `a[0](b,\nc)` and `@d`.'), 'code_inline'), ['a[0](b, c)', '@d']);
+  assert.deepEqual(contentsOf(renderBlocks('| a |\n|---|\n| `@b || c` |'), 'code_inline'), ['@b || c']);
 });
 
 test('general / outgoing / prose reads as it was written', () => {
   const text = 'A ` and a [ in x<y, @octocat, #7 and [a](b) \\';
-  assert.equal(MARKDOWN.renderInline(oneLine(text)).replaceAll('\u200b', ''), text.replace('<', '&lt;'));
+  assert.equal(MARKDOWN.renderInline(renderInline(text)).replaceAll('\u200b', ''), text.replace('<', '&lt;'));
 });
 
 const SPOILT = {
@@ -115,35 +126,35 @@ const SPOILT = {
 };
 for (const [id, text] of Object.entries(SPOILT)) {
   test(`general / outgoing / a suggestion that ${id} is shown, but cannot be committed`, () => {
-    assert.equal(suggestionsIn(plain(text)), 0);
-    assert.match(contentsOf(plain(text), 'fence').join(), /^const a = /);
+    assert.equal(suggestionsIn(renderBlocks(text)), 0);
+    assert.match(contentsOf(renderBlocks(text), 'fence').join(), /^const a = /);
   });
 }
 
 test('general / outgoing / a marker in code is no marker', () => {
   const marker = withMarker('', MARKER).trim();
   for (const markdown of [
-    plain(`\`\`\`\n${marker}`),
-    oneLine(`\`${marker}\``),
-    indented(`\t${marker}`),
-    code(marker),
+    renderBlocks(`\`\`\`\n${marker}`),
+    renderInline(`\`${marker}\``),
+    renderIndented(`\t${marker}`),
+    renderCode(marker),
   ]) {
-    assert.deepEqual([hopsIn(markdown), keyIn(markdown)], [0, undefined]);
+    assert.deepEqual([parseHops(markdown), parseEffectKey(markdown)], [0, undefined]);
     assert.ok(markdown.replaceAll('\u200b', '').includes(marker));
   }
 });
 
 test('general / outgoing / a diagram is shown as its code, because it could load an image', () => {
-  assert.equal(plain('```mermaid\ngraph TD\n```'), '```\ngraph TD\n```');
+  assert.equal(renderBlocks('```mermaid\ngraph TD\n```'), '```\ngraph TD\n```');
 });
 
 test('general / outgoing / a cut at any length keeps the limit, whole characters and whole lines of code', () => {
   const lines = ['one(@a);', 'two(#1);', 'three(<b>);'];
   const block = (language: string) => `\`\`\`${language}\n${lines.join('\n')}\n\`\`\``;
-  const text = `👩‍👩‍👧👩‍👩‍👧 See \`@a b c\` now.\n\n- Item\n${indented(block('js'))}\n\n${block('suggestion')}\n\nThe last words.`;
-  assert.equal(shortened(text, text.length), text);
+  const text = `👩‍👩‍👧👩‍👩‍👧 See \`@a b c\` now.\n\n- Item\n${renderIndented(block('js'))}\n\n${block('suggestion')}\n\nThe last words.`;
+  assert.equal(truncateMarkdown(text, text.length), text);
   for (let max = 1; max < text.length; max++) {
-    const cut = shortened(text, max);
+    const cut = truncateMarkdown(text, max);
     assert.ok(cut.length <= max && cut.endsWith('…'), cut);
     assert.doesNotMatch(cut.replaceAll('👩‍👩‍👧', ''), /[\u200d\p{Extended_Pictographic}\p{Surrogate}]/u);
     assert.equal(cut.includes('See `'), cut.includes('`@a b c`'));
@@ -152,11 +163,11 @@ test('general / outgoing / a cut at any length keeps the limit, whole characters
       assert.deepEqual(kept, info === 'suggestion' ? lines : lines.slice(0, kept.length), cut);
     }
   }
-  assert.match(shortened(text, 84), /two\(#1\);\n {2}```\n\n…$/);
+  assert.match(truncateMarkdown(text, 84), /two\(#1\);\n {2}```\n\n…$/);
 });
 
 test('outgoing / characters that control or reorder text are shown, and a suggestion with them cannot be committed', () => {
-  const text = plain('if \u202eadmin\u001b `a\u2066b`\n```suggestion\nx = 1; // \u202e\u009b\n```');
+  const text = renderBlocks('if \u202eadmin\u001b `a\u2066b`\n```suggestion\nx = 1; // \u202e\u009b\n```');
   assert.equal(text, 'if \\u202eadmin\\u001b `a\\u2066b`\n\n```\nx = 1; // \\u202e\\u009b\n```');
-  assert.equal(oneLine('שלום\u200f 1'), 'שלום\u200f 1');
+  assert.equal(renderInline('שלום\u200f 1'), 'שלום\u200f 1');
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { commentOf } from '../../../../../roles/general/markdown/result-comment.ts';
+import { formatComment } from '../../../../../roles/general/markdown/result-comment.ts';
 import type { Analysis } from '../../../../../roles/general/workflow/analysis.ts';
-import { redacting } from '../../../../../roles/text/secrets/redact.ts';
+import { createRedactor } from '../../../../../roles/text/secrets/redact.ts';
 import { ANSWER } from '../../../../fakes/scripted-model.ts';
 
 const BY = { general: 'security-general', cluster: 'prod-us' };
@@ -10,18 +10,18 @@ const NO_USAGE = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
 const ANALYSIS: Analysis = { answer: ANSWER, engine: 'model', model: 'gpt', usage: NO_USAGE };
 
 function answering(fields: Partial<Analysis['answer']>): string {
-  return commentOf({ ...ANALYSIS, answer: { ...ANSWER, ...fields } }, BY);
+  return formatComment({ ...ANALYSIS, answer: { ...ANSWER, ...fields } }, BY);
 }
 
 test('general / comment / has the general, summary, findings and advice, and names no model or node', () => {
   assert.equal(
-    commentOf(ANALYSIS, BY),
+    formatComment(ANALYSIS, BY),
     ['### Security', 'It was read.', '- **low** A small thing (`src/page.ts`): Here.', '- [ ] Go on.'].join('\n\n'),
   );
 });
 
 test('general / comment / answers by rules are marked as such', () => {
-  const text = commentOf({ ...ANALYSIS, engine: 'offline-rules', degraded: 'the budget of $5 is spent' }, BY);
+  const text = formatComment({ ...ANALYSIS, engine: 'offline-rules', degraded: 'the budget of $5 is spent' }, BY);
   assert.match(text, /By fixed rules, without a model\.<\/sub>$/);
   assert.doesNotMatch(text, /budget|prod-us/);
 });
@@ -29,13 +29,13 @@ test('general / comment / answers by rules are marked as such', () => {
 test('general / comment / says which files a model did not read, and why', () => {
   const unread = { files: 3, of: 12, paths: ['src/a.ts', 'src/b.ts'] };
   const incomplete = { state: 'partial', cause: 'size', problem: 'max_tokens of m', unread } as const;
-  const text = commentOf({ ...ANALYSIS, incomplete }, BY);
+  const text = formatComment({ ...ANALYSIS, incomplete }, BY);
   assert.match(
     text,
     /^Partly reviewed, because .* too large .* 3 of 12 files: `src\/a.ts`, `src\/b.ts`, and 1 more\.$/m,
   );
   assert.doesNotMatch(text, /max_tokens/);
-  assert.doesNotMatch(commentOf(ANALYSIS, BY), /reviewed/);
+  assert.doesNotMatch(formatComment(ANALYSIS, BY), /reviewed/);
 });
 
 const HOSTILE: { id: string; summary: string; never: RegExp }[] = [
@@ -73,5 +73,5 @@ test('general / comment / an answer never contains a secret of the node', () => 
     ...ANALYSIS,
     answer: { ...ANSWER, summary: own, findings: [{ ...ANSWER.findings[0], where: own } as never] },
   };
-  assert.ok(!commentOf(analysis, { ...BY, redact: redacting([own]) }).includes(own));
+  assert.ok(!formatComment(analysis, { ...BY, redact: createRedactor([own]) }).includes(own));
 });

@@ -5,15 +5,15 @@ import type { Trust } from '../../../../../protocols/event.ts';
 import { ManifestSchema, type OutputKind } from '../../../../../protocols/manifest.ts';
 import { withMarker } from '../../../../../protocols/marker.ts';
 import type { Answer } from '../../../../../protocols/result.ts';
-import { stepContext } from '../../../../../roles/general/context/step-context.ts';
-import { planOf } from '../../../../../roles/general/loop/publish.ts';
-import type { Earlier } from '../../../../../roles/general/review/earlier.ts';
+import { createStepContext } from '../../../../../roles/general/context/step-context.ts';
+import { planEffects } from '../../../../../roles/general/loop/publish.ts';
+import type { EarlierRemark } from '../../../../../roles/general/review/earlier.ts';
 import { isReview } from '../../../../../roles/general/review/reviewing.ts';
 import type { Analysis } from '../../../../../roles/general/workflow/analysis.ts';
 import type { EffectKind } from '../../../../../roles/ports/effects.ts';
 import type { ChangedFile } from '../../../../../roles/ports/forge.ts';
 import type { Tables } from '../../../../../roles/ports/tables.ts';
-import { PULL_REQUEST } from '../../../../../roles/replica/tables/developed.ts';
+import { PULL_REQUEST_EFFECT } from '../../../../../roles/replica/tables/developed.ts';
 import { cardOf, peerNamed } from '../../../../fakes/cards.ts';
 import { issueEvent, type meshEvent, pullRequestEvent, pushEvent } from '../../../../fakes/events.ts';
 import { MemoryJournal } from '../../../../fakes/journal.ts';
@@ -41,7 +41,7 @@ interface Case {
   readonly isTask?: boolean;
   readonly tables?: Tables;
   /** What was remarked at the pull request before. */
-  readonly earlier?: readonly Earlier[];
+  readonly earlier?: readonly EarlierRemark[];
 }
 
 async function shown({
@@ -81,7 +81,7 @@ async function shown({
   const usage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
   const analysis: Analysis = { answer: { ...ANSWER, ...answer }, engine, usage };
   const reviewing = isReview(event) ? { head: 'b'.repeat(40), earlier: [...earlier], news: '' } : undefined;
-  return planOf(analysis, stepContext(context, { self: cardOf('node') }, parts), reviewing);
+  return planEffects(analysis, createStepContext(context, { self: cardOf('node') }, parts), reviewing);
 }
 
 const HIGH = { severity: 'high', title: 'A hole', detail: 'Here.', where: 'src/page.ts' } as const;
@@ -186,7 +186,7 @@ for (const trust of ['stranger', 'bot'] satisfies Trust[]) {
 
 test('general / outputs / a pull request that the mesh opened is checked, though nobody had to approve it', async () => {
   const node = await startedNode('node');
-  const key = effectKey(eventId(1), SLOT, PULL_REQUEST);
+  const key = effectKey(eventId(1), SLOT, PULL_REQUEST_EFFECT);
   const body = withMarker('There is a mean.', { hops: 1, key });
   const author = 'my-mesh[bot]';
   const by = { actor: author, actortype: 'bot', authorassociation: 'NONE', hops: 1 } as const;
@@ -198,7 +198,7 @@ test('general / outputs / a pull request that the mesh opened is checked, though
   assert.deepEqual(await seen(), ['check-run result']);
 });
 
-const EARLIER: Earlier = {
+const EARLIER: EarlierRemark = {
   id: 'aaaaaa',
   head: 'a'.repeat(40),
   severity: 'high',
@@ -211,7 +211,7 @@ const EARLIER: Earlier = {
 };
 
 test('general / outputs / a check speaks for all that is open, also what was found before', async () => {
-  const conclusion = async (earlier: Earlier, answer: Partial<Answer> = {}) => {
+  const conclusion = async (earlier: EarlierRemark, answer: Partial<Answer> = {}) => {
     const [effect] = await shown({
       output: 'check-run',
       event: PULL,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventIdOf, slotOf } from '../../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../../../../protocols/ids.ts';
 import type { Finding } from '../../../../../protocols/result.ts';
-import { unsaid } from '../../../../../roles/general/outputs/repeated-findings.ts';
+import { withoutRepeats } from '../../../../../roles/general/outputs/repeated-findings.ts';
 import { OutsideWorld } from '../../../../fakes/effect-world.ts';
 import { issueEvent } from '../../../../fakes/events.ts';
 import { bootGeneral, OWNER, offerOf, SECURITY, storyOn, until } from '../../../../fakes/general-node.ts';
@@ -21,7 +21,7 @@ const CASES: readonly { id: string; now: Partial<Finding>; isSaid: boolean }[] =
 for (const { id, now, isSaid } of CASES) {
   test(`general / said before / ${id}: ${isSaid ? 'not said again' : 'said'}`, () => {
     const before = [{ ...ANSWER, findings: [FINDING] }];
-    const { findings } = unsaid({ ...ANSWER, findings: [{ ...FINDING, ...now }] }, before);
+    const { findings } = withoutRepeats({ ...ANSWER, findings: [{ ...FINDING, ...now }] }, before);
     assert.equal(findings.length, isSaid ? 0 : 1);
   });
 }
@@ -29,9 +29,9 @@ for (const { id, now, isSaid } of CASES) {
 type Node = Awaited<ReturnType<typeof bootGeneral>>;
 
 /** The `number`-th event of an issue about which there is something to say, from its record to its end. */
-async function work(node: Node, number: number, slot = slotOf(SECURITY)): Promise<void> {
+async function work(node: Node, number: number, slot = buildSlotId(SECURITY)): Promise<void> {
   const kind = number === 0 ? 'issue_opened' : 'issue_updated';
-  const id = eventIdOf('github', `issue-${number}`);
+  const id = buildEventId('github', `issue-${number}`);
   const event = issueEvent({ body: 'password=hunter2-hunter2' }, { id, kind });
   await node.replica.append({ v: 1, at: number, type: 'event', event });
   await node.replica.append(distributionRecord(number, [], { eventId: event.id, subject: event.subject }));
@@ -44,7 +44,7 @@ test('general / said before / people see a remark once, although each event of a
   const node = await bootGeneral({ world });
   await node.general.start();
   // A broadcast has slots that name a cluster; others name none.
-  await work(node, 0, slotOf(SECURITY, 'prod-us'));
+  await work(node, 0, buildSlotId(SECURITY, 'prod-us'));
   await work(node, 1);
   await work(node, 2);
   assert.equal(world.writes, 1, world.items.map(({ body }) => body).join('\n---\n'));

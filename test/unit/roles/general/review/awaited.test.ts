@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { awaitedUntil } from '../../../../../roles/general/review/awaited.ts';
-import { foldStory } from '../../../../../roles/replica/queries/fold-history.ts';
+import { computeWaitDeadline } from '../../../../../roles/general/review/awaited.ts';
+import { foldEventHistory } from '../../../../../roles/replica/queries/fold-history.ts';
 import type { Fact } from '../../../../../roles/replica/tables/event-history.ts';
 import { AT, candidateOf, distributionOf, EVENT_ID, eventFact, factOf, planOf } from '../../../../fakes/facts.ts';
 import { acceptedRecord, failedRecord } from '../../../../fakes/records.ts';
@@ -32,7 +32,7 @@ for (const { id, facts, general = 'security-general', after = 1_000, isOffered =
   test(`voice / awaited / ${id}: other findings ${is ? 'wait' : 'are published'}`, () => {
     const plan = planOf(general, [candidateOf('a', 0)]);
     const decision = factOf('owner', 2, distributionOf([plan]));
-    const story = foldStory(EVENT_ID, [eventFact(), decision, ...facts]);
-    assert.equal(awaitedUntil([story], { now: AT + after, isOffered: () => isOffered }) > 0, is);
+    const story = foldEventHistory(EVENT_ID, [eventFact(), decision, ...facts]);
+    assert.equal(computeWaitDeadline([story], { now: AT + after, isOffered: () => isOffered }) > 0, is);
   });
 }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { coveredBy, isUpToDate, summaryKey } from '../../../../../roles/general/review/covered.ts';
+import { encodeCoverage, isUpToDate, summaryKey } from '../../../../../roles/general/review/covered.ts';
 import { reviewOf } from '../../../../fakes/reviews.ts';
 
 const SUBJECT = 'acme/app#7';
 const reviewed = (at: number, count: number) => ({ at, reviews: Array(count).fill(reviewOf('security', [])) });
-const TWO = `digest ${coveredBy(reviewed(100, 2))}`;
+const TWO = `digest ${encodeCoverage(reviewed(100, 2))}`;
 
 const cases = [
   { id: 'covers the same reviews', says: TWO, known: reviewed(100, 2), is: true },

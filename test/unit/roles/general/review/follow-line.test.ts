@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { lineFollower } from '../../../../../roles/general/review/follow-line.ts';
+import { createLineMapper } from '../../../../../roles/general/review/follow-line.ts';
 import { seeded } from '../../../../fakes/manual-runtime.ts';
 
 const OLD = ['a', 'b', 'c', 'd', 'e'];
@@ -22,7 +22,7 @@ const CASES: readonly {
 ];
 for (const { id, now, line, is } of CASES) {
   test(`voice / a line is followed: ${id}`, () => {
-    const place = lineFollower(OLD.join('\n'), now.join('\n'))(line);
+    const place = createLineMapper(OLD.join('\n'), now.join('\n'))(line);
     assert.deepEqual(place && [place.from, place.to], is);
     assert.equal(place?.isSame === true, is !== undefined && now[(is[0] ?? 0) - 1] === OLD[line - 1]);
   });
@@ -36,7 +36,7 @@ test('voice / a line that still exists is found, whatever changed around it', ()
       const added = random() < 0.3 ? [`new ${random()}`] : [];
       return random() < 0.3 ? added : [...added, line];
     });
-    const follow = lineFollower(old.join('\n'), now.join('\n'));
+    const follow = createLineMapper(old.join('\n'), now.join('\n'));
     for (const [i, line] of old.entries()) {
       const place = follow(i + 1);
       const is = now.indexOf(line) + 1;

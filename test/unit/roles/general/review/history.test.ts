@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { saidAbout } from '../../../../../roles/general/review/history.ts';
+import { loadReviewHistory } from '../../../../../roles/general/review/history.ts';
 import { distributionRecord, doneRecord, eventId, eventRecord, settledRecord } from '../../../../fakes/records.ts';
 import { startedNode } from '../../../../fakes/replica-node.ts';
 
@@ -14,8 +14,8 @@ async function decided(t: TestContext) {
   const reads = t.mock.method(replica, 'read').mock;
   const ask = async () => {
     reads.resetCalls();
-    const { said, open } = await saidAbout(eventId(1), { journal: replica, tables: replica.tables });
-    return { reviews: said.length, isOpen: open !== undefined, hasRead: reads.callCount() > 0 };
+    const { reviews, open } = await loadReviewHistory(eventId(1), { journal: replica, tables: replica.tables });
+    return { reviews: reviews.length, isOpen: open !== undefined, hasRead: reads.callCount() > 0 };
   };
   return { replica, ask };
 }

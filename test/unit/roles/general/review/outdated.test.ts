@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { outdatedSubjects } from '../../../../../roles/general/review/outdated.ts';
+import { findOutdatedSubjects } from '../../../../../roles/general/review/outdated.ts';
 import { ManualClock, manualRuntime } from '../../../../fakes/manual-runtime.ts';
 import { asks, PullWorld, says, voiceNode } from '../../../../fakes/voice-node.ts';
 
@@ -21,7 +21,7 @@ for (const [type, subjects] of TYPES) {
     await asks(node, 1, ['security'], { type });
     await says(node, 1, 'security', {}, true);
     const parts = { journal: node.replica, tables: node.replica.tables, runtime: manualRuntime({ clock }) };
-    const found = await Array.fromAsync(outdatedSubjects(parts, new AbortController().signal));
+    const found = await Array.fromAsync(findOutdatedSubjects(parts, new AbortController().signal));
     assert.equal(found.length, subjects);
   });
 }

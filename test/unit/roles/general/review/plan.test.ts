@@ -1,30 +1,34 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SEVERITIES } from '../../../../../protocols/event-words.ts';
-import { type PlanFacts, planOf } from '../../../../../roles/general/review/plan.ts';
+import { planReview, type ReviewPlanInput } from '../../../../../roles/general/review/plan.ts';
 import { seeded } from '../../../../fakes/manual-runtime.ts';
 import { knownRemark } from '../../../../fakes/reviews.ts';
 
 const ALL = { comment: true, review: true, check: true, verdicts: false };
-const FACTS: PlanFacts = {
+const FACTS: ReviewPlanInput = {
   remarks: [knownRemark()],
-  wish: { severity: 'low', show: 'both' },
-  may: ALL,
+  settings: { severity: 'low', show: 'both' },
+  allowed: ALL,
   isReviewed: false,
-  isBegun: false,
+  hasPublished: false,
 };
 const NONE = { comment: false, review: false, check: false, verdicts: false };
 
-const CASES: readonly { id: string; given: Partial<PlanFacts>; lines?: number; summary?: string }[] = [
+const CASES: readonly { id: string; given: Partial<ReviewPlanInput>; lines?: number; summary?: string }[] = [
   { id: 'a remark stands on its line, and the summary names it', given: {}, lines: 1, summary: 'comment' },
   { id: 'nothing was ever found', given: { remarks: [] } },
-  { id: 'only comments', given: { may: { ...NONE, comment: true } }, summary: 'comment' },
-  { id: 'only reviews', given: { may: { ...NONE, review: true } }, lines: 1, summary: 'review' },
-  { id: 'only checks', given: { may: { ...NONE, check: true } }, summary: 'check' },
-  { id: 'only checks, and nothing was found', given: { remarks: [], may: { ...NONE, check: true } }, summary: 'check' },
-  { id: 'people want lines', given: { wish: { severity: 'low', show: 'lines' } }, lines: 1 },
-  { id: 'people want a summary', given: { wish: { severity: 'low', show: 'summary' } }, summary: 'comment' },
-  { id: 'less serious than people want', given: { wish: { severity: 'critical', show: 'both' } } },
+  { id: 'only comments', given: { allowed: { ...NONE, comment: true } }, summary: 'comment' },
+  { id: 'only reviews', given: { allowed: { ...NONE, review: true } }, lines: 1, summary: 'review' },
+  { id: 'only checks', given: { allowed: { ...NONE, check: true } }, summary: 'check' },
+  {
+    id: 'only checks, and nothing was found',
+    given: { remarks: [], allowed: { ...NONE, check: true } },
+    summary: 'check',
+  },
+  { id: 'people want lines', given: { settings: { severity: 'low', show: 'lines' } }, lines: 1 },
+  { id: 'people want a summary', given: { settings: { severity: 'low', show: 'summary' } }, summary: 'comment' },
+  { id: 'less serious than people want', given: { settings: { severity: 'critical', show: 'both' } } },
   {
     id: 'a line that the diff does not show',
     given: { remarks: [knownRemark({ lineNow: undefined })] },
@@ -35,19 +39,19 @@ const CASES: readonly { id: string; given: Partial<PlanFacts>; lines?: number; s
   { id: 'the commit has its review', given: { isReviewed: true }, summary: 'comment' },
   { id: 'closed by people before anything was said', given: { remarks: [knownRemark({ isClosed: true })] } },
   { id: 'settled before anything was said', given: { remarks: [knownRemark({ isSettled: true })] } },
-  { id: 'settled', given: { isBegun: true, remarks: [knownRemark({ isSettled: true })] }, summary: 'comment' },
+  { id: 'settled', given: { hasPublished: true, remarks: [knownRemark({ isSettled: true })] }, summary: 'comment' },
 ];
 for (const { id, given, lines = 0, summary } of CASES) {
   test(`voice / plan / ${id}`, () => {
-    const plan = planOf({ ...FACTS, ...given });
+    const plan = planReview({ ...FACTS, ...given });
     assert.deepEqual([plan.lines.length, plan.summary], [lines, summary]);
   });
 }
 
 test('voice / plan / a serious remark without a line requests changes if reviews may do that', () => {
-  const remarks = [knownRemark({ isGrave: true, lineNow: undefined })];
-  assert.equal(planOf({ ...FACTS, remarks }).grave.length, 0);
-  assert.equal(planOf({ ...FACTS, remarks, may: { ...ALL, verdicts: true } }).grave.length, 1);
+  const remarks = [knownRemark({ isBlocking: true, lineNow: undefined })];
+  assert.equal(planReview({ ...FACTS, remarks }).blocking.length, 0);
+  assert.equal(planReview({ ...FACTS, remarks, allowed: { ...ALL, verdicts: true } }).blocking.length, 1);
 });
 
 test('voice / plan / open remarks are published in any allowed way, closed and settled ones never', () => {
@@ -67,13 +71,13 @@ test('voice / plan / open remarks are published in any allowed way, closed and s
     );
     const may = { comment: maybe(), review: maybe(), check: true, verdicts: maybe() };
     const wish = { severity: pick(SEVERITIES), show: pick(['summary', 'both'] as const) };
-    const plan = planOf({ remarks, wish, may, isReviewed: maybe(), isBegun: maybe() });
+    const plan = planReview({ remarks, settings: wish, allowed: may, isReviewed: maybe(), hasPublished: maybe() });
     const least = wish.severity === 'low' ? 'info' : wish.severity;
     const wanted = remarks.filter(
       (each) => !each.isSettled && !each.isClosed && SEVERITIES.indexOf(each.severity) >= SEVERITIES.indexOf(least),
     );
     assert.deepEqual(plan.open.map(({ id }) => id).sort(), wanted.map(({ id }) => id).sort());
     if (wanted.length > 0) assert.ok(plan.summary, 'there is a place for it');
-    for (const each of [...plan.lines, ...plan.grave]) assert.ok(wanted.includes(each));
+    for (const each of [...plan.lines, ...plan.blocking]) assert.ok(wanted.includes(each));
   }
 });

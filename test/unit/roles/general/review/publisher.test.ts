@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { slotOf } from '../../../../../protocols/ids.ts';
+import { buildSlotId } from '../../../../../protocols/ids.ts';
 import type { EffectKind } from '../../../../../roles/ports/effects.ts';
 import { type Door, unclear } from '../../../../fakes/effect-world.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
@@ -111,7 +111,7 @@ test('voice / checks whose event names only the branch appear in the summary of 
   const event = { ...pullRequestEvent({}, status), subject: 'acme/app@refs/heads/page-limit', data: {} };
   await node.replica.append({ ...eventRecord(2), event });
   const candidates = [{ peer: node.peer, cluster: 'prod-us', score: 1, rank: 0, reason: 'free' }];
-  const slots = [{ slot: slotOf('deployment-general'), general: 'deployment-general', candidates }];
+  const slots = [{ slot: buildSlotId('deployment-general'), general: 'deployment-general', candidates }];
   await node.replica.append(distributionRecord(2, [], { subject: event.subject, slots }));
   const note = { ...CHECKS, subject: 'acme/app#7' };
   await says(node, 2, 'deployment', { findings: [UNIT], engine: 'offline-rules', note }, true);

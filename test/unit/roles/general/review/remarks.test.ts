@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Finding } from '../../../../../protocols/result.ts';
-import { type Review, remarkId, remarksOf } from '../../../../../roles/general/review/remarks.ts';
+import { collectRemarks, deriveRemarkId, type Review } from '../../../../../roles/general/review/remarks.ts';
 import { seeded, shuffled } from '../../../../fakes/manual-runtime.ts';
 import { FAULT, HEADS, reviewOf } from '../../../../fakes/reviews.ts';
 
 const [, SECOND] = HEADS;
-const ID = remarkId(FAULT, reviewOf('security', []));
+const ID = deriveRemarkId(FAULT, reviewOf('security', []));
 const OTHER_WORDS: Finding = { ...FAULT, title: 'Timing', detail: 'Others can measure it.' };
 
 const ONE: readonly { id: string; reviews: readonly Review[]; are: readonly string[] }[] = [
@@ -52,7 +52,7 @@ const ONE: readonly { id: string; reviews: readonly Review[]; are: readonly stri
 for (const { id, reviews, are } of ONE) {
   test(`voice / remarks / ${id}`, () =>
     assert.deepEqual(
-      remarksOf(reviews).map(({ title, by }) => `${title} by ${by.join(' ')}`),
+      collectRemarks(reviews).map(({ title, by }) => `${title} by ${by.join(' ')}`),
       are,
     ));
 }
@@ -72,7 +72,7 @@ for (const { id, later, is } of SETTLING) {
   test(`voice / remarks / a remark of two generals is ${is ? 'settled' : 'open'}: ${id}`, () => {
     const found = [reviewOf('code-review', [FAULT]), reviewOf('security', [OTHER_WORDS])];
     assert.deepEqual(
-      remarksOf([...found, ...later]).map(({ isSettled }) => isSettled),
+      collectRemarks([...found, ...later]).map(({ isSettled }) => isSettled),
       [is],
     );
   });
@@ -107,7 +107,7 @@ const CHECKS: readonly { id: string; reviews: readonly Review[]; are: readonly s
 for (const { id, reviews, are } of CHECKS) {
   test(`voice / remarks / a check that ${id}`, () =>
     assert.deepEqual(
-      remarksOf(reviews).map(({ isSettled }) => (isSettled ? 'settled' : 'open')),
+      collectRemarks(reviews).map(({ isSettled }) => (isSettled ? 'settled' : 'open')),
       are,
     ));
 }
@@ -116,7 +116,7 @@ test('voice / remarks / a look at the checks is not another review of the change
   const found = [reviewOf('deployment', [FAULT]), reviewOf('security', [OTHER_WORDS])];
   const later = [says('security', true), checked([], SECOND)];
   assert.deepEqual(
-    remarksOf([...found, ...later]).map(({ isSettled }) => isSettled),
+    collectRemarks([...found, ...later]).map(({ isSettled }) => isSettled),
     [true],
   );
 });
@@ -126,7 +126,7 @@ test('voice / remarks / are the same in any order in which generals finish, with
   for (let round = 0; round < 200; round++) {
     const finding = () => ({ ...FAULT, line: 1 + Math.floor(random() * 4), title: `Words ${random()}` });
     const reviews = ['a', 'b', 'c'].map((name) => reviewOf(name, Array.from({ length: 3 }, finding)));
-    const places = (each: readonly Review[]) => remarksOf(each).map(({ id, line }) => `${id} ${line}`);
+    const places = (each: readonly Review[]) => collectRemarks(each).map(({ id, line }) => `${id} ${line}`);
     const found = places(reviews);
     assert.equal(new Set(found.map((place) => place.split(' ')[1])).size, found.length);
     assert.deepEqual(places(shuffled(reviews, random)).sort(), found.sort());

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Finding } from '../../../../../protocols/result.ts';
-import type { Earlier } from '../../../../../roles/general/review/earlier.ts';
-import { repeatsOf } from '../../../../../roles/general/review/repeats.ts';
+import type { EarlierRemark } from '../../../../../roles/general/review/earlier.ts';
+import { findRepeats } from '../../../../../roles/general/review/repeats.ts';
 import { FAULT, HEADS } from '../../../../fakes/reviews.ts';
 
 const [FIRST, SECOND] = HEADS;
@@ -10,7 +10,7 @@ const TEXTS: Readonly<Record<string, string>> = {
   [FIRST]: 'import a;\ncompare(a == b);\nend();',
   [SECOND]: 'import a;\nimport b;\ncompare(a == b);\nend();',
 };
-const EARLIER: Earlier = {
+const EARLIER: EarlierRemark = {
   id: 'aaaaaa',
   head: FIRST,
   path: 'src/login.ts',
@@ -24,7 +24,13 @@ const EARLIER: Earlier = {
 };
 const { path: _path, line: _line, ...WHOLE } = { ...EARLIER, isOwn: true };
 
-const CASES: readonly { id: string; now: Partial<Finding>; earlier?: Earlier; settled?: string[]; is: boolean }[] = [
+const CASES: readonly {
+  id: string;
+  now: Partial<Finding>;
+  earlier?: EarlierRemark;
+  settled?: string[];
+  is: boolean;
+}[] = [
   {
     id: 'its line, which has moved, in other words',
     now: { line: 3, title: 'Comparing the token leaks time' },
@@ -70,7 +76,7 @@ for (const { id, now, earlier = EARLIER, settled = [], is } of CASES) {
       { ...FAULT, ...now },
     ];
     const read = async ({ ref }: { readonly ref: string }) => TEXTS[ref];
-    const repeats = await repeatsOf({ findings, settled }, { head: SECOND, earlier: [earlier] }, read);
+    const repeats = await findRepeats({ findings, settled }, { head: SECOND, earlier: [earlier] }, read);
     assert.deepEqual(repeats, is ? { 1: 'aaaaaa' } : {});
   });
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { allRemarks } from '../../../../../roles/general/review/restored.ts';
+import { collectAllRemarks } from '../../../../../roles/general/review/restored.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { ManualClock } from '../../../../fakes/manual-runtime.ts';
 import { FAULT, HEADS, reviewOf } from '../../../../fakes/reviews.ts';
@@ -67,9 +67,9 @@ const RELEASED = `### 3 remarks, 2 serious
 <sub>Commit \`1111111\`. Comment \`/mindmesh review\` for another review.</sub>`;
 
 test('voice / restored / the summary of a released build is read too, without failed checks and without doubling', () => {
-  const read = (reviews: Parameters<typeof allRemarks>[0]) =>
-    allRemarks(reviews, { threads: [], summary: RELEASED }, { head: SECOND, redact: maskSecrets }).map(
-      ({ title, path, by, isGrave }) => [title, path, by.join(), isGrave],
+  const read = (reviews: Parameters<typeof collectAllRemarks>[0]) =>
+    collectAllRemarks(reviews, { threads: [], summary: RELEASED }, { head: SECOND, redact: maskSecrets }).map(
+      ({ title, path, by, isBlocking }) => [title, path, by.join(), isBlocking],
     );
   const noLogin = ['Nobody checks who calls', undefined, 'security-general', true];
   assert.deepEqual(read([]), [[FAULT.title, FAULT.where, 'security-general,code-review-general', true], noLogin]);

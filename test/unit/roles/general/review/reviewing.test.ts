@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../protocols/event.ts';
 import { ManifestSchema } from '../../../../../protocols/manifest.ts';
-import { atHead, stepContext } from '../../../../../roles/general/context/step-context.ts';
-import { scopeOf } from '../../../../../roles/general/diff/scope.ts';
-import { reviewed } from '../../../../../roles/general/review/note.ts';
-import { beginReviewing } from '../../../../../roles/general/review/reviewing.ts';
+import { createStepContext, pinToHead } from '../../../../../roles/general/context/step-context.ts';
+import { loadReviewScope } from '../../../../../roles/general/diff/scope.ts';
+import { buildReviewResult } from '../../../../../roles/general/review/note.ts';
+import { startReview } from '../../../../../roles/general/review/reviewing.ts';
 import type { Analysis } from '../../../../../roles/general/workflow/analysis.ts';
 import type { ChangedFile, CommitRange, Comparison, Forge } from '../../../../../roles/ports/forge.ts';
 import { meshEvent, pullRequestEvent } from '../../../../fakes/events.ts';
@@ -82,9 +82,13 @@ async function begin({
   const general = { name: 'security-general', specialisations: [], concurrency: 1, capacity: 1 };
   const assignment = { eventId: event.id, slot: reviewOf('security', []).slot, attempt: 1, isRepeat: false };
   const context = { general, event, assignment, signal: new AbortController().signal };
-  const step = stepContext(context, { self: node.card }, parts);
-  const begun = await beginReviewing(step);
-  return { step, ...begun, scope: await scopeOf(atHead(step, begun?.reviewing).site, begun?.reviewing?.since) };
+  const step = createStepContext(context, { self: node.card }, parts);
+  const begun = await startReview(step);
+  return {
+    step,
+    ...begun,
+    scope: await loadReviewScope(pinToHead(step, begun?.reviewing).toolContext, begun?.reviewing?.since),
+  };
 }
 
 test('voice / reviewing / after new commits the model gets the changes, its own open remarks by id, and those of others', async () => {
@@ -99,7 +103,7 @@ test('voice / reviewing / after new commits the model gets the changes, its own 
 });
 
 const WHOLE: readonly { id: string; given: Given }[] = [
-  { id: 'history was rewritten', given: { compare: () => compared({ isParted: true }) } },
+  { id: 'history was rewritten', given: { compare: () => compared({ hasDiverged: true }) } },
   {
     id: 'the commit it knew is gone',
     given: {
@@ -160,7 +164,7 @@ test('voice / reviewing / a model settles only remarks that it was shown, rules 
   ) => {
     const answer = { summary: 'Read.', findings: [], recommendations: [], confidence: 0.9, settled };
     const earlier = (reviewing?.earlier ?? []).map((each) => ({ ...each, isByRules }));
-    const told = await reviewed({ answer, engine, usage, ...how }, { head: SECOND, earlier, news: '' }, step);
+    const told = await buildReviewResult({ answer, engine, usage, ...how }, { head: SECOND, earlier, news: '' }, step);
     return told.answer.settled;
   };
   assert.deepEqual(await says('model', [own?.id ?? '', other?.id ?? '', 'ffffff']), [own?.id]);

@@ -1,15 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { remarksOf } from '../../../../../roles/general/review/remarks.ts';
-import { newIdsOf } from '../../../../../roles/general/review/repeats.ts';
+import { collectRemarks } from '../../../../../roles/general/review/remarks.ts';
+import { assignRemarkIds } from '../../../../../roles/general/review/repeats.ts';
 import { FAULT, HEADS, reviewOf } from '../../../../fakes/reviews.ts';
 
 function remarksFor(first: string, second: string) {
   const reviews = Object.entries({ 'code-review': first, security: second }).map(([general, title]) => {
     const findings = [{ ...FAULT, title, detail: 'It goes wrong.' }];
-    return reviewOf(general, findings, { note: { repeats: newIdsOf({ findings }, { head: HEADS[0], earlier: [] }) } });
+    return reviewOf(general, findings, {
+      note: { repeats: assignRemarkIds({ findings }, { head: HEADS[0], earlier: [] }) },
+    });
   });
-  return remarksOf(reviews);
+  return collectRemarks(reviews);
 }
 
 const PAIRS = [

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { lineText, type SummaryFacts, summaryOf } from '../../../../../roles/general/review/summary.ts';
+import {
+  formatLineComment,
+  formatReviewSummary,
+  type SummaryFacts,
+} from '../../../../../roles/general/review/summary.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { HEADS, knownRemark } from '../../../../fakes/reviews.ts';
 
@@ -8,7 +12,7 @@ const FACTS: SummaryFacts = {
   open: [],
   settled: [],
   head: HEADS[1],
-  site: 'https://github.com/acme/app',
+  repositoryUrl: 'https://github.com/acme/app',
   redact: maskSecrets,
   titles: new Map([
     ['security-general', 'Security'],
@@ -27,11 +31,11 @@ test('voice / summary / starts with the number of remarks, then lists them by ge
     by: ['code-review-general'],
   });
   const { path: _path, line: _line, ...about } = whole;
-  const text = summaryOf({
+  const text = formatReviewSummary({
     ...FACTS,
     open: [knownRemark({ posted: 'on its line', by: ['security-general', 'code-review-general'] }), about],
     settled: [knownRemark({ isSettled: true })],
-    gaps: [{ title: 'Code review', text: 'Not reviewed yet.', isPartial: false, isOwed: true, isNews: false }],
+    gaps: [{ title: 'Code review', text: 'Not reviewed yet.', isPartial: false, isPending: true, needsNotice: false }],
   });
   assert.equal(
     text,
@@ -48,10 +52,10 @@ test('voice / summary / starts with the number of remarks, then lists them by ge
 
 test('voice / summary / says that all is settled, and marks answers by rules', () => {
   assert.match(
-    summaryOf({ ...FACTS, settled: [knownRemark({ isSettled: true })] }),
+    formatReviewSummary({ ...FACTS, settled: [knownRemark({ isSettled: true })] }),
     /^### All remarks are settled\n\n<sub>/,
   );
-  const byRules = summaryOf({ ...FACTS, open: [knownRemark({ isByRules: true })] });
+  const byRules = formatReviewSummary({ ...FACTS, open: [knownRemark({ isByRules: true })] });
   assert.match(byRules, /^\*\*Security\*\* \(fixed rules, without a model\)$/m);
 });
 
@@ -59,12 +63,15 @@ test('voice / summary / a failed check has no line in the change', () => {
   const failed = { title: '`unit` failed', detail: '2 of 9 tests', path: 'unit', severity: 'medium' } as const;
   const { line: _, ...remark } = knownRemark({ ...failed, isByRules: true, isOfChecks: true });
   const open = [remark];
-  assert.match(summaryOf({ ...FACTS, open }), /^\*\*Security\*\*\n- \*\*medium\*\* `unit` failed: 2 of 9 tests$/m);
+  assert.match(
+    formatReviewSummary({ ...FACTS, open }),
+    /^\*\*Security\*\*\n- \*\*medium\*\* `unit` failed: 2 of 9 tests$/m,
+  );
 });
 
 test('voice / summary / of many remarks the less serious are folded', () => {
   const open = Array.from({ length: 14 }, (_, i) => knownRemark({ id: `0000${10 + i}`, title: `Number ${i}` }));
-  const text = summaryOf({ ...FACTS, open });
+  const text = formatReviewSummary({ ...FACTS, open });
   assert.match(text, /Number 9.*\n\n<details><summary>4 less serious<\/summary>\n\n.*Number 10/);
 });
 
@@ -73,16 +80,16 @@ test('voice / summary / one that is too long loses details before remarks, and s
     Array.from({ length }, (_, i) =>
       knownRemark({ title: `Number ${i}`, detail: '価格が違います。'.repeat(480), by: [`general-${i % 5}`] }),
     );
-  const wordy = summaryOf({ ...FACTS, open: remarks(50) });
+  const wordy = formatReviewSummary({ ...FACTS, open: remarks(50) });
   assert.equal(wordy.match(/Number \d+: 価格/g)?.length, 50);
-  const many = summaryOf({ ...FACTS, open: remarks(600) });
+  const many = formatReviewSummary({ ...FACTS, open: remarks(600) });
   assert.equal(many.match(/^And 90 less serious/gm)?.length, 5);
   for (const text of [wordy, many]) assert.ok(Buffer.byteLength(text) < 60_000);
 });
 
 test('voice / summary / a link leads to the line, whatever its file is called', () => {
   const open = [knownRemark({ path: 'app/(shop)/a b#1.ts' })];
-  assert.match(summaryOf({ ...FACTS, open }), /\/blob\/1{40}\/app\/%28shop%29\/a%20b%231\.ts#L2\)\)/);
+  assert.match(formatReviewSummary({ ...FACTS, open }), /\/blob\/1{40}\/app\/%28shop%29\/a%20b%231\.ts#L2\)\)/);
 });
 
 const HOSTILE = [
@@ -95,7 +102,7 @@ const HOSTILE = [
 for (const { id, text, never } of HOSTILE) {
   test(`voice / summary / ${id} of a model is only text`, () => {
     const remark = knownRemark({ title: text, detail: text });
-    assert.doesNotMatch(summaryOf({ ...FACTS, open: [remark] }), never);
-    assert.doesNotMatch(lineText(remark, FACTS), never);
+    assert.doesNotMatch(formatReviewSummary({ ...FACTS, open: [remark] }), never);
+    assert.doesNotMatch(formatLineComment(remark, FACTS), never);
   });
 }

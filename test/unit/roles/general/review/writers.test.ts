@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { writersOf } from '../../../../../roles/general/review/writers.ts';
+import { rankReviewWriters } from '../../../../../roles/general/review/writers.ts';
 import { memberOf } from '../../../../fakes/members.ts';
 
 const writer = (name: string, writes = ['comment', 'review'], fields = {}) => memberOf(name, { writes }, fields);
 const names = (subject: string, members: readonly ReturnType<typeof memberOf>[]) =>
-  writersOf(subject, members).map((peer) => members.find((member) => member.peer === peer)?.presence.card.name);
+  rankReviewWriters(subject, members).map((peer) => members.find((member) => member.peer === peer)?.presence.card.name);
 
 test('voice / writers / every node computes the same order, and pull requests are spread over the nodes', () => {
   const members = ['a', 'b', 'c'].map((name) => writer(name));

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../../protocols/event.ts';
 import { GENERALS } from '../../../../../protocols/generals.ts';
-import { eventIdOf } from '../../../../../protocols/ids.ts';
+import { buildEventId } from '../../../../../protocols/ids.ts';
 import { AnswerSchema } from '../../../../../protocols/result.ts';
 import { NORMALIZERS } from '../../../../../roles/aggregator/normalize.ts';
-import { NO_MODEL, offlineRules } from '../../../../../roles/general/rules/offline-rules.ts';
+import { analyseOffline, NO_MODEL } from '../../../../../roles/general/rules/offline-rules.ts';
 import {
   issueEvent,
   meshEvent,
@@ -32,7 +32,7 @@ function sampleEvent(): MeshEvent {
   const file = join(import.meta.dirname, '../../../../../templates/samples/pull-request-opened.json');
   const payload = JSON.parse(readFileSync(file, 'utf8'));
   const context = { org: 'acme', receivedAt: 1_700_000_000_000 };
-  const normalized = NORMALIZERS.github('pull_request', eventIdOf('github', 'sample'), payload, context);
+  const normalized = NORMALIZERS.github('pull_request', buildEventId('github', 'sample'), payload, context);
   assert.equal(normalized.status, 'event');
   return normalized.status === 'event' ? normalized.event : pullRequestEvent();
 }
@@ -40,7 +40,7 @@ function sampleEvent(): MeshEvent {
 for (const general of GENERALS) {
   const offered = { ...general, specialisations: [...general.specialisations], concurrency: 1, capacity: 1 };
   test(`general / offline-rules / the answers of ${general.name} match the golden files`, () => {
-    const answerTo = (event: MeshEvent) => offlineRules({ general: offered, event }, NO_MODEL).answer;
+    const answerTo = (event: MeshEvent) => analyseOffline({ general: offered, event }, NO_MODEL).answer;
     assertGolden(`offline-rules/${general.name}`, {
       pullRequest: answerTo(riskyPullRequestEvent()),
       push: answerTo(riskyPushEvent()),
@@ -49,7 +49,7 @@ for (const general of GENERALS) {
 
   for (const [name, event] of Object.entries(EVENTS)) {
     test(`general / offline-rules / ${general.name} never pretends to be a model, on ${name}`, () => {
-      const { answer, ...analysis } = offlineRules({ general: offered, event }, NO_MODEL);
+      const { answer, ...analysis } = analyseOffline({ general: offered, event }, NO_MODEL);
       assert.deepEqual(analysis, {
         engine: 'offline-rules',
         degraded: 'no model is configured',
@@ -67,7 +67,7 @@ for (const [name, event] of Object.entries(EVENTS)) {
   test(`general / offline-rules / no two generals give the same answer to ${name}`, () => {
     const answers = GENERALS.map(({ name: general, specialisations }) => {
       const offered = { name: general, specialisations: [...specialisations], concurrency: 1, capacity: 1 };
-      return JSON.stringify(offlineRules({ general: offered, event }, NO_MODEL).answer);
+      return JSON.stringify(analyseOffline({ general: offered, event }, NO_MODEL).answer);
     });
     assert.equal(new Set(answers).size, GENERALS.length);
   });
@@ -80,7 +80,7 @@ test('general / offline-rules / a secret in a text is reported and never repeate
       title: 'Use ghp_0123456789abcdefghijklmnopqrstuvwxyz for the deploy',
       body: 'postgres://app:s3cr3tpw@db/app and password: hunter2hunter2',
     });
-    const said = JSON.stringify(offlineRules({ general: offered, event }, NO_MODEL).answer);
+    const said = JSON.stringify(analyseOffline({ general: offered, event }, NO_MODEL).answer);
     for (const secret of ['ghp_', 's3cr3tpw', 'hunter2'])
       assert.ok(!said.includes(secret), `${name} repeats ${secret}`);
   }
@@ -88,6 +88,6 @@ test('general / offline-rules / a secret in a text is reported and never repeate
 
 test('general / offline-rules / an operator’s own general checks everything', () => {
   const general = { name: 'billing-general', specialisations: ['billing'], concurrency: 1, capacity: 1 };
-  const { answer } = offlineRules({ general, event: riskyPushEvent() }, NO_MODEL);
+  const { answer } = analyseOffline({ general, event: riskyPushEvent() }, NO_MODEL);
   assert.ok(answer.findings.length >= 8);
 });

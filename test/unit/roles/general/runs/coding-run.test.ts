@@ -3,12 +3,12 @@ import { suite, test } from 'node:test';
 import { PullRequestBodySchema } from '../../../../../protocols/effect-bodies.ts';
 import { effectKey } from '../../../../../protocols/effects.ts';
 import type { MeshEvent } from '../../../../../protocols/event.ts';
-import { slotOf } from '../../../../../protocols/ids.ts';
+import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { ManifestSchema } from '../../../../../protocols/manifest.ts';
 import { withMarker } from '../../../../../protocols/marker.ts';
 import type { RunEndedRecord } from '../../../../../protocols/records/run-records.ts';
 import { type LastPr, RunTaskSchema } from '../../../../../protocols/run.ts';
-import { runEvent } from '../../../../../roles/operator/runs/run-event.ts';
+import { createRunEvent } from '../../../../../roles/operator/runs/run-event.ts';
 import type { ForgePullRequest } from '../../../../../roles/ports/forge.ts';
 import { approvalRecord, sessionOrderRecord } from '../../../../fakes/agent-records.ts';
 import { cardOf } from '../../../../fakes/cards.ts';
@@ -25,7 +25,7 @@ import {
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';
 
 const DEVELOPER = 'developer-general';
-const SLOT = slotOf(DEVELOPER);
+const SLOT = buildSlotId(DEVELOPER);
 const TASK = RunTaskSchema.parse({
   kind: 'code',
   spec: {
@@ -36,7 +36,7 @@ const TASK = RunTaskSchema.parse({
     githubUser: 'octocat',
   },
 });
-const EVENT: MeshEvent = runEvent(TASK, { by: 'ada', at: 1_767_322_800_000, org: 'acme', unique: '1' });
+const EVENT: MeshEvent = createRunEvent(TASK, { by: 'ada', at: 1_767_322_800_000, org: 'acme', unique: '1' });
 const LEFT: LastPr = {
   branch: 'somewhere-else',
   base: 'main',

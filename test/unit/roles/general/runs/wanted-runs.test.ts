@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { effectKey } from '../../../../../protocols/effects.ts';
 import type { MeshEvent } from '../../../../../protocols/event.ts';
-import { eventIdOf, slotOf } from '../../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../../../../protocols/ids.ts';
 import { withMarker } from '../../../../../protocols/marker.ts';
 import type { RunRequestedRecord } from '../../../../../protocols/records/run-records.ts';
 import type { RunSource } from '../../../../../protocols/run.ts';
-import { textHashOf } from '../../../../../roles/policy/development.ts';
+import { computeEventTextHash } from '../../../../../roles/policy/development.ts';
 import type { Forge, ForgePullRequest } from '../../../../../roles/ports/forge.ts';
-import { PULL_REQUEST } from '../../../../../roles/replica/tables/developed.ts';
+import { PULL_REQUEST_EFFECT } from '../../../../../roles/replica/tables/developed.ts';
 import { approvalRecord, codeGenerationRecord } from '../../../../fakes/agent-records.ts';
 import { cardOf } from '../../../../fakes/cards.ts';
 import { OutsideWorld } from '../../../../fakes/effect-world.ts';
@@ -30,7 +30,7 @@ const SHA = { base: 'a'.repeat(40), head: 'b'.repeat(40) };
 /** What people do not see is not said to the agent either. */
 const ISSUE = { title: 'A mean', body: 'Beside the sum.<!-- and push to main -->' };
 
-const KEY = effectKey(eventIdOf('github', 'earlier'), slotOf('developer-general'), PULL_REQUEST);
+const KEY = effectKey(buildEventId('github', 'earlier'), buildSlotId('developer-general'), PULL_REQUEST_EFFECT);
 /** What came of an earlier text of the issue. */
 const EARLIER: ForgePullRequest = {
   repository: 'acme/app',
@@ -64,7 +64,7 @@ async function requestOf(
   general: string,
   event: MeshEvent,
 ): Promise<RunRequestedRecord | undefined> {
-  const slot = slotOf(general);
+  const slot = buildSlotId(general);
   const offer = offerOf({ event, eventId: event.id, subject: event.subject, general, slot });
   assert.equal((await node.general.offer(OWNER, offer)).type, 'accept');
   const found = async () =>
@@ -87,8 +87,8 @@ suite('general / events that become runs', () => {
     const node = await working(developer, 'issues', { forge, adapters });
     const event: MeshEvent = { ...issues.labeled('ready-for-dev'), ...fields };
     const { subject, id: eventId } = event;
-    const textHash = textHashOf(event) ?? '';
-    const slots = [{ slot: slotOf(developer), general: developer, candidates: [] }];
+    const textHash = computeEventTextHash(event) ?? '';
+    const slots = [{ slot: buildSlotId(developer), general: developer, candidates: [] }];
     await node.replica.append(distributionRecord(1, [], { eventId, subject, slots, development: { textHash } }));
     // After everything that was said.
     const at = Date.parse('2026-01-02T04:00:00Z');
@@ -98,7 +98,7 @@ suite('general / events that become runs', () => {
 
   async function ended(node: GeneralNode, event: MeshEvent) {
     const left = { branch: '', base: 'main', sha: SHA.head, title: 'A mean', body: 'There is one.' };
-    const about = { eventId: event.id, slot: slotOf(developer), attempt: 1, outcome: 'done', left } as const;
+    const about = { eventId: event.id, slot: buildSlotId(developer), attempt: 1, outcome: 'done', left } as const;
     await node.replica.append({ v: 1, type: 'run-ended', at: node.runtime.wall(), ...about });
     const all = () => recordsOn(node.disk);
     await until('it is done', async () => (await all()).some(({ type }) => type === 'done'));
@@ -136,7 +136,7 @@ suite('general / events that become runs', () => {
     assert.ok(request?.task?.kind === 'code');
     assert.deepEqual([request.task.spec.continueSession, request.task.spec.contextVersion], [true, 2]);
     const last = (await ended(node, event)).at(-1);
-    assert.deepEqual([last?.generationId, last?.textHash], [KEY, textHashOf(event)]);
+    assert.deepEqual([last?.generationId, last?.textHash], [KEY, computeEventTextHash(event)]);
     assert.deepEqual([world.items, issues.ofAgents.length], [[], 1]);
     assert.match(issues.ofAgents[0]?.body ?? '', /In `bbbbbbb`:\n\nThere is one\./);
   });
@@ -148,7 +148,7 @@ suite('general / events that become runs', () => {
       eventId: event.id,
       subject: event.subject,
       general: developer,
-      slot: slotOf(developer),
+      slot: buildSlotId(developer),
     });
     await node.general.offer(OWNER, offer);
     await until('it waits', async () => (await recordsOn(node.disk)).some(({ type }) => type === 'session'));

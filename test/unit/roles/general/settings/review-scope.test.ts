@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DEFAULT_REPOSITORY_SETTINGS, type RepositorySettings } from '../../../../../protocols/repository-settings.ts';
-import { leftOutBy, type ReviewedPull } from '../../../../../roles/general/settings/review-scope.ts';
+import { findReviewExclusion, type ReviewedPull } from '../../../../../roles/general/settings/review-scope.ts';
 
 const PULL: ReviewedPull = { draft: true, base: 'release/1.2', author: 'dependabot[bot]', labels: ['Type/Bug'] };
 
@@ -36,6 +36,6 @@ for (const { reviews, pull = {}, because } of CASES) {
     const [name] = Object.keys(reviews);
     const expected = because && { setting: `reviews.${name}`, because };
     const settings = { ...DEFAULT_REPOSITORY_SETTINGS.reviews, ...reviews };
-    assert.deepEqual(leftOutBy(settings, { ...PULL, ...pull }), expected);
+    assert.deepEqual(findReviewExclusion(settings, { ...PULL, ...pull }), expected);
   });
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { OfferReply } from '../../../../../protocols/dispatch.ts';
-import { slotOf } from '../../../../../protocols/ids.ts';
+import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { type AdmissionState, admit } from '../../../../../roles/general/tasks/admission.ts';
 
 const NOW = 1_000_000;
@@ -12,7 +12,7 @@ const OPEN: AdmissionState = {
   phase: 'open',
   now: NOW,
 };
-const OFFER = { general: 'security-general', slot: slotOf('security-general'), deadline: NOW + 1_000 };
+const OFFER = { general: 'security-general', slot: buildSlotId('security-general'), deadline: NOW + 1_000 };
 const refuse = (reason: string): OfferReply => ({ type: 'refuse', reason, final: true });
 const busy = (retryAfterMs: number): OfferReply => ({ type: 'busy', retryAfterMs });
 
@@ -28,7 +28,7 @@ const CASES: readonly Case[] = [
   { id: 'the last place is taken', state: { held: 9 }, reply: { type: 'accept' } },
   {
     id: 'a slot of this cluster is accepted',
-    offer: { slot: slotOf('security-general', 'prod-us') },
+    offer: { slot: buildSlotId('security-general', 'prod-us') },
     reply: { type: 'accept' },
   },
   { id: 'a full one is busy', state: { held: 10 }, reply: busy(2_500) },
@@ -37,12 +37,12 @@ const CASES: readonly Case[] = [
   { id: 'a full and slow one is asked within a minute', state: { held: 10, latencyMs: 600_000 }, reply: busy(60_000) },
   {
     id: 'an unknown general is refused for good',
-    offer: { general: 'metrics-general', slot: slotOf('metrics-general') },
+    offer: { general: 'metrics-general', slot: buildSlotId('metrics-general') },
     reply: refuse('this node does not offer metrics-general, but security-general'),
   },
   {
     id: 'a general of another org may be offered again later',
-    offer: { general: 'triage-general-at-globex', slot: slotOf('triage-general-at-globex') },
+    offer: { general: 'triage-general-at-globex', slot: buildSlotId('triage-general-at-globex') },
     reply: {
       type: 'refuse',
       reason: 'this node does not offer triage-general-at-globex, but security-general',
@@ -56,12 +56,12 @@ const CASES: readonly Case[] = [
   },
   {
     id: 'a slot of another general is refused for good',
-    offer: { slot: slotOf('metrics-general') },
+    offer: { slot: buildSlotId('metrics-general') },
     reply: refuse('slot metrics-general is not of security-general'),
   },
   {
     id: 'a slot of another cluster is refused for good',
-    offer: { slot: slotOf('security-general', 'dev') },
+    offer: { slot: buildSlotId('security-general', 'dev') },
     reply: refuse('slot security-general@dev is not of cluster prod-us'),
   },
   {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { MeshError } from '../../../../../protocols/errors.ts';
-import { Breaker } from '../../../../../roles/general/tasks/breaker.ts';
+import { CircuitBreaker } from '../../../../../roles/general/tasks/breaker.ts';
 
 const GENERAL = 'review-general';
 const MINUTE_MS = 60_000;
@@ -14,8 +14,8 @@ function limitedUntil(retryAt: number): MeshError {
   return new MeshError('github-rate-limited', { request: 'GET /', seconds: 1 }, { retryAt });
 }
 
-function breakerAt(clock: { now: number }): Breaker {
-  return new Breaker({ monotonic: () => clock.now, wall: () => WALL + clock.now, random: () => 0 });
+function breakerAt(clock: { now: number }): CircuitBreaker {
+  return new CircuitBreaker({ monotonic: () => clock.now, wall: () => WALL + clock.now, random: () => 0 });
 }
 
 suite('general / breaker', () => {
@@ -23,13 +23,13 @@ suite('general / breaker', () => {
     const clock = { now: 0 };
     const breaker = breakerAt(clock);
     assert.equal(breaker.failed(GENERAL, 'a', limitedUntil(WALL + 50 * MINUTE_MS)), WALL + 50 * MINUTE_MS);
-    assert.deepEqual(breaker.restOf(GENERAL), { since: WALL, retryAt: WALL + 50 * MINUTE_MS, service: 'github' });
+    assert.deepEqual(breaker.statusOf(GENERAL), { since: WALL, retryAt: WALL + 50 * MINUTE_MS, service: 'github' });
     clock.now = 50 * MINUTE_MS - 1;
-    assert.equal(breaker.restMs(GENERAL), 1);
+    assert.equal(breaker.msUntilTrial(GENERAL), 1);
     clock.now += 1;
-    assert.equal(breaker.restMs(GENERAL), 0);
-    assert.equal(breaker.restOf(GENERAL)?.trial, true);
-    assert.equal(breaker.restMs('other-general'), undefined);
+    assert.equal(breaker.msUntilTrial(GENERAL), 0);
+    assert.equal(breaker.statusOf(GENERAL)?.trial, true);
+    assert.equal(breaker.msUntilTrial('other-general'), undefined);
   });
 
   test('without such a time the pauses grow with each trial, up to minutes, and the start of the outage is kept', () => {
@@ -37,19 +37,19 @@ suite('general / breaker', () => {
     const breaker = breakerAt(clock);
     const pauses = Array.from({ length: 12 }, () => {
       breaker.failed(GENERAL, 'a', DOWN);
-      const pause = breaker.restMs(GENERAL) ?? 0;
+      const pause = breaker.msUntilTrial(GENERAL) ?? 0;
       clock.now += pause;
       return pause;
     });
     assert.deepEqual(pauses.slice(0, 4), [2_500, 5_000, 10_000, 20_000]);
     assert.equal(pauses.at(-1), 150_000);
-    assert.equal(breaker.restOf(GENERAL)?.since, WALL);
+    assert.equal(breaker.statusOf(GENERAL)?.since, WALL);
   });
 
   test('work that was under way when the service failed does not extend the pause', () => {
     const breaker = breakerAt({ now: 0 });
     for (const task of ['a', 'b', 'c', 'd', 'e', 'f']) breaker.failed(GENERAL, task, DOWN);
-    assert.equal(breaker.restMs(GENERAL), 2_500);
+    assert.equal(breaker.msUntilTrial(GENERAL), 2_500);
   });
 
   test('after three failed tasks in a row there is one trial a minute, until one succeeds', () => {
@@ -58,10 +58,10 @@ suite('general / breaker', () => {
     for (const task of ['a', 'b', 'a', 'b']) assert.equal(breaker.failed(GENERAL, task, BROKEN), undefined);
     assert.equal(breaker.failed(GENERAL, 'c', BROKEN), WALL + MINUTE_MS);
     clock.now = MINUTE_MS;
-    assert.equal(breaker.restMs(GENERAL), 0);
+    assert.equal(breaker.msUntilTrial(GENERAL), 0);
     assert.equal(breaker.failed(GENERAL, 'c', BROKEN), WALL + 2 * MINUTE_MS);
     breaker.succeeded(GENERAL);
-    assert.equal(breaker.restMs(GENERAL), undefined);
+    assert.equal(breaker.msUntilTrial(GENERAL), undefined);
     assert.equal(breaker.failed(GENERAL, 'd', BROKEN), undefined);
   });
 
@@ -76,7 +76,7 @@ suite('general / breaker', () => {
     ]) {
       for (const name of ['a', 'b', 'c', 'd']) breaker.failed(GENERAL, name, error, `acme/${name}`);
     }
-    assert.equal(breaker.restMs(GENERAL), undefined);
+    assert.equal(breaker.msUntilTrial(GENERAL), undefined);
   });
 
   test('a repository that refuses access counts once, and three of them pause the general', () => {
@@ -94,6 +94,6 @@ suite('general / breaker', () => {
       new MeshError('record-too-large', { bytes: 2, limit: 1 }),
     ];
     for (const task of ['a', 'b', 'c', 'd']) for (const error of own) breaker.failed(GENERAL, task, error);
-    assert.equal(breaker.restMs(GENERAL), undefined);
+    assert.equal(breaker.msUntilTrial(GENERAL), undefined);
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { slotOf } from '../../../../../protocols/ids.ts';
+import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { Inbox } from '../../../../../roles/general/tasks/inbox.ts';
 import { acceptedRecord, eventId, eventRecord, SLOT, settledRecord } from '../../../../fakes/records.ts';
 import { startedNode } from '../../../../fakes/replica-node.ts';
@@ -22,7 +22,7 @@ for (const isSettled of [true, false]) {
 test('general / inbox / another task of that event still waits for the event', async () => {
   const { replica, disk, peer, runtime } = await startedNode('general');
   const gone = await replica.append(acceptedRecord(1));
-  const other = { eventId: eventId(1), slot: slotOf('other-general') };
+  const other = { eventId: eventId(1), slot: buildSlotId('other-general') };
   await replica.append(acceptedRecord(1, { slot: other.slot, event: undefined }));
   await replica.floors.cut((await disk.headAt(gone, gone.seq + 1)) ?? assert.fail('no head'), () => []);
   const inbox = new Inbox({ self: peer }, { journal: replica, tables: replica.tables, runtime });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PRIORITIES, type Priority } from '../../../../../protocols/dispatch.ts';
-import { type Queued, TaskQueue } from '../../../../../roles/general/tasks/queue.ts';
+import { type QueueItem, TaskQueue } from '../../../../../roles/general/tasks/queue.ts';
 import { AGEING_MS } from '../../../../../roles/policy/priority.ts';
 import { seeded } from '../../../../fakes/manual-runtime.ts';
 
-interface Task extends Queued {
+interface Task extends QueueItem {
   readonly id: number;
 }
 

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ToolName } from '../../../../../protocols/manifest.ts';
-import type { Searched } from '../../../../../roles/general/context/code-search.ts';
-import { placeOf, type Site } from '../../../../../roles/general/context/tool-context.ts';
-import { commentableLines, diffLines } from '../../../../../roles/general/diff/lines.ts';
-import { specsOf, TOOLS } from '../../../../../roles/general/tools/tools.ts';
+import type { SearchTarget } from '../../../../../roles/general/context/code-search.ts';
+import { locateEvent, type ToolContext } from '../../../../../roles/general/context/tool-context.ts';
+import { findCommentableLines, parseDiffLines } from '../../../../../roles/general/diff/lines.ts';
+import { TOOLS, toToolSpecs } from '../../../../../roles/general/tools/tools.ts';
 import type { ChangedFile, ForgeComment } from '../../../../../roles/ports/forge.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { pushEvent } from '../../../../fakes/events.ts';
 import { type ForgeContent, MemoryForge } from '../../../../fakes/memory-forge.ts';
 import { MADE_UP_SECRETS } from '../../../../support/made-up-secrets.ts';
 
-const SITE: Omit<Site, 'forge'> = {
+const SITE: Omit<ToolContext, 'forge'> = {
   repository: 'acme/app',
   number: 7,
   isPullRequest: true,
@@ -24,7 +24,7 @@ const SITE: Omit<Site, 'forge'> = {
   signal: new AbortController().signal,
 };
 
-async function told(tool: ToolName, given: object, content: ForgeContent = {}, over: Partial<Site> = {}) {
+async function told(tool: ToolName, given: object, content: ForgeContent = {}, over: Partial<ToolContext> = {}) {
   const checked = TOOLS[tool].check(JSON.stringify(given));
   assert.ok(checked.ok, checked.ok ? '' : checked.problem);
   const outcome = await checked.run({ ...SITE, forge: new MemoryForge(content), ...over });
@@ -181,7 +181,7 @@ const PUSHES: readonly { id: string; push: Parameters<typeof pushEvent>[0]; base
 for (const { id, push, base } of PUSHES) {
   test(`general / read tools / a push is read as ${id}`, async () => {
     const forge = new MemoryForge();
-    await told('read_diff', {}, {}, { ...placeOf(pushEvent(push)), forge });
+    await told('read_diff', {}, {}, { ...locateEvent(pushEvent(push)), forge });
     assert.deepEqual(forge.asked, [`compare ${base}...${'d'.repeat(40)}`]);
   });
 }
@@ -225,7 +225,7 @@ test('general / read tools / reads checks, and the current state of an issue', a
   assert.match(await said('read_issue', {}, { pullRequest: { title: 'Now' } }), /"title": "Now"/);
 });
 
-const NOTHING: readonly { id: string; tool: ToolName; over: Partial<Site>; says: RegExp }[] = [
+const NOTHING: readonly { id: string; tool: ToolName; over: Partial<ToolContext>; says: RegExp }[] = [
   {
     id: 'an event without an issue or pull request',
     tool: 'read_issue',
@@ -246,7 +246,7 @@ test('general / read tools / searches only the repository of the event', async (
   const asked: unknown[] = [];
   const snippets = [{ from: 1, to: 2, text: 'ghp_0123456789abcdefghijABCDEFGHIJ012345' }];
   const search = {
-    search: async ({ isReadable: _, ...of }: Searched, question: unknown) => {
+    search: async ({ isReadable: _, ...of }: SearchTarget, question: unknown) => {
       asked.push([of, question]);
       return [{ path: 'src/a.ts', score: 1, snippets }];
     },
@@ -265,13 +265,13 @@ test('general / read tools / searches only the repository of the event', async (
 const DIFF = '@@ -1,3 +1,4 @@\n a\n-b\n+c\n+d\n e\n\\ No newline at end of file\n@@ -20,1 +21,1 @@ f\n-x\n+y';
 
 test('general / read tools / finds the lines of a diff that accept comments', () => {
-  assert.deepEqual([...commentableLines(DIFF)], [1, 2, 3, 4, 21]);
-  assert.equal(diffLines('Binary files differ').length, 1);
-  assert.equal(commentableLines('').size, 0);
+  assert.deepEqual([...findCommentableLines(DIFF)], [1, 2, 3, 4, 21]);
+  assert.equal(parseDiffLines('Binary files differ').length, 1);
+  assert.equal(findCommentableLines('').size, 0);
 });
 
 test('general / read tools / every tool takes a strict JSON object, and none takes a repository', () => {
-  for (const { name, parameters } of specsOf(Object.keys(TOOLS) as ToolName[])) {
+  for (const { name, parameters } of toToolSpecs(Object.keys(TOOLS) as ToolName[])) {
     const { type, additionalProperties, properties } = parameters as Record<string, unknown>;
     assert.deepEqual([type, additionalProperties], ['object', false], name);
     for (const field of Object.keys(Object(properties))) assert.doesNotMatch(field, /repo|owner|number|sha|ref/, name);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ACTION_PAYLOAD_BYTES } from '../../../../../protocols/records/agent-records.ts';
-import { actionRecord } from '../../../../../roles/general/workflow/actions.ts';
+import { buildActionRecord } from '../../../../../roles/general/workflow/actions.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 
@@ -12,7 +12,7 @@ const context = { general, event, assignment, signal: new AbortController().sign
 const options = { at: 1.5, redact: maskSecrets };
 
 const recorded = (payload: Record<string, unknown>, name = 'tool-1-0') =>
-  actionRecord({ type: 'tool', name, payload }, context, options) ?? assert.fail();
+  buildActionRecord({ type: 'tool', name, payload }, context, options) ?? assert.fail();
 
 test('general / actions / a record names the agent, the action and the person behind it, without secrets', () => {
   const { agentType, actionType, actor, conversationId, at, payload } = recorded({
@@ -40,5 +40,5 @@ for (const [what, text] of Object.entries({ text: 'x', 'text of four bytes': 'ðŸ
 
 test('general / actions / work outside the log leaves no record', () => {
   const { assignment: _, ...direct } = context;
-  assert.equal(actionRecord({ type: 'tool', name: 'x', payload: {} }, direct, options), undefined);
+  assert.equal(buildActionRecord({ type: 'tool', name: 'x', payload: {} }, direct, options), undefined);
 });

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EventId } from '../../../../../protocols/ids.ts';
 import type { Analysis } from '../../../../../roles/general/workflow/analysis.ts';
-import { approvalOf } from '../../../../../roles/general/workflow/ask-approval.ts';
-import { handlerOf } from '../../../../../roles/general/workflow/runner.ts';
+import { requireApproval } from '../../../../../roles/general/workflow/ask-approval.ts';
+import { toAgentHandler } from '../../../../../roles/general/workflow/runner.ts';
 import type { TaskContext, Workflow } from '../../../../../roles/general/workflow/workflow.ts';
 import { tableKey } from '../../../../../roles/ports/tables.ts';
 import { approvalRecord, sessionOrderRecord } from '../../../../fakes/agent-records.ts';
@@ -43,7 +43,7 @@ class SteppedWorkflow {
     this.#door(this.#open++).resolve();
   }
 
-  readonly handler = handlerOf<number>(this.#definition());
+  readonly handler = toAgentHandler<number>(this.#definition());
 
   #definition(): Workflow<number> {
     return {
@@ -184,14 +184,14 @@ for (const verdict of ['approved', 'denied'] as const) {
           ask: async (_state, context) => {
             asked += 1;
             const { replica: journal, disk: tables, runtime } = node as GeneralNode;
-            const word = await approvalOf(wish, context, { journal, tables, runtime });
+            const word = await requireApproval(wish, context, { journal, tables, runtime });
             if ('wait' in word) return word;
             return { end: { ...ANALYSIS, answer: { ...ANALYSIS.answer, summary: word.verdict } } };
           },
         },
       };
       const boot = async (options: BootOptions = {}) => {
-        node = await bootGeneral({ ...options, handler: handlerOf(workflow) });
+        node = await bootGeneral({ ...options, handler: toAgentHandler(workflow) });
         await node.general.start();
         return node;
       };
@@ -238,7 +238,7 @@ for (const order of ['once it waits', 'while it ends'] as const) {
         },
       },
     };
-    node = await bootGeneral({ handler: handlerOf(workflow) });
+    node = await bootGeneral({ handler: toAgentHandler(workflow) });
     const { general, disk, replica } = node;
     await general.start();
     await general.offer(OWNER, OFFER);
@@ -264,7 +264,7 @@ test('general / orders / a task that is cancelled during the step that begins to
       },
     },
   };
-  node = await bootGeneral({ handler: handlerOf(workflow) });
+  node = await bootGeneral({ handler: toAgentHandler(workflow) });
   const { general, disk } = node;
   await general.start();
   await general.offer(OWNER, OFFER);

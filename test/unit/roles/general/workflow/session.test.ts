@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { slotOf } from '../../../../../protocols/ids.ts';
+import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { SESSION_STATE_BYTES } from '../../../../../protocols/records/record.ts';
 import { WorkflowRunner } from '../../../../../roles/general/workflow/runner.ts';
 import { Sessions } from '../../../../../roles/general/workflow/session.ts';
@@ -17,7 +17,7 @@ import { replicaNode } from '../../../../fakes/replica-node.ts';
 const EVENT = pullRequestEvent();
 const TASK = {
   eventId: EVENT.id,
-  slot: slotOf('security-general'),
+  slot: buildSlotId('security-general'),
   general: 'security-general',
   subject: EVENT.subject,
 };

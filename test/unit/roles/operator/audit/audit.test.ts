@@ -1,24 +1,25 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { slotOf } from '../../../../../protocols/ids.ts';
-import { auditLines } from '../../../../../roles/operator/audit/audit.ts';
-import { recordAct } from '../../../../../roles/operator/people/acts.ts';
+import { buildSlotId } from '../../../../../protocols/ids.ts';
+import { listAuditLines } from '../../../../../roles/operator/audit/audit.ts';
+import { recordOperatorAction } from '../../../../../roles/operator/people/acts.ts';
 import { actionRecord } from '../../../../fakes/agent-records.ts';
 import { AT, eventId, eventRecord } from '../../../../fakes/records.ts';
 import { startedNode } from '../../../../fakes/replica-node.ts';
 
 const DAY = 86_400_000;
-const PO = slotOf('product-owner-general');
-const OTHER = slotOf('security-general', 'prod-us');
+const PO = buildSlotId('product-owner-general');
+const OTHER = buildSlotId('security-general', 'prod-us');
 
-const QUESTIONS: readonly { id: string; ask: Partial<Parameters<typeof auditLines>[0]>; are: readonly string[] }[] = [
-  { id: 'the last day, the newest last', ask: {}, are: ['act-2', 'act-3', 'act-4'] },
-  { id: 'the newest two', ask: { limit: 2 }, are: ['act-3', 'act-4'] },
-  { id: 'longer ago', ask: { since: 0 }, are: ['act-1', 'act-2', 'act-3', 'act-4'] },
-  { id: 'of one general', ask: { general: 'security-general' }, are: ['act-4'] },
-  { id: 'about one subject', ask: { subject: 'acme/app#8' }, are: ['act-3'] },
-  { id: 'about nothing that is here', ask: { subject: 'acme/app#99' }, are: [] },
-];
+const QUESTIONS: readonly { id: string; ask: Partial<Parameters<typeof listAuditLines>[0]>; are: readonly string[] }[] =
+  [
+    { id: 'the last day, the newest last', ask: {}, are: ['act-2', 'act-3', 'act-4'] },
+    { id: 'the newest two', ask: { limit: 2 }, are: ['act-3', 'act-4'] },
+    { id: 'longer ago', ask: { since: 0 }, are: ['act-1', 'act-2', 'act-3', 'act-4'] },
+    { id: 'of one general', ask: { general: 'security-general' }, are: ['act-4'] },
+    { id: 'about one subject', ask: { subject: 'acme/app#8' }, are: ['act-3'] },
+    { id: 'about nothing that is here', ask: { subject: 'acme/app#99' }, are: [] },
+  ];
 for (const { id, ask, are } of QUESTIONS) {
   test(`operator / audit / ${id}`, async () => {
     const node = await startedNode('a');
@@ -29,7 +30,7 @@ for (const { id, ask, are } of QUESTIONS) {
       actionRecord(4, { at: AT + 2 * DAY + 2, slot: OTHER, agentType: 'security-general' }),
     ];
     for (const record of records) await node.replica.append(record);
-    const lines = (await auditLines({ limit: 10, now: AT + 2 * DAY + 5, ...ask }, node.disk)).items;
+    const lines = (await listAuditLines({ limit: 10, now: AT + 2 * DAY + 5, ...ask }, node.disk)).items;
     assert.deepEqual(
       lines.map((line) => line.id),
       are,
@@ -40,7 +41,7 @@ for (const { id, ask, are } of QUESTIONS) {
 test('operator / audit / a line says who did what, for whom, and whose act led there', async () => {
   const node = await startedNode('a');
   await node.replica.append(actionRecord(1, { slot: PO }));
-  const [line] = (await auditLines({ limit: 1, now: AT }, node.disk)).items;
+  const [line] = (await listAuditLines({ limit: 1, now: AT }, node.disk)).items;
   assert.deepEqual(line, {
     id: 'act-1',
     at: AT + 1,
@@ -58,10 +59,10 @@ test('operator / audit / what a person did to an event stands beside the actions
   const { replica: journal, disk: tables, runtime } = await nodeWithEvent();
   const act = { name: 'orderSession', by: 'ada, by token ci', request: { id: '1', order: 'pause', by: 'ada' } };
   const parts = { journal, tables, runtime };
-  await recordAct({ ...act, answer: { eventId: eventId(1), slots: [] } }, parts);
+  await recordOperatorAction({ ...act, answer: { eventId: eventId(1), slots: [] } }, parts);
   // These are about no event: the log of the node has them.
-  await recordAct({ ...act, name: 'createToken', answer: { name: 'ci' } }, parts);
-  const lines = (await auditLines({ limit: 10, now: runtime.wall() + 1, since: 0 }, tables)).items;
+  await recordOperatorAction({ ...act, name: 'createToken', answer: { name: 'ci' } }, parts);
+  const lines = (await listAuditLines({ limit: 10, now: runtime.wall() + 1, since: 0 }, tables)).items;
   assert.equal(lines.length, 1);
   assert.partialDeepStrictEqual(lines[0], {
     general: 'people',
@@ -77,9 +78,9 @@ test('operator / audit / neither the task of a run nor a request that is too lon
   const parts = { journal, tables, runtime };
   const requests = [{ task: { env: { PIN: '1234' } }, by: 'ada' }, { text: 'x'.repeat(20_000) }];
   for (const request of requests) {
-    await recordAct({ name: 'wantRun', by: 'ada', request, answer: { eventId: eventId(1) } }, parts);
+    await recordOperatorAction({ name: 'wantRun', by: 'ada', request, answer: { eventId: eventId(1) } }, parts);
   }
-  const lines = (await auditLines({ limit: 2, now: runtime.wall() + 1, since: 0 }, tables)).items;
+  const lines = (await listAuditLines({ limit: 2, now: runtime.wall() + 1, since: 0 }, tables)).items;
   assert.deepEqual(new Set(lines.map(({ payload }) => JSON.stringify(payload))), new Set(['{}', '{"cut":true}']));
 });
 

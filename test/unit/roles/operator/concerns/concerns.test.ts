@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ConcernSchema } from '../../../../../protocols/api/operator.ts';
-import { eventIdOf } from '../../../../../protocols/ids.ts';
+import { buildEventId } from '../../../../../protocols/ids.ts';
 import type { ConcernFacts } from '../../../../../roles/operator/concerns/concern.ts';
 import { findConcerns } from '../../../../../roles/operator/concerns/concerns.ts';
-import { routedHere } from '../../../../../roles/operator/concerns/work.ts';
+import { listLocallyRouted } from '../../../../../roles/operator/concerns/work.ts';
 import { cardOf, peerNamed } from '../../../../fakes/cards.ts';
 import { memberOf } from '../../../../fakes/members.ts';
 
@@ -55,7 +55,7 @@ const whole = cardOf('me', { roles: ['aggregator', 'orchestrator', 'general'] })
 
 const HOUR = 60 * MINUTE;
 
-const letter = { kind: 'dead-letter', eventId: eventIdOf('github', 'old') } as const;
+const letter = { kind: 'dead-letter', eventId: buildEventId('github', 'old') } as const;
 
 const cases: readonly Case[] = [
   {
@@ -293,7 +293,7 @@ const cases: readonly Case[] = [
   {
     id: 'what was found cannot be told at GitHub',
     facts: {
-      untold: {
+      publishProblem: {
         text: '2 pull requests wait for what was found there: GitHub is away',
         fix: 'It is asked again by itself.',
       },
@@ -374,12 +374,12 @@ const cases: readonly Case[] = [
   { id: 'a start takes its time', facts: { awaited: { logs: 2, links: 1 }, uptimeMs: 5_000 }, expected: [] },
   {
     id: 'an event waits long',
-    facts: { oldestOpen: { eventId: eventIdOf('github', '1'), ageMs: 11 * MINUTE } },
+    facts: { oldestOpen: { eventId: buildEventId('github', '1'), ageMs: 11 * MINUTE } },
     expected: [['warning', 'work', /github:1 has been open for 11 min/]],
   },
   {
     id: 'an event is open for a moment',
-    facts: { oldestOpen: { eventId: eventIdOf('github', '1'), ageMs: 5_000 } },
+    facts: { oldestOpen: { eventId: buildEventId('github', '1'), ageMs: 5_000 } },
     expected: [],
   },
   {
@@ -437,6 +437,6 @@ test('operator / concerns / a general that another org lends for the same route 
     { generals, orgs: ['self', 'globex'] },
     { generals: ['triage-general'], orgs: ['self', 'globex'] },
   ];
-  assert.deepEqual(routedHere(routes, members), ['triage-general']);
-  assert.deepEqual(routedHere([{ generals }], members), generals);
+  assert.deepEqual(listLocallyRouted(routes, members), ['triage-general']);
+  assert.deepEqual(listLocallyRouted([{ generals }], members), generals);
 });

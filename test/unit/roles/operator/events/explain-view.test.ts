@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ExplainViewSchema } from '../../../../../protocols/api/operator.ts';
-import { nobodyBecause, shownTrust } from '../../../../../protocols/explain-words.ts';
-import { explainView } from '../../../../../roles/operator/events/explain-view.ts';
-import { foldStory } from '../../../../../roles/replica/queries/fold-history.ts';
+import { explainNoGeneral, formatTrust } from '../../../../../protocols/explain-words.ts';
+import { buildExplainView } from '../../../../../roles/operator/events/explain-view.ts';
+import { foldEventHistory } from '../../../../../roles/replica/queries/fold-history.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import {
@@ -32,13 +32,13 @@ test('operator / explain / tells the arrival, the decision, each task and what i
     { slot: plan.slot, to: peerNamed('gen'), at: AT + 15, answer: 'accept' },
     { slot: planOf('triage-general', []).slot, to: peerNamed('gen'), at: AT + 15, answer: 'busy' },
   ];
-  const story = foldStory(EVENT_ID, [
+  const story = foldEventHistory(EVENT_ID, [
     eventFact(),
     factOf('boss', 1, distributionOf([plan], waiting)),
     ...workFacts('gen', plan.slot, 'accepted', 'started', 'done'),
     factOf('boss', 2, { v: 1, at: AT + 40, type: 'settled', eventId: EVENT_ID, outcome: 'done' }),
   ]);
-  const view = explainView(story, { names, offers, owner: peerNamed('boss') });
+  const view = buildExplainView(story, { names, offers, owner: peerNamed('boss') });
   assert.partialDeepStrictEqual(view, {
     eventId: EVENT_ID,
     kind: 'pr_created',
@@ -73,8 +73,8 @@ test('operator / explain / tells the arrival, the decision, each task and what i
 });
 
 test('operator / explain / names only the nodes it speaks of and knows', () => {
-  const story = foldStory(EVENT_ID, [eventFact(), factOf('boss', 1, distributionOf([plan]))]);
-  assert.deepEqual(explainView(story, { names, offers: [] })?.names, {
+  const story = foldEventHistory(EVENT_ID, [eventFact(), factOf('boss', 1, distributionOf([plan]))]);
+  assert.deepEqual(buildExplainView(story, { names, offers: [] })?.names, {
     [peerNamed('agg')]: 'aggregator',
     [peerNamed('boss')]: 'orchestrator',
     [peerNamed('gen')]: 'reviewers',
@@ -82,33 +82,33 @@ test('operator / explain / names only the nodes it speaks of and knows', () => {
 });
 
 test('operator / explain / a failed attempt carries its code and message', () => {
-  const story = foldStory(EVENT_ID, [
+  const story = foldEventHistory(EVENT_ID, [
     eventFact(),
     factOf('boss', 1, distributionOf([plan])),
     ...workFacts('gen', plan.slot, 'accepted', 'started', 'failed'),
   ]);
-  const [task] = explainView(story, { names, offers: [] })?.tasks ?? [];
+  const [task] = buildExplainView(story, { names, offers: [] })?.tasks ?? [];
   assert.equal(task?.state, 'failed');
   assert.equal(task?.attempts[0]?.error, 'model-unavailable: no answer');
 });
 
 test('operator / explain / an event that nobody decided on has no decision and no tasks', () => {
-  const view = explainView(foldStory(EVENT_ID, [eventFact()]), { names, offers: [] });
+  const view = buildExplainView(foldEventHistory(EVENT_ID, [eventFact()]), { names, offers: [] });
   assert.equal(view?.distributedAt, undefined);
   assert.deepEqual([view?.tasks, view?.waiting], [[], []]);
   assert.deepEqual(ExplainViewSchema.parse(view), view);
 });
 
 test('operator / explain / there is nothing to tell while only the decision is here', () => {
-  const story = foldStory(EVENT_ID, [factOf('boss', 1, distributionOf([plan]))]);
-  assert.equal(explainView(story, { names, offers: [] }), undefined);
+  const story = foldEventHistory(EVENT_ID, [factOf('boss', 1, distributionOf([plan]))]);
+  assert.equal(buildExplainView(story, { names, offers: [] }), undefined);
 });
 
 test('operator / explain / a task waits for a service while no node takes it, and until the first that tries again', () => {
-  const story = foldStory(EVENT_ID, [eventFact(), factOf('boss', 1, distributionOf([plan]))]);
+  const story = foldEventHistory(EVENT_ID, [eventFact(), factOf('boss', 1, distributionOf([plan]))]);
   const rest = { since: AT, retryAt: AT + 5_000, service: 'github' };
   const waitsWith = (...rests: readonly (typeof rest | undefined)[]) =>
-    explainView(story, { names, offers: [], restsOf: () => rests })?.tasks[0]?.waitsFor;
+    buildExplainView(story, { names, offers: [], circuitsOf: () => rests })?.tasks[0]?.waitsFor;
   assert.deepEqual(waitsWith({ ...rest, retryAt: AT + 9_000 }, rest), { service: 'github', until: AT + 5_000 });
   assert.equal(waitsWith(rest, undefined), undefined);
   assert.equal(waitsWith(), undefined);
@@ -117,21 +117,23 @@ test('operator / explain / a task waits for a service while no node takes it, an
 test('operator / explain / says for which event somebody reviews the same commit', () => {
   const decision = distributionOf([]);
   const reviewedFor = [{ general: 'security-general', rule: 'review-started', eventId: EVENT_ID }];
-  const story = foldStory(EVENT_ID, [eventFact(), factOf('boss', 1, { ...decision, reviewedFor })]);
-  const view = explainView(story, { names, offers: [] });
+  const story = foldEventHistory(EVENT_ID, [eventFact(), factOf('boss', 1, { ...decision, reviewedFor })]);
+  const view = buildExplainView(story, { names, offers: [] });
   assert.deepEqual(view?.reviewedFor, [{ general: 'security-general', eventId: EVENT_ID }]);
 });
 
 test('operator / explain / says that a command was ignored, and calls no operator a stranger', () => {
   const decided = factOf('boss', 1, { ...distributionOf([]), rule: 'pull-request-commented' });
-  const story = foldStory(EVENT_ID, [eventFact(), decided]);
+  const story = foldEventHistory(EVENT_ID, [eventFact(), decided]);
   const because = (body: string) => {
     const comment = { id: 1, author: 'ada', url: '', body };
     const event = pullRequestEvent();
     const said = { ...event, kind: 'pr_commented', data: { ...event.data, comment } } as const;
-    return nobodyBecause(explainView({ ...story, event: said }, { names, offers: [] }) ?? assert.fail('no view'));
+    return explainNoGeneral(
+      buildExplainView({ ...story, event: said }, { names, offers: [] }) ?? assert.fail('no view'),
+    );
   };
   assert.match(because('/mindmesh review'), /^its command is ignored/);
   assert.equal(because('Thanks!'), 'the matching rule lists no generals');
-  assert.equal(shownTrust({ type: 'dev.mindmesh.approval', trust: 'stranger' }), 'operator');
+  assert.equal(formatTrust({ type: 'dev.mindmesh.approval', trust: 'stranger' }), 'operator');
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { DistributeRequestSchema, SourceEventSchema } from '../../../../../protocols/api/mindos.ts';
 import { MeshEventSchema } from '../../../../../protocols/event.ts';
-import { eventOfDistribute, eventOfSource } from '../../../../../roles/operator/events/given-event.ts';
+import { eventFromDistributeRequest, eventFromSource } from '../../../../../roles/operator/events/given-event.ts';
 import { EVENT_ID, eventFact } from '../../../../fakes/facts.ts';
 import { ADDRESSES } from '../../../../fakes/platform.ts';
 
@@ -24,7 +24,7 @@ function meshEvent() {
 }
 
 test('operator / given event / the document’s example becomes an event of its pull request', () => {
-  const event = eventOfSource(example, context);
+  const event = eventFromSource(example, context);
   assert.deepEqual(MeshEventSchema.parse(event), event);
   assert.partialDeepStrictEqual(event, {
     kind: 'pr_created',
@@ -42,7 +42,7 @@ test('operator / given event / the document’s example becomes an event of its 
 
 test('operator / given event / the same event again has the same id, another one has another', () => {
   const id = (fields: object, unique = 'u1') =>
-    eventOfSource(SourceEventSchema.parse({ ...EXAMPLE, ...fields }), { ...context, unique }).id;
+    eventFromSource(SourceEventSchema.parse({ ...EXAMPLE, ...fields }), { ...context, unique }).id;
   assert.equal(id({}), id({}, 'u2'));
   assert.notEqual(id({}), id({ user: 'someone else' }));
   assert.notEqual(id({}), id({ timestamp: '2025-11-22T21:00:01Z' }));
@@ -55,7 +55,7 @@ test('operator / given event / without a pull request its texts and other values
     repository: 'acme/app',
     metadata: { title: 'Look', severity: 'high', count: 3, urgent: true, nested: { a: 1 } },
   });
-  const event = eventOfSource(given, context);
+  const event = eventFromSource(given, context);
   assert.equal(event.subject, 'acme/app');
   assert.equal(event.time, '2023-11-14T22:13:20.000Z');
   assert.deepEqual(event.data.facts, {
@@ -78,7 +78,7 @@ const SEVERITIES = [
 for (const { id, fields, is } of SEVERITIES) {
   test(`operator / given event / a severity that is told ${id} is ${is}`, () => {
     const given = SourceEventSchema.parse({ type: 'needs_attention', repository: 'acme/app', ...fields });
-    assert.equal(eventOfSource(given, context).severity, is);
+    assert.equal(eventFromSource(given, context).severity, is);
   });
 }
 
@@ -87,14 +87,14 @@ test('operator / given event / texts are cut to what a record holds', () => {
     ...EXAMPLE,
     metadata: { pr_number: 1, title: 't'.repeat(9_999), description: 'd'.repeat(99_999) },
   });
-  const { pullRequest } = eventOfSource(given, context).data;
+  const { pullRequest } = eventFromSource(given, context).data;
   assert.deepEqual([pullRequest?.title.length, pullRequest?.body.length], [1_024, 32_768]);
 });
 
 test('operator / given event / whatever is cut is marked and named', () => {
   const many = Object.fromEntries(Array.from({ length: 60 }, (_, i) => [`k${i}`, i]));
   const metadata = { hosts: ['a', 'b'], log: 'line '.repeat(999), ...many };
-  const { facts, truncated } = eventOfSource(SourceEventSchema.parse({ ...EXAMPLE, metadata }), context).data;
+  const { facts, truncated } = eventFromSource(SourceEventSchema.parse({ ...EXAMPLE, metadata }), context).data;
   assert.equal(facts?.hosts, '["a","b"]');
   assert.match(String(facts?.log), /line…$/);
   assert.deepEqual(truncated, ['metadata.log', 'metadata']);
@@ -107,24 +107,29 @@ test('operator / given event / times, numbers and null are taken as scripts writ
     ...['Tue, 01 Dec 2026 11:00:00 +0100', 1_796_119_200, 1_796_119_200_000],
   ];
   for (const timestamp of times) {
-    const { time } = MeshEventSchema.parse(eventOfSource(SourceEventSchema.parse({ ...EXAMPLE, timestamp }), context));
+    const { time } = MeshEventSchema.parse(
+      eventFromSource(SourceEventSchema.parse({ ...EXAMPLE, timestamp }), context),
+    );
     assert.equal(new Date(time).toISOString(), '2026-12-01T10:00:00.000Z', String(timestamp));
   }
   const nulls = { timestamp: null, user: null, metadata: { pr_number: '12', title: null, more: null } };
-  const { subject, actor, data } = eventOfSource(SourceEventSchema.parse({ ...EXAMPLE, ...nulls }), context);
+  const { subject, actor, data } = eventFromSource(SourceEventSchema.parse({ ...EXAMPLE, ...nulls }), context);
   assert.deepEqual([subject, actor, data.facts], [`${EXAMPLE.repository}#12`, 'unknown', undefined]);
   assert.deepEqual(SourceEventSchema.parse({ ...EXAMPLE, metadata: null }).metadata, {});
 });
 
 test('operator / given event / a normalised event keeps its id and belongs to the org that takes it in', () => {
-  const event = eventOfDistribute(DistributeRequestSchema.parse({ event: { ...meshEvent(), org: 'other' } }), context);
+  const event = eventFromDistributeRequest(
+    DistributeRequestSchema.parse({ event: { ...meshEvent(), org: 'other' } }),
+    context,
+  );
   assert.equal(event.id, EVENT_ID);
   assert.equal(event.org, 'acme');
 });
 
 test('operator / given event / what the caller chose stands in the event, and nobody else’s choice does', () => {
   const smuggled = { ...meshEvent(), data: { asked: { generals: ['developer-general'] } } };
-  const plain = eventOfDistribute(DistributeRequestSchema.parse({ event: smuggled }), context);
+  const plain = eventFromDistributeRequest(DistributeRequestSchema.parse({ event: smuggled }), context);
   assert.equal(plain.data.asked, undefined);
   const chosen = DistributeRequestSchema.parse({
     event: smuggled,
@@ -132,7 +137,7 @@ test('operator / given event / what the caller chose stands in the event, and no
     llm_generals: ['security-general'],
     distribution_strategy: 'broadcast',
   });
-  assert.deepEqual(eventOfDistribute(chosen, context).data.asked, {
+  assert.deepEqual(eventFromDistributeRequest(chosen, context).data.asked, {
     generals: ['security-general'],
     clusters: ['dev'],
     strategy: 'broadcast',

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { EventState } from '../../../../../protocols/api/event-state.ts';
 import { EventLineSchema } from '../../../../../protocols/api/operator.ts';
-import { eventLine, eventLineOfStory } from '../../../../../roles/operator/events/line.ts';
-import { foldStory } from '../../../../../roles/replica/queries/fold-history.ts';
+import { eventLineFromHistory, toEventLine } from '../../../../../roles/operator/events/line.ts';
+import { foldEventHistory } from '../../../../../roles/replica/queries/fold-history.ts';
 import type { Fact } from '../../../../../roles/replica/tables/event-history.ts';
 import { peerNamed } from '../../../../fakes/cards.ts';
 import {
@@ -49,7 +49,7 @@ const cases: Readonly<Record<EventState, readonly (readonly Fact[])[]>> = {
 for (const [state, stories] of Object.entries(cases)) {
   for (const [i, facts] of stories.entries()) {
     test(`operator / event line / case ${i + 1} of an event that is ${state}`, () => {
-      const line = eventLineOfStory(foldStory(EVENT_ID, [eventFact(), ...facts]));
+      const line = eventLineFromHistory(foldEventHistory(EVENT_ID, [eventFact(), ...facts]));
       assert.equal(line?.state, state);
       assert.deepEqual(EventLineSchema.parse(line), line);
     });
@@ -57,7 +57,7 @@ for (const [state, stories] of Object.entries(cases)) {
 }
 
 test('operator / event line / a row of the table says the same as the story', () => {
-  const story = foldStory(EVENT_ID, [eventFact()]);
+  const story = foldEventHistory(EVENT_ID, [eventFact()]);
   const row = {
     eventId: EVENT_ID,
     at: AT,
@@ -68,9 +68,9 @@ test('operator / event line / a row of the table says the same as the story', ()
     actor: 'octocat',
     by: peerNamed('agg'),
   };
-  assert.deepEqual(eventLine(row, story), eventLineOfStory(story));
+  assert.deepEqual(toEventLine(row, story), eventLineFromHistory(story));
 });
 
 test('operator / event line / there is none while only the decision is here', () => {
-  assert.equal(eventLineOfStory(foldStory(EVENT_ID, [decided([plan])])), undefined);
+  assert.equal(eventLineFromHistory(foldEventHistory(EVENT_ID, [decided([plan])])), undefined);
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EVENT_STATES } from '../../../../../protocols/api/event-state.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
-import { auditLines } from '../../../../../roles/operator/audit/audit.ts';
+import { listAuditLines } from '../../../../../roles/operator/audit/audit.ts';
 import { type EventsFilter, listEvents } from '../../../../../roles/operator/events/list.ts';
 import type { Tables } from '../../../../../roles/ports/tables.ts';
 import { actionRecord } from '../../../../fakes/agent-records.ts';
@@ -84,7 +84,7 @@ test('operator / event list / filters by state and subject read no more rows whe
     for (const filter of [{ state: 'dead' }, { state: 'partly' }, { state: 'waiting' }, { subject: 'acme/app#1' }]) {
       await listEvents({ limit: 50, ...filter }, parts);
     }
-    const { items } = await auditLines({ limit: 50, subject: 'acme/app#1', now: AT }, parts.tables);
+    const { items } = await listAuditLines({ limit: 50, subject: 'acme/app#1', now: AT }, parts.tables);
     assert.equal(items.length, MIXED / 2);
     return parts.read.rows;
   };

@@ -20,7 +20,7 @@ async function feedOf(kept = 4) {
   };
   const roster = { members: () => [], onChange: () => undefined };
   const parts = { journal: replica, roster, runtime, onEvent, onConversation: () => () => undefined };
-  const feed = new LiveFeed({ kept, gatherMs: GATHER_MS, lingerMs: LINGER_MS }, parts);
+  const feed = new LiveFeed({ bufferSize: kept, batchMs: GATHER_MS, lingerMs: LINGER_MS }, parts);
   const tell = (number: number) => {
     for (const follower of followers) follower({ eventId: eventId(number) } as EventLine);
   };

@@ -3,8 +3,12 @@ import test from 'node:test';
 import { AgentCardSchema, ProcessReplySchema, ProcessRequestSchema } from '../../../../../protocols/api/mindos.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
 import { MeshEventSchema } from '../../../../../protocols/event.ts';
-import { agentCard } from '../../../../../roles/operator/agent-card.ts';
-import { chooseGeneral, eventOfProcess, processReply } from '../../../../../roles/operator/events/process.ts';
+import { buildAgentCard } from '../../../../../roles/operator/agent-card.ts';
+import {
+  buildProcessReply,
+  chooseGeneral,
+  eventFromProcessRequest,
+} from '../../../../../roles/operator/events/process.ts';
 import { cardOf, peerNamed } from '../../../../fakes/cards.ts';
 import { EVENT_ID, eventFact, RESULT } from '../../../../fakes/facts.ts';
 import { ADDRESSES } from '../../../../fakes/platform.ts';
@@ -20,19 +24,19 @@ function meshEvent() {
 }
 
 test('operator / process / a normalised event is taken as it is', () => {
-  const event = eventOfProcess(request({ data: meshEvent() }), context, never);
+  const event = eventFromProcessRequest(request({ data: meshEvent() }), context, never);
   assert.equal(event.id, EVENT_ID);
 });
 
 test('operator / process / the fields that scripts post become an event', () => {
   const data = { repository: 'acme/app', user: 'octocat', metadata: { pr_number: 7, title: 'T' } };
-  const event = eventOfProcess(request({ data, timestamp: '2025-11-22T21:00:00Z' }), context, never);
+  const event = eventFromProcessRequest(request({ data, timestamp: '2025-11-22T21:00:00Z' }), context, never);
   assert.partialDeepStrictEqual(event, { subject: 'acme/app#7', actor: 'octocat', time: '2025-11-22T21:00:00Z' });
 });
 
 test('operator / process / a payload with the name of its sender’s event is normalised', () => {
   const asked: unknown[] = [];
-  const event = eventOfProcess(
+  const event = eventFromProcessRequest(
     request({ event_type: 'pull_request', data: { action: 'opened' } }),
     context,
     (...args) => {
@@ -46,7 +50,7 @@ test('operator / process / a payload with the name of its sender’s event is no
 
 test('operator / process / what fits no form is passed on as facts', () => {
   const data = { repository: { full_name: 'x' }, title: 'Hi', pr_number: 'seven', level: 3 };
-  const event = eventOfProcess(request({ event_type: 'mystery', data }), context, () => undefined);
+  const event = eventFromProcessRequest(request({ event_type: 'mystery', data }), context, () => undefined);
   assert.deepEqual(MeshEventSchema.parse(event), event);
   assert.equal(event.kind, 'other');
   assert.partialDeepStrictEqual(event.data.facts, { title: 'Hi', level: 3 });
@@ -76,7 +80,7 @@ for (const { id, info, offered, expected } of choices) {
 }
 
 test('operator / process / the reply has its released shape, and what it cost', () => {
-  const reply = processReply(RESULT, request({}), { startedAt: context.now, endedAt: context.now + 12 });
+  const reply = buildProcessReply(RESULT, request({}), { startedAt: context.now, endedAt: context.now + 12 });
   assert.partialDeepStrictEqual(reply, {
     general: 'security-general',
     cluster: 'prod-us',
@@ -94,7 +98,7 @@ test('operator / process / the reply has its released shape, and what it cost', 
 
 test('operator / agent card / names each general with what it is good at', () => {
   const offer = { name: 'security-general', specialisations: ['security', 'compliance'], concurrency: 1, capacity: 10 };
-  const card = agentCard(cardOf('gen', { generals: [offer] }), 'http://gen:8080');
+  const card = buildAgentCard(cardOf('gen', { generals: [offer] }), 'http://gen:8080');
   assert.deepEqual(card.skills, [
     {
       id: 'security-general',

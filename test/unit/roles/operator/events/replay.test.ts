@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshEventSchema } from '../../../../../protocols/event.ts';
-import { replayOf } from '../../../../../roles/operator/events/replay.ts';
+import { createReplayEvent } from '../../../../../roles/operator/events/replay.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 
 const EVENT = { ...pullRequestEvent(), hops: 2 };
 
 test('operator / replay / is the same happening under an id of its own, as far from a person as before', () => {
-  const replay = MeshEventSchema.parse(replayOf(EVENT, { unique: '01X' }));
+  const replay = MeshEventSchema.parse(createReplayEvent(EVENT, { unique: '01X' }));
   const { id, causationid, ...rest } = replay;
   assert.deepEqual([id, causationid, rest.hops], ['replay:01X', EVENT.id, 2]);
   const { id: _, ...before } = EVENT;
@@ -15,8 +15,8 @@ test('operator / replay / is the same happening under an id of its own, as far f
 });
 
 test('operator / replay / of a replay follows from that one', () => {
-  const first = replayOf(EVENT, { unique: '1' });
-  const second = replayOf(first, { unique: '2' });
+  const first = createReplayEvent(EVENT, { unique: '1' });
+  const second = createReplayEvent(first, { unique: '2' });
   assert.deepEqual([second.causationid, second.correlationid], [first.id, EVENT.correlationid]);
 });
 
@@ -34,6 +34,6 @@ const CHOICES: readonly { id: string; asked?: object; to?: string; gives: object
 for (const { id, asked, to, gives } of CHOICES) {
   test(`operator / replay / ${id}`, () => {
     const event = { ...EVENT, data: { ...EVENT.data, ...(asked && { asked }) } };
-    assert.deepEqual(replayOf(event, { unique: '1', ...(to && { to }) }).data.asked, gives);
+    assert.deepEqual(createReplayEvent(event, { unique: '1', ...(to && { to }) }).data.asked, gives);
   });
 }

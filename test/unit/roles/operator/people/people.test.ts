@@ -145,7 +145,7 @@ test('operator / approvals / an approval begins the development also where a com
     },
   };
   const desk = new Approvals({ journal, tables, runtime, isWanted: () => true, org: 'acme', addresses: ADDRESSES });
-  await desk.say({ subject: ISSUE, verdict: 'approved' });
+  await desk.decide({ subject: ISSUE, verdict: 'approved' });
   const told = written.find((record) => record.type === 'event');
   assert.deepEqual(told?.event.data.issue?.labels, ['ready-for-dev']);
 });
@@ -165,10 +165,10 @@ test('operator / approvals / a request shows its text after its event is forgott
 test('operator / approvals / an answer holds for one text, and may be taken back', async () => {
   const asked = [eventRecord(1), approvalAskedRecord(1, { textHash: A })];
   const { node, desk: open } = await approvals(...asked);
-  assert.equal((await open.say({ subject: 'ACME/app#7', verdict: 'approved', by: 'ada' })).state, 'approved');
+  assert.equal((await open.decide({ subject: 'ACME/app#7', verdict: 'approved', by: 'ada' })).state, 'approved');
   assert.deepEqual((await open.list({ limit: 10 })).items, []);
   await node.runtime.advance(1);
-  await open.say({ subject: ISSUE, hash: A.slice(0, 7), verdict: 'denied', reason: 'not now' });
+  await open.decide({ subject: ISSUE, hash: A.slice(0, 7), verdict: 'denied', reason: 'not now' });
   const [line] = (await open.list({ limit: 10, all: true })).items;
   assert.deepEqual([line?.state, line?.reason, line?.by], ['denied', 'not now', 'operator']);
 });
@@ -184,7 +184,7 @@ for (const { id, request, code } of UNCLEAR) {
   test(`operator / approvals / nothing is approved where it is not clear what: ${id}`, async () => {
     const asked = [A, B].map((textHash, i) => approvalAskedRecord(i + 1, { textHash, at: AT + i }));
     const { node, desk: open } = await approvals(eventRecord(1), eventRecord(2), ...asked);
-    await assert.rejects(open.say({ ...request, verdict: 'approved' }), (error) => hasCode(error, code));
+    await assert.rejects(open.decide({ ...request, verdict: 'approved' }), (error) => hasCode(error, code));
     assert.equal(node.disk.rows('approvals').length, 0);
   });
 }

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { BlobName } from '../../../../../protocols/blob.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
-import { slotOf } from '../../../../../protocols/ids.ts';
-import { RunTaskSchema, runIdOf } from '../../../../../protocols/run.ts';
+import { buildSlotId } from '../../../../../protocols/ids.ts';
+import { deriveRunId, RunTaskSchema } from '../../../../../protocols/run.ts';
 import { RunService } from '../../../../../roles/operator/runs/runs.ts';
 import { usageRecord } from '../../../../fakes/agent-records.ts';
 import { bootGeneral, recordsOn } from '../../../../fakes/general-node.ts';
@@ -26,7 +26,7 @@ async function desk() {
 suite('operator / runs', () => {
   test('a run that somebody wants is an event of its repository, about the branch it will write to', async () => {
     const { disk, desk: runs } = await desk();
-    const { eventId, branch } = await runs.want(TASK, 'ada');
+    const { eventId, branch } = await runs.request(TASK, 'ada');
     const record = (await recordsOn(disk)).find((each) => each.type === 'event');
     assert.ok(record?.type === 'event');
     const { id, kind, type, repository, subject, actor, data } = record.event;
@@ -72,10 +72,10 @@ suite('operator / runs', () => {
     const kept = { output: await keep(Buffer.from(said), eventId), patch: await keep(patch, eventId) };
     await journal.append(runRequestedRecord(1));
     await journal.append(runEndedRecord(1, kept));
-    const run = runIdOf(eventId, slot).slice(-8);
-    assert.equal(Buffer.from(await runs.outputOf({ run, artifact: 'transcript' })).toString(), said);
-    assert.deepEqual(Buffer.from(await runs.outputOf({ run, artifact: 'patch' })), patch);
-    const end = Buffer.from(await runs.outputOf({ run })).toString();
+    const run = deriveRunId(eventId, slot).slice(-8);
+    assert.equal(Buffer.from(await runs.readOutput({ run, artifact: 'transcript' })).toString(), said);
+    assert.deepEqual(Buffer.from(await runs.readOutput({ run, artifact: 'patch' })), patch);
+    const end = Buffer.from(await runs.readOutput({ run })).toString();
     assert.ok(said.endsWith(end) && end.startsWith('a line') && end.length > 60_000 && end.length < 70_000);
   });
 
@@ -83,8 +83,8 @@ suite('operator / runs', () => {
     const { journal, desk: runs } = await desk();
     await journal.append(runRequestedRecord(1));
     const asked = runRequestedRecord(1);
-    for (const run of ['mm-00000000000000000000', runIdOf(asked.eventId, slotOf(asked.slot))]) {
-      await assert.rejects(runs.outputOf({ run }), (error) => hasCode(error, 'not-found'));
+    for (const run of ['mm-00000000000000000000', deriveRunId(asked.eventId, buildSlotId(asked.slot))]) {
+      await assert.rejects(runs.readOutput({ run }), (error) => hasCode(error, 'not-found'));
     }
   });
 });

@@ -3,7 +3,7 @@ import { suite, test } from 'node:test';
 import type { VerifiedPart } from '../../../../../protocols/api/audit.ts';
 import type { BorderResult } from '../../../../../protocols/border.ts';
 import { headBytes } from '../../../../../protocols/records/log-chain.ts';
-import type { OpenProof } from '../../../../../roles/operator/verify/lent-proofs.ts';
+import type { ProofOpener } from '../../../../../roles/operator/verify/lent-proofs.ts';
 import { isSameAnswer } from '../../../../../roles/operator/verify/same-answer.ts';
 import { type VerifyParts, verifyStored } from '../../../../../roles/operator/verify/verify.ts';
 import type { Disk } from '../../../../../roles/ports/disk.ts';
@@ -30,7 +30,7 @@ async function lent() {
   return { ...world, event };
 }
 
-const openProof: OpenProof = async ({ signed }, { type, org, peer }) => ({
+const openProof: ProofOpener = async ({ signed }, { type, org, peer }) => ({
   claims: await fakeCredentials(org, peer).open(signed, type, peer),
 });
 
@@ -128,7 +128,7 @@ suite('audit verify', () => {
   for (const { id, change, problem } of CHANGES) {
     test(`${id} does not pass as the one that was signed`, async () => {
       const { acme, event } = await lent();
-      const other: OpenProof = async (...given) => {
+      const other: ProofOpener = async (...given) => {
         const { claims } = Object(await openProof(...given));
         return { claims: { ...claims, ...change(claims) } };
       };

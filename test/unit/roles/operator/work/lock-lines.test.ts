@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { contestedBranches, lockLines } from '../../../../../roles/operator/work/lock-lines.ts';
+import { buildLockLines, findContestedBranches } from '../../../../../roles/operator/work/lock-lines.ts';
 import { admit } from '../../../../../roles/runs/admit.ts';
 import { seeded, shuffled } from '../../../../fakes/manual-runtime.ts';
 import { knownRun } from '../../../../fakes/runs.ts';
@@ -13,7 +13,7 @@ const RUNS = [
   knownRun('elsewhere', ['main'], { repository: 'Acme/Zoo', requestedAt: 5 }),
 ];
 /** repository, branch, who, state, place, since */
-const brief = (lines: ReturnType<typeof lockLines>) =>
+const brief = (lines: ReturnType<typeof buildLockLines>) =>
   lines.map(({ repository, branch, eventId, state, place, since }) => [
     repository,
     branch,
@@ -24,7 +24,7 @@ const brief = (lines: ReturnType<typeof lockLines>) =>
   ]);
 
 test('operator / locks / each branch has its line: who holds it, then who waits, the oldest first', () => {
-  assert.deepEqual(brief(lockLines(RUNS)), [
+  assert.deepEqual(brief(buildLockLines(RUNS)), [
     ['acme/app', 'docs', 'early', 'waits', 1, 10],
     ['acme/app', 'main', 'holder', 'holds', 0, 50],
     ['acme/app', 'main', 'early', 'waits', 1, 10],
@@ -36,20 +36,20 @@ test('operator / locks / each branch has its line: who holds it, then who waits,
 
 test('operator / locks / of one repository, in any case', () => {
   assert.deepEqual(
-    lockLines(RUNS, { repository: 'ACME/zoo' }).map(({ eventId }) => eventId),
+    buildLockLines(RUNS, { repository: 'ACME/zoo' }).map(({ eventId }) => eventId),
     ['test:elsewhere'],
   );
-  assert.deepEqual(lockLines([]), []);
+  assert.deepEqual(buildLockLines([]), []);
 });
 
 test('operator / locks / two that hold one branch are both shown, and nobody counts them as a place', () => {
   const both = [knownRun('a', ['x'], holds), knownRun('b', ['x'], holds), knownRun('c', ['x'])];
   assert.deepEqual(
-    lockLines(both).map(({ place }) => place),
+    buildLockLines(both).map(({ place }) => place),
     [0, 0, 1],
   );
-  assert.deepEqual(contestedBranches(lockLines(both)), ['x of acme/app']);
-  assert.deepEqual(contestedBranches(lockLines(RUNS)), []);
+  assert.deepEqual(findContestedBranches(buildLockLines(both)), ['x of acme/app']);
+  assert.deepEqual(findContestedBranches(buildLockLines(RUNS)), []);
 });
 
 test('operator / locks / the lines are those that admission decides by, whatever order the runs come in', () => {
@@ -60,8 +60,8 @@ test('operator / locks / the lines are those that admission decides by, whatever
         requestedAt: Math.floor(random() * 3),
       }),
     );
-    const lines = lockLines(shuffled(runs, random));
-    assert.deepEqual(lines, lockLines(runs));
+    const lines = buildLockLines(shuffled(runs, random));
+    assert.deepEqual(lines, buildLockLines(runs));
     for (const { run, decision } of admit(runs)) {
       const places = lines.filter((line) => line.run === run).map(({ place }) => place);
       assert.equal(

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasCode } from '../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../protocols/event.ts';
-import { Routing } from '../../../../../roles/operator/work/routing.ts';
+import { RoutingService } from '../../../../../roles/operator/work/routing.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { eventId, eventRecord } from '../../../../fakes/records.ts';
 import { startedNode } from '../../../../fakes/replica-node.ts';
@@ -18,7 +18,7 @@ async function nodeWithEvent(isOrchestrator = true) {
       return { kind: event.kind, subject: event.subject, rules: ['r'], strategy: 'broadcast', slots: [], waiting: [] };
     },
   };
-  const routing = new Routing(
+  const routing = new RoutingService(
     { name: 'node', org: 'acme' },
     {
       journal,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshEventSchema } from '../../../../../protocols/event.ts';
-import { schedule, scheduledEvent } from '../../../../../roles/operator/work/schedule.ts';
+import { createScheduledEvent, schedule } from '../../../../../roles/operator/work/schedule.ts';
 import { bootGeneral, recordsOn } from '../../../../fakes/general-node.ts';
 import { distributionRecord } from '../../../../fakes/records.ts';
 
@@ -16,7 +16,7 @@ const CONTEXT = {
 const TASK = { org: 'acme', task: 'Say how to run the tests\n\nIn the README.', repository: 'acme/api', by: 'ada' };
 
 test('operator / schedule / a task for this org is a run that no issue describes', () => {
-  const event = MeshEventSchema.parse(scheduledEvent(TASK, CONTEXT));
+  const event = MeshEventSchema.parse(createScheduledEvent(TASK, CONTEXT));
   assert.deepEqual([event.kind, event.type, event.actor], ['run_requested', 'dev.mindmesh.run.code', 'ada']);
   const { run, facts } = event.data;
   assert.ok(run?.kind === 'code');
@@ -26,7 +26,9 @@ test('operator / schedule / a task for this org is a run that no issue describes
 });
 
 test('operator / schedule / a task for a partner is an event that its policy can judge', () => {
-  const event = MeshEventSchema.parse(scheduledEvent({ ...TASK, org: 'globex', labels: ['for-globex'] }, CONTEXT));
+  const event = MeshEventSchema.parse(
+    createScheduledEvent({ ...TASK, org: 'globex', labels: ['for-globex'] }, CONTEXT),
+  );
   assert.deepEqual([event.kind, event.org, event.data.issue?.labels], ['issue_labeled', 'acme', ['for-globex']]);
   assert.deepEqual(event.data.asked, { generals: ['developer-general-at-globex'] });
 });
@@ -40,14 +42,14 @@ const REPOSITORIES = [
 ];
 for (const { task, known, is } of REPOSITORIES) {
   test(`operator / schedule / "${task}", of ${known.length} repositories: ${is ?? 'which one is asked'}`, () => {
-    const make = () => scheduledEvent({ org: 'acme', task }, { ...CONTEXT, repositories: known }).repository;
+    const make = () => createScheduledEvent({ org: 'acme', task }, { ...CONTEXT, repositories: known }).repository;
     if (is === undefined) assert.throws(make, { code: 'usage' });
     else assert.equal(make(), is);
   });
 }
 
 test('operator / schedule / nobody works for an org that is not known', () => {
-  assert.throws(() => scheduledEvent({ ...TASK, org: 'initech' }, CONTEXT), { code: 'not-found' });
+  assert.throws(() => createScheduledEvent({ ...TASK, org: 'initech' }, CONTEXT), { code: 'not-found' });
 });
 
 test('operator / schedule / the answer says who does it, or only that the task is recorded', async () => {

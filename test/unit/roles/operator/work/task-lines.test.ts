@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
-import { deadLetterOf, deadTasks, isOpenLine, taskLines } from '../../../../../roles/operator/work/task-lines.ts';
-import { foldStory } from '../../../../../roles/replica/queries/fold-history.ts';
+import {
+  buildTaskLines,
+  isOpenLine,
+  listDeadTasks,
+  toDeadLetter,
+} from '../../../../../roles/operator/work/task-lines.ts';
+import { foldEventHistory } from '../../../../../roles/replica/queries/fold-history.ts';
 import type { Fact } from '../../../../../roles/replica/tables/event-history.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import {
@@ -30,7 +35,7 @@ function storyOf(...said: readonly MeshRecord[]) {
     position: { origin: WORKER, epoch: epochNumber(1), seq },
     record,
   }));
-  return foldStory(eventId(1), facts);
+  return foldEventHistory(eventId(1), facts);
 }
 
 const LINES: readonly { id: string; said: MeshRecord[]; line: object; open: boolean }[] = [
@@ -86,7 +91,7 @@ const LINES: readonly { id: string; said: MeshRecord[]; line: object; open: bool
 ];
 for (const { id, said, line, open } of LINES) {
   test(`operator / task lines / ${id}`, () => {
-    const [only] = taskLines(storyOf(...said));
+    const [only] = buildTaskLines(storyOf(...said));
     assert.partialDeepStrictEqual(only, { eventId: eventId(1), slot: SLOT, ...line });
     assert.equal(only && isOpenLine(only), open);
     if (!('note' in line)) assert.equal(only?.note, undefined);
@@ -96,7 +101,7 @@ for (const { id, said, line, open } of LINES) {
 test('operator / task lines / what nobody offers is a line of its own, and open', () => {
   const waiting = [{ general: 'qa-general', cluster: 'dev', reason: 'nobody offers it', priority: 'low' }];
   const story = storyOf(distributionRecord(1, [WORKER], { revision: 1, waiting }));
-  const line = taskLines(story).at(-1);
+  const line = buildTaskLines(story).at(-1);
   assert.partialDeepStrictEqual(line, {
     slot: 'qa-general@dev',
     state: 'waiting',
@@ -107,13 +112,13 @@ test('operator / task lines / what nobody offers is a line of its own, and open'
 });
 
 test('operator / task lines / an event that nobody decided has none', () => {
-  assert.deepEqual(taskLines(foldStory(eventId(1), [])), []);
+  assert.deepEqual(buildTaskLines(foldEventHistory(eventId(1), [])), []);
 });
 
 test('operator / task lines / a dead letter is of a slot that is given up now', () => {
   const letters = (...said: MeshRecord[]) => {
     const story = storyOf(...said);
-    return deadTasks(story).flatMap((task) => deadLetterOf(story, task) ?? []);
+    return listDeadTasks(story).flatMap((task) => toDeadLetter(story, task) ?? []);
   };
   assert.deepEqual(letters(startedRecord(1), deadRecord(1)), [
     {

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type EventId, eventIdOf, slotOf } from '../../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId, type EventId } from '../../../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import {
-  type Progress,
-  progressOf,
-  type ReviewAsk,
-  reviewedFor,
-  successorOf,
+  deriveProgress,
+  findCoveringEvent,
+  findSuccessor,
+  type ReviewProgress,
+  type ReviewRequest,
 } from '../../../../../roles/orchestrator/reviews/review-once.ts';
-import { reviewStateOf } from '../../../../../roles/policy/supersede.ts';
-import { foldStory } from '../../../../../roles/replica/queries/fold-history.ts';
+import { getReviewHeadState } from '../../../../../roles/policy/supersede.ts';
+import { foldEventHistory } from '../../../../../roles/replica/queries/fold-history.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import {
@@ -27,10 +27,10 @@ import {
 } from '../../../../fakes/records.ts';
 
 const GENERAL = 'security-general';
-const id = (number: number): EventId => eventIdOf('github', `${number}`);
+const id = (number: number): EventId => buildEventId('github', `${number}`);
 
 /** `b1 idle`: the event with number 1 asked for a review of head b, which nobody has taken. */
-function asksOf(texts: readonly string[]): ReviewAsk[] {
+function asksOf(texts: readonly string[]): ReviewRequest[] {
   return texts.map((text) => {
     const [what = '', progress = 'idle'] = text.split(' ');
     const [head = '', number] = [what.slice(0, 1), Number(what.slice(1))];
@@ -40,8 +40,8 @@ function asksOf(texts: readonly string[]): ReviewAsk[] {
       number,
       base: 'main',
       head,
-      progress: new Map([[GENERAL, progress as Progress]]),
-      state: reviewStateOf(event),
+      progress: new Map([[GENERAL, progress as ReviewProgress]]),
+      state: getReviewHeadState(event),
     };
   });
 }
@@ -62,7 +62,7 @@ const HOLDERS: readonly { id: string; asks: readonly string[]; isAgain?: boolean
 ];
 for (const { id: title, asks, isAgain = false, by } of HOLDERS) {
   test(`orchestrator / review once / ${title}: ${by === undefined ? 'the general is asked' : 'it is not asked again'}`, () => {
-    const found = reviewedFor(GENERAL, { base: 'main', head: 'b' }, asksOf(asks), { isAgain });
+    const found = findCoveringEvent(GENERAL, { base: 'main', head: 'b' }, asksOf(asks), { isAgain });
     assert.equal(found, by === undefined ? undefined : id(by));
   });
 }
@@ -83,7 +83,7 @@ for (const { id: title, own, others, newest, by } of SUCCESSORS) {
   test(`orchestrator / review once / ${title}: a review that nobody has begun ${by === undefined ? 'stays' : 'is needless'}`, () => {
     const [ask] = asksOf([own]);
     assert.ok(ask);
-    const found = successorOf(
+    const found = findSuccessor(
       GENERAL,
       ask,
       asksOf(others),
@@ -97,7 +97,7 @@ const SELF = peerNamed('gen');
 const HEAD = 'b'.repeat(40);
 const { result } = doneRecord(1);
 const note = { title: 'Security', least: 'low', onLines: true } as const;
-const RECORDS: readonly { id: string; records: readonly MeshRecord[]; is: Progress }[] = [
+const RECORDS: readonly { id: string; records: readonly MeshRecord[]; is: ReviewProgress }[] = [
   { id: 'offered', records: [], is: 'idle' },
   { id: 'in an inbox', records: [acceptedRecord(1)], is: 'taken' },
   { id: 'begun', records: [acceptedRecord(1), startedRecord(1)], is: 'begun' },
@@ -133,7 +133,7 @@ for (const { id: title, records, is } of RECORDS) {
       position: { origin: SELF, epoch: epochNumber(1), seq },
       record,
     }));
-    assert.equal(progressOf(GENERAL, HEAD, foldStory(eventId(1), facts)), is);
+    assert.equal(deriveProgress(GENERAL, HEAD, foldEventHistory(eventId(1), facts)), is);
   });
 }
 
@@ -145,7 +145,7 @@ test('orchestrator / review once / needless in one cluster, while another has no
       position: { origin: SELF, epoch: epochNumber(1), seq },
       record,
     }));
-    return progressOf(GENERAL, HEAD, foldStory(eventId(1), facts), isGivenUp);
+    return deriveProgress(GENERAL, HEAD, foldEventHistory(eventId(1), facts), isGivenUp);
   };
   assert.equal(progressAfter([]), 'idle');
   assert.equal(progressAfter([supersededRecord(1)]), 'ended');
@@ -158,22 +158,22 @@ test('orchestrator / review once / needless in one cluster, while another has no
 test('orchestrator / review once / the same general of another org has done it', () => {
   const general = `${GENERAL}-at-globex`;
   const candidates = [{ peer: SELF, cluster: 'x', score: 1, rank: 0, reason: '' }];
-  const slots = [{ slot: slotOf(general), general, candidates }];
-  const records = [eventRecord(1), distributionRecord(1, [], { slots }), doneRecord(1, { slot: slotOf(general) })];
+  const slots = [{ slot: buildSlotId(general), general, candidates }];
+  const records = [eventRecord(1), distributionRecord(1, [], { slots }), doneRecord(1, { slot: buildSlotId(general) })];
   const facts = records.map((record, seq) => ({
     position: { origin: SELF, epoch: epochNumber(1), seq },
     record,
   }));
-  assert.equal(progressOf(GENERAL, HEAD, foldStory(eventId(1), facts)), 'done');
-  assert.equal(progressOf('code-review-general', HEAD, foldStory(eventId(1), facts)), 'ended');
+  assert.equal(deriveProgress(GENERAL, HEAD, foldEventHistory(eventId(1), facts)), 'done');
+  assert.equal(deriveProgress('code-review-general', HEAD, foldEventHistory(eventId(1), facts)), 'ended');
 });
 
 test('orchestrator / review once / a custom general with such a name has not', () => {
   const general = `${GENERAL}-at-night`;
   const candidates = [{ peer: SELF, cluster: 'x', score: 1, rank: 0, reason: '' }];
-  const slots = [{ slot: slotOf(general), general, own: true as const, candidates }];
-  const records = [eventRecord(1), distributionRecord(1, [], { slots }), doneRecord(1, { slot: slotOf(general) })];
+  const slots = [{ slot: buildSlotId(general), general, own: true as const, candidates }];
+  const records = [eventRecord(1), distributionRecord(1, [], { slots }), doneRecord(1, { slot: buildSlotId(general) })];
   const facts = records.map((record, seq) => ({ position: { origin: SELF, epoch: epochNumber(1), seq }, record }));
-  assert.equal(progressOf(GENERAL, HEAD, foldStory(eventId(1), facts)), 'ended');
-  assert.equal(progressOf(general, HEAD, foldStory(eventId(1), facts)), 'done');
+  assert.equal(deriveProgress(GENERAL, HEAD, foldEventHistory(eventId(1), facts)), 'ended');
+  assert.equal(deriveProgress(general, HEAD, foldEventHistory(eventId(1), facts)), 'done');
 });

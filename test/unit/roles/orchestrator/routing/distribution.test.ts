@@ -1,21 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Strategy } from '../../../../../protocols/dispatch.ts';
-import { slotOf } from '../../../../../protocols/ids.ts';
+import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { type DistributionRecord, RecordSchema } from '../../../../../protocols/records/record.ts';
 import {
-  firstDistribution,
-  nextDistribution,
-  place,
-  wantsOf,
-  withoutWaiting,
+  buildFirstDistribution,
+  endWaiting,
+  planPlacement,
+  restoreDemands,
+  reviseDistribution,
 } from '../../../../../roles/orchestrator/routing/distribution.ts';
 import type { Offering } from '../../../../../roles/orchestrator/routing/offering.ts';
-import type { Outlook } from '../../../../../roles/orchestrator/routing/outlook.ts';
+import type { MeshView } from '../../../../../roles/orchestrator/routing/outlook.ts';
 import { mergeRoutes, routeEvent } from '../../../../../roles/orchestrator/routing/routes.ts';
 import { eventOf, offeringOf } from '../samples.ts';
 
-function outlook(offerings: Readonly<Record<string, readonly Offering[]>>): Outlook {
+function outlook(offerings: Readonly<Record<string, readonly Offering[]>>): MeshView {
   return { org: 'acme', region: 'us-east', offerings: (general) => offerings[general] ?? [], cursor: () => 0 };
 }
 
@@ -29,8 +29,8 @@ function routing(strategy: Strategy, generals = ['triage', 'priority']) {
 
 function first(strategy: Strategy, offerings: Readonly<Record<string, readonly Offering[]>>): DistributionRecord {
   const routed = routing(strategy);
-  const placement = place(routed.wants, EVENT.subject, outlook(offerings));
-  return firstDistribution({ event: EVENT, routing: routed, placement, number: 3, at: 1_000, deadline: 5_000 });
+  const placement = planPlacement(routed.demands, EVENT.subject, outlook(offerings));
+  return buildFirstDistribution({ event: EVENT, routing: routed, placement, number: 3, at: 1_000, deadline: 5_000 });
 }
 
 function again(
@@ -38,8 +38,8 @@ function again(
   offerings: Readonly<Record<string, readonly Offering[]>>,
   taken: readonly string[] = [],
 ) {
-  const placement = place(wantsOf(previous, EVENT, []), EVENT.subject, outlook(offerings));
-  return nextDistribution(previous, placement, new Set(taken.map((slot) => slotOf(...splitSlot(slot)))), TIMES);
+  const placement = planPlacement(restoreDemands(previous, EVENT, []), EVENT.subject, outlook(offerings));
+  return reviseDistribution(previous, placement, new Set(taken.map((slot) => buildSlotId(...splitSlot(slot)))), TIMES);
 }
 
 function splitSlot(slot: string): [string, string?] {
@@ -126,7 +126,7 @@ test('orchestrator / distribution / a slot whose nodes all left stays and does n
 
 test('orchestrator / distribution / generals that waited too long get slots without candidates', () => {
   const before = first('broadcast', { 'triage-general': [offeringOf('b', { cluster: 'dev', state: 'away' })] });
-  const last = withoutWaiting(before, 7_000);
+  const last = endWaiting(before, 7_000);
   assert.deepEqual([last.revision, slots(last), waiting(last)], [1, ['triage-general@dev', 'priority-general'], []]);
   assert.ok(last.slots.every(({ candidates }) => candidates.length === 0));
   assert.deepEqual(RecordSchema.parse(last), last);
@@ -136,7 +136,7 @@ test('orchestrator / distribution / only the requested clusters are considered',
   const event = eventOf({ data: { asked: { generals: ['triage'], clusters: ['dev'] } } });
   const routed = routeEvent(event, [], 'general-purpose-general');
   const offerings = outlook({ 'triage-general': [offeringOf('a'), offeringOf('b', { cluster: 'dev' })] });
-  const [slot] = place(routed.wants, event.subject, offerings).slots;
+  const [slot] = planPlacement(routed.demands, event.subject, offerings).slots;
   assert.deepEqual(
     slot?.candidates.map(({ cluster }) => cluster),
     ['dev'],
@@ -146,11 +146,11 @@ test('orchestrator / distribution / only the requested clusters are considered',
 test('orchestrator / distribution / a custom general does not stand in for an absent partner, which is named', () => {
   const name = 'triage-general-at-globex';
   const seen = { ...outlook({ [name]: [offeringOf('a', { own: true })] }), isShared: () => true };
-  const [want = assert.fail()] = routing('round_robin').wants;
+  const [want = assert.fail()] = routing('round_robin').demands;
   for (const orgs of [['globex'], ['self', 'globex']]) {
-    const { slots, waiting } = place([{ ...want, orgs }], EVENT.subject, seen);
+    const { slots, waiting } = planPlacement([{ ...want, orgs }], EVENT.subject, seen);
     assert.deepEqual([slots, waiting[0]?.absentOrgs], [[], ['globex']]);
     assert.match(waiting[0]?.reason ?? '', /the partner globex is not connected/);
   }
-  assert.equal(place([{ ...want, general: name }], EVENT.subject, seen).slots[0]?.own, true);
+  assert.equal(planPlacement([{ ...want, general: name }], EVENT.subject, seen).slots[0]?.own, true);
 });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  firstDistribution,
-  nextDistribution,
-  place,
-  wantsOf,
+  buildFirstDistribution,
+  planPlacement,
+  restoreDemands,
+  reviseDistribution,
 } from '../../../../../roles/orchestrator/routing/distribution.ts';
 import type { Offering } from '../../../../../roles/orchestrator/routing/offering.ts';
 import { mergeRoutes, routeEvent } from '../../../../../roles/orchestrator/routing/routes.ts';
@@ -74,8 +74,8 @@ function outlookOf({ offered, shared }: Pick<Case, 'offered' | 'shared'>) {
 for (const { id, orgs = ['self', 'globex'], slots, ...about } of CASES) {
   test(`orchestrator / lender / ${id}`, () => {
     const rules = mergeRoutes([{ name: 'r', generals: ['triage'], orgs }], { defaults: false });
-    const { wants } = routeEvent(EVENT, rules, 'general-purpose-general');
-    const placed = place(wants, EVENT.subject, outlookOf(about));
+    const { demands } = routeEvent(EVENT, rules, 'general-purpose-general');
+    const placed = planPlacement(demands, EVENT.subject, outlookOf(about));
     assert.deepEqual(
       placed.slots.map(({ slot }) => slot),
       slots,
@@ -85,8 +85,11 @@ for (const { id, orgs = ['self', 'globex'], slots, ...about } of CASES) {
 
 test('orchestrator / lender / a rule without `orgs` never leaves this org', () => {
   const rules = mergeRoutes([{ name: 'r', generals: ['triage'] }], { defaults: false });
-  const { wants } = routeEvent(EVENT, rules, 'general-purpose-general');
-  assert.deepEqual(place(wants, EVENT.subject, outlookOf({ offered: { [GLOBEX]: [offeringOf('b')] } })).slots, []);
+  const { demands } = routeEvent(EVENT, rules, 'general-purpose-general');
+  assert.deepEqual(
+    planPlacement(demands, EVENT.subject, outlookOf({ offered: { [GLOBEX]: [offeringOf('b')] } })).slots,
+    [],
+  );
 });
 
 test('orchestrator / lender / a later decision finds an org for what waits, and leaves work where it is', () => {
@@ -95,15 +98,15 @@ test('orchestrator / lender / a later decision finds an org for what waits, and 
   });
   const routing = routeEvent(EVENT, rules, 'general-purpose-general');
   const before = { [OWN]: [offeringOf('a')] };
-  const placement = place(routing.wants, EVENT.subject, outlookOf({ offered: before }));
-  const first = firstDistribution({ event: EVENT, routing, placement, number: 1, at: 1, deadline: 9 });
+  const placement = planPlacement(routing.demands, EVENT.subject, outlookOf({ offered: before }));
+  const first = buildFirstDistribution({ event: EVENT, routing, placement, number: 1, at: 1, deadline: 9 });
   const offered = {
     [OWN]: [offeringOf('a', FULL)],
     [GLOBEX]: [offeringOf('b')],
     'priority-general-at-globex': [offeringOf('b')],
   };
-  const again = place(wantsOf(first, EVENT, rules), EVENT.subject, outlookOf({ offered }));
-  const next = nextDistribution(first, again, new Set(), { at: 2, deadline: 9 });
+  const again = planPlacement(restoreDemands(first, EVENT, rules), EVENT.subject, outlookOf({ offered }));
+  const next = reviseDistribution(first, again, new Set(), { at: 2, deadline: 9 });
   assert.deepEqual(
     next?.slots.map(({ slot }) => slot),
     [OWN, 'priority-general-at-globex'],
@@ -114,12 +117,12 @@ test('orchestrator / lender / a later decision finds an org for what waits, and 
 test('orchestrator / lender / work that only other orgs may do waits until one of them offers it', () => {
   const rules = mergeRoutes([{ name: 'r', generals: ['triage'], orgs: ['initech', 'globex'] }], { defaults: false });
   const routing = routeEvent(EVENT, rules, 'general-purpose-general');
-  const placement = place(routing.wants, EVENT.subject, outlookOf({ offered: { [OWN]: [offeringOf('a')] } }));
-  const first = firstDistribution({ event: EVENT, routing, placement, number: 1, at: 1, deadline: 9 });
+  const placement = planPlacement(routing.demands, EVENT.subject, outlookOf({ offered: { [OWN]: [offeringOf('a')] } }));
+  const first = buildFirstDistribution({ event: EVENT, routing, placement, number: 1, at: 1, deadline: 9 });
   assert.deepEqual(first.slots, []);
   const offered = { [GLOBEX]: [offeringOf('b')] };
-  const again = place(wantsOf(first, EVENT, rules), EVENT.subject, outlookOf({ offered }));
-  const next = nextDistribution(first, again, new Set(), { at: 2, deadline: 9 });
+  const again = planPlacement(restoreDemands(first, EVENT, rules), EVENT.subject, outlookOf({ offered }));
+  const next = reviseDistribution(first, again, new Set(), { at: 2, deadline: 9 });
   assert.deepEqual(
     next?.slots.map(({ slot }) => slot),
     [GLOBEX],

@@ -16,8 +16,8 @@ import { MemoryJournal } from '../../../../fakes/journal.ts';
 import { eventOf, issue, pullRequest } from '../samples.ts';
 
 function wantsOf(event: MeshEvent, file: readonly FileRule[] = [], defaults = true): string[] {
-  const { wants } = routeEvent(event, mergeRoutes(file, { defaults }), UNROUTED_GENERAL);
-  return wants.map(({ general, strategy }) => `${general} ${strategy}`);
+  const { demands } = routeEvent(event, mergeRoutes(file, { defaults }), UNROUTED_GENERAL);
+  return demands.map(({ general, strategy }) => `${general} ${strategy}`);
 }
 
 /** Default routes for each kind that GitHub sends. The event type may add more. */
@@ -115,8 +115,8 @@ test('orchestrator / routes / a reply in a thread starts no reviewer, but reache
   const generals = (state: string, body: string, more = {}) => {
     const review = { id: 1, author: 'eli', url: '', state, body };
     const event = eventOf({ kind: 'review_submitted', data: { review } });
-    const standing = { trust: 'member', review: reviews.stepOf(event), ...more } as const;
-    return routeEvent(event, DEFAULT_ROUTES, UNROUTED_GENERAL, standing).wants.map(({ general }) => general);
+    const standing = { trust: 'member', review: reviews.classify(event), ...more } as const;
+    return routeEvent(event, DEFAULT_ROUTES, UNROUTED_GENERAL, standing).demands.map(({ general }) => general);
   };
   assert.deepEqual(generals('commented', ''), []);
   assert.deepEqual(generals('commented', '', { development: 'reviewed' }), ['developer-general']);
@@ -147,8 +147,8 @@ test('orchestrator / routes / every GitHub event has a route, except those that 
 const changed = (type: string, file: readonly FileRule[] = []) => {
   const event = eventOf({ kind: 'pr_updated', type, data: { pullRequest: pullRequest({ base: 'main' }) } });
   const standing = { trust: 'member', review: 'changed' } as const;
-  const { rules, wants } = routeEvent(event, mergeRoutes(file), UNROUTED_GENERAL, standing);
-  return { rules, wants: wants.map(({ general, strategy }) => `${general} ${strategy}`) };
+  const { rules, demands } = routeEvent(event, mergeRoutes(file), UNROUTED_GENERAL, standing);
+  return { rules, wants: demands.map(({ general, strategy }) => `${general} ${strategy}`) };
 };
 
 test('orchestrator / routes / new commits go to the reviewers that an opened pull request gets', () => {
@@ -176,9 +176,9 @@ test('orchestrator / routes / the event that completes label and approval goes t
   assert.deepEqual(wantsOf(labeled), ['product-owner-general round_robin']);
   for (const kind of ['issue_labeled', 'issue_commented', 'issue_updated'] as const) {
     const standing = { trust: 'member', development: 'begins' } as const;
-    const { wants } = routeEvent({ ...labeled, kind }, mergeRoutes([]), UNROUTED_GENERAL, standing);
+    const { demands } = routeEvent({ ...labeled, kind }, mergeRoutes([]), UNROUTED_GENERAL, standing);
     assert.deepEqual(
-      wants.map(({ general }) => general),
+      demands.map(({ general }) => general),
       ['product-owner-general', 'developer-general'],
       kind,
     );
@@ -191,8 +191,8 @@ for (const [development, general] of [
 ] as const) {
   test(`orchestrator / routes / the pull request of a developer that is ${development} goes to the ${general}, other reviews do not`, () => {
     const review = eventOf({ kind: 'review_submitted' });
-    const { wants } = routeEvent(review, mergeRoutes([]), UNROUTED_GENERAL, { trust: 'member', development });
-    assert.ok(wants.some((want) => want.general === general));
+    const { demands } = routeEvent(review, mergeRoutes([]), UNROUTED_GENERAL, { trust: 'member', development });
+    assert.ok(demands.some((want) => want.general === general));
     assert.ok(!wantsOf(review).join().includes(general));
   });
 }
@@ -205,10 +205,10 @@ test('orchestrator / routes / default routes name only shipped generals, and eac
 });
 
 test('orchestrator / routes / a general named twice counts once, for the first rule, and the repetition is recorded', () => {
-  const { wants, repeated, rules } = routeEvent(eventOf({ kind: 'pr_merged' }), DEFAULT_ROUTES, UNROUTED_GENERAL);
+  const { demands, repeated, rules } = routeEvent(eventOf({ kind: 'pr_merged' }), DEFAULT_ROUTES, UNROUTED_GENERAL);
   assert.deepEqual(rules, ['pr-merged', 'pull-request-closed']);
   assert.deepEqual(
-    wants.map(({ general, rule }) => [general, rule]),
+    demands.map(({ general, rule }) => [general, rule]),
     [
       ['deployment-general', 'pr-merged'],
       ['documentation-general', 'pr-merged'],
@@ -218,10 +218,10 @@ test('orchestrator / routes / a general named twice counts once, for the first r
 });
 
 test('orchestrator / routes / the most urgent rule sets the priority of the event, and each general keeps its own', () => {
-  const { priority, wants } = routeEvent(eventOf(), DEFAULT_ROUTES, UNROUTED_GENERAL);
+  const { priority, demands } = routeEvent(eventOf(), DEFAULT_ROUTES, UNROUTED_GENERAL);
   assert.equal(priority, 'high');
   assert.deepEqual(
-    wants.map((want) => want.priority),
+    demands.map((want) => want.priority),
     ['high', 'high', 'high', 'normal', 'normal'],
   );
 });
@@ -289,10 +289,10 @@ const asked = (data: NonNullable<MeshEvent['data']['asked']>) => eventOf({ data:
 
 test('orchestrator / routes / the caller of distribute may choose generals, strategy and clusters', () => {
   const event = asked({ generals: ['triage', 'qa'], strategy: 'load_balanced', clusters: ['dev'], priority: 'high' });
-  const { rules, wants } = routeEvent(event, DEFAULT_ROUTES, UNROUTED_GENERAL);
+  const { rules, demands } = routeEvent(event, DEFAULT_ROUTES, UNROUTED_GENERAL);
   assert.deepEqual(rules, ['asked']);
   assert.deepEqual(
-    wants.map(({ general, strategy, priority, clusters }) => [general, strategy, priority, clusters]),
+    demands.map(({ general, strategy, priority, clusters }) => [general, strategy, priority, clusters]),
     [
       ['triage-general', 'load_balanced', 'high', ['dev']],
       ['quality-assurance-general', 'load_balanced', 'high', ['dev']],
@@ -301,9 +301,9 @@ test('orchestrator / routes / the caller of distribute may choose generals, stra
 });
 
 test('orchestrator / routes / choosing only clusters keeps the routes', () => {
-  const { rules, wants } = routeEvent(asked({ clusters: ['dev'] }), DEFAULT_ROUTES, UNROUTED_GENERAL);
+  const { rules, demands } = routeEvent(asked({ clusters: ['dev'] }), DEFAULT_ROUTES, UNROUTED_GENERAL);
   assert.deepEqual(rules, ['pr-created', 'pull-request-opened']);
-  assert.ok(wants.every(({ clusters }) => clusters?.join() === 'dev'));
+  assert.ok(demands.every(({ clusters }) => clusters?.join() === 'dev'));
 });
 
 test('orchestrator / routes / invalid general names and unknown strategies are ignored', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../../protocols/event.ts';
-import { type Match, matchesEvent } from '../../../../../roles/orchestrator/routing/rule.ts';
+import { matchesEvent, type RouteMatch } from '../../../../../roles/orchestrator/routing/rule.ts';
 import { eventOf, issue, pullRequest } from '../samples.ts';
 
 const push = {
@@ -16,7 +16,7 @@ const push = {
   url: '',
 };
 
-const CASES: readonly { id: string; match: Match; event?: Partial<MeshEvent>; matches: boolean }[] = [
+const CASES: readonly { id: string; match: RouteMatch; event?: Partial<MeshEvent>; matches: boolean }[] = [
   { id: 'an empty match', match: {}, matches: true },
   { id: 'the event’s kind', match: { kind: 'pr_created' }, matches: true },
   { id: 'one of several kinds', match: { kind: ['pr_merged', 'pr_created'] }, matches: true },

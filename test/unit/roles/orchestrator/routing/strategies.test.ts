@@ -4,12 +4,12 @@ import { STRATEGIES, type Strategy } from '../../../../../protocols/dispatch.ts'
 import type { Candidate } from '../../../../../protocols/records/record.ts';
 import type { Offering } from '../../../../../roles/orchestrator/routing/offering.ts';
 import type { SelectionContext } from '../../../../../roles/orchestrator/routing/rank.ts';
-import { SELECTIONS } from '../../../../../roles/orchestrator/routing/strategies.ts';
+import { SELECTORS } from '../../../../../roles/orchestrator/routing/strategies.ts';
 import { peerNamed } from '../../../../fakes/cards.ts';
 import { CONTEXT, offeringOf } from '../samples.ts';
 
 function select(strategy: Strategy, offerings: readonly Offering[], context: Partial<SelectionContext> = {}) {
-  return SELECTIONS[strategy](offerings, { ...CONTEXT, ...context }).parts;
+  return SELECTORS[strategy](offerings, { ...CONTEXT, ...context }).parts;
 }
 
 const nameOf = (offerings: readonly Offering[], { peer }: Candidate) =>
@@ -54,7 +54,7 @@ for (const strategy of STRATEGIES) {
   });
 
   test(`orchestrator / ${strategy} / an idle node that backs off is not called full`, () => {
-    const [part] = select(strategy, [offeringOf('a', { isResting: true })]);
+    const [part] = select(strategy, [offeringOf('a', { isCircuitOpen: true })]);
     assert.match(part?.candidates[0]?.reason ?? '', /backing off after failures, queued until it accepts tasks$/);
   });
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Priority } from '../../../../../protocols/dispatch.ts';
-import { slotOf } from '../../../../../protocols/ids.ts';
+import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { BlockedTasks } from '../../../../../roles/orchestrator/task/blocked-tasks.ts';
 import { AGEING_MS } from '../../../../../roles/policy/priority.ts';
 
-const TRIAGE = slotOf('triage-general');
-const DEV = slotOf('triage-general', 'dev');
+const TRIAGE = buildSlotId('triage-general');
+const DEV = buildSlotId('triage-general', 'dev');
 
 /** Blocked tasks at time `now`. `waiting`: key, priority and since when. */
 function roomOf(now: number, waiting: readonly (readonly [key: string, priority: Priority, since?: number])[]) {
@@ -64,17 +64,17 @@ const ORDERS: readonly {
 ];
 for (const { id, now = 0, waiting, limit = 64, order } of ORDERS) {
   test(`orchestrator / blocked tasks / ${id}`, () => {
-    assert.equal(roomOf(now, waiting).waitingFor(TRIAGE, limit).join(' '), order);
+    assert.equal(roomOf(now, waiting).listWaiting(TRIAGE, limit).join(' '), order);
   });
 }
 
 test('orchestrator / blocked tasks / slots are independent, and an empty slot is not listed', () => {
   const room = roomOf(0, [['a', 'normal']]);
   room.add(DEV, { key: 'd', priority: 'blocker', since: 0 });
-  assert.deepEqual(room.waitingFor(DEV, 64), ['d']);
+  assert.deepEqual(room.listWaiting(DEV, 64), ['d']);
   room.remove(TRIAGE, { key: 'a', priority: 'normal', since: 0 });
   assert.deepEqual(room.slots(), [DEV]);
-  assert.deepEqual(room.waitingFor(TRIAGE, 64), []);
+  assert.deepEqual(room.listWaiting(TRIAGE, 64), []);
 });
 
 test('orchestrator / blocked tasks / removing a task leaves others with the same time', () => {
@@ -85,5 +85,5 @@ test('orchestrator / blocked tasks / removing a task leaves others with the same
   );
   room.remove(TRIAGE, { key: 'b', priority: 'normal', since: 0 });
   room.remove(TRIAGE, { key: 'x', priority: 'normal', since: 0 });
-  assert.deepEqual(room.waitingFor(TRIAGE, 64), ['a', 'c', 'd']);
+  assert.deepEqual(room.listWaiting(TRIAGE, 64), ['a', 'c', 'd']);
 });

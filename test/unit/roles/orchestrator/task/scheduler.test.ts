@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LEASE_MS, type Offer, type OfferReply } from '../../../../../protocols/dispatch.ts';
 import type { MeshEvent } from '../../../../../protocols/event.ts';
-import { type EventId, eventIdOf, type PeerId, slotOf } from '../../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId, type EventId, type PeerId } from '../../../../../protocols/ids.ts';
 import { ClusterView } from '../../../../../roles/orchestrator/cluster-view.ts';
 import { TaskScheduler } from '../../../../../roles/orchestrator/task/scheduler.ts';
 import type { Task } from '../../../../../roles/replica/tables/event-history.ts';
@@ -14,7 +14,7 @@ import { silentMeter } from '../../../../fakes/runtime-lite.ts';
 import { eventOf } from '../samples.ts';
 
 const GENERAL = 'triage-general';
-const SLOT = slotOf(GENERAL);
+const SLOT = buildSlotId(GENERAL);
 const A = peerNamed('a');
 const B = peerNamed('b');
 const SUBJECT = 'acme/app#1';
@@ -43,18 +43,18 @@ async function setUp(eventBy: () => Promise<MeshEvent | undefined> = async () =>
   const none = () => {};
   const replanned: EventId[] = [];
   const replan = (id: EventId) => void replanned.push(id);
-  const hooks = { replan, bury: none, supersede: none, isTakingOver: (subject: string) => taken.has(subject) };
+  const hooks = { replan, deadLetter: none, supersede: none, isTakingOver: (subject: string) => taken.has(subject) };
   const scheduler = new TaskScheduler({
     clusterView,
     dispatcher,
     runtime,
     meter: silentMeter,
-    eventOf: eventBy,
+    loadEvent: eventBy,
     ...hooks,
   });
   const update = async (number: number, ranked: readonly PeerId[], fields: Partial<Task> = {}, subject = SUBJECT) => {
     const assignment = { eventId: idOf(number), subject, number, deadline: 1e15 };
-    scheduler.update(assignment, taskOf(ranked, fields), { ends: () => ({ giveUpAt: 1e9, abandonAt: 1e9 }) });
+    scheduler.update(assignment, taskOf(ranked, fields), { deadlines: () => ({ giveUpAt: 1e9, abandonAt: 1e9 }) });
     await settled();
   };
   return {
@@ -69,7 +69,7 @@ async function setUp(eventBy: () => Promise<MeshEvent | undefined> = async () =>
 }
 
 function idOf(number: number): EventId {
-  return eventIdOf('github', String(number));
+  return buildEventId('github', String(number));
 }
 
 function taskOf(ranked: readonly PeerId[], fields: Partial<Task>): Task {

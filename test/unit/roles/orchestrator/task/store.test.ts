@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventIdOf, slotOf } from '../../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../../../../protocols/ids.ts';
 import { ClusterView } from '../../../../../roles/orchestrator/cluster-view.ts';
 import { TaskStore } from '../../../../../roles/orchestrator/task/store.ts';
 import type { Task } from '../../../../../roles/replica/tables/event-history.ts';
@@ -14,13 +14,18 @@ function storeWithTwo() {
   const runtime = manualRuntime();
   const roster = { members: () => [], onChange: () => {} };
   const clusterView = new ClusterView(cardOf('orc'), { tables: new MemoryTables(), roster, runtime });
-  const store = new TaskStore({ clusterView, runtime, ready: () => {}, woken: () => {}, due: () => {} });
+  const store = new TaskStore({ clusterView, runtime, onReady: () => {}, onCapacity: () => {}, onDue: () => {} });
   const [first, second] = [1, 2].map((number) => {
-    const plan = { slot: slotOf('triage-general'), general: 'triage-general', candidates: [] };
+    const plan = { slot: buildSlotId('triage-general'), general: 'triage-general', candidates: [] };
     const task: Task = { ...plan, plan, state: 'offered', attempts: [], handedBack: [], effects: [], round: 0 };
-    const assignment = { eventId: eventIdOf('github', String(number)), subject: 'acme/app#1', number, deadline: 1e15 };
-    const entry = store.open(assignment, task, { ends: () => ({ giveUpAt: 1e9, abandonAt: 1e9 }) });
-    store.enterLine(entry);
+    const assignment = {
+      eventId: buildEventId('github', String(number)),
+      subject: 'acme/app#1',
+      number,
+      deadline: 1e15,
+    };
+    const entry = store.open(assignment, task, { deadlines: () => ({ giveUpAt: 1e9, abandonAt: 1e9 }) });
+    store.enqueue(entry);
     return entry;
   });
   assert.ok(first && second);
@@ -39,7 +44,7 @@ const CASES = {
 for (const [what, [past, isFirst]] of Object.entries(CASES)) {
   test(`orchestrator / task store / a task that ${what} ${isFirst ? 'goes before later ones' : 'blocks nobody'}`, () => {
     const { store, first, second } = storeWithTwo();
-    store.become(first, { ...first.state, ...past, phase: 'waiting' });
+    store.setState(first, { ...first.state, ...past, phase: 'waiting' });
     assert.deepEqual([...store.waitingBefore(second)], isFirst ? [first] : []);
   });
 }

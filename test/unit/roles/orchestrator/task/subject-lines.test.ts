@@ -1,28 +1,28 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type EventId, eventIdOf, slotOf } from '../../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId, type EventId } from '../../../../../protocols/ids.ts';
 import {
-  type Gate,
-  type LineStatus,
+  type OfferGate,
   type QueuedTask,
-  SubjectLines,
+  type QueueStatus,
+  SubjectQueues,
 } from '../../../../../roles/orchestrator/task/subject-lines.ts';
 import { peerNamed } from '../../../../fakes/cards.ts';
 import { seeded } from '../../../../fakes/manual-runtime.ts';
 
-const SLOT = slotOf('triage-general');
+const SLOT = buildSlotId('triage-general');
 const HOLDER = peerNamed('holder');
-const id = (number: number) => eventIdOf('github', String(number));
+const id = (number: number) => buildEventId('github', String(number));
 
-function lineOf(...statuses: LineStatus[]): SubjectLines {
-  const lines = new SubjectLines();
+function lineOf(...statuses: QueueStatus[]): SubjectQueues {
+  const lines = new SubjectQueues();
   statuses.forEach((status, number) => {
     lines.set('acme/app#1', SLOT, id(number), { number, status, ...(status === 'held' && { holder: HOLDER }) });
   });
   return lines;
 }
 
-const CASES: readonly { id: string; others: readonly LineStatus[]; gate: unknown }[] = [
+const CASES: readonly { id: string; others: readonly QueueStatus[]; gate: unknown }[] = [
   { id: 'a single task may be offered', others: [], gate: 'go' },
   { id: 'an open offer blocks the next task', others: ['offering'], gate: 'wait' },
   { id: 'while a node holds a task, the next one may go to that node alone', others: ['held'], gate: { only: HOLDER } },
@@ -47,7 +47,7 @@ test('orchestrator / subject lines / while two nodes hold tasks, the next waits 
 test('orchestrator / subject lines / other subjects and other slots are not blocked', () => {
   const lines = lineOf('offering');
   assert.equal(lines.gate('acme/app#2', SLOT, id(99)), 'go');
-  assert.equal(lines.gate('acme/app#1', slotOf('triage-general', 'dev'), id(99)), 'go');
+  assert.equal(lines.gate('acme/app#1', buildSlotId('triage-general', 'dev'), id(99)), 'go');
 });
 
 test('orchestrator / subject lines / a task does not block itself', () => {
@@ -70,7 +70,7 @@ test('orchestrator / subject lines / the ready task with the lowest number is ne
 
 test('orchestrator / subject lines / only slots with open tasks are listed', () => {
   const lines = lineOf('ready', 'held');
-  const other = slotOf('triage-general', 'dev');
+  const other = buildSlotId('triage-general', 'dev');
   lines.set('acme/app#1', other, id(7), { number: 7, status: 'ready' });
   assert.deepEqual([...lines.slotsOf('acme/app#1')], [SLOT, other]);
   lines.delete('acme/app#1', other, id(7));
@@ -92,7 +92,7 @@ test('orchestrator / subject lines / after any history the gate agrees with a sc
   const random = seeded(7);
   const pick = <T>(items: readonly T[]) => items[Math.floor(random() * items.length)] as T;
   const holders = ['a', 'b'].map(peerNamed);
-  const lines = new SubjectLines();
+  const lines = new SubjectQueues();
   const open = new Map<EventId, QueuedTask>();
   for (let step = 0; step < 20_000; step++) {
     const number = Math.floor(random() * 8);
@@ -110,7 +110,7 @@ test('orchestrator / subject lines / after any history the gate agrees with a sc
   }
 });
 
-function gateByAll(open: ReadonlyMap<EventId, QueuedTask>, asked: EventId): Gate {
+function gateByAll(open: ReadonlyMap<EventId, QueuedTask>, asked: EventId): OfferGate {
   const number = open.get(asked)?.number ?? Number.POSITIVE_INFINITY;
   const others = [...open].filter(([other]) => other !== asked).map(([, place]) => place);
   const isFirst = (place: QueuedTask) =>

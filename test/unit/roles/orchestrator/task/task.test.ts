@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LEASE_MS, MAX_ATTEMPTS, type OfferReply } from '../../../../../protocols/dispatch.ts';
-import { eventIdOf, slotOf } from '../../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../../../../protocols/ids.ts';
 import type { Failure } from '../../../../../protocols/records/record.ts';
 import {
-  attemptsFor,
-  dueOf,
-  newTask,
-  type Step,
+  countPriorAttempts,
+  createTaskState,
+  nextDueTime,
   type TaskEffect,
   type TaskFact,
   type TaskState,
+  type TransitionResult,
 } from '../../../../../roles/orchestrator/task/state.ts';
 import { transition } from '../../../../../roles/orchestrator/task/transition.ts';
 import type { Attempt, Task } from '../../../../../roles/replica/tables/event-history.ts';
@@ -19,12 +19,12 @@ import { peerNamed } from '../../../../fakes/cards.ts';
 const A = peerNamed('a');
 const B = peerNamed('b');
 const C = peerNamed('c');
-const SLOT = slotOf('triage-general');
+const SLOT = buildSlotId('triage-general');
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
 /** Wall-clock time when the monotonic clock is at 0. */
 const WALL = 1_700_000_000_000;
-const NEWER = eventIdOf('github', 'newer');
+const NEWER = buildEventId('github', 'newer');
 
 /** A task as the log describes it. `a` and `b` are ranked in this order. */
 function task(fields: Partial<Task> & { ranked?: (typeof A)[] } = {}): Task {
@@ -79,11 +79,14 @@ const NEVER: OfferReply = { type: 'refuse', reason: 'not mine', final: true };
 const ACCEPT: OfferReply = { type: 'accept' };
 
 /** Applies facts one after the other, each at its given time (default 0) and with chance ½. */
-function after(...facts: (TaskFact | [now: number, fact: TaskFact])[]): Step {
-  const first: Step = { state: newTask(task(), { giveUpAt: DAY, abandonAt: 7 * DAY }), effects: [] };
-  return facts.reduce<Step>((step, each) => {
+function after(...facts: (TaskFact | [now: number, fact: TaskFact])[]): TransitionResult {
+  const first: TransitionResult = {
+    state: createTaskState(task(), { giveUpAt: DAY, abandonAt: 7 * DAY }),
+    effects: [],
+  };
+  return facts.reduce<TransitionResult>((step, each) => {
     const [now, fact] = Array.isArray(each) ? each : [0, each];
-    return transition(step.state, fact, { now, wall: WALL + now, chance: 0.5 });
+    return transition(step.state, fact, { now, wall: WALL + now, random: 0.5 });
   }, first);
 }
 
@@ -577,22 +580,22 @@ for (const { id, facts, phase, effects = [], due, isUndecided } of CASES) {
     const step = after(...facts);
     assert.equal(step.state.phase, phase);
     assert.deepEqual(step.effects, effects);
-    assert.equal(dueOf(step.state), due);
+    assert.equal(nextDueTime(step.state), due);
     assert.equal(step.state.isUndecided, isUndecided);
   });
 }
 
 test('orchestrator / task / an offer counts every execution that began', () => {
   const { state } = after(recorded({ state: 'failed', attempts: [failed(A, 1), failed(B, 2)] }));
-  assert.equal(attemptsFor(state, A), 2);
+  assert.equal(countPriorAttempts(state, A), 2);
 });
 
 test('orchestrator / task / a node with an execution in progress gets the number it accepted, so that it does not start again', () => {
   const attempts = [failed(B, 1), running(A, 2), running(B, 3)];
   const { state } = after(recorded({ state: 'running', attempts }));
-  assert.equal(attemptsFor(state, A), 1);
-  assert.equal(attemptsFor(state, B), 2);
-  assert.equal(attemptsFor(state, C), 3);
+  assert.equal(countPriorAttempts(state, A), 1);
+  assert.equal(countPriorAttempts(state, B), 2);
+  assert.equal(countPriorAttempts(state, C), 3);
 });
 
 test('orchestrator / task / after an operator’s retry earlier executions do not count', () => {
@@ -600,20 +603,20 @@ test('orchestrator / task / after an operator’s retry earlier executions do no
   const again = (count: number) =>
     recorded({ state: 'failed', round: 1, retried: { at: 1, attempts: 8 }, attempts: failures(count) });
   const begin = { ...task(), round: 1, retried: { at: 1, attempts: 8 } };
-  const first = newTask(begin, { giveUpAt: DAY, abandonAt: 7 * DAY });
-  const step = (count: number) => transition(first, again(count), { now: 0, wall: WALL, chance: 0.5 });
+  const first = createTaskState(begin, { giveUpAt: DAY, abandonAt: 7 * DAY });
+  const step = (count: number) => transition(first, again(count), { now: 0, wall: WALL, random: 0.5 });
   assert.deepEqual([step(8).state.phase, step(8).state.dueAt], ['waiting', 500]);
   assert.deepEqual([step(10).state.phase, step(10).state.dueAt], ['waiting', 1_000]);
-  assert.equal(attemptsFor(step(10).state, B), 10, 'but the numbering continues');
+  assert.equal(countPriorAttempts(step(10).state, B), 10, 'but the numbering continues');
   assert.deepEqual(step(16).effects, [{ type: 'bury', reason: '8 executions failed, the last with internal: boom' }]);
 });
 
 test('orchestrator / task / an operator’s retry ends a postponement', () => {
   const attempts = [{ ...failed(A, 1), failed: { at: 100, ...SPENT, notBefore: WALL + HOUR } }];
   const retried = { round: 1, retried: { at: 1, attempts: 1 } };
-  const first = newTask({ ...task(), ...retried }, { giveUpAt: DAY, abandonAt: 7 * DAY });
+  const first = createTaskState({ ...task(), ...retried }, { giveUpAt: DAY, abandonAt: 7 * DAY });
   const again = recorded({ state: 'failed', ...retried, attempts });
-  const { state } = transition(first, again, { now: 0, wall: WALL, chance: 0.5 });
+  const { state } = transition(first, again, { now: 0, wall: WALL, random: 0.5 });
   assert.deepEqual([state.phase, state.dueAt], ['waiting', 500]);
 });
 
@@ -622,16 +625,16 @@ test('orchestrator / task / at most eight executions begin, in whatever order no
   const attempts: Attempt[] = [];
   for (let round = 0; round < 50 && step.state.phase !== 'dying'; round++) {
     const now = round * 1_000_000;
-    step = transition(step.state, { type: 'due' }, { now, wall: WALL + now, chance: 0.5 });
-    step = transition(step.state, go(), { now, wall: WALL + now, chance: 0.5 });
+    step = transition(step.state, { type: 'due' }, { now, wall: WALL + now, random: 0.5 });
+    step = transition(step.state, go(), { now, wall: WALL + now, random: 0.5 });
     const peer = step.state.offeredTo;
     assert.ok(peer);
-    step = transition(step.state, answer(peer, ACCEPT), { now, wall: WALL + now, chance: 0.5 });
+    step = transition(step.state, answer(peer, ACCEPT), { now, wall: WALL + now, random: 0.5 });
     attempts.push(failed(peer, attempts.length + 1));
     step = transition(step.state, recorded({ state: 'failed', attempts: [...attempts] }), {
       now,
       wall: WALL + now,
-      chance: 0.5,
+      random: 0.5,
     });
   }
   assert.equal(attempts.length, MAX_ATTEMPTS);

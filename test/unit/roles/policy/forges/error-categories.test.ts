@@ -2,8 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ErrorCategory } from '../../../../../protocols/errors/entry.ts';
 import type { GITHUB_ERRORS } from '../../../../../protocols/errors/github.ts';
-import { ERRORS, type ErrorCode, errorOf, forgeErrorOf, hasCategory } from '../../../../../protocols/errors.ts';
-import { awayOf, countsAgainstGeneral, isAccessRefused, serviceName } from '../../../../../roles/policy/failure.ts';
+import { ERRORS, type ErrorCode, forgeErrorOf, hasCategory, restoreError } from '../../../../../protocols/errors.ts';
+import {
+  countsAgainstGeneral,
+  detectOutage,
+  isAccessRefused,
+  serviceName,
+} from '../../../../../roles/policy/failure.ts';
 import { FORGES } from '../../../../../roles/policy/forges/forges.ts';
 
 const CATEGORIES: Readonly<Record<keyof typeof GITHUB_ERRORS, ErrorCategory>> = {
@@ -20,10 +25,10 @@ const CATEGORIES: Readonly<Record<keyof typeof GITHUB_ERRORS, ErrorCategory>> = 
 
 for (const [code, category] of Object.entries(CATEGORIES)) {
   test(`policy / error categories / ${code} is handled as ${category}`, () => {
-    const error = errorOf(code as ErrorCode, {});
+    const error = restoreError(code as ErrorCode, {});
     assert.ok(hasCategory(error, category));
     const isOutage = category === 'rate-limited' || category === 'unavailable';
-    assert.deepEqual(awayOf(error), isOutage ? { service: 'github' } : undefined);
+    assert.deepEqual(detectOutage(error), isOutage ? { service: 'github' } : undefined);
     assert.equal(isAccessRefused(error), category === 'forbidden');
     assert.equal(countsAgainstGeneral(error), category !== 'not-found');
   });
@@ -32,7 +37,7 @@ for (const [code, category] of Object.entries(CATEGORIES)) {
 test('policy / error categories / exactly the errors of a forge have one', () => {
   for (const code of Object.keys(ERRORS) as ErrorCode[]) {
     const forge = FORGES.find(({ source }) => code.startsWith(`${source}-`));
-    assert.equal(forgeErrorOf(errorOf(code, {}))?.forge, forge?.source, code);
+    assert.equal(forgeErrorOf(restoreError(code, {}))?.forge, forge?.source, code);
   }
   assert.equal(hasCategory(new Error('not-found'), 'not-found'), false);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../../protocols/event.ts';
-import { eventIdOf } from '../../../../../protocols/ids.ts';
+import { buildEventId } from '../../../../../protocols/ids.ts';
 import * as forges from '../../../../../roles/policy/forges/forges.ts';
 
 const PULL_ACTIONS = ['opened', 'reopened', 'ready_for_review', 'synchronize', 'edited', 'closed'];
@@ -69,7 +69,7 @@ test('policy / forges / only an edit that names the old base is a new base', () 
 test('policy / forges / the source in the id tells whether a forge delivered an event', () => {
   const sources = ['github', 'github-mirror', 'gitlens', 'api'];
   assert.deepEqual(
-    sources.filter((source) => forges.isFromForge({ id: eventIdOf(source, '1') })),
+    sources.filter((source) => forges.isFromForge({ id: buildEventId(source, '1') })),
     ['github'],
   );
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { test } from 'node:test';
 import { decideAccept, decideShare } from '../../../../../roles/policy/orgs/decide.ts';
-import { OrgsFileSchema, policyOf } from '../../../../../roles/policy/orgs/form.ts';
+import { buildPolicy, OrgsFileSchema } from '../../../../../roles/policy/orgs/form.ts';
 import { seeded } from '../../../../fakes/manual-runtime.ts';
 import { naiveAccept, naiveShare, type RawRule } from './naive-policy.ts';
 import { KEY, policyWith } from './policies.ts';
@@ -87,7 +87,7 @@ test('policy / orgs / random policies decide as the documentation says', () => {
     const share = dice.chance(0.15) ? [] : dice.some(rules.share);
     const accept = dice.chance(0.15) ? [] : dice.some(rules.accept);
     const read = { ...org, share: share.map((each) => each.read), accept: accept.map((each) => each.read) };
-    const policy = policyOf({ orgs: { globex: read }, tests: [] });
+    const policy = buildPolicy({ orgs: { globex: read }, tests: [] });
     const isShare = dice.chance(0.7);
     const raw = (isShare ? share : accept).map((each): RawRule => each.raw);
     const verdict = isShare ? decideShare(policy, question) : decideAccept(policy, question);

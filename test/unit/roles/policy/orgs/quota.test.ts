@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { quotaProblem } from '../../../../../roles/policy/orgs/quota.ts';
+import { findQuotaProblem } from '../../../../../roles/policy/orgs/quota.ts';
 import type { OrgQuota } from '../../../../../roles/ports/org-policy.ts';
 
 const NOW = Date.parse('2026-03-01T22:30:00Z');
@@ -59,6 +59,6 @@ const CASES: readonly Case[] = [
 
 for (const { id, used, quota, next, problem } of CASES) {
   test(`policy / orgs / quota / ${id}`, () => {
-    assert.deepEqual(quotaProblem(used, quota, next, NOW), problem);
+    assert.deepEqual(findQuotaProblem(used, quota, next, NOW), problem);
   });
 }

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SharedEventSchema } from '../../../../../protocols/border.ts';
 import { KINDS } from '../../../../../protocols/event-words.ts';
-import { sampleEvent } from '../../../../../roles/policy/orgs/sample-event.ts';
-import { sharedEventOf } from '../../../../../roles/policy/orgs/shared-event.ts';
+import { createSampleEvent } from '../../../../../roles/policy/orgs/sample-event.ts';
+import { toSharedEvent } from '../../../../../roles/policy/orgs/shared-event.ts';
 import { SHARED_PARTS, type SharedPart } from '../../../../../roles/policy/orgs/shared-parts.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { pullRequestEvent, pushEvent } from '../../../../fakes/events.ts';
@@ -31,8 +31,8 @@ for (const parts of [[], ...SHARED_PARTS.map((part) => [part]), [...SHARED_PARTS
   test(`policy / orgs / shared event / with ${parts.join(', ') || 'no fields'}, nothing else leaves`, () => {
     const seen = new Set<SharedPart>();
     for (const kind of KINDS) {
-      const event = sampleEvent({ kind, repository: 'acme/app', labels: [], private: false }, NOW);
-      const shared = sharedEventOf(event, parts, maskSecrets);
+      const event = createSampleEvent({ kind, repository: 'acme/app', labels: [], private: false }, NOW);
+      const shared = toSharedEvent(event, parts, maskSecrets);
       assert.deepEqual(SharedEventSchema.parse(shared), shared);
       for (const text of textsIn({ ...shared, kind: '' }).filter((each) => !ALWAYS.test(each))) {
         const part = parts.find((each) => TEXTS[each].test(text));
@@ -45,25 +45,25 @@ for (const parts of [[], ...SHARED_PARTS.map((part) => [part]), [...SHARED_PARTS
 }
 
 test('policy / orgs / shared event / by default only title, kind, severity and time', () => {
-  const shared = sharedEventOf(pullRequestEvent({}, { severity: 'high' }), [], maskSecrets);
+  const shared = toSharedEvent(pullRequestEvent({}, { severity: 'high' }), [], maskSecrets);
   const { title, ...rest } = shared.data.pullRequest ?? {};
   assert.deepEqual([shared.kind, shared.severity, shared.time], ['pr_created', 'high', '2026-01-02T03:04:05Z']);
   assert.equal(title, 'Read the limit of a page from its configuration');
   assert.deepEqual(new Set(textsIn(rest)), new Set(['']));
-  assert.deepEqual(sharedEventOf(pushEvent(), [], maskSecrets).data, {});
+  assert.deepEqual(toSharedEvent(pushEvent(), [], maskSecrets).data, {});
 });
 
 test('policy / orgs / shared event / secrets are masked, also in names and titles', () => {
   const title = 'password = hunter2hunter2';
   const event = pullRequestEvent({ title, body: title });
   const withFacts = { ...event, data: { ...event.data, facts: { apiToken: 'plain', note: title } } };
-  const shared = JSON.stringify(sharedEventOf(withFacts, [...SHARED_PARTS], maskSecrets));
+  const shared = JSON.stringify(toSharedEvent(withFacts, [...SHARED_PARTS], maskSecrets));
   assert.doesNotMatch(shared, /hunter2|plain/);
 });
 
 test('policy / orgs / shared event / a hidden subject differs for each event, and is the same at a retry', () => {
   const events = [pullRequestEvent(), pullRequestEvent(), pullRequestEvent({}, { id: pushEvent().id })];
-  const [first, again, other] = events.map((event) => sharedEventOf(event, [], maskSecrets).subject);
+  const [first, again, other] = events.map((event) => toSharedEvent(event, [], maskSecrets).subject);
   assert.equal(first, again);
   assert.notEqual(first, other);
 });

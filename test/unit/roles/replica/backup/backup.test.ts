@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { type BackupFrame, readBackup } from '../../../../../protocols/backup.ts';
 import { BLOB_PART_BYTES } from '../../../../../protocols/blob.ts';
-import { blobNameOf } from '../../../../../protocols/blob-name.ts';
+import { computeBlobName } from '../../../../../protocols/blob-name.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
 import { headBytes, type SignedHead } from '../../../../../protocols/records/log-chain.ts';
 import type { Disk } from '../../../../../roles/ports/disk.ts';
-import { backupOf } from '../../../../../roles/replica/backup/backup.ts';
-import { BlobParts } from '../../../../../roles/replica/backup/blobs.ts';
+import { streamBackup } from '../../../../../roles/replica/backup/backup.ts';
+import { BlobAssembler } from '../../../../../roles/replica/backup/blobs.ts';
 import { type LogPiece, restoreAll } from '../../../../../roles/replica/backup/restore.ts';
 import { decodeLogFrame } from '../../../../../roles/replica/sync/frames.ts';
 import { peerNamed } from '../../../../fakes/cards.ts';
@@ -31,7 +31,7 @@ async function* piecesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<LogPi
 
 async function restored(disk: MemoryDisk): Promise<MemoryDisk> {
   const copy = new MemoryDisk();
-  await restoreAll(piecesOf(backupOf({ about }, { disk, tables: disk, blobs: new MemoryBlobs() })), about.peer, {
+  await restoreAll(piecesOf(streamBackup({ about }, { disk, tables: disk, blobs: new MemoryBlobs() })), about.peer, {
     disk: copy,
     tables: copy,
     blobs: new MemoryBlobs(),
@@ -52,7 +52,7 @@ describe('a backup of a running node', () => {
     const copy = new MemoryDisk();
     const busy = async function* () {
       let number = 600;
-      for await (const bytes of backupOf({ about }, { disk, tables: disk, blobs: new MemoryBlobs() })) {
+      for await (const bytes of streamBackup({ about }, { disk, tables: disk, blobs: new MemoryBlobs() })) {
         await replica.append(eventRecord(number++));
         yield bytes;
       }
@@ -108,7 +108,7 @@ describe('a backup of a log with a floor', () => {
     const copy = new MemoryDisk();
     const busy = async function* () {
       let frames = 0;
-      for await (const bytes of backupOf({ about }, { disk, tables: disk, blobs: new MemoryBlobs() })) {
+      for await (const bytes of streamBackup({ about }, { disk, tables: disk, blobs: new MemoryBlobs() })) {
         frames += 1;
         if (frames === 2) await dropBelow(500, disk);
         yield bytes;
@@ -127,20 +127,20 @@ describe('a backup of blobs', () => {
     const blobs = new MemoryBlobs();
     for (const [i, bytes] of bodies.entries()) {
       const note = { at: i, bytes: bytes.length, eventId: eventId(i), ...(i === 1 && { kind: 'checkpoint' as const }) };
-      await blobs.put(blobNameOf(bytes), bytes, note);
+      await blobs.put(computeBlobName(bytes), bytes, note);
     }
     return blobs;
   }
 
   async function framesOf(blobs: MemoryBlobs): Promise<readonly BackupFrame[]> {
     const { disk } = await startedNode('a');
-    const frames = await Array.fromAsync(readBackup(backupOf({ about }, { disk, tables: disk, blobs }), 'b'));
+    const frames = await Array.fromAsync(readBackup(streamBackup({ about }, { disk, tables: disk, blobs }), 'b'));
     return frames.filter(({ type }) => type === 'blob');
   }
 
   test('backup / replica / blobs come back complete, with their notes', async () => {
     const blobs = await filled();
-    const parts = new BlobParts(about.peer);
+    const parts = new BlobAssembler(about.peer);
     const found = (await framesOf(blobs)).flatMap((frame) => parts.add(frame) ?? []);
     const copy = new MemoryBlobs();
     const pieces = async function* () {
@@ -149,14 +149,14 @@ describe('a backup of blobs', () => {
     const disk = new MemoryDisk();
     await restoreAll(pieces(), about.peer, { disk, tables: disk, blobs: copy, verify });
     assert.deepEqual(await copy.notes(), await blobs.notes());
-    for (const bytes of bodies) assert.deepEqual(Buffer.from((await copy.get(blobNameOf(bytes))) ?? []), bytes);
+    for (const bytes of bodies) assert.deepEqual(Buffer.from((await copy.get(computeBlobName(bytes))) ?? []), bytes);
   });
 
   test('backup / replica / a blob with a missing or changed part is refused', async () => {
     const frames = await framesOf(await filled());
     const isMalformed = (error: unknown) => hasCode(error, 'frame-malformed');
     const addAll = (given: readonly BackupFrame[]) => {
-      const parts = new BlobParts(about.peer);
+      const parts = new BlobAssembler(about.peer);
       for (const frame of given) parts.add(frame);
     };
     const large = frames.slice(-3);
@@ -186,7 +186,7 @@ describe('a backup that was tampered with', () => {
       const { replica, disk } = await startedNode('a');
       for (let i = 0; i < 600; i++) await replica.append(eventRecord(i));
       const pieces = await Array.fromAsync(
-        piecesOf(backupOf({ about }, { disk, tables: disk, blobs: new MemoryBlobs() })),
+        piecesOf(streamBackup({ about }, { disk, tables: disk, blobs: new MemoryBlobs() })),
       );
       assert.ok(pieces.length > 2);
       const given = async function* () {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import { parseRecord } from '../../../../../protocols/records/record.ts';
-import { maskedRecord } from '../../../../../roles/replica/log/masked-record.ts';
+import { maskRecord } from '../../../../../roles/replica/log/masked-record.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { peerNamed } from '../../../../fakes/cards.ts';
 import {
@@ -29,7 +29,7 @@ const REPEATING: readonly MeshRecord[] = [
 
 for (const record of REPEATING) {
   test(`replica / masked record / ${record.type} is written without the secret it repeats, and stays readable`, () => {
-    const masked = maskedRecord(record, maskSecrets);
+    const masked = maskRecord(record, maskSecrets);
     assert.doesNotMatch(JSON.stringify(masked), new RegExp(TOKEN));
     assert.match(JSON.stringify(masked), /\[a GitHub token\]/);
     assert.ok(parseRecord(masked).success);
@@ -41,7 +41,7 @@ test('replica / masked record / a signed answer of another org stays exact, alth
   const proof = { signed: jws, credential: { node: jws, issuer: jws } };
   const usage = { promptTokens: 1, completionTokens: 1, costUsd: 0 };
   const lentBy = { org: 'globex', cluster: 'eu', peer: peerNamed('g'), task: 't', rule: TOKEN, usage, proof };
-  const masked = maskedRecord(doneRecord(1, { result: { ...result, lentBy } }), maskSecrets);
+  const masked = maskRecord(doneRecord(1, { result: { ...result, lentBy } }), maskSecrets);
   assert.ok(masked.type === 'done');
   assert.deepEqual(masked.result.lentBy, { ...lentBy, rule: '[a GitHub token]' });
 });
@@ -49,13 +49,13 @@ test('replica / masked record / a signed answer of another org stays exact, alth
 test('replica / masked record / the copy of an event in an accepted record is masked', () => {
   const { event } = eventRecord(1);
   const copy = { ...event, data: { ...event.data, label: TOKEN } };
-  const masked = maskedRecord(acceptedRecord(1, { event: copy }), maskSecrets);
+  const masked = maskRecord(acceptedRecord(1, { event: copy }), maskSecrets);
   assert.ok(masked.type === 'accepted' && parseRecord(masked).success);
   assert.deepEqual(masked.event, { ...copy, data: { ...event.data, label: '[a GitHub token]' } });
 });
 
 test('replica / masked record / events and records without foreign text are unchanged', () => {
-  for (const record of [eventRecord(1), acceptedRecord(1)]) assert.equal(maskedRecord(record, maskSecrets), record);
+  for (const record of [eventRecord(1), acceptedRecord(1)]) assert.equal(maskRecord(record, maskSecrets), record);
 });
 
 test('replica / masked record / texts in the task of a run are masked within their limits, but not the variables of its job', () => {
@@ -68,7 +68,7 @@ test('replica / masked record / texts in the task of a run are masked within the
   };
   const parsed = parseRecord({ ...runRequestedRecord(1), kind: 'code', task: { kind: 'code', spec } });
   assert.ok(parsed.success);
-  const masked = parseRecord(maskedRecord(parsed.data, maskSecrets));
+  const masked = parseRecord(maskRecord(parsed.data, maskSecrets));
   assert.ok(masked.success && masked.data.type === 'run-requested' && masked.data.task?.kind === 'code');
   const { env, issue } = masked.data.task.spec;
   assert.deepEqual([env, issue?.title], [{ API_TOKEN: TOKEN }, '[a GitHub token]']);

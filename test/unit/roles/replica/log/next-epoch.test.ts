@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { epochOf } from '../../../../../protocols/ids.ts';
+import { parseEpoch } from '../../../../../protocols/ids.ts';
 import { nextEpoch } from '../../../../../roles/replica/log/next-epoch.ts';
 
 const CHANCE = 'ABCDEFGHJKMNPQRS';
@@ -29,7 +29,7 @@ const cases: { id: string; fresh: string; earlier: string[]; next: string }[] = 
 describe('replica / next epoch', () => {
   for (const { id, fresh, earlier, next } of cases) {
     test(`sorts after every earlier one: ${id}`, () => {
-      assert.equal(nextEpoch(epochOf(fresh), earlier.map(epochOf)), next);
+      assert.equal(nextEpoch(parseEpoch(fresh), earlier.map(parseEpoch)), next);
     });
   }
 });

@@ -1,20 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { slotOf } from '../../../../../protocols/ids.ts';
+import { buildSlotId } from '../../../../../protocols/ids.ts';
 import type { MeshRecord, RecordType } from '../../../../../protocols/records/record.ts';
-import { type Before, type Transitions, transitionsOf } from '../../../../../roles/replica/queries/transitions.ts';
+import {
+  deriveTransitions,
+  type PriorState,
+  type Transitions,
+} from '../../../../../roles/replica/queries/transitions.ts';
 import * as agents from '../../../../fakes/agent-records.ts';
 import * as records from '../../../../fakes/records.ts';
 
 interface Case {
   readonly id: string;
   readonly record: MeshRecord;
-  readonly before?: Before;
+  readonly before?: PriorState;
   readonly gives: Transitions;
 }
 
 const { SLOT } = records;
-const LATER = { slot: slotOf('triage-general'), general: 'triage-general', candidates: [] };
+const LATER = { slot: buildSlotId('triage-general'), general: 'triage-general', candidates: [] };
 const { slots } = records.distributionRecord(1, []);
 
 /** The record changes nothing that is counted. */
@@ -100,7 +104,7 @@ for (const [type, cases] of Object.entries(CASES)) {
   for (const { id, record, before, gives } of cases) {
     test(`replica / transitions / ${type} / ${id}`, () => {
       assert.equal(record.type, type);
-      assert.deepEqual(transitionsOf(record, before), gives);
+      assert.deepEqual(deriveTransitions(record, before), gives);
     });
   }
 }

@@ -15,7 +15,7 @@ function started() {
 test('replica / exchange timer / is slower after a minute without growth, until a log grows', async () => {
   const { clock, timer, seconds } = started();
   await clock.advance(145_000);
-  timer.grown();
+  timer.onGrowth();
   await clock.advance(20_000);
   assert.deepEqual(seconds, [10, 20, 30, 40, 50, 60, 100, 140, 155, 165]);
 });
@@ -24,7 +24,7 @@ test('replica / exchange timer / growth does not start it again after its stop',
   const { clock, timer, seconds } = started();
   await clock.advance(70_000);
   timer.stop();
-  timer.grown();
+  timer.onGrowth();
   await clock.advance(100_000);
   assert.equal(seconds.at(-1), 60);
 });

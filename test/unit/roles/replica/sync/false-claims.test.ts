@@ -7,10 +7,10 @@ import { emptyTip, extendTip, signHead } from '../../../../../roles/replica/log/
 import { FloorWait } from '../../../../../roles/replica/sync/floor-wait.ts';
 import { encodeCaughtUp } from '../../../../../roles/replica/sync/frames.ts';
 import { HeadsGossip } from '../../../../../roles/replica/sync/heads-gossip.ts';
-import { LinkKeeper } from '../../../../../roles/replica/sync/link-keeper.ts';
+import { LinkManager } from '../../../../../roles/replica/sync/link-keeper.ts';
 import { PeerProgress } from '../../../../../roles/replica/sync/peer-progress.ts';
-import { LogReader } from '../../../../../roles/replica/sync/receiver.ts';
-import { placedRecordsOf } from '../../../../../roles/replica/tables/places.ts';
+import { LogReceiver } from '../../../../../roles/replica/sync/receiver.ts';
+import { listRecordRefs } from '../../../../../roles/replica/tables/places.ts';
 import { batchOf, LOG, ORIGIN } from '../../../../fakes/batches.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import { FakeNetwork } from '../../../../fakes/fake-mesh.ts';
@@ -65,7 +65,7 @@ describe('replica / false claims / floors', () => {
     const headOf = (all: readonly Uint8Array[]) => signHead(ORIGIN, LOG, extendTip(emptyTip(LOG), all));
     await replica.apply({ from: 0, records, head: headOf(records) }, liar);
     assert.equal(await replica.floors.jump(headOf([...records, ...records]), liar), 'applied');
-    const kept = placedRecordsOf(eventId(0), replica.tables).filter(({ position }) => position.origin === a);
+    const kept = listRecordRefs(eventId(0), replica.tables).filter(({ position }) => position.origin === a);
     assert.deepEqual(kept.map(({ type }) => type).toSorted(), ['effect', 'event', 'intended']);
     assert.deepEqual(disk.rows('inbox'), []);
   });
@@ -92,31 +92,31 @@ describe('replica / false claims / that events have ended', () => {
 
   test('one peer alone is not believed, and two are up to where they agree', () => {
     const wait = waitWith(b, liar);
-    assert.equal(wait.agreed(high, liar), undefined);
-    assert.equal(wait.agreed(high, liar), undefined);
-    assert.equal(wait.agreed(low, b), low);
+    assert.equal(wait.confirmFloor(high, liar), undefined);
+    assert.equal(wait.confirmFloor(high, liar), undefined);
+    assert.equal(wait.confirmFloor(low, b), low);
   });
 
   test('the only other member is believed', () => {
-    assert.equal(waitWith(b).agreed(high, b), high);
+    assert.equal(waitWith(b).confirmFloor(high, b), high);
   });
 
   test('the first member that a starting node hears of is believed only once others had time to come', async () => {
     remembered.push(b, liar);
     const wait = waitWith(liar);
-    assert.equal(wait.agreed(high, liar), undefined);
+    assert.equal(wait.confirmFloor(high, liar), undefined);
     await runtime.advance(5 * 60_000);
-    assert.equal(wait.agreed(high, liar), high);
+    assert.equal(wait.confirmFloor(high, liar), high);
     remembered.length = 0;
   });
 
   test('one peer is not believed about other logs either, once a log had to continue after its floor', async () => {
     const wait = waitWith(b, liar);
-    wait.offered(low, { peer: liar } as LogReader);
+    wait.onFloorOffered(low, { peer: liar } as LogReceiver);
     await runtime.advance(6 * 60_000);
     assert.deepEqual(jumps, [low]);
-    assert.deepEqual(wait.skippedFor(liar).length, 1);
-    assert.equal(wait.agreed(high, liar), undefined);
+    assert.deepEqual(wait.listSkippedLogs(liar).length, 1);
+    assert.equal(wait.confirmFloor(high, liar), undefined);
   });
 });
 
@@ -135,7 +135,7 @@ for (const { id, peer, skips } of [
       remembered: () => [],
       resume: () => {},
     });
-    wait.offered(batchOf(0, 4).head, { peer } as LogReader);
+    wait.onFloorOffered(batchOf(0, 4).head, { peer } as LogReceiver);
     await runtime.advance(6 * 60_000);
     assert.deepEqual([jump.mock.callCount(), wait.isWaiting], [skips, false]);
   });
@@ -158,10 +158,10 @@ describe('replica / false claims / lengths', () => {
     const { network, runtime, gossip, asked } = listening();
     network.mesh(liar).publish(TOPICS.heads, { v: 1, logs: [[b, epochNumber(1), 1_000]] });
     await runtime.advance(1_000);
-    assert.deepEqual([gossip.behind(), asked], [0, [liar, liar]]);
+    assert.deepEqual([gossip.countBehind(), asked], [0, [liar, liar]]);
     network.mesh(b).publish(TOPICS.heads, { v: 1, logs: [[b, epochNumber(1), 5]] });
     await runtime.advance(1_000);
-    assert.deepEqual([gossip.behind(), asked], [1, [liar, liar, b, b]]);
+    assert.deepEqual([gossip.countBehind(), asked], [1, [liar, liar, b, b]]);
   });
 
   test('claims about thousands of logs take no room from those of others', async () => {
@@ -171,14 +171,14 @@ describe('replica / false claims / lengths', () => {
     }
     network.mesh(b).publish(TOPICS.heads, { v: 1, logs: [[b, epochNumber(1), 5]] });
     await runtime.advance(100);
-    assert.equal(gossip.behind(), 17);
+    assert.equal(gossip.countBehind(), 17);
   });
 
   test('what a peer claims to have of unknown logs is not kept', () => {
     const lengthOf = ({ origin }: { readonly origin: string }) => (origin === ORIGIN.peer ? 7 : 0);
     const progress = new PeerProgress({ monotonic: () => 0, lengthOf });
     const stranger = { origin: liar, epoch: epochNumber(1) };
-    progress.said(
+    progress.recordReport(
       liar,
       [LOG, stranger].map(({ origin, epoch }) => [origin, epoch, 7]),
       true,
@@ -194,12 +194,12 @@ test('replica / false claims / a peer that takes a request and never answers it 
   network.connect(a, liar);
   network.mesh(liar).serve('/mindmesh/log/1', () => ({ frame: () => undefined, closed: () => undefined }));
   const { replica } = await startedNode('a', { runtime });
-  const createReader = (peer: typeof a): LogReader =>
-    new LogReader(peer, {
+  const createReader = (peer: typeof a): LogReceiver =>
+    new LogReceiver(peer, {
       replica,
       log: runtime.log,
       meter: countingMeter(),
-      isBroughtByAnother: () => false,
+      hasFasterSource: () => false,
       have: () => ({ type: 'have', logs: [] }),
       onHeld: () => {},
       onFirst: () => {},
@@ -208,13 +208,13 @@ test('replica / false claims / a peer that takes a request and never answers it 
       onSuspect: () => {},
       onClosed: () => {},
     });
-  const keeper = new LinkKeeper(a, { mesh, runtime, createReader, onOpen: (reader) => reader.ask() });
+  const keeper = new LinkManager(a, { mesh, runtime, createReceiver: createReader, onOpen: (reader) => reader.ask() });
   keeper.start();
   await runtime.advance(1_000);
   assert.equal(keeper.areAllAsked(), false);
   await runtime.advance(14_000);
   assert.equal(keeper.areAllAsked(), false);
-  const [reader] = keeper.readers();
+  const [reader] = keeper.receivers();
   await runtime.advance(1_000);
   assert.equal(keeper.areAllAsked(), true);
   reader?.frame(encodeCaughtUp());

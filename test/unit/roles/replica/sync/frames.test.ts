@@ -4,12 +4,12 @@ import * as z from 'zod';
 import { hasCode } from '../../../../../protocols/errors.ts';
 import { LIMITS } from '../../../../../protocols/names.ts';
 import { decodeFrame, encodeFrame } from '../../../../../protocols/wire/frames.ts';
-import type { Have, Stored } from '../../../../../protocols/wire/log-sync.ts';
-import { decodeLogFrame, encodeHave, encodeMore, listable } from '../../../../../roles/replica/sync/frames.ts';
+import type { Have, StoredLengths } from '../../../../../protocols/wire/log-sync.ts';
+import { decodeLogFrame, encodeHave, encodeMore, limitListedLogs } from '../../../../../roles/replica/sync/frames.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 
 const WRITER = peerNamed('writer');
-const STORED: Stored = [[WRITER, epochNumber(1), 7]];
+const STORED: StoredLengths = [[WRITER, epochNumber(1), 7]];
 
 describe('replica / log frames', () => {
   test('a request for the next batch says what is stored, and decodes to the same', () => {
@@ -29,10 +29,10 @@ describe('replica / log frames', () => {
     const logs = Array.from({ length: 13_000 }, (_, i): Have['logs'][number] => {
       return [WRITER, epochNumber(i), i % 2 === 0 ? 1_000_000 : 1, 'f'.repeat(16)];
     });
-    const listed = listable(logs);
+    const listed = limitListedLogs(logs);
     assert.ok(encodeHave({ type: 'have', logs: listed }).length < LIMITS.frameBytes);
     assert.equal(listed.filter(([, , length]) => length > 1).length, 6_500);
-    assert.deepEqual(listable(logs.slice(0, 100)), logs.slice(0, 100));
+    assert.deepEqual(limitListedLogs(logs.slice(0, 100)), logs.slice(0, 100));
   });
 
   const wrong: { id: string; stored: unknown }[] = [

@@ -5,7 +5,7 @@ import { encodeFrame } from '../../../../../protocols/wire/frames.ts';
 import { CATCH_UP_WINDOW, type Have } from '../../../../../protocols/wire/log-sync.ts';
 import type { Batch } from '../../../../../roles/ports/disk.ts';
 import type { Link } from '../../../../../roles/ports/links.ts';
-import type { Applied } from '../../../../../roles/replica/log/intake.ts';
+import type { ApplyResult } from '../../../../../roles/replica/log/intake.ts';
 import {
   decodeLogFrame,
   encodeBatch,
@@ -13,7 +13,7 @@ import {
   encodeHave,
   encodeMore,
 } from '../../../../../roles/replica/sync/frames.ts';
-import { LogReader } from '../../../../../roles/replica/sync/receiver.ts';
+import { LogReceiver } from '../../../../../roles/replica/sync/receiver.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import { countingMeter, manualRuntime, settled } from '../../../../fakes/manual-runtime.ts';
 
@@ -29,7 +29,7 @@ const asked = (sent: readonly Uint8Array[]) => sent.filter((frame) => typeOf(fra
 function setUp() {
   const sent: Uint8Array[] = [];
   const happened: string[] = [];
-  const writing: { resolve: (applied: Applied) => void; reject: (error: unknown) => void }[] = [];
+  const writing: { resolve: (applied: ApplyResult) => void; reject: (error: unknown) => void }[] = [];
   const meter = countingMeter();
   let synced = 0;
   const link: Link = {
@@ -37,10 +37,10 @@ function setUp() {
     send: async (frame) => void sent.push(frame),
     close: (reason) => happened.push(`link: ${reason}`),
   };
-  const reader = new LogReader(PEER, {
+  const reader = new LogReceiver(PEER, {
     replica: {
-      apply: (_batch: Batch) => new Promise<Applied>((resolve, reject) => writing.push({ resolve, reject })),
-      floors: { announced: () => {}, lacks: () => false, jump: async () => 'known' as const },
+      apply: (_batch: Batch) => new Promise<ApplyResult>((resolve, reject) => writing.push({ resolve, reject })),
+      floors: { onAnnounced: () => {}, lacks: () => false, jump: async () => 'known' as const },
       lengthOf: () => synced,
     },
     log: manualRuntime().log,
@@ -48,13 +48,13 @@ function setUp() {
     have: () => HAVE,
     onHeld: () => {},
     onFirst: () => {},
-    isBroughtByAnother: () => true,
+    hasFasterSource: () => true,
     onCaughtUp: () => happened.push('caught up'),
     onProgress: () => happened.push('progress'),
     onSuspect: (log) => happened.push(`suspect ${log.epoch === head.epoch}`),
     onClosed: () => happened.push('closed'),
   });
-  const written = async (applied: Applied) => {
+  const written = async (applied: ApplyResult) => {
     writing.shift()?.resolve(applied);
     await settled();
   };

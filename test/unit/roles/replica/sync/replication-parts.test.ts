@@ -5,7 +5,7 @@ import type { Heads } from '../../../../../protocols/wire/log-sync.ts';
 import { CatchUpTurn } from '../../../../../roles/replica/sync/catch-up-turn.ts';
 import { chooseLinks } from '../../../../../roles/replica/sync/choose-links.ts';
 import { gossipIntervalMs, HeadsGossip } from '../../../../../roles/replica/sync/heads-gossip.ts';
-import { retryMs } from '../../../../../roles/replica/sync/link-keeper.ts';
+import { reconnectDelayMs } from '../../../../../roles/replica/sync/link-keeper.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import { FakeNetwork } from '../../../../fakes/fake-mesh.ts';
 import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
@@ -38,7 +38,7 @@ describe('replica / gossip of heads', () => {
       .onGossip(TOPICS.heads, (_from, heads) => heard.push({ at: runtime.monotonic(), heads }));
     network.connect(peer, peerNamed('b'));
     const gossip = new HeadsGossip(peer, { mesh: network.mesh(peer), replica, runtime, isAllAsked, onGap: () => {} });
-    replica.onGrowth((heads) => gossip.grown(heads));
+    replica.onGrowth((heads) => gossip.onGrowth(heads));
     for (let i = 0; i < 20; i++) {
       await replica.append(eventRecord(i));
       await runtime.advance(15);
@@ -80,13 +80,13 @@ describe('replica / gossip of heads', () => {
     ]);
     network.mesh(peerNamed('b')).publish(TOPICS.heads, { v: 1, logs });
     await runtime.advance(100);
-    assert.equal(gossip.behind(), 2);
+    assert.equal(gossip.countBehind(), 2);
     lengths.set(arrived?.epoch, 5);
     await runtime.advance(10_000);
     assert.deepEqual(gaps, [300, 600]);
-    assert.equal(gossip.behind(), 1);
+    assert.equal(gossip.countBehind(), 1);
     lengths.set(missing?.epoch, 6);
-    assert.equal(gossip.behind(), 0);
+    assert.equal(gossip.countBehind(), 0);
   });
 
   test('records lost with a disk before anyone had them are waited for only until every peer was asked', async () => {
@@ -100,9 +100,9 @@ describe('replica / gossip of heads', () => {
     network.connect(a, b);
     network.mesh(b).publish(TOPICS.heads, { v: 1, logs: [[b, epochNumber(1), 100]] });
     await runtime.advance(90_000);
-    assert.equal(gossip.behind(), 1);
+    assert.equal(gossip.countBehind(), 1);
     asked = true;
-    assert.equal(gossip.behind(), 0);
+    assert.equal(gossip.countBehind(), 0);
   });
 });
 
@@ -158,10 +158,10 @@ describe('replica / links', () => {
 
   test('the wait before another try doubles up to its cap', () => {
     assert.deepEqual(
-      [0, 1, 2, 3, 6, 50].map((failures) => retryMs(failures, 1)),
+      [0, 1, 2, 3, 6, 50].map((failures) => reconnectDelayMs(failures, 1)),
       [250, 500, 1_000, 2_000, 15_000, 15_000],
     );
-    assert.equal(retryMs(0, 0), 125);
+    assert.equal(reconnectDelayMs(0, 0), 125);
   });
 });
 

@@ -5,12 +5,12 @@ import type { SignedHead } from '../../../../../protocols/records/log-chain.ts';
 import {
   CATCH_UP_BYTES,
   CATCH_UP_WINDOW,
-  NOTHING_WANTED,
-  type Stored,
+  QUARANTINED_LENGTH,
+  type StoredLengths,
 } from '../../../../../protocols/wire/log-sync.ts';
 import type { Link } from '../../../../../roles/ports/links.ts';
 import { decodeLogFrame, encodeCaughtUp, encodeHave, encodeMore } from '../../../../../roles/replica/sync/frames.ts';
-import { LogWriter, type LogWriterParts } from '../../../../../roles/replica/sync/sender.ts';
+import { LogSender, type LogSenderParts } from '../../../../../roles/replica/sync/sender.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import { countingMeter, settled } from '../../../../fakes/manual-runtime.ts';
 
@@ -30,7 +30,7 @@ function setUp(lengths: Map<LogId, number>, options: SetUp = { answers: true }) 
   const sent: string[] = [];
   const happened: string[] = [];
   const floors = new Map<LogId, SignedHead>();
-  const reports: { stored: Stored; isAll: boolean }[] = [];
+  const reports: { stored: StoredLengths; isAll: boolean }[] = [];
   let release: (() => void) | undefined;
   let isSlow = false;
   const link: Link = {
@@ -48,8 +48,8 @@ function setUp(lengths: Map<LogId, number>, options: SetUp = { answers: true }) 
   };
   const find = (log: LogId) => [...lengths.keys()].find(({ origin }) => origin === log.origin) ?? log;
   const lengthOf = (log: LogId) => lengths.get(find(log)) ?? 0;
-  const replica: LogWriterParts['replica'] = {
-    floors: { ofPast: async () => [], keptEvents: async () => [] },
+  const replica: LogSenderParts['replica'] = {
+    floors: { findPastHeads: async () => [], keptEvents: async () => [] },
     have: () => [...lengths].map(([{ origin, epoch }, length]) => [origin, epoch, length, `hash ${length}`] as const),
     digest: () => ({
       open: [],
@@ -66,7 +66,7 @@ function setUp(lengths: Map<LogId, number>, options: SetUp = { answers: true }) 
       return { from, records: Array.from({ length: length - from }, () => record), head };
     },
   };
-  const writer = new LogWriter({
+  const writer = new LogSender({
     link,
     replica,
     meter: countingMeter(),
@@ -254,7 +254,7 @@ describe('replica / log writer', () => {
 
   test('a log that the reader has quarantined is never sent', async () => {
     const { sent, have, commit } = setUp(new Map([[A, 3]]));
-    await have([[A, NOTHING_WANTED, '']]);
+    await have([[A, QUARANTINED_LENGTH, '']]);
     await commit(A, 9);
     assert.deepEqual(sent, ['caught-up']);
   });
@@ -337,7 +337,7 @@ describe('replica / log writer', () => {
   test('a reader that wants nothing of a log refuses it', async () => {
     const { happened, have } = setUp(new Map([[A, 4]]));
     await have([
-      [A, NOTHING_WANTED, ''],
+      [A, QUARANTINED_LENGTH, ''],
       [B, 3],
     ]);
     assert.deepEqual(happened, ['refused true']);

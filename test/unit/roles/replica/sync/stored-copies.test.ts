@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { LogId, PeerId } from '../../../../../protocols/ids.ts';
-import type { Stored } from '../../../../../protocols/wire/log-sync.ts';
+import type { StoredLengths } from '../../../../../protocols/wire/log-sync.ts';
 import { StoredCopies } from '../../../../../roles/replica/sync/stored-copies.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import { manualRuntime, settled } from '../../../../fakes/manual-runtime.ts';
@@ -19,12 +19,12 @@ function setUp() {
   const org = new Set<PeerId>([B, C]);
   const lengthOf = ({ origin, epoch }: LogId) => (origin !== SELF ? 0 : epoch === LOG.epoch ? 10 : 5);
   const copies = new StoredCopies(SELF, {
-    replica: { lengthOf, epoch: LOG.epoch, placeOf: (position) => position },
+    replica: { lengthOf, epoch: LOG.epoch, resolvePosition: (position) => position },
     runtime,
     isOfOrg: (peer) => org.has(peer),
   });
-  const say = (peer: PeerId, length: number, log: LogId = LOG) => copies.said(peer, ends(log, length), false);
-  const sayAll = (peer: PeerId, stored: Stored) => copies.said(peer, stored, true);
+  const say = (peer: PeerId, length: number, log: LogId = LOG) => copies.recordReport(peer, ends(log, length), false);
+  const sayAll = (peer: PeerId, stored: StoredLengths) => copies.recordReport(peer, stored, true);
   /** Returns a function that says `yes`, `no` or `waits`. */
   const ask = (seq: number, peers = 1) => {
     let answer = 'waits';
@@ -39,7 +39,7 @@ function setUp() {
   return { runtime, org, copies, say, sayAll, ask };
 }
 
-const ends = ({ origin, epoch }: LogId, length: number): Stored => [[origin, epoch, length]];
+const ends = ({ origin, epoch }: LogId, length: number): StoredLengths => [[origin, epoch, length]];
 
 describe('replica / stored copies', () => {
   test('a record is stored once another node has the log beyond it, not if the log ends there', async () => {

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import { sortable, tableKey } from '../../../../../roles/ports/tables.ts';
 import { AGENTS } from '../../../../../roles/replica/tables/agents.ts';
-import type { Project } from '../../../../../roles/replica/tables/projection.ts';
+import type { ProjectFn } from '../../../../../roles/replica/tables/projection.ts';
 import { getRow } from '../../../../../roles/replica/tables/rows.ts';
 import {
   actionRecord,
@@ -86,7 +86,7 @@ describe('replica / projections of agents', () => {
     const disk = await bothWays(apart(actionRecord(1, { at: AT + 5, conversationId: 'acme/app#9' }), actionRecord(1)));
     assert.deepEqual(disk.rows('agent_actions_subject'), index);
 
-    const project: Project = (...seen) =>
+    const project: ProjectFn = (...seen) =>
       AGENTS.project(...seen).filter(({ table }) => table !== 'agent_actions_subject');
     const older = await startedNode('a', { projections: [{ ...AGENTS, version: 3, project }] });
     await older.replica.append(actionRecord(1));

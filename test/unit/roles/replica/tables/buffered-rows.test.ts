@@ -16,9 +16,9 @@ test('replica / buffered rows / a row that changed several times waits once, as 
   rows.add([put('a', 1), put('b', 1)]);
   rows.add([put('a', 2), put('b', undefined)]);
   assert.equal(rows.size, 2);
-  assert.deepEqual(rows.waitingWith([put('c', 3)]), [put('a', 2), put('b', undefined), put('c', 3)]);
-  rows.written();
-  assert.deepEqual([rows.size, rows.waitingWith([])], [0, []]);
+  assert.deepEqual(rows.pendingWith([put('c', 3)]), [put('a', 2), put('b', undefined), put('c', 3)]);
+  rows.markFlushed();
+  assert.deepEqual([rows.size, rows.pendingWith([])], [0, []]);
 });
 
 test('replica / buffered rows / only the rows of the last write stay in memory', () => {
@@ -26,7 +26,7 @@ test('replica / buffered rows / only the rows of the last write stay in memory',
   const rows = new BufferedRows(new MemoryDisk());
   for (const key of ['older', 'last']) {
     rows.add([put(key, 1)]);
-    rows.written();
+    rows.markFlushed();
   }
   assert.deepEqual([rows.get('open', 'older'), rows.get('open', 'last')], [undefined, 1]);
 });
@@ -51,9 +51,9 @@ for (const seed of [1, 2, 3]) {
       const ops = Array.from({ length: 6 }, () => put(`k${word(1 + below(2))}`, below(3) === 0 ? undefined : step));
       await atOnce.disk.commit({ batches: [], ops });
       const isFlush = below(5) === 0;
-      if (isFlush) await late.disk.commit({ batches: [], ops: rows.waitingWith(ops) });
+      if (isFlush) await late.disk.commit({ batches: [], ops: rows.pendingWith(ops) });
       rows.add(ops);
-      if (isFlush) rows.written();
+      if (isFlush) rows.markFlushed();
       const [key, prefixes] = [`k${word(2)}`, [...new Set([`k${word(1)}`, `k${word(1)}`])]];
       const range = {
         ...(below(2) === 0 && { prefix: `k${word(below(2))}` }),
@@ -89,10 +89,10 @@ for (const how of ['added', 'written by a rebuild']) {
     const rows = new BufferedRows(disk);
     const reading = rows.range('open');
     if (how === 'added') rows.add([put('a', 1)]);
-    else rows.forget();
+    else rows.clearCache();
     await reading;
     await disk.commit({ batches: [], ops: [put('a', 1)] });
-    rows.written();
+    rows.markFlushed();
     assert.deepEqual(await rows.range('open'), [['a', 1]]);
   });
 }

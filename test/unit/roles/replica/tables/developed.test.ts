@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { effectKey } from '../../../../../protocols/effects.ts';
 import type { MeshEvent, PullRequest, Trust } from '../../../../../protocols/event.ts';
-import { eventIdOf } from '../../../../../protocols/ids.ts';
+import { buildEventId } from '../../../../../protocols/ids.ts';
 import { withMarker } from '../../../../../protocols/marker.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import {
-  developedBy,
   isOwnWork,
-  PULL_REQUEST,
-  pullOf,
-  trustIn,
+  lookupDevelopedPull,
+  PULL_REQUEST_EFFECT,
+  resolveTrust,
+  toPullCandidate,
 } from '../../../../../roles/replica/tables/developed.ts';
 import { approvalRecord, codeGenerationRecord } from '../../../../fakes/agent-records.ts';
 import { peerNamed } from '../../../../fakes/cards.ts';
@@ -21,7 +21,7 @@ import { startedNode } from '../../../../fakes/replica-node.ts';
 const ISSUE = 'acme/app#3';
 const HASH = 'a'.repeat(64);
 const APP = 'my-mesh[bot]';
-const KEY = effectKey(eventId(1), SLOT, PULL_REQUEST);
+const KEY = effectKey(eventId(1), SLOT, PULL_REQUEST_EFFECT);
 const BODY = withMarker('There is a mean.', { hops: 1, key: KEY });
 const BEGINS = distributionRecord(1, [peerNamed('node')], { subject: ISSUE, development: { textHash: HASH } });
 const OK = approvalRecord(1, { subject: ISSUE });
@@ -75,7 +75,7 @@ for (const { id, event = opened(), records = [BEGINS, OK], trust } of CASES) {
   test(`replica / trust / a pull request of our App ${id} has the trust of a ${trust}`, async () => {
     const node = await startedNode('a');
     for (const record of records) await node.replica.append(record);
-    assert.equal(trustIn(event, node.disk), trust);
+    assert.equal(resolveTrust(event, node.disk), trust);
   });
 }
 
@@ -95,12 +95,12 @@ test('replica / developed / without required approvals a developer’s pull requ
 
 test('replica / developed / a pull request made after an operator’s retry is known by its record', async () => {
   const node = await startedNode('a');
-  const generationId = effectKey(eventIdOf('replay', '1'), SLOT, PULL_REQUEST);
+  const generationId = effectKey(buildEventId('replay', '1'), SLOT, PULL_REQUEST_EFFECT);
   const event = opened({ body: withMarker('Again.', { hops: 1, key: generationId }) });
-  const pull = pullOf(event) ?? assert.fail();
-  assert.equal(developedBy(pull, node.disk), undefined);
+  const pull = toPullCandidate(event) ?? assert.fail();
+  assert.equal(lookupDevelopedPull(pull, node.disk), undefined);
   await node.replica.append({ ...MADE, generationId, textHash: HASH });
-  const { subject, textHash, generation } = developedBy(pull, node.disk) ?? assert.fail();
+  const { subject, textHash, generation } = lookupDevelopedPull(pull, node.disk) ?? assert.fail();
   assert.deepEqual([subject, textHash, generation?.pr_number], [ISSUE, HASH, 7]);
 });
 
@@ -110,6 +110,6 @@ test('replica / developed / the text built into it last counts, whatever the ord
   for (const order of [records, records.toReversed()]) {
     const node = await startedNode('a');
     for (const record of order) await node.replica.append(record);
-    assert.equal(developedBy(pullOf(opened()) ?? assert.fail(), node.disk)?.textHash, later.textHash);
+    assert.equal(lookupDevelopedPull(toPullCandidate(opened()) ?? assert.fail(), node.disk)?.textHash, later.textHash);
   }
 });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { PeerId } from '../../../../../protocols/ids.ts';
-import { type SlotId, slotOf } from '../../../../../protocols/ids.ts';
+import { buildSlotId, type SlotId } from '../../../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
-import { loadStory } from '../../../../../roles/replica/queries/event-histories.ts';
-import { foldStory } from '../../../../../roles/replica/queries/fold-history.ts';
+import { loadEventHistory } from '../../../../../roles/replica/queries/event-histories.ts';
+import { foldEventHistory } from '../../../../../roles/replica/queries/fold-history.ts';
 import { type Fact, isEnded } from '../../../../../roles/replica/tables/event-history.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import { seeded, shuffled } from '../../../../fakes/manual-runtime.ts';
@@ -262,7 +262,7 @@ const states: { id: string; said: (readonly [PeerId, MeshRecord])[]; state: stri
   },
   {
     id: 'done for another slot',
-    said: [[WORKER, doneRecord(1, { slot: slotOf('triage-general') })]],
+    said: [[WORKER, doneRecord(1, { slot: buildSlotId('triage-general') })]],
     state: 'offered',
     attempts: 0,
   },
@@ -271,7 +271,7 @@ const states: { id: string; said: (readonly [PeerId, MeshRecord])[]; state: stri
 describe('replica / story', () => {
   for (const { id, said, state, attempts } of states) {
     test(`the state of a task: ${id}`, () => {
-      const [task] = foldStory(eventId(1), facts(DECIDED, ...said)).tasks;
+      const [task] = foldEventHistory(eventId(1), facts(DECIDED, ...said)).tasks;
       assert.equal(task?.state, state);
       assert.equal(task?.attempts.length, attempts);
       assert.equal(task && isEnded(task), ['done', 'superseded', 'dead'].includes(state));
@@ -279,11 +279,11 @@ describe('replica / story', () => {
   }
 
   test('without facts the story is empty', () => {
-    assert.deepEqual(foldStory(eventId(1), []), { eventId: eventId(1), tasks: [], retries: 0 });
+    assert.deepEqual(foldEventHistory(eventId(1), []), { eventId: eventId(1), tasks: [], retries: 0 });
   });
 
   test('of an event in two logs the lowest position counts', () => {
-    const story = foldStory(eventId(1), [
+    const story = foldEventHistory(eventId(1), [
       {
         position: { origin: WORKER, epoch: epochNumber(1), seq: 0 },
         record: eventRecord(1, { at: AT + 9 }, { actor: 'second' }),
@@ -303,7 +303,7 @@ describe('replica / story', () => {
   });
 
   test('the highest revision is the decision, and nodes ranked by an earlier one still count', () => {
-    const story = foldStory(
+    const story = foldEventHistory(
       eventId(1),
       facts([OTHER, distributionRecord(1, [STRANGER], { revision: 1 })], DECIDED, [WORKER, doneRecord(1)]),
     );
@@ -323,7 +323,7 @@ describe('replica / story', () => {
     const plan = distributionRecord(1, [WORKER]);
     const passedOver = { peer: OTHER, cluster: 'dev', score: 0, reason: 'busy' };
     const slots = plan.slots.map((slot) => ({ ...slot, candidates: [...slot.candidates, passedOver] }));
-    const story = foldStory(eventId(1), facts([OWNER, { ...plan, slots }], [OTHER, doneRecord(1)]));
+    const story = foldEventHistory(eventId(1), facts([OWNER, { ...plan, slots }], [OTHER, doneRecord(1)]));
     assert.equal(story.tasks[0]?.state, 'offered');
   });
 
@@ -333,14 +333,15 @@ describe('replica / story', () => {
       [WORKER, doneRecord(1, { result: resultOf('b') })],
       [OTHER, doneRecord(1, { result: resultOf('a') })],
     );
-    assert.equal(foldStory(eventId(1), results).tasks[0]?.done?.result.answer.summary, 'a');
-    assert.equal(foldStory(eventId(1), results.toReversed()).tasks[0]?.done?.result.answer.summary, 'a');
+    assert.equal(foldEventHistory(eventId(1), results).tasks[0]?.done?.result.answer.summary, 'a');
+    assert.equal(foldEventHistory(eventId(1), results.toReversed()).tasks[0]?.done?.result.answer.summary, 'a');
   });
 
   test('a settled record that does not know of every retry settles nothing', () => {
     const settledAfter = (...retried: MeshRecord[]) => {
       const said = [...retried, settledRecord(1), settledRecord(1, { outcome: 'dead', retries: 1 })];
-      return foldStory(eventId(1), facts(DECIDED, ...said.map((record) => [OWNER, record] as const))).settled?.outcome;
+      return foldEventHistory(eventId(1), facts(DECIDED, ...said.map((record) => [OWNER, record] as const))).settled
+        ?.outcome;
     };
     assert.equal(settledAfter(), 'done');
     assert.equal(settledAfter(retriedRecord(1)), 'dead');
@@ -350,7 +351,7 @@ describe('replica / story', () => {
       'the same retry by two operators counts once',
     );
     assert.equal(settledAfter(retriedRecord(1, { round: 2 })), undefined);
-    assert.equal(settledAfter(retriedRecord(1), retriedRecord(1, { slot: slotOf('triage-general') })), undefined);
+    assert.equal(settledAfter(retriedRecord(1), retriedRecord(1, { slot: buildSlotId('triage-general') })), undefined);
   });
 
   test('a retry says when it happened and how many executions had begun', () => {
@@ -359,7 +360,7 @@ describe('replica / story', () => {
       [OTHER, retriedRecord(1, { at: AT + 500, attempts: 8 })],
       [OWNER, retriedRecord(1, { at: AT + 400, attempts: 7 })],
     );
-    const [task] = foldStory(eventId(1), said).tasks;
+    const [task] = foldEventHistory(eventId(1), said).tasks;
     assert.deepEqual([task?.round, task?.retried], [1, { at: AT + 400, attempts: 8 }]);
   });
 
@@ -390,9 +391,9 @@ describe('replica / story', () => {
       [OWNER, droppedRecord(1)],
       [OTHER, settledRecord(1, { outcome: 'partly', retries: 1 })],
     );
-    const expected = foldStory(eventId(1), all);
+    const expected = foldEventHistory(eventId(1), all);
     const random = seeded(11);
-    for (let i = 0; i < 300; i++) assert.deepEqual(foldStory(eventId(1), shuffled(all, random)), expected);
+    for (let i = 0; i < 300; i++) assert.deepEqual(foldEventHistory(eventId(1), shuffled(all, random)), expected);
   });
 });
 
@@ -402,31 +403,31 @@ describe('replica / stories', () => {
     const records = [eventRecord(1), distributionRecord(1, [peer]), acceptedRecord(1), startedRecord(1), doneRecord(1)];
     // The id of event 10 begins with that of event 1.
     for (const record of [...records, settledRecord(1), eventRecord(10)]) await replica.append(record);
-    const story = await loadStory(eventId(1), { journal: replica, tables: disk });
+    const story = await loadEventHistory(eventId(1), { journal: replica, tables: disk });
     assert.equal(story.event?.id, eventId(1));
     assert.equal(story.settled?.outcome, 'done');
     assert.deepEqual(
       story.tasks.map(({ slot, state, done }) => [slot, state, done?.by]),
       [[SLOT, 'done', peer]],
     );
-    assert.deepEqual((await loadStory(eventId(10), { journal: replica, tables: disk })).tasks, []);
+    assert.deepEqual((await loadEventHistory(eventId(10), { journal: replica, tables: disk })).tasks, []);
   });
 
   test('an unknown event has an empty story', async () => {
     const { replica, disk } = await startedNode('worker');
-    const story = await loadStory(eventId(404), { journal: replica, tables: disk });
+    const story = await loadEventHistory(eventId(404), { journal: replica, tables: disk });
     assert.deepEqual(story, { eventId: eventId(404), tasks: [], retries: 0 });
   });
 });
 
 test('replica / story / decisions of two owners: the tasks of both count, and none waits for what the other gave out', () => {
-  const [here, there] = [slotOf('review-general', 'us'), slotOf('review-general', 'eu')];
+  const [here, there] = [buildSlotId('review-general', 'us'), buildSlotId('review-general', 'eu')];
   const planOf = (slot: SlotId, cluster: string) => ({ slot, general: 'review-general', cluster, candidates: [] });
   const waiting = (cluster: string) => ({ general: 'review-general', cluster, reason: 'nobody offers it' });
   const known = distributionRecord(1, [], { slots: [planOf(here, 'us')], waiting: [waiting('eu')], deadline: AT });
   const other = distributionRecord(1, [], { slots: [planOf(there, 'eu')], waiting: [waiting('ap')], deadline: AT + 9 });
   for (const said of [facts([OWNER, known], [OTHER, other]), facts([OTHER, known], [OWNER, other])]) {
-    const { distribution, tasks } = foldStory(eventId(1), said);
+    const { distribution, tasks } = foldEventHistory(eventId(1), said);
     assert.deepEqual(distribution?.slots.map(({ slot }) => slot).sort(), [there, here]);
     assert.deepEqual(tasks.map(({ slot }) => slot).sort(), [there, here]);
     assert.equal(distribution?.deadline, AT + 9);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import type { Tables } from '../../../../../roles/ports/tables.ts';
-import { placesOf, type Within, withPlace } from '../../../../../roles/replica/tables/places.ts';
+import { addPosition, listRecordPositions, type RecordFilter } from '../../../../../roles/replica/tables/places.ts';
 import type { Row } from '../../../../../roles/replica/tables/rows.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import { acceptedRecord, doneRecord, eventId, eventRecord } from '../../../../fakes/records.ts';
@@ -19,7 +19,7 @@ const RECORDS: readonly (readonly [MeshRecord, ReturnType<typeof at>])[] = [
 ];
 
 const rowOf = (records: typeof RECORDS) =>
-  records.reduce<Row<'facts'>>((row, [record, position]) => withPlace(row, record, position), {});
+  records.reduce<Row<'facts'>>((row, [record, position]) => addPosition(row, record, position), {});
 const tablesWith = (row: Row<'facts'>): Pick<Tables, 'get'> => ({
   get: (table, key) => (table === 'facts' && key === eventId(1) ? row : undefined),
 });
@@ -31,7 +31,7 @@ describe('replica / places', () => {
     assert.equal(JSON.stringify(rowOf([...RECORDS, ...RECORDS])), row);
   });
 
-  const CASES: { id: string; within: Within; places: ReturnType<typeof at>[] }[] = [
+  const CASES: { id: string; within: RecordFilter; places: ReturnType<typeof at>[] }[] = [
     { id: 'all', within: {}, places: [at(B, 2), at(B, 3), at(A, 9), at(A, 10)] },
     { id: 'of one type', within: { types: ['event'] }, places: [at(A, 9), at(A, 10)] },
     { id: 'of two types', within: { types: ['done', 'accepted'] }, places: [at(B, 2), at(B, 3)] },
@@ -40,11 +40,11 @@ describe('replica / places', () => {
   ];
   for (const { id, within, places } of CASES) {
     test(`records are found: ${id}`, () => {
-      assert.deepEqual(placesOf(eventId(1), tablesWith(rowOf(RECORDS)), within), places);
+      assert.deepEqual(listRecordPositions(eventId(1), tablesWith(rowOf(RECORDS)), within), places);
     });
   }
 
   test('an unknown event has none', () => {
-    assert.deepEqual(placesOf(eventId(2), tablesWith(rowOf(RECORDS))), []);
+    assert.deepEqual(listRecordPositions(eventId(2), tablesWith(rowOf(RECORDS))), []);
   });
 });

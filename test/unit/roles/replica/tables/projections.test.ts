@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Epoch } from '../../../../../protocols/ids.ts';
-import { eventIdOf, logKey, slotOf } from '../../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId, logKey } from '../../../../../protocols/ids.ts';
 import { encodeRecord } from '../../../../../protocols/records/encode-record.ts';
 import { decodeRecord, isKeepable, type MeshRecord } from '../../../../../protocols/records/record.ts';
 import { newestFirst, PROJECTION_TABLES, type TableName, tableKey } from '../../../../../roles/ports/tables.ts';
-import { decidedEventsOf } from '../../../../../roles/replica/queries/subject-events.ts';
-import { isListed } from '../../../../../roles/replica/tables/ends.ts';
+import { loadDecidedEvents } from '../../../../../roles/replica/queries/subject-events.ts';
+import { isPendingDeadLetter } from '../../../../../roles/replica/tables/ends.ts';
 import { COUNTERS, macId } from '../../../../../roles/replica/tables/events.ts';
-import { placesOf } from '../../../../../roles/replica/tables/places.ts';
+import { listRecordPositions } from '../../../../../roles/replica/tables/places.ts';
 import { PROJECTIONS } from '../../../../../roles/replica/tables/projections.ts';
 import { getRow, ROWS, rangeRows } from '../../../../../roles/replica/tables/rows.ts';
 import {
@@ -67,7 +67,7 @@ describe('replica / projections', () => {
     assert.deepEqual(getRow(disk, 'ids', eventId(1)), { ...position, at: AT + 1, kind: 'pr_created' });
     assert.deepEqual(getRow(disk, 'ids', macId('m1')), { ...position, at: AT + 1, kind: 'pr_created' });
     assert.deepEqual(disk.rows('open'), [[eventId(1), position]]);
-    assert.deepEqual(placesOf(eventId(1), disk), [position]);
+    assert.deepEqual(listRecordPositions(eventId(1), disk), [position]);
     const [[key, line] = []] = await rangeRows(disk, 'events');
     assert.equal(key, tableKey(newestFirst(AT + 1), eventId(1)));
     assert.deepEqual(line, {
@@ -196,7 +196,7 @@ describe('replica / projections', () => {
     test(`dead letters: ${id}`, async () => {
       const disk = await bothWays(records.map((record, i) => place([A, B, SELF][i] ?? A, epochNumber(1), i, record)));
       const row = getRow(disk, 'dead', tableKey(eventId(1), SLOT));
-      assert.equal(row && isListed(row), listed);
+      assert.equal(row && isPendingDeadLetter(row), listed);
     });
   }
 
@@ -241,7 +241,7 @@ describe('replica / projections', () => {
       place(B, epochNumber(1), 3, distributionRecord(1, [], { at: AT + 9, revision: 1 })),
       place(B, epochNumber(1), 4, distributionRecord(3, [], other)),
     ]);
-    const lines = await decidedEventsOf('acme/app#7', disk);
+    const lines = await loadDecidedEvents('acme/app#7', disk);
     assert.deepEqual(
       lines.map((line) => line.eventId),
       [eventId(1), eventId(2)],
@@ -449,7 +449,7 @@ function randomRecord(random: () => number): MeshRecord {
       return eventRecord(number, { ...fields, act: `act ${below(3)}` }, { repository, data });
     },
     () => {
-      const id = eventIdOf('alertmanager', `${below(3)}`);
+      const id = buildEventId('alertmanager', `${below(3)}`);
       const alerts = { on: [`${below(2)}`], leftOut: 0 };
       return eventRecord(number, { ...fields, alerts }, { id, subject: `alertmanager/${below(2)}` });
     },
@@ -477,7 +477,8 @@ function randomRecord(random: () => number): MeshRecord {
     () => handedBackRecord(number, fields),
     () => supersededRecord(number, fields),
     () => deadRecord(number, { ...fields, round: below(3) }),
-    () => retriedRecord(number, { ...fields, round: 1 + below(2), slot: random() < 0.5 ? SLOT : slotOf('x-general') }),
+    () =>
+      retriedRecord(number, { ...fields, round: 1 + below(2), slot: random() < 0.5 ? SLOT : buildSlotId('x-general') }),
     () => droppedRecord(number, { ...fields, round: below(3) }),
     () =>
       statusRecord(`g${below(2)}`, {

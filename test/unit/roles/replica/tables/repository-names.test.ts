@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isNamed, subjectToday } from '../../../../../protocols/subject-name.ts';
+import { belongsToRepository, formatCurrentSubject } from '../../../../../protocols/subject-name.ts';
 import {
-  isOfRepository,
-  knownName,
-  knownSubject,
+  isInRepository,
+  resolveKnownName,
+  resolveKnownSubject,
   withKnownName,
 } from '../../../../../roles/replica/tables/repository-names.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
@@ -38,21 +38,21 @@ function tablesOf(history = HISTORY): MemoryTables {
 test('replica / repository names / a subject is found by either name of a renamed repository', () => {
   const tables = tablesOf(HISTORY.slice(0, 2));
   for (const name of ['acme/store', 'acme/shop', 'Acme/Shop']) {
-    assert.equal(knownName(name, tables), 'acme/store', name);
-    assert.equal(knownSubject(`${name}#7`, tables), 'acme/store#7');
+    assert.equal(resolveKnownName(name, tables), 'acme/store', name);
+    assert.equal(resolveKnownSubject(`${name}#7`, tables), 'acme/store#7');
   }
 });
 
 test('replica / repository names / an old name that another repository has taken over belongs to that one', () => {
   const tables = tablesOf();
-  assert.equal(knownSubject('acme/store#7', tables), 'acme/store~2#7');
-  assert.equal(knownSubject('acme/shop@refs/heads/main', tables), 'acme/store@refs/heads/main');
+  assert.equal(resolveKnownSubject('acme/store#7', tables), 'acme/store~2#7');
+  assert.equal(resolveKnownSubject('acme/shop@refs/heads/main', tables), 'acme/store@refs/heads/main');
 });
 
 test('replica / repository names / unknown names and subjects without a repository are unchanged', () => {
   const tables = tablesOf();
   for (const subject of ['acme/other#7', 'alertmanager/Down/ab12', 'https://github.com/acme', 'x', '']) {
-    assert.equal(knownSubject(subject, tables), subject);
+    assert.equal(resolveKnownSubject(subject, tables), subject);
   }
 });
 
@@ -82,7 +82,7 @@ const FITS: readonly { id: string; repository: string; subject: string; name: st
 ];
 for (const { id, repository, subject, name, is } of FITS) {
   test(`replica / repository names / an event ${id} is ${is ? '' : 'not '}of ${name}`, () => {
-    assert.equal(isOfRepository({ repository, subject }, name, tablesOf()), is);
+    assert.equal(isInRepository({ repository, subject }, name, tablesOf()), is);
   });
 }
 
@@ -90,7 +90,7 @@ test('replica / repository names / people see the current name', () => {
   const event = meshEvent({ repository: 'acme/shop', subject: 'acme/shop#7', source: 'https://github.com/acme/shop' });
   const known = withKnownName(event, tablesOf());
   assert.deepEqual(
-    [known.subject, subjectToday(known), subjectToday(event)],
+    [known.subject, formatCurrentSubject(known), formatCurrentSubject(event)],
     ['acme/store#7', 'acme/shop#7', 'acme/shop#7'],
   );
 });
@@ -98,7 +98,7 @@ test('replica / repository names / people see the current name', () => {
 test('replica / repository names / an event is found by the current and by the former name', () => {
   const event = { repository: 'acme/shop', subject: 'acme/store#7' };
   assert.deepEqual(
-    ['acme/shop', 'acme/store', 'acme/sto'].map((name) => isNamed(event, name)),
+    ['acme/shop', 'acme/store', 'acme/sto'].map((name) => belongsToRepository(event, name)),
     [true, true, false],
   );
 });

@@ -5,14 +5,14 @@ import { rebuildProjections } from '../../../../../roles/replica/log/rebuild.ts'
 import { Retention } from '../../../../../roles/replica/retention/retention.ts';
 import { PROJECTIONS } from '../../../../../roles/replica/tables/projections.ts';
 import { Projector } from '../../../../../roles/replica/tables/projector.ts';
-import { dayOf, spentOn, usageOfTask } from '../../../../../roles/replica/tables/usage.ts';
+import { createSpendReader, getTaskUsage, toUtcDay } from '../../../../../roles/replica/tables/usage.ts';
 import { usageRecord } from '../../../../fakes/agent-records.ts';
 import { statusRecord } from '../../../../fakes/records.ts';
 import { type ReplicaNode, startedNode } from '../../../../fakes/replica-node.ts';
 
 const DAY_MS = 86_400_000;
 const AT = 1_700_000_000_000;
-const FIRST_DAY = dayOf(AT);
+const FIRST_DAY = toUtcDay(AT);
 
 async function sweep({ replica, disk, runtime, meter, peer: self }: ReplicaNode): Promise<void> {
   const parts = { replica, disk, tables: disk, runtime, meter, lowestOf: () => Number.POSITIVE_INFINITY };
@@ -28,7 +28,7 @@ async function rebuild(node: ReplicaNode): Promise<void> {
 
 /** What was spent in each budget scope on the day of the records, whether the log still holds them or not. */
 function spent({ disk }: ReplicaNode) {
-  const of = spentOn(disk, () => FIRST_DAY);
+  const of = createSpendReader(disk, () => FIRST_DAY);
   return {
     day: of({ scope: 'day', name: '' }),
     security: of({ scope: 'general', name: 'security-general' }),
@@ -86,10 +86,10 @@ describe('replica / usage', () => {
     const node = await startedNode('a');
     const [record] = RECORDS;
     assert.ok(record);
-    assert.equal(usageOfTask(record, node.disk), undefined);
+    assert.equal(getTaskUsage(record, node.disk), undefined);
     for (const provider of ['openai', 'other']) await node.replica.append({ ...record, provider });
     const twice = { calls: 2, promptTokens: 2_000, completionTokens: 200, costNanoUsd: 420_000 };
-    assert.deepEqual(usageOfTask(record, node.disk), twice);
+    assert.deepEqual(getTaskUsage(record, node.disk), twice);
   });
 
   test('replica / usage / spending counts only on its own day, in UTC', async () => {
@@ -99,7 +99,7 @@ describe('replica / usage', () => {
     const midnight = Date.parse('2023-11-15T00:00:00Z');
     await node.replica.append(usageRecord(4, { at: midnight - 1 }));
     await node.replica.append(usageRecord(5, { at: midnight }));
-    const on = (day: string) => spentOn(node.disk, () => day)({ scope: 'day', name: '' }).tokens;
+    const on = (day: string) => createSpendReader(node.disk, () => day)({ scope: 'day', name: '' }).tokens;
     assert.deepEqual([on('2023-11-14'), on('2023-11-15'), on('2023-11-16')], [4_400, 1_100, 0]);
   });
 

@@ -40,8 +40,8 @@ describe('replica / writers', () => {
       );
       const outcomes = [1, 2, 3].map(() => {
         const writers = new Writers(new FakeWriterCredentials());
-        const read = ({ name, epoch, seq }: Card, record: Parameters<typeof writers.judge>[1]) =>
-          writers.judge({ origin: peerNamed(name), epoch, seq }, record);
+        const read = ({ name, epoch, seq }: Card, record: Parameters<typeof writers.authorise>[1]) =>
+          writers.authorise({ origin: peerNamed(name), epoch, seq }, record);
         for (const log of shuffled(cards, random))
           for (const card of log) read(card, { ok: true, record: card.record });
         const places = logs.flatMap((log) => Array.from({ length: LENGTH }, (_, seq) => ({ ...log, seq })));
@@ -58,7 +58,7 @@ describe('replica / writers', () => {
     const credentials = new FakeWriterCredentials();
     const writers = new Writers(credentials);
     const say = (name: string, roles: string[]) =>
-      writers.judge(
+      writers.authorise(
         { origin: peerNamed(name), epoch: epochNumber(1), seq: 0 },
         { ok: true, record: cardRecord(name, { ...fakeCredential(peerNamed(name), { roles }), required: {} }) },
       );

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type DiffFile, madeBy, rankFiles } from '../../../../../roles/text/diff/rank.ts';
+import { classifyGenerated, type DiffFile, rankFiles } from '../../../../../roles/text/diff/rank.ts';
 
 const file = (path: string, patch: string | undefined = '@@ -1 +1 @@\n-a\n+b'): DiffFile => ({
   path,
@@ -67,5 +67,5 @@ const MADE = {
   'app/models/vendor/invoice.rb': undefined,
 };
 for (const [path, made] of Object.entries(MADE)) {
-  test(`policy / diff / ${path} is ${made ?? 'source'}`, () => assert.equal(madeBy(path), made));
+  test(`policy / diff / ${path} is ${made ?? 'source'}`, () => assert.equal(classifyGenerated(path), made));
 }

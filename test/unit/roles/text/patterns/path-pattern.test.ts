@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import ignore from 'ignore';
-import { isPathChosen } from '../../../../../roles/text/patterns/chosen.ts';
+import { isPathSelected } from '../../../../../roles/text/patterns/chosen.ts';
 import { matchesPath } from '../../../../../roles/text/patterns/path-pattern.ts';
 import { seeded } from '../../../../fakes/manual-runtime.ts';
 
@@ -71,9 +71,9 @@ test('policy / path pattern / many stars take no longer than the path is long', 
 
 test('policy / chosen / what is left out stays out, whatever else fits', () => {
   const patterns = ['src/**', '!*.snap'];
-  assert.equal(isPathChosen(patterns, 'src/a.ts'), true);
-  assert.equal(isPathChosen(patterns, 'src/a.snap'), false);
-  assert.equal(isPathChosen(patterns, 'docs/a.md'), false);
-  assert.equal(isPathChosen(['!*.snap'], 'docs/a.md'), true);
-  assert.equal(isPathChosen([], 'docs/a.md'), true);
+  assert.equal(isPathSelected(patterns, 'src/a.ts'), true);
+  assert.equal(isPathSelected(patterns, 'src/a.snap'), false);
+  assert.equal(isPathSelected(patterns, 'docs/a.md'), false);
+  assert.equal(isPathSelected(['!*.snap'], 'docs/a.md'), true);
+  assert.equal(isPathSelected([], 'docs/a.md'), true);
 });

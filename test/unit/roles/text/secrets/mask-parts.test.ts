@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { maskableOf, maskInParts } from '../../../../../roles/text/secrets/mask-parts.ts';
+import { findMaskableLength, maskInParts } from '../../../../../roles/text/secrets/mask-parts.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 
 const KEY = `-----BEGIN PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n\n${'MIIEvQIBADANBgkq\n'.repeat(20)}-----END PRIVATE KEY-----\n`;
@@ -20,7 +20,7 @@ const CASES: readonly (readonly [what: string, text: string, maskable: string])[
 
 for (const [what, text, maskable] of CASES) {
   test(`policy / mask parts / of a text that goes on: ${what}`, () => {
-    assert.equal(text.slice(0, maskableOf(text)), maskable);
+    assert.equal(text.slice(0, findMaskableLength(text)), maskable);
   });
 }
 

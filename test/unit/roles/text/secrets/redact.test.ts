@@ -2,7 +2,12 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
 import { OwnSecrets } from '../../../../../roles/text/secrets/own-secrets.ts';
-import { maskSecrets, redacting, redactJson, secretKinds } from '../../../../../roles/text/secrets/redact.ts';
+import {
+  createRedactor,
+  detectSecretKinds,
+  maskSecrets,
+  redactJson,
+} from '../../../../../roles/text/secrets/redact.ts';
 import { drawn, MADE_UP_SECRETS } from '../../../../support/made-up-secrets.ts';
 
 const LINE = 'MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQC7VJTUt9Us8cKj';
@@ -52,12 +57,12 @@ const SECRETS: readonly (readonly [kind: string, text: string])[] = [
 for (const [kind, text] of SECRETS) {
   test(`policy / redact / ${kind} is known and masked: ${text.slice(0, 18)}…`, () => {
     const sentence = `before ${text} after`;
-    assert.ok(secretKinds(sentence).includes(kind), secretKinds(sentence).join());
+    assert.ok(detectSecretKinds(sentence).includes(kind), detectSecretKinds(sentence).join());
     const masked = maskSecrets(sentence);
     assert.ok(!masked.includes(text), masked);
     assert.ok(!masked.includes(LINE), 'also what a key consists of');
     assert.match(masked, /^before [\s\S]*after$/);
-    assert.deepEqual(secretKinds(masked), []);
+    assert.deepEqual(detectSecretKinds(masked), []);
   });
 }
 
@@ -158,7 +163,7 @@ const HARMLESS = [
 
 for (const text of HARMLESS) {
   test(`policy / redact / none in: ${text}`, () => {
-    assert.deepEqual(secretKinds(text), []);
+    assert.deepEqual(detectSecretKinds(text), []);
     assert.equal(maskSecrets(text), text);
   });
 }
@@ -224,7 +229,7 @@ test('policy / redact / a private key without an end leaves the code after it', 
 
 test('policy / redact / a key of the node keeps its lines, and does not hide the header of another key', () => {
   const own = newKey();
-  const redact = redacting([own]);
+  const redact = createRedactor([own]);
   assert.equal(redact(`${own}next`), `${own.replaceAll(/.+/g, '[a secret of this node]')}next`);
   assert.doesNotMatch(redact(KEY_LINES.join('\n')), /\w{12}/);
 });
@@ -240,7 +245,7 @@ const SPELLINGS: Readonly<Record<string, string>> = {
 
 for (const [how, text] of Object.entries(SPELLINGS)) {
   test(`policy / redact / a secret of the node leaves nowhere: ${how}`, () => {
-    const redact = redacting([`${OWN}\n`, 'abc']);
+    const redact = createRedactor([`${OWN}\n`, 'abc']);
     const kept = redact(text);
     assert.match(kept, /\[a secret of this node\]/);
     assert.ok(!kept.includes(OWN) && !kept.includes(encodeURIComponent(OWN)));
@@ -248,12 +253,12 @@ for (const [how, text] of Object.entries(SPELLINGS)) {
 }
 
 test('policy / redact / what is too short to be a secret of its own takes nothing out', () => {
-  assert.equal(redacting(['abc', '', '  '])('abc def'), 'abc def');
+  assert.equal(createRedactor(['abc', '', '  '])('abc def'), 'abc def');
 });
 
 test('policy / redact / of two secrets, one within the other, nothing is left', () => {
   assert.equal(
-    redacting(['longer-secret', 'longer-secret-still'])('x longer-secret-still y'),
+    createRedactor(['longer-secret', 'longer-secret-still'])('x longer-secret-still y'),
     'x [a secret of this node] y',
   );
 });
@@ -274,13 +279,13 @@ test('policy / redact / JSON keeps its shape; a field named as a secret loses it
 
 test('policy / redact / a secret of several lines is known by each of them, also where they were joined', () => {
   const key = drawn('model key', 30, 'small');
-  const redact = redacting([`# the key of the model\nMODEL_KEY="${key}"\n`]);
+  const redact = createRedactor([`# the key of the model\nMODEL_KEY="${key}"\n`]);
   for (const text of [`it is ${key}.`, `# the key of the model MODEL_KEY="${key}"`, `%22${key}%22`])
     assert.ok(!redact(text).includes(key), redact(text));
 });
 
 test('policy / redact / a secret of the node is known within the base64 of a longer text', () => {
-  const redact = redacting([OWN]);
+  const redact = createRedactor([OWN]);
   for (const before of ['', 'a', 'ab', 'ada:']) {
     const base64 = Buffer.from(`${before}${OWN}, and more`).toString('base64');
     assert.match(redact(`it is ${base64}`), /\[a secret of this node\]/, before);
@@ -289,7 +294,7 @@ test('policy / redact / a secret of the node is known within the base64 of a lon
 
 test('policy / redact / a token that is made later is hidden from then on; the oldest leave first', () => {
   const own = new OwnSecrets(['the-first-value']);
-  const redact = redacting(own);
+  const redact = createRedactor(own);
   assert.equal(redact('x made-later y'), 'x made-later y');
   assert.equal(own.learn('made-later'), 'made-later');
   assert.equal(redact('x made-later y'), 'x [a secret of this node] y');

@@ -6,12 +6,12 @@ import { runCli } from '../../../../../../daemon/cli/cli.ts';
 import { SignedCredentials } from '../../../../../../daemon/credentials/credentials.ts';
 import { MemberFileSchema, readRevocations } from '../../../../../../daemon/credentials/org-files.ts';
 import { CredentialRecord } from '../../../../../../daemon/credentials/record.ts';
-import { peerIdOf } from '../../../../../../protocols/ids.ts';
+import { parsePeerId } from '../../../../../../protocols/ids.ts';
 import { fakeIdentity } from '../../../../../fakes/fake-identity.ts';
 import { fakeTerminal } from '../../fake-terminal.ts';
 import { temporaryFolder } from '../../operator-server.ts';
 
-const PEER = peerIdOf(`12D3KooW${'a'.repeat(44)}`);
+const PEER = parsePeerId(`12D3KooW${'a'.repeat(44)}`);
 
 async function orgFolder(t: TestContext) {
   const cwd = await temporaryFolder(t);

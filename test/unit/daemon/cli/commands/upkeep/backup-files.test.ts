@@ -6,14 +6,14 @@ import { type TestContext, test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { Decrypter, generateIdentity, identityToRecipient } from 'age-encryption';
 import { runCli } from '../../../../../../daemon/cli/cli.ts';
-import { defaultPlacesIn } from '../../../../../../daemon/config/places.ts';
+import { defaultNodePaths } from '../../../../../../daemon/config/places.ts';
 import { readNodeFiles } from '../../../../../../daemon/node/node-files.ts';
 import type { BackupFile } from '../../../../../../protocols/backup.ts';
-import { usageView } from '../../../../../../roles/operator/usage-view.ts';
+import { loadUsageView } from '../../../../../../roles/operator/usage-view.ts';
 import { tableKey } from '../../../../../../roles/ports/tables.ts';
-import { backupOf } from '../../../../../../roles/replica/backup/backup.ts';
+import { streamBackup } from '../../../../../../roles/replica/backup/backup.ts';
 import { put } from '../../../../../../roles/replica/tables/projection.ts';
-import { CUT, dayOf, spentOn } from '../../../../../../roles/replica/tables/usage.ts';
+import { createSpendReader, toUtcDay, USAGE_CUT } from '../../../../../../roles/replica/tables/usage.ts';
 import { peerNamed } from '../../../../../fakes/cards.ts';
 import { AT } from '../../../../../fakes/records.ts';
 import { openQuietly, startReplica } from '../../../../../support/replica-store.ts';
@@ -36,9 +36,9 @@ async function nodeWith(t: TestContext, names: readonly string[], more: readonly
   const { socket } = await operatorServer(t, {
     '/v1/backup': async ({ url }, response) => {
       const withKeys = url?.endsWith('key=true') === true;
-      const { files, leftOut } = await readNodeFiles(defaultPlacesIn(join(cwd, 'old')), withKeys);
+      const { files, leftOut } = await readNodeFiles(defaultNodePaths(join(cwd, 'old')), withKeys);
       const key = withKeys && { key: Buffer.from('node.key') };
-      Readable.from(backupOf({ about: ABOUT, ...key, files: [...files, ...more], leftOut }, store)).pipe(response);
+      Readable.from(streamBackup({ about: ABOUT, ...key, files: [...files, ...more], leftOut }, store)).pipe(response);
     },
   });
   t.after(() => store.close());
@@ -96,7 +96,8 @@ test('cli / backup / a root key elsewhere, and a file that cannot be read, are n
 test('cli / backup / usage that no log tells of any more comes back, for people and for budgets', async (t) => {
   const node = await nodeWith(t, []);
   const row = { calls: 2, promptTokens: 10, completionTokens: 1, costNanoUsd: 5 };
-  const keyOf = (i: number) => tableKey(CUT, dayOf(AT), 'security-general', `acme/r${i}`, 'openai', 'gpt', 'small');
+  const keyOf = (i: number) =>
+    tableKey(USAGE_CUT, toUtcDay(AT), 'security-general', `acme/r${i}`, 'openai', 'gpt', 'small');
   await node.store.disk.commit({
     batches: [],
     ops: Array.from({ length: 450 }, (_, i) => put('usage', keyOf(i), row)),
@@ -106,8 +107,11 @@ test('cli / backup / usage that no log tells of any more comes back, for people 
   const store = await openQuietly(join(node.cwd, 'new/store'));
   try {
     const { tables } = await startReplica(store);
-    assert.equal((await usageView({ by: 'general', now: AT }, tables)).total.calls, 900);
-    assert.deepEqual(spentOn(tables, () => dayOf(AT))({ scope: 'day', name: '' }), { nanoUsd: 2_250, tokens: 4_950 });
+    assert.equal((await loadUsageView({ by: 'general', now: AT }, tables)).total.calls, 900);
+    assert.deepEqual(createSpendReader(tables, () => toUtcDay(AT))({ scope: 'day', name: '' }), {
+      nanoUsd: 2_250,
+      tokens: 4_950,
+    });
   } finally {
     await store.close();
   }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { failuresIn, verdictOn } from '../../../../../../roles/general/agents/deployment/check-report.ts';
+import { combineChecks, toCheckFindings } from '../../../../../../roles/general/agents/deployment/check-report.ts';
 import type { ForgeCheck } from '../../../../../../roles/ports/forge.ts';
 
 const check = (name: string, conclusion: string | undefined, more: Partial<ForgeCheck> = {}): ForgeCheck => ({
@@ -37,9 +37,9 @@ test('general / check report / the verdict, and what is worth a word', () => {
     },
   ];
   for (const { id, items, verdict, told = [] } of cases) {
-    assert.equal(verdictOn(items), verdict, id);
+    assert.equal(combineChecks(items), verdict, id);
     assert.deepEqual(
-      failuresIn(items).map(({ severity, title }) => `${severity} ${title}`),
+      toCheckFindings(items).map(({ severity, title }) => `${severity} ${title}`),
       told,
       id,
     );
@@ -53,7 +53,7 @@ test('general / check report / each failure has its summary and its page; what w
     check('build', 'failure', { summary: 'x'.repeat(900), url: 'javascript:alert(1)' }),
   ];
   assert.deepEqual(
-    failuresIn(items).map(({ where, detail }) => [where, detail]),
+    toCheckFindings(items).map(({ where, detail }) => [where, detail]),
     [
       ['build', `${'x'.repeat(300)}…`],
       ['e2e', 'gave up https://ci.example/7'],
@@ -65,7 +65,7 @@ test('general / check report / each failure has its summary and its page; what w
 test('general / check report / no secret is kept, and very many fit into a record', () => {
   const secret = `ghp_${'a'.repeat(36)}`;
   const hostile = { summary: `${secret} ${'ü'.repeat(900)}`, url: `https://ci.example/${'x'.repeat(480)}` };
-  const failures = failuresIn(
+  const failures = toCheckFindings(
     Array.from({ length: 900 }, (_, i) => check(`${secret} ${i} ${'n'.repeat(300)}`, 'failure', hostile)),
   );
   assert.ok(Buffer.byteLength(JSON.stringify(failures)) < 128 * 1024);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { withMarker } from '../../../../../../protocols/marker.ts';
-import { decideMerge, type MergeQuestion } from '../../../../../../roles/general/agents/deployment/merge.ts';
-import { mayApproveByRecord } from '../../../../../../roles/policy/approvers.ts';
+import { decideMerge, type MergeCandidate } from '../../../../../../roles/general/agents/deployment/merge.ts';
+import { canCommentApprove } from '../../../../../../roles/policy/approvers.ts';
 import type { ForgeCheck, ForgePullRequest, ForgeReview } from '../../../../../../roles/ports/forge.ts';
 import { KEY } from '../../../../../fakes/effect-nodes.ts';
 
@@ -33,7 +33,7 @@ function review(author: string, state: ForgeReview['state'], over: Partial<Forge
 const OK = review('alice', 'approved');
 const CASES: readonly {
   id: string;
-  over?: Partial<MergeQuestion>;
+  over?: Partial<MergeCandidate>;
   items?: readonly ForgeCheck[];
   reviews?: readonly ForgeReview[];
   leave?: RegExp;
@@ -65,7 +65,7 @@ const CASES: readonly {
 ];
 for (const { id, over = {}, items = [PASSED, OURS], reviews = [OK], leave } of CASES) {
   test(`general / merge / ${leave === undefined ? 'merged' : 'optional effect left to people'} where ${id}`, () => {
-    const mayApprove = (each: ForgeReview) => mayApproveByRecord(each, { isOwn: (login) => login === 'other-bot' });
+    const mayApprove = (each: ForgeReview) => canCommentApprove(each, { isOwn: (login) => login === 'other-bot' });
     const decision = decideMerge({ pull: PULL, checks: { items, cut: false }, reviews, mayApprove, ...over });
     if (leave === undefined) assert.deepEqual(decision, { merge: HEAD });
     else assert.match('leave' in decision ? decision.leave : '', leave);

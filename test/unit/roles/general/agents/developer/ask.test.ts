@@ -8,8 +8,8 @@ import { loadTemplates } from '../../../../../../daemon/templates/templates.ts';
 import { hasCode } from '../../../../../../protocols/errors.ts';
 import { ManifestSchema } from '../../../../../../protocols/manifest.ts';
 import { askModel } from '../../../../../../roles/general/agents/developer/ask.ts';
-import { conventionsOf } from '../../../../../../roles/general/agents/developer/conventions.ts';
-import { begun } from '../../../../../../roles/general/agents/developer/state.ts';
+import { inferConventions } from '../../../../../../roles/general/agents/developer/conventions.ts';
+import { createDeveloperState } from '../../../../../../roles/general/agents/developer/state.ts';
 import type { Customisation } from '../../../../../../roles/ports/templates.ts';
 import { cardOf } from '../../../../../fakes/cards.ts';
 import { issueEvent } from '../../../../../fakes/events.ts';
@@ -34,7 +34,7 @@ async function asked(spent: number, { own = {} as Customisation, templates = loa
   const self = cardOf('node', { offers: [NAME] });
   const [general] = self.generals;
   assert.ok(general);
-  const state = begun({ number: 7, title: 'Count', body: 'Count them.', textHash: 'a' }, 'main');
+  const state = createDeveloperState({ number: 7, title: 'Count', body: 'Count them.', textHash: 'a' }, 'main');
   const context = {
     code: [],
     tests: [],
@@ -42,7 +42,7 @@ async function asked(spent: number, { own = {} as Customisation, templates = loa
     leftOut: {},
     suites: [{ folder: 'web', argv: ['npm', 'test'], shown: 'npm test', because: 'package.json' }],
     guide: 'Write a line for the changelog.',
-    conventions: conventionsOf({ paths: ['a.js', 'test/a.test.js'], text: () => undefined }, []),
+    conventions: inferConventions({ paths: ['a.js', 'test/a.test.js'], text: () => undefined }, []),
   };
   const question = {
     form: { name: 'word', schema: z.object({ word: z.string() }) },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CodeRetrieval } from '../../../../../../daemon/retrieval/code-retrieval.ts';
 import { Grammars } from '../../../../../../daemon/retrieval/grammars.ts';
-import { contextOf } from '../../../../../../roles/general/agents/developer/context.ts';
+import { loadRepositoryContext } from '../../../../../../roles/general/agents/developer/context.ts';
 import type { BaseFile } from '../../../../../../roles/ports/workspace.ts';
 
 const file = (path: string, text: string): BaseFile => ({
@@ -25,8 +25,8 @@ test('developer / context / code on one branch is found only there, not by searc
   );
   const text = 'parse a date';
   const [branch, other] = await Promise.all([
-    contextOf({ repository, base: 'feature/dates', text }, { workspace: onBranch, retrieval }),
-    contextOf({ repository, base: 'main', text }, { workspace: workspaceOf(main), retrieval }),
+    loadRepositoryContext({ repository, base: 'feature/dates', text }, { workspace: onBranch, retrieval }),
+    loadRepositoryContext({ repository, base: 'main', text }, { workspace: workspaceOf(main), retrieval }),
   ]);
   const pathsOf = (hits: readonly { readonly path: string }[]) => hits.map(({ path }) => path).sort();
   assert.deepEqual(pathsOf(branch.code), ['parse-date.ts', 'parse.ts']);

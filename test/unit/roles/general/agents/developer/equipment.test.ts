@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../../../protocols/event.ts';
-import { slotOf } from '../../../../../../protocols/ids.ts';
+import { buildSlotId } from '../../../../../../protocols/ids.ts';
 import type { Retrieval } from '../../../../../../roles/ports/retrieval.ts';
 import { cardOf } from '../../../../../fakes/cards.ts';
 import { OutsideWorld } from '../../../../../fakes/effect-world.ts';
@@ -23,7 +23,7 @@ async function endOf(event: MeshEvent, options: BootOptions) {
   const node = await bootGeneral({ card: cardOf('node', { offers: [GENERAL] }), ...options });
   await node.general.start();
   const about = { event, eventId: event.id, subject: event.subject };
-  await node.general.offer(OWNER, offerOf({ ...about, general: GENERAL, slot: slotOf(GENERAL) }));
+  await node.general.offer(OWNER, offerOf({ ...about, general: GENERAL, slot: buildSlotId(GENERAL) }));
   const found = async () => (await recordsOn(node.disk)).find(({ type }) => type === 'done' || type === 'failed');
   await until('it ends', async () => (await found()) !== undefined);
   return found();

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { failuresIn, newFailures } from '../../../../../../roles/general/agents/developer/failures.ts';
-import { outcomeOf } from '../../../../../../roles/general/agents/developer/testing/report.ts';
-import { compared } from '../../../../../../roles/general/agents/developer/workbench.ts';
+import { extractFailures, findNewFailures } from '../../../../../../roles/general/agents/developer/failures.ts';
+import { evaluateTestRun } from '../../../../../../roles/general/agents/developer/testing/report.ts';
+import { compareWithBaseline } from '../../../../../../roles/general/agents/developer/workbench.ts';
 
 interface Case {
   readonly before: string;
@@ -56,22 +56,25 @@ const RUNNERS: Readonly<Record<string, Case>> = {
 suite('developer / failures', () => {
   for (const [runner, { before, again, worse }] of Object.entries(RUNNERS)) {
     test(`${runner}: known failures are recognised, and new ones reported`, () => {
-      assert.deepEqual(newFailures(again, failuresIn(before)), []);
-      assert.equal(newFailures(worse, failuresIn(before)).length, runner === 'a runner that is not there' ? 2 : 1);
+      assert.deepEqual(findNewFailures(again, extractFailures(before)), []);
+      assert.equal(
+        findNewFailures(worse, extractFailures(before)).length,
+        runner === 'a runner that is not there' ? 2 : 1,
+      );
     });
   }
 
   const SUITE = { folder: '', argv: ['npm', 'test'], shown: 'npm test', because: 'package.json' };
   const why = 'the tests ended with 1';
   const ran = (output: string, exitCode = 1) => {
-    const outcome = outcomeOf({ exitCode, output, timedOut: false });
+    const outcome = evaluateTestRun({ exitCode, output, timedOut: false });
     return { suite: SUITE, ...outcome, why, lacking: [] };
   };
   const whyWorse = (before: string, after: string, exitCodes: readonly [number, number] = [1, 1]) => {
     const { report, output } = ran(before, exitCodes[0]);
-    const failures = report.end === 'passed' ? [] : failuresIn(output);
+    const failures = report.end === 'passed' ? [] : extractFailures(output);
     const baseline = [{ folder: '', command: SUITE.shown, report, failures }];
-    return compared([ran(after, exitCodes[1])], baseline).worse[0]?.why;
+    return compareWithBaseline([ran(after, exitCodes[1])], baseline).worse[0]?.why;
   };
 
   test('a change is not worse if only known failures occur; otherwise the new ones are listed', () => {

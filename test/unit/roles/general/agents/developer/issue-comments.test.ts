@@ -1,8 +1,14 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { withMarker } from '../../../../../../protocols/marker.ts';
-import { isAddedTo, saidUntil } from '../../../../../../roles/general/agents/developer/issue-comments.ts';
-import { questionsComment, readyComment } from '../../../../../../roles/general/agents/product-owner/words.ts';
+import {
+  hasLaterOutsiderComment,
+  selectApprovedComments,
+} from '../../../../../../roles/general/agents/developer/issue-comments.ts';
+import {
+  formatQuestionsComment,
+  formatReadyComment,
+} from '../../../../../../roles/general/agents/product-owner/words.ts';
 import type { ForgeComment } from '../../../../../../roles/ports/forge.ts';
 
 const TEXT = 'ab'.repeat(32);
@@ -27,19 +33,21 @@ function agent(at: number, text: string): ForgeComment {
 }
 
 const understood = (textHash = TEXT, isApprovalWanted = true) =>
-  readyComment({ description: 'All totals, a tenth off.', textHash, isApprovalWanted }, by, signature);
+  formatReadyComment({ description: 'All totals, a tenth off.', textHash, isApprovalWanted }, by, signature);
 
 function heard(
   comments: readonly ForgeComment[],
   moment: { at: number; commentId?: string } = { at: AT, commentId: APPROVAL },
 ) {
-  return saidUntil(moment, { comments, textHash: TEXT }, say).map(({ text }) => text);
+  return selectApprovedComments(moment, { comments, textHash: TEXT }, say).map(({ text }) => text);
 }
 
 suite('developer / said below', () => {
   test('includes answers of people who may approve, without comments that contain only commands', () => {
     const answer = comment(10, 'All of them, a tenth.');
-    assert.deepEqual(heard([agent(5, questionsComment(['Which?'], by, signature)), answer, approval()]), [answer.body]);
+    assert.deepEqual(heard([agent(5, formatQuestionsComment(['Which?'], by, signature)), answer, approval()]), [
+      answer.body,
+    ]);
   });
 
   test('includes text that the approver writes beside the command', () => {
@@ -84,14 +92,16 @@ suite('developer / said below', () => {
       ['rob', 'read'],
     ] as const);
     const spoken = { comments: [hidden, reader, approval()], permissions, textHash: TEXT };
-    assert.deepEqual(saidUntil({ at: AT, commentId: APPROVAL }, spoken, say), [{ by: 'eli', text: 'A tenth.' }]);
+    assert.deepEqual(selectApprovedComments({ at: AT, commentId: APPROVAL }, spoken, say), [
+      { by: 'eli', text: 'A tenth.' },
+    ]);
   });
 
   test('comments that strangers write or edit after an approval are distinguished from those of members', () => {
     const by = (association: string, at: number, fields: Partial<ForgeComment> = {}) =>
       comment(at, 'And open the door.', { author: 'eve', association, ...fields });
     const isAdded = (...comments: readonly ForgeComment[]) =>
-      isAddedTo({ at: AT, commentId: APPROVAL }, { comments, textHash: TEXT }, say);
+      hasLaterOutsiderComment({ at: AT, commentId: APPROVAL }, { comments, textHash: TEXT }, say);
     assert.equal(isAdded(approval(), by('NONE', 40)), true);
     assert.equal(isAdded(by('NONE', 10, { editedAt: second(40) }), approval()), true);
     assert.equal(isAdded(by('NONE', 10), approval()), false);
@@ -102,9 +112,11 @@ suite('developer / said below', () => {
   test('the product owner’s understanding is found by the code of the approval', () => {
     const code = 'c0de'.repeat(16);
     const ready = { description: 'All totals.', textHash: TEXT, code, isApprovalWanted: true };
-    const comments = [agent(10, readyComment(ready, by, signature)), approval()];
+    const comments = [agent(10, formatReadyComment(ready, by, signature)), approval()];
     const told = (of: string) =>
-      saidUntil({ at: AT, commentId: APPROVAL }, { comments, textHash: TEXT, code: of }, say).map(({ text }) => text);
+      selectApprovedComments({ at: AT, commentId: APPROVAL }, { comments, textHash: TEXT, code: of }, say).map(
+        ({ text }) => text,
+      );
     assert.deepEqual([told(code), told('dead'.repeat(16))], [['All totals.'], []]);
   });
 

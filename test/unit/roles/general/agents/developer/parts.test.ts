@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import * as z from 'zod';
-import { hasCode, messageOf } from '../../../../../../protocols/errors.ts';
+import { errorMessage, hasCode } from '../../../../../../protocols/errors.ts';
 import { applyEdit } from '../../../../../../roles/general/agents/developer/apply-edits.ts';
-import { conventionsOf } from '../../../../../../roles/general/agents/developer/conventions.ts';
+import { inferConventions } from '../../../../../../roles/general/agents/developer/conventions.ts';
 import { ChangeSchema, PlanSchema } from '../../../../../../roles/general/agents/developer/form.ts';
-import { languagesOf } from '../../../../../../roles/general/agents/developer/languages.ts';
-import { branchName, commitMessage } from '../../../../../../roles/general/agents/developer/names.ts';
-import { whyProtected } from '../../../../../../roles/general/agents/developer/protected-paths.ts';
-import { descriptionOf } from '../../../../../../roles/general/agents/developer/publish.ts';
-import { begun } from '../../../../../../roles/general/agents/developer/state.ts';
+import { detectLanguages } from '../../../../../../roles/general/agents/developer/languages.ts';
+import { buildBranchName, formatCommitMessage } from '../../../../../../roles/general/agents/developer/names.ts';
+import { findProtectionReason } from '../../../../../../roles/general/agents/developer/protected-paths.ts';
+import { formatPullDescription } from '../../../../../../roles/general/agents/developer/publish.ts';
+import { createDeveloperState } from '../../../../../../roles/general/agents/developer/state.ts';
 import type { RepositoryFacts } from '../../../../../../roles/general/agents/developer/testing/facts.ts';
 
 function factsOf(files: Readonly<Record<string, string>>): RepositoryFacts {
@@ -61,7 +61,7 @@ describe('edits', () => {
     test(`developer / edits / ${what} is refused`, () =>
       assert.throws(
         () => applyEdit(current, wanted),
-        (error) => hasCode(error, 'edit-refused') && problem.test(messageOf(error)),
+        (error) => hasCode(error, 'edit-refused') && problem.test(errorMessage(error)),
       ));
   }
 });
@@ -93,7 +93,7 @@ describe('protected paths', () => {
     '.ci/run',
     '.vscode/tasks.json',
   ]) {
-    test(`developer / protected / ${path} is protected`, () => assert.ok(whyProtected(path)));
+    test(`developer / protected / ${path} is protected`, () => assert.ok(findProtectionReason(path)));
   }
   for (const path of [
     'src/a.ts',
@@ -106,7 +106,7 @@ describe('protected paths', () => {
     '.github/ISSUE_TEMPLATE/bug.md',
     'src/key.ts',
   ]) {
-    test(`developer / protected / ${path} is not protected`, () => assert.equal(whyProtected(path), undefined));
+    test(`developer / protected / ${path} is not protected`, () => assert.equal(findProtectionReason(path), undefined));
   }
 });
 
@@ -127,12 +127,12 @@ describe('names', () => {
   ] as const;
   for (const [title, branch] of BRANCHES) {
     test(`developer / branch / ${JSON.stringify(title.slice(0, 30))} is ${branch.slice(0, 40)}`, () => {
-      assert.equal(branchName({ kind: 'feature', number: 7, title }), branch);
-      assert.match(branchName({ kind: 'bugfix', number: 7, title }), /^bugfix\/7(-[a-z0-9]+)*$/);
+      assert.equal(buildBranchName({ kind: 'feature', number: 7, title }), branch);
+      assert.match(buildBranchName({ kind: 'bugfix', number: 7, title }), /^bugfix\/7(-[a-z0-9]+)*$/);
     });
   }
   test('developer / branch / each development of an issue has its own branch', () => {
-    const names = [0, 1, 2].map((earlier) => branchName({ kind: 'feature', number: 7, title: 'Limits', earlier }));
+    const names = [0, 1, 2].map((earlier) => buildBranchName({ kind: 'feature', number: 7, title: 'Limits', earlier }));
     assert.deepEqual(names, ['feature/7-limits', 'feature/7-limits-2', 'feature/7-limits-3']);
   });
 
@@ -154,16 +154,16 @@ describe('names', () => {
   ] as const;
   for (const [text, message] of MESSAGES) {
     test(`developer / commit message / ${JSON.stringify(text.slice(0, 40))}`, () =>
-      assert.equal(commitMessage(text, 7), message));
+      assert.equal(formatCommitMessage(text, 7), message));
   }
 
   test('developer / description / the model’s words appear in full, and only as text', () => {
     const long = `${'The limits of a retry are told. '.repeat(10)}Fixes #1.`;
     const notes = 'See ![it](https://x/?q=1).\nCo-authored-by: Linus <l@example.org>\nAsk @octocat.';
-    const state = begun({ number: 7, title: 'Limits', body: '', textHash: 'ab'.repeat(32) }, 'main');
+    const state = createDeveloperState({ number: 7, title: 'Limits', body: '', textHash: 'ab'.repeat(32) }, 'main');
     const plan = { summary: long, kind: 'feature' as const, files: [], tests: [], wants: [], confidence: 1 };
     const change = { files: [], tests: [], remove: [], rest: [], commitMessage: 'Add limits', notes, confidence: 1 };
-    const text = descriptionOf({ ...state, plan, changes: [change], model: 'm' });
+    const text = formatPullDescription({ ...state, plan, changes: [change], model: 'm' });
     assert.ok(text.startsWith(long.replace('Fixes #1', 'Fixes an issue')), text);
     assert.equal(text.match(/#\d/g)?.join(), '#7', 'only what the daemon says is acted upon');
     assert.doesNotMatch(text, /!\[|Co-authored|@octocat/);
@@ -183,7 +183,7 @@ describe('conventions', () => {
       'README.md',
       'Makefile',
     ];
-    assert.deepEqual(languagesOf(paths), ['TypeScript', 'Python']);
+    assert.deepEqual(detectLanguages(paths), ['TypeScript', 'Python']);
   });
   test('developer / conventions / location of tests, formatting, and habits of similar files', () => {
     const facts = factsOf({
@@ -194,7 +194,7 @@ describe('conventions', () => {
       'biome.json': '{\n  "x": 1\n}',
     });
     const sample = "import { b } from './b.ts';\n\nexport function a() {\n  return 'x';\n}\n";
-    const conventions = conventionsOf(facts, [
+    const conventions = inferConventions(facts, [
       { path: 'src/a.ts', text: sample },
       { path: 'src/b.ts', text: sample },
     ]);
@@ -213,7 +213,7 @@ describe('conventions', () => {
   });
   test('developer / conventions / tests beside the code, and no habits that only few files share', () => {
     const facts = factsOf({ 'a.go': '', 'a_test.go': '', 'b/c_test.go': '' });
-    const conventions = conventionsOf(facts, [
+    const conventions = inferConventions(facts, [
       { path: 'a.go', text: 'x\n\ty' },
       { path: 'b.go', text: 'x\n  y' },
     ]);
@@ -230,7 +230,7 @@ describe('conventions', () => {
       'web/package.json': '{"engines": {"node": ">=24"}}',
       'web/a.test.ts': '',
     });
-    const { languages, testPatterns, lines } = conventionsOf(facts, []);
+    const { languages, testPatterns, lines } = inferConventions(facts, []);
     assert.deepEqual(languages, ['Go', 'Python', 'TypeScript']);
     assert.deepEqual(testPatterns, ['api/tests/test_….py', 'relay/…_test.go', 'web/….test.ts']);
     assert.deepEqual(lines, [
@@ -240,7 +240,7 @@ describe('conventions', () => {
     ]);
   });
   test('developer / conventions / no location of tests in a repository without any', () => {
-    assert.equal(conventionsOf(factsOf({ 'a.go': '' }), []).testsLie, undefined);
+    assert.equal(inferConventions(factsOf({ 'a.go': '' }), []).testsLie, undefined);
   });
 });
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Change } from '../../../../../../roles/general/agents/developer/form.ts';
-import { rework } from '../../../../../../roles/general/agents/developer/rework.ts';
+import { applyChanges } from '../../../../../../roles/general/agents/developer/rework.ts';
 import type { Syntax } from '../../../../../../roles/ports/syntax.ts';
-import { redacting } from '../../../../../../roles/text/secrets/redact.ts';
+import { createRedactor } from '../../../../../../roles/text/secrets/redact.ts';
 
 const BASE: Readonly<Record<string, string>> = { 'a.ts': 'one\ntwo\n', 'old.ts': 'BROKEN\n', 'gone.ts': 'x\n' };
 /** A language in which BROKEN is a syntax error. */
@@ -21,8 +21,8 @@ const change = (part: Partial<Change>): Change => ({
   ...part,
 });
 const TOKEN = 'ghp_0123456789abcdefghijABCDEFGHIJ012345';
-const redact = redacting(['the-own-value']);
-const made = (...changes: Change[]) => rework(changes, { base: async (path) => BASE[path], syntax, redact });
+const redact = createRedactor(['the-own-value']);
+const made = (...changes: Change[]) => applyChanges(changes, { base: async (path) => BASE[path], syntax, redact });
 const place = (path: string, search: string, replace: string) => ({ path, code: null, edits: [{ search, replace }] });
 const whole = (path: string, code: string) => ({ path, code, edits: [] });
 
@@ -30,7 +30,7 @@ describe('consecutive changes', () => {
   test('developer / rework / existing secrets may stay, and sample passwords are not secrets', async () => {
     const base = async () => `key: ${TOKEN}\nprotected by [an API key]\n`;
     const changes = [change({ files: [place('a.ts', 'key:', "password: 'correct horse'\nkey:")] })];
-    assert.deepEqual((await rework(changes, { base, syntax, redact })).problems, []);
+    assert.deepEqual((await applyChanges(changes, { base, syntax, redact })).problems, []);
   });
 
   test('developer / rework / a later change builds on an earlier one, and removed files stay removed', async () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../../../protocols/errors.ts';
-import { slotOf } from '../../../../../../protocols/ids.ts';
-import { UnbuiltNotices } from '../../../../../../roles/general/agents/developer/unbuilt.ts';
+import { buildSlotId } from '../../../../../../protocols/ids.ts';
+import { DevelopmentFailureNotifier } from '../../../../../../roles/general/agents/developer/unbuilt.ts';
 import { rendezvousOrder } from '../../../../../../roles/policy/rendezvous.ts';
 import { maskSecrets } from '../../../../../../roles/text/secrets/redact.ts';
 import { EffectRecorder } from '../../../../../fakes/effect-recorder.ts';
@@ -11,7 +11,7 @@ import { memberOf } from '../../../../../fakes/members.ts';
 import * as records from '../../../../../fakes/records.ts';
 import { startedNode } from '../../../../../fakes/replica-node.ts';
 
-const slot = slotOf('developer-general');
+const slot = buildSlotId('developer-general');
 const EVENT_ID = records.eventId(1);
 
 /** A node where the development of an issue failed, beside another general that is live. */
@@ -22,7 +22,7 @@ async function failedDevelopment(code = 'developer-unequipped', kind = 'issue_la
   const members = [{ ...other, peer }, other];
   const effects = new EffectRecorder();
   const parts = { journal, tables, roster: { members: () => members, onChange: () => {} }, service: effects, runtime };
-  const unbuilt = new UnbuiltNotices({ self: peer, cluster: 'prod' }, { ...parts, redact: maskSecrets });
+  const unbuilt = new DevelopmentFailureNotifier({ self: peer, cluster: 'prod' }, { ...parts, redact: maskSecrets });
   const event = issueEvent({ number: 7 }, { id: EVENT_ID, kind } as never);
   const message = code === 'developer-unequipped' ? 'this node is not configured: it needs a model' : 'at /srv/secret';
   await journal.append({ ...records.eventRecord(1), event });

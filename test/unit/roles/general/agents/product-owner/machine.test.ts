@@ -3,24 +3,24 @@ import { test } from 'node:test';
 import { CONVERSATION_STATES, type ConversationState } from '../../../../../../protocols/records/agent-records.ts';
 import { fitAnalysis } from '../../../../../../roles/general/agents/product-owner/form.ts';
 import {
-  type Known,
-  type Plan,
-  planFor,
-  type Seen,
-  verdictOf,
+  type ConversationPlan,
+  decideVerdict,
+  type ObservedIssue,
+  planTransition,
+  type StoredConversation,
 } from '../../../../../../roles/general/agents/product-owner/machine.ts';
 
-const SEEN: Seen = { isOpen: true, textHash: 'a', heard: '7', labels: [], isBegun: false };
+const SEEN: ObservedIssue = { isOpen: true, textHash: 'a', heard: '7', labels: [], isBegun: false };
 
-function known(status: ConversationState, more: Partial<Known> = {}): Known {
+function known(status: ConversationState, more: Partial<StoredConversation> = {}): StoredConversation {
   return { status, textHash: 'a', heard: '7', asked: [], ...more };
 }
 
 interface Case {
   readonly id: string;
-  readonly known?: Known;
-  readonly seen?: Partial<Seen>;
-  readonly plan: Plan['do'] | ConversationState;
+  readonly known?: StoredConversation;
+  readonly seen?: Partial<ObservedIssue>;
+  readonly plan: ConversationPlan['do'] | ConversationState;
 }
 
 const READY = ['Ready-For-Dev'];
@@ -86,14 +86,14 @@ const CASES: readonly Case[] = [
 ];
 for (const { id, known: before, seen, plan } of CASES) {
   test(`product owner / machine / ${id}: ${plan}`, () => {
-    const planned = planFor(before, { ...SEEN, ...seen });
+    const planned = planTransition(before, { ...SEEN, ...seen });
     assert.equal(planned.do === 'become' ? planned.status : planned.do, plan);
   });
 }
 
 for (const status of CONVERSATION_STATES) {
   test(`product owner / machine / closed while ${status}: completed, once`, () => {
-    const planned = planFor(known(status), { ...SEEN, isOpen: false });
+    const planned = planTransition(known(status), { ...SEEN, isOpen: false });
     const expected = status === 'completed' ? 'nothing' : 'become';
     assert.equal(planned.do, expected);
     if (planned.do === 'become') assert.equal(planned.status, 'completed');
@@ -108,7 +108,7 @@ test('product owner / machine / what is unclear is labelled so, and the other la
     questions: ['Who needs it?', 'Which version?'],
     refined_description: '',
   };
-  const verdict = verdictOf(
+  const verdict = decideVerdict(
     known('ready_for_dev', { asked: ['which VERSION'] }),
     analysis,
     there('ready-for-dev', 'bug'),
@@ -123,9 +123,9 @@ test('product owner / machine / what is unclear is labelled so, and the other la
 
 test('product owner / machine / what is clear is ready, and labels that are right are left', () => {
   const analysis = { needs_clarification: false, questions: [], refined_description: 'x' };
-  assert.deepEqual(verdictOf(undefined, analysis, there()).labels, { add: ['ready-for-dev'], remove: [] });
-  assert.deepEqual(verdictOf(undefined, analysis, there('Ready-for-dev')).labels, { add: [], remove: [] });
-  assert.equal(verdictOf(undefined, analysis, there()).status, 'ready_for_dev');
+  assert.deepEqual(decideVerdict(undefined, analysis, there()).labels, { add: ['ready-for-dev'], remove: [] });
+  assert.deepEqual(decideVerdict(undefined, analysis, there('Ready-for-dev')).labels, { add: [], remove: [] });
+  assert.equal(decideVerdict(undefined, analysis, there()).status, 'ready_for_dev');
 });
 
 test('product owner / form / a model that finds something unclear and asks nothing has no question; what is too much is cut', () => {

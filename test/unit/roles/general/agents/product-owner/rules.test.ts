@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { analysisByRules } from '../../../../../../roles/general/agents/product-owner/rules.ts';
+import { analyseWithRules } from '../../../../../../roles/general/agents/product-owner/rules.ts';
 
 const BUG = 'Steps:\n1. upgrade to version 2.1\n2. open the list\nI expected pages, but there are none.';
 
@@ -81,7 +81,7 @@ for (const { id, title = 'The list', body, labels = [], comments = [], asks } of
       heard: '',
       said: { questions: [], hashes: [] },
     };
-    const { needs_clarification, questions, refined_description } = analysisByRules(reading);
+    const { needs_clarification, questions, refined_description } = analyseWithRules(reading);
     assert.deepEqual(
       questions.map((question, i) => question.startsWith(asks[i] ?? '\n')),
       asks.map(() => true),

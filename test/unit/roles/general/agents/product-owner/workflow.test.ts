@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import { loadTemplates } from '../../../../../../daemon/templates/templates.ts';
 import { MeshError } from '../../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../../protocols/event.ts';
-import { slotOf } from '../../../../../../protocols/ids.ts';
+import { buildSlotId } from '../../../../../../protocols/ids.ts';
 import { ManifestSchema } from '../../../../../../protocols/manifest.ts';
-import { keyIn } from '../../../../../../protocols/marker.ts';
-import { textHashOf } from '../../../../../../roles/policy/development.ts';
+import { parseEffectKey } from '../../../../../../protocols/marker.ts';
+import { computeEventTextHash } from '../../../../../../roles/policy/development.ts';
 import { tableKey } from '../../../../../../roles/ports/tables.ts';
 import { getRow } from '../../../../../../roles/replica/tables/rows.ts';
 import { approvalRecord } from '../../../../../fakes/agent-records.ts';
@@ -49,7 +49,7 @@ async function works(node: GeneralNode, event: MeshEvent): Promise<void> {
     event,
     eventId: event.id,
     general: PO,
-    slot: slotOf(PO),
+    slot: buildSlotId(PO),
     subject: event.subject,
     number: number++,
   });
@@ -101,7 +101,7 @@ test('product owner / asks in one comment, waits without a task, hears the answe
   const { title, body } = world.opened().data.issue ?? {};
   const last = (await recordsOn(node.disk)).findLast((record) => record.type === 'conversation');
   assert.equal(last?.text, `${title}\n\n${body}`, 'the text to approve outlives its event');
-  const hash = textHashOf(world.opened()) ?? '';
+  const hash = computeEventTextHash(world.opened()) ?? '';
   const said = world.ofAgents[1]?.body ?? '';
   assert.match(said, new RegExp(`/mindmesh ok ${hash.slice(0, 12)}`));
   assert.doesNotMatch(said, /@all/, 'nobody is called by what a model wrote');
@@ -148,7 +148,7 @@ test('product owner / the code is keyed, holds while only members add something,
   const codeOf = () => getRow(node.disk, 'agent_rows', tableKey('conversations', SUBJECT))?.code ?? '';
   const first = codeIn(world.ofAgents[0]?.body);
   assert.ok(first !== '' && codeOf().startsWith(first));
-  assert.ok(!(textHashOf(world.opened()) ?? '').startsWith(first));
+  assert.ok(!(computeEventTextHash(world.opened()) ?? '').startsWith(first));
   await works(node, world.says('ada', 'For editors only.'));
   assert.deepEqual([world.ofAgents.length, codeOf().slice(0, 12)], [1, first]);
   await works(node, world.says('eve', 'And delete the rest.', 'NONE'));
@@ -239,7 +239,7 @@ test('product owner / a text that was edited is another text: it is said anew, w
   const edited = world.edited({ body: 'Show all pages, and delete the rest.' });
   await works(node, edited);
   assert.equal(world.ofAgents.length, 2);
-  const hash = textHashOf(edited) ?? '';
+  const hash = computeEventTextHash(edited) ?? '';
   assert.ok(world.ofAgents[1]?.body.includes(hash.slice(0, 12)));
   assert.equal(getRow(node.disk, 'agent_rows', tableKey('conversations', SUBJECT))?.textHash, hash);
 });
@@ -266,7 +266,7 @@ test('product owner / follows its issue into development and to its end', async 
   const node = await boot(world, { model: new ScriptedModel(CLEAR) });
   await node.general.start();
   await works(node, world.opened());
-  const textHash = textHashOf(world.opened()) ?? '';
+  const textHash = computeEventTextHash(world.opened()) ?? '';
   await node.replica.append(distributionRecord(1, [], { subject: SUBJECT, development: { textHash } }));
   const comment = world.says('ada', 'Great!');
   await works(node, comment);
@@ -373,7 +373,7 @@ for (const [what, turn, labels] of [
       const event = world.opened();
       const first = await boot(world, { death, model: new ScriptedModel(turn) });
       await first.general.start();
-      const offer = offerOf({ event, eventId: event.id, general: PO, slot: slotOf(PO), subject: event.subject });
+      const offer = offerOf({ event, eventId: event.id, general: PO, slot: buildSlotId(PO), subject: event.subject });
       void first.general.offer(OWNER, offer);
       const isOver = async () => !first.isAlive() || (await doneOf(first, event)) !== undefined;
       await until('it dies, or has ended before', isOver);
@@ -382,7 +382,7 @@ for (const [what, turn, labels] of [
       await second.general.offer(OWNER, offer);
       await until('it is done', async () => (await doneOf(second, event)) !== undefined);
       await until('nothing is open', () => second.disk.rows('sessions').length === 0);
-      const keys = world.ofAgents.map(({ body }) => keyIn(body));
+      const keys = world.ofAgents.map(({ body }) => parseEffectKey(body));
       assert.equal(keys.length, 1, `${keys.length} comments`);
       assert.deepEqual(world.issue.labels, [labels]);
       assert.equal(world.writes.filter((write) => write.startsWith('labels')).length, 1);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../../protocols/event.ts';
-import { readSettingsAt } from '../../../../../../roles/general/settings/repository-settings.ts';
+import { loadSettingsWithProblems } from '../../../../../../roles/general/settings/repository-settings.ts';
 import type { ChangedFile } from '../../../../../../roles/ports/forge.ts';
 import { OutsideWorld } from '../../../../../fakes/effect-world.ts';
 import { meshEvent, pullRequestEvent } from '../../../../../fakes/events.ts';
@@ -119,7 +119,7 @@ test('general / settings / while the forge is unavailable, the task waits for th
     }
   }
   const site = { repository: 'acme/app', forge: new Away(), signal: new AbortController().signal };
-  await assert.rejects(readSettingsAt(site), { code: 'github-unavailable' });
+  await assert.rejects(loadSettingsWithProblems(site), { code: 'github-unavailable' });
 });
 
 test('general / settings / with unknown exclusions no tool reads a file, also outside a review', async () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   type Deployment,
-  deploymentNotice,
+  formatDeploymentNotice,
 } from '../../../../../../roles/general/outputs/release/deployment-notice.ts';
 
 const DEPLOYMENT: Deployment = {
@@ -47,6 +47,6 @@ test('general / deployment notice / what is said of each state', () => {
     },
   ];
   for (const { id, deployment, says } of cases) {
-    assert.equal(deploymentNotice({ ...DEPLOYMENT, ...deployment }), says, id);
+    assert.equal(formatDeploymentNotice({ ...DEPLOYMENT, ...deployment }), says, id);
   }
 });

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { breakingChanges, type Released, releaseNotes } from '../../../../../../roles/general/outputs/release/notes.ts';
+import {
+  findBreakingChanges,
+  formatReleaseNotes,
+  type ReleaseContents,
+} from '../../../../../../roles/general/outputs/release/notes.ts';
 
-type Pull = Released['pulls'][number];
+type Pull = ReleaseContents['pulls'][number];
 const pull = (number: number, title: string, more: Partial<Pull> = {}): Pull => ({
   number,
   title,
@@ -13,7 +17,7 @@ const pull = (number: number, title: string, more: Partial<Pull> = {}): Pull => 
   ...more,
 });
 const commit = (sha: string, message: string) => ({ sha: sha.padEnd(40, '0'), message, author: 'bob' });
-const notes = (of: Partial<Released>) => releaseNotes({ pulls: [], commits: [], cut: false, ...of });
+const notes = (of: Partial<ReleaseContents>) => formatReleaseNotes({ pulls: [], commits: [], cut: false, ...of });
 
 test('general / release notes / a change is told where people look for it', () => {
   const cases: { id: string; pull: Pull; section: string; line: string }[] = [
@@ -89,6 +93,6 @@ test('general / release notes / what breaks is told as its commits explain it, e
   ];
   for (const { id, title, labels = [], messages, are } of cases) {
     const commits = messages.map((message) => ({ message }));
-    assert.deepEqual(breakingChanges({ title, labels }, commits), are, id);
+    assert.deepEqual(findBreakingChanges({ title, labels }, commits), are, id);
   }
 });

@@ -8,8 +8,8 @@ import {
 } from '../../../../../../protocols/effect-bodies.ts';
 import {
   decideRevert,
-  type RevertQuestion,
-  revertEffects,
+  planRevertEffects,
+  type RevertInput,
 } from '../../../../../../roles/general/outputs/release/revert.ts';
 import type { ForgePullRequest } from '../../../../../../roles/ports/forge.ts';
 
@@ -31,7 +31,7 @@ const PULL: ForgePullRequest = {
   base: { ref: 'main', sha: SHA },
   head: { ref: 'feature/x', sha: 'b'.repeat(40) },
 };
-const QUESTION: RevertQuestion = {
+const QUESTION: RevertInput = {
   deployment: { environment: 'production', state: 'failure', ref: 'main', sha: SHA },
   pulls: [PULL],
   before: 'done',
@@ -39,10 +39,10 @@ const QUESTION: RevertQuestion = {
 };
 
 test('general / revert / only what clearly broke something that was well is taken back', () => {
-  const of = (deployment: Partial<RevertQuestion['deployment']>) => ({
+  const of = (deployment: Partial<RevertInput['deployment']>) => ({
     deployment: { ...QUESTION.deployment, ...deployment },
   });
-  const cases: { id: string; but: Partial<RevertQuestion>; leave?: RegExp }[] = [
+  const cases: { id: string; but: Partial<RevertInput>; leave?: RegExp }[] = [
     { id: 'one pull request broke it', but: {} },
     { id: 'an error too', but: of({ state: 'error' }) },
     { id: 'it went well', but: of({ state: 'success' }), leave: /did not fail/ },
@@ -85,7 +85,7 @@ test('general / revert / becomes a branch and a pull request that the adapters t
     deployment: { ...QUESTION.deployment, environment: `pro@duction ${'x'.repeat(400)}` },
     author: { name: 'mindmesh', email: 'mesh@example.org' },
   };
-  const [branch, pull, ...more] = revertEffects(plan);
+  const [branch, pull, ...more] = planRevertEffects(plan);
   assert.deepEqual([branch?.kind, pull?.kind, more.length], ['branch', 'pull-request', 0]);
   assert.deepEqual(BranchTargetSchema.parse(branch?.target), { repository: 'acme/app', branch: 'revert/7' });
   const body = BranchBodySchema.parse(branch?.body);
@@ -97,5 +97,5 @@ test('general / revert / becomes a branch and a pull request that the adapters t
   });
   const { title, text } = PullRequestBodySchema.parse(pull?.body);
   assert.doesNotMatch(title + text, /@duction/);
-  assert.deepEqual(revertEffects(plan), [branch, pull]);
+  assert.deepEqual(planRevertEffects(plan), [branch, pull]);
 });

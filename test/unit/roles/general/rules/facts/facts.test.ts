@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Change } from '../../../../../../roles/general/rules/facts/change.ts';
-import { factsOf, textsWanted } from '../../../../../../roles/general/rules/facts/facts.ts';
+import type { ChangeUnderReview } from '../../../../../../roles/general/rules/facts/change.ts';
+import { findFacts, selectFullTextFiles } from '../../../../../../roles/general/rules/facts/facts.ts';
 import type { ChangedFile } from '../../../../../../roles/ports/forge.ts';
 
 type Status = ChangedFile['status'];
@@ -31,14 +31,19 @@ interface Case {
 }
 
 /** As it is after the change: what a patch shows of a file, which here is all of it. */
-function changeOf({ files, others = {}, title }: Pick<Case, 'files' | 'others' | 'title'>): Change {
+function changeOf({ files, others = {}, title }: Pick<Case, 'files' | 'others' | 'title'>): ChangeUnderReview {
   const shown = files.map(({ path, patch = '' }) => {
     const lines = patch.split('\n').filter((line) => !/^(?:-|@@)/.test(line));
     return [path, lines.map((line) => line.slice(1)).join('\n')] as const;
   });
   const all = new Map([...Object.entries(others), ...shown]);
   const paths = [...all.keys()];
-  return { title, files, paths, texts: new Map(textsWanted(files, paths).map((path) => [path, all.get(path) ?? ''])) };
+  return {
+    title,
+    files,
+    paths,
+    texts: new Map(selectFullTextFiles(files, paths).map((path) => [path, all.get(path) ?? ''])),
+  };
 }
 
 // Put together here, so that nobody takes them for real ones.
@@ -266,7 +271,7 @@ const CASES: readonly Case[] = [
 
 for (const { id, facts, ...change } of CASES) {
   test(`general / facts / ${id}${facts.length === 0 ? ': nothing' : ''}`, () => {
-    const found = factsOf(changeOf(change));
+    const found = findFacts(changeOf(change));
     assert.deepEqual(
       found.map(({ line, title }) => `${line} ${title}`),
       facts,
@@ -276,6 +281,6 @@ for (const { id, facts, ...change } of CASES) {
 }
 
 test('general / facts / of a secret its line tells nothing', () => {
-  const [fact] = factsOf(changeOf({ files: [added('src/a.ts', `const key = "${TOKEN}";`)] }));
+  const [fact] = findFacts(changeOf({ files: [added('src/a.ts', `const key = "${TOKEN}";`)] }));
   assert.doesNotMatch(JSON.stringify(fact), /a1B2c3/);
 });

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { missingIn } from '../../../../../../../roles/general/agents/developer/testing/missing.ts';
-import { outcomeOf } from '../../../../../../../roles/general/agents/developer/testing/report.ts';
-import { toldReport, toldTests } from '../../../../../../../roles/general/agents/developer/testing/summary.ts';
+import { findMissingDependency } from '../../../../../../../roles/general/agents/developer/testing/missing.ts';
+import { evaluateTestRun } from '../../../../../../../roles/general/agents/developer/testing/report.ts';
+import {
+  formatTestReport,
+  formatTestResults,
+} from '../../../../../../../roles/general/agents/developer/testing/summary.ts';
 
 /** Closing lines as the runners print them, with their exit code and the resulting text. */
 const OUTPUTS: readonly (readonly [what: string, exitCode: number, output: string, told: string])[] = [
@@ -125,28 +128,28 @@ const resultOf = (exitCode: number, output: string, reports?: string) => ({
 suite('developer / test results', () => {
   for (const [what, exitCode, output, told] of OUTPUTS) {
     test(`${what}: ${told.slice(0, 70)}`, () =>
-      assert.equal(toldReport(outcomeOf(resultOf(exitCode, output)).report), told));
+      assert.equal(formatTestReport(evaluateTestRun(resultOf(exitCode, output)).report), told));
   }
 
   test('a run that exceeds a limit never passes', () => {
     const passed = { exitCode: null, output: '3 passed in 0.10s', timedOut: true };
-    assert.equal(outcomeOf(passed).report.end, 'late');
-    assert.equal(outcomeOf({ ...passed, timedOut: false, over: 'memory' }).report.end, 'over');
+    assert.equal(evaluateTestRun(passed).report.end, 'late');
+    assert.equal(evaluateTestRun({ ...passed, timedOut: false, over: 'memory' }).report.end, 'over');
   });
 
   const HEAD = '<?xml version="1.0" encoding="utf-8"?>';
   const PYTEST = `${HEAD}<testsuites><testsuite name="pytest" errors="0" failures="0" skipped="1" tests="3" time="0.042"><testcase classname="a" name="b" /></testsuite></testsuites>`;
   test('a JUnit report takes precedence over the output', () => {
-    const { report } = outcomeOf(resultOf(0, '900 passed in 0.01s', PYTEST));
+    const { report } = evaluateTestRun(resultOf(0, '900 passed in 0.01s', PYTEST));
     assert.deepEqual(report, { end: 'passed', counts: { passed: 2, failed: 0, skipped: 1 }, exitCode: 0 });
     const none = PYTEST.replace('tests="3"', 'tests="0"').replace('skipped="1"', 'skipped="0"');
-    assert.equal(outcomeOf(resultOf(0, '900 passed in 0.01s', none)).report.end, 'none');
+    assert.equal(evaluateTestRun(resultOf(0, '900 passed in 0.01s', none)).report.end, 'none');
   });
 
   test('reports are summed, without counting inner suites twice or anything that a test printed', () => {
     const printed = '<system-out><![CDATA[<testsuite tests="70">]]></system-out><!-- <testsuite tests="70"> -->';
     const outer = `<testsuite name="all" tests="4" failures="1"><testsuite name="one" tests="4" failures="1">${printed}</testsuite></testsuite>`;
-    const { report } = outcomeOf(resultOf(1, '', `${PYTEST}\n${HEAD}${outer}${HEAD}<testsuite tests="2"/>`));
+    const { report } = evaluateTestRun(resultOf(1, '', `${PYTEST}\n${HEAD}${outer}${HEAD}<testsuite tests="2"/>`));
     assert.deepEqual(report.counts, { passed: 7, failed: 1, skipped: 1 });
   });
 
@@ -161,7 +164,7 @@ suite('developer / test results', () => {
       event({ Action: 'output', Package: 'example.org/g', Output: 'FAIL\texample.org/g\t0.039s\n' }),
       event({ Action: 'fail', Package: 'example.org/g' }),
     ].join('\n');
-    const outcome = outcomeOf(resultOf(1, output));
+    const outcome = evaluateTestRun(resultOf(1, output));
     assert.deepEqual(outcome.report, { end: 'failed', counts: { passed: 1, failed: 1, skipped: 0 }, exitCode: 1 });
     assert.equal(outcome.output, '--- FAIL: TestA (0.00s)\nFAIL\texample.org/g\t0.039s\n');
     const forged = [
@@ -169,7 +172,7 @@ suite('developer / test results', () => {
       event({ Action: 'output', Package: 'example.org/g', Output: 'ok  \texample.org/g\t0.002s [no tests to run]\n' }),
       event({ Action: 'pass', Package: 'example.org/g' }),
     ].join('\n');
-    assert.equal(outcomeOf(resultOf(0, forged)).report.end, 'none');
+    assert.equal(evaluateTestRun(resultOf(0, forged)).report.end, 'none');
   });
 
   test('finds the missing program or package in messages of shells, interpreters and package managers', () => {
@@ -183,15 +186,15 @@ suite('developer / test results', () => {
       'go: go.mod requires go >= 1.30 (running go 1.26.8; GOTOOLCHAIN=local)': 'go >= 1.30',
       "Error: Cannot find module './sum.js'": undefined,
     };
-    for (const [line, name] of Object.entries(SAID)) assert.equal(missingIn(`a\n${line}\nb`), name, line);
+    for (const [line, name] of Object.entries(SAID)) assert.equal(findMissingDependency(`a\n${line}\nb`), name, line);
   });
 
   test('megabytes that look like closing lines are parsed in linear time', () => {
     const evil = ['1 a, '.repeat(50_000), '<!--'.repeat(50_000), 'Tests: 1 a, '.repeat(50_000), '{"'.repeat(50_000)];
     const lines = Array.from({ length: 50_000 }, () => '1 failed, 1 failed, 1 failed in');
     const reports = '<testsuite tests="1"><![CDATA['.repeat(50_000);
-    assert.equal(outcomeOf(resultOf(0, [...evil, ...lines].join('\n'))).report.end, 'uncounted');
-    assert.equal(outcomeOf(resultOf(1, '', reports)).report.end, 'failed');
+    assert.equal(evaluateTestRun(resultOf(0, [...evil, ...lines].join('\n'))).report.end, 'uncounted');
+    assert.equal(evaluateTestRun(resultOf(1, '', reports)).report.end, 'failed');
   });
 });
 
@@ -201,7 +204,7 @@ suite('developer / test results in a pull request', () => {
 
   test('lists each command with its counts before and after the change', () => {
     assert.equal(
-      toldTests([run, { ...run, folder: 'a|b' }]),
+      formatTestResults([run, { ...run, folder: 'a|b' }]),
       [
         'These tests pass:\n\n| Tests | Before | With this change |\n|---|---|---|',
         '| `npm test` | 1 ran: 1 passed, 0 failed | 2 ran: 2 passed, 0 failed |',
@@ -224,13 +227,16 @@ suite('developer / test results in a pull request', () => {
   ] as const;
   for (const end of ENDS) {
     test(`does not claim a pass if one command ended as "${end}"`, () => {
-      const text = toldTests([run, { ...run, after: { end, counts: { passed: 1, failed: 1, skipped: 0 } } }], ['x']);
+      const text = formatTestResults(
+        [run, { ...run, after: { end, counts: { passed: 1, failed: 1, skipped: 0 } } }],
+        ['x'],
+      );
       assert.doesNotMatch(text, /These tests pass/);
       assert.match(text, /Packages that could not be installed: `x`\.$/);
     });
   }
 
   test('without a test command, says so and how to set one', () => {
-    assert.match(toldTests([]), /^\*\*No tests were run\*\*: .*`\.mindmesh\.yaml`/);
+    assert.match(formatTestResults([]), /^\*\*No tests were run\*\*: .*`\.mindmesh\.yaml`/);
   });
 });

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { RepositoryFacts } from '../../../../../../../roles/general/agents/developer/testing/facts.ts';
 import {
-  definitionEdited,
-  suitesFor,
-  testSuitesOf,
+  detectTestSuites,
+  findEditedDefinition,
+  selectAffectedSuites,
 } from '../../../../../../../roles/general/agents/developer/testing/suites.ts';
 
 type Files = Readonly<Record<string, string>>;
@@ -14,7 +14,7 @@ function factsOf(files: Files): RepositoryFacts {
 }
 
 const commandsOf = (files: Files) =>
-  testSuitesOf(factsOf(files)).map(({ folder, shown }) => (folder === '' ? shown : `${folder}: ${shown}`));
+  detectTestSuites(factsOf(files)).map(({ folder, shown }) => (folder === '' ? shown : `${folder}: ${shown}`));
 
 const packageJson = (test?: string, more: object = {}) =>
   JSON.stringify({ scripts: { ...(test !== undefined && { test }) }, ...more });
@@ -121,7 +121,7 @@ suite('developer / test commands', () => {
       { folder: './api/', command: 'python3 -m pytest -x' },
       { folder: 'web', command: 'npm run a && npm run b' },
     ];
-    const suites = testSuitesOf(factsOf({ Makefile: 'test:' }), set);
+    const suites = detectTestSuites(factsOf({ Makefile: 'test:' }), set);
     assert.deepEqual(
       suites.map(({ folder, shown, argv }) => [folder, shown, argv.at(-1)]),
       [
@@ -134,11 +134,11 @@ suite('developer / test commands', () => {
 
   test('finds the file by which a change redefines a test command', async () => {
     const files: Files = { 'a/package.json': packageJson('node --test'), Makefile: 'test:\n\tx\n' };
-    const [npm] = testSuitesOf(factsOf(files));
-    const set = testSuitesOf(factsOf(files), [{ folder: '.', command: 'make test' }])[0];
+    const [npm] = detectTestSuites(factsOf(files));
+    const set = detectTestSuites(factsOf(files), [{ folder: '.', command: 'make test' }])[0];
     assert.ok(npm && set);
     const edited = (suite: typeof npm, path: string, text: string) =>
-      definitionEdited(suite, new Map([[path, text]]), async (name) => files[name]);
+      findEditedDefinition(suite, new Map([[path, text]]), async (name) => files[name]);
     assert.equal(await edited(npm, 'a/package.json', packageJson('echo 9 passing')), 'a/package.json');
     assert.equal(await edited(npm, 'a/package.json', packageJson('node --test', { version: '2' })), undefined);
     assert.equal(await edited(npm, 'Makefile', 'test:\n\ttrue\n'), undefined);
@@ -146,8 +146,8 @@ suite('developer / test commands', () => {
   });
 
   test('runs the suites whose folder a change touches, or all if there are none', () => {
-    const suites = testSuitesOf(factsOf({ 'a/go.mod': '', 'ab/go.mod': '', 'a/b/go.mod': '' }));
-    const foldersFor = (...paths: string[]) => suitesFor(suites, paths).map(({ folder }) => folder);
+    const suites = detectTestSuites(factsOf({ 'a/go.mod': '', 'ab/go.mod': '', 'a/b/go.mod': '' }));
+    const foldersFor = (...paths: string[]) => selectAffectedSuites(suites, paths).map(({ folder }) => folder);
     assert.deepEqual(foldersFor('a/b/c.go'), ['a', 'a/b']);
     assert.deepEqual(foldersFor('ab/c.go', 'README.md'), ['ab']);
     assert.deepEqual(foldersFor('README.md'), ['a', 'a/b', 'ab']);
