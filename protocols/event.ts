@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { BlobNameSchema } from './blob.ts';
-import { ASSOCIATIONS, KINDS, SEVERITIES, TRUST_LEVELS } from './event-words.ts';
+import { ASSOCIATIONS, KINDS, SEVERITIES, TRUST_LEVELS } from './event-constants.ts';
 import { EventIdSchema } from './ids.ts';
 import { LentToSchema } from './lent-work.ts';
 import { RunTaskSchema } from './run.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { compileDataSchema, type DataSchema } from './answer-data.ts';
 import { TrustSchema } from './event.ts';
-import { TRUST_LEVELS } from './event-words.ts';
+import { TRUST_LEVELS } from './event-constants.ts';
 import { ModelClassSchema } from './records/agent-records.ts';
 
 /** Tools of agents. roles/policy/allowed-tools.ts defines which agent may call which tool. */

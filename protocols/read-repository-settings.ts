@@ -6,11 +6,11 @@ import {
 } from './repository-settings.ts';
 import { collectProblems, parseSettings, type SettingsDocument } from './settings/document.ts';
 import { findNearest } from './settings/nearest.ts';
+import { parseLeniently } from './settings/parse-leniently.ts';
 import { formatProblem } from './settings/problem.ts';
 import { quotePatterns } from './settings/quote-patterns.ts';
 import { listSchemaKeys } from './settings/shapes.ts';
 import { isRecord } from './settings/tree.ts';
-import { parseLeniently } from './settings/without-faults.ts';
 
 export interface ParsedRepositorySettings {
   /** Invalid values are replaced by defaults. */

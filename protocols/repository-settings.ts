@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { SEVERITIES } from './event-words.ts';
+import { SEVERITIES } from './event-constants.ts';
 import { findNearest } from './settings/nearest.ts';
 import { hasEmbeddedExclusion, mapPattern, normalizePattern } from './settings/pattern.ts';
-import { listOf } from './settings/takes.ts';
 import { isRecord } from './settings/tree.ts';
+import { listOf } from './settings/type-hints.ts';
 
 /** Read from the default branch of the repository. */
 export const REPOSITORY_SETTINGS_FILE = '.mindmesh.yaml';

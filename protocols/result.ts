@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { BlobNameSchema } from './blob.ts';
-import { SEVERITIES } from './event-words.ts';
+import { SEVERITIES } from './event-constants.ts';
 import { PeerIdSchema } from './ids.ts';
 import { ProofSchema } from './proof.ts';
 import { RunIdSchema } from './run.ts';

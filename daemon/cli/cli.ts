@@ -1,8 +1,8 @@
 import packageJson from '../../package.json' with { type: 'json' };
 import { COMPLETION_FLAG, getString } from './args.ts';
 import { EXIT } from './exit-codes.ts';
-import { reportError } from './fault.ts';
 import { parse } from './parser/parser.ts';
+import { reportError } from './report-error.ts';
 import type { Output, Terminal } from './terminal.ts';
 
 /** Longer lines of help are hard to read. */

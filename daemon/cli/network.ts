@@ -1,6 +1,6 @@
 import { applyNetwork } from '../network/process-wide.ts';
 import { readNetwork } from '../network/settings.ts';
-import { sanitize } from './output/clean.ts';
+import { sanitize } from './output/sanitize.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Applies the proxy and CA settings, for commands that make network requests themselves. */

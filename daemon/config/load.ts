@@ -11,14 +11,14 @@ import { type ConfigFileSystem, REAL_FILE_SYSTEM } from './files.ts';
 import { type FlagValues, readFlags } from './flags.ts';
 import { invalidConfigError } from './invalid-config.ts';
 import { JOINED_FILE } from './joined.ts';
-import { findStrandedState, usesLiteralHome } from './left-behind.ts';
 import { mergeLayers, type Sources } from './merge.ts';
 import { getHomeDir, resolveUserPath } from './paths.ts';
 import { readSecret } from './read-secret.ts';
+import { resolveSettings, withSources } from './resolve-settings.ts';
 import type { Secret, SecretRef } from './secret.ts';
 import type { SecretForm } from './secret-text.ts';
 import type { ProcessContext } from './section.ts';
-import { resolveSettings, withSources } from './settle.ts';
+import { findStrandedState, usesLiteralHome } from './stranded-state.ts';
 
 export interface LoadOptions extends ProcessContext {
   /** Flags that set keys, by name. */

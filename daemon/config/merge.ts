@@ -1,9 +1,9 @@
 import type * as z from 'zod';
-import { JITLESS } from '../../protocols/compiled.ts';
+import { JITLESS } from '../../protocols/compiled-parser.ts';
+import { coerceToSchema } from '../../protocols/settings/coerce.ts';
 import { collectProblems, type SettingsDocument } from '../../protocols/settings/document.ts';
 import { describeIssue } from '../../protocols/settings/issues.ts';
 import type { Problem, Source } from '../../protocols/settings/problem.ts';
-import { coerceToSchema } from '../../protocols/settings/spelling.ts';
 import { getAtPath, isRecord, setAtPath } from '../../protocols/settings/tree.ts';
 import { SettingsSchema, type ValidatedSettings } from './config.ts';
 import { listSettableKeys } from './keys.ts';

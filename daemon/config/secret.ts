@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import * as z from 'zod';
-import { INLINE_SECRET_MESSAGE, SECRET_TYPE_HINT, TYPE_HINTS } from '../../protocols/settings/takes.ts';
+import { INLINE_SECRET_MESSAGE, SECRET_TYPE_HINT, TYPE_HINTS } from '../../protocols/settings/type-hints.ts';
 import type { ParseText } from './section.ts';
 import { asPath } from './values.ts';
 

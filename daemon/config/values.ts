@@ -7,7 +7,7 @@ import {
   readRepositoryPattern,
 } from '../../protocols/repository-pattern.ts';
 import { sizeInBytes } from '../../protocols/settings/size.ts';
-import { TYPE_HINTS } from '../../protocols/settings/takes.ts';
+import { TYPE_HINTS } from '../../protocols/settings/type-hints.ts';
 import { resolveArgPath } from './paths.ts';
 import type { ParseText } from './section.ts';
 import { parseDuration } from './units.ts';

@@ -10,7 +10,7 @@ import {
   type OrgRequest,
 } from '../../protocols/wire/org-frames.ts';
 import type { Mesh } from '../../roles/ports/links.ts';
-import { requestOnce, respondOnce } from '../../roles/ports/question.ts';
+import { requestOnce, respondOnce } from '../../roles/ports/request-reply.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { SignedCredentials } from './credentials.ts';
 import type { CredentialRecord, RevocationListRow } from './record.ts';

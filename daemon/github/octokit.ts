@@ -5,9 +5,9 @@ import * as z from 'zod';
 import type { Logger, Runtime } from '../../roles/ports/runtime.ts';
 import type { ConditionalFetch } from './conditional-fetch.ts';
 import type { GitHubOptions } from './github-options.ts';
-import { Throttle } from './lane.ts';
 import { RateLimit } from './rate-limit.ts';
 import { formatRequest } from './reply.ts';
+import { Throttle } from './throttle.ts';
 
 /** Credentials of a client. An App without an installation acts as itself. */
 export type Credential =

@@ -1,7 +1,7 @@
 import type { FastifySchemaCompiler } from 'fastify';
 import { validatorCompiler } from 'fastify-type-provider-zod';
 import type * as z from 'zod';
-import { createParser, truncateValue } from '../../protocols/compiled.ts';
+import { createParser, truncateValue } from '../../protocols/compiled-parser.ts';
 
 /** Validates a part of a request. For a large one, only problems near the start of its lists are reported. */
 export const compileValidator: FastifySchemaCompiler<z.ZodType> = (route) => {

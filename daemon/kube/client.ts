@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import { clusterUnavailableError, toClusterError } from './cluster-errors.ts';
 import { type Connections, createConfiguration, type KubeConfig, RequestContext } from './package.js';
-import { clusterUnavailableError, toClusterError } from './refusals.ts';
 import { RUN_GROUP, RUN_VERSION } from './run-resource.ts';
 
 /** API path of each resource: https://kubernetes.io/docs/reference/using-api/api-concepts/#resource-uris */

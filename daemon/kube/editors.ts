@@ -5,8 +5,8 @@ import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
 import type { JobName } from '../../roles/ports/jobs.ts';
 import type { KubeClient } from './client.ts';
+import { hasKubeStatus } from './cluster-errors.ts';
 import { EDITOR_PORT, editorSecretName } from './editor-manifest.ts';
-import { hasKubeStatus } from './refusals.ts';
 
 const ServiceSchema = z.object({ spec: z.object({ clusterIP: z.string() }) });
 const SecretSchema = z.object({ data: z.object({ password: z.base64() }) });

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { KubeClient, Resource } from './client.ts';
-import { toClusterError } from './refusals.ts';
+import { toClusterError } from './cluster-errors.ts';
 
 /** The fields that the informer needs of every object. */
 export interface KubeObject {

@@ -1,7 +1,7 @@
 import type { JobProblem, ObservedJob } from '../../roles/ports/jobs.ts';
+import { findRemedy } from './cluster-errors.ts';
 import { type JobSettings, parseJobLabels } from './job-manifest.ts';
-import { findRemedy } from './refusals.ts';
-import type { KubeCondition, KubeContainerStatus, KubeJob, KubePod } from './seen-objects.ts';
+import type { KubeCondition, KubeContainerStatus, KubeJob, KubePod } from './object-schemas.ts';
 
 export interface JobObjects {
   readonly job: KubeJob;

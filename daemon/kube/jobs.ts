@@ -4,7 +4,9 @@ import { hasCode, MeshError } from '../../protocols/errors.ts';
 import { compareText } from '../../protocols/ids.ts';
 import type { JobName, JobSpec, Jobs, ObservedJob } from '../../roles/ports/jobs.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
+import { getClaimNames, isBlockingPod, isInGracePeriod, isPodActive } from './blocking-pod.ts';
 import type { KubeClient, Resource } from './client.ts';
+import { hasKubeStatus } from './cluster-errors.ts';
 import { buildEditorManifests } from './editor-manifest.ts';
 import { Informer } from './informer.ts';
 import { checkJob } from './job-invariants.ts';
@@ -18,9 +20,6 @@ import {
   RUN_LABEL,
 } from './job-manifest.ts';
 import { type JobProblemDetail, observeJob, trackWaitReason } from './job-state.ts';
-import { getClaimNames, isBlockingPod, isInGracePeriod, isPodActive } from './pod-in-way.ts';
-import { PodLog } from './pod-log.ts';
-import { hasKubeStatus } from './refusals.ts';
 import {
   type KubeEvent,
   KubeEventSchema,
@@ -28,7 +27,8 @@ import {
   KubeJobSchema,
   type KubePod,
   KubePodSchema,
-} from './seen-objects.ts';
+} from './object-schemas.ts';
+import { PodLog } from './pod-log.ts';
 import { Workspaces } from './workspaces.ts';
 
 export interface KubeJobsParts {

@@ -3,8 +3,8 @@ import { errorMessage } from '../../protocols/errors.ts';
 import type { Leadership } from '../../roles/ports/leadership.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { KubeClient } from './client.ts';
+import { hasKubeStatus } from './cluster-errors.ts';
 import { buildLeaseClaim, type Lease, LeaseSchema } from './lease-claim.ts';
-import { hasKubeStatus } from './refusals.ts';
 
 export interface KubeLeaseOptions {
   /** Identity of the holder: the peer id of this node. */

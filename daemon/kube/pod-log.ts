@@ -1,7 +1,7 @@
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { KubeClient } from './client.ts';
+import { hasKubeStatus } from './cluster-errors.ts';
 import { AGENT } from './job-manifest.ts';
-import { hasKubeStatus } from './refusals.ts';
 
 /** Each line begins with its time: `2026-01-31T10:00:00.12Z `. */
 const TIMESTAMPED_LINE = /^(\S+?)(?:\.\d+)?Z (.*)$/s;

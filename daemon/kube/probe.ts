@@ -1,8 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { KubeClient } from './client.ts';
+import { hasKubeStatus } from './cluster-errors.ts';
 import type { JobSettings } from './job-manifest.ts';
 import { deriveJobState, type JobObjects, type JobProblemDetail } from './job-state.ts';
+import { KubeEventSchema, KubeJobSchema, KubePodSchema } from './object-schemas.ts';
 import {
   buildProbeManifest,
   PROBE_DEADLINE_S,
@@ -10,8 +12,6 @@ import {
   ProbeReportSchema,
   type ProbeTargets,
 } from './probe-manifest.ts';
-import { hasKubeStatus } from './refusals.ts';
-import { KubeEventSchema, KubeJobSchema, KubePodSchema } from './seen-objects.ts';
 
 export interface ProbeOptions {
   readonly peer: string;

@@ -4,8 +4,8 @@ import { RUN_KINDS } from '../../protocols/run.ts';
 import type { ObservedRunResource, RunResourceStatus, RunResources } from '../../roles/ports/run-resources.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { KubeClient, KubeRequest } from './client.ts';
+import { hasKubeStatus } from './cluster-errors.ts';
 import { Informer } from './informer.ts';
-import { hasKubeStatus } from './refusals.ts';
 import {
   buildPhaseEvent,
   buildRunManifest,

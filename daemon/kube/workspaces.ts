@@ -3,8 +3,8 @@ import { errorMessage } from '../../protocols/errors.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { KubeClient } from './client.ts';
+import { hasKubeStatus } from './cluster-errors.ts';
 import type { buildClaimManifest } from './job-manifest.ts';
-import { hasKubeStatus } from './refusals.ts';
 
 export interface WorkspacesParts {
   readonly client: Pick<KubeClient, 'create' | 'merge' | 'read' | 'remove'>;

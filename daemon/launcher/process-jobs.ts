@@ -3,7 +3,7 @@ import type { Trust } from '../../protocols/event.ts';
 import type { RunId } from '../../protocols/run.ts';
 import type { JobName, JobSpec, Jobs, ObservedJob } from '../../roles/ports/jobs.ts';
 import { killOrphans } from '../sandbox/orphans.ts';
-import { resolveSandboxPaths } from '../sandbox/places.ts';
+import { resolveSandboxPaths } from '../sandbox/sandbox-paths.ts';
 import { type JobSecrets, readSecrets } from './host-secrets.ts';
 import { JobRoot } from './job-folder.ts';
 import { JobOutput } from './job-output.ts';

@@ -8,8 +8,8 @@ import { tcp } from '@libp2p/tcp';
 import type { Libp2pOptions } from 'libp2p';
 import { TOPICS } from '../../protocols/names.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
-import { ADDRESS_DEADLINE_MS } from './call.ts';
-import { coalesceEncrypterWrites } from './gathered-writes.ts';
+import { coalesceEncrypterWrites } from './coalesce-writes.ts';
+import { ADDRESS_DEADLINE_MS } from './dial.ts';
 import { createGuardedYamux } from './guarded-yamux.ts';
 import { formatAgentVersion } from './peer-orgs.ts';
 

@@ -4,7 +4,7 @@ import type { PeerId } from '../../protocols/ids.ts';
 import { LIMITS } from '../../protocols/names.ts';
 import type { Link, LinkHandler } from '../../roles/ports/links.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
-import { type FrameLimits, FrameSplitter, joinFrames } from './frame-cutter.ts';
+import { type FrameLimits, FrameSplitter, joinFrames } from './frame-splitter.ts';
 
 /**
  * Bytes that may be buffered at most: an unfinished frame and one read, which after a pause can be a whole receive

@@ -4,7 +4,7 @@ import type { OutputFormat, ToolSpec } from '../../roles/ports/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/model-provider.ts';
 import { readChatMessage, toMessageParam } from './chat-message.ts';
 import { ChatAssembler } from './chat-stream.ts';
-import { withFormInPrompt } from './form-in-words.ts';
+import { withFormInPrompt } from './form-in-prompt.ts';
 import { readOutput, toTokenCount } from './model-output.ts';
 import type { Protocol, RequestTerms } from './protocol.ts';
 import { toStrictSchema } from './strict-schema.ts';

@@ -10,16 +10,16 @@ import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
 import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
 import { buildProviderUrl } from './addresses.ts';
-import { isPromptTruncated } from './dropped-prompt.ts';
+import { normalizeErrorResponse } from './error-response.ts';
+import { toModelError } from './model-error.ts';
 import { MAX_LISTED_MODELS, ModelListSchema } from './model-list.ts';
-import { toModelError } from './model-problem.ts';
-import { normalizeErrorResponse } from './plain-error.ts';
 import type { ProtocolName } from './protocol.ts';
 import { PROTOCOLS, resolveProtocol } from './protocols.ts';
 import { ANTHROPIC_VERSION } from './provider-wire.ts';
 import { type RequestPlan, RequestPlans } from './request-plans.ts';
 import { ResponseReader } from './response-reader.ts';
-import { isBrokenCall } from './server-habits.ts';
+import { isBrokenCall } from './server-quirks.ts';
+import { isPromptTruncated } from './truncated-prompt.ts';
 import { MAX_TIMER_MS, ResponseTooLargeError, WatchedRequest } from './watched-request.ts';
 
 export interface ModelClientOptions extends Pick<Config['model'], 'provider' | 'timeout' | 'protocol'> {

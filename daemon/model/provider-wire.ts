@@ -12,8 +12,8 @@ import {
 import type { Config } from '../config/config.ts';
 import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
 import { buildProviderUrl } from './addresses.ts';
-import { capOutputTokens } from './answer-cap.ts';
 import type { JsonObject } from './json.ts';
+import { capOutputTokens } from './output-cap.ts';
 import { WatchedRequest } from './watched-request.ts';
 
 export interface WireProvider extends Pick<Config['model'], 'provider'> {

@@ -2,7 +2,7 @@ import { subscribe } from 'node:diagnostics_channel';
 import http from 'node:http';
 import { trustAuthorities } from './authorities.ts';
 import { explainFailure } from './connection-fix.ts';
-import { LOCAL_NETWORK, ProxyRouter } from './route.ts';
+import { LOCAL_NETWORK, ProxyRouter } from './proxy-router.ts';
 import { getProcessNetwork, type NetworkSettings } from './settings.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { type AssembledEffects, assembleEffects } from '../../roles/effects/assemble.ts';
 import { withMasking } from '../../roles/effects/masking-adapters.ts';
-import { DevelopmentFailureNotifier } from '../../roles/general/agents/developer/unbuilt.ts';
+import { DevelopmentFailureNotifier } from '../../roles/general/agents/developer/failure-notifier.ts';
 import { ReviewPublisher } from '../../roles/general/review/publisher.ts';
 import { SettingsChecks } from '../../roles/general/settings/settings-checks.ts';
 import { CommandReplies } from '../../roles/people/command-replies.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../protocols/backup.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import { JOINED_FILE, JOINED_SECRET_FILE } from '../config/joined.ts';
-import type { NodePaths } from '../config/places.ts';
+import type { NodePaths } from '../config/node-paths.ts';
 import { isRevocationsFile, ORG_FILES } from '../credentials/org-files.ts';
 import { RECORD_FILE } from '../credentials/record.ts';
 

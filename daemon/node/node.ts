@@ -7,12 +7,12 @@ import { buildCoreSteps, type Core, composeCore, exitOnDiskFailure } from './cor
 import { createDamageWatchStep } from './damage.ts';
 import { releaseMemoryWhenIdle, tuneHeap } from './heap.ts';
 import { createLifecycle, type Lifecycle, type LifecycleStep } from './lifecycle.ts';
+import { logAcceptedEvents } from './log-accepted-events.ts';
 import { createRequireCredentialsStep } from './org-nodes.ts';
 import { createRolesStep } from './retirement.ts';
 import { composeRoles } from './roles.ts';
 import { composeServers } from './servers.ts';
 import { STARTED_CHANNEL } from './started.ts';
-import { logAcceptedEvents } from './told-webhooks.ts';
 import { countTransitions } from './transitions.ts';
 
 export interface Daemon extends Lifecycle {

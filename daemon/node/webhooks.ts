@@ -1,6 +1,6 @@
 import { SOURCES, type Source } from '../../protocols/names.ts';
 import type { Aggregator } from '../../roles/aggregator/aggregator.ts';
-import { prepareDelivery } from '../../roles/aggregator/written-delivery.ts';
+import { prepareDelivery } from '../../roles/aggregator/prepare-delivery.ts';
 import type { FailingHook } from '../../roles/ports/ingest.ts';
 import type { Config } from '../config/config.ts';
 import type { FrontHandler } from '../http/node-server.ts';

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import type { BackupFile, BackupFileRef } from '../../protocols/backup.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { JOINED_SECRET_FILE, withSecretFile } from '../config/joined.ts';
-import type { NodePaths } from '../config/places.ts';
+import type { NodePaths } from '../config/node-paths.ts';
 import { createFileAtomic } from '../config/write-file.ts';
 import { resolveRestorePath } from '../node/node-files.ts';
 

@@ -14,8 +14,8 @@ import { type BackupPiece, type RestoreStats, restoreAll } from '../../roles/rep
 import { decodeLogFrame } from '../../roles/replica/sync/frames.ts';
 import type { DecryptionKeys } from '../backup/age.ts';
 import { prepareEmptyFolder } from '../backup/empty-folder.ts';
-import { readBackupFile } from '../backup/unzipped.ts';
-import type { NodePaths } from '../config/places.ts';
+import { readBackupFile } from '../backup/read-backup-file.ts';
+import type { NodePaths } from '../config/node-paths.ts';
 import { createLog } from '../log.ts';
 import { createVerifier } from '../mesh/ed25519.ts';
 import { STORE_FOLDER } from '../node/core.ts';

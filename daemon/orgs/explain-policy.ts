@@ -1,9 +1,9 @@
 import type { SharedEvent } from '../../protocols/border.ts';
 import { resolveGeneralName } from '../../protocols/generals.ts';
 import { acceptOffer, decideShare } from '../../roles/policy/orgs/decide.ts';
-import type { Policy } from '../../roles/policy/orgs/form.ts';
 import type { ShareQuestion } from '../../roles/policy/orgs/questions.ts';
 import { createSampleEvent } from '../../roles/policy/orgs/sample-event.ts';
+import type { Policy } from '../../roles/policy/orgs/schema.ts';
 import { toSharedEvent } from '../../roles/policy/orgs/shared-event.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 

@@ -3,7 +3,7 @@ import type { BorderOffer } from '../../protocols/border.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import { acceptOffer, isAcceptedFrom, isSharedWith, shareEvent } from '../../roles/policy/orgs/decide.ts';
-import { NO_POLICY, type Policy } from '../../roles/policy/orgs/form.ts';
+import { NO_POLICY, type Policy } from '../../roles/policy/orgs/schema.ts';
 import type { AcceptDecision, KnownOrg, OrgPolicy, OrgQuota, ShareDecision } from '../../roles/ports/org-policy.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';

@@ -1,6 +1,6 @@
 import type { Node } from 'web-tree-sitter';
+import { type CodeChunk, MAX_CHUNK_LINES, mergeSmallChunks, splitIntoBlocks } from './code-chunk.ts';
 import type { Grammars } from './grammars.ts';
-import { type CodeChunk, MAX_CHUNK_LINES, mergeSmallChunks, splitIntoBlocks } from './pieces.ts';
 
 /** Splits a file along its syntax: into whole functions and classes, or into their parts if they are too long. */
 export async function chunkFile(grammars: Grammars, path: string, text: string): Promise<CodeChunk[]> {

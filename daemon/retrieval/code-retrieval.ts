@@ -1,15 +1,15 @@
 import { errorMessage, hasCode } from '../../protocols/errors.ts';
 import type { FileKind, IndexedFile, IndexUpdate, Retrieval, SearchHit } from '../../roles/ports/retrieval.ts';
 import { chunkFile } from './chunks.ts';
+import type { CodeChunk } from './code-chunk.ts';
 import { FileIndex } from './file-index.ts';
 import { fuseRankings } from './fuse.ts';
 import type { Grammars } from './grammars.ts';
-import type { CodeChunk } from './pieces.ts';
 import { DEFAULT_BOUNDS, type RetrievalBounds } from './retrieval-bounds.ts';
 import { chooseSnippets } from './snippets.ts';
 import { withoutStopWords } from './stop-words.ts';
+import { extractTerms } from './terms.ts';
 import { type Embeddings, VectorIndex } from './vector-index.ts';
-import { extractTerms } from './words.ts';
 
 export interface RetrievalParts {
   readonly grammars: Grammars;

@@ -3,7 +3,7 @@ import type { FileKind, IndexedFile, IndexUpdate, SkippedFile, SkipReason } from
 import { classifyFile, findExclusionByName, findExclusionByText } from './file-kinds.ts';
 import type { RetrievalBounds } from './retrieval-bounds.ts';
 import { withoutStopWords } from './stop-words.ts';
-import { extractTerms } from './words.ts';
+import { extractTerms } from './terms.ts';
 
 /**
  * Weight of a word in the path of a file, which says more about the file than a word inside. Measured on js-libp2p and

@@ -1,6 +1,6 @@
 import type { Snippet } from '../../roles/ports/retrieval.ts';
-import type { CodeChunk } from './pieces.ts';
-import { extractTerms } from './words.ts';
+import type { CodeChunk } from './code-chunk.ts';
+import { extractTerms } from './terms.ts';
 
 /** Limits for one hit: enough to see what the file is about, and short enough for twenty hits in one prompt. */
 const MAX_SNIPPETS = 3;

@@ -1,6 +1,6 @@
 import { MeshError } from '../../protocols/errors.ts';
 import type { Migration } from './migration.ts';
-import { RECORDS_TO_SEGMENTS } from './segments-of-records.ts';
+import { RECORDS_TO_SEGMENTS } from './records-to-segments.ts';
 import type { Database, Sublevels } from './tables.ts';
 
 /** Versions of the layout: 1 = one row for each record, 2 = one row for each commit group. */

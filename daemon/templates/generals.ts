@@ -4,7 +4,7 @@ import { hasCode, MeshError } from '../../protocols/errors.ts';
 import { findGeneralKind } from '../../protocols/generals.ts';
 import type { Manifest } from '../../protocols/manifest.ts';
 import type { Customisation } from '../../roles/ports/templates.ts';
-import { importCustomModule } from './own-module.ts';
+import { importCustomModule } from './custom-module.ts';
 import { type LoadedTemplates, loadTemplates, type TemplateSources } from './templates.ts';
 
 /** Everything that folders define about generals, shipped and custom ones. */

@@ -8,7 +8,7 @@ import { type Manifest, ManifestSchema } from '../../protocols/manifest.ts';
 import { checkJson, parseJsonObject } from '../../protocols/settings/json.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
 import type { Templates } from '../../roles/ports/templates.ts';
-import { describeUnknownName } from './misses.ts';
+import { describeUnknownName } from './unknown-names.ts';
 
 /** Works in the source tree and in the bundle, because both have `templates/` at this relative path. */
 const SHIPPED_DIR = fileURLToPath(new URL('../../templates', import.meta.url));

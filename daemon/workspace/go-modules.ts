@@ -1,7 +1,7 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { BaseFile } from '../../roles/ports/workspace.ts';
-import { estimateTmpfsBytes } from '../sandbox/places.ts';
+import { estimateTmpfsBytes } from '../sandbox/sandbox-paths.ts';
 import {
   exists,
   type InstallCall,
@@ -11,7 +11,7 @@ import {
   runInstaller,
   writeFiles,
 } from './install.ts';
-import type { InstallContext, InstallResult } from './install-site.ts';
+import type { InstallContext, InstallResult } from './install-context.ts';
 import { PACKAGES_DIR } from './sandbox-args.ts';
 
 const MANIFEST = /(?:^|\/)go\.(?:mod|sum|work|work\.sum)$/;

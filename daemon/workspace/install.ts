@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import type { BaseFile } from '../../roles/ports/workspace.ts';
 import { buildProxyVariables, writeCaBundle } from '../network/child-variables.ts';
-import { LOOPBACK } from '../network/route.ts';
+import { LOOPBACK } from '../network/proxy-router.ts';
 import { getProcessNetwork, hideProxySecrets } from '../network/settings.ts';
 
 /**

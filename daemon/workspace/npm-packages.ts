@@ -1,9 +1,9 @@
 import { rename, rm } from 'node:fs/promises';
 import { dirname, join, posix } from 'node:path';
 import type { BaseFile } from '../../roles/ports/workspace.ts';
-import { estimateTmpfsBytes } from '../sandbox/places.ts';
+import { estimateTmpfsBytes } from '../sandbox/sandbox-paths.ts';
 import { exists, MAX_PACKAGE_BYTES, type ManifestText, readTexts, runInstaller, writeFiles } from './install.ts';
-import type { InstallContext, InstallResult } from './install-site.ts';
+import type { InstallContext, InstallResult } from './install-context.ts';
 import { convertToNpm } from './pnpm-manifests.ts';
 import { parseFields, restrictToRegistry } from './registry-only.ts';
 

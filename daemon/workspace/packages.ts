@@ -1,6 +1,6 @@
 import type { BaseFile } from '../../roles/ports/workspace.ts';
 import { installGoModules } from './go-modules.ts';
-import type { InstallContext, InstallResult } from './install-site.ts';
+import type { InstallContext, InstallResult } from './install-context.ts';
 import { installNpmPackages } from './npm-packages.ts';
 import { installPythonPackages } from './python-packages.ts';
 

@@ -1,9 +1,9 @@
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import type { BaseFile } from '../../roles/ports/workspace.ts';
-import { estimateTmpfsBytes } from '../sandbox/places.ts';
+import { estimateTmpfsBytes } from '../sandbox/sandbox-paths.ts';
 import { exists, installOnce, MAX_PACKAGE_BYTES, readTexts, runInstaller } from './install.ts';
-import type { InstallContext, InstallResult } from './install-site.ts';
+import type { InstallContext, InstallResult } from './install-context.ts';
 import { collectRequirements, parsePackageName } from './requirements.ts';
 import { PACKAGES_DIR, WORK_DIR } from './sandbox-args.ts';
 

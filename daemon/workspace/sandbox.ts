@@ -7,7 +7,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { SandboxCommand, SandboxResult } from '../../roles/ports/workspace.ts';
 import { Bubblewrap } from '../sandbox/bubblewrap.ts';
 import { listRootOnlyDirs, type SandboxPaths } from '../sandbox/bubblewrap-args.ts';
-import { estimateTmpfsBytes, resolveSandboxPaths } from '../sandbox/places.ts';
+import { estimateTmpfsBytes, resolveSandboxPaths } from '../sandbox/sandbox-paths.ts';
 import { Tail } from '../sandbox/tail.ts';
 import { findToolchains } from '../sandbox/toolchains.ts';
 import { splitSafePath } from './safe-path.ts';

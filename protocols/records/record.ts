@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { BlobNameSchema } from '../blob.ts';
-import { createParser } from '../compiled.ts';
+import { createParser } from '../compiled-parser.ts';
 import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../effects.ts';
 import { errorMessage } from '../errors.ts';
 import { MeshEventSchema } from '../event.ts';

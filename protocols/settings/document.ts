@@ -1,15 +1,15 @@
 import { type Document, isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
 import type * as z from 'zod';
-import { JITLESS } from '../compiled.ts';
+import { JITLESS } from '../compiled-parser.ts';
 import { errorMessage } from '../errors.ts';
+import { coerceToSchema } from './coerce.ts';
 import { describeIssue, formatPath, isSecretPath } from './issues.ts';
 import type { Problem, Source } from './problem.ts';
-import { extractPitfalls, isMergeKey } from './slips.ts';
-import { coerceToSchema } from './spelling.ts';
-import { INLINE_SECRET_MESSAGE } from './takes.ts';
 import { normalizeNewlines } from './text.ts';
 import { findBlankKeys, getAtPath, isRecord } from './tree.ts';
+import { INLINE_SECRET_MESSAGE } from './type-hints.ts';
 import { describeMissingSpace, describeYamlError } from './yaml-errors.ts';
+import { extractPitfalls, isMergeKey } from './yaml-pitfalls.ts';
 
 /** A YAML file: its values, and the line of each. */
 export interface SettingsDocument {

@@ -1,10 +1,10 @@
 import type * as z from 'zod';
+import { MASKED_NAME, maskUnsafeName } from './mask-name.ts';
 import { findNearest } from './nearest.ts';
 import type { Problem, Source } from './problem.ts';
 import { getSchemaAtPath, getShape, getTypeHint, listSchemaKeys } from './shapes.ts';
-import { MASKED_NAME, maskUnsafeName } from './shown-name.ts';
-import { SECRET_TYPE_HINT } from './takes.ts';
 import { getAtPath } from './tree.ts';
+import { SECRET_TYPE_HINT } from './type-hints.ts';
 import { describeMissingSpace } from './yaml-errors.ts';
 
 /**

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { TYPE_HINTS } from './takes.ts';
+import { TYPE_HINTS } from './type-hints.ts';
 
 /** Returns the type hint of a schema, looking through defaults, optionals and transforms. */
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { TYPE_HINTS } from './takes.ts';
+import { TYPE_HINTS } from './type-hints.ts';
 
 const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
   '': 1,

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { BORDER_LIMITS, BorderReplySchema, BorderRequestSchema, HelloSchema } from '../border.ts';
-import { createParser, type ParseResult } from '../compiled.ts';
+import { createParser, type ParseResult } from '../compiled-parser.ts';
 import { type Credential, SignedRevocationsSchema } from '../credential.ts';
 import { MeshError } from '../errors.ts';
 import { decodeFrame, encodeFrame } from './frames.ts';

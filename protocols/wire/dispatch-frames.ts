@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { createParser, type ParseResult } from '../compiled.ts';
+import { createParser, type ParseResult } from '../compiled-parser.ts';
 import {
   type Note,
   type Offer,

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { createParser, type ParseResult } from '../compiled.ts';
+import { createParser, type ParseResult } from '../compiled-parser.ts';
 import { SignedRevocationsSchema } from '../credential.ts';
 import { EnrolmentReplySchema, EnrolmentRequestSchema } from '../enrolment.ts';
 import { MeshError } from '../errors.ts';

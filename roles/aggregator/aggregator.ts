@@ -14,8 +14,8 @@ import { repositoryIdKey, withKnownName } from '../replica/tables/repository-nam
 import { getRow } from '../replica/tables/rows.ts';
 import { dedupeAlerts } from './alerts/known-alerts.ts';
 import { ReportedWorkflows } from './github/reported-workflows.ts';
+import { type EventDelivery, toEventRecord } from './prepare-delivery.ts';
 import { readStats } from './stats.ts';
-import { type EventDelivery, toEventRecord } from './written-delivery.ts';
 
 /**
  * Maximum number of events that wait for their sync. Each takes about 3 kB. If the disk falls further behind, the node

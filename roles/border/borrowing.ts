@@ -10,7 +10,7 @@ import {
   type OfferClaims,
   RESULT_TYPE,
 } from '../../protocols/border.ts';
-import { createParser } from '../../protocols/compiled.ts';
+import { createParser } from '../../protocols/compiled-parser.ts';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import { findGeneralKind } from '../../protocols/generals.ts';
@@ -36,7 +36,7 @@ import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { getRow } from '../replica/tables/rows.ts';
 import { cleanJson } from '../text/markdown/untrusted.ts';
 import { type Redact, redactJson } from '../text/secrets/redact.ts';
-import type { PartnerApprovals } from './undecided.ts';
+import type { PartnerApprovals } from './partner-approvals.ts';
 
 export interface BorrowingOptions {
   /** This org. */

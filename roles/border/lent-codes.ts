@@ -8,7 +8,7 @@ import {
   decodeLentReply,
   encodeLentFrame,
 } from '../../protocols/wire/lent-frames.ts';
-import { requestOnce, respondOnce } from '../ports/question.ts';
+import { requestOnce, respondOnce } from '../ports/request-reply.ts';
 import { listBorderNodes, type OfferCounterParts } from './offer-counter.ts';
 
 /** Location of a task's code. The token grants access to nothing else, and expires within an hour. */

@@ -10,7 +10,7 @@ import {
 } from '../../protocols/wire/lent-frames.ts';
 import { rendezvousOwner } from '../policy/rendezvous.ts';
 import type { Mesh } from '../ports/links.ts';
-import { requestOnce, respondOnce } from '../ports/question.ts';
+import { requestOnce, respondOnce } from '../ports/request-reply.ts';
 import type { Member } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 

@@ -4,7 +4,7 @@ import { borrowedName, deriveLentTaskId } from '../../protocols/lent-work.ts';
 import type { OrgPolicy } from '../ports/org-policy.ts';
 import type { Tables } from '../ports/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '../replica/queries/event-histories.ts';
-import { listRecordRefs } from '../replica/tables/places.ts';
+import { listRecordRefs } from '../replica/tables/record-positions.ts';
 
 export interface SharedCodeParts extends EventHistoryParts {
   readonly policy: Pick<OrgPolicy, 'share'>;

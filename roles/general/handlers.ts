@@ -11,7 +11,7 @@ import type { AgentOptions, AgentParts } from './context/agent-parts.ts';
 import { createToolLoop } from './loop/tool-loop.ts';
 import { withCodingRun } from './runs/handler.ts';
 import { createLentRun, isLentRun } from './runs/lent-run.ts';
-import { createSettingsCache } from './settings/recent-settings.ts';
+import { createSettingsCache } from './settings/settings-cache.ts';
 import type { Analysis } from './workflow/analysis.ts';
 import { type AgentHandler, toAgentHandler } from './workflow/runner.ts';
 import { isWait, type Wait } from './workflow/waits.ts';

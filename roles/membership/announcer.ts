@@ -7,7 +7,7 @@ import {
   presenceIntervalMs,
 } from '../../protocols/presence.ts';
 import { timestamp } from '../../protocols/time.ts';
-import { createThrottler, type Throttler } from '../policy/pace.ts';
+import { createThrottler, type Throttler } from '../policy/throttle.ts';
 import type { Mesh } from '../ports/links.ts';
 import type { Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';

@@ -18,7 +18,7 @@ import { type Accounts, openAccounts } from './accounts.ts';
 import { AnswerCache } from './answer-cache.ts';
 import type { Budgets } from './budget.ts';
 import { ContextWindows } from './context-windows.ts';
-import { FormatBreaker } from './doubts.ts';
+import { FormatBreaker } from './format-breaker.ts';
 import { getEscalationChain, type ModelChoice, type ModelPlan, modelIdOf } from './model-plan.ts';
 import { askModel, type OneModelParts } from './one-model.ts';
 import { PaidCalls } from './paid-calls.ts';

@@ -3,7 +3,7 @@ import type { Message, TurnReply } from '../ports/model.ts';
 import type { UnusableReply, UsableReply } from '../ports/model-provider.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { AnswerCache, CachedAnswer } from './answer-cache.ts';
-import type { FormatBreaker } from './doubts.ts';
+import type { FormatBreaker } from './format-breaker.ts';
 import { type ModelChoice, modelIdOf } from './model-plan.ts';
 import type { PaidCall, PaidCalls, PaidCompletion } from './paid-calls.ts';
 import { untilAborted } from './until-aborted.ts';

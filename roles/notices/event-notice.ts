@@ -2,8 +2,8 @@ import type { EventData, Kind, MeshEvent } from '../../protocols/event.ts';
 import type { Notice } from '../../protocols/notice.ts';
 import { formatCurrentSubject } from '../../protocols/subject-name.ts';
 import { getEventTitle } from '../policy/title.ts';
-import { truncateText } from '../text/clip.ts';
 import { maskSecrets } from '../text/secrets/redact.ts';
+import { truncateText } from '../text/truncate.ts';
 
 /** Titles and colours of the kinds that get a notice of their own. */
 const STYLES: Readonly<Partial<Record<Kind, { readonly title: string; readonly colour: number }>>> = {

@@ -6,7 +6,7 @@ import {
   type Pressure,
   type Watermarks,
 } from '../policy/pressure.ts';
-import type { BallastFile, DiskSpaceProbe } from '../ports/room.ts';
+import type { BallastFile, DiskSpaceProbe } from '../ports/disk-space.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
 export interface PressureWatchParts {

@@ -6,17 +6,17 @@ import type { CommittedRecord } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
 import type { EventHistory } from '../replica/tables/event-history.ts';
-import { countEventRecords } from '../replica/tables/places.ts';
+import { countEventRecords } from '../replica/tables/record-positions.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
-import { CommitPiggyback } from './ahead.ts';
-import { AwaitedGenerals } from './awaited.ts';
+import { AwaitedGenerals } from './awaited-generals.ts';
 import type { ClusterView } from './cluster-view.ts';
+import { CommitPiggyback } from './commit-piggyback.ts';
 import { DelayQueue } from './delay-queue.ts';
 import type { EventWorker } from './event-worker.ts';
 import type { OpenEvent, OpenEvents } from './open-events.ts';
 import { findOwner } from './ownership.ts';
+import { PendingTakeovers } from './pending-takeovers.ts';
 import { PriorityLimiter } from './priority-limiter.ts';
-import { PendingTakeovers } from './taken-over.ts';
 import type { TaskScheduler } from './task/scheduler.ts';
 
 export interface EventFlowOptions {

@@ -19,7 +19,7 @@ import {
 } from '../replica/queries/permissions.ts';
 import { selectTasksForOrder } from '../replica/queries/session-orders.ts';
 import { findNewestHead, loadOpenSubjectEventIds } from '../replica/queries/subject-events.ts';
-import { lookupDevelopedPull, resolveTrust, toPullCandidate } from '../replica/tables/developed.ts';
+import { lookupDevelopedPull, resolveTrust, toPullCandidate } from '../replica/tables/developed-pulls.ts';
 import { isEnded } from '../replica/tables/event-history.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import type { AwaitedPermissions } from './awaited-permissions.ts';

@@ -18,7 +18,7 @@ import {
   restoreDemands,
   reviseDistribution,
 } from './routing/distribution.ts';
-import type { MeshView } from './routing/outlook.ts';
+import type { MeshView } from './routing/mesh-view.ts';
 import { type Demand, type RoutingResult, routeEvent } from './routing/routes.ts';
 import type { RouteRule } from './routing/rule.ts';
 import { createSameActRouting } from './same-act.ts';

@@ -13,7 +13,7 @@ import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { buildPermissionRecord, getPermissionLookup, needsPermissionLookup } from '../replica/queries/permissions.ts';
-import { listRecordPositions } from '../replica/tables/places.ts';
+import { listRecordPositions } from '../replica/tables/record-positions.ts';
 
 export interface PermissionsOptions {
   readonly self: PeerId;

@@ -1,4 +1,4 @@
-import { findCommandLines } from '../text/markdown/shown-lines.ts';
+import { findCommandLines } from '../text/markdown/command-lines.ts';
 import { isHashPrefix, MIN_HASH_PREFIX } from './text-hash.ts';
 
 /** A command that a member gives the mesh in a comment, on a line of its own: `/mindmesh …`. */

@@ -1,6 +1,6 @@
-import { SEVERITIES } from '../../protocols/event-words.ts';
+import { SEVERITIES } from '../../protocols/event-constants.ts';
 import type { Answer, Finding } from '../../protocols/result.ts';
-import { clipMarkdown, truncateGraphemes } from '../text/markdown/cut-text.ts';
+import { clipMarkdown, truncateGraphemes } from '../text/markdown/clip-markdown.ts';
 
 /** Limits of an answer, in items and UTF-16 code units. */
 const ANSWER_LIMITS = {

@@ -7,7 +7,7 @@ import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
 import { loadOpenRuns, type OpenRunDetails } from '../replica/queries/open-runs.ts';
 import { admit } from './admit.ts';
-import { ReconcileLoop } from './recurring.ts';
+import { ReconcileLoop } from './reconcile-loop.ts';
 import type { RunLeadership } from './run-leadership.ts';
 
 export interface RunControllerOptions {

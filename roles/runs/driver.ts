@@ -6,12 +6,12 @@ import type { Journal } from '../ports/journal.ts';
 import type { Tables } from '../ports/tables.ts';
 import { loadOpenRunRows, type OpenRunRow } from '../replica/queries/open-runs.ts';
 import { getSessionOrders, isResumedSince } from '../replica/queries/session-orders.ts';
-import { affectsRuns } from './about-runs.ts';
+import { affectsRuns } from './affects-runs.ts';
 import { type BeginJobParts, beginJob, jobNameOf, loadRunRequest } from './begin-job.ts';
 import { type EndRunParts, endRun } from './end-run.ts';
 import { JobTimes } from './job-times.ts';
 import { isSurplus, type RunAction, reconcile } from './reconcile.ts';
-import { ReconcileLoop } from './recurring.ts';
+import { ReconcileLoop } from './reconcile-loop.ts';
 import type { RunLeadership } from './run-leadership.ts';
 
 export interface RunDriverOptions {

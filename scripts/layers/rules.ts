@@ -35,7 +35,7 @@ const FILTER = 'roles/text/secrets/redact.ts';
 /** Which files of a diff matter most, and which need no reading. */
 const RANK = 'roles/text/diff/rank.ts';
 /** Where Markdown may be cut so that its code stays code. */
-const CUT = 'roles/text/markdown/cut-text.ts';
+const CUT = 'roles/text/markdown/clip-markdown.ts';
 const COMPOSITION = {
   imports: ['protocols/', 'roles/', 'daemon/'],
   except: ['daemon/cli/', 'daemon/dev/', 'daemon/main.ts'],
@@ -118,7 +118,7 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/cli/commands/node/mcp.ts', imports: [...COMMAND, 'daemon/mcp/'], pure: false },
     { path: 'daemon/cli/commands/policy/', imports: [...COMMAND, 'daemon/orgs/'], pure: false },
     { path: 'daemon/cli/commands/generals/eval.ts', imports: [...COMMAND, 'daemon/offline/evaluate.ts'], pure: false },
-    { path: 'daemon/cli/commands/backup-lock.ts', imports: [...COMMAND, 'daemon/backup/'], pure: false },
+    { path: 'daemon/cli/commands/backup-keys.ts', imports: [...COMMAND, 'daemon/backup/'], pure: false },
     { path: 'daemon/cli/', imports: COMMAND, pure: false },
     { path: 'daemon/main.ts', imports: COMMAND, pure: false },
     { path: 'daemon/runtime.ts', imports: [...ADAPTER, 'daemon/clock.ts'], pure: false },
@@ -179,7 +179,7 @@ export const LAYER_RULES: LayerRules = {
     zod: ['protocols/', 'roles/', 'daemon/'],
   },
   // Custom modules of generals, and the bundle.
-  computed: ['daemon/templates/own-module.ts', 'scripts/mindmesh.ts', 'scripts/bundle/loader.ts'],
+  computed: ['daemon/templates/custom-module.ts', 'scripts/mindmesh.ts', 'scripts/bundle/loader.ts'],
   anyPackage: ['bench/', 'scripts/'],
   acyclic: ['roles/general/', 'roles/replica/'],
   forgeWords: {

@@ -3,7 +3,7 @@ import test, { type TestContext } from 'node:test';
 import { DeliveryReader } from '../../daemon/http/webhooks/delivery-reader.ts';
 import type { PrepareDelivery } from '../../daemon/http/webhooks/reader-messages.ts';
 import { LIMITS } from '../../protocols/names.ts';
-import { prepareDelivery } from '../../roles/aggregator/written-delivery.ts';
+import { prepareDelivery } from '../../roles/aggregator/prepare-delivery.ts';
 import type { Delivery, DeliveryRequest } from '../../roles/ports/ingest.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import { exampleWebhooks, signatureOf } from '../support/github.ts';

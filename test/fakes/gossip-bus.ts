@@ -1,6 +1,6 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Topic } from '../../protocols/names.ts';
-import type { GossipMessages } from '../../protocols/wire/verdicts.ts';
+import type { GossipMessages } from '../../protocols/wire/gossip-validation.ts';
 import type { Mesh } from '../../roles/ports/links.ts';
 
 type Gossip = Pick<Mesh, 'connected' | 'onPeer' | 'publish' | 'onGossip'>;

@@ -1,8 +1,8 @@
+import { startHandshake } from '../../daemon/mesh/border/handshake.ts';
 import { STRANGER_LIMITS } from '../../daemon/mesh/border/limits.ts';
-import { startHandshake } from '../../daemon/mesh/border/meet.ts';
 import { OrgConnection } from '../../daemon/mesh/border/org-connection.ts';
-import { OrgLimiter } from '../../daemon/mesh/border/org-share.ts';
-import { joinFrames } from '../../daemon/mesh/frame-cutter.ts';
+import { OrgLimiter } from '../../daemon/mesh/border/org-limiter.ts';
+import { joinFrames } from '../../daemon/mesh/frame-splitter.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { decodeHello } from '../../protocols/wire/border-frames.ts';
 import type { Credentials } from '../../roles/ports/credentials.ts';

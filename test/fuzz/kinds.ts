@@ -17,10 +17,10 @@ import {
   decodeDispatchReply,
   decodeDispatchRequest,
 } from '../../protocols/wire/dispatch-frames.ts';
+import { validateGossip } from '../../protocols/wire/gossip-validation.ts';
 import { HeadsSchema, LogFrameSchema } from '../../protocols/wire/log-sync.ts';
-import { validateGossip } from '../../protocols/wire/verdicts.ts';
-import { OrgsFileSchema } from '../../roles/policy/orgs/form.ts';
 import { readPolicy } from '../../roles/policy/orgs/read-policy.ts';
+import { OrgsFileSchema } from '../../roles/policy/orgs/schema.ts';
 import { decodeLogFrame, encodeBatch } from '../../roles/replica/sync/frames.ts';
 import { batchOf, ORIGIN } from '../fakes/batches.ts';
 import { peerNamed } from '../fakes/cards.ts';

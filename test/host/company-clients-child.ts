@@ -26,7 +26,7 @@ const CLIENTS = {
     await githubClient(baseUrl, { token }).request('GET /rate_limit');
   },
   async models(baseUrl: string) {
-    const { fetchModelIds } = await import('../../daemon/model/try-provider.ts');
+    const { fetchModelIds } = await import('../../daemon/model/fetch-models.ts');
     await fetchModelIds({ name: 'company', provider: 'openai', baseUrl }, 'model');
   },
   async embeddings(baseUrl: string) {

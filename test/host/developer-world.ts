@@ -21,7 +21,7 @@ import type { EffectAdapters } from '../../roles/ports/effects.ts';
 import type { Forge, ForgeComment, ForgePullRequest, ForgeReview } from '../../roles/ports/forge.ts';
 import type { Model, TurnReply, TurnRequest } from '../../roles/ports/model.ts';
 import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';
-import { PULL_REQUEST_EFFECT } from '../../roles/replica/tables/developed.ts';
+import { PULL_REQUEST_EFFECT } from '../../roles/replica/tables/developed-pulls.ts';
 import { approvalRecord, codeGenerationRecord } from '../fakes/agent-records.ts';
 import { cardOf, peerNamed } from '../fakes/cards.ts';
 import { pullRequestEvent } from '../fakes/events.ts';

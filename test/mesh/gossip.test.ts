@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { joinFrames } from '../../daemon/mesh/frame-cutter.ts';
+import { joinFrames } from '../../daemon/mesh/frame-splitter.ts';
 import { setHeartbeat } from '../../daemon/mesh/libp2p-settings.ts';
 import { parseEpoch } from '../../protocols/ids.ts';
 import { LIMITS, PROTOCOLS, TOPICS } from '../../protocols/names.ts';

@@ -6,7 +6,7 @@ import { QUARANTINED_LENGTH } from '../../protocols/wire/log-sync.ts';
 import { Aggregator } from '../../roles/aggregator/aggregator.ts';
 import { emptyTip, extendTip, signHead } from '../../roles/replica/log/chain.ts';
 import { decodeLogFrame, encodeHave } from '../../roles/replica/sync/frames.ts';
-import { listRecordPositions } from '../../roles/replica/tables/places.ts';
+import { listRecordPositions } from '../../roles/replica/tables/record-positions.ts';
 import { fakeIdentity } from '../fakes/fake-identity.ts';
 import { keeperOf } from '../fakes/memory-blobs.ts';
 import { eventId, eventRecord } from '../fakes/records.ts';

@@ -7,7 +7,7 @@ import { DeadLetters } from '../../roles/operator/work/dead-letters.ts';
 import { tableKey } from '../../roles/ports/tables.ts';
 import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { DEAD_LETTER_RETENTION } from '../../roles/replica/retention/kept-letters.ts';
+import { DEAD_LETTER_RETENTION } from '../../roles/replica/retention/retained-dead-letters.ts';
 import { readCount } from '../../roles/replica/tables/events.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';

@@ -7,7 +7,7 @@ import { composeMcp } from '../../daemon/node/api/mcp.ts';
 import { NORMALIZERS } from '../../roles/aggregator/normalize.ts';
 import { listAuditLines, listEffectLines } from '../../roles/operator/audit/audit.ts';
 import { readAuditFeed } from '../../roles/operator/audit/feed.ts';
-import { recordOperatorAction } from '../../roles/operator/people/acts.ts';
+import { recordOperatorAction } from '../../roles/operator/people/operator-actions.ts';
 import { createPeopleApi } from '../../roles/operator/people/people.ts';
 import { Queries } from '../../roles/operator/queries.ts';
 import { RunService } from '../../roles/operator/runs/runs.ts';

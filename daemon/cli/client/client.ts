@@ -18,7 +18,7 @@ import { Connection, REQUEST_TIMEOUT_MS } from './connection.ts';
 import { createEndpointClient } from './endpoint-client.ts';
 import { parseEventStream } from './event-stream.ts';
 import { createSocketTransport, type Transport } from './transport.ts';
-import { upgradeConnection } from './upgraded.ts';
+import { upgradeConnection } from './upgrade.ts';
 
 /** Generous, because the daemon queries its peers sequentially. */
 const FETCH_TIMEOUT_MS = 120_000;

@@ -3,9 +3,9 @@ import { text } from 'node:stream/consumers';
 import * as z from 'zod';
 import type { Endpoint } from '../../../protocols/api/endpoint.ts';
 import { NEXT_CURSOR, type Page } from '../../../protocols/api/page.ts';
-import { JITLESS } from '../../../protocols/compiled.ts';
+import { JITLESS } from '../../../protocols/compiled-parser.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { invalidResponseError } from './refusal.ts';
+import { invalidResponseError } from './error-response.ts';
 import type { Transport } from './transport.ts';
 
 export interface DaemonRequest {

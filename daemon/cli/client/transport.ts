@@ -1,7 +1,7 @@
 import { type ClientRequest, type RequestOptions, request } from 'node:http';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { OriginConnection } from '../../network/process-wide.ts';
-import { invalidResponseError, isProblem, parseErrorResponse } from './refusal.ts';
+import { invalidResponseError, isProblem, parseErrorResponse } from './error-response.ts';
 
 /** How a command reaches a daemon, and how transport failures are reported. */
 export interface Transport {

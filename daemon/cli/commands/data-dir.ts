@@ -1,5 +1,5 @@
+import { defaultNodePaths, getNodePaths, type NodePaths } from '../../config/node-paths.ts';
 import { resolveArgPath } from '../../config/paths.ts';
-import { defaultNodePaths, getNodePaths, type NodePaths } from '../../config/places.ts';
 import { type Args, getString } from '../args.ts';
 import { loadCliSettings } from '../config-flags.ts';
 import type { Terminal } from '../terminal.ts';

@@ -1,6 +1,6 @@
 import type { EventsQuery } from '../../../protocols/api/operator.ts';
 import type { DeadLetterSelection } from '../../../protocols/api/work.ts';
-import { KINDS } from '../../../protocols/event-words.ts';
+import { KINDS } from '../../../protocols/event-constants.ts';
 import { resolveGeneralName } from '../../../protocols/generals.ts';
 import { type Args, getString, usageError } from '../args.ts';
 import type { Terminal } from '../terminal.ts';

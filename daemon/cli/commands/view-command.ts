@@ -1,7 +1,7 @@
 import type { ListName, ListPage } from '../../../protocols/api/operator-api.ts';
 import type { Command } from '../command.ts';
 import type { Rendering } from '../output/rendering.ts';
-import type { FetchView, QueryBuilder } from './view-verb.ts';
+import type { FetchView, QueryBuilder } from './view-handler.ts';
 
 /**
  * Returns the `load` of a command that fetches a view from the daemon and prints it. Client and rendering are imported
@@ -9,7 +9,7 @@ import type { FetchView, QueryBuilder } from './view-verb.ts';
  */
 export function createViewLoader<T>(fetchView: FetchView<T>, rendering: () => Promise<Rendering<T>>): Command['load'] {
   return async () => {
-    const [{ createViewHandler }, loaded] = await Promise.all([import('./view-verb.ts'), rendering()]);
+    const [{ createViewHandler }, loaded] = await Promise.all([import('./view-handler.ts'), rendering()]);
     return { run: createViewHandler(fetchView, loaded) };
   };
 }
@@ -21,7 +21,7 @@ export function createListLoader<Name extends ListName>(
   rendering: () => Promise<Rendering<ListPage<Name>['items']>>,
 ): Command['load'] {
   return async () => {
-    const [{ createListHandler }, loaded] = await Promise.all([import('./view-verb.ts'), rendering()]);
+    const [{ createListHandler }, loaded] = await Promise.all([import('./view-handler.ts'), rendering()]);
     return { run: createListHandler(name, buildQuery, loaded) };
   };
 }

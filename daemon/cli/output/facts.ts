@@ -1,5 +1,5 @@
-import { sanitize } from './clean.ts';
 import type { Display } from './rendering.ts';
+import { sanitize } from './sanitize.ts';
 
 /** Renders labels and values, one pair a line; a repeated label is shown once. */
 export function renderFacts(

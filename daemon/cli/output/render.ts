@@ -1,5 +1,5 @@
-import { escapeUnsafe, sanitize } from './clean.ts';
 import type { Display, Format, Rendering } from './rendering.ts';
+import { escapeUnsafe, sanitize } from './sanitize.ts';
 
 /** Renders a view in the given format. The text ends with a newline unless it is empty. */
 export async function render<T>(

@@ -1,6 +1,6 @@
-import { sanitize } from './clean.ts';
 import type { Paint } from './paint.ts';
 import type { Display } from './rendering.ts';
+import { sanitize } from './sanitize.ts';
 
 export interface Column<Row> {
   readonly head: string;

@@ -1,5 +1,5 @@
 import { Document, Scalar, visit } from 'yaml';
-import { escapeUnsafe } from './clean.ts';
+import { escapeUnsafe } from './sanitize.ts';
 
 /**
  * A separate module, so that the bundle can load it on demand: the bundle keeps no export names of dynamically imported

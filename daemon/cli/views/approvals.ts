@@ -1,8 +1,8 @@
 import type { ApprovalLine } from '../../../protocols/api/people.ts';
-import { sanitize } from '../output/clean.ts';
+import { formatAge, formatTimestamp } from '../output/humanize.ts';
 import type { Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 import { type Column, renderTable } from '../output/table.ts';
-import { formatAge, formatTimestamp } from '../output/words.ts';
 
 /** Enough to tell texts apart, and more than `/mindmesh ok` needs. */
 const SHORT_HASH_LENGTH = 12;

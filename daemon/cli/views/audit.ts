@@ -1,7 +1,7 @@
 import type { AuditLine } from '../../../protocols/api/audit.ts';
+import { formatTimestamp } from '../output/humanize.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';
-import { formatTimestamp } from '../output/words.ts';
 
 const COLUMNS: readonly Column<AuditLine>[] = [
   { head: 'TIME', cell: ({ at }) => formatTimestamp(at) },

@@ -1,7 +1,7 @@
 import { BACKUP_FILES, type BackupFileRef, type OmittedFile } from '../../../protocols/backup.ts';
 import { renderFacts } from '../output/facts.ts';
+import { plural } from '../output/humanize.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
-import { plural } from '../output/words.ts';
 
 /** The description that `backup` and `restore` share. */
 interface BackupSummary {

@@ -1,7 +1,7 @@
 import type { Candidate } from '../../../protocols/records/record.ts';
+import { shortPeer } from '../output/humanize.ts';
 import type { Display } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';
-import { shortPeer } from '../output/words.ts';
 
 type Names = Readonly<Record<string, string>>;
 

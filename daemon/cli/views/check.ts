@@ -1,6 +1,6 @@
-import { sanitize } from '../output/clean.ts';
+import { plural } from '../output/humanize.ts';
 import type { Rendering } from '../output/rendering.ts';
-import { plural } from '../output/words.ts';
+import { sanitize } from '../output/sanitize.ts';
 
 /** The result of checking a whole store. */
 export interface CheckView {

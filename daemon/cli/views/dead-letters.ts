@@ -1,10 +1,10 @@
 import type { ExplainView } from '../../../protocols/api/operator.ts';
 import type { DeadLetter, DeadLetterChange } from '../../../protocols/api/work.ts';
-import { sanitize } from '../output/clean.ts';
 import { renderFacts } from '../output/facts.ts';
+import { formatAge, formatTimestamp } from '../output/humanize.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 import { type Column, renderTable } from '../output/table.ts';
-import { formatAge, formatTimestamp } from '../output/words.ts';
 import { renderTask } from './task.ts';
 
 const COLUMNS: readonly Column<DeadLetter>[] = [

@@ -1,7 +1,7 @@
 import type { EffectLine } from '../../../protocols/api/audit.ts';
+import { formatAge, formatTimestamp } from '../output/humanize.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';
-import { formatAge, formatTimestamp } from '../output/words.ts';
 
 const COLUMNS: readonly Column<EffectLine>[] = [
   { head: 'AGE', right: true, cell: ({ at }, { now }) => formatAge(at, now) },

@@ -1,5 +1,5 @@
-import { sanitize } from '../output/clean.ts';
 import type { Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 
 /** The aggregator's response to a webhook. */
 export interface EmittedView {

@@ -1,6 +1,6 @@
 import type { EvalView } from '../../../protocols/api/eval.ts';
-import { sanitize } from '../output/clean.ts';
 import type { Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 import { type Column, renderTable } from '../output/table.ts';
 
 const COLUMNS: readonly Column<EvalView>[] = [

@@ -1,10 +1,10 @@
 import type { EventLine } from '../../../protocols/api/operator.ts';
 import { toDisplayState } from '../../../protocols/incomplete.ts';
-import { sanitize } from '../output/clean.ts';
+import { formatAge, formatTimestamp } from '../output/humanize.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 import { type Column, renderTable } from '../output/table.ts';
-import { formatAge, formatTimestamp } from '../output/words.ts';
 
 const COLUMNS: readonly Column<EventLine>[] = [
   { head: 'AGE', right: true, cell: ({ at }, { now }) => formatAge(at, now) },

@@ -1,11 +1,11 @@
 import type { ExplainView, TaskView } from '../../../protocols/api/operator.ts';
-import { explainNoGeneral, formatTrust } from '../../../protocols/explain-words.ts';
+import { explainNoGeneral, formatTrust } from '../../../protocols/explain-text.ts';
 import { combineIncompleteStates, toDisplayState } from '../../../protocols/incomplete.ts';
-import { sanitize } from '../output/clean.ts';
 import { renderFacts } from '../output/facts.ts';
+import { formatElapsed, formatShortDuration, formatTimestamp, plural, shortPeer } from '../output/humanize.ts';
 import { indent } from '../output/indent.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
-import { formatElapsed, formatShortDuration, formatTimestamp, plural, shortPeer } from '../output/words.ts';
+import { sanitize } from '../output/sanitize.ts';
 import { nodeName } from './candidates.ts';
 import type { ExplainViewWithText } from './explain-text.ts';
 import { effectLine, renderTask } from './task.ts';

@@ -1,6 +1,6 @@
-import { sanitize } from '../output/clean.ts';
 import { renderFacts } from '../output/facts.ts';
 import type { Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 
 export interface KeygenView {
   readonly peer: string;

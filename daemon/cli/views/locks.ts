@@ -1,7 +1,7 @@
 import type { LockLine } from '../../../protocols/api/work.ts';
+import { formatAge, formatTimestamp } from '../output/humanize.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';
-import { formatAge, formatTimestamp } from '../output/words.ts';
 
 const COLUMNS: readonly Column<LockLine>[] = [
   { head: 'REPOSITORY', cell: ({ repository }) => repository },

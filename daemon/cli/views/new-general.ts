@@ -1,6 +1,6 @@
 import { GENERALS } from '../../../protocols/generals.ts';
-import { sanitize } from '../output/clean.ts';
 import type { Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 
 export interface NewGeneralView {
   readonly name: string;

@@ -1,7 +1,7 @@
 import { NODE_REVOKED, type PeerView } from '../../../protocols/api/operator.ts';
-import { sanitize } from '../output/clean.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 import { type Column, renderTable } from '../output/table.ts';
 
 const COLUMNS: readonly Column<PeerView>[] = [

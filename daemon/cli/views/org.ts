@@ -1,7 +1,7 @@
 import { BORDER_PORT } from '../../../protocols/border.ts';
-import { sanitize } from '../output/clean.ts';
 import { renderFacts } from '../output/facts.ts';
 import type { Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 
 export interface OrgKeysView {
   readonly org: string;

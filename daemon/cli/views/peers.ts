@@ -1,8 +1,8 @@
 import type { PeerView } from '../../../protocols/api/operator.ts';
+import { formatShortDuration } from '../output/humanize.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';
-import { formatShortDuration } from '../output/words.ts';
 
 /** Clock drift beyond this is highlighted (docs/rules.md, time). */
 const MAX_DRIFT_MS = 30_000;

@@ -1,9 +1,9 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
 import type { SharedEvent } from '../../../protocols/border.ts';
-import { sanitize } from '../output/clean.ts';
 import { renderFacts } from '../output/facts.ts';
+import { plural } from '../output/humanize.ts';
 import type { Rendering } from '../output/rendering.ts';
-import { plural } from '../output/words.ts';
+import { sanitize } from '../output/sanitize.ts';
 import { renderConcerns } from './status.ts';
 
 export interface PolicyTestView {

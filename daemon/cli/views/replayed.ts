@@ -1,6 +1,6 @@
 import type { ReplayView } from '../../../protocols/api/work.ts';
-import { sanitize } from '../output/clean.ts';
 import type { Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 import { routeTestRendering } from './route-test.ts';
 
 /** The new event, or where it would go. */

@@ -1,8 +1,8 @@
 import type { RouteTestView } from '../../../protocols/api/operator.ts';
-import { sanitize } from '../output/clean.ts';
 import { renderFacts } from '../output/facts.ts';
 import { indent, narrowDisplay } from '../output/indent.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 import { renderCandidateTable } from './candidates.ts';
 import { renderWaiting } from './waiting.ts';
 

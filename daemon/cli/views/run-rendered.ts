@@ -1,6 +1,6 @@
 import type { RunPreview } from '../../../protocols/api/run.ts';
-import { sanitize } from '../output/clean.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 
 const HOST_LABELS = { kubernetes: 'a Kubernetes Job', node: 'a process of the node' } as const;
 

@@ -1,9 +1,9 @@
 import type { RunLine, RunRequestResult } from '../../../protocols/api/run.ts';
 import type { RunPhase } from '../../../protocols/run.ts';
-import { sanitize } from '../output/clean.ts';
+import { formatAge, formatTimestamp } from '../output/humanize.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 import { type Column, renderTable } from '../output/table.ts';
-import { formatAge, formatTimestamp } from '../output/words.ts';
 import { formatDollars, groupDigits } from './usage.ts';
 
 const PHASE_STYLES: Readonly<Record<RunPhase, keyof Display['paint']>> = {

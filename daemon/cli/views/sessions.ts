@@ -1,10 +1,10 @@
 import type { SessionLine, SessionOrderResult, SessionView } from '../../../protocols/api/people.ts';
-import { sanitize } from '../output/clean.ts';
 import { renderFacts } from '../output/facts.ts';
+import { formatAge, formatTimestamp, shortPeer } from '../output/humanize.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 import { type Column, renderTable } from '../output/table.ts';
-import { formatAge, formatTimestamp, shortPeer } from '../output/words.ts';
 
 const COLUMNS: readonly Column<SessionLine>[] = [
   { head: 'AGE', right: true, cell: ({ since }, { now }) => formatAge(since, now) },

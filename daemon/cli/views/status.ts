@@ -1,10 +1,10 @@
 import type { Concern, StatusView } from '../../../protocols/api/operator.ts';
 import type { GeneralLoad } from '../../../protocols/presence.ts';
-import { sanitize } from '../output/clean.ts';
 import { renderFacts } from '../output/facts.ts';
+import { formatElapsed, formatShortDuration, plural } from '../output/humanize.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 import { type Column, renderTable } from '../output/table.ts';
-import { formatElapsed, formatShortDuration, plural } from '../output/words.ts';
 
 /** Shows a node at a glance. Problems come last, next to the prompt. */
 export const statusRendering: Rendering<StatusView> = {

@@ -2,11 +2,11 @@ import type { EffectView, TaskView } from '../../../protocols/api/operator.ts';
 import type { RunLine } from '../../../protocols/api/run.ts';
 import { formatCause, formatUnreadFiles, toDisplayState } from '../../../protocols/incomplete.ts';
 import type { Finding, LentBy, Result } from '../../../protocols/result.ts';
-import { sanitize } from '../output/clean.ts';
+import { formatElapsed, formatShortDuration, formatTimestamp, plural, shortPeer } from '../output/humanize.ts';
 import { indent, narrowDisplay } from '../output/indent.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Display } from '../output/rendering.ts';
-import { formatElapsed, formatShortDuration, formatTimestamp, plural, shortPeer } from '../output/words.ts';
+import { sanitize } from '../output/sanitize.ts';
 import { wrap, wrapHanging } from '../output/wrap.ts';
 import { nodeName, renderCandidateTable } from './candidates.ts';
 

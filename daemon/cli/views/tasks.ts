@@ -1,7 +1,7 @@
 import type { TaskLine } from '../../../protocols/api/work.ts';
+import { formatAge, formatTimestamp, shortPeer } from '../output/humanize.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';
-import { formatAge, formatTimestamp, shortPeer } from '../output/words.ts';
 
 const COLUMNS: readonly Column<TaskLine>[] = [
   { head: 'AGE', right: true, cell: ({ since }, { now }) => formatAge(since, now) },

@@ -1,8 +1,8 @@
 import type { NewToken, TokenLine } from '../../../protocols/api/token.ts';
 import { renderFacts } from '../output/facts.ts';
+import { formatTimestamp } from '../output/humanize.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';
-import { formatTimestamp } from '../output/words.ts';
 
 const COLUMNS: readonly Column<TokenLine>[] = [
   { head: 'NAME', cell: ({ name }) => name },

@@ -1,7 +1,7 @@
 import type { VerifiedPart, VerifyView } from '../../../protocols/api/audit.ts';
+import { formatTimestamp, plural, shortPeer } from '../output/humanize.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';
-import { formatTimestamp, plural, shortPeer } from '../output/words.ts';
 
 const DROPPED = 'can no longer be checked: deleted by retention';
 

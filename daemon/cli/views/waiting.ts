@@ -1,6 +1,6 @@
 import type { ExplainView } from '../../../protocols/api/operator.ts';
-import { sanitize } from '../output/clean.ts';
 import type { Display } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 
 /** Renders the generals that a route names and no node offers, each with its fix. */
 export function renderWaiting(waiting: ExplainView['waiting'], { paint }: Display): string {

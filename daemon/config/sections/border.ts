@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { BORDER_PORT } from '../../../protocols/border.ts';
-import { listOf } from '../../../protocols/settings/takes.ts';
+import { listOf } from '../../../protocols/settings/type-hints.ts';
 import type { Section } from '../section.ts';
 import { asNumber, asText, cidr, host, hostAndPort, port } from '../values.ts';
 

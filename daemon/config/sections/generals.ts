@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { DEFAULT_CAPACITY, findGeneralKind, GENERALS, resolveGeneralName } from '../../../protocols/generals.ts';
 import { findNearest } from '../../../protocols/settings/nearest.ts';
-import { listOf } from '../../../protocols/settings/takes.ts';
+import { listOf } from '../../../protocols/settings/type-hints.ts';
 import type { ParseText, Section } from '../section.ts';
 import { asList, asText } from '../values.ts';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { listOf } from '../../../protocols/settings/takes.ts';
+import { listOf } from '../../../protocols/settings/type-hints.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asText, cidr, duration, size, webUrl } from '../values.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { listOf, TYPE_HINTS } from '../../../protocols/settings/takes.ts';
+import { listOf, TYPE_HINTS } from '../../../protocols/settings/type-hints.ts';
 import type { Section } from '../section.ts';
 import { asNumber, asText, duration, port, repositoryPattern, slug, webUrl } from '../values.ts';
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { PeerIdSchema } from '../../../protocols/ids.ts';
 import { PORTS } from '../../../protocols/names.ts';
-import { listOf } from '../../../protocols/settings/takes.ts';
+import { listOf } from '../../../protocols/settings/type-hints.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asList, asNumber, asText, cidr, host, hostAndPort, multiaddr, port, slug } from '../values.ts';

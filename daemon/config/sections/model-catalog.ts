@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { listOf, TYPE_HINTS } from '../../../protocols/settings/takes.ts';
+import { listOf, TYPE_HINTS } from '../../../protocols/settings/type-hints.ts';
 
 const price = z.number().nonnegative().exactOptional();
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { listOf, TYPE_HINTS } from '../../../protocols/settings/takes.ts';
+import { listOf, TYPE_HINTS } from '../../../protocols/settings/type-hints.ts';
 import { SecretRefSchema } from '../secret.ts';
 import { duration, slug, webUrl } from '../values.ts';
 import { pricesSchema } from './model-catalog.ts';

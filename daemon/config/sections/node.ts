@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { ROLES } from '../../../protocols/names.ts';
-import { listOf } from '../../../protocols/settings/takes.ts';
+import { listOf } from '../../../protocols/settings/type-hints.ts';
 import type { Section } from '../section.ts';
 import { asList, asPath, asText, duration, size, slug } from '../values.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { KindSchema } from '../../../protocols/event.ts';
-import { listOf } from '../../../protocols/settings/takes.ts';
+import { listOf } from '../../../protocols/settings/type-hints.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asText, webUrl } from '../values.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { ROLES } from '../../../protocols/names.ts';
-import { listOf } from '../../../protocols/settings/takes.ts';
+import { listOf } from '../../../protocols/settings/type-hints.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asList, asPath, asText, webUrl } from '../values.ts';

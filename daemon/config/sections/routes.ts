@@ -6,10 +6,10 @@ import {
   StrategySchema,
 } from '../../../protocols/dispatch.ts';
 import { KindSchema, SeveritySchema, TrustSchema } from '../../../protocols/event.ts';
-import { READERS } from '../../../protocols/event-words.ts';
+import { READERS } from '../../../protocols/event-constants.ts';
 import { resolveGeneralName, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
 import { normalizePattern } from '../../../protocols/settings/pattern.ts';
-import { listOf } from '../../../protocols/settings/takes.ts';
+import { listOf } from '../../../protocols/settings/type-hints.ts';
 import type { Section } from '../section.ts';
 import { asText, duration, eventRepositoryPattern } from '../values.ts';
 

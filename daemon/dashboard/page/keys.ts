@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import { buildHref, navigate } from './place.ts';
+import { buildHref, navigate } from './router.ts';
 
 export const isHelpOpen = signal(false);
 

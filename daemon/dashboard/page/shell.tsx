@@ -1,12 +1,12 @@
 import type { ComponentChildren } from 'preact';
-import { dismiss, notice } from './acts.ts';
+import { dismiss, notice } from './actions.ts';
 import { Help } from './help.tsx';
 import { isHelpOpen } from './keys.ts';
 import { isConnected } from './live.ts';
 import { me, signOut } from './me.ts';
-import { buildHref, route } from './place.ts';
 import { ROOT } from './root.ts';
-import { useQuery } from './use-answer.ts';
+import { buildHref, route } from './router.ts';
+import { useQuery } from './use-query.ts';
 
 const VIEWS = {
   events: 'Events',

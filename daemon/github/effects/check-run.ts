@@ -4,9 +4,9 @@ import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effe
 import { type Marker, withMarker } from '../../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
-import { truncateCheckSummary } from '../cut-text.ts';
 import { fetchAllPages } from '../pages.ts';
 import { byId, decodeInput, decodeReply, IdSchema, ifFound, splitRepository, toEffectRef } from '../reply.ts';
+import { truncateCheckSummary } from '../truncate.ts';
 
 const CheckRunSchema = z.object({
   id: IdSchema,

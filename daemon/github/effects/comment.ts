@@ -4,10 +4,10 @@ import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effe
 import { type Marker, parseEffectKey, withMarker } from '../../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
 import type { GitHubParameters } from '../client.ts';
-import { truncateBody } from '../cut-text.ts';
 import { isSameLogin, type OwnParts } from '../own-login.ts';
 import { fetchAllPages } from '../pages.ts';
 import { byId, decodeInput, decodeReply, IdSchema, ifFound, toEffectRef, toIssueParameters } from '../reply.ts';
+import { truncateBody } from '../truncate.ts';
 
 const CommentSchema = z.object({
   id: IdSchema,

@@ -4,10 +4,10 @@ import type { EffectTarget } from '../../../protocols/effects.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import { type Marker, parseEffectKey, withMarker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
-import { truncateBody } from '../cut-text.ts';
 import { isSameLogin, type OwnParts } from '../own-login.ts';
 import { fetchAllPages } from '../pages.ts';
 import { decodeInput, decodeReply, splitRepository, toEffectRef } from '../reply.ts';
+import { truncateBody } from '../truncate.ts';
 
 const PullSchema = z.object({
   number: z.int(),

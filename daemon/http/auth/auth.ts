@@ -5,8 +5,8 @@ import { userInfo } from 'node:os';
 import type { Secret } from '../../config/secret.ts';
 import type { Caller } from './caller.ts';
 import { readCookie } from './cookies.ts';
-import { isSameOrigin } from './own-page.ts';
 import { isProxied } from './proxied.ts';
+import { isSameOrigin } from './same-origin.ts';
 import { parseBrowserUser } from './sign-ins.ts';
 import type { TokenStore } from './token-store.ts';
 

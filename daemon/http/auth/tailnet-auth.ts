@@ -1,8 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import type { AccessRole } from '../../../protocols/api/access.ts';
 import type { Authenticate } from './auth.ts';
-import { isSameOrigin } from './own-page.ts';
 import { isProxied } from './proxied.ts';
+import { isSameOrigin } from './same-origin.ts';
 
 /** The user of a tailnet machine. */
 interface TailnetUser {

@@ -13,7 +13,7 @@ import type { ProxyRelay } from '../../network/relay.ts';
 import { closeServer, listen, type TcpAddress } from '../listen.ts';
 import { createNodeServer, HTTP_LIMITS } from '../node-server.ts';
 import { getRetryAfter } from '../problems.ts';
-import { BodyMemoryPool, type BodyMemoryPoolOptions } from './body-room.ts';
+import { BodyMemoryPool, type BodyMemoryPoolOptions } from './body-memory-pool.ts';
 
 export interface ModelGatewayParts {
   readonly models: RunModels;

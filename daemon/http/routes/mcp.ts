@@ -1,7 +1,7 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import type { App, Routes } from '../app.ts';
 import { type Caller, requireCaller } from '../auth/caller.ts';
-import { isSameOrigin } from '../auth/own-page.ts';
+import { isSameOrigin } from '../auth/same-origin.ts';
 
 export interface McpApi {
   /** Answers a request of the Model Context Protocol, with the rights of its caller. */

@@ -11,7 +11,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { Routes } from '../app.ts';
 import { assertRole, type Caller, requireCaller } from '../auth/caller.ts';
 import { formatSetCookie, readCookie } from '../auth/cookies.ts';
-import { isSameOrigin } from '../auth/own-page.ts';
+import { isSameOrigin } from '../auth/same-origin.ts';
 import { BROWSER_TOKEN_TTL_DAYS, type SignIns } from '../auth/sign-ins.ts';
 import { PAGE_PATH } from './page.ts';
 

@@ -12,14 +12,14 @@ import type { KnownOrg, OrgPolicy } from '../../../roles/ports/org-policy.ts';
 import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
 import type { HostPort } from '../addresses.ts';
 import { createNetworks, DEFAULT_NETWORKS } from '../networks.ts';
-import { BorderDialer } from './caller.ts';
+import { BorderDialer } from './dialer.ts';
+import { startHandshake } from './handshake.ts';
 import { BorderHost, type BorderHostParts, extractHost } from './host.ts';
 import { LIMITS, MEMBER_LIMITS, STRANGER_LIMITS } from './limits.ts';
-import { startHandshake } from './meet.ts';
 import { Obstacles } from './obstacles.ts';
 import { OrgConnection } from './org-connection.ts';
-import { type BorderRequestHandler, OrgLimiter } from './org-share.ts';
-import { ThrottledLog } from './quiet-log.ts';
+import { type BorderRequestHandler, OrgLimiter } from './org-limiter.ts';
+import { ThrottledLog } from './throttled-log.ts';
 
 export interface BorderOptions {
   /** Address on which this node accepts other orgs. Port 0 picks a free one. */

@@ -1,5 +1,5 @@
 import { BORDER_LIMITS } from '../../../protocols/border.ts';
-import type { FrameLimits } from '../frame-cutter.ts';
+import type { FrameLimits } from '../frame-splitter.ts';
 
 /** Limits for connections with other orgs. Times are in milliseconds. */
 export const LIMITS = {

@@ -6,7 +6,7 @@ import type { CredentialHolder } from '../../../roles/ports/credentials.ts';
 import type { Link } from '../../../roles/ports/links.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { LIMITS } from './limits.ts';
-import type { OrgLimiter } from './org-share.ts';
+import type { OrgLimiter } from './org-limiter.ts';
 
 /** Added to the time spent reading a request, to account for its reply. */
 const REPLY_COST_MS = 0.5;

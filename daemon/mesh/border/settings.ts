@@ -6,8 +6,8 @@ import { BORDER_PROTOCOL } from '../../../protocols/border.ts';
 import type { Logger } from '../../../roles/ports/runtime.ts';
 import type { HostPort } from '../addresses.ts';
 import { toListenMultiaddrs } from '../addresses.ts';
-import { ADDRESS_DEADLINE_MS } from '../call.ts';
-import { coalesceEncrypterWrites } from '../gathered-writes.ts';
+import { coalesceEncrypterWrites } from '../coalesce-writes.ts';
+import { ADDRESS_DEADLINE_MS } from '../dial.ts';
 import { createGuardedYamux } from '../guarded-yamux.ts';
 import { LIMITS } from './limits.ts';
 

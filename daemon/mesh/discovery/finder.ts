@@ -1,8 +1,8 @@
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { type HostPort, toMultiaddr } from '../addresses.ts';
-import { explainDialError } from '../call.ts';
 import type { Connections } from '../connections.ts';
+import { explainDialError } from '../dial.ts';
 import { CONNECTIONS_LOW_WATER } from '../idle.ts';
 import type { AddressSource } from './address-source.ts';
 

@@ -4,7 +4,7 @@ import { decodeDispatchRequest, encodeDispatchReply } from '../../../protocols/w
 import type { DispatchHandler } from '../../../roles/ports/dispatcher.ts';
 import type { Link, LinkHandler } from '../../../roles/ports/links.ts';
 import type { Logger } from '../../../roles/ports/runtime.ts';
-import { SendBacklog } from '../../../roles/ports/unsent.ts';
+import { SendBacklog } from '../../../roles/ports/send-backlog.ts';
 
 /** Offers from one peer that are processed at once; a well-behaved peer keeps far fewer in flight. */
 const MAX_CONCURRENT_OFFERS = 256;

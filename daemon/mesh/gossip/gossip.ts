@@ -6,7 +6,7 @@ import { type PeerId, parsePeerId } from '../../../protocols/ids.ts';
 import { LIMITS, PROTOCOLS, TOPICS, type Topic } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import { decodeFrame } from '../../../protocols/wire/frames.ts';
-import { type GossipMessages, type GossipVerdict, validateGossip } from '../../../protocols/wire/verdicts.ts';
+import { type GossipMessages, type GossipVerdict, validateGossip } from '../../../protocols/wire/gossip-validation.ts';
 import type { Mesh } from '../../../roles/ports/links.ts';
 import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
 import type { Admission } from '../admission.ts';
@@ -16,7 +16,7 @@ import type { PeerOrgs } from '../peer-orgs.ts';
 import { Strangers } from '../strangers.ts';
 import { packGossip, unpackGossip } from './encoding.ts';
 import { PresenceLinks } from './presence-links.ts';
-import { createPresenceValidator } from './presence-reader.ts';
+import { createPresenceValidator } from './presence-validator.ts';
 
 type Listeners = { readonly [T in Topic]: ((from: PeerId, message: GossipMessages[T]) => void)[] };
 

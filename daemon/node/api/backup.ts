@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { streamBackup } from '../../../roles/replica/backup/backup.ts';
 import type { Config } from '../../config/config.ts';
-import { getNodePaths } from '../../config/places.ts';
+import { getNodePaths } from '../../config/node-paths.ts';
 import type { BackupApi } from '../../http/routes/backup.ts';
 import type { Core } from '../core.ts';
 import { readNodeFiles } from '../node-files.ts';

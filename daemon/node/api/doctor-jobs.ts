@@ -1,10 +1,10 @@
 import { errorMessage } from '../../../protocols/errors.ts';
 import { CheckFailure } from '../../../roles/operator/doctor.ts';
 import type { Config } from '../../config/config.ts';
+import { findRemedy } from '../../kube/cluster-errors.ts';
 import type { JobProblemDetail } from '../../kube/job-state.ts';
 import type { ProbeResult } from '../../kube/probe.ts';
 import type { ProbeTargets } from '../../kube/probe-manifest.ts';
-import { findRemedy } from '../../kube/refusals.ts';
 
 type JobSettings = Pick<Config['jobs'], 'image' | 'namespace'>;
 

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { hasCode } from '../../../protocols/errors.ts';
 import { CheckFailure } from '../../../roles/operator/doctor.ts';
 import type { KubeClient } from '../../kube/client.ts';
-import { hasKubeStatus } from '../../kube/refusals.ts';
+import { hasKubeStatus } from '../../kube/cluster-errors.ts';
 
 const AutoscalerSchema = z.object({
   metadata: z.object({ name: z.string() }),

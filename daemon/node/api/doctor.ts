@@ -8,7 +8,7 @@ import { DAMAGE_FIX } from '../../../roles/operator/concerns/store.ts';
 import { CheckFailure, type DoctorCheck, runDoctorChecks } from '../../../roles/operator/doctor.ts';
 import type { Platform } from '../../../roles/ports/platform.ts';
 import type { Config } from '../../config/config.ts';
-import { fetchModelIds } from '../../model/try-provider.ts';
+import { fetchModelIds } from '../../model/fetch-models.ts';
 import { detectEncryption } from '../../store/encryption.ts';
 import type { Core } from '../core.ts';
 import { loadOrgHealth } from '../health/health.ts';

@@ -5,7 +5,7 @@ import { createAuditApi } from '../../../roles/operator/audit/audit.ts';
 import { loadEventBody } from '../../../roles/operator/events/body.ts';
 import { LiveFeed } from '../../../roles/operator/events/live-feed.ts';
 import { createPartnerTextApi } from '../../../roles/operator/lent-text.ts';
-import { recordOperatorAction } from '../../../roles/operator/people/acts.ts';
+import { recordOperatorAction } from '../../../roles/operator/people/operator-actions.ts';
 import { createPeopleApi } from '../../../roles/operator/people/people.ts';
 import { loadUsageView } from '../../../roles/operator/usage-view.ts';
 import { buildRouteViews, buildStatusView, type RouteFacts, type SelfFacts } from '../../../roles/operator/views.ts';

@@ -10,7 +10,7 @@ import {
   eventFromDistributeRequest,
   eventFromPayload,
   eventFromSource,
-} from '../../../roles/operator/events/given-event.ts';
+} from '../../../roles/operator/events/api-event.ts';
 import { buildProcessReply, chooseGeneral, eventFromProcessRequest } from '../../../roles/operator/events/process.ts';
 import { toDistributeResult } from '../../../roles/operator/mindos-view.ts';
 import type { Queries } from '../../../roles/operator/queries.ts';

@@ -2,7 +2,7 @@ import { HOUR_MS } from '../../../protocols/time.ts';
 import type { RefusedKey } from '../../../roles/operator/concerns/concern.ts';
 import type { Config } from '../../config/config.ts';
 import type { KeyState, Secret } from '../../config/secret.ts';
-import { fetchModelIds } from '../../model/try-provider.ts';
+import { fetchModelIds } from '../../model/fetch-models.ts';
 import type { Core } from '../core.ts';
 import { listConfiguredProviders } from '../model-plan.ts';
 

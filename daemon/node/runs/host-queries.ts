@@ -4,7 +4,7 @@ import { deriveRunId, type RunTask } from '../../../protocols/run.ts';
 import type { RunInspector } from '../../../roles/operator/runs/run-lines.ts';
 import { deriveRunBranch } from '../../../roles/policy/run-branch.ts';
 import { RunLogs } from '../../../roles/runs/run-logs.ts';
-import { deriveLiveStatus, loadRunsSnapshot } from '../../../roles/runs/seen-runs.ts';
+import { deriveLiveStatus, loadRunsSnapshot } from '../../../roles/runs/runs-snapshot.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import type { Core } from '../core.ts';
 import { composeOwnEditors, type OpenOwnEditor } from './editors.ts';

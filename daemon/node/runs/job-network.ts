@@ -1,7 +1,7 @@
 import type { PreparedJob } from '../../../roles/runs/begin-job.ts';
 import { getCaBundle } from '../../network/authorities.ts';
 import { buildProxyVariables } from '../../network/child-variables.ts';
-import { isLoopback, LOCAL_NETWORK, LOOPBACK } from '../../network/route.ts';
+import { isLoopback, LOCAL_NETWORK, LOOPBACK } from '../../network/proxy-router.ts';
 import { decodeCredentials, type NetworkSettings } from '../../network/settings.ts';
 
 export interface JobNetwork {

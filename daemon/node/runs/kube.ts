@@ -6,7 +6,7 @@ import { createRunEvent } from '../../../roles/operator/runs/run-event.ts';
 import type { JobSpec, Jobs } from '../../../roles/ports/jobs.ts';
 import type { Leadership } from '../../../roles/ports/leadership.ts';
 import type { RunResources } from '../../../roles/ports/run-resources.ts';
-import { RunResourceSync } from '../../../roles/runs/board-keeper.ts';
+import { RunResourceSync } from '../../../roles/runs/resource-sync.ts';
 import type { RunLeadership } from '../../../roles/runs/run-leadership.ts';
 import type { Config } from '../../config/config.ts';
 import type { KubeEditors } from '../../kube/editors.ts';

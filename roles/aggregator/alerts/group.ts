@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import type { Severity } from '../../../protocols/event.ts';
 import type { AlertsState } from '../../../protocols/records/record.ts';
-import { parseSeverity } from '../../policy/severity-words.ts';
+import { parseSeverity } from '../../policy/severity-aliases.ts';
 import { getCount, getObject, getObjects, getString, type JsonObject } from '../json.ts';
 import { toRfc3339 } from '../rfc3339.ts';
 

@@ -1,7 +1,7 @@
 import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
 import type { AlertsState } from '../../../protocols/records/record.ts';
 import type { Row } from '../../replica/tables/rows.ts';
-import type { EventDelivery } from '../written-delivery.ts';
+import type { EventDelivery } from '../prepare-delivery.ts';
 
 /** A notification about a group of alerts. */
 export type AlertsDelivery = EventDelivery & { readonly alerts: AlertsState };

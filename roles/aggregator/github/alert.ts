@@ -1,5 +1,5 @@
 import type { EventData } from '../../../protocols/event.ts';
-import type { EventTruncator } from '../../text/clip.ts';
+import type { EventTruncator } from '../../text/truncate.ts';
 import { getCount, getObject, getString, type JsonObject } from '../json.ts';
 
 type Alert = NonNullable<EventData['alert']>;

@@ -1,5 +1,5 @@
 import type { EventData } from '../../../protocols/event.ts';
-import type { EventTruncator } from '../../text/clip.ts';
+import type { EventTruncator } from '../../text/truncate.ts';
 import { getObject, getObjects, getString, type JsonObject } from '../json.ts';
 import { hasFailed, isPending } from './conditions.ts';
 import { readOwnBranch, readStatusBranch } from './ref.ts';

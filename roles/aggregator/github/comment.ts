@@ -1,5 +1,5 @@
 import type { EventData } from '../../../protocols/event.ts';
-import type { EventTruncator } from '../../text/clip.ts';
+import type { EventTruncator } from '../../text/truncate.ts';
 import { getCount, getObject, getString, type JsonObject } from '../json.ts';
 
 /** Reads a comment on an issue, a pull request, a line of its diff, a commit or a discussion. */

@@ -1,5 +1,5 @@
 import type { Association, MeshEvent } from '../../../protocols/event.ts';
-import { ASSOCIATIONS } from '../../../protocols/event-words.ts';
+import { ASSOCIATIONS } from '../../../protocols/event-constants.ts';
 import { GITHUB } from '../../policy/forges/github.ts';
 import { getObject, getString, isObject, type JsonObject } from '../json.ts';
 import { toRfc3339 } from '../rfc3339.ts';

@@ -1,5 +1,5 @@
 import type { EventData } from '../../../protocols/event.ts';
-import type { EventTruncator } from '../../text/clip.ts';
+import type { EventTruncator } from '../../text/truncate.ts';
 import { isObject, type JsonObject } from '../json.ts';
 
 /** The envelope has the association of the comment's author. The thread itself may be by a stranger. */

@@ -1,5 +1,5 @@
 import type { Issue } from '../../../protocols/event.ts';
-import type { EventTruncator } from '../../text/clip.ts';
+import type { EventTruncator } from '../../text/truncate.ts';
 import { getCount, getObject, getString, isObject, type JsonObject } from '../json.ts';
 import { readLabels } from './pull-request.ts';
 

@@ -2,7 +2,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { Kind, MeshEvent, Severity } from '../../../protocols/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { GITHUB } from '../../policy/forges/github.ts';
-import { EventTruncator } from '../../text/clip.ts';
+import { EventTruncator } from '../../text/truncate.ts';
 import { readHops } from '../hops.ts';
 import { getObject, getObjects, getString, isObject, type JsonObject } from '../json.ts';
 import type { Normalized, NormalizeOptions } from '../normalizer.ts';

@@ -1,6 +1,6 @@
 import type { PullRequest } from '../../../protocols/event.ts';
-import { LIST_LIMITS } from '../../../protocols/event-words.ts';
-import type { EventTruncator } from '../../text/clip.ts';
+import { LIST_LIMITS } from '../../../protocols/event-constants.ts';
+import type { EventTruncator } from '../../text/truncate.ts';
 import { getCount, getFlag, getObject, getObjects, getString, type JsonObject } from '../json.ts';
 
 /** Reads a pull request in its full form (`pull_request` events) or its short form (all others). */

@@ -1,6 +1,6 @@
 import type { Commit, EventData } from '../../../protocols/event.ts';
-import { LIST_LIMITS } from '../../../protocols/event-words.ts';
-import type { EventTruncator } from '../../text/clip.ts';
+import { LIST_LIMITS } from '../../../protocols/event-constants.ts';
+import type { EventTruncator } from '../../text/truncate.ts';
 import { getArray, getFlag, getObject, getObjects, getString, type JsonObject } from '../json.ts';
 
 export function readPush(payload: JsonObject, clip: EventTruncator): NonNullable<EventData['push']> {

@@ -1,5 +1,5 @@
 import type { EventData } from '../../../protocols/event.ts';
-import type { EventTruncator } from '../../text/clip.ts';
+import type { EventTruncator } from '../../text/truncate.ts';
 import { getFlag, getObject, getString, isObject, type JsonObject } from '../json.ts';
 
 type Release = NonNullable<EventData['release']>;

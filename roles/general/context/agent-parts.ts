@@ -16,7 +16,7 @@ import type { Customisation, Templates } from '../../ports/templates.ts';
 import type { Workspaces } from '../../ports/workspace.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import type { Manifests } from '../prompts/manifests.ts';
-import type { SettingsLoader } from '../settings/recent-settings.ts';
+import type { SettingsLoader } from '../settings/settings-cache.ts';
 import type { CodeSearch } from './code-search.ts';
 import type { RunTerms } from './run-terms.ts';
 

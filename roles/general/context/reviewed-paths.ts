@@ -1,4 +1,4 @@
-import { isPathSelected } from '../../text/patterns/chosen.ts';
+import { isPathSelected } from '../../text/patterns/selection.ts';
 import type { ToolContext } from './tool-context.ts';
 
 /** Selects the changed files that the repository's settings include in reviews. */

@@ -2,7 +2,7 @@ import type { Trust } from '../../../protocols/event.ts';
 import type { Manifest, ToolName } from '../../../protocols/manifest.ts';
 import type { ReviewNote } from '../../../protocols/result.ts';
 import { allowedTools, TOOL_ACCESS } from '../../policy/allowed-tools.ts';
-import { isApprovedWork, resolveTrust } from '../../replica/tables/developed.ts';
+import { isApprovedWork, resolveTrust } from '../../replica/tables/developed-pulls.ts';
 import { maskSecrets } from '../../text/secrets/redact.ts';
 import { resolveManifest } from '../prompts/manifests.ts';
 import { requireReviewedPaths } from '../settings/repository-settings.ts';

@@ -1,7 +1,7 @@
 import type { MeshEvent, Trust } from '../../../protocols/event.ts';
 import { canAgentWrite } from '../../policy/allowed-tools.ts';
 import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/tables.ts';
-import { isOwnWork, resolveTrust } from '../../replica/tables/developed.ts';
+import { isOwnWork, resolveTrust } from '../../replica/tables/developed-pulls.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
 
 /** Permission to begin a development. */

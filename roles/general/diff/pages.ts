@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { ChangedFile } from '../../ports/forge.ts';
 import { rankFiles } from '../../text/diff/rank.ts';
-import { formatRemovals } from '../../text/markdown/removed.ts';
+import { formatRemovals } from '../../text/markdown/removals.ts';
 import { cleanPlain } from '../../text/markdown/untrusted.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { findSkipReason, lacksPatch } from './changed-files.ts';

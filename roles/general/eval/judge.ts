@@ -1,5 +1,5 @@
 import type { Severity } from '../../../protocols/event.ts';
-import { SEVERITIES } from '../../../protocols/event-words.ts';
+import { SEVERITIES } from '../../../protocols/event-constants.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import type { Answer } from '../../../protocols/result.ts';
 import { hasFindingAtLeast } from '../outputs/output.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { SEVERITIES } from '../../../protocols/event-words.ts';
+import { SEVERITIES } from '../../../protocols/event-constants.ts';
 import type { IncompleteCause } from '../../../protocols/incomplete.ts';
 import { type Answer, AnswerSchema, type Incomplete } from '../../../protocols/result.ts';
 import { fitAnswer } from '../../policy/fit-answer.ts';
@@ -7,7 +7,7 @@ import { findSkipReason, lacksPatch } from '../diff/changed-files.ts';
 import { locateFinding } from '../diff/locate.ts';
 import { CursorSchema, type DiffPage, listUnreadFiles } from '../diff/pages.ts';
 import type { ReviewScope } from '../diff/scope.ts';
-import type { EarlierRemark } from '../review/earlier.ts';
+import type { EarlierRemark } from '../review/earlier-remarks.ts';
 
 /** Limits of one review: about 40 000 changed lines, and enough batches for a model with a small context. */
 export const MAX_REVIEW_BYTES = 2_000_000;

@@ -3,7 +3,7 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import { MAX_HOPS } from '../../../protocols/marker.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { allowedOutput } from '../../policy/allowed-tools.ts';
-import { isOwnWork } from '../../replica/tables/developed.ts';
+import { isOwnWork } from '../../replica/tables/developed-pulls.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { formatComment } from '../markdown/result-comment.ts';
 import { createSignature, hasFindingAtLeast, type Output, type PlannedEffect } from '../outputs/output.ts';

@@ -9,6 +9,7 @@
  */
 
 import { escapeControls } from '../../../protocols/controls.ts';
+import { clipMarkdown } from '../../text/markdown/clip-markdown.ts';
 import {
   type CodeBlock,
   findCodeBlocks,
@@ -17,7 +18,6 @@ import {
   MAX_SPAN_BACKTICKS,
   splitLines,
 } from '../../text/markdown/code.ts';
-import { clipMarkdown } from '../../text/markdown/cut-text.ts';
 import { findMasks, maskSecrets, type Redact } from '../../text/secrets/redact.ts';
 
 /** Renders a text as blocks. The result must start a line, with an empty line before and after it. */

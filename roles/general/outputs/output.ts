@@ -1,5 +1,5 @@
 import type { Severity } from '../../../protocols/event.ts';
-import { SEVERITIES } from '../../../protocols/event-words.ts';
+import { SEVERITIES } from '../../../protocols/event-constants.ts';
 import type { Effect } from '../../ports/effects.ts';
 import type { StepContext } from '../context/step-context.ts';
 import type { Signature } from '../markdown/result-comment.ts';

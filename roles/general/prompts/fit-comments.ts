@@ -1,4 +1,4 @@
-import { truncateGraphemes } from '../../text/markdown/cut-text.ts';
+import { truncateGraphemes } from '../../text/markdown/clip-markdown.ts';
 import { cleanMarkdown } from '../../text/markdown/untrusted.ts';
 import { maskSecrets, type Redact } from '../../text/secrets/redact.ts';
 

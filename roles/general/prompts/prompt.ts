@@ -4,7 +4,7 @@ import { computeDigest } from '../../../protocols/ids.ts';
 import type { Manifest, ToolName } from '../../../protocols/manifest.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
 import type { Customisation, Templates } from '../../ports/templates.ts';
-import { formatRemovals } from '../../text/markdown/removed.ts';
+import { formatRemovals } from '../../text/markdown/removals.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
 import { maskSecrets, type Redact, redactJson } from '../../text/secrets/redact.ts';
 import { applyCustomisations } from './customised.ts';

@@ -3,7 +3,7 @@ import type { ToolContext } from '../context/tool-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { fetchChangedFiles } from '../diff/changed-files.ts';
 import { fetchPushedFiles, type ReviewScope } from '../diff/scope.ts';
-import type { EarlierRemark } from './earlier.ts';
+import type { EarlierRemark } from './earlier-remarks.ts';
 
 /**
  * Marks remarks whose file is no longer in the pull request as renamed or reverted.

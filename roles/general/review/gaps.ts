@@ -5,7 +5,7 @@ import type { Redact } from '../../text/secrets/redact.ts';
 import { formatIncompleteNotice } from '../markdown/incomplete.ts';
 import { titleOf } from '../prompts/prompt.ts';
 import { filterReviewTasks } from './history.ts';
-import type { PullRecords } from './recorded.ts';
+import type { PullRecords } from './pull-records.ts';
 import type { Review } from './remarks.ts';
 
 /** A general that has not fully reviewed the newest commit. */

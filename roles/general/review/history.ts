@@ -6,7 +6,7 @@ import { type Tables, tableKey } from '../../ports/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { type EventHistory, findLastFailure, type Task } from '../../replica/tables/event-history.ts';
-import { countEventRecords, listRecordPositions } from '../../replica/tables/places.ts';
+import { countEventRecords, listRecordPositions } from '../../replica/tables/record-positions.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
 import { titleOf } from '../prompts/prompt.ts';
 import type { Review } from './remarks.ts';

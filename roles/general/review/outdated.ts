@@ -5,11 +5,11 @@ import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
 import type { EventHistoryParts } from '../../replica/queries/event-histories.ts';
 import { iterateNewestEvents } from '../../replica/queries/subject-events.ts';
-import { listRecordPositions } from '../../replica/tables/places.ts';
+import { listRecordPositions } from '../../replica/tables/record-positions.ts';
 import type { Row } from '../../replica/tables/rows.ts';
-import { findPullOfChecks } from './checks-beside.ts';
-import { isUpToDate } from './covered.ts';
-import { loadPullRecords } from './recorded.ts';
+import { findPullOfChecks } from './detached-checks.ts';
+import { loadPullRecords } from './pull-records.ts';
+import { isUpToDate } from './summary-coverage.ts';
 
 interface OutdatedParts extends EventHistoryParts {
   readonly runtime: Pick<Runtime, 'after' | 'wall'>;

@@ -1,4 +1,4 @@
-import { isAtLeast } from '../../../protocols/event-words.ts';
+import { isAtLeast } from '../../../protocols/event-constants.ts';
 import type { RepositorySettings } from '../../../protocols/repository-settings.ts';
 import type { Remark } from './remarks.ts';
 

@@ -8,7 +8,7 @@ import { findCommentableLines } from '../diff/lines.ts';
 import type { RecordedEffect } from './history.ts';
 import { createFileReader } from './note.ts';
 import type { RemarkAtForge } from './plan.ts';
-import type { PullRecords } from './recorded.ts';
+import type { PullRecords } from './pull-records.ts';
 import { hasId, type Remark } from './remarks.ts';
 import { mapRemarkLine, type ReadFile } from './repeats.ts';
 

@@ -13,16 +13,15 @@ import type { Redact } from '../../text/secrets/redact.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { formatIncompleteNotice, formatIncompleteTitle } from '../markdown/incomplete.ts';
 import { loadRepositorySettings } from '../settings/repository-settings.ts';
-import { encodeCoverage, summaryKey } from './covered.ts';
 import { findReviewGaps, selectReviewsForHead } from './gaps.ts';
 import { SUMMARY_SLOT } from './history.ts';
 import { isLagging } from './lag.ts';
 import { planReview, type RemarkAtForge, type ReviewPlan } from './plan.ts';
 import { deriveReviewKey, encodeRemarks, withForgeState } from './posted-comments.ts';
 import { isOpening, readPublished } from './published.ts';
-import type { PullRecords } from './recorded.ts';
+import type { PullRecords } from './pull-records.ts';
 import { collectRemarks } from './remarks.ts';
-import { collectAllRemarks } from './restored.ts';
+import { collectAllRemarks } from './restore-remarks.ts';
 import {
   formatHeadline,
   formatLineComment,
@@ -30,6 +29,7 @@ import {
   formatReviewText,
   type SummaryFacts,
 } from './summary.ts';
+import { encodeCoverage, summaryKey } from './summary-coverage.ts';
 
 export interface PublishReviewOptions {
   /** Reviews may ask for changes (`effects.reviews: verdicts`). */

@@ -2,7 +2,7 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import type { IssueRef } from '../../ports/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../ports/review-threads.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
-import { summaryKey } from './covered.ts';
+import { summaryKey } from './summary-coverage.ts';
 
 /** What the mesh's own account has written at a pull request. It outlives the records. */
 export interface PublishedState {

@@ -7,11 +7,11 @@ import type { CommittedRecord } from '../../ports/journal.ts';
 import type { Roster } from '../../ports/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
-import { computeWaitDeadline } from './awaited.ts';
-import { isUpToDate } from './covered.ts';
 import { findAffectedPull, findOutdatedSubjects } from './outdated.ts';
 import { type PublishReviewOptions, type PublishReviewParts, publishReview } from './publish-review.ts';
-import { loadPullRecords } from './recorded.ts';
+import { loadPullRecords } from './pull-records.ts';
+import { isUpToDate } from './summary-coverage.ts';
+import { computeWaitDeadline } from './wait-deadline.ts';
 import { rankReviewWriters } from './writers.ts';
 
 export interface ReviewPublisherOptions extends PublishReviewOptions {

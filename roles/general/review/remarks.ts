@@ -1,5 +1,5 @@
 import type { Severity } from '../../../protocols/event.ts';
-import { isAtLeast } from '../../../protocols/event-words.ts';
+import { isAtLeast } from '../../../protocols/event-constants.ts';
 import { computeDigest, type EventId, type SlotId } from '../../../protocols/ids.ts';
 import type { Answer, Finding, Incomplete, Result, ReviewNote } from '../../../protocols/result.ts';
 import { isSameProblem, normalizeText } from './same-problem.ts';

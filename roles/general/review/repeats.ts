@@ -1,6 +1,6 @@
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { Answer, Finding } from '../../../protocols/result.ts';
-import type { EarlierRemark } from './earlier.ts';
+import type { EarlierRemark } from './earlier-remarks.ts';
 import { createLineMapper } from './follow-line.ts';
 import { isSameProblem, normalizeText } from './same-problem.ts';
 

@@ -10,13 +10,13 @@ import { unlessRefused } from '../context/unless-refused.ts';
 import { listUnreadFiles } from '../diff/pages.ts';
 import { loadReviewScope } from '../diff/scope.ts';
 import { fenceUntrusted } from '../prompts/fence.ts';
-import { type EarlierRemark, EarlierRemarkSchema, isOwnOpen, toEarlierRemarks } from './earlier.ts';
+import { type EarlierRemark, EarlierRemarkSchema, isOwnOpen, toEarlierRemarks } from './earlier-remarks.ts';
 import { trackFileChanges } from './follow-file.ts';
 import { isLagging } from './lag.ts';
 import { readPublished } from './published.ts';
-import { loadPullRecords } from './recorded.ts';
+import { loadPullRecords } from './pull-records.ts';
 import type { Review } from './remarks.ts';
-import { collectAllRemarks } from './restored.ts';
+import { collectAllRemarks } from './restore-remarks.ts';
 
 /** What a general reviews in a pull request, with the earlier remarks there. */
 export const ReviewSessionSchema = z.object({

@@ -1,4 +1,4 @@
-import { isAtLeast } from '../../../protocols/event-words.ts';
+import { isAtLeast } from '../../../protocols/event-constants.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { renderBlocks, renderCode, renderIndented, renderInline, truncateMarkdown } from '../markdown/outgoing.ts';
 import { hasCodeBlock, joinBlocks } from '../markdown/result-comment.ts';

@@ -2,6 +2,7 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import { classifyTopic, type EventTopic } from '../prompts/subject.ts';
 import { detectDescriptionSignals } from './description.ts';
 import { detectHiddenText } from './hidden.ts';
+import { detectKeywordSignals } from './keywords.ts';
 import { detectOutcomeSignals } from './outcome.ts';
 import { detectPathSignals, listTouchedPaths, type TouchedPath } from './paths.ts';
 import { detectPushSignals } from './push.ts';
@@ -9,7 +10,6 @@ import { formatList, isWorse, type Signal, type SignalId, signal } from './signa
 import { type ChangeSize, detectSizeSignals, measureChange } from './size.ts';
 import { detectStateSignals } from './state.ts';
 import { collectTexts } from './texts.ts';
-import { detectKeywordSignals } from './words.ts';
 
 /** Everything that the rules can see in one event. */
 export interface EventSignals {

@@ -1,5 +1,5 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { formatRemovals } from '../../text/markdown/removed.ts';
+import { formatRemovals } from '../../text/markdown/removals.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
 import { type Signal, signal } from './signal.ts';
 

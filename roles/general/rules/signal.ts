@@ -1,5 +1,5 @@
 import type { Severity } from '../../../protocols/event.ts';
-import { SEVERITIES } from '../../../protocols/event-words.ts';
+import { SEVERITIES } from '../../../protocols/event-constants.ts';
 import type { Finding } from '../../../protocols/result.ts';
 
 /** All signals that the rules can detect, with their default advice. Generals may override it. */

@@ -3,7 +3,7 @@ import { MAX_HOPS } from '../../../protocols/marker.ts';
 import { type RunTask, RunTaskSchema } from '../../../protocols/run.ts';
 import { canAgentWrite } from '../../policy/allowed-tools.ts';
 import type { Tables } from '../../ports/tables.ts';
-import { resolveTrust } from '../../replica/tables/developed.ts';
+import { resolveTrust } from '../../replica/tables/developed-pulls.ts';
 import { cleanMarkdown, cleanPlain } from '../../text/markdown/untrusted.ts';
 import type { RunTerms } from '../context/run-terms.ts';
 

@@ -1,5 +1,5 @@
 import type { GenerationState } from '../../../protocols/records/agent-records.ts';
-import { lookupDevelopedPull, type PullCandidate } from '../../replica/tables/developed.ts';
+import { lookupDevelopedPull, type PullCandidate } from '../../replica/tables/developed-pulls.ts';
 import { buildGeneration } from '../agents/developer/publish.ts';
 import { createDeveloperState } from '../agents/developer/state.ts';
 import type { AgentParts } from '../context/agent-parts.ts';

@@ -1,8 +1,8 @@
 import { effectKey } from '../../../protocols/effects.ts';
 import { parseEffectKey } from '../../../protocols/marker.ts';
-import { PULL_REQUEST_EFFECT, type PullCandidate, toPullCandidate } from '../../replica/tables/developed.ts';
+import { PULL_REQUEST_EFFECT, type PullCandidate, toPullCandidate } from '../../replica/tables/developed-pulls.ts';
 import { postReply } from '../agents/developer/answer.ts';
-import { findPriorWork } from '../agents/developer/earlier.ts';
+import { findPriorWork } from '../agents/developer/prior-work.ts';
 import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
 import { renderCode } from '../markdown/outgoing.ts';
 import { joinBlocks } from '../markdown/result-comment.ts';
@@ -10,7 +10,7 @@ import type { Wait } from '../workflow/waits.ts';
 import { recordBuild, recordUpdate } from './generation.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';
 import { openPullRequest, toPullTarget } from './pull-request.ts';
-import { verifyRun } from './tests-of-run.ts';
+import { verifyRun } from './verify-run.ts';
 
 /**
  * Publishes what the agent pushed: as a new pull request, or as a comment on the one that it continued.

@@ -1,11 +1,11 @@
 import type { PullRequestBody } from '../../../protocols/effect-bodies.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { RunTask } from '../../../protocols/run.ts';
-import { PULL_REQUEST_EFFECT } from '../../replica/tables/developed.ts';
+import { PULL_REQUEST_EFFECT } from '../../replica/tables/developed-pulls.ts';
 import { stripDirectives } from '../agents/developer/names.ts';
 import type { AgentParts } from '../context/agent-parts.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';
-import { verifyRun } from './tests-of-run.ts';
+import { verifyRun } from './verify-run.ts';
 
 /**
  * Opens one pull request for the branch of a run. The agent's text is shown as such; the target was decided before the

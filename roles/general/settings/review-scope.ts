@@ -1,6 +1,6 @@
 import type { RepositorySettings } from '../../../protocols/repository-settings.ts';
-import { isSelected } from '../../text/patterns/chosen.ts';
 import { matchesGlob, matchesName } from '../../text/patterns/glob.ts';
+import { isSelected } from '../../text/patterns/selection.ts';
 
 type ReviewSettings = RepositorySettings['reviews'];
 

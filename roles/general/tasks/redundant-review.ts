@@ -7,7 +7,7 @@ import { getReviewHeadState, outdates } from '../../policy/supersede.ts';
 import { KEY_SEPARATOR } from '../../ports/tables.ts';
 import { type EventHistoryParts, loadFacts } from '../../replica/queries/event-histories.ts';
 import { filterByType } from '../../replica/tables/event-history.ts';
-import { listRecordPositions } from '../../replica/tables/places.ts';
+import { listRecordPositions } from '../../replica/tables/record-positions.ts';
 import { pickNewestHead } from '../../replica/tables/reviews.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
 import type { InboxTask } from './inbox.ts';

@@ -1,5 +1,5 @@
-import { truncateGraphemes } from '../../text/markdown/cut-text.ts';
-import { formatRemovals, type RemovalCounts } from '../../text/markdown/removed.ts';
+import { truncateGraphemes } from '../../text/markdown/clip-markdown.ts';
+import { formatRemovals, type RemovalCounts } from '../../text/markdown/removals.ts';
 import { cleanJson, cleanPlain } from '../../text/markdown/untrusted.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { redactJson } from '../../text/secrets/redact.ts';

@@ -3,7 +3,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import { type Kind, KindSchema, type MeshEvent, MeshEventSchema } from '../../../protocols/event.ts';
 import { resolveGeneralName } from '../../../protocols/generals.ts';
 import type { Result } from '../../../protocols/result.ts';
-import { type ApiEventContext, eventFromSource, toMeshEvent } from './given-event.ts';
+import { type ApiEventContext, eventFromSource, toMeshEvent } from './api-event.ts';
 
 /**
  * Returns the event of `POST /process`. `data` may be a normalised event, the fields of a `SourceEvent`, or a payload

@@ -7,7 +7,7 @@ import { DAY_MS } from '../../../protocols/time.ts';
 import type { Disk } from '../../ports/disk.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
 import { getKeptCopies } from '../../replica/tables/kept.ts';
-import { listRecordRefs, type RecordRef } from '../../replica/tables/places.ts';
+import { listRecordRefs, type RecordRef } from '../../replica/tables/record-positions.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
 import { findEvent } from '../queries.ts';
 import { type LentProof, type ProofOpener, proveAnswer, proveRequest } from './lent-proofs.ts';

@@ -11,7 +11,7 @@ import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
-import { eventFromPayload, type NormalizePayload } from '../events/given-event.ts';
+import { eventFromPayload, type NormalizePayload } from '../events/api-event.ts';
 import { createReplayEvent } from '../events/replay.ts';
 
 /** What route tests need of an orchestrator. */

@@ -2,7 +2,7 @@ import type { EventLine } from '../../../protocols/api/operator.ts';
 import type { ScheduleRequest, ScheduleResult } from '../../../protocols/api/schedule.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { TEXT_LIMITS } from '../../../protocols/event-words.ts';
+import { TEXT_LIMITS } from '../../../protocols/event-constants.ts';
 import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
 import { borrowedName } from '../../../protocols/lent-work.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';

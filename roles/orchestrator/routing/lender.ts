@@ -1,6 +1,6 @@
 import { borrowedName } from '../../../protocols/lent-work.ts';
+import type { MeshView } from './mesh-view.ts';
 import { findUnavailableReason, hasRoom, type Offering } from './offering.ts';
-import type { MeshView } from './outlook.ts';
 import type { SelectionContext } from './rank.ts';
 import type { Demand } from './routes.ts';
 import { scoreByLoad } from './select-load-balanced.ts';

@@ -1,7 +1,7 @@
 import { PRIORITIES, type Priority } from '../../../protocols/dispatch.ts';
 import type { SlotId } from '../../../protocols/ids.ts';
 import { effectiveRank, priorityRank } from '../../policy/priority.ts';
-import { SortedQueue } from './sorted-line.ts';
+import { SortedQueue } from './sorted-queue.ts';
 
 export interface BlockedTask {
   readonly key: string;

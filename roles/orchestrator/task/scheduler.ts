@@ -7,7 +7,7 @@ import { type Assignment, OfferSender, type OfferSenderParts } from './offer-sen
 import type { OfferNote } from './offers-log.ts';
 import type { OfferOutcome, PeerAvailability, TaskEffect, TaskFact, TaskPhase, TaskState } from './state.ts';
 import { TaskStore } from './store.ts';
-import type { OfferGate } from './subject-lines.ts';
+import type { OfferGate } from './subject-queues.ts';
 import { transition } from './transition.ts';
 
 export interface TaskSchedulerParts extends OfferSenderParts {

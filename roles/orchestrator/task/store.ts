@@ -9,7 +9,7 @@ import { BlockedTasks } from './blocked-tasks.ts';
 import { type TaskEntry, type TaskTerms, taskKey } from './entry.ts';
 import type { Assignment } from './offer-sender.ts';
 import { assigneeOf, createTaskState, nextDueTime, type TaskPhase, type TaskState } from './state.ts';
-import { type OfferGate, type QueueStatus, SubjectQueues } from './subject-lines.ts';
+import { type OfferGate, type QueueStatus, SubjectQueues } from './subject-queues.ts';
 
 export interface TaskStoreParts {
   readonly clusterView: ClusterView;

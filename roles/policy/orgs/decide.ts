@@ -1,11 +1,11 @@
 import type { BorderOffer } from '../../../protocols/border.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { AcceptDecision, PolicyDenial, ShareDecision } from '../../ports/org-policy.ts';
-import { isSelected } from '../../text/patterns/chosen.ts';
 import { matchesName, matchesRepository } from '../../text/patterns/glob.ts';
+import { isSelected } from '../../text/patterns/selection.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
-import type { AcceptRule, OrgRules, Policy, ShareRule } from './form.ts';
 import { type AcceptQuestion, isFromOtherOrg, isPrivate, type ShareQuestion, toShareQuestion } from './questions.ts';
+import type { AcceptRule, OrgRules, Policy, ShareRule } from './schema.ts';
 import { toSharedEvent } from './shared-event.ts';
 import { formatRuleLine } from './suggested-line.ts';
 

@@ -3,8 +3,8 @@ import { collectProblems, parseSettings, type SettingsDocument } from '../../../
 import { formatPath } from '../../../protocols/settings/issues.ts';
 import type { Problem } from '../../../protocols/settings/problem.ts';
 import { quotePatterns } from '../../../protocols/settings/quote-patterns.ts';
-import { buildPolicy, type OrgsFile, OrgsFileSchema, type Policy } from './form.ts';
 import { runPolicyTest } from './run-test.ts';
+import { buildPolicy, type OrgsFile, OrgsFileSchema, type Policy } from './schema.ts';
 import { findUnclearExclusions, withoutUnclearRules } from './unclear-exclusions.ts';
 
 export type PolicyReadResult =

@@ -1,6 +1,6 @@
 import { findNearest } from '../../../protocols/settings/nearest.ts';
 import { decideAccept, decideShare } from './decide.ts';
-import type { Policy, PolicyTest } from './form.ts';
+import type { Policy, PolicyTest } from './schema.ts';
 
 /** Returns why a test of the policy fails; undefined if it passes. */
 export function runPolicyTest(policy: Policy, { share, accept, expect }: PolicyTest): string | undefined {

@@ -1,6 +1,6 @@
 import { isOwnerAndName } from '../../../protocols/repository-pattern.ts';
 import { hasEmbeddedExclusion } from '../../../protocols/settings/pattern.ts';
-import type { Policy, ShareRule } from './form.ts';
+import type { Policy, ShareRule } from './schema.ts';
 
 interface UnclearExclusion {
   readonly path: readonly PropertyKey[];

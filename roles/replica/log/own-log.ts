@@ -12,7 +12,7 @@ import { extendTip } from './chain.ts';
 import { type CheckedRecord, checkRecord } from './checked-record.ts';
 import type { OwnItem } from './group.ts';
 import type { Heads } from './heads.ts';
-import { maskRecord } from './masked-record.ts';
+import { maskRecord } from './mask-record.ts';
 import { nextEpoch } from './next-epoch.ts';
 
 export interface OwnLogParts {

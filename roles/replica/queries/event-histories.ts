@@ -2,7 +2,7 @@ import type { EventId, Position } from '../../../protocols/ids.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Tables } from '../../ports/tables.ts';
 import type { EventHistory, Fact } from '../tables/event-history.ts';
-import { listRecordPositions, type RecordFilter } from '../tables/places.ts';
+import { listRecordPositions, type RecordFilter } from '../tables/record-positions.ts';
 import { foldEventHistory } from './fold-history.ts';
 
 export interface EventHistoryParts {

@@ -12,7 +12,7 @@ import { type ApproverOptions, canApprove, isWrittenByPerson } from '../../polic
 import { isAddressed, isOnlyCommands } from '../../policy/commands.ts';
 import { computeEventTextHash } from '../../policy/development.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
-import { lookupDevelopedPull, toPullCandidate } from '../tables/developed.ts';
+import { lookupDevelopedPull, toPullCandidate } from '../tables/developed-pulls.ts';
 import { getRow } from '../tables/rows.ts';
 
 /**

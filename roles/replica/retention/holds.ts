@@ -4,7 +4,7 @@ import { type Tables, tableKey } from '../../ports/tables.ts';
 import { getConversation } from '../queries/conversation.ts';
 import type { LogSync } from '../sync/log-sync.ts';
 import { isPendingDeadLetter } from '../tables/ends.ts';
-import { listRecordRefs } from '../tables/places.ts';
+import { listRecordRefs } from '../tables/record-positions.ts';
 import { getRow } from '../tables/rows.ts';
 import type { WaitingItem } from './verdicts.ts';
 

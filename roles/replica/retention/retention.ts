@@ -19,8 +19,8 @@ import { expireAgents } from './expire-agents.ts';
 import { expireReviews } from './expire-reviews.ts';
 import { expireUsage } from './expire-usage.ts';
 import { type MeshState, type RetentionHold, RetentionHolds } from './holds.ts';
-import { findRetainedDeadLetters } from './kept-letters.ts';
 import { recordUsageTotals } from './record-usage-totals.ts';
+import { findRetainedDeadLetters } from './retained-dead-letters.ts';
 import { RetentionClassifier, type RetentionVerdict } from './verdicts.ts';
 
 export interface RetentionOptions {

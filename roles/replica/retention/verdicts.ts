@@ -11,7 +11,7 @@ import {
 } from '../tables/closed.ts';
 import { getRecordEventId } from '../tables/event-history.ts';
 import { getKeptCopies } from '../tables/kept.ts';
-import { listRecordPositions } from '../tables/places.ts';
+import { listRecordPositions } from '../tables/record-positions.ts';
 import { getRow } from '../tables/rows.ts';
 import { isInForce } from './in-force.ts';
 

@@ -1,4 +1,4 @@
-import { createParser } from '../../../protocols/compiled.ts';
+import { createParser } from '../../../protocols/compiled-parser.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';

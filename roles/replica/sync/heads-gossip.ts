@@ -1,7 +1,7 @@
 import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import { TOPICS, WIRE_VERSION } from '../../../protocols/names.ts';
 import type { Heads } from '../../../protocols/wire/log-sync.ts';
-import { createThrottler, type Throttler } from '../../policy/pace.ts';
+import { createThrottler, type Throttler } from '../../policy/throttle.ts';
 import type { Mesh } from '../../ports/links.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Replica } from '../replica.ts';

@@ -15,7 +15,7 @@ import { ExchangeTimer } from './exchange-timer.ts';
 import { FloorWait } from './floor-wait.ts';
 import { limitListedLogs } from './frames.ts';
 import { HeadsGossip } from './heads-gossip.ts';
-import { LinkManager, openReceiver } from './link-keeper.ts';
+import { LinkManager, openReceiver } from './link-manager.ts';
 import { PeerProgress } from './peer-progress.ts';
 import { LogReceiver } from './receiver.ts';
 import { LogSender } from './sender.ts';

@@ -5,7 +5,7 @@ import { CATCH_UP_WINDOW, type Have, LEGACY_MAX_WINDOW, type StoredLengths } fro
 import type { Batch } from '../../ports/disk.ts';
 import type { Link, LinkHandler } from '../../ports/links.ts';
 import type { Logger, Meter } from '../../ports/runtime.ts';
-import { SendBacklog } from '../../ports/unsent.ts';
+import { SendBacklog } from '../../ports/send-backlog.ts';
 import type { Floors } from '../log/floors.ts';
 import type { Replica } from '../replica.ts';
 import type { FloorWait } from './floor-wait.ts';

@@ -1,7 +1,7 @@
 import { effectKey } from '../../../protocols/effects.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import { type TableOp, tableKey } from '../../ports/tables.ts';
-import { PULL_REQUEST_EFFECT } from './developed.ts';
+import { PULL_REQUEST_EFFECT } from './developed-pulls.ts';
 import { isNewerRecord } from './nodes.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
 import type { Row } from './rows.ts';

@@ -12,8 +12,8 @@ import {
 import { isEventClosed, isEventKnown, isWithoutRecords, loadActiveEventIds } from './closed.ts';
 import { macId } from './events.ts';
 import { getKeptCopies, getNewestPosition } from './kept.ts';
-import { listRecordPositions } from './places.ts';
 import { positionKey, remove } from './projection.ts';
+import { listRecordPositions } from './record-positions.ts';
 import { getRow, rangeRows } from './rows.ts';
 import { subjectEventKey } from './work.ts';
 

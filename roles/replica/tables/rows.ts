@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { BlobNameSchema } from '../../../protocols/blob.ts';
-import { createParser } from '../../../protocols/compiled.ts';
+import { createParser } from '../../../protocols/compiled-parser.ts';
 import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../../../protocols/effects.ts';
 import { KindSchema } from '../../../protocols/event.ts';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../../../protocols/ids.ts';

@@ -1,8 +1,8 @@
 import { comparePositions, type EventId, type Position, type SlotId } from '../../../protocols/ids.ts';
 import { newestFirst, type TableOp, tableKey } from '../../ports/tables.ts';
 import { getRecordEventId } from './event-history.ts';
-import { addPosition } from './places.ts';
 import { byType, type EntryOf, type Projection, positionKey, put, type RowReader, remove } from './projection.ts';
+import { addPosition } from './record-positions.ts';
 import type { Row } from './rows.ts';
 
 /** Positions of all records about each event, from which its history is loaded. */

@@ -11,7 +11,7 @@ import {
 import { CONTAINERS, findNextLine, matchAt } from './lines.ts';
 import { parseDefinition, parseLinkTail } from './links.ts';
 import { type ParagraphMarks, scanMarks } from './paragraph-marks.ts';
-import type { RemovalTally } from './removed.ts';
+import type { RemovalTally } from './removals.ts';
 import { countTableColumns, findExtraCells } from './table-cells.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { HiddenKind, RemovalTally } from './removed.ts';
+import type { HiddenKind, RemovalTally } from './removals.ts';
 
 /** Invisible code points, first and last of each range (Unicode 16: Cf, Cc and default-ignorable). */
 const INVISIBLE_RANGES: readonly (readonly [first: number, last: number, kind: HiddenKind])[] = [

@@ -1,6 +1,6 @@
 import { stripHidden } from './hidden.ts';
 import { stripInvisible, stripInvisibleReferences } from './invisible.ts';
-import { type RemovalCounts, RemovalTally } from './removed.ts';
+import { type RemovalCounts, RemovalTally } from './removals.ts';
 
 /** A text as people see it, and what was removed from it. */
 export interface CleanResult<T = string> {

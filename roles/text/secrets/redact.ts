@@ -3,7 +3,7 @@ import { NAMED_KINDS, replaceNamed } from './named-tokens.ts';
 import { OWN_SECRET_MASK, OwnSecrets } from './own-secrets.ts';
 import { PRIVATE_KEY_KIND, replacePrivateKeys } from './private-keys.ts';
 import { RANDOM_TOKEN_KIND, replaceRandom } from './random-tokens.ts';
-import { EXAMPLE_KINDS, PHRASE_PATTERNS, type SecretPattern } from './secret-forms.ts';
+import { EXAMPLE_KINDS, PHRASE_PATTERNS, type SecretPattern } from './secret-patterns.ts';
 
 /**
  * Removes secrets from a text, and keeps their names and all line ends. Never throws. Must run before any other change

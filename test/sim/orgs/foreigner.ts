@@ -1,4 +1,4 @@
-import { FrameSplitter, joinFrames } from '../../../daemon/mesh/frame-cutter.ts';
+import { FrameSplitter, joinFrames } from '../../../daemon/mesh/frame-splitter.ts';
 import { BORDER_LIMITS, type BorderReply, type BorderRequest, type SharedEvent } from '../../../protocols/border.ts';
 import type { Credential } from '../../../protocols/credential.ts';
 import { computeDigest, type PeerId } from '../../../protocols/ids.ts';

@@ -9,7 +9,7 @@ import { parseCommands } from '../../../roles/policy/commands.ts';
 import { READY_LABEL, UNCLEAR_LABEL } from '../../../roles/policy/development.ts';
 import { deriveRunBranch, isRunBranchName } from '../../../roles/policy/run-branch.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
-import { PULL_REQUEST_EFFECT } from '../../../roles/replica/tables/developed.ts';
+import { PULL_REQUEST_EFFECT } from '../../../roles/replica/tables/developed-pulls.ts';
 import type { Area } from '../area.ts';
 import type { Fact } from '../breaks.ts';
 

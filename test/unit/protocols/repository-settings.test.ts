@@ -8,7 +8,7 @@ import {
   RepositorySettingsSchema,
 } from '../../../protocols/repository-settings.ts';
 import { listSchemaKeys } from '../../../protocols/settings/shapes.ts';
-import { isPathSelected } from '../../../roles/text/patterns/chosen.ts';
+import { isPathSelected } from '../../../roles/text/patterns/selection.ts';
 import { seeded } from '../../fakes/manual-runtime.ts';
 
 interface Case {

@@ -5,7 +5,7 @@ import { loadCliConfig } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { warnAboutNetworkSettings } from '../../network.ts';
-import { configValidationRendering } from '../../views/checked.ts';
+import { configValidationRendering } from '../../views/config-validation.ts';
 
 /** Reads everything a daemon would read, including secrets, custom generals and the policy for other orgs, and starts nothing. */
 export const run: CommandHandler = async (args, terminal) => {

@@ -4,11 +4,11 @@ import { type AuditCursor, AuditCursorSchema, type AuditFeed } from '../../../..
 import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
 import { writeFileAtomic } from '../../../config/write-file.ts';
 import { type Args, getString, isOn, usageError } from '../../args.ts';
+import { createChangeWaiter } from '../../client/change-waiter.ts';
 import { createClient } from '../../client/socket.ts';
-import { createChangeWaiter } from '../../client/wake.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { reportError } from '../../fault.ts';
+import { reportError } from '../../report-error.ts';
 import type { Terminal } from '../../terminal.ts';
 import { parseGeneralFilter, parseSince, pickArgs } from '../requests.ts';
 

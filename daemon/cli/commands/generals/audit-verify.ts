@@ -7,7 +7,7 @@ import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import type { Terminal } from '../../terminal.ts';
 import { verifiedRendering } from '../../views/verified.ts';
-import { readDecryptionKeys } from '../backup-lock.ts';
+import { readDecryptionKeys } from '../backup-keys.ts';
 import { resolveNodePaths } from '../data-dir.ts';
 import { parseSince, pickArgs } from '../requests.ts';
 

@@ -2,7 +2,7 @@ import { USAGE_GROUPS } from '../../../../protocols/api/usage.ts';
 import { DAY_MS } from '../../../../protocols/time.ts';
 import { type Args, getString, usageError } from '../../args.ts';
 import { usageRendering } from '../../views/usage.ts';
-import { createViewHandler } from '../view-verb.ts';
+import { createViewHandler } from '../view-handler.ts';
 
 export const run = createViewHandler(async (client, args) => client.usage(await buildQuery(args)), usageRendering);
 

@@ -4,7 +4,7 @@ import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { statusRendering } from '../../views/status.ts';
-import { createViewHandler } from '../view-verb.ts';
+import { createViewHandler } from '../view-handler.ts';
 
 const show = createViewHandler((client) => client.status(), statusRendering);
 

@@ -3,7 +3,7 @@ import type { PeerView } from '../../../../protocols/api/operator.ts';
 import { KeyIdSchema } from '../../../../protocols/credential.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { PeerIdSchema } from '../../../../protocols/ids.ts';
-import { shortPeer } from '../../output/words.ts';
+import { shortPeer } from '../../output/humanize.ts';
 
 /** What an operand of `org revoke` refers to. */
 export interface RevocationTarget {

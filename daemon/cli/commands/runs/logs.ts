@@ -2,7 +2,7 @@ import { getString, isOn } from '../../args.ts';
 import { createClient } from '../../client/socket.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { sanitize } from '../../output/clean.ts';
+import { sanitize } from '../../output/sanitize.ts';
 
 /** Streams the output of a run. Exits with 0 on ctrl-C. */
 export const run: CommandHandler = async (args, terminal) => {

@@ -4,7 +4,7 @@ import type { CommandHandler } from '../../command.ts';
 import { runRenderedRendering } from '../../views/run-rendered.ts';
 import { runWantedRendering } from '../../views/runs.ts';
 import { resolveActor } from '../requests.ts';
-import { createViewHandler } from '../view-verb.ts';
+import { createViewHandler } from '../view-handler.ts';
 
 /** Requests a run and says how to follow it; with `--dry-run` only shows what the run would be given. */
 export function createRunHandler(task: RunTask): CommandHandler {

@@ -11,7 +11,7 @@ import { print } from '../../format.ts';
 import { createProgress, type Progress } from '../../progress.ts';
 import type { Terminal } from '../../terminal.ts';
 import { backupRendering } from '../../views/backup.ts';
-import { readEncryptionKeys } from '../backup-lock.ts';
+import { readEncryptionKeys } from '../backup-keys.ts';
 
 const STDOUT = '-';
 

@@ -5,7 +5,7 @@ import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { createProgress } from '../../progress.ts';
 import { restoreRendering } from '../../views/backup.ts';
-import { readDecryptionKeys } from '../backup-lock.ts';
+import { readDecryptionKeys } from '../backup-keys.ts';
 import { resolveNodePaths } from '../data-dir.ts';
 
 /** Restores a backup into a data directory, without a daemon. */

@@ -1,5 +1,5 @@
 import { EVENT_STATES } from '../../../../protocols/api/event-state.ts';
-import { KINDS, SEVERITIES, TRUST_LEVELS } from '../../../../protocols/event-words.ts';
+import { KINDS, SEVERITIES, TRUST_LEVELS } from '../../../../protocols/event-constants.ts';
 import { getString, isOn } from '../../args.ts';
 import type { CommandTable } from '../../command.ts';
 import {

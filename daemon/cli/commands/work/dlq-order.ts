@@ -2,7 +2,7 @@ import { getString, isOn, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { changeRendering, changesRendering } from '../../views/dead-letters.ts';
 import { parseDeadLetterSelection, parseSlotRef } from '../requests.ts';
-import { createViewHandler } from '../view-verb.ts';
+import { createViewHandler } from '../view-handler.ts';
 
 const PAST_TENSE = { retry: 'retried', drop: 'dropped' } as const;
 

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import * as z from 'zod';
 import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
 import { getString, usageError } from '../../args.ts';
-import { parseErrorResponse } from '../../client/refusal.ts';
+import { parseErrorResponse } from '../../client/error-response.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';

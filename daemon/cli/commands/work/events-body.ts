@@ -2,7 +2,7 @@ import { getString } from '../../args.ts';
 import { createClient } from '../../client/socket.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { sanitize } from '../../output/clean.ts';
+import { sanitize } from '../../output/sanitize.ts';
 
 /**
  * Writes the body of one event to standard output: unchanged to a file or pipe, without control characters to a

@@ -7,8 +7,8 @@ import { type Args, getString, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import type { Terminal } from '../../terminal.ts';
 import { routeTestRendering } from '../../views/route-test.ts';
-import { createViewHandler } from '../view-verb.ts';
-import { buildSyntheticEvent } from './imagined-event.ts';
+import { createViewHandler } from '../view-handler.ts';
+import { buildSyntheticEvent } from './synthetic-event.ts';
 
 const EVENT_OPTIONS = ['kind', 'repository', 'label', 'branch', 'trust', 'severity'];
 

@@ -1,11 +1,11 @@
 import type { DeadLetter, DeadLetterChange } from '../../../../protocols/api/work.ts';
-import { runAction } from '../acts.ts';
-import { buildHref } from '../place.ts';
-import { ActionButton } from './act-button.tsx';
+import { runAction } from '../actions.ts';
+import { buildHref } from '../router.ts';
+import { ActionButton } from './action-button.tsx';
 import { Fix } from './fix.tsx';
+import { count } from './format.ts';
 import { Text } from './text.tsx';
 import { Ago } from './time.tsx';
-import { count } from './words.ts';
 
 interface DeadLettersProps {
   /** Newest first. */

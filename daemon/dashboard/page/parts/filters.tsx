@@ -1,4 +1,4 @@
-import { route, setFilters } from '../place.ts';
+import { route, setFilters } from '../router.ts';
 
 interface SearchProps {
   readonly label: string;

@@ -1,4 +1,4 @@
-import { buildHref } from '../place.ts';
+import { buildHref } from '../router.ts';
 import { Text } from './text.tsx';
 
 /** Commands whose output a view shows too. */

@@ -1,4 +1,4 @@
-import { sanitizeText } from './words.ts';
+import { sanitizeText } from './format.ts';
 
 /** Untrusted text: never rendered as markup, and bidi-isolated. */
 export function Text({ children }: { readonly children: string }) {

@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import { formatElapsed } from './words.ts';
+import { formatElapsed } from './format.ts';
 
 const TICK_MS = 10_000;
 const now = signal(Date.now());

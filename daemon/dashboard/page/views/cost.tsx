@@ -1,10 +1,10 @@
 import type { UsageGroup, UsageLine, UsageView } from '../../../../protocols/api/usage.ts';
-import { Empty, QueryResult } from '../parts/answered.tsx';
 import { formatBudgets } from '../parts/budget-lines.ts';
+import { count, formatDollars } from '../parts/format.ts';
+import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { Table } from '../parts/table.tsx';
-import { count, formatDollars } from '../parts/words.ts';
-import { buildHref, route } from '../place.ts';
-import { useQuery } from '../use-answer.ts';
+import { buildHref, route } from '../router.ts';
+import { useQuery } from '../use-query.ts';
 
 /** The node groups by everything but the org. */
 type Group = UsageGroup | 'org';

@@ -1,15 +1,15 @@
 import { useMemo } from 'preact/hooks';
 import type { EventLine } from '../../../../protocols/api/operator.ts';
-import { KINDS } from '../../../../protocols/event-words.ts';
+import { KINDS } from '../../../../protocols/event-constants.ts';
 import { toDisplayState } from '../../../../protocols/incomplete.ts';
-import { Empty, QueryResult } from '../parts/answered.tsx';
 import { Choice, Search } from '../parts/filters.tsx';
+import { count, formatKind } from '../parts/format.ts';
 import { LongList } from '../parts/long-list.tsx';
+import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
-import { count, formatKind } from '../parts/words.ts';
-import { buildHref, route } from '../place.ts';
+import { buildHref, route } from '../router.ts';
 import { useEvents } from '../use-events.ts';
 
 const STATES = ['received', 'waiting', 'offered', 'accepted', 'running', 'failed', 'done', 'partly', 'dead'];

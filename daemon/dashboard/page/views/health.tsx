@@ -1,15 +1,15 @@
 import { useState } from 'preact/hooks';
 import type { CheckView } from '../../../../protocols/api/doctor.ts';
 import type { StatusView } from '../../../../protocols/api/operator.ts';
-import { runAction } from '../acts.ts';
-import { ActionButton } from '../parts/act-button.tsx';
-import { Empty, QueryResult } from '../parts/answered.tsx';
+import { runAction } from '../actions.ts';
+import { ActionButton } from '../parts/action-button.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { Fix } from '../parts/fix.tsx';
+import { count, formatElapsed } from '../parts/format.ts';
+import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
-import { count, formatElapsed } from '../parts/words.ts';
-import { useQuery } from '../use-answer.ts';
+import { useQuery } from '../use-query.ts';
 
 const REFRESH_MS = 10_000;
 

@@ -1,15 +1,15 @@
 import { useState } from 'preact/hooks';
 import type { GeneralView, PeerView } from '../../../../protocols/api/operator.ts';
-import { showNotice } from '../acts.ts';
+import { showNotice } from '../actions.ts';
 import { send } from '../api.ts';
-import { ActionButton } from '../parts/act-button.tsx';
-import { QueryResult } from '../parts/answered.tsx';
+import { ActionButton } from '../parts/action-button.tsx';
 import { Search } from '../parts/filters.tsx';
+import { count, formatElapsed } from '../parts/format.ts';
+import { QueryResult } from '../parts/query-result.tsx';
 import { State } from '../parts/state.tsx';
 import { Table } from '../parts/table.tsx';
-import { count, formatElapsed } from '../parts/words.ts';
-import { route } from '../place.ts';
-import { useQuery } from '../use-answer.ts';
+import { route } from '../router.ts';
+import { useQuery } from '../use-query.ts';
 
 const REFRESH_MS = 10_000;
 

@@ -1,16 +1,16 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { RunLine } from '../../../../protocols/api/run.ts';
-import { runAction } from '../acts.ts';
+import { runAction } from '../actions.ts';
 import { open } from '../api.ts';
-import { ActionButton } from '../parts/act-button.tsx';
-import { Empty, QueryResult } from '../parts/answered.tsx';
+import { ActionButton } from '../parts/action-button.tsx';
 import { Facts } from '../parts/facts.tsx';
+import { count, formatDollars, sanitizeText } from '../parts/format.ts';
+import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
-import { count, formatDollars, sanitizeText } from '../parts/words.ts';
-import { buildHref } from '../place.ts';
-import { useQuery } from '../use-answer.ts';
+import { buildHref } from '../router.ts';
+import { useQuery } from '../use-query.ts';
 
 const FINAL_PHASES: ReadonlySet<string> = new Set(['Succeeded', 'Failed', 'Cancelled']);
 

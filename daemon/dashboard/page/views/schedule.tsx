@@ -1,8 +1,8 @@
-import { runAction } from '../acts.ts';
+import { runAction } from '../actions.ts';
 import { hasRole } from '../me.ts';
-import { QueryResult } from '../parts/answered.tsx';
-import { buildHref, navigate } from '../place.ts';
-import { useQuery } from '../use-answer.ts';
+import { QueryResult } from '../parts/query-result.tsx';
+import { buildHref, navigate } from '../router.ts';
+import { useQuery } from '../use-query.ts';
 
 /** Form that schedules a free-text task for a coding agent. */
 export function Schedule() {

@@ -1,13 +1,13 @@
 import type { AuditLine } from '../../../../protocols/api/audit.ts';
 import { DAY_MS } from '../../../../protocols/time.ts';
-import { runAction } from '../acts.ts';
-import { ActionButton } from '../parts/act-button.tsx';
-import { More, QueryResult } from '../parts/answered.tsx';
+import { runAction } from '../actions.ts';
+import { ActionButton } from '../parts/action-button.tsx';
+import { More, QueryResult } from '../parts/query-result.tsx';
 import { State } from '../parts/state.tsx';
 import { Prose, Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
-import { buildHref } from '../place.ts';
-import { useQuery } from '../use-answer.ts';
+import { buildHref } from '../router.ts';
+import { useQuery } from '../use-query.ts';
 
 /** A session: the agent's steps and the messages that people sent it. */
 export function Session({ id: sessionKey }: { readonly id: string }) {

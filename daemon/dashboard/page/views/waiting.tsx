@@ -1,13 +1,13 @@
 import type { ApprovalLine, ConversationLine } from '../../../../protocols/api/people.ts';
-import { runAction } from '../acts.ts';
-import { ActionButton } from '../parts/act-button.tsx';
-import { Empty, QueryResult } from '../parts/answered.tsx';
+import { runAction } from '../actions.ts';
+import { ActionButton } from '../parts/action-button.tsx';
 import { DeadLetters } from '../parts/dead-letters.tsx';
 import { readFields } from '../parts/fields.ts';
+import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { Prose, Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
-import { buildHref } from '../place.ts';
-import { useQuery } from '../use-answer.ts';
+import { buildHref } from '../router.ts';
+import { useQuery } from '../use-query.ts';
 
 /** Everything that waits for a person's decision. */
 export function Waiting() {

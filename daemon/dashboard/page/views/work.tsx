@@ -2,15 +2,15 @@ import type { EffectLine } from '../../../../protocols/api/audit.ts';
 import type { SessionLine } from '../../../../protocols/api/people.ts';
 import type { RunLine } from '../../../../protocols/api/run.ts';
 import type { TaskLine } from '../../../../protocols/api/work.ts';
-import { Empty, QueryResult } from '../parts/answered.tsx';
+import { count, formatDollars } from '../parts/format.ts';
 import { Link } from '../parts/link.tsx';
 import { LongList } from '../parts/long-list.tsx';
+import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
-import { count, formatDollars } from '../parts/words.ts';
-import { buildHref, route } from '../place.ts';
-import { useQuery } from '../use-answer.ts';
+import { buildHref, route } from '../router.ts';
+import { useQuery } from '../use-query.ts';
 
 const TABS = { tasks: 'Tasks', sessions: 'Agent sessions', runs: 'Coding agents' } as const;
 

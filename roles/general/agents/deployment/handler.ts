@@ -1,6 +1,6 @@
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import { areChecksFinished } from '../../../policy/forges/forges.ts';
-import { type DevelopedPull, lookupDevelopedPull, toPullCandidate } from '../../../replica/tables/developed.ts';
+import { type DevelopedPull, lookupDevelopedPull, toPullCandidate } from '../../../replica/tables/developed-pulls.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { recordGeneration, withGenerationStatus } from '../../development/generations.ts';
 import { joinBlocks } from '../../markdown/result-comment.ts';
@@ -9,7 +9,7 @@ import type { Analysis } from '../../workflow/analysis.ts';
 import { type AgentHandler, toAgentHandler } from '../../workflow/runner.ts';
 import { isWait } from '../../workflow/waits.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
-import { createPullMonitor } from './keeper.ts';
+import { createPullMonitor } from './pull-monitor.ts';
 
 /**
  * Handler for generals whose output is a release note: pull request events go to the rule-based monitor, everything

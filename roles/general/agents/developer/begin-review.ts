@@ -3,7 +3,7 @@ import { issueTextHash } from '../../../policy/text-hash.ts';
 import type { Forge, ForgeComment, ForgePullRequest } from '../../../ports/forge.ts';
 import { tableKey } from '../../../ports/tables.ts';
 import { canActorApprove } from '../../../replica/queries/permissions.ts';
-import { type DevelopedPull, lookupDevelopedPull } from '../../../replica/tables/developed.ts';
+import { type DevelopedPull, lookupDevelopedPull } from '../../../replica/tables/developed-pulls.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 import type { AgentOptions } from '../../context/agent-parts.ts';
 import { createNoteAnalysis } from '../../workflow/analysis.ts';

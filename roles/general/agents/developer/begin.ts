@@ -5,8 +5,8 @@ import { findGrant } from '../../development/grant.ts';
 import { createNoteAnalysis } from '../../workflow/analysis.ts';
 import type { StepResult, TaskContext } from '../../workflow/workflow.ts';
 import { beginReview, createStateFromPull, type ReviewParts } from './begin-review.ts';
-import { findPriorWork } from './earlier.ts';
 import { loadApprovedComments } from './issue-comments.ts';
+import { findPriorWork } from './prior-work.ts';
 import { createDeveloperState, type DeveloperState } from './state.ts';
 
 /**

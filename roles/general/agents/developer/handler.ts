@@ -1,11 +1,11 @@
 import { MeshError } from '../../../../protocols/errors.ts';
-import { lookupDevelopedPull, toPullCandidate } from '../../../replica/tables/developed.ts';
+import { lookupDevelopedPull, toPullCandidate } from '../../../replica/tables/developed-pulls.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createToolLoop } from '../../loop/tool-loop.ts';
 import { type AgentHandler, toAgentHandler } from '../../workflow/runner.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import { createDeveloperWorkflow } from './developer.ts';
-import { canDevelop, listMissingPrerequisites } from './equipment.ts';
+import { canDevelop, listMissingPrerequisites } from './prerequisites.ts';
 
 /** Event kinds that can complete the pair of label and approval (roles/orchestrator/routing/default-routes.ts). */
 const TRIGGER_KINDS: readonly string[] = ['issue_labeled', 'issue_commented', 'issue_updated'];

@@ -3,7 +3,7 @@ import { effectKey } from '../../../../protocols/effects.ts';
 import type { GenerationState } from '../../../../protocols/records/agent-records.ts';
 import type { EffectService } from '../../../ports/effects.ts';
 import type { BaseFile } from '../../../ports/workspace.ts';
-import { PULL_REQUEST_EFFECT } from '../../../replica/tables/developed.ts';
+import { PULL_REQUEST_EFFECT } from '../../../replica/tables/developed-pulls.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 import { maskSecrets, type Redact } from '../../../text/secrets/redact.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';

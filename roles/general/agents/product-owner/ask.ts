@@ -14,8 +14,8 @@ import { NO_MODEL, toFallbackReason } from '../../rules/offline-rules.ts';
 import { type Analysis, NO_USAGE, runWithTimeout } from '../../workflow/analysis.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import { fitAnalysis, ISSUE_FORM, type IssueAnalysis } from './form.ts';
+import type { IssueSnapshot } from './issue-snapshot.ts';
 import type { StoredConversation } from './machine.ts';
-import type { IssueSnapshot } from './reading.ts';
 import { analyseWithRules } from './rules.ts';
 
 export interface AnalysisResult {

@@ -7,9 +7,9 @@ import type { Signature } from '../../markdown/result-comment.ts';
 import { resolveManifest } from '../../prompts/manifests.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import type { AnalysisResult } from './ask.ts';
+import { formatQuestionsComment, formatReadyComment } from './comments.ts';
+import type { IssueSnapshot } from './issue-snapshot.ts';
 import type { IssueVerdict, StoredConversation } from './machine.ts';
-import type { IssueSnapshot } from './reading.ts';
-import { formatQuestionsComment, formatReadyComment } from './words.ts';
 
 export interface IssueOutcome {
   readonly context: TaskContext;

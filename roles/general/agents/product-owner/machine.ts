@@ -1,7 +1,7 @@
 import type { ConversationState } from '../../../../protocols/records/agent-records.ts';
 import { READY_LABEL, UNCLEAR_LABEL } from '../../../policy/development.ts';
 import type { IssueAnalysis } from './form.ts';
-import type { IssueSnapshot } from './reading.ts';
+import type { IssueSnapshot } from './issue-snapshot.ts';
 
 /** The stored state of the conversation about an issue. */
 export interface StoredConversation {

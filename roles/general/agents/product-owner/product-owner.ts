@@ -13,11 +13,11 @@ import { type Analysis, createNoteAnalysis } from '../../workflow/analysis.ts';
 import { isWait } from '../../workflow/waits.ts';
 import type { AuditedAction, StepResult, TaskContext, Workflow } from '../../workflow/workflow.ts';
 import { type AnalysisResult, analyseIssue } from './ask.ts';
+import { buildConversationRecord, type ConversationUpdate, loadStoredConversation } from './conversation-store.ts';
 import { isReportedReady, planIssueEffects } from './effects.ts';
 import { IssueAnalysisSchema } from './form.ts';
+import { type IssueSnapshot, readIssue } from './issue-snapshot.ts';
 import { type ConversationPlan, decideVerdict, planTransition, type StoredConversation } from './machine.ts';
-import { buildConversationRecord, type ConversationUpdate, loadStoredConversation } from './memory.ts';
-import { type IssueSnapshot, readIssue } from './reading.ts';
 
 const StoredConversationSchema = z.object({
   status: z.enum(CONVERSATION_STATES),

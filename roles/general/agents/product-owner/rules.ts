@@ -1,5 +1,5 @@
 import type { IssueAnalysis } from './form.ts';
-import type { IssueSnapshot } from './reading.ts';
+import type { IssueSnapshot } from './issue-snapshot.ts';
 
 /** A gap in an issue. The wording of questions is fixed, because questions already asked are recognised by it. */
 interface GapRule {

@@ -18,7 +18,7 @@ import { formatIncompleteNotice } from '../../markdown/incomplete.ts';
 import { renderCode, renderInline } from '../../markdown/outgoing.ts';
 import { selectReviewsForHead } from '../../review/gaps.ts';
 import { filterReviewTasks } from '../../review/history.ts';
-import { loadPullRecords } from '../../review/recorded.ts';
+import { loadPullRecords } from '../../review/pull-records.ts';
 import type { Review } from '../../review/remarks.ts';
 import { createNoteAnalysis } from '../../workflow/analysis.ts';
 import { type AgentHandler, toAgentHandler } from '../../workflow/runner.ts';

@@ -1,4 +1,4 @@
-import { isAtLeast } from '../../../../protocols/event-words.ts';
+import { isAtLeast } from '../../../../protocols/event-constants.ts';
 import type { ForgePullRequest } from '../../../ports/forge.ts';
 import type { StepContext } from '../../context/step-context.ts';
 import { toIssueRef } from '../../context/tool-context.ts';
@@ -21,7 +21,7 @@ export async function buildReleaseOutputs(analysis: Analysis, step: StepContext)
   const { event } = step.task;
   const { deployment, check, pullRequest } = event.data;
   if (deployment !== undefined) return buildDeploymentOutputs(deployment, analysis, step);
-  // The summary of the pull request reports failed checks (roles/general/agents/deployment/keeper.ts).
+  // The summary of the pull request reports failed checks (roles/general/agents/deployment/pull-monitor.ts).
   if (check !== undefined) return [];
   if (pullRequest?.merged === true) return buildMergeOutputs(analysis, step);
   const { repository, number, since } = step.toolContext;

@@ -3,7 +3,7 @@ import { isWorse } from '../signal.ts';
 import { type ChangeUnderReview, type Fact, type FactRule, NewLines } from './change.ts';
 import { findCodeFacts } from './code.ts';
 import { findDependencyFacts, findLockFiles } from './dependencies.ts';
-import { findLeftoverFacts } from './left-behind.ts';
+import { findLeftoverFacts } from './leftovers.ts';
 import { findMigrationFacts } from './migrations.ts';
 import { findSecretFacts } from './secrets.ts';
 import { findUnpinnedFacts } from './unpinned.ts';

@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { runCli } from '../../../../daemon/cli/cli.ts';
-import { diffOutput } from '../../../../daemon/cli/commands/view-verb.ts';
+import { diffOutput } from '../../../../daemon/cli/commands/view-handler.ts';
 import { toExitCode } from '../../../../daemon/cli/exit-codes.ts';
 import { fakeTerminal } from './fake-terminal.ts';
 import { APPROVALS, SESSION, SESSIONS } from './fixture-people.ts';

@@ -10,8 +10,8 @@ import { approvalRendering, approvalsRendering } from '../../../../daemon/cli/vi
 import { auditRendering } from '../../../../daemon/cli/views/audit.ts';
 import { backupRendering, restoreRendering } from '../../../../daemon/cli/views/backup.ts';
 import { checkRendering } from '../../../../daemon/cli/views/check.ts';
-import { configValidationRendering } from '../../../../daemon/cli/views/checked.ts';
 import { configRendering, keyRendering } from '../../../../daemon/cli/views/config.ts';
+import { configValidationRendering } from '../../../../daemon/cli/views/config-validation.ts';
 import {
   changeRendering,
   deadLetterRendering,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatKind } from '../../../../daemon/dashboard/page/parts/words.ts';
+import { formatKind } from '../../../../daemon/dashboard/page/parts/format.ts';
 import { toDisplayState } from '../../../../protocols/incomplete.ts';
 
 test('dashboard / labels / kinds of event have the names that people know from GitHub', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it, test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import { Secret } from '../../../../daemon/config/secret.ts';
-import { fetchModelIds } from '../../../../daemon/model/try-provider.ts';
+import { fetchModelIds } from '../../../../daemon/model/fetch-models.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { type Answer, AnswerSchema } from '../../../../protocols/result.ts';
 import type { Message, Model, OutputFormat } from '../../../../roles/ports/model.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkJob } from '../../../../daemon/kube/job-invariants.ts';
 import { buildContentManifests, buildJobManifest } from '../../../../daemon/kube/job-manifest.ts';
-import { ProxyRouter } from '../../../../daemon/network/route.ts';
+import { ProxyRouter } from '../../../../daemon/network/proxy-router.ts';
 import { type Environment, readNetwork } from '../../../../daemon/network/settings.ts';
 import { withNetwork } from '../../../../daemon/node/runs/job-network.ts';
 import type { JobSpec } from '../../../../roles/ports/jobs.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { mergeSmallChunks, splitIntoBlocks } from '../../../../daemon/retrieval/code-chunk.ts';
 import { classifyFile, findExclusionByName, findExclusionByText } from '../../../../daemon/retrieval/file-kinds.ts';
 import { fuseRankings } from '../../../../daemon/retrieval/fuse.ts';
-import { mergeSmallChunks, splitIntoBlocks } from '../../../../daemon/retrieval/pieces.ts';
 import { chooseSnippets } from '../../../../daemon/retrieval/snippets.ts';
 import { stem } from '../../../../daemon/retrieval/stem.ts';
 import { withoutStopWords } from '../../../../daemon/retrieval/stop-words.ts';
-import { extractTerms } from '../../../../daemon/retrieval/words.ts';
+import { extractTerms } from '../../../../daemon/retrieval/terms.ts';
 
 describe('words', () => {
   const CASES: readonly (readonly [string, readonly string[]])[] = [

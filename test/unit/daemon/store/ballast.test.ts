@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { Ballast } from '../../../../daemon/store/ballast.ts';
-import { createDiskGauge } from '../../../../daemon/store/room.ts';
+import { createDiskGauge } from '../../../../daemon/store/disk-gauge.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 
 const LATER = Date.now() + 3_600_000;

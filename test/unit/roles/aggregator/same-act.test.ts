@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import { Aggregator } from '../../../../roles/aggregator/aggregator.ts';
 import { readDelivery } from '../../../../roles/aggregator/delivery.ts';
-import { encodeDelivery } from '../../../../roles/aggregator/written-delivery.ts';
+import { encodeDelivery } from '../../../../roles/aggregator/prepare-delivery.ts';
 import type { Delivery } from '../../../../roles/ports/ingest.ts';
 import { MemoryJournal } from '../../../fakes/journal.ts';
 import { keeperOf } from '../../../fakes/memory-blobs.ts';

@@ -4,7 +4,7 @@ import { effectKey } from '../../../../protocols/effects.ts';
 import { buildSlotId } from '../../../../protocols/ids.ts';
 import type { UsageRecord } from '../../../../protocols/records/agent-records.ts';
 import { loadUsageView } from '../../../../roles/operator/usage-view.ts';
-import { PULL_REQUEST_EFFECT } from '../../../../roles/replica/tables/developed.ts';
+import { PULL_REQUEST_EFFECT } from '../../../../roles/replica/tables/developed-pulls.ts';
 import { Draft } from '../../../../roles/replica/tables/draft.ts';
 import { cutUsage } from '../../../../roles/replica/tables/usage.ts';
 import { codeGenerationRecord, usageRecord } from '../../../fakes/agent-records.ts';

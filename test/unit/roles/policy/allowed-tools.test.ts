@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Trust } from '../../../../protocols/event.ts';
-import { TRUST_LEVELS } from '../../../../protocols/event-words.ts';
+import { TRUST_LEVELS } from '../../../../protocols/event-constants.ts';
 import { OUTPUT_KINDS, type OutputKind, TOOL_NAMES } from '../../../../protocols/manifest.ts';
 import { allowedOutput, allowedTools, TOOL_ACCESS } from '../../../../roles/policy/allowed-tools.ts';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { TestCounts } from './closing-lines.ts';
+import type { TestCounts } from './runner-summaries.ts';
 
 /** https://pkg.go.dev/cmd/test2json#hdr-Output_Format */
 const EventSchema = z.object({

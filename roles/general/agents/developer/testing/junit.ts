@@ -1,4 +1,4 @@
-import type { TestCounts } from './closing-lines.ts';
+import type { TestCounts } from './runner-summaries.ts';
 
 const ATTRIBUTE = /\b(tests|failures|errors|skipped|disabled)="(\d{1,9})"/g;
 /** Longer opening tags of a suite are truncated; they contain folder and host names. */

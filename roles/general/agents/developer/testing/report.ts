@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import type { SandboxResult } from '../../../../ports/workspace.ts';
 import { maskSecrets, type Redact } from '../../../../text/secrets/redact.ts';
-import { parseTestCounts, type TestCounts, type TestTotals } from './closing-lines.ts';
 import { parseGoOutput } from './go-events.ts';
 import { parseJunitCounts } from './junit.ts';
 import { findMissingDependency } from './missing.ts';
+import { parseTestCounts, type TestCounts, type TestTotals } from './runner-summaries.ts';
 
 const count = z.int().nonnegative();
 

@@ -8,7 +8,7 @@ import {
   listAncestors,
   type RepositoryFacts,
 } from './facts.ts';
-import { parseManifestFields } from './fields-of-json.ts';
+import { parseManifestFields } from './manifest-fields.ts';
 import { detectPythonSuites } from './python-suites.ts';
 import { type TestSuite, withCountOptions } from './suite.ts';
 

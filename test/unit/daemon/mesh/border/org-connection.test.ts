@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LIMITS } from '../../../../../daemon/mesh/border/limits.ts';
 import { OrgConnection } from '../../../../../daemon/mesh/border/org-connection.ts';
-import { type BorderRequestHandler, OrgLimiter } from '../../../../../daemon/mesh/border/org-share.ts';
+import { type BorderRequestHandler, OrgLimiter } from '../../../../../daemon/mesh/border/org-limiter.ts';
 import { BORDER_LIMITS, type BorderReply } from '../../../../../protocols/border.ts';
 import type { SignedRevocations } from '../../../../../protocols/credential.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeRecord } from '../../../../../protocols/records/record.ts';
 import { readDelivery } from '../../../../../roles/aggregator/delivery.ts';
-import { encodeDelivery } from '../../../../../roles/aggregator/written-delivery.ts';
+import { encodeDelivery } from '../../../../../roles/aggregator/prepare-delivery.ts';
 import { bearerRequest, type GivenAlert, notification } from '../../../../support/alerts.ts';
 import { OPTIONS, RECEIVED_AT } from '../../../../support/deliveries.ts';
 

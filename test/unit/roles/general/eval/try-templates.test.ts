@@ -5,7 +5,7 @@ import { askModel } from '../../../../../roles/general/agents/developer/ask.ts';
 import { inferConventions } from '../../../../../roles/general/agents/developer/conventions.ts';
 import { createDeveloperState } from '../../../../../roles/general/agents/developer/state.ts';
 import { analyseIssue } from '../../../../../roles/general/agents/product-owner/ask.ts';
-import { readIssue } from '../../../../../roles/general/agents/product-owner/reading.ts';
+import { readIssue } from '../../../../../roles/general/agents/product-owner/issue-snapshot.ts';
 import { WORKFLOW_VARIABLES } from '../../../../../roles/general/eval/try-templates.ts';
 import { cardOf } from '../../../../fakes/cards.ts';
 import { issueEvent } from '../../../../fakes/events.ts';

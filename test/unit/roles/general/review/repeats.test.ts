@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Finding } from '../../../../../protocols/result.ts';
-import type { EarlierRemark } from '../../../../../roles/general/review/earlier.ts';
+import type { EarlierRemark } from '../../../../../roles/general/review/earlier-remarks.ts';
 import { findRepeats } from '../../../../../roles/general/review/repeats.ts';
 import { FAULT, HEADS } from '../../../../fakes/reviews.ts';
 

@@ -8,7 +8,7 @@ import type { RunRequestedRecord } from '../../../../../protocols/records/run-re
 import type { RunSource } from '../../../../../protocols/run.ts';
 import { computeEventTextHash } from '../../../../../roles/policy/development.ts';
 import type { Forge, ForgePullRequest } from '../../../../../roles/ports/forge.ts';
-import { PULL_REQUEST_EFFECT } from '../../../../../roles/replica/tables/developed.ts';
+import { PULL_REQUEST_EFFECT } from '../../../../../roles/replica/tables/developed-pulls.ts';
 import { approvalRecord, codeGenerationRecord } from '../../../../fakes/agent-records.ts';
 import { cardOf } from '../../../../fakes/cards.ts';
 import { OutsideWorld } from '../../../../fakes/effect-world.ts';

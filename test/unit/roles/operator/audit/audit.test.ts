@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { listAuditLines } from '../../../../../roles/operator/audit/audit.ts';
-import { recordOperatorAction } from '../../../../../roles/operator/people/acts.ts';
+import { recordOperatorAction } from '../../../../../roles/operator/people/operator-actions.ts';
 import { actionRecord } from '../../../../fakes/agent-records.ts';
 import { AT, eventId, eventRecord } from '../../../../fakes/records.ts';
 import { startedNode } from '../../../../fakes/replica-node.ts';

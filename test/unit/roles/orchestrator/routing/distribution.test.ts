@@ -10,8 +10,8 @@ import {
   restoreDemands,
   reviseDistribution,
 } from '../../../../../roles/orchestrator/routing/distribution.ts';
+import type { MeshView } from '../../../../../roles/orchestrator/routing/mesh-view.ts';
 import type { Offering } from '../../../../../roles/orchestrator/routing/offering.ts';
-import type { MeshView } from '../../../../../roles/orchestrator/routing/outlook.ts';
 import { mergeRoutes, routeEvent } from '../../../../../roles/orchestrator/routing/routes.ts';
 import { eventOf, offeringOf } from '../samples.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { test } from 'node:test';
 import { decideAccept, decideShare } from '../../../../../roles/policy/orgs/decide.ts';
-import { buildPolicy, OrgsFileSchema } from '../../../../../roles/policy/orgs/form.ts';
+import { buildPolicy, OrgsFileSchema } from '../../../../../roles/policy/orgs/schema.ts';
 import { seeded } from '../../../../fakes/manual-runtime.ts';
 import { naiveAccept, naiveShare, type RawRule } from './naive-policy.ts';
 import { KEY, policyWith } from './policies.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { acceptOffer, decideAccept, decideShare, shareEvent } from '../../../../../roles/policy/orgs/decide.ts';
-import { NO_POLICY } from '../../../../../roles/policy/orgs/form.ts';
 import type { ShareQuestion } from '../../../../../roles/policy/orgs/questions.ts';
+import { NO_POLICY } from '../../../../../roles/policy/orgs/schema.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { meshEvent, pullRequestEvent } from '../../../../fakes/events.ts';
 import { policyWith } from './policies.ts';

@@ -1,6 +1,6 @@
 import { formatProblem } from '../../../../../protocols/settings/problem.ts';
-import type { Policy } from '../../../../../roles/policy/orgs/form.ts';
 import { readPolicy } from '../../../../../roles/policy/orgs/read-policy.ts';
+import type { Policy } from '../../../../../roles/policy/orgs/schema.ts';
 
 /** Root keys that no org has. */
 export const KEY = 'A'.repeat(43);

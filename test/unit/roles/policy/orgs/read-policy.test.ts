@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { formatProblem } from '../../../../../protocols/settings/problem.ts';
 import { decideShare } from '../../../../../roles/policy/orgs/decide.ts';
-import type { Policy } from '../../../../../roles/policy/orgs/form.ts';
 import { readPolicy } from '../../../../../roles/policy/orgs/read-policy.ts';
+import type { Policy } from '../../../../../roles/policy/orgs/schema.ts';
 import { globexWith, KEY, OTHER_KEY, policyWith, problemsIn } from './policies.ts';
 
 interface Case {

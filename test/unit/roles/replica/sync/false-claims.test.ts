@@ -7,10 +7,10 @@ import { emptyTip, extendTip, signHead } from '../../../../../roles/replica/log/
 import { FloorWait } from '../../../../../roles/replica/sync/floor-wait.ts';
 import { encodeCaughtUp } from '../../../../../roles/replica/sync/frames.ts';
 import { HeadsGossip } from '../../../../../roles/replica/sync/heads-gossip.ts';
-import { LinkManager } from '../../../../../roles/replica/sync/link-keeper.ts';
+import { LinkManager } from '../../../../../roles/replica/sync/link-manager.ts';
 import { PeerProgress } from '../../../../../roles/replica/sync/peer-progress.ts';
 import { LogReceiver } from '../../../../../roles/replica/sync/receiver.ts';
-import { listRecordRefs } from '../../../../../roles/replica/tables/places.ts';
+import { listRecordRefs } from '../../../../../roles/replica/tables/record-positions.ts';
 import { batchOf, LOG, ORIGIN } from '../../../../fakes/batches.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import { FakeNetwork } from '../../../../fakes/fake-mesh.ts';

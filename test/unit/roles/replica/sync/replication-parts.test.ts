@@ -5,7 +5,7 @@ import type { Heads } from '../../../../../protocols/wire/log-sync.ts';
 import { CatchUpTurn } from '../../../../../roles/replica/sync/catch-up-turn.ts';
 import { chooseLinks } from '../../../../../roles/replica/sync/choose-links.ts';
 import { gossipIntervalMs, HeadsGossip } from '../../../../../roles/replica/sync/heads-gossip.ts';
-import { reconnectDelayMs } from '../../../../../roles/replica/sync/link-keeper.ts';
+import { reconnectDelayMs } from '../../../../../roles/replica/sync/link-manager.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import { FakeNetwork } from '../../../../fakes/fake-mesh.ts';
 import { manualRuntime } from '../../../../fakes/manual-runtime.ts';

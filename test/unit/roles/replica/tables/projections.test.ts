@@ -8,8 +8,8 @@ import { newestFirst, PROJECTION_TABLES, type TableName, tableKey } from '../../
 import { loadDecidedEvents } from '../../../../../roles/replica/queries/subject-events.ts';
 import { isPendingDeadLetter } from '../../../../../roles/replica/tables/ends.ts';
 import { COUNTERS, macId } from '../../../../../roles/replica/tables/events.ts';
-import { listRecordPositions } from '../../../../../roles/replica/tables/places.ts';
 import { PROJECTIONS } from '../../../../../roles/replica/tables/projections.ts';
+import { listRecordPositions } from '../../../../../roles/replica/tables/record-positions.ts';
 import { getRow, ROWS, rangeRows } from '../../../../../roles/replica/tables/rows.ts';
 import {
   actionRecord,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatRemovals, type RemovalCounts } from '../../../../../roles/text/markdown/removed.ts';
+import { formatRemovals, type RemovalCounts } from '../../../../../roles/text/markdown/removals.ts';
 import { cleanJson, cleanMarkdown, cleanPlain } from '../../../../../roles/text/markdown/untrusted.ts';
 import { countSteps } from '../../../../support/count-steps.ts';
 

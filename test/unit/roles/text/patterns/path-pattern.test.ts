@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import ignore from 'ignore';
-import { isPathSelected } from '../../../../../roles/text/patterns/chosen.ts';
 import { matchesPath } from '../../../../../roles/text/patterns/path-pattern.ts';
+import { isPathSelected } from '../../../../../roles/text/patterns/selection.ts';
 import { seeded } from '../../../../fakes/manual-runtime.ts';
 
 const CASES: readonly (readonly [pattern: string, path: string, matches: boolean])[] = [

@@ -6,7 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { Decrypter, generateIdentity, identityToRecipient } from 'age-encryption';
 import { runCli } from '../../../../../../daemon/cli/cli.ts';
-import { defaultNodePaths } from '../../../../../../daemon/config/places.ts';
+import { defaultNodePaths } from '../../../../../../daemon/config/node-paths.ts';
 import { readNodeFiles } from '../../../../../../daemon/node/node-files.ts';
 import type { BackupFile } from '../../../../../../protocols/backup.ts';
 import { loadUsageView } from '../../../../../../roles/operator/usage-view.ts';

@@ -8,7 +8,7 @@ import {
 import {
   formatQuestionsComment,
   formatReadyComment,
-} from '../../../../../../roles/general/agents/product-owner/words.ts';
+} from '../../../../../../roles/general/agents/product-owner/comments.ts';
 import type { ForgeComment } from '../../../../../../roles/ports/forge.ts';
 
 const TEXT = 'ab'.repeat(32);

@@ -1,0 +1,190 @@
+import type { TaskView } from '../../../../protocols/api/operator.ts';
+import { formatCause, formatUnreadFiles, toDisplayState } from '../../../../protocols/incomplete.ts';
+import type { Finding, Result } from '../../../../protocols/result.ts';
+import { runAction } from '../actions.ts';
+import { ActionButton } from '../parts/action-button.tsx';
+import { Effects } from '../parts/effects.tsx';
+import { Fix } from '../parts/fix.tsx';
+import { count, formatElapsed } from '../parts/format.ts';
+import { State } from '../parts/state.tsx';
+import { Table } from '../parts/table.tsx';
+import { Prose, Text } from '../parts/text.tsx';
+import { Ago } from '../parts/time.tsx';
+import { buildHref } from '../router.ts';
+
+interface EventTaskProps {
+  readonly eventId: string;
+  readonly task: TaskView;
+  /** Peer id → name. */
+  readonly names: Readonly<Record<string, string>>;
+}
+
+/** One task of an event: its candidates, who accepted it, and its outcome. */
+export function EventTask({ eventId, task, names }: EventTaskProps) {
+  const { slot, state, rule, attempts, run, effects, result, dead, fix, waitsFor, awaits } = task;
+  const nodeName = (peer: string) => names[peer] ?? `…${peer.slice(-8)}`;
+  return (
+    <section class="card">
+      <h3>
+        {slot} <State is={toDisplayState(state, task.result?.incomplete?.state)} />
+      </h3>
+      {rule && (
+        <p class="quiet">
+          Rule: <Text>{rule}</Text>
+        </p>
+      )}
+      <ul class="plain">
+        {task.acceptedBy && attempts.length === 0 && <li>Accepted by {nodeName(task.acceptedBy)}</li>}
+        {attempts.map(({ number, by, startedAt, error }) => (
+          <li key={number}>
+            Attempt {number} on {nodeName(by)}, <Ago at={startedAt} />
+            {error && (
+              <>
+                {': '}
+                <Text>{error}</Text>
+              </>
+            )}
+          </li>
+        ))}
+        {run && (
+          <li>
+            Coding agent <a href={buildHref('runs', run.run)}>{run.run}</a> <State is={run.phase} />
+          </li>
+        )}
+        {waitsFor && <li>Waiting for {waitsFor.service ?? 'its general to recover'}</li>}
+        {awaits && (
+          <li>
+            Waiting for approval: <a href={buildHref('waiting')}>review it</a>
+          </li>
+        )}
+        {dead && (
+          <li>
+            Dead letter: <Text>{dead}</Text>
+          </li>
+        )}
+        {fix && (
+          <li>
+            <Fix>{fix}</Fix>
+          </li>
+        )}
+      </ul>
+      {result && <TaskResult result={result} />}
+      {effects && <Effects effects={effects} />}
+      <details>
+        <summary>Node selection: {count(task.candidates.length, 'candidate')}</summary>
+        <Table>
+          <thead>
+            <tr>
+              <th>Node</th>
+              <th>Cluster</th>
+              <th>Rank</th>
+              <th>Reason</th>
+            </tr>
+          </thead>
+          <tbody>
+            {task.candidates.map(({ peer, cluster, rank, reason }) => (
+              <tr key={peer}>
+                <td>{nodeName(peer)}</td>
+                <td>{cluster}</td>
+                <td>{rank === undefined ? 'skipped' : rank + 1}</td>
+                <td>{reason}</td>
+              </tr>
+            ))}
+          </tbody>
+        </Table>
+      </details>
+      <TaskActions eventId={eventId} task={task} />
+    </section>
+  );
+}
+
+function TaskResult({ result }: { readonly result: Result }) {
+  const { answer, engine, model, agent, durationMs, degraded, lentBy, incomplete } = result;
+  const engineName = agent ?? model ?? (engine === 'model' ? 'a model' : 'offline rules');
+  return (
+    <div class="answer">
+      {incomplete && (
+        <p>
+          <strong>Incomplete</strong>, because {formatCause(incomplete)}.{' '}
+          {formatUnreadFiles(incomplete) !== '' && <Text>{`Not fully read: ${formatUnreadFiles(incomplete)}.`}</Text>}
+        </p>
+      )}
+      <Prose>{answer.summary}</Prose>
+      {answer.findings.length > 0 && (
+        <ul class="findings">
+          {answer.findings.map((finding) => (
+            <FindingLine key={`${finding.title}${finding.where}${finding.line}`} finding={finding} />
+          ))}
+        </ul>
+      )}
+      {answer.recommendations.map((text) => (
+        <Prose key={text}>{`→ ${text}`}</Prose>
+      ))}
+      <p class="quiet">
+        Answered by {engineName}
+        {lentBy && ` at ${lentBy.org}`} in {formatElapsed(durationMs)}
+        {degraded && ` (${degraded})`}
+      </p>
+    </div>
+  );
+}
+
+function FindingLine({ finding: { severity, title, detail, where, line } }: { readonly finding: Finding }) {
+  return (
+    <li>
+      <strong>
+        {severity}: <Text>{title}</Text>
+      </strong>
+      {where && (
+        <code>
+          <Text>{line === undefined ? where : `${where}:${line}`}</Text>
+        </code>
+      )}
+      <Prose>{detail}</Prose>
+    </li>
+  );
+}
+
+const FINAL_STATES: ReadonlySet<string> = new Set(['done', 'superseded', 'dead']);
+
+function TaskActions({ eventId, task: { slot, state } }: Pick<EventTaskProps, 'eventId' | 'task'>) {
+  const target = { id: eventId, slot };
+  if (state === 'dead') {
+    return (
+      <div class="acts">
+        <ActionButton isMain run={() => runAction('retry', target, `Retrying ${slot}.`)}>
+          Retry
+        </ActionButton>
+        <ActionButton
+          confirm="Removes the task from the dead-letter queue. It stays in the log."
+          run={() => runAction('drop', target, `Dropped ${slot}.`)}
+        >
+          Drop
+        </ActionButton>
+      </div>
+    );
+  }
+  if (FINAL_STATES.has(state)) return null;
+  const order = (command: 'pause' | 'resume' | 'cancel', successText: string) => () =>
+    runAction('orderSession', { ...target, order: command }, `${slot} ${successText}.`);
+  return (
+    <div class="acts">
+      <ActionButton
+        asks="Message to the agent"
+        run={(text) =>
+          runAction('orderSession', { ...target, order: 'steer', text }, `${slot} reads it at its next turn.`)
+        }
+      >
+        Steer
+      </ActionButton>
+      <ActionButton run={order('pause', 'pauses after its current step')}>Pause</ActionButton>
+      <ActionButton run={order('resume', 'continues')}>Resume</ActionButton>
+      <ActionButton
+        confirm="A cancelled task cannot be resumed. What it has already published is kept."
+        run={order('cancel', 'is cancelled')}
+      >
+        Cancel
+      </ActionButton>
+    </div>
+  );
+}

@@ -1,0 +1,150 @@
+import type { ComponentChildren } from 'preact';
+import type { ExplainView } from '../../../../protocols/api/operator.ts';
+import { explainNoGeneral, formatTrust } from '../../../../protocols/explain-text.ts';
+import { combineIncompleteStates, toDisplayState } from '../../../../protocols/incomplete.ts';
+import { runAction } from '../actions.ts';
+import { ActionButton } from '../parts/action-button.tsx';
+import { Effects } from '../parts/effects.tsx';
+import { Facts } from '../parts/facts.tsx';
+import { count, formatElapsed, formatKind } from '../parts/format.ts';
+import { QueryResult } from '../parts/query-result.tsx';
+import { State } from '../parts/state.tsx';
+import { Text } from '../parts/text.tsx';
+import { Ago } from '../parts/time.tsx';
+import { buildHref, navigate } from '../router.ts';
+import { useQuery } from '../use-query.ts';
+import { EventTask } from './event-task.tsx';
+
+/** One event: where it was routed, why, and its outcome. */
+export function EventPage({ id }: { readonly id: string }) {
+  const query = useQuery(
+    'explain',
+    { id },
+    {
+      changes: (message) =>
+        message.type === 'event'
+          ? message.event.eventId === id
+          : message.type === 'changed' && message.lists.some((list) => WATCHED_LISTS.has(list)),
+    },
+  );
+  return <QueryResult asked={query}>{(story) => <EventDetails story={story} />}</QueryResult>;
+}
+
+/** A change to any of these lists affects this view. */
+const WATCHED_LISTS: ReadonlySet<string> = new Set(['tasks', 'runs', 'effects']);
+
+function EventDetails({ story }: { readonly story: ExplainView }) {
+  const { eventId, title, subject, repository, receivedAt, receivedBy, names = {} } = story;
+  const results = story.tasks.flatMap(({ result }) => result ?? []);
+  const state = toDisplayState(story.settled?.outcome ?? 'open', combineIncompleteStates(results));
+  return (
+    <article>
+      <p class="quiet">
+        <a href={buildHref('events')}>Events</a> / <code>{eventId}</code>
+      </p>
+      <h1>
+        <Text>{title || subject}</Text> <State is={state} />
+      </h1>
+      <Facts
+        rows={[
+          ['What', <EventKind key="what" story={story} />],
+          ['About', <EventSubject key="about" subject={subject} repository={repository} />],
+          [
+            'Received',
+            <span key="received">
+              <Ago at={receivedAt} /> by {names[receivedBy] ?? receivedBy}
+            </span>,
+          ],
+          ...buildDecisionRows(story),
+          ['Settled', story.settled && `${formatElapsed(story.settled.at - receivedAt)} after arrival`],
+        ]}
+      />
+      <div class="acts">
+        <ActionButton
+          confirm="Creates a new event with the same content. What was published for the original is kept."
+          run={async () => {
+            const replayed = await runAction('replay', { id: eventId }, 'Replayed as a new event.');
+            if (replayed?.eventId !== undefined) navigate(buildHref('events', replayed.eventId));
+          }}
+        >
+          Replay
+        </ActionButton>
+      </div>
+      <h2>{count(story.tasks.length, 'task')}</h2>
+      {story.tasks.map((task) => (
+        <EventTask key={task.slot} eventId={eventId} task={task} names={names} />
+      ))}
+      {story.waiting.map(({ general, cluster, reason }) => (
+        <section class="card" key={`${general}@${cluster}`}>
+          <h3>
+            {general}
+            {cluster && `@${cluster}`} <State is="waiting" />
+          </h3>
+          <p>
+            <Text>{reason}</Text>
+          </p>
+        </section>
+      ))}
+      {story.effects && (
+        <section class="card">
+          <h3>Published for all tasks</h3>
+          <Effects effects={story.effects} />
+        </section>
+      )}
+    </article>
+  );
+}
+
+function EventKind({ story: { kind, type, actor, trust } }: { readonly story: ExplainView }) {
+  return (
+    <>
+      {formatKind(kind)} <span class="quiet">({type})</span>
+      {actor && (
+        <>
+          {' by '}
+          <Text>{actor}</Text>
+        </>
+      )}
+      {trust && `, ${formatTrust({ type, trust })}`}
+    </>
+  );
+}
+
+function EventSubject({ subject, repository }: Pick<ExplainView, 'subject' | 'repository'>) {
+  return (
+    <>
+      <Text>{subject}</Text>{' '}
+      {repository && <a href={buildHref('events', '', { repository })}>all events of this repository</a>}
+    </>
+  );
+}
+
+/** Who decided, when, and by which rule. */
+function buildDecisionRows(view: ExplainView): readonly (readonly [string, ComponentChildren])[] {
+  const {
+    distributedAt,
+    distributedBy = '',
+    rule,
+    strategy,
+    priority,
+    names = {},
+    owner = '',
+    reviewedFor = [],
+  } = view;
+  if (distributedAt === undefined) return [['Decided', owner && `not yet: waiting for ${names[owner] ?? owner}`]];
+  const isUnrouted = view.tasks.length === 0 && view.waiting.length === 0;
+  return [
+    [
+      'Decided',
+      `${formatElapsed(distributedAt - view.receivedAt)} after arrival by ${names[distributedBy] ?? distributedBy}`,
+    ],
+    ['Rule', rule && [rule, strategy, priority && `priority ${priority}`].filter(Boolean).join(' · ')],
+    ['Goes to', isUnrouted && `nobody: ${explainNoGeneral(view)}`],
+    ...reviewedFor.map(({ general, eventId }): [string, ComponentChildren] => [
+      general,
+      <span key={general}>
+        reviews it for <a href={buildHref('events', eventId)}>{eventId}</a>
+      </span>,
+    ]),
+  ];
+}

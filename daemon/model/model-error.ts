@@ -1,0 +1,63 @@
+import { APIConnectionError, APIConnectionTimeoutError, APIError } from 'openai';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
+import { contextOverflowError, keyRefusedError, type TokenCounts } from '../../roles/ports/model-provider.ts';
+import { parseRetryAt } from './retry-at.ts';
+import { isPaymentRequired } from './server-errors.ts';
+import { detectContextOverflow } from './server-quirks.ts';
+
+export interface FailedCall {
+  readonly model: string;
+  /** The API key, which is removed from the message. */
+  readonly key: string | undefined;
+  /** Wall time, milliseconds. */
+  readonly now: number;
+  readonly tokens?: TokenCounts | undefined;
+}
+
+/**
+ * Converts the error of a failed call: `model-unavailable`, with the time that the provider named, if waiting may help;
+ * otherwise `model-refused`.
+ */
+export function toModelError(error: unknown, { model, key, now, tokens }: FailedCall): MeshError {
+  const problem = formatProblem(error, key);
+  const overflow = error instanceof APIError ? detectContextOverflow(error) : undefined;
+  if (overflow !== undefined) return contextOverflowError({ model, problem, ...overflow }, error);
+  if (key !== undefined && error instanceof APIError && error.status === 401) {
+    return keyRefusedError({ model, problem }, error);
+  }
+  if (isRefusal(error)) return new MeshError('model-refused', { model, problem, ...tokens }, { cause: error });
+  const retryAt = error instanceof APIError ? parseRetryAt(error.headers, now) : undefined;
+  return new MeshError('model-unavailable', { model, problem, ...tokens }, { cause: error, retryAt });
+}
+
+const TRANSIENT_STATUSES: ReadonlySet<number> = new Set([408, 409, 425, 429]);
+
+function isRefusal(error: unknown): boolean {
+  if (!(error instanceof APIError) || error.status === undefined) return false;
+  if (isPaymentRequired(error.error)) return true;
+  return error.status >= 400 && error.status < 500 && !TRANSIENT_STATUSES.has(error.status);
+}
+
+const MAX_PROBLEM_CHARS = 300;
+
+function formatProblem(error: unknown, key: string | undefined): string {
+  const description = describeError(error).replaceAll(/\s+/g, ' ').trim();
+  const redacted = key === undefined || key === '' ? description : description.replaceAll(key, '***');
+  return redacted.length <= MAX_PROBLEM_CHARS ? redacted : `${redacted.slice(0, MAX_PROBLEM_CHARS)}…`;
+}
+
+function describeError(error: unknown): string {
+  if (error instanceof APIConnectionTimeoutError) return 'no connection in time';
+  if (error instanceof APIConnectionError) return `no connection: ${findRootMessage(error)}`;
+  if (error instanceof APIError && error.status !== undefined) return `it answered ${error.message}`;
+  return `the answer broke off: ${findRootMessage(error)}`;
+}
+
+/**
+ * Returns the innermost message, because fetch names the actual reason (ECONNREFUSED, a closed socket) only in a nested
+ * cause.
+ */
+function findRootMessage(error: unknown): string {
+  if (error instanceof Error && error.cause instanceof Error) return findRootMessage(error.cause);
+  return errorMessage(error);
+}

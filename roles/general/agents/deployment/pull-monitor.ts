@@ -1,0 +1,146 @@
+import { MAX_HOPS } from '../../../../protocols/marker.ts';
+import { canCommentApprove } from '../../../policy/approvers.ts';
+import type { ForgeCheck, ForgePullRequest, ForgeReview, Listing } from '../../../ports/forge.ts';
+import { type DevelopedPull, lookupDevelopedPull } from '../../../replica/tables/developed-pulls.ts';
+import { resolveKnownName } from '../../../replica/tables/repository-names.ts';
+import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
+import { createStepContext, type StepContext } from '../../context/step-context.ts';
+import { toIssueRef } from '../../context/tool-context.ts';
+import { recordGeneration, withGenerationStatus } from '../../development/generations.ts';
+import { fetchPermissions } from '../../development/permissions.ts';
+import { filterServedOutputs, PUBLISHED_ELSEWHERE, performPlan, planApproval } from '../../loop/publish.ts';
+import type { Output } from '../../outputs/output.ts';
+import { minSeverityOf } from '../../review/note.ts';
+import { findReviewExclusion } from '../../settings/review-scope.ts';
+import { type Analysis, createNoteAnalysis } from '../../workflow/analysis.ts';
+import { isWait } from '../../workflow/waits.ts';
+import type { StepResult, Workflow } from '../../workflow/workflow.ts';
+import { type CheckVerdict, combineChecks, isMeshCheck, toCheckFindings } from './check-report.ts';
+import { decideMerge } from './merge.ts';
+
+/**
+ * Handles an open pull request when its checks finish or it is approved, without a model. Failed checks are remarks in
+ * its summary until they pass. A developer's draft is marked ready for review once all checks have passed, and merged
+ * if that is configured.
+ */
+export function createPullMonitor(options: AgentOptions, parts: AgentParts): Workflow<null> {
+  return {
+    begin: () => ({ step: 'look', state: null }),
+    decode: (state) => (state === null ? null : undefined),
+    steps: { look: (_state, context) => inspectPull(createStepContext(context, options, parts)) },
+  };
+}
+
+/** Uses the current state, not that of the event: of several simultaneous events, the last one sees everything. */
+async function inspectPull(step: StepContext): Promise<StepResult<null>> {
+  const { forge, repository, signal } = step.toolContext;
+  const pull = await findOpenPull(step);
+  if (forge === undefined || pull === undefined) return endWith('No open pull request has this head.');
+  const checks = await forge.checks({ repository, sha: pull.head.sha }, signal);
+  const others = { ...checks, items: checks.items.filter((check) => !isMeshCheck(check)) };
+  if (others.items.some(({ status }) => status !== 'completed'))
+    return endWith(`Checks of #${pull.number} are still running.`);
+  const verdict = combineChecks(others.items);
+  const developed = lookupDevelopedPull(pull, step.parts.tables);
+  if (developed !== undefined) await recordCheckVerdict(developed, verdict, step);
+  const outputs = [
+    ...(developed !== undefined && pull.draft && verdict === 'passed' && !checks.cut ? [toReadyOutput(pull)] : []),
+    ...(developed === undefined ? [] : await planMerge(pull, checks, step)),
+  ];
+  const analysis = await analyzeChecks(pull, others.items, step);
+  const reviewOutputs = planApproval(
+    analysis,
+    { ...step, toolContext: { ...step.toolContext, number: pull.number } },
+    analysis.review,
+  );
+  const actions = await performPlan([...reviewOutputs, ...filterServedOutputs(outputs, step)], step);
+  if (isWait(actions)) return actions;
+  const { review: _, ...withoutReview } = analysis;
+  return { end: actions.some(({ name }) => name === PUBLISHED_ELSEWHERE) ? withoutReview : analysis, actions };
+}
+
+/**
+ * Builds the analysis for the one node that writes to the pull request. Reports no failures if the repository excludes
+ * it from reviews.
+ */
+async function analyzeChecks(
+  pull: ForgePullRequest,
+  checks: readonly ForgeCheck[],
+  step: StepContext,
+): Promise<Analysis> {
+  const { task, toolContext, manifest, parts } = step;
+  const verdict = combineChecks(checks);
+  const { answer, ...rest } = createNoteAnalysis(`Checks of #${pull.number}: ${verdict}.`);
+  const analysis = { ...rest, answer: { ...answer, findings: toCheckFindings(checks, toolContext.redact) } };
+  if (verdict === 'none' || task.event.hops + 1 > MAX_HOPS) return analysis;
+  if (verdict === 'failed' && (await isExcludedFromReview(pull, step))) return analysis;
+  const subject = `${resolveKnownName(pull.repository, parts.tables)}#${pull.number}`;
+  const note = { title: manifest.title, head: pull.head.sha, least: minSeverityOf(step), onLines: false } as const;
+  const isOtherSubject = subject !== task.event.subject;
+  return { ...analysis, review: { ...note, ofChecks: true, ...(isOtherSubject && { subject }) } };
+}
+
+async function isExcludedFromReview(pull: ForgePullRequest, { toolContext, parts }: StepContext): Promise<boolean> {
+  const { settings } = (await parts.settings?.(toolContext)) ?? {};
+  return (
+    settings !== undefined && findReviewExclusion(settings.reviews, { ...pull, base: pull.base.ref }) !== undefined
+  );
+}
+
+function endWith(summary: string): StepResult<null> {
+  return { end: createNoteAnalysis(summary) };
+}
+
+/** Returns the pull request of the event, or the one whose newest commit was checked. */
+async function findOpenPull({ task, toolContext }: StepContext): Promise<ForgePullRequest | undefined> {
+  const { forge, repository, sha = '', signal } = toolContext;
+  const issueRef = toIssueRef(toolContext);
+  if (forge === undefined || repository === '') return undefined;
+  const isPullEvent = task.event.data.pullRequest !== undefined && issueRef !== undefined;
+  const pulls = isPullEvent
+    ? [await forge.pullRequest(issueRef, signal)]
+    : (await forge.pullRequestsOf({ repository, sha }, signal)).items.filter(({ head }) => head.sha === sha);
+  const open = pulls.filter(({ state }) => state === 'open');
+  // If several share a branch, prefers the one that the event belongs to.
+  return open.find(({ number }) => task.event.subject.endsWith(`#${number}`)) ?? open[0];
+}
+
+async function recordCheckVerdict(
+  developed: DevelopedPull,
+  verdict: CheckVerdict,
+  { task, parts }: StepContext,
+): Promise<void> {
+  const isKnown = verdict === 'passed' || verdict === 'failed';
+  const updated = isKnown
+    ? withGenerationStatus(developed, verdict === 'passed' ? 'ci_passed' : 'ci_failed')
+    : undefined;
+  if (updated !== undefined && task.assignment !== undefined) await recordGeneration(updated, task.assignment, parts);
+}
+
+function toReadyOutput({ repository, number }: ForgePullRequest): Output {
+  return { name: 'ready', intent: { kind: 'ready-for-review', target: { repository, number }, body: {} } };
+}
+
+async function planMerge(
+  pull: ForgePullRequest,
+  checks: Listing<ForgeCheck>,
+  step: StepContext,
+): Promise<readonly Output[]> {
+  const { forge, repository, signal } = step.toolContext;
+  const { isMergeWanted = () => false, effects, approvers, runtime } = step.parts;
+  if (forge === undefined || !isMergeWanted(repository)) return [];
+  if (effects?.serves('merge') !== true) {
+    runtime.log.warn({ repository, number: pull.number }, 'approvals.autoMerge requires effects.merges on this node');
+    return [];
+  }
+  const reviews = (await forge.reviews(pull, signal)).items;
+  const permissions = await fetchPermissions(reviews, repository, forge, signal);
+  const mayApprove = (review: ForgeReview) => canCommentApprove(review, approvers, permissions.get(review.author));
+  const decision = decideMerge({ pull, checks, reviews, mayApprove });
+  if ('leave' in decision) {
+    runtime.log.info({ repository, number: pull.number, why: decision.leave }, 'not merged');
+    return [];
+  }
+  const target = { repository, number: pull.number };
+  return [{ name: 'merge', intent: { kind: 'merge', target, body: { sha: decision.merge } } }];
+}

@@ -1,0 +1,97 @@
+import * as z from 'zod';
+import { WIRE_VERSION } from '../../../../protocols/names.ts';
+import {
+  CONVERSATION_BYTES,
+  type ConversationRecord,
+  type ConversationState,
+} from '../../../../protocols/records/agent-records.ts';
+import { type Tables, tableKey } from '../../../ports/tables.ts';
+import { getRow } from '../../../replica/tables/rows.ts';
+import type { TaskContext } from '../../workflow/workflow.ts';
+import { type IssueAnalysis, IssueAnalysisSchema } from './form.ts';
+import type { IssueSnapshot } from './issue-snapshot.ts';
+import type { StoredConversation } from './machine.ts';
+
+/** The analysis stored in a conversation record. */
+const AnalysisSchema = z.object({
+  ...IssueAnalysisSchema.partial().shape,
+  engine: z.string().optional(),
+  asked: z.array(z.string()).default([]),
+  heard: z.string().default(''),
+});
+
+/** Returns the stored state; undefined before the first record, or if this build cannot read it. */
+export function loadStoredConversation(subject: string, tables: Pick<Tables, 'get'>): StoredConversation | undefined {
+  const row = getRow(tables, 'conversations', subject);
+  const meta = getRow(tables, 'agent_rows', tableKey('conversations', subject));
+  if (row === undefined || meta === undefined) return undefined;
+  const { asked, heard } = AnalysisSchema.safeParse(row.analysis).data ?? { asked: [], heard: '' };
+  return { status: row.status, textHash: meta.textHash ?? '', asked, heard, code: meta.code };
+}
+
+export interface ConversationUpdate {
+  readonly status: ConversationState;
+  readonly asked: readonly string[];
+  readonly analysis?: IssueAnalysis;
+  readonly engine?: string;
+  /** Code that approves the issue as it is now. */
+  readonly code?: string | undefined;
+}
+
+/** @param now wall-clock milliseconds */
+export function buildConversationRecord(
+  { status, asked, analysis, engine, code }: ConversationUpdate,
+  {
+    context,
+    reading,
+    known,
+  }: { readonly context: TaskContext; readonly reading: IssueSnapshot; readonly known: StoredConversation | undefined },
+  { tables, now }: { readonly tables: Pick<Tables, 'get'>; readonly now: number },
+): ConversationRecord | undefined {
+  const { assignment, event } = context;
+  if (assignment === undefined) return undefined;
+  const row = getRow(tables, 'conversations', event.subject);
+  // The newest record wins, even if this node's clock is behind.
+  const at = Math.max(0, Math.round(now), (row?.updated_at ?? -1) + 1);
+  const stored = {
+    ...analysis,
+    asked,
+    heard: reading.heard ?? known?.heard ?? '',
+    ...(engine !== undefined && { engine }),
+  };
+  const { eventId, slot } = assignment;
+  return {
+    v: WIRE_VERSION,
+    at,
+    type: 'conversation',
+    eventId,
+    slot,
+    conversationId: event.subject,
+    issueNumber: reading.number,
+    repoFullName: event.repository,
+    status,
+    analysis: fitToRecord(stored),
+    textHash: reading.textHash,
+    ...(code !== undefined && { code }),
+    ...(status === 'ready_for_dev' && { text: formatIssueText(reading) }),
+    createdAt: row?.created_at ?? at,
+  };
+}
+
+/** JSON may need six bytes for a character, and the record has room for 190 KiB besides the analysis. */
+const MAX_TEXT_CHARS = 30_000;
+
+function formatIssueText({ title, body }: IssueSnapshot): string {
+  const text = [title, body].filter(Boolean).join('\n\n');
+  if (text.length <= MAX_TEXT_CHARS) return text;
+  return `${text.slice(0, MAX_TEXT_CHARS)}\n\n[${text.length - MAX_TEXT_CHARS} more characters are only in the issue]`;
+}
+
+/** Drops the oldest questions if the record is too large: nobody is waiting for their answers any more. */
+function fitToRecord<T extends { readonly asked: readonly string[] }>(stored: T): T {
+  let fitted = stored;
+  while (Buffer.byteLength(JSON.stringify(fitted)) > CONVERSATION_BYTES && fitted.asked.length > 0) {
+    fitted = { ...fitted, asked: fitted.asked.slice(Math.ceil(fitted.asked.length / 2)) };
+  }
+  return fitted;
+}

@@ -1,0 +1,167 @@
+import { TEXT_LIMITS } from '../../../../protocols/event-constants.ts';
+import { parseHops } from '../../../../protocols/marker.ts';
+import { type ApproverOptions, canApprove, canCommentApprove } from '../../../policy/approvers.ts';
+import { isOnlyCommands } from '../../../policy/commands.ts';
+import { computeEventTextHash } from '../../../policy/development.ts';
+import { issueTextHash } from '../../../policy/text-hash.ts';
+import type { Forge, ForgeComment } from '../../../ports/forge.ts';
+import type { TaskContext } from '../../workflow/workflow.ts';
+
+/** The current state of an issue, with the comments of people. */
+export interface IssueSnapshot {
+  readonly number: number;
+  readonly title: string;
+  readonly body: string;
+  readonly author: string;
+  readonly labels: readonly string[];
+  readonly isOpen: boolean;
+  /** Nobody can comment on it. */
+  readonly isLocked?: boolean | undefined;
+  /** Hash of title and body; empty if only a part of them is known. */
+  readonly textHash: string;
+  /** Comments of people, without pure commands to the mesh; the oldest first. */
+  readonly comments: readonly { readonly author: string; readonly body: string }[];
+  /** Priority of each comment when not all of them fit. */
+  readonly ranks?: readonly number[] | undefined;
+  /** The issue has more comments than the forge lists: the newest are missing. */
+  readonly isCut?: boolean | undefined;
+  /**
+   * Cursor: identifies the last of those comments and the last edit of any; empty before the first, undefined if
+   * unknown.
+   */
+  readonly heard: string | undefined;
+  /** Somebody who may not approve has written or edited a comment since the last snapshot. */
+  readonly isAddedTo?: boolean | undefined;
+  /** What agents of any node wrote on the issue; their records may not have replicated here yet. */
+  readonly said: AgentStatements;
+}
+
+/** The parts of agents' comments that must not be repeated. */
+interface AgentStatements {
+  readonly questions: readonly string[];
+  /** Hash prefixes that were posted for approval. */
+  readonly hashes: readonly string[];
+}
+
+export interface ReadIssueOptions {
+  readonly approvers?: ApproverOptions | undefined;
+  /** `heard` of an earlier snapshot. */
+  readonly heard?: string | undefined;
+}
+
+/**
+ * Reads the current issue, because an event shows an earlier state. Returns undefined if the event is not about an
+ * issue.
+ */
+export async function readIssue(
+  { event, signal }: Pick<TaskContext, 'event' | 'signal'>,
+  forge: Forge | undefined,
+  { approvers, heard }: ReadIssueOptions = {},
+): Promise<IssueSnapshot | undefined> {
+  const { issue } = event.data;
+  if (issue === undefined || issue.isPullRequest || event.repository === '') return undefined;
+  if (forge === undefined) return snapshotFromEvent(event, approvers);
+  const issueRef = { repository: event.repository, number: issue.number };
+  const current = await forge.issue(issueRef, signal);
+  const { items, cut } = await forge.comments(issueRef, signal);
+  const { number, title, body, author, labels, state, locked } = current;
+  const humanComments = items.filter(isHumanComment);
+  return {
+    number,
+    title,
+    body,
+    author,
+    labels,
+    isOpen: state === 'open',
+    textHash: computeTextHash(current),
+    isLocked: locked ?? event.data.readers === 'nobody',
+    comments: humanComments.map((comment) => ({ author: comment.author, body: comment.body })),
+    ranks: rankComments(items, author, approvers),
+    ...(cut && { isCut: true }),
+    heard: computeCursor(humanComments),
+    isAddedTo: filterSinceCursor(humanComments, heard).some((comment) => !canCommentApprove(comment, approvers)),
+    said: parseAgentStatements(items.filter(({ body: text }) => parseHops(text) > 0).map(({ body: text }) => text)),
+  };
+}
+
+/**
+ * Comments of the issue's author and of people who may approve outrank all others. Among equals, a person's first
+ * comment after questions of the mesh comes first.
+ */
+function rankComments(
+  comments: readonly ForgeComment[],
+  opener: string,
+  approvers: ApproverOptions | undefined,
+): number[] {
+  let answered: Set<string> | undefined;
+  return comments.flatMap((comment) => {
+    const { author, body } = comment;
+    if (parseHops(body) > 0 && parseAgentStatements([body]).questions.length > 0) answered = new Set();
+    if (!isHumanComment(comment)) return [];
+    const isAnswer = answered?.has(author) === false;
+    answered?.add(author);
+    return (author === opener || canCommentApprove(comment, approvers) ? 2 : 0) + (isAnswer ? 1 : 0);
+  });
+}
+
+function computeCursor(comments: readonly ForgeComment[]): string {
+  const edited = comments
+    .flatMap(({ editedAt }) => editedAt ?? [])
+    .sort()
+    .at(-1);
+  return [comments.at(-1)?.id ?? '', edited ?? ''].join(' ').trim();
+}
+
+/** Returns comments that were written or edited after an earlier snapshot. */
+function filterSinceCursor(comments: readonly ForgeComment[], cursor = ''): readonly ForgeComment[] {
+  const [last, lastEdit = ''] = cursor.split(' ');
+  const lastIndex = comments.findIndex(({ id }) => id === last);
+  return comments.filter(({ editedAt = '' }, i) => i > lastIndex || editedAt > lastEdit);
+}
+
+/** Without access to GitHub, only the event is known: its issue, and at most one comment. */
+function snapshotFromEvent(
+  event: TaskContext['event'],
+  approvers: ApproverOptions | undefined,
+): IssueSnapshot | undefined {
+  const { data, id, actor, actortype, hops, time } = event;
+  const { issue, comment, action } = data;
+  if (issue === undefined) return undefined;
+  const { number, title, body, author, labels, state } = issue;
+  const hasComment = comment !== undefined && action !== 'deleted';
+  const isFromPerson = hasComment && hops === 0 && actortype === 'user' && !isOnlyCommands(comment.body);
+  return {
+    number,
+    title,
+    body,
+    author,
+    labels,
+    isOpen: state === 'open',
+    textHash: computeEventTextHash({ id, data }) ?? '',
+    isLocked: data.readers === 'nobody',
+    comments: isFromPerson ? [{ author: actor, body: comment.body }] : [],
+    heard: isFromPerson ? `${comment.id}${action === 'edited' ? ` ${time}` : ''}` : undefined,
+    isAddedTo: isFromPerson && !canApprove(event, comment, approvers),
+    said: parseAgentStatements([]),
+  };
+}
+
+/** A text that exceeds the limits of an event is truncated for the deciding nodes, so nobody can approve it. */
+function computeTextHash({ title, body }: { readonly title: string; readonly body: string }): string {
+  const isWithinLimits = title.length <= TEXT_LIMITS.title && body.length <= TEXT_LIMITS.body;
+  return isWithinLimits ? issueTextHash({ title, body }) : '';
+}
+
+/** Parses comments written by `comments.ts`. Forging one can only keep the mesh from repeating itself. */
+function parseAgentStatements(bodies: readonly string[]): AgentStatements {
+  const text = bodies.join('\n');
+  return {
+    questions: [...text.matchAll(/^\d{1,2}\. (.{1,500})$/gm)].map(([, question = '']) => question),
+    hashes: [...text.matchAll(/\/mindmesh ok ([0-9a-f]{12})/g)].map(([, hash = '']) => hash),
+  };
+}
+
+/** Excludes agents and bots, whose comments do not answer for a person. */
+function isHumanComment({ isBot, body }: ForgeComment): boolean {
+  return !isBot && parseHops(body) === 0 && !isOnlyCommands(body);
+}

@@ -1,0 +1,84 @@
+import * as z from 'zod';
+import { SEVERITIES } from '../../../protocols/event-constants.ts';
+import type { Finding } from '../../../protocols/result.ts';
+import type { ReviewThread } from '../../ports/review-threads.ts';
+import { hasId, type Remark } from './remarks.ts';
+
+/**
+ * An earlier remark, as a reviewer needs to know it. settled: fixed by new commits · closed: people resolved its thread
+ * · open: neither.
+ */
+export const EarlierRemarkSchema = z.object({
+  id: z.string(),
+  head: z.string(),
+  path: z.string().exactOptional(),
+  /** Set if the file was renamed since. */
+  pathNow: z.string().exactOptional(),
+  line: z.int().positive().exactOptional(),
+  severity: z.enum(SEVERITIES),
+  title: z.string(),
+  detail: z.string(),
+  state: z.enum(['open', 'closed', 'settled']),
+  /** Whether the same general made the remark. A failed check belongs to none. */
+  isOwn: z.boolean(),
+  isByRules: z.boolean(),
+  /** Set if it should block a merge. */
+  isGrave: z.literal(true).exactOptional(),
+  /** Set if people replied. */
+  isAnswered: z.literal(true).exactOptional(),
+  /** Set if the pull request changed its file then, and no longer does. That settles it. */
+  isReverted: z.literal(true).exactOptional(),
+});
+export type EarlierRemark = z.infer<typeof EarlierRemarkSchema>;
+
+const MAX_DETAIL_CHARS = 500;
+/** Maximum number of remarks that a reviewer gets. */
+const MAX_EARLIER_REMARKS = 100;
+
+export function toEarlierRemarks(
+  remarks: readonly Remark[],
+  threads: readonly ReviewThread[],
+  general: string,
+): EarlierRemark[] {
+  const all = remarks.map((remark): EarlierRemark => {
+    const { id, head, path, line, severity, title, detail, isSettled, isByRules, isBlocking, isOfChecks, by } = remark;
+    const thread = threads.find((each) => hasId(remark, each.remark));
+    return {
+      id,
+      head,
+      severity,
+      title,
+      detail: detail.slice(0, MAX_DETAIL_CHARS),
+      isByRules,
+      // Anybody may settle a remark whose author is no longer known.
+      isOwn: (by.includes(general) || by.length === 0) && isOfChecks !== true,
+      ...(path !== undefined && { path }),
+      ...(line !== undefined && { line }),
+      ...(isBlocking && { isGrave: isBlocking }),
+      ...(thread?.isAnswered === true && { isAnswered: true }),
+      state: isSettled ? 'settled' : thread?.isResolved === true ? 'closed' : 'open',
+    };
+  });
+  const kept = new Set(all.toSorted((a, b) => retentionRank(a) - retentionRank(b)).slice(-MAX_EARLIER_REMARKS));
+  return all.filter((each) => kept.has(each));
+}
+
+/** A general's own open remarks decide its check, so they are dropped last. Among equals the newest stay. */
+function retentionRank(earlier: EarlierRemark): number {
+  return isOwnOpen(earlier) ? 1 + SEVERITIES.indexOf(earlier.severity) : 0;
+}
+
+export function isOwnOpen({ isOwn, state }: EarlierRemark): boolean {
+  return isOwn && state === 'open';
+}
+
+/** Turns an earlier remark into a finding, for a check that covers everything still open. */
+export function toFinding({ severity, title, detail, path, pathNow = path, line }: EarlierRemark): Finding {
+  return {
+    severity,
+    title,
+    detail,
+    ...(pathNow !== undefined && { where: pathNow }),
+    ...(line !== undefined && { line }),
+  };
+}

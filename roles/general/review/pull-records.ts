@@ -1,0 +1,71 @@
+import type { MeshEvent } from '../../../protocols/event.ts';
+import type { EventId } from '../../../protocols/ids.ts';
+import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { loadDecidedEventIds } from '../../replica/queries/subject-events.ts';
+import type { EventHistory } from '../../replica/tables/event-history.ts';
+import { loadDetachedChecks } from './detached-checks.ts';
+import {
+  extractReviews,
+  loadRecordedEffects,
+  loadReviewHistory,
+  type RecordedEffect,
+  type RecordedReview,
+} from './history.ts';
+import type { Review } from './remarks.ts';
+
+/** What the records say about a pull request. */
+export interface PullRecords {
+  /** Oldest first. */
+  readonly reviews: readonly Review[];
+  /** The newest event that a general has reviewed. */
+  readonly event?: MeshEvent;
+  /** Wall clock of the newest review. */
+  readonly at: number;
+  readonly open: readonly EventHistory[];
+  readonly written: readonly RecordedEffect[];
+}
+
+/** @param except an event that is being processed: its own results are not earlier ones */
+export async function loadPullRecords(
+  subject: string,
+  parts: EventHistoryParts,
+  except?: EventId,
+): Promise<PullRecords> {
+  const entries: RecordedReview[] = [];
+  const open: EventHistory[] = [];
+  const written: RecordedEffect[] = [];
+  const reviewed: EventId[] = [];
+  for (const eventId of (await loadDecidedEventIds(subject, parts.tables)).toReversed()) {
+    if (eventId === except) continue;
+    const eventReviews = await loadReviewHistory(eventId, parts);
+    if (eventReviews.open !== undefined) open.push(eventReviews.open);
+    const found = eventReviews.reviews.filter(({ review }) => (review.note.subject ?? subject) === subject);
+    if (found.length === 0) continue;
+    entries.push(...found);
+    written.push(...eventReviews.written);
+    reviewed.push(eventId);
+  }
+  let event: MeshEvent | undefined;
+  for (const eventId of reviewed.toReversed()) event ??= (await loadEventHistory(eventId, parts)).event;
+  for (const history of await loadDetachedChecks(subject, parts)) {
+    if (history.eventId === except) continue;
+    entries.push(...extractReviews(history).filter(({ review }) => review.note.subject === subject));
+    event ??= history.event;
+    written.push(...(await loadRecordedEffects(history.eventId, parts)));
+  }
+  const relevant = dropRedundantPasses(entries);
+  const at = Math.max(0, ...relevant.map((each) => each.at));
+  return { reviews: relevant.map(({ review }) => review), ...(event && { event }), at, open, written };
+}
+
+/**
+ * Keeps the reviews of checks that failed, and of those that passed after a failure. Sorted by time, because the last
+ * result counts.
+ */
+function dropRedundantPasses(entries: readonly RecordedReview[]): readonly RecordedReview[] {
+  const isCheckReview = ({ review }: RecordedReview) => review.note.ofChecks === true;
+  const checks = entries.filter(isCheckReview).toSorted((a, b) => a.at - b.at);
+  const hasFailed = (each: RecordedReview | undefined) => each !== undefined && each.review.answer.findings.length > 0;
+  const relevant = checks.filter((each, i) => hasFailed(each) || hasFailed(checks[i - 1]));
+  return [...entries.filter((each) => !isCheckReview(each)), ...relevant];
+}

@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Connections } from '../../../../daemon/mesh/connections.ts';
+import { PeerConnector } from '../../../../daemon/mesh/peer-connector.ts';
+import { hasCode, MeshError } from '../../../../protocols/errors.ts';
+import type { PeerId } from '../../../../protocols/ids.ts';
+import { peerNamed } from '../../../fakes/cards.ts';
+import { manualRuntime } from '../../../fakes/manual-runtime.ts';
+
+const SELF = peerNamed('self');
+const FAR = peerNamed('far');
+const ADDRESS = '/ip4/10.0.0.5/tcp/7946';
+const MINUTE = 60_000;
+
+/** A node in a mesh in which every peer has an address and none answers. */
+function setUp({ kept = [] as readonly PeerId[] } = {}) {
+  const runtime = manualRuntime();
+  const dialled: PeerId[] = [];
+  const keeper = new PeerConnector(
+    { self: SELF },
+    {
+      contacts: {
+        persistentPeers: () => new Set(kept),
+        find: (peer) => ({ peer, listed: [], learnt: [ADDRESS] }),
+        isListed: () => false,
+      },
+      connections: new Connections({ self: SELF }, { runtime }),
+      admission: { mayBelong: () => true, dialBlockRemainingMs: () => 0 },
+      runtime,
+      meter: { count: () => undefined, observe: () => undefined },
+      dial: async ({ peer }) => {
+        dialled.push(peer);
+        throw new MeshError('peer-unreachable', { peer, problem: `${ADDRESS}: no answer` });
+      },
+    },
+  );
+  keeper.start();
+  return { keeper, runtime, dialled };
+}
+
+test('mesh / keeper / does not dial peers that are not kept and have no work', async () => {
+  const { runtime, dialled } = setUp();
+  await runtime.advance(MINUTE);
+  assert.deepEqual(dialled, []);
+});
+
+test('mesh / keeper / dials a peer at once when there is work, and until the work is 10 minutes old', async () => {
+  const { keeper, runtime, dialled } = setUp();
+  const isUnreachable = (error: unknown) => hasCode(error, 'peer-unreachable') && error.message.includes(ADDRESS);
+  await assert.rejects(keeper.reach(FAR), isUnreachable);
+  assert.deepEqual(dialled, [FAR]);
+  await assert.rejects(keeper.reach(FAR), isUnreachable);
+  assert.equal(dialled.length, 1, 'the next request does not wait for another dial');
+  assert.deepEqual(keeper.unreached(), [{ peer: FAR, since: runtime.monotonic(), problem: `${ADDRESS}: no answer` }]);
+  await runtime.advance(9 * MINUTE);
+  assert.ok(dialled.length > 30, `${dialled.length} calls`);
+  await runtime.advance(2 * MINUTE);
+  const before = dialled.length;
+  await runtime.advance(10 * MINUTE);
+  assert.deepEqual([dialled.length, keeper.unreached()], [before, []]);
+});
+
+test('mesh / keeper / dials a peer that cannot reach this node and asks to be dialled', async () => {
+  const { keeper, runtime, dialled } = setUp();
+  keeper.dialBack(FAR);
+  await runtime.advance(1_000);
+  assert.equal(dialled[0], FAR);
+});
