@@ -1,4 +1,5 @@
 import { styleText } from 'node:util';
+import { asObject } from '../protocols/json.ts';
 
 /** Fields that are the same for the whole log, or have a fixed position in the line. */
 const STANDARD_FIELDS = new Set(['level', 'time', 'pid', 'node', 'msg']);
@@ -17,7 +18,7 @@ export interface LineStyle {
 export function formatPrettyLine(json: string, { isPlain = false }: LineStyle = {}): string {
   let entry: Readonly<Record<string, unknown>>;
   try {
-    entry = Object(JSON.parse(json));
+    entry = asObject(JSON.parse(json));
   } catch {
     return json;
   }

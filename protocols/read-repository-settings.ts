@@ -1,3 +1,4 @@
+import { isObject } from './json.ts';
 import {
   DEFAULT_REPOSITORY_SETTINGS,
   REPOSITORY_SETTINGS_FILE,
@@ -10,7 +11,6 @@ import { parseLeniently } from './settings/parse-leniently.ts';
 import { formatProblem } from './settings/problem.ts';
 import { quotePatterns } from './settings/quote-patterns.ts';
 import { listSchemaKeys } from './settings/shapes.ts';
-import { isRecord } from './settings/tree.ts';
 
 export interface ParsedRepositorySettings {
   /** Invalid values are replaced by defaults. */
@@ -58,7 +58,7 @@ const PATH_RELATED_KEY = /^(?:reviews|(?:reviews\.)?<<.*)$|^(?!tests).*(?:\bpath
 function hasStrayExclusion({ value }: SettingsDocument): boolean {
   const { reviews, tests: _, ...others } = value;
   const known = listSchemaKeys('', RepositorySettingsSchema).map(({ key }) => key.replace('reviews.', ''));
-  return [...Object.entries(others), ...Object.entries(isRecord(reviews) ? reviews : {})].some(([name, child]) => {
+  return [...Object.entries(others), ...Object.entries(isObject(reviews) ? reviews : {})].some(([name, child]) => {
     const isOtherKey = (findNearest(name, known) ?? 'paths') !== 'paths';
     return name !== 'paths' && !isOtherKey && /"!|"[\w-]*(?:ignore|exclu)[\w-]*":/i.test(JSON.stringify(child));
   });

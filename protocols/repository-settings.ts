@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { SEVERITIES } from './event-constants.ts';
+import { isObject } from './json.ts';
 import { findNearest } from './settings/nearest.ts';
 import { hasEmbeddedExclusion, mapPattern, normalizePattern } from './settings/pattern.ts';
-import { isRecord } from './settings/tree.ts';
 import { listOf } from './settings/type-hints.ts';
 
 /** Read from the default branch of the repository. */
@@ -119,7 +119,7 @@ const TestSchema = z.preprocess(
 
 /** Also accepts a mapping like `web: npm test`. A misspelled `comand` is not mistaken for a folder. */
 function asTests(value: unknown): unknown {
-  if (!isRecord(value)) return value;
+  if (!isObject(value)) return value;
   const entries = Object.entries(value);
   const isByFolder = entries.every(([name, each]) => {
     return typeof each === 'string' && findNearest(name, ['folder', 'command']) === undefined;

@@ -5,6 +5,7 @@ import type { Page } from 'playwright-core';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
 import type { PeerView } from '../../protocols/api/operator.ts';
+import { asObject } from '../../protocols/json.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { openBrowser } from '../../test/support/browser.ts';
 import { exampleWebhooks, postWebhook } from '../../test/support/github.ts';
@@ -96,8 +97,8 @@ async function fill(mesh: DevMesh, events: number): Promise<void> {
   const send = async () => {
     while (sent < events) {
       const number = ++sent;
-      const payload = Object(webhook.payload);
-      const issue = { ...payload.issue, number, title: `Issue ${number}` };
+      const payload = asObject(webhook.payload);
+      const issue = { ...asObject(payload.issue), number, title: `Issue ${number}` };
       await postWebhook(mesh.url('aggregator'), mesh.secret, { ...webhook, payload: { ...payload, issue } });
     }
   };

@@ -22,7 +22,7 @@ export interface ReportErrorOptions {
 export function reportError(error: unknown, { json, listedBy }: ReportErrorOptions, terminal: Terminal): number {
   const original = toErrorReport(error);
   const isUnlisted = original.code === 'not-found' && listedBy !== undefined;
-  const report = isUnlisted ? { ...original, fix: `List what there is with \`mindmesh ${listedBy}\`.` } : original;
+  const report = isUnlisted ? { ...original, fix: `List them with \`mindmesh ${listedBy}\`.` } : original;
   const { stderr } = terminal;
   if (json) {
     const { code, detail, fix } = report;

@@ -1,10 +1,11 @@
 import type * as z from 'zod';
 import { JITLESS } from '../../protocols/compiled-parser.ts';
+import { isObject } from '../../protocols/json.ts';
 import { coerceToSchema } from '../../protocols/settings/coerce.ts';
 import { collectProblems, type SettingsDocument } from '../../protocols/settings/document.ts';
 import { describeIssue } from '../../protocols/settings/issues.ts';
 import type { Problem, Source } from '../../protocols/settings/problem.ts';
-import { getAtPath, isRecord, setAtPath } from '../../protocols/settings/tree.ts';
+import { getAtPath, setAtPath } from '../../protocols/settings/tree.ts';
 import { SettingsSchema, type ValidatedSettings } from './config.ts';
 import { listSettableKeys } from './keys.ts';
 
@@ -101,7 +102,7 @@ export function createSourceLookup(sources: Sources): (path: readonly PropertyKe
 function deepMerge(target: Record<string, unknown>, values: Readonly<Record<string, unknown>>): void {
   for (const [key, value] of Object.entries(values)) {
     const existing = target[key];
-    if (isRecord(existing) && isRecord(value)) deepMerge(existing, value);
+    if (isObject(existing) && isObject(value)) deepMerge(existing, value);
     else target[key] = structuredClone(value);
   }
 }

@@ -68,7 +68,7 @@ const FILE_POLL_MS = 5_000;
 /** Interval of the renewal request to the issuer. */
 const RENEWAL_POLL_MS = 20_000;
 /** Bounds of the backoff while the node has no credential: Pods often start before their issuer. */
-const ENROL_BACKOFF_MS = { least: 1_000, most: 5_000 };
+const ENROL_BACKOFF_MS = { min: 1_000, max: 5_000 };
 
 /** Keeps this node's credential valid, and loads its org's revocations. */
 export class Membership {
@@ -150,7 +150,7 @@ export class Membership {
     if (this.#isStopped) return;
     const isWaiting = this.#member === undefined && this.#failedAttempts > 0;
     const delayMs = isWaiting
-      ? Math.min(ENROL_BACKOFF_MS.most, ENROL_BACKOFF_MS.least * this.#failedAttempts)
+      ? Math.min(ENROL_BACKOFF_MS.max, ENROL_BACKOFF_MS.min * this.#failedAttempts)
       : RENEWAL_POLL_MS;
     this.#cancelRenewalPoll = this.#parts.runtime.after(delayMs, () => void this.#pollIssuer());
   }

@@ -1,8 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { asMeshError } from '../../protocols/errors.ts';
+import { isObject } from '../../protocols/json.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
-import { getAtPath, isRecord, setAtPath } from '../../protocols/settings/tree.ts';
+import { getAtPath, setAtPath } from '../../protocols/settings/tree.ts';
 import { type Config, SECTIONS } from '../config/config.ts';
 import { parseConfig } from '../config/document.ts';
 import { REAL_FILE_SYSTEM } from '../config/files.ts';
@@ -102,7 +103,7 @@ async function readAllowedSettings(requestedFile: string, surroundings: ProcessC
     );
   }
   const keys = Object.entries(value).flatMap(([name, child]) => {
-    const isSplit = isRecord(child) && ALLOWED_KEYS.some((key) => key.startsWith(`${name}.`));
+    const isSplit = isObject(child) && ALLOWED_KEYS.some((key) => key.startsWith(`${name}.`));
     return isSplit ? Object.keys(child).map((key) => `${name}.${key}`) : [name];
   });
   return { overrides, ignored: keys.filter((key) => !ALLOWED_KEYS.includes(key)) };
@@ -111,7 +112,7 @@ async function readAllowedSettings(requestedFile: string, surroundings: ProcessC
 /** The nodes have their configurations in other folders, so the files of secrets need absolute paths. */
 function resolveFilePaths(value: unknown, toAbsolute: (path: string) => string): unknown {
   if (Array.isArray(value)) return value.map((each) => resolveFilePaths(each, toAbsolute));
-  if (!isRecord(value)) return value;
+  if (!isObject(value)) return value;
   if (typeof value.file === 'string') return { ...value, file: toAbsolute(value.file) };
   return Object.fromEntries(Object.entries(value).map(([key, child]) => [key, resolveFilePaths(child, toAbsolute)]));
 }

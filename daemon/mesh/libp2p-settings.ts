@@ -6,6 +6,7 @@ import { noise } from '@libp2p/noise';
 import { type Ping, ping } from '@libp2p/ping';
 import { tcp } from '@libp2p/tcp';
 import type { Libp2pOptions } from 'libp2p';
+import { asObject } from '../../protocols/json.ts';
 import { TOPICS } from '../../protocols/names.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import { coalesceEncrypterWrites } from './coalesce-writes.ts';
@@ -135,7 +136,7 @@ const HEARTBEAT_MS = { normal: 1_000, slow: 5_000 } as const;
  * types do not expose the options, which it reads at every beat.
  */
 export function setHeartbeat(service: GossipSub, pace: keyof typeof HEARTBEAT_MS): void {
-  if ('opts' in service) Object.assign(Object(service.opts), { heartbeatInterval: HEARTBEAT_MS[pace] });
+  if ('opts' in service) Object.assign(asObject(service.opts), { heartbeatInterval: HEARTBEAT_MS[pace] });
 }
 
 /** How messages are forwarded; test/sim/scale counts what this costs. */

@@ -1,7 +1,7 @@
 import type { ChatCompletionMessageParam } from 'openai/resources/chat/completions';
 import * as z from 'zod';
+import { asList, asObject, type JsonObject } from '../../protocols/json.ts';
 import type { Message } from '../../roles/ports/model.ts';
-import { asList, asObject, type JsonObject } from './json.ts';
 import { ensureObjectArguments, type ModelOutput, normalizeToolCalls } from './model-output.ts';
 
 /**

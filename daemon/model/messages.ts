@@ -1,9 +1,9 @@
 import * as z from 'zod';
+import { asObject, parseJson } from '../../protocols/json.ts';
 import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/model-provider.ts';
 import { isChatReasoning } from './chat-message.ts';
 import { withFormInPrompt } from './form-in-prompt.ts';
-import { asObject, parseJson } from './json.ts';
 import { MessagesAssembler } from './messages-stream.ts';
 import { normalizeToolCalls, readOutput, toTokenCount } from './model-output.ts';
 import type { Protocol, RequestTerms } from './protocol.ts';

@@ -1,3 +1,4 @@
+import { asObject } from '../../protocols/json.ts';
 import type { WirePath } from '../../roles/ports/run-models.ts';
 
 type RequestBody = Readonly<Record<string, unknown>>;
@@ -30,7 +31,7 @@ export function capOutputTokens(protocol: WirePath, body: RequestBody, tokens: n
 
 /** Thinking counts as output, so its budget must be smaller than the limit. */
 function limitThinking(tokens: number, thinking: unknown): RequestBody {
-  const config = Object(thinking);
+  const config = asObject(thinking);
   if (typeof config.budget_tokens !== 'number' || config.budget_tokens < tokens) return {};
   return { thinking: { ...config, budget_tokens: Math.max(MIN_THINKING_TOKENS, Math.floor(tokens / 2)) } };
 }

@@ -1,7 +1,7 @@
+import type { JsonObject } from '../../protocols/json.ts';
 import type { OutputFormat } from '../../roles/ports/model.ts';
 import type { Completion, ModelCall } from '../../roles/ports/model-provider.ts';
 import type { Config } from '../config/config.ts';
-import type { JsonObject } from './json.ts';
 
 export type ProtocolName = NonNullable<Config['model']['protocol']>;
 

@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import type { ReadableStream } from 'node:stream/web';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
+import type { JsonObject } from '../../protocols/json.ts';
 import { idleTimeoutError } from '../../roles/ports/model-provider.ts';
 import {
   type ModelWire,
@@ -12,7 +13,6 @@ import {
 import type { Config } from '../config/config.ts';
 import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
 import { buildProviderUrl } from './addresses.ts';
-import type { JsonObject } from './json.ts';
 import { capOutputTokens } from './output-cap.ts';
 import { WatchedRequest } from './watched-request.ts';
 

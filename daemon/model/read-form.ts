@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { asObject, parseJson } from './json.ts';
+import { asList, asObject, parseJson } from '../../protocols/json.ts';
 
 export type FormReading<T> =
   | { readonly value: T; readonly problem?: undefined }
@@ -33,12 +33,16 @@ const PLACEHOLDERS: ReadonlySet<unknown> = new Set([0, -1, '', '0']);
 function coerceInvalidField(root: unknown, issue: z.core.$ZodIssue): void {
   const name = issue.path.at(-1);
   if (typeof name !== 'string') return;
-  const owner = asObject(issue.path.slice(0, -1).reduce((node, key) => Object(node)[key], root));
+  const owner = asObject(issue.path.slice(0, -1).reduce(readChild, root));
   const value = owner[name];
   if (PLACEHOLDERS.has(value)) Reflect.deleteProperty(owner, name);
   else if (typeof value !== 'string') return;
   else if (issue.code === 'invalid_value') Reflect.set(owner, name, value.toLowerCase());
   else if (issue.code === 'invalid_type' && /^\d+(\.\d+)?$/.test(value)) Reflect.set(owner, name, Number(value));
+}
+
+function readChild(node: unknown, key: PropertyKey): unknown {
+  return typeof key === 'number' ? asList(node)[key] : asObject(node)[String(key)];
 }
 
 /** In strict schemas, an absent optional property is null. */

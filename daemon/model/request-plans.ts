@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { JsonObject } from '../../protocols/json.ts';
 import type { ModelCall } from '../../roles/ports/model-provider.ts';
 import type { Config } from '../config/config.ts';
 import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
 import { flattenToolCalls, withoutTools } from './flatten-tool-calls.ts';
-import type { JsonObject } from './json.ts';
 import type { OptionalPart, ProtocolName } from './protocol.ts';
 import { getConfiguredProtocol, PROTOCOLS, resolveProtocol } from './protocols.ts';
 import type { ServerError } from './server-errors.ts';

@@ -56,7 +56,7 @@ export function readSegmentRecords({ from, end, value }: Segment, start = from, 
   let offset = recordsStart(value);
   for (let seq = from; seq < stop; seq++) {
     const length = value.readUInt32BE(U32_BYTES * (1 + seq - from));
-    if (offset + length > value.length) throw new RangeError(`record ${seq} is cut`);
+    if (offset + length > value.length) throw new RangeError(`record ${seq} is truncated`);
     if (seq >= start) records.push(value.subarray(offset, offset + length));
     offset += length;
   }

@@ -1,5 +1,6 @@
 import { rename, rm } from 'node:fs/promises';
 import { dirname, join, posix } from 'node:path';
+import { asList, asObject } from '../../protocols/json.ts';
 import type { BaseFile } from '../../roles/ports/workspace.ts';
 import { estimateTmpfsBytes } from '../sandbox/sandbox-paths.ts';
 import { exists, MAX_PACKAGE_BYTES, type ManifestText, readTexts, runInstaller, writeFiles } from './install.ts';
@@ -84,7 +85,9 @@ function findInstallFolders(manifests: readonly ManifestText[]): readonly string
 
 function needsPackages(text: string): boolean {
   const { dependencies, devDependencies, workspaces } = parseFields(text);
-  return [dependencies, devDependencies, workspaces].some((each) => Object.keys(Object(each)).length > 0);
+  return [dependencies, devDependencies, workspaces].some(
+    (each) => Object.keys(asObject(each)).length + asList(each).length > 0,
+  );
 }
 
 function parseMissingPackages(problem: string): string[] {

@@ -159,7 +159,7 @@ export const WORK_ENDPOINTS = {
   retry: {
     method: 'POST',
     path: '/v1/dlq/retry',
-    summary: 'Retry slots that were given up',
+    summary: 'Retry dead letters',
     access: 'operator',
     request: DeadLetterRequestSchema,
     response: DeadLetterChangeSchema,
@@ -176,7 +176,7 @@ export const WORK_ENDPOINTS = {
   retryAll: {
     method: 'POST',
     path: '/v1/dlq/retry-all',
-    summary: 'Retry all slots that were given up, or those of one cause or general',
+    summary: 'Retry all dead letters, or those of one cause or general',
     access: 'operator',
     request: DeadLetterSelectionSchema,
     response: z.array(DeadLetterChangeSchema),

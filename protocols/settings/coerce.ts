@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import { isObject } from '../json.ts';
 import { getChildSchema, getItemSchema, unwrapSchema } from './shapes.ts';
-import { isRecord } from './tree.ts';
 
 /** Returns the source text of a value: `1.10` is a number to YAML, but may be the name of a branch. */
 export type SourceTextLookup = (path: readonly PropertyKey[]) => string | undefined;
@@ -31,7 +31,7 @@ export function coerceToSchema(
   if (core instanceof z.ZodUnion) return coerceUnion(core, value, getSourceText, path);
   const item = getItemSchema(schema);
   if (item !== undefined) return coerceList(item, value, getSourceText, path);
-  if (!isRecord(value)) return coerceScalar(schema, value, getSourceText(path));
+  if (!isObject(value)) return coerceScalar(schema, value, getSourceText(path));
   const entries = Object.entries(value).flatMap(([name, each]): [string, unknown][] => {
     const child = getChildSchema(schema, name);
     if (child === undefined) return [[name, each]];

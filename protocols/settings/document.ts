@@ -2,11 +2,12 @@ import { type Document, isAlias, isMap, isNode, isScalar, isSeq, LineCounter, pa
 import type * as z from 'zod';
 import { JITLESS } from '../compiled-parser.ts';
 import { errorMessage } from '../errors.ts';
+import { isObject } from '../json.ts';
 import { coerceToSchema } from './coerce.ts';
 import { describeIssue, formatPath, isSecretPath } from './issues.ts';
 import type { Problem, Source } from './problem.ts';
 import { normalizeNewlines } from './text.ts';
-import { findBlankKeys, getAtPath, isRecord } from './tree.ts';
+import { findBlankKeys, getAtPath } from './tree.ts';
 import { INLINE_SECRET_MESSAGE } from './type-hints.ts';
 import { describeMissingSpace, describeYamlError } from './yaml-errors.ts';
 import { extractPitfalls, isMergeKey } from './yaml-pitfalls.ts';
@@ -55,7 +56,7 @@ export function parseSettings(content: string, file: string, schema: z.ZodType):
   const coerced = coerceToSchema(schema, value, (path) => locateDeepest(document, path).written);
   return {
     file,
-    value: isRecord(coerced) ? coerced : {},
+    value: isObject(coerced) ? coerced : {},
     blanks: findBlankKeys(value),
     problems,
     lineOf: (path) => lineAt(locateDeepest(document, path).offset),

@@ -1,8 +1,8 @@
 import type * as z from 'zod';
 import { errorMessage } from '../errors.ts';
+import { isObject } from '../json.ts';
 import { collectProblems, parseSettings } from './document.ts';
 import { normalizeNewlines } from './text.ts';
-import { isRecord } from './tree.ts';
 
 /** Common mistakes in hand-written JSON. Valid strings are blanked out before these are searched for. */
 const COMMON_MISTAKES: readonly (readonly [found: RegExp, problem: string])[] = [
@@ -26,7 +26,7 @@ export function parseJsonObject(text: string): Record<string, unknown> {
   } catch (cause) {
     throw new SyntaxError(describeSyntaxError(normalizeNewlines(text), errorMessage(cause)), { cause });
   }
-  if (!isRecord(json)) throw new SyntaxError('it is not a JSON object');
+  if (!isObject(json)) throw new SyntaxError('it is not a JSON object');
   return json;
 }
 

@@ -1,5 +1,6 @@
 import type * as z from 'zod';
-import { getAtPath, isRecord } from './tree.ts';
+import { isObject } from '../json.ts';
+import { getAtPath } from './tree.ts';
 
 type Path = readonly PropertyKey[];
 
@@ -32,7 +33,7 @@ function omitPaths(value: unknown, invalidPaths: readonly Path[]): unknown {
     invalidPaths.filter(([first]) => String(first) === String(name)).map((path) => path.slice(1));
   if (Array.isArray(value))
     return value.map((item, at) => omitPaths(item, childPaths(at))).filter((item) => item !== undefined);
-  if (!isRecord(value)) return value;
+  if (!isObject(value)) return value;
   const entries = Object.entries(value).map(([name, each]) => [name, omitPaths(each, childPaths(name))]);
   return Object.fromEntries(entries.filter(([, each]) => each !== undefined));
 }

@@ -1,14 +1,12 @@
-/** Access to nested mappings by path. */
+import { isObject } from '../json.ts';
 
-export function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
+/** Access to nested mappings by path. */
 
 export function getAtPath(value: unknown, path: readonly PropertyKey[]): unknown {
   let current = value;
   for (const part of path) {
     if (Array.isArray(current)) current = current[Number(part)];
-    else if (isRecord(current) && Object.hasOwn(current, part)) current = current[String(part)];
+    else if (isObject(current) && Object.hasOwn(current, part)) current = current[String(part)];
     else return undefined;
   }
   return current;
@@ -19,7 +17,7 @@ export function setAtPath(target: Record<string, unknown>, path: readonly string
   let current = target;
   for (const name of path.slice(0, -1)) {
     const next = current[name];
-    const child = isRecord(next) ? next : {};
+    const child = isObject(next) ? next : {};
     current[name] = child;
     current = child;
   }
@@ -30,7 +28,7 @@ export function setAtPath(target: Record<string, unknown>, path: readonly string
 /** Returns the paths of all keys without a value. */
 export function findBlankKeys(value: unknown, path: readonly PropertyKey[] = []): (readonly PropertyKey[])[] {
   if (Array.isArray(value)) return value.flatMap((each, index) => findBlankKeys(each, [...path, index]));
-  if (!isRecord(value)) return [];
+  if (!isObject(value)) return [];
   return Object.entries(value).flatMap(([name, each]) => {
     const keyPath = [...path, name];
     return each === null ? [keyPath] : findBlankKeys(each, keyPath);

@@ -1,11 +1,8 @@
+import { isObject, type JsonObject } from '../../protocols/json.ts';
+
 /** Readers for parsed JSON of unknown shape. They accept anything, return what they find, and never throw. */
-export type JsonObject = { readonly [key: string]: unknown };
 
 const EMPTY: JsonObject = {};
-
-export function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 /** Returns the object under a key, or an empty one, so that readers of optional parts need no branches. */
 export function getObject(parent: JsonObject, key: string): JsonObject {

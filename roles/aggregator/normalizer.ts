@@ -1,7 +1,7 @@
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
+import type { JsonObject } from '../../protocols/json.ts';
 import type { AlertsState } from '../../protocols/records/record.ts';
-import type { JsonObject } from './json.ts';
 
 export interface NormalizeOptions {
   /** Org of the node that received the event. */

@@ -1,6 +1,6 @@
 import type { EventId } from '../../protocols/ids.ts';
+import type { JsonObject } from '../../protocols/json.ts';
 import type { DeliveryRequest } from '../ports/ingest.ts';
-import type { JsonObject } from './json.ts';
 import type { Verification } from './verify.ts';
 
 /** The source's name for the event, empty if it has none, and the event id `<source>:<delivery id>`. */

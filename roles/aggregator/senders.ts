@@ -1,10 +1,10 @@
 import { hash } from 'node:crypto';
 import type { EventId } from '../../protocols/ids.ts';
+import type { JsonObject } from '../../protocols/json.ts';
 import type { Source } from '../../protocols/names.ts';
 import type { DeliveryRequest } from '../ports/ingest.ts';
 import { hashContent } from './alerts/group.ts';
 import { GITHUB_SENDER } from './github/sender.ts';
-import type { JsonObject } from './json.ts';
 import type { Identity, Sender } from './sender.ts';
 import { verifyBearer, verifySignature } from './verify.ts';
 

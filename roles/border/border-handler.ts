@@ -13,6 +13,7 @@ import {
 import { hasCode } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { PeerId, SlotId } from '../../protocols/ids.ts';
+import { asObject } from '../../protocols/json.ts';
 import { lentEventId, toApprovedEventId } from '../../protocols/lent-work.ts';
 import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
 import { DAY_MS, timestamp } from '../../protocols/time.ts';
@@ -162,9 +163,9 @@ export class BorderHandler {
     const badSignature = refuse('the request is signed for something else, or by another node');
     try {
       const { org } = await credentials.check(proof.credential, peer);
-      const { data = {} } = OfferClaimsSchema.safeParse(await credentials.open(proof.signed, OFFER_TYPE, peer));
+      const { data } = OfferClaimsSchema.safeParse(await credentials.open(proof.signed, OFFER_TYPE, peer));
       const expected = { iss: from, aud: this.#options.org, task, general, event: digestSharedEvent(event) };
-      const isSame = Object.entries(expected).every(([name, value]) => Object(data)[name] === value);
+      const isSame = Object.entries(expected).every(([name, value]) => asObject(data)[name] === value);
       return org === from && isSame ? undefined : badSignature;
     } catch (error) {
       if (hasCode(error, 'signature-refused')) return badSignature;

@@ -34,7 +34,7 @@ const MAX_TASKS = BORDER_LIMITS.requests / 2;
  */
 const MAX_GENERALS = 64;
 /** Bounds of the poll interval for an org. It doubles while the reply is unchanged or missing. */
-const POLL_MS = { least: 1_000, most: 60_000 } as const;
+const POLL_MS = { min: 1_000, max: 60_000 } as const;
 
 /**
  * Tracks which generals other orgs offer to this one, as far as the policy shares anything with them. Keeps an org's
@@ -77,7 +77,7 @@ export class LendableGenerals {
   }
 
   #schedulePoll(ms: number, org: string): void {
-    const cancel = this.#parts.runtime.after(ms, () => void this.#poll(org, Math.max(ms, POLL_MS.least / 2)));
+    const cancel = this.#parts.runtime.after(ms, () => void this.#poll(org, Math.max(ms, POLL_MS.min / 2)));
     this.#timers.set(org, cancel);
   }
 
@@ -91,7 +91,7 @@ export class LendableGenerals {
     } catch (error) {
       runtime.log.debug({ org, problem: errorMessage(error) }, 'generals of another org are unknown');
     }
-    const nextMs = hasChanged ? POLL_MS.least : Math.min(POLL_MS.most, 2 * lastDelayMs);
+    const nextMs = hasChanged ? POLL_MS.min : Math.min(POLL_MS.max, 2 * lastDelayMs);
     if (!this.#shutdown.signal.aborted && this.#timers.has(org)) this.#schedulePoll(nextMs, org);
   }
 

@@ -1,3 +1,4 @@
+import { asObject } from '../../protocols/json.ts';
 import type { WirePath, WireRequest } from '../ports/run-models.ts';
 
 /** Size of a prompt sent by an agent. */
@@ -69,7 +70,7 @@ function extractPictureData(part: Part): string | undefined {
     case 'image':
       return stringOrEmpty(part.source?.data);
     case 'image_url':
-      return stringOrEmpty(typeof part.image_url === 'string' ? part.image_url : Object(part.image_url).url);
+      return stringOrEmpty(typeof part.image_url === 'string' ? part.image_url : asObject(part.image_url).url);
     case 'input_image':
       return stringOrEmpty(part.image_url);
     default:

@@ -116,12 +116,10 @@ function isEndInformed(facts: readonly Fact[]): boolean {
 export function findUndoneTasks(histories: readonly EventHistory[]): readonly (readonly [EventId, Task])[] {
   const tasks = histories
     .toSorted((a, b) => compareText(a.eventId, b.eventId))
-    .flatMap((history) => history.tasks.map((task) => ({ task, story: history, isOpen: !isEnded(task) })));
+    .flatMap((history) => history.tasks.map((task) => ({ task, history, isOpen: !isEnded(task) })));
   return [...Map.groupBy(tasks, ({ task }) => task.slot).values()].flatMap((same) => {
     const first = same.find(({ isOpen }) => isOpen);
-    const isCovered = same.some(
-      ({ task, story: history, isOpen }) => task.state === 'done' || (isOpen && !history.settled),
-    );
-    return first === undefined || isCovered ? [] : [[first.story.eventId, first.task] as const];
+    const isCovered = same.some(({ task, history, isOpen }) => task.state === 'done' || (isOpen && !history.settled));
+    return first === undefined || isCovered ? [] : [[first.history.eventId, first.task] as const];
   });
 }

@@ -107,7 +107,7 @@ async function readOutput(
 ): Promise<JobOutput> {
   try {
     const read = () => readTail(jobs.output(name, { follow: false, signal }));
-    const { said: all, patch } = splitOutput(await retryTransient(read, { runtime, signal }));
+    const { printed: all, patch } = splitOutput(await retryTransient(read, { runtime, signal }));
     const mask = (text: string) => maskInParts(text, redact, runtime);
     const printed = (await mask(all)).slice(-MAX_OUTPUT_CHARS);
     return { printed, ...(patch && { patch: annotateMaskedPatch(patch, await mask(patch)) }) };

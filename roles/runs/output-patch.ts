@@ -17,9 +17,9 @@ export function annotateMaskedPatch(patch: string, masked: string): string {
 }
 
 /** Separates a job's output from its newest patch, in which each character is one byte. */
-export function splitOutput(output: string): { readonly said: string; readonly patch?: string } {
+export function splitOutput(output: string): { readonly printed: string; readonly patch?: string } {
   const lines = output.split('\n');
   const [, patch = ''] = PATCH.exec(lines.findLast(isPatch) ?? '') ?? [];
   const printed = lines.filter((line) => !isPatch(line)).join('\n');
-  return { said: printed, ...(patch !== '' && { patch: Buffer.from(patch, 'base64').toString('latin1') }) };
+  return { printed, ...(patch !== '' && { patch: Buffer.from(patch, 'base64').toString('latin1') }) };
 }

@@ -31,7 +31,7 @@ test('cluster / applied run / a manually applied object gets its Job, shows its 
         'the trouble of its Job',
         async () => {
           const told = JSON.parse(await namespace.kubectl('get', 'dr', 'by-hand', '--output=json')).status;
-          return /cannot be had: set jobs\.image/.test(told?.message) && told;
+          return /cannot be pulled: set jobs\.image/.test(told?.message) && told;
         },
         PATIENCE_MS,
       );

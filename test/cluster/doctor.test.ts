@@ -114,7 +114,7 @@ describe('doctor in a Pod', { timeout: LONG_MS }, () => {
   it('cluster / doctor / names a missing image, an emptyDir, a missing StorageClass and missing metrics', async () => {
     await startOrchestrator({ jobs: { image: '127.0.0.1:1/gone:1', storageClass: 'gone' } }, { emptyDir: {} });
     const found = await settledDoctor();
-    assert.match(found.Jobs, /^warning: .*gone:1 cannot be had.* → .*npm run image -- --push.*jobs\.host: off/s);
+    assert.match(found.Jobs, /^warning: .*gone:1 cannot be pulled.* → .*npm run image -- --push.*jobs\.host: off/s);
     assert.match(found.NetworkPolicies, /^warning: not tested: the probe Job did not run/);
     assert.match(
       found.volumes,

@@ -45,7 +45,7 @@ const ENDS = {
   exit: /exit code 42: its output says why/,
   reason: /^nothing was changed$/,
   memory: /more memory than 64Mi: raise jobs\.memoryLimit/,
-  deadline: /not done before its deadline: give it longer with jobs\.deadline/,
+  deadline: /exceeded its deadline: raise jobs\.deadline/,
 };
 
 describe('runs whose agents fail', { timeout: 2 * PATIENCE_MS }, () => {
@@ -77,7 +77,7 @@ const PLACES: readonly {
 }[] = [
   {
     id: 'an unavailable image',
-    message: /image 127\.0\.0\.1:1\/gone:1 cannot be had: set jobs\.image/,
+    message: /image 127\.0\.0\.1:1\/gone:1 cannot be pulled: set jobs\.image/,
     // A busy machine requests the image only after a while.
     jobs: { image: '127.0.0.1:1/gone:1', deadline: '45s' },
   },

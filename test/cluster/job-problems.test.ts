@@ -49,7 +49,7 @@ test('cluster / job problems / an image does not exist', async () => {
       await jobs.create(order, SIGNAL);
       const { state, problem } = await troubled(jobs, order);
       assert.deepEqual([state, problem?.reason], ['pending', 'image']);
-      assert.match(problem?.message ?? '', /127\.0\.0\.1:1\/gone:1 cannot be had: set jobs\.image/);
+      assert.match(problem?.message ?? '', /127\.0\.0\.1:1\/gone:1 cannot be pulled: set jobs\.image/);
     },
     { image: '127.0.0.1:1/gone:1' },
   );
@@ -124,7 +124,7 @@ test('cluster / job problems / the machine is drained', async () => {
     await kubectl(['create', '--raw', path, '--filename', '-'], { input: JSON.stringify(eviction) });
     const { problem } = await endOf(jobs, order);
     assert.equal(problem?.reason, 'lost');
-    assert.match(problem?.message ?? '', /its machine gave it up/);
+    assert.match(problem?.message ?? '', /its Pod was evicted/);
   });
 });
 

@@ -59,7 +59,7 @@ const badDocs: readonly (readonly [id: string, change: object, says: RegExp])[] 
   ['an absolute folder', { workingDirectory: '/etc' }, /spec\.workingDirectory: .*not a folder below the root/],
   ['a folder outside of the repository', { workingDirectory: 'docs/../..' }, /not a folder below the root/],
   ['no GitHub user', { githubUser: undefined }, /spec\.githubUser: Required value/],
-  ['an invalid GitHub login', { githubUser: 'ada_l' }, /spec\.githubUser: .*not a login of GitHub/],
+  ['an invalid GitHub login', { githubUser: 'ada_l' }, /spec\.githubUser: .*not a GitHub login/],
   ['an empty model', { model: '' }, /spec\.model.*at least 1/],
   ['a misspelt field', { sourceBrach: 'main' }, /unknown field "spec\.sourceBrach"/],
 ];
@@ -91,7 +91,7 @@ const badCode: readonly (readonly [id: string, change: object, says: RegExp])[] 
   [
     'an invalid Secret name',
     { envFromSecrets: [{ name: 'A', secretName: 'A', secretKey: 'a' }] },
-    /not a name in Kubernetes/,
+    /not a valid Kubernetes name/,
   ],
 ];
 

@@ -146,7 +146,7 @@ test('http / access / an approval names its token, or the user of the socket, an
   const acts: unknown[] = [];
   const api = {
     ...operatorApi(),
-    acted: async ({ name, by }: { readonly name: string; readonly by: string }) => {
+    onAction: async ({ name, by }: { readonly name: string; readonly by: string }) => {
       acts.push([name, by]);
     },
   };

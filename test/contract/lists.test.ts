@@ -113,7 +113,7 @@ test('lists / a cursor of another list, or half of one, is refused', async (t) =
   ]) {
     const { code, out, err } = await cli(...argv);
     assert.deepEqual([code, out], [2, '']);
-    assert.match(err, /no cursor of the list of \w+\nfix: Copy the whole cursor/);
+    assert.match(err, /does not belong to the list of \w+\nfix: Copy the whole cursor/);
   }
 });
 

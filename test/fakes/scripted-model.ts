@@ -44,7 +44,7 @@ export class ScriptedModel implements Model {
     if (typeof turn === 'object') return this.#gate.then(() => replyWith(request, turn));
     return new Promise((_, reject) => {
       const ended = () =>
-        reject(new MeshError('model-unavailable', { model: 'scripted', problem: 'the call was ended' }));
+        reject(new MeshError('model-unavailable', { model: 'scripted', problem: 'the call was aborted' }));
       if (turn === 'hang') request.signal.addEventListener('abort', ended, { once: true });
     });
   }

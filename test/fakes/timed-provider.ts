@@ -20,7 +20,7 @@ export function timedProvider(behave: (call: ModelCall) => Behaviour, runtime: P
         : behaviour;
     return new Promise((resolve, reject) => {
       const cancel = runtime.after(ms, () => (result instanceof MeshError ? reject(result) : resolve(result)));
-      const ended = { model, problem: 'the call was ended', ...UNANSWERED_TOKENS };
+      const ended = { model, problem: 'the call was aborted', ...UNANSWERED_TOKENS };
       signal.addEventListener('abort', () => {
         cancel();
         reject(new MeshError('model-unavailable', ended));

@@ -93,7 +93,7 @@ describe('jobs as processes', () => {
     assert.equal(hungry.state, 'failed');
     assert.match(hungry.problem?.reason ?? '', /memory|exit/);
     const loud = await run('yes 0123456789');
-    assert.match(loud.problem?.message ?? '', /said more than 64 MiB/);
+    assert.match(loud.problem?.message ?? '', /printed more than 64 MiB/);
     await close();
   });
 

@@ -186,11 +186,11 @@ describe('what a run does around its agent', { timeout }, () => {
     const agent = `echo 2 > two; i=0; while [ $i -lt 400 ]; do i=$((i+1)); echo "$i $(head -c 50000 /dev/zero | tr '\\0' x)"; done`;
     const { code, output } = await run(`${agent}; ${says({ result: 'Done.' })}`);
     assert.equal(code, 0, output.slice(-500));
-    const { said, patch = '' } = splitOutput(output);
+    const { printed, patch = '' } = splitOutput(output);
     assert.ok(Buffer.byteLength(output) < 8 * 2 ** 20);
-    assert.match(said, /^1 x/m);
-    assert.match(said, /^run: \d+ lines are left out here\n\d+ x/m);
-    assert.match(said, /^400 x/m);
+    assert.match(printed, /^1 x/m);
+    assert.match(printed, /^run: \d+ lines are left out here\n\d+ x/m);
+    assert.match(printed, /^400 x/m);
     assert.match(patch, /^\+2$/m);
   });
 

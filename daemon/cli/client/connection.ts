@@ -5,6 +5,7 @@ import type { Endpoint } from '../../../protocols/api/endpoint.ts';
 import { NEXT_CURSOR, type Page } from '../../../protocols/api/page.ts';
 import { JITLESS } from '../../../protocols/compiled-parser.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { asObject } from '../../../protocols/json.ts';
 import { invalidResponseError } from './error-response.ts';
 import type { Transport } from './transport.ts';
 
@@ -49,7 +50,7 @@ export class Connection {
     input: unknown,
   ): Promise<unknown> {
     const request = argument === undefined ? input : { [argument]: input };
-    const content = method === 'GET' ? { query: Object(request) } : { body: request };
+    const content = method === 'GET' ? { query: asObject(request) } : { body: request };
     const json = await this.text(path, { method, ...content, signal: AbortSignal.timeout(answerMs) });
     return this.decode(response, json);
   }
@@ -59,7 +60,7 @@ export class Connection {
     { path, response: schema, answerMs = REQUEST_TIMEOUT_MS }: Endpoint,
     query: unknown,
   ): Promise<Page<unknown>> {
-    const response = await this.open(path, { query: Object(query), signal: AbortSignal.timeout(answerMs) });
+    const response = await this.open(path, { query: asObject(query), signal: AbortSignal.timeout(answerMs) });
     const items = this.decode(schema, await this.#readText(response)) as readonly unknown[];
     const next = response.headers[NEXT_CURSOR];
     return { items, ...(typeof next === 'string' && { next }) };

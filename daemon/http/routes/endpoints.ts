@@ -1,5 +1,6 @@
 import type { Endpoint, Endpoints, Handlers } from '../../../protocols/api/endpoint.ts';
 import type { Page } from '../../../protocols/api/page.ts';
+import { asObject } from '../../../protocols/json.ts';
 import type { App } from '../app.ts';
 import { formatActorName, requireCaller } from '../auth/caller.ts';
 import { setNextPageHeaders } from './next-page.ts';
@@ -29,7 +30,7 @@ export function serveEndpoints<All extends Endpoints>(
     // The endpoint's schema has validated the request.
     const handle = api[name] as unknown as (request: unknown) => Promise<unknown>;
     serve(app, endpoint, async (request, by) => {
-      const answer = await handle(endpoint.argument === undefined ? request : Object(request)[endpoint.argument]);
+      const answer = await handle(endpoint.argument === undefined ? request : asObject(request)[endpoint.argument]);
       if (endpoint.access !== 'viewer') await onAction({ name, by, request, answer });
       return answer;
     });
@@ -46,10 +47,10 @@ function serve(app: App, endpoint: Endpoint, handle: (request: unknown, by: stri
     config: { access, reveals },
     handler: async (incoming, reply) => {
       const input = method === 'GET' ? incoming.query : incoming.body;
-      const claimed: unknown = speaker && Object(input)[speaker];
+      const claimed: unknown = speaker && asObject(input)[speaker];
       const by = formatActorName(requireCaller(incoming), typeof claimed === 'string' ? claimed : undefined);
       reply.code(status);
-      const result = await handle(speaker === undefined ? input : { ...Object(input), [speaker]: by }, by);
+      const result = await handle(speaker === undefined ? input : { ...asObject(input), [speaker]: by }, by);
       if (endpoint.paged !== true) return result;
       const { items, next } = result as Page<unknown>;
       setNextPageHeaders(reply, next);

@@ -138,7 +138,7 @@ spec:
                   description: GitHub user whose Secrets (github-ssh-<user> or github-pat-<user>) give access to the repositories.
                   x-kubernetes-validations:
                     - rule: self.matches("^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?$")
-                      message: is not a login of GitHub
+                      message: is not a GitHub login
                 toolConfig:
                   default: default
                   description: Set of MCP tools.
@@ -218,7 +218,7 @@ spec:
                         maxLength: 253
                         x-kubernetes-validations:
                           - rule: self.matches("^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$")
-                            message: is not a name in Kubernetes
+                            message: is not a valid Kubernetes name
                       secretKey:
                         type: string
                         minLength: 1

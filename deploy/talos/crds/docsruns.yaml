@@ -89,7 +89,7 @@ spec:
                   description: GitHub user whose Secret (github-ssh-<user> or github-pat-<user>) gives access to the repository.
                   x-kubernetes-validations:
                     - rule: self.matches("^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?$")
-                      message: is not a login of GitHub
+                      message: is not a GitHub login
                 pullRequest:
                   description: A merged pull request. The run updates the documentation that it made outdated, and documents no tasks.
                   type: object

@@ -1,8 +1,9 @@
 import { hash } from 'node:crypto';
 import type { Severity } from '../../../protocols/event.ts';
+import type { JsonObject } from '../../../protocols/json.ts';
 import type { AlertsState } from '../../../protocols/records/record.ts';
 import { parseSeverity } from '../../policy/severity-aliases.ts';
-import { getCount, getObject, getObjects, getString, type JsonObject } from '../json.ts';
+import { getCount, getObject, getObjects, getString } from '../json.ts';
 import { toRfc3339 } from '../rfc3339.ts';
 
 /** Alerts that Alertmanager or Grafana reports together because their labels put them into one group. */

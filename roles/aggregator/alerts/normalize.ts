@@ -1,8 +1,9 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import type { EventData, Severity } from '../../../protocols/event.ts';
 import { LIST_LIMITS } from '../../../protocols/event-constants.ts';
+import type { JsonObject } from '../../../protocols/json.ts';
 import { EventTruncator } from '../../text/truncate.ts';
-import { getObject, getString, type JsonObject } from '../json.ts';
+import { getObject, getString } from '../json.ts';
 import type { Normalizer } from '../normalizer.ts';
 import { type AlertGroup, computeAlertsState, findLastChange, findWorstSeverity, readGroup } from './group.ts';
 

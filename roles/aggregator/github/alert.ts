@@ -1,6 +1,7 @@
 import type { EventData } from '../../../protocols/event.ts';
+import type { JsonObject } from '../../../protocols/json.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
-import { getCount, getObject, getString, type JsonObject } from '../json.ts';
+import { getCount, getObject, getString } from '../json.ts';
 
 type Alert = NonNullable<EventData['alert']>;
 

@@ -1,6 +1,7 @@
 import type { EventData } from '../../../protocols/event.ts';
+import type { JsonObject } from '../../../protocols/json.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
-import { getObject, getObjects, getString, type JsonObject } from '../json.ts';
+import { getObject, getObjects, getString } from '../json.ts';
 import { hasFailed, isPending } from './conditions.ts';
 import { readOwnBranch, readStatusBranch } from './ref.ts';
 

@@ -1,6 +1,7 @@
 import type { EventData } from '../../../protocols/event.ts';
+import type { JsonObject } from '../../../protocols/json.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
-import { getCount, getObject, getString, type JsonObject } from '../json.ts';
+import { getCount, getObject, getString } from '../json.ts';
 
 /** Reads a comment on an issue, a pull request, a line of its diff, a commit or a discussion. */
 export function readComment(comment: JsonObject, clip: EventTruncator): NonNullable<EventData['comment']> {

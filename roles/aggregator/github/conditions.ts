@@ -1,5 +1,6 @@
 import type { Kind } from '../../../protocols/event.ts';
-import { getFlag, getObject, getObjects, getString, isObject, type JsonObject } from '../json.ts';
+import { isObject, type JsonObject } from '../../../protocols/json.ts';
+import { getFlag, getObject, getObjects, getString } from '../json.ts';
 import { isPreview, isProduction } from './deployment.ts';
 import { readOwnBranch } from './ref.ts';
 import { readGithubSeverity } from './severity.ts';

@@ -1,6 +1,7 @@
 import type { EventData } from '../../../protocols/event.ts';
+import { isObject, type JsonObject } from '../../../protocols/json.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
-import { getCount, getObject, getString, isObject, type JsonObject } from '../json.ts';
+import { getCount, getObject, getString } from '../json.ts';
 import { readAlert } from './alert.ts';
 import { readCheck } from './check.ts';
 import { readComment, readReview } from './comment.ts';

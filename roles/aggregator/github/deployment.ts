@@ -1,6 +1,7 @@
 import type { EventData } from '../../../protocols/event.ts';
+import type { JsonObject } from '../../../protocols/json.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
-import { getFlag, getObject, getString, type JsonObject } from '../json.ts';
+import { getFlag, getObject, getString } from '../json.ts';
 
 type Deployment = NonNullable<EventData['deployment']>;
 

@@ -1,7 +1,8 @@
 import type { Association, MeshEvent } from '../../../protocols/event.ts';
 import { ASSOCIATIONS } from '../../../protocols/event-constants.ts';
+import { isObject, type JsonObject } from '../../../protocols/json.ts';
 import { GITHUB } from '../../policy/forges/github.ts';
-import { getObject, getString, isObject, type JsonObject } from '../json.ts';
+import { getObject, getString } from '../json.ts';
 import { toRfc3339 } from '../rfc3339.ts';
 
 const GITHUB_URL = GITHUB.publicUrl;

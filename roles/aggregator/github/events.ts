@@ -1,5 +1,5 @@
 import type { Kind } from '../../../protocols/event.ts';
-import type { JsonObject } from '../json.ts';
+import type { JsonObject } from '../../../protocols/json.ts';
 import {
   isDefaultBranchBroken,
   isDefaultBranchStatusFailed,

@@ -1,6 +1,6 @@
 import type { EventData } from '../../../protocols/event.ts';
+import { isObject, type JsonObject } from '../../../protocols/json.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
-import { isObject, type JsonObject } from '../json.ts';
 
 /** The envelope has the association of the comment's author. The thread itself may be by a stranger. */
 const OPENER = {

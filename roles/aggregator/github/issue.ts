@@ -1,6 +1,7 @@
 import type { Issue } from '../../../protocols/event.ts';
+import { isObject, type JsonObject } from '../../../protocols/json.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
-import { getCount, getObject, getString, isObject, type JsonObject } from '../json.ts';
+import { getCount, getObject, getString } from '../json.ts';
 import { readLabels } from './pull-request.ts';
 
 /** Reads an issue, or a discussion, which has the same fields and shares the numbers of the repository. */

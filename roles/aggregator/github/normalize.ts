@@ -1,10 +1,11 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import type { Kind, MeshEvent, Severity } from '../../../protocols/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
+import { isObject, type JsonObject } from '../../../protocols/json.ts';
 import { GITHUB } from '../../policy/forges/github.ts';
 import { EventTruncator } from '../../text/truncate.ts';
 import { readHops } from '../hops.ts';
-import { getObject, getObjects, getString, isObject, type JsonObject } from '../json.ts';
+import { getObject, getObjects, getString } from '../json.ts';
 import type { Normalized, NormalizeOptions } from '../normalizer.ts';
 import { readData } from './data.ts';
 import { readActor, readActorType, readAssociation, readSource, readTime } from './envelope.ts';

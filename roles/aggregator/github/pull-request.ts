@@ -1,7 +1,8 @@
 import type { PullRequest } from '../../../protocols/event.ts';
 import { LIST_LIMITS } from '../../../protocols/event-constants.ts';
+import type { JsonObject } from '../../../protocols/json.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
-import { getCount, getFlag, getObject, getObjects, getString, type JsonObject } from '../json.ts';
+import { getCount, getFlag, getObject, getObjects, getString } from '../json.ts';
 
 /** Reads a pull request in its full form (`pull_request` events) or its short form (all others). */
 export function readPullRequest(pull: JsonObject, number: number, clip: EventTruncator): PullRequest {

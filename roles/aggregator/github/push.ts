@@ -1,7 +1,8 @@
 import type { Commit, EventData } from '../../../protocols/event.ts';
 import { LIST_LIMITS } from '../../../protocols/event-constants.ts';
+import type { JsonObject } from '../../../protocols/json.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
-import { getArray, getFlag, getObject, getObjects, getString, type JsonObject } from '../json.ts';
+import { getArray, getFlag, getObject, getObjects, getString } from '../json.ts';
 
 export function readPush(payload: JsonObject, clip: EventTruncator): NonNullable<EventData['push']> {
   const commits = getObjects(payload, 'commits');

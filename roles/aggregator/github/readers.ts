@@ -1,4 +1,5 @@
-import { getFlag, getObject, getString, isObject, type JsonObject } from '../json.ts';
+import { isObject, type JsonObject } from '../../../protocols/json.ts';
+import { getFlag, getObject, getString } from '../json.ts';
 import { isBot } from './envelope.ts';
 import type { Thread } from './subject.ts';
 

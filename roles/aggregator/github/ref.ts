@@ -1,4 +1,5 @@
-import { getObject, getObjects, getString, type JsonObject } from '../json.ts';
+import type { JsonObject } from '../../../protocols/json.ts';
+import { getObject, getObjects, getString } from '../json.ts';
 
 /**
  * Refs are always written in full, so that a push to `main` and a check of `main` get the same subject. GitHub writes

@@ -1,6 +1,7 @@
 import type { EventData } from '../../../protocols/event.ts';
+import { isObject, type JsonObject } from '../../../protocols/json.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
-import { getFlag, getObject, getString, isObject, type JsonObject } from '../json.ts';
+import { getFlag, getObject, getString } from '../json.ts';
 
 type Release = NonNullable<EventData['release']>;
 

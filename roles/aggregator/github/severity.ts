@@ -1,5 +1,6 @@
 import type { Severity } from '../../../protocols/event.ts';
-import { getObject, getString, type JsonObject } from '../json.ts';
+import type { JsonObject } from '../../../protocols/json.ts';
+import { getObject, getString } from '../json.ts';
 
 /** GitHub's severities in all kinds of alerts. Advisories say `moderate` for medium. */
 const SEVERITIES_BY_NAME: Readonly<Partial<Record<string, Severity>>> = {

@@ -1,4 +1,5 @@
-import { getCount, getObject, getObjects, getString, isObject, type JsonObject } from '../json.ts';
+import { isObject, type JsonObject } from '../../../protocols/json.ts';
+import { getCount, getObject, getObjects, getString } from '../json.ts';
 import { readFingerprint } from './alert.ts';
 import { readCreatedRef, readOwnBranch, readStatusBranch, toBranchRef, toDeploymentRef } from './ref.ts';
 import { readTag } from './release.ts';

@@ -41,7 +41,7 @@ export interface EventReviewHistory {
 const EMPTY_HISTORY: EventReviewHistory = { reviews: [], written: [] };
 /** Cache limit, in units of one event without a review (about 200 bytes). */
 const MAX_CACHE_WEIGHT = 100_000;
-const WEIGHTS = { review: 10, story: 50 } as const;
+const WEIGHTS = { review: 10, openEvent: 50 } as const;
 
 /** Cached events of one node, with their record count: a new record invalidates an entry. */
 interface HistoryCache {
@@ -87,7 +87,7 @@ function updateCache(tables: Tables, eventId: EventId, records: number, about: E
 }
 
 function computeWeight(about: EventReviewHistory | undefined): number {
-  return about === undefined ? 0 : 1 + WEIGHTS.review * about.reviews.length + (about.open ? WEIGHTS.story : 0);
+  return about === undefined ? 0 : 1 + WEIGHTS.review * about.reviews.length + (about.open ? WEIGHTS.openEvent : 0);
 }
 
 export function extractReviews(history: EventHistory): RecordedReview[] {

@@ -29,7 +29,7 @@ const TRIAL_RETRY_MS = 5_000;
 const CROWDED_RETRY_MS = 30_000;
 export const DRAINING_RETRY_MS = 10_000;
 /** Capacity frees up about once per median duration. Owners should not retry much more often, nor wait much longer. */
-const FULL_RETRY_MS = { least: 500, usual: 5_000, most: 60_000 } as const;
+const FULL_RETRY_MS = { minMs: 500, defaultMs: 5_000, maxMs: 60_000 } as const;
 
 /** Accepts an offer or gives the reason to decline (W3). A refusal is final only if no later offer could change it. */
 export function admit(offer: Pick<Offer, 'general' | 'slot' | 'deadline'>, state: AdmissionState): OfferReply {
@@ -59,7 +59,7 @@ export function admit(offer: Pick<Offer, 'general' | 'slot' | 'deadline'>, state
 }
 
 function estimateRetryMs({ concurrency }: OfferedGeneral, latencyMs: number | undefined): number {
-  const { least: minMs, usual: defaultMs, most: maxMs } = FULL_RETRY_MS;
+  const { minMs, defaultMs, maxMs } = FULL_RETRY_MS;
   return Math.round(Math.min(Math.max((latencyMs ?? defaultMs) / concurrency, minMs), maxMs));
 }
 

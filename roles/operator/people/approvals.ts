@@ -1,3 +1,4 @@
+import * as z from 'zod';
 import type { Page, PageQuery } from '../../../protocols/api/page.ts';
 import type { ApprovalLine, ApprovalRequest } from '../../../protocols/api/people.ts';
 import { MeshError } from '../../../protocols/errors.ts';
@@ -15,6 +16,9 @@ import { resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import { getRow, type Row, rangeRows } from '../../replica/tables/rows.ts';
 import { paginate, sortAfter } from '../paging.ts';
 import { createApprovalEvent } from './approval-event.ts';
+
+/** The part of the product owner's analysis that an approver sees. */
+const AnalysisSchema = z.object({ refined_description: z.string() });
 
 export interface ApprovalsParts {
   readonly journal: Journal;
@@ -63,9 +67,8 @@ export class Approvals {
   async #withText(line: ApprovalLine): Promise<ApprovalLine> {
     const text = (await this.#loadEventText(line)) ?? (await this.#loadConversationText(line));
     if (text === undefined) return line;
-    const { refined_description: understood } = Object(
-      findReadyConversation(line.subject, this.#parts.tables)?.analysis,
-    );
+    const understood = AnalysisSchema.safeParse(findReadyConversation(line.subject, this.#parts.tables)?.analysis).data
+      ?.refined_description;
     return { ...line, text: [text, understood && `It was understood as: ${understood}`].filter(Boolean).join('\n\n') };
   }
 

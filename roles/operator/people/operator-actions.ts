@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { buildSlotId, computeDigest, EventIdSchema } from '../../../protocols/ids.ts';
+import { asObject } from '../../../protocols/json.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '../../../protocols/records/agent-records.ts';
 import { timestamp } from '../../../protocols/time.ts';
@@ -64,7 +65,7 @@ export async function recordOperatorAction(
 
 /** Leaves out the task of a run: every viewer reads the audit, and the variables of a run may be secret. */
 function toAuditPayload(request: unknown): unknown {
-  const { by: _by, task: _task, ...fields } = Object(request);
+  const { by: _by, task: _task, ...fields } = asObject(request);
   return Buffer.byteLength(JSON.stringify(fields)) <= ACTION_PAYLOAD_BYTES ? fields : { cut: true };
 }
 

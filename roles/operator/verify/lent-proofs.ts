@@ -8,6 +8,7 @@ import {
 } from '../../../protocols/border.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { computeDigest, type PeerId } from '../../../protocols/ids.ts';
+import type { JsonObject } from '../../../protocols/json.ts';
 import type { Proof } from '../../../protocols/proof.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
@@ -84,7 +85,7 @@ async function openClaims<T extends z.ZodType>(
   return parsed.success ? parsed.data : 'the signed claims are malformed';
 }
 
-function findMismatch(claims: object, expected: Readonly<Record<string, string>>): string | undefined {
-  const wrong = Object.keys(expected).find((name) => Object(claims)[name] !== expected[name]);
-  return wrong && `the signed ${wrong} is ${Object(claims)[wrong]} instead of ${expected[wrong]}`;
+function findMismatch(claims: JsonObject, expected: Readonly<Record<string, string>>): string | undefined {
+  const wrong = Object.keys(expected).find((name) => claims[name] !== expected[name]);
+  return wrong && `the signed ${wrong} is ${claims[wrong]} instead of ${expected[wrong]}`;
 }

@@ -1,3 +1,5 @@
+import { asObject } from '../../../protocols/json.ts';
+
 /** Masks of secrets, like `[a GitHub token]`, and the ellipsis of a truncated text. */
 const ALTERATION = /\[[^[\]\n]{3,80}\]|…$/;
 
@@ -12,7 +14,7 @@ export function isSameAnswer(recorded: unknown, signed: unknown): boolean {
   }
   if (typeof recorded !== 'object' || recorded === null) return recorded === signed;
   return Object.entries(recorded).every(
-    ([name, each]) => ALTERATION.test(name) || isSameAnswer(each, Object(signed)[name]),
+    ([name, each]) => ALTERATION.test(name) || isSameAnswer(each, asObject(signed)[name]),
   );
 }
 

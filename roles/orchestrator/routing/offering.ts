@@ -38,7 +38,7 @@ export interface Offering {
 /** Returns why a node cannot get offers at all; undefined if it can. */
 export function findUnavailableReason(offering: Offering, org: string): string | undefined {
   if (offering.org !== org) return `foreign: it belongs to ${offering.org}`;
-  if (offering.status === 'inactive') return `inactive: switched off by a person in ${offering.cluster}`;
+  if (offering.status === 'inactive') return `inactive: disabled by a person in ${offering.cluster}`;
   switch (offering.state) {
     case 'away':
       return 'away: not heard of lately';

@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { type SharedEvent, SharedEventSchema } from '../../../protocols/border.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
+import { isObject } from '../../../protocols/json.ts';
 import { getItemSchema, getShape, unwrapSchema } from '../../../protocols/settings/shapes.ts';
-import { isRecord } from '../../../protocols/settings/tree.ts';
 import { type Redact, redactJson } from '../../text/secrets/redact.ts';
 import { PART_BY_FIELD, type SharedPart } from './shared-parts.ts';
 
@@ -23,7 +23,7 @@ export function toSharedEvent(event: MeshEvent, parts: readonly SharedPart[], re
     subject: toSharedSubject(event, isAllowed('ids'), redact),
     time: event.time,
     ...(event.severity && { severity: event.severity }),
-    data: redactJson({ ...pickFactsTitle(event), ...(isRecord(data) ? data : {}) }, redact),
+    data: redactJson({ ...pickFactsTitle(event), ...(isObject(data) ? data : {}) }, redact),
   });
 }
 
@@ -60,7 +60,7 @@ function copyShared(
       .filter((each) => each !== undefined);
     return items.length === 0 ? undefined : items;
   }
-  if (!isRecord(value)) return undefined;
+  if (!isObject(value)) return undefined;
   const fields = Object.entries(getShape(schema) ?? {}).map(([name, child]) => {
     const childPart = part[name];
     const own =

@@ -5,7 +5,7 @@ import { isPendingDeadLetter } from '../tables/ends.ts';
 import { eachRow } from '../tables/rows.ts';
 
 /** How long, and how many, unhandled dead letters are kept beyond the retention. */
-export const DEAD_LETTER_RETENTION = { ms: 90 * DAY_MS, most: 10_000 } as const;
+export const DEAD_LETTER_RETENTION = { ms: 90 * DAY_MS, maxCount: 10_000 } as const;
 
 export interface RetainedDeadLetters {
   /** Events that stay because a dead letter of theirs waits for an operator. */
@@ -22,7 +22,7 @@ export async function findRetainedDeadLetters(tables: Tables, now: number): Prom
       letters.push({ eventId: EventIdSchema.parse(key.split(KEY_SEPARATOR)[0]), at: row.letter?.at ?? 0 });
   }
   letters.sort((a, b) => b.at - a.at || compareText(a.eventId, b.eventId));
-  const kept = letters.slice(0, DEAD_LETTER_RETENTION.most).filter(({ at }) => at > now - DEAD_LETTER_RETENTION.ms);
+  const kept = letters.slice(0, DEAD_LETTER_RETENTION.maxCount).filter(({ at }) => at > now - DEAD_LETTER_RETENTION.ms);
   const events = new Set(kept.map(({ eventId }) => eventId));
   return { events, expired: [...new Set(letters.map(({ eventId }) => eventId)).difference(events)] };
 }

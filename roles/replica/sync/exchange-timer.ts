@@ -1,6 +1,6 @@
 import type { Runtime } from '../../ports/runtime.ts';
 
-const INTERVAL_MS = { least: 5_000, most: 15_000 } as const;
+const INTERVAL_MS = { min: 5_000, max: 15_000 } as const;
 /** A node is idle once no log has grown for this long. */
 const IDLE_AFTER_MS = 60_000;
 /** Exchanges that find nothing would be a fifth of an idle node's work. */
@@ -39,7 +39,7 @@ export class ExchangeTimer {
     const runtime = this.#runtime;
     this.#cancel();
     this.#isIdle = runtime.monotonic() - this.#lastGrowthAt >= IDLE_AFTER_MS;
-    const delayMs = INTERVAL_MS.least + runtime.random() * (INTERVAL_MS.most - INTERVAL_MS.least);
+    const delayMs = INTERVAL_MS.min + runtime.random() * (INTERVAL_MS.max - INTERVAL_MS.min);
     this.#cancel = runtime.after(this.#isIdle ? delayMs * IDLE_INTERVAL_FACTOR : delayMs, () => {
       this.#exchange();
       this.#schedule();

@@ -205,7 +205,7 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
       await work?.stop();
       await general?.stop();
       await orchestrator?.stop();
-      aggregator?.close('this node leaves');
+      aggregator?.close('this node is shutting down');
       await aggregator?.drained();
       await logSync.waitForReplication(HAND_ON_MS);
       announcer.stop();

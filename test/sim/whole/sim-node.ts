@@ -258,7 +258,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
       await controller?.stop();
       await orchestrator?.stop();
       await sweeper?.stop();
-      aggregator?.close('this node leaves');
+      aggregator?.close('this node is shutting down');
       await aggregator?.drained();
       await logSync.waitForReplication(HAND_ON_MS);
       announcer.stop();

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { parseJsonObject } from '../../../protocols/settings/json.ts';
 
 const SLIPS: readonly (readonly [secondLine: string, says: RegExp])[] = [
-  ['"b": [1, 2],', /^line 2 has a comma behind the last entry/],
+  ['"b": [1, 2],', /^line 2 has a comma after the last entry/],
   ['// the name\n"b": 1', /^line 2 has a comment/],
   ["'b': 1", /^line 2 has single or typographic quotes/],
   ['"b": “x”', /^line 2 has single or typographic quotes/],
@@ -12,7 +12,7 @@ const SLIPS: readonly (readonly [secondLine: string, says: RegExp])[] = [
   ['"b": "C:\\data"', /^line 2 has a text .* a single \\/],
   ['\u00A0"b": 1', /^line 2 has a no-break space/],
   ['"b": 1\n"c": 2', /^line 2 lacks a comma/],
-  ['"b": [1', /^it is no JSON from line 3 on/],
+  ['"b": [1', /^it is not valid JSON from line 3 on/],
 ];
 
 for (const [line, says] of SLIPS) {

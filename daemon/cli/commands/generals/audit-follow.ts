@@ -79,7 +79,7 @@ async function readCursor(file: string): Promise<AuditCursor | undefined> {
     const text = await readFile(file, 'utf8');
     return text === '' ? undefined : AuditCursorSchema.parse(JSON.parse(text));
   } catch (error) {
-    const { code } = Object(error);
+    const code = error instanceof Error && 'code' in error ? error.code : undefined;
     if (code === 'ENOENT') return undefined;
     if (code !== undefined) throw new MeshError('file-unusable', { file, problem: errorMessage(error) });
     const fix = 'Name another file, or remove this one to begin again at --since.';

@@ -27,16 +27,16 @@ export function EventPage({ id }: { readonly id: string }) {
           : message.type === 'changed' && message.lists.some((list) => WATCHED_LISTS.has(list)),
     },
   );
-  return <QueryResult asked={query}>{(story) => <EventDetails story={story} />}</QueryResult>;
+  return <QueryResult asked={query}>{(view) => <EventDetails view={view} />}</QueryResult>;
 }
 
 /** A change to any of these lists affects this view. */
 const WATCHED_LISTS: ReadonlySet<string> = new Set(['tasks', 'runs', 'effects']);
 
-function EventDetails({ story }: { readonly story: ExplainView }) {
-  const { eventId, title, subject, repository, receivedAt, receivedBy, names = {} } = story;
-  const results = story.tasks.flatMap(({ result }) => result ?? []);
-  const state = toDisplayState(story.settled?.outcome ?? 'open', combineIncompleteStates(results));
+function EventDetails({ view }: { readonly view: ExplainView }) {
+  const { eventId, title, subject, repository, receivedAt, receivedBy, names = {} } = view;
+  const results = view.tasks.flatMap(({ result }) => result ?? []);
+  const state = toDisplayState(view.settled?.outcome ?? 'open', combineIncompleteStates(results));
   return (
     <article>
       <p class="quiet">
@@ -47,7 +47,7 @@ function EventDetails({ story }: { readonly story: ExplainView }) {
       </h1>
       <Facts
         rows={[
-          ['What', <EventKind key="what" story={story} />],
+          ['What', <EventKind key="what" view={view} />],
           ['About', <EventSubject key="about" subject={subject} repository={repository} />],
           [
             'Received',
@@ -55,8 +55,8 @@ function EventDetails({ story }: { readonly story: ExplainView }) {
               <Ago at={receivedAt} /> by {names[receivedBy] ?? receivedBy}
             </span>,
           ],
-          ...buildDecisionRows(story),
-          ['Settled', story.settled && `${formatElapsed(story.settled.at - receivedAt)} after arrival`],
+          ...buildDecisionRows(view),
+          ['Settled', view.settled && `${formatElapsed(view.settled.at - receivedAt)} after arrival`],
         ]}
       />
       <div class="acts">
@@ -70,11 +70,11 @@ function EventDetails({ story }: { readonly story: ExplainView }) {
           Replay
         </ActionButton>
       </div>
-      <h2>{count(story.tasks.length, 'task')}</h2>
-      {story.tasks.map((task) => (
+      <h2>{count(view.tasks.length, 'task')}</h2>
+      {view.tasks.map((task) => (
         <EventTask key={task.slot} eventId={eventId} task={task} names={names} />
       ))}
-      {story.waiting.map(({ general, cluster, reason }) => (
+      {view.waiting.map(({ general, cluster, reason }) => (
         <section class="card" key={`${general}@${cluster}`}>
           <h3>
             {general}
@@ -85,17 +85,17 @@ function EventDetails({ story }: { readonly story: ExplainView }) {
           </p>
         </section>
       ))}
-      {story.effects && (
+      {view.effects && (
         <section class="card">
           <h3>Published for all tasks</h3>
-          <Effects effects={story.effects} />
+          <Effects effects={view.effects} />
         </section>
       )}
     </article>
   );
 }
 
-function EventKind({ story: { kind, type, actor, trust } }: { readonly story: ExplainView }) {
+function EventKind({ view: { kind, type, actor, trust } }: { readonly view: ExplainView }) {
   return (
     <>
       {formatKind(kind)} <span class="quiet">({type})</span>

@@ -138,10 +138,9 @@ function describeTasks(
   const tasks = histories.flatMap((history) =>
     history.tasks
       .filter((task) => task.general === general)
-      .map((task) => ({ task, eventId: history.eventId, story: history })),
+      .map((task) => ({ task, eventId: history.eventId, history })),
   );
-  if (tasks.some(({ task, story: history }) => hasReviewedHead(head, task, history)))
-    return 'it has reviewed this commit.';
+  if (tasks.some(({ task, history }) => hasReviewedHead(head, task, history))) return 'it has reviewed this commit.';
   const open = tasks.find(({ task }) => !isEnded(task));
   if (open !== undefined) return describeOpenTask(open.task, open.eventId, step);
   if (histories.some(({ distribution }) => distribution?.waiting.some((each) => each.general === general))) {

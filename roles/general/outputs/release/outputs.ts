@@ -63,7 +63,7 @@ async function buildRevertOutputs(deployment: Deployment, pulls: readonly ForgeP
   return planned.map(({ name, ...intent }): Output => ({ name, intent }));
 }
 
-/** People can see there what was merged. Its release notes are in the result (`withNotes`). */
+/** People can see there what was merged. Its release notes are in the result (`withReleaseNotes`). */
 async function buildMergeOutputs(analysis: Analysis, step: StepContext): Promise<readonly Output[]> {
   const { forge, repository, since, signal, redact } = step.toolContext;
   const at = toIssueRef(step.toolContext);

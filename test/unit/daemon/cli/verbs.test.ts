@@ -75,7 +75,7 @@ test('cli / explain / an event that is not there ends with 3', async (t) => {
   });
   const terminal = fakeTerminal();
   assert.equal(await runCli(['explain', 'x', '--socket', socket], terminal), 3);
-  assert.equal(terminal.err(), 'error: there is no event x\nfix: List what there is with `mindmesh events`.\n');
+  assert.equal(terminal.err(), 'error: there is no event x\nfix: List them with `mindmesh events`.\n');
   assert.deepEqual(asked, ['GET /v1/explain?id=x']);
 });
 

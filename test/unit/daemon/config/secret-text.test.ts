@@ -80,7 +80,7 @@ const ODD: readonly { readonly text: string; readonly form?: SecretForm; readonl
   { text: `${KEY}\u0000${KEY}`, says: /character 17 is invisible/ },
   { text: `${KEY}\u200B`, says: /character 17 is invisible/ },
   { text: `\uFFFD${KEY}`, says: /neither UTF-8 nor UTF-16/ },
-  { text: `Bearer ${KEY}`, form: 'token', says: /begins with a word of the header/ },
+  { text: `Bearer ${KEY}`, form: 'token', says: /begins with an authorization scheme/ },
   { text: `${KEY}é`, form: 'token', says: /character 17 is not ASCII/ },
   { text: PEM, form: 'token', says: /is a PEM key instead of a token/ },
   { text: KEY, form: 'private-key', says: /has no PEM key/ },

@@ -59,7 +59,7 @@ test('credentials / members / nobody is cut off for 7 days without an issuer, an
 
   isIssuer = false;
   now = NOW;
-  await assert.rejects(members.check(await globex.issue(PEER), PEER), /of the org globex/);
+  await assert.rejects(members.check(await globex.issue(PEER), PEER), /belongs to the org globex/);
   await assert.rejects(members.check(undefined, PEER), /it shows none/);
   const claims = { iss: 'acme', seq: 1, iat: NOW, peers: [PEER], credentials: [], issuers: [] };
   assert.equal(await credentials.learn({ list: await signRevocations(claims, acme.root) }), undefined);

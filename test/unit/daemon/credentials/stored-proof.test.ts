@@ -43,7 +43,7 @@ const REFUSED: readonly [id: string, problem: RegExp, given: () => ReturnType<ty
   ],
   [
     'a changed text',
-    /another key signed it/,
+    /signed with another key/,
     () => verifyStoredProof({ signed: signed.replace(/\.(.)/, '.f'), credential }, expected, parts),
   ],
   [

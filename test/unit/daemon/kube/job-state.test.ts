@@ -77,7 +77,7 @@ const cases: readonly {
       }),
     },
     seen: { state: 'failed', exitCode: 128 },
-    says: ['image', /cannot begin an agent: set jobs\.image.*"bash"/],
+    says: ['image', /cannot start an agent: set jobs\.image.*"bash"/],
   },
   {
     id: 'over its memory limit',

@@ -159,6 +159,6 @@ describe('mesh / overlay / trouble', () => {
     const headscale = new Headscale(`http://127.0.0.1:${port}`, () => 'key');
     await assert.rejects(headscale.machines(), /API key is refused: .*headscale apikeys create/);
     status = 200;
-    await assert.rejects(headscale.machines(), /not that of Headscale/);
+    await assert.rejects(headscale.machines(), /not from Headscale/);
   });
 });

@@ -403,7 +403,7 @@ describe('model / openai / a server that misbehaves', () => {
       const call = ask(modelAt(server.url), controller.signal);
       await waitFor('the request to arrive', () => server.connections > 0);
       controller.abort();
-      await assert.rejects(call, (error) => hasCode(error, 'model-unavailable') && /ended/.test(error.message));
+      await assert.rejects(call, (error) => hasCode(error, 'model-unavailable') && /aborted/.test(error.message));
     });
   }
 

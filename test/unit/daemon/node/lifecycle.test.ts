@@ -10,9 +10,9 @@ import { waitFor } from '../../../support/wait-for.ts';
 const SCRIPT = fileURLToPath(new URL('../../../support/leaving-child.ts', import.meta.url));
 const AN_HOUR = 3_600_000;
 
-/** @param oneAskingMs within which two signals of a kind count as one */
-function leaving(t: TestContext, oneAskingMs: number) {
-  const child = spawn(process.execPath, [SCRIPT, String(oneAskingMs)], {
+/** @param debounceMs within which two signals of a kind count as one */
+function leaving(t: TestContext, debounceMs: number) {
+  const child = spawn(process.execPath, [SCRIPT, String(debounceMs)], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   t.after(() => child.kill('SIGKILL'));

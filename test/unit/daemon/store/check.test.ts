@@ -169,7 +169,7 @@ describe('store / check', () => {
       id: 'records are duplicated',
       change: async ({ segments }) =>
         segments.put(segmentRowKey(log, 8), (await segments.get(segmentRowKey(log, 7))) ?? Buffer.alloc(0)),
-      problem: /record 8 is there twice/,
+      problem: /record 8 is duplicated/,
     },
     {
       id: 'a head was forged',
@@ -183,7 +183,7 @@ describe('store / check', () => {
     {
       id: 'a head is truncated',
       change: ({ segments }) => segments.put(segmentRowKey(log, 22), Buffer.alloc(10)),
-      problem: /cut/,
+      problem: /truncated/,
     },
     {
       id: 'a record is truncated',
@@ -191,13 +191,13 @@ describe('store / check', () => {
         const row = (await segments.get(segmentRowKey(log, 22))) ?? Buffer.alloc(0);
         await segments.put(segmentRowKey(log, 22), row.subarray(0, row.length - 1));
       },
-      problem: /record 24 is cut/,
+      problem: /record 24 is truncated/,
     },
     {
       id: 'a log is unreadable',
       change: ({ segments }) => segments.put(segmentRowKey(other, 3), Buffer.from('x')),
       where: () => logKey(other),
-      problem: /cut/,
+      problem: /truncated/,
     },
   ];
   for (const { id, change, where = () => logKey(log), problem } of cases) {

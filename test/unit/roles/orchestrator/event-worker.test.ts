@@ -25,15 +25,15 @@ async function written(read: Read, isLostMeanwhile: boolean) {
     runtime,
     meter,
     acts: {
-      once: async (_story: unknown, step: (isDuplicate: boolean) => Promise<boolean>) =>
+      runStep: async (_story: unknown, step: (isDuplicate: boolean) => Promise<boolean>) =>
         step(await reading('the events of its act', read === 'the events of its act')),
     },
     people: {
       awaitsUntil: () => undefined,
       needsRecords: () => true,
-      recordsFor: () => reading('what its commands are about', [retriedRecord(2)]),
+      buildRecords: () => reading('what its commands are about', [retriedRecord(2)]),
     },
-    planner: { first: () => distributionRecord(1, []), sameAct: () => distributionRecord(1, []) },
+    planner: { decideFirst: () => distributionRecord(1, []), decideDuplicate: () => distributionRecord(1, []) },
   });
   const event = events.open(eventId(1), false);
   const worker = new EventWorker({ deadlineMs: 60_000, waitingDeadlineMs: 60_000 }, parts);

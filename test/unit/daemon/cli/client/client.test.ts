@@ -78,8 +78,8 @@ test('cli / client / an answer that is no problem, no JSON, or another shape is 
   });
   const client = new OperatorClient(socket);
   await assert.rejects(client.status(), isFault('daemon-refused', /boom/));
-  await assert.rejects(client.peers(), isFault('daemon-refused', /does not fit/));
-  await assert.rejects(client.generals(), isFault('daemon-refused', /does not fit/));
+  await assert.rejects(client.peers(), isFault('daemon-refused', /unexpected response/));
+  await assert.rejects(client.generals(), isFault('daemon-refused', /unexpected response/));
   await assert.rejects(client.routes(), isFault('daemon-down'));
 });
 

@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import type { Kind } from '../../../../../protocols/event.ts';
 import { KINDS } from '../../../../../protocols/event-constants.ts';
+import type { JsonObject } from '../../../../../protocols/json.ts';
 import { classifyEvent, findEventRule, GITHUB_EVENTS } from '../../../../../roles/aggregator/github/events.ts';
-import type { JsonObject } from '../../../../../roles/aggregator/json.ts';
 import { exampleWebhooks } from '../../../../support/github.ts';
 
 const main = { default_branch: 'main' };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { JsonObject } from '../../../../../protocols/json.ts';
 import { deriveSubject } from '../../../../../roles/aggregator/github/subject.ts';
-import type { JsonObject } from '../../../../../roles/aggregator/json.ts';
 
 const SOURCE = 'https://github.com/acme/shop';
 const home = { id: 1, default_branch: 'main' };

@@ -205,7 +205,7 @@ test('general / tool loop / the last turn of the budget must be an answer', asyn
   const done = (await recordsOn(disk)).find((record) => record.type === 'done');
   assert.ok(done?.type === 'done');
   assert.equal(done.result.engine, 'offline-rules');
-  assert.match(done.result.degraded ?? '', /calls tools where it was to answer/);
+  assert.match(done.result.degraded ?? '', /called tools instead of answering/);
 });
 
 test('general / tool loop / a question that would exceed the token budget is not asked', async () => {

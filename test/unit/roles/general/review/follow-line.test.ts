@@ -21,14 +21,14 @@ const CASES: readonly {
   { id: 'no such line', now: OLD, line: 9, is: undefined },
 ];
 for (const { id, now, line, is } of CASES) {
-  test(`voice / a line is followed: ${id}`, () => {
+  test(`review / a line is followed: ${id}`, () => {
     const place = createLineMapper(OLD.join('\n'), now.join('\n'))(line);
     assert.deepEqual(place && [place.from, place.to], is);
     assert.equal(place?.isSame === true, is !== undefined && now[(is[0] ?? 0) - 1] === OLD[line - 1]);
   });
 }
 
-test('voice / a line that still exists is found, whatever changed around it', () => {
+test('review / a line that still exists is found, whatever changed around it', () => {
   const random = seeded(7);
   for (let round = 0; round < 300; round++) {
     const old = Array.from({ length: 1 + Math.floor(random() * 12) }, (_, i) => `line ${i}`);

@@ -20,7 +20,7 @@ async function decided(t: TestContext) {
   return { replica, ask };
 }
 
-test('voice / said about / an event is read once after each new record', async (t) => {
+test('review / said about / an event is read once after each new record', async (t) => {
   const { replica, ask } = await decided(t);
   await replica.append(REVIEW);
   for (const hasRead of [true, false]) assert.deepEqual(await ask(), { reviews: 1, isOpen: true, hasRead });
@@ -28,7 +28,7 @@ test('voice / said about / an event is read once after each new record', async (
   for (const hasRead of [true, false]) assert.deepEqual(await ask(), { reviews: 1, isOpen: false, hasRead });
 });
 
-test('voice / said about / a review that arrives after the end of its event is found', async (t) => {
+test('review / said about / a review that arrives after the end of its event is found', async (t) => {
   const { replica, ask } = await decided(t);
   await replica.append(settledRecord(1));
   assert.equal((await ask()).reviews, 0);

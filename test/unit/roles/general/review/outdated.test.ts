@@ -14,7 +14,7 @@ const TYPES: readonly (readonly [type: string, subjects: number])[] = [
 ];
 
 for (const [type, subjects] of TYPES) {
-  test(`voice / outdated / ${type} ${subjects === 0 ? 'is never' : 'may be'} about a pull request`, async () => {
+  test(`review / outdated / ${type} ${subjects === 0 ? 'is never' : 'may be'} about a pull request`, async () => {
     const clock = new ManualClock();
     const node = await voiceNode('a', { clock, world: new PullWorld() });
     await node.voice.stop();

@@ -42,19 +42,19 @@ const CASES: readonly { id: string; given: Partial<ReviewPlanInput>; lines?: num
   { id: 'settled', given: { hasPublished: true, remarks: [knownRemark({ isSettled: true })] }, summary: 'comment' },
 ];
 for (const { id, given, lines = 0, summary } of CASES) {
-  test(`voice / plan / ${id}`, () => {
+  test(`review / plan / ${id}`, () => {
     const plan = planReview({ ...FACTS, ...given });
     assert.deepEqual([plan.lines.length, plan.summary], [lines, summary]);
   });
 }
 
-test('voice / plan / a serious remark without a line requests changes if reviews may do that', () => {
+test('review / plan / a serious remark without a line requests changes if reviews may do that', () => {
   const remarks = [knownRemark({ isBlocking: true, lineNow: undefined })];
   assert.equal(planReview({ ...FACTS, remarks }).blocking.length, 0);
   assert.equal(planReview({ ...FACTS, remarks, allowed: { ...ALL, verdicts: true } }).blocking.length, 1);
 });
 
-test('voice / plan / open remarks are published in any allowed way, closed and settled ones never', () => {
+test('review / plan / open remarks are published in any allowed way, closed and settled ones never', () => {
   const random = seeded(3);
   const pick = <T>(list: readonly T[]) => list[Math.floor(random() * list.length)] as T;
   const maybe = () => random() < 0.5;

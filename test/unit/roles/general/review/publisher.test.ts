@@ -22,7 +22,7 @@ async function begun(options: Partial<Parameters<typeof voiceNode>[1]> = {}, gen
   return { clock, world, node };
 }
 
-test('voice / waits for the last reviewer, then writes one review and one summary', async () => {
+test('review / waits for the last reviewer, then writes one review and one summary', async () => {
   const { clock, world, node } = await begun();
   await says(node, 1, 'security');
   await clock.advance(GATHERED);
@@ -36,7 +36,7 @@ test('voice / waits for the last reviewer, then writes one review and one summar
   assert.deepEqual([reviews, summaries], [[], []]);
 });
 
-test('voice / writes nothing without findings', async () => {
+test('review / writes nothing without findings', async () => {
   const { clock, world, node } = await begun();
   await says(node, 1, 'security', { findings: [] });
   await says(node, 1, 'code-review', { findings: [] }, true);
@@ -44,7 +44,7 @@ test('voice / writes nothing without findings', async () => {
   assert.deepEqual([world.texts('review'), world.texts('comment')], [[], []]);
 });
 
-test('voice / a later commit settles a remark: its thread is resolved, and the summary says so in its place', async () => {
+test('review / a later commit settles a remark: its thread is resolved, and the summary says so in its place', async () => {
   const { clock, world, node } = await begun({}, ['security']);
   await says(node, 1, 'security', {}, true);
   await clock.advance(GATHERED);
@@ -64,7 +64,7 @@ test('voice / a later commit settles a remark: its thread is resolved, and the s
   assert.match(world.texts('comment')[0] ?? '', /^### All remarks are settled/);
 });
 
-test('voice / a review that requested changes is dismissed once they are made', async () => {
+test('review / a review that requested changes is dismissed once they are made', async () => {
   const kinds = ['comment', 'review', 'dismissal'] as const;
   const { clock, world, node } = await begun({ kinds }, ['security']);
   await says(node, 1, 'security', {}, true);
@@ -85,7 +85,7 @@ test('voice / a review that requested changes is dismissed once they are made', 
 const CHECKS = { title: 'Deployment', ofChecks: true, least: 'medium', onLines: false } as const;
 const UNIT = { severity: 'medium', title: '`unit` failed', detail: '', where: 'unit' } as const;
 
-test('voice / a failed check stays in the summary until it passes, and a passed one costs no request', async () => {
+test('review / a failed check stays in the summary until it passes, and a passed one costs no request', async () => {
   const { clock, world, node } = await begun({}, ['deployment']);
   const fields = { engine: 'offline-rules', note: CHECKS } as const;
   await says(node, 1, 'deployment', { findings: [], ...fields }, true);
@@ -104,7 +104,7 @@ test('voice / a failed check stays in the summary until it passes, and a passed 
   }
 });
 
-test('voice / checks whose event names only the branch appear in the summary of its pull request', async () => {
+test('review / checks whose event names only the branch appear in the summary of its pull request', async () => {
   const { clock, world, node } = await begun({}, ['security']);
   await says(node, 1, 'security', { findings: [] }, true);
   const status = { id: eventId(2), type: 'com.github.status', kind: 'check_completed' } as const;
@@ -125,7 +125,7 @@ const SILENT = [
   { id: 'has a newer commit, which nobody has reviewed', pull: { head: { ref: 'work', sha: SECOND } } },
 ] as const;
 for (const { id, pull } of SILENT) {
-  test(`voice / a pull request that ${id} gets nothing`, async () => {
+  test(`review / a pull request that ${id} gets nothing`, async () => {
     const { clock, world, node } = await begun({}, ['security']);
     Object.assign(world.pull, pull);
     await says(node, 1, 'security', {}, true);
@@ -134,7 +134,7 @@ for (const { id, pull } of SILENT) {
   });
 }
 
-test('voice / findings at a replaced commit are published with the next one, on their new lines', async () => {
+test('review / findings at a replaced commit are published with the next one, on their new lines', async () => {
   const { clock, world, node } = await begun({}, ['security']);
   world.pull.head = { ref: 'work', sha: SECOND };
   await says(node, 1, 'security', {}, true);
@@ -150,7 +150,7 @@ const MAY: readonly { id: string; kinds: readonly EffectKind[]; where: 'comment'
   { id: 'checks', kinds: ['check-run'], where: 'check-run' },
 ];
 for (const { id, kinds, where } of MAY) {
-  test(`voice / with ${id} alone everything is written there, late findings too`, async () => {
+  test(`review / with ${id} alone everything is written there, late findings too`, async () => {
     const { clock, world, node } = await begun({ kinds });
     await says(node, 1, 'security');
     await clock.advance(1_000_000);
@@ -162,7 +162,7 @@ for (const { id, kinds, where } of MAY) {
   });
 }
 
-test('voice / while GitHub is unavailable it waits and reports that, then writes once', async () => {
+test('review / while GitHub is unavailable it waits and reports that, then writes once', async () => {
   let isAway = true;
   const door: Door = { pass: async (_what, act) => (isAway ? Promise.reject(unclear()) : act()) };
   const { clock, world, node } = await begun({ door }, ['security']);
@@ -175,7 +175,7 @@ test('voice / while GitHub is unavailable it waits and reports that, then writes
   assert.deepEqual([world.texts('review').length, world.texts('comment').length], [1, 1]);
 });
 
-test('voice / another node takes over if one is gone, and writes nothing twice', async () => {
+test('review / another node takes over if one is gone, and writes nothing twice', async () => {
   for (const gone of [0, 1, undefined]) {
     const [clock, world] = [new ManualClock(), new PullWorld()];
     const writers = ['a', 'b'];
@@ -194,7 +194,7 @@ test('voice / another node takes over if one is gone, and writes nothing twice',
 /** Requests of the whole: each may be the last that a process makes. */
 const REQUESTS = 8;
 for (let request = 1; request <= REQUESTS; request++) {
-  test(`voice / killed in its request ${request}, before or after it was heard: the next boot ends with one review and one summary`, async () => {
+  test(`review / killed in its request ${request}, before or after it was heard: the next boot ends with one review and one summary`, async () => {
     for (const isHeard of [true, false]) {
       let left = request;
       const door: Door = {
@@ -216,7 +216,7 @@ for (let request = 1; request <= REQUESTS; request++) {
   });
 }
 
-test('voice / killed after a summary that was planned before the last review: the next boot adds that review', async () => {
+test('review / killed after a summary that was planned before the last review: the next boot adds that review', async () => {
   const answer = Promise.withResolvers<void>();
   const door: Door = { pass: (_what, act) => answer.promise.then(act) };
   const { clock, world, node } = await begun({ door, kinds: ['comment'] });
@@ -234,7 +234,7 @@ test('voice / killed after a summary that was planned before the last review: th
   assert.equal(world.texts('comment').length, 1);
 });
 
-test('voice / a boot that finds the summary up to date asks GitHub nothing', async () => {
+test('review / a boot that finds the summary up to date asks GitHub nothing', async () => {
   const { clock, world, node } = await begun({}, ['security']);
   await says(node, 1, 'security', {}, true);
   await clock.advance(GATHERED);
@@ -245,7 +245,7 @@ test('voice / a boot that finds the summary up to date asks GitHub nothing', asy
   assert.equal(world.forge.asked.length, asked);
 });
 
-test('voice / a boot pauses while it reads a busy day, and still finds the outdated summary behind it', async () => {
+test('review / a boot pauses while it reads a busy day, and still finds the outdated summary behind it', async () => {
   const { clock, world, node } = await begun({}, ['security']);
   await node.voice.stop();
   await says(node, 1, 'security', {}, true);

@@ -50,7 +50,7 @@ const ONE: readonly { id: string; reviews: readonly Review[]; are: readonly stri
   },
 ];
 for (const { id, reviews, are } of ONE) {
-  test(`voice / remarks / ${id}`, () =>
+  test(`review / remarks / ${id}`, () =>
     assert.deepEqual(
       collectRemarks(reviews).map(({ title, by }) => `${title} by ${by.join(' ')}`),
       are,
@@ -69,7 +69,7 @@ const SETTLING: readonly { id: string; later: readonly Review[]; is: boolean }[]
   { id: 'somebody who never found it', later: [says('architecture', false), says('security', true)], is: true },
 ];
 for (const { id, later, is } of SETTLING) {
-  test(`voice / remarks / a remark of two generals is ${is ? 'settled' : 'open'}: ${id}`, () => {
+  test(`review / remarks / a remark of two generals is ${is ? 'settled' : 'open'}: ${id}`, () => {
     const found = [reviewOf('code-review', [FAULT]), reviewOf('security', [OTHER_WORDS])];
     assert.deepEqual(
       collectRemarks([...found, ...later]).map(({ isSettled }) => isSettled),
@@ -105,14 +105,14 @@ const CHECKS: readonly { id: string; reviews: readonly Review[]; are: readonly s
   },
 ];
 for (const { id, reviews, are } of CHECKS) {
-  test(`voice / remarks / a check that ${id}`, () =>
+  test(`review / remarks / a check that ${id}`, () =>
     assert.deepEqual(
       collectRemarks(reviews).map(({ isSettled }) => (isSettled ? 'settled' : 'open')),
       are,
     ));
 }
 
-test('voice / remarks / a look at the checks is not another review of the change', () => {
+test('review / remarks / a look at the checks is not another review of the change', () => {
   const found = [reviewOf('deployment', [FAULT]), reviewOf('security', [OTHER_WORDS])];
   const later = [says('security', true), checked([], SECOND)];
   assert.deepEqual(
@@ -121,7 +121,7 @@ test('voice / remarks / a look at the checks is not another review of the change
   );
 });
 
-test('voice / remarks / are the same in any order in which generals finish, without duplicates', () => {
+test('review / remarks / are the same in any order in which generals finish, without duplicates', () => {
   const random = seeded(11);
   for (let round = 0; round < 200; round++) {
     const finding = () => ({ ...FAULT, line: 1 + Math.floor(random() * 4), title: `Words ${random()}` });

@@ -70,7 +70,7 @@ const CASES: readonly {
   },
 ];
 for (const { id, now, earlier = EARLIER, settled = [], is } of CASES) {
-  test(`voice / repeats / ${id}: ${is ? 'repeated' : 'new'}`, async () => {
+  test(`review / repeats / ${id}: ${is ? 'repeated' : 'new'}`, async () => {
     const findings = [
       { ...FAULT, title: 'Something else', where: 'x', line: 1 },
       { ...FAULT, ...now },

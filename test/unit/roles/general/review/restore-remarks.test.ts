@@ -42,14 +42,14 @@ async function afterRetention(second: (ids: readonly string[]) => Said) {
   return { world, before, after: world.texts('comment')[0] ?? '' };
 }
 
-test('voice / restored / open remarks outlive their records word for word, with and without a line, folded or not', async () => {
+test('review / restored / open remarks outlive their records word for word, with and without a line, folded or not', async () => {
   const { world, before, after } = await afterRetention(() => ({}));
   assert.match(before, /^### 14 remarks, 2 serious/);
   assert.equal(after, before.replace('Commit `1111111`', 'Commit `2222222`'));
   assert.deepEqual([world.texts('review').length, world.dismissed.items], [1, []]);
 });
 
-test('voice / restored / they can still be settled, which resolves their threads and lifts the block', async () => {
+test('review / restored / they can still be settled, which resolves their threads and lifts the block', async () => {
   const { world, after } = await afterRetention((settled) => ({ settled: [...settled] }));
   assert.match(after, /^### 12 remarks\n.*2 earlier remarks are settled/s);
   assert.deepEqual([world.resolved.items.length, world.dismissed.items.length], [1, 1]);
@@ -66,7 +66,7 @@ const RELEASED = `### 3 remarks, 2 serious
 
 <sub>Commit \`1111111\`. Comment \`/mindmesh review\` for another review.</sub>`;
 
-test('voice / restored / the summary of a released build is read too, without failed checks and without doubling', () => {
+test('review / restored / the summary of a released build is read too, without failed checks and without doubling', () => {
   const read = (reviews: Parameters<typeof collectAllRemarks>[0]) =>
     collectAllRemarks(reviews, { threads: [], summary: RELEASED }, { head: SECOND, redact: maskSecrets }).map(
       ({ title, path, by, isBlocking }) => [title, path, by.join(), isBlocking],

@@ -91,7 +91,7 @@ async function begin({
   };
 }
 
-test('voice / reviewing / after new commits the model gets the changes, its own open remarks by id, and those of others', async () => {
+test('review / reviewing / after new commits the model gets the changes, its own open remarks by id, and those of others', async () => {
   const { reviewing, scope } = await begin();
   const { head, news = '', earlier = [] } = reviewing ?? {};
   assert.equal(head, SECOND);
@@ -124,7 +124,7 @@ const WHOLE: readonly { id: string; given: Given }[] = [
   },
 ];
 for (const { id, given } of WHOLE) {
-  test(`voice / reviewing / the whole change is reviewed if ${id}`, async () => {
+  test(`review / reviewing / the whole change is reviewed if ${id}`, async () => {
     const { reviewing, skip, scope } = await begin(given);
     assert.equal(skip, undefined);
     assert.deepEqual(scope?.files, scope?.change);
@@ -138,13 +138,13 @@ function comment(body: string): MeshEvent {
   return meshEvent({ id: eventId(9), kind: 'pr_commented', type: 'com.github.issue_comment.created', data });
 }
 
-test('voice / reviewing / without access to the repository, the review uses the event alone', async () => {
+test('review / reviewing / without access to the repository, the review uses the event alone', async () => {
   const refuse = () => Promise.reject(new MeshError('github-not-found', { request: 'GET', problem: 'Not Found' }));
   const { reviewing } = await begin({ refuse });
   assert.equal(reviewing?.head, 'b'.repeat(40));
 });
 
-test('voice / reviewing / without new changes there is no request to a model', async () => {
+test('review / reviewing / without new changes there is no request to a model', async () => {
   const files = { items: [{ ...NEW_FILE, path: 'other.ts' }], cut: false };
   assert.match((await begin({ head: FIRST })).skip ?? '', /already reviewed this commit/);
   const merged = await begin({ compare: () => compared({ files }), files: () => [OLD_FILE] });
@@ -152,7 +152,7 @@ test('voice / reviewing / without new changes there is no request to a model', a
   assert.equal(merged.reviewing?.head, SECOND, 'it counts as looked at');
 });
 
-test('voice / reviewing / a model settles only remarks that it was shown, rules settle what they no longer find', async () => {
+test('review / reviewing / a model settles only remarks that it was shown, rules settle what they no longer find', async () => {
   const { step, reviewing } = await begin();
   const [own, other] = reviewing?.earlier ?? [];
   const usage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };

@@ -24,12 +24,12 @@ const PAIRS = [
   ['添字がずれています', '添字が一つずれています', 1],
 ] as const;
 for (const [first, second, count] of PAIRS) {
-  test(`voice / same problem / "${first}" and "${second}" on one line are ${count}`, () => {
+  test(`review / same problem / "${first}" and "${second}" on one line are ${count}`, () => {
     assert.equal(remarksFor(first, second).length, count);
   });
 }
 
-test('voice / same problem / a merged remark keeps both titles, and answers to both ids', () => {
+test('review / same problem / a merged remark keeps both titles, and answers to both ids', () => {
   const [remark] = remarksFor('The user id is not validated', 'The user id is not escaped');
   assert.match(`${remark?.title} ${remark?.detail}`, /not validated.*not escaped/s);
   assert.equal(remark?.aliases?.length, 1);

@@ -18,7 +18,7 @@ const cases = [
 ];
 
 for (const { id, says, known, is } of cases) {
-  test(`voice / a summary that ${id} is ${is ? 'up to date' : 'written again'}`, () => {
+  test(`review / a summary that ${id} is ${is ? 'up to date' : 'written again'}`, () => {
     const written = [{ kind: 'comment', key: summaryKey(SUBJECT), at: 200, ref: { id: '1' }, says }];
     assert.equal(isUpToDate(SUBJECT, { ...known, written }), is);
   });

@@ -23,7 +23,7 @@ const FACTS: SummaryFacts = {
   omitted: 0,
 };
 
-test('voice / summary / starts with the number of remarks, then lists them by general', () => {
+test('review / summary / starts with the number of remarks, then lists them by general', () => {
   const whole = knownRemark({
     severity: 'medium',
     title: 'Two changes in one',
@@ -50,7 +50,7 @@ test('voice / summary / starts with the number of remarks, then lists them by ge
   );
 });
 
-test('voice / summary / says that all is settled, and marks answers by rules', () => {
+test('review / summary / says that all is settled, and marks answers by rules', () => {
   assert.match(
     formatReviewSummary({ ...FACTS, settled: [knownRemark({ isSettled: true })] }),
     /^### All remarks are settled\n\n<sub>/,
@@ -59,7 +59,7 @@ test('voice / summary / says that all is settled, and marks answers by rules', (
   assert.match(byRules, /^\*\*Security\*\* \(fixed rules, without a model\)$/m);
 });
 
-test('voice / summary / a failed check has no line in the change', () => {
+test('review / summary / a failed check has no line in the change', () => {
   const failed = { title: '`unit` failed', detail: '2 of 9 tests', path: 'unit', severity: 'medium' } as const;
   const { line: _, ...remark } = knownRemark({ ...failed, isByRules: true, isOfChecks: true });
   const open = [remark];
@@ -69,13 +69,13 @@ test('voice / summary / a failed check has no line in the change', () => {
   );
 });
 
-test('voice / summary / of many remarks the less serious are folded', () => {
+test('review / summary / of many remarks the less serious are folded', () => {
   const open = Array.from({ length: 14 }, (_, i) => knownRemark({ id: `0000${10 + i}`, title: `Number ${i}` }));
   const text = formatReviewSummary({ ...FACTS, open });
   assert.match(text, /Number 9.*\n\n<details><summary>4 less serious<\/summary>\n\n.*Number 10/);
 });
 
-test('voice / summary / one that is too long loses details before remarks, and says how many remarks it lost', () => {
+test('review / summary / one that is too long loses details before remarks, and says how many remarks it lost', () => {
   const remarks = (length: number) =>
     Array.from({ length }, (_, i) =>
       knownRemark({ title: `Number ${i}`, detail: '価格が違います。'.repeat(480), by: [`general-${i % 5}`] }),
@@ -87,7 +87,7 @@ test('voice / summary / one that is too long loses details before remarks, and s
   for (const text of [wordy, many]) assert.ok(Buffer.byteLength(text) < 60_000);
 });
 
-test('voice / summary / a link leads to the line, whatever its file is called', () => {
+test('review / summary / a link leads to the line, whatever its file is called', () => {
   const open = [knownRemark({ path: 'app/(shop)/a b#1.ts' })];
   assert.match(formatReviewSummary({ ...FACTS, open }), /\/blob\/1{40}\/app\/%28shop%29\/a%20b%231\.ts#L2\)\)/);
 });
@@ -100,7 +100,7 @@ const HOSTILE = [
   { id: 'a secret', text: `ghp_${'a'.repeat(36)}`, never: /ghp_/ },
 ];
 for (const { id, text, never } of HOSTILE) {
-  test(`voice / summary / ${id} of a model is only text`, () => {
+  test(`review / summary / ${id} of a model is only text`, () => {
     const remark = knownRemark({ title: text, detail: text });
     assert.doesNotMatch(formatReviewSummary({ ...FACTS, open: [remark] }), never);
     assert.doesNotMatch(formatLineComment(remark, FACTS), never);

@@ -29,7 +29,7 @@ const CASES: readonly {
   { id: 'a developer answers a person', facts: [], general: 'developer-general', is: false },
 ];
 for (const { id, facts, general = 'security-general', after = 1_000, isOffered = true, is } of CASES) {
-  test(`voice / awaited / ${id}: other findings ${is ? 'wait' : 'are published'}`, () => {
+  test(`review / awaited / ${id}: other findings ${is ? 'wait' : 'are published'}`, () => {
     const plan = planOf(general, [candidateOf('a', 0)]);
     const decision = factOf('owner', 2, distributionOf([plan]));
     const story = foldEventHistory(EVENT_ID, [eventFact(), decision, ...facts]);

@@ -7,7 +7,7 @@ const writer = (name: string, writes = ['comment', 'review'], fields = {}) => me
 const names = (subject: string, members: readonly ReturnType<typeof memberOf>[]) =>
   rankReviewWriters(subject, members).map((peer) => members.find((member) => member.peer === peer)?.presence.card.name);
 
-test('voice / writers / every node computes the same order, and pull requests are spread over the nodes', () => {
+test('review / writers / every node computes the same order, and pull requests are spread over the nodes', () => {
   const members = ['a', 'b', 'c'].map((name) => writer(name));
   const firsts = Array.from({ length: 60 }, (_, number) => names(`acme/app#${number}`, members)[0]);
   assert.deepEqual(
@@ -17,7 +17,7 @@ test('voice / writers / every node computes the same order, and pull requests ar
   assert.equal(new Set(firsts).size, 3);
 });
 
-test('voice / writers / nodes that may write more kinds go first; nodes that are gone, leave or cannot write are left out', () => {
+test('review / writers / nodes that may write more kinds go first; nodes that are gone, leave or cannot write are left out', () => {
   const members = [
     writer('comments', ['comment']),
     writer('both'),

@@ -57,12 +57,12 @@ const CASES: readonly Case[] = [
   {
     id: 'a slot of another general is refused for good',
     offer: { slot: buildSlotId('metrics-general') },
-    reply: refuse('slot metrics-general is not of security-general'),
+    reply: refuse('slot metrics-general does not belong to security-general'),
   },
   {
     id: 'a slot of another cluster is refused for good',
     offer: { slot: buildSlotId('security-general', 'dev') },
-    reply: refuse('slot security-general@dev is not of cluster prod-us'),
+    reply: refuse('slot security-general@dev does not belong to cluster prod-us'),
   },
   {
     id: 'a deadline that has passed is refused for good',

@@ -27,7 +27,7 @@ const HINDERED: readonly { id: string; fields: Partial<Offering>; reason: RegExp
   { id: 'away', fields: { state: 'away' }, reason: /^away/ },
   { id: 'draining', fields: { state: 'draining' }, reason: /^draining/ },
   { id: 'starting', fields: { state: 'starting' }, reason: /^starting/ },
-  { id: 'inactive', fields: { status: 'inactive' }, reason: /^inactive: a person/ },
+  { id: 'inactive', fields: { status: 'inactive' }, reason: /^inactive: disabled by a person/ },
   { id: 'foreign', fields: { org: 'other' }, reason: /^foreign: it belongs to other/ },
   { id: 'full', fields: { load: 10 }, reason: /^full: 10\/10/ },
 ];

@@ -502,7 +502,7 @@ const CASES: readonly Case[] = [
     id: 'a task postponed beyond its deadline ends at once',
     facts: [...held, untilHour(25)],
     phase: 'dying',
-    effects: [{ type: 'bury', reason: 'a repeat is of no use before its deadline: budget-exceeded: all is spent' }],
+    effects: [{ type: 'bury', reason: 'no retry is possible before its deadline: budget-exceeded: all is spent' }],
   },
   {
     id: 'an inherited postponed task stays postponed',

@@ -158,7 +158,7 @@ test('cli / backup / encrypted, it is a file of age that each recipient opens, a
   await node.write('nonsense', 'nonsense');
   assert.match((await node.restore()).text, /is encrypted: no key was given/);
   assert.match((await node.restore('--identity', 'eve')).text, /is encrypted: the given key .* does not open it/);
-  assert.match((await node.restore('--identity', 'nonsense')).text, /no private key of age/);
+  assert.match((await node.restore('--identity', 'nonsense')).text, /not an age private key/);
   const changed = whole.map((byte, at) => (at === whole.length - 30 ? byte ^ 1 : byte));
   for (const damaged of [changed, whole.subarray(0, -20), whole.subarray(0, 60)]) {
     await node.write('b', damaged);

@@ -41,7 +41,7 @@ test('cli / backup / the file is compressed, for this user only, and what was th
 
 const TROUBLES: readonly { id: string; answer: Answer; says: RegExp }[] = [
   { id: 'the daemon goes away in the middle', answer: cut, says: /cannot connect to the daemon/ },
-  { id: 'the daemon ends too early', answer: bytes(WHOLE.subarray(0, -5)), says: /is damaged: it is cut/ },
+  { id: 'the daemon ends too early', answer: bytes(WHOLE.subarray(0, -5)), says: /is damaged: it is truncated/ },
   { id: 'the daemon cannot', answer: problem(503, 'store-damaged', 'it is damaged', 'mend it'), says: /it is damaged/ },
 ];
 

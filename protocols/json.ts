@@ -1,3 +1,4 @@
+/** Readers for parsed JSON whose keys are not known in advance. Known fields are read with a schema. */
 export type JsonObject = Readonly<Record<string, unknown>>;
 
 export function isObject(value: unknown): value is JsonObject {
