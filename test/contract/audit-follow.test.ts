@@ -3,6 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { runCli } from '../../daemon/cli/cli.ts';
+import { TokenStore } from '../../daemon/http/auth/token-store.ts';
 import { operatorRoutes } from '../../daemon/http/routes/operator.ts';
 import type { AuditCursor } from '../../protocols/api/audit.ts';
 import { MeshError } from '../../protocols/errors.ts';
@@ -156,4 +157,22 @@ test('audit --follow / ends when it is refused, and touches no file that is no c
   assert.notEqual(await ended, 0);
   assert.match(terminal.err(), /holds no cursor/);
   assert.equal(await readFile(file, 'utf8'), 'notes\n');
+});
+
+test('audit --follow / ends when its token is revoked', { timeout: 30_000 }, async (t) => {
+  const node = await startedNode('a');
+  await act(node, 1);
+  const tokens = await TokenStore.open(join(await temporaryFolder(t), 'tokens.json'), {
+    runtime: node.runtime,
+    learn: () => undefined,
+  });
+  const { token } = await tokens.create({ name: 'siem', role: 'admin' });
+  const { url } = await serveRoutes(t, { tokens, routes: [operatorRoutes(listsOf(node))] });
+  const terminal = fakeTerminal({ env: { MINDMESH_TOKEN: token } });
+  const ended = runCli(['audit', '--follow', '--since', '99999d', '--api-url', url], terminal);
+  t.after(terminal.interrupt);
+  await waitFor('the line', () => terminal.out() !== '');
+  await tokens.revoke('siem');
+  assert.notEqual(await ended, 0);
+  assert.match(terminal.err(), /token/);
 });

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { type AuditCursor, AuditCursorSchema, type AuditFeed } from '../../../../protocols/api/audit.ts';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { errorMessage, hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { writeFileAtomic } from '../../../config/write-file.ts';
 import { type Args, getString, isOn, usageError } from '../../args.ts';
 import { createChangeWaiter } from '../../client/change-waiter.ts';
@@ -62,7 +62,7 @@ function checkOptions(args: Args): void {
 /** Retrying does not fix a revoked token, or a request that the daemon does not know. */
 function isClientError(error: unknown): boolean {
   const status = error instanceof MeshError ? Number(error.facts.status) : Number.NaN;
-  return status >= 400 && status < 500 && status !== 429;
+  return hasCode(error, 'token-refused') || (status >= 400 && status < 500 && status !== 429);
 }
 
 async function printFeed({ lines, missed }: AuditFeed, terminal: Terminal): Promise<void> {
