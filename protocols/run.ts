@@ -49,26 +49,23 @@ const gitUrl = z
 /**
  * Folder below the repository's root, never above it. Kubernetes validates the patterns in this file too. Its regular
  * expressions (RE2) have no lookahead, so a pattern lists the allowed characters, and it requires a maximum length for
- * strings that it compares. `folderSchema` and `branchSchema` are functions because their patterns take milliseconds to
- * build.
+ * strings that it compares.
  */
-const folderSchema = () =>
-  z
-    .string()
-    .max(512)
-    .regex(
-      /^(\.|\.?[\p{L}\p{M}\p{N}_@+=~-][\p{L}\p{M}\p{N}_.@+=~ -]*(\/\.?[\p{L}\p{M}\p{N}_@+=~-][\p{L}\p{M}\p{N}_.@+=~ -]*)*)$/u,
-      'is not a folder below the root of the repository',
-    );
+const folder = z
+  .string()
+  .max(512)
+  .regex(
+    /^(\.|\.?[\p{L}\p{M}\p{N}_@+=~-][\p{L}\p{M}\p{N}_.@+=~ -]*(\/\.?[\p{L}\p{M}\p{N}_@+=~-][\p{L}\p{M}\p{N}_.@+=~ -]*)*)$/u,
+    'is not a folder below the root of the repository',
+  );
 /** Stricter than git (git-check-ref-format): no name with another meaning in a shell or at a forge. */
-const branchSchema = () =>
-  z
-    .string()
-    .max(200)
-    .regex(
-      /^[\p{L}\p{N}_][\p{L}\p{M}\p{N}_+=#@-]*(\.[\p{L}\p{M}\p{N}_+=#@-]+)*(\/[\p{L}\p{M}\p{N}_+=#@-]+(\.[\p{L}\p{M}\p{N}_+=#@-]+)*)*$/u,
-      'is not the name of a branch',
-    );
+const branch = z
+  .string()
+  .max(200)
+  .regex(
+    /^[\p{L}\p{N}_][\p{L}\p{M}\p{N}_+=#@-]*(\.[\p{L}\p{M}\p{N}_+=#@-]+)*(\/[\p{L}\p{M}\p{N}_+=#@-]+(\.[\p{L}\p{M}\p{N}_+=#@-]+)*)*$/u,
+    'is not the name of a branch',
+  );
 const model = z.string().min(1).max(200);
 /** Part of the names of Secrets: `github-ssh-<user>`, `github-pat-<user>`. */
 const githubUser = z
@@ -103,8 +100,8 @@ const commit = z
 /** DocsRun.spec: documents the tasks of a repository, in a pull request to the branch from which the run started. */
 export const DocsRunSpecSchema = z.strictObject({
   repositoryUrl: gitUrl.describe('Repository with .taskmaster/tasks/tasks.json, which receives the documentation.'),
-  workingDirectory: folderSchema().default('.').describe('Folder in the repository that contains .taskmaster.'),
-  sourceBranch: branchSchema().describe('Branch from which the run starts and to which its pull request goes.'),
+  workingDirectory: folder.default('.').describe('Folder in the repository that contains .taskmaster.'),
+  sourceBranch: branch.describe('Branch from which the run starts and to which its pull request goes.'),
   model: model.optional().describe('Model of the agent. Default: the one of the configuration.'),
   githubUser: githubUser.describe(
     'GitHub user whose Secret (github-ssh-<user> or github-pat-<user>) gives access to the repository.',
@@ -144,14 +141,12 @@ export const CodeRunSpecSchema = z.strictObject({
     .describe('Name of the service. Later runs for it continue in the same workspace.'),
   repositoryUrl: gitUrl.describe('Repository that receives the code.'),
   docsRepositoryUrl: gitUrl.describe('Platform repository with the description of the task.'),
-  docsProjectDirectory: folderSchema()
-    .default('.')
-    .describe('Folder in the platform repository that contains .taskmaster.'),
-  docsBranch: branchSchema().default('main').describe('Branch of the platform repository.'),
-  targetBranch: branchSchema()
+  docsProjectDirectory: folder.default('.').describe('Folder in the platform repository that contains .taskmaster.'),
+  docsBranch: branch.default('main').describe('Branch of the platform repository.'),
+  targetBranch: branch
     .optional()
     .describe('Branch from which the run starts and to which its pull request goes. Default: that of the repository.'),
-  workingDirectory: folderSchema().default('.').describe('Folder in the repository where the agent works.'),
+  workingDirectory: folder.default('.').describe('Folder in the repository where the agent works.'),
   model: model.optional().describe('Model of the agent. Default: the one of the configuration.'),
   githubUser: githubUser.describe(
     'GitHub user whose Secrets (github-ssh-<user> or github-pat-<user>) give access to the repositories.',

@@ -1,18 +1,9 @@
 import { createHash } from 'node:crypto';
 import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
-import { type BuildOptions, build, type OutputChunk } from 'rolldown';
+import { type BuildOptions, build, type OutputChunk, type Plugin } from 'rolldown';
 import { OLDEST_NODE_MAJOR } from '../install-state.js';
-import { lazySchemas } from './lazy-schemas.ts';
-import {
-  keepSourcePaths,
-  leaveOutUnused,
-  loadCryptoLate,
-  patchPackages,
-  refuseExternals,
-  threadName,
-  useCopiedAddon,
-} from './plugins.ts';
+import { keepSourcePaths, refuseExternals, threadName } from './plugins.ts';
 
 export interface BundleOptions {
   /** Root of the repository, with package.json, templates/ and node_modules/. */
@@ -23,6 +14,8 @@ export interface BundleOptions {
   readonly threads?: readonly string[];
   /** Output folder. It is emptied first, and then contains everything that the bundle needs. */
   readonly outdir: string;
+  /** Run after the bundle's own plugins. */
+  readonly plugins?: readonly Plugin[];
 }
 
 /**
@@ -33,29 +26,24 @@ export interface BundleOptions {
  *     loader.js       loads app/ together with its compiled code
  *     app/            the code, split so that a command loads only what it uses
  *     daemon/         entry points of threads, which load their code from app/
- *     prebuilds/      classic-level's addon for every platform it is built for
+ *     app/prebuilds/  classic-level's addon for every platform it is built for
  *     grammars/       WebAssembly that parses source code, one file per language
  *     templates/      as in the repository, like deploy/
  *     package.json    name and version
  *
- * @returns the files of app/
+ * Libraries are bundled as published: no plugin changes or replaces a file of theirs.
+ *
+ * @returns the chunks in app/
  * @throws Error when something cannot be resolved
  */
-export async function bundle({ root, entry, threads = [], outdir }: BundleOptions): Promise<readonly OutputChunk[]> {
+export async function bundle(options: BundleOptions): Promise<readonly OutputChunk[]> {
+  const { root, entry, threads = [], outdir, plugins = [] } = options;
   await rm(outdir, { recursive: true, force: true });
   const { output } = await build({
     ...OPTIONS,
     cwd: root,
     input: { main: entry, ...Object.fromEntries(threads.map((file) => [threadName(file), join(root, file)])) },
-    plugins: [
-      keepSourcePaths(root, entry, threads),
-      lazySchemas,
-      useCopiedAddon,
-      loadCryptoLate,
-      leaveOutUnused,
-      patchPackages,
-      refuseExternals,
-    ],
+    plugins: [keepSourcePaths(root, entry, threads), refuseExternals, ...plugins],
     output: { ...OPTIONS.output, dir: join(outdir, 'app'), dynamicImportInCjs: false },
   });
   const chunks = output.filter((file) => file.type === 'chunk');
@@ -125,7 +113,8 @@ async function writeRest(root: string, outdir: string): Promise<void> {
   const packageJson = { name, version, license, type: 'commonjs', engines: { node: `>=${OLDEST_NODE_MAJOR}` } };
   await writeFile(join(outdir, 'package.json'), `${JSON.stringify(packageJson, null, 2)}\n`);
   await cp(join(import.meta.dirname, 'launcher.sh'), join(outdir, 'bin/mindmesh'));
-  await cp(join(findPackage('classic-level'), 'prebuilds'), join(outdir, 'prebuilds'), { recursive: true });
+  // classic-level looks for its addon beside its code.
+  await cp(join(findPackage('classic-level'), 'prebuilds'), join(outdir, 'app/prebuilds'), { recursive: true });
   for (const folder of ['templates', 'deploy']) {
     await cp(join(root, folder), join(outdir, folder), { recursive: true });
   }

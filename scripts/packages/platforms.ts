@@ -6,7 +6,7 @@ export interface Platform {
   readonly name: string;
   /** npm package with the Node of this platform, listed in package.json. */
   readonly node: string;
-  /** Folder of classic-level's addon in prebuilds/. */
+  /** Folder of classic-level's addon in app/prebuilds/. */
   readonly addon: string;
   /** Removes symbols from programs of this platform, which makes Node a fifth smaller. */
   readonly strip?: string;

@@ -10,8 +10,9 @@ const ROOT = join(import.meta.dirname, '../..');
 export async function fillReleaseFolder(folder: string, platform: Platform): Promise<void> {
   const [entry = ''] = (await releasedDaemon()).args;
   cpSync(dirname(entry), folder, { recursive: true });
-  for (const addon of readdirSync(join(folder, 'prebuilds'))) {
-    if (addon !== platform.addon) rmSync(join(folder, 'prebuilds', addon), { recursive: true });
+  const addons = join(folder, 'app/prebuilds');
+  for (const addon of readdirSync(addons)) {
+    if (addon !== platform.addon) rmSync(join(addons, addon), { recursive: true });
   }
   const node = await nodeProgram(platform);
   cpSync(join(node, 'node'), join(folder, 'bin/node'));

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { cpSync, globSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after, before, test } from 'node:test';
+import type { Plugin } from 'rolldown';
 import { bundle } from '../../../scripts/bundle/bundle.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
@@ -23,6 +25,8 @@ function start(use: string, { home = scratch, args = [] as string[] } = {}): unk
   return JSON.parse(execFileSync(join(outdir, 'mindmesh.js'), [use, ...args], { cwd: scratch, encoding: 'utf8', env }));
 }
 
+const isOfLibrary = (id: string): boolean => id.startsWith(join(root, 'node_modules'));
+
 const cases = [
   { use: 'store', came: 'b' },
   { use: 'mesh', came: true },
@@ -31,16 +35,6 @@ const cases = [
   {
     use: 'rest',
     came: { openai: 'function', handlebars: '1', yaml: { a: 1 }, metrics: true },
-  },
-  {
-    use: 'schemas',
-    came: {
-      before: [],
-      parsed: { type: 'outer', inner: { a: 'x' }, c: 1 },
-      isValid: false,
-      takesUnknown: false,
-      built: ['a', 'b'],
-    },
   },
   { use: 'own-files', came: { name: 'mindmesh', templates: true, self: true, main: false } },
 ];
@@ -59,7 +53,7 @@ test('scripts / bundle / it holds no node_modules, and an addon for each common 
   );
   for (const platform of ['linux-x64', 'linux-arm64', 'darwin-x64+arm64', 'win32-x64']) {
     assert.ok(
-      files.some((path) => path.startsWith(join('prebuilds', platform)) && path.endsWith('.node')),
+      files.some((path) => path.startsWith(join('app/prebuilds', platform)) && path.endsWith('.node')),
       platform,
     );
   }
@@ -67,6 +61,33 @@ test('scripts / bundle / it holds no node_modules, and an addon for each common 
 
 test('scripts / bundle / the entry is small: libraries lie in chunks of their own', () => {
   assert.ok(statSync(join(outdir, 'app/main.js')).size < 50_000);
+});
+
+test('scripts / bundle / no file of a library is changed or replaced', async () => {
+  const published: string[] = [];
+  const changed: string[] = [];
+  const watcher: Plugin = {
+    name: 'watcher',
+    transform: {
+      order: 'post',
+      handler(code, id) {
+        if (isOfLibrary(id)) (code === readFileSync(id, 'utf8') ? published : changed).push(id);
+      },
+    },
+    // An alias would replace a file without touching it.
+    moduleParsed({ id, importedIds, dynamicallyImportedIds }) {
+      if (!isOfLibrary(id)) return;
+      const imported = [...importedIds, ...dynamicallyImportedIds];
+      changed.push(...imported.filter((other) => !isOfLibrary(other) && !isBuiltin(other)));
+    },
+  };
+  const entry = join(root, 'daemon/main.ts');
+  const threads = ['daemon/node/reader-thread.ts'];
+  await bundle({ root, entry, threads, outdir: join(scratch, 'daemon'), plugins: [watcher] });
+  assert.deepEqual(changed, []);
+  for (const file of ['classic-level/binding.js', 'fastify/lib/server.js', 'light-my-request/index.js']) {
+    assert.ok(published.includes(join(root, 'node_modules', file)), file);
+  }
 });
 
 test('scripts / bundle / a package that cannot be resolved fails the build', async () => {

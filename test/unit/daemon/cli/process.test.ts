@@ -1,10 +1,10 @@
+import { releasedDaemon } from '../../../../scripts/released-daemon.ts';
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { releasedDaemon } from '../../../../scripts/released-daemon.ts';
 import { packagesOf, TELL_IMPORTS } from '../../../support/tell-imports.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 import { STATUS } from './fixture-views.ts';
@@ -58,17 +58,6 @@ test('cli / process / status loads neither the mesh, nor the store, nor a web se
   }
   assert.ok(![...packages].some((name) => name.startsWith('@libp2p/')));
   assert.ok(!err.includes('/daemon/config/config.ts'), 'the schemas of the configuration are not needed');
-});
-
-test('cli / process / status of the released bundle does not load node:crypto', async (t) => {
-  const { socket } = await operatorServer(t, { '/v1/status': json(STATUS) });
-  const { command, args } = await releasedDaemon();
-  const tell = `data:text/javascript,process.on('exit', () => console.error(process.moduleLoadList.join('%5Cn')))`;
-  const env = { PATH: process.env.PATH };
-  const { code, err } = await ended(spawn(command, ['--import', tell, ...args, 'status', '--socket', socket], { env }));
-  assert.equal(code, 0);
-  assert.match(err, /^NativeModule net$/m);
-  assert.doesNotMatch(err, /^NativeModule crypto$/m);
 });
 
 test('cli / process / the released bundle explains itself in English in any locale', async () => {
