@@ -6,10 +6,12 @@ import { promisify } from 'node:util';
 import { needTool } from './need.ts';
 
 const BENCH = join(import.meta.dirname, '../../bench/main.ts');
+const SHORT = ['--rounds', '1', '--seconds', '0.3', '--warmup', '0.2', '--connections', '1,4', '--variants', 'plain'];
 
 /** Simulates a user whose PATH lacks Debian's folder for servers. */
 process.env.PATH = `${process.env.PATH}:/usr/sbin`;
 
+/** Runs a case at minimum size and returns the object that it prints last. */
 async function measure(...args: readonly string[]) {
   const command = [BENCH, ...args, '--json'];
   const { stdout } = await promisify(execFile)(process.execPath, command);
@@ -41,4 +43,56 @@ test('bench / fan-out / every event arrives at every node and every subscriber',
     assert.ok(each.p50 > 0 && last.p50 >= each.p50);
   }
   assert.ok(report.threadMicros['receivers main'] > 0);
+});
+
+test('bench / ingest / measures mindmesh and its peers, reads every acknowledged event back, and prints one object at the end', async () => {
+  const report = await measure('ingest', ...SHORT);
+  assert.equal(report.case, 'ingest');
+  assert.equal(report.connections, 4);
+  assert.ok(report.ours.perSecond > 0 && report.ours.p99 >= report.ours.p50);
+  assert.deepEqual(Object.keys(report.peers), ['probot', 'fastify', 'queue', 'bare', 'least']);
+  for (const ratio of Object.values<number>(report.ratios)) assert.ok(ratio > 0);
+  assert.deepEqual(Object.keys(report.variants.plain.connections), ['1', '4']);
+  assert.ok(report.kept.acknowledged > 0);
+  assert.equal(report.kept.missing, 0);
+});
+
+test('bench / latency / every event is followed from its acknowledgement to the orchestrator', async () => {
+  const report = await measure('latency', '--events', '20');
+  assert.equal(report.events, 20);
+  for (const { p50, p99 } of [report.acknowledgedToOrchestrator, report.appendToAcknowledged]) {
+    assert.ok(p50 > 0 && p99 >= p50);
+  }
+  assert.equal(report.threadMicros['orchestrator main'] > 0, process.platform === 'linux');
+});
+
+test('bench / catch-up / reports when the last record is synced and when the tables are complete', async () => {
+  const report = await measure('catch-up', '--records', '300');
+  assert.equal(report.records, 300);
+  assert.ok(report.syncedSeconds > 0 && report.projectedSeconds >= report.syncedSeconds);
+  assert.equal(report.threadMicros['reader main'] > 0, process.platform === 'linux');
+});
+
+test('bench / soak / every event is processed to its end, and the samples are evaluated', async () => {
+  const report = await measure('soak', '--events', '20', '--keep-seconds', '30');
+  assert.ok(report.events >= 20);
+  assert.ok(report.samples.length > 0);
+  assert.ok(
+    report.samples.every((sample: { heapMib: number; diskMib: number }) => sample.heapMib > 0 && sample.diskMib > 0),
+  );
+  assert.deepEqual(Object.keys(report.verdict), ['heap', 'rss', 'disk']);
+  assert.equal(report.threadMicros['aggregator main'] > 0, process.platform === 'linux');
+  assert.equal(typeof report.levelled, 'boolean');
+});
+
+test('bench / filters / each filter finds the same in both stores, and has its ratio', async () => {
+  const { events, filters } = await measure('filters', '--events', '60', '--rounds', '1');
+  assert.deepEqual(events, [60, 600]);
+  const dead = filters.find(({ command }: { command: string }) => command === 'events --state dead');
+  assert.ok(dead.matches === 10 && dead.ratio > 0);
+});
+
+test('bench / command line / an unknown case is a usage error', async () => {
+  const run = promisify(execFile)(process.execPath, [BENCH, 'nothing']);
+  await assert.rejects(run, { code: 2 });
 });
