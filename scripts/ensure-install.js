@@ -1,4 +1,5 @@
-// Runs before every npm script, on the system's Node (>= 20) when nothing is installed yet: plain JavaScript, no packages.
+// ensure-install.js [FOLDER]: installs the missing packages of the repository, and of a folder with its own lockfile.
+// Runs on the system's Node (>= 20) when nothing is installed yet: plain JavaScript, no packages.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -6,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { explainFailedInstall, explainOldNode, findUnmet, hasNodePackage } from './install-state.js';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const LOCKFILE = 'package-lock.json';
 const windows = process.platform === 'win32';
 const packagedNode = join(root, 'node_modules', '.bin', windows ? 'node.cmd' : 'node');
 const host = { platform: process.platform, arch: process.arch, libc: findLibc };
@@ -13,7 +15,7 @@ const host = { platform: process.platform, arch: process.arch, libc: findLibc };
 /** NODE_ENV=production would leave out what builds and tests the source; `npm run --silent` would silence the reason of a failure. */
 const CI_OPTIONS = ['--include=dev', '--include=optional', '--loglevel=error'];
 
-const problem = ensureInstall();
+const problem = ensureInstall() ?? ensureFolder(process.argv[2]);
 if (problem !== undefined) {
   // Standard output belongs to the script that follows (`npm start -- --json`).
   process.stderr.write(`${problem}\n`);
@@ -22,25 +24,43 @@ if (problem !== undefined) {
 
 /** @returns {string | undefined} the sentence to show when the script that follows cannot run */
 function ensureInstall() {
-  const wanted = readLockfile('package-lock.json');
-  if (wanted === undefined) {
-    return 'mindmesh: package-lock.json is missing or damaged; restore it with `git checkout package-lock.json`.';
-  }
+  const wanted = readLockfile(LOCKFILE);
+  if (wanted === undefined) return explainMissingLockfile(LOCKFILE);
   // Before installing half a gigabyte: would anything run it?
   if (!hasNodePackage(wanted, host) && explainOldNode(process.versions.node, host)) {
     return explainOldNode(process.versions.node, host);
   }
-  const unmet = findUnmetOnDisk(wanted);
-  return unmet.length === 0 ? checkNode() : (install(unmet) ?? useRunnableNode());
+  const unmet = findUnmetOnDisk('', wanted);
+  return unmet.length === 0 ? checkNode() : (install('', unmet) ?? useRunnableNode());
 }
 
-/** @param {import('./install-state.js').Lockfile} wanted */
-function findUnmetOnDisk(wanted) {
-  const installed = readLockfile(join('node_modules', '.package-lock.json'));
+/**
+ * @param {string | undefined} folder relative to the repository
+ * @returns {string | undefined}
+ */
+function ensureFolder(folder) {
+  if (folder === undefined) return undefined;
+  const wanted = readLockfile(join(folder, LOCKFILE));
+  if (wanted === undefined) return explainMissingLockfile(join(folder, LOCKFILE));
+  const unmet = findUnmetOnDisk(folder, wanted);
+  return unmet.length === 0 ? undefined : install(folder, unmet);
+}
+
+/** @param {string} path */
+function explainMissingLockfile(path) {
+  return `mindmesh: ${path} is missing or damaged; restore it with \`git checkout ${path}\`.`;
+}
+
+/**
+ * @param {string} folder
+ * @param {import('./install-state.js').Lockfile} wanted
+ */
+function findUnmetOnDisk(folder, wanted) {
+  const installed = readLockfile(join(folder, 'node_modules', '.package-lock.json'));
   const unmet = findUnmet(wanted, installed, host);
   if (unmet.length > 0 || installed === undefined) return unmet;
   return Object.keys(installed.packages).filter(
-    (path) => wanted.packages[path] !== undefined && !existsSync(join(root, path, 'package.json')),
+    (path) => wanted.packages[path] !== undefined && !existsSync(join(root, folder, path, 'package.json')),
   );
 }
 
@@ -58,16 +78,18 @@ function readLockfile(path) {
 }
 
 /**
+ * @param {string} folder
  * @param {string[]} unmet
  * @returns {string | undefined}
  */
-function install(unmet) {
-  const fresh = !existsSync(join(root, 'node_modules'));
+function install(folder, unmet) {
+  const fresh = !existsSync(join(root, folder, 'node_modules'));
   const why = fresh ? 'first start' : `package-lock.json changed, ${unmet.length} to install, such as ${unmet[0]}`;
-  process.stderr.write(`mindmesh: installing packages with npm ci (${why}); this takes a minute or two ...\n`);
+  const what = folder === '' ? 'packages' : `the packages of ${folder}/`;
+  process.stderr.write(`mindmesh: installing ${what} with npm ci (${why}); this takes a minute or two ...\n`);
   const { command, args } = findNpm();
   const result = spawnSync(command, [...args, 'ci', ...CI_OPTIONS], {
-    cwd: root,
+    cwd: join(root, folder),
     shell: windows && args.length === 0,
     encoding: 'utf8',
     maxBuffer: 64 * 1024 * 1024,

@@ -35,5 +35,6 @@ function filesOf(path: string): string[] {
   return readdirSync(join(ROOT, path), { withFileTypes: true, recursive: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name).slice(ROOT.length + 1))
+    .filter((file) => !file.includes('node_modules'))
     .sort();
 }

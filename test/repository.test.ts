@@ -3,51 +3,60 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { OLDEST_INSTALLING_NODE_MAJOR, OLDEST_NODE_MAJOR } from '../scripts/install-state.js';
+import { npmScriptsIn } from './host/readme-text.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 const packageJson = JSON.parse(read('package.json'));
 
-test('repository / lockfile / names no registry, so that a mirror serves as well', () => {
-  const { packages } = JSON.parse(read('package-lock.json'));
-  const entries = Object.entries<{ resolved?: string }>(packages);
-  assert.ok(entries.length > 100);
-  assert.deepEqual(
-    entries.filter(([, { resolved }]) => resolved !== undefined),
-    [],
-  );
-  assert.doesNotMatch(read('.npmrc'), /registry\s*=\s*\S*:/);
-});
+/** Folders with a lockfile, each with a package for another platform. */
+const PROJECTS = [
+  { folder: '', foreign: '@biomejs/cli-win32-x64' },
+  { folder: 'bench/', foreign: '@msgpackr-extract/msgpackr-extract-win32-x64' },
+];
 
-test('repository / lockfile / pins every package by the hash of its bytes', () => {
-  const { packages } = JSON.parse(read('package-lock.json'));
-  const entries = Object.entries<{ integrity?: string }>(packages).filter(([path]) => path !== '');
-  assert.deepEqual(
-    entries.filter(([, { integrity }]) => !integrity?.startsWith('sha512-')),
-    [],
-  );
-});
+for (const { folder, foreign } of PROJECTS) {
+  test(`repository / ${folder}lockfile / names no registry, so that a mirror serves as well`, () => {
+    const { packages } = JSON.parse(read(`${folder}package-lock.json`));
+    const entries = Object.entries<{ resolved?: string }>(packages);
+    assert.ok(entries.length > 100);
+    assert.deepEqual(
+      entries.filter(([, { resolved }]) => resolved !== undefined),
+      [],
+    );
+    assert.doesNotMatch(read(`${folder}.npmrc`), /registry\s*=\s*\S*:/);
+  });
 
-test('repository / lockfile / holds the packages for every platform, not only for the one it was made on', () => {
-  const { packages } = JSON.parse(read('package-lock.json'));
-  const entries = Object.values<{ optionalDependencies?: Record<string, string> }>(packages);
-  const asked = entries.flatMap(({ optionalDependencies }) => Object.keys(optionalDependencies ?? {}));
-  const held = Object.keys(packages).map((path) => path.split('node_modules/').at(-1));
-  assert.ok(asked.includes('@biomejs/cli-win32-x64'));
-  assert.deepEqual(
-    asked.filter((name) => !held.includes(name)),
-    [],
-  );
-});
+  test(`repository / ${folder}lockfile / pins every package by the hash of its bytes`, () => {
+    const { packages } = JSON.parse(read(`${folder}package-lock.json`));
+    const entries = Object.entries<{ integrity?: string }>(packages).filter(([path]) => path !== '');
+    assert.deepEqual(
+      entries.filter(([, { integrity }]) => !integrity?.startsWith('sha512-')),
+      [],
+    );
+  });
 
-test('repository / package.json / every version is exact', () => {
-  const { dependencies, devDependencies, optionalDependencies } = packageJson;
-  const versions = Object.entries<string>({ ...dependencies, ...devDependencies, ...optionalDependencies });
-  assert.deepEqual(
-    versions.filter(([, version]) => !/^\d+\.\d+\.\d+(-[\w.]+)?$/.test(version)),
-    [],
-  );
-});
+  test(`repository / ${folder}lockfile / holds the packages for every platform, not only for the one it was made on`, () => {
+    const { packages } = JSON.parse(read(`${folder}package-lock.json`));
+    const entries = Object.values<{ optionalDependencies?: Record<string, string> }>(packages);
+    const asked = entries.flatMap(({ optionalDependencies }) => Object.keys(optionalDependencies ?? {}));
+    const held = Object.keys(packages).map((path) => path.split('node_modules/').at(-1));
+    assert.ok(asked.includes(foreign));
+    assert.deepEqual(
+      asked.filter((name) => !held.includes(name)),
+      [],
+    );
+  });
+
+  test(`repository / ${folder}package.json / every version is exact`, () => {
+    const { dependencies, devDependencies, optionalDependencies } = JSON.parse(read(`${folder}package.json`));
+    const versions = Object.entries<string>({ ...dependencies, ...devDependencies, ...optionalDependencies });
+    assert.deepEqual(
+      versions.filter(([, version]) => !/^\d+\.\d+\.\d+(-[\w.]+)?$/.test(version)),
+      [],
+    );
+  });
+}
 
 test('repository / package.json / the Node packages are one version, and `engines` says what the installer checks', () => {
   const versions = Object.entries<string>(packageJson.optionalDependencies).filter(([name]) =>
@@ -58,10 +67,13 @@ test('repository / package.json / the Node packages are one version, and `engine
   assert.equal(packageJson.engines.node, `>=${OLDEST_INSTALLING_NODE_MAJOR}`);
 });
 
-test('repository / package.json / every script for people installs first what is missing', () => {
-  const names = Object.keys(packageJson.scripts).filter((name) => !name.startsWith('pre'));
-  const bare = names.filter((name) => packageJson.scripts[`pre${name}`] !== 'node scripts/ensure-install.js');
-  assert.deepEqual(bare, []);
+test('repository / package.json / the scripts of the README, and no others, have a hook that installs packages', () => {
+  const { scripts } = packageJson;
+  const hooked = Object.keys(scripts).filter((name) => scripts[`pre${name}`] !== undefined);
+  const installs = (name: string): boolean => scripts[name].includes('scripts/ensure-install.js');
+  const named = [...npmScriptsIn(read('README.md'))].filter((name) => !installs(name));
+  assert.deepEqual(hooked.sort(), named.sort());
+  for (const name of hooked) assert.ok(installs(`pre${name}`), name);
 });
 
 test('repository / Node / npm scripts run on the Node of the packages or a newer one', () => {

@@ -56,6 +56,9 @@ jobs:
           sudo mkdir -p /root/.cache
           sudo mv -T ~/built /root/.cache/mindmesh
       - run: .ci/install-packages
+      # `npm test` installs its own packages, and has to do without those of bench/.
+      - if: matrix.run != 'npm test'
+        run: npm run setup
       # The sandbox needs user namespaces, which Ubuntu restricts.
       - if: matrix.part == 'host'
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0

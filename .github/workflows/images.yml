@@ -30,6 +30,7 @@ jobs:
         with: { persist-credentials: false }
       # Images are made of the runner's packages, which lack the security updates of the last days.
       - run: sudo apt-get update && sudo DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 apt-get upgrade --yes
+      - run: npm ci
       - run: npm run image -- ${{ matrix.image }} --out image.tar
       # Known holes for which there is a corrected version.
       - uses: aquasecurity/trivy-action@ed142fd0673e97e23eac54620cfb913e5ce36c25 # v0.36.0

@@ -1,7 +1,7 @@
 import { BenchMesh } from '../nodes/bench-mesh.ts';
 import { type Percentiles, percentilesOf } from '../percentiles.ts';
 import { type ByThread, ThreadCpu } from '../thread-cpu.ts';
-import { type Arrivals, runNatsFanOut } from './nats.ts';
+import type { Arrivals } from './nats.ts';
 
 export interface FanOutOptions {
   readonly events: number;
@@ -41,6 +41,8 @@ const OVERRIDES = { ingest: { github: { secrets: [] } } };
  * many processes.
  */
 export async function runFanOut({ events, nodes, tell }: FanOutOptions): Promise<FanOutReport> {
+  // `npm test` loads this file without the packages of bench/.
+  const { runNatsFanOut } = await import('./nats.ts');
   const { threadMicros, ...arrivals } = await runOurs(events, nodes);
   const ours = fanOutTimes(arrivals, nodes);
   const { core, jetstream, sync } = await runNatsFanOut({ events, receivers: nodes, everyMs: EVERY_MS, bytes: BYTES });

@@ -76,6 +76,19 @@ test('scripts / ensure install / it installs once, mends what differs, and is si
   assertInstalls(folder, /1 to install, such as node_modules\/seed/);
 });
 
+test('scripts / ensure install / a folder with its own lockfile is installed only when it is named', () => {
+  const folder = makeProject('nested', pack('1.1.0'));
+  mkdirSync(join(folder, 'bench'));
+  depend(join(folder, 'bench'), pack('1.2.0'));
+  assertInstalls(folder, /first start/);
+  assert.ok(!existsSync(join(folder, 'bench/node_modules')));
+  const ensureBench = () => run(folder, process.execPath, ['scripts/ensure-install.js', 'bench']);
+  assert.match(ensureBench().stderr, /^mindmesh: installing the packages of bench\/ with npm ci[^\n]*\n$/);
+  assert.ok(existsSync(join(folder, 'bench/node_modules/seed/package.json')));
+  const again = ensureBench();
+  assert.deepEqual([again.status, again.stdout, again.stderr], [0, '', '']);
+});
+
 test('scripts / ensure install / a registry out of reach ends with one sentence that says so, also under --silent', () => {
   const folder = makeProject('offline', pack('2.0.0'));
   writeFileSync(
