@@ -47,6 +47,8 @@ export const NodeCardSchema = z.object({
   readsKept: z.literal(true).optional(),
   /** Version of the build. */
   version: z.string(),
+  /** Commit of the build. Absent: an older build, or one without git. */
+  commit: z.string().optional(),
 });
 export type NodeCard = z.infer<typeof NodeCardSchema>;
 

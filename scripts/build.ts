@@ -1,10 +1,16 @@
-// npm run build [-- FOLDER]: writes dist/ or FOLDER, which starts without node_modules. See bundle/bundle.ts.
+// npm run build [-- FOLDER] [--no-commit]: writes dist/ or FOLDER, which starts without node_modules. See
+// bundle/bundle.ts.
 import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { findCommit, writeCommit } from './bundle/commit.ts';
 import { bundleDaemon } from './bundle/daemon.ts';
 
 const started = performance.now();
-const folder = resolve(process.argv[2] ?? join(import.meta.dirname, '../dist'));
+const { values, positionals } = parseArgs({ options: { 'no-commit': { type: 'boolean' } }, allowPositionals: true });
+const commit = values['no-commit'] ? undefined : findCommit();
+const folder = resolve(positionals[0] ?? join(import.meta.dirname, '../dist'));
 const chunks = await bundleDaemon(folder);
+if (commit !== undefined) writeCommit(folder, commit);
 const bytes = chunks.reduce((sum, { code }) => sum + code.length, 0);
 const seconds = (performance.now() - started) / 1000;
 console.log(

@@ -1,11 +1,11 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeCommit } from './bundle/commit.ts';
+import { SOURCES } from './bundle/sources.ts';
 import { cached, keepNewest } from './cached.ts';
 import { runProgram } from './run-program.ts';
 
 const ROOT = join(import.meta.dirname, '..');
-/** Everything that determines the contents of the bundle; packages are determined by the lockfile. */
-const SOURCES = ['daemon', 'deploy', 'protocols', 'roles', 'scripts', 'templates', 'package.json', 'package-lock.json'];
 /**
  * Number of bundles to keep, 38 MB each. With more, a mesh that runs for days still finds its files after further
  * changes of the sources.
@@ -15,14 +15,30 @@ const KEPT = 20;
 /**
  * Returns the daemon as released, for `npm start`, tests and benchmarks. It is bundled once per state of the sources,
  * which takes some seconds. The folder must not be written to.
+ * @param commit for a build that people use; tests leave it out, so that a new commit renews none of their caches
  */
-export async function releasedDaemon(): Promise<{ readonly command: string; readonly args: readonly string[] }> {
-  const folder = await cached('daemon', bundleInputs(), (part) => {
+export async function releasedDaemon(
+  commit?: string,
+): Promise<{ readonly command: string; readonly args: readonly string[] }> {
+  const inputs = bundleInputs();
+  const folder = await (commit === undefined ? cachedBundle(inputs) : cachedCopy(inputs, commit));
+  return { command: process.execPath, args: [join(folder, 'mindmesh.js')] };
+}
+
+function cachedBundle(inputs: readonly string[]): Promise<string> {
+  return cached('daemon', inputs, (part) => {
     // Apart, because the bundler would keep half a gigabyte beside the mesh that `npm start` runs.
-    runProgram(process.execPath, [join(ROOT, 'scripts/build.ts'), part]);
+    runProgram(process.execPath, [join(ROOT, 'scripts/build.ts'), part, '--no-commit']);
     keepNewest('daemon', KEPT);
   });
-  return { command: process.execPath, args: [join(folder, 'mindmesh.js')] };
+}
+
+function cachedCopy(inputs: readonly string[], commit: string): Promise<string> {
+  return cached('daemon', [...inputs, commit], async (part) => {
+    cpSync(await cachedBundle(inputs), part, { recursive: true });
+    writeCommit(part, commit);
+    keepNewest('daemon', KEPT);
+  });
 }
 
 /** Returns the names and contents of the files that a bundle is made of. @param more further folders */

@@ -76,6 +76,13 @@ test('repository / package.json / the scripts of the README, and no others, have
   for (const name of hooked) assert.ok(installs(`pre${name}`), name);
 });
 
+test('repository / version / the lockfile, the chart and docker-compose.yml name that of package.json', () => {
+  assert.equal(JSON.parse(read('package-lock.json')).version, packageJson.version);
+  for (const file of ['scripts/packages/chart/values.yaml', 'docker-compose.yml']) {
+    assert.ok(read(file).includes(`mindmesh:${packageJson.version}`), file);
+  }
+});
+
 test('repository / Node / npm scripts run on the Node of the packages or a newer one', () => {
   assert.ok(Number.parseInt(process.versions.node, 10) >= OLDEST_NODE_MAJOR, process.version);
 });

@@ -93,7 +93,7 @@ interface LateBindings {
 }
 
 /** Opens the identity and the store, and builds everything that depends on them. Nothing listens yet. */
-export async function composeCore(config: Config, version: string): Promise<Core> {
+export async function composeCore(config: Config, version: string, commit?: string): Promise<Core> {
   const secrets = new OwnSecrets(collectSecrets(config));
   const redact = createRedactor(secrets);
   const log = createLog({ ...config.log, fields: { node: config.node.name } }, { redact });
@@ -104,7 +104,7 @@ export async function composeCore(config: Config, version: string): Promise<Core
   const { identity, privateKey } = await loadIdentity(config.node.keyFile);
   secrets.add(await readFile(config.node.keyFile, 'utf8'));
   const platform = await composePlatform(config, { runtime, version, learnSecret: secrets.learn });
-  const configured = await buildCard(config, identity, platform, version);
+  const configured = await buildCard(config, identity, platform, version, commit);
   const { ballast, dir } = await prepareDiskSpace(config, runtime);
   const opened = await openStore({ dir }, { runtime });
   const { disk } = opened;
@@ -320,7 +320,13 @@ async function replicateLastRecords({ logSync, mesh, runtime }: Core): Promise<v
   );
 }
 
-async function buildCard(config: Config, { peer }: Identity, { client }: Platform, version: string): Promise<NodeCard> {
+async function buildCard(
+  config: Config,
+  { peer }: Identity,
+  { client }: Platform,
+  version: string,
+  commit?: string,
+): Promise<NodeCard> {
   const { node, generals } = config;
   const offers = node.roles.includes('general') ? generals : [];
   const names = offers.map(({ name }) => name);
@@ -349,6 +355,7 @@ async function buildCard(config: Config, { peer }: Identity, { client }: Platfor
     opensTexts: true,
     readsKept: true,
     version,
+    ...(commit !== undefined && { commit }),
   };
 }
 

@@ -25,11 +25,11 @@ export interface Daemon extends Lifecycle {
  * The composition root: builds a node from its configuration. The parts start in order: disk, roles, mesh, and last the
  * servers. They stop in reverse, so that nothing new arrives while work in progress drains.
  */
-export async function composeNode(loaded: LoadedConfig, version: string): Promise<Daemon> {
+export async function composeNode(loaded: LoadedConfig, version: string, commit?: string): Promise<Daemon> {
   const { config } = loaded;
   const { problems } = applyNetwork();
-  const core = await composeCore(config, version);
-  core.runtime.log.info({ version, roles: config.node.roles }, 'starting');
+  const core = await composeCore(config, version, commit);
+  core.runtime.log.info({ version, commit, roles: config.node.roles }, 'starting');
   for (const { problem, fix } of problems) core.runtime.log.warn({ problem, fix }, 'a network setting is unusable');
   exitOnDiskFailure(core);
   const { metrics: meter, runtime, replica: journal, store } = core;

@@ -36,7 +36,7 @@ spec:
               app: gitlens-aggregator
       containers:
         - name: mindmesh
-          image: mindmesh:0.1.0
+          image: mindmesh:0.2.0
           args:
             - run
           ports:
@@ -245,7 +245,7 @@ spec:
               app: mindos-orchestrator
       containers:
         - name: mindmesh
-          image: mindmesh:0.1.0
+          image: mindmesh:0.2.0
           args:
             - run
           ports:

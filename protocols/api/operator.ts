@@ -42,7 +42,10 @@ export type RouteTestRequest = z.input<typeof RouteTestRequestSchema>;
 const ConfigRowSchema = z.object({ key: z.string(), value: z.unknown(), source: z.string() });
 export type ConfigRow = z.infer<typeof ConfigRowSchema>;
 
-const VersionViewSchema = z.object({ version: z.string(), node: z.string() });
+/** Commit of the build, with `-dirty` if there were uncommitted changes. Absent if it is unknown. */
+const commit = z.string().optional();
+
+const VersionViewSchema = z.object({ version: z.string(), commit, node: z.string() });
 export type VersionView = z.infer<typeof VersionViewSchema>;
 
 /** Peer id → name, for nodes that a view mentions and this node knows. */
@@ -77,6 +80,7 @@ export const StatusViewSchema = z.object({
   region: z.string(),
   roles: z.array(z.enum(ROLES)),
   version: z.string(),
+  commit,
   pid: z.int(),
   uptimeMs: z.number(),
   ready: z.boolean(),
@@ -123,6 +127,7 @@ export const PeerViewSchema = z.object({
   roles: z.array(z.enum(ROLES)),
   generals: z.array(z.string()),
   version: z.string(),
+  commit,
   self: z.boolean(),
   live: z.boolean(),
   connected: z.boolean(),

@@ -42,7 +42,7 @@ function toPeerView({ peer, presence, live, connected, heardAt, driftMs }: Membe
   };
 }
 
-function toCardView({ peer, name, org, cluster, region, roles, generals, version }: NodeCard) {
+function toCardView({ peer, name, org, cluster, region, roles, generals, version, commit }: NodeCard) {
   return {
     peer,
     name,
@@ -52,6 +52,7 @@ function toCardView({ peer, name, org, cluster, region, roles, generals, version
     roles: [...roles],
     generals: generals.map((general) => general.name),
     version,
+    ...(commit !== undefined && { commit }),
   };
 }
 

@@ -30,6 +30,7 @@ export interface BundleOptions {
  *     grammars/       WebAssembly that parses source code, one file per language
  *     templates/      as in the repository, like deploy/
  *     package.json    name and version
+ *     COMMIT          added afterwards: see commit.ts
  *
  * Libraries are bundled as published: no plugin changes or replaces a file of theirs.
  *

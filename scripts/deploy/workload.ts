@@ -1,3 +1,4 @@
+import packageJson from '../../package.json' with { type: 'json' };
 import { PORTS, type RoleName } from '../../protocols/names.ts';
 import { RUN_KINDS } from '../../protocols/run.ts';
 
@@ -181,7 +182,7 @@ function containerOf(workload: Pick<Workload, 'role' | 'env' | 'secrets' | 'mode
   };
   return {
     name: 'mindmesh',
-    image: 'mindmesh:0.1.0',
+    image: `mindmesh:${packageJson.version}`,
     args: ['run'],
     ports: [
       { name: 'http', containerPort: PORTS[role] },

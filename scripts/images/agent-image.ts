@@ -1,5 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import packageJson from '../../package.json' with { type: 'json' };
 import { installAgents } from '../agents/install.ts';
 import { runProgram } from '../run-program.ts';
 import { cachedImage } from './cached-image.ts';
@@ -8,7 +9,7 @@ import { gatherShell, SHELL_PACKAGES } from './gather-shell.ts';
 import { listPackageVersions, writeInventory } from './inventory.ts';
 
 /** Same name as in `jobs.image`. */
-export const AGENT_IMAGE = 'mindmesh-agent:0.1.0';
+export const AGENT_IMAGE = `mindmesh-agent:${packageJson.version}`;
 
 const AGENTS = '/opt/agents';
 

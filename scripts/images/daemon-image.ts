@@ -1,6 +1,7 @@
 import { chmodSync, cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ALLOCATOR } from '../../daemon/dev/allocator.ts';
+import packageJson from '../../package.json' with { type: 'json' };
 import { releasedDaemon } from '../released-daemon.ts';
 import { cachedImage } from './cached-image.ts';
 import { gatherCertificates } from './certificates.ts';
@@ -9,7 +10,7 @@ import { gatherProgram } from './gather-program.ts';
 import { listPackageVersions, writeInventory } from './inventory.ts';
 
 /** Same name as in deploy/talos. */
-export const DAEMON_IMAGE = 'mindmesh:0.1.0';
+export const DAEMON_IMAGE = `mindmesh:${packageJson.version}`;
 
 const APP = '/opt/mindmesh';
 const DATA = '/var/lib/mindmesh';
@@ -22,8 +23,8 @@ const PACKAGES = ['dash', 'coreutils', 'grep', 'tar', 'git'];
  * Builds the image of the daemon from this machine's Debian packages and Node, without a container engine, and returns
  * its docker archive.
  */
-export async function daemonImage(name = DAEMON_IMAGE): Promise<string> {
-  const [entry = ''] = (await releasedDaemon()).args;
+export async function daemonImage(name = DAEMON_IMAGE, commit?: string): Promise<string> {
+  const [entry = ''] = (await releasedDaemon(commit)).args;
   const image = {
     name,
     entrypoint: ['/usr/local/bin/node', `${APP}/mindmesh.js`],

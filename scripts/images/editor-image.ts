@@ -1,5 +1,6 @@
 import { chmodSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import packageJson from '../../package.json' with { type: 'json' };
 import { installEditor } from '../editor/install.ts';
 import { runProgram } from '../run-program.ts';
 import { cachedImage } from './cached-image.ts';
@@ -8,7 +9,7 @@ import { gatherShell, SHELL_PACKAGES } from './gather-shell.ts';
 import { listPackageVersions, writeInventory } from './inventory.ts';
 
 /** Same name as in `jobs.editor.image`. */
-export const EDITOR_IMAGE = 'mindmesh-editor:0.1.0';
+export const EDITOR_IMAGE = `mindmesh-editor:${packageJson.version}`;
 
 const EDITOR = '/opt/editor';
 const ENTRY = `${EDITOR}/node_modules/code-server/out/node/entry.js`;

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { copyFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
+import { findCommit } from '../bundle/commit.ts';
 import { withUsage } from '../with-usage.ts';
 import { AGENT_IMAGE, agentImage } from './agent-image.ts';
 import { DAEMON_IMAGE, daemonImage } from './daemon-image.ts';
@@ -35,7 +36,7 @@ interface ImageRecipe {
 }
 
 const IMAGES: Readonly<Record<ImageKind, ImageRecipe>> = {
-  daemon: { name: DAEMON_IMAGE, suffix: '', build: daemonImage },
+  daemon: { name: DAEMON_IMAGE, suffix: '', build: (name) => daemonImage(name, findCommit()) },
   agent: { name: AGENT_IMAGE, suffix: '-agent', build: agentImage },
   editor: { name: EDITOR_IMAGE, suffix: '-editor', build: editorImage },
 };

@@ -76,7 +76,7 @@ export const LAYER_RULES: LayerRules = {
       pure: true,
     },
     { path: 'roles/*/', imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/', 'roles/role.ts'], pure: true },
-    { path: 'daemon/config/', imports: [OWN, 'protocols/'], pure: false },
+    { path: 'daemon/config/', imports: [OWN, 'protocols/', 'package.json'], pure: false },
     { path: 'daemon/node/', ...COMPOSITION },
     { path: 'daemon/offline/', ...COMPOSITION },
     // Custom templates are tried out before a node uses them.

@@ -1,5 +1,6 @@
 import { cpSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { findCommit } from '../bundle/commit.ts';
 import { releasedDaemon } from '../released-daemon.ts';
 import { nodeProgram } from './node-program.ts';
 import type { Platform } from './platforms.ts';
@@ -8,7 +9,7 @@ const ROOT = join(import.meta.dirname, '../..');
 
 /** Fills a new folder with the bundle and the Node that runs it: everything that `bin/mindmesh` needs. */
 export async function fillReleaseFolder(folder: string, platform: Platform): Promise<void> {
-  const [entry = ''] = (await releasedDaemon()).args;
+  const [entry = ''] = (await releasedDaemon(findCommit())).args;
   cpSync(dirname(entry), folder, { recursive: true });
   const addons = join(folder, 'app/prebuilds');
   for (const addon of readdirSync(addons)) {

@@ -4,9 +4,10 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { findCommit } from '../../scripts/bundle/commit.ts';
 import { CACHE } from '../../scripts/cached.ts';
 import { agentImage } from '../../scripts/images/agent-image.ts';
-import { daemonImage } from '../../scripts/images/daemon-image.ts';
+import { DAEMON_IMAGE, daemonImage } from '../../scripts/images/daemon-image.ts';
 import { runProgram } from '../../scripts/run-program.ts';
 import { needRoot, needTool } from './need.ts';
 import { REGISTRY_PASSWORD, REGISTRY_USER, type Registry, startRegistry } from './registry-server.ts';
@@ -47,7 +48,7 @@ describe('host / images', () => {
     needTool('skopeo');
     needRoot('chroot into an image');
     // Built here, because the user's new home lacks this machine's npm settings.
-    await daemonImage();
+    await daemonImage(DAEMON_IMAGE, findCommit());
     await agentImage();
     registry = await startRegistry(home);
   }, FIRST_BUILD);

@@ -142,7 +142,7 @@ describe('README and getting started, in a fresh clone', () => {
       dir,
     );
     assert.deepEqual([shown.status, shown.stderr], [0, '']);
-    assert.match(shown.stdout, new RegExp(version.replaceAll('.', '\\.')));
+    assert.equal(shown.stdout, `mindmesh ${version}+${typeWell('git rev-parse HEAD').slice(0, 7)}\n`);
   });
 
   it('host / README / npm test -- PATH runs the tests below that path', () => {

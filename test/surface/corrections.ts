@@ -24,7 +24,17 @@ const SWEPT = 'Webhooks that an App sent while no aggregator answered were lost 
 const OUTLIVES =
   'What had to outlive the retention held it back or was lost. The record is written only while the card of every member says `readsKept`.';
 
+const OWN_IMAGES = 'By default, a build uses the images of its own version, as each release did.';
+
 export const CORRECTIONS: readonly Correction[] = [
+  {
+    change: 'configuration: jobs.image: default "mindmesh-agent:0.1.0" is now "mindmesh-agent:0.2.0"',
+    because: OWN_IMAGES,
+  },
+  {
+    change: 'configuration: jobs.editor.image: default "mindmesh-editor:0.1.0" is now "mindmesh-editor:0.2.0"',
+    because: OWN_IMAGES,
+  },
   { change: 'records: kept: is new, and older nodes cannot read it', because: OUTLIVES },
   { change: 'records: usage-totals: is new, and older nodes cannot read it', because: OUTLIVES },
   {

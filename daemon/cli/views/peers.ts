@@ -1,4 +1,5 @@
 import type { PeerView } from '../../../protocols/api/operator.ts';
+import { formatBuild } from '../../../protocols/build.ts';
 import { formatShortDuration } from '../output/humanize.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Rendering } from '../output/rendering.ts';
@@ -37,7 +38,7 @@ const COLUMNS: readonly Column<PeerView>[] = [
     cell: ({ driftMs }) => `${driftMs < 0 ? '-' : '+'}${formatShortDuration(Math.abs(driftMs))}`,
     paint: ({ driftMs }, paint) => (Math.abs(driftMs) > MAX_DRIFT_MS ? paint.yellow : (text) => text),
   },
-  { head: 'VERSION', cell: ({ version }) => version },
+  { head: 'VERSION', cell: formatBuild },
   {
     head: 'ADDRESS',
     wide: true,

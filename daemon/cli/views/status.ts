@@ -1,4 +1,5 @@
 import type { Concern, StatusView } from '../../../protocols/api/operator.ts';
+import { formatBuild } from '../../../protocols/build.ts';
 import type { GeneralLoad } from '../../../protocols/presence.ts';
 import { renderFacts } from '../output/facts.ts';
 import { formatElapsed, formatShortDuration, plural } from '../output/humanize.ts';
@@ -38,7 +39,7 @@ function renderOverview(view: StatusView, display: Display): string {
       ...Object.entries(view.http).map(([role, url]): [string, string] => [role, url]),
       ...(view.roles.includes('general') ? [['model', view.model] as [string, string]] : []),
       ['data', view.dataDir],
-      ['build', `${view.version}, pid ${view.pid}, ${Math.round(view.rssMb)} MiB`],
+      ['build', `${formatBuild(view)}, pid ${view.pid}, ${Math.round(view.rssMb)} MiB`],
       ...(display.wide ? wideFacts(view) : []),
     ],
     display,

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import packageJson from '../../../package.json' with { type: 'json' };
 import { listOf, TYPE_HINTS } from '../../../protocols/settings/type-hints.ts';
 import type { Section } from '../section.ts';
 import { asNumber, asText, duration, port, repositoryPattern, slug, webUrl } from '../values.ts';
@@ -103,7 +104,7 @@ const schema = z
       .regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'is not a valid name of a namespace')
       .default('default')
       .describe('Namespace of the Jobs.'),
-    image: z.string().min(1).default('mindmesh-agent:0.1.0').describe('Image of the coding agent.'),
+    image: z.string().min(1).default(`mindmesh-agent:${packageJson.version}`).describe('Image of the coding agent.'),
     imagePullSecrets: listOf(
       z.string().regex(/^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/, 'is not a valid name of a Secret'),
     )
@@ -140,7 +141,7 @@ const schema = z
           .describe(
             'on puts an editor beside each agent that works in a Job, with its own password: `mindmesh runs editor RUN` opens it.',
           ),
-        image: z.string().min(1).default('mindmesh-editor:0.1.0').describe('Image with code-server.'),
+        image: z.string().min(1).default(`mindmesh-editor:${packageJson.version}`).describe('Image with code-server.'),
         memoryLimit: memory.default('1Gi').describe('Memory limit of an editor, in addition to that of its agent.'),
       })
       .prefault({}),

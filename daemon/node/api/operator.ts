@@ -55,7 +55,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
   return {
     status: () => loadStatus(parts),
     config: async () => buildConfigRows(settings, sources),
-    version: async () => ({ version: card.version, node: process.version }),
+    version: async () => ({ version: card.version, commit: card.commit, node: process.version }),
     ...composePeers(core, queries),
     generals: async () => queries.generals(),
     ...composeDoctor(parts),

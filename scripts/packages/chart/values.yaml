@@ -1,5 +1,5 @@
 # Image of the nodes. Coding agents get NAME-agent:TAG, unless settings.ops.jobs.image names another.
-image: mindmesh:0.1.0
+image: mindmesh:0.2.0
 
 # An upgrade keeps the following values, down to `tailnet`, unless it gives new ones. To remove a key, set it to ''.
 # `helm template`, and so Argo CD, cannot see what is installed: there give them all. Its defaults are the profile full,

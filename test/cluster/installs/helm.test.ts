@@ -17,7 +17,7 @@ import { manual, mindmesh, nodePods, REPOSITORY, ROOT, shell, tagImage, whileWeb
 
 const SECRET = 'what GitHub signs with';
 const SUITE = { timeout: 1_800_000 };
-const UPGRADE = 'helm upgrade mindmesh mindmesh-chart-0.1.0.tgz --wait';
+const UPGRADE = 'helm upgrade mindmesh mindmesh-chart-0.2.0.tgz --wait';
 const dir = mkdtempSync(join(tmpdir(), 'mindmesh-helm-'));
 
 const type = (commands: string, code = 0) =>
@@ -40,10 +40,10 @@ const awaitImage = (tag: string) =>
 
 before(async () => {
   process.env.PATH += `:${await goPrograms()}`;
-  writeChart(join(dir, 'mindmesh-chart-0.1.0.tgz'), '0.1.0', `${REPOSITORY}:0.1.0`);
+  writeChart(join(dir, 'mindmesh-chart-0.2.0.tgz'), '0.2.0', `${REPOSITORY}:0.2.0`);
   writeFileSync(join(dir, 'webhook-secret'), `${SECRET}\n`);
   await giveDaemonImage();
-  for (const tag of ['0.1.0', '0.1.1']) tagImage(DAEMON_IMAGE, `${REPOSITORY}:${tag}`);
+  for (const tag of ['0.2.0', '0.2.1']) tagImage(DAEMON_IMAGE, `${REPOSITORY}:${tag}`);
 });
 
 after(() => rmSync(dir, { recursive: true }));
@@ -77,8 +77,8 @@ describe('cluster / installs / Helm / a new release', SUITE, () => {
       await type(manual('helm upgrade'));
       assert.equal((await status('mindmesh')).region, 'north');
       assert.equal((await nodePods())['generals-0'], pods['generals-0']);
-      await type(`${UPGRADE} --set image=${REPOSITORY}:0.1.1`);
-      await awaitImage('0.1.1');
+      await type(`${UPGRADE} --set image=${REPOSITORY}:0.2.1`);
+      await awaitImage('0.2.1');
     });
     assert.equal(await secrets('mindmesh'), keys);
     assert.equal((await status('mindmesh')).org, 'acme');
@@ -90,7 +90,7 @@ describe('cluster / installs / Helm / a new release', SUITE, () => {
     const isFailing = async () =>
       /Error|CrashLoop/.test(await kubectl(['get', 'pod/generals-0', '-n', 'mindmesh-agents']));
     await waitFor('the generals to fail', isFailing, 120_000);
-    await type(`${UPGRADE} --set image=${REPOSITORY}:0.1.1`);
+    await type(`${UPGRADE} --set image=${REPOSITORY}:0.2.1`);
     assert.equal(await isFailing(), false);
   });
 
@@ -130,7 +130,7 @@ describe(`cluster / installs / Helm / a release of ${INSTALLED_RELEASE}`, SUITE,
     await whileWebhooksArrive('ops', SECRET, async () => {
       assert.match(await type(`${UPGRADE} --reuse-values --dry-run=server`), /-n ops deployment\/mindos-orchestrator/);
       assert.match(await type(manual('helm upgrade')), /have no volumes/);
-      await awaitImage('0.1.0');
+      await awaitImage('0.2.0');
     });
     assert.equal(await secrets('ops'), keys);
     assert.equal((await status('ops')).org, 'acme');

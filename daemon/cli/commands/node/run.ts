@@ -1,7 +1,7 @@
 import type { CommandHandler } from '../../command.ts';
 import { loadCliConfig } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { VERSION } from '../upkeep/version.ts';
+import { readCommit, VERSION } from '../upkeep/version.ts';
 
 /** Runs one node in this process until it is stopped. */
 export const run: CommandHandler = async (args, terminal) => {
@@ -11,7 +11,7 @@ export const run: CommandHandler = async (args, terminal) => {
     import('../../../node/lifecycle.ts'),
   ]);
   const shutdownSignal = waitForShutdownSignal();
-  const daemon = await composeNode(loaded, VERSION);
+  const daemon = await composeNode(loaded, VERSION, readCommit());
   const { log } = daemon;
   exitOnUncaught(log);
   await daemon.start();

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { CheckView } from '../../../../protocols/api/doctor.ts';
 import type { StatusView } from '../../../../protocols/api/operator.ts';
+import { formatBuild } from '../../../../protocols/build.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { Facts } from '../parts/facts.tsx';
@@ -83,7 +84,7 @@ function Doctor() {
 }
 
 function Node({ status }: { readonly status: StatusView }) {
-  const { name, org, cluster, region, roles, version, uptimeMs, rssMb, model, log, events, peer } = status;
+  const { name, org, cluster, region, roles, uptimeMs, rssMb, model, log, events, peer } = status;
   return (
     <Facts
       rows={[
@@ -92,7 +93,7 @@ function Node({ status }: { readonly status: StatusView }) {
         ['Events', `${events.total.toLocaleString('en')} received, ${events.open} open`],
         ['Log', `${count(log.records, 'record')} in ${count(log.logs, 'log')}`],
         ['Model', model],
-        ['Build', `${version}, up for ${formatElapsed(uptimeMs)}, ${Math.round(rssMb)} MiB`],
+        ['Build', `${formatBuild(status)}, up for ${formatElapsed(uptimeMs)}, ${Math.round(rssMb)} MiB`],
         ['Peer id', peer],
       ]}
     />

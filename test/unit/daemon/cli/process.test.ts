@@ -1,10 +1,10 @@
-import { releasedDaemon } from '../../../../scripts/released-daemon.ts';
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
+import { releasedDaemon } from '../../../../scripts/released-daemon.ts';
 import { packagesOf, TELL_IMPORTS } from '../../../support/tell-imports.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 import { STATUS } from './fixture-views.ts';
