@@ -20,6 +20,8 @@ const GENERAL = 'metrics-general';
 const SETTLE_MS = 100_000;
 /** Both daemons may have to be built first. */
 const BUILD_MS = 400_000;
+/** Cards then have a field that the releases do not know. */
+const COMMIT = '1a2b3c4';
 
 type Build = 'old' | 'new';
 
@@ -59,7 +61,7 @@ for (const { release, aggregator, orchestrator } of MESHES) {
 
     before(
       async () => {
-        const [old, now] = [await daemonOfRelease(release), await releasedDaemon()];
+        const [old, now] = [await daemonOfRelease(release), await releasedDaemon(COMMIT)];
         files = { old: old.args[0] ?? '', new: now.args[0] ?? '' };
         dir = await mkdtemp(join(tmpdir(), 'mindmesh-two-builds-'));
         mesh = await DevMesh.prepare({
