@@ -1,5 +1,5 @@
 // npm run check: all checks of the source that do not run the product. Every step runs, so that one call shows all
-// errors.
+// errors. npm run fix (--fix): formats the code and writes the generated files instead.
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -12,9 +12,10 @@ interface Step {
 
 const root = resolve(import.meta.dirname, '..');
 const packages = join(root, 'node_modules');
+const biome = join(packages, '@biomejs/biome/bin/biome');
 
-const steps: readonly Step[] = [
-  { name: 'format and lint', args: [join(packages, '@biomejs/biome/bin/biome'), 'check', '--error-on-warnings', '.'] },
+const checks: readonly Step[] = [
+  { name: 'format and lint', args: [biome, 'check', '--error-on-warnings', '.'] },
   { name: 'types', args: [join(packages, 'typescript/bin/tsc'), '--noEmit', '-p', '.'] },
   {
     name: 'types of the dashboard',
@@ -25,6 +26,12 @@ const steps: readonly Step[] = [
   ...findGenerators().map((file) => ({ name: `${file} is up to date`, args: [file, '--check'] })),
 ];
 
+const fixes: readonly Step[] = [
+  ...findGenerators().map((file) => ({ name: file, args: [file] })),
+  { name: 'format and lint', args: [biome, 'check', '--write', '.'] },
+];
+
+const steps = process.argv.includes('--fix') ? fixes : checks;
 const failed = steps.filter((step) => !passes(step));
 console.log(failed.length === 0 ? 'check: passed' : `check: failed: ${failed.map(({ name }) => name).join(', ')}`);
 process.exitCode = failed.length === 0 ? 0 : 1;

@@ -7,7 +7,7 @@ import { release } from 'node:os';
 import { cached, keepNewest } from './cached.ts';
 
 /** What only people, other tests and GitHub read; every other file counts. */
-const UNREAD = ['docs/', 'README.md', 'bench/', '.github/'];
+const UNREAD = ['docs/', 'README.md', 'CONTRIBUTING.md', 'bench/', '.github/'];
 /** Follows the manual, as a new user would, and calls benchmarks. */
 const READS_ALL = 'test:host';
 const KEPT = 8;

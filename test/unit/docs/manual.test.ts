@@ -15,7 +15,9 @@ const ROOT = join(import.meta.dirname, '../../..');
 const PAGES = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
   .filter((name) => name.endsWith('.md') && !name.endsWith('template.md'))
   .map((name) => join('docs', name));
-const TEXTS = new Map(['README.md', ...PAGES].map((page) => [page, readFileSync(join(ROOT, page), 'utf8')]));
+const TEXTS = new Map(
+  ['README.md', 'CONTRIBUTING.md', ...PAGES].map((page) => [page, readFileSync(join(ROOT, page), 'utf8')]),
+);
 /** Top-level keys of `.mindmesh.yaml`. */
 const OF_REPOSITORIES = /^(?:reviews|tests):/m;
 /** Top-level key of `orgs.yaml`. */
