@@ -9,7 +9,7 @@ import { number, table, threadsLine } from './markdown.ts';
 
 export function dispatchSection({ taskBytes, inFlight }: DispatchReport): string {
   const rows = Object.entries(inFlight).flatMap(([count, level]) => rowsOf(count, level));
-  return `a task of ${number(taskBytes)} bytes is stored, reaches a worker, and its stored result returns. Everyone syncs before acknowledging. \`bare\` makes the same commits over the same kind of connection, and nothing else. Target: 1.3 × BullMQ with the most in flight, and with one a p50 of at most 1.5 × \`bare\`.
+  return `a task of ${number(taskBytes)} bytes is stored, reaches a worker, and its stored result returns. Everyone syncs before acknowledging. \`bare\` makes the same commits over the same kind of connection, and nothing else.
 
 ${table(['in flight', 'who', 'tasks/s', 'mindmesh ÷ it', 'p50 / p99 ms'], rows)}${threadsLine('task with the most in flight', Object.values(inFlight).at(-1)?.ours)}`;
 }
@@ -27,7 +27,7 @@ function rowsOf(inFlight: string, { ours, peers, ratios }: DispatchLevel): strin
 export function latencySection({ events, everyMs, acknowledgedToOrchestrator, ...rest }: LatencyReport): string {
   const rows = [
     ['received → acknowledged', both(rest.appendToAcknowledged)],
-    ['acknowledged → synced at the orchestrator (target: 5)', both(acknowledgedToOrchestrator)],
+    ['acknowledged → synced at the orchestrator', both(acknowledgedToOrchestrator)],
   ];
   return `${number(events)} events, one every ${everyMs} ms.
 
@@ -37,8 +37,8 @@ ${table(['from → to', 'p50 / p99 ms'], rows)}${threadsLine('event', rest)}`;
 export function agentsSection({ events, acknowledgedToModel, acknowledgedToReview, ...rest }: AgentsReport): string {
   const { requests } = rest;
   const rows = [
-    ['202 → question at the model (target: 20)', both(acknowledgedToModel)],
-    ['202 → review at GitHub (target: 60)', both(acknowledgedToReview)],
+    ['202 → question at the model', both(acknowledgedToModel)],
+    ['202 → review at GitHub', both(acknowledgedToReview)],
   ];
   return `${number(events)} pull requests, one at a time, each with ${number(requests.model)} request to the model and ${number(requests.github)} to GitHub, whose own time is not counted.
 
@@ -48,7 +48,7 @@ ${table(['from → to', 'p50 / p99 ms'], rows)}${threadsLine('review', rest)}`;
 export function runsSection({ runs, acknowledgedToRequest, apiServer, endedToSaved, ...rest }: RunsReport): string {
   const { saved, connections, heapMib, burst } = rest;
   const rows = [
-    ['acknowledged → request for its Job (target: 100 ms)', `${both(acknowledgedToRequest)} ms`],
+    ['acknowledged → request for its Job', `${both(acknowledgedToRequest)} ms`],
     ['that request → its answer', `${both(apiServer)} ms`],
     ['all agents end → everything is saved', `${both(endedToSaved)} s`],
     ...(burst === undefined ? [] : [burstRow(burst)]),

@@ -16,7 +16,7 @@ export function ingestSection({ variants, ours }: IngestSummary): string {
   const counts = Object.values(variants).map(({ kept }) => kept);
   const acknowledged = counts.reduce((sum, kept) => sum + (kept.acknowledged ?? 0), 0);
   const missing = counts.reduce((sum, kept) => sum + (kept.missing ?? 0), 0);
-  return `webhooks of 6–24 kB, verified, normalised and synced before the answer. Probot and fastify store nothing. \`queue\` is what people build to keep them: fastify and a BullMQ job, with a Redis that syncs before it answers. \`bare\` only checks the signature, parses and syncs a row; \`least\` does so with its own HTTP and JSON code. Target: 1.3 × Probot, 2 × \`queue\`. After \`kill -9\`, ${missing} of ${number(acknowledged)} acknowledged events were missing.
+  return `webhooks of 6–24 kB, verified, normalised and synced before the answer. Probot and fastify store nothing. \`queue\` is what people build to keep them: fastify and a BullMQ job, with a Redis that syncs before it answers. \`bare\` only checks the signature, parses and syncs a row; \`least\` does so with its own HTTP and JSON code. After \`kill -9\`, ${missing} of ${number(acknowledged)} acknowledged events were missing.
 
 ${table(['connections', 'who', 'webhooks/s', 'mindmesh ÷ it', 'p50 / p99 ms', 'CPU per webhook, µs'], rows)}${threadsLine('webhook', ours)}`;
 }
@@ -39,7 +39,7 @@ export function catchUpSection(report: CatchUpReport): string {
 ${table(
   ['until', 'seconds'],
   [
-    ['every record is verified and synced (target: 1.5)', number(syncedSeconds)],
+    ['every record is verified and synced', number(syncedSeconds)],
     ['the tables are complete', number(projectedSeconds)],
     ['`bare` has synced the last byte', number(bareSeconds)],
   ],
@@ -66,27 +66,22 @@ export function filtersSection({ events, filters }: FiltersReport): string {
     `\`${command}\``,
     ...[matches, ...cpuMs, ratio].map(number),
   ]);
-  return `processor time of one query in LevelDB, without HTTP, with ten times the events and the same matches. Target for state and subject: about 1. A filter by state grows with the open events and the dead letters; one by repository or kind reads the rows of all events until its page is full.\n\n${table(heads, rows)}`;
+  return `processor time of one query in LevelDB, without HTTP, with ten times the events and the same matches. A filter by state grows with the open events and the dead letters; one by repository or kind reads the rows of all events until its page is full.\n\n${table(heads, rows)}`;
 }
 
 export function dashboardSection(report: DashboardReport): string {
   const { events, nodes, firstViewMs, longestFrameMs, memoryMib } = report;
   const { scroll, filter } = longestFrameMs;
-  return `the web page in Chromium, on the machine of the mesh. With ${number(events)} events, the newest are there after ${firstViewMs} ms (target: 1 000). The longest frame takes ${scroll} ms while somebody scrolls through all of them, ${filter} ms while typing a filter, and ${longestFrameMs.nodes} ms in a list of ${nodes} nodes (target: 50). The orchestrator takes ${memoryMib.open} MiB more for the open page (target: 15), and ${memoryMib.allRead} MiB once it has handed out all events, without the pages of its files.`;
+  return `the web page in Chromium, on the machine of the mesh. With ${number(events)} events, the newest are there after ${firstViewMs} ms. The longest frame takes ${scroll} ms while somebody scrolls through all of them, ${filter} ms while typing a filter, and ${longestFrameMs.nodes} ms in a list of ${nodes} nodes. The orchestrator takes ${memoryMib.open} MiB more for the open page, and ${memoryMib.allRead} MiB once it has handed out all events, without the pages of its files.`;
 }
 
-const HEADS = [
-  'node',
-  'killed → connected again, ms (target: 2 000)',
-  'at rest, % of a processor (target: 0.2)',
-  'memory at rest, MiB (target: 95)',
-];
+const HEADS = ['node', 'killed → connected again, ms', 'at rest, % of a processor', 'memory at rest, MiB'];
 
 export function footprintSection({ meshReadyMs, rejoinMs, statusMs, restPercent, rssMib }: FootprintReport): string {
   const rows = Object.entries(rssMib).map(([node, mib]) => {
     return [node, number(rejoinMs[node] ?? 0), number(restPercent[node] ?? 0), number(mib)];
   });
-  return `five nodes are connected after ${number(meshReadyMs)} ms, and \`mindmesh status\` takes ${number(statusMs.median)} ms (target: 120). Some 52 MiB of each node's memory is Node's own binary, which the processes of a machine share.
+  return `five nodes are connected after ${number(meshReadyMs)} ms, and \`mindmesh status\` takes ${number(statusMs.median)} ms. Some 52 MiB of each node's memory is Node's own binary, which the processes of a machine share.
 
 ${table(HEADS, rows)}`;
 }

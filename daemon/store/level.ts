@@ -46,7 +46,8 @@ export interface Store {
 
 /**
  * Bytes that LevelDB collects in memory before it writes a table file. With its default of 4 MB, compaction costs 80–95
- * µs per event, more than any other step; four times as much memory cuts that to a third.
+ * µs per event, more than any other step; four times as much memory cuts that to a third. With 64 MB, or without
+ * compression, ingest would gain a tenth, for up to 96 MB more memory or for more disk.
  */
 const WRITE_BUFFER_BYTES = 16 * 1024 * 1024;
 

@@ -339,7 +339,10 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     return task.lastOwn === undefined ? this.#reviews.for(task) : undefined;
   }
 
-  /** Reserves capacity if nothing blocks the task. Acceptance and start are then one record. */
+  /**
+   * Reserves capacity if nothing blocks the task. Acceptance and start are then one record, which cannot be left out: a
+   * task that crashes its process would be retried for ever.
+   */
   #reserve(task: InboxTask): ReservedJob | undefined {
     if (this.#phase !== 'open' || this.#jobs.has(taskKey(task))) return undefined;
     if (this.#findCoveringReview(task) !== undefined || isRequestedElsewhere(task, this.#parts)) return undefined;

@@ -58,5 +58,5 @@ test('e2e / dev / reads GitHub with GITHUB_TOKEN, takes a configuration, and wri
     await ended;
     await Promise.all([lab.stop(), rm(cwd, { recursive: true, force: true })]);
   }
-  assert.match(await notes, /not used .*: node\.org, effects\n.* with \$GITHUB_TOKEN, and write nothing\n/);
+  assert.match(await notes, /ignored in a dev mesh: node\.org, effects\n.* with \$GITHUB_TOKEN, and write nothing\n/);
 });

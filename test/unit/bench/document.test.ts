@@ -35,6 +35,6 @@ test('bench / document / a report stands with its command and the machine it was
   });
   assert.match(text, /^Measured on 2 × A processor, 24 GiB, Node v26\.0\.0:\n\n## Latency to the orchestrator\n/);
   assert.match(text, /^`npm run bench -- latency`: 1 000 events/m);
-  assert.match(text, /synced at the orchestrator \(target: 5\) \| 3\.21 \/ 9\.80 \|/);
+  assert.match(text, /synced at the orchestrator \| 3\.21 \/ 9\.80 \|/);
   assert.match(text, /\*2026-01-01\*$/);
 });
