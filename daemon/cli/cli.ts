@@ -3,7 +3,7 @@ import { COMPLETION_FLAG, getString } from './args.ts';
 import { EXIT } from './exit-codes.ts';
 import { parse } from './parser/parser.ts';
 import { reportError } from './report-error.ts';
-import type { Output, Terminal } from './terminal.ts';
+import type { OutputStream, Terminal } from './terminal.ts';
 
 /** Longer lines of help are hard to read. */
 const MAX_HELP_WIDTH = 100;
@@ -36,7 +36,7 @@ export async function runCli(argv: readonly string[], terminal: Terminal): Promi
 /** Runs a command line and returns its standard output. Errors are dropped: they would garble the shell's prompt. */
 async function captureOutput(argv: readonly string[], terminal: Terminal): Promise<string> {
   const chunks: (string | Uint8Array)[] = [];
-  const stdout: Output = { isTTY: false, columns: undefined, write: (text) => chunks.push(text) };
+  const stdout: OutputStream = { isTTY: false, columns: undefined, write: (text) => chunks.push(text) };
   await runCli(argv, { ...terminal, stdout, stderr: { ...stdout, write: () => undefined } });
   return chunks.join('');
 }

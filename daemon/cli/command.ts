@@ -57,7 +57,7 @@ export interface CommandGroup {
 export type CommandTable = readonly (Command | CommandGroup)[];
 
 /** One section of `mindmesh --help`. */
-export interface Topic {
+export interface HelpTopic {
   readonly title: string;
   readonly table: CommandTable;
 }

@@ -1,4 +1,4 @@
-import type { Command, Topic } from './command.ts';
+import type { Command, HelpTopic } from './command.ts';
 import { AGENTS_COMMANDS } from './commands/generals/commands.ts';
 import { NODE_COMMANDS } from './commands/node/commands.ts';
 import { ORG_COMMANDS } from './commands/org/commands.ts';
@@ -10,7 +10,7 @@ import { WORK_COMMANDS } from './commands/work/commands.ts';
 /** `mindmesh --help` lists these above the topics. */
 export const FIRST_COMMANDS: readonly string[] = ['dev', 'ui', 'status', 'events', 'explain'];
 
-export const TOPICS: readonly Topic[] = [
+export const TOPICS: readonly HelpTopic[] = [
   { title: 'Nodes', table: NODE_COMMANDS },
   { title: 'Events and tasks', table: WORK_COMMANDS },
   { title: 'Generals', table: AGENTS_COMMANDS },

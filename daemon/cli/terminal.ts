@@ -5,8 +5,8 @@ export interface Terminal {
   /** Where a package installs the service, whether or not one has. */
   readonly service?: Service;
   readonly stdin: Input;
-  readonly stdout: Output;
-  readonly stderr: Output;
+  readonly stdout: OutputStream;
+  readonly stderr: OutputStream;
   /** Wall-clock milliseconds. */
   now(): number;
   /** Returns a signal that the first ctrl-C aborts. Before this call, ctrl-C ends the process. */
@@ -35,7 +35,7 @@ interface Input {
   read(): Promise<Buffer>;
 }
 
-export interface Output {
+export interface OutputStream {
   readonly isTTY: boolean;
   /** Width of the window; undefined if there is none. */
   readonly columns: number | undefined;
@@ -70,7 +70,7 @@ export function processTerminal(): Terminal {
   };
 }
 
-function wrapStream(stream: NodeJS.WriteStream): Output {
+function wrapStream(stream: NodeJS.WriteStream): OutputStream {
   return {
     isTTY: stream.isTTY === true,
     get columns() {

@@ -11,7 +11,7 @@ import { type ConfigFileSystem, REAL_FILE_SYSTEM } from './files.ts';
 import { type FlagValues, readFlags } from './flags.ts';
 import { invalidConfigError } from './invalid-config.ts';
 import { JOINED_FILE } from './joined.ts';
-import { mergeLayers, type Sources } from './merge.ts';
+import { mergeLayers, type SettingSources } from './merge.ts';
 import { getHomeDir, resolveUserPath } from './paths.ts';
 import { readSecret } from './read-secret.ts';
 import { resolveSettings, withSources } from './resolve-settings.ts';
@@ -33,7 +33,7 @@ export interface LoadOptions extends ProcessContext {
 
 export interface LoadedSettings {
   readonly settings: Settings;
-  readonly sources: Sources;
+  readonly sources: SettingSources;
   /** Absolute path of the file that was read, if any. */
   readonly file?: string;
 }

@@ -4,7 +4,7 @@ import { isObject } from '../../protocols/json.ts';
 import { coerceToSchema } from '../../protocols/settings/coerce.ts';
 import { collectProblems, type SettingsDocument } from '../../protocols/settings/document.ts';
 import { describeIssue } from '../../protocols/settings/issues.ts';
-import type { Problem, Source } from '../../protocols/settings/problem.ts';
+import type { Problem, SettingSource } from '../../protocols/settings/problem.ts';
 import { getAtPath, setAtPath } from '../../protocols/settings/tree.ts';
 import { SettingsSchema, type ValidatedSettings } from './config.ts';
 import { listSettableKeys } from './keys.ts';
@@ -13,7 +13,7 @@ import { listSettableKeys } from './keys.ts';
 export interface Setting {
   readonly key: string;
   readonly value: unknown;
-  readonly source: Source;
+  readonly source: SettingSource;
   /** Appended to problems with this value. */
   readonly hint?: string;
 }
@@ -26,10 +26,10 @@ export interface Layers {
 }
 
 /** Where the value of each dotted key came from. */
-export type Sources = ReadonlyMap<string, Source>;
+export type SettingSources = ReadonlyMap<string, SettingSource>;
 
 export type MergeLayersResult =
-  | { readonly ok: true; readonly value: ValidatedSettings; readonly sources: Sources }
+  | { readonly ok: true; readonly value: ValidatedSettings; readonly sources: SettingSources }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 /** Merges the layers. Precedence: flags, environment, files, defaults. Reports the problems of all layers at once. */
@@ -75,7 +75,7 @@ function validateOverrides(settings: readonly Setting[]): Problem[] {
   });
 }
 
-function findSources({ flags, environment, files }: Layers): Sources {
+function findSources({ flags, environment, files }: Layers): SettingSources {
   const overrides = new Map([...environment, ...flags].map(({ key, source }) => [key, source] as const));
   return new Map(
     listSettableKeys().map(({ key }) => {
@@ -88,7 +88,7 @@ function findSources({ flags, environment, files }: Layers): Sources {
 }
 
 /** Returns a lookup for the source of the key that contains a path. */
-export function createSourceLookup(sources: Sources): (path: readonly PropertyKey[]) => Source {
+export function createSourceLookup(sources: SettingSources): (path: readonly PropertyKey[]) => SettingSource {
   return (path) => {
     for (let length = path.length; length > 0; length--) {
       const source = sources.get(path.slice(0, length).join('.'));

@@ -1,9 +1,9 @@
 import { dirname, join } from 'node:path';
 import type { RoleName } from '../../protocols/names.ts';
-import type { Problem, Source } from '../../protocols/settings/problem.ts';
+import type { Problem, SettingSource } from '../../protocols/settings/problem.ts';
 import type { Settings, ValidatedSettings } from './config.ts';
 import { type ConfigConflict, crossCheck } from './cross-checks.ts';
-import { createSourceLookup, type Sources } from './merge.ts';
+import { createSourceLookup, type SettingSources } from './merge.ts';
 import { expandHomeVariable } from './path-variables.ts';
 import { resolveUserPath } from './paths.ts';
 import type { SecretRef } from './secret.ts';
@@ -26,9 +26,9 @@ const ISSUER_FILE = 'issuer.json';
 /** Resolves what a single key cannot: absolute paths, the final ports, and checks across keys. */
 export function resolveSettings(
   validated: ValidatedSettings,
-  sources: Sources,
+  sources: SettingSources,
   context: ResolveContext,
-): { settings: Settings; sources: Sources; problems: readonly Problem[] } {
+): { settings: Settings; sources: SettingSources; problems: readonly Problem[] } {
   const base = context.file === undefined ? context.cwd : dirname(context.file);
   const resolveFrom = (folder: string, path: string) => {
     const resolved = resolveUserPath(folder, path, context.home);
@@ -96,7 +96,7 @@ export function resolveSettings(
   return { settings, sources: new Map([...sources, ...findSharedPortSource(port, withoutPort, sources)]), problems };
 }
 
-export function withSources(conflicts: readonly ConfigConflict[], sources: Sources): Problem[] {
+export function withSources(conflicts: readonly ConfigConflict[], sources: SettingSources): Problem[] {
   return conflicts.map((conflict) => ({ ...conflict, source: createSourceLookup(sources)(conflict.key.split('.')) }));
 }
 
@@ -136,8 +136,8 @@ function applySharedPort(port: number | undefined, withoutPort: readonly RoleNam
 function findSharedPortSource(
   port: number | undefined,
   withoutPort: readonly RoleName[],
-  sources: Sources,
-): [string, Source][] {
+  sources: SettingSources,
+): [string, SettingSource][] {
   const role = findSoleRole(port, withoutPort);
   const source = sources.get('http.port');
   return role === undefined || source === undefined ? [] : [[`http.${role}.port`, source]];

@@ -1,20 +1,20 @@
 import type { ConfigRow } from '../../protocols/api/operator.ts';
-import { formatSource, type Source } from '../../protocols/settings/problem.ts';
+import { formatSource, type SettingSource } from '../../protocols/settings/problem.ts';
 import { formatSize } from '../../protocols/settings/size.ts';
 import { getAtPath } from '../../protocols/settings/tree.ts';
 import type { Settings } from './config.ts';
 import { type KeyInfo, listSettableKeys } from './keys.ts';
-import type { Sources } from './merge.ts';
+import type { SettingSources } from './merge.ts';
 import { formatDuration } from './units.ts';
 
 /**
  * Returns every key that has a value, in the notation of the file, with its source: `--name`, `$NAME`, `file:line` or
  * `default`. Secrets are references here.
  */
-export function buildConfigRows(settings: Settings, sources: Sources): ConfigRow[] {
+export function buildConfigRows(settings: Settings, sources: SettingSources): ConfigRow[] {
   return listSettableKeys().flatMap((info) => {
     const value = toFileNotation(info, getAtPath(settings, info.key.split('.')));
-    const source: Source = sources.get(info.key) ?? { from: 'default' };
+    const source: SettingSource = sources.get(info.key) ?? { from: 'default' };
     return value === undefined ? [] : [{ key: info.key, value, source: formatSource(source) }];
   });
 }

@@ -6,11 +6,11 @@ import { type EnrolmentClaims, type Welcome, WelcomeSchema } from '../../protoco
 import { MeshError } from '../../protocols/errors.ts';
 import { type PeerId, PeerIdSchema } from '../../protocols/ids.ts';
 import { createFileAtomic } from '../config/write-file.ts';
-import type { Grant } from './issue.ts';
+import type { CredentialGrant } from './issue.ts';
 import { readJson } from './read-json.ts';
 import { seal, unseal } from './sealed.ts';
 
-export type NodeRights = Pick<Grant, 'roles' | 'cluster' | 'generals'>;
+export type NodeRights = Pick<CredentialGrant, 'roles' | 'cluster' | 'generals'>;
 
 const InviteSchema = z.object({
   /** 32 bytes in base64url. */

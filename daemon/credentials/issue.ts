@@ -17,10 +17,10 @@ export function certifyIssuer(org: string, issuer: Pick<OrgKey, 'id' | 'key'>, r
 }
 
 /** What an issuer decides about a node. */
-export type Grant = Pick<NodeClaims, 'iss' | 'sub' | 'aud' | 'roles' | 'cluster' | 'generals'>;
+export type CredentialGrant = Pick<NodeClaims, 'iss' | 'sub' | 'aud' | 'roles' | 'cluster' | 'generals'>;
 
 /** Signs a credential for one node, with a unique id. `now` is in seconds. */
-export function issueCredential(grant: Grant, issuer: OrgKey, now: number): Promise<string> {
+export function issueCredential(grant: CredentialGrant, issuer: OrgKey, now: number): Promise<string> {
   const iat = Math.floor(now);
   const claims: NodeClaims = { ...grant, jti: randomUUID(), iat, exp: iat + CREDENTIAL_TIMES.node };
   return signJws(CREDENTIAL_TYPES.node, claims, issuer);

@@ -3,7 +3,7 @@ import { KeyIdSchema, type RevocationClaims, RevocationClaimsSchema } from '../.
 import { MeshError } from '../../protocols/errors.ts';
 import { PeerIdSchema } from '../../protocols/ids.ts';
 import { createFileAtomic } from '../config/write-file.ts';
-import { certifyIssuer, type Grant, issueCredential, signRevocations } from './issue.ts';
+import { type CredentialGrant, certifyIssuer, issueCredential, signRevocations } from './issue.ts';
 import {
   type IssuerFile,
   type MemberFile,
@@ -95,7 +95,7 @@ export async function loadValidIssuer(dir: string, file: string, now: number): P
 /** Signs a credential, and returns the file that its node needs. */
 export async function issueMemberFile(
   issuer: IssuerFile,
-  grant: Omit<Grant, 'iss' | 'aud'>,
+  grant: Omit<CredentialGrant, 'iss' | 'aud'>,
   { now, url }: { readonly now: number; readonly url?: string | undefined },
 ): Promise<MemberFile> {
   const { org, network, keys, certificate, key } = issuer;

@@ -1,7 +1,7 @@
 import type { ForgeAddresses } from '../../roles/ports/platform.ts';
 
-export function githubAddresses(apiUrl: string): ForgeAddresses {
-  const siteUrl = siteUrlOf(apiUrl);
+export function createGitHubAddresses(apiUrl: string): ForgeAddresses {
+  const siteUrl = toSiteUrl(apiUrl);
   return {
     apiUrl,
     siteUrl,
@@ -15,7 +15,7 @@ export function githubAddresses(apiUrl: string): ForgeAddresses {
  * Returns the address of the site that belongs to a REST API: `/api/v3` is GitHub Enterprise Server's, `api.` the
  * cloud's. https://docs.github.com/enterprise-server/rest/quickstart
  */
-export function siteUrlOf(apiUrl: string): string {
+export function toSiteUrl(apiUrl: string): string {
   const { protocol, host, pathname } = new URL(apiUrl);
   const folder = pathname.replace(/\/$/, '');
   if (folder.endsWith('/api/v3')) return `${protocol}//${host}${folder.slice(0, -'/api/v3'.length)}`;

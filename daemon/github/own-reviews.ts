@@ -14,7 +14,7 @@ export const ReviewSchema = z.object({
   state: z.string(),
   user: z.object({ login: z.string() }).nullish(),
 });
-export type Review = z.infer<typeof ReviewSchema>;
+export type GitHubReview = z.infer<typeof ReviewSchema>;
 
 const LIST = 'GET /repos/{owner}/{repo}/pulls/{pull_number}/reviews';
 
@@ -26,17 +26,17 @@ export async function listOwnReviews(
   { github, self }: OwnParts,
   pull: GitHubParameters,
   signal: AbortSignal,
-): Promise<readonly Review[]> {
+): Promise<readonly GitHubReview[]> {
   const login = await self();
   const pages = { route: LIST, parameters: pull, schema: ReviewSchema };
   const { items } = await fetchAllPages(github, pages, signal);
   return items.filter(({ user }) => isSameLogin(user?.login, login)).sort(byId);
 }
 
-export function isPending({ state }: Review): boolean {
+export function isPending({ state }: GitHubReview): boolean {
   return state === 'PENDING';
 }
 
-export function getReviewEffectKey({ body }: Review) {
+export function getReviewEffectKey({ body }: GitHubReview) {
   return parseEffectKey(body ?? '');
 }

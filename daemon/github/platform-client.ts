@@ -3,7 +3,7 @@ import type { GitAccess, GitAuth, PlatformClient } from '../../roles/ports/platf
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
 import type { SweepTarget } from '../config/sections/sweep.ts';
-import { siteUrlOf } from './addresses.ts';
+import { toSiteUrl } from './addresses.ts';
 import { GitHubClient } from './client.ts';
 import { createDeliveries } from './deliveries.ts';
 import { GitHubForge } from './forge.ts';
@@ -40,7 +40,7 @@ export function createPlatformClient(
     },
     issueToken: async (repository, access) => (isApp ? fetchToken(repository, access) : undefined),
   };
-  const diffs = createDiffs(siteUrlOf(options.github.baseUrl), git);
+  const diffs = createDiffs(toSiteUrl(options.github.baseUrl), git);
   return {
     forge: new GitHubForge({ github, git: { diffs, runtime } }),
     git,
@@ -55,8 +55,8 @@ export function createPlatformClient(
       return new GitHubReviewThreads({ github, self });
     },
     loadEffects: async () => {
-      const { githubEffects } = await import('./effects/adapters.ts');
-      return githubEffects(options, { github, self });
+      const { createGitHubEffects } = await import('./effects/adapters.ts');
+      return createGitHubEffects(options, { github, self });
     },
   };
 }

@@ -1,11 +1,11 @@
 import type { Platform } from '../../roles/ports/platform.ts';
-import { githubAddresses } from './addresses.ts';
+import { createGitHubAddresses } from './addresses.ts';
 import type { PlatformOptions, PlatformParts } from './platform-client.ts';
 
 /** Without a token or an App, no module of the client is loaded. */
 export async function createGitHubPlatform(options: PlatformOptions, parts: PlatformParts): Promise<Platform> {
   const { baseUrl, token, app } = options.github;
-  const platform = { name: 'GitHub', addresses: githubAddresses(baseUrl) };
+  const platform = { name: 'GitHub', addresses: createGitHubAddresses(baseUrl) };
   if (token === undefined && app === undefined) return platform;
   const { createPlatformClient } = await import('./platform-client.ts');
   return { ...platform, client: createPlatformClient(options, parts) };

@@ -12,7 +12,7 @@ export const LeaseSchema = z.object({
     })
     .prefault({}),
 });
-export type Lease = z.infer<typeof LeaseSchema>;
+export type LeaseObject = z.infer<typeof LeaseSchema>;
 
 export interface Claimant {
   readonly self: string;
@@ -24,7 +24,7 @@ export interface Claimant {
 }
 
 /** Returns the fields to write to acquire or renew the lease, or undefined while another node holds it. */
-export function buildLeaseClaim(lease: Lease | undefined, { self, leaseMs, unchangedMs, now }: Claimant) {
+export function buildLeaseClaim(lease: LeaseObject | undefined, { self, leaseMs, unchangedMs, now }: Claimant) {
   const { holderIdentity = '', leaseDurationSeconds = 0, leaseTransitions = 0, acquireTime } = lease?.spec ?? {};
   const isOwn = holderIdentity === self;
   if (!isOwn && holderIdentity !== '' && unchangedMs < leaseDurationSeconds * 1_000) return undefined;

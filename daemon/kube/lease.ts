@@ -4,7 +4,7 @@ import type { Leadership } from '../../roles/ports/leadership.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { KubeClient } from './client.ts';
 import { hasKubeStatus } from './cluster-errors.ts';
-import { buildLeaseClaim, type Lease, LeaseSchema } from './lease-claim.ts';
+import { buildLeaseClaim, type LeaseObject, LeaseSchema } from './lease-claim.ts';
 
 export interface KubeLeaseOptions {
   /** Identity of the holder: the peer id of this node. */
@@ -97,14 +97,14 @@ export class KubeLease implements Leadership {
     if (claim && (await this.#write(claim, lease))) this.#renewedAt = requestedAt;
   }
 
-  #unchangedMs(lease: Lease | undefined): number {
+  #unchangedMs(lease: LeaseObject | undefined): number {
     const { monotonic } = this.#parts.runtime;
     const version = lease?.metadata.resourceVersion ?? '';
     if (this.#lastSeen?.version !== version) this.#lastSeen = { version, at: monotonic() };
     return monotonic() - this.#lastSeen.at;
   }
 
-  async #read(): Promise<Lease | undefined> {
+  async #read(): Promise<LeaseObject | undefined> {
     try {
       return LeaseSchema.parse(await this.#parts.client.read({ resource: 'leases', name: LEASE_NAME }));
     } catch (error) {
@@ -114,7 +114,7 @@ export class KubeLease implements Leadership {
   }
 
   /** Returns false if another node was faster. */
-  async #write(spec: object, lease: Lease | undefined): Promise<boolean> {
+  async #write(spec: object, lease: LeaseObject | undefined): Promise<boolean> {
     const { client } = this.#parts;
     const { resourceVersion } = lease?.metadata ?? {};
     const object = {

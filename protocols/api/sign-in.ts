@@ -16,7 +16,7 @@ export const SessionSchema = z.object({
   /** True if the browser has a cookie, so that signing out makes sense. */
   isSignedIn: z.boolean(),
 });
-export type Session = z.infer<typeof SessionSchema>;
+export type SignInSession = z.infer<typeof SessionSchema>;
 
 /** A token, or the code of a link. */
 export const SignInRequestSchema = z.union([
@@ -44,4 +44,4 @@ export const LinkSchema = z.object({
   /** Wall-clock milliseconds. */
   expiresAt: z.int(),
 });
-export type Link = z.infer<typeof LinkSchema>;
+export type SignInLink = z.infer<typeof LinkSchema>;

@@ -20,6 +20,7 @@ export const ORG_ERRORS = {
     text: 'the org {org} is not accepting more work right now: {reason}',
     fix: 'The task is offered again automatically.',
   },
+  // Released, but not raised: such a task is parked instead.
   'org-undecided': {
     retryable: true,
     http: 409,

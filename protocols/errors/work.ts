@@ -13,6 +13,7 @@ export const WORK_ERRORS = {
     text: 'this node does not offer {general}',
     fix: 'It offers: {offered}.',
   },
+  // Released, but not raised: such a task is parked instead.
   'session-paused': {
     retryable: true,
     http: 409,
@@ -31,6 +32,7 @@ export const WORK_ERRORS = {
     text: 'waiting for approval: {what}',
     fix: '`mindmesh approvals ls` shows the text and its code. Approve it there, or with a comment `/mindmesh ok CODE`.',
   },
+  // Released, but not raised: such a task is parked instead.
   'run-awaited': {
     retryable: true,
     http: 409,

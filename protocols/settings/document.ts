@@ -5,7 +5,7 @@ import { errorMessage } from '../errors.ts';
 import { isObject } from '../json.ts';
 import { coerceToSchema } from './coerce.ts';
 import { describeIssue, formatPath, isSecretPath } from './issues.ts';
-import type { Problem, Source } from './problem.ts';
+import type { Problem, SettingSource } from './problem.ts';
 import { normalizeNewlines } from './text.ts';
 import { findBlankKeys, getAtPath } from './tree.ts';
 import { INLINE_SECRET_MESSAGE } from './type-hints.ts';
@@ -79,7 +79,7 @@ function describeRoot(text: string): string {
 /** Returns the syntax and value problems, sorted by line. */
 export function collectProblems(document: SettingsDocument, schema: z.ZodType): Problem[] {
   const issues = schema.safeParse(document.value, JITLESS).error?.issues ?? [];
-  const sourceOf = (path: readonly PropertyKey[]): Source => ({
+  const sourceOf = (path: readonly PropertyKey[]): SettingSource => ({
     from: 'file',
     file: document.file,
     line: document.lineOf(path),

@@ -1,7 +1,7 @@
 import type * as z from 'zod';
 import { MASKED_NAME, maskUnsafeName } from './mask-name.ts';
 import { findNearest } from './nearest.ts';
-import type { Problem, Source } from './problem.ts';
+import type { Problem, SettingSource } from './problem.ts';
 import { getSchemaAtPath, getShape, getTypeHint, listSchemaKeys } from './shapes.ts';
 import { getAtPath } from './tree.ts';
 import { SECRET_TYPE_HINT } from './type-hints.ts';
@@ -29,7 +29,7 @@ export function describeIssue(issue: z.core.$ZodIssue, { schema, sourceOf, value
 interface IssueContext {
   /** Schema of the whole document. */
   readonly schema: z.ZodType;
-  readonly sourceOf: (path: readonly PropertyKey[]) => Source;
+  readonly sourceOf: (path: readonly PropertyKey[]) => SettingSource;
   /** The validated values; messages reveal only their type. */
   readonly values: unknown;
 }

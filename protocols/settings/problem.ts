@@ -1,5 +1,5 @@
 /** Where a value came from. */
-export type Source =
+export type SettingSource =
   | { readonly from: 'flag'; readonly name: string }
   | { readonly from: 'environment'; readonly name: string }
   | { readonly from: 'file'; readonly file: string; readonly line: number }
@@ -7,13 +7,13 @@ export type Source =
 
 /** A problem with settings, and where it is. */
 export interface Problem {
-  readonly source: Source;
+  readonly source: SettingSource;
   /** Dotted key; absent if the problem concerns the whole file. */
   readonly key?: string;
   readonly text: string;
 }
 
-export function formatSource(source: Source): string {
+export function formatSource(source: SettingSource): string {
   switch (source.from) {
     case 'flag':
       return `--${source.name}`;

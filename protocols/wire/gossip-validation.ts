@@ -1,7 +1,7 @@
 import { createParser, type ParseResult } from '../compiled-parser.ts';
 import { LIMITS, TOPICS, type Topic, WIRE_VERSION } from '../names.ts';
 import { type Presence, PresenceSchema } from '../presence.ts';
-import { type Heads, HeadsSchema } from './log-sync.ts';
+import { type HeadsMessage, HeadsSchema } from './log-sync.ts';
 
 /**
  * Result of validating a gossip message. Only messages that an honest peer cannot send are rejected. Other useless ones
@@ -12,7 +12,7 @@ export type GossipVerdict<T> =
   | { readonly verdict: 'ignore' | 'reject'; readonly reason: string };
 
 export interface GossipMessages {
-  [TOPICS.heads]: Heads;
+  [TOPICS.heads]: HeadsMessage;
   [TOPICS.presence]: Presence;
 }
 

@@ -157,4 +157,4 @@ export const HeadsSchema = z.object({
   v: z.int().positive(),
   logs: z.array(z.tuple([PeerIdSchema, EpochSchema, length])),
 });
-export type Heads = z.infer<typeof HeadsSchema>;
+export type HeadsMessage = z.infer<typeof HeadsSchema>;

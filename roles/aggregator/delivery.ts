@@ -8,7 +8,7 @@ import type { Delivery, DeliveryOptions, DeliveryRefusal, DeliveryRequest } from
 import { hashAct } from './github/act-hash.ts';
 import { parseFormPayload } from './github/form-payload.ts';
 import { NORMALIZERS } from './normalize.ts';
-import type { Identity } from './sender.ts';
+import type { DeliveryIdentity } from './sender.ts';
 import { SENDERS } from './senders.ts';
 
 type EventDelivery = Extract<Delivery, { status: 'event' }>;
@@ -39,7 +39,7 @@ export function readDelivery(request: DeliveryRequest, options: DeliveryOptions)
   return normalize({ ...request, body }, options, { ...identity, payload, mac: verification.mac });
 }
 
-interface VerifiedDelivery extends Identity {
+interface VerifiedDelivery extends DeliveryIdentity {
   readonly payload: JsonObject;
   readonly mac: string;
 }

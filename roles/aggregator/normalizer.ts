@@ -15,7 +15,7 @@ export interface NormalizeOptions {
   readonly isDelivery?: boolean;
 }
 
-export type Normalized =
+export type NormalizeResult =
   /** `repeats`: the same body under another delivery id is another event. */
   | {
       readonly status: 'event';
@@ -31,4 +31,4 @@ export type Normalized =
  * Turns what a source sent into an event; pure. `name` is the source's name for the event, empty if it has none.
  * @throws MeshError `payload-invalid`
  */
-export type Normalizer = (name: string, id: EventId, payload: JsonObject, options: NormalizeOptions) => Normalized;
+export type Normalizer = (name: string, id: EventId, payload: JsonObject, options: NormalizeOptions) => NormalizeResult;

@@ -4,14 +4,14 @@ import type { DeliveryRequest } from '../ports/ingest.ts';
 import type { Verification } from './verify.ts';
 
 /** The source's name for the event, empty if it has none, and the event id `<source>:<delivery id>`. */
-export interface Identity {
+export interface DeliveryIdentity {
   readonly event: string;
   readonly id: EventId;
 }
 
 /** How a source authenticates itself, and how its deliveries are told apart. */
-export interface Sender {
+export interface WebhookSender {
   readonly verify: (request: DeliveryRequest, secrets: readonly string[]) => Verification;
   /** @returns the name of a header instead if that header is missing or malformed */
-  readonly identify: (request: DeliveryRequest, payload: JsonObject) => Identity | string;
+  readonly identify: (request: DeliveryRequest, payload: JsonObject) => DeliveryIdentity | string;
 }

@@ -5,13 +5,13 @@ import type { Source } from '../../protocols/names.ts';
 import type { DeliveryRequest } from '../ports/ingest.ts';
 import { hashContent } from './alerts/group.ts';
 import { GITHUB_SENDER } from './github/sender.ts';
-import type { Identity, Sender } from './sender.ts';
+import type { DeliveryIdentity, WebhookSender } from './sender.ts';
 import { verifyBearer, verifySignature } from './verify.ts';
 
 /** Grafana sends only the digits. */
 const HEX_FORM = /^(?:sha256=)?([0-9a-f]{64})$/;
 
-export const SENDERS: Readonly<Record<Source, Sender>> = {
+export const SENDERS: Readonly<Record<Source, WebhookSender>> = {
   github: GITHUB_SENDER,
   // Alertmanager signs nothing: https://prometheus.io/docs/alerting/latest/configuration/#http_config
   alertmanager: { verify: verifyBearer, identify: identifyAlerts },
@@ -22,12 +22,12 @@ export const SENDERS: Readonly<Record<Source, Sender>> = {
   },
 };
 
-function identifyAlerts({ source }: DeliveryRequest, payload: JsonObject): Identity {
+function identifyAlerts({ source }: DeliveryRequest, payload: JsonObject): DeliveryIdentity {
   return toIdentity(source, hashContent(payload));
 }
 
 /** @param digest of what identifies the delivery, because the source gives it no id */
-function toIdentity(source: Source, digest: string): Identity {
+function toIdentity(source: Source, digest: string): DeliveryIdentity {
   return { event: '', id: `${source}:${digest}` as EventId };
 }
 
@@ -35,7 +35,7 @@ function toIdentity(source: Source, digest: string): Identity {
  * Accepts a signature if there is one. Otherwise the secret itself must be sent, as other senders and older versions
  * do.
  */
-function createSignedOrBearerVerifier(header: string): Sender['verify'] {
+function createSignedOrBearerVerifier(header: string): WebhookSender['verify'] {
   return (request, secrets) => {
     const signature = request.headers[header];
     return signature === undefined

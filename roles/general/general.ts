@@ -14,7 +14,7 @@ import { DirectJob } from './tasks/direct-job.ts';
 import { Executions } from './tasks/executions.ts';
 import { Inbox, type InboxTask, type TaskId, taskKey } from './tasks/inbox.ts';
 import { InboxJob } from './tasks/inbox-job.ts';
-import { OfferIntake, type Reservation } from './tasks/offer-intake.ts';
+import { type CapacityReservation, OfferIntake } from './tasks/offer-intake.ts';
 import { onceReady } from './tasks/once-ready.ts';
 import { ParkedTasks } from './tasks/parked-tasks.ts';
 import { TaskQueue } from './tasks/queue.ts';
@@ -63,7 +63,7 @@ const DRAIN_MS = 12_000;
 const FIRST_HEARTBEAT_MS = 5_000;
 
 /** A task that begins as soon as its record is synced. */
-interface ReservedJob extends Reservation {
+interface ReservedJob extends CapacityReservation {
   readonly job: InboxJob;
 }
 

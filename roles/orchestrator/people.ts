@@ -4,7 +4,7 @@ import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import { matchesApprovalCode } from '../policy/approval-code.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
-import { type Command, parseCommands } from '../policy/commands.ts';
+import { type CommentCommand, parseCommands } from '../policy/commands.ts';
 import { computeEventTextHash, decideDevelopment } from '../policy/development.ts';
 import { buildOrderRecords } from '../policy/session-order.ts';
 import type { Journal } from '../ports/journal.ts';
@@ -61,7 +61,7 @@ export class PeopleCommands {
   }
 
   /** Returns the commands in an event; none if its author may not approve. */
-  parseCommands(event: MeshEvent): readonly Command[] {
+  parseCommands(event: MeshEvent): readonly CommentCommand[] {
     const statement = event.kind === 'review_submitted' ? undefined : getNewCommentOrReview(event);
     if (statement === undefined || !canActorApprove(event, statement, this.#parts.tables, this.#options)) return [];
     return parseCommands(statement.body);
@@ -151,7 +151,7 @@ export class PeopleCommands {
 
   async #buildApprovalRecords(
     event: MeshEvent,
-    command: Command & { name: 'ok' | 'deny' },
+    command: CommentCommand & { name: 'ok' | 'deny' },
     at: number,
   ): Promise<MeshRecord[]> {
     const textHash = await this.#resolveTextHash(event, command);
@@ -179,7 +179,7 @@ export class PeopleCommands {
    */
   async #resolveTextHash(
     event: MeshEvent,
-    { name, hash }: Command & { name: 'ok' | 'deny' },
+    { name, hash }: CommentCommand & { name: 'ok' | 'deny' },
   ): Promise<string | undefined> {
     const text = computeEventTextHash(event);
     if (text !== undefined && (hash === undefined || matchesApprovalCode(hash, text, this.#conversationOf(event)))) {
@@ -245,7 +245,7 @@ export class PeopleCommands {
   /** Applies a command to all open events of the subject except the comment's own. */
   async #buildSessionOrders(
     { id, subject, actor: by }: MeshEvent,
-    command: Exclude<Command, { name: 'ok' | 'deny' | 'review' | 'why' }>,
+    command: Exclude<CommentCommand, { name: 'ok' | 'deny' | 'review' | 'why' }>,
     at: number,
   ): Promise<MeshRecord[]> {
     const order = { order: command.name, by, at, ...(command.name === 'steer' && { text: command.text }) };

@@ -1,10 +1,10 @@
-import type { Command } from '../policy/commands.ts';
+import type { CommentCommand } from '../policy/commands.ts';
 
 /** Reply to a comment with commands: a reaction if they were understood and executed, else one line of help. */
 export type CommandReply = { readonly react: '+1' | 'eyes' } | { readonly say: string };
 
 export interface CommentCommands {
-  readonly commands: readonly Command[];
+  readonly commands: readonly CommentCommand[];
   /** First line that looks like a command and is not one. */
   readonly misspelt?: string | undefined;
   /** Whether the comment approved or denied a text. */

@@ -2,7 +2,7 @@ import { findCommandLines } from '../text/markdown/command-lines.ts';
 import { isHashPrefix, MIN_HASH_PREFIX } from './text-hash.ts';
 
 /** A command that a member gives the mesh in a comment, on a line of its own: `/mindmesh …`. */
-export type Command =
+export type CommentCommand =
   | { readonly name: 'ok'; readonly hash?: string }
   | { readonly name: 'deny'; readonly hash?: string; readonly reason?: string }
   | { readonly name: 'pause' | 'resume' | 'cancel' }
@@ -22,7 +22,7 @@ const COMMAND = /^\/mindmesh[ \t]+(ok|deny|pause|resume|cancel|steer|review|why)
  * Returns the commands of a comment in order. Only lines that GitHub renders as the author's own text count, and only
  * in exactly the documented form: `/mindmesh ok with it` approves nothing.
  */
-export function parseCommands(text: string): readonly Command[] {
+export function parseCommands(text: string): readonly CommentCommand[] {
   return findCommandLines(text)
     .flatMap((line) => parseCommand(line) ?? [])
     .slice(0, MAX_COMMANDS);
@@ -44,7 +44,7 @@ export function isOnlyCommands(text: string): boolean {
   return text.split('\n').every(isCommandLine) && isAddressed(text);
 }
 
-function parseCommand(line: string): Command | undefined {
+function parseCommand(line: string): CommentCommand | undefined {
   const [, name, args = ''] = COMMAND.exec(line) ?? [];
   switch (name) {
     case 'ok':
@@ -65,13 +65,13 @@ function parseCommand(line: string): Command | undefined {
   }
 }
 
-function parseOk(args: string): Command | undefined {
+function parseOk(args: string): CommentCommand | undefined {
   if (args === '') return { name: 'ok' };
   const hash = args.toLowerCase();
   return isHashPrefix(hash) ? { name: 'ok', hash } : undefined;
 }
 
-function parseDeny(args: string): Command {
+function parseDeny(args: string): CommentCommand {
   const [first = '', ...more] = args.split(/[ \t]+/);
   // A word such as `defaced` looks like a short hash and is read as one: that denies no more than its writer meant.
   const hash = first.toLowerCase();

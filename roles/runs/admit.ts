@@ -5,7 +5,7 @@ import { branchLockKeys, compareLockOrder, type OpenRun } from '../policy/run-or
  * holds: the run was admitted and has not ended · admit: all its branches are free and no older run needs one of them ·
  * wait: lists the run right before it on each of its branches.
  */
-export type Admission =
+export type RunAdmission =
   | { readonly run: RunId; readonly decision: 'holds' | 'admit' }
   | { readonly run: RunId; readonly decision: 'wait'; readonly behind: readonly RunId[] };
 
@@ -16,7 +16,7 @@ export type Admission =
  * lets only one of them through.
  * @param runs those that have not ended, in any order: the result is by turn and the same for every order
  */
-export function admit(runs: readonly OpenRun[]): Admission[] {
+export function admit(runs: readonly OpenRun[]): RunAdmission[] {
   /** Branch → last run in its queue so far. */
   const lastInQueue = new Map<string, RunId>();
   return sortByTurn(runs).map((open) => {

@@ -1,4 +1,4 @@
-import { certifyIssuer, type Grant, issueCredential } from '../../daemon/credentials/issue.ts';
+import { type CredentialGrant, certifyIssuer, issueCredential } from '../../daemon/credentials/issue.ts';
 import { signJws } from '../../daemon/credentials/jws.ts';
 import { createOrgKey, type OrgKey } from '../../daemon/credentials/org-key.ts';
 import { CREDENTIAL_TYPES, type Credential, type NodeClaims } from '../../protocols/credential.ts';
@@ -12,7 +12,7 @@ export interface TestOrg {
   /** The issuer's certificate. */
   readonly certificate: string;
   /** Issues a credential with all roles for the network `mindmesh`. */
-  issue(peer: PeerId, grant?: Partial<Grant>): Promise<Credential>;
+  issue(peer: PeerId, grant?: Partial<CredentialGrant>): Promise<Credential>;
   /** Signs claims that no issuer would sign. */
   sign(claims: NodeClaims): Promise<Credential>;
 }

@@ -1,7 +1,7 @@
-import { githubAddresses } from '../../daemon/github/addresses.ts';
+import { createGitHubAddresses } from '../../daemon/github/addresses.ts';
 import type { Platform } from '../../roles/ports/platform.ts';
 
-export const ADDRESSES = githubAddresses('https://api.github.com');
+export const ADDRESSES = createGitHubAddresses('https://api.github.com');
 
 /** The forge of a node without credentials. */
 export const PLATFORM: Platform = { name: 'GitHub', addresses: ADDRESSES };

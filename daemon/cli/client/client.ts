@@ -12,7 +12,7 @@ import {
   STREAM_PATHS,
 } from '../../../protocols/api/operator-api.ts';
 import { EDITOR_UPGRADE, type RunEditor, RunEditorSchema, type RunOutputQuery } from '../../../protocols/api/run.ts';
-import { type Link, LinkSchema, SIGN_IN_PATHS } from '../../../protocols/api/sign-in.ts';
+import { LinkSchema, SIGN_IN_PATHS, type SignInLink } from '../../../protocols/api/sign-in.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { Connection, REQUEST_TIMEOUT_MS } from './connection.ts';
 import { createEndpointClient } from './endpoint-client.ts';
@@ -75,7 +75,7 @@ export class OperatorClient extends createEndpointClient(OPERATOR_API) {
   }
 
   /** Returns a single-use sign-in link for the dashboard. */
-  async signInLink(role?: AccessRole): Promise<Link> {
+  async signInLink(role?: AccessRole): Promise<SignInLink> {
     const request = { method: 'POST', body: { role }, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) } as const;
     const link = this.#connection.decode(LinkSchema, await this.#connection.text(SIGN_IN_PATHS.link, request));
     const { url } = this.#connection;

@@ -1,4 +1,4 @@
-import type { Output } from '../terminal.ts';
+import type { OutputStream } from '../terminal.ts';
 
 type Style = (text: string) => string;
 
@@ -27,7 +27,7 @@ const unstyled: Style = (text) => text;
 export const PLAIN: Paint = { bold: unstyled, dim: unstyled, red: unstyled, green: unstyled, yellow: unstyled };
 
 /** Colours only on a terminal; obeys https://no-color.org and FORCE_COLOR. */
-export function selectPaint(output: Output, env: Readonly<Record<string, string | undefined>>): Paint {
+export function selectPaint(output: OutputStream, env: Readonly<Record<string, string | undefined>>): Paint {
   if (env.NO_COLOR) return PLAIN;
   if (env.FORCE_COLOR) return env.FORCE_COLOR === '0' ? PLAIN : COLOURS;
   return output.isTTY && env.TERM !== 'dumb' ? COLOURS : PLAIN;

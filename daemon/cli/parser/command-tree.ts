@@ -24,7 +24,7 @@ export function findNode([word = '', ...rest]: readonly string[], node = ROOT): 
 }
 
 /** Loads the many flags of the configuration only for commands that take them. */
-export async function optionsOf(command: Command | undefined): Promise<readonly Option[]> {
+export async function loadOptions(command: Command | undefined): Promise<readonly Option[]> {
   const options = command?.options ?? [];
   return command?.takesConfig ? [...options, ...(await import('../config-flags.ts')).CONFIG_OPTIONS] : options;
 }

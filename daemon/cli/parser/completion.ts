@@ -1,5 +1,5 @@
 import { COMPLETION_FLAG } from '../args.ts';
-import { findNode, optionsOf } from './command-tree.ts';
+import { findNode, loadOptions } from './command-tree.ts';
 import { createParser } from './grammar.ts';
 
 /** Runs a command line and returns what it prints. */
@@ -20,7 +20,7 @@ export async function complete(words: readonly string[], capture: Capture): Prom
 
 async function findCandidates(before: readonly string[], isOption: boolean, capture: Capture): Promise<string[]> {
   const node = findNode(before);
-  const options = await optionsOf(node.command);
+  const options = await loadOptions(node.command);
   const previous = before.at(-1);
   const option = options.find(({ name, short }) => previous === `--${name}` || (short && previous === `-${short}`));
   if (option !== undefined && option.type !== 'switch') {

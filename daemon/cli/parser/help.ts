@@ -1,14 +1,14 @@
 import type { Argv } from 'yargs';
 import type { Option } from '../command.ts';
 import { FIRST_COMMANDS, TOPICS } from '../commands.ts';
-import { type CommandNode, findNode, optionsOf, ROOT } from './command-tree.ts';
+import { type CommandNode, findNode, loadOptions, ROOT } from './command-tree.ts';
 import { createYargs, HELP_OPTION } from './grammar.ts';
 
 /** Renders the help with a yargs of its own, in which an option's name includes its placeholder: `--config FILE`. */
 export async function renderHelp(node: CommandNode, width: number): Promise<string> {
   const help = createYargs().wrap(width).updateStrings({ 'Positionals:': 'Arguments:' });
   if (node === ROOT) describeProgram(help);
-  else describeCommand(help, node, await optionsOf(node.command));
+  else describeCommand(help, node, await loadOptions(node.command));
   return `${await help.getHelp()}\n`;
 }
 

@@ -9,11 +9,11 @@ export function describeFailure(message: string, node: CommandNode, options: rea
   const [, unknown] = /^Unknown arguments?: (.*?)(?:, |$)/s.exec(message) ?? [];
   if (unknown !== undefined) return describeUnknownOption(unknown, node, options);
   const [, empty] = /^Not enough arguments following: (.+)/.exec(message) ?? [];
-  if (empty !== undefined) return `${labelOf(empty, options)} requires a value`;
+  if (empty !== undefined) return `${formatLabel(empty, options)} requires a value`;
   const [, name, given, choices] = /Argument: (\S+), Given: (.*), Choices: (.*)/.exec(message) ?? [];
   if (name === undefined) return message;
-  if (given === '""') return `${labelOf(name, options)} requires a value`;
-  return `${labelOf(name, options)} takes ${choices}; not ${given}`.replaceAll('"', '');
+  if (given === '""') return `${formatLabel(name, options)} requires a value`;
+  return `${formatLabel(name, options)} takes ${choices}; not ${given}`.replaceAll('"', '');
 }
 
 export function describeMissingCommand({ path, children }: CommandNode): string {
@@ -23,33 +23,35 @@ export function describeMissingCommand({ path, children }: CommandNode): string 
 
 function describeUnknownWord(word: string, node: CommandNode, options: readonly Option[]): string {
   const { path, children } = node;
-  const option = nearestOption(word, options);
+  const option = findNearestOption(word, options);
   if (option !== undefined) return `${path} does not take ${word}; did you mean --${option}?`;
   const prefix = path === '' ? '' : `${path} `;
   const words = children.flatMap(({ names }) => names);
   const guess = findNearest(word, words);
   if (guess !== undefined) return `there is no command ${prefix}${word}; did you mean ${prefix}${guess}?`;
-  return path === '' ? `there is no command ${word}: \`mindmesh --help\` lists them` : notTaken(word, path);
+  return path === '' ? `there is no command ${word}: \`mindmesh --help\` lists them` : describeUnexpected(word, path);
 }
 
 function describeUnknownOption(name: string, node: CommandNode, options: readonly Option[]): string {
   if (node.command === undefined) return describeMissingCommand(node);
   const written = `${name.length === 1 ? '-' : '--'}${name}`;
-  const meant = nearestOption(name, options);
-  return meant === undefined ? notTaken(written, node.path) : `there is no option ${written}; did you mean --${meant}?`;
+  const meant = findNearestOption(name, options);
+  return meant === undefined
+    ? describeUnexpected(written, node.path)
+    : `there is no option ${written}; did you mean --${meant}?`;
 }
 
 /** Returns an option or operand as the help shows it. */
-function labelOf(key: string, options: readonly Option[]): string {
+function formatLabel(key: string, options: readonly Option[]): string {
   const option = options.find(({ name, short }) => name === key || short === key);
   return option === undefined ? key.toUpperCase() : `--${option.name}`;
 }
 
-function nearestOption(word: string, options: readonly Option[]): string | undefined {
+function findNearestOption(word: string, options: readonly Option[]): string | undefined {
   const names = options.map(({ name }) => name);
   return findNearest(word, names);
 }
 
-function notTaken(word: string, path: string): string {
+function describeUnexpected(word: string, path: string): string {
   return `${path} does not take ${word}: \`mindmesh ${path} --help\` shows what it takes`;
 }

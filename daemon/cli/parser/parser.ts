@@ -2,12 +2,12 @@ import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { type Args, getList, usageError } from '../args.ts';
 import type { Command, Operand } from '../command.ts';
 import { checkArgs } from './check-args.ts';
-import { findNode, optionsOf } from './command-tree.ts';
+import { findNode, loadOptions } from './command-tree.ts';
 import { createParser, OPTIONS_FIRST } from './grammar.ts';
 import { describeFailure, describeMissingCommand } from './messages.ts';
 
 /** A command to run, or a text to print. */
-export type Parsed = { readonly command: Command; readonly args: Args } | { readonly text: string };
+export type ParseResult = { readonly command: Command; readonly args: Args } | { readonly text: string };
 
 export interface ParserOptions {
   readonly version: string;
@@ -16,14 +16,14 @@ export interface ParserOptions {
 }
 
 /** @throws MeshError `usage` */
-export async function parse(argv: readonly string[], { version, width }: ParserOptions): Promise<Parsed> {
+export async function parse(argv: readonly string[], { version, width }: ParserOptions): Promise<ParseResult> {
   const [first = '', ...rest] = argv;
   const node = findNode(first === 'help' ? rest : argv);
   if (asksForHelp(argv)) return { text: await (await import('./help.ts')).renderHelp(node, width) };
   if (['--version', '-v', '-V'].includes(first)) return { text: `${version}\n` };
   if (first.startsWith('-')) throw usageError(OPTIONS_FIRST);
   const { command } = node;
-  const options = await optionsOf(command);
+  const options = await loadOptions(command);
   const parser = createParser(node, options).middleware((args) => takeLiterals(args, command?.operands), true);
   let args: Args;
   try {

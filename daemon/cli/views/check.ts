@@ -3,7 +3,7 @@ import type { Rendering } from '../output/rendering.ts';
 import { sanitize } from '../output/sanitize.ts';
 
 /** The result of checking a whole store. */
-export interface CheckView {
+export interface StoreCheckView {
   readonly dataDir: string;
   readonly logs: number;
   readonly records: number;
@@ -17,7 +17,7 @@ export interface CheckView {
   readonly repaired?: false | { readonly movedTo: string; readonly leftOut: number };
 }
 
-export const checkRendering: Rendering<CheckView> = {
+export const checkRendering: Rendering<StoreCheckView> = {
   names: ({ problems }) => problems.map(({ log }) => log),
   table: ({ dataDir, logs, records, heads, problems, behind, rebuilt, repaired }, { paint }) => {
     const verdict = problems.length === 0 ? paint.green('intact') : paint.red(summarizeProblems(problems));
@@ -39,7 +39,7 @@ export const checkRendering: Rendering<CheckView> = {
   },
 };
 
-function summarizeProblems(problems: CheckView['problems']): string {
+function summarizeProblems(problems: StoreCheckView['problems']): string {
   const files = problems.filter(({ isFile }) => isFile).length;
   const logs = problems.length - files;
   return [logs > 0 && plural(logs, 'damaged log'), files > 0 && plural(files, 'damaged file')]
@@ -47,7 +47,7 @@ function summarizeProblems(problems: CheckView['problems']): string {
     .join(', ');
 }
 
-function repairLines(repaired: NonNullable<CheckView['repaired']>): readonly string[] {
+function repairLines(repaired: NonNullable<StoreCheckView['repaired']>): readonly string[] {
   if (repaired === false) return ['Nothing to repair: the store is unchanged.'];
   const after = repaired.leftOut === 0 ? '' : `, and ${plural(repaired.leftOut, 'record')} after them in their logs`;
   return [

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { type ApiRequest, type ApiResponse, call, type EndpointName } from './api.ts';
 
-export interface Notice {
+export interface Toast {
   readonly text: string;
   readonly isProblem: boolean;
 }
@@ -9,11 +9,11 @@ export interface Notice {
 const NOTICE_DURATION_MS = 8_000;
 
 /** Outcome of the last action. */
-export const notice = signal<Notice | undefined>(undefined);
+export const notice = signal<Toast | undefined>(undefined);
 
 let dismissTimer: ReturnType<typeof setTimeout> | undefined;
 
-export function showNotice(text: string, isProblem = false): void {
+export function showToast(text: string, isProblem = false): void {
   notice.value = { text, isProblem };
   clearTimeout(dismissTimer);
   // An error stays until it is dismissed.
@@ -32,11 +32,11 @@ export async function runAction<N extends EndpointName>(
 ): Promise<ApiResponse<N> | undefined> {
   try {
     const answer = await call(name, request);
-    showNotice(typeof successText === 'string' ? successText : successText(answer));
+    showToast(typeof successText === 'string' ? successText : successText(answer));
     return answer;
   } catch (error) {
     const { message, fix = '' } = error as Error & { readonly fix?: string };
-    showNotice(`${message}. ${fix}`, true);
+    showToast(`${message}. ${fix}`, true);
     return undefined;
   }
 }

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import type { AccessRole } from '../../../protocols/api/access.ts';
-import type { Session } from '../../../protocols/api/sign-in.ts';
+import type { SignInSession } from '../../../protocols/api/sign-in.ts';
 import { ApiError, send } from './api.ts';
 import { ROOT } from './root.ts';
 
@@ -10,7 +10,7 @@ const SCOPED_PATH = ROOT === '' ? PATH : `${PATH}?${new URLSearchParams({ prefix
 const ROLES: readonly AccessRole[] = ['viewer', 'operator', 'admin'];
 
 /** The current session. Undefined while loading, null if not signed in. */
-export const me = signal<Session | null | undefined>(undefined);
+export const me = signal<SignInSession | null | undefined>(undefined);
 
 export function hasRole(needed: AccessRole): boolean {
   return me.value != null && ROLES.indexOf(me.value.role) >= ROLES.indexOf(needed);
@@ -26,7 +26,7 @@ export async function restoreSession(): Promise<string | undefined> {
 
 async function loadSession(): Promise<undefined> {
   try {
-    me.value = await send<Session>('GET', PATH);
+    me.value = await send<SignInSession>('GET', PATH);
   } catch (error) {
     if (error instanceof ApiError && error.status === 401) me.value = null;
     else setTimeout(loadSession, 1_000);
@@ -38,7 +38,7 @@ export async function signIn(
   credentials: { readonly token: string } | { readonly code: string },
 ): Promise<string | undefined> {
   try {
-    me.value = await send<Session>('POST', SCOPED_PATH, credentials);
+    me.value = await send<SignInSession>('POST', SCOPED_PATH, credentials);
     return undefined;
   } catch (error) {
     await loadSession();

@@ -1,6 +1,6 @@
 import type { EffectAdapters } from '../../../roles/ports/effects.ts';
 import type { Config } from '../../config/config.ts';
-import { siteUrlOf } from '../addresses.ts';
+import { toSiteUrl } from '../addresses.ts';
 import type { OwnParts } from '../own-login.ts';
 import { BranchEffect } from './branch.ts';
 import { CheckRunEffect } from './check-run.ts';
@@ -17,12 +17,12 @@ import { ReviewThreadEffect } from './review-thread.ts';
 import { StatusEffect } from './status.ts';
 
 /** Returns adapters for the effects that the configuration allows. */
-export function githubEffects(
+export function createGitHubEffects(
   { effects, github: { app, baseUrl } }: Pick<Config, 'effects' | 'github'>,
   parts: OwnParts,
 ): EffectAdapters {
   const check =
-    app === undefined ? new CheckStatusEffect({ site: siteUrlOf(baseUrl) }, parts) : new CheckRunEffect(parts);
+    app === undefined ? new CheckStatusEffect({ site: toSiteUrl(baseUrl) }, parts) : new CheckRunEffect(parts);
   return {
     ...(effects.comments === 'on' && { comment: new CommentEffect(parts), reaction: new ReactionEffect(parts) }),
     ...(effects.reviews !== 'off' && {

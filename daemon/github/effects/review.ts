@@ -6,7 +6,7 @@ import { hasCode, MeshError } from '../../../protocols/errors.ts';
 import { type Marker, withMarker, withRemarkMarker } from '../../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
 import type { OwnParts } from '../own-login.ts';
-import { getReviewEffectKey, isPending, listOwnReviews, type Review, ReviewSchema } from '../own-reviews.ts';
+import { type GitHubReview, getReviewEffectKey, isPending, listOwnReviews, ReviewSchema } from '../own-reviews.ts';
 import { decodeInput, decodeReply, ifFound, toEffectRef, toPullParameters } from '../reply.ts';
 import { retractReview } from '../retract-review.ts';
 import { truncateBody } from '../truncate.ts';
@@ -93,7 +93,7 @@ export class ReviewEffect implements ConvergingAdapter {
     await retractReview(this.#parts.github, { ...decodeTarget(target), review_id: id }, signal);
   }
 
-  async #write(pull: PullParameters, marker: Marker, body: ReviewBody, signal: AbortSignal): Promise<Review> {
+  async #write(pull: PullParameters, marker: Marker, body: ReviewBody, signal: AbortSignal): Promise<GitHubReview> {
     let waited = { id: '', ms: 0 };
     for (let attempts = 0; attempts < MAX_ATTEMPTS; ) {
       const own = await listOwnReviews(this.#parts, pull, signal);
@@ -166,10 +166,10 @@ export class ReviewEffect implements ConvergingAdapter {
   /** Returns undefined if the review was submitted or deleted by another node meanwhile. */
   async #submit(
     pull: PullParameters,
-    pending: Review,
+    pending: GitHubReview,
     body: ReviewBody,
     signal: AbortSignal,
-  ): Promise<Review | undefined> {
+  ): Promise<GitHubReview | undefined> {
     const { verdict } = body;
     const event = EVENTS[this.#options.verdicts ? verdict : 'comment'];
     const parameters = { ...pull, review_id: String(pending.id), event };
@@ -192,7 +192,12 @@ export class ReviewEffect implements ConvergingAdapter {
   /**
    * Waits for the other review, or deletes it once it counts as abandoned. @returns the time waited, in milliseconds
    */
-  async #waitForPending(pull: PullParameters, pending: Review, waitedMs: number, signal: AbortSignal): Promise<number> {
+  async #waitForPending(
+    pull: PullParameters,
+    pending: GitHubReview,
+    waitedMs: number,
+    signal: AbortSignal,
+  ): Promise<number> {
     if (getReviewEffectKey(pending) === undefined) {
       throw new MeshError('effect-conflict', {
         kind: 'review',
@@ -206,7 +211,7 @@ export class ReviewEffect implements ConvergingAdapter {
     return ms;
   }
 
-  async #delete(pull: PullParameters, { id }: Review, signal: AbortSignal): Promise<void> {
+  async #delete(pull: PullParameters, { id }: GitHubReview, signal: AbortSignal): Promise<void> {
     try {
       await ifFound(this.#parts.github.request(DELETE, { ...pull, review_id: String(id) }, signal));
     } catch (error) {

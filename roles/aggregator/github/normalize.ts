@@ -6,7 +6,7 @@ import { GITHUB } from '../../policy/forges/github.ts';
 import { EventTruncator } from '../../text/truncate.ts';
 import { readHops } from '../hops.ts';
 import { getObject, getObjects, getString } from '../json.ts';
-import type { Normalized, NormalizeOptions } from '../normalizer.ts';
+import type { NormalizeOptions, NormalizeResult } from '../normalizer.ts';
 import { readData } from './data.ts';
 import { readActor, readActorType, readAssociation, readSource, readTime } from './envelope.ts';
 import { classifyEvent, findEventRule } from './events.ts';
@@ -23,7 +23,7 @@ export function normalizeGithub(
   id: EventId,
   payload: JsonObject,
   options: NormalizeOptions,
-): Normalized {
+): NormalizeResult {
   const action = getString(payload, 'action');
   const rule = findEventRule(event);
   const isIncomplete = rule.needs !== undefined && !isObject(payload[rule.needs]);

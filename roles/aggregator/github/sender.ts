@@ -1,10 +1,10 @@
 import { isEventId } from '../../../protocols/event-id.ts';
-import type { Sender } from '../sender.ts';
+import type { WebhookSender } from '../sender.ts';
 import { verifySignature } from '../verify.ts';
 
 const EVENT_NAME = /^[a-z][a-z0-9_]{0,63}$/;
 
-export const GITHUB_SENDER: Sender = {
+export const GITHUB_SENDER: WebhookSender = {
   verify: ({ body, headers }, secrets) => verifySignature(body, headers['x-hub-signature-256'], secrets),
   identify: ({ headers }) => {
     const event = headers['x-github-event'] ?? '';

@@ -25,7 +25,7 @@ export interface StopReason {
  * Result of one model turn. calls: they are the last message of the transcript · again: the prompt was too long, and a
  * new conversation has a shorter one.
  */
-export type Turn =
+export type ModelTurn =
   | { readonly next: 'calls' | 'again'; readonly transcript: Transcript }
   | { readonly next: 'answer'; readonly transcript: Transcript; readonly answer: Answer; readonly model: string }
   | ({ readonly next: 'stop' } & StopReason);
@@ -43,7 +43,7 @@ export async function runTurn(
   question: TurnPrompt,
   step: StepContext,
   model: Model,
-): Promise<Turn> {
+): Promise<ModelTurn> {
   const { task, manifest, parts } = step;
   const { runtime } = parts;
   const { budget } = manifest;

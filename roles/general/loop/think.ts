@@ -10,7 +10,7 @@ import { loadReviewScope, type ReviewScope } from '../diff/scope.ts';
 import { answerOffline } from '../rules/offline-answer.ts';
 import { toFallbackReason } from '../rules/offline-rules.ts';
 import type { Analysis } from '../workflow/analysis.ts';
-import { runTurn, type StopReason, type Turn } from './ask.ts';
+import { type ModelTurn, runTurn, type StopReason } from './ask.ts';
 import { assessCompleteness, buildFinalAnswer, MAX_BATCHES, MAX_REVIEW_BYTES, withBatch } from './batches.ts';
 import { markCheckPending } from './publish.ts';
 import { buildTurnPrompt, type TurnPrompt } from './question.ts';
@@ -68,7 +68,7 @@ async function runTurnOrStop(
   prompt: TurnPrompt,
   step: StepContext,
   model: Model,
-): Promise<Turn> {
+): Promise<ModelTurn> {
   const { task, parts } = step;
   try {
     return await runTurn(transcript, prompt, step, model);
@@ -79,7 +79,11 @@ async function runTurnOrStop(
 }
 
 /** A model that has seen only the event may have found something, but it has reviewed nothing and settles nothing. */
-function toAnalysisWithoutDiff(answer: Answer, turn: Turn & { readonly next: 'answer' }, isReview: boolean): Analysis {
+function toAnalysisWithoutDiff(
+  answer: Answer,
+  turn: ModelTurn & { readonly next: 'answer' },
+  isReview: boolean,
+): Analysis {
   const analysis = { engine: 'model', model: turn.model, usage: turn.transcript.usage } as const;
   if (!isReview) return { ...analysis, answer: fitAnswer(answer) };
   const { settled: _, ...unsettled } = answer;

@@ -9,7 +9,7 @@ import type { PublishedState } from './published.ts';
 import { collectRemarks, hasId, type Remark, type Review } from './remarks.ts';
 import { RULES_SUFFIX } from './summary.ts';
 
-export interface RestoreOptions {
+export interface RestoreRemarksOptions {
   /** Fallback commit for a remark whose text names none. */
   readonly head: string;
   /** General → title, besides those of the shipped generals and of the reviews. */
@@ -32,7 +32,7 @@ const FAILED_CHECK_ITEM = /^`.*` (failed|timed out|did not start|needs an action
 export function collectAllRemarks(
   reviews: readonly Review[],
   published: PublishedState,
-  options: RestoreOptions,
+  options: RestoreRemarksOptions,
 ): readonly Remark[] {
   const recorded = collectRemarks(reviews);
   const names = new Map([
@@ -58,7 +58,7 @@ export function collectAllRemarks(
 /** An item of the summary. Released builds did not mark items with the id of their remark. */
 type SummaryItem = Remark & { readonly isMarked: boolean; readonly text: string };
 
-function matchesItem(item: SummaryItem, { title, path }: Remark, { redact }: RestoreOptions): boolean {
+function matchesItem(item: SummaryItem, { title, path }: Remark, { redact }: RestoreRemarksOptions): boolean {
   const isSamePath = item.path === undefined || item.path === (path && redact(path));
   return isSamePath && [title, renderInline(title, redact)].some((each) => `${item.text}: `.startsWith(`${each}: `));
 }

@@ -5,7 +5,7 @@ import type { StepContext } from '../context/step-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { fetchChangedFiles } from '../diff/changed-files.ts';
 import { type Analysis, NO_USAGE } from '../workflow/analysis.ts';
-import type { ChangeUnderReview, Fact } from './facts/change.ts';
+import type { ChangeUnderReview, LineFinding } from './facts/change.ts';
 import { ALL_FACT_TOPICS, type FactTopic, findFacts, selectFullTextFiles } from './facts/facts.ts';
 import { analyseOffline, type FallbackReason, NO_MODEL } from './offline-rules.ts';
 
@@ -54,17 +54,17 @@ function markNotDone(cause: IncompleteCause | undefined): Pick<Analysis, 'incomp
   return cause === undefined ? {} : { incomplete: { state: 'not-done', cause } };
 }
 
-function describeFacts({ length }: readonly Fact[]): string {
+function describeFacts({ length }: readonly LineFinding[]): string {
   if (length === 0) return 'fixed rules found nothing in the changed lines';
   return `fixed rules found ${length === 1 ? 'this' : `these ${length} things`} in the changed lines, and the rest was not reviewed`;
 }
 
-function maskFact({ title, detail, ...rest }: Fact): Fact {
+function maskFact({ title, detail, ...rest }: LineFinding): LineFinding {
   return { ...rest, title: maskSecrets(title), detail: maskSecrets(detail) };
 }
 
 /** Undefined if the forge refuses. */
-async function loadChangeFacts(step: StepContext): Promise<readonly Fact[] | undefined> {
+async function loadChangeFacts(step: StepContext): Promise<readonly LineFinding[] | undefined> {
   const { task, toolContext } = step;
   const { pullRequest, push } = task.event.data;
   const topics = TOPICS_BY_GENERAL[task.general.name] ?? ALL_FACT_TOPICS;

@@ -7,7 +7,7 @@ import { cleanMarkdown, cleanPlain } from '../../text/markdown/untrusted.ts';
 import { formatRemark } from '../agents/developer/ask.ts';
 import { beginDevelopment } from '../agents/developer/begin.ts';
 import type { ReviewParts } from '../agents/developer/begin-review.ts';
-import { type DeveloperState, isIssueRevision, type Review } from '../agents/developer/state.ts';
+import { type DeveloperState, isIssueRevision, type ReviewFeedback } from '../agents/developer/state.ts';
 import type { AgentOptions } from '../context/agent-parts.ts';
 import type { RunTerms } from '../context/run-terms.ts';
 import { findGrant } from '../development/grant.ts';
@@ -70,7 +70,7 @@ function toServiceName(repository: string): string {
   );
 }
 
-function formatRemarks({ remarks }: Review): string {
+function formatRemarks({ remarks }: ReviewFeedback): string {
   const lines = remarks.map(({ by, text, place }) => {
     const where = place === undefined ? '' : ` on ${place}`;
     return `- ${by}${where}: ${cleanMarkdown(text).value.replaceAll('\n', '\n  ')}`;

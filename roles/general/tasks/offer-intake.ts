@@ -5,14 +5,14 @@ import { type AdmissionState, admit } from './admission.ts';
 import type { Attempts, Inbox, InboxTask } from './inbox.ts';
 
 /** Execution capacity that is held for a task while its record is written. */
-export interface Reservation {
+export interface CapacityReservation {
   /** Number of the execution that begins with the record. */
   readonly attempt: number;
   /** Frees the capacity after a failed write. */
   giveUp(): void;
 }
 
-export interface OfferIntakeParts<R extends Reservation> {
+export interface OfferIntakeParts<R extends CapacityReservation> {
   readonly inbox: Inbox;
   /** Returns the current state of a general. */
   readonly state: (general: string) => AdmissionState;
@@ -25,7 +25,7 @@ export interface OfferIntakeParts<R extends Reservation> {
 }
 
 /** Decides each offer once. A duplicate that arrives meanwhile gets the same reply. */
-export class OfferIntake<R extends Reservation> {
+export class OfferIntake<R extends CapacityReservation> {
   readonly #parts: OfferIntakeParts<R>;
   readonly #deciding = new Map<string, Promise<OfferReply>>();
   readonly #accepting = new Map<string, number>();

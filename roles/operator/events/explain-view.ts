@@ -6,7 +6,7 @@ import { logKey, type Position } from '../../../protocols/ids.ts';
 import type { CircuitStatus } from '../../../protocols/presence.ts';
 import { parseReviewCommand } from '../../policy/review.ts';
 import { getEventTitle } from '../../policy/title.ts';
-import { type EventHistory, getRetryTime, type Task, type TaskEffect } from '../../replica/tables/event-history.ts';
+import { type EffectHistory, type EventHistory, getRetryTime, type Task } from '../../replica/tables/event-history.ts';
 import { findFix } from '../work/task-lines.ts';
 
 /** One offer of this node, and the reply. */
@@ -137,7 +137,7 @@ function toTaskView(task: Task, facts: ExplainFacts): TaskView {
   };
 }
 
-function toEffectView({ key, kind, target, intended, done, removed }: TaskEffect): EffectView {
+function toEffectView({ key, kind, target, intended, done, removed }: EffectHistory): EffectView {
   return {
     key,
     kind,

@@ -2,11 +2,16 @@ import type { EventState } from '../../../protocols/api/event-state.ts';
 import type { EventLine } from '../../../protocols/api/operator.ts';
 import { combineIncompleteStates } from '../../../protocols/incomplete.ts';
 import { getEventTitle } from '../../policy/title.ts';
-import { combineTaskOutcomes, type EventHistory, isEnded, type TaskState } from '../../replica/tables/event-history.ts';
+import {
+  combineTaskOutcomes,
+  type EventHistory,
+  isEnded,
+  type RecordedTaskState,
+} from '../../replica/tables/event-history.ts';
 import type { Row } from '../../replica/tables/rows.ts';
 
 /** Most advanced first: one running task says more than three offered ones. */
-const STATES_BY_PROGRESS = ['running', 'failed', 'accepted', 'offered'] as const satisfies readonly TaskState[];
+const STATES_BY_PROGRESS = ['running', 'failed', 'accepted', 'offered'] as const satisfies readonly RecordedTaskState[];
 
 function deriveEventState({ settled, distribution, tasks }: EventHistory): EventState {
   if (settled !== undefined) return settled.outcome;

@@ -1,4 +1,4 @@
-import { routeTypesOf } from '../../policy/forges/forges.ts';
+import { listRouteTypes } from '../../policy/forges/forges.ts';
 import type { RouteRule } from './rule.ts';
 
 /**
@@ -109,7 +109,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   // code.
   {
     name: 'pull-request-updated',
-    match: { kind: ['pr_updated', 'pr_labeled'], type: routeTypesOf('all') },
+    match: { kind: ['pr_updated', 'pr_labeled'], type: listRouteTypes('all') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',
@@ -132,7 +132,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   // A suite reports the end of all its runs; a CI system without suites sends a status.
   {
     name: 'checks-completed',
-    match: { kind: 'check_completed', type: routeTypesOf('pipelines') },
+    match: { kind: 'check_completed', type: listRouteTypes('pipelines') },
     generals: ['deployment-general'],
     strategy: 'round_robin',
     priority: 'normal',
@@ -141,7 +141,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   // money.
   {
     name: 'single-checks',
-    match: { kind: 'check_completed', type: routeTypesOf('singleChecks') },
+    match: { kind: 'check_completed', type: listRouteTypes('singleChecks') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',
@@ -155,7 +155,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   },
   {
     name: 'deployed',
-    match: { kind: 'deployment_status', type: routeTypesOf('deploymentStatuses') },
+    match: { kind: 'deployment_status', type: listRouteTypes('deploymentStatuses') },
     generals: ['deployment-general'],
     strategy: 'round_robin',
     priority: 'normal',
@@ -163,7 +163,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   // The deployment status reports the outcome; page builds, reviews and protection rules are only steps on the way.
   {
     name: 'deployment-under-way',
-    match: { kind: ['deployment_created', 'deployment_status'], type: routeTypesOf('all') },
+    match: { kind: ['deployment_created', 'deployment_status'], type: listRouteTypes('all') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',
@@ -171,7 +171,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   // In addition to the generals that handle everything that needs attention.
   {
     name: 'deployment-broken',
-    match: { kind: 'needs_attention', type: routeTypesOf('deploymentStatuses') },
+    match: { kind: 'needs_attention', type: listRouteTypes('deploymentStatuses') },
     generals: ['deployment-general'],
     strategy: 'round_robin',
     priority: 'critical',
@@ -234,7 +234,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   {
     name: 'issue-updated',
     match: { kind: ['issue_updated', 'issue_closed'], readers: 'people' },
-    except: [{ type: routeTypesOf('issueHousekeeping') }, { kind: 'issue_updated', trust: 'bot' }],
+    except: [{ type: listRouteTypes('issueHousekeeping') }, { kind: 'issue_updated', trust: 'bot' }],
     generals: ['product-owner-general'],
     strategy: 'round_robin',
     priority: 'normal',
@@ -252,7 +252,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   },
   {
     name: 'issue-housekeeping',
-    match: { kind: ['issue_updated', 'issue_closed'], type: routeTypesOf('all') },
+    match: { kind: ['issue_updated', 'issue_closed'], type: listRouteTypes('all') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',
@@ -299,14 +299,14 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   // The security general looks at changes that widen access.
   {
     name: 'access-opened',
-    match: { kind: 'access_changed', type: routeTypesOf('accessWidened') },
+    match: { kind: 'access_changed', type: listRouteTypes('accessWidened') },
     generals: ['security-general'],
     strategy: 'round_robin',
     priority: 'normal',
   },
   {
     name: 'access-changed',
-    match: { kind: 'access_changed', type: routeTypesOf('all') },
+    match: { kind: 'access_changed', type: listRouteTypes('all') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',
@@ -314,15 +314,15 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   // New severe alerts have the kind `needs_attention` instead.
   {
     name: 'security-alert',
-    match: { kind: 'security_alert', type: routeTypesOf('all') },
-    except: [{ type: routeTypesOf('redundantAlerts') }],
+    match: { kind: 'security_alert', type: listRouteTypes('all') },
+    except: [{ type: listRouteTypes('redundantAlerts') }],
     generals: ['security-general'],
     strategy: 'round_robin',
     priority: 'normal',
   },
   {
     name: 'security-alert-told',
-    match: { kind: 'security_alert', type: routeTypesOf('redundantAlerts') },
+    match: { kind: 'security_alert', type: listRouteTypes('redundantAlerts') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',
@@ -330,7 +330,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   // People talk to one another there, and the mesh cannot write replies.
   {
     name: 'talk',
-    match: { kind: ['commit_commented', 'discussion'], type: routeTypesOf('all') },
+    match: { kind: ['commit_commented', 'discussion'], type: listRouteTypes('all') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',
@@ -339,7 +339,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   // contains.
   {
     name: 'repository-changed',
-    match: { kind: ['repository_changed', 'release_published', 'release_changed'], type: routeTypesOf('all') },
+    match: { kind: ['repository_changed', 'release_published', 'release_changed'], type: listRouteTypes('all') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',
@@ -347,7 +347,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   // Labels, milestones and boards are people's plans.
   {
     name: 'project-changed',
-    match: { kind: 'project_changed', type: routeTypesOf('all') },
+    match: { kind: 'project_changed', type: listRouteTypes('all') },
     generals: [],
     strategy: 'round_robin',
     priority: 'low',

@@ -83,25 +83,25 @@ export function requiresWriteAccess(event: TypedEvent): boolean {
 
 /** Returns the type without its forge's prefix, e.g. `pull_request.opened`. Other types are returned whole. */
 export function shortTypeOf(event: TypedEvent): string {
-  return event.type.slice(forgeOf(event)?.typePrefix.length ?? 0);
+  return event.type.slice(findForge(event)?.typePrefix.length ?? 0);
 }
 
 /** Returns the type that the event's forge uses for a pull request that was opened. */
 export function openedTypeOf(event: TypedEvent): string {
-  return (forgeOf(event) ?? DEFAULT_FORGE).openedType;
+  return (findForge(event) ?? DEFAULT_FORGE).openedType;
 }
 
 /** Returns the globs of all forges for `match.type`. A single one is no list, in the API too. */
-export function routeTypesOf(topic: RouteTopic): string | readonly string[] {
+export function listRouteTypes(topic: RouteTopic): string | readonly string[] {
   const globs = FORGES.flatMap(({ routes }) => routes[topic]);
   const [first, second] = globs;
   return first !== undefined && second === undefined ? first : globs;
 }
 
 function hasMeaning(event: TypedEvent, meaning: EventMeaning): boolean {
-  return forgeOf(event)?.meanings[meaning].test(shortTypeOf(event)) ?? false;
+  return findForge(event)?.meanings[meaning].test(shortTypeOf(event)) ?? false;
 }
 
-function forgeOf({ type }: TypedEvent): ForgeTable | undefined {
+function findForge({ type }: TypedEvent): ForgeTable | undefined {
   return FORGES.find(({ typePrefix }) => type.startsWith(typePrefix));
 }

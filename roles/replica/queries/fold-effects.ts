@@ -1,10 +1,10 @@
-import type { FactOf, TaskEffect } from '../tables/event-history.ts';
+import type { EffectHistory, FactOf } from '../tables/event-history.ts';
 
 /** Returns the effects outside the mesh that the records about one slot describe. */
 export function foldEffects(
   intents: readonly FactOf<'intended'>[],
   reports: readonly FactOf<'effect'>[],
-): TaskEffect[] {
+): EffectHistory[] {
   const keys = new Set([...intents, ...reports].map(({ record }) => record.key));
   return [...keys].flatMap((key) => {
     const hasKey = ({ record }: FactOf<'intended'> | FactOf<'effect'>) => record.key === key;
@@ -12,7 +12,7 @@ export function foldEffects(
   });
 }
 
-function foldEffect(intents: readonly FactOf<'intended'>[], reports: readonly FactOf<'effect'>[]): TaskEffect[] {
+function foldEffect(intents: readonly FactOf<'intended'>[], reports: readonly FactOf<'effect'>[]): EffectHistory[] {
   const first = intents[0] ?? reports[0];
   if (first === undefined) return [];
   const { key, kind, target } = first.record;

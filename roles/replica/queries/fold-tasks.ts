@@ -5,8 +5,8 @@ import {
   type Fact,
   type FactOf,
   filterByType,
+  type RecordedTaskState,
   type Task,
-  type TaskState,
 } from '../tables/event-history.ts';
 import { foldEffects } from './fold-effects.ts';
 
@@ -180,7 +180,7 @@ function deriveTaskState({
   done,
   superseded,
   dead,
-}: Pick<Task, 'attempts' | 'accepted' | 'done' | 'superseded' | 'dead'>): TaskState {
+}: Pick<Task, 'attempts' | 'accepted' | 'done' | 'superseded' | 'dead'>): RecordedTaskState {
   if (done) return 'done';
   if (superseded) return 'superseded';
   if (dead) return 'dead';

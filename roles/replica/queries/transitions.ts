@@ -1,7 +1,7 @@
 import type { SlotId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { PHASE_BY_OUTCOME, type RunPhase } from '../../../protocols/run.ts';
-import type { TaskState } from '../tables/event-history.ts';
+import type { RecordedTaskState } from '../tables/event-history.ts';
 
 /**
  * State of a session, the work of one general on one event:
@@ -15,7 +15,7 @@ type SessionState = (typeof SESSION_STATES)[number];
 
 /** States that a record puts tasks, sessions and runs in. */
 export interface Transitions {
-  readonly tasks?: readonly TaskState[];
+  readonly tasks?: readonly RecordedTaskState[];
   readonly session?: SessionState;
   readonly run?: RunPhase;
 }

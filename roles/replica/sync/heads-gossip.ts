@@ -1,6 +1,6 @@
 import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import { TOPICS, WIRE_VERSION } from '../../../protocols/names.ts';
-import type { Heads } from '../../../protocols/wire/log-sync.ts';
+import type { HeadsMessage } from '../../../protocols/wire/log-sync.ts';
 import { createThrottler, type Throttler } from '../../policy/throttle.ts';
 import type { Mesh } from '../../ports/links.ts';
 import type { Runtime } from '../../ports/runtime.ts';
@@ -105,8 +105,8 @@ export class HeadsGossip {
     const logs = [...this.#changed.values()].slice(-MAX_LOGS);
     this.#changed.clear();
     const { replica } = this.#parts;
-    const lengths = logs.map((log): Heads['logs'][number] => [log.origin, log.epoch, replica.lengthOf(log)]);
-    const message: Heads = { v: WIRE_VERSION, logs: lengths };
+    const lengths = logs.map((log): HeadsMessage['logs'][number] => [log.origin, log.epoch, replica.lengthOf(log)]);
+    const message: HeadsMessage = { v: WIRE_VERSION, logs: lengths };
     this.#bytes = JSON.stringify(message).length + ENVELOPE_BYTES;
     this.#parts.mesh.publish(TOPICS.heads, message);
   }
@@ -122,7 +122,7 @@ export class HeadsGossip {
     return this.#active.size + 1;
   }
 
-  #receive(from: PeerId, { logs }: Heads): void {
+  #receive(from: PeerId, { logs }: HeadsMessage): void {
     if (this.#stopped) return;
     this.#active.set(from, this.#parts.runtime.monotonic());
     for (const [origin, epoch, length] of logs.slice(0, MAX_LOGS)) this.#recordHead({ origin, epoch }, length, from);

@@ -36,7 +36,7 @@ export const TASK_STATES = ['offered', 'accepted', 'running', 'failed', 'done', 
  * - superseded: a newer event made the task needless
  * - dead: given up
  */
-export type TaskState = (typeof TASK_STATES)[number];
+export type RecordedTaskState = (typeof TASK_STATES)[number];
 
 export interface Attempt {
   readonly number: number;
@@ -46,7 +46,7 @@ export interface Attempt {
 }
 
 /** An effect outside the mesh, combined from the records of all nodes. */
-export interface TaskEffect extends Pick<EffectRecord, 'key' | 'kind' | 'target'> {
+export interface EffectHistory extends Pick<EffectRecord, 'key' | 'kind' | 'target'> {
   /** Nodes that were about to perform it, once for each time. */
   readonly intended: readonly { readonly by: PeerId; readonly at: number }[];
   /** The latest report of it; absent while no node has seen it in place. */
@@ -61,13 +61,13 @@ export interface Task {
   readonly general: string;
   readonly cluster?: string;
   readonly plan: SlotPlan;
-  readonly state: TaskState;
+  readonly state: RecordedTaskState;
   /** The last acceptance that was not handed back. */
   readonly accepted?: { readonly by: PeerId; readonly at: number };
   /** Nodes that accepted the task and shut down before starting it (W8), once for each time. */
   readonly handedBack: readonly PeerId[];
   readonly attempts: readonly Attempt[];
-  readonly effects: readonly TaskEffect[];
+  readonly effects: readonly EffectHistory[];
   readonly done?: { readonly by: PeerId; readonly at: number; readonly result: Result };
   readonly superseded?: { readonly by: EventId; readonly at: number };
   /** `dropped`: an operator removed it from the list. */
@@ -93,7 +93,7 @@ export interface EventHistory {
   readonly distributedBy?: PeerId;
   readonly tasks: readonly Task[];
   /** Effects for all tasks together, or for the event itself. Absent: none. */
-  readonly effects?: readonly TaskEffect[];
+  readonly effects?: readonly EffectHistory[];
   readonly settled?: { readonly at: number; readonly outcome: EventOutcome };
   readonly settledBy?: PeerId;
   /** How often operators retried slots of the event, summed over all slots. */

@@ -4,7 +4,7 @@
  */
 import { isMostlyWords } from './secret-shapes.ts';
 
-export interface Assignment {
+export interface CodeAssignment {
   /** The line up to the value, with the name and its `=` or `:`. */
   readonly left: string;
   /** The line from the value on. */
@@ -39,7 +39,7 @@ const END_OF_STATEMENT = /^; {0,3}(?:$|\/\/)/;
 const NEXT_ARGUMENT = /^, {0,3}(?:$|\/\/|#|\.\.\.|\*|\w{1,80}(?:[,:=)]| [=}]))/;
 const OWN_VALUE = /^(?::(?:\s|$)|=$)/;
 
-export function isCode({ left, right }: Assignment): boolean {
+export function isCode({ left, right }: CodeAssignment): boolean {
   if (left.endsWith('=') && COMPARISON.test(right)) return true;
   const [matched, reference] = REFERENCE.exec(right) ?? [];
   if (matched === undefined || reference === undefined) return false;

@@ -2,7 +2,7 @@ import { type Epoch, logKey, type PeerId, parseEpoch } from '../../../protocols/
 import { PROTOCOLS, TOPICS, WIRE_VERSION } from '../../../protocols/names.ts';
 import type { NodeCard, Presence } from '../../../protocols/presence.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import type { Have, Heads } from '../../../protocols/wire/log-sync.ts';
+import type { Have, HeadsMessage } from '../../../protocols/wire/log-sync.ts';
 import type { Link, LinkHandler, Mesh } from '../../../roles/ports/links.ts';
 import {
   decodeLogFrame,
@@ -118,7 +118,7 @@ export class Liar {
     if (this.#lies.has('lengths')) {
       const logs = [...this.#heads.values()]
         .slice(-MAX_HEADS)
-        .map(({ origin, epoch }): Heads['logs'][number] => [origin, epoch, TOO_MANY]);
+        .map(({ origin, epoch }): HeadsMessage['logs'][number] => [origin, epoch, TOO_MANY]);
       this.#mesh.publish(TOPICS.heads, { v: WIRE_VERSION, logs });
     }
     clock.after(chance.whole(TALK_MS.from, TALK_MS.to), () => this.#talk());

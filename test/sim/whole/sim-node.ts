@@ -194,7 +194,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
         { ...common, dispatcher, ...engine, effects: effects.service, isReady },
       )
     : undefined;
-  const voice =
+  const publisher =
     office &&
     effects &&
     new ReviewPublisher(
@@ -247,13 +247,13 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
       void controller?.start();
       await effects?.start();
       if (writer) void writer.start();
-      await voice?.start();
+      await publisher?.start();
       await general?.start();
     },
     stop: async () => {
       announcer.announceShutdown();
       await general?.stop();
-      await voice?.stop();
+      await publisher?.stop();
       await effects?.stop();
       await controller?.stop();
       await orchestrator?.stop();

@@ -1,6 +1,6 @@
 import type { Command, Operand, Option } from '../../../daemon/cli/command.ts';
 import { COMMANDS } from '../../../daemon/cli/commands.ts';
-import { optionsOf } from '../../../daemon/cli/parser/command-tree.ts';
+import { loadOptions } from '../../../daemon/cli/parser/command-tree.ts';
 import type { Area } from '../area.ts';
 import type { Shape } from '../shape.ts';
 
@@ -15,7 +15,7 @@ async function callOf(command: Command): Promise<Shape> {
     `operand ${i + 1}${operand.required ? '' : '?'}`,
     operandShape(operand),
   ]);
-  const options = (await optionsOf(command)).flatMap((option): [string, Shape][] => [
+  const options = (await loadOptions(command)).flatMap((option): [string, Shape][] => [
     [`--${option.name}?`, optionShape(option)],
     ...(option.short === undefined ? [] : [[`-${option.short}?`, { oneOf: [`--${option.name}`] }] as [string, Shape]]),
   ]);

@@ -4,7 +4,7 @@ import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { createProgress } from '../../progress.ts';
 import type { Terminal } from '../../terminal.ts';
-import { type CheckView, checkRendering } from '../../views/check.ts';
+import { checkRendering, type StoreCheckView } from '../../views/check.ts';
 import { resolveNodePaths } from '../data-dir.ts';
 
 /**
@@ -27,7 +27,7 @@ export const run: CommandHandler = async (args, terminal) => {
   return printReport({ dataDir: paths.dataDir, ...report }, args, terminal);
 };
 
-async function printReport(view: CheckView, args: Args, terminal: Terminal): ReturnType<CommandHandler> {
+async function printReport(view: StoreCheckView, args: Args, terminal: Terminal): ReturnType<CommandHandler> {
   await print(view, checkRendering, args, terminal);
   return view.problems.length === 0 ? EXIT.ok : EXIT.failed;
 }

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { GeneralView, PeerView } from '../../../../protocols/api/operator.ts';
-import { showNotice } from '../actions.ts';
+import { showToast } from '../actions.ts';
 import { send } from '../api.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { Search } from '../parts/filters.tsx';
@@ -161,9 +161,9 @@ function General({ general }: { readonly general: GeneralView }) {
     const path = `/generals/${encodeURIComponent(cluster)}/${encodeURIComponent(name)}/status`;
     try {
       await send('PUT', path, { status: isOff ? 'active' : 'inactive' });
-      showNotice(isOff ? `${name} is enabled.` : `${name} is disabled: it gets no new tasks.`);
+      showToast(isOff ? `${name} is enabled.` : `${name} is disabled: it gets no new tasks.`);
     } catch (error) {
-      showNotice((error as Error).message, true);
+      showToast((error as Error).message, true);
     }
   };
   return (

@@ -11,7 +11,7 @@ import { resolveManifest } from '../../prompts/manifests.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
 import { isWait, type Wait } from '../../workflow/waits.ts';
 import { type AssignedTask, buildCommit, type ChangeSet, collectPaths, type PublishParts } from './publish.ts';
-import { type DeveloperState, isIssueRevision, type Review } from './state.ts';
+import { type DeveloperState, isIssueRevision, type ReviewFeedback } from './state.ts';
 import { formatTestResults } from './testing/summary.ts';
 
 type Attribution = Omit<Analysis, 'answer' | 'usage'>;
@@ -25,7 +25,7 @@ export const RULES_ATTRIBUTION: Attribution = { engine: 'offline-rules' };
  */
 export async function publishAnswer(
   changeSet: ChangeSet,
-  state: DeveloperState & { readonly review: Review },
+  state: DeveloperState & { readonly review: ReviewFeedback },
   work: AssignedTask,
   options: AgentOptions,
   parts: PublishParts,
@@ -54,7 +54,7 @@ export async function publishAnswer(
 }
 
 /** A reviewer knows what is being answered; a person who approved a new issue text needs to see which text was used. */
-function formatPreamble({ review, issue }: DeveloperState & { readonly review: Review }): readonly string[] {
+function formatPreamble({ review, issue }: DeveloperState & { readonly review: ReviewFeedback }): readonly string[] {
   if (!isIssueRevision(review)) return [];
   return [`For the approved text \`${issue.textHash.slice(0, 12)}\` of issue ${issue.number}:`];
 }

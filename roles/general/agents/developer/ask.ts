@@ -11,7 +11,7 @@ import { resolveManifest } from '../../prompts/manifests.ts';
 import { runWithTimeout } from '../../workflow/analysis.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import { GUIDE_PATH, type RepositoryContext } from './context.ts';
-import type { DeveloperState, Review } from './state.ts';
+import type { DeveloperState, ReviewFeedback } from './state.ts';
 
 const TEMPLATE_FOLDER = 'generals/developer-general';
 
@@ -118,7 +118,7 @@ function formatTestCommands(suites: RepositoryContext['suites']): string {
 }
 
 /** Formats a remark with its author and location. */
-export function formatRemark({ by, place, text }: Review['remarks'][number]): string {
+export function formatRemark({ by, place, text }: ReviewFeedback['remarks'][number]): string {
   return `${by}${place === undefined ? '' : ` on ${cleanPlain(place).value}`}: ${cleanMarkdown(text).value}`;
 }
 

@@ -11,7 +11,7 @@ import type { StepResult } from '../../workflow/workflow.ts';
 import { postReply, RULES_ATTRIBUTION } from './answer.ts';
 import { loadApprovedComments } from './issue-comments.ts';
 import type { AssignedTask, PublishParts } from './publish.ts';
-import { createDeveloperState, type DeveloperState, type Review } from './state.ts';
+import { createDeveloperState, type DeveloperState, type ReviewFeedback } from './state.ts';
 
 export type ReviewParts = PublishParts & { readonly forge: Forge };
 
@@ -58,7 +58,7 @@ export async function beginReview(
 /** Returns the state for continuing an open pull request from its current head. */
 export async function createStateFromPull(
   pull: ForgePullRequest & { readonly generationId: string },
-  { issue, remarks }: Pick<DeveloperState, 'issue'> & Pick<Review, 'remarks'>,
+  { issue, remarks }: Pick<DeveloperState, 'issue'> & Pick<ReviewFeedback, 'remarks'>,
   forge: Forge,
   signal: AbortSignal,
 ): Promise<DeveloperState> {
@@ -97,7 +97,7 @@ async function loadReviewRemarks(
   reviewId: string,
   forge: Forge,
   signal: AbortSignal,
-): Promise<Review['remarks']> {
+): Promise<ReviewFeedback['remarks']> {
   const reviews = (await forge.reviews(pull, signal)).items;
   const comments = (await forge.reviewComments(pull, signal)).items;
   const isByGeneral = ({ author, body, sha }: (typeof reviews)[number]) =>
@@ -111,7 +111,7 @@ async function loadReviewRemarks(
   return nonEmpty.slice(0, MAX_REMARKS).map((each) => ({ ...each, text: each.text.slice(0, MAX_REMARK_CHARS) }));
 }
 
-function toRemark({ author: by, body: text, path, line }: ForgeComment): Review['remarks'][number] {
+function toRemark({ author: by, body: text, path, line }: ForgeComment): ReviewFeedback['remarks'][number] {
   if (path === undefined) return { by, text };
   return { by, text, place: line === undefined ? path : `${path}:${line}` };
 }

@@ -16,9 +16,9 @@ const ReviewSchema = z.object({
   /** Files that the pull request changes. */
   paths: z.array(z.string()),
 });
-export type Review = z.infer<typeof ReviewSchema>;
+export type ReviewFeedback = z.infer<typeof ReviewSchema>;
 
-export function isIssueRevision({ remarks }: Review): boolean {
+export function isIssueRevision({ remarks }: ReviewFeedback): boolean {
   return remarks.length === 0;
 }
 

@@ -54,10 +54,10 @@ export interface RevertPlan {
   readonly author: { readonly name: string; readonly email: string };
 }
 
-export type PlannedEffect = Pick<Effect, 'name' | 'kind' | 'target' | 'body'>;
+export type RevertEffect = Pick<Effect, 'name' | 'kind' | 'target' | 'body'>;
 
 /** Returns the branch with the reverting commit, then its pull request. */
-export function planRevertEffects({ decision, deployment, parent, at, author }: RevertPlan): readonly PlannedEffect[] {
+export function planRevertEffects({ decision, deployment, parent, at, author }: RevertPlan): readonly RevertEffect[] {
   const { revert: pull, commit } = decision;
   const { repository, number, base } = pull;
   const head = `${BRANCH_PREFIX}${number}`;

@@ -6,7 +6,7 @@ import { parseDiffLines } from '../../diff/lines.ts';
  * Something certain about a change, with its location. The title identifies a remark across commits and versions of the
  * mesh: a reworded title would settle the old remark and post a new one.
  */
-export type Fact = Finding & { readonly where: string; readonly line: number };
+export type LineFinding = Finding & { readonly where: string; readonly line: number };
 
 /** The parts of a change that rules look at. */
 export interface ChangeUnderReview {
@@ -52,4 +52,4 @@ export class NewLines {
 }
 
 /** A rule: returns what it finds in a change. */
-export type FactRule = (change: ChangeUnderReview, lines: NewLines) => readonly Fact[];
+export type FactRule = (change: ChangeUnderReview, lines: NewLines) => readonly LineFinding[];

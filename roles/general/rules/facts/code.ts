@@ -1,6 +1,6 @@
 import type { ChangedFile } from '../../../ports/forge.ts';
 import { classifyPath } from '../paths.ts';
-import type { Fact, FactRule, NewLine } from './change.ts';
+import type { FactRule, LineFinding, NewLine } from './change.ts';
 
 /** Finds effects of new code that its readers may overlook. */
 export const findCodeFacts: FactRule = ({ files }, lines) =>
@@ -18,7 +18,7 @@ const TLS_BYPASS_PATTERNS: readonly (readonly [files: RegExp, form: RegExp])[] =
   [/\.py$/, /^[^#]*\b(?:requests|httpx)\.\w+\([^#]*\bverify\s*=\s*False\b/],
 ];
 
-function findTlsBypass({ path }: ChangedFile, added: readonly NewLine[]): Fact[] {
+function findTlsBypass({ path }: ChangedFile, added: readonly NewLine[]): LineFinding[] {
   const patterns = TLS_BYPASS_PATTERNS.filter(([files]) => files.test(path)).map(([, pattern]) => pattern);
   const found = added.find(({ text }) => patterns.some((pattern) => pattern.test(text)));
   if (found === undefined) return [];
@@ -30,7 +30,7 @@ function findTlsBypass({ path }: ChangedFile, added: readonly NewLine[]): Fact[]
 /** https://trojansource.codes: these characters change the order in which a line is displayed, but not executed. */
 const BIDI_CONTROL = /[\u202A-\u202E\u2066-\u2069]/;
 
-function findBidiControls({ path }: ChangedFile, added: readonly NewLine[]): Fact[] {
+function findBidiControls({ path }: ChangedFile, added: readonly NewLine[]): LineFinding[] {
   const found = added.find(({ text }) => BIDI_CONTROL.test(text));
   if (found === undefined) return [];
   const detail =

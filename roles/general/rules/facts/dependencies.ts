@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { ChangedFile } from '../../../ports/forge.ts';
 import { parseDiffLines } from '../../diff/lines.ts';
-import type { ChangeUnderReview, Fact, FactRule, NewLine } from './change.ts';
+import type { ChangeUnderReview, FactRule, LineFinding, NewLine } from './change.ts';
 
 /** A manifest, its lock files, and how to find the dependencies in its new lines. */
 interface Ecosystem {
@@ -78,7 +78,7 @@ function findMissingFromLock(
   file: ChangedFile,
   { paths = [], texts }: ChangeUnderReview,
   added: readonly NewLine[],
-): Fact[] {
+): LineFinding[] {
   const ecosystem = ECOSYSTEMS.find(({ manifest }) => manifest.test(splitPath(file.path).name));
   const text = texts.get(file.path);
   const [path = '', ...others] = findLockFiles(file, paths);
@@ -105,12 +105,12 @@ function findMissingFromGoSum(
   file: ChangedFile,
   { texts, paths = [] }: ChangeUnderReview,
   added: readonly NewLine[],
-): Fact[] {
+): LineFinding[] {
   const { folder, name } = splitPath(file.path);
   const [mod, sum] = [texts.get(file.path), texts.get(`${folder}go.sum`)];
   if (name !== 'go.mod' || mod === undefined || sum === undefined || paths.includes(`${folder}vendor/modules.txt`))
     return [];
-  return added.flatMap(({ text, line }): Fact[] => {
+  return added.flatMap(({ text, line }): LineFinding[] => {
     const [, module = '', version = ''] = GO_REQUIRE.exec(text) ?? [];
     const isReplaced = mod.split('\n').some((each) => each.includes('=>') && each.includes(module));
     if (module === '' || isReplaced || sum.includes(`${module} ${version}/go.mod `)) return [];
@@ -125,7 +125,7 @@ const DEPENDENCY_UPDATE_TITLE = /updat|upgrad|bump|lock|dep(?:endenc|s\b)|audit|
 function findLockOnlyChanges(
   { manifest, locks, otherInputs }: Ecosystem,
   { files, title = '' }: ChangeUnderReview,
-): Fact[] {
+): LineFinding[] {
   const isLock = ({ path }: ChangedFile) => locks.includes(splitPath(path).name);
   const isLockInput = ({ path }: ChangedFile) =>
     manifest.test(splitPath(path).name) || otherInputs?.test(path) === true;
@@ -133,7 +133,7 @@ function findLockOnlyChanges(
   if (files.some(isLockInput) || files.every(isLock) || DEPENDENCY_UPDATE_TITLE.test(title)) return [];
   return files
     .filter((file) => isLock(file) && file.status === 'modified')
-    .flatMap((file): Fact[] => {
+    .flatMap((file): LineFinding[] => {
       const line = parseDiffLines(file.patch ?? '').find((each) => each.text.startsWith('+'))?.line;
       if (line === undefined) return [];
       const detail = 'This change adds no dependency. If an installation changed the file by accident, leave it out.';

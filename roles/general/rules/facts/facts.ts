@@ -1,6 +1,6 @@
 import type { ChangedFile } from '../../../ports/forge.ts';
 import { isWorse } from '../signal.ts';
-import { type ChangeUnderReview, type Fact, type FactRule, NewLines } from './change.ts';
+import { type ChangeUnderReview, type FactRule, type LineFinding, NewLines } from './change.ts';
 import { findCodeFacts } from './code.ts';
 import { findDependencyFacts, findLockFiles } from './dependencies.ts';
 import { findLeftoverFacts } from './leftovers.ts';
@@ -27,7 +27,10 @@ export const ALL_FACT_TOPICS = Object.keys(RULES) as readonly FactTopic[];
 const MAX_FACTS = 20;
 
 /** Returns what is certain about a change without understanding it, the most severe first. */
-export function findFacts(change: ChangeUnderReview, topics: readonly FactTopic[] = ALL_FACT_TOPICS): readonly Fact[] {
+export function findFacts(
+  change: ChangeUnderReview,
+  topics: readonly FactTopic[] = ALL_FACT_TOPICS,
+): readonly LineFinding[] {
   const lines = new NewLines(change.files);
   const facts = topics.flatMap((each) => RULES[each](change, lines));
   return facts

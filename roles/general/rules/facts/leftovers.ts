@@ -1,6 +1,6 @@
 import type { ChangedFile } from '../../../ports/forge.ts';
 import { classifyPath, type PathKind } from '../paths.ts';
-import type { Fact, FactRule, NewLine } from './change.ts';
+import type { FactRule, LineFinding, NewLine } from './change.ts';
 
 /** Finds conflict markers, focused tests and debugger statements. */
 export const findLeftoverFacts: FactRule = ({ files }, lines) =>
@@ -10,7 +10,7 @@ export const findLeftoverFacts: FactRule = ({ files }, lines) =>
   ]);
 
 /** https://git-scm.com/docs/git-merge#_how_conflicts_are_presented */
-function findConflictMarkers({ path }: ChangedFile, added: readonly NewLine[]): Fact[] {
+function findConflictMarkers({ path }: ChangedFile, added: readonly NewLine[]): LineFinding[] {
   const begin = added.find(({ text }) => /^<{7} \S/.test(text));
   const hasAllMarkers =
     added.some(({ text }) => /^={7}$/.test(text)) && added.some(({ text }) => /^>{7} \S/.test(text));
@@ -57,7 +57,7 @@ function findLeftovers(
   { title, detail, files, pathKind, pattern }: LeftoverRule,
   { path }: ChangedFile,
   added: readonly NewLine[],
-): Fact[] {
+): LineFinding[] {
   if (!files.test(path) || !classifyPath(path).has(pathKind)) return [];
   const found = added.find(({ text }) => pattern.test(text));
   return found === undefined ? [] : [{ severity: 'medium', title, detail, where: path, line: found.line }];

@@ -1,6 +1,6 @@
 import type { ChangedFile } from '../../../ports/forge.ts';
 import { classifyPath } from '../paths.ts';
-import type { Fact, FactRule, NewLine } from './change.ts';
+import type { FactRule, LineFinding, NewLine } from './change.ts';
 
 const MIGRATION =
   /(^|\/)(?:migrations?|migrate|alembic\/versions)\/(?:.+\/)?[^/]*\d[^/]*\.(?:sql|py|rb|ts|js|php)$|(^|\/)migrations\/\d[^/]*\/migration\.sql$/i;
@@ -44,14 +44,14 @@ const TABLE_ALTERED = new RegExp(`\\bALTER\\s+TABLE\\s+(?:IF\\s+EXISTS\\s+)?(?:O
 const COLUMN_DROPPED = new RegExp(`\\bDROP\\s+COLUMN\\s+(?:IF\\s+EXISTS\\s+)?${NAME}`, 'i');
 
 /** @param migrationSql text of all new migrations of the same database */
-function findDataLoss({ path }: ChangedFile, added: readonly NewLine[], migrationSql: string): Fact[] {
+function findDataLoss({ path }: ChangedFile, added: readonly NewLine[], migrationSql: string): LineFinding[] {
   if (!path.endsWith('.sql')) return [];
   const up = added.slice(
     0,
     indexOrEnd(added, ({ text }) => /^\s*--.*\b(?:down|rollback)\b/i.test(text)),
   );
   let altered = '';
-  return up.flatMap(({ text, line }): Fact[] => {
+  return up.flatMap(({ text, line }): LineFinding[] => {
     altered = extractName(text, TABLE_ALTERED) ?? altered;
     const table = extractName(text, TABLE_DROPPED);
     const column = extractName(text, COLUMN_DROPPED);

@@ -1,6 +1,6 @@
 import { detectBlockedSecrets } from '../../../text/secrets/redact.ts';
 import { classifyPath } from '../paths.ts';
-import type { Fact, FactRule, NewLine } from './change.ts';
+import type { FactRule, LineFinding, NewLine } from './change.ts';
 
 const KEY_HEADER = /^\W*-----BEGIN (?:[A-Z0-9]+ )*PRIVATE KEY-----/;
 const KEY_BODY = /^\W*[A-Za-z0-9+/=]{40,}/;
@@ -9,7 +9,7 @@ const PLACEHOLDER = /example|sample|dummy|fake|placeholder|changeme|your[-_]|x{6
 
 /** Finds secrets in new lines: from now on, everybody who can read the repository has them. */
 export const findSecretFacts: FactRule = ({ files }, lines) =>
-  files.flatMap((file): Fact[] => {
+  files.flatMap((file): LineFinding[] => {
     const kinds = classifyPath(file.path);
     // Examples in these files look like secrets.
     if (kinds.has('test') || kinds.has('docs') || kinds.has('lock') || kinds.has('generated')) return [];
@@ -33,7 +33,7 @@ function detectSecrets({ text }: NewLine): readonly string[] {
   return isCandidate ? detectBlockedSecrets(text, (same) => same) : [];
 }
 
-function toSecretFact(kind: string, where: string, line: number): Fact {
+function toSecretFact(kind: string, where: string, line: number): LineFinding {
   const detail =
     'Anybody who can read the repository can use it, even after the line is gone. Revoke it, then remove it.';
   return { severity: 'high', title: `This line has the form of ${kind}`, detail, where, line };

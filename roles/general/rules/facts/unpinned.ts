@@ -1,5 +1,5 @@
 import type { ChangedFile } from '../../../ports/forge.ts';
-import type { ChangeUnderReview, Fact, FactRule, NewLines } from './change.ts';
+import type { ChangeUnderReview, FactRule, LineFinding, NewLines } from './change.ts';
 import { isWorkflow, parseWorkflow } from './workflow.ts';
 
 /** Finds actions and images whose code can change without a commit in this repository. */
@@ -16,14 +16,14 @@ const BRANCH = /^(?:main|master|develop|trunk|latest)$/;
 /** Actions by GitHub, which is already trusted with everything. */
 const GITHUB_OWNED = /^(?:actions|github)\//;
 
-function findUnpinnedActions(file: ChangedFile, change: ChangeUnderReview, lines: NewLines): Fact[] {
+function findUnpinnedActions(file: ChangedFile, change: ChangeUnderReview, lines: NewLines): LineFinding[] {
   const workflow = parseWorkflow(file, change);
   if (workflow === undefined) return [];
   const used = Object.entries(workflow.jobs).flatMap(([name, job]) => [
     { uses: job.uses, path: ['jobs', name, 'uses'] },
     ...job.steps.map(({ uses }, at) => ({ uses, path: ['jobs', name, 'steps', at, 'uses'] })),
   ]);
-  const found = new Map<string, Fact>();
+  const found = new Map<string, LineFinding>();
   for (const { uses, path } of used) {
     const [, action = '', ref = ''] = ACTION.exec(uses) ?? [];
     const line = workflow.lineOf(path);
@@ -48,10 +48,10 @@ function isImageFile({ path, status }: ChangedFile): boolean {
 const FROM = /^\s*FROM\s+(?:--platform=\S+\s+)?([^\s$]+)(?:\s+AS\s+(\S+))?\s*$/i;
 
 /** https://docs.docker.com/reference/dockerfile/#from */
-function findUnpinnedBaseImages(file: ChangedFile, lines: NewLines): Fact[] {
+function findUnpinnedBaseImages(file: ChangedFile, lines: NewLines): LineFinding[] {
   const patchLines = (file.patch ?? '').split('\n').map((line) => line.slice(1));
   const stages = new Set(patchLines.flatMap((line) => FROM.exec(line)?.[2]?.toLowerCase() ?? []));
-  return lines.of(file).flatMap(({ text, line }): Fact[] => {
+  return lines.of(file).flatMap(({ text, line }): LineFinding[] => {
     const [, image = ''] = FROM.exec(text) ?? [];
     const isStage = stages.has(image.toLowerCase()) || (file.status !== 'added' && /^[\w-]+$/.test(image));
     if (image === '' || image === 'scratch' || image.includes('@') || isStage) return [];

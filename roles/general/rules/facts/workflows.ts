@@ -1,4 +1,4 @@
-import type { Fact, FactRule, NewLine } from './change.ts';
+import type { FactRule, LineFinding, NewLine } from './change.ts';
 import { type ActionsWorkflow, isWorkflow, parseWorkflow, type WorkflowStep } from './workflow.ts';
 
 /** Finds new permissions of workflows, and new ways for strangers to use them. */
@@ -29,7 +29,7 @@ const UNTRUSTED_HEAD = /github\.event\.pull_request\.head\.|github\.head_ref|ref
 const GUARD_CONDITION = /fork|repo|association|label|actor|user|login|author/;
 
 /** https://docs.github.com/actions/reference/security/secure-use#mitigating-the-risks-of-untrusted-code-checkout */
-function findUntrustedCheckouts(workflow: ActionsWorkflow, added: readonly NewLine[]): Fact[] {
+function findUntrustedCheckouts(workflow: ActionsWorkflow, added: readonly NewLine[]): LineFinding[] {
   if (!workflow.on.includes('pull_request_target')) return [];
   return listSteps(workflow).flatMap(({ step, conditions, path }) => {
     const from = [step.with.ref, step.with.repository].filter((each) => typeof each === 'string').join(' ');
@@ -66,7 +66,7 @@ const UNTRUSTED_TRIGGER = /^(?:pull_request|issue|discussion)/;
 const UNTRUSTED_EXPRESSION =
   /\$\{\{\s*(github\.(?:head_ref|event\.(?:(?:issue|pull_request|discussion)\.(?:title|body)|(?:comment|review|review_comment)\.body|pull_request\.head\.(?:ref|label))))\s*(?:\|\|[^}]*)?\}\}/g;
 
-function findScriptInjections(workflow: ActionsWorkflow, added: readonly NewLine[]): Fact[] {
+function findScriptInjections(workflow: ActionsWorkflow, added: readonly NewLine[]): LineFinding[] {
   if (!workflow.on.some((event) => UNTRUSTED_TRIGGER.test(event))) return [];
   return listSteps(workflow).flatMap(({ step, conditions, path }) => {
     if (GUARD_CONDITION.test(conditions)) return [];
@@ -95,7 +95,7 @@ function findScriptInjections(workflow: ActionsWorkflow, added: readonly NewLine
 /** Scopes with which a token can change what people run. */
 const SENSITIVE_SCOPES = ['contents', 'actions', 'packages'];
 
-function findWritePermissions(workflow: ActionsWorkflow, added: readonly NewLine[]): Fact[] {
+function findWritePermissions(workflow: ActionsWorkflow, added: readonly NewLine[]): LineFinding[] {
   const paths: Path[] = [['permissions'], ...Object.keys(workflow.jobs).map((name) => ['jobs', name, 'permissions'])];
   return paths.flatMap((path) => {
     const [, name] = path;

@@ -1,4 +1,4 @@
-import type { Output, Terminal } from '../../../../daemon/cli/terminal.ts';
+import type { OutputStream, Terminal } from '../../../../daemon/cli/terminal.ts';
 import { NOW } from './fixture-views.ts';
 
 export interface FakeTerminal extends Terminal {
@@ -21,7 +21,7 @@ interface Given {
 export function fakeTerminal({ env = {}, cwd = '/nowhere', stdin, isTTY = false, onOutput }: Given = {}): FakeTerminal {
   const written = { out: '', err: '' };
   const controller = new AbortController();
-  const output = (to: 'out' | 'err'): Output => ({
+  const output = (to: 'out' | 'err'): OutputStream => ({
     isTTY,
     columns: isTTY ? 80 : undefined,
     write: (text, done) => {

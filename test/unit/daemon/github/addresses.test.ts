@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { githubAddresses } from '../../../../daemon/github/addresses.ts';
+import { createGitHubAddresses } from '../../../../daemon/github/addresses.ts';
 
 const CASES = {
   'https://api.github.com': 'https://github.com',
@@ -14,16 +14,16 @@ const CASES = {
 } as const;
 for (const [api, git] of Object.entries(CASES)) {
   test(`github / addresses / the API at ${api} belongs to the git server at ${git}`, () =>
-    assert.equal(githubAddresses(api).siteUrl, git));
+    assert.equal(createGitHubAddresses(api).siteUrl, git));
 }
 
 test('github / addresses / pages and commit authors are on the configured server', () => {
-  const own = githubAddresses('https://git.example.org:8443/api/v3');
+  const own = createGitHubAddresses('https://git.example.org:8443/api/v3');
   assert.equal(own.repositoryUrl('acme/app'), 'https://git.example.org:8443/acme/app');
   assert.equal(
     own.pullRequestUrl({ repository: 'acme/app', number: 7 }),
     'https://git.example.org:8443/acme/app/pull/7',
   );
   assert.equal(own.commitEmail('ada'), 'ada@users.noreply.git.example.org');
-  assert.equal(githubAddresses('https://api.github.com').commitEmail('ada'), 'ada@users.noreply.github.com');
+  assert.equal(createGitHubAddresses('https://api.github.com').commitEmail('ada'), 'ada@users.noreply.github.com');
 });

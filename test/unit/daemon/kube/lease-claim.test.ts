@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { buildLeaseClaim, type Claimant, type Lease } from '../../../../daemon/kube/lease-claim.ts';
+import { buildLeaseClaim, type Claimant, type LeaseObject } from '../../../../daemon/kube/lease-claim.ts';
 
 const claimant: Claimant = { self: 'ada', leaseMs: 15_000, unchangedMs: 0, now: Date.UTC(2026, 0, 31, 10) };
 const NOW = '2026-01-31T10:00:00.000000Z';
 const EARLIER = '2026-01-31T09:00:00.000000Z';
 
-function held(holderIdentity: string): Lease {
+function held(holderIdentity: string): LeaseObject {
   const spec = { holderIdentity, leaseDurationSeconds: 15, leaseTransitions: 3, acquireTime: EARLIER };
   return { metadata: { resourceVersion: '1' }, spec };
 }
 
 const cases: readonly {
   readonly id: string;
-  readonly lease: Lease | undefined;
+  readonly lease: LeaseObject | undefined;
   readonly unchangedMs?: number;
   readonly claim: { readonly leaseTransitions: number; readonly acquireTime: string } | undefined;
 }[] = [

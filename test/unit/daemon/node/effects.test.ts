@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { GitHub } from '../../../../daemon/github/client.ts';
-import { githubEffects } from '../../../../daemon/github/effects/adapters.ts';
+import { createGitHubEffects } from '../../../../daemon/github/effects/adapters.ts';
 import { CheckRunEffect } from '../../../../daemon/github/effects/check-run.ts';
 import { CheckStatusEffect } from '../../../../daemon/github/effects/check-status.ts';
 import { EFFECT_CLASSES } from '../../../../roles/ports/effects.ts';
@@ -13,7 +13,7 @@ const TOKEN = { GITHUB_TOKEN: 't' };
 
 async function kindsOf(effects: string): Promise<string[]> {
   const { config } = await configOf({ yaml: `node: {roles: [general]}\neffects: ${effects}\n`, env: TOKEN });
-  return Object.keys(githubEffects(config, parts)).sort();
+  return Object.keys(createGitHubEffects(config, parts)).sort();
 }
 
 test('node / effects / each switch allows its own kinds of effects; by default none is allowed', async () => {
@@ -35,10 +35,10 @@ test('node / effects / each switch allows its own kinds of effects; by default n
 
 test('node / effects / an App writes check runs, a token writes statuses', async () => {
   const { config } = await configOf({ yaml: 'node: {roles: [general]}\neffects: {checks: on}\n', env: TOKEN });
-  assert.ok(githubEffects(config, parts)['check-run'] instanceof CheckStatusEffect);
+  assert.ok(createGitHubEffects(config, parts)['check-run'] instanceof CheckStatusEffect);
   const app = { id: 1, privateKey: config.github.token ?? assert.fail('no token') };
   const asApp = { ...config, github: { ...config.github, app } };
-  assert.ok(githubEffects(asApp, parts)['check-run'] instanceof CheckRunEffect);
+  assert.ok(createGitHubEffects(asApp, parts)['check-run'] instanceof CheckRunEffect);
 });
 
 test('node / effects / an effect that needs missing access to GitHub is a mistake in the configuration', async () => {

@@ -3,12 +3,12 @@ import { test } from 'node:test';
 import { buildEventId, buildSlotId } from '../../../../protocols/ids.ts';
 import type { DistributionRecord } from '../../../../protocols/records/record.ts';
 import { deriveOutcome } from '../../../../roles/orchestrator/settle.ts';
-import type { EventHistory, TaskState } from '../../../../roles/replica/tables/event-history.ts';
+import type { EventHistory, RecordedTaskState } from '../../../../roles/replica/tables/event-history.ts';
 
 const SLOT = buildSlotId('triage-general');
 const IDLE = { handedBack: [], effects: [], round: 0 };
 
-function story(states: readonly TaskState[], waiting: DistributionRecord['waiting'] = []): EventHistory {
+function story(states: readonly RecordedTaskState[], waiting: DistributionRecord['waiting'] = []): EventHistory {
   const plan = { slot: SLOT, general: 'triage-general', candidates: [] };
   const distribution: DistributionRecord = {
     v: 1,

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Command, isAddressed, parseCommands } from '../../../../roles/policy/commands.ts';
+import { type CommentCommand, isAddressed, parseCommands } from '../../../../roles/policy/commands.ts';
 import { countSteps } from '../../../support/count-steps.ts';
 
 const HASH = '1f0c9a2b'.repeat(8);
 
-const SAID: readonly { id: string; text: string; commands: readonly Command[] }[] = [
+const SAID: readonly { id: string; text: string; commands: readonly CommentCommand[] }[] = [
   { id: 'ok', text: '/mindmesh ok', commands: [{ name: 'ok' }] },
   { id: 'ok with a short hash', text: '/mindmesh ok 1F0C9A2', commands: [{ name: 'ok', hash: '1f0c9a2' }] },
   { id: 'ok with a whole hash', text: `/mindmesh ok ${HASH}`, commands: [{ name: 'ok', hash: HASH }] },

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { branchLockKeys, compareAge, type OpenRun } from '../../../../roles/policy/run-order.ts';
-import { type Admission, admit } from '../../../../roles/runs/admit.ts';
+import { admit, type RunAdmission } from '../../../../roles/runs/admit.ts';
 import { seeded, shuffled } from '../../../fakes/manual-runtime.ts';
 import { openRun } from '../../../fakes/runs.ts';
 
@@ -20,7 +20,7 @@ interface History {
   clock: number;
 }
 
-type Decisions = ReadonlyMap<string, Admission['decision']>;
+type Decisions = ReadonlyMap<string, RunAdmission['decision']>;
 
 function linesOf(runs: readonly OpenRun[]): Map<string, OpenRun[]> {
   const lines = new Map<string, OpenRun[]>();

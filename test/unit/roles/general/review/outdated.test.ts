@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findOutdatedSubjects } from '../../../../../roles/general/review/outdated.ts';
 import { ManualClock, manualRuntime } from '../../../../fakes/manual-runtime.ts';
-import { asks, PullWorld, says, voiceNode } from '../../../../fakes/voice-node.ts';
+import { asks, PullWorld, reviewNode, says } from '../../../../fakes/review-node.ts';
 
 const TYPES: readonly (readonly [type: string, subjects: number])[] = [
   ['com.github.pull_request.opened', 1],
@@ -16,8 +16,8 @@ const TYPES: readonly (readonly [type: string, subjects: number])[] = [
 for (const [type, subjects] of TYPES) {
   test(`review / outdated / ${type} ${subjects === 0 ? 'is never' : 'may be'} about a pull request`, async () => {
     const clock = new ManualClock();
-    const node = await voiceNode('a', { clock, world: new PullWorld() });
-    await node.voice.stop();
+    const node = await reviewNode('a', { clock, world: new PullWorld() });
+    await node.publisher.stop();
     await asks(node, 1, ['security'], { type });
     await says(node, 1, 'security', {}, true);
     const parts = { journal: node.replica, tables: node.replica.tables, runtime: manualRuntime({ clock }) };

@@ -6,18 +6,18 @@ import { type Door, unclear } from '../../../../fakes/effect-world.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { ManualClock } from '../../../../fakes/manual-runtime.ts';
 import { distributionRecord, eventId, eventRecord } from '../../../../fakes/records.ts';
+import { asks, PullWorld, reviewNode, says } from '../../../../fakes/review-node.ts';
 import { FAULT, HEADS } from '../../../../fakes/reviews.ts';
-import { asks, PullWorld, says, voiceNode } from '../../../../fakes/voice-node.ts';
 
 const [FIRST, SECOND] = HEADS;
 const SMALL = { ...FAULT, severity: 'low', title: 'No test', line: undefined, where: undefined } as const;
 const GATHERED = 1_000;
 
-async function begun(options: Partial<Parameters<typeof voiceNode>[1]> = {}, generals = ['security', 'code-review']) {
+async function begun(options: Partial<Parameters<typeof reviewNode>[1]> = {}, generals = ['security', 'code-review']) {
   const clock = options.clock ?? new ManualClock();
   const world = options.world ?? new PullWorld();
-  const node = await voiceNode('a', { clock, world, ...options });
-  await node.voice.start();
+  const node = await reviewNode('a', { clock, world, ...options });
+  await node.publisher.start();
   await asks(node, 1, generals);
   return { clock, world, node };
 }
@@ -168,10 +168,13 @@ test('review / while GitHub is unavailable it waits and reports that, then write
   const { clock, world, node } = await begun({ door }, ['security']);
   await says(node, 1, 'security', {}, true);
   await clock.advance(60_000);
-  assert.match(node.voice.problem?.text ?? '', /^1 pull request waits for what was found there: GitHub is unavailable/);
+  assert.match(
+    node.publisher.problem?.text ?? '',
+    /^1 pull request waits for what was found there: GitHub is unavailable/,
+  );
   isAway = false;
   await clock.advance(600_000);
-  assert.equal(node.voice.problem, undefined);
+  assert.equal(node.publisher.problem, undefined);
   assert.deepEqual([world.texts('review').length, world.texts('comment').length], [1, 1]);
 });
 
@@ -179,12 +182,12 @@ test('review / another node takes over if one is gone, and writes nothing twice'
   for (const gone of [0, 1, undefined]) {
     const [clock, world] = [new ManualClock(), new PullWorld()];
     const writers = ['a', 'b'];
-    const nodes = await Promise.all(writers.map((name) => voiceNode(name, { clock, world, writers })));
+    const nodes = await Promise.all(writers.map((name) => reviewNode(name, { clock, world, writers })));
     for (const node of nodes) {
-      await node.voice.start();
+      await node.publisher.start();
       await asks(node, 1, ['security']);
     }
-    if (gone !== undefined) await nodes[gone]?.voice.stop();
+    if (gone !== undefined) await nodes[gone]?.publisher.stop();
     for (const node of nodes) await says(node, 1, 'security', {}, true);
     await clock.advance(120_000);
     assert.deepEqual([world.texts('review').length, world.texts('comment').length], [1, 1], `${gone}`);
@@ -208,8 +211,8 @@ for (let request = 1; request <= REQUESTS; request++) {
       const { clock, world, node } = await begun({ door }, ['security']);
       await says(node, 1, 'security', {}, true);
       await clock.advance(GATHERED);
-      const next = await voiceNode('a', { clock, world, disk: node.disk.crash() });
-      await next.voice.start();
+      const next = await reviewNode('a', { clock, world, disk: node.disk.crash() });
+      await next.publisher.start();
       await clock.advance(GATHERED);
       assert.deepEqual([world.texts('review').length, world.texts('comment').length], [1, 1]);
     }
@@ -226,9 +229,9 @@ test('review / killed after a summary that was planned before the last review: t
   answer.resolve();
   await clock.advance(1);
   assert.match(world.texts('comment').join(), /^### 1 serious remark/);
-  await node.voice.stop();
-  const next = await voiceNode('a', { clock, world, kinds: ['comment'], disk: node.disk.crash() });
-  next.voice.start();
+  await node.publisher.stop();
+  const next = await reviewNode('a', { clock, world, kinds: ['comment'], disk: node.disk.crash() });
+  next.publisher.start();
   await clock.advance(GATHERED);
   assert.match(world.texts('comment').join(), /^### 2 remarks/);
   assert.equal(world.texts('comment').length, 1);
@@ -239,21 +242,21 @@ test('review / a boot that finds the summary up to date asks GitHub nothing', as
   await says(node, 1, 'security', {}, true);
   await clock.advance(GATHERED);
   const asked = world.forge.asked.length;
-  const next = await voiceNode('a', { clock, world, disk: node.disk.crash() });
-  next.voice.start();
+  const next = await reviewNode('a', { clock, world, disk: node.disk.crash() });
+  next.publisher.start();
   await clock.advance(GATHERED);
   assert.equal(world.forge.asked.length, asked);
 });
 
 test('review / a boot pauses while it reads a busy day, and still finds the outdated summary behind it', async () => {
   const { clock, world, node } = await begun({}, ['security']);
-  await node.voice.stop();
+  await node.publisher.stop();
   await says(node, 1, 'security', {}, true);
   for (let number = 2; number <= 200; number++)
     await node.replica.append(eventRecord(number, {}, { subject: 'acme/app' }));
   await clock.advance(GATHERED);
-  const next = await voiceNode('a', { clock, world, disk: node.disk.crash() });
-  next.voice.start();
+  const next = await reviewNode('a', { clock, world, disk: node.disk.crash() });
+  next.publisher.start();
   await clock.advance(1);
   assert.equal(world.texts('comment').length, 0);
   await clock.advance(GATHERED);

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { collectAllRemarks } from '../../../../../roles/general/review/restore-remarks.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { ManualClock } from '../../../../fakes/manual-runtime.ts';
+import { asks, PullWorld, reviewNode, type Said, says } from '../../../../fakes/review-node.ts';
 import { FAULT, HEADS, reviewOf } from '../../../../fakes/reviews.ts';
-import { asks, PullWorld, type Said, says, voiceNode } from '../../../../fakes/voice-node.ts';
 
 const [FIRST, SECOND] = HEADS;
 const PUSHED = { kind: 'pr_updated', type: 'com.github.pull_request.synchronize' } as const;
@@ -25,16 +25,16 @@ const NITS = Array.from({ length: 12 }, (_, i) => ({
 async function afterRetention(second: (ids: readonly string[]) => Said) {
   const [clock, world] = [new ManualClock(), new PullWorld()];
   const kinds = ['comment', 'review', 'resolved-thread', 'dismissal'] as const;
-  const old = await voiceNode('a', { clock, world, kinds });
+  const old = await reviewNode('a', { clock, world, kinds });
   await asks(old, 1, ['security']);
   await says(old, 1, 'security', { findings: [FAULT, NO_LOGIN, ...NITS], note: SECURITY }, true);
   await clock.advance(1_000);
-  await old.voice.stop();
+  await old.publisher.stop();
   const [before = ''] = world.texts('comment');
   const { remark, path, line, text } = Object(world.written.review.items[0]?.body).comments[0];
   world.threads.push({ id: 'T1', remark, path, line, text, head: FIRST, isResolved: false, isAnswered: false });
   world.pull.head = { ref: 'work', sha: SECOND };
-  const node = await voiceNode('a', { clock, world, kinds });
+  const node = await reviewNode('a', { clock, world, kinds });
   await asks(node, 2, ['security'], PUSHED);
   const ids = [...before.matchAll(/remark=(\w+) blocking/g)].map(([, id = '']) => id);
   await says(node, 2, 'security', { head: SECOND, findings: [], note: SECURITY, ...second(ids) }, true);

@@ -12,8 +12,8 @@ import type { ChangedFile, CommitRange, Comparison, Forge } from '../../../../..
 import { meshEvent, pullRequestEvent } from '../../../../fakes/events.ts';
 import { ManualClock } from '../../../../fakes/manual-runtime.ts';
 import { eventId } from '../../../../fakes/records.ts';
+import { asks, PullWorld, reviewNode, type Said, says } from '../../../../fakes/review-node.ts';
 import { FAULT, HEADS, reviewOf } from '../../../../fakes/reviews.ts';
-import { asks, PullWorld, type Said, says, voiceNode } from '../../../../fakes/voice-node.ts';
 
 const [FIRST, SECOND] = HEADS;
 const PUSHED = { kind: 'pr_updated', type: 'com.github.pull_request.synchronize' } as const;
@@ -53,7 +53,7 @@ async function begin({
   refuse,
 }: Given = {}) {
   const world = new PullWorld();
-  const node = await voiceNode('a', { clock: new ManualClock(), world });
+  const node = await reviewNode('a', { clock: new ManualClock(), world });
   await asks(node, 1, ['security', 'architecture']);
   await says(node, 1, 'security', { findings: [FAULT], ...first });
   await says(node, 1, 'architecture', { findings: [{ ...FAULT, title: 'A circle', line: 3 }] }, true);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { TOPICS } from '../../../../../protocols/names.ts';
-import type { Heads } from '../../../../../protocols/wire/log-sync.ts';
+import type { HeadsMessage } from '../../../../../protocols/wire/log-sync.ts';
 import { CatchUpTurn } from '../../../../../roles/replica/sync/catch-up-turn.ts';
 import { chooseLinks } from '../../../../../roles/replica/sync/choose-links.ts';
 import { gossipIntervalMs, HeadsGossip } from '../../../../../roles/replica/sync/heads-gossip.ts';
@@ -32,7 +32,7 @@ describe('replica / gossip of heads', () => {
   test('the first commit is announced at once, later ones at intervals with the latest length', async () => {
     const network = new FakeNetwork();
     const { replica, peer, runtime } = await startedNode('a');
-    const heard: { at: number; heads: Heads }[] = [];
+    const heard: { at: number; heads: HeadsMessage }[] = [];
     network
       .mesh(peerNamed('b'))
       .onGossip(TOPICS.heads, (_from, heads) => heard.push({ at: runtime.monotonic(), heads }));
@@ -73,7 +73,7 @@ describe('replica / gossip of heads', () => {
       onGap: (from) => gaps.push(from === peerNamed('b') ? runtime.monotonic() : -1),
     });
     network.connect(peerNamed('a'), peerNamed('b'));
-    const logs = [arrived, missing, quarantined].map((log): Heads['logs'][number] => [
+    const logs = [arrived, missing, quarantined].map((log): HeadsMessage['logs'][number] => [
       origin,
       log?.epoch ?? epochNumber(9),
       5,

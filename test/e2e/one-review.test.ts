@@ -63,7 +63,7 @@ function node(name: string, role: DevNode['role'], generals: readonly string[] =
   return { name, role, cluster: 'test', region: 'test', generals, preferredPort: 0 };
 }
 
-describe('three generals and one voice', () => {
+describe('three generals and one review', () => {
   const model = new LLMock({ port: 0 });
   let lab: GitHubLab;
   let mesh: DevMesh;
@@ -139,7 +139,7 @@ describe('three generals and one voice', () => {
     left = Number.POSITIVE_INFINITY;
   }
 
-  it('e2e / one voice / each fault is reported once, on its line, in one review per head and one summary, with the general killed in its writes', {
+  it('e2e / one review / each fault is reported once, on its line, in one review per head and one summary, with the general killed in its writes', {
     timeout: 240_000,
   }, async () => {
     const alice = lab.as('alice');

@@ -64,7 +64,7 @@ function textIn(body: unknown): string {
   return [text, summary, ...comments.map((each: { text: string }) => each.text)].join('\n');
 }
 
-export interface VoiceNodeOptions {
+export interface ReviewNodeOptions {
   readonly clock: ManualClock;
   readonly world: PullWorld;
   readonly disk?: MemoryDisk;
@@ -75,7 +75,7 @@ export interface VoiceNodeOptions {
 }
 
 /** Starts a node that writes to pull requests, with the real log and the real effects. */
-export async function voiceNode(name: string, options: VoiceNodeOptions) {
+export async function reviewNode(name: string, options: ReviewNodeOptions) {
   const { clock, world, disk = new MemoryDisk(), door, writers = [name] } = options;
   const kinds = options.kinds ?? ['comment', 'review', 'resolved-thread'];
   const runtime = manualRuntime({ clock });
@@ -85,7 +85,7 @@ export async function voiceNode(name: string, options: VoiceNodeOptions) {
   const { service } = assembleEffects({ self: node.peer }, { ...parts, adapters, meter: node.meter });
   const live = new Set(writers);
   const members = () => [...live].map((each) => memberOf(each, { writes: ['comment', 'review'] }));
-  const voice = new ReviewPublisher(
+  const publisher = new ReviewPublisher(
     { self: node.peer, verdicts: kinds.includes('dismissal') },
     {
       ...parts,
@@ -96,10 +96,10 @@ export async function voiceNode(name: string, options: VoiceNodeOptions) {
       threads: world.published,
     },
   );
-  return { ...node, runtime, voice, live };
+  return { ...node, runtime, publisher, live };
 }
 
-export type VoiceNode = Awaited<ReturnType<typeof voiceNode>>;
+export type ReviewNode = Awaited<ReturnType<typeof reviewNode>>;
 
 export interface Said extends ReviewFields {
   readonly findings?: readonly Finding[];
@@ -107,7 +107,7 @@ export interface Said extends ReviewFields {
 
 /** Records the `number`-th event of the pull request, assigned to these generals. */
 export async function asks(
-  { replica, peer }: VoiceNode,
+  { replica, peer }: ReviewNode,
   number: number,
   generals: readonly string[],
   fields: Parameters<typeof pullRequestEvent>[1] = {},
@@ -127,7 +127,7 @@ export async function asks(
 
 /** Records the findings of one general, and with `isLast` the end of the event. */
 export async function says(
-  { replica }: VoiceNode,
+  { replica }: ReviewNode,
   number: number,
   name: string,
   { findings = [FAULT], ...fields }: Said = {},
