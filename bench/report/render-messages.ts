@@ -40,7 +40,7 @@ export function agentsSection({ events, acknowledgedToModel, acknowledgedToRevie
     ['202 → question at the model', both(acknowledgedToModel)],
     ['202 → review at GitHub', both(acknowledgedToReview)],
   ];
-  return `${number(events)} pull requests, one at a time, each with ${number(requests.model)} request to the model and ${number(requests.github)} to GitHub, whose own time is not counted.
+  return `${number(events)} pull requests, one at a time, each with ${number(requests.model)} request to the model and ${number(requests.github)} to GitHub, whose own time is not counted. Before it writes, the publisher waits 400 ms for other generals.
 
 ${table(['from → to', 'p50 / p99 ms'], rows)}${threadsLine('review', rest)}`;
 }
