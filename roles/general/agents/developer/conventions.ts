@@ -1,4 +1,4 @@
-import { detectLanguages } from './languages.ts';
+import { detectLanguages } from '../../../text/diff/language.ts';
 import type { RepositoryFacts } from './testing/facts.ts';
 
 /** How a repository's code is written, as far as its files show: one line per convention, for the prompt. */

@@ -5,12 +5,12 @@ import { errorMessage, hasCode } from '../../../../../../protocols/errors.ts';
 import { applyEdit } from '../../../../../../roles/general/agents/developer/apply-edits.ts';
 import { inferConventions } from '../../../../../../roles/general/agents/developer/conventions.ts';
 import { ChangeSchema, PlanSchema } from '../../../../../../roles/general/agents/developer/form.ts';
-import { detectLanguages } from '../../../../../../roles/general/agents/developer/languages.ts';
 import { buildBranchName, formatCommitMessage } from '../../../../../../roles/general/agents/developer/names.ts';
 import { findProtectionReason } from '../../../../../../roles/general/agents/developer/protected-paths.ts';
 import { formatPullDescription } from '../../../../../../roles/general/agents/developer/publish.ts';
 import { createDeveloperState } from '../../../../../../roles/general/agents/developer/state.ts';
 import type { RepositoryFacts } from '../../../../../../roles/general/agents/developer/testing/facts.ts';
+import { detectLanguages } from '../../../../../../roles/text/diff/language.ts';
 
 function factsOf(files: Readonly<Record<string, string>>): RepositoryFacts {
   return { paths: Object.keys(files), text: (path) => files[path] };

@@ -31,7 +31,7 @@ const LANGUAGES: Readonly<Record<string, string>> = {
   lua: 'Lua',
 };
 
-function languageOf(path: string): string | undefined {
+export function detectLanguage(path: string): string | undefined {
   const dot = path.lastIndexOf('.');
   return dot === -1 ? undefined : LANGUAGES[path.slice(dot + 1).toLowerCase()];
 }
@@ -43,7 +43,7 @@ function languageOf(path: string): string | undefined {
 export function detectLanguages(paths: readonly string[]): readonly string[] {
   const counts = new Map<string, number>();
   for (const path of paths) {
-    const language = languageOf(path);
+    const language = detectLanguage(path);
     if (language !== undefined) counts.set(language, (counts.get(language) ?? 0) + 1);
   }
   const total = [...counts.values()].reduce((sum, count) => sum + count, 0);
