@@ -25,7 +25,7 @@ export interface TemplateSources {
 }
 
 export interface LoadedTemplates extends Templates {
-  /** Paths below the folder, without `.hbs`, e.g. `generals/code-review-general/system`. */
+  /** Paths below the folder, without `.hbs`, e.g. `generals/code-review-general/system`. Partials are not listed. */
   readonly names: readonly string[];
   /** By folder, e.g. `generals/code-review-general`. */
   readonly manifests: ReadonlyMap<string, Manifest>;
@@ -43,7 +43,8 @@ interface TemplateFile {
 /**
  * Reads every template, and compiles the custom ones eagerly, so that a broken one fails at startup and not at the
  * first event. The shipped ones are covered by tests and compiled lazily. Files in a folder that begins with `_` are
- * partials. Nothing is escaped: the templates are prompts, and the code that renders them fences their data.
+ * partials, which can be rendered alone too. Nothing is escaped: the templates are prompts, and the code that renders
+ * them fences their data.
  * @throws MeshError `template-failed`, `general-invalid`
  */
 export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources = {}): LoadedTemplates {
@@ -52,6 +53,7 @@ export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources 
   const rawManifests = new Map<string, object>();
   const templates = new Map<string, HandlebarsTemplateDelegate>();
   const texts = new Map<string, string>();
+  const names = new Set<string>();
   const added = [
     ...(own === undefined ? [] : listCustomGeneralFiles(own)),
     ...(runs === undefined ? [] : listCustomRunFiles(runs)),
@@ -75,10 +77,11 @@ export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources 
     const make = () => wrapTemplateError(source, () => compile(handlebars, text, file));
     const template = path.startsWith(SHIPPED_DIR) ? compileLazily(make) : make();
     if (basename(folder).startsWith('_')) handlebars.registerPartial(name, template);
-    else templates.set(name, template);
+    else names.add(name);
+    templates.set(name, template);
   }
   return {
-    names: [...templates.keys()],
+    names: [...names],
     manifests,
     has: (name) => templates.has(name),
     render: (name, context) => {
