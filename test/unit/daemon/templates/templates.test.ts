@@ -81,13 +81,14 @@ test('templates / start / loading reports a missing folder', () => {
   assert.throws(() => loadTemplates({ dir: '/nonexistent/templates' }), failed(/nonexistent/));
 });
 
-test('templates / names / unknown names and partials cannot be rendered', (t) => {
+test('templates / names / unknown names cannot be rendered, and partials are not listed', (t) => {
   const { render, names } = loadTemplates({
     dir: folderWith(t, { '_parts/p.hbs': '{{x}}', 'a.hbs': '<{{> _parts/p}}>' }),
   });
   assert.deepEqual(names, ['a']);
   assert.equal(render('a', { x: 1 }), '<1>');
-  for (const name of ['b', '_parts/p', '../a', 'toString'])
+  assert.equal(render('_parts/p', { x: 1 }), '1');
+  for (const name of ['b', '../a', 'toString'])
     assert.throws(() => render(name, {}), failed(/there is no such template/));
 });
 
