@@ -14,12 +14,19 @@ const CommentSchema = z.object({
   author: z.object({ login: z.string() }).nullable(),
   originalCommit: z.object({ oid: z.string() }).nullish(),
 });
+/** https://docs.github.com/graphql/reference/objects#reactiongroup: only a `User` is asked for its login. */
+const ReactionGroupSchema = z.object({
+  content: z.string(),
+  reactors: z.object({ nodes: z.array(z.object({ login: z.string().optional() }).nullable()) }),
+});
 const ThreadSchema = z.object({
   id: z.string(),
   isResolved: z.boolean(),
+  resolvedBy: z.object({ login: z.string() }).nullish(),
   path: z.string(),
   originalLine: z.int().nullish(),
   comments: z.object({ nodes: z.array(CommentSchema) }),
+  remark: z.object({ nodes: z.array(z.object({ reactionGroups: z.array(ReactionGroupSchema).nullish() })) }).optional(),
 });
 type Thread = z.infer<typeof ThreadSchema>;
 const ThreadsSchema = z.object({
@@ -35,14 +42,18 @@ const ThreadsSchema = z.object({
   }),
 });
 
+/** Reactions are asked of the first comment alone: of all twenty, they would cost seven times the points. */
 const QUERY = `query($owner: String!, $name: String!, $number: Int!, $after: String) {
   repository(owner: $owner, name: $name) {
     pullRequest(number: $number) {
       reviewThreads(first: 100, after: $after) {
         pageInfo { hasNextPage endCursor }
         nodes {
-          id isResolved path originalLine
+          id isResolved resolvedBy { login } path originalLine
           comments(first: 20) { nodes { body author { login } originalCommit { oid } } }
+          remark: comments(first: 1) {
+            nodes { reactionGroups { content reactors(first: 10) { nodes { __typename ... on User { login } } } } }
+          }
         }
       }
     }
@@ -93,14 +104,33 @@ export class GitHubReviewThreads implements ReviewThreads {
   }
 }
 
-function toThread({ id, isResolved, path, originalLine, comments }: Thread, self: string | undefined): ReviewThread[] {
+function toThread(thread: Thread, self: string | undefined): ReviewThread[] {
+  const { id, isResolved, path, originalLine, comments } = thread;
   const [first, ...replies] = comments.nodes;
   const remark = parseRemarkId(first?.body ?? '');
   if (first === undefined || remark === undefined || !isOurs(first, self)) return [];
   const isAnswered = replies.some((each) => !isOurs(each, self));
   const text = first.body.slice(0, first.body.lastIndexOf('<!--')).trim();
   const head = first.originalCommit?.oid ?? '';
-  return [{ id, remark, isResolved, isAnswered, path, head, text, ...(originalLine && { line: originalLine }) }];
+  const state = { isResolved, isAnswered, ...readFeedback(thread, self) };
+  return [{ id, remark, ...state, path, head, text, ...(originalLine && { line: originalLine }) }];
+}
+
+function readFeedback(
+  { isResolved, resolvedBy, remark }: Thread,
+  self: string | undefined,
+): Pick<ReviewThread, 'isResolvedByPerson' | 'hasThumbsUp' | 'hasThumbsDown'> {
+  // `resolvedBy` is a `User` for an App too, whose login then has the suffix.
+  const isPerson = (login: string | undefined) =>
+    login !== undefined && !login.endsWith('[bot]') && login.toLowerCase() !== self?.toLowerCase();
+  const groups = remark?.nodes[0]?.reactionGroups ?? [];
+  const hasReaction = (wanted: string) =>
+    groups.some(({ content, reactors }) => content === wanted && reactors.nodes.some((each) => isPerson(each?.login)));
+  return {
+    ...(isResolved && isPerson(resolvedBy?.login) && { isResolvedByPerson: true }),
+    ...(hasReaction('THUMBS_UP') && { hasThumbsUp: true }),
+    ...(hasReaction('THUMBS_DOWN') && { hasThumbsDown: true }),
+  };
 }
 
 /** GraphQL omits the `[bot]` suffix that REST adds to the login of an App. */

@@ -3,6 +3,7 @@ import { DOCTOR_ENDPOINTS } from './doctor.ts';
 import type { Calls, Endpoints, PagedName, PageOf } from './endpoint.ts';
 import { LENT_ENDPOINTS } from './lent.ts';
 import { NODE_ENDPOINTS } from './operator.ts';
+import { OUTCOME_ENDPOINTS } from './outcomes.ts';
 import { PEOPLE_ENDPOINTS } from './people.ts';
 import { RUN_ENDPOINTS } from './run.ts';
 import { SCHEDULE_ENDPOINTS } from './schedule.ts';
@@ -18,6 +19,7 @@ export const OPERATOR_API = {
   ...PEOPLE_ENDPOINTS,
   ...RUN_ENDPOINTS,
   ...USAGE_ENDPOINTS,
+  ...OUTCOME_ENDPOINTS,
   ...AUDIT_ENDPOINTS,
   ...TOKEN_ENDPOINTS,
   ...LENT_ENDPOINTS,

@@ -5,12 +5,12 @@ import type { Endpoints } from './endpoint.ts';
 export const USAGE_GROUPS = ['day', 'general', 'model', 'repository', 'pull-request'] as const;
 export type UsageGroup = (typeof USAGE_GROUPS)[number];
 
-const day = z.string().regex(/^\d{4}-\d{2}-\d{2}$/, 'is not a day like 2026-11-21');
+export const DaySchema = z.string().regex(/^\d{4}-\d{2}-\d{2}$/, 'is not a day like 2026-11-21');
 
 /** `since` is a UTC day. Default: the last thirty days, today included. */
 const UsageQuerySchema = z.object({
   by: z.enum(USAGE_GROUPS).default('general'),
-  since: day.optional(),
+  since: DaySchema.optional(),
 });
 
 export const UsageFiguresSchema = z.object({
@@ -23,7 +23,7 @@ export const UsageFiguresSchema = z.object({
 
 const UsageViewSchema = z.object({
   by: z.enum(USAGE_GROUPS),
-  since: day,
+  since: DaySchema,
   /** Days: newest first. Other groups: most expensive first, then by tokens. */
   lines: z.array(
     z.object({

@@ -9,6 +9,7 @@ import { WIRE_VERSION } from '../names.ts';
 import { NodeCardSchema } from '../presence.ts';
 import { ResultSchema } from '../result.ts';
 import { AGENT_RECORD_SCHEMAS, ApprovalAskedRecordSchema, SessionOrderRecordSchema } from './agent-records.ts';
+import { OutcomesRecordSchema } from './outcome-records.ts';
 import {
   RunAdmittedRecordSchema,
   RunBegunRecordSchema,
@@ -385,6 +386,7 @@ export const RecordSchema = z.discriminatedUnion('type', [
   ...KEEPABLE_SCHEMAS,
   GeneralStatusRecordSchema,
   ...AGENT_RECORD_SCHEMAS,
+  OutcomesRecordSchema,
   KeptRecordSchema,
 ]);
 export type MeshRecord = z.infer<typeof RecordSchema>;

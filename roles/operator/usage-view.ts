@@ -24,9 +24,13 @@ export interface UsageFilter {
   readonly now: number;
 }
 
+export function computeDefaultSince(now: number): string {
+  return toUtcDay(Math.max(0, now - (DEFAULT_DAYS - 1) * DAY_MS));
+}
+
 /** Returns the model usage of the org, as far as this node knows. */
 export async function loadUsageView({ by, since, now }: UsageFilter, tables: Tables): Promise<UsageView> {
-  const first = since ?? toUtcDay(Math.max(0, now - (DEFAULT_DAYS - 1) * DAY_MS));
+  const first = since ?? computeDefaultSince(now);
   const lines = new Map<string, UsageLine>();
   const sums = by === 'pull-request' ? await sumByPullRequest(first, tables) : await sumByDay(first, tables);
   for (const [key, row] of sums) {

@@ -52,6 +52,8 @@ const WRITER_ROLES: { readonly [T in Exclude<RecordType, 'card' | 'kept'>]: read
   intended: ANY_ROLE,
   effect: ANY_ROLE,
   action: ANY_ROLE,
+  // Like effects, by the node that publishes.
+  outcomes: ANY_ROLE,
 };
 
 /** Task records. Shared slots have none, so these come from a custom general with such a name. */

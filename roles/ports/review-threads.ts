@@ -9,6 +9,12 @@ export interface ReviewThread {
   readonly isResolved: boolean;
   /** True if somebody else has replied. */
   readonly isAnswered: boolean;
+  /** Set if a person resolved it: neither a bot nor our own account. */
+  readonly isResolvedByPerson?: true;
+  /** Set if a person reacted to the remark with 👍. */
+  readonly hasThumbsUp?: true;
+  /** Set if a person reacted to the remark with 👎. */
+  readonly hasThumbsDown?: true;
   readonly path: string;
   /** Line in the file at `head`, the commit that the remark is about. */
   readonly line?: number;

@@ -113,6 +113,10 @@ export const PROJECTION_TABLES = {
   usageTotals: 'usage_totals',
   /** (held, cut or recorded, day in UTC, budget scope, name) → amount spent. */
   spent: 'spent',
+  /** (day in UTC, general, model, language, repository) → how many remarks of that day had each outcome. */
+  outcomes: 'outcomes',
+  /** (subject of a pull request, id of a remark) → its outcomes that are counted. */
+  remarks: 'remarks',
   /** (origin, epoch, seq) → why a record could not be read (L3). */
   unreadable: 'unreadable',
   /** Peer → its newest card. */

@@ -70,6 +70,32 @@ describe('remarks at GitHub and what comes of them', () => {
     });
   }
 
+  // https://docs.github.com/graphql/reference/objects#reactiongroup
+  for (const as of ['mesh-bot', 'app'] as const) {
+    test(`remarks / as ${as} / only people count for reactions and for who resolved a thread`, async () => {
+      const { target, threads } = await reviewed(as, { comments: [1, 2, 3].map(remarkOn) });
+      const ids = (await threads.ours(target, SIGNAL)).map(({ id }) => id);
+      const route = 'POST /repos/{owner}/{repo}/pulls/comments/{comment_id}/reactions';
+      for (const [i, who] of (['bob', 'linter', as] as const).entries()) {
+        const github = lab.client(who);
+        const comment = Number(ids[i]?.replace('PRRT_', ''));
+        for (const content of ['+1', who === 'bob' ? 'heart' : '-1'] as const) {
+          await github.request(route, { owner: 'acme', repo: 'app', comment_id: comment, content }, SIGNAL);
+        }
+        await new ReviewThreadEffect({ github }).create(target, MARKER, { thread: ids[i] }, SIGNAL);
+      }
+      const now = await threads.ours(target, SIGNAL);
+      assert.deepEqual(
+        now.map((each) => [each.isResolved, each.isResolvedByPerson, each.hasThumbsUp, each.hasThumbsDown]),
+        [
+          [true, true, true, undefined],
+          [true, undefined, undefined, undefined],
+          [true, undefined, undefined, undefined],
+        ],
+      );
+    });
+  }
+
   test('remarks / whoever copies a marker has no remark of ours', async () => {
     const { target, threads } = await reviewed('app', { comments: [] });
     const comments = [{ path: 'a.txt', line: 1, body: withRemarkMarker('Mine.', MARKER, 'abcdef') }];

@@ -1,4 +1,5 @@
 import { effectKey } from '../../protocols/effects.ts';
+import type { RemarkOutcomes } from '../../protocols/records/outcome-records.ts';
 import type { MeshRecord, RecordType } from '../../protocols/records/record.ts';
 import { AT, eventId, SLOT } from './records.ts';
 
@@ -61,6 +62,13 @@ export function usageTotalsRecord(calls: number, fields: Fields<'usage-totals'> 
   };
   const days = [{ ...sum, general, repository, provider, model, modelClass }];
   return { v: 1, type: 'usage-totals', at: AT, days, pulls: [{ ...sum, pull: ISSUE }], ...fields };
+}
+
+/** Reports the outcomes of one remark. */
+export function outcomesRecord(remark: Partial<RemarkOutcomes> = {}, fields: Fields<'outcomes'> = {}): Of<'outcomes'> {
+  const whose = { general: 'security-general', model: 'gpt-4o-mini', language: 'typescript', repository: 'acme/app' };
+  const remarks = [{ subject: ISSUE, id: 'aaaaaa', since: AT, ...whose, outcomes: ['posted'], ...remark }];
+  return { v: 1, type: 'outcomes', at: AT, remarks, ...fields };
 }
 
 export function sessionOrderRecord(number: number, fields: Fields<'session-order'> = {}): Of<'session-order'> {

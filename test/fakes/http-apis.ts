@@ -9,6 +9,7 @@ import type { RUN_ENDPOINTS, RunLine } from '../../protocols/api/run.ts';
 import type { WORK_ENDPOINTS } from '../../protocols/api/work.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { buildEventId } from '../../protocols/ids.ts';
+import { buildOutcomeCounts } from '../../protocols/records/outcome-records.ts';
 import { deriveRunId } from '../../protocols/run.ts';
 import { buildAgentCard } from '../../roles/operator/agent-card.ts';
 import { eventFromDistributeRequest } from '../../roles/operator/events/api-event.ts';
@@ -326,6 +327,10 @@ export function operatorApi(): FakeOperator {
     ...runsApi(),
     usage: async ({ by, since = '2023-10-16' }) => {
       const figures = { calls: 2, promptTokens: 2_000, completionTokens: 200, costNanoUsd: 420_000 };
+      return { by, since, lines: [{ name: 'security-general', ...figures }], total: figures };
+    },
+    outcomes: async ({ by, since = '2023-10-16' }) => {
+      const figures = { ...buildOutcomeCounts((name) => (name === 'posted' ? 4 : 1)), fixedShare: 0.25 };
       return { by, since, lines: [{ name: 'security-general', ...figures }], total: figures };
     },
     audit: async ({ subject = 'acme/app#7' }) => ({

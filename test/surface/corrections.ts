@@ -38,6 +38,10 @@ export const CORRECTIONS: readonly Correction[] = [
   { change: 'records: kept: is new, and older nodes cannot read it', because: OUTLIVES },
   { change: 'records: usage-totals: is new, and older nodes cannot read it', because: OUTLIVES },
   {
+    change: 'records: outcomes: is new, and older nodes cannot read it',
+    because: 'Nobody could see what became of remarks. Only `mindmesh outcomes` reads it, which older builds lack.',
+  },
+  {
     change: 'frames: backup file: is new, and older nodes cannot read it',
     because: 'A backup with keys lacked those of the org. An older build skips the frame, and restores the rest.',
   },

@@ -5,6 +5,7 @@ import { createAuditApi } from '../../../roles/operator/audit/audit.ts';
 import { loadEventBody } from '../../../roles/operator/events/body.ts';
 import { LiveFeed } from '../../../roles/operator/events/live-feed.ts';
 import { createPartnerTextApi } from '../../../roles/operator/lent-text.ts';
+import { loadOutcomesView } from '../../../roles/operator/outcomes-view.ts';
 import { recordOperatorAction } from '../../../roles/operator/people/operator-actions.ts';
 import { createPeopleApi } from '../../../roles/operator/people/people.ts';
 import { loadUsageView } from '../../../roles/operator/usage-view.ts';
@@ -78,6 +79,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     ...people,
     ...composeRunsApi(core, roles.runs),
     usage: ({ by, since }) => loadUsageView({ by, since, now: runtime.wall() }, tables),
+    outcomes: ({ by, since }) => loadOutcomesView({ by, since, now: runtime.wall() }, tables),
     ...createAuditApi({
       ...composeVerifyParts(core, { org: card.org, network: config.mesh.network }),
       replica: journal,

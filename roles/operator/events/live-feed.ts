@@ -155,6 +155,7 @@ const LISTS_BY_RECORD_TYPE: Readonly<Record<MeshRecord['type'], readonly LiveLis
   'run-ended': ['runs'],
   usage: ['usage'],
   'usage-totals': ['usage'],
+  outcomes: [],
   action: ['audit'],
   conversation: ['conversations', 'approvals'],
   'code-generation': [],

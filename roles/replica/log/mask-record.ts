@@ -35,6 +35,7 @@ const TEXT_FIELDS: { readonly [T in RecordType]: RecordFields<T> } = {
   'general-status': [],
   usage: [],
   'usage-totals': [],
+  outcomes: [],
   action: ['payload'],
   conversation: ['analysis', 'text'],
   'code-generation': [],

@@ -71,6 +71,7 @@ export function deriveTransitions(record: MeshRecord, { slots, hasRun = false }:
     case 'settled':
     case 'usage':
     case 'usage-totals':
+    case 'outcomes':
     case 'action':
     case 'conversation':
     case 'code-generation':

@@ -11,9 +11,13 @@ import { toUtcDay, USAGE_BY_CHANGE, USAGE_RECORDED, USAGE_SECTIONS } from '../ta
 const USAGE_TTL_MS = 400 * DAY_MS;
 const PAGE_SIZE = 512;
 
+export function computeFirstKeptDay(cutoff: number, now: number): string {
+  return toUtcDay(Math.max(0, Math.min(cutoff, now - USAGE_TTL_MS)));
+}
+
 /** Expires the model usage of old days. @param cutoff wall-clock milliseconds before which events are old */
 export async function expireUsage(cutoff: number, now: number, { tables, replica }: ExpireParts): Promise<void> {
-  const first = toUtcDay(Math.max(0, Math.min(cutoff, now - USAGE_TTL_MS)));
+  const first = computeFirstKeptDay(cutoff, now);
   for (const table of ['usage', 'usage_totals', 'spent'] as const) {
     for (const section of [...USAGE_SECTIONS, USAGE_BY_CHANGE, USAGE_RECORDED]) {
       for (let hasMore = true; hasMore; ) {

@@ -20,6 +20,7 @@ import { expireReviews } from './expire-reviews.ts';
 import { expireUsage } from './expire-usage.ts';
 import { type MeshState, type RetentionHold, RetentionHolds } from './holds.ts';
 import { recordUsageTotals } from './record-usage-totals.ts';
+import { expireOutcomes, renewOutcomes } from './retain-outcomes.ts';
 import { findRetainedDeadLetters } from './retained-dead-letters.ts';
 import { RetentionClassifier, type RetentionVerdict } from './verdicts.ts';
 
@@ -156,6 +157,8 @@ export class Retention {
     const replica: ExpireParts['replica'] = { ...this.#floors, note: (ops) => this.#parts.replica.note(ops) };
     await expireUsage(cutoff, runtime.wall(), { tables, replica });
     await recordUsageTotals({ ...this.#options, cutoff }, this.#parts);
+    await expireOutcomes(cutoff, runtime.wall(), { tables, replica });
+    await renewOutcomes({ ...this.#options, cutoff }, this.#parts);
     await expireReviews(cutoff, runtime.wall(), { tables, replica });
     const events = await expireEvents(cutoff, letters.events, { tables, replica });
     const expired = letters.expired.filter((eventId) => !isEventKnown(eventId, tables));

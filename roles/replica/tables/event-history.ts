@@ -129,6 +129,7 @@ export function getRecordEventId(record: MeshRecord): EventId | undefined {
     // Side reports of agents, and people's orders to them, have their own tables.
     case 'usage':
     case 'usage-totals':
+    case 'outcomes':
     case 'action':
     case 'conversation':
     case 'code-generation':

@@ -5,6 +5,7 @@ import { DEAD_LETTERS, PROGRESS } from './ends.ts';
 import { EVENTS, UNREADABLE } from './events.ts';
 import { KEPT } from './kept.ts';
 import { CARDS, GENERALS } from './nodes.ts';
+import { OUTCOMES } from './outcomes.ts';
 import { OWED_REVIEWS } from './owed-reviews.ts';
 import { APPROVALS, SESSION_ORDERS } from './people.ts';
 import type { Projection } from './projection.ts';
@@ -36,6 +37,7 @@ export const PROJECTIONS: readonly Projection[] = [
   OWED_REVIEWS,
   SESSION_ORDERS,
   USAGE,
+  OUTCOMES,
   GENERALS,
   CARDS,
   UNREADABLE,

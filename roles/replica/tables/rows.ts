@@ -6,6 +6,7 @@ import { KindSchema } from '../../../protocols/event.ts';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../../../protocols/ids.ts';
 import { NodeCardSchema } from '../../../protocols/presence.ts';
 import { CONVERSATION_STATES, GENERATION_STATES, SESSION_ORDERS } from '../../../protocols/records/agent-records.ts';
+import { OutcomeCountsSchema, RemarkOutcomesSchema } from '../../../protocols/records/outcome-records.ts';
 import { AlertsStateSchema, LogLengthsSchema, RevokedLogsSchema } from '../../../protocols/records/record.ts';
 import { RUN_KINDS, RUN_OUTCOMES } from '../../../protocols/run.ts';
 import type { KeyRange, TableName, Tables } from '../../ports/tables.ts';
@@ -266,6 +267,9 @@ export const ROWS = {
   /** `at`: time of the newest record with this sum. */
   usage_totals: z.object({ calls: count, promptTokens: count, completionTokens: count, costNanoUsd: count, at }),
   spent: z.object({ nanoUsd: count, tokens: count }),
+  outcomes: OutcomeCountsSchema,
+  /** `at`: time of the newest record about it. */
+  remarks: z.object({ remark: RemarkOutcomesSchema, at }),
   unreadable: z.object({ problem: z.string() }),
   cards: z.object({ ...positionFields, at, card: NodeCardSchema, codeKey: z.string().optional() }),
   credentials: z.object({

@@ -1,5 +1,6 @@
 import type { LabParts } from './proxy.ts';
 import type { Pulls } from './pulls.ts';
+import type { LabReactions } from './reactions.ts';
 import type { Reviews } from './reviews.ts';
 import { type Ask, accountOf, isJson, type Json, LabProblem, ok, type Routes, textOf } from './router.ts';
 
@@ -8,7 +9,7 @@ import { type Ask, accountOf, isJson, type Json, LabProblem, ok, type Routes, te
  * https://docs.github.com/graphql/reference/mutations#markpullrequestreadyforreview · #convertpullrequesttodraft ·
  * #minimizecomment · #resolvereviewthread
  */
-export function graphqlRoutes(lab: LabParts, pulls: Pulls, reviews: Reviews): Routes {
+export function graphqlRoutes(lab: LabParts, pulls: Pulls, reviews: Reviews, reactions: LabReactions): Routes {
   const mutations: Readonly<Record<string, (ask: Ask, input: Json) => unknown>> = {
     markPullRequestReadyForReview: (ask, input) => draft(ask, textOf(input.pullRequestId), false),
     convertPullRequestToDraft: (ask, input) => draft(ask, textOf(input.pullRequestId), true),
@@ -16,8 +17,8 @@ export function graphqlRoutes(lab: LabParts, pulls: Pulls, reviews: Reviews): Ro
       reviews.minimize(textOf(input.subjectId));
       return { minimizedComment: { isMinimized: true } };
     },
-    resolveReviewThread: (_ask, input) => {
-      reviews.resolve(textOf(input.threadId));
+    resolveReviewThread: (ask, input) => {
+      reviews.resolve(textOf(input.threadId), accountOf(ask).login);
       return { thread: { isResolved: true } };
     },
   };
@@ -36,11 +37,16 @@ export function graphqlRoutes(lab: LabParts, pulls: Pulls, reviews: Reviews): Ro
   }
 
   /** Returns one page, selected by `first` and `after`. */
-  function threads({ owner, name, number, after }: Json, first: number): Json {
+  function threads({ owner, name, number, after }: Json, first: number, query: string): Json {
     const all = reviews.threads(`${textOf(owner)}/${textOf(name)}`, Number(number));
     const from = textOf(after) === '' ? 0 : Number(after);
     const pageInfo = { hasNextPage: from + first < all.length, endCursor: String(from + first) };
-    const reviewThreads = { pageInfo, nodes: all.slice(from, from + first) };
+    const [, alias, reactors] = /(\w+): comments\(first: 1\)[^(]*reactors\(first: (\d+)/.exec(query) ?? [];
+    const withReactions = (thread: Json) => {
+      const reactionGroups = reactions.groups(Number(textOf(thread.id).replace('PRRT_', '')), Number(reactors));
+      return alias === undefined ? thread : { ...thread, [alias]: { nodes: [{ reactionGroups }] } };
+    };
+    const reviewThreads = { pageInfo, nodes: all.slice(from, from + first).map(withReactions) };
     return { data: { repository: { pullRequest: { reviewThreads } } } };
   }
 
@@ -48,7 +54,8 @@ export function graphqlRoutes(lab: LabParts, pulls: Pulls, reviews: Reviews): Ro
     'POST /graphql': async (ask) => {
       const query = textOf(ask.body.query);
       const [, first] = /reviewThreads\(first: (\d+)/.exec(query) ?? [];
-      if (first !== undefined) return ok(threads(isJson(ask.body.variables) ? ask.body.variables : {}, Number(first)));
+      if (first !== undefined)
+        return ok(threads(isJson(ask.body.variables) ? ask.body.variables : {}, Number(first), query));
       const [name, mutation] = Object.entries(mutations).find(([each]) => query.includes(`${each}(`)) ?? [];
       const { variables } = ask.body;
       const input = isJson(variables) && isJson(variables.input) ? variables.input : {};

@@ -141,7 +141,7 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
     ...objectRoutes(lab),
     ...commitRoutes(lab),
     ...deploymentRoutes(lab),
-    ...graphqlRoutes(lab, pulls, reviews),
+    ...graphqlRoutes(lab, pulls, reviews, reactions),
     ...deliveries.routes(),
   });
 

@@ -1,7 +1,9 @@
-import { accountOf, LabProblem, ok, type Routes, textOf } from './router.ts';
+import { accountOf, type Json, LabProblem, ok, type Routes, textOf } from './router.ts';
 
 /** https://docs.github.com/rest/reactions/reactions#about-reactions */
 const CONTENTS = ['+1', '-1', 'laugh', 'confused', 'heart', 'hooray', 'rocket', 'eyes'];
+/** https://docs.github.com/graphql/reference/enums#reactioncontent */
+const GRAPHQL_NAMES: Readonly<Record<string, string>> = { '+1': 'THUMBS_UP', '-1': 'THUMBS_DOWN' };
 
 /**
  * Gap: `emulate` has no reactions.
@@ -15,6 +17,20 @@ export class LabReactions {
   on(comment: number): string[] {
     const prefix = `issues ${comment} `;
     return [...this.#ids.keys()].filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length));
+  }
+
+  /**
+   * Returns the reactions to a comment on lines, with a group for each content even if it is empty.
+   * https://docs.github.com/graphql/reference/objects#reactiongroup
+   */
+  groups(comment: number, first: number): Json[] {
+    const all = [...this.#ids.keys()].map((key) => key.split(' '));
+    return CONTENTS.map((content) => {
+      const nodes = all
+        .filter(([on, id, , given]) => on === 'pulls' && Number(id) === comment && given === content)
+        .map(([, , login = '']) => (login.endsWith('[bot]') ? { __typename: 'Bot' } : { __typename: 'User', login }));
+      return { content: GRAPHQL_NAMES[content] ?? content.toUpperCase(), reactors: { nodes: nodes.slice(0, first) } };
+    });
   }
 
   routes(): Routes {

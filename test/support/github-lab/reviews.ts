@@ -35,7 +35,8 @@ export class Reviews {
   readonly #pulls: Pulls;
   readonly reviews: LabReview[] = [];
   readonly comments: LabReviewComment[] = [];
-  readonly #resolved = new Set<string>();
+  /** Thread → who resolved it. */
+  readonly #resolved = new Map<string, { readonly login: string }>();
   #ids = 900_000;
 
   constructor(lab: LabParts, pulls: Pulls) {
@@ -150,6 +151,7 @@ export class Reviews {
       .map((first) => ({
         id: threadOf(first),
         isResolved: this.#resolved.has(threadOf(first)),
+        resolvedBy: this.#resolved.get(threadOf(first)) ?? null,
         path: first.path,
         originalLine: first.line ?? null,
         comments: {
@@ -166,11 +168,11 @@ export class Reviews {
   }
 
   /** https://docs.github.com/graphql/reference/mutations#resolvereviewthread */
-  resolve(threadId: string): void {
+  resolve(threadId: string, login: string): void {
     if (!this.comments.some((comment) => threadOf(comment) === threadId)) {
       throw new LabProblem(404, `Could not resolve to a node with the global id of '${threadId}'`);
     }
-    this.#resolved.add(threadId);
+    if (!this.#resolved.has(threadId)) this.#resolved.set(threadId, { login });
   }
 
   async #create(ask: Ask): Promise<LabReview> {

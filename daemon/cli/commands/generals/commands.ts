@@ -1,3 +1,4 @@
+import { OUTCOME_GROUPS } from '../../../../protocols/api/outcomes.ts';
 import { USAGE_GROUPS } from '../../../../protocols/api/usage.ts';
 import { getString, isOn } from '../../args.ts';
 import type { CommandTable } from '../../command.ts';
@@ -86,6 +87,21 @@ export const AGENTS_COMMANDS: CommandTable = [
       ['mindmesh usage --by day --since 7d', 'Show daily usage for the last 7 days'],
     ],
     load: () => import('./usage.ts'),
+  },
+  {
+    name: 'outcomes',
+    summary: 'Show what became of remarks on pull requests',
+    about:
+      'Counts the remarks of the whole organisation that were posted, fixed, resolved by people, objected to, withdrawn, or got a thumbs up or down. See docs/outcomes.md.',
+    options: [
+      { name: 'by', type: 'text', choices: OUTCOME_GROUPS, value: 'WHAT', help: 'group by', fallback: 'general' },
+      { name: 'since', type: 'text', value: 'DAY', help: 'start date (UTC), or a duration', fallback: '30d' },
+      ...WATCHABLE_QUERY_OPTIONS,
+    ],
+    examples: [
+      ['mindmesh outcomes --by model --since 90d', "Compare the share of each model's remarks that was fixed"],
+    ],
+    load: () => import('./outcomes.ts'),
   },
   {
     name: 'audit',

@@ -13,7 +13,7 @@ async function buildQuery(args: Args) {
 }
 
 /** Takes a day like `2026-11-01`, or a duration: `7d` is today and the six days before. */
-async function parseDay(text: string): Promise<string> {
+export async function parseDay(text: string): Promise<string> {
   if (/^\d{4}-\d{2}-\d{2}$/.test(text) && !Number.isNaN(Date.parse(text))) return text;
   const { parseDuration } = await import('../../../config/units.ts');
   const ms = parseDuration(text);

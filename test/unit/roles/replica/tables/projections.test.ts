@@ -17,6 +17,7 @@ import {
   approvalRecord,
   codeGenerationRecord,
   conversationRecord,
+  outcomesRecord,
   sessionOrderRecord,
   usageRecord,
   usageTotalsRecord,
@@ -436,6 +437,11 @@ function randomRecord(random: () => number): MeshRecord {
   });
   const makers: (() => MeshRecord)[] = [
     () => usageTotalsRecord(number, fields),
+    () => {
+      const outcomes = [['posted', 'fixed', 'thumbsUp'][below(3)] ?? ''];
+      const whose = { since: AT + below(2), model: `m${below(2)}` };
+      return outcomesRecord({ id: `${below(2)}`, ...whose, outcomes, closedAt: below(3) }, fields);
+    },
     () =>
       eventRecord(
         number,

@@ -1,0 +1,61 @@
+import * as z from 'zod';
+import { WIRE_VERSION } from '../names.ts';
+
+/**
+ * What may become of a remark. Each happens to it once at most, and none excludes another. rejected: by the check of
+ * all findings, so it was never posted · resolved: its thread, by a person · withdrawn: by the mesh, as wrong.
+ */
+export const REMARK_OUTCOMES = [
+  'posted',
+  'fixed',
+  'resolved',
+  'objected',
+  'withdrawn',
+  'thumbsUp',
+  'thumbsDown',
+  'rejected',
+] as const;
+export type RemarkOutcome = (typeof REMARK_OUTCOMES)[number];
+
+const at = z.int().nonnegative();
+
+/** All that one node knows of what became of a remark. */
+export const RemarkOutcomesSchema = z.object({
+  /** The pull request, as `acme/app#7`. */
+  subject: z.string(),
+  /** Short id of the remark. */
+  id: z.string(),
+  /** Wall clock of its first outcome. All its outcomes count on that day. */
+  since: at,
+  /** The first general that found it. Like `model` and `language`, empty if it is not known. */
+  general: z.string(),
+  /** `offline-rules` if no model was used. */
+  model: z.string(),
+  language: z.string(),
+  repository: z.string(),
+  /** Names of `REMARK_OUTCOMES`, or of a later build. */
+  outcomes: z.array(z.string()),
+  /** Wall clock of the last closing of the pull request after which its thread was read. */
+  closedAt: at.optional(),
+});
+export type RemarkOutcomes = z.infer<typeof RemarkOutcomesSchema>;
+
+/** Records about one remark are united, so any node may repeat what another has recorded. */
+export const OutcomesRecordSchema = z.object({
+  v: z.literal(WIRE_VERSION),
+  at,
+  type: z.literal('outcomes'),
+  remarks: z.array(RemarkOutcomesSchema),
+});
+export type OutcomesRecord = z.infer<typeof OutcomesRecordSchema>;
+
+/** Leaves a kilobyte for each remark. */
+export const MAX_REMARKS_PER_RECORD = 200;
+
+export const OutcomeCountsSchema = z.record(z.enum(REMARK_OUTCOMES), z.int().nonnegative());
+export type OutcomeCounts = z.infer<typeof OutcomeCountsSchema>;
+
+export function buildOutcomeCounts(count: (outcome: RemarkOutcome) => number): OutcomeCounts {
+  // Has every key, which `fromEntries` forgets.
+  return Object.fromEntries(REMARK_OUTCOMES.map((outcome) => [outcome, count(outcome)])) as OutcomeCounts;
+}

@@ -1,0 +1,45 @@
+import { MAX_REMARKS_PER_RECORD, type RemarkOutcomes } from '../../../protocols/records/outcome-records.ts';
+import { timestamp } from '../../../protocols/time.ts';
+import type { TableOp } from '../../ports/tables.ts';
+import { appendOutcomes } from '../tables/append-outcomes.ts';
+import type { ExpireParts } from '../tables/expire-events.ts';
+import { remove } from '../tables/projection.ts';
+import { eachRow } from '../tables/rows.ts';
+import { toUtcDay } from '../tables/usage.ts';
+import { computeFirstKeptDay } from './expire-usage.ts';
+import { findCopyBlocker, isOrchestrator } from './holds.ts';
+import type { UsageTotalsOptions, UsageTotalsParts } from './record-usage-totals.ts';
+
+const PAGE_SIZE = 512;
+
+/** Expires outcomes with the usage of their day. @param cutoff wall-clock milliseconds before which events are old */
+export async function expireOutcomes(cutoff: number, now: number, { tables, replica }: ExpireParts): Promise<void> {
+  const first = computeFirstKeptDay(cutoff, now);
+  const [[oldest = first] = []] = await tables.range('outcomes', { limit: 1 });
+  if (oldest >= first) return;
+  const ops: TableOp[] = [];
+  const expire = async (op: TableOp) => {
+    if (ops.push(op) === PAGE_SIZE) await replica.note(ops.splice(0));
+  };
+  for await (const [key, { remark }] of eachRow(tables, 'remarks')) {
+    if (toUtcDay(remark.since) < first) await expire(remove('remarks', key));
+  }
+  // The sums go last, because they tell the next sweep that something is left.
+  for await (const [key] of eachRow(tables, 'outcomes')) {
+    if (key >= first) break;
+    await expire(remove('outcomes', key));
+  }
+  if (ops.length > 0) await replica.note(ops);
+}
+
+/** Records outcomes again once their records are old, so that new nodes and backups get them from the logs (L10). */
+export async function renewOutcomes({ self, cutoff }: UsageTotalsOptions, parts: UsageTotalsParts): Promise<void> {
+  const { replica, tables, runtime, mesh } = parts;
+  if (!isOrchestrator(self, mesh) || findCopyBlocker(mesh) !== undefined) return;
+  const due: RemarkOutcomes[] = [];
+  const write = () => appendOutcomes(due.splice(0), timestamp(runtime), replica);
+  for await (const [, { remark, at }] of eachRow(tables, 'remarks')) {
+    if (at <= cutoff && due.push(remark) === MAX_REMARKS_PER_RECORD) await write();
+  }
+  await write();
+}
