@@ -66,7 +66,7 @@ export function usageTotalsRecord(calls: number, fields: Fields<'usage-totals'> 
 
 /** Reports the outcomes of one remark. */
 export function outcomesRecord(remark: Partial<RemarkOutcomes> = {}, fields: Fields<'outcomes'> = {}): Of<'outcomes'> {
-  const whose = { general: 'security-general', model: 'gpt-4o-mini', language: 'typescript', repository: 'acme/app' };
+  const whose = { general: 'security-general', model: 'gpt-4o-mini', language: 'TypeScript', repository: 'acme/app' };
   const remarks = [{ subject: ISSUE, id: 'aaaaaa', since: AT, ...whose, outcomes: ['posted'], ...remark }];
   return { v: 1, type: 'outcomes', at: AT, remarks, ...fields };
 }

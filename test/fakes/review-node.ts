@@ -133,10 +133,10 @@ export async function says(
   { findings = [FAULT], ...fields }: Said = {},
   isLast = false,
 ): Promise<void> {
-  const { general, slot, engine, answer, note: review, incomplete, degraded } = reviewOf(name, findings, fields);
+  const { general, slot, engine, model, answer, note: review, incomplete, degraded } = reviewOf(name, findings, fields);
   const { result, ...done } = doneRecord(number, { slot });
   const usage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
-  const said = { ...result, general, engine, answer, usage, review, incomplete, degraded };
+  const said = { ...result, general, engine, model, answer, usage, review, incomplete, degraded };
   await replica.append({ ...done, result: said });
   if (isLast) await replica.append(settledRecord(number));
 }

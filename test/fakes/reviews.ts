@@ -17,7 +17,7 @@ export const FAULT: Finding = {
 
 export interface ReviewFields
   extends Partial<Pick<Answer, 'settled' | 'confidence'>>,
-    Pick<Result, 'incomplete' | 'degraded'> {
+    Pick<Result, 'incomplete' | 'degraded' | 'model'> {
   readonly head?: string;
   readonly note?: Partial<ReviewNote>;
   readonly engine?: Result['engine'];
@@ -32,6 +32,7 @@ export function reviewOf(name: string, findings: readonly Finding[], fields: Rev
     slot: buildSlotId(general),
     general,
     engine,
+    ...(fields.model !== undefined && { model: fields.model }),
     answer: {
       summary: 'It was read.',
       findings: [...findings],

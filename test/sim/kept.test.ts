@@ -2,18 +2,21 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { LIMITS } from '../../protocols/names.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
+import { DAY_MS } from '../../protocols/time.ts';
+import { loadOutcomesView } from '../../roles/operator/outcomes-view.ts';
 import { loadUsageView } from '../../roles/operator/usage-view.ts';
 import { DeadLetters } from '../../roles/operator/work/dead-letters.ts';
 import { tableKey } from '../../roles/ports/tables.ts';
 import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import { expireOutcomes } from '../../roles/replica/retention/retain-outcomes.ts';
 import { DEAD_LETTER_RETENTION } from '../../roles/replica/retention/retained-dead-letters.ts';
 import { readCount } from '../../roles/replica/tables/events.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
 import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
 import { createSpendReader, toUtcDay } from '../../roles/replica/tables/usage.ts';
-import { conversationRecord, usageRecord } from '../fakes/agent-records.ts';
+import { conversationRecord, outcomesRecord, usageRecord } from '../fakes/agent-records.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import * as records from '../fakes/records.ts';
 import { type SimReplica, SimReplicas } from '../fakes/sim-replicas.ts';
@@ -318,6 +321,29 @@ describe('sim / what outlives the retention', () => {
     for (const name of ['a', 'b']) await sim.kill(name);
     await sweeps.later(2 * KEEP_MS);
     assert.deepEqual(await usageAt(await join(sim, 'd')), usage);
+  });
+
+  test('outcomes that two nodes saw count once, reach new nodes without their events, and go with the usage', async () => {
+    const { sim, sweeps, a } = await meshOf('a', 'b');
+    await sim.append('a', outcomesRecord({ outcomes: ['posted', 'thumbsUp'] }));
+    await sim.append('b', outcomesRecord({ outcomes: ['posted', 'fixed'] }), outcomesRecord({ id: 'bbbbbb' }));
+    const countAt = async ({ disk }: SimReplica) => {
+      const { total } = await loadOutcomesView({ by: 'general', now: records.AT }, disk);
+      return [total.posted, total.fixed, total.thumbsUp];
+    };
+    await sweeps.later();
+    const length = lengthAt(a);
+    await sweeps.later(0);
+    assert.equal(lengthAt(a), length, 'they are recorded again once');
+    await join(sim, 'c');
+    for (const node of sim.nodes) assert.deepEqual(await countAt(node), [2, 1, 1]);
+    for (const name of ['a', 'b']) await sim.kill(name);
+    await sweeps.later(2 * KEEP_MS);
+    const d = await join(sim, 'd');
+    await sim.append('d', outcomesRecord());
+    assert.deepEqual(await countAt(d), [2, 1, 1]);
+    await expireOutcomes(Number.POSITIVE_INFINITY, records.AT + 402 * DAY_MS, { tables: d.disk, replica: d.replica });
+    assert.deepEqual([d.disk.rows('outcomes'), d.disk.rows('remarks')], [[], []]);
   });
 
   test('totals of usage wait until no older build is a member', async () => {

@@ -8,7 +8,6 @@ import { formatCause } from '../../../protocols/incomplete.ts';
 import type { Effect, EffectResult, EffectService } from '../../ports/effects.ts';
 import type { Forge } from '../../ports/forge.ts';
 import type { ReviewThreads } from '../../ports/review-threads.ts';
-import type { EventHistoryParts } from '../../replica/queries/event-histories.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { formatIncompleteNotice, formatIncompleteTitle } from '../markdown/incomplete.ts';
@@ -16,6 +15,7 @@ import { loadRepositorySettings } from '../settings/repository-settings.ts';
 import { findReviewGaps, selectReviewsForHead } from './gaps.ts';
 import { SUMMARY_SLOT } from './history.ts';
 import { isLagging } from './lag.ts';
+import { countOutcomes, type OutcomeParts } from './outcomes/count-outcomes.ts';
 import { planReview, type RemarkAtForge, type ReviewPlan } from './plan.ts';
 import { deriveReviewKey, encodeRemarks, withForgeState } from './posted-comments.ts';
 import { isOpening, readPublished } from './published.ts';
@@ -38,7 +38,7 @@ export interface PublishReviewOptions {
   readonly waitsForLag?: boolean;
 }
 
-export interface PublishReviewParts extends EventHistoryParts {
+export interface PublishReviewParts extends OutcomeParts {
   readonly service: EffectService;
   readonly forge: Forge;
   readonly threads?: ReviewThreads | undefined;
@@ -122,7 +122,11 @@ export async function publishReview(
   // The summary only lists remarks that are on lines by now.
   const lines = new Set(isPosted ? plan.lines : []);
   const open = plan.open.map((each): RemarkAtForge => (lines.has(each) ? { ...each, posted: 'on its line' } : each));
+  // Also before the summary, after which no node publishes again.
+  const pullFacts = { subject, repository: at.repository, remarks, reviews, threads };
+  await countOutcomes(pullFacts, plan.summary === 'review' ? [] : [...lines], parts);
   await writeSummary({ ...publication, facts: { ...facts, open } });
+  if (plan.summary !== undefined) await countOutcomes(pullFacts, open, parts);
   return undefined;
 }
 

@@ -7,6 +7,7 @@ import type { CommittedRecord } from '../../ports/journal.ts';
 import type { Roster } from '../../ports/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
+import { ClosedPullReader } from './outcomes/closed-pulls.ts';
 import { findAffectedPull, findOutdatedSubjects } from './outdated.ts';
 import { type PublishReviewOptions, type PublishReviewParts, publishReview } from './publish-review.ts';
 import { loadPullRecords } from './pull-records.ts';
@@ -58,6 +59,7 @@ export class ReviewPublisher {
   readonly #parts: ReviewPublisherParts;
   readonly #options: ReviewPublisherOptions;
   readonly #turns: TurnTaking;
+  readonly #closedPulls: ClosedPullReader;
   /** Cancel functions of the pending debounce timers. */
   readonly #debounceTimers = new Set<() => void>();
   #catchingUp: Promise<void> | undefined;
@@ -71,6 +73,7 @@ export class ReviewPublisher {
       { self: options.self, turnMs: TURN_MS, failure: 'cannot write at a pull request' },
       parts,
     );
+    this.#closedPulls = new ClosedPullReader(options, parts);
     parts.journal.onCommit((entries) => this.#onCommit(entries));
   }
 
@@ -86,6 +89,7 @@ export class ReviewPublisher {
 
   /** Catches up in the background with what an earlier boot left undone. */
   start(): void {
+    this.#closedPulls.start();
     this.#catchingUp = this.#catchUp().catch((error: unknown) => {
       if (!this.#turns.isStopped) throw error;
     });
@@ -98,6 +102,7 @@ export class ReviewPublisher {
   async stop(): Promise<void> {
     for (const cancel of this.#debounceTimers) cancel();
     const stopped = this.#turns.stop();
+    await this.#closedPulls.stop();
     await this.#catchingUp;
     await stopped;
   }

@@ -10,6 +10,7 @@ export interface Review {
   readonly slot: SlotId;
   readonly general: string;
   readonly engine: Result['engine'];
+  readonly model?: string | undefined;
   readonly answer: Answer;
   readonly note: ReviewNote;
   readonly incomplete?: Incomplete | undefined;

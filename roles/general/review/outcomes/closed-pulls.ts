@@ -1,0 +1,110 @@
+import type { PeerId } from '../../../../protocols/ids.ts';
+import { DAY_MS, timestamp } from '../../../../protocols/time.ts';
+import { TurnTaking } from '../../../policy/turn-taking.ts';
+import type { CommittedRecord } from '../../../ports/journal.ts';
+import { pause } from '../../../ports/pause.ts';
+import type { ReviewThreads } from '../../../ports/review-threads.ts';
+import type { Roster } from '../../../ports/roster.ts';
+import type { Runtime } from '../../../ports/runtime.ts';
+import type { EventHistoryParts } from '../../../replica/queries/event-histories.ts';
+import { iterateNewestEvents } from '../../../replica/queries/subject-events.ts';
+import { appendOutcomes } from '../../../replica/tables/append-outcomes.ts';
+import { loadRemarkOutcomes } from '../../../replica/tables/outcomes.ts';
+import { unlessRefused } from '../../context/unless-refused.ts';
+import { rankReviewWriters } from '../writers.ts';
+import { addOutcomes, listFeedback } from './count-outcomes.ts';
+
+export interface ClosedPullParts extends EventHistoryParts {
+  readonly threads?: ReviewThreads | undefined;
+  readonly roster: Pick<Roster, 'members'>;
+  readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
+}
+
+/** An event, which may have closed a pull request. */
+interface Closing {
+  readonly kind: string;
+  readonly subject: string;
+  readonly repository: string;
+  /** Wall clock of its record. */
+  readonly at: number;
+}
+
+/** Long enough for the previous node in the order to have recorded what it read. */
+const TURN_MS = 45_000;
+const MAX_READERS = 3;
+const CATCH_UP_WINDOW_MS = DAY_MS;
+/** Rows are read synchronously, so the events of a busy day are read with pauses. */
+const SLICE = { events: 512, pauseMs: 10 } as const;
+
+/**
+ * Reads the threads of a pull request once more when it is closed or merged, because no webhook tells of reactions.
+ * One without remarks costs no request.
+ */
+export class ClosedPullReader {
+  readonly #parts: ClosedPullParts;
+  readonly #turns: TurnTaking;
+  #catchingUp: Promise<void> | undefined;
+
+  constructor({ self }: { readonly self: PeerId }, parts: ClosedPullParts) {
+    this.#parts = parts;
+    this.#turns = new TurnTaking({ self, turnMs: TURN_MS, failure: 'cannot count the outcomes of remarks' }, parts);
+    parts.journal.onCommit((entries) => this.#onCommit(entries));
+  }
+
+  /** Catches up in the background with what an earlier boot left undone. */
+  start(): void {
+    this.#catchingUp = this.#catchUp().catch((error: unknown) => {
+      if (!this.#turns.isStopped) throw error;
+    });
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([this.#turns.stop(), this.#catchingUp]);
+  }
+
+  async #catchUp(): Promise<void> {
+    const { runtime, tables } = this.#parts;
+    const since = runtime.wall() - CATCH_UP_WINDOW_MS;
+    let count = 0;
+    for await (const line of iterateNewestEvents(tables)) {
+      if (++count % SLICE.events === 0) await pause(runtime, SLICE.pauseMs, this.#turns.signal);
+      if (line.at < since || this.#turns.isStopped) return;
+      this.#schedule(line);
+    }
+  }
+
+  #onCommit(entries: readonly CommittedRecord[]): void {
+    for (const { decoded } of entries) {
+      if (!decoded.ok || decoded.record.type !== 'event') continue;
+      const { kind, subject, repository } = decoded.record.event;
+      this.#schedule({ kind, subject, repository, at: decoded.record.at });
+    }
+  }
+
+  #schedule(closing: Closing): void {
+    const { kind, subject, at } = closing;
+    if (kind !== 'pr_closed' && kind !== 'pr_merged') return;
+    this.#turns.add({
+      key: `${subject} ${at}`,
+      group: subject,
+      order: rankReviewWriters(subject, this.#parts.roster.members()).slice(0, MAX_READERS),
+      facts: { subject },
+      run: ({ signal }) => this.#read(closing, signal),
+    });
+  }
+
+  async #read({ subject, repository, at }: Closing, signal: AbortSignal): Promise<undefined> {
+    const { journal, runtime, tables } = this.#parts;
+    const counted = await loadRemarkOutcomes(subject, tables);
+    const unread = counted.filter(({ outcomes, closedAt = 0 }) => outcomes.includes('posted') && closedAt < at);
+    if (unread.length === 0) return;
+    const number = Number(subject.slice(subject.lastIndexOf('#') + 1));
+    const threads = await unlessRefused(this.#parts.threads?.ours({ repository, number }, signal), signal);
+    if (threads === undefined) return;
+    const read = unread.map((known) => {
+      const thread = threads.find(({ remark }) => remark === known.id);
+      return { ...addOutcomes(known, listFeedback(thread)), closedAt: at };
+    });
+    await appendOutcomes(read, timestamp(runtime), journal);
+  }
+}

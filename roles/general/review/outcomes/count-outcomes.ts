@@ -1,0 +1,81 @@
+import type { RemarkOutcome, RemarkOutcomes } from '../../../../protocols/records/outcome-records.ts';
+import { timestamp } from '../../../../protocols/time.ts';
+import type { ReviewThread } from '../../../ports/review-threads.ts';
+import type { Runtime } from '../../../ports/runtime.ts';
+import type { EventHistoryParts } from '../../../replica/queries/event-histories.ts';
+import { appendOutcomes } from '../../../replica/tables/append-outcomes.ts';
+import { loadRemarkOutcomes } from '../../../replica/tables/outcomes.ts';
+import { detectLanguage } from '../../../text/diff/language.ts';
+import type { RemarkAtForge } from '../plan.ts';
+import { hasId, type Remark, type Review } from '../remarks.ts';
+
+export interface OutcomeParts extends EventHistoryParts {
+  readonly runtime: Pick<Runtime, 'wall'>;
+}
+
+/** What a node knows of a pull request while it publishes there. */
+export interface PullFacts {
+  readonly subject: string;
+  readonly repository: string;
+  readonly remarks: readonly RemarkAtForge[];
+  readonly reviews: readonly Review[];
+  readonly threads: readonly ReviewThread[];
+}
+
+/**
+ * Records the outcomes of remarks that are not counted yet. Failed checks of other tools are nobody's judgement, and
+ * are left out.
+ * @param written remarks that this node has just posted
+ */
+export async function countOutcomes(facts: PullFacts, written: readonly Remark[], parts: OutcomeParts): Promise<void> {
+  const remarks = facts.remarks.filter(({ isOfChecks }) => isOfChecks !== true);
+  if (remarks.length === 0) return;
+  const now = timestamp(parts.runtime);
+  const counted = await loadRemarkOutcomes(facts.subject, parts.tables);
+  const changed = remarks.flatMap((remark) => {
+    const thread = facts.threads.find((each) => hasId(remark, each.remark));
+    const known = counted.find(({ id }) => hasId(remark, id)) ?? describeRemark(remark, thread, facts, now);
+    const isPosted =
+      known.outcomes.includes('posted') || remark.posted !== undefined || written.some(({ id }) => id === remark.id);
+    const united = addOutcomes(known, isPosted ? ['posted', ...listOutcomes(remark), ...listFeedback(thread)] : []);
+    return united.outcomes.length > known.outcomes.length ? [united] : [];
+  });
+  await appendOutcomes(changed, now, parts.journal);
+}
+
+export function addOutcomes(known: RemarkOutcomes, outcomes: readonly RemarkOutcome[]): RemarkOutcomes {
+  return { ...known, outcomes: [...new Set([...known.outcomes, ...outcomes])] };
+}
+
+/** Returns what people did in the thread of a remark. */
+export function listFeedback(thread: ReviewThread | undefined): readonly RemarkOutcome[] {
+  return [
+    ...(thread?.isResolvedByPerson ? (['resolved'] as const) : []),
+    ...(thread?.hasThumbsUp ? (['thumbsUp'] as const) : []),
+    ...(thread?.hasThumbsDown ? (['thumbsDown'] as const) : []),
+  ];
+}
+
+function listOutcomes({ isSettled }: Remark): readonly RemarkOutcome[] {
+  return isSettled ? ['fixed'] : [];
+}
+
+function describeRemark(
+  { id, by: [general = ''], head, path, isByRules }: Remark,
+  thread: ReviewThread | undefined,
+  { subject, repository, reviews }: PullFacts,
+  now: number,
+): RemarkOutcomes {
+  const review = reviews.find((each) => each.general === general && each.note.head === head && each.model);
+  return {
+    subject,
+    // Once the reviews have expired, the remark is known by the id in its thread.
+    id: thread?.remark ?? id,
+    since: now,
+    general,
+    model: isByRules ? 'offline-rules' : (review?.model ?? ''),
+    language: (path && detectLanguage(path)) ?? '',
+    repository,
+    outcomes: [],
+  };
+}
