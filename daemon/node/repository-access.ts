@@ -32,6 +32,7 @@ export async function composeRepositoryAccess(
   if (client === undefined) return {};
   const { CodeRetrieval } = await import('../retrieval/code-retrieval.ts');
   const { Grammars } = await import('../retrieval/grammars.ts');
+  const { GrammarSyntax } = await import('../retrieval/syntax.ts');
   const { GitSources } = await import('../workspace/git-sources.ts');
   const baseUrl = addresses.siteUrl;
   const credentials: GitCredentialProvider = (repository) => client.git.credentials(repository, 'write');
@@ -45,15 +46,15 @@ export async function composeRepositoryAccess(
   );
   const sources = new GitSources({ dir: join(config.node.dataDir, 'sources'), baseUrl }, { credentials });
   const search = new IndexedCodeSearch({ sources, retrieval, runtime });
+  const syntax = new GrammarSyntax({ grammars });
   const sandbox = await composeSandbox(config, runtime.log);
-  if (sandbox === undefined) return { search };
+  if (sandbox === undefined) return { search, syntax };
   const { GitWorkspaces } = await import('../workspace/git-workspaces.ts');
-  const { GrammarSyntax } = await import('../retrieval/syntax.ts');
   const workspaces = new GitWorkspaces(
     { dir: join(config.node.dataDir, 'workspaces'), baseUrl, packages: PACKAGE_ACCESS[config.sandbox.packages] },
     { sandbox, credentials },
   );
-  return { search, retrieval, syntax: new GrammarSyntax({ grammars }), workspaces };
+  return { search, retrieval, syntax, workspaces };
 }
 
 /**

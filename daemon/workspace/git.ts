@@ -13,6 +13,8 @@ export interface GitOptions {
   readonly workTree: string;
   /** `http` only for a forge on this machine, in tests. */
   readonly protocol: 'https' | 'http';
+  /** Variables of every call. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 export interface GitCall {
@@ -85,13 +87,24 @@ export class Git {
       ...buildProxyVariables({ 'http:': proxy, 'https:': proxy }, []),
       ...(await writeCaBundle(this.#options.home)),
     };
-    const { code, stdout, stderr } = await this.#spawn(args, { ...call, env: { ...network, ...call.env } });
+    const env = { ...network, ...call.env };
+    const { code, output, stderr, isCut } = await this.#spawn(args, { ...call, env }, MAX_OUTPUT_BYTES);
+    if (isCut) throw new MeshError('git-failed', { what: args[0], problem: 'its output is too long' });
     const isUnreached = server !== undefined && UNREACHABLE_MESSAGE.test(stderr);
     const problem = `${summarizeStderr(stderr, code, call)}${isUnreached ? `; ${suggestFix(stderr, server, proxy)}` : ''}`;
-    return { code, stdout, problem, isUnreached };
+    return { code, stdout: String(output), problem, isUnreached };
   }
 
-  #spawn([what, ...rest]: readonly [string, ...string[]], call: GitCall): Promise<GitResult> {
+  /**
+   * Returns the first bytes that a command on this machine prints, and ends the command if it prints more.
+   * @throws MeshError `git-failed` if git cannot be started or is interrupted
+   */
+  async read(args: readonly [what: string, ...string[]], maxBytes: number, call: GitCall = {}) {
+    const { code, output, stderr, isCut } = await this.#spawn(args, call, maxBytes);
+    return { code, output: output.subarray(0, maxBytes), isCut, problem: summarizeStderr(stderr, code, call) };
+  }
+
+  #spawn([what, ...rest]: readonly [string, ...string[]], call: GitCall, maxBytes: number): Promise<GitResult> {
     const settings = [...HARDENED_CONFIG, `protocol.${this.#options.protocol}.allow=always`].flatMap((each) => [
       '-c',
       each,
@@ -110,7 +123,7 @@ export class Git {
       child[name].on('data', (chunk: Buffer) => {
         output[name].push(chunk);
         output.bytes += chunk.length;
-        if (output.bytes > MAX_OUTPUT_BYTES) kill();
+        if (output.bytes > maxBytes) kill();
       });
     }
     child.stdin.on('error', () => {});
@@ -121,11 +134,11 @@ export class Git {
     child.on('close', (code) => {
       call.signal?.removeEventListener('abort', kill);
       if (call.signal?.aborted === true) fail('it was cancelled');
-      else if (output.bytes > MAX_OUTPUT_BYTES) fail('its output is too long');
       else
         resolve({
           code: code ?? -1,
-          stdout: String(Buffer.concat(output.stdout)),
+          output: Buffer.concat(output.stdout),
+          isCut: output.bytes > maxBytes,
           stderr: String(Buffer.concat(output.stderr)),
         });
     });
@@ -150,6 +163,7 @@ export class Git {
       GIT_DIR: gitDir,
       GIT_WORK_TREE: workTree,
       ...(credential !== undefined && buildAuthEnv(credential)),
+      ...this.#options.env,
       ...env,
     };
   }
@@ -157,7 +171,8 @@ export class Git {
 
 interface GitResult {
   readonly code: number;
-  readonly stdout: string;
+  readonly output: Buffer;
+  readonly isCut: boolean;
   readonly stderr: string;
 }
 

@@ -23,9 +23,13 @@ export function toBranchRef(branch: string): string {
   throw new MeshError('git-failed', { what: 'branch', problem: `${quote(branch)} is not the name of a branch` });
 }
 
+export function isSha(ref: string): boolean {
+  return SHA.test(ref);
+}
+
 /** @throws MeshError `git-failed` */
 export function validateSha(sha: string, what = 'push'): string {
-  if (SHA.test(sha)) return sha;
+  if (isSha(sha)) return sha;
   throw new MeshError('git-failed', { what, problem: `${quote(sha)} is not a commit` });
 }
 

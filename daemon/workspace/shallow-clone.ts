@@ -47,9 +47,13 @@ export interface TreeFile {
   readonly executable: boolean;
 }
 
-/** Returns the files of a commit, without links and submodules. */
-export async function listCommitFiles(sha: string, git: Git): Promise<readonly TreeFile[]> {
-  const lines = (await git.run(['ls-tree', '-r', '-l', '-z', sha])).split('\0');
+/** Returns the files of a commit, or those at or below `paths`, without links and submodules. */
+export async function listCommitFiles(
+  sha: string,
+  git: Git,
+  paths: readonly string[] = [],
+): Promise<readonly TreeFile[]> {
+  const lines = (await git.run(['ls-tree', '-r', '-l', '-z', sha, '--', ...paths])).split('\0');
   return lines.flatMap((line) => {
     const [, mode, hash, bytes, path] = /^100(\d+) blob ([0-9a-f]+) +(\d+)\t(.+)$/s.exec(line) ?? [];
     if (hash === undefined || path === undefined) return [];

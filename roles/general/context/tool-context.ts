@@ -1,6 +1,7 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import type { CommitRange, Forge, IssueRef } from '../../ports/forge.ts';
+import type { GitReader } from '../../ports/git-reader.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import type { CodeSearch } from './code-search.ts';
 
@@ -29,6 +30,7 @@ export interface ToolContext {
   readonly redact: Redact;
   readonly forge?: Forge | undefined;
   readonly search?: CodeSearch | undefined;
+  readonly git?: GitReader | undefined;
   /** Patterns of files to review. Default: all files. @throws MeshError `exclusions-unknown` */
   readonly reviewedPaths?: (() => Promise<readonly string[]>) | undefined;
   readonly signal: AbortSignal;

@@ -1,0 +1,62 @@
+import { MeshError } from '../../../protocols/errors.ts';
+import type { Listing } from '../../../roles/ports/forge.ts';
+import type {
+  FilesQuery,
+  GitReader,
+  GrepQuery,
+  GrepResult,
+  LineCommit,
+  LineHistoryQuery,
+} from '../../../roles/ports/git-reader.ts';
+import { readTextFiles } from './blobs.ts';
+import type { CommitRequest, GitDirectories, LocalCommit } from './git-directories.ts';
+import { grepCommit } from './grep.ts';
+import { logLines } from './line-history.ts';
+
+export interface CommitReaderOptions {
+  /** Limit of one reading, without the fetch before it. Default: 15 s. */
+  readonly timeMs?: number;
+}
+
+const DEFAULT_TIME_MS = 15_000;
+
+/** Reads commits in git directories. Patterns run in git's process, which is killed at the time limit. */
+export class CommitReader implements GitReader {
+  readonly #directories: GitDirectories;
+  readonly #timeMs: number;
+
+  constructor(directories: GitDirectories, { timeMs = DEFAULT_TIME_MS }: CommitReaderOptions = {}) {
+    this.#directories = directories;
+    this.#timeMs = timeMs;
+  }
+
+  grep(query: GrepQuery, signal: AbortSignal): Promise<GrepResult> {
+    return this.#read('grep', query, signal, (commit, limited) => grepCommit(commit, query, limited));
+  }
+
+  readFiles(query: FilesQuery, signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
+    return this.#read('cat-file', query, signal, (commit, limited) => readTextFiles(commit, query.paths, limited));
+  }
+
+  lineHistory(query: LineHistoryQuery, signal: AbortSignal): Promise<Listing<LineCommit>> {
+    const request = { ...query, wantsHistory: true };
+    return this.#read('log', request, signal, (commit, limited) => logLines(commit, query, limited));
+  }
+
+  #read<T>(
+    what: string,
+    request: CommitRequest,
+    signal: AbortSignal,
+    work: (commit: LocalCommit, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    return this.#directories.use(request, signal, async (commit) => {
+      const timeout = AbortSignal.timeout(this.#timeMs);
+      try {
+        return await work(commit, AbortSignal.any([signal, timeout]));
+      } catch (error) {
+        if (!timeout.aborted) throw error;
+        throw new MeshError('git-failed', { what, problem: `it takes more than ${this.#timeMs / 1_000} s` });
+      }
+    });
+  }
+}
