@@ -2,12 +2,13 @@ import * as z from 'zod';
 import { KindSchema } from '../event.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { ConversationStateSchema, SESSION_ORDERS } from '../records/agent-records.ts';
+import { LessonSchema } from '../records/lesson-record.ts';
 import type { Endpoints } from './endpoint.ts';
 import { pageFields } from './page.ts';
 
 /**
- * How people watch agents, answer them and stop them: sessions, approvals and conversations. Any node of the org serves
- * these.
+ * How people watch agents, answer them and stop them: sessions, approvals, conversations and lessons. Any node of the
+ * org serves these.
  */
 
 const SessionsQuerySchema = z.object({
@@ -140,6 +141,14 @@ export const ConversationLineSchema = z.object({
 });
 export type ConversationLine = z.infer<typeof ConversationLineSchema>;
 
+const LessonsQuerySchema = z.object({ ...pageFields(), repository: z.string().min(1).optional() });
+
+const ForgetLessonRequestSchema = z.strictObject({
+  id: z.string().min(1).max(64),
+  by: z.string().min(1).max(100).optional(),
+});
+export type ForgetLessonRequest = z.infer<typeof ForgetLessonRequestSchema>;
+
 export const PEOPLE_ENDPOINTS = {
   /** Sessions of the oldest event first. */
   sessions: {
@@ -199,5 +208,24 @@ export const PEOPLE_ENDPOINTS = {
     request: ConversationsQuerySchema,
     response: z.array(ConversationLineSchema),
     paged: true,
+  },
+  lessons: {
+    method: 'GET',
+    path: '/v1/lessons',
+    summary: 'What people taught the reviewers, by repository, the newest first',
+    access: 'viewer',
+    request: LessonsQuerySchema,
+    response: z.array(LessonSchema),
+    paged: true,
+  },
+  /** Resolves once that is recorded. @throws MeshError `not-found` */
+  forgetLesson: {
+    method: 'POST',
+    path: '/v1/lessons/forget',
+    summary: 'Forget a lesson',
+    access: 'operator',
+    speaker: 'by',
+    request: ForgetLessonRequestSchema,
+    response: LessonSchema,
   },
 } as const satisfies Endpoints;

@@ -9,6 +9,7 @@ import { WIRE_VERSION } from '../names.ts';
 import { NodeCardSchema } from '../presence.ts';
 import { ResultSchema } from '../result.ts';
 import { AGENT_RECORD_SCHEMAS, ApprovalAskedRecordSchema, SessionOrderRecordSchema } from './agent-records.ts';
+import { LessonRecordSchema } from './lesson-record.ts';
 import { OutcomesRecordSchema } from './outcome-records.ts';
 import {
   RunAdmittedRecordSchema,
@@ -386,6 +387,7 @@ export const RecordSchema = z.discriminatedUnion('type', [
   ...KEEPABLE_SCHEMAS,
   GeneralStatusRecordSchema,
   ...AGENT_RECORD_SCHEMAS,
+  LessonRecordSchema,
   OutcomesRecordSchema,
   KeptRecordSchema,
 ]);

@@ -49,6 +49,8 @@ const WRITER_ROLES: { readonly [T in Exclude<RecordType, 'card' | 'kept'>]: read
   'run-ended': GENERAL_OR_ORCHESTRATOR,
   // The gateway records the usage of the agents of runs.
   usage: GENERAL_OR_ORCHESTRATOR,
+  // Generals learn, and orchestrators forget.
+  lesson: GENERAL_OR_ORCHESTRATOR,
   intended: ANY_ROLE,
   effect: ANY_ROLE,
   action: ANY_ROLE,

@@ -94,6 +94,8 @@ test('http / openapi / the routes of aggregator, orchestrator and general are de
     'get /.well-known/agent-card.json',
     'get /v1/explain/{id}',
     'get /v1/usage',
+    'get /v1/lessons',
+    'post /v1/lessons/forget',
     'get /v1/outcomes',
     'get /v1/audit',
     'get /v1/audit/verify',

@@ -71,6 +71,12 @@ export function outcomesRecord(remark: Partial<RemarkOutcomes> = {}, fields: Fie
   return { v: 1, type: 'outcomes', at: AT, remarks, ...fields };
 }
 
+export function lessonRecord(fields: Fields<'lesson'> = {}): Of<'lesson'> {
+  const lesson = { id: '0123abcd', repository: 'acme/app', text: 'Callers check that rows is not empty.' };
+  const source = { by: 'ada', url: 'https://github.com/acme/app/pull/7#discussion_r1', taughtAt: AT };
+  return { v: 1, type: 'lesson', at: AT, ...lesson, paths: ['/src'], ...source, ...fields };
+}
+
 export function sessionOrderRecord(number: number, fields: Fields<'session-order'> = {}): Of<'session-order'> {
   return { v: 1, type: 'session-order', ...work(number), order: 'pause', by: 'ada', ...fields };
 }

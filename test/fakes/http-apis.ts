@@ -9,6 +9,7 @@ import type { RUN_ENDPOINTS, RunLine } from '../../protocols/api/run.ts';
 import type { WORK_ENDPOINTS } from '../../protocols/api/work.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { buildEventId } from '../../protocols/ids.ts';
+import { LessonSchema } from '../../protocols/records/lesson-record.ts';
 import { buildOutcomeCounts } from '../../protocols/records/outcome-records.ts';
 import { deriveRunId } from '../../protocols/run.ts';
 import { buildAgentCard } from '../../roles/operator/agent-card.ts';
@@ -24,6 +25,7 @@ import { buildRouteViews, buildStatusView } from '../../roles/operator/views.ts'
 import { buildLockLines } from '../../roles/operator/work/lock-lines.ts';
 import { buildTaskLines } from '../../roles/operator/work/task-lines.ts';
 import { foldEventHistory } from '../../roles/replica/queries/fold-history.ts';
+import { lessonRecord } from './agent-records.ts';
 import { cardOf, peerNamed } from './cards.ts';
 import { AT, candidateOf, distributionOf, EVENT_ID, eventFact, factOf, planOf, RESULT } from './facts.ts';
 import { memberOf } from './members.ts';
@@ -204,6 +206,8 @@ function peopleApi(): Handlers<typeof PEOPLE_ENDPOINTS> & Pick<OperatorApi, 'onC
     },
     approvals: ({ all, ...query }) =>
       paged('approvals', query, [approval, ...(all === true ? [{ ...approval, state: 'denied' as const }] : [])]),
+    lessons: async ({ repository = 'acme/app' }) => ({ items: [LessonSchema.parse(lessonRecord({ repository }))] }),
+    forgetLesson: async ({ id }) => LessonSchema.parse(lessonRecord({ id })),
     conversations: async ({ status }) => ({ items: status === undefined || status === TALK.status ? [TALK] : [] }),
     onConversation: (listener) => {
       listener(TALK);

@@ -38,6 +38,10 @@ export const CORRECTIONS: readonly Correction[] = [
   { change: 'records: kept: is new, and older nodes cannot read it', because: OUTLIVES },
   { change: 'records: usage-totals: is new, and older nodes cannot read it', because: OUTLIVES },
   {
+    change: 'records: lesson: is new, and older nodes cannot read it',
+    because: 'Reviewers repeated what people had refuted. Older nodes review without lessons, as they always did.',
+  },
+  {
     change: 'records: outcomes: is new, and older nodes cannot read it',
     because: 'Nobody could see what became of remarks. Only `mindmesh outcomes` reads it, which older builds lack.',
   },

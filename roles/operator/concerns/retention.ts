@@ -59,5 +59,7 @@ function describeItem(item: WaitingItem): readonly [name: string, end: string] {
       ];
     case 'conversation':
       return [`the conversation on ${item.subject}`, 'close the issue'];
+    case 'lesson':
+      return [`the lesson ${item.id} of ${item.repository}`, 'let an orchestrator of this build copy it'];
   }
 }

@@ -156,6 +156,7 @@ const LISTS_BY_RECORD_TYPE: Readonly<Record<MeshRecord['type'], readonly LiveLis
   usage: ['usage'],
   'usage-totals': ['usage'],
   outcomes: [],
+  lesson: [],
   action: ['audit'],
   conversation: ['conversations', 'approvals'],
   'code-generation': [],

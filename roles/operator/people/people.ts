@@ -7,6 +7,7 @@ import { mapPage } from '../paging.ts';
 import type { Queries } from '../queries.ts';
 import { Approvals, type ApprovalsParts } from './approvals.ts';
 import { Conversations } from './conversations.ts';
+import { forgetLesson, listLessons } from './lessons.ts';
 import { SessionService } from './sessions.ts';
 
 export interface PeopleParts extends Pick<ApprovalsParts, 'org' | 'addresses' | 'isWanted'> {
@@ -33,6 +34,8 @@ export function createPeopleApi({ queries, org, addresses, isWanted, ...logs }: 
     approvals: (filter) => approvals.list(filter),
     approve: (request) => approvals.decide(request),
     conversations: (filter) => conversations.list(filter),
+    lessons: (filter) => listLessons(filter, logs),
+    forgetLesson: (request) => forgetLesson(request, logs),
     onConversation: (listener) => conversations.onChange(listener),
   };
 }

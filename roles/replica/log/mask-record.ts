@@ -36,6 +36,8 @@ const TEXT_FIELDS: { readonly [T in RecordType]: RecordFields<T> } = {
   usage: [],
   'usage-totals': [],
   outcomes: [],
+  // Masked before it is cut to its limit, which a mask could exceed.
+  lesson: [],
   action: ['payload'],
   conversation: ['analysis', 'text'],
   'code-generation': [],

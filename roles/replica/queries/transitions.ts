@@ -72,6 +72,7 @@ export function deriveTransitions(record: MeshRecord, { slots, hasRun = false }:
     case 'usage':
     case 'usage-totals':
     case 'outcomes':
+    case 'lesson':
     case 'action':
     case 'conversation':
     case 'code-generation':

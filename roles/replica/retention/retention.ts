@@ -16,6 +16,7 @@ import { getRow, rangeRows } from '../tables/rows.ts';
 import { type ClassifiedRecord, copyNeededRecords } from './copy-needed.ts';
 import { CutRows } from './cut-rows.ts';
 import { expireAgents } from './expire-agents.ts';
+import { expireLessons } from './expire-lessons.ts';
 import { expireReviews } from './expire-reviews.ts';
 import { expireUsage } from './expire-usage.ts';
 import { type MeshState, type RetentionHold, RetentionHolds } from './holds.ts';
@@ -165,6 +166,7 @@ export class Retention {
     if (expired.length > 0) runtime.log.warn({ events: expired.length }, 'dead letters expired unanswered');
     await expireDecisions(cutoff, { tables, replica });
     await expireAgents(cutoff, { tables, replica });
+    await expireLessons(cutoff, { tables, replica });
     await this.#dropBlobs(cutoff);
     await this.#retireLogs();
     if (records > 0) {

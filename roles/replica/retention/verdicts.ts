@@ -18,7 +18,8 @@ import { isInForce } from './in-force.ts';
 /** What a record is needed for beyond the retention. */
 export type WaitingItem =
   | { readonly kind: 'open-event' | 'dead-letter'; readonly eventId: EventId }
-  | { readonly kind: 'conversation'; readonly subject: string };
+  | { readonly kind: 'conversation'; readonly subject: string }
+  | { readonly kind: 'lesson'; readonly repository: string; readonly id: string };
 
 /**
  * Whether the floor may pass a record (L10):
@@ -91,8 +92,7 @@ export class RetentionClassifier {
   #classifyOriginal({ of, record }: OriginalRecord, position: Position, isAged: boolean): RetentionVerdict {
     const { cutoff, keepMs, letters } = this.#facts;
     const { tables } = this.#parts;
-    const subject = record.type === 'conversation' ? record.conversationId : 'subject' in record ? record.subject : '';
-    if (isInForce(record, of, tables)) return { is: 'needed', item: { kind: 'conversation', subject } };
+    if (isInForce(record, of, tables)) return { is: 'needed', item: toStandingItem(record) };
     const eventId = 'eventId' in record ? record.eventId : getRecordEventId(record);
     if (eventId !== undefined && this.#isClosed(eventId)) return this.#classifyEnded(record, eventId, position);
     if (eventId === undefined || !isEventKnown(eventId, tables) || !this.#isNeeded(record, of))
@@ -137,6 +137,12 @@ export class RetentionClassifier {
     this.#closed.set(eventId, isClosed);
     return isClosed;
   }
+}
+
+function toStandingItem(record: MeshRecord): WaitingItem {
+  if (record.type === 'lesson') return { kind: 'lesson', repository: record.repository, id: record.id };
+  const subject = record.type === 'conversation' ? record.conversationId : 'subject' in record ? record.subject : '';
+  return { kind: 'conversation', subject };
 }
 
 interface OriginalRecord extends Pick<KeptRecord, 'of'> {

@@ -130,6 +130,7 @@ export function getRecordEventId(record: MeshRecord): EventId | undefined {
     case 'usage':
     case 'usage-totals':
     case 'outcomes':
+    case 'lesson':
     case 'action':
     case 'conversation':
     case 'code-generation':

@@ -4,6 +4,7 @@ import { EFFECTS } from './effects.ts';
 import { DEAD_LETTERS, PROGRESS } from './ends.ts';
 import { EVENTS, UNREADABLE } from './events.ts';
 import { KEPT } from './kept.ts';
+import { LESSONS } from './lessons.ts';
 import { CARDS, GENERALS } from './nodes.ts';
 import { OUTCOMES } from './outcomes.ts';
 import { OWED_REVIEWS } from './owed-reviews.ts';
@@ -38,6 +39,7 @@ export const PROJECTIONS: readonly Projection[] = [
   SESSION_ORDERS,
   USAGE,
   OUTCOMES,
+  LESSONS,
   GENERALS,
   CARDS,
   UNREADABLE,

@@ -6,6 +6,7 @@ import { KindSchema } from '../../../protocols/event.ts';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../../../protocols/ids.ts';
 import { NodeCardSchema } from '../../../protocols/presence.ts';
 import { CONVERSATION_STATES, GENERATION_STATES, SESSION_ORDERS } from '../../../protocols/records/agent-records.ts';
+import { LessonRecordSchema, LessonSchema } from '../../../protocols/records/lesson-record.ts';
 import { OutcomeCountsSchema, RemarkOutcomesSchema } from '../../../protocols/records/outcome-records.ts';
 import { AlertsStateSchema, LogLengthsSchema, RevokedLogsSchema } from '../../../protocols/records/record.ts';
 import { RUN_KINDS, RUN_OUTCOMES } from '../../../protocols/run.ts';
@@ -270,6 +271,7 @@ export const ROWS = {
   outcomes: OutcomeCountsSchema,
   /** `at`: time of the newest record about it. */
   remarks: z.object({ remark: RemarkOutcomesSchema, at }),
+  lessons: z.object({ ...positionFields, at, lesson: LessonSchema, forgotten: LessonRecordSchema.shape.forgotten }),
   unreadable: z.object({ problem: z.string() }),
   cards: z.object({ ...positionFields, at, card: NodeCardSchema, codeKey: z.string().optional() }),
   credentials: z.object({

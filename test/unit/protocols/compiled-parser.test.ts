@@ -43,6 +43,7 @@ const RECORDS: { readonly [T in RecordType]: Extract<MeshRecord, { type: T }> } 
   'approval-asked': agent.approvalAskedRecord(1),
   approval: agent.approvalRecord(1),
   kept: records.keptRecord(records.eventRecord(1)),
+  lesson: agent.lessonRecord(),
   outcomes: agent.outcomesRecord(),
   'usage-totals': agent.usageTotalsRecord(1),
   'session-order': agent.sessionOrderRecord(1),

@@ -120,6 +120,31 @@ export const PEOPLE_COMMANDS: CommandTable = [
     listedBy: 'approvals ls',
     load: createVerdictLoader('denied'),
   },
+  {
+    name: 'lessons',
+    summary: 'List what people taught the reviewers',
+    isList: true,
+    operands: [{ name: 'repository', help: 'repository, e.g. acme/api (default: all)' }],
+    options: [LIMIT, CURSOR, ...WATCHABLE_QUERY_OPTIONS],
+    load: createListLoader(
+      'lessons',
+      (args) => pickArgs(args, 'repository'),
+      async () => (await import('../../views/lessons.ts')).lessonsRendering,
+    ),
+  },
+  {
+    name: 'lessons forget',
+    summary: 'Forget a lesson permanently',
+    about: 'Equivalent to a `/mindmesh forget ID` comment by an approver in its repository.',
+    operands: [{ name: 'id', help: 'id of the lesson', required: true }],
+    options: [BY, ...QUERY_OPTIONS],
+    listedBy: 'lessons',
+    load: createViewLoader(
+      (client, args, terminal) =>
+        client.forgetLesson({ id: getString(args, 'id') ?? '', ...resolveActor(args, terminal) }),
+      async () => (await import('../../views/lessons.ts')).forgottenRendering,
+    ),
+  },
   { name: 'token', summary: 'Manage API tokens' },
   {
     name: 'token create',

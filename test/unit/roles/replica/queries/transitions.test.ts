@@ -91,6 +91,7 @@ const CASES: Readonly<Record<RecordType, readonly Case[]>> = {
   kept: nothing(records.keptRecord(records.doneRecord(1))),
   card: nothing(records.cardRecord('a')),
   'general-status': nothing(records.statusRecord('triage-general')),
+  lesson: nothing(agents.lessonRecord()),
   outcomes: nothing(agents.outcomesRecord()),
   'usage-totals': nothing(agents.usageTotalsRecord(1)),
   usage: nothing(agents.usageRecord(1)),

@@ -17,6 +17,7 @@ import {
   approvalRecord,
   codeGenerationRecord,
   conversationRecord,
+  lessonRecord,
   outcomesRecord,
   sessionOrderRecord,
   usageRecord,
@@ -437,6 +438,7 @@ function randomRecord(random: () => number): MeshRecord {
   });
   const makers: (() => MeshRecord)[] = [
     () => usageTotalsRecord(number, fields),
+    () => lessonRecord({ ...fields, id: `${below(3)}`, ...(random() < 0.3 && { forgotten: { by: 'ada', at: AT } }) }),
     () => {
       const outcomes = [['posted', 'fixed', 'thumbsUp'][below(3)] ?? ''];
       const whose = { since: AT + below(2), model: `m${below(2)}` };
